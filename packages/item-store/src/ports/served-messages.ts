@@ -24,11 +24,14 @@ import type { SeenAlive } from "../types/lifetimes.ts";
 /** The maximum bytes of items in one operation or answer. For larger work, transferring the lock is worth its cost. */
 export const SHIPPED_BYTES_MAX = 262_144;
 
+/** The limit for a batch in a folder, where all readers of its dataset would wait for its locks (D48). It nearly fills a frame. */
+const FOLDER_BATCH_BYTES_MAX = 917_504;
+
 /** Charged for each item beside its key and value. */
 const ITEM_OVERHEAD_BYTES = 32;
 
 /** An item counts at least twice the overhead, because no key is shorter than the overhead. */
-const ITEMS_MAX = SHIPPED_BYTES_MAX / (2 * ITEM_OVERHEAD_BYTES);
+const ITEMS_MAX = FOLDER_BATCH_BYTES_MAX / (2 * ITEM_OVERHEAD_BYTES);
 
 /** The number of failed attempts after which a transaction goes to the server even if none of its ranges is served. */
 export const STARVING_FAILURES = 5;
@@ -262,6 +265,13 @@ export function isShippable({ reads, writes, ranges = [], alive }: Shipment): bo
   for (const { start, end, itemCount } of ranges)
     sizeBytes += start.length + end.length + ITEM_OVERHEAD_BYTES * (1 + itemCount);
   return sizeBytes <= SHIPPED_BYTES_MAX;
+}
+
+/** True for a batch without reads that the server of a folder takes, even if it is not {@link isShippable}. */
+export function isFolderBatch({ reads, writes, ranges = [], alive }: Shipment): boolean {
+  const isPlain = reads.length === 0 && ranges.length === 0 && alive === undefined;
+  const hasShortValues = writes.every(({ value }) => (value?.length ?? 0) <= SHIPPED_BYTES_MAX);
+  return isPlain && hasShortValues && shippedBytes(writes) <= FOLDER_BATCH_BYTES_MAX;
 }
 
 /** Bytes that items count against {@link SHIPPED_BYTES_MAX}. */

@@ -64,6 +64,8 @@ export interface StoreServer {
    * processor time. Default: 1.
    */
   readonly slowdown?: number;
+  /** True in a folder (D48). */
+  readonly servesDatasets?: boolean | undefined;
   /** True if this member is the server and serves the range. */
   isServedHere(range: LockRange): boolean;
   /** Called once, with the means to execute operations of other members in this store. */

@@ -17,6 +17,7 @@ import { type Locking, Spans } from "./spans.ts";
 import { acquireAll, inKeyOrder, releaseAll } from "../writing/submit.ts";
 import {
   DECLINED,
+  isFolderBatch,
   isShippable,
   OperateOutcome,
   type OperateReply,
@@ -161,7 +162,9 @@ export class Router {
       if (readsRanges) await this.#gatherLocks(call);
       else this.#askAhead(call);
     }
-    const mayShip = server !== undefined && isShippable(shipment);
+    const mayShip =
+      server !== undefined &&
+      (isShippable(shipment) || (server.servesDatasets === true && isFolderBatch(shipment)));
     const route = mayShip ? await this.#followAdvice(server, call) : undefined;
     if (route?.result !== undefined) return route;
     const held = route?.held ?? (await (readsRanges ? this.insist(call) : acquireAll(locks, wanted, signal)));

@@ -25,6 +25,7 @@ export interface OperationLinkOptions {
   readonly link: Pick<ServerLink, "request" | "termAfter" | "slowdown">;
   readonly locks: Pick<LockClientDriver, "acquireUnlessServed" | "giveBack" | "report">;
   readonly log: Logger;
+  readonly servesDatasets?: boolean | undefined;
 }
 
 /** The link of one member. */
@@ -40,6 +41,10 @@ export class OperationLink implements StoreServer, OperationHost {
   constructor(options: OperationLinkOptions) {
     this.rid = options.rid;
     this.#options = options;
+  }
+
+  get servesDatasets(): boolean | undefined {
+    return this.#options.servesDatasets;
   }
 
   get slowdown(): number {

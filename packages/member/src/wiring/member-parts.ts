@@ -312,7 +312,13 @@ export class MemberParts {
       ownTerm: () => (this.reign?.isServing === true ? this.voting.wonTerm : undefined),
       refreshManifest: () => this.manifest.refresh(),
     });
-    this.operations = new OperationLink({ rid, link, locks: this.locks, log });
+    this.operations = new OperationLink({
+      rid,
+      link,
+      locks: this.locks,
+      log,
+      servesDatasets: options.servesDatasets,
+    });
     this.lane = new LaneLink({
       link,
       clock,

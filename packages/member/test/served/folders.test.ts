@@ -31,6 +31,42 @@ test("D48: locks do not change hands when rare requests spread over many first b
   expect(revocations).not.toHaveBeenCalled();
 });
 
+test.each([
+  [2000, 200, true],
+  [14_000, 1, true],
+  [4, 229_000, true],
+  [4, 240_000, false],
+])(
+  "D48: readers do not lose a dataset to an import of %i items of %i bytes: %s",
+  async (count, length, isShipped) => {
+    const { crowd, one, other } = await followed("folder");
+    const value = "x".repeat(length);
+
+    await crowd.finish(
+      other.items.batch(Array.from({ length: count }, (_, key) => ({ key: `${key}`, value }))),
+    );
+
+    expect(other.journal.writeCount === 0).toBe(isShipped);
+    expect(await crowd.read(one, `${count - 1}`)).toBe(value);
+  },
+);
+
+test("a rolling deploy does not move the server through the old processes", async () => {
+  const world = await MemberWorld.format();
+  const old = [await world.open(FOLDER), await world.open(FOLDER), await world.open(FOLDER)];
+  const all = [...old];
+
+  for (const { member } of old) {
+    const started = await world.open(FOLDER);
+    all.push(started);
+    await world.finish(member.close());
+    await world.finish(started.member.status());
+  }
+
+  const served = all.flatMap(({ host }, index) => (host.events.includes("server.elected") ? index : []));
+  expect(served).toEqual([0, 3]);
+});
+
 test("D48: a short visit leaves a lone process with nothing served", async () => {
   const world = await MemberWorld.format();
   const [lone, visitor] = [await world.open(FOLDER), await world.open(FOLDER)];

@@ -263,7 +263,8 @@ export class Membership implements Service {
       this.roster.bar(rid);
       this.#evicting.add(rid);
     }
-    for (const [rid, record] of members) this.roster.learnRecord(rid, record);
+    const byAge = [...members].toSorted(([, one], [, other]) => one.number - other.number);
+    for (const [rid, record] of byAge) this.roster.learnRecord(rid, record);
     this.#courtesy.open(away);
     // Members under eviction are awaited too: their locks are released only when the eviction is complete.
     services.opened([...members.keys()]);

@@ -61,7 +61,7 @@ export interface RosterListener {
 
 /** The members of one server. */
 export class Roster {
-  /** Every member that a later server may find recorded as a voter: from before its join until its removal is committed. */
+  /** Every member that a later server may find recorded as a voter, oldest first: from before its join until its removal is committed. */
   readonly voters: Set<bigint> = new Set();
   readonly #options: RosterOptions;
   readonly #present: Set<bigint> = new Set();
@@ -146,6 +146,14 @@ export class Roster {
     for (const rid of this.#present)
       if (rid !== own && this.timesOf(own)?.deputy !== rid && this.timesOf(rid)?.deputy !== own) return true;
     return false;
+  }
+
+  /** The connected voter that joined last, except the server's own member and those that have named a deputy. */
+  get youngestVoter(): bigint | undefined {
+    const workers = new Set(this.workers());
+    return [...this.voters].findLast(
+      (rid) => rid !== this.own && workers.has(rid) && this.timesOf(rid)?.deputy === undefined,
+    );
   }
 
   /** The factor by which upkeep and policies are slower than usual (Y14); 1 unless the server is starved and other members are working. */

@@ -76,6 +76,8 @@ export class ServerRole {
   readonly #addressWatch: AddressWatch;
   #isEnded = false;
   #successor: bigint | undefined;
+  /** The voter that a closing server of a folder recommends. */
+  #heir: bigint | undefined;
   /** Resolves when a deposed server has signed out of its term. */
   #signedOut: Promise<void> = Promise.resolve();
 
@@ -214,6 +216,8 @@ export class ServerRole {
     try {
       await this.#parts.terms.finish();
       await this.#parts.committer.resign(stopped);
+      // A deploy ends the old processes one by one. If one of those took over, the server would change again.
+      if (this.#options.servesDatasets === true) this.#heir = this.#parts.roster.youngestVoter;
     } finally {
       await this.#halt(stopped);
     }
@@ -454,7 +458,7 @@ export class ServerRole {
 
   /** Tells connected members to look for the next server at once. The others notice the silence. */
   #announceEnd(isVacant: boolean): void {
-    const body = ServerLeaves.encode({ term: this.term, isVacant, successor: this.#successor });
+    const body = ServerLeaves.encode({ term: this.term, isVacant, successor: this.#successor ?? this.#heir });
     for (const rid of this.#parts.roster.connectedMembers())
       this.#sessions.call(rid, Command.serverLeaves, body, () => {});
   }
