@@ -122,7 +122,8 @@ export class BackupOption {
       address: this.bucket.address,
       moment: new Date(this.#restoredMs).toISOString(),
     };
-    this.#options.log.warn(facts, "the database was missing, and has been restored from its backup");
+    const owning = this.#options.restoreOnly === true ? "" : ", which it now owns; staging needs restoreOnly";
+    this.#options.log.warn(facts, `the database was missing, and has been restored from its backup${owning}`);
   }
 
   /** The backup of the volume at `url`; undefined if the address is only read. */

@@ -44,7 +44,7 @@ const PACKED: readonly { readonly magic: readonly number[]; readonly hint: strin
   },
   ...["REDIS00", "VALKEY0", "*2\r\n$6\r\nSELECT"].map((magic) => ({
     magic: [...Buffer.from(magic)],
-    hint: 'is a data file of Redis or Valkey: load it into a server, and write its items as JSON lines of "key" and "value"',
+    hint: 'is a data file of Redis or Valkey: load it into a server, and write its items as JSON lines of "key" and "value"; --string imports them as strings',
   })),
   { magic: [0xd0, 0xcf, 0x11, 0xe0], hint: "is a spreadsheet or another Office file: save it as CSV" },
   { magic: [0x28, 0xb5, 0x2f, 0xfd], hint: 'is compressed: "zstdcat FILE | holdfast import URL -" reads it' },

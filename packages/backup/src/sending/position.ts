@@ -89,7 +89,7 @@ export function conflictError(finding: string, { bucket }: BucketAccess, url: st
   ]);
   return new BackupError(
     "ERR_HOLDFAST_BACKUP_CONFLICT",
-    `${finding}: give this database another address, or make it the one that is restored with ${command}`,
+    `${finding}: if this database is out of date, move it away and restore the backup. Otherwise give it another address, or have it restored in place of the other with ${command}`,
   );
 }
 

@@ -10,8 +10,8 @@ const LIMITS = ["prefix", ...BOUNDS] as const;
 /** The usual ways to write "above all keys". */
 const HIGHEST = /^[~\u00FF\uFFFF\u{10FFFF}]+$/u;
 
-/** What a template makes of a missing value. */
-const MISSING = /(?<![a-z])(?:undefined|null|NaN|Invalid Date)$/;
+/** What a template makes of a missing value, or of a promise that was not awaited. */
+const MISSING = /(?<![a-z])(?:undefined|null|NaN|Invalid Date|\[object (?:Object|Promise)\])\W{0,2}$/;
 
 /** The mistake in a range, which need not be validated yet. */
 export function mistakeInRange(range: KeyRangeOptions, use: "read" | "delete"): Mistake | undefined {

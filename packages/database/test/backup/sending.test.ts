@@ -54,7 +54,7 @@ test("a round of a few changes does not take six commits", async () => {
     await db.put("round", round);
     await expect.poll(async () => (await db.status()).backup?.lagMs).toBe(0);
     await expect.poll(() => files("0")).not.toEqual(steps);
-    counts.push(Number((await volume.status()).commits - commits));
+    counts.push((await volume.status()).commits - commits);
   }
 
   // Merges add commits to some rounds.

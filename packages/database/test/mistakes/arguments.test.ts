@@ -44,6 +44,8 @@ describe("ranges", () => {
     { prefix: undefined, to: "order/2" },
     { prefix: "order/", to: "order/undefined" },
     { prefix: "order/", before: "order/000NaN" },
+    { prefix: "order/", before: "order/undefined/" },
+    { prefix: "order/", before: "order/[object Promise]" },
   ])("a missing value in %o does not widen a deletion", async (range) => {
     const db = await orders();
 
