@@ -30,8 +30,11 @@ import { type Growing, withRoom } from "./remedies.ts";
 /** Below this share of free space, merges become slow. */
 const FREE_SHARE_MIN = 1 / 4;
 
-/** The minimum share of free space excluding the reserves, which take much of a small volume. */
-const AVAILABLE_SHARE_MIN = 1 / 16;
+/**
+ * The minimum share of free space excluding the reserves, which take much of a small volume. Below a sixteenth, the server rewrites
+ * segments after each flush. A small volume keeps a margin, because the journal of one more process could take it there.
+ */
+const AVAILABLE_SHARE_MIN = { small: 1 / 8, large: 1 / 16 } as const;
 
 /** A larger volume does not count its deleted items as free: its merges take too long for writers to wait for them. */
 const RECLAIMING_BYTES_MAX = 256 * MIB;
@@ -323,12 +326,13 @@ export class Growth implements Growing {
 async function needsGrowth(volume: Volume, cause: Cause): Promise<boolean> {
   const { totalBlocks, freeBlocks, availableBlocks } = await volume.statfs();
   const freeBlocksMin = Number(totalBlocks) * FREE_SHARE_MIN;
-  const unavailableBlocks = Number(totalBlocks) * AVAILABLE_SHARE_MIN - Number(availableBlocks);
+  const size = volume.sizeBytes < RECLAIMING_BYTES_MAX ? "small" : "large";
+  const unavailableBlocks = Number(totalBlocks) * AVAILABLE_SHARE_MIN[size] - Number(availableBlocks);
   const lackingBlocks = Math.max(freeBlocksMin - Number(freeBlocks), unavailableBlocks);
   if (lackingBlocks <= 0) return false;
   if (cause === "refusal") return true;
   // On a small volume, writers wait for compaction to free deleted items, if that frees enough.
-  if (volume.sizeBytes < RECLAIMING_BYTES_MAX) return (await deletedBlocksOf(volume)) < lackingBlocks;
+  if (size === "small") return (await deletedBlocksOf(volume)) < lackingBlocks;
   if (unavailableBlocks > 0) return true;
   // The free share exists for merges, so blocks already granted to them count as free.
   const status = await volume.status();

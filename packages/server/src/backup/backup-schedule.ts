@@ -27,7 +27,8 @@ const RETRY_MS_MAX = 5000;
 
 const NO_SENDER: BackupProblem = {
   code: "ERR_HOLDFAST_BACKUP_UNAVAILABLE",
-  message: "no process sends a backup of this database: pass the option backup to open; a copy with restoreOnly sends nothing",
+  message:
+    "no process sends a backup of this database: pass the option backup to open; a copy with restoreOnly sends nothing",
 };
 
 const OTHER_TARGET: BackupProblem = {
