@@ -74,14 +74,17 @@ export class Committer {
    *
    * @throws the error of `change` or of {@link VolumeTrees.checkFits}, after undoing the change; or the error that ended the reign.
    */
-  async mutate<T>(change: (trees: VolumeTrees) => Promise<T>): Promise<T> {
-    const value = await this.stage(change);
-    await this.#nextCommit();
-    return value;
+  mutate<T>(change: (trees: VolumeTrees) => Promise<T>): Promise<T> {
+    return this.#change(change, "commit");
   }
 
   /** Applies a change for the next commit, without causing one. No answer may rely on it before then. @throws as {@link mutate}. */
-  async stage<T>(change: (trees: VolumeTrees) => Promise<T>): Promise<T> {
+  stage<T>(change: (trees: VolumeTrees) => Promise<T>): Promise<T> {
+    return this.#change(change, "stage");
+  }
+
+  /** Joins the waiting commit directly after the change. A moment later that commit may have begun, and a second one would follow. */
+  async #change<T>(change: (trees: VolumeTrees) => Promise<T>, end: "commit" | "stage"): Promise<T> {
     const { trees } = this.#options;
     let grow = this.growForScans;
     const apply = async (): Promise<T> => {
@@ -98,15 +101,20 @@ export class Committer {
         throw error;
       }
     };
+    let value: T;
     // Each round enlarges the volume, and the trees stop asking at a limit.
     for (;;) {
       try {
-        return await this.#mutex.run(apply);
+        value = await this.#mutex.run(apply);
+        break;
       } catch (error) {
         if (!(error instanceof ScanInTheWaySignal)) throw error;
         if ((await grow?.(error.dataBlocks)) !== true) grow = undefined;
       }
     }
+    if (end === "stage") return value;
+    await this.#nextCommit();
+    return value;
   }
 
   /** Resolves when the staged changes are committed. */
