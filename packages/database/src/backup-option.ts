@@ -122,8 +122,14 @@ export class BackupOption {
       address: this.bucket.address,
       moment: new Date(this.#restoredMs).toISOString(),
     };
-    const owning = this.#options.restoreOnly === true ? "" : ", which it now owns; staging needs restoreOnly";
-    this.#options.log.warn(facts, `the database was missing, and has been restored from its backup${owning}`);
+    const { log, restoreOnly } = this.#options;
+    if (restoreOnly === true)
+      log.warn(facts, "the database was missing, and has been restored from its backup");
+    else
+      log.warn(
+        facts,
+        "the database was missing, and has been restored from its backup, which it now owns; staging needs restoreOnly",
+      );
   }
 
   /** The backup of the volume at `url`; undefined if the address is only read. */

@@ -50,8 +50,8 @@ export const SCAN_MUTATIONS: readonly Mutation[] = [
     edits: [
       {
         file: "packages/item-store/src/store/item-store.ts",
-        text: "return this.#parts.cache.refuseRunningReads();",
-        replacement: "return;",
+        text: "this.#parts.cache.refuseRunningReads();",
+        replacement: "",
       },
     ],
   },

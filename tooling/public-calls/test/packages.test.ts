@@ -443,7 +443,7 @@ describe("item-store", async () => {
     areSnapshotsAllowed isTemporarySnapshot temporarySnapshotName
     Expectation expectationOf hasHiddenFields isPlain isThenable jsonOf kindOf parseJson placeOf warnOfLoss
     checkStep incrementTogether callProcedure mayWrite procedureItemsOf slowdownOf textReadsOf
-    plausibleKeysOf openEntry cutsOfEntry keysOfRun runOf familyNameOf familyOf isDeletionType isPermanent shippedBytes isShippable
+    plausibleKeysOf openEntry cutsOfEntry keysOfRun runOf familyNameOf familyOf isDeletionType isPermanent shippedBytes isShippable isFolderBatch
     Shortage hullOf hasUserKeyAt userKeyAt userKeyLength
     isCopySnapshot isUnreadableJournal
   `,
