@@ -32,9 +32,9 @@ const FREE_SHARE_MIN = 1 / 4;
 
 /**
  * The minimum share of free space excluding the reserves, which take much of a small volume. Below a sixteenth, the server rewrites
- * segments after each flush. A small volume keeps a margin, because the journal of one more process could take it there.
+ * segments after each flush. That frees little after rare writes, so those keep a margin.
  */
-const AVAILABLE_SHARE_MIN = { small: 1 / 8, large: 1 / 16 } as const;
+const AVAILABLE_SHARE_MIN = { usual: 1 / 16, withMargin: 1 / 8 } as const;
 
 /** A larger volume does not count its deleted items as free: its merges take too long for writers to wait for them. */
 const RECLAIMING_BYTES_MAX = 256 * MIB;
@@ -79,7 +79,7 @@ const LENGTHS_MAX: ReadonlyMap<string, number> = new Map([
 ]);
 
 /** Why the free space is checked. */
-type Cause = "writes" | "refusal";
+type Cause = "writes" | "rare writes" | "refusal";
 
 /** A growth that is needed. */
 interface Need {
@@ -205,7 +205,7 @@ export class Growth implements Growing {
     const pauseMs = isRare ? this.#rareLookMs : SLOW_LOOK.ms;
     if (this.#unseenBytes < LOOK_EVERY_BYTES && nodeClock.now() - this.#lookedAtMs < pauseMs) return;
     if (isRare) this.#rareLookMs = Math.min(2 * pauseMs, RARE_LOOK.maxMs);
-    this.#lookSoon(volume, "writes");
+    this.#lookSoon(volume, isRare ? "rare writes" : "writes");
   }
 
   /** Grows ahead of need, in the background. Flushes, sweeps and replays that found no room try again by themselves. */
@@ -326,13 +326,14 @@ export class Growth implements Growing {
 async function needsGrowth(volume: Volume, cause: Cause): Promise<boolean> {
   const { totalBlocks, freeBlocks, availableBlocks } = await volume.statfs();
   const freeBlocksMin = Number(totalBlocks) * FREE_SHARE_MIN;
-  const size = volume.sizeBytes < RECLAIMING_BYTES_MAX ? "small" : "large";
-  const unavailableBlocks = Number(totalBlocks) * AVAILABLE_SHARE_MIN[size] - Number(availableBlocks);
+  const isSmall = volume.sizeBytes < RECLAIMING_BYTES_MAX;
+  const shareMin = AVAILABLE_SHARE_MIN[isSmall && cause === "rare writes" ? "withMargin" : "usual"];
+  const unavailableBlocks = Number(totalBlocks) * shareMin - Number(availableBlocks);
   const lackingBlocks = Math.max(freeBlocksMin - Number(freeBlocks), unavailableBlocks);
   if (lackingBlocks <= 0) return false;
   if (cause === "refusal") return true;
   // On a small volume, writers wait for compaction to free deleted items, if that frees enough.
-  if (size === "small") return (await deletedBlocksOf(volume)) < lackingBlocks;
+  if (isSmall) return (await deletedBlocksOf(volume)) < lackingBlocks;
   if (unavailableBlocks > 0) return true;
   // The free share exists for merges, so blocks already granted to them count as free.
   const status = await volume.status();
