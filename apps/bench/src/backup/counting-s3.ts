@@ -28,8 +28,7 @@ export async function withCountingS3<T>(
     const [key, body] = [pathname.slice("/bucket/".length), await buffer(request)];
     arrivals.push({ key, sizeBytes: body.length, atMs: Date.now() });
     response.setHeader("etag", '"tag"');
-    if (request.method === "GET")
-      return key === "" ? listing(files, query) : range(Buffer.concat(files.get(key) ?? []), response);
+    if (request.method === "GET") return key === "" ? listing(files, query) : range(files.get(key), response);
     if (request.method === "POST") return "<Result><UploadId>id</UploadId><ETag>tag</ETag></Result>";
     if (request.method === "DELETE") files.delete(key);
     else files.set(key, [...(files.get(key) ?? []).slice(0, Number(query.get("partNumber") ?? 1) - 1), body]);
@@ -59,8 +58,16 @@ function listing(files: Files, query: URLSearchParams): string {
   return `<ListBucketResult>${rows.join("")}</ListBucketResult>`;
 }
 
-function range(file: Buffer, response: ServerResponse): Buffer {
+function refusal(response: ServerResponse, status: number, code: string): string {
+  response.statusCode = status;
+  return `<Error><Code>${code}</Code></Error>`;
+}
+
+function range(parts: readonly Buffer[] | undefined, response: ServerResponse): Buffer | string {
+  if (parts === undefined) return refusal(response, 404, "NoSuchKey");
+  const file = Buffer.concat(parts);
   const [first = 0, last = 0] = response.req.headers.range?.match(/\d+/g)?.map(Number) ?? [];
+  if (first >= file.length) return refusal(response, 416, "InvalidRange");
   const bytes = file.subarray(first, last + 1);
   response.writeHead(206, {
     "content-range": `bytes ${first}-${first + bytes.length - 1}/${file.length}`,
