@@ -35,8 +35,8 @@ const QUIET_READS_MIN = 8192;
 /** The most datasets or ranges whose reads are counted. Beyond that, counting starts anew. */
 const COUNTED_MAX = 4096;
 
-/** The served ranges of a read, as its answer names them. */
-type Served = Pick<OperateReply, "served" | "isWhole">;
+/** What the answer to a read says about its served ranges. */
+type Extent = Pick<OperateReply, "isWhole">;
 
 /** The interval at which reads trigger a review of whether following is still worthwhile. */
 const REVIEW_MS = 250;
@@ -145,7 +145,7 @@ export class Follower {
   }
 
   /** Counts a read that the server has executed in the served ranges that start at these keys. Frequent reads start following. */
-  shipped({ served, isWhole = false }: Served): void {
+  shipped(served: readonly Key[], { isWhole = false }: Extent = {}): void {
     if (served.length > 0) this.#isWhole = isWhole;
     // Catches up first, because the range may have been added to the feed since the last poll.
     this.#following?.readFile();
@@ -164,7 +164,11 @@ export class Follower {
   }
 
   /** Tries to follow these served ranges at once, for a read that is too long to be shipped. */
-  async start({ served, isWhole = false }: Served, signal: AbortSignal | undefined): Promise<void> {
+  async start(
+    served: readonly Key[],
+    signal: AbortSignal | undefined,
+    { isWhole = false }: Extent = {},
+  ): Promise<void> {
     this.#isWhole = isWhole;
     const askWhenIdle = async (): Promise<void> => {
       while (this.#asking !== undefined) await this.#asking;

@@ -283,7 +283,7 @@ export class Router {
     });
     if (reply.outcome !== OperateOutcome.done) return undefined;
     this.#advice.take([range], reply);
-    this.#follower.shipped(reply);
+    this.#follower.shipped(reply.served, reply);
     return reply.items;
   }
 
@@ -357,7 +357,7 @@ export class Router {
       this.#advice.take(call.wanted.keys(), result);
       for (const part of result.parts) await this.parts.adopt(server, part, call.signal);
       if (result.outcome === OperateOutcome.declined) return await this.#declined(call, result);
-      if (call.shipment.writes.length === 0) this.#follower.shipped(result);
+      if (call.shipment.writes.length === 0) this.#follower.shipped(result.served, result);
       if (result.outcome === OperateOutcome.done || result.outcome === OperateOutcome.conflict)
         return { result };
     }
@@ -366,7 +366,7 @@ export class Router {
 
   async #declined({ mayFollow, signal }: Call, result: OperateReply): Promise<Route | undefined> {
     if (mayFollow !== true || result.served.length === 0) return undefined;
-    await this.#follower.start(result, signal);
+    await this.#follower.start(result.served, signal, result);
     return { result };
   }
 
