@@ -116,8 +116,9 @@ test("a served range stays served across a hand-over, and each increment counts 
 test("writes after a hand-over do not wait for the former server once for each served range", async () => {
   const world = await MemberWorld.format();
   const loop = new EventLoop();
-  const former = await world.open({ loop, onStanding: () => {} });
-  const [other, deputy] = [await world.open(), await world.open()];
+  const folder = { servesDatasets: true };
+  const former = await world.open({ ...folder, loop });
+  const [other, deputy] = [await world.open(folder), await world.open(folder)];
   const [own, theirs] = [await former.member.dataset(), await other.member.dataset()];
   const keys = ["a", "b", "c"];
   for (const key of keys) for (const dataset of [own, theirs]) await world.finish(dataset.increment(key));
