@@ -15,6 +15,7 @@ const TIMING = {
   session: { peerTimeoutMs: 1500, greetingTimeoutMs: 2000 },
   quorum: { electionTimeoutMs: 1500 },
   recoveryMs: 4000,
+  closeMs: 300_000,
   memberTimeoutMs: 1000,
 };
 
@@ -258,3 +259,28 @@ test.each([
   // A refusal is logged once, and a death each time.
   expect(events.length > 1).toBe(dies);
 });
+
+test(
+  "a deploy does not make requests wait for two elections: the heir starts its thread before the server leaves",
+  { tags: "long" },
+  async () => {
+    const { folder, run } = await hostAlone();
+    const other = await openHere(folder, { volume: { listen: false, timing: GUEST_TIMING } });
+    expect(await run(SERVES)).toBe("serves");
+    const heir = new Program(
+      folder,
+      `const note = ({ event }) => ["server.elected", "server.thread-started"].includes(event) && console.log(event);
+    const log = { debug() {}, info: note, warn: note, error: note };
+    await open(folder, { volume: { log, timing: ${JSON.stringify(GUEST_TIMING)} } });
+    console.log("open");
+    process.stdin.resume();`,
+    );
+    expect(await heir.line()).toBe("open");
+
+    expect(await run(`await db.close(); return "closed"`)).toBe("closed");
+
+    expect([await heir.line(), await heir.line()]).toEqual(["server.thread-started", "server.elected"]);
+    expect(await other.increment("first")).toBe(2);
+    await other.close();
+  },
+);

@@ -74,5 +74,5 @@ test("a client that expects a server does not oversleep it, and backs off if non
   backoff.hurry();
 
   const pauses = Array.from({ length: 35 }, () => backoff.next(0));
-  expect(pauses).toEqual([...Array<number>(32).fill(5), 10, 20, 40]);
+  expect(pauses).toEqual([...Array<number>(32).fill(30), 10, 20, 40]);
 });

@@ -67,6 +67,7 @@ export const Command = {
   grown: 144,
   drained: 160,
   hurryFlushes: 161,
+  prepareToServe: 162,
   checkShortage: 171,
   awaited: 175,
   standBy: 176,

@@ -247,6 +247,11 @@ export class Reign {
     return isRecorded;
   }
 
+  /** See {@link ServerRole.prepareHeir}; undefined if this process does not serve. */
+  async prepareHeir(): Promise<bigint | undefined> {
+    return await this.#role?.prepareHeir();
+  }
+
   /** Gives the server role to that voter, and goes on voting. False if nothing was done: see {@link ServerRole.canHandOver}. */
   async handOver(successor: bigint): Promise<boolean> {
     const role = this.#role;

@@ -85,6 +85,8 @@ export interface OpenMemberOptions extends Required<SessionPorts>, RetiredOption
   readonly deputy?: bigint | undefined;
   /** Called when this member starts or stops serving during its membership, and when the set of members that it serves may have changed. */
   readonly onStanding?: ((standing: Standing) => void) | undefined;
+  /** Called when a closing server has chosen this process as its heir. It resolves when a deputy has joined, or cannot, and never rejects. */
+  readonly onHeir?: (() => Promise<void>) | undefined;
   /** While this member serves, reports whether any named lock has a lease. Lease renewals must not be delayed by a blocking device request. */
   readonly onLeases?: ((hasLeases: boolean) => void) | undefined;
   /** Refuses a volume with another fsid. */

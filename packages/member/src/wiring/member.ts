@@ -360,6 +360,17 @@ export class Member {
     return await operations.handOver(() => reign.handOver(successor));
   }
 
+  /** For a server that is about to close: hands over to the thread of another process, if that is ready in time. */
+  async handOverToHeir(): Promise<void> {
+    const { reign, clock, timing } = this.#parts;
+    // A second by default. pm2 kills a process 1.6 s after asking it to stop.
+    const waitMs = timing.closeMs / 30;
+    if (this.ending.aborted || reign === undefined) return;
+    const prepared = reign.prepareHeir();
+    const heir = (await withinTime(clock, waitMs, prepared)) ? await prepared : undefined;
+    if (heir !== undefined) await withinTime(clock, waitMs, this.handOver(heir));
+  }
+
   /** Reports the space used by each dataset, snapshot and object store. The parts add up to the size of the volume. */
   space(options?: SpaceOptions | AbortSignal): Promise<VolumeSpace> {
     return this.#space.read(options);

@@ -64,6 +64,7 @@ export class ServerRequests {
     else if (command === Command.measureDevice || command === Command.grown)
       growth.answer(command, body, respond);
     else if (command === Command.serverLeaves) this.#serverLeaves(body, respond);
+    else if (command === Command.prepareToServe) void this.#prepareToServe(respond);
     else if (command === Command.awaited) this.#awaited(body, respond);
     else if (command === Command.standBy || command === Command.callUp) this.#takeOrder(command, respond);
     else if (command === Command.pace) this.#takePace(body, respond);
@@ -93,6 +94,11 @@ export class ServerRequests {
     const { stalls, termStatus, link, voting } = this.#parts;
     const isDeviceWorking = await stalls.isAnswered(async () => await termStatus.read(link.term));
     respond(0, RollCallReply.encode({ wonTerm: voting.wonTerm, isDeviceWorking }));
+  }
+
+  async #prepareToServe(respond: Respond): Promise<void> {
+    await this.#parts.options.onHeir?.();
+    respond(0, EMPTY_BODY);
   }
 
   async #reportPins(respond: Respond): Promise<void> {

@@ -22,6 +22,7 @@ import {
 } from "@holdfast/quorum/internal";
 import {
   Command,
+  EMPTY_BODY,
   FORMAT_VERSION,
   grownLayout,
   newerFormatError,
@@ -221,6 +222,22 @@ export class ServerRole {
     } finally {
       await this.#halt(stopped);
     }
+  }
+
+  /** Asks the youngest voter of a folder to start a deputy, and resolves with the deputy. A process that will be alone needs none. */
+  prepareHeir(): Promise<bigint | undefined> {
+    const { roster } = this.#parts;
+    const heir = roster.youngestVoter;
+    const hasOthers = roster
+      .connectedMembers()
+      .some((rid) => rid !== heir && rid !== roster.own && rid !== roster.principalOf(roster.own));
+    if (this.#isEnded || this.#options.servesDatasets !== true || heir === undefined || !hasOthers)
+      return Promise.resolve(undefined);
+    return new Promise((resolve) => {
+      this.#sessions.call(heir, Command.prepareToServe, EMPTY_BODY, () =>
+        resolve(roster.timesOf(heir)?.deputy),
+      );
+    });
   }
 
   /** True if that voter is present, and a change of the server would put neither a member nor the volume at risk. */

@@ -132,6 +132,7 @@ export class DeputyMain {
       return async () => {
         const isLost = member.ending.aborted;
         try {
+          if (!signal.aborted) await member.handOverToHeir();
           await member.close({ signal });
         } catch (error) {
           // Ignore known errors: a lost member only rethrows the cause that it has logged, and the principal itself requested an abort.

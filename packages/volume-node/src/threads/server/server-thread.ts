@@ -6,7 +6,7 @@
  *
  * No guarantee depends on this file. After any failure here, some voter serves.
  */
-import { doubledPause, type Logger, sleep } from "@holdfast/environment/internal";
+import { type Deferred, deferred, doubledPause, type Logger, sleep } from "@holdfast/environment/internal";
 import { clearTimeout, monotonicMs, setTimeout, type Timer } from "@holdfast/environment/real-time";
 import type { Member, OpenMemberOptions, Standing } from "@holdfast/member";
 import { backgroundClock, nodeRandom } from "@holdfast/platform-node/internal";
@@ -52,6 +52,8 @@ export class ServerThread {
   #deputy: bigint | undefined;
   /** True once the present thread may serve. */
   #isHandedOver = false;
+  /** Present while the server of another process waits for this thread. */
+  #awaited: Deferred<void> | undefined;
   #hasWarnedOfNoThread = false;
   #startMs = START_MS;
   #timer: Timer | undefined;
@@ -61,13 +63,13 @@ export class ServerThread {
   }
 
   /** The options of the next membership. */
-  prepare(): Pick<OpenMemberOptions, "deputy" | "onStanding"> {
+  prepare(): Pick<OpenMemberOptions, "deputy" | "onStanding" | "onHeir"> {
     this.detach();
     const onStanding = (standing: Standing): void => {
       this.#standing = standing;
       this.#review();
     };
-    return { deputy: this.#deputy, onStanding };
+    return { deputy: this.#deputy, onStanding, onHeir: () => this.#inherit() };
   }
 
   /** A membership has begun, and has named that deputy. */
@@ -81,6 +83,7 @@ export class ServerThread {
   detach(): void {
     this.#principal = undefined;
     this.#standing = "member";
+    this.#endWait();
     this.#review();
   }
 
@@ -97,6 +100,18 @@ export class ServerThread {
     } finally {
       await thread?.close(signal);
     }
+  }
+
+  async #inherit(): Promise<void> {
+    if (this.#principal === undefined || this.#thread !== undefined || this.#standing !== "member") return;
+    const { promise } = (this.#awaited = deferred());
+    void this.#run(this.#principal);
+    await promise;
+  }
+
+  #endWait(): void {
+    this.#awaited?.resolve();
+    this.#awaited = undefined;
   }
 
   #review(): void {
@@ -123,12 +138,14 @@ export class ServerThread {
       await this.#host.queueHandOver(async () => {
         const isHandedOver =
           this.#hasDescriptors(log) && (await this.#handOver(principal, thread).catch(failed));
+        this.#endWait();
         await (isHandedOver === true ? thread.expectRole() : thread.close());
       });
       const cause = await thread.ended;
       if (cause !== undefined) failed(cause);
       log.info({ event: "server.thread-ended", rid: this.#deputy }, "the server's thread has ended");
     }
+    this.#endWait();
     if (this.#deputy !== undefined) void this.#principal?.member.appoint(undefined);
     const hasLasted = monotonicMs() - beganMs >= START_MS_MAX;
     this.#startMs = hasLasted ? START_MS : doubledPause(this.#startMs, START_MS_MAX);
@@ -178,10 +195,11 @@ export class ServerThread {
    */
   async #handOver(principal: Principal, thread: Deputy): Promise<boolean> {
     const { member, settings, log, withRoom } = principal;
-    const isWanted = (): boolean => this.#standing === "needed" && !thread.isOver && !member.ending.aborted;
+    const isOpen = (): boolean => !thread.isOver && !member.ending.aborted;
+    const isWanted = (): boolean => this.#standing === "needed" && isOpen();
     let rid = 0n;
     const hasJoined = await withRoom(async () => {
-      if (!isWanted()) return false;
+      if (!(this.#awaited === undefined ? isWanted() : isOpen())) return false;
       rid = nodeRandom.u64() | 1n;
       this.#deputy = rid;
       return (await member.appoint(rid)) && (await thread.join(rid, settings));
@@ -198,7 +216,7 @@ export class ServerThread {
       this.#isHandedOver = false;
       await sleep(backgroundClock, HAND_OVER_AGAIN_MS);
     }
-    // If this member has ceased to serve, an election may have chosen the deputy.
+    // If this member does not serve, a closing server or an election may choose the deputy.
     this.#isHandedOver = this.#standing === "member" && !thread.isOver;
     return this.#isHandedOver;
   }
