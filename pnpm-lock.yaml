@@ -162,6 +162,9 @@ catalogs:
     unstorage:
       specifier: 1.17.6
       version: 1.17.6
+    valibot:
+      specifier: 1.6.0
+      version: 1.6.0
     verdaccio:
       specifier: 6.8.0
       version: 6.8.0
@@ -174,6 +177,9 @@ catalogs:
     yaml:
       specifier: 2.9.1
       version: 2.9.1
+    zod:
+      specifier: 4.6.7
+      version: 4.6.7
 
 overrides:
   cache-manager>@cacheable/utils: 2.5.0
@@ -451,6 +457,9 @@ importers:
       '@holdfast/backup':
         specifier: workspace:*
         version: link:../../packages/backup
+      '@holdfast/collection':
+        specifier: workspace:*
+        version: link:../../packages/collection
       '@holdfast/database':
         specifier: workspace:*
         version: link:../../packages/database
@@ -747,6 +756,31 @@ importers:
         version: 4.1.12(@opentelemetry/api@1.9.1)(@types/node@20.19.43)(@vitest/coverage-v8@4.1.12)(vite@8.3.8(@types/node@20.19.43)(jiti@2.7.0)(yaml@2.9.1))
     publishDirectory: node_modules/.staged
 
+  packages/collection:
+    dependencies:
+      '@holdfast/environment':
+        specifier: workspace:*
+        version: link:../environment
+      '@holdfast/item-store':
+        specifier: workspace:*
+        version: link:../item-store
+    devDependencies:
+      '@holdfast/tsconfig':
+        specifier: workspace:*
+        version: link:../../tooling/tsconfig
+      '@types/node':
+        specifier: 'catalog:'
+        version: 20.19.43
+      fast-check:
+        specifier: 'catalog:'
+        version: 4.10.2
+      typescript:
+        specifier: 'catalog:'
+        version: 7.0.2
+      vitest:
+        specifier: 'catalog:'
+        version: 4.1.12(@opentelemetry/api@1.9.1)(@types/node@20.19.43)(@vitest/coverage-v8@4.1.12)(vite@8.3.8(@types/node@20.19.43)(jiti@2.7.0)(yaml@2.9.1))
+
   packages/compaction:
     dependencies:
       '@holdfast/btree':
@@ -796,6 +830,9 @@ importers:
       '@holdfast/btree':
         specifier: workspace:*
         version: link:../btree
+      '@holdfast/collection':
+        specifier: workspace:*
+        version: link:../collection
       '@holdfast/compaction':
         specifier: workspace:*
         version: link:../compaction
@@ -950,9 +987,15 @@ importers:
       unstorage:
         specifier: 'catalog:'
         version: 1.17.6
+      valibot:
+        specifier: 'catalog:'
+        version: 1.6.0(typescript@7.0.2)
       vitest:
         specifier: 'catalog:'
         version: 4.1.12(@opentelemetry/api@1.9.1)(@types/node@20.19.43)(@vitest/coverage-v8@4.1.12)(vite@8.3.8(@types/node@20.19.43)(jiti@2.7.0)(yaml@2.9.1))
+      zod:
+        specifier: 'catalog:'
+        version: 4.6.7
 
   packages/dataset-endpoints:
     dependencies:
@@ -6953,6 +6996,14 @@ packages:
     resolution: {integrity: sha512-+NYs2QeMWy+GWFOEm9xnn6HCDp0l7QBD7ml8zLUmJ+93Q5NF0NocErnwkTkXVFNiX3/fpC6afS8Dhb/gz7R7eg==}
     hasBin: true
 
+  valibot@1.6.0:
+    resolution: {integrity: sha512-r8Cpu38zehdfONp8KbtWDDAFR3S3sklmSm0hAn61yC5WUKJvMr4LTds+c3kQqkjw4bKliHlo29doqZk0mbiTXQ==}
+    peerDependencies:
+      typescript: '>=5'
+    peerDependenciesMeta:
+      typescript:
+        optional: true
+
   validate-npm-package-name@5.0.1:
     resolution: {integrity: sha512-OljLrQ9SQdOUqTaQxqL5dEfZWrXExyyWsozYlAWFawPVNuD83igl7uJD2RTkNMbniIYgt8l81eCJGIdQF7avLQ==}
     engines: {node: ^14.17.0 || ^16.13.0 || >=18.0.0}
@@ -11770,6 +11821,10 @@ snapshots:
   utils-merge@1.0.1: {}
 
   uuid@8.3.2: {}
+
+  valibot@1.6.0(typescript@7.0.2):
+    optionalDependencies:
+      typescript: 7.0.2
 
   validate-npm-package-name@5.0.1: {}
 

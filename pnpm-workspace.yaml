@@ -83,8 +83,10 @@ catalog:
   # Typescript 7 has no interface for programs yet.
   typescript-api: npm:typescript@6.0.3
   unstorage: 1.17.6
+  valibot: 1.6.0
   # Later versions need Node.js 22.
   verdaccio: 6.8.0
   vitest: 4.1.12
   ws: 8.23.0
   yaml: 2.9.1
+  zod: 4.6.7

@@ -25,6 +25,8 @@ export {
   type ErrorCode,
   type FailedJob,
   type CleanJobsOptions,
+  type Collection,
+  type CollectionOptions,
   type ContinuousBackupOptions,
   type FailedJobsOptions,
   isHoldfastError,
@@ -256,6 +258,30 @@ export type {
   RemoteVolume,
   ServeClientsOptions,
 } from "@holdfast/remote";
+export type {
+  CollectionCheck,
+  CollectionIndex,
+  CollectionProgress,
+  CollectionWorkOptions,
+  CursorOptions,
+  IndexDeclaration,
+  IndexDeclarations,
+  IndexInfo,
+  IndexProblem,
+  IndexRange,
+  IndexValue,
+  KeyedRecord,
+  PutRecordOptions,
+  RecordChange,
+  RecordLifetime,
+  RecordPage,
+  RecordRange,
+  RecordReader,
+  Records,
+  RecordSchema,
+  RecordWriter,
+  UpdateRecordOptions,
+} from "@holdfast/collection";
 export * from "@holdfast/database/error-classes";
 export type { Durability } from "@holdfast/item-store";
 export type {

@@ -1,4 +1,5 @@
 /* The handle that `open` returns: the dataset "main", and the calls on the whole location. */
+import type { IndexDeclarations } from "@holdfast/collection";
 import { unlessCode } from "@holdfast/platform-node/internal";
 import type { DatabaseStatus, Volume } from "@holdfast/volume-node";
 import { flushBackup } from "@holdfast/volume-node/internal";
@@ -9,6 +10,7 @@ import type { QueueOptions } from "./queue/options.ts";
 import { openQueue, type Queue } from "./queue/queue.ts";
 import { saveBackup, type SavedBackup, type SaveOptions } from "./backup.ts";
 import { CallReporter, reportCalls } from "./calls/call-reporter.ts";
+import type { Collection, CollectionOptions } from "./collection/types.ts";
 import type { DatabaseLock, Lead } from "./database-lock.ts";
 import { destroyWithLedger } from "./destroy-dataset.ts";
 import { flush } from "./flush.ts";
@@ -40,6 +42,7 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
     reportCalls<Database>(this.prototype, (db) => new CallReporter(db.#scope.shared, {}), {
       other: [
         "dataset",
+        "collection",
         "queue",
         "datasets",
         "destroyDataset",
@@ -75,6 +78,24 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
     if (own.encoding === undefined) this.#checks?.defaultEncoding(Database.prototype);
     const parts = await openItems(this.#scope, name, { durability: this.durability, ...own });
     return new Items(name, parts, new CallReporter(this.#scope.shared, { collection: name }));
+  }
+
+  /**
+   * Opens a collection of records, and creates it if it does not exist. Resolves when the declared indexes are built.
+   *
+   * @throws {@link NotUniqueError} or {@link NotIndexableError} if a stored record does not fit a new index. No index is added then.
+   */
+  collection<
+    Value = Record<string, unknown>,
+    const Indexes extends IndexDeclarations<Value> = IndexDeclarations<Value>,
+    Input = Value,
+  >(
+    name: string,
+    options?: CollectionOptions<Value, Indexes, Input>,
+  ): Promise<Collection<Value, Indexes, Input>>;
+  async collection(name: string, options?: CollectionOptions): Promise<unknown> {
+    const { openCollection } = await import("./collection/open-collection.ts");
+    return await openCollection({ scope: this.#scope, durability: this.durability }, name, options);
   }
 
   /** Opens a job queue, and creates it if it does not exist. */

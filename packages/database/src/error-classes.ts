@@ -2,6 +2,12 @@
 export { ExtentError, FreeSpaceCorruptError, GrantExhaustedError } from "@holdfast/alloc-extent";
 export { TreeCorruptError } from "@holdfast/btree";
 export {
+  IndexError,
+  InvalidRecordError,
+  NotIndexableError,
+  NotUniqueError,
+} from "@holdfast/collection/errors";
+export {
   CompactionJobError,
   CompactionRefusedError,
   CompactionSpaceError,

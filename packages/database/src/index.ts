@@ -1,5 +1,6 @@
 export type { ItemChange } from "./arguments.ts";
 export type { SavedBackup, SaveOptions } from "./backup.ts";
+export type { Collection, CollectionOptions } from "./collection/types.ts";
 export type { DatabaseLock, Lead } from "./database-lock.ts";
 export type { Database, DatabaseListener } from "./database.ts";
 export { type ErrorCode, isHoldfastError } from "./error-code.ts";

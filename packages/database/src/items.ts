@@ -74,7 +74,8 @@ export interface KeyWatchOptions extends ReplacingOptions, SignalOptions {
   readonly from?: string | undefined;
 }
 
-const WATCH_OPTIONS: OptionChecks<KeyWatchOptions> = {
+/** The checks of {@link KeyWatchOptions}. */
+export const WATCH_OPTIONS: OptionChecks<KeyWatchOptions> = {
   prefix: checkText,
   from: checkText,
   replaces: checkReplaces,
@@ -252,7 +253,7 @@ export class Items<T = unknown> {
 
   /** For adapters: reads and writes one key in one step, in the order of the calls. `update` may run several times. @internal */
   update<R>(key: string, update: (item: Transaction<T>) => Promise<R>, updating: Updating = {}): Promise<R> {
-    return this.#writes.update(key, update, updating);
+    return this.#writes.update([key], update, updating);
   }
 
   /**

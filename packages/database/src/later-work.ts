@@ -20,6 +20,11 @@ export class LaterWork {
     return begun;
   }
 
+  /** Adds a write that orders itself. Its error fails the transaction. */
+  addBegun(write: Promise<unknown>): void {
+    this.#endings.push(async () => void (await write));
+  }
+
   /** @throws TypeError once the transaction has ended. */
   checkOpen(): void {
     if (this.#isOver)

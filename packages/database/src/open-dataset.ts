@@ -4,7 +4,10 @@
  */
 import { cancellable } from "@holdfast/environment/internal";
 import {
+  COLLECTION_PROPERTIES,
   type Dataset,
+  type DatasetProperties,
+  isCollection,
   datasetBeside,
   type DatasetIdentity,
   identityOf,
@@ -50,14 +53,35 @@ export async function openItems<T>(
   });
 }
 
+/** Opens the dataset of a collection. @throws TypeError for a plain dataset. */
+export async function openCollectionParts(
+  scope: Scope,
+  name: string,
+  options: Omit<ItemsOptions, "encoding">,
+): Promise<DatasetParts> {
+  const { create = true, signal } = options;
+  const properties = { user: COLLECTION_PROPERTIES };
+  const parts = await openParts(scope, name, { ...options, create: create && !scope.isReadOnly, properties });
+  if (isCollection(await parts.dataset.repeat((dataset) => dataset.info({ signal }), signal, scope)))
+    return parts;
+  throw new TypeError(
+    `"${name}" is a plain dataset: give the collection another name, and copy the items to it`,
+  );
+}
+
 async function openParts(
   scope: Scope,
   name: string,
-  { create = true, durability = "strict", signal }: Omit<ItemsOptions, "encoding">,
+  {
+    create = true,
+    durability = "strict",
+    signal,
+    properties = {},
+  }: Omit<ItemsOptions, "encoding"> & { readonly properties?: DatasetProperties },
 ): Promise<DatasetParts> {
   const { shared } = scope;
   const find = async (volume: Volume): Promise<DatasetIdentity> =>
-    identityOf(await (create ? openOrCreate(volume, name) : volume.dataset(name)));
+    identityOf(await (create ? openOrCreate(volume, name, properties) : volume.dataset(name)));
   const identity = await scope.call(() =>
     cancellable(shared.change(shared.lasting, find, signal), signal, "opening the dataset"),
   );
@@ -69,9 +93,12 @@ async function openParts(
   return { scope, dataset, identity, durability, line: new CallLine(shared.line, identity.id) };
 }
 
-async function openOrCreate(volume: Volume, name: string): Promise<Dataset> {
+async function openOrCreate(volume: Volume, name: string, properties: DatasetProperties): Promise<Dataset> {
   const found = await unlessCode(volume.dataset(name), "ERR_HOLDFAST_DATASET_UNKNOWN");
   if (found !== undefined) return found;
-  const made = await unlessCode(volume.createDataset(name, { parents: true }), "ERR_HOLDFAST_DATASET_EXISTS");
+  const made = await unlessCode(
+    volume.createDataset(name, { parents: true, properties }),
+    "ERR_HOLDFAST_DATASET_EXISTS",
+  );
   return made ?? (await volume.dataset(name));
 }

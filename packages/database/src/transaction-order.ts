@@ -26,6 +26,17 @@ export class TransactionOrder {
     this.trace = new BodyTrace(line.bodies);
   }
 
+  /** Makes an attempt wait for all writes in `line` that were called before the transaction. */
+  afterWrites(line: CallLine, run: VolumeTransaction): void {
+    const { stamp, outer } = this.trace;
+    const earlier = line.places.before(stamp, {
+      extent: line.extentOf({}),
+      origin: outer?.origin,
+      kind: READING,
+    });
+    if (earlier !== undefined) run.waitFor?.(earlier);
+  }
+
   /** Wraps the calls of one attempt, so that each is checked for mistakes, and waits for conflicting calls made before the transaction. */
   keep<T>(calls: Transaction<T>, { line, checks }: ItemsParts<T>, run: VolumeTransaction): Transaction<T> {
     const { trace } = this;

@@ -41,7 +41,7 @@ export interface Transaction<T = unknown> {
   delete(key: string, options?: SignalOptions): void;
   increment(key: string, by?: number, options?: CountOptions): Promise<number>;
   deleteRange(options: KeyRangeOptions): Promise<number>;
-  /** Returns a view of this transaction for another dataset or a queue of the same database. */
+  /** Returns a view of this transaction for another dataset, a collection or a queue of the same database. */
   in<Calls>(other: Joinable<Calls>): Calls;
   /** Calls `run` as a part of this transaction. If `run` throws after a write, the whole transaction fails, even if the error is caught. */
   transaction<R>(run: (transaction: Transaction<T>) => R | Promise<R>, options?: SignalOptions): Promise<R>;
@@ -112,5 +112,7 @@ export interface Joinable<Calls> {
 export interface Joining {
   /** @throws TypeError, which shows `handle`, for a dataset of another location. */
   in<T>(parts: ItemsParts<T>, handle: object): Transaction<T>;
+  /** Makes the run wait for all writes to a dataset that were called before the transaction, whatever their keys. @internal */
+  afterWrites(parts: DatasetParts): void;
   readonly later: LaterWork;
 }

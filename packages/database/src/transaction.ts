@@ -263,6 +263,7 @@ class Run {
     if (!(JOIN in Object(other))) throw wrongType("dataset", OF_SAME_LOCATION, other);
     return other[JOIN]({
       in: (parts, handle) => this.in(this.#checked(parts, handle), joined),
+      afterWrites: ({ line }) => this.#options.order?.afterWrites(line, this.#options.inner),
       later: this.later,
     });
   }

@@ -132,6 +132,7 @@ export class Writes<T> {
   readonly #counted: WriteLanes<Step> | undefined;
   readonly #itemBytes: number;
   readonly #obstacle: () => string | undefined;
+  #quick: WriteLanes<Step> | undefined;
 
   constructor(parts: ItemsParts<T>) {
     const { scope, dataset, limit } = parts;
@@ -191,7 +192,7 @@ export class Writes<T> {
 
   increment(key: string, by: number = 1, { signal, ...life }: PutOptions = {}): Promise<number> {
     if (this.#forced !== undefined)
-      return this.update(key, (items) => items.increment(key, by, lifeOf(life)), {
+      return this.update([key], (items) => items.increment(key, by, lifeOf(life)), {
         isCounting: true,
         signal,
       });
@@ -207,7 +208,7 @@ export class Writes<T> {
       const ended = { expiresMs: 0, expiresAtMs: life.expiresAtMs, ephemeral: false };
       return { value, ...((await items.lifetime(key)) ?? ended) };
     };
-    return this.update(key, count, { isCounting: true, signal });
+    return this.update([key], count, { isCounting: true, signal });
   }
 
   /** A row holds the value and the lifetime together, so the stored bytes are written again. */
@@ -220,16 +221,17 @@ export class Writes<T> {
     });
   }
 
-  /** Reads and writes one key in one step. `update` may run several times, and touches no other key. */
+  /** Reads and writes in one step, in the order of the calls on `keys`. `update` may run several times. */
   update<R>(
-    key: string,
+    keys: readonly string[],
     update: (items: Transaction<T>) => R | Promise<R>,
-    { sizeBytes = 0, isDeletion = false, isCounting = false, signal }: Updating,
+    { sizeBytes = 0, isDeletion = false, isCounting = false, isQuick = false, signal }: Updating,
   ): Promise<R> {
     const step = this.#stepOf(this.#itemBytes + sizeBytes, isDeletion, (within) =>
       update(within(this.#parts)),
     );
-    return this.#enter([key], this.#forced ?? this.#shared.transactions, { ...step, isCounting }, signal);
+    const lanes = isQuick ? (this.#quick ??= new WriteLanes(TRANSACTIONS, "one")) : this.#shared.transactions;
+    return this.#enter(keys, this.#forced ?? lanes, { ...step, isCounting }, signal);
   }
 
   /**
@@ -387,6 +389,8 @@ export interface Updating {
   readonly isDeletion?: boolean;
   /** True if the update only changes a counter. A watch then sees only the last of the updates that share a commit. */
   readonly isCounting?: boolean;
+  /** True if the update waits for no code of the program. All such updates of a handle share commits, whatever their keys. */
+  readonly isQuick?: boolean;
   readonly signal?: AbortSignal | undefined;
 }
 

@@ -87,8 +87,7 @@ export class CallChecks {
 
   /** @param encoding - As the program has given it. */
   constructor(scope: CheckedScope, datasetId: bigint, encoding?: ValueEncoding<unknown>) {
-    const common = ofLocations.get(scope.shared) ?? { bodies: new WatchedBodies(), encoded: new Set() };
-    ofLocations.set(scope.shared, common);
+    const common = commonOf(scope.shared);
     this.bodies = common.bodies;
     this.#encoded = common.encoded;
     this.#scope = scope;
@@ -138,6 +137,17 @@ export class CallChecks {
     if (this.#scope.isStrict) throw refusalOf(mistake, call);
     warnOf(mistake, methods, call);
   }
+}
+
+/** The bodies of a location's transactions. */
+export function bodiesOf(location: object): WatchedBodies {
+  return commonOf(location).bodies;
+}
+
+function commonOf(location: object): Common {
+  const common = ofLocations.get(location) ?? { bodies: new WatchedBodies(), encoded: new Set() };
+  ofLocations.set(location, common);
+  return common;
 }
 
 function bypassBy(call: CheckedCall): Mistake {

@@ -5,12 +5,15 @@
  * happens to start, whose calls are not the body's. Promise hooks slow the whole thread, so they are installed only while one of the first
  * runs of a body lasts. A body is known by its source text, because each request makes a new closure of it.
  */
+import { types } from "node:util";
 
 /** One run of a body. */
 export interface WatchedRun {
   readonly bodies: WatchedBodies;
   /** The run in which this one was started, perhaps on another database. */
   readonly outer: WatchedRun | undefined;
+  /** True if a write waits for this run while it keeps its place in the call order. */
+  readonly isConfined?: boolean;
   isOver: boolean;
   /** The first call that a strict handle has refused. It fails the transaction, also if the body has not awaited it. */
   refusal?: TypeError;
@@ -51,25 +54,43 @@ export class WatchedBodies {
     return this.#watch(source, () => body(argument));
   }
 
+  /** Calls code that a write waits for. It is never trusted, because one of its calls could wait for that write forever. */
+  confine<R>(work: () => R | Promise<R>): R | Promise<R> {
+    const run: WatchedRun = { bodies: this, outer: undefined, isConfined: true, isOver: false };
+    const accept = (result: R): R => {
+      if (run.refusal !== undefined) throw run.refusal;
+      return result;
+    };
+    let isPending = false;
+    begin();
+    try {
+      const result = within(run, work);
+      if (!types.isPromise(result)) return accept(result);
+      isPending = true;
+      return result.then(accept).finally(() => end(run));
+    } finally {
+      if (!isPending) end(run);
+    }
+  }
+
   async #watch<R>(source: string, body: () => R | Promise<R>): Promise<R> {
     const run: WatchedRun = {
       bodies: this,
       outer: current?.isOver === false ? current : undefined,
       isOver: false,
     };
-    if ((runningCount += 1) === 1 && HAS_HOOKS) removeHooks = installHooks();
+    begin();
     try {
       const result = await within(run, body);
       if (run.refusal !== undefined) throw run.refusal;
       return result;
     } finally {
-      run.isOver = true;
       // A body that was refused must not succeed by being repeated.
       this.#runsLeft.set(
         source,
         run.refusal === undefined ? (this.#runsLeft.get(source) ?? 0) - 1 : Infinity,
       );
-      if ((runningCount -= 1) === 0) removeHooks?.();
+      end(run);
     }
   }
 }
@@ -77,6 +98,15 @@ export class WatchedBodies {
 /** Calls code that has a life of its own, such as a job's handler or a listener, whichever body has set it off. */
 export function outsideBodies<R>(work: () => R): R {
   return within(undefined, work);
+}
+
+function begin(): void {
+  if ((runningCount += 1) === 1 && HAS_HOOKS) removeHooks = installHooks();
+}
+
+function end(run: WatchedRun): void {
+  run.isOver = true;
+  if ((runningCount -= 1) === 0) removeHooks?.();
 }
 
 function within<R>(run: WatchedRun | undefined, work: () => R): R {

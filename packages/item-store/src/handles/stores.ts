@@ -13,6 +13,7 @@ import type { StoreManifestView } from "../ports/store-ports.ts";
 import type { Wakes } from "../routing/wakes.ts";
 import type { Scan, ScanOptions } from "../scans/scan.ts";
 import type { ScanAttempt, ShortScan } from "../scans/short-scan.ts";
+import type { MomentReader } from "../transactions/moment-reader.ts";
 import type { LivingTransaction } from "../transactions/transaction.ts";
 import type { ScanItem } from "../types/items.ts";
 import type { Operation } from "../types/operation.ts";
@@ -57,6 +58,8 @@ export interface LiveStore extends StoreCalls {
   tryAtOneMoment<T>(reads: () => T): T | undefined;
   scanLiving(scan: Omit<Scan, "isLiving">): AsyncGenerator<readonly ScanItem[]>;
   tryScanLiving(scan: ShortScan): ScanAttempt;
+  /** @internal */
+  takeMoment(range: KeyRange, signal: AbortSignal | undefined): Promise<MomentReader>;
   spare(manifest: { readonly view: StoreManifestView }, range: KeyRange): Promise<Cancel>;
 
   copyOf(operations: readonly Operation[]): readonly Operation[];

@@ -44,6 +44,7 @@ import { type Scan, type ScanOptions, scanPages, stepwisePages } from "../scans/
 import { type ScanAttempt, type ShortScan, tryShortScan } from "../scans/short-scan.ts";
 import type { ProcedureCall } from "../ports/served-messages.ts";
 import { acquireAll, checkedSizeBytes, submit, want } from "../writing/submit.ts";
+import { type MomentReader, takeMomentReader } from "../transactions/moment-reader.ts";
 import { runTransaction } from "../transactions/run-transaction.ts";
 import type { LivingTransaction, TransactionSources } from "../transactions/transaction.ts";
 import { LogReader } from "../watch/log-reader.ts";
@@ -395,6 +396,12 @@ export class ItemStore implements LiveStore {
       signal,
     );
     return await this.#parts.meter.time("transaction", beganMs, running);
+  }
+
+  /** Captures one moment of a range, for any number of reads. @internal */
+  async takeMoment(range: KeyRange, signal: AbortSignal | undefined): Promise<MomentReader> {
+    if (this.#isOver) await this.#refuse();
+    return await takeMomentReader(this.#sourcesWith(signal, "the scan"), range, signal);
   }
 
   /** Asks the server to reuse the segments that another reader's `manifest` lists in `range` last, until cancelled or `manifest` is collected. */

@@ -5,17 +5,17 @@
 import type { Watcher, WatchEvent } from "../types/watch.ts";
 
 /** Decodes the changes of another watcher. */
-export class DecodedWatcher<Event> implements Watcher<Event> {
+export class DecodedWatcher<Event, Key = Uint8Array> implements Watcher<Event> {
   readonly ready: Promise<string>;
-  readonly #inner: Watcher;
-  readonly #decode: (event: WatchEvent) => Event;
+  readonly #inner: Watcher<WatchEvent<Key>>;
+  readonly #decode: (event: WatchEvent<Key>) => Event;
   /**
    * The position of a change that could not be decoded. It overrides that of the inner watcher, which is already at the
    * end of the page.
    */
   #stoppedAt: string | undefined;
 
-  constructor(inner: Watcher, decode: (event: WatchEvent) => Event) {
+  constructor(inner: Watcher<WatchEvent<Key>>, decode: (event: WatchEvent<Key>) => Event) {
     this.ready = inner.ready;
     this.#inner = inner;
     this.#decode = decode;

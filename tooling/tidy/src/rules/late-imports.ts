@@ -13,6 +13,8 @@ const EXCEPTIONS: ReadonlySet<string> = new Set([
   "packages/origins/src/s3/sdk.ts",
   // It imports during `open`, and the installed package has that code in memory.
   "packages/database/src/backup-option.ts",
+  // The same holds for the code of collections.
+  "packages/database/src/database.ts",
   // Only the command reads text in other encodings.
   "packages/records/src/source-text.ts",
   // It imports at its start, by a call because of a circle.

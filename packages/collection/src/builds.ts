@@ -1,0 +1,149 @@
+/*
+ * The life of an index: writers keep it, then a pass fills it, and only then queries read it.
+ *
+ * The indexes that one call adds form one *build*. They become ready together, or are removed together if a record does not fit.
+ */
+import type { SignalOptions } from "@holdfast/environment";
+import {
+  checkDeclared,
+  type Declared,
+  type Index,
+  infosOf,
+  named,
+  readIndexes,
+  writeIndexes,
+} from "./definitions.ts";
+import { IndexWriter } from "./entries.ts";
+import { NotIndexableError, NotUniqueError } from "./errors.ts";
+import { BUILDS, GARBAGE, newId } from "./layout.ts";
+import { INDEXES_MAX } from "./options.ts";
+import { runPass, type Step } from "./pass.ts";
+import type { Store, Writes } from "./ports.ts";
+import { sweep } from "./sweep.ts";
+import type { CollectionWorkOptions } from "./types.ts";
+
+/** Resolves when all declared indexes are ready. It never drops or redefines one, because two releases of a program would undo each other. */
+export async function declareIndexes(
+  store: Store,
+  declared: readonly Declared[],
+  options: CollectionWorkOptions,
+): Promise<void> {
+  const { signal } = options;
+  const addMissing = async (items: Writes): Promise<readonly Index[]> => {
+    const indexes = await readIndexes(items);
+    for (const index of indexes) checkDeclared(store, index, declared);
+    return await beginBuild(
+      items,
+      declared.filter(({ name }) => named(indexes, name) === undefined),
+    );
+  };
+  for (;;) {
+    const indexes = await store.transact(addMissing, { signal });
+    const [build] = declared.flatMap(({ name }) => named(indexes, name)?.build ?? []);
+    if (build === undefined) return await sweep(store, { signal });
+    await runBuild(store, build, options).catch((error: unknown) => {
+      // The build may be that of a process which has declared more. This one then begins its own.
+      if (!isMisfit(error) || named(declared, error.facts.index) !== undefined) throw error;
+    });
+  }
+}
+
+/** Builds a successor for each index, which answers queries until it is replaced. */
+export async function rebuildIndexes(store: Store, options: CollectionWorkOptions): Promise<void> {
+  const { signal } = options;
+  // A build that began earlier may have suffered the same damage, so it is finished first, and then replaced too.
+  const old = new Set((await store.read(readIndexes, { signal })).map(({ id }) => id));
+  const nextBuild = async (items: Writes): Promise<string | undefined> => {
+    items.put(GARBAGE, JSON.stringify(newId()));
+    const indexes = await readIndexes(items);
+    return (
+      firstBuildOf(indexes) ??
+      firstBuildOf(
+        await beginBuild(
+          items,
+          indexes.filter(({ id }) => old.has(id)),
+        ),
+      )
+    );
+  };
+  for (;;) {
+    const build = await store.transact(nextBuild, { signal });
+    if (build === undefined) return await sweep(store, { signal });
+    await runBuild(store, build, options);
+  }
+}
+
+/** Removes the chosen indexes with their entries. False if there were none. */
+export async function dropIndexes(
+  store: Store,
+  isChosen: (index: Index) => boolean,
+  options: SignalOptions,
+): Promise<boolean> {
+  const hasDropped = await store.transact(async (items) => {
+    const indexes = await readIndexes(items);
+    const kept = indexes.filter((index) => !isChosen(index));
+    if (kept.length === indexes.length) return false;
+    for (const { build } of indexes)
+      if (build !== undefined && !kept.some((index) => index.build === build)) items.delete(BUILDS + build);
+    await writeIndexes(items, kept);
+    return true;
+  }, options);
+  await sweep(store, options);
+  return hasDropped;
+}
+
+/** Resolves with all indexes. */
+async function beginBuild(items: Writes, added: readonly Declared[]): Promise<readonly Index[]> {
+  const build = newId();
+  const indexes = [
+    ...(await readIndexes(items)),
+    ...added.map((index) => ({ ...index, id: newId(), build })),
+  ];
+  if (infosOf(indexes).length > INDEXES_MAX)
+    throw new RangeError(
+      `a collection can have at most ${INDEXES_MAX} indexes: remove unused ones with dropIndex()`,
+    );
+  if (added.length > 0) await writeIndexes(items, indexes);
+  return indexes;
+}
+
+async function runBuild(
+  store: Store,
+  build: string,
+  { onProgress, signal }: CollectionWorkOptions,
+): Promise<void> {
+  const isOwn = (index: Index): boolean => index.build === build;
+  let names: readonly string[] = [];
+  const stepIn = async (items: Writes): Promise<Step | undefined> => {
+    const indexes = await readIndexes(items);
+    const own = indexes.filter(isOwn);
+    if (own.length === 0) return undefined;
+    names = own.map(({ name }) => name);
+    const writers = own.map((index) => new IndexWriter(store, items, index));
+    return {
+      async visit(record) {
+        for (const writer of writers) await writer.add(record);
+      },
+      async finish() {
+        const others = indexes.filter(({ name }) => named(own, name) === undefined);
+        await writeIndexes(items, [...others, ...own.map((index) => ({ ...index, build: undefined }))]);
+        items.delete(BUILDS + build);
+      },
+    };
+  };
+  const report = (doneCount: number): void => onProgress?.({ task: "build", names, doneCount });
+  try {
+    await runPass(store, { positionKey: BUILDS + build, stepIn, report, signal });
+  } catch (error) {
+    if (isMisfit(error)) await dropIndexes(store, isOwn, { signal });
+    throw error;
+  }
+}
+
+function firstBuildOf(indexes: readonly Index[]): string | undefined {
+  return indexes.find(({ build }) => build !== undefined)?.build;
+}
+
+function isMisfit(error: unknown): error is NotUniqueError | NotIndexableError {
+  return error instanceof NotUniqueError || error instanceof NotIndexableError;
+}

@@ -1,0 +1,80 @@
+/* Compares the indexes with the records, in both directions. Each small step reads one moment, so writers may go on. */
+import type { SignalOptions } from "@holdfast/environment";
+import { type Index, readIndexes } from "./definitions.ts";
+import { entryOf, readOwner } from "./entries.ts";
+import { decodeRecord, ENTRIES, GARBAGE, ownerOf, recordKeyOf, RECORDS } from "./layout.ts";
+import type { Item, Reads, Store, Subject } from "./ports.ts";
+import type { CollectionCheck, IndexProblem } from "./types.ts";
+import { readRecord } from "./upkeep.ts";
+
+const STEP_COUNT = 100;
+const PROBLEMS_MAX = 100;
+
+interface View {
+  readonly subject: Subject;
+  readonly items: Reads;
+  readonly indexes: readonly Index[];
+}
+
+type Examiner = (view: View, item: Item) => Promise<readonly IndexProblem[]>;
+
+export async function checkIndexes(
+  store: Omit<Store, "transact">,
+  options: SignalOptions,
+): Promise<CollectionCheck> {
+  const problems: IndexProblem[] = [];
+  let problemsCount = 0;
+  const examineAll = async (prefix: string, examine: Examiner): Promise<number> => {
+    for (let [count, position] = [0, prefix]; ;) {
+      const after = position;
+      const step = await store.read(async (items) => {
+        const view = { subject: store, items, indexes: await readIndexes(items) };
+        const examined: { key: string; found: readonly IndexProblem[] }[] = [];
+        for await (const item of items.scan({ prefix, after, limit: STEP_COUNT })) {
+          const found = await examine(view, item);
+          // A record and its entries may have expired between two reads.
+          examined.push({
+            key: item.key,
+            found: (item.expiresAtMs ?? Infinity) > store.wallMs() ? found : [],
+          });
+        }
+        return examined;
+      }, options);
+      for (const { key, found } of step) {
+        [count, position] = [count + 1, key];
+        problemsCount += found.length;
+        problems.push(...found.slice(0, PROBLEMS_MAX - problems.length));
+      }
+      if (step.length < STEP_COUNT) return count;
+    }
+  };
+  const recordsCount = await examineAll(RECORDS, examineRecord);
+  const entriesCount = await examineAll(ENTRIES, examineEntry);
+  return { recordsCount, entriesCount, problemsCount, problems };
+}
+
+async function examineRecord({ subject, items, indexes }: View, item: Item): ReturnType<Examiner> {
+  const key = recordKeyOf(item.key);
+  const record = { key, value: decodeRecord(subject, key, item.value) };
+  const problems: IndexProblem[] = [];
+  for (const index of indexes) {
+    const entry = index.build === undefined ? entryOf(index, record) : undefined;
+    if (entry === undefined) continue;
+    if (typeof entry !== "string") problems.push({ index: index.name, key, kind: "invalid" });
+    else if ((await readOwner(items, entry)) !== key)
+      problems.push({ index: index.name, key, kind: "missing" });
+  }
+  return problems;
+}
+
+async function examineEntry({ subject, items, indexes }: View, item: Item): ReturnType<Examiner> {
+  const key = ownerOf(item.value);
+  const index = indexes.find(({ id }) => item.key.startsWith(ENTRIES + id));
+  // Unless the index was dropped and awaits its sweep, its definition is lost.
+  if (index === undefined)
+    return (await items.get(GARBAGE)) === undefined ? [{ index: "", key, kind: "stray" }] : [];
+  const record = await readRecord(subject, items, key);
+  const isRight =
+    record !== undefined && entryOf(index, record) === item.key && record.expiresAtMs === item.expiresAtMs;
+  return isRight ? [] : [{ index: index.name, key, kind: "stray" }];
+}

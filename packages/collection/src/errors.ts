@@ -1,0 +1,59 @@
+/* The errors of collections. Messages name keys and fields but no values, because indexed values are often personal. */
+import { described, HoldfastError, visible } from "@holdfast/environment/internal";
+import type { SchemaIssue } from "./types.ts";
+
+type RecordFacts = Readonly<Record<"collection" | "key" | "field", string>>;
+type DuplicateFacts = RecordFacts & Readonly<Record<"index" | "otherKey", string>>;
+type IndexFacts = Readonly<Record<"collection" | "index", string>>;
+
+/** Two records would have the same values in a unique index. Nothing was written. */
+export class NotUniqueError extends HoldfastError<"ERR_HOLDFAST_NOT_UNIQUE", DuplicateFacts> {
+  static override readonly name: string = "NotUniqueError";
+
+  constructor(facts: DuplicateFacts) {
+    const { index, field, otherKey } = facts;
+    const message = `${recordOf(facts)} has the same ${field} as ${described(otherKey)}, but the index "${index}" is unique`;
+    super("ERR_HOLDFAST_NOT_UNIQUE", "conflict", visible(message), facts);
+  }
+}
+
+/** The schema has refused a record. Nothing was written. */
+export class InvalidRecordError extends HoldfastError<"ERR_HOLDFAST_RECORD_INVALID", RecordFacts> {
+  static override readonly name: string = "InvalidRecordError";
+
+  /** All complaints of the schema. The message and `facts.field` tell the first one. */
+  readonly issues: readonly SchemaIssue[];
+
+  constructor(facts: RecordFacts, issues: readonly SchemaIssue[]) {
+    const place = facts.field === "" ? "" : ` at ${facts.field}`;
+    const message = `${recordOf(facts)} is invalid${place}: ${issues[0]?.message ?? "the schema gives no reason"}`;
+    super("ERR_HOLDFAST_RECORD_INVALID", "usage", visible(message), facts);
+    this.issues = issues;
+  }
+}
+
+/** A field holds a value that its index cannot. Nothing was written. */
+export class NotIndexableError extends HoldfastError<"ERR_HOLDFAST_NOT_INDEXABLE", RecordFacts & IndexFacts> {
+  static override readonly name: string = "NotIndexableError";
+
+  constructor(facts: RecordFacts & IndexFacts, reason: string) {
+    const message = `${recordOf(facts)} does not fit the index "${facts.index}": ${facts.field} ${reason}`;
+    super("ERR_HOLDFAST_NOT_INDEXABLE", "usage", visible(message), facts);
+  }
+}
+
+type IndexCode = `ERR_HOLDFAST_INDEX_${"UNKNOWN" | "DIFFERS" | "DAMAGED"}`;
+
+/** An index is not there, is not the declared one, or does not agree with the records. */
+export class IndexError extends HoldfastError<IndexCode, IndexFacts> {
+  static override readonly name: string = "IndexError";
+
+  constructor(code: IndexCode, facts: IndexFacts, reason: string) {
+    const message = `the index ${described(facts.index)} of "${facts.collection}" ${reason}`;
+    super(code, code === "ERR_HOLDFAST_INDEX_DAMAGED" ? "corruption" : "usage", visible(message), facts);
+  }
+}
+
+function recordOf({ collection, key }: RecordFacts): string {
+  return `the record ${described(key)} of "${collection}"`;
+}

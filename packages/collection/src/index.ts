@@ -1,0 +1,25 @@
+export type { CollectionIndex } from "./index-reader.ts";
+export type { RecordReader } from "./record-reader.ts";
+export type { RecordWriter } from "./record-writer.ts";
+export type { Records } from "./records.ts";
+export type {
+  CollectionCheck,
+  CollectionProgress,
+  CollectionWorkOptions,
+  CursorOptions,
+  IndexDeclaration,
+  IndexDeclarations,
+  IndexInfo,
+  IndexProblem,
+  IndexRange,
+  IndexValue,
+  KeyedRecord,
+  KnownIndexes,
+  PutRecordOptions,
+  RecordChange,
+  RecordLifetime,
+  RecordPage,
+  RecordRange,
+  RecordSchema,
+  UpdateRecordOptions,
+} from "./types.ts";

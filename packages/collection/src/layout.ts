@@ -1,0 +1,71 @@
+/*
+ * The items of a collection's dataset (docs/formats/collections.md).
+ *
+ *   KEY                   VALUE
+ *   b BUILD               how far a build has come
+ *   d                     the definitions of the indexes
+ *   g                     present while dropped indexes may still have entries
+ *   i INDEX VALUES : KEY  the key of the record. A unique index leaves out KEY, so duplicates meet in one item
+ *   m NAME                how far a migration has come
+ *   r KEY                 the record
+ */
+import { Buffer } from "node:buffer";
+import { randomBytes } from "node:crypto";
+import { checkText } from "@holdfast/environment/internal";
+import { DecodingError, KeyTooLongError, parseJson, USER_KEY_BYTES_MAX } from "@holdfast/item-store/internal";
+import type { Reads, Subject } from "./ports.ts";
+
+export const BUILDS = "b";
+export const DEFINITIONS = "d";
+export const GARBAGE = "g";
+export const ENTRIES = "i";
+export const MIGRATIONS = "m";
+export const RECORDS = "r";
+
+/** Follows the values in the key of an entry. */
+export const VALUES_END = ":";
+
+/** Sorts above all that can follow an id or a value in the key of an entry. */
+export const ABOVE = "~";
+
+export const ID_LENGTH = 6;
+
+/** An id for an index or a build. A counter would repeat its numbers after a rollback or a repair. */
+export function newId(): string {
+  return randomBytes(ID_LENGTH).toString("base64url").slice(0, ID_LENGTH);
+}
+
+/** The key of a record's item. @throws {@link KeyTooLongError} */
+export function itemKeyOf(key: string, name: string = "key"): string {
+  checkText(name, key);
+  const lengthBytes = Buffer.byteLength(key);
+  if (lengthBytes === 0 || lengthBytes >= USER_KEY_BYTES_MAX)
+    throw new KeyTooLongError(lengthBytes, USER_KEY_BYTES_MAX - RECORDS.length, name);
+  return RECORDS + key;
+}
+
+/** The inverse of {@link itemKeyOf}. */
+export function recordKeyOf(itemKey: string): string {
+  return itemKey.slice(RECORDS.length);
+}
+
+/** The key of the record that an entry's value names. */
+export function ownerOf(value: Uint8Array): string {
+  return Buffer.from(value).toString();
+}
+
+/** @throws {@link DecodingError} */
+export function decodeRecord({ codec }: Subject, key: string, bytes: Uint8Array): unknown {
+  try {
+    return codec.decode(bytes);
+  } catch (cause) {
+    throw new DecodingError("value", key, { cause });
+  }
+}
+
+/** Reads one of the items that describe the collection. */
+export async function readJson<T>(items: Reads, key: string): Promise<T | undefined> {
+  const bytes = await items.get(key);
+  // Only this package writes these items.
+  return bytes === undefined ? undefined : (parseJson(bytes) as T);
+}

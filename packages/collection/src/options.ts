@@ -1,0 +1,161 @@
+/* Checks the options of a program's calls. Unknown ones are refused. */
+import { types } from "node:util";
+import {
+  type Check,
+  checkBoolean,
+  checkFunction,
+  checkSignal,
+  checkText,
+  integerIn,
+  objectWith,
+  type OptionChecks,
+  outOfRange,
+  strictOptionsOf,
+  wrongType,
+} from "@holdfast/environment/internal";
+import { checkLifetime } from "@holdfast/item-store/internal";
+import type { Declared } from "./definitions.ts";
+import type {
+  CollectionWorkOptions,
+  CursorOptions,
+  IndexDeclaration,
+  IndexRange,
+  PutRecordOptions,
+  RecordChange,
+  RecordLifetime,
+  RecordRange,
+  UpdateRecordOptions,
+} from "./types.ts";
+
+/** Each write reads all definitions, and may write two entries for each. */
+export const INDEXES_MAX = 32;
+const FIELDS_MAX = 16;
+const FIELD_LENGTH_MAX = 200;
+
+/** A page or a batch is one transaction, which can read 65,536 keys. */
+const RECORDS_MAX = 10_000;
+
+const NAME = /^[\w.-]{1,100}$/;
+
+const checkedLater: Check = () => {};
+
+const ORDER = {
+  limit: (name: string, limit: unknown): void =>
+    limit === Infinity ? undefined : integerIn(0, Number.MAX_SAFE_INTEGER)(name, limit),
+  reverse: checkBoolean,
+  signal: checkSignal,
+};
+
+const LIFETIME = { expiresMs: checkedLater, expiresAtMs: checkedLater };
+
+export const RECORD_RANGE: OptionChecks<RecordRange> = { ...boundsBy(checkText), ...ORDER };
+export const INDEX_RANGE: OptionChecks<IndexRange<readonly unknown[]>> = {
+  ...boundsBy(checkedLater),
+  ...ORDER,
+  startsWith: checkText,
+};
+export const LIFETIME_OPTIONS: OptionChecks<Omit<PutRecordOptions, "keepLifetime">> = {
+  ...LIFETIME,
+  signal: checkSignal,
+};
+export const PUT_OPTIONS: OptionChecks<PutRecordOptions> = {
+  ...LIFETIME_OPTIONS,
+  keepLifetime: checkBoolean,
+};
+export const UPDATE_OPTIONS: OptionChecks<UpdateRecordOptions<unknown>> = {
+  ...PUT_OPTIONS,
+  initial: objectWith(),
+};
+export const WORK_OPTIONS: OptionChecks<CollectionWorkOptions> = {
+  onProgress: checkFunction,
+  signal: checkSignal,
+};
+
+/** A page needs a limit, because a default would leave records out in silence. */
+export function pageOptionsOf<T extends object>(
+  given: T & CursorOptions,
+  checks: OptionChecks<T>,
+): T & CursorOptions {
+  // The checks of both parts are those of the whole.
+  const all = { ...checks, limit: integerIn(1, RECORDS_MAX), cursor: checkedLater } as OptionChecks<
+    T & CursorOptions
+  >;
+  const own = strictOptionsOf(given, all);
+  if (own.limit === undefined) throw new TypeError("options needs a limit, such as { limit: 20 }");
+  return own;
+}
+
+/** Options that may give a lifetime. */
+export function timedOptionsOf<T extends RecordLifetime>(
+  given: T | undefined,
+  checks: OptionChecks<T>,
+  name: string = "options",
+): T {
+  // An entry would have to end with a process other than the one that builds the index.
+  if (Reflect.get(Object(given), "ephemeral") === true)
+    throw new TypeError("a record cannot be ephemeral: give it expiresMs and renew it, or use a dataset");
+  const own = strictOptionsOf(given, checks, name);
+  const expiresAtMs = types.isDate(own.expiresAtMs) ? own.expiresAtMs.getTime() : own.expiresAtMs;
+  checkLifetime(name, { expiresMs: own.expiresMs, expiresAtMs });
+  return { ...own, expiresAtMs };
+}
+
+/** A copy of the changes. A variable that is undefined by mistake must not delete a record. */
+export function changesOf(given: readonly RecordChange<unknown>[]): readonly RecordChange<unknown>[] {
+  if (!Array.isArray(given)) throw wrongType("changes", "an array", given);
+  if (given.length > RECORDS_MAX)
+    throw outOfRange("the number of changes", `at most ${RECORDS_MAX}`, given.length);
+  return Array.from(given, (change: RecordChange<unknown>, at) => {
+    const name = `changes[${at}]`;
+    objectWith()(name, change);
+    if ("value" in change && change.value === undefined)
+      throw new TypeError(`${name}.value is undefined: omit the field to delete the record`);
+    return timedOptionsOf(change, { ...LIFETIME, key: checkText, value: checkedLater }, name);
+  });
+}
+
+/** The name of an index or a migration. */
+export function checkName(what: string, name: string): void {
+  checkText(what, name);
+  if (!NAME.test(name))
+    throw outOfRange(what, "1 to 100 letters, digits, dots, dashes and underscores", name);
+}
+
+export function checkSchema(name: string, schema: unknown): void {
+  const standard: object = Object(Reflect.get(Object(schema), "~standard"));
+  if (Reflect.get(standard, "version") !== 1 || typeof Reflect.get(standard, "validate") !== "function")
+    throw wrongType(name, "a Standard Schema, such as one of Zod or Valibot", schema);
+}
+
+export function declaredOf(indexes: unknown = {}): readonly Declared[] {
+  if (typeof indexes !== "object" || indexes === null || Symbol.iterator in indexes)
+    throw wrongType("indexes", 'an object such as { email: { fields: ["email"] } }', indexes);
+  return Object.entries(indexes).map(([name, declaration]) => {
+    checkName("the name of an index", name);
+    const checks = { fields: checkedLater, unique: checkBoolean };
+    const { fields, unique = false } = strictOptionsOf<IndexDeclaration>(
+      declaration,
+      checks,
+      `indexes.${name}`,
+    );
+    return { name, fields: fieldsOf(`indexes.${name}.fields`, fields), unique };
+  });
+}
+
+function fieldsOf(name: string, fields: readonly string[]): readonly string[] {
+  if (!Array.isArray(fields)) throw wrongType(name, "an array", fields);
+  integerIn(1, FIELDS_MAX)(`${name}.length`, fields.length);
+  return Array.from(fields, (field: string, at) => {
+    checkText(`${name}[${at}]`, field);
+    if (field.length <= FIELD_LENGTH_MAX && !field.split(".").includes("")) return field;
+    throw outOfRange(
+      `${name}[${at}]`,
+      `a name or a path such as "address.city", of up to ${FIELD_LENGTH_MAX} characters`,
+      field,
+    );
+  });
+}
+
+function boundsBy(check: Check): Record<"prefix" | "from" | "to" | "after" | "before", Check> {
+  return { prefix: check, from: check, to: check, after: check, before: check };
+}

@@ -1,0 +1,89 @@
+/*
+ * A pass over all records, for a build or a migration.
+ *
+ * Each step is one small transaction that also stores the position. So each record is passed once, writers wait only briefly, and any
+ * process resumes after a kill. A process that sees the position move leaves the work to the other one, until it stands still.
+ */
+import { hasCode, KIB, type SignalOptions } from "@holdfast/environment/internal";
+import { monotonicMs, setTimeout } from "@holdfast/environment/real-time";
+import type { StoredRecord } from "./entries.ts";
+import { decodeRecord, readJson, recordKeyOf, RECORDS } from "./layout.ts";
+import type { Store, Writes } from "./ports.ts";
+
+/** A step ends at the first of these limits. The server executes a transaction of this size without a hand-over of locks. */
+const STEP = { count: 250, bytes: 48 * KIB, ms: 100 } as const;
+
+/** How long another process has for its next step. */
+const PATIENCE_MS = 300;
+
+/** The stored position of a pass. */
+export interface Position {
+  /** The item of the last record that was passed. */
+  readonly after?: string | undefined;
+  readonly doneCount: number;
+  readonly isDone?: boolean;
+}
+
+/** What one step does, in its transaction. */
+export interface Step {
+  visit(record: StoredRecord): Promise<void>;
+  /** Called after the last record of the collection. */
+  finish?(): Promise<void>;
+}
+
+export interface Pass extends SignalOptions {
+  readonly positionKey: string;
+  /** Undefined if the pass is no longer needed. */
+  stepIn(items: Writes): Promise<Step | undefined>;
+  report(doneCount: number): void;
+}
+
+/** Resolves with the number of records, once this process or another one has finished the pass. */
+export async function runPass(store: Store, pass: Pass): Promise<number> {
+  const { positionKey, signal } = pass;
+  let known: Position | undefined;
+  let limit: number = STEP.count;
+  const attempt = async (
+    items: Writes,
+  ): Promise<{ readonly position: Position; readonly isOwn: boolean }> => {
+    const position = (await readJson<Position>(items, positionKey)) ?? { doneCount: 0 };
+    const step = position.isDone === true ? undefined : await pass.stepIn(items);
+    if (step === undefined) return { position: { ...position, isDone: true }, isOwn: false };
+    if (known !== undefined && known.after !== position.after) return { position, isOwn: false };
+    const next = await advance(store, items, { step, position, limit });
+    items.put(positionKey, JSON.stringify(next));
+    if (next.isDone === true) await step.finish?.();
+    return { position: next, isOwn: true };
+  };
+  for (;;) {
+    const outcome = await store.transact(attempt, { signal }).catch((error: unknown) => {
+      if (limit > 1 && hasCode(error, "ERR_HOLDFAST_CONFLICT", "ERR_HOLDFAST_TRANSACTION_TOO_LARGE"))
+        return undefined;
+      throw error;
+    });
+    limit = outcome === undefined ? Math.ceil(limit / 8) : Math.min(STEP.count, limit + 1);
+    if (outcome === undefined) continue;
+    known = outcome.position;
+    if (outcome.isOwn || known.isDone !== true) pass.report(known.doneCount);
+    if (known.isDone === true) return known.doneCount;
+    if (!outcome.isOwn) await new Promise<void>((resolve) => void setTimeout(resolve, PATIENCE_MS));
+  }
+}
+
+async function advance(
+  store: Store,
+  items: Writes,
+  { step, position, limit }: { readonly step: Step; readonly position: Position; readonly limit: number },
+): Promise<Position> {
+  const untilMs = monotonicMs() + STEP.ms;
+  let [count, sizeBytes] = [0, 0];
+  for await (const item of items.scan({ prefix: RECORDS, after: position.after, limit })) {
+    const key = recordKeyOf(item.key);
+    await step.visit({ key, value: decodeRecord(store, key, item.value), expiresAtMs: item.expiresAtMs });
+    count += 1;
+    sizeBytes += item.value.length;
+    if (count === limit || sizeBytes >= STEP.bytes || monotonicMs() >= untilMs)
+      return { after: item.key, doneCount: position.doneCount + count };
+  }
+  return { doneCount: position.doneCount + count, isDone: true };
+}

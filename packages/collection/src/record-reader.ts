@@ -1,0 +1,127 @@
+/* The reads of records by their keys. A collection, a transaction and a snapshot share them. */
+import {
+  checkText,
+  SIGNAL_OPTIONS,
+  type SignalOptions,
+  strictOptionsOf,
+  wrongType,
+} from "@holdfast/environment/internal";
+import type { ItemLifetime } from "@holdfast/item-store";
+import { type Declared, infosOf, readIndexes } from "./definitions.ts";
+import { CollectionIndex } from "./index-reader.ts";
+import { decodeRecord, itemKeyOf, recordKeyOf } from "./layout.ts";
+import { pageOptionsOf, RECORD_RANGE } from "./options.ts";
+import type { Item, ReadAccess, Reads } from "./ports.ts";
+import { readPage, spanOfRecords } from "./ranges.ts";
+import type {
+  CursorOptions,
+  IndexDeclarations,
+  IndexInfo,
+  KeyedRecord,
+  KnownIndexes,
+  RecordPage,
+  RecordRange,
+  ValuesOf,
+} from "./types.ts";
+
+/** The reads of a collection. Keys are text of 1 to 1,023 bytes. */
+export class RecordReader<T = unknown, Indexes extends KnownIndexes = IndexDeclarations<T>> {
+  /** The name of the collection, and of its dataset. */
+  readonly name: string;
+  readonly #access: ReadAccess;
+  readonly #declared: readonly Declared[];
+
+  constructor(access: ReadAccess, declared: readonly Declared[]) {
+    this.name = access.name;
+    this.#access = access;
+    this.#declared = declared;
+  }
+
+  /** The queries of an index. */
+  by<Name extends keyof Indexes & string>(
+    index: Name,
+  ): CollectionIndex<T, ValuesOf<T, Indexes[Name]["fields"]>> {
+    checkText("index", index);
+    return new CollectionIndex(this.#access, index, this.#declared);
+  }
+
+  /** The record of a key, or undefined if there is none. */
+  get(key: string, options?: SignalOptions): Promise<T | undefined> {
+    return this.#read("get", options, (items) => this.#get(items, key, options));
+  }
+
+  /** The records of several keys, in the order of `keys`. To read them at one moment, use a transaction. */
+  getMany(keys: readonly string[], options?: SignalOptions): Promise<(T | undefined)[]> {
+    return this.#read("getMany", options, (items) => {
+      if (!Array.isArray(keys)) throw wrongType("keys", "an array", keys);
+      return Promise.all(Array.from(keys, (key: string) => this.#get(items, key, options)));
+    });
+  }
+
+  /** True if the key has a record. */
+  has(key: string, options?: SignalOptions): Promise<boolean> {
+    return this.#read(
+      "has",
+      options,
+      async (items) => (await items.lifetime(itemKeyOf(key), options)) !== undefined,
+    );
+  }
+
+  /** The remaining lifetime of a record, or undefined if there is no such record. */
+  lifetime(key: string, options?: SignalOptions): Promise<ItemLifetime | undefined> {
+    return this.#read("lifetime", options, (items) => items.lifetime(itemKeyOf(key), options));
+  }
+
+  /** Iterates over the records in key order, as they were when the iteration began. */
+  async *scan(options?: RecordRange): AsyncGenerator<KeyedRecord<T>, void, void> {
+    const { first, rest } = await this.#read("scan", options, async (items) => {
+      const scan = items.scan(spanOfRecords(strictOptionsOf(options, RECORD_RANGE)).range);
+      return { first: await scan.next(), rest: scan };
+    });
+    try {
+      for (let step = first; step.done !== true; step = await rest.next()) yield this.#recordOf(step.value);
+    } finally {
+      await rest.return();
+    }
+  }
+
+  /** Reads some records in key order. */
+  page(options: RecordRange & CursorOptions): Promise<RecordPage<T>> {
+    return this.#read("page", options, async (items) => {
+      const own = pageOptionsOf(options, RECORD_RANGE);
+      const { found, cursor } = await readPage(items, spanOfRecords(own), own);
+      return { items: found.map((item) => this.#recordOf(item)), cursor };
+    });
+  }
+
+  /** The number of records that a scan would find. It takes as long as that scan. */
+  count(options?: RecordRange): Promise<number> {
+    return this.#read("count", options, (items) =>
+      items.count(spanOfRecords(strictOptionsOf(options, RECORD_RANGE)).range),
+    );
+  }
+
+  /** The stored indexes, also those that this handle has not declared. */
+  indexes(options?: SignalOptions): Promise<IndexInfo[]> {
+    const access = this.#access;
+    return access.call("indexes", undefined, async () =>
+      infosOf(await access.read(readIndexes, strictOptionsOf(options, SIGNAL_OPTIONS))),
+    );
+  }
+
+  #read<R>(call: string, options: object | undefined, body: (items: Reads) => Promise<R>): Promise<R> {
+    return this.#access.call(call, options, () => this.#access.direct(body));
+  }
+
+  async #get(items: Reads, key: string, options: SignalOptions | undefined): Promise<T | undefined> {
+    const itemKey = itemKeyOf(key);
+    const value = await items.get(itemKey, options);
+    return value && this.#recordOf({ key: itemKey, value }).value;
+  }
+
+  #recordOf(item: Item): KeyedRecord<T> {
+    const key = recordKeyOf(item.key);
+    // The program declares the type of its records.
+    return { key, value: decodeRecord(this.#access, key, item.value) as T };
+  }
+}

@@ -1,0 +1,176 @@
+/* The writes of records. A collection and a transaction share them. */
+import {
+  checkFunction,
+  objectWith,
+  ownBytes,
+  SIGNAL_OPTIONS,
+  type SignalOptions,
+  strictOptionsOf,
+} from "@holdfast/environment/internal";
+import type { Declared } from "./definitions.ts";
+import { itemKeyOf } from "./layout.ts";
+import { newKey } from "./new-key.ts";
+import { changesOf, LIFETIME_OPTIONS, PUT_OPTIONS, timedOptionsOf, UPDATE_OPTIONS } from "./options.ts";
+import { type Packer, packResult } from "./packer.ts";
+import type { WriteAccess, WritePlan, Writes } from "./ports.ts";
+import { RecordReader } from "./record-reader.ts";
+import type {
+  IndexDeclarations,
+  KnownIndexes,
+  PutRecordOptions,
+  RecordChange,
+  RecordLifetime,
+  UpdateRecordOptions,
+} from "./types.ts";
+import { applyChanges, type Packed, readRecord } from "./upkeep.ts";
+
+/** The assumed size of a record's entries, and of a record that is not known yet. */
+const ASSUMED_BYTES = 512;
+
+/** What a program has said about a collection. */
+export interface Declaration {
+  readonly indexes: readonly Declared[];
+  readonly pack: Packer;
+}
+
+/** The reads and writes of a collection. `Input` is what the schema takes, and `T` what it gives and readers get. */
+export class RecordWriter<
+  T = unknown,
+  Indexes extends KnownIndexes = IndexDeclarations<T>,
+  Input = T,
+> extends RecordReader<T, Indexes> {
+  readonly #access: WriteAccess;
+  readonly #pack: Packer;
+
+  constructor(access: WriteAccess, { indexes, pack }: Declaration) {
+    super(access, indexes);
+    this.#access = access;
+    this.#pack = pack;
+  }
+
+  /**
+   * Stores a record, and replaces the one that the key had.
+   *
+   * @throws {@link NotUniqueError}, {@link InvalidRecordError}, {@link NotIndexableError}; as do all writes.
+   */
+  put(key: string, value: Input, options?: PutRecordOptions): Promise<void> {
+    return this.#access.call("put", options, () => {
+      const own = timedOptionsOf(options, PUT_OPTIONS);
+      return this.#write([{ ...own, key, value }], own);
+    });
+  }
+
+  /** Stores a record under a new key, and resolves with that key. Such keys sort by age. */
+  add(value: Input, options?: RecordLifetime & SignalOptions): Promise<string> {
+    return this.#access.call("add", options, async () => {
+      const [key, own] = [newKey(this.#access.wallMs()), timedOptionsOf(options, LIFETIME_OPTIONS)];
+      await this.#write([{ ...own, key, value }], own);
+      return key;
+    });
+  }
+
+  /** Deletes a record. It need not exist. */
+  delete(key: string, options?: SignalOptions): Promise<void> {
+    return this.#access.call("delete", undefined, () =>
+      this.#write([{ key }], strictOptionsOf(options, SIGNAL_OPTIONS)),
+    );
+  }
+
+  /** Applies up to 10,000 changes atomically. Values must be unique only after the last one. */
+  batch(changes: readonly RecordChange<Input>[], options?: SignalOptions): Promise<void> {
+    return this.#access.call("batch", changes, () =>
+      this.#write(changesOf(changes), strictOptionsOf(options, SIGNAL_OPTIONS)),
+    );
+  }
+
+  /**
+   * Atomically replaces a record by the result of `change`, and resolves with the new record. `change` may be called several times.
+   * Without a record or the option `initial`, it writes nothing, and resolves with undefined.
+   */
+  update(
+    key: string,
+    change: (record: T) => Input | Promise<Input>,
+    options?: UpdateRecordOptions<T>,
+  ): Promise<T | undefined> {
+    const access = this.#access;
+    return access.call("update", options, async () => {
+      checkFunction("change", change);
+      const { initial, ...own } = timedOptionsOf<UpdateRecordOptions<unknown>>(options, UPDATE_OPTIONS);
+      const { keepLifetime = (own.expiresMs ?? own.expiresAtMs) === undefined } = own;
+      const outcome = await this.#rewrite(key, own, async (items) => {
+        // The function may change its argument, so each run gets a copy.
+        const before = (await readRecord(access, items, key))?.value ?? copyOf(access, initial);
+        if (before === undefined) return undefined;
+        // The program declares the type of its records.
+        const run = async (): Promise<Packed> => await packResult(this.#pack, key, change(before as T));
+        // The program's error must not fail the other updates that share this transaction.
+        const [result] = await Promise.allSettled([access.confine(run)]);
+        if (result.status === "fulfilled")
+          await applyChanges(access, items, [{ ...own, keepLifetime, key, record: result.value }]);
+        return result;
+      });
+      if (outcome?.status === "rejected") throw outcome.reason;
+      return outcome?.value.value as T | undefined;
+    });
+  }
+
+  /** Gives a record a new lifetime; `{}` makes it permanent. False if there is no such record. */
+  setLifetime(key: string, options: RecordLifetime & SignalOptions): Promise<boolean> {
+    const access = this.#access;
+    return access.call("setLifetime", options, () => {
+      objectWith()("options", options);
+      const own = timedOptionsOf(options, LIFETIME_OPTIONS);
+      return this.#rewrite(key, own, async (items) => {
+        const record = await readRecord(access, items, key);
+        if (record !== undefined) await applyChanges(access, items, [{ ...own, key, record }]);
+        return record !== undefined;
+      });
+    });
+  }
+
+  #rewrite<R>(key: string, { signal }: SignalOptions, body: (items: Writes) => Promise<R>): Promise<R> {
+    return this.#access.write(body, {
+      keys: [itemKeyOf(key)],
+      sizeBytes: 2 * ASSUMED_BYTES,
+      kind: "slow",
+      signal,
+    });
+  }
+
+  /** The records are checked and copied at once, and the write takes its place in the order at once. */
+  async #write(
+    given: readonly (RecordChange<unknown> & PutRecordOptions)[],
+    { signal }: SignalOptions,
+  ): Promise<void> {
+    const access = this.#access;
+    const keys = given.map(({ key }) => itemKeyOf(key));
+    const records = given.map((change) =>
+      "value" in change ? this.#pack(change.key, change.value) : undefined,
+    );
+    const changes = Promise.all(given.map(async (change, at) => ({ ...change, record: await records[at] })));
+    // As in `update`, an error of the schema fails only this write.
+    const checked = Promise.allSettled([changes]);
+    const body = async (items: Writes): Promise<void> => {
+      const [result] = await checked;
+      if (result.status === "fulfilled") await applyChanges(access, items, result.value);
+    };
+    await access.write(body, { keys, signal, ...weightOf(records) });
+    await changes;
+  }
+}
+
+function weightOf(
+  records: readonly (ReturnType<Packer> | undefined)[],
+): Pick<WritePlan, "kind" | "sizeBytes"> {
+  let sizeBytes = ASSUMED_BYTES * records.length;
+  for (const record of records) {
+    if (record instanceof Promise) return { kind: "slow", sizeBytes };
+    // The commit also carries the record that is replaced.
+    sizeBytes += 2 * (record?.bytes.length ?? 0);
+  }
+  return { kind: records.every((record) => record === undefined) ? "delete" : "put", sizeBytes };
+}
+
+function copyOf({ codec }: WriteAccess, value: unknown): unknown {
+  return value === undefined ? undefined : codec.decode(ownBytes("initial", codec.encode(value)));
+}

@@ -1,0 +1,89 @@
+/* The calls on a collection as a whole. */
+import {
+  checkFunction,
+  checkText,
+  SIGNAL_OPTIONS,
+  type SignalOptions,
+  strictOptionsOf,
+} from "@holdfast/environment/internal";
+import { dropIndexes, rebuildIndexes } from "./builds.ts";
+import { checkIndexes } from "./check.ts";
+import type { StoredRecord } from "./entries.ts";
+import { MIGRATIONS } from "./layout.ts";
+import { checkName, WORK_OPTIONS } from "./options.ts";
+import { type Packer, packResult } from "./packer.ts";
+import { runPass } from "./pass.ts";
+import type { Store, WriteAccess, Writes } from "./ports.ts";
+import { type Declaration, RecordWriter } from "./record-writer.ts";
+import type { CollectionCheck, CollectionWorkOptions, IndexDeclarations, KnownIndexes } from "./types.ts";
+import { applyChanges } from "./upkeep.ts";
+
+/** The records of a collection, with the calls that pass them all. */
+export class Records<
+  T = unknown,
+  Indexes extends KnownIndexes = IndexDeclarations<T>,
+  Input = T,
+> extends RecordWriter<T, Indexes, Input> {
+  readonly #store: Store & WriteAccess;
+  readonly #pack: Packer;
+
+  constructor(store: Store & WriteAccess, declaration: Declaration) {
+    super(store, declaration);
+    this.#store = store;
+    this.#pack = declaration.pack;
+  }
+
+  /**
+   * Replaces each record by the result of `change`, once, however many processes call this with the same name. Resolves with the number of
+   * records when all are done. After a kill or an error, the next call resumes. `change` may be called again for a step that did not commit.
+   */
+  migrate<Old = T>(
+    name: string,
+    change: (record: Old, key: string) => Input | Promise<Input>,
+    options?: CollectionWorkOptions,
+  ): Promise<number> {
+    const store = this.#store;
+    const rewrite = async (items: Writes, { key, value, expiresAtMs }: StoredRecord): Promise<void> => {
+      // The program declares the type of its records.
+      const record = await packResult(this.#pack, key, change(value as Old, key));
+      await applyChanges(store, items, [{ key, record, expiresAtMs }]);
+    };
+    return store.call("migrate", undefined, () => {
+      checkName("name", name);
+      checkFunction("change", change);
+      const { onProgress, signal } = strictOptionsOf(options, WORK_OPTIONS);
+      return runPass(store, {
+        positionKey: MIGRATIONS + name,
+        stepIn: async (items) => ({ visit: (record) => rewrite(items, record) }),
+        report: (doneCount) => onProgress?.({ task: "migration", names: [name], doneCount }),
+        signal,
+      });
+    });
+  }
+
+  /** Removes an index for all processes; false if there is none. A process that opens the collection with its declaration builds it again. */
+  dropIndex(name: string, options?: SignalOptions): Promise<boolean> {
+    return this.#store.call("dropIndex", undefined, () => {
+      checkText("name", name);
+      return dropIndexes(
+        this.#store,
+        (index) => index.name === name,
+        strictOptionsOf(options, SIGNAL_OPTIONS),
+      );
+    });
+  }
+
+  /** Makes all indexes anew from the records. Writes and queries go on meanwhile. */
+  rebuild(options?: CollectionWorkOptions): Promise<void> {
+    return this.#store.call("rebuild", undefined, () =>
+      rebuildIndexes(this.#store, strictOptionsOf(options, WORK_OPTIONS)),
+    );
+  }
+
+  /** Compares the indexes with the records. */
+  check(options?: SignalOptions): Promise<CollectionCheck> {
+    return this.#store.call("check", undefined, () =>
+      checkIndexes(this.#store, strictOptionsOf(options, SIGNAL_OPTIONS)),
+    );
+  }
+}

@@ -1,0 +1,196 @@
+/* The types that programs see. Fields, names of indexes and the values of queries all follow from the type of a record. */
+import type { SignalOptions } from "@holdfast/environment";
+
+/** A value that an index can hold. */
+export type IndexValue = string | number | bigint | boolean | Date;
+
+/** One complaint of a schema. */
+export interface SchemaIssue {
+  readonly message: string;
+  readonly path?: readonly (PropertyKey | { readonly key: PropertyKey })[] | undefined;
+}
+
+/** What a schema makes of a value. */
+export type SchemaResult =
+  | { readonly value: unknown; readonly issues?: undefined }
+  | { readonly issues: readonly SchemaIssue[] };
+
+/** A validator that follows Standard Schema 1, such as those of Zod, Valibot and ArkType. */
+export interface RecordSchema<Input = unknown, Output = Input> {
+  readonly "~standard": {
+    readonly version: 1;
+    readonly validate: (value: unknown) => SchemaResult | Promise<SchemaResult>;
+    readonly types?: { readonly input: Input; readonly output: Output } | undefined;
+  };
+}
+
+type Opaque =
+  | IndexValue
+  | readonly unknown[]
+  | ReadonlySet<unknown>
+  | ReadonlyMap<unknown, unknown>
+  | ArrayBufferView;
+
+/** The fields of `T` that can be indexed. A field of an inner object is a path, such as "address.city", of up to five names. */
+export type FieldOf<T, Above extends readonly unknown[] = []> = unknown extends T
+  ? string
+  : T extends Opaque | null | undefined
+    ? never
+    : Above["length"] extends 5
+      ? never
+      : {
+          [Name in keyof T & string]:
+            | (unknown extends T[Name] ? Name : NonNullable<T[Name]> extends IndexValue ? Name : never)
+            | `${Name}.${FieldOf<T[Name], [...Above, Name]>}`;
+        }[keyof T & string];
+
+type ValueAt<T, Field> = unknown extends T
+  ? IndexValue
+  : T extends unknown
+    ? Field extends keyof T
+      ? unknown extends T[Field]
+        ? IndexValue
+        : Extract<T[Field], IndexValue>
+      : Field extends `${infer Name extends keyof T & string}.${infer Rest}`
+        ? ValueAt<T[Name], Rest>
+        : never
+    : never;
+
+/** The values of these fields, as a tuple. */
+export type ValuesOf<T, Fields extends readonly unknown[]> = {
+  readonly [At in keyof Fields]: ValueAt<T, Fields[At]>;
+};
+
+type Beginnings<Values extends readonly unknown[]> = Values extends readonly [...infer First, unknown]
+  ? Values | Beginnings<Readonly<First>>
+  : Values;
+
+/** An index, as a program declares it. */
+export interface IndexDeclaration<T = unknown> {
+  /** The records are sorted by these fields, and then by key. A record in which one is missing or null is not in the index. */
+  readonly fields: readonly FieldOf<T>[];
+  /** If true, no two records may have the same values in all fields. */
+  readonly unique?: boolean | undefined;
+}
+
+/** Indexes by their names. */
+export type IndexDeclarations<T = unknown, Name extends string = string> = Readonly<
+  Record<Name, IndexDeclaration<T>>
+>;
+
+/** The least that is known of the indexes of a handle. */
+export type KnownIndexes = Readonly<Record<string, { readonly fields: readonly unknown[] }>>;
+
+/** An index that a collection has. */
+export interface IndexInfo {
+  readonly name: string;
+  readonly fields: readonly string[];
+  readonly unique: boolean;
+  /** Writers keep an index that is being built, but it answers no query yet. */
+  readonly state: "building" | "ready";
+}
+
+/** A record with its key. */
+export interface KeyedRecord<T = unknown> {
+  readonly key: string;
+  readonly value: T;
+}
+
+/** Some records of a range. */
+export interface RecordPage<T = unknown> {
+  readonly items: KeyedRecord<T>[];
+  /** Pass it as the option `cursor` to get the next page. It is safe in a URL, and undefined on the last page. */
+  readonly cursor: string | undefined;
+}
+
+/** Which page to read. */
+export interface CursorOptions {
+  /** The maximum number of records, from 1 to 10,000. */
+  readonly limit: number;
+  /** That of the page before. Without one, also if it is null or empty, the page is the first. */
+  readonly cursor?: string | null | undefined;
+}
+
+/** A range. `from` and `to` are inclusive, `after` and `before` exclusive. `from` and `after` are the low end, also with `reverse`. */
+export interface Bounds<Bound> extends SignalOptions {
+  readonly from?: Bound | undefined;
+  readonly to?: Bound | undefined;
+  readonly after?: Bound | undefined;
+  readonly before?: Bound | undefined;
+  readonly limit?: number | undefined;
+  readonly reverse?: boolean | undefined;
+}
+
+/** A range of records by their keys. */
+export interface RecordRange extends Bounds<string> {
+  /** Selects only the keys that begin with this text. */
+  readonly prefix?: string | undefined;
+}
+
+/** A range of an index. A bound is a value of the field after the prefix, or an array of values from the first field on. */
+export interface IndexRange<Values extends readonly unknown[] = readonly IndexValue[]> extends Bounds<
+  Values[number] | Beginnings<Values>
+> {
+  /** The exact values of the first fields. */
+  readonly prefix?: Beginnings<Values> | undefined;
+  /** Selects only the records whose field after the prefix begins with this text. */
+  readonly startsWith?: string | undefined;
+}
+
+/** When a record expires. */
+export interface RecordLifetime {
+  /** The record expires this many milliseconds after the write; at least 1. */
+  readonly expiresMs?: number | undefined;
+  readonly expiresAtMs?: number | Date | undefined;
+}
+
+/** The options of a put. Without them the record is permanent, even if it had a lifetime before. */
+export interface PutRecordOptions extends RecordLifetime, SignalOptions {
+  /** If true, an existing record keeps its lifetime, and the other options apply only to a new key. */
+  readonly keepLifetime?: boolean | undefined;
+}
+
+/** The options of an update. The record keeps its lifetime unless they give one. */
+export interface UpdateRecordOptions<T> extends PutRecordOptions {
+  /** The function gets this value if the key has no record. */
+  readonly initial?: T | undefined;
+}
+
+/** One change in a batch: a record to put, or no field `value` to delete. */
+export interface RecordChange<T> extends RecordLifetime {
+  readonly key: string;
+  readonly value?: T;
+}
+
+/** How far a build or a migration has come. */
+export interface CollectionProgress {
+  readonly task: "build" | "migration";
+  /** The names of the indexes, or that of the migration. */
+  readonly names: readonly string[];
+  /** The records that all processes have passed, also before a restart. */
+  readonly doneCount: number;
+}
+
+/** The options of work that passes all records. */
+export interface CollectionWorkOptions extends SignalOptions {
+  /** Called after each step. */
+  readonly onProgress?: ((progress: CollectionProgress) => void) | undefined;
+}
+
+/** A difference between an index and the records. */
+export interface IndexProblem {
+  /** Empty if the definition of the index is lost. */
+  readonly index: string;
+  readonly key: string;
+  /** The record has no entry; or an entry belongs to no record as it is now; or the record cannot be indexed. */
+  readonly kind: "missing" | "stray" | "invalid";
+}
+
+/** The result of comparing the indexes with the records. */
+export interface CollectionCheck {
+  readonly recordsCount: number;
+  readonly entriesCount: number;
+  readonly problemsCount: number;
+  /** The first 100 problems. */
+  readonly problems: readonly IndexProblem[];
+}

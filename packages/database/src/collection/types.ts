@@ -1,0 +1,47 @@
+/* The handle of a collection. The package `collection` has its records and indexes; the database adds what every dataset has. */
+import type {
+  CollectionWorkOptions,
+  IndexDeclarations,
+  KnownIndexes,
+  RecordReader,
+  Records,
+  RecordSchema,
+  RecordWriter,
+} from "@holdfast/collection";
+import type { SignalOptions } from "@holdfast/environment";
+import type { SnapshotInfo, Watcher, WatchEvent } from "@holdfast/item-store/internal";
+import type { KeyWatchOptions } from "../items.ts";
+import type { DurabilityOptions } from "../options.ts";
+import type { Joinable } from "../transaction-types.ts";
+
+/** How to open a collection. */
+export interface CollectionOptions<T = unknown, Indexes = IndexDeclarations<T>, Input = T>
+  extends CollectionWorkOptions, DurabilityOptions {
+  /** Gives the type of the records, and checks each write of this handle. Its result is what is stored. */
+  readonly schema?: RecordSchema<Input, T> | undefined;
+  /** The indexes that this program needs. Missing ones are built, and others stay. */
+  readonly indexes?: Indexes | undefined;
+  /** If false, a missing collection is not created. Default true. */
+  readonly create?: boolean | undefined;
+}
+
+/** A dataset of records whose indexes the database keeps. */
+export interface Collection<
+  T = Record<string, unknown>,
+  Indexes extends KnownIndexes = IndexDeclarations<T>,
+  Input = T,
+>
+  extends Records<T, Indexes, Input>, Joinable<RecordWriter<T, Indexes, Input>> {
+  /** Reports every change of a record by any process, as the watch of a dataset does. */
+  watch(options?: KeyWatchOptions): Watcher<WatchEvent<string, T>>;
+  /** Takes a named snapshot of the records, together with the indexes. */
+  snapshot(name: string, options?: SignalOptions): Promise<SnapshotInfo>;
+  /** The snapshots, oldest first. */
+  snapshots(options?: SignalOptions): Promise<readonly SnapshotInfo[]>;
+  /** A handle for reading a snapshot, by the indexes that it has. */
+  at(snapshot: string): RecordReader<T, Indexes>;
+  /** Returns to the records, indexes and migrations of a snapshot, and then builds the declared indexes that it lacks. */
+  rollback(snapshot: string, options?: SignalOptions): Promise<void>;
+  /** Permanently deletes a snapshot. */
+  destroySnapshot(name: string, options?: SignalOptions): Promise<void>;
+}

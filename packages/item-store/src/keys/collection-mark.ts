@@ -1,0 +1,11 @@
+/* The mark of a dataset that holds a collection. It is set when the dataset is created. */
+
+const KIND = "holdfast:kind";
+
+/** The user properties of a new collection. */
+export const COLLECTION_PROPERTIES: Readonly<Record<string, string>> = { [KIND]: "collection" };
+
+/** True if a dataset with these properties holds a collection. */
+export function isCollection({ user }: { readonly user: Readonly<Record<string, string>> }): boolean {
+  return user[KIND] === COLLECTION_PROPERTIES[KIND];
+}

@@ -1,0 +1,36 @@
+/* Runs any number of bodies that only read on one lasting moment. None of them needs a validation (W11). */
+import type { Cancel } from "@holdfast/environment";
+import type { KeyRange } from "@holdfast/wire-format";
+import { Body } from "./body.ts";
+import { NOTHING_FOUND } from "./commit.ts";
+import { takeLastingMoment } from "./lasting-moment.ts";
+import { LockRangeSet } from "./lock-range-set.ts";
+import type { LivingTransaction, TransactionSources } from "./transaction.ts";
+
+/** A moment of a range of keys. The bodies must read only there. */
+export interface MomentReader {
+  readonly read: <R>(run: (transaction: LivingTransaction) => Promise<R>) => Promise<R>;
+  readonly release: Cancel;
+}
+
+/** Captures the present state of `range`, which lies within one dataset. */
+export async function takeMomentReader(
+  sources: TransactionSources,
+  range: KeyRange,
+  signal: AbortSignal | undefined,
+): Promise<MomentReader> {
+  const locks = new LockRangeSet();
+  locks.add(range);
+  const lasting = await takeLastingMoment(sources, locks, signal);
+  return {
+    async read(run) {
+      const body = new Body(sources, { ...NOTHING_FOUND, lasting }, signal);
+      try {
+        return await run(body);
+      } finally {
+        body.end();
+      }
+    },
+    release: lasting.release,
+  };
+}
