@@ -11,7 +11,7 @@ export { otherBuild, RELEASE } from "./release.ts";
 export const RELEASE_BYTES_MAX = 30;
 
 /** The format version that this code writes. */
-export const FORMAT_VERSION = 6;
+export const FORMAT_VERSION = 7;
 
 /** The first format version: its volumes name neither a version in their state nor a release. */
 export const FIRST_FORMAT_VERSION = 1;
@@ -39,3 +39,9 @@ export const FOURTH_FORMAT_VERSION = 4;
 
 /** The format version whose jobs record neither the name and code of an error, nor the loss of a result. */
 export const FIFTH_FORMAT_VERSION = 5;
+
+/** The format version of release 0.3, which has no collections. */
+export const SIXTH_FORMAT_VERSION = 6;
+
+/** The format hash in the super block of a volume of {@link SIXTH_FORMAT_VERSION}. */
+export const SIXTH_FORMAT_HASH = 0x5bb1_4ae3_604d_6fbdn;

@@ -93,7 +93,7 @@ describe("a command refuses, and changes nothing:", () => {
     expect(await refusal(path)).toEqual({
       code: "ERR_HOLDFAST_FORMAT_VERSION",
       message: expect.stringMatching(
-        / has format version 7, made by another build of Holdfast \S+; this is Holdfast \S+, which/,
+        / has format version 8, made by another build of Holdfast \S+; this is Holdfast \S+, which/,
       ),
     });
   });
@@ -107,7 +107,7 @@ describe("a command refuses, and changes nothing:", () => {
     expect(await refusal(path)).toEqual({
       code: "ERR_HOLDFAST_FORMAT_HASH",
       message: expect.stringContaining(
-        "was made by a build that is not a release (format version 6, hash 0000000000000abc, ours ",
+        "was made by a build that is not a release (format version 7, hash 0000000000000abc, ours ",
       ),
     });
   });
