@@ -1,7 +1,7 @@
 /*
  * The programs of `examples/`, copied into a folder of their own.
  */
-import { spawnSync } from "node:child_process";
+import { execFile, spawnSync } from "node:child_process";
 import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { makeVolume, openVolume } from "holdfast";
@@ -47,6 +47,27 @@ async function itemsOf(url: string, prefix: string) {
 }
 
 describe.concurrent("the examples", () => {
+  test("a shop on collections sells its last piece once, and lists the order", async () => {
+    const shop = (words: string): Promise<string> =>
+      new Promise((resolve) => {
+        execFile(
+          process.execPath,
+          ["shop/shop.mjs", ...words.split(" ")],
+          { cwd: folder },
+          (_error, ...texts) => resolve(texts.join("")),
+        );
+      });
+    const together = async (...lines: string[]): Promise<string> =>
+      (await Promise.all(lines.map(shop))).join("");
+
+    expect(await together("stock tea 450 1", "join ada@example.org", "join ADA@example.org")).toContain(
+      "has an account",
+    );
+    expect(await together("buy ada@example.org tea", "buy ada@example.org tea")).toContain("sold out");
+
+    expect((await together("orders ada@example.org", "cheap 500")).match(/tea 450/g)).toHaveLength(2);
+  });
+
   test("a shop keeps a cart that two workers fill at once, also when one is killed", async () => {
     const shop = start("shop-sessions/shop.mjs", [await volume("shop.hf"), "0"]);
     const [, pid, cart = ""] = await shop.output.until(/worker (\d+) listens on (\S+)\nworker/);

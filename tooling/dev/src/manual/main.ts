@@ -40,6 +40,7 @@ const OTHER_PACKAGES = [
     "keyv",
     "socket.io",
     "unstorage",
+    "zod",
   ].map((name) => `packages/database/node_modules/${name}`),
 ];
 const NAMESPACES = [

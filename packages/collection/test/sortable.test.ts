@@ -1,0 +1,108 @@
+import * as fc from "fast-check";
+import { expect, test } from "vitest";
+import { isIndexable, sortable, textBeginning } from "../src/sortable.ts";
+import type { IndexValue } from "../src/types.ts";
+
+const SEED = Number(process.env["SEED"] ?? 1);
+const RUNS = { seed: SEED, numRuns: 3000 };
+
+const UNITS = [
+  "\0",
+  "\u0001",
+  "\u0002",
+  "0",
+  "1",
+  "/",
+  ":",
+  "~",
+  "d",
+  "\uD7FE",
+  "\uD7FF",
+  "\uD800",
+  "\uDFFF",
+  "\uE000",
+  "\uFFFF",
+  "😀",
+];
+const text = fc.string({ unit: fc.constantFrom(...UNITS), maxLength: 3 });
+
+/** Neighbours that one double stands for, and bigints beyond all doubles. */
+const crowded = fc
+  .tuple(
+    fc.constantFrom(0n, 2n ** 53n, 2n ** 70n, 2n ** 1024n),
+    fc.bigInt(-300n, 300n),
+    fc.constantFrom(1n, -1n),
+  )
+  .map(([base, step, sign]) => sign * (base + step));
+const number = fc.oneof(
+  fc.double({ noNaN: true }),
+  fc.bigInt(),
+  crowded,
+  crowded.map(Number),
+  fc.constantFrom(0, -0),
+);
+const date = fc.date({ noInvalidDate: true });
+const value: fc.Arbitrary<IndexValue> = fc.oneof(text, number, date, fc.boolean());
+
+const RANKS: Record<string, number> = { boolean: 0, object: 1, number: 2, bigint: 2, string: 3 };
+
+function compare(one: IndexValue, other: IndexValue): number {
+  if (typeof one === "string" && typeof other === "string")
+    return compareLists(codePoints(one), codePoints(other));
+  return Math.sign(RANKS[typeof one]! - RANKS[typeof other]!) || Number(one > other) - Number(one < other);
+}
+
+function codePoints(string: string): number[] {
+  return Array.from(string, (character) => character.codePointAt(0)!);
+}
+
+function compareLists(one: readonly IndexValue[], other: readonly IndexValue[]): number {
+  const orders = one.slice(0, other.length).map((each, at) => compare(each, other[at]!));
+  return orders.find((order) => order !== 0) ?? Math.sign(one.length - other.length);
+}
+
+function bytesOf(values: readonly IndexValue[]): Buffer {
+  return Buffer.from(values.map(sortable).join(""));
+}
+
+test.each<[string, fc.Arbitrary<IndexValue[]>]>([
+  ["text", fc.tuple(text)],
+  ["numbers and bigints", fc.tuple(number)],
+  ["large bigints", fc.tuple(crowded)],
+  ["dates", fc.tuple(date)],
+  ["text before other fields", fc.tuple(text, value)],
+  ["mixed types", fc.array(value, { maxLength: 3 })],
+])(`encoded keys sort as their values do: %s (seed ${SEED})`, (_, values) => {
+  fc.assert(
+    fc.property(values, values, (one, other) => {
+      expect(Buffer.compare(bytesOf(one), bytesOf(other))).toBe(compareLists(one, other));
+    }),
+    RUNS,
+  );
+});
+
+test(`the beginning of a text finds exactly the texts with these first characters (seed ${SEED})`, () => {
+  fc.assert(
+    fc.property(text, text, (whole, first) => {
+      const begins = codePoints(first).every((point, at) => codePoints(whole)[at] === point);
+
+      expect(sortable(whole).startsWith(textBeginning(first))).toBe(begins);
+    }),
+    RUNS,
+  );
+});
+
+test("the stored form of values never changes", () => {
+  expect([true, new Date(1), -1, 2n ** 53n + 1n, 2n ** 60n - 1n, "a\0\uD800"].map(sortable)).toEqual([
+    "b1",
+    "dbff0000000000000",
+    "n400fffffffffffff=",
+    "nc340000000000000>0011",
+    "nc3b0000000000000<ffff",
+    "ta\u00010\uD7FFd800\0",
+  ]);
+});
+
+test("values without an order cannot be indexed", () => {
+  expect([NaN, new Date(NaN), [], {}, null, Uint8Array.of(1)].filter(isIndexable)).toEqual([]);
+});

@@ -1,0 +1,126 @@
+import { newFolder } from "@holdfast/workplace";
+import { expect, test } from "vitest";
+import { all, evictable, openHere } from "../stage.ts";
+import { keysOf, manyUsers, openUsers, type Users, usersOf } from "./users.ts";
+
+async function league(): Promise<Users> {
+  const { users } = await openUsers();
+  const rows = {
+    a: ["blue", 5],
+    b: ["red", -1],
+    c: ["red", 9],
+    d: ["red", 9],
+    e: ["red", 10],
+    f: ["red/2", 1],
+  } as const;
+  await users.batch(
+    Object.entries(rows).map(([key, [team, points]]) => ({ key, value: { team, points, email: null } })),
+  );
+  await users.put("g", { team: "red" });
+  return users;
+}
+
+test.each([
+  [{}, "a b c d e f"],
+  [{ prefix: ["red"] }, "b c d e"],
+  [{ prefix: ["red", 9], reverse: true }, "d c"],
+  [{ prefix: ["red"], from: 9 }, "c d e"],
+  [{ prefix: ["red"], after: 9 }, "e"],
+  [{ prefix: ["red"], to: ["red", 9] }, "b c d"],
+  [{ prefix: ["red"], before: 9 }, "b"],
+  [{ from: ["red", 10], to: "red" }, "e"],
+  [{ after: "red" }, "f"],
+  [{ startsWith: "re", reverse: true }, "f e d c b"],
+  [{ startsWith: "x".repeat(2000) }, ""],
+] as const)("scans, counts and pages agree on a range (%#)", async (range, keys) => {
+  const rank = (await league()).by("rank");
+  const pages = [await rank.page({ ...range, limit: 1 })];
+
+  for (const { cursor } of pages)
+    if (cursor !== undefined) pages.push(await rank.page({ ...range, limit: 1, cursor }));
+
+  expect(pages.map(({ items }) => keysOf(items)).join(" ")).toBe(keys);
+  expect(keysOf(await all(rank.scan(range)))).toBe(keys);
+  expect(await rank.count(range)).toBe(keys.replaceAll(" ", "").length);
+});
+
+test("a foreign or edited cursor never leaves the range", async () => {
+  const users = await league();
+  const rank = users.by("rank");
+  const foreign = [
+    await rank.page({ limit: 1 }),
+    await rank.page({ limit: 1, reverse: true }),
+    await users.page({ limit: 1 }),
+  ];
+
+  for (const cursor of [...foreign.map((page) => page.cursor), "A", "AAAA", "____"])
+    for (const reverse of [false, true]) {
+      const { items } = await rank.page({
+        prefix: ["red"],
+        after: -1,
+        before: 10,
+        limit: 9,
+        cursor,
+        reverse,
+      });
+      expect(keysOf(items)).toMatch(/^[cd ]*$/);
+      expect(
+        keysOf((await users.page({ after: "b", before: "e", limit: 9, cursor, reverse })).items),
+      ).toMatch(/^[cd ]*$/);
+    }
+  await expect(rank.page({ limit: 1, cursor: "<b>" })).rejects.toThrow(RangeError);
+});
+
+test("a query that cannot be meant is refused instead of finding nothing", async () => {
+  const users = await league();
+  const rank = users.by("rank");
+
+  await expect(rank.count({ prefix: "re" as never })).rejects.toThrow("startsWith");
+  await expect(rank.count({ prefix: [undefined as never] })).rejects.toThrow("the field team");
+  await expect(rank.count({ prefix: ["red"], from: [9 as never] })).rejects.toThrow("outside the prefix");
+  await expect(rank.count({ prefix: ["red"], from: 10, to: 1, reverse: true })).rejects.toThrow("swapped");
+  await expect(rank.count({ prefix: ["red", 9], from: 1 })).rejects.toThrow("has only team, points");
+  await expect(rank.get("red" as never)).rejects.toThrow("a value for each");
+  await expect(rank.page({} as never)).rejects.toThrow("needs a limit");
+  await expect(users.by("rnak" as "rank").count()).rejects.toThrow("has email, rank");
+});
+
+test("a field may be a path, and a date or a bigint sorts by value", async () => {
+  const db = await openHere(":memory:");
+  const orders = await db.collection("orders", { indexes: { paid: { fields: ["payment.at", "cents"] } } });
+  await orders.put("late", { payment: { at: new Date(10) }, cents: 10n });
+  await orders.put("cheap", { payment: { at: new Date(10) }, cents: 9 });
+  await orders.put("early", { payment: { at: new Date(-1) }, cents: 99n });
+  await orders.put("open", { cents: 1n });
+
+  expect(keysOf(await all(orders.by("paid").scan()))).toBe("early cheap late");
+  expect(await orders.by("paid").get([new Date(10), 10])).toMatchObject({ key: "late" });
+});
+
+test("a long scan by an index shows one moment while its records move", async () => {
+  const users = await usersOf((await evictable()).db);
+  await users.batch(manyUsers(350));
+  const seen = [];
+
+  for await (const record of users.by("rank").scan({ limit: 330 }))
+    if (seen.push(record) === 1)
+      await users.batch(manyUsers(350).map(({ key }, at) => ({ key, value: { team: "red", points: -at } })));
+
+  expect(seen).toEqual(manyUsers(330));
+});
+
+test("a snapshot and a read-only handle answer queries", async () => {
+  const folder = await newFolder();
+  const { db, users } = await openUsers(folder);
+  await users.batch(manyUsers(150));
+  await users.snapshot("full");
+  await users.delete("00000");
+  await db.close();
+
+  const reader = await usersOf(await openHere(folder, { readOnly: true }));
+
+  expect(await all(reader.by("rank").scan())).toEqual(manyUsers(150).slice(1));
+  expect(await all(reader.at("full").by("rank").scan())).toEqual(manyUsers(150));
+  expect([await reader.has("00000"), await reader.at("full").has("00000")]).toEqual([false, true]);
+  await expect(reader.put("ada", {})).rejects.toMatchObject({ code: "ERR_HOLDFAST_READ_ONLY" });
+});
