@@ -49,15 +49,18 @@ const RANKS: Record<string, number> = { boolean: 0, object: 1, number: 2, bigint
 function compare(one: IndexValue, other: IndexValue): number {
   if (typeof one === "string" && typeof other === "string")
     return compareLists(codePoints(one), codePoints(other));
-  return Math.sign(RANKS[typeof one]! - RANKS[typeof other]!) || Number(one > other) - Number(one < other);
+  return (
+    Math.sign(Number(RANKS[typeof one]) - Number(RANKS[typeof other])) ||
+    Number(one > other) - Number(one < other)
+  );
 }
 
 function codePoints(string: string): number[] {
-  return Array.from(string, (character) => character.codePointAt(0)!);
+  return Array.from(string, (character) => character.codePointAt(0) ?? 0);
 }
 
 function compareLists(one: readonly IndexValue[], other: readonly IndexValue[]): number {
-  const orders = one.slice(0, other.length).map((each, at) => compare(each, other[at]!));
+  const orders = one.slice(0, other.length).map((each, at) => compare(each, other[at] ?? each));
   return orders.find((order) => order !== 0) ?? Math.sign(one.length - other.length);
 }
 

@@ -85,7 +85,7 @@ test("a migration resumes after an error, and rewrites each record once for all 
   await users.batch(manyUsers(600));
   const migrate = (badKey?: string) =>
     users.migrate("bonus", (user, key) =>
-      key === badKey ? Promise.reject(new Error("bad")) : { ...user, points: user.points! + 1000 },
+      key === badKey ? Promise.reject(new Error("bad")) : { ...user, points: Number(user.points) + 1000 },
     );
   await expect(migrate("00300")).rejects.toThrow("bad");
 

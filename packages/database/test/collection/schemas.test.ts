@@ -28,7 +28,7 @@ test.each([
   "the result of a schema is stored and indexed, and an invalid record fails with its field: %s",
   async (_, schema) => {
     const db = await openHere(":memory:");
-    const users = await db.collection("users", { schema: schema as typeof ZOD, indexes });
+    const users = await db.collection("users", { schema, indexes });
     const wrong = { email: "b", home: { city: 7 as never } };
     const refusal = {
       reason: { code: "ERR_HOLDFAST_RECORD_INVALID", facts: { field: "home.city" }, issues: [{}] },

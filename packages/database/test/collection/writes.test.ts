@@ -72,7 +72,7 @@ test("concurrent updates all count, and one that throws fails alone", async () =
   const { users } = await openUsers();
   const initial = { team: "red", points: 0 };
   const score = () =>
-    users.update("ada", (user) => Object.assign(user, { points: user.points! + 1 }), { initial });
+    users.update("ada", (user) => Object.assign(user, { points: Number(user.points) + 1 }), { initial });
 
   const results = await Promise.allSettled([
     score(),
@@ -94,7 +94,7 @@ test("an update that reads its own collection is refused instead of waiting fore
   await users.put("ada", {});
   const update = (handle: Pick<typeof users, "update" | "get">, reads: boolean) =>
     handle.update("ada", async (user) =>
-      (await Promise.resolve(reads)) ? (await handle.get("ada"))! : user,
+      (await Promise.resolve(reads)) ? { ...(await handle.get("ada")) } : user,
     );
   for (let count = 0; count < 40; count += 1) await update(users, false);
 
