@@ -211,6 +211,11 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
     return undefined;
   }
 
+  /** See `readVolume`. @internal */
+  static scopeOf(db: Database): Scope {
+    return db.#scope;
+  }
+
   /** The size that the volume has, or may grow to. @internal */
   capacityBytes(): Promise<number> {
     return this.#scope.call(() => this.#scope.shared.capacityBytes());

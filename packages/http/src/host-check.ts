@@ -8,16 +8,17 @@ import { HttpRefusal } from "./refusal.ts";
 const AUTHORITY = /^(?:\[([\da-f:.]+)\]|([\w.-]+))(?::\d{0,5})?$/i;
 
 /** @throws {@link HttpRefusal} unless `authority` is an address, localhost, or among `allowed`. */
-export function checkHost(authority: string, allowed: readonly string[]): void {
+export function checkHost(
+  authority: string,
+  allowed: readonly string[],
+  advice: string = "allow the name with --allow-host (allowedHosts in a program)",
+): void {
   const [, address, name] = AUTHORITY.exec(authority) ?? [];
   const host = canonical(address ?? name ?? "");
   if (host === "") throw new HttpRefusal(400, "the Host header names no host");
   if (isIP(host) !== 0 || host === "localhost") return;
   if (allowed.some((entry) => entry === "*" || canonical(entry) === host)) return;
-  throw new HttpRefusal(
-    421,
-    `this server does not answer for "${host}": allow the name with --allow-host (allowedHosts in a program)`,
-  );
+  throw new HttpRefusal(421, `this server does not answer for "${host}": ${advice}`);
 }
 
 function canonical(host: string): string {

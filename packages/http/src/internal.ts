@@ -1,8 +1,14 @@
 export { type ByteRange, parseRangeSpec, type RangeSpec, rangeWithin } from "./byte-ranges.ts";
 export { reusedMemory } from "./chunk-memory.ts";
+export { checkHost } from "./host-check.ts";
 export { listenHttp, parseHttpAddress } from "./listener.ts";
 export { checkHostName, checkPublicUrl } from "./object-handler.ts";
+export { HttpRefusal } from "./refusal.ts";
+export { targetOf } from "./request-target.ts";
 export { type Labels, type Metric, metricsText, type Sample } from "./status/metrics-text.ts";
+export { hashOf, time } from "./status/page/frame.ts";
+export { type Content, type Markup, markup } from "./status/page/markup.ts";
 export { statusPage } from "./status/page/page.ts";
+export { STYLE } from "./status/page/style.ts";
 export { prometheusText } from "./status/prometheus.ts";
 export { StatusSite } from "./status/status-site.ts";

@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Page } from "playwright-core";
+import { browseShop } from "./browse-shop.ts";
 import { findingsOf, launchBrowser } from "./browser.ts";
 import { Shop } from "./shop.ts";
 
@@ -42,10 +43,16 @@ for (const colorScheme of ["light", "dark"] as const) {
 await page.evaluate(() => Reflect.deleteProperty(document, "hidden"));
 await page.getByText("This member does not answer.").waitFor();
 await save(page, "gone", 1280);
+
+await browseShop(async (url) => {
+  await page.emulateMedia({ colorScheme: "light" });
+  await page.goto(`${url}?dataset=orders&index=byCustomer&field0=7&field1=2026-03`);
+  for (const width of [1100, 380]) await save(page, "browse", width);
+});
 await browser.close();
 
 async function save(page: Page, name: string, width: number): Promise<void> {
-  await page.setViewportSize({ width, height: 800 });
+  await page.setViewportSize({ width, height: 600 });
   const path = join(folder, `${name}-${width}`);
   await page.screenshot({ path: `${path}.png`, fullPage: true });
   const height = await page.evaluate(() => document.documentElement.scrollHeight);

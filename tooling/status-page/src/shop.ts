@@ -7,7 +7,8 @@ import { fileURLToPath } from "node:url";
 import { type Child, start, Transcript } from "@holdfast/processes";
 import { makeVolume, openVolume } from "holdfast";
 
-const COMMAND = fileURLToPath(new URL("./main.js", import.meta.resolve("holdfast")));
+/** The path of `holdfast`. */
+export const COMMAND: string = fileURLToPath(new URL("./main.js", import.meta.resolve("holdfast")));
 const WORKER = fileURLToPath(new URL("./worker-process.js", import.meta.url));
 
 /** A volume with its processes. */

@@ -2,7 +2,7 @@
 import type { Command } from "commander";
 
 const GROUPS: Readonly<Record<string, string>> = {
-  "Look at a database:": "status get scan count ttl watch df",
+  "Look at a database:": "status browse get scan count ttl watch df",
   "Change its items:": "init put del incr import export dataset",
   "Jobs and locks:": "queue lock locks",
   "Keep it safe and small:": "backup restore moments verify check repair shrink",

@@ -8,6 +8,7 @@ import { Command, CommanderError } from "commander";
 import { hideSecrets, inheritedWords } from "./call-secrets.ts";
 import { addClientCommands } from "./commands/client-options.ts";
 import { addBackupCommands } from "./commands/backup-options.ts";
+import { addBrowseCommand } from "./commands/browse-options.ts";
 import { addCheckCommand } from "./commands/check-options.ts";
 import { addDatasetCommands } from "./commands/dataset-options.ts";
 import { addDoctorCommand } from "./commands/doctor-options.ts";
@@ -115,6 +116,7 @@ function makeProgram(isJson: boolean, exit: (code: number) => void): Command {
   addSnapshotCommands(program);
   addUpkeepCommands(program);
   addWatchCommand(program);
+  addBrowseCommand(program);
   addCheckCommand(program, exit);
   addDoctorCommand(program, exit);
   addRepairCommand(program, exit);

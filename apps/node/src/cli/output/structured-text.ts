@@ -8,7 +8,7 @@ import { type CommandAccess, ENCODING_PROPERTY } from "@holdfast/volume-node/lig
 export type ValueReader = (bytes: Uint8Array) => string | undefined;
 
 /** A binary number of this length may also be a valid structured value, as the float -20.25 is. */
-const NUMBER_BYTES_MAX = 8;
+export const NUMBER_BYTES_MAX = 8;
 
 const WHOLE_IN_ONE_LINE = {
   depth: Infinity,

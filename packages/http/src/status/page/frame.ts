@@ -74,6 +74,7 @@ export function pageOf({
 `.source;
 }
 
-function hashOf(text: string): string {
+/** Names an inline script or style in a content security policy. */
+export function hashOf(text: string): string {
   return `'sha256-${createHash("sha256").update(text).digest("base64")}'`;
 }

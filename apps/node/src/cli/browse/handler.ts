@@ -1,0 +1,66 @@
+/*
+ * Decides who gets a page. The token is the path, so relative links keep it. A cookie would not do: browsers send it to all ports of a host.
+ */
+import { timingSafeEqual } from "node:crypto";
+import type { IncomingMessage, RequestListener } from "node:http";
+import { isRangeError, messageOf, Mutex } from "@holdfast/environment/internal";
+import { checkHost, hashOf, HttpRefusal, targetOf } from "@holdfast/http/internal";
+import { browsePage } from "./page.ts";
+import { BROWSE_STYLE } from "./style.ts";
+import type { Query, View } from "./view.ts";
+
+interface Site {
+  readonly title: string;
+  readonly token: string;
+  readonly look: (query: Query) => Promise<View>;
+}
+
+type Answer = readonly [status: number, type: string, text: string];
+
+const HEADERS = {
+  Allow: "GET, HEAD",
+  "Cache-Control": "no-store",
+  "Content-Security-Policy": `default-src 'none'; style-src ${hashOf(BROWSE_STYLE)}; img-src data:; base-uri 'none'; form-action 'self'; frame-ancestors 'none'`,
+  "Cross-Origin-Resource-Policy": "same-origin",
+  "Referrer-Policy": "no-referrer",
+  "X-Content-Type-Options": "nosniff",
+};
+
+/** Answers the requests of `holdfast browse`. */
+export function browseHandler({ title, token, look }: Site): RequestListener {
+  // Values may be large, so only those of one page are in memory at a time.
+  const turns = new Mutex();
+  const answer = async (request: IncomingMessage): Promise<Answer> => {
+    const query = admit(request, token);
+    const view = await turns
+      .run(async () => (request.socket.destroyed ? { sources: [] } : await look(query)))
+      .catch((problem: unknown): View => ({ sources: [], problem }));
+    return ["problem" in view ? statusOf(view.problem) : 200, "text/html", browsePage(title, view, query)];
+  };
+  return (request, response) =>
+    void answer(request)
+      .catch((error: unknown): Answer => [statusOf(error), "text/plain", `${messageOf(error)}\n`])
+      .then(([status, type, text]) =>
+        response.writeHead(status, { ...HEADERS, "Content-Type": `${type}; charset=utf-8` }).end(text),
+      );
+}
+
+function admit(request: IncomingMessage, token: string): Query {
+  const { authority, path, query } = targetOf(request);
+  checkHost(authority, [], "open the address that the command has printed");
+  const [given, wanted] = [Buffer.from(path.replace(/\/$/, "")), Buffer.from(token)];
+  if (given.length !== wanted.length || !timingSafeEqual(given, wanted))
+    throw new HttpRefusal(
+      403,
+      'open the whole address that "holdfast browse" has printed; it changes with each start',
+    );
+  if (request.method !== "GET" && request.method !== "HEAD")
+    throw new HttpRefusal(405, "this server is read-only");
+  // A form also sends its empty fields.
+  return Object.fromEntries([...query].filter(([, value]) => value !== ""));
+}
+
+function statusOf(error: unknown): number {
+  if (error instanceof HttpRefusal) return error.status;
+  return isRangeError(error) ? 400 : 500;
+}

@@ -1,0 +1,164 @@
+/*
+ * Turns what a person has typed for the fields of an index into a range: a value, `LOW..HIGH`, or `BEGINNING*`.
+ *
+ * An index declares no types, and 7 may be a number or text. So each possible reading is tried on the index, and the page says which it took.
+ */
+import { typedBytes } from "./stored-text.ts";
+
+type Value = string | number | bigint | boolean | Date;
+
+/** The least and the greatest value that a word stands for. They differ for a date such as a whole day. */
+type Ends = readonly [Value, Value | undefined];
+
+interface Range {
+  readonly prefix?: readonly Value[];
+  readonly from?: Value;
+  readonly to?: Value | undefined;
+  readonly startsWith?: string;
+}
+
+interface ValueType {
+  readonly name: string;
+  readonly all: Ends;
+  readonly parse: (word: string) => Ends | undefined;
+}
+
+interface Reading {
+  readonly type: ValueType;
+  readonly range: Range;
+}
+
+interface Term {
+  readonly field: string;
+  readonly text: string;
+}
+
+/** True if the index has an entry in the range. */
+type Probe = (range: Range) => Promise<boolean>;
+
+const TEXT: ValueType = { name: "text", all: ["", undefined], parse: (word) => only(textOf(word)) };
+
+/** Text is last, because quotes can ask for it. */
+const TYPES: readonly ValueType[] = [
+  { name: "number", all: [-Infinity, Infinity], parse: parseNumber },
+  {
+    name: "boolean",
+    all: [false, true],
+    parse: (word) => (/^(?:true|false)$/.test(word) ? only(word === "true") : undefined),
+  },
+  { name: "date", all: [new Date(-8.64e15), new Date(8.64e15)], parse: parseDate },
+  TEXT,
+];
+
+const QUOTED = /^(?:"[^"]*"|'[^']*')$/;
+const SPAN = /^("[^"]*" *|'[^']*' *|[^"']*?)\.\.(.*)$/;
+const DATE = /^(\d{4}(?:-\d\d(?:-\d\d(?:[T ]\d\d:\d\d(?::\d\d(?:\.\d{3})?)?)?)?)?)(?:Z| UTC)?$/;
+
+/** @throws RangeError for a search that the index cannot answer. */
+export async function searchOf(
+  terms: readonly Term[],
+  has: Probe,
+): Promise<{ readonly range: Range; readonly notes: string[] }> {
+  const given = terms.slice(0, terms.findLastIndex(({ text }) => text !== "") + 1);
+  const [prefix, notes]: [Value[], string[]] = [[], []];
+  for (const term of given) {
+    const { range, note } = await choose(term, (probe) => has({ ...probe, prefix }));
+    notes.push(note);
+    if (term === given.at(-1)) return { range: { ...range, prefix }, notes };
+    if (term.text === "" || !isExact(range))
+      throw new RangeError(
+        `The index is sorted by ${term.field} first: give it one exact value to search the fields after it.`,
+      );
+    prefix.push(range.from);
+  }
+  return { range: {}, notes };
+}
+
+async function choose(
+  { field, text }: Term,
+  has: Probe,
+): Promise<{ readonly range: Range; readonly note: string }> {
+  const readings = readingsOf(text);
+  const [match, ...others] = await filter(readings, ({ range }) => !isSwapped(range) && has(range));
+  if (match !== undefined) {
+    const also = others.map(
+      ({ type }) =>
+        ` Other records match as ${type.name}: ${type === TEXT ? "put the value in quotes" : "add a month"} to see them.`,
+    );
+    return { range: match.range, note: sentenceOf(field, match) + also.join("") };
+  }
+  const held = await filter(TYPES, ({ all: [from, to] }) => has({ from, to }));
+  const reading = readings.find(({ type }) => held.length === 0 || held.includes(type));
+  if (reading !== undefined && isSwapped(reading.range))
+    throw new RangeError(`Write the low end of ${field} first.`);
+  if (reading !== undefined) return { range: reading.range, note: sentenceOf(field, reading) };
+  throw new RangeError(
+    `The values of ${field} have the type ${held.map(({ name }) => name).join(" or ")}, and ${text} does not.`,
+  );
+}
+
+function readingsOf(text: string): Reading[] {
+  if (text.endsWith("*")) return [{ type: TEXT, range: { startsWith: textOf(text.slice(0, -1)) } }];
+  const [, low = text, high = text] = SPAN.exec(text) ?? [];
+  return TYPES.flatMap((type) => {
+    const [first, final] = [low.trim(), high.trim()].map((word) =>
+      word === "" ? type.all : type.parse(word),
+    );
+    return first === undefined || final === undefined
+      ? []
+      : [{ type, range: { from: first[0], to: final[1] } }];
+  });
+}
+
+function sentenceOf(field: string, { type, range }: Reading): string {
+  const { from, to, startsWith } = range;
+  if (startsWith !== undefined) return `${field} begins with ${literal(startsWith)}.`;
+  if (isExact(range)) return `${field} is the ${type.name} ${literal(from)}.`;
+  return `${field} is a ${type.name}${from === type.all[0] ? "" : ` from ${literal(from)}`}${to === type.all[1] ? "" : ` up to ${literal(to)}`}.`;
+}
+
+function literal(value: Value | undefined): string {
+  if (typeof value === "object") return value.toISOString();
+  return typeof value === "string" ? `"${value}"` : String(value);
+}
+
+function isExact(range: Range): range is Range & { readonly from: Value } {
+  return range.from !== undefined && range.from.valueOf() === range.to?.valueOf();
+}
+
+function isSwapped({ from, to }: Range): boolean {
+  if (typeof from === "string" && typeof to === "string")
+    return Buffer.from(from).compare(Buffer.from(to)) > 0;
+  return from !== undefined && to !== undefined && from > to;
+}
+
+function textOf(word: string): string {
+  return typedBytes(QUOTED.test(word) ? word.slice(1, -1) : word).toString();
+}
+
+function parseNumber(word: string): Ends | undefined {
+  // An index sorts bigints among the numbers, and a bigint loses no digits.
+  if (/^-?\d+n?$/.test(word)) return only(BigInt(word.replace("n", "")));
+  return Number.isNaN(Number(word)) ? undefined : only(Number(word));
+}
+
+function parseDate(word: string): Ends | undefined {
+  const given = DATE.exec(word)?.[1]?.replace(" ", "T");
+  if (given === undefined) return undefined;
+  const completed = (rest: string): Date => new Date(given + rest.slice(given.length));
+  const [first, final] = [completed("0000-01-01T00:00:00.000Z"), completed("0000-12-31T23:59:59.999Z")];
+  // A day that its month lacks runs over into the next month.
+  if (Number.isNaN(first.getTime()) || !first.toISOString().startsWith(given)) return undefined;
+  if (!final.toISOString().startsWith(given)) final.setUTCDate(0);
+  return [first, final];
+}
+
+function only(value: Value): Ends {
+  return [value, value];
+}
+
+async function filter<T>(all: readonly T[], test: (each: T) => Promise<boolean> | false): Promise<T[]> {
+  const passed: T[] = [];
+  for (const each of all) if (await test(each)) passed.push(each);
+  return passed;
+}

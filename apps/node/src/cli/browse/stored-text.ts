@@ -1,0 +1,40 @@
+/* Stored text on the page. What cannot be seen becomes a marked escape, and a search takes the same escapes. */
+import { isUtf8 } from "node:buffer";
+import { type Content, markup } from "@holdfast/http/internal";
+
+const UNSEEN = /([\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}]+)/u;
+const ESCAPE = /(\\x[\da-f]{2}|\\u\{(?:10|[\da-f])?[\da-f]{1,4}\})/i;
+
+/** The template writes the escapes. Their mark tells them from text that only looks like one. */
+export function shownText(text: string): Content {
+  return text.split(UNSEEN).map((part, at) => (at % 2 === 0 ? part : markup`<mark>${part}</mark>`));
+}
+
+/** A key that is not UTF-8 keeps only its printable ASCII. */
+export function shownKey(key: Uint8Array): Content {
+  const bytes = Buffer.from(key);
+  if (isUtf8(bytes)) return shownText(bytes.toString());
+  return bytes
+    .toString("latin1")
+    .split(/([^ -~]+)/)
+    .map((part, at) =>
+      at % 2 === 0
+        ? part
+        : markup`<mark>${Buffer.from(part, "latin1")
+            .toString("hex")
+            .replaceAll(/../g, String.raw`\x$&`)}</mark>`,
+    );
+}
+
+/** The bytes of a search, with its escapes resolved. */
+export function typedBytes(text: string): Buffer {
+  return Buffer.concat(
+    text.split(ESCAPE).map((part, at) => (at % 2 === 0 ? Buffer.from(part) : bytesOfEscape(part))),
+  );
+}
+
+function bytesOfEscape(escape: string): Buffer {
+  return escape.endsWith("}")
+    ? Buffer.from(String.fromCodePoint(Number.parseInt(escape.slice(3), 16)))
+    : Buffer.from(escape.slice(2), "hex");
+}

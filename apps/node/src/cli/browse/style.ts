@@ -1,0 +1,49 @@
+import { STYLE } from "@holdfast/http/internal";
+
+/** The style sheet of the status page, with rules for searches and values. */
+export const BROWSE_STYLE: string = `${STYLE}
+code, kbd, input { font: .8125rem/1.55 ui-monospace, monospace; }
+code { white-space: pre-wrap; unicode-bidi: isolate; }
+kbd { padding: 0 .3rem; border-radius: .25rem; background: var(--page); font-size: inherit; white-space: nowrap; }
+pre { padding: .75rem; border: 1px solid var(--line); border-radius: .5rem; }
+mark { border-radius: .2rem; background: var(--warning-back); color: var(--warning); }
+h2 small, a small { font-weight: 400; }
+h3 code { font-size: 1rem; font-weight: 600; }
+.string { color: var(--good); }
+.scalar { color: var(--violet); }
+.dump { display: block; overflow-x: auto; white-space: pre; }
+button { margin-left: auto; }
+.badge { display: inline-block; }
+.reading { margin-bottom: .4rem; padding-left: .6rem; border-left: 3px solid var(--blue); }
+
+#sources { display: grid; align-content: start; gap: .2rem; }
+#sources div { display: flex; flex-wrap: wrap; align-items: baseline; }
+#sources h2 { width: 6.5rem; color: var(--soft); font-size: .78rem; }
+#sources a { padding: .25rem .6rem; border-radius: .4rem; color: inherit; }
+#sources [aria-current=true] { background: var(--blue); color: var(--card); font-weight: 600; }
+#indexes { margin-top: .3rem; border-bottom: 1px solid var(--line); }
+#indexes a { padding: .4rem 0; }
+#indexes [aria-current=true] { border-bottom: 2px solid var(--blue); color: inherit; font-weight: 600; }
+
+form { display: flex; flex-wrap: wrap; align-items: end; gap: .5rem .75rem; margin: .6rem 0; }
+label { display: grid; flex: 1 1 100%; gap: .15rem; }
+.check { display: flex; flex: none; align-items: center; gap: .4rem; padding: .55rem 0; }
+[type=search] { padding: .5rem .6rem; border: 1px solid var(--grey); border-radius: .5rem; background: var(--card); color: inherit; }
+
+#rows { margin: .9rem 0 -.6rem; }
+#rows li { display: grid; align-items: baseline; gap: 0 1.25rem; padding: .4rem 0; border-top: 1px solid var(--line); }
+#rows a { min-height: 1.5rem; }
+#rows a:not(:hover) { text-decoration: none; }
+[rel=next] { margin-left: auto; }
+@media (min-width: 56rem) {
+  main { display: grid; grid-template-columns: 12rem 1fr; align-items: start; gap: 1.25rem; }
+  label { flex-basis: 11rem; }
+  #sources { gap: 1rem; }
+  #sources div { display: grid; gap: .1rem; }
+  #rows { display: grid; grid-template-columns: fit-content(32%) 1fr auto; column-gap: 1.25rem; }
+  #rows li { grid-column: 1 / -1; grid-template-columns: subgrid; }
+  #rows small { grid-column: 3; text-align: right; }
+  #rows code + small { max-width: 10.5rem; }
+  #rows a:has(+ small) { grid-column: span 2; }
+}
+`;

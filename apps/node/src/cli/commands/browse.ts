@@ -1,0 +1,75 @@
+/*
+ * `holdfast browse`: a page that shows the data.
+ *
+ * People leave it running for days. So it opens the database anew for each page, and holds nothing in between: no lock, no part in an
+ * election, and no file that a restore wants to replace.
+ */
+import { randomBytes } from "node:crypto";
+import { once } from "node:events";
+import { open } from "@holdfast/database";
+import { signalWithin, SILENT_LOGGER } from "@holdfast/environment/internal";
+import { HttpRefusal, listenHttp, parseHttpAddress } from "@holdfast/http/internal";
+import { isMemberAddress } from "@holdfast/remote/internal";
+import { UsageError } from "@holdfast/text";
+import { locationOf } from "@holdfast/volume-node/light";
+import { browseHandler } from "../browse/handler.ts";
+import { readView } from "../browse/read-view.ts";
+import type { Query, View } from "../browse/view.ts";
+import { interruptible } from "../ending.ts";
+import { parseWait } from "../options/common-options.ts";
+import { print, printedWarnings } from "../output/output.ts";
+
+/** The options of `browse`. */
+export interface BrowseFlags {
+  readonly http: string;
+  readonly wait: string;
+  readonly json?: boolean;
+  readonly isFolder?: boolean;
+}
+
+const LOOPBACK: ReadonlySet<string> = new Set(["127.0.0.1", "::1"]);
+
+/** Serves until SIGTERM or SIGINT. */
+export function runBrowse(
+  location: string,
+  { http, wait, json = false, isFolder = false }: BrowseFlags,
+): Promise<void> {
+  const [address, waitMs] = [parseHttpAddress(http), parseWait(wait)];
+  if (!LOOPBACK.has(address.host))
+    throw new UsageError(
+      "browse listens only on 127.0.0.1 or [::1]: give --http a port, and reach it from elsewhere with ssh -L",
+    );
+  if (isMemberAddress(location))
+    throw new UsageError("browse reads the database itself: run it on a host that has the volume");
+  // Other hosts could not reach this process if it became their server.
+  const options = { readOnly: true, ...(!isFolder && { volume: { listen: false as const } }) };
+  return interruptible(async (ending) => {
+    const look = async (query: Query): Promise<View> => {
+      const signal = signalWithin(waitMs, ending);
+      try {
+        const db = await open(location, { ...options, signal });
+        return await readView({ db, signal }, query).finally(() => db.close());
+      } catch (cause) {
+        if (!signal.aborted) throw cause;
+        throw new HttpRefusal(
+          503,
+          `The database did not answer within ${wait} s. "holdfast status" shows its processes.`,
+          { cause },
+        );
+      }
+    };
+    // A wrong path fails here, and not in the browser.
+    const volume = { ...options.volume, openTimeoutMs: waitMs };
+    await (await open(location, { ...options, volume, signal: ending })).close();
+    const token = randomBytes(16).toString("hex");
+    const handler = browseHandler({ title: locationOf(location), token, look });
+    const listener = await listenHttp(address, handler, { ...SILENT_LOGGER, ...printedWarnings(json) });
+    try {
+      const url = `${listener.url}${token}/`;
+      await print(json, { url, pid: process.pid }, [`open ${url} in a browser; stop with Ctrl-C`]);
+      if (!ending.aborted) await once(ending, "abort");
+    } finally {
+      await listener.close(0);
+    }
+  });
+}

@@ -1,0 +1,214 @@
+import { once } from "node:events";
+import { existsSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
+import { type IncomingMessage, request, type RequestOptions } from "node:http";
+import { createInterface } from "node:readline";
+import { text } from "node:stream/consumers";
+import { readVolume } from "@holdfast/database/internal";
+import { openHere } from "@holdfast/database/test/stage";
+import { SILENT_LOGGER } from "@holdfast/environment";
+import { listenHttp } from "@holdfast/http/internal";
+import { digestOf, newFolder, useWorkplace } from "@holdfast/workplace";
+import { expect, onTestFinished, test } from "vitest";
+import { createStatusHandler, directoryOrigin } from "../../src/index.ts";
+
+interface Page {
+  readonly response: IncomingMessage;
+  readonly html: string;
+  readonly words: string;
+  readonly keys: string[];
+}
+
+const workplace = useWorkplace();
+const { signal } = new AbortController();
+const idOf = (key: string): string => Buffer.from(key).toString("base64url");
+const wordsOf = (html = ""): string =>
+  html
+    .replaceAll("<br>", "\n")
+    .replaceAll(/<style>[^<]*|<[^>]*>/g, "")
+    .replaceAll(/&#(\d+);/g, (_, code) => String.fromCodePoint(Number(code)));
+
+async function browse(folder: string): Promise<string> {
+  const { stdout } = workplace.spawn(["browse", folder, "--json", "--wait", "600"]);
+  if (stdout !== null)
+    for await (const line of createInterface({ input: stdout })) return JSON.parse(line).url;
+  throw new Error("the command printed no address");
+}
+
+async function load(url: string, options: RequestOptions = {}): Promise<Page> {
+  const [response] = await once(request(url, { agent: false, ...options }).end(), "response");
+  const html = await text(response);
+  const keys = Array.from(html.matchAll(/<li>(<a .*?<\/a>)/g), ([, key]) => wordsOf(key));
+  return { response, html, words: wordsOf(html), keys };
+}
+
+async function pagesOf(url: string): Promise<string[][]> {
+  const { html, keys } = await load(url);
+  const next = /rel="next" href="([^"]*)"/.exec(html)?.[1];
+  return [keys, ...(next === undefined ? [] : await pagesOf(new URL(wordsOf(next), url).href))];
+}
+
+test("the pages of a search have each item once, in both directions, and browsing changes no file", async () => {
+  const folder = await newFolder();
+  const db = await openHere(folder);
+  const keys = Array.from({ length: 27 }, (_, at) => `k/${10 + at}`);
+  const changes = ["a", ...keys, "z"].map((key) => ({ key, value: { key } }));
+  await db.batch(changes);
+  await (await db.collection("users", { indexes: { key: { fields: ["key"] } } })).batch(changes);
+  const files = await db.objects("main");
+  await Promise.all(changes.map(({ key }) => files.put(key, key)));
+  await Promise.all(Array.from({ length: 32 }, (_, at) => db.dataset(`tenant${10 + at}`)));
+  await (await db.queue("mail")).add({ to: "ada" });
+  await db.close();
+  const before = [readdirSync(folder), await digestOf(`${folder}/volume.hf`)];
+  const url = await browse(folder);
+
+  for (const search of [
+    "dataset=main&prefix=k/",
+    "dataset=users&prefix=k/",
+    "dataset=users&index=key&field0=k/*",
+  ]) {
+    expect(await pagesOf(`${url}?${search}`)).toEqual([keys.slice(0, 25), keys.slice(25)]);
+    expect((await pagesOf(`${url}?${search}&reverse=on`)).flat()).toEqual(keys.toReversed());
+  }
+  expect(await pagesOf(`${url}?store=main&prefix=k/`)).toEqual([keys.slice(0, 25), keys.slice(25)]);
+  expect((await load(`${url}?dataset=queues/mail`)).words).toContain('"ada"');
+  expect((await load(url)).words).not.toContain("tenant41");
+  expect((await load(`${url}?names=41`)).words).toContain("tenant41");
+  for (const missing of ["dataset=none", "store=none", "dataset=users&index=none"])
+    expect((await load(`${url}?${missing}`)).response.statusCode).toBe(404);
+  expect([readdirSync(folder), await digestOf(`${folder}/volume.hf`)]).toEqual(before);
+});
+
+test("a search by index finds values of each type, and says why it cannot", async () => {
+  const folder = await newFolder();
+  const db = await openHere(folder);
+  const records = await db.collection("mixed", { indexes: { both: { fields: ["group", "value"] } } });
+  const values = {
+    seven: 7,
+    word: "7",
+    zip: "01067",
+    big: 2n ** 64n + 1n,
+    yes: true,
+    dots: "a..b",
+    february: new Date("2026-02-28T23:00Z"),
+    march: new Date("2026-03-01"),
+  };
+  await records.batch(Object.entries(values).map(([key, value]) => ({ key, value: { group: 1, value } })));
+  await db.close();
+  const url = await browse(folder);
+
+  for (const [group, value, keys, words] of [
+    ["1", "7", ["seven"], "value is the number 7. Other records match as text"],
+    ["1", '"7"', ["word"], 'value is the text "7"'],
+    ["1", "01067", ["zip"], "is the text"],
+    ["1", "18446744073709551617", ["big"], "is the number"],
+    ["1", "true", ["yes"], "is the boolean"],
+    ["1", '"a..b"', ["dots"], "is the text"],
+    ["1", "6.5..10", ["seven"], "from 6.5 up to 10"],
+    ["1", "..7", ["seven"], "a number up to 7"],
+    ["1", "2026-02", ["february"], "up to 2026-02-28T23:59:59.999Z"],
+    ["1", "2026-02-28..", ["february", "march"], "a date from"],
+    ["2", "7", [], "Nothing matches"],
+    ["one", "", [], "group have the type number"],
+    ["5..0", "", [], "low end"],
+    ["", "7", [], "sorted by group first"],
+  ] as const) {
+    const page = await load(`${url}?index=both&field0=${group}&field1=${value}`);
+    expect(page.words).toContain(words);
+    expect(page.keys).toEqual(keys);
+  }
+});
+
+test("values are readable and cut, also those of a program that starts later", async () => {
+  const folder = await newFolder();
+  await (await openHere(folder)).close();
+  const url = await browse(folder);
+  expect((await load(url)).words).toContain("Nothing is stored here");
+  const db = await openHere(folder, { encoding: "structured" });
+  await db.put("set", new Set([1n]), { expiresMs: 2.5 * 86_400_000 });
+  await db.put("zz", "x".repeat(1e6), { ephemeral: true });
+  await (await db.objects("files")).put("long", "€".repeat(1e5));
+  mkdirSync(workplace.path("origin"));
+  for (const name of ["held", "other"]) writeFileSync(workplace.path(`origin/${name}`), name);
+  await readVolume(
+    db,
+    async (volume) => {
+      const main = await volume.dataset();
+      await main.put(Uint8Array.of(0x61, 0xff), Uint8Array.of(0xfe, 1));
+      await main.put("json", '{"id":12345678901234567891,"a":"{,"}');
+      await main.put("<i>\u202E", "<script>\u001B");
+      await (
+        await volume.objects("cache", { origin: directoryOrigin(workplace.path("origin")) })
+      ).read("held");
+    },
+    signal,
+  );
+
+  const { html, words, keys } = await load(url);
+  expect(keys).toEqual([String.raw`<i>\u{202e}`, String.raw`a\xff`, "json", "set", "zz"]);
+  for (const part of ["Set(1) { 1n }", "expires in 2 d", "ephemeral", "fe 01", String.raw`<script>\u{1b}`])
+    expect(words).toContain(part);
+  expect(html).not.toMatch(/<script|<i>|\u202E|x{201}/);
+  for (const key of keys.slice(0, 2)) expect((await load(`${url}?prefix=${key}`)).keys).toEqual([key]);
+  expect((await load(`${url}?item=${idOf("json")}`)).words).toContain(
+    '{\n  "id": 12345678901234567891,\n  "a": "{,"\n}',
+  );
+  for (const search of [`item=${idOf("zz")}`, `store=files&item=${idOf("long")}`]) {
+    const page = await load(`${url}?${search}`);
+    expect(page.words).toMatch(/only the beginning.*[x€]{1000}/s);
+    expect(page.words.length).toBeLessThan(70_000);
+  }
+  expect((await load(`${url}?store=cache`)).keys).toEqual(["held"]);
+
+  await db.close();
+  expect((await load(`${url}?store=cache`)).keys).toEqual(["held"]);
+  // This needs the database to itself, and replaces its file.
+  expect(await workplace.run(["shrink", folder])).toMatchObject({ code: 0 });
+  expect((await load(url)).keys).toEqual(keys.slice(0, -1));
+});
+
+test("only the printed address shows items, and the status handler shows none", async () => {
+  const folder = await newFolder();
+  const db = await openHere(folder);
+  await db.put("secret-key", "secret-value");
+  const url = await browse(folder);
+  const { response, words } = await load(url);
+  expect(url).toMatch(/^http:\/\/127\.0\.0\.1:\d+\/[\da-f]{32}\/$/);
+  expect(words).toContain("secret-value");
+  expect(response.headers).toMatchObject({ "referrer-policy": "no-referrer", "cache-control": "no-store" });
+  expect(response.headers["content-security-policy"]).toMatch(/^default-src 'none'; style-src 'sha256-/);
+  expect(response.headers).not.toHaveProperty("set-cookie");
+
+  for (const [options, status] of [
+    [{ path: "/" }, 403],
+    [{ path: `/${"0".repeat(32)}/` }, 403],
+    [{ headers: { host: "rebound.example" } }, 421],
+    [{ method: "POST" }, 405],
+  ] as const) {
+    const refused = await load(url, options);
+    expect(refused.response.statusCode).toBe(status);
+    expect(refused.html).not.toContain("secret-");
+  }
+
+  const listener = await listenHttp(
+    { host: "127.0.0.1", port: 0 },
+    createStatusHandler(db, { showJobData: true }),
+    SILENT_LOGGER,
+  );
+  onTestFinished(() => listener.close(0));
+  await expect.poll(async () => (await load(listener.url)).response.statusCode).toBe(200);
+  for (const path of ["", "status.json", "metrics", "browse", new URL(url).pathname.slice(1)])
+    expect((await load(`${listener.url}${path}?dataset=main&item=${idOf("secret-key")}`)).html).not.toContain(
+      "secret-",
+    );
+});
+
+test("browse refuses an address beyond loopback, and creates no database", async () => {
+  const folder = await newFolder();
+  expect(await workplace.run(["browse", folder, "--http", "0.0.0.0:0"])).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining("listens only on"),
+  });
+  expect(await workplace.run(["browse", folder])).toMatchObject({ code: 1, stdout: "" });
+  expect(existsSync(folder)).toBe(false);
+});
