@@ -12,11 +12,11 @@
 import { Buffer } from "node:buffer";
 import { randomBytes } from "node:crypto";
 import { checkText } from "@holdfast/environment/internal";
-import { DecodingError, KeyTooLongError, parseJson, USER_KEY_BYTES_MAX } from "@holdfast/item-store/internal";
+import { COLLECTION_DEFINITIONS, DecodingError, KeyTooLongError, parseJson, USER_KEY_BYTES_MAX } from "@holdfast/item-store/internal";
 import type { Reads, Subject } from "./ports.ts";
 
 export const BUILDS = "b";
-export const DEFINITIONS = "d";
+export const DEFINITIONS: string = COLLECTION_DEFINITIONS;
 export const GARBAGE = "g";
 export const ENTRIES = "i";
 export const MIGRATIONS = "m";

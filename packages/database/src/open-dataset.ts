@@ -10,6 +10,7 @@ import {
   isCollection,
   datasetBeside,
   type DatasetIdentity,
+  holdsCollection,
   identityOf,
   withDurability,
 } from "@holdfast/item-store/internal";
@@ -80,8 +81,12 @@ async function openParts(
   }: Omit<ItemsOptions, "encoding"> & { readonly properties?: DatasetProperties },
 ): Promise<DatasetParts> {
   const { shared } = scope;
-  const find = async (volume: Volume): Promise<DatasetIdentity> =>
-    identityOf(await (create ? openOrCreate(volume, name, properties) : volume.dataset(name)));
+  const find = async (volume: Volume): Promise<DatasetIdentity> => {
+    const found = await (create ? openOrCreate(volume, name, properties) : volume.dataset(name));
+    if (holdsCollection(found) && !isCollection({ user: properties.user ?? {} }))
+      throw new TypeError(`"${name}" is a collection: open it with db.collection("${name}")`);
+    return identityOf(found);
+  };
   const identity = await scope.call(() =>
     cancellable(shared.change(shared.lasting, find, signal), signal, "opening the dataset"),
   );

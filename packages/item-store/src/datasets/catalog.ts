@@ -21,6 +21,7 @@ import type {
   CreateDatasetOptions,
   DatasetInfo,
   DatasetInfosOptions,
+  DatasetProperties,
   DestroyDatasetOptions,
   RenameDatasetOptions,
 } from "../types/datasets.ts";
@@ -33,6 +34,7 @@ import type { AnyChange } from "./any-dataset.ts";
 import type { Change } from "../types/items.ts";
 import type { DatasetStore } from "./dataset-store.ts";
 import { transactAcross } from "./transact-across.ts";
+import { isCollection } from "../keys/collection-mark.ts";
 
 /** One change in a batch over several datasets. */
 export interface VolumeChange extends Change {
@@ -61,7 +63,7 @@ export class Catalog {
     const signal = signalOf(options);
     checkLive(signal, "opening the dataset");
     if (name === MAIN_DATASET_NAME) return new Dataset(this.#store, name, MAIN_DATASET, this.#log);
-    return this.#handle(name, await this.#idOf(name, signal));
+    return this.#handle(name, await this.#find(name, signal));
   }
 
   /**
@@ -74,7 +76,7 @@ export class Catalog {
     checkNewName("name", name);
     const own = createOptionsOf(options);
     checkLive(own.signal, "creating the dataset");
-    return this.#handle(name, await this.#directory.create(name, own));
+    return this.#handle(name, { id: await this.#directory.create(name, own), user: own.properties?.user });
   }
 
   /**
@@ -109,7 +111,7 @@ export class Catalog {
       signal: checkSignal,
     });
     checkLive(own.signal, "destroying the dataset");
-    await this.#directory.editor().destroy({ name, id: await this.#idOf(name, own.signal) }, own);
+    await this.#directory.editor().destroy({ name, id: (await this.#find(name, own.signal)).id }, own);
   }
 
   /** Names of all datasets, in the order of {@link infos}. */
@@ -149,14 +151,15 @@ export class Catalog {
     await batchAcross(this.#store, changes, signalOf(options));
   }
 
-  #handle(name: string, id: bigint): Dataset {
-    return new Dataset(this.#store, name, id, this.#log, existenceOf(this.#store, name, id));
+  #handle(name: string, { id, user = {} }: { readonly id: bigint; readonly user: DatasetProperties["user"] }): Dataset {
+const kind = isCollection({ user }) ? "collection" : "plain";
+    return new Dataset(this.#store, name, id, this.#log, existenceOf(this.#store, name, id), "strict", kind);
   }
 
-  async #idOf(name: string, signal: AbortSignal | undefined): Promise<bigint> {
+  async #find(name: string, signal: AbortSignal | undefined): Promise<DatasetInfo> {
     const info = isDatasetName(name) ? await this.#directory.find(name, signal) : undefined;
     if (info === undefined) throw unknown(name);
-    return info.id;
+    return info;
   }
 }
 

@@ -12,6 +12,7 @@ import { duringAll, type DatasetExistence } from "../handles/existence.ts";
 import { refuseMisnamedValue } from "./misnamed-fields.ts";
 import { ownOperations } from "../handles/own-operations.ts";
 import type { DatasetStore } from "./dataset-store.ts";
+import { checkPlain } from "./collection-guard.ts";
 
 /** Applies all changes atomically. */
 export async function batchAcross(
@@ -26,6 +27,7 @@ export async function batchAcross(
     objectWith()(name, given);
     const change = changeInBytes(given);
     const binding = bindingIn(store, `${name}.dataset`, change.dataset);
+checkPlain(binding);
     if (binding.life !== undefined) lives.add(binding.life);
     return operationOf(binding, name, change);
   });

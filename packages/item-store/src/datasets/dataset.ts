@@ -68,6 +68,8 @@ import type { DatasetStore } from "./dataset-store.ts";
 import { copyOf, ItemReads } from "../handles/item-reads.ts";
 import { isLive } from "../handles/stores.ts";
 import { transactAcross } from "./transact-across.ts";
+import { namesMark } from "../keys/collection-mark.ts";
+import { checkMarkKept, checkPlain } from "./collection-guard.ts";
 
 /** Like {@link Dataset.view}, without a promise if the value is in memory. It may throw synchronously instead of rejecting. */
 export function viewSoon<T>(
@@ -121,6 +123,7 @@ export class Dataset implements ItemCalls<ByteTypes> {
     log: Logger = SILENT_LOGGER,
     life?: DatasetExistence,
     durability: Durability = "strict",
+ kind: "plain" | "collection" = "plain",
   ) {
     this.#store = store;
     this.name = name;
@@ -134,6 +137,7 @@ export class Dataset implements ItemCalls<ByteTypes> {
       keys: this.#keys,
       life,
       durability,
+ collection: kind === "collection" ? name : undefined,
       log,
       lifetimes: store.lifetimes ?? Lifetimes.NONE,
       pages: (plan) => this.#reads.pages(plan),
@@ -158,6 +162,7 @@ export class Dataset implements ItemCalls<ByteTypes> {
   async setProperties(properties: DatasetProperties, options?: Cancellation): Promise<void> {
     const own = propertiesOf("properties", properties);
     const { directory, opened, signal } = this.#callWith(options);
+    if (own.user !== undefined && namesMark(own.user)) checkMarkKept(await this.info(signal), own.user);
     await directory.editor().setProperties(opened, own, signal);
   }
 
@@ -290,6 +295,7 @@ export class Dataset implements ItemCalls<ByteTypes> {
     value: Bytes | undefined,
     options?: PutOptions | AbortSignal,
   ): Promise<boolean> {
+checkPlain(this.#binding);
     const [own, given] = [ownBytes("key", key), putOptionsOf(options)];
     const before = expected === undefined ? undefined : ownBytes("expected", expected);
     const after = value === undefined ? undefined : ownBytes("value", value);
@@ -310,6 +316,7 @@ export class Dataset implements ItemCalls<ByteTypes> {
   async increment(key: Bytes, by: number = 1, options?: WriteOptions | AbortSignal): Promise<number> {
     const [own, given] = [this.#keys.key(key), writeOptionsOf(options)];
     checkStep("by", by);
+checkPlain(this.#binding);
     checkLive(given.signal, "the increment");
     const lifetime = this.#binding.lifetimes.begin(given);
     return await increment(this.#binding, own, { by, lifetime, signal: given.signal });
@@ -466,7 +473,8 @@ export class Dataset implements ItemCalls<ByteTypes> {
   /** Copies a snapshot into a new, independent dataset. The new dataset becomes visible only when the copy is complete. */
   async clone(snapshot: string, newName: string, options?: CloneOptions | AbortSignal): Promise<Dataset> {
     const id = await this.#past.clone(snapshot, newName, options);
-    return new Dataset(this.#store, newName, id, this.#log, existenceOf(this.#store, newName, id));
+const kind = this.#binding.collection === undefined ? "plain" : "collection";
+    return new Dataset(this.#store, newName, id, this.#log, existenceOf(this.#store, newName, id), "strict", kind);
   }
 
   get #past(): DatasetPast {
@@ -486,6 +494,7 @@ export class Dataset implements ItemCalls<ByteTypes> {
   }
 
   #write(given: readonly Operation[], signal: AbortSignal | undefined): Promise<void> {
+checkPlain(this.#binding);
     const { store, life, durability } = this.#binding;
     const operations =
       durability === "relaxed" ? given.map(({ key, value }) => ({ key, value, isRelaxed: true })) : given;

@@ -25,7 +25,7 @@ export function storeOf(dataset: Dataset): object {
 
 /**
  * Creates a handle for a dataset on the member that `other` belongs to. No request is sent: its first call finds out
- * whether the dataset still exists.
+ * whether the dataset still exists. It takes plain writes, so the caller must have asked {@link holdsCollection}.
  */
 export function datasetBeside(other: Dataset, { id, name }: DatasetIdentity): Dataset {
   const { store, log } = bindingOf(other);
@@ -35,7 +35,12 @@ export function datasetBeside(other: Dataset, { id, name }: DatasetIdentity): Da
 /** Another handle of the same dataset, whose writes have this durability. */
 export function withDurability(dataset: Dataset, durability: Durability): Dataset {
   const { store, id, log, life } = bindingOf(dataset);
-  return new Dataset(store, dataset.name, id, log, life, durability);
+  return new Dataset(store, dataset.name, id, log, life, durability, holdsCollection(dataset) ? "collection" : "plain");
+}
+
+/** True if the dataset held a collection when this handle was opened by its name. */
+export function holdsCollection(dataset: Dataset): boolean {
+  return bindingOf(dataset).collection !== undefined;
 }
 
 /** False if this member cannot honour relaxed durability, and so makes all writes durable. */

@@ -21,7 +21,7 @@ export function writeByLane(
   otherwise: () => Promise<void>,
 ): Promise<void> {
   const binding = BINDINGS.get(dataset);
-  if (binding?.live?.hasLane !== true) return otherwise();
+  if (binding?.live?.hasLane !== true || binding.collection !== undefined) return otherwise();
   const writes = writesOf(binding, changes);
   if (writes === undefined) return otherwise();
   const { live, life } = binding;

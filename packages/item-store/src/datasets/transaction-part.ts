@@ -22,6 +22,7 @@ import { getMany } from "../handles/get-many.ts";
 import { partSignalOf, readWith } from "./part-options.ts";
 import { scanPlanOf, type ScanPlan } from "../handles/scan-options.ts";
 import type { TransactionPart } from "../types/transaction-part.ts";
+import { guardedPart } from "./collection-guard.ts";
 
 /** The state of one attempt of a transaction, shared by all its datasets. */
 export interface Run {
@@ -94,7 +95,7 @@ export function partOf(run: Run, binding: Binding): TransactionPart {
     },
     [CURSORS]: (options) => calls.entries(scanPlanOf(binding, options)),
   };
-  return part;
+  return binding.collection === undefined ? part : guardedPart(part, run, binding);
 }
 
 /** Implements a transaction's calls for one dataset. The arguments are already validated. */

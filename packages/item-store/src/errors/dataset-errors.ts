@@ -4,7 +4,8 @@
 import { HoldfastError } from "@holdfast/environment";
 import type { DatasetInfo, WriteBan } from "../types/datasets.ts";
 
-const BANS: Readonly<Record<WriteBan, string>> = {
+const BANS: Readonly<Record<WriteBan | "collection", string>> = {
+  collection: "is a collection, and a plain write would bypass its indexes: use db.collection(), or the commands put, del and import",
   "read-only": "is read-only: clear that property to write to it",
   placeholder: "is a placeholder: promote it to write to it",
   receiving: "is a replica, and read-only: promote it to write to it",
@@ -24,11 +25,11 @@ export function writeBanOf(
 /** The dataset does not accept writes. The call wrote nothing. */
 export class DatasetReadOnlyError extends HoldfastError<
   "ERR_HOLDFAST_DATASET_READ_ONLY",
-  { readonly dataset: string; readonly reason: WriteBan }
+  { readonly dataset: string; readonly reason: WriteBan | "collection" }
 > {
   static override readonly name: string = "DatasetReadOnlyError";
 
-  constructor(dataset: string, reason: WriteBan) {
+  constructor(dataset: string, reason: WriteBan | "collection") {
     super(
       "ERR_HOLDFAST_DATASET_READ_ONLY",
       reason === "restoring" ? "retry" : "conflict",

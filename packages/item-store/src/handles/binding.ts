@@ -22,6 +22,8 @@ export interface Binding {
   /** Strict by default. */
   readonly durability?: Durability;
   readonly log?: Logger;
+  /** The name of the dataset, if it holds a collection and so refuses plain writes. */
+  readonly collection?: string | undefined;
   /** Undefined if the dataset cannot be destroyed. */
   readonly life: DatasetExistence | undefined;
   /** Starts a scan. `plan` is called lazily, at the first `next`. */

@@ -1,8 +1,10 @@
 /*
  * Accepting and discarding a receive. Each changes a few entries, however long the run is (I3).
  */
+import { utf8 } from "@holdfast/environment";
+import { isCollection } from "@holdfast/item-store/internal";
 import { MAIN_DATASET } from "@holdfast/item-store/internal";
-import { type DatasetTree, PLAIN_DATASET, type ReceiveRecord, ReceiveTable } from "@holdfast/volume/internal";
+import { type DatasetTree, PLAIN_DATASET, type ReceiveRecord, ReceiveTable, userPropertiesOf } from "@holdfast/volume/internal";
 import type { VolumeTrees } from "../commits/volume-trees.ts";
 import { existing } from "./conditions.ts";
 import { endLogging } from "../watches/logging.ts";
@@ -33,7 +35,11 @@ export async function acceptReceive(
   const source = await existing(datasets, restore?.source ?? id);
   if (restore?.place !== undefined) {
     const { place } = restore;
-    return await datasets.enter({ ...PLAIN_DATASET, ...place, id, createdMs: nowMs, nextId: source.nextId });
+    await datasets.enter({ ...PLAIN_DATASET, ...place, id, createdMs: nowMs, nextId: source.nextId });
+    // A clone has no other property of its source, but its items are records only with this one.
+    for (const { name, value = "" } of await userPropertiesOf(datasets, source.id))
+      if (isCollection({ user: { [name]: value } })) await datasets.properties.put([id, name], utf8.encode(value));
+    return;
   }
   const isReceiving = restore?.isDemotion ?? true;
   await datasets.put({

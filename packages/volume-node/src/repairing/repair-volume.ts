@@ -9,6 +9,7 @@ import {
   HoldfastError,
   strictOptionsOf,
 } from "@holdfast/environment/internal";
+import { COLLECTION_DEFINITIONS, holdsCollection } from "@holdfast/item-store/internal";
 import type { DamageCalls, Member } from "@holdfast/member/internal";
 import type { DatasetLoss, SegmentLoss } from "@holdfast/volume";
 import { ObjectDamagedError } from "@holdfast/object-store";
@@ -120,6 +121,8 @@ class Repair {
     if (isReadOnly || isReceiving) return;
     for (let from = 0; from < keys.length; from += DELETED_AT_ONCE)
       await dataset.transaction(async (transaction) => {
+        // A collection takes only the writes of transactions that have read this.
+        if (holdsCollection(dataset)) await transaction.get(COLLECTION_DEFINITIONS);
         for (const key of keys.slice(from, from + DELETED_AT_ONCE))
           if ((await transaction.get(key)) === undefined) transaction.delete(key);
       });
