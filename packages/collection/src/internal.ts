@@ -1,9 +1,11 @@
-export { declareIndexes } from "./builds.ts";
+export { declareIndexes, rebuildIndexes } from "./builds.ts";
 export { checkDeclared, readIndexes } from "./definitions.ts";
-export { decodeRecord, recordKeyOf, RECORDS } from "./layout.ts";
+export { decodeRecord, recordKeyOf, RECORDS, itemKeyOf } from "./layout.ts";
 export { checkSchema, declaredOf, WORK_OPTIONS } from "./options.ts";
 export { packerOf } from "./packer.ts";
 export type * from "./ports.ts";
 export { RecordReader } from "./record-reader.ts";
 export { type Declaration, RecordWriter } from "./record-writer.ts";
 export { Records } from "./records.ts";
+export { checkIndexes } from "./check.ts";
+export { applyChanges } from "./upkeep.ts";

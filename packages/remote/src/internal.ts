@@ -29,6 +29,7 @@ export * from "./client/own-changes.ts";
 export * from "./client/bounded-semaphore.ts";
 export * from "./client/remote-dataset.ts";
 export * from "./client/remote-items.ts";
+export { transactThrough } from "./client/remote-transaction.ts";
 export * from "./client/remote-volume.ts";
 export * from "./client/scan-through.ts";
 export * from "./client/session-owners.ts";

@@ -5,7 +5,7 @@ const GROUPS: Readonly<Record<string, string>> = {
   "Look at a database:": "status browse get scan count ttl watch df",
   "Change its items:": "init put del incr import export dataset",
   "Jobs and locks:": "queue lock locks",
-  "Keep it safe and small:": "backup restore moments verify check repair shrink",
+  "Keep it safe and small:": "backup restore moments verify check repair reindex shrink",
   "Snapshots and replicas:": "snapshot diff rollback clone bookmark hold release replicate promote",
   "Objects and caches:": "object cache fill serve mount",
   "Volumes on disks, and several hosts:": "mkfs grow run doctor fence tune renew client",

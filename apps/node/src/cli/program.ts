@@ -19,6 +19,7 @@ import { addItemCommands } from "./commands/item-options.ts";
 import { addLockCommand } from "./commands/lock-options.ts";
 import { addObjectCommands } from "./commands/object-options.ts";
 import { addQueueCommands } from "./commands/queue-options.ts";
+import { addReindexCommand } from "./commands/reindex-options.ts";
 import { addRepairCommand } from "./commands/repair-options.ts";
 import { addReplicateCommands } from "./replicate/replicate-options.ts";
 import { addRunCommand } from "./commands/run-options.ts";
@@ -120,6 +121,7 @@ function makeProgram(isJson: boolean, exit: (code: number) => void): Command {
   addCheckCommand(program, exit);
   addDoctorCommand(program, exit);
   addRepairCommand(program, exit);
+  addReindexCommand(program);
   addGrowCommand(program);
   addShrinkCommand(program);
   addItemCommands(program);

@@ -3,7 +3,7 @@
  *
  * If the session ends before a commit was sent, nothing has happened, and the body runs again through the next member.
  */
-import { cancellable } from "@holdfast/environment/internal";
+import { cancellable, type Clock, invariant } from "@holdfast/environment/internal";
 import type { TransactionPart } from "@holdfast/item-store";
 import { beginTransaction } from "../calls/transaction-calls.ts";
 import { SessionEndedError } from "../errors.ts";
@@ -11,6 +11,7 @@ import type { DatasetName } from "../messages/item-messages.ts";
 import type { Connection } from "./connection.ts";
 import { remotePart } from "./remote-part.ts";
 import { TransactionRun } from "./transaction-run.ts";
+import type { Caller, Opened } from "../calls/caller.ts";
 
 type Body<T> = (partOf: (dataset: DatasetName) => TransactionPart) => Promise<T>;
 
@@ -34,6 +35,16 @@ export function transact<T>(
       }
     }
   }, signal);
+}
+
+/** The same through any caller. It fails if the session ends. */
+export async function transactThrough<T>(caller: Pick<Caller, "call">, clock: Clock, body: Body<T>): Promise<T> {
+  const left: { opened?: Opened } = {};
+  await caller.call(beginTransaction, {}, { onOpened: (opened) => (left.opened = opened) });
+  const within = left.opened;
+  invariant(within !== undefined, "a caller tells what a call has opened");
+  const ask: Caller["call"] = (call, request) => caller.call(call, request, { within });
+  return await repeat(body, () => new TransactionRun({ ask, clock }, within.handle, {})).finally(within.close);
 }
 
 /** The member limits the number of runs. */

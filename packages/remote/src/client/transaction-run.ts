@@ -38,7 +38,7 @@ export interface RunScan {
 
 /** One run. */
 export class TransactionRun {
-  readonly #calls: CallQueue;
+  readonly #calls: Pick<CallQueue, "ask" | "clock">;
   readonly #handle: number;
   readonly #options: AskOptions;
   readonly #writes: Map<DatasetName["id"], { dataset: DatasetName; changes: Map<string, SentChange> }> =
@@ -52,7 +52,7 @@ export class TransactionRun {
   #hasWritten = false;
   #isEnded = false;
 
-  constructor(calls: CallQueue, handle: number, options: AskOptions) {
+  constructor(calls: Pick<CallQueue, "ask" | "clock">, handle: number, options: AskOptions) {
     this.#calls = calls;
     this.#handle = handle;
     this.#options = options;

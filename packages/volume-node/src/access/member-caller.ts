@@ -12,10 +12,11 @@ export class MemberCaller implements VolumeCaller {
   readonly volume: Volume;
   readonly #direct: DirectCaller;
 
-  constructor(volume: Volume) {
+  /** @param served - The same volume, as the calls see it. */
+  constructor(volume: Volume, served: Volume = volume) {
     this.via = volume.isReadOnly ? "volume at rest" : "own membership";
     this.volume = volume;
-    this.#direct = new DirectCaller(hostingOf(volume), nodeClock);
+    this.#direct = new DirectCaller(hostingOf(served), nodeClock);
   }
 
   call<Request, Reply>(call: Call<Request, Reply>, request: Request, options?: CallOptions): Promise<Reply> {

@@ -1,16 +1,12 @@
 /* The options of `holdfast check`. The implementation is loaded on demand. */
 import type { Command } from "commander";
-import { URL_TEXT } from "../options/common-options.ts";
+import { common, type CommonOptions, reachOf } from "../options/common-options.ts";
 
 /** Adds the command to the program. */
 export function addCheckCommand(program: Command, exit: (code: number) => void): void {
-  program
-    .command("check")
-    .description("verify every reference, checksum and block; writes nothing")
-    .argument("<url>", URL_TEXT)
+  common(program.command("check").description("verify every reference, checksum, block and index; changes no data"))
     .option("--quiet", "show no progress")
-    .option("--json", "print JSON")
-    .action(async (url: string, { quiet = false, json = false }: { quiet?: boolean; json?: boolean }) =>
-      exit(await (await import("./check.ts")).runCheck(url, { isQuiet: quiet, isJson: json })),
+    .action(async (url: string, flags: CommonOptions & { quiet?: boolean }) =>
+      exit(await (await import("./check.ts")).runCheck(url, { ...reachOf(flags), isQuiet: flags.quiet === true })),
     );
 }

@@ -9,20 +9,28 @@ import { ExitCode } from "../exit-codes.ts";
 import { type ProgressStyle, transferText, withByteProgress } from "../output/byte-progress.ts";
 import { holdersOf, objectText } from "../output/loss-text.ts";
 import { print } from "../output/output.ts";
+import type { ReachOptions } from "../reach/reach.ts";
+import { checkCollections, problemLines } from "../collection/check-collections.ts";
 
 /** Checks a volume, and returns the exit code. */
-export async function runCheck(url: string, style: ProgressStyle): Promise<number> {
+export async function runCheck(url: string, style: ProgressStyle & ReachOptions): Promise<number> {
   if (isMemberAddress(url)) throw needsDisk("a check");
-  const [report, transfer] = await interruptible((signal) =>
+  const [blocks, transfer] = await interruptible((signal) =>
     withByteProgress("check", style, (onProgress) => checkVolume(url, { signal, onProgress })),
   );
+  // Damaged blocks need a repair first, which changes the records.
+  const collections = blocks.isSound ? await checkCollections(url, style) : [];
+  const damageCount = collections.reduce((sum, { problemsCount }) => sum + problemsCount, blocks.damageCount);
+  const report = { ...blocks, damageCount, isSound: blocks.isSound && damageCount === 0, collections };
   const { treeNodes, segments, journals, objectExtents, replaced } = report.checked;
-  const omittedCount = report.damageCount + report.warningCount - report.findings.length;
+  const omittedCount = blocks.damageCount + report.warningCount - report.findings.length;
   const lines = [
     ...report.findings.flatMap(findingLines),
     ...(omittedCount > 0 ? [`and ${omittedCount} more`, ""] : []),
+    ...collections.flatMap((collection) => problemLines(url, collection)),
     `checked   ${[counted(treeNodes, "tree node"), counted(segments, "segment"), counted(journals, "journal"), counted(objectExtents, "object extent")].join(", ")}; ${transferText(transfer)}`,
     ...(replaced > 0 ? [`skipped   ${replaced} of these, which members replaced meanwhile`] : []),
+    ...collections.map(({ name, recordsCount }) => `compared  the indexes of "${name}" with its ${counted(recordsCount, "record")}`),
     `result    ${url} ${verdict(report)}`,
   ];
   await print(

@@ -14,7 +14,7 @@ import { strayBounds } from "../options/item-flags.ts";
 import { itemText, keyText } from "../output/item-text.ts";
 import { printWarning, toJson, writeOut } from "../output/output.ts";
 import { type ValueReader, valueReaderOf } from "../output/structured-text.ts";
-import { withReadAccess } from "../reach/reach.ts";
+import { withItems } from "../reach/with-items.ts";
 import type { DatasetCommand } from "./dataset.ts";
 
 /** The options, as they were typed. */
@@ -40,7 +40,7 @@ export function runDiff(
   let left = parseLimit(flags.limit) ?? Infinity;
   const lineOf = (change: ChangedEntry, read: ValueReader): string =>
     isJson ? toJson(changeRecord(change, flags)) : changeText(change, flags, read);
-  return withReadAccess(url, reach, async (access) => {
+  return withItems({ url, dataset: to.dataset }, { ...reach, use: "reading" }, async (access) => {
     const [fromGuid, toGuid] = [await guidOf(access, from), await guidOf(access, to)];
     const request = { dataset: to.dataset, from: nameWithin(from), fromGuid, to: to.name, toGuid, prefix };
     const read = await valueReaderOf(access, to.dataset);

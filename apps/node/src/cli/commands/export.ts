@@ -3,7 +3,9 @@ import { devicePath } from "@holdfast/block-device/internal";
 import { visibleJson } from "@holdfast/environment/internal";
 import {
   type ChangedEntry,
+  type DatasetInfo,
   type Entry,
+  isCollection,
   type LostItems,
   temporarySnapshotName,
 } from "@holdfast/item-store/internal";
@@ -26,6 +28,7 @@ import { type ReachOptions, withOwnVolume, withReadAccess } from "../reach/reach
 import { isWithoutRoom, readsAloneText } from "../reach/read-alone.ts";
 import { lostJournals, withSalvage } from "../reach/salvage.ts";
 import type { ItemsTarget } from "./items.ts";
+import { findCollection } from "../reach/with-items.ts";
 
 /** How to export. */
 export interface ExportOptions extends ReachOptions {
@@ -72,11 +75,14 @@ export async function runExport(target: ItemsTarget, path: string, options: Expo
 
 async function writeWhole(
   access: CommandAccess,
-  { dataset, isJson }: ItemsTarget,
+  target: ItemsTarget,
   write: Write,
 ): Promise<number> {
+const { dataset, isJson } = target;
   const nextId = (): Promise<bigint> => nextIdOf(access, dataset.replace(/@.*/, ""));
-  const count = await writePages(access.pages(await pinnedSource(access, dataset), {}), write, nextId);
+const source = await pinnedSource(access, dataset);
+const pages = exportedPages(await findCollection(access, target), (range) => access.pages(source, range));
+  const count = await writePages(pages, write, nextId);
   if (count > 0) return count;
   await hintAtOthers(access, dataset, isJson);
   const lostId = await nextId();
@@ -106,7 +112,7 @@ async function writeSound(
     withSalvage(url, async ({ volume }, signal) => {
       const dataset = await volume.dataset(name, signal);
       return await writePages(
-        dataset.changePages({ to: given ?? PRESENT, onDamage, signal }),
+        exportedPages(await dataset.info(), (range) => dataset.changePages({ ...range, to: given ?? PRESENT, onDamage, signal })),
         write,
         async () => (await dataset.info()).nextId,
       );
@@ -120,7 +126,7 @@ async function writeSound(
       if (given === undefined) await dataset.snapshot(to, { ephemeral: true });
       begun.hasOutput = true;
       return await writePages(
-        dataset.changePages({ to, onDamage, signal }),
+        exportedPages(await dataset.info(), (range) => dataset.changePages({ ...range, to, onDamage, signal })),
         write,
         async () => (await dataset.info()).nextId,
       );
@@ -130,6 +136,15 @@ async function writeSound(
     printWarning(reach.isJson, readsAloneText(error));
     return await alone();
   }
+}
+
+/** All items of a plain dataset, or the records of a collection. */
+async function* exportedPages(
+  info: DatasetInfo | undefined,
+  pages: (range: { readonly prefix?: Uint8Array }) => AsyncIterable<readonly ChangedEntry[]>,
+): AsyncGenerator<readonly ChangedEntry[], void, void> {
+  if (info === undefined || !isCollection(info)) yield* pages({});
+  else yield* (await import("../collection/record-items.ts")).exportedRecords(pages);
 }
 
 /** Returns the number of lines. The next id is a field of the first record, because scripts take every line for an item. */

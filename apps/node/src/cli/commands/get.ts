@@ -8,7 +8,8 @@ import { toShown } from "../options/record-format.ts";
 import { itemText, valueOnTerminal } from "../output/item-text.ts";
 import { toJson, writeOut } from "../output/output.ts";
 import { type ValueReader, valueReaderOf } from "../output/structured-text.ts";
-import { type ReachOptions, withReadAccess } from "../reach/reach.ts";
+import type { ReachOptions } from "../reach/reach.ts";
+import { withItems } from "../reach/with-items.ts";
 import type { ItemsTarget } from "./items.ts";
 
 /** What to get. */
@@ -17,17 +18,22 @@ export interface GetCommand extends ItemsTarget {
   readonly keyEncoding: KeyEncoding;
 }
 
+interface ValueStyle {
+ readonly isJson: boolean;
+ readonly hasRecords: boolean;
+}
+
 /** Limit on concurrent reads. */
 const WIDTH = 32;
 
 /** Prints the values to standard output. */
 export function runGet(command: GetCommand, reach: ReachOptions): Promise<void> {
   for (const key of command.keys) checkItem(key, undefined);
-  return withReadAccess(command.url, reach, (access) => printValues(access, command));
+  return withItems(command, { ...reach, use: "reading" }, (access, { hasRecords }) => printValues(access, { ...command, hasRecords }));
 }
 
 /** Prints the items that exist, in the order of the call. @throws {@link NotFoundError} afterwards, if others do not. */
-async function printValues(access: CommandAccess, command: GetCommand): Promise<void> {
+async function printValues(access: CommandAccess, command: GetCommand & ValueStyle): Promise<void> {
   const { dataset, keys } = command;
   const source = keys.length > 1 ? await pinnedSource(access, dataset) : dataset;
   const read = await valueReaderOf(access, dataset);
@@ -47,13 +53,14 @@ async function printValues(access: CommandAccess, command: GetCommand): Promise<
   throw new NotFoundError(`there is no key ${nameOfKey(first)} in dataset "${dataset}"${others}`);
 }
 
-function shown(
-  entry: Entry,
-  { isJson, keys, keyEncoding }: GetCommand,
-  read: ValueReader,
-): string | Uint8Array {
-  const isTerminal = process.stdout.isTTY;
+function shown(entry: Entry, command: GetCommand & ValueStyle, read: ValueReader): string | Uint8Array {
+  const { isJson, keys, keyEncoding } = command;
+  return keys.length > 1 && !isJson ? `${itemText(entry, keyEncoding, read)}\n` : shownValue(entry, command, read);
+}
+
+/** The output for one item. A pipe gets the bytes of a plain value, and a line for a record. */
+export function shownValue(entry: Entry, { isJson, hasRecords }: ValueStyle, read: ValueReader): string | Uint8Array {
   if (isJson) return `${toJson(toShown(entry))}\n`;
-  if (keys.length > 1) return `${itemText(entry, keyEncoding, read, isTerminal)}\n`;
-  return isTerminal ? valueOnTerminal(entry.value, read) : entry.value;
+  if (process.stdout.isTTY) return valueOnTerminal(entry.value, read);
+  return hasRecords ? `${read(entry.value) ?? Buffer.from(entry.value).toString()}\n` : entry.value;
 }

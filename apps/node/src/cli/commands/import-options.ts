@@ -2,11 +2,12 @@
 import type { KeyRule, SourceOptions } from "@holdfast/records";
 import { bytesOf, parseCount, UsageError } from "@holdfast/text";
 import { type Command, Option } from "commander";
-import { common, type CommonOptions, reachOf } from "../options/common-options.ts";
-import { formOf, type FormOptions, withValueForm } from "../options/item-flags.ts";
+import { type CommonOptions, reachOf } from "../options/common-options.ts";
+import { formOf, type FormOptions, onItems, withValueForm } from "../options/item-flags.ts";
 
 interface ImportFlags extends CommonOptions, FormOptions, Pick<SourceOptions, "format" | "at"> {
   readonly dataset: string;
+  readonly collection?: string;
   readonly key?: string;
   readonly number?: string;
   readonly prefix?: string;
@@ -35,14 +36,13 @@ Examples:
 /** Adds `import` to the program. */
 export function addImportCommand(program: Command): void {
   withValueForm(
-    common(
+    onItems(
       program
         .command("import")
         .description('import JSON, CSV or TSV, also gzipped; "-" reads standard input'),
       "<file>",
     ),
   )
-    .option("--dataset <name>", "which dataset", "main")
     .option("--key <field>", "the field or column that is the key; the whole record is the value")
     .option(
       "--number <prefix>",
@@ -90,7 +90,8 @@ export function addImportCommand(program: Command): void {
         url,
         path,
         encoding,
-        dataset,
+        dataset: flags.collection ?? dataset,
+isCollection: flags.collection !== undefined,
         keyPrefix: flags.prefix === undefined ? undefined : bytesOf(flags.prefix),
         form: formOf(flags),
         batchCount: parseCount("--batch", flags.batch, { least: 1, most: BATCH_COUNT_MAX }),

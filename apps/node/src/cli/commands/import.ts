@@ -28,15 +28,14 @@ import { type ShownRecord, toShown } from "../options/record-format.ts";
 import { withByteProgress } from "../output/byte-progress.ts";
 import { print, printWarning, standardError } from "../output/output.ts";
 import { firstItems } from "../reach/present-items.ts";
-import { type ReachOptions, withAccess, withReadAccess } from "../reach/reach.ts";
+import type { ReachOptions } from "../reach/reach.ts";
+import { type ItemsPlace, withItems } from "../reach/with-items.ts";
 
 /** What to import, and how. */
-export interface ImportCommand extends SourceOptions {
-  readonly url: string;
+export interface ImportCommand extends SourceOptions, ItemsPlace {
   readonly path: string;
   /** The encoding of the source, unless its first bytes identify one. */
   readonly encoding: string | undefined;
-  readonly dataset: string;
   readonly keyPrefix: Buffer | undefined;
   readonly form: ValueForm;
   /** Records in one transaction. */
@@ -54,6 +53,7 @@ interface Target {
   readonly replaced: ReplacedItems;
   /** True if no key has the import's prefix. */
   readonly isEmpty: boolean;
+  readonly hasRecords: boolean;
 }
 
 /** Items that are read to see whether programs write structured values. */
@@ -79,6 +79,15 @@ export class ImportEndedError extends HoldfastError<string, { readonly records: 
   }
 }
 
+/** The refusal of a collection, with the place of the record in its source. */
+class RefusedRecordError extends HoldfastError<string, { readonly line: number }> {
+  static override readonly name: string = "RefusedRecordError";
+
+  constructor({ where, line }: SourceRecord, cause: HoldfastError) {
+    super(cause.code, cause.category, `${where}: ${cause.message}`, { ...cause.facts, line }, { cause });
+  }
+}
+
 /**
  * Imports records in batches. The records before an error are imported.
  *
@@ -95,8 +104,8 @@ export async function runImport(command: ImportCommand, given: ReachOptions): Pr
     source: path,
     path: skippedPath ?? (skipsInvalid && !isDryRun ? skippedPathFor(path) : undefined),
   });
-  await (command.isDryRun ? withReadAccess : withAccess)(command.url, reach, async (access, signal) => {
-    const run = new ImportRun(command, reach, await targetOf(access, command, reach), skipped);
+  await withItems(command, { ...reach, use: isDryRun ? "reading" : "adding" }, async (access, { signal, hasRecords }) => {
+    const run = new ImportRun(command, reach, await targetOf(access, command, { ...reach, hasRecords }), skipped);
     const [, { seconds }] = await withByteProgress("import", { ...command, isQuiet }, (report) => {
       const text = decodeSource(input.chunks(signal, report), command.encoding);
       return command.isDryRun ? run.rehearse(text, access) : run.store(text, access, signal);
@@ -128,12 +137,7 @@ class ImportRun {
   }
 
   async store(text: AsyncIterable<string>, access: CommandAccess, signal: AbortSignal): Promise<void> {
-    const importer = new Importer(
-      access,
-      this.#command.dataset,
-      this.#command.batchCount,
-      this.#target.replaced,
-    );
+    const importer = new Importer(access, { ...this.#command, replaced: this.#target.replaced, onRefused: this.#target.hasRecords ? (record, error) => this.#refuse(record, error) : undefined });
     try {
       for await (const record of recordsOf(text, this.#command, this.#notes, this.#longestBytes)) {
         if (record.text.length > SHORT_LENGTH) this.#valueBytesMax ??= await valueLimitOf(access);
@@ -163,6 +167,7 @@ class ImportRun {
       if (change !== undefined && this.#sample.length < SAMPLE_COUNT) this.#sample.push(toShown(change));
       if (change?.mayReplace === true) replaced.rehearse(change.key);
     }
+    if (this.#target.hasRecords) this.#notes.warnings.push("a dry run does not check whether the records fit the collection and its indexes");
     await replaced.endRehearsal(this.#command.keyPrefix);
   }
 
@@ -214,6 +219,13 @@ class ImportRun {
     );
   }
 
+  #refuse(record: SourceRecord, cause: HoldfastError): void {
+    const error = new RefusedRecordError(record, cause);
+    if (!this.#command.skipsInvalid) throw error;
+    this.#skipped.add(record, error.message);
+    this.#count -= 1;
+  }
+
   /** Undefined for a record that is skipped. It keeps its number, so that a corrected source gives the others the same keys. */
   #changeOf(record: SourceRecord): PendingChange | undefined {
     const { rule, skipsInvalid } = this.#command;
@@ -237,14 +249,14 @@ class ImportRun {
     const isRepeated = rule.type !== "number" && this.#tallies.lookAtKey(change.key, record.where);
     this.#tallies.lookAtFields(change, record.where);
     this.#count += 1;
-    return { ...change, mayReplace: !isRepeated && !this.#target.isEmpty };
+    return { ...change, record, mayReplace: !isRepeated && !this.#target.isEmpty };
   }
 }
 
 async function targetOf(
   access: CommandAccess,
   command: ImportCommand,
-  { isFolder = false }: ReachOptions,
+  { isFolder = false, hasRecords }: ReachOptions & { readonly hasRecords: boolean },
 ): Promise<Target> {
   const { form, keyPrefix: prefix } = command;
   const { name: dataset } = writtenDataset(command.dataset);
@@ -252,7 +264,8 @@ async function targetOf(
   const first = await firstItems(access, dataset, { limit: FIRST_ITEMS });
   const inRange = prefix === undefined ? first : await firstItems(access, dataset, { prefix, limit: 1 });
   return {
-    values: new ProgramValues({ dataset, form, properties, isFolder, sample: first ?? [] }),
+    values: new ProgramValues({ dataset, form, properties, isFolder: isFolder || hasRecords, sample: first ?? [] }),
+hasRecords,
     replaced: new ReplacedItems(access, dataset),
     isEmpty: inRange?.length === 0,
   };

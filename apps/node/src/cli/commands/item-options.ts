@@ -6,12 +6,14 @@ import {
   atSnapshot,
   type Bounds,
   boundsOf,
+  byIndex,
   formOf,
   type FormOptions,
   inRange,
   keyOf,
   type KeyOptions,
   onKeys,
+  type QueryOptions,
   type RangeOptions,
   strayBounds,
   target,
@@ -40,6 +42,7 @@ Examples:
 The exit code is 7 if the condition does not hold.`;
 
 const writes = (): Promise<typeof import("./item-writes.ts")> => import("./item-writes.ts");
+const queries = (): Promise<typeof import("../collection/index-query.ts")> => import("../collection/index-query.ts");
 const ranges = (): Promise<typeof import("./item-ranges.ts")> => import("./item-ranges.ts");
 
 /** Adds `put`, `get`, `del`, `incr`, `ttl`, `count` and `scan` to the program. */
@@ -70,7 +73,9 @@ export function addItemCommands(program: Command): void {
     "<key>",
   )
     .argument("[keys...]", "with further keys, each item is a line as scan prints it")
-    .action(async (url: string, first: string, others: string[], flags: KeyOptions) => {
+    .option("--index <name>", "use this index of a collection; the keys are then the values of its fields")
+    .action(async (url: string, first: string, others: string[], flags: QueryOptions) => {
+      if (hasIndex(flags)) return (await queries()).getByIndex(url, [first, ...others], flags);
       const keys = [first, ...others].map((word) => keyOf(word, flags));
       const command = { ...target(url, flags), keys, keyEncoding: flags.keyEncoding };
       return (await import("./get.ts")).runGet(command, reachOf(flags));
@@ -99,24 +104,24 @@ export function addItemCommands(program: Command): void {
     async (url: string, key: string, flags: KeyOptions) =>
       (await import("./ttl.ts")).runTtl(target(url, flags), keyOf(key, flags), reachOf(flags)),
   );
-  inRange(onKeys(atSnapshot(program.command("count").description("print the number of items"))))
+  byIndex(inRange(onKeys(atSnapshot(program.command("count").description("print the number of items")))))
     .option("--quiet", "show no progress")
-    .action(async (url: string, flags: RangeOptions & { quiet?: boolean }) =>
+    .action(async (url: string, flags: QueryOptions & { quiet?: boolean }) => hasIndex(flags) ? (await queries()).countByIndex(url, flags) :
       (await ranges()).runCount(
         { ...target(url, flags), isQuiet: flags.quiet === true },
         readBounds(flags),
         reachOf(flags),
       ),
     );
-  inRange(onKeys(atSnapshot(program.command("scan").description("print items in key order"))))
+  byIndex(inRange(onKeys(atSnapshot(program.command("scan").description("print items in key order")))))
     .option("--limit <count>", "print at most this many")
     .option("--reverse", "from the greatest key down")
     .option("--keys-only", "print no values")
     .action(
       async (
         url: string,
-        flags: RangeOptions & { limit?: string; reverse?: boolean; keysOnly?: boolean },
-      ) => {
+        flags: QueryOptions) => {
+if (hasIndex(flags)) return (await queries()).scanByIndex(url, flags);
         const { keyEncoding, reverse = false, keysOnly = false } = flags;
         const [bounds, limit] = [readBounds(flags), parseLimit(flags.limit)];
         const scan = {
@@ -152,6 +157,11 @@ async function deleteItems(url: string, words: string[], flags: WriteFlags): Pro
       "--prefix is empty and matches every key: confirm that with --yes; is a variable not set?",
     );
   return (await ranges()).runDeleteRange(command, readBounds(flags), reachOf(flags));
+}
+
+function hasIndex(flags: QueryOptions): flags is QueryOptions & { readonly index: string } {
+  if (flags.index === undefined && flags.equals !== undefined) throw new UsageError("--equals needs --index");
+  return flags.index !== undefined;
 }
 
 /** The range in the flags. A doubtful one gets only a warning, because a script may mean it. */

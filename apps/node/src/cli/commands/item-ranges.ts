@@ -7,7 +7,8 @@ import type { Bounds } from "../options/item-flags.ts";
 import { print, printWarning, toJson } from "../output/output.ts";
 import { Progress } from "../output/progress.ts";
 import { countPresent, firstItems } from "../reach/present-items.ts";
-import { type ReachOptions, withAccess, withReadAccess } from "../reach/reach.ts";
+import type { ReachOptions } from "../reach/reach.ts";
+import { withItems } from "../reach/with-items.ts";
 import type { ItemsTarget } from "./items.ts";
 
 interface RangeCommand extends ItemsTarget {
@@ -16,8 +17,8 @@ interface RangeCommand extends ItemsTarget {
 
 /** Prints the number of items in a range. */
 export function runCount(command: RangeCommand, bounds: Bounds, reach: ReachOptions): Promise<void> {
-  const { url, dataset, isJson } = command;
-  return withReadAccess(url, reach, async (access) => {
+  const { dataset, isJson } = command;
+  return withItems(command, { ...reach, use: "reading" }, async (access) => {
     checkBounds(bounds);
     const source = await pinnedSource(access, dataset);
     const count = await access.count(source, bounds, progressOf(command));
@@ -27,8 +28,8 @@ export function runCount(command: RangeCommand, bounds: Bounds, reach: ReachOpti
 
 /** Deletes the items of a range, and prints their number. */
 export function runDeleteRange(command: RangeCommand, bounds: Bounds, reach: ReachOptions): Promise<void> {
-  const { url, dataset, isJson } = command;
-  return withAccess(url, reach, async (access) => {
+  const { dataset, isJson } = command;
+  return withItems(command, { ...reach, use: "changing" }, async (access) => {
     let deleted = 0;
     try {
       for await (const total of deletions(access, { ...command, ...bounds })) deleted = total;
@@ -50,7 +51,7 @@ export function rehearseDelete(
   const { name: dataset } = writtenDataset(command.dataset);
   checkBounds(bounds);
   const distinct = [...new Map(keys.map((key) => [key.toString("latin1"), key])).values()];
-  return withReadAccess(command.url, reach, async (access) => {
+  return withItems(command, { ...reach, use: "reading" }, async (access) => {
     const isRange = keys.length === 0;
     const deleted = await (isRange
       ? access.count(dataset, bounds, progressOf(command))

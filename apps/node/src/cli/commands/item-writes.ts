@@ -8,8 +8,9 @@ import { ConditionError, ExitCode, exitCodeFor } from "../exit-codes.ts";
 import { itemCheckOf, jsonExpectationOf, type ValueForm, valueInForm } from "../input/readable-items.ts";
 import { readValue, valueBytesMaxOf } from "../input/value-input.ts";
 import { toExportedKey } from "../options/record-format.ts";
-import { print } from "../output/output.ts";
-import { type ReachOptions, withAccess } from "../reach/reach.ts";
+import { print, printWarning } from "../output/output.ts";
+import type { ReachOptions } from "../reach/reach.ts";
+import { type ItemsUse, withItems } from "../reach/with-items.ts";
 import type { ItemsTarget } from "./items.ts";
 
 /** What a key must hold for a write to happen. */
@@ -25,8 +26,9 @@ interface Write {
 }
 
 interface CheckedReach extends ReachOptions {
+  readonly use: ItemsUse;
   /** Runs before the write is sent. */
-  readonly check?: (access: CommandAccess) => Promise<void>;
+  readonly check?: (access: CommandAccess, facts: { readonly hasRecords: boolean }) => Promise<void>;
 }
 
 /** Refusals that come before anything is written. */
@@ -48,40 +50,45 @@ class UnansweredError extends HoldfastError<"ERR_HOLDFAST_OUTCOME_UNKNOWN", Reco
 
 /** Puts one value; `-` reads it from standard input. */
 export async function runPut(
-  { url, dataset, isJson }: ItemsTarget,
+  target: ItemsTarget,
   item: Write & { readonly value: string; readonly condition: ItemCondition | undefined },
   given: ReachOptions,
 ): Promise<void> {
+const { dataset, isJson } = target;
   const { key, condition, form } = item;
   const bytesMax = valueBytesMaxOf(given);
   const value = valueInForm(await readValue(item.value, bytesMax), form);
   checkItem(key, value, bytesMax);
   // A member that `holdfast run` has started would neither grow the volume nor take a long value.
-  const reach = { ...given, worksAlone: given.isFolder === true };
+  const reach = { ...given, worksAlone: given.isFolder === true, use: "adding" as const };
   const change = { key, value, expiresMs: item.expiresMs };
-  const check = async (access: CommandAccess): Promise<void> =>
-    (await itemCheckOf(access, { dataset, form }))(change);
+  const check: CheckedReach["check"] = async (access, { hasRecords }) => {
+    if (!hasRecords) return (await itemCheckOf(access, { dataset, form }))(change);
+    const number = (await import("@holdfast/records")).changedNumberIn({ key, value });
+    if (number !== undefined) printWarning(isJson, `the record gets ${Number(number)} for ${number}: quotes would keep it as text`);
+  };
   if (condition === undefined)
-    await withAccess(url, reach, (access) => check(access).then(() => access.write(dataset, [change])));
+    await withItems(target, reach, (access, facts) => check(access, facts).then(() => access.write(dataset, [change])));
   else {
     const expected = condition.expected && valueInForm(Buffer.from(condition.expected), form);
-    await changeIf({ url, dataset }, { change, condition: { expected }, form }, { ...reach, check });
+    await changeIf(target, { change, condition: { expected }, form }, { ...reach, check });
   }
   await print(isJson, { ...toExportedKey(key), bytes: value.length, dataset }, []);
 }
 
 /** Adds to a counter and prints the sum. */
 export async function runIncrement(
-  { url, dataset, isJson }: ItemsTarget,
+  target: ItemsTarget,
   step: Write & { readonly by: number },
   reach: ReachOptions,
 ): Promise<void> {
+const { dataset, isJson } = target;
   checkItem(step.key, undefined);
   const { key, by, expiresMs, form } = step;
   // A counter is JSON and text, so only its key can be unreadable.
   const check = async (access: CommandAccess): Promise<void> =>
     isUtf8(key) ? undefined : (await itemCheckOf(access, { dataset, form }))({ key });
-  const { sum: value } = await writeOnce(url, { ...reach, check }, (access) =>
+  const { sum: value } = await writeOnce(target, { ...reach, use: "changing", check }, (access) =>
     access.call(increment, { dataset: writtenDataset(dataset), key, by, lifetime: { expiresMs } }),
   );
   await print(isJson, { ...toExportedKey(step.key), value, dataset }, [String(value)]);
@@ -89,12 +96,13 @@ export async function runIncrement(
 
 /** Deletes keys, all at once. */
 export function runDelete(
-  { url, dataset, isJson }: ItemsTarget,
+  target: ItemsTarget,
   keys: readonly Buffer[],
   reach: ReachOptions,
 ): Promise<void> {
+const { dataset, isJson } = target;
   for (const key of keys) checkItem(key, undefined);
-  return withAccess(url, reach, async (access) => {
+  return withItems(target, { ...reach, use: "changing" }, async (access) => {
     // Only JSON has a count, which costs a read of each key.
     if (isJson)
       await print(
@@ -112,17 +120,18 @@ export function runDelete(
 
 /** Deletes a key if it has the expected value. */
 export async function runDeleteIf(
-  { url, dataset, isJson }: ItemsTarget,
+  target: ItemsTarget,
   { key, condition }: { readonly key: Buffer; readonly condition: ItemCondition },
   reach: ReachOptions,
 ): Promise<void> {
+const { dataset, isJson } = target;
   checkItem(key, undefined);
-  await changeIf({ url, dataset }, { change: { key, value: undefined }, condition }, reach);
+  await changeIf(target, { change: { key, value: undefined }, condition }, { ...reach, use: "changing" });
   await print(isJson, { deleted: 1, dataset }, []);
 }
 
 async function changeIf(
-  { url, dataset }: Pick<ItemsTarget, "url" | "dataset">,
+  target: ItemsTarget,
   {
     change,
     condition: { expected },
@@ -134,7 +143,8 @@ async function changeIf(
   },
   reach: CheckedReach,
 ): Promise<void> {
-  const isSet = await writeOnce(url, reach, async (access) => {
+const { dataset } = target;
+  const isSet = await writeOnce(target, reach, async (access) => {
     const swap = async (bytes: Uint8Array | undefined): Promise<boolean> =>
       (await access.call(compareAndSet, { dataset: writtenDataset(dataset), expected: bytes, change })).isSet;
     if (await swap(expected)) return true;
@@ -146,14 +156,14 @@ async function changeIf(
 
 /** Makes a write that must not be repeated. Exit codes 4 and 5 invite a retry, so they are used only if nothing was written. */
 async function writeOnce<Reply>(
-  url: string,
+  target: ItemsTarget,
   reach: CheckedReach,
   write: (access: CommandAccess) => Promise<Reply>,
 ): Promise<Reply> {
   const state = { isSent: false };
   try {
-    return await withAccess(url, reach, async (access) => {
-      await reach.check?.(access);
+    return await withItems(target, reach, async (access, facts) => {
+      await reach.check?.(access, facts);
       state.isSent = true;
       return await write(access);
     });

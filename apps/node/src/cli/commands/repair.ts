@@ -1,6 +1,7 @@
 /* `holdfast repair`: repairs a volume and prints the data that was lost. */
 import type { Finding } from "@holdfast/check";
 import { hexId, pathOperand, suggestedCommand } from "@holdfast/environment/internal";
+import { isCollection } from "@holdfast/item-store/internal";
 import type { JournalLoss } from "@holdfast/member/internal";
 import { isMemberAddress, needsDisk } from "@holdfast/remote/internal";
 import type { DatasetLoss } from "@holdfast/volume";
@@ -16,6 +17,7 @@ import {
   lostItemLines,
   lostItemsDocument,
   objectText,
+  reindexCommand,
 } from "../output/loss-text.ts";
 import { print, printWarning } from "../output/output.ts";
 import { withJournalsGivenUp } from "../reach/give-up-journals.ts";
@@ -56,7 +58,7 @@ export async function runRepair(command: RepairCommand): Promise<number> {
     return await withOwnVolume(url, command, async (volume, signal) => {
       begun.hasJoined = true;
       // Print before the member leaves, because leaving may fail.
-      return await printReport(command, { ...(await repairOpen(command, volume, signal)), journals });
+      return await printReport(command, volume, { ...(await repairOpen(command, volume, signal)), journals });
     });
   } catch (error) {
     if (!isDry || begun.hasJoined || !isWithoutRoom(error)) throw error;
@@ -80,7 +82,7 @@ async function repairJournals(command: RepairCommand, listed: readonly JournalLo
   const told = { isListed: false };
   try {
     return await withJournalsGivenUp({ ...command, journals: listed }, async (volume, signal, journals) => {
-      const code = await printReport(command, { ...(await repairOpen(command, volume, signal)), journals });
+      const code = await printReport(command, volume, { ...(await repairOpen(command, volume, signal)), journals });
       told.isListed = true;
       return code;
     });
@@ -106,14 +108,16 @@ function listAlone(command: RepairCommand, journals: readonly JournalLoss[]): Pr
     const isListed = ({ part, message }: Finding): boolean =>
       part === "journal" && journals.some(({ rid }) => message.includes(hexId(rid)));
     const remaining = report.remaining.filter((finding) => !isListed(finding));
-    return await printReport(command, { ...report, remaining, journals });
+    return await printReport(command, volume, { ...report, remaining, journals });
   });
 }
 
-async function printReport(command: RepairCommand, report: WholeReport): Promise<number> {
+async function printReport(command: RepairCommand, volume: Volume, report: WholeReport): Promise<number> {
   const { url, isDry, isJson } = command;
   const { items, objects, journals, remaining } = report;
+  const collections = await collectionsWithLoss(volume, report);
   const document = {
+...(collections.length > 0 && { collections }),
     items: items.map(lostItemsDocument),
     journals: journals.map(journalDocument),
     remaining: remaining.map(findingDocument),
@@ -126,10 +130,18 @@ async function printReport(command: RepairCommand, report: WholeReport): Promise
         `lost      object ${objectText(object)}; the whole object ${isDry ? "would be" : "is"} removed`,
     ),
     ...notesOn(items),
+...collections.map((name) => `to do     after the repair, make the indexes agree with the records: ${reindexCommand(url, name)}`),
     ...remaining.flatMap(findingLines),
     `result    ${verdict(command, report)}`,
   ]);
   return report.isSound ? ExitCode.ok : ExitCode.damaged;
+}
+
+async function collectionsWithLoss(volume: Volume, { items, journals }: WholeReport): Promise<readonly string[]> {
+  const losses = [...items, ...journals.flatMap((journal) => journal.items)].filter(({ isLive }) => isLive);
+  const names = new Set([...losses.map(({ dataset }) => dataset), ...journals.flatMap(({ uncertain }) => uncertain)]);
+  const infos = names.size === 0 ? [] : await volume.datasetInfos();
+  return infos.filter((info) => isCollection(info) && names.has(info.name)).map(({ name }) => name);
 }
 
 function notesOn(items: readonly DatasetLoss[]): readonly string[] {

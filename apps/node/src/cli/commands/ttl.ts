@@ -3,18 +3,20 @@ import { checkItem, getLifetime, lifetimeOf, refuseMoment } from "@holdfast/remo
 import { nameOfKey, NotFoundError } from "@holdfast/text";
 import { toExportedKey } from "../options/record-format.ts";
 import { print } from "../output/output.ts";
-import { type ReachOptions, withReadAccess } from "../reach/reach.ts";
+import type { ReachOptions } from "../reach/reach.ts";
+import { withItems } from "../reach/with-items.ts";
 import type { ItemsTarget } from "./items.ts";
 
 /** Prints the seconds that an item has left, or else "ephemeral" or "permanent". */
 export function runTtl(
-  { url, dataset, isJson }: ItemsTarget,
+  target: ItemsTarget,
   key: Buffer,
   reach: ReachOptions,
 ): Promise<void> {
+const { dataset, isJson } = target;
   checkItem(key, undefined);
   refuseMoment(dataset);
-  return withReadAccess(url, reach, async (access) => {
+  return withItems(target, { ...reach, use: "reading" }, async (access) => {
     const lifetime = lifetimeOf(await access.call(getLifetime, { dataset: { name: dataset }, key }));
     if (lifetime === undefined)
       throw new NotFoundError(`there is no key ${nameOfKey(key)} in dataset "${dataset}"`);

@@ -7,12 +7,14 @@ import { parseLimit, UsageError } from "@holdfast/text";
 import type { CommandAccess } from "@holdfast/volume-node/light";
 import { standardError, formatOutput, toJson, writeOut } from "../output/output.ts";
 import { type ValueReader, valueReaderOf } from "../output/structured-text.ts";
-import { type ReachOptions, withAccess } from "../reach/reach.ts";
+import type { ReachOptions } from "../reach/reach.ts";
+import { withItems } from "../reach/with-items.ts";
 import { boundOf, changeRecord, changeText, type DiffFlags } from "./diff.ts";
 
 /** The options, as they were typed. */
 export interface WatchFlags extends Omit<DiffFlags, "after"> {
   readonly dataset: string;
+  readonly isCollection?: boolean;
   readonly from?: string;
   readonly initial?: boolean;
 }
@@ -63,7 +65,7 @@ class PrintedWatch {
   /** False if the member has ended, and another one should be tried. */
   async #attempt(url: string): Promise<boolean> {
     try {
-      await withAccess(url, this.#reach, (access) => this.#follow(access));
+      await withItems({ ...this.#flags, url }, { ...this.#reach, use: "changing" }, (access) => this.#follow(access));
       return true;
     } catch (error) {
       this.#lostMs ??= nodeClock.now();

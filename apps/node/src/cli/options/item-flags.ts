@@ -9,6 +9,7 @@ import { common, type CommonOptions, withKeyEncoding } from "./common-options.ts
 /** The options of {@link onItems} and {@link atSnapshot}. */
 export interface ItemOptions extends CommonOptions {
   readonly dataset: string;
+  readonly collection?: string;
   readonly at?: string;
 }
 
@@ -22,6 +23,15 @@ export interface RangeOptions extends KeyOptions {
   readonly from?: string;
   readonly to?: string;
   readonly prefix?: string;
+}
+
+/** The options of {@link byIndex}, and of a scan. */
+export interface QueryOptions extends RangeOptions {
+  readonly index?: string;
+  readonly equals?: readonly string[];
+  readonly limit?: string;
+  readonly reverse?: boolean;
+  readonly keysOnly?: boolean;
 }
 
 /** The options of {@link withValueForm}. */
@@ -39,7 +49,7 @@ export interface Bounds {
 
 /** Adds the options of every command on items. */
 export function onItems(command: Command, ...args: readonly string[]): Command {
-  return common(command, ...args).option("--dataset <name>", "which dataset", "main");
+  return common(command, ...args).option("--dataset <name>", "which dataset", "main").addOption(new Option("--collection <name>", "which collection; put and import create it").conflicts("dataset"));
 }
 
 /** Adds the options of every command that takes keys. */
@@ -60,6 +70,13 @@ export function inRange(command: Command): Command {
     .option("--prefix <text>", "only keys that begin with it");
 }
 
+/** Adds the options of every command on a range of an index. */
+export function byIndex(command: Command): Command {
+  return command
+    .option("--index <name>", "use this index of a collection; the range is then that of the field after --equals")
+    .option("--equals <value>", "the value of the index's first field; repeat it for the next", (word, earlier: readonly string[] = []) => [...earlier, word]);
+}
+
 /** Adds the options of every command that writes values. */
 export function withValueForm(command: Command): Command {
   return command
@@ -74,8 +91,8 @@ export function formOf({ string, raw }: FormOptions): ValueForm {
 }
 
 /** The volume and dataset that the options select. */
-export function target(url: string, { dataset, at, json = false }: ItemOptions): ItemsTarget {
-  return { url, dataset: sourceOf(dataset, at), isJson: json };
+export function target(url: string, { dataset, collection, at, json = false }: ItemOptions): ItemsTarget {
+  return { url, dataset: sourceOf(collection ?? dataset, at), isCollection: collection !== undefined, isJson: json };
 }
 
 /** The key in an argument. */

@@ -1,7 +1,7 @@
 /* Lists the data that was lost to damage. */
 import { isUtf8 } from "node:buffer";
 import type { DamagedObject } from "@holdfast/check";
-import { hexId } from "@holdfast/environment/internal";
+import { hexId, pathOperand, suggestedCommand } from "@holdfast/environment/internal";
 import { type LostItems, lostItemsText, shownKey } from "@holdfast/item-store/internal";
 import type { JournalLoss } from "@holdfast/member/internal";
 import type { DatasetLoss } from "@holdfast/volume";
@@ -63,4 +63,9 @@ export function lostItemsDocument({ keys, from, to, ...rest }: LostItems): objec
     to: to && formatKey(to),
     encoding,
   };
+}
+
+/** The command that makes the indexes of a collection agree with its records. */
+export function reindexCommand(url: string, collection: string): string {
+  return suggestedCommand(["holdfast", "reindex", pathOperand(url), collection]);
 }

@@ -1,6 +1,7 @@
 /* Values of the encoding "structured", for people to read. */
 import { inspect } from "node:util";
 import { MARK, STRUCTURED } from "@holdfast/database/light";
+import { isCollection } from "@holdfast/item-store/internal";
 import { describeDatasets } from "@holdfast/remote/internal";
 import { type CommandAccess, ENCODING_PROPERTY } from "@holdfast/volume-node/light";
 
@@ -43,7 +44,7 @@ export async function valueReaderOf(access: CommandAccess, source: string): Prom
     recursive: false,
   });
   const encoding = infos[0]?.user[ENCODING_PROPERTY];
-  if (encoding === "json") return structuredText;
+  if (encoding === "json" || infos.some(isCollection)) return structuredText;
   return (bytes) =>
     encoding === undefined && bytes.length > NUMBER_BYTES_MAX ? structuredText(bytes) : undefined;
 }

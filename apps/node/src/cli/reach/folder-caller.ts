@@ -34,7 +34,7 @@ class FolderCaller extends MemberCaller {
   readonly #growth: Growth;
 
   constructor(volume: Volume, growth: Growth) {
-    super(volume);
+    super(volume, withGrowingTransactions(volume, growth));
     this.#growth = growth;
   }
 
@@ -54,6 +54,18 @@ class FolderCaller extends MemberCaller {
       ? withRoom(this.volume, run, { growth: this.#growth, sizeBytes, signal: undefined })
       : run();
   }
+}
+
+/** A transaction that finds no room runs again in the grown volume. To its caller, that looks like a conflict. */
+function withGrowingTransactions(volume: Volume, growth: Growth): Volume {
+  const transaction: Volume["transaction"] = (...call) =>
+    withRoom(volume, () => volume.transaction(...call), { growth, signal: undefined });
+  return new Proxy(volume, {
+    get(target, name) {
+      const member: unknown = name === "transaction" ? transaction : Reflect.get(target, name);
+      return typeof member === "function" ? member.bind(target) : member;
+    },
+  });
 }
 
 /** The request, if `call` is the wanted one. */

@@ -1,0 +1,58 @@
+/* Records as the items that commands read and write. A record is JSON if that loses nothing, and otherwise a structured value. */
+import { isUtf8 } from "node:buffer";
+import { isDeepStrictEqual } from "node:util";
+import { itemKeyOf, RECORDS } from "@holdfast/collection/internal";
+import { STRUCTURED } from "@holdfast/database/light";
+import { type Bytes, type ChangedEntry, kindOf } from "@holdfast/item-store/internal";
+import { UsageError } from "@holdfast/text";
+import { structuredValueOf } from "../output/structured-text.ts";
+
+/** JSON is longer than the stored record. Up to this length, every volume can import it. */
+const EXPORTED_JSON_BYTES_MAX = 16 * 1024;
+
+/** The key in the dataset for a record's key, or for its beginning. */
+export function innerKey(key: Bytes = ""): Buffer {
+  return Buffer.concat([Buffer.from(RECORDS), Buffer.from(key)]);
+}
+
+/** The item of a record, as commands show it. */
+export function outerItem<T extends ChangedEntry>(item: T, jsonBytesMax?: number): T {
+  return { ...item, key: item.key.subarray(RECORDS.length), value: item.value && outerValue(item.value, jsonBytesMax) };
+}
+
+/** The same for a value alone. */
+export function outerValue(stored: Uint8Array, jsonBytesMax: number = Infinity): Uint8Array {
+  const record = structuredValueOf(stored);
+  if (record === undefined) return stored;
+  const json = JSON.stringify(record, (_name, value: unknown) => (typeof value === "bigint" ? "" : value));
+  const isFit = Buffer.byteLength(json) <= jsonBytesMax && isDeepStrictEqual(JSON.parse(json), record);
+  return isFit ? Buffer.from(json) : stored;
+}
+
+/** The records of a collection, for an export. */
+export async function* exportedRecords(
+  pages: (range: { readonly prefix: Uint8Array }) => AsyncIterable<readonly ChangedEntry[]>,
+): AsyncGenerator<readonly ChangedEntry[], void, void> {
+  for await (const page of pages({ prefix: innerKey() })) yield page.map((item) => outerItem(item, EXPORTED_JSON_BYTES_MAX));
+}
+
+/** @throws {@link UsageError}, {@link KeyTooLongError} */
+export function parseRecordKey(key: Uint8Array): string {
+  if (!isUtf8(key)) throw new UsageError("the key of a record must be valid UTF-8");
+  const text = Buffer.from(key).toString();
+  itemKeyOf(text);
+  return text;
+}
+
+/** A record with the bytes to store. @throws {@link UsageError} */
+export function parseRecord(given: Uint8Array): { readonly value: unknown; readonly bytes: Bytes } {
+  const rule = 'a record of a collection must be a JSON object, such as {"name":"Ada"}';
+  try {
+    const value = STRUCTURED.decode(new Uint8Array(given));
+    if (typeof value === "object" && value !== null && kindOf(value) === "Object")
+      return { value, bytes: STRUCTURED.encode(value) };
+  } catch (cause) {
+    throw new UsageError(`${rule}: ${cause instanceof Error ? cause.message : String(cause)}`, { cause });
+  }
+  throw new UsageError(rule);
+}
