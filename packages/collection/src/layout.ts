@@ -12,7 +12,13 @@
 import { Buffer } from "node:buffer";
 import { randomBytes } from "node:crypto";
 import { checkText } from "@holdfast/environment/internal";
-import { COLLECTION_DEFINITIONS, DecodingError, KeyTooLongError, parseJson, USER_KEY_BYTES_MAX } from "@holdfast/item-store/internal";
+import {
+  COLLECTION_DEFINITIONS,
+  DecodingError,
+  KeyTooLongError,
+  parseJson,
+  USER_KEY_BYTES_MAX,
+} from "@holdfast/item-store/internal";
 import type { Reads, Subject } from "./ports.ts";
 
 export const BUILDS = "b";

@@ -77,8 +77,8 @@ const MISTAKES: ReadonlySet<string> = new Set([
   "ERR_HOLDFAST_FENCE_AGENT",
   "ERR_HOLDFAST_FENCE_SETUP",
   "ERR_HOLDFAST_USAGE",
-"ERR_HOLDFAST_NOT_INDEXABLE",
-"ERR_HOLDFAST_INDEX_DIFFERS",
+  "ERR_HOLDFAST_NOT_INDEXABLE",
+  "ERR_HOLDFAST_INDEX_DIFFERS",
   "ERR_HOLDFAST_ADDRESS_INVALID",
   "ERR_HOLDFAST_ADDRESS_INSECURE",
   "ERR_HOLDFAST_SNAPSHOT_ORDER",
@@ -90,7 +90,7 @@ const MISTAKES: ReadonlySet<string> = new Set([
 
 const MISSING: ReadonlySet<string> = new Set([
   "ERR_HOLDFAST_NOT_FOUND",
-"ERR_HOLDFAST_INDEX_UNKNOWN",
+  "ERR_HOLDFAST_INDEX_UNKNOWN",
   "ERR_HOLDFAST_BACKUP_MISSING",
   "ERR_HOLDFAST_DATASET_UNKNOWN",
   "ERR_HOLDFAST_DATASET_DESTROYED",
@@ -108,7 +108,8 @@ export function exitCodeFor(error: unknown): number {
   // The library throws these for invalid arguments, which the command passed on from its user.
   if (error instanceof RangeError) return ExitCode.usage;
   if (!(error instanceof HoldfastError)) return ExitCode.failure;
-  if (error.code === "ERR_HOLDFAST_CONDITION_UNMET" || error.code === "ERR_HOLDFAST_NOT_UNIQUE") return ExitCode.conditionUnmet;
+  if (error.code === "ERR_HOLDFAST_CONDITION_UNMET" || error.code === "ERR_HOLDFAST_NOT_UNIQUE")
+    return ExitCode.conditionUnmet;
   if (error.code === "ERR_HOLDFAST_BACKUP_UNAVAILABLE") return ExitCode.unavailable;
   if (MISSING.has(error.code)) return ExitCode.notFound;
   if (error.code === "ERR_HOLDFAST_INTERRUPTED")

@@ -151,8 +151,11 @@ export class Catalog {
     await batchAcross(this.#store, changes, signalOf(options));
   }
 
-  #handle(name: string, { id, user = {} }: { readonly id: bigint; readonly user: DatasetProperties["user"] }): Dataset {
-const kind = isCollection({ user }) ? "collection" : "plain";
+  #handle(
+    name: string,
+    { id, user = {} }: { readonly id: bigint; readonly user: DatasetProperties["user"] },
+  ): Dataset {
+    const kind = isCollection({ user }) ? "collection" : "plain";
     return new Dataset(this.#store, name, id, this.#log, existenceOf(this.#store, name, id), "strict", kind);
   }
 

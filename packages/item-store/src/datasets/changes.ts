@@ -27,7 +27,7 @@ export async function batchAcross(
     objectWith()(name, given);
     const change = changeInBytes(given);
     const binding = bindingIn(store, `${name}.dataset`, change.dataset);
-checkPlain(binding);
+    checkPlain(binding);
     if (binding.life !== undefined) lives.add(binding.life);
     return operationOf(binding, name, change);
   });

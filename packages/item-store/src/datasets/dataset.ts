@@ -123,7 +123,7 @@ export class Dataset implements ItemCalls<ByteTypes> {
     log: Logger = SILENT_LOGGER,
     life?: DatasetExistence,
     durability: Durability = "strict",
- kind: "plain" | "collection" = "plain",
+    kind: "plain" | "collection" = "plain",
   ) {
     this.#store = store;
     this.name = name;
@@ -137,7 +137,7 @@ export class Dataset implements ItemCalls<ByteTypes> {
       keys: this.#keys,
       life,
       durability,
- collection: kind === "collection" ? name : undefined,
+      collection: kind === "collection" ? name : undefined,
       log,
       lifetimes: store.lifetimes ?? Lifetimes.NONE,
       pages: (plan) => this.#reads.pages(plan),
@@ -295,7 +295,7 @@ export class Dataset implements ItemCalls<ByteTypes> {
     value: Bytes | undefined,
     options?: PutOptions | AbortSignal,
   ): Promise<boolean> {
-checkPlain(this.#binding);
+    checkPlain(this.#binding);
     const [own, given] = [ownBytes("key", key), putOptionsOf(options)];
     const before = expected === undefined ? undefined : ownBytes("expected", expected);
     const after = value === undefined ? undefined : ownBytes("value", value);
@@ -316,7 +316,7 @@ checkPlain(this.#binding);
   async increment(key: Bytes, by: number = 1, options?: WriteOptions | AbortSignal): Promise<number> {
     const [own, given] = [this.#keys.key(key), writeOptionsOf(options)];
     checkStep("by", by);
-checkPlain(this.#binding);
+    checkPlain(this.#binding);
     checkLive(given.signal, "the increment");
     const lifetime = this.#binding.lifetimes.begin(given);
     return await increment(this.#binding, own, { by, lifetime, signal: given.signal });
@@ -473,8 +473,16 @@ checkPlain(this.#binding);
   /** Copies a snapshot into a new, independent dataset. The new dataset becomes visible only when the copy is complete. */
   async clone(snapshot: string, newName: string, options?: CloneOptions | AbortSignal): Promise<Dataset> {
     const id = await this.#past.clone(snapshot, newName, options);
-const kind = this.#binding.collection === undefined ? "plain" : "collection";
-    return new Dataset(this.#store, newName, id, this.#log, existenceOf(this.#store, newName, id), "strict", kind);
+    const kind = this.#binding.collection === undefined ? "plain" : "collection";
+    return new Dataset(
+      this.#store,
+      newName,
+      id,
+      this.#log,
+      existenceOf(this.#store, newName, id),
+      "strict",
+      kind,
+    );
   }
 
   get #past(): DatasetPast {
@@ -494,7 +502,7 @@ const kind = this.#binding.collection === undefined ? "plain" : "collection";
   }
 
   #write(given: readonly Operation[], signal: AbortSignal | undefined): Promise<void> {
-checkPlain(this.#binding);
+    checkPlain(this.#binding);
     const { store, life, durability } = this.#binding;
     const operations =
       durability === "relaxed" ? given.map(({ key, value }) => ({ key, value, isRelaxed: true })) : given;

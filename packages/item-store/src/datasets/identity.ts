@@ -35,7 +35,15 @@ export function datasetBeside(other: Dataset, { id, name }: DatasetIdentity): Da
 /** Another handle of the same dataset, whose writes have this durability. */
 export function withDurability(dataset: Dataset, durability: Durability): Dataset {
   const { store, id, log, life } = bindingOf(dataset);
-  return new Dataset(store, dataset.name, id, log, life, durability, holdsCollection(dataset) ? "collection" : "plain");
+  return new Dataset(
+    store,
+    dataset.name,
+    id,
+    log,
+    life,
+    durability,
+    holdsCollection(dataset) ? "collection" : "plain",
+  );
 }
 
 /** True if the dataset held a collection when this handle was opened by its name. */

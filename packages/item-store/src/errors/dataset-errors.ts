@@ -5,7 +5,8 @@ import { HoldfastError } from "@holdfast/environment";
 import type { DatasetInfo, WriteBan } from "../types/datasets.ts";
 
 const BANS: Readonly<Record<WriteBan | "collection", string>> = {
-  collection: "is a collection, and a plain write would bypass its indexes: use db.collection(), or the commands put, del and import",
+  collection:
+    "is a collection, and a plain write would bypass its indexes: use db.collection(), or the commands put, del and import",
   "read-only": "is read-only: clear that property to write to it",
   placeholder: "is a placeholder: promote it to write to it",
   receiving: "is a replica, and read-only: promote it to write to it",

@@ -6,7 +6,11 @@ const KIND = "holdfast:kind";
 export const COLLECTION_PROPERTIES: Readonly<Record<string, string>> = { [KIND]: "collection" };
 
 /** True if a dataset with these properties holds a collection. */
-export function isCollection({ user }: { readonly user: Readonly<Record<string, string | undefined>> }): boolean {
+export function isCollection({
+  user,
+}: {
+  readonly user: Readonly<Record<string, string | undefined>>;
+}): boolean {
   return user[KIND] === COLLECTION_PROPERTIES[KIND];
 }
 

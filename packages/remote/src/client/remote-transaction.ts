@@ -38,13 +38,19 @@ export function transact<T>(
 }
 
 /** The same through any caller. It fails if the session ends. */
-export async function transactThrough<T>(caller: Pick<Caller, "call">, clock: Clock, body: Body<T>): Promise<T> {
+export async function transactThrough<T>(
+  caller: Pick<Caller, "call">,
+  clock: Clock,
+  body: Body<T>,
+): Promise<T> {
   const left: { opened?: Opened } = {};
   await caller.call(beginTransaction, {}, { onOpened: (opened) => (left.opened = opened) });
   const within = left.opened;
   invariant(within !== undefined, "a caller tells what a call has opened");
   const ask: Caller["call"] = (call, request) => caller.call(call, request, { within });
-  return await repeat(body, () => new TransactionRun({ ask, clock }, within.handle, {})).finally(within.close);
+  return await repeat(body, () => new TransactionRun({ ask, clock }, within.handle, {})).finally(
+    within.close,
+  );
 }
 
 /** The member limits the number of runs. */

@@ -4,7 +4,13 @@
 import { utf8 } from "@holdfast/environment";
 import { isCollection } from "@holdfast/item-store/internal";
 import { MAIN_DATASET } from "@holdfast/item-store/internal";
-import { type DatasetTree, PLAIN_DATASET, type ReceiveRecord, ReceiveTable, userPropertiesOf } from "@holdfast/volume/internal";
+import {
+  type DatasetTree,
+  PLAIN_DATASET,
+  type ReceiveRecord,
+  ReceiveTable,
+  userPropertiesOf,
+} from "@holdfast/volume/internal";
 import type { VolumeTrees } from "../commits/volume-trees.ts";
 import { existing } from "./conditions.ts";
 import { endLogging } from "../watches/logging.ts";
@@ -38,7 +44,8 @@ export async function acceptReceive(
     await datasets.enter({ ...PLAIN_DATASET, ...place, id, createdMs: nowMs, nextId: source.nextId });
     // A clone has no other property of its source, but its items are records only with this one.
     for (const { name, value = "" } of await userPropertiesOf(datasets, source.id))
-      if (isCollection({ user: { [name]: value } })) await datasets.properties.put([id, name], utf8.encode(value));
+      if (isCollection({ user: { [name]: value } }))
+        await datasets.properties.put([id, name], utf8.encode(value));
     return;
   }
   const isReceiving = restore?.isDemotion ?? true;

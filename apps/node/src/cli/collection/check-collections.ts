@@ -39,22 +39,30 @@ export async function checkCollections(url: string, options: Options): Promise<r
   } catch (error) {
     if (!(error instanceof NoRestError)) throw error;
     return await withReadAccess(url, options, (access, signal) =>
-      checkEach(infos.map((info) => commandStore(access, info)), { ...options, signal }),
+      checkEach(
+        infos.map((info) => commandStore(access, info)),
+        { ...options, signal },
+      ),
     );
   }
 }
 
 /** The problems of a collection, and their remedy. */
-export function problemLines(url: string, { name, problems, problemsCount }: CheckedCollection): readonly string[] {
+export function problemLines(
+  url: string,
+  { name, problems, problemsCount }: CheckedCollection,
+): readonly string[] {
   if (problemsCount === 0) return [];
-  const lineOf = ({ key, kind, index }: IndexProblem): string =>
-    `  record  ${JSON.stringify(key)} ${index === "" ? "has an entry in an index whose definition is lost" : `${PROBLEMS[kind]} the index "${index}"`}`;
   return [
     `damage    the indexes of the collection "${name}" differ from its records in ${counted(problemsCount, "place")}`,
     ...problems.slice(0, LISTED_MAX).map(lineOf),
     `  to do   run ${reindexCommand(url, name)}`,
     "",
   ];
+}
+
+function lineOf({ key, kind, index }: IndexProblem): string {
+  return `  record  ${JSON.stringify(key)} ${index === "" ? "has an entry in an index whose definition is lost" : `${PROBLEMS[kind]} the index "${index}"`}`;
 }
 
 async function listDatasets(url: string, options: Options): Promise<readonly DatasetInfo[]> {
@@ -70,7 +78,11 @@ async function listDatasets(url: string, options: Options): Promise<readonly Dat
   return (await withReadAccess(url, options, (access) => access.call(describeDatasets, all))).infos;
 }
 
-async function checkAtRest(url: string, infos: readonly DatasetInfo[], options: Options & { readonly signal: AbortSignal }): Promise<readonly CheckedCollection[]> {
+async function checkAtRest(
+  url: string,
+  infos: readonly DatasetInfo[],
+  options: Options & { readonly signal: AbortSignal },
+): Promise<readonly CheckedCollection[]> {
   const volume = await openVolume(url, { isReadOnly: true, signal: options.signal });
   try {
     const stores = infos.map(async ({ name }) => restingStore(name, await volume.dataset(name)));
@@ -90,7 +102,10 @@ async function checkEach(
     const { name } = store;
     const read: Store["read"] = (body) => {
       signal.throwIfAborted();
-      if (!isQuiet) progress.show(isJson ? toJson({ progress: { collection: name } }) : `comparing the indexes of ${name}`);
+      if (!isQuiet)
+        progress.show(
+          isJson ? toJson({ progress: { collection: name } }) : `comparing the indexes of ${name}`,
+        );
       return store.read(body);
     };
     results.push({ name, ...(await checkIndexes({ ...store, read }, {}).finally(() => progress.end())) });

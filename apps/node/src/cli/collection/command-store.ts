@@ -1,7 +1,21 @@
 /* The ports of a collection over the calls that commands make, so that they work on every way to a volume. */
-import { type Item, type ReadAccess, readIndexes, type Reads, type Runner, type Store, type Writes } from "@holdfast/collection/internal";
+import {
+  type Item,
+  type ReadAccess,
+  readIndexes,
+  type Reads,
+  type Runner,
+  type Store,
+  type Writes,
+} from "@holdfast/collection/internal";
 import { includedBounds, STRUCTURED } from "@holdfast/database/light";
-import type { Bytes, DatasetInfo, DatasetScanOptions, Entry, TransactionPart } from "@holdfast/item-store/internal";
+import type {
+  Bytes,
+  DatasetInfo,
+  DatasetScanOptions,
+  Entry,
+  TransactionPart,
+} from "@holdfast/item-store/internal";
 import { nodeClock } from "@holdfast/platform-node";
 import { transactThrough } from "@holdfast/remote/internal";
 import type { CommandAccess } from "@holdfast/volume-node/light";
@@ -12,7 +26,11 @@ export type CommandStore = Store & ReadAccess;
 type ByteReads = Pick<TransactionPart, keyof Reads>;
 
 /** @param source - The name of the collection, or of one of its snapshots. */
-export function commandStore(access: CommandAccess, { name, id }: DatasetInfo, source: string = name): CommandStore {
+export function commandStore(
+  access: CommandAccess,
+  { name, id }: DatasetInfo,
+  source: string = name,
+): CommandStore {
   const inTransaction: Runner<TransactionPart> = (body) =>
     transactThrough(access, nodeClock, (partOf) => body(withGatheredGets(partOf({ name, id }))));
   const direct: Runner<Reads> = (body) => body(readsOf(singleReads(access, source)));
@@ -33,7 +51,14 @@ export function commandStore(access: CommandAccess, { name, id }: DatasetInfo, s
       await readIndexes(items);
       return await body(items);
     });
-  return { ...subjectOf(name), call: (_name, _options, work) => work(), direct, loosely: direct, read, transact };
+  return {
+    ...subjectOf(name),
+    call: (_name, _options, work) => work(),
+    direct,
+    loosely: direct,
+    read,
+    transact,
+  };
 }
 
 /** A collection in a volume that does not change. */
@@ -89,7 +114,12 @@ function readsOf(items: ByteReads): Reads {
   };
 }
 
-function scanOf({ prefix = "", limit = Infinity, reverse = false, ...bounds }: Parameters<Reads["scan"]>[0]): DatasetScanOptions {
+function scanOf({
+  prefix = "",
+  limit = Infinity,
+  reverse = false,
+  ...bounds
+}: Parameters<Reads["scan"]>[0]): DatasetScanOptions {
   return { prefix, limit, isReverse: reverse, ...includedBounds(bounds) };
 }
 

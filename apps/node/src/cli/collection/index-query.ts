@@ -39,11 +39,19 @@ export function getByIndex(url: string, words: readonly string[], flags: Query):
 /** Prints records in the order of an index. Each page is one moment. */
 export function scanByIndex(url: string, flags: Query): Promise<void> {
   const range = rangeOf(flags);
-  const style = { isJson: flags.json === true, keysOnly: flags.keysOnly === true, keyEncoding: flags.keyEncoding };
+  const style = {
+    isJson: flags.json === true,
+    keysOnly: flags.keysOnly === true,
+    keyEncoding: flags.keyEncoding,
+  };
   let leftCount = parseLimit(flags.limit) ?? Infinity;
   return withIndex(url, flags, async (index) => {
-    for (let cursor: string | undefined = ""; cursor !== undefined && leftCount > 0; ) {
-      const page: RecordPage<unknown> = await index.page({ ...range, cursor, limit: Math.min(leftCount, PAGE_COUNT) });
+    for (let cursor: string | undefined = ""; cursor !== undefined && leftCount > 0;) {
+      const page: RecordPage = await index.page({
+        ...range,
+        cursor,
+        limit: Math.min(leftCount, PAGE_COUNT),
+      });
       if (cursor === "" && page.items.length === 0) warnOfTypes(flags);
       const lines = page.items.map((record) => `${scanLine(itemOf(record), style, structuredText)}\n`);
       if (!(await writeOut(lines.join("")))) return;
@@ -65,16 +73,24 @@ export function countByIndex(url: string, flags: Query): Promise<void> {
 function withIndex(url: string, flags: Query, use: (index: CollectionIndex) => Promise<void>): Promise<void> {
   const { dataset } = target(url, flags);
   return withReadAccess(url, reachOf(flags), async (access) => {
-    const store = commandStore(access, await collectionNamed(access, dataset), await pinnedSource(access, dataset));
+    const store = commandStore(
+      access,
+      await collectionNamed(access, dataset),
+      await pinnedSource(access, dataset),
+    );
     await use(new RecordReader(store, []).by(flags.index)).catch((cause: unknown) => {
       // The values do not fit the fields of the index.
-      throw cause instanceof TypeError ? new UsageError(cause.message.replace(/page\(\).*/, "scan takes fewer with --equals"), { cause }) : cause;
+      throw cause instanceof TypeError
+        ? new UsageError(cause.message.replace(/page\(\).*/, "scan takes fewer with --equals"), { cause })
+        : cause;
     });
   });
 }
 
 function rangeOf({ equals = [], prefix: startsWith, reverse, ...flags }: Query): IndexRange {
-  const [from, to] = [flags.from, flags.to].map((word) => (word === undefined ? undefined : parseValue(word)));
+  const [from, to] = [flags.from, flags.to].map((word) =>
+    word === undefined ? undefined : parseValue(word),
+  );
   return { prefix: equals.map(parseValue), startsWith, from, to, reverse };
 }
 

@@ -3,7 +3,21 @@ import { isDeepStrictEqual } from "node:util";
 import { applyChanges, decodeRecord, recordKeyOf, RECORDS, type Writes } from "@holdfast/collection/internal";
 import { MIB } from "@holdfast/environment/internal";
 import type { DatasetInfo, Entry } from "@holdfast/item-store";
-import { type Call, type CallOptions, compareAndSet, deleteItems, deleteKeys, getLifetime, getValue, getValues, type PageRange, readChanges, type SentChange, watchItems, writeItems } from "@holdfast/remote/internal";
+import {
+  type Call,
+  type CallOptions,
+  compareAndSet,
+  deleteItems,
+  deleteKeys,
+  getLifetime,
+  getValue,
+  getValues,
+  type PageRange,
+  readChanges,
+  type SentChange,
+  watchItems,
+  writeItems,
+} from "@holdfast/remote/internal";
 import type { AccessScan } from "@holdfast/volume-node";
 import { CommandAccess } from "@holdfast/volume-node/light";
 import { type CommandStore, commandStore } from "./command-store.ts";
@@ -24,7 +38,11 @@ export class RecordAccess extends CommandAccess {
     this.#answerWrites();
   }
 
-  override call<Request, Reply>(call: Call<Request, Reply>, request: Request, options?: CallOptions): Promise<Reply> {
+  override call<Request, Reply>(
+    call: Call<Request, Reply>,
+    request: Request,
+    options?: CallOptions,
+  ): Promise<Reply> {
     // `#answer` has matched the types.
     const answer = this.#answers.get(call) as ((request: Request) => Promise<Reply>) | undefined;
     return answer?.(request) ?? super.call(call, request, options);
@@ -38,7 +56,10 @@ export class RecordAccess extends CommandAccess {
     return super.count(source, innerScan(scan), onProgress);
   }
 
-  #answer<Request, Reply>(call: Call<Request, Reply>, answer: NoInfer<(request: Request) => Promise<Reply>>): void {
+  #answer<Request, Reply>(
+    call: Call<Request, Reply>,
+    answer: NoInfer<(request: Request) => Promise<Reply>>,
+  ): void {
     this.#answers.set(call, answer);
   }
 
@@ -47,14 +68,20 @@ export class RecordAccess extends CommandAccess {
       const { value } = await inner.call(getValue, { source, key: innerKey(key) });
       return { value: value && outerValue(value) };
     });
-    this.#answer(getValues, ({ source, keys }) => inner.call(getValues, { source, keys: keys.map((key) => innerKey(key)) }));
+    this.#answer(getValues, ({ source, keys }) =>
+      inner.call(getValues, { source, keys: keys.map((key) => innerKey(key)) }),
+    );
     this.#answer(getLifetime, ({ dataset, key }) => inner.call(getLifetime, { dataset, key: innerKey(key) }));
     this.#answer(watchItems, async (request) => {
       const page = await inner.call(watchItems, { ...request, prefix: innerKey(request.prefix) });
       return { ...page, events: page.events.map((event) => outerItem(event)) };
     });
     this.#answer(readChanges, async ({ prefix, after, ...rest }) => {
-      const page = await inner.call(readChanges, { ...rest, prefix: innerKey(prefix), after: after && innerKey(after) });
+      const page = await inner.call(readChanges, {
+        ...rest,
+        prefix: innerKey(prefix),
+        after: after && innerKey(after),
+      });
       return { ...page, changes: page.changes.map((change) => outerItem(change)) };
     });
   }
@@ -70,7 +97,10 @@ export class RecordAccess extends CommandAccess {
       transact(async (items) => {
         const key = parseRecordKey(change.key);
         const stored = await items.get(RECORDS + key);
-        const isSet = isDeepStrictEqual(stored && decodeRecord(this.#store, key, new Uint8Array(stored)), expected && parseRecord(expected).value);
+        const isSet = isDeepStrictEqual(
+          stored && decodeRecord(this.#store, key, new Uint8Array(stored)),
+          expected && parseRecord(expected).value,
+        );
         if (isSet) await this.#apply(items, [change]);
         return { isSet };
       }),
@@ -87,11 +117,19 @@ export class RecordAccess extends CommandAccess {
   }
 
   async #apply(items: Writes, given: readonly SentChange[]): Promise<void> {
-    const changes = given.map(({ key, value, expiresMs, expiresAtMs }) => ({ key: parseRecordKey(key), record: value && parseRecord(value), expiresMs, expiresAtMs }));
+    const changes = given.map(({ key, value, expiresMs, expiresAtMs }) => ({
+      key: parseRecordKey(key),
+      record: value && parseRecord(value),
+      expiresMs,
+      expiresAtMs,
+    }));
     await applyChanges(this.#store, items, changes);
   }
 
-  async #deleteSome(items: Writes, range: PageRange): Promise<{ count: number; after: Uint8Array | undefined }> {
+  async #deleteSome(
+    items: Writes,
+    range: PageRange,
+  ): Promise<{ count: number; after: Uint8Array | undefined }> {
     const [prefix = RECORDS, from, to, after] = [range.prefix, range.from, range.to, range.after].map(
       (bound) => bound && RECORDS + (bound.length === 0 ? "" : parseRecordKey(bound)),
     );
@@ -109,5 +147,10 @@ export class RecordAccess extends CommandAccess {
 }
 
 function innerScan({ prefix, from, to, ...rest }: AccessScan): AccessScan {
-  return { ...rest, prefix: innerKey(prefix), ...(from !== undefined && { from: innerKey(from) }), ...(to !== undefined && { to: innerKey(to) }) };
+  return {
+    ...rest,
+    prefix: innerKey(prefix),
+    ...(from !== undefined && { from: innerKey(from) }),
+    ...(to !== undefined && { to: innerKey(to) }),
+  };
 }

@@ -17,7 +17,11 @@ export function innerKey(key: Bytes = ""): Buffer {
 
 /** The item of a record, as commands show it. */
 export function outerItem<T extends ChangedEntry>(item: T, jsonBytesMax?: number): T {
-  return { ...item, key: item.key.subarray(RECORDS.length), value: item.value && outerValue(item.value, jsonBytesMax) };
+  return {
+    ...item,
+    key: item.key.subarray(RECORDS.length),
+    value: item.value && outerValue(item.value, jsonBytesMax),
+  };
 }
 
 /** The same for a value alone. */
@@ -33,7 +37,8 @@ export function outerValue(stored: Uint8Array, jsonBytesMax: number = Infinity):
 export async function* exportedRecords(
   pages: (range: { readonly prefix: Uint8Array }) => AsyncIterable<readonly ChangedEntry[]>,
 ): AsyncGenerator<readonly ChangedEntry[], void, void> {
-  for await (const page of pages({ prefix: innerKey() })) yield page.map((item) => outerItem(item, EXPORTED_JSON_BYTES_MAX));
+  for await (const page of pages({ prefix: innerKey() }))
+    yield page.map((item) => outerItem(item, EXPORTED_JSON_BYTES_MAX));
 }
 
 /** @throws {@link UsageError}, {@link KeyTooLongError} */

@@ -36,7 +36,9 @@ export function runReindex(command: ReindexCommand): Promise<void> {
   return withAccess(url, { ...command, worksAlone: isFolder }, async (access) => {
     const infos =
       collection === undefined
-        ? (await access.call(describeDatasets, { name: undefined, recursive: true })).infos.filter(isCollection)
+        ? (await access.call(describeDatasets, { name: undefined, recursive: true })).infos.filter(
+            isCollection,
+          )
         : [await collectionNamed(access, writtenDataset(collection).name)];
     const collections: Built[] = [];
     const failures: Error[] = [];
@@ -44,12 +46,25 @@ export function runReindex(command: ReindexCommand): Promise<void> {
       try {
         collections.push(await build(access, info, { ...command, added }));
       } catch (error) {
-        if (!(error instanceof Error) || !hasCode(error, "ERR_HOLDFAST_NOT_UNIQUE", "ERR_HOLDFAST_NOT_INDEXABLE", "ERR_HOLDFAST_DATASET_READ_ONLY")) throw error;
+        if (
+          !(error instanceof Error) ||
+          !hasCode(
+            error,
+            "ERR_HOLDFAST_NOT_UNIQUE",
+            "ERR_HOLDFAST_NOT_INDEXABLE",
+            "ERR_HOLDFAST_DATASET_READ_ONLY",
+          )
+        )
+          throw error;
         failures.push(error);
       }
     const [failure, ...others] = failures;
     if (failure === undefined || collections.length > 0)
-      await print(isJson, { collections }, infos.length === 0 ? [`${url} has no collections`] : collections.map(lineOf));
+      await print(
+        isJson,
+        { collections },
+        infos.length === 0 ? [`${url} has no collections`] : collections.map(lineOf),
+      );
     for (const { message } of others) printWarning(isJson, message);
     if (failure !== undefined) throw failure;
   });
@@ -63,9 +78,16 @@ async function build(
   const [store, progress] = [commandStore(access, info), new Progress({ mayRedraw: !isJson })];
   const onProgress = ({ doneCount: records }: CollectionProgress): void => {
     if (isQuiet) return;
-    progress.show(isJson ? toJson({ progress: { collection: info.name, records } }) : `${info.name}: ${counted(records, "record")} so far`);
+    progress.show(
+      isJson
+        ? toJson({ progress: { collection: info.name, records } })
+        : `${info.name}: ${counted(records, "record")} so far`,
+    );
   };
-  const building = added === undefined ? rebuildIndexes(store, { onProgress }) : declareIndexes(store, added, { onProgress });
+  const building =
+    added === undefined
+      ? rebuildIndexes(store, { onProgress })
+      : declareIndexes(store, added, { onProgress });
   await building.finally(() => progress.end());
   return { name: info.name, indexes: (added ?? (await store.read(readIndexes))).map(({ name }) => name) };
 }
@@ -79,5 +101,7 @@ function addedBy({ add, isUnique, collection }: ReindexCommand): ReturnType<type
 }
 
 function lineOf({ name, indexes }: Built): string {
-  return indexes.length === 0 ? `"${name}" has no indexes: db.collection() builds those that it declares` : `indexed "${name}" by ${indexes.join(", ")}`;
+  return indexes.length === 0
+    ? `"${name}" has no indexes: db.collection() builds those that it declares`
+    : `indexed "${name}" by ${indexes.join(", ")}`;
 }

@@ -30,7 +30,10 @@ export async function runCheck(url: string, style: ProgressStyle & ReachOptions)
     ...collections.flatMap((collection) => problemLines(url, collection)),
     `checked   ${[counted(treeNodes, "tree node"), counted(segments, "segment"), counted(journals, "journal"), counted(objectExtents, "object extent")].join(", ")}; ${transferText(transfer)}`,
     ...(replaced > 0 ? [`skipped   ${replaced} of these, which members replaced meanwhile`] : []),
-    ...collections.map(({ name, recordsCount }) => `compared  the indexes of "${name}" with its ${counted(recordsCount, "record")}`),
+    ...collections.map(
+      ({ name, recordsCount }) =>
+        `compared  the indexes of "${name}" with its ${counted(recordsCount, "record")}`,
+    ),
     `result    ${url} ${verdict(report)}`,
   ];
   await print(

@@ -73,15 +73,11 @@ export async function runExport(target: ItemsTarget, path: string, options: Expo
   return skipped.length + journals.length === 0 ? ExitCode.ok : ExitCode.damaged;
 }
 
-async function writeWhole(
-  access: CommandAccess,
-  target: ItemsTarget,
-  write: Write,
-): Promise<number> {
-const { dataset, isJson } = target;
+async function writeWhole(access: CommandAccess, target: ItemsTarget, write: Write): Promise<number> {
+  const { dataset, isJson } = target;
   const nextId = (): Promise<bigint> => nextIdOf(access, dataset.replace(/@.*/, ""));
-const source = await pinnedSource(access, dataset);
-const pages = exportedPages(await findCollection(access, target), (range) => access.pages(source, range));
+  const source = await pinnedSource(access, dataset);
+  const pages = exportedPages(await findCollection(access, target), (range) => access.pages(source, range));
   const count = await writePages(pages, write, nextId);
   if (count > 0) return count;
   await hintAtOthers(access, dataset, isJson);
@@ -112,7 +108,9 @@ async function writeSound(
     withSalvage(url, async ({ volume }, signal) => {
       const dataset = await volume.dataset(name, signal);
       return await writePages(
-        exportedPages(await dataset.info(), (range) => dataset.changePages({ ...range, to: given ?? PRESENT, onDamage, signal })),
+        exportedPages(await dataset.info(), (range) =>
+          dataset.changePages({ ...range, to: given ?? PRESENT, onDamage, signal }),
+        ),
         write,
         async () => (await dataset.info()).nextId,
       );
@@ -126,7 +124,9 @@ async function writeSound(
       if (given === undefined) await dataset.snapshot(to, { ephemeral: true });
       begun.hasOutput = true;
       return await writePages(
-        exportedPages(await dataset.info(), (range) => dataset.changePages({ ...range, to, onDamage, signal })),
+        exportedPages(await dataset.info(), (range) =>
+          dataset.changePages({ ...range, to, onDamage, signal }),
+        ),
         write,
         async () => (await dataset.info()).nextId,
       );

@@ -19,8 +19,8 @@ export interface GetCommand extends ItemsTarget {
 }
 
 interface ValueStyle {
- readonly isJson: boolean;
- readonly hasRecords: boolean;
+  readonly isJson: boolean;
+  readonly hasRecords: boolean;
 }
 
 /** Limit on concurrent reads. */
@@ -29,7 +29,9 @@ const WIDTH = 32;
 /** Prints the values to standard output. */
 export function runGet(command: GetCommand, reach: ReachOptions): Promise<void> {
   for (const key of command.keys) checkItem(key, undefined);
-  return withItems(command, { ...reach, use: "reading" }, (access, { hasRecords }) => printValues(access, { ...command, hasRecords }));
+  return withItems(command, { ...reach, use: "reading" }, (access, { hasRecords }) =>
+    printValues(access, { ...command, hasRecords }),
+  );
 }
 
 /** Prints the items that exist, in the order of the call. @throws {@link NotFoundError} afterwards, if others do not. */
@@ -55,11 +57,17 @@ async function printValues(access: CommandAccess, command: GetCommand & ValueSty
 
 function shown(entry: Entry, command: GetCommand & ValueStyle, read: ValueReader): string | Uint8Array {
   const { isJson, keys, keyEncoding } = command;
-  return keys.length > 1 && !isJson ? `${itemText(entry, keyEncoding, read)}\n` : shownValue(entry, command, read);
+  return keys.length > 1 && !isJson
+    ? `${itemText(entry, keyEncoding, read)}\n`
+    : shownValue(entry, command, read);
 }
 
 /** The output for one item. A pipe gets the bytes of a plain value, and a line for a record. */
-export function shownValue(entry: Entry, { isJson, hasRecords }: ValueStyle, read: ValueReader): string | Uint8Array {
+export function shownValue(
+  entry: Entry,
+  { isJson, hasRecords }: ValueStyle,
+  read: ValueReader,
+): string | Uint8Array {
   if (isJson) return `${toJson(toShown(entry))}\n`;
   if (process.stdout.isTTY) return valueOnTerminal(entry.value, read);
   return hasRecords ? `${read(entry.value) ?? Buffer.from(entry.value).toString()}\n` : entry.value;

@@ -91,7 +91,7 @@ export function addImportCommand(program: Command): void {
         path,
         encoding,
         dataset: flags.collection ?? dataset,
-isCollection: flags.collection !== undefined,
+        isCollection: flags.collection !== undefined,
         keyPrefix: flags.prefix === undefined ? undefined : bytesOf(flags.prefix),
         form: formOf(flags),
         batchCount: parseCount("--batch", flags.batch, { least: 1, most: BATCH_COUNT_MAX }),

@@ -104,14 +104,23 @@ export async function runImport(command: ImportCommand, given: ReachOptions): Pr
     source: path,
     path: skippedPath ?? (skipsInvalid && !isDryRun ? skippedPathFor(path) : undefined),
   });
-  await withItems(command, { ...reach, use: isDryRun ? "reading" : "adding" }, async (access, { signal, hasRecords }) => {
-    const run = new ImportRun(command, reach, await targetOf(access, command, { ...reach, hasRecords }), skipped);
-    const [, { seconds }] = await withByteProgress("import", { ...command, isQuiet }, (report) => {
-      const text = decodeSource(input.chunks(signal, report), command.encoding);
-      return command.isDryRun ? run.rehearse(text, access) : run.store(text, access, signal);
-    }).finally(() => run.end());
-    await run.report(access, seconds);
-  });
+  await withItems(
+    command,
+    { ...reach, use: isDryRun ? "reading" : "adding" },
+    async (access, { signal, hasRecords }) => {
+      const run = new ImportRun(
+        command,
+        reach,
+        await targetOf(access, command, { ...reach, hasRecords }),
+        skipped,
+      );
+      const [, { seconds }] = await withByteProgress("import", { ...command, isQuiet }, (report) => {
+        const text = decodeSource(input.chunks(signal, report), command.encoding);
+        return command.isDryRun ? run.rehearse(text, access) : run.store(text, access, signal);
+      }).finally(() => run.end());
+      await run.report(access, seconds);
+    },
+  );
 }
 
 class ImportRun {
@@ -137,7 +146,11 @@ class ImportRun {
   }
 
   async store(text: AsyncIterable<string>, access: CommandAccess, signal: AbortSignal): Promise<void> {
-    const importer = new Importer(access, { ...this.#command, replaced: this.#target.replaced, onRefused: this.#target.hasRecords ? (record, error) => this.#refuse(record, error) : undefined });
+    const importer = new Importer(access, {
+      ...this.#command,
+      replaced: this.#target.replaced,
+      onRefused: this.#target.hasRecords ? (record, error) => this.#refuse(record, error) : undefined,
+    });
     try {
       for await (const record of recordsOf(text, this.#command, this.#notes, this.#longestBytes)) {
         if (record.text.length > SHORT_LENGTH) this.#valueBytesMax ??= await valueLimitOf(access);
@@ -167,7 +180,10 @@ class ImportRun {
       if (change !== undefined && this.#sample.length < SAMPLE_COUNT) this.#sample.push(toShown(change));
       if (change?.mayReplace === true) replaced.rehearse(change.key);
     }
-    if (this.#target.hasRecords) this.#notes.warnings.push("a dry run does not check whether the records fit the collection and its indexes");
+    if (this.#target.hasRecords)
+      this.#notes.warnings.push(
+        "a dry run does not check whether the records fit the collection and its indexes",
+      );
     await replaced.endRehearsal(this.#command.keyPrefix);
   }
 
@@ -264,8 +280,14 @@ async function targetOf(
   const first = await firstItems(access, dataset, { limit: FIRST_ITEMS });
   const inRange = prefix === undefined ? first : await firstItems(access, dataset, { prefix, limit: 1 });
   return {
-    values: new ProgramValues({ dataset, form, properties, isFolder: isFolder || hasRecords, sample: first ?? [] }),
-hasRecords,
+    values: new ProgramValues({
+      dataset,
+      form,
+      properties,
+      isFolder: isFolder || hasRecords,
+      sample: first ?? [],
+    }),
+    hasRecords,
     replaced: new ReplacedItems(access, dataset),
     isEmpty: inRange?.length === 0,
   };

@@ -42,7 +42,8 @@ Examples:
 The exit code is 7 if the condition does not hold.`;
 
 const writes = (): Promise<typeof import("./item-writes.ts")> => import("./item-writes.ts");
-const queries = (): Promise<typeof import("../collection/index-query.ts")> => import("../collection/index-query.ts");
+const queries = (): Promise<typeof import("../collection/index-query.ts")> =>
+  import("../collection/index-query.ts");
 const ranges = (): Promise<typeof import("./item-ranges.ts")> => import("./item-ranges.ts");
 
 /** Adds `put`, `get`, `del`, `incr`, `ttl`, `count` and `scan` to the program. */
@@ -106,34 +107,32 @@ export function addItemCommands(program: Command): void {
   );
   byIndex(inRange(onKeys(atSnapshot(program.command("count").description("print the number of items")))))
     .option("--quiet", "show no progress")
-    .action(async (url: string, flags: QueryOptions & { quiet?: boolean }) => hasIndex(flags) ? (await queries()).countByIndex(url, flags) :
-      (await ranges()).runCount(
-        { ...target(url, flags), isQuiet: flags.quiet === true },
-        readBounds(flags),
-        reachOf(flags),
-      ),
+    .action(async (url: string, flags: QueryOptions & { quiet?: boolean }) =>
+      hasIndex(flags)
+        ? (await queries()).countByIndex(url, flags)
+        : (await ranges()).runCount(
+            { ...target(url, flags), isQuiet: flags.quiet === true },
+            readBounds(flags),
+            reachOf(flags),
+          ),
     );
   byIndex(inRange(onKeys(atSnapshot(program.command("scan").description("print items in key order")))))
     .option("--limit <count>", "print at most this many")
     .option("--reverse", "from the greatest key down")
     .option("--keys-only", "print no values")
-    .action(
-      async (
-        url: string,
-        flags: QueryOptions) => {
-if (hasIndex(flags)) return (await queries()).scanByIndex(url, flags);
-        const { keyEncoding, reverse = false, keysOnly = false } = flags;
-        const [bounds, limit] = [readBounds(flags), parseLimit(flags.limit)];
-        const scan = {
-          ...bounds,
-          ...(limit !== undefined && { limit }),
-          isReverse: reverse,
-          keyEncoding,
-          keysOnly,
-        };
-        return (await import("./items.ts")).runScan(target(url, flags), scan, reachOf(flags));
-      },
-    );
+    .action(async (url: string, flags: QueryOptions) => {
+      if (hasIndex(flags)) return (await queries()).scanByIndex(url, flags);
+      const { keyEncoding, reverse = false, keysOnly = false } = flags;
+      const [bounds, limit] = [readBounds(flags), parseLimit(flags.limit)];
+      const scan = {
+        ...bounds,
+        ...(limit !== undefined && { limit }),
+        isReverse: reverse,
+        keyEncoding,
+        keysOnly,
+      };
+      return (await import("./items.ts")).runScan(target(url, flags), scan, reachOf(flags));
+    });
 }
 
 async function deleteItems(url: string, words: string[], flags: WriteFlags): Promise<void> {

@@ -54,7 +54,7 @@ export async function runPut(
   item: Write & { readonly value: string; readonly condition: ItemCondition | undefined },
   given: ReachOptions,
 ): Promise<void> {
-const { dataset, isJson } = target;
+  const { dataset, isJson } = target;
   const { key, condition, form } = item;
   const bytesMax = valueBytesMaxOf(given);
   const value = valueInForm(await readValue(item.value, bytesMax), form);
@@ -65,10 +65,13 @@ const { dataset, isJson } = target;
   const check: CheckedReach["check"] = async (access, { hasRecords }) => {
     if (!hasRecords) return (await itemCheckOf(access, { dataset, form }))(change);
     const number = (await import("@holdfast/records")).changedNumberIn({ key, value });
-    if (number !== undefined) printWarning(isJson, `the record gets ${Number(number)} for ${number}: quotes would keep it as text`);
+    if (number !== undefined)
+      printWarning(isJson, `the record gets ${Number(number)} for ${number}: quotes would keep it as text`);
   };
   if (condition === undefined)
-    await withItems(target, reach, (access, facts) => check(access, facts).then(() => access.write(dataset, [change])));
+    await withItems(target, reach, (access, facts) =>
+      check(access, facts).then(() => access.write(dataset, [change])),
+    );
   else {
     const expected = condition.expected && valueInForm(Buffer.from(condition.expected), form);
     await changeIf(target, { change, condition: { expected }, form }, { ...reach, check });
@@ -82,7 +85,7 @@ export async function runIncrement(
   step: Write & { readonly by: number },
   reach: ReachOptions,
 ): Promise<void> {
-const { dataset, isJson } = target;
+  const { dataset, isJson } = target;
   checkItem(step.key, undefined);
   const { key, by, expiresMs, form } = step;
   // A counter is JSON and text, so only its key can be unreadable.
@@ -95,12 +98,8 @@ const { dataset, isJson } = target;
 }
 
 /** Deletes keys, all at once. */
-export function runDelete(
-  target: ItemsTarget,
-  keys: readonly Buffer[],
-  reach: ReachOptions,
-): Promise<void> {
-const { dataset, isJson } = target;
+export function runDelete(target: ItemsTarget, keys: readonly Buffer[], reach: ReachOptions): Promise<void> {
+  const { dataset, isJson } = target;
   for (const key of keys) checkItem(key, undefined);
   return withItems(target, { ...reach, use: "changing" }, async (access) => {
     // Only JSON has a count, which costs a read of each key.
@@ -124,7 +123,7 @@ export async function runDeleteIf(
   { key, condition }: { readonly key: Buffer; readonly condition: ItemCondition },
   reach: ReachOptions,
 ): Promise<void> {
-const { dataset, isJson } = target;
+  const { dataset, isJson } = target;
   checkItem(key, undefined);
   await changeIf(target, { change: { key, value: undefined }, condition }, { ...reach, use: "changing" });
   await print(isJson, { deleted: 1, dataset }, []);
@@ -143,7 +142,7 @@ async function changeIf(
   },
   reach: CheckedReach,
 ): Promise<void> {
-const { dataset } = target;
+  const { dataset } = target;
   const isSet = await writeOnce(target, reach, async (access) => {
     const swap = async (bytes: Uint8Array | undefined): Promise<boolean> =>
       (await access.call(compareAndSet, { dataset: writtenDataset(dataset), expected: bytes, change })).isSet;

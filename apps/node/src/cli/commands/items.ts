@@ -28,7 +28,7 @@ export function runScan(
   }: AccessScan & { readonly keyEncoding: KeyEncoding; readonly keysOnly: boolean },
   reach: ReachOptions,
 ): Promise<void> {
-const { dataset, isJson } = target;
+  const { dataset, isJson } = target;
   return withItems(target, { ...reach, use: "reading" }, async (access) => {
     const source = await pinnedSource(access, dataset);
     const read = await valueReaderOf(access, dataset);
@@ -44,7 +44,15 @@ const { dataset, isJson } = target;
 }
 
 /** The line of one item. */
-export function scanLine(entry: Entry, { isJson, keysOnly, keyEncoding }: { readonly isJson: boolean; readonly keysOnly: boolean; readonly keyEncoding: KeyEncoding }, read: ValueReader): string {
-    if (isJson) return toJson(keysOnly ? toExportedKey(Buffer.from(entry.key)) : toShown(entry));
-    return keysOnly ? keyText(entry.key, keyEncoding) : itemText(entry, keyEncoding, read);
+export function scanLine(
+  entry: Entry,
+  {
+    isJson,
+    keysOnly,
+    keyEncoding,
+  }: { readonly isJson: boolean; readonly keysOnly: boolean; readonly keyEncoding: KeyEncoding },
+  read: ValueReader,
+): string {
+  if (isJson) return toJson(keysOnly ? toExportedKey(Buffer.from(entry.key)) : toShown(entry));
+  return keysOnly ? keyText(entry.key, keyEncoding) : itemText(entry, keyEncoding, read);
 }

@@ -82,7 +82,10 @@ async function repairJournals(command: RepairCommand, listed: readonly JournalLo
   const told = { isListed: false };
   try {
     return await withJournalsGivenUp({ ...command, journals: listed }, async (volume, signal, journals) => {
-      const code = await printReport(command, volume, { ...(await repairOpen(command, volume, signal)), journals });
+      const code = await printReport(command, volume, {
+        ...(await repairOpen(command, volume, signal)),
+        journals,
+      });
       told.isListed = true;
       return code;
     });
@@ -117,7 +120,7 @@ async function printReport(command: RepairCommand, volume: Volume, report: Whole
   const { items, objects, journals, remaining } = report;
   const collections = await collectionsWithLoss(volume, report);
   const document = {
-...(collections.length > 0 && { collections }),
+    ...(collections.length > 0 && { collections }),
     items: items.map(lostItemsDocument),
     journals: journals.map(journalDocument),
     remaining: remaining.map(findingDocument),
@@ -130,16 +133,25 @@ async function printReport(command: RepairCommand, volume: Volume, report: Whole
         `lost      object ${objectText(object)}; the whole object ${isDry ? "would be" : "is"} removed`,
     ),
     ...notesOn(items),
-...collections.map((name) => `to do     after the repair, make the indexes agree with the records: ${reindexCommand(url, name)}`),
+    ...collections.map(
+      (name) =>
+        `to do     after the repair, make the indexes agree with the records: ${reindexCommand(url, name)}`,
+    ),
     ...remaining.flatMap(findingLines),
     `result    ${verdict(command, report)}`,
   ]);
   return report.isSound ? ExitCode.ok : ExitCode.damaged;
 }
 
-async function collectionsWithLoss(volume: Volume, { items, journals }: WholeReport): Promise<readonly string[]> {
+async function collectionsWithLoss(
+  volume: Volume,
+  { items, journals }: WholeReport,
+): Promise<readonly string[]> {
   const losses = [...items, ...journals.flatMap((journal) => journal.items)].filter(({ isLive }) => isLive);
-  const names = new Set([...losses.map(({ dataset }) => dataset), ...journals.flatMap(({ uncertain }) => uncertain)]);
+  const names = new Set([
+    ...losses.map(({ dataset }) => dataset),
+    ...journals.flatMap(({ uncertain }) => uncertain),
+  ]);
   const infos = names.size === 0 ? [] : await volume.datasetInfos();
   return infos.filter((info) => isCollection(info) && names.has(info.name)).map(({ name }) => name);
 }

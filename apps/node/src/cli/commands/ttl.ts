@@ -8,12 +8,8 @@ import { withItems } from "../reach/with-items.ts";
 import type { ItemsTarget } from "./items.ts";
 
 /** Prints the seconds that an item has left, or else "ephemeral" or "permanent". */
-export function runTtl(
-  target: ItemsTarget,
-  key: Buffer,
-  reach: ReachOptions,
-): Promise<void> {
-const { dataset, isJson } = target;
+export function runTtl(target: ItemsTarget, key: Buffer, reach: ReachOptions): Promise<void> {
+  const { dataset, isJson } = target;
   checkItem(key, undefined);
   refuseMoment(dataset);
   return withItems(target, { ...reach, use: "reading" }, async (access) => {

@@ -65,7 +65,9 @@ class PrintedWatch {
   /** False if the member has ended, and another one should be tried. */
   async #attempt(url: string): Promise<boolean> {
     try {
-      await withItems({ ...this.#flags, url }, { ...this.#reach, use: "changing" }, (access) => this.#follow(access));
+      await withItems({ ...this.#flags, url }, { ...this.#reach, use: "changing" }, (access) =>
+        this.#follow(access),
+      );
       return true;
     } catch (error) {
       this.#lostMs ??= nodeClock.now();

@@ -26,7 +26,15 @@ export interface ImporterOptions {
 }
 
 /** A collection has written nothing of a batch with one of these errors, and may take a part of it. */
-const REFUSALS = ["ERR_HOLDFAST_NOT_UNIQUE", "ERR_HOLDFAST_NOT_INDEXABLE", "ERR_HOLDFAST_KEY_TOO_LONG", "ERR_HOLDFAST_VALUE_TOO_LONG", "ERR_HOLDFAST_TRANSACTION_TOO_LARGE", "ERR_HOLDFAST_CLIENT_LIMIT", "ERR_HOLDFAST_USAGE"] as const;
+const REFUSALS = [
+  "ERR_HOLDFAST_NOT_UNIQUE",
+  "ERR_HOLDFAST_NOT_INDEXABLE",
+  "ERR_HOLDFAST_KEY_TOO_LONG",
+  "ERR_HOLDFAST_VALUE_TOO_LONG",
+  "ERR_HOLDFAST_TRANSACTION_TOO_LARGE",
+  "ERR_HOLDFAST_CLIENT_LIMIT",
+  "ERR_HOLDFAST_USAGE",
+] as const;
 
 /** Batches under way at a time: the journal writes of several go together. */
 const BATCHES_IN_FLIGHT = 4;
@@ -106,7 +114,10 @@ export class Importer {
     [this.#batch, this.#batchBytes] = [[], 0];
     for (const { key } of batch) this.#keysUnderWay.add(key.toString("latin1"));
     for (const { key, mayReplace } of batch) if (mayReplace) this.#replaced.add(key);
-const flight = this.#replaced.read().then(() => this.#write(batch)).catch((error: unknown) => void this.#failures.push(error))
+    const flight = this.#replaced
+      .read()
+      .then(() => this.#write(batch))
+      .catch((error: unknown) => void this.#failures.push(error))
       .finally(() => {
         this.#flying.delete(flight);
         for (const { key } of batch) this.#keysUnderWay.delete(key.toString("latin1"));

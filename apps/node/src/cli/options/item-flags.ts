@@ -49,7 +49,11 @@ export interface Bounds {
 
 /** Adds the options of every command on items. */
 export function onItems(command: Command, ...args: readonly string[]): Command {
-  return common(command, ...args).option("--dataset <name>", "which dataset", "main").addOption(new Option("--collection <name>", "which collection; put and import create it").conflicts("dataset"));
+  return common(command, ...args)
+    .option("--dataset <name>", "which dataset", "main")
+    .addOption(
+      new Option("--collection <name>", "which collection; put and import create it").conflicts("dataset"),
+    );
 }
 
 /** Adds the options of every command that takes keys. */
@@ -73,8 +77,15 @@ export function inRange(command: Command): Command {
 /** Adds the options of every command on a range of an index. */
 export function byIndex(command: Command): Command {
   return command
-    .option("--index <name>", "use this index of a collection; the range is then that of the field after --equals")
-    .option("--equals <value>", "the value of the index's first field; repeat it for the next", (word, earlier: readonly string[] = []) => [...earlier, word]);
+    .option(
+      "--index <name>",
+      "use this index of a collection; the range is then that of the field after --equals",
+    )
+    .option(
+      "--equals <value>",
+      "the value of the index's first field; repeat it for the next",
+      (word, earlier: readonly string[] | undefined) => [...(earlier ?? []), word],
+    );
 }
 
 /** Adds the options of every command that writes values. */
@@ -92,7 +103,12 @@ export function formOf({ string, raw }: FormOptions): ValueForm {
 
 /** The volume and dataset that the options select. */
 export function target(url: string, { dataset, collection, at, json = false }: ItemOptions): ItemsTarget {
-  return { url, dataset: sourceOf(collection ?? dataset, at), isCollection: collection !== undefined, isJson: json };
+  return {
+    url,
+    dataset: sourceOf(collection ?? dataset, at),
+    isCollection: collection !== undefined,
+    isJson: json,
+  };
 }
 
 /** The key in an argument. */

@@ -1,5 +1,10 @@
 /* Reaches the items of a dataset, or the records of a collection. The code of collections is loaded only for one. */
-import { COLLECTION_PROPERTIES, type DatasetInfo, isCollection, isDatasetName } from "@holdfast/item-store/internal";
+import {
+  COLLECTION_PROPERTIES,
+  type DatasetInfo,
+  isCollection,
+  isDatasetName,
+} from "@holdfast/item-store/internal";
 import { unlessCode } from "@holdfast/platform-node/internal";
 import { createDataset, describeDatasets } from "@holdfast/remote/internal";
 import { UsageError } from "@holdfast/text";
@@ -17,10 +22,17 @@ export interface ItemsPlace {
 /** What a command does with items. "adding" creates a missing collection. */
 export type ItemsUse = "reading" | "changing" | "adding";
 
-type Work<T> = (access: CommandAccess, facts: { readonly signal: AbortSignal; readonly hasRecords: boolean }) => Promise<T>;
+type Work<T> = (
+  access: CommandAccess,
+  facts: { readonly signal: AbortSignal; readonly hasRecords: boolean },
+) => Promise<T>;
 
 /** Like {@link withAccess}, for the calls on one dataset. */
-export function withItems<T>(place: ItemsPlace, { use, ...reach }: ReachOptions & { readonly use: ItemsUse }, work: Work<T>): Promise<T> {
+export function withItems<T>(
+  place: ItemsPlace,
+  { use, ...reach }: ReachOptions & { readonly use: ItemsUse },
+  work: Work<T>,
+): Promise<T> {
   const run = async (access: CommandAccess, signal: AbortSignal): Promise<T> => {
     if (use === "adding" && place.isCollection === true) await createIfMissing(access, place);
     const info = await findCollection(access, place);
@@ -32,10 +44,17 @@ export function withItems<T>(place: ItemsPlace, { use, ...reach }: ReachOptions 
 }
 
 /** Undefined for a plain dataset, and for a wrong name, which the command's own call reports. */
-export async function findCollection(access: CommandAccess, place: ItemsPlace): Promise<DatasetInfo | undefined> {
+export async function findCollection(
+  access: CommandAccess,
+  place: ItemsPlace,
+): Promise<DatasetInfo | undefined> {
   if (place.isCollection === true) return await collectionNamed(access, place.dataset);
   if (!isDatasetName(nameIn(place.dataset))) return undefined;
-  const info = await unlessCode(describe(access, place.dataset), "ERR_HOLDFAST_DATASET_UNKNOWN", "ERR_HOLDFAST_CLIENT_DENIED");
+  const info = await unlessCode(
+    describe(access, place.dataset),
+    "ERR_HOLDFAST_DATASET_UNKNOWN",
+    "ERR_HOLDFAST_CLIENT_DENIED",
+  );
   return info !== undefined && isCollection(info) ? info : undefined;
 }
 
@@ -51,7 +70,10 @@ async function createIfMissing(access: CommandAccess, { dataset }: ItemsPlace): 
   const { name } = writtenDataset(dataset);
   if ((await unlessCode(describe(access, name), "ERR_HOLDFAST_DATASET_UNKNOWN")) !== undefined) return;
   const changes = { isReadOnly: undefined, isPlaceholder: undefined, user: COLLECTION_PROPERTIES };
-  await unlessCode(access.call(createDataset, { name, parents: name.includes("/"), changes }), "ERR_HOLDFAST_DATASET_EXISTS");
+  await unlessCode(
+    access.call(createDataset, { name, parents: name.includes("/"), changes }),
+    "ERR_HOLDFAST_DATASET_EXISTS",
+  );
 }
 
 async function describe(access: CommandAccess, source: string): Promise<DatasetInfo | undefined> {

@@ -14,15 +14,19 @@ const place = useWorkplace();
 const LONG = { tags: "long" };
 const INDEXES = { email: { fields: ["email"], unique: true }, rank: { fields: ["team", "points"] } } as const;
 const ADA = { email: "ada@x", team: "red", points: 10 };
+const ONLY_ADA = [{ name: "users", recordsCount: 1, entriesCount: 2, problemsCount: 0 }];
 const REFUSED = { code: "ERR_HOLDFAST_DATASET_READ_ONLY", facts: { reason: "collection" } };
 
 /** A closed database with the collection "users". */
-async function made(name: string, others: Record<string, object> = {}): Promise<{ folder: string; url: string }> {
+async function made(
+  name: string,
+  others: Record<string, object> = {},
+): Promise<{ folder: string; url: string }> {
   const folder = join(place.directory, name);
   await using db = await openHere(folder);
   const users = await db.collection<Record<string, string | number>>("users", { indexes: INDEXES });
   await users.batch(Object.entries({ ada: ADA, ...others }).map(([key, value]) => ({ key, value })));
-  return { folder, url: db.volumeUrl };
+  return { folder, url: join(folder, "volume.hf") };
 }
 
 /** Runs a command whose words have no spaces. */
@@ -33,13 +37,20 @@ function run(url: string, line: string): Promise<Result> {
 
 async function output(url: string, line: string): Promise<string> {
   const result = await run(url, line);
-  expect({ line, code: result.code, error: result.code === 0 ? "" : result.stdout + result.stderr }).toEqual({ line, code: 0, error: "" });
+  expect({ line, code: result.code, error: result.code === 0 ? "" : result.stdout + result.stderr }).toEqual({
+    line,
+    code: 0,
+    error: "",
+  });
   return result.stdout.trim();
 }
 
 async function serve(volume: Volume): Promise<{ address: string; key: string }> {
   const key = makeClientKey("writer");
-  const service = await volume.serveClients({ listen: "tls://127.0.0.1:0", clients: [{ key, write: ["users"] }] });
+  const service = await volume.serveClients({
+    listen: "tls://127.0.0.1:0",
+    clients: [{ key, write: ["users"] }],
+  });
   vi.stubEnv("HOLDFAST_KEY", key);
   onTestFinished(() => service.close().finally(() => void vi.unstubAllEnvs()));
   return { address: service.address, key };
@@ -54,34 +65,47 @@ async function useRecords(url: string): Promise<void> {
   expect(await users("get c@x --index email")).toBe('{"email":"c@x"}');
   expect(await users("scan --keys-only")).toBe("ada\nbob\ncy");
   expect(await users("scan --keys-only --index rank --equals red")).toBe("bob\nada");
-  expect([await users("count --to b"), await users("count --index rank --equals red --from 10")]).toEqual(["1", "1"]);
+  expect([await users("count --to b"), await users("count --index rank --equals red --from 10")]).toEqual([
+    "1",
+    "1",
+  ]);
   expect(Number(await users("ttl bob"))).toBeGreaterThan(0);
-  for (const [line, code] of Object.entries({ 'put x {"email":"ada@x"}': 7, "put ada {} --if-absent": 7, 'put x {"email":[]}': 2, "put x 5 --raw": 2, "incr n": 1, "get d": 3, "get cy@x --index email": 3, "get red --index rank": 2, "scan --index nope": 3 }))
+  for (const [line, code] of Object.entries({
+    'put x {"email":"ada@x"}': 7,
+    "put ada {} --if-absent": 7,
+    'put x {"email":[]}': 2,
+    "put x 5 --raw": 2,
+    "incr n": 1,
+    "get d": 3,
+    "get cy@x --index email": 3,
+    "get red --index rank": 2,
+    "scan --index nope": 3,
+  }))
     expect([line, (await run(url, `${line} --dataset users`)).code]).toEqual([line, code]);
   expect(await output(url, "reindex users")).toBe('indexed "users" by email, rank');
   expect(JSON.parse(await users("del bob d --json"))).toMatchObject({ deleted: 1 });
   expect(await users("del --from b")).toBe("deleted 1 item");
 }
 
-async function expectOnlyAda(url: string): Promise<void> {
-  expect(JSON.parse(await output(url, "check --json"))).toMatchObject({ collections: [{ name: "users", recordsCount: 1, entriesCount: 2, problemsCount: 0 }] });
+async function checked(url: string): Promise<unknown> {
+  return JSON.parse(await output(url, "check --json")).collections;
 }
 
 test("commands keep the indexes of a database at rest", LONG, async () => {
   const { folder } = await made("rest");
   await useRecords(folder);
-  await expectOnlyAda(folder);
+  expect(await checked(folder)).toMatchObject(ONLY_ADA);
 });
 
 test("commands keep the indexes through a local and a remote member", async () => {
   const { url } = await made("served");
   await using volume = await openPatientVolume(url);
   await useRecords((await serve(volume)).address);
-  await expectOnlyAda(url);
+  expect(await checked(url)).toMatchObject(ONLY_ADA);
   const admin = await serveCommands(url, hostingOf(volume));
   onTestFinished(() => admin.close());
   await useRecords(url);
-  await expectOnlyAda(url);
+  expect(await checked(url)).toMatchObject(ONLY_ADA);
 });
 
 test("watch, diff and snapshots show only records", LONG, async () => {
@@ -100,13 +124,17 @@ test("watch, diff and snapshots show only records", LONG, async () => {
 });
 
 test("an export imports with its dates, bigints, keys and lifetimes", LONG, async () => {
-  const { folder } = await made("export", { "é/\n": { at: new Date(5), big: 2n ** 70n, bytes: Uint8Array.of(1) } });
+  const { folder } = await made("export", {
+    "é/\n": { at: new Date(5), big: 2n ** 70n, bytes: Uint8Array.of(1) },
+  });
   await output(folder, "put brief {} --expires 1h --dataset users");
   await output(folder, `export ${folder}.jsonl --dataset users`);
   await output(folder, `import ${folder}.jsonl --collection copy`);
   await output(folder, "reindex copy --add at=at,big");
 
-  expect(await output(folder, `get date:1970-01-01T00:00:00.005Z ${2n ** 70n} --index at --dataset copy`)).toContain(`big: ${2n ** 70n}n`);
+  expect(
+    await output(folder, `get date:1970-01-01T00:00:00.005Z ${2n ** 70n} --index at --dataset copy`),
+  ).toContain(`big: ${2n ** 70n}n`);
   const db = await openHere(folder);
   const [users, copy] = [await db.collection("users"), await db.collection("copy")];
   expect(await all(copy.scan())).toStrictEqual(await all(users.scan()));
@@ -118,11 +146,21 @@ test("an import names the line and field of a duplicate or a misfit, or skips it
   const { folder } = await made("import");
   await writeFile(`${folder}.csv`, "id,email\n1,a@x\n2,b@x\n3,a@x\n4,d@x\n");
   await writeFile(`${folder}.jsonl`, '{"id":5}\n{"id":6,"email":{}}\n');
-  const load = (rest: string): Promise<Result> => run(folder, `import ${folder}${rest} --key id --dataset users`);
+  const load = (rest: string): Promise<Result> =>
+    run(folder, `import ${folder}${rest} --key id --dataset users`);
 
-  expect(await load(".csv")).toMatchObject({ code: 7, stderr: expect.stringMatching(/line 4.*same email as "1".*before it: 2/) });
-  expect(await load(".jsonl")).toMatchObject({ code: 2, stderr: expect.stringMatching(/line 2.*email must be/) });
-  expect(JSON.parse((await load(`.csv --skipped ${folder}.left --json`)).stdout)).toMatchObject({ records: 3, skippedRecords: 1 });
+  expect(await load(".csv")).toMatchObject({
+    code: 7,
+    stderr: expect.stringMatching(/line 4.*same email as "1".*before it: 2/),
+  });
+  expect(await load(".jsonl")).toMatchObject({
+    code: 2,
+    stderr: expect.stringMatching(/line 2.*email must be/),
+  });
+  expect(JSON.parse((await load(`.csv --skipped ${folder}.left --json`)).stdout)).toMatchObject({
+    records: 3,
+    skippedRecords: 1,
+  });
   expect(JSON.parse(await readFile(`${folder}.left`, "utf8"))).toMatchObject({ line: 4, text: "3,a@x" });
   expect(await output(folder, "scan --dataset users --index email --keys-only")).toBe("1\nada\n2\n4");
 });
@@ -130,7 +168,8 @@ test("an import names the line and field of a duplicate or a misfit, or skips it
 test("after a repair, check finds the entry of a lost record, and reindex removes it", LONG, async () => {
   const { folder, url } = await made("damage", { bob: { email: "bob@x", text: "<rot>".padEnd(40_000) } });
   const [bytes, file] = [await readFile(url), await open(url, "r+")];
-  for (let at = bytes.indexOf("<rot>"); at >= 0; at = bytes.indexOf("<rot>", at + 1)) await file.write("!", at);
+  for (let at = bytes.indexOf("<rot>"); at >= 0; at = bytes.indexOf("<rot>", at + 1))
+    await file.write("!", at);
   await file.close();
 
   const saved = await run(folder, "export - --dataset users --skip-damage");
@@ -139,9 +178,12 @@ test("after a repair, check finds the entry of a lost record, and reindex remove
   await output(`${folder}.backup`, `restore ${folder}.hf`);
   expect(await output(`${folder}.hf`, "scan --collection users --keys-only")).toBe("ada");
   expect(await output(folder, "repair")).toMatch(/holdfast reindex \S+ users/);
-  expect(await run(folder, "check")).toMatchObject({ code: 6, stdout: expect.stringMatching(/"bob" is gone.*"email"/) });
+  expect(await run(folder, "check")).toMatchObject({
+    code: 6,
+    stdout: expect.stringMatching(/"bob" is gone.*"email"/),
+  });
   await output(folder, "reindex");
-  await expectOnlyAda(folder);
+  expect(await checked(folder)).toMatchObject(ONLY_ADA);
 });
 
 test("a collection refuses plain writes of members and clients, and keeps its mark", async () => {
@@ -155,7 +197,13 @@ test("a collection refuses plain writes of members and clients, and keeps its ma
   const clone = await dataset.clone("one", "clone");
   await volume.renameDataset("clone", "renamed");
 
-  for (const items of [dataset, clone, await volume.dataset("renamed"), await volume.dataset("users"), await client.dataset("users")]) {
+  for (const items of [
+    dataset,
+    clone,
+    await volume.dataset("renamed"),
+    await volume.dataset("users"),
+    await client.dataset("users"),
+  ]) {
     const outcomes = await Promise.allSettled([
       items.put("a", "1"),
       items.put("d", "1", { keepLifetime: true }),
@@ -171,8 +219,12 @@ test("a collection refuses plain writes of members and clients, and keeps its ma
     expect(outcomes).toMatchObject(outcomes.map(() => ({ reason: REFUSED })));
   }
   await expect(volume.batch([{ dataset, key: "d" }])).rejects.toMatchObject(REFUSED);
-  await expect(dataset.setProperties({ user: { "holdfast:kind": undefined } })).rejects.toThrow("is a collection");
-  await expect((await volume.dataset()).setProperties({ user: (await dataset.info()).user })).rejects.toThrow("is a plain dataset");
+  await expect(dataset.setProperties({ user: { "holdfast:kind": undefined } })).rejects.toThrow(
+    "is a collection",
+  );
+  await expect((await volume.dataset()).setProperties({ user: (await dataset.info()).user })).rejects.toThrow(
+    "is a plain dataset",
+  );
   await using db = await openHere(folder);
   await expect(db.dataset("users")).rejects.toThrow('db.collection("users")');
   await expect(db.dataset("users", { limitBytes: 1e6 })).rejects.toThrow('db.collection("users")');
@@ -187,5 +239,6 @@ test("backups and replicas of a collection are collections", LONG, async () => {
   await output(folder, `replicate ${folder}-3.hf --snapshot`);
   await output(folder, "shrink");
 
-  for (const url of [`${folder}-1.hf`, `${folder}-2.hf`, `${folder}-3.hf`, folder]) await expectOnlyAda(url);
+  for (const url of [`${folder}-1.hf`, `${folder}-2.hf`, `${folder}-3.hf`, folder])
+    expect(await checked(url)).toMatchObject(ONLY_ADA);
 });
