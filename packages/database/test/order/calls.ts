@@ -3,6 +3,7 @@ import type { SessionData } from "express-session";
 import * as fc from "fast-check";
 import type { Items } from "../../src/index.ts";
 import type { Call, Model } from "./call.ts";
+import { anyCollectionCall, clearCollection, COLLECTION_READS } from "./collection-calls.ts";
 import { clearQueue, QUEUE_READS, singleQueueCall } from "./queue-calls.ts";
 import { DATASETS, type Handles } from "./world.ts";
 
@@ -39,6 +40,7 @@ export function anyCall(lengths: readonly number[]): fc.Arbitrary<Call> {
     { weight: 3, arbitrary: cacheCall() },
     { weight: 3, arbitrary: sessionCall() },
     { weight: 2, arbitrary: limiterCall() },
+    { weight: 2, arbitrary: anyCollectionCall() },
     { weight: 1, arbitrary: singleQueueCall() },
     { weight: 1, arbitrary: fc.constant(flush()) },
   );
@@ -49,13 +51,21 @@ export const LAST_CALLS: readonly Call[] = [
   ...DATASETS.map((name) => scan(name, ALL)),
   ...KEYS.flatMap((name) => [cacheGet(name), sessionGet(name), limiterGet(name)]),
   ...QUEUE_READS,
+  ...COLLECTION_READS,
 ];
 
 /** Empties all parts. */
 export async function clear(handles: Handles): Promise<void> {
   const { items, cache, sessions, limiter } = handles;
   const deletions = DATASETS.map((name) => items[name].deleteRange({ prefix: "k" }));
-  await Promise.all([...deletions, cache.clear(), sessions.clear(), limiter.resetAll(), clearQueue(handles)]);
+  await Promise.all([
+    ...deletions,
+    cache.clear(),
+    sessions.clear(),
+    limiter.resetAll(),
+    clearQueue(handles),
+    clearCollection(handles),
+  ]);
 }
 
 type Name = (typeof DATASETS)[number];

@@ -5,6 +5,7 @@ import { describe, expect, test } from "vitest";
 import { PROGRAM_PARTS } from "../program-parts.ts";
 import { anyCall, flushBackup } from "./calls.ts";
 import { tryChangingFolders } from "./changing/programs.ts";
+import { anyCollectionCall } from "./collection-calls.ts";
 import { anyContendedCall } from "./contended-calls.ts";
 import { tryPrograms } from "./model.ts";
 import { anyQueueCall } from "./queue-calls.ts";
@@ -45,6 +46,16 @@ describe.each(PROGRAM_PARTS)("$name", ({ tags, rangeOf }) => {
 
     await expect(tryPrograms(subject, { ...trial, calls: anyQueueCall() })).resolves.toBeUndefined();
   });
+
+  test(
+    `the calls on a collection keep their order, and its queries see earlier writes (seed ${SEED})`,
+    options,
+    async () => {
+      const trial = { seed: SEED, ...rangeOf(PROGRAMS * 0.25), weights: { calm: 1 }, shrinks };
+
+      await expect(tryPrograms(subject, { ...trial, calls: anyCollectionCall() })).resolves.toBeUndefined();
+    },
+  );
 
   test(`a backup has the effect of all calls before its flush (seed ${SEED})`, options, async () => {
     const trial = {

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import type { Durability } from "@holdfast/item-store";
 import type { Volume } from "@holdfast/volume-node";
 import { timeOptions } from "@holdfast/workplace/times";
-import type { Database, Items, Queue } from "../../src/index.ts";
+import type { Collection, Database, Items, Queue } from "../../src/index.ts";
 import type * as subject from "./subject.ts";
 
 export type Subject = typeof subject;
@@ -14,6 +14,18 @@ export const MIB = 2 ** 20;
 
 /** The datasets, of which the last has a limit. */
 export const DATASETS = ["main", "named", "limited"] as const;
+
+/** A record of the collection. */
+export interface Player {
+  readonly name: string;
+  readonly points: number;
+}
+
+export function openPlayers(db: Pick<Database, "collection">): Promise<Collection<Player>> {
+  return db.collection<Player>("players", {
+    indexes: { name: { fields: ["name"], unique: true }, points: { fields: ["points"] } },
+  });
+}
 
 /** One way to each part of the database. */
 export interface Handles {
@@ -24,6 +36,7 @@ export interface Handles {
   readonly sessions: InstanceType<Subject["SessionStore"]>;
   readonly limiter: InstanceType<Subject["LimitStore"]>;
   readonly queue: Queue;
+  readonly players: Collection<Player>;
 }
 
 export interface World {
@@ -65,7 +78,14 @@ export async function newWorld(
       limiter,
     };
     await Promise.all([stores.cache.has("k"), stores.sessions.length(), limiter.get("k")]);
-    return { holdfast, db, items: { main: db, named, limited }, ...stores, queue: await db.queue("jobs") };
+    return {
+      holdfast,
+      db,
+      items: { main: db, named, limited },
+      ...stores,
+      queue: await db.queue("jobs"),
+      players: await openPlayers(db),
+    };
   };
   const handles = [await openHandles("strict"), await openHandles("relaxed")] as const;
   return {

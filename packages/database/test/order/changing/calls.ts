@@ -3,6 +3,7 @@ import { EventEmitter, on } from "node:events";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import * as fc from "fast-check";
 import type { EncodedEntry } from "@holdfast/item-store";
+import { all } from "../../stage.ts";
 import { BALLAST, entriesOf, type Item, KEYS, type Part } from "./content.ts";
 import type { Handle, World } from "./world.ts";
 
@@ -287,6 +288,39 @@ const job = call(
   },
 );
 
+/** Any handle tries it, and one that only reads must refuse. Without points, it is a deletion. */
+const writePlayer = call(
+  ["write a player", "reads"],
+  fc.tuple(key, fc.constantFrom(-1, 9, 10, undefined)),
+  ({ world, handle: { players, options }, expect }, name, points) => {
+    const written = points === undefined ? players.delete(name) : players.put(name, { name, points });
+    void expect(written, options.readOnly ? "ERR_HOLDFAST_READ_ONLY" : undefined);
+    if (options.readOnly) return;
+    if (points === undefined) world.content.players.delete(name);
+    else world.content.players.set(name, points);
+  },
+);
+
+const queryPlayers = call(
+  ["query the players", "reads"],
+  fc.tuple(key),
+  ({ world, handle: { players }, expect }, name) => {
+    const ranking = rankingIn(world);
+    const record = ranking.find((each) => each.key === name);
+    const byPoints = players.by("points");
+    return expect(
+      Promise.all([players.get(name), players.by("name").get(name), byPoints.count(), all(byPoints.scan())]),
+      [record?.value, record, ranking.length, ranking],
+    );
+  },
+);
+
+function rankingIn({ content: { players } }: World): readonly { key: string; value: unknown }[] {
+  return KEYS.filter((name) => players.has(name))
+    .map((name) => ({ key: name, value: { name, points: Number(players.get(name)) } }))
+    .sort((one, other) => one.value.points - other.value.points);
+}
+
 export const anyCall: fc.Arbitrary<Step> = fc.oneof(
   { weight: 6, arbitrary: put },
   { weight: 4, arbitrary: get },
@@ -295,6 +329,8 @@ export const anyCall: fc.Arbitrary<Step> = fc.oneof(
   { weight: 2, arbitrary: count },
   { weight: 2, arbitrary: paging },
   { weight: 2, arbitrary: job },
+  { weight: 3, arbitrary: writePlayer },
+  { weight: 2, arbitrary: queryPlayers },
   transaction,
   lifetime,
   setLifetime,
@@ -305,6 +341,7 @@ export const anyCall: fc.Arbitrary<Step> = fc.oneof(
 
 /** Reads all that the programs write. */
 export function expectAll(world: World, handle: Handle): void {
+  void world.expect("the ranking", all(handle.players.by("points").scan()), rankingIn(world));
   for (const part of ["values", "texts"] as const) {
     const { items, model, own, excuses, expect } = viewOf(world, handle, part, `getMany of all ${part}`);
     const expected = KEYS.map((name) => own(model.get(name)?.value));

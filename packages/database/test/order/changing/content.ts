@@ -15,6 +15,8 @@ export interface Item {
 export interface Content extends Record<Part, Map<string, Item>> {
   /** The ids of the waiting jobs, in their order. */
   readonly jobs: string[];
+  /** The points of each record in the collection. */
+  readonly players: Map<string, number>;
 }
 
 export const KEYS: readonly string[] = ["ka", "kb", "kc", "k\u{1F600}"];
@@ -23,14 +25,14 @@ export const KEYS: readonly string[] = ["ka", "kb", "kc", "k\u{1F600}"];
 export const BALLAST: readonly string[] = Array.from({ length: 2100 }, (_, index) => `b${1000 + index}`);
 
 export function emptyContent(): Content {
-  return { values: new Map(), texts: new Map(), jobs: [] };
+  return { values: new Map(), texts: new Map(), jobs: [], players: new Map() };
 }
 
 /** What a backup has. */
-export function copyOf({ values, texts, jobs }: Content): Content {
+export function copyOf({ values, texts, jobs, players }: Content): Content {
   const lasting = (items: Map<string, Item>): Map<string, Item> =>
     new Map([...items].filter(([, { owner }]) => owner === undefined));
-  return { values: lasting(values), texts: lasting(texts), jobs: [...jobs] };
+  return { values: lasting(values), texts: lasting(texts), jobs: [...jobs], players: new Map(players) };
 }
 
 export function endOwner(content: Content, owner: object): void {

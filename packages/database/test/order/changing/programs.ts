@@ -7,7 +7,7 @@ import { join } from "node:path";
 import * as fc from "fast-check";
 import type { Workplace } from "@holdfast/workplace";
 import type { Trial } from "../model.ts";
-import type { Subject } from "../world.ts";
+import { openPlayers, type Subject } from "../world.ts";
 import { anyCall, expectAll, finishScan, type Step } from "./calls.ts";
 import { BALLAST } from "./content.ts";
 import { anyEvent, endVisit, handleOptions, opening } from "./events.ts";
@@ -40,6 +40,7 @@ export async function tryChangingFolders(
 async function makeTemplate(holdfast: Subject, folder: string): Promise<void> {
   await using db = await holdfast.open(folder);
   await db.dataset("texts");
+  await openPlayers(db);
   await (await db.dataset("values")).batch(BALLAST.map((key) => ({ key, value: 0 })));
   // The folder grows, so that `shrink` has something to return.
   await db.put("large", "x".repeat(3_000_000));

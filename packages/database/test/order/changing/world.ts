@@ -3,8 +3,8 @@ import { inspect, isDeepStrictEqual } from "node:util";
 import { SILENT_LOGGER } from "@holdfast/environment";
 import type { EncodedEntry } from "@holdfast/item-store";
 import type { Workplace } from "@holdfast/workplace";
-import type { Database, Items } from "../../../src/index.ts";
-import type { Subject } from "../world.ts";
+import type { Collection, Database, Items } from "../../../src/index.ts";
+import { openPlayers, type Player, type Subject } from "../world.ts";
 import { type Content, emptyContent, endOwner, type Part } from "./content.ts";
 import type { OtherProcess } from "./other-process.ts";
 
@@ -18,6 +18,7 @@ export interface Handle {
   readonly options: HandleOptions;
   readonly db: Database;
   readonly items: Readonly<Record<Part, Items>>;
+  readonly players: Collection<Player>;
 }
 
 /** A scan that has given its first item. */
@@ -69,7 +70,8 @@ export class World {
     db.on("lost", () => (this.wasEvicted = true));
     const values = await db.dataset("values", { encoding: options.values });
     const texts = await db.dataset("texts", { encoding: options.texts });
-    return (this.handles[slot] = { options, db, items: { values, texts } });
+    const players = await openPlayers(db);
+    return (this.handles[slot] = { options, db, items: { values, texts }, players });
   }
 
   /** Its pending calls must end well. */
