@@ -11,6 +11,7 @@ import { DATASET_MUTATIONS } from "./dataset-mutations.ts";
 import { DURABILITY_MUTATIONS } from "./durability-mutations.ts";
 import { FENCE_MUTATIONS } from "./fence-mutations.ts";
 import { FOLLOWING_MUTATIONS } from "./following-mutations.ts";
+import { COLLECTION_MUTATIONS } from "./collection-mutations.ts";
 import { COURTESY_MUTATIONS } from "./courtesy-mutations.ts";
 import { DRAIN_MUTATIONS } from "./drain-mutations.ts";
 import { LIVENESS_MUTATIONS } from "./liveness-mutations.ts";
@@ -38,6 +39,7 @@ import { WATCH_MUTATIONS } from "./watch-mutations.ts";
 export const MUTATIONS: readonly Mutation[] = [
   ...NAMED_LOCK_MUTATIONS,
   ...SNAPSHOT_MUTATIONS,
+  ...COLLECTION_MUTATIONS,
   ...DRAIN_MUTATIONS,
   ...ORDER_MUTATIONS,
   ...OUTCOME_MUTATIONS,

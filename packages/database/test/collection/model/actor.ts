@@ -1,0 +1,87 @@
+/* The calls that a peer makes when it is told to. */
+import type {
+  CollectionWorkOptions,
+  IndexDeclarations,
+  IndexRange,
+  IndexValue,
+  KeyedRecord,
+  RecordChange,
+} from "@holdfast/collection";
+import type { Collection, Database } from "../../../src/index.ts";
+import type { Subject } from "../../order/world.ts";
+import type { User } from "./content.ts";
+
+/** Work that passes all records. */
+export type Pass = { readonly indexes: IndexDeclarations<User> } | { readonly migration: string } | "rebuild";
+
+export type Actor = ReturnType<typeof actorOf>;
+
+/** Processes get this function as text, so it uses no outer name. */
+export function actorOf({ open }: Subject, die: () => void) {
+  let db: Database | undefined;
+  let users: Collection<User>;
+  const run = async (pass: Pass, options: CollectionWorkOptions): Promise<unknown> => {
+    if (pass === "rebuild") return await users.rebuild(options);
+    if ("indexes" in pass)
+      return (users = (await db?.collection<User>("users", { ...pass, ...options })) ?? users);
+    const change = (user: User): User => ({
+      ...user,
+      points: user.points + 3,
+      migrations: [...user.migrations, pass.migration],
+    });
+    return await users.migrate(pass.migration, change, options);
+  };
+  const write = (
+    to: Pick<typeof users, "put" | "delete">,
+    { key, value, ...lifetime }: RecordChange<User>,
+  ): Promise<void> => (value === undefined ? to.delete(key) : to.put(key, value, lifetime));
+  return {
+    async open(folder: string, volume: object | undefined) {
+      db = await open(folder, { volume });
+      users = await db.collection<User>("users");
+    },
+    close: async () => await db?.close(),
+    backup: async (file: string) => void (await db?.backup(file)),
+    snapshot: async () => void (await users.snapshot("earlier")),
+    rollback: () => users.rollback("earlier"),
+    write: (change: RecordChange<User>) => write(users, change),
+    transact: async (change: RecordChange<User>) =>
+      await db?.transaction((own) => write(own.in(users), change)),
+    batch: (changes: readonly RecordChange<User>[]) => users.batch(changes),
+    score: async (key: string) =>
+      (await users.update(key, (user) => ({ ...user, points: user.points + 1 }))) !== undefined,
+    expire: (key: string, expiresMs: number) => users.setLifetime(key, { expiresMs }),
+    has: (key: string) => users.has(key),
+    dropIndex: (name: string) => users.dropIndex(name),
+    find: (index: string, values: readonly IndexValue[]) => users.by(index).get(values),
+    count: (index: string, range: IndexRange) => users.by(index).count(range),
+    async scan(index: string, range: IndexRange) {
+      const records: KeyedRecord<User>[] = [];
+      for await (const record of users.by(index).scan(range)) records.push(record);
+      return records;
+    },
+    page: (index: string, range: IndexRange & { limit: number; cursor: string }) =>
+      users.by(index).page(range),
+    async content() {
+      const records = new Map<string, unknown>();
+      for await (const { key, value } of users.scan())
+        records.set(key, { value, expiresAtMs: (await users.lifetime(key))?.expiresAtMs });
+      return { records, indexes: new Set((await users.indexes()).map(({ name }) => name)) };
+    },
+    check: () => users.check(),
+    /** Resolves with the progress of the first step, and goes on. It dies after the second, unless it is killed before. */
+    begin: (pass: Pass) =>
+      new Promise<number>((resolve, reject) => {
+        let stepsCount = 0;
+        run(pass, {
+          onProgress: ({ doneCount }) => ((stepsCount += 1) === 1 ? resolve(doneCount) : die()),
+        }).catch(reject);
+      }),
+    /** Resolves with the progress of all steps. */
+    async finish(pass: Pass) {
+      const counts: number[] = [];
+      await run(pass, { onProgress: ({ doneCount }) => void counts.push(doneCount) });
+      return counts;
+    },
+  };
+}

@@ -1,0 +1,51 @@
+import type { Mutation } from "./mutation.ts";
+
+const SOURCES = "packages/collection/src";
+
+/** The rules of the indexes and migrations of collections, broken. */
+export const COLLECTION_MUTATIONS: readonly Mutation[] = [
+  {
+    rule: "collection-reads-definitions",
+    omission: "a writer caches the definitions of the indexes",
+    edits: [
+      {
+        file: `${SOURCES}/upkeep.ts`,
+        text: "await readIndexes(items)",
+        replacement: "(subject.indexes ??= await readIndexes(items))",
+      },
+    ],
+  },
+  {
+    rule: "collection-keeps-unbuilt",
+    omission: "a writer leaves out the indexes that are being built",
+    edits: [
+      {
+        file: `${SOURCES}/upkeep.ts`,
+        text: "const index of indexes",
+        replacement: "const index of indexes.filter(({ build }) => build === undefined)",
+        namesFrom: `${SOURCES}/definitions.ts`,
+      },
+    ],
+  },
+  {
+    rule: "collection-removes-entry",
+    omission: "the old entry of a changed record stays",
+    edits: [{ file: `${SOURCES}/entries.ts`, text: "this.#items.delete(entry);", replacement: ";" }],
+  },
+  {
+    rule: "collection-entry-expires",
+    omission: "an entry outlives its record",
+    edits: [{ file: `${SOURCES}/entries.ts`, text: "expiresAtMs === undefined ?", replacement: "true ?" }],
+  },
+  {
+    rule: "collection-pass-resumes",
+    omission: "a migration or a build begins anew after a kill",
+    edits: [
+      {
+        file: `${SOURCES}/pass.ts`,
+        text: "(await readJson<Position>(items, positionKey))",
+        replacement: "known",
+      },
+    ],
+  },
+];
