@@ -4,6 +4,7 @@
 import type { BackupSizes } from "./backup/backup-suite.ts";
 import type { CacheSizes } from "./cache/cache-suite.ts";
 import type { ClientsSizes } from "./clients/clients-suite.ts";
+import type { CollectionsSizes } from "./collections/collections-suite.ts";
 import type { FunctionsSizes } from "./functions/functions-suite.ts";
 import type { HostsSizes } from "./hosts/hosts-suite.ts";
 import type { LargeSizes } from "./large/large-suite.ts";
@@ -165,6 +166,7 @@ export interface Sizes {
   readonly start: StartSizes;
   readonly open: OpenSizes;
   readonly load: LoadSizes;
+  readonly collections: CollectionsSizes;
   readonly mixes: MixesSizes;
   readonly functions: FunctionsSizes;
   readonly shop: ShopSizes;
@@ -216,6 +218,7 @@ export const FULL_SIZES: Sizes = {
   clients: { count: 1000, durationMs: 5000 },
   start: { rounds: 41 },
   load: { megabytes: [100, 1000] },
+  collections: { counts: [100_000, 1_000_000], rounds: 9, callsCount: 300, hasSqlite: true },
   open: { rounds: 11, settleMs: 10_000, idleMs: 20_000, hasSqlite: true },
   mixes: {
     rounds: 3,
@@ -290,6 +293,7 @@ export const QUICK_SIZES: Sizes = {
   clients: { count: 200, durationMs: 1000 },
   start: { rounds: 11 },
   load: { megabytes: [100] },
+  collections: { counts: [5000, 50_000], rounds: 3, callsCount: 200, hasSqlite: true },
   open: { rounds: 5, settleMs: 10_000, idleMs: 5000, hasSqlite: true },
   mixes: {
     rounds: 1,

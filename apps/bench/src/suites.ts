@@ -1,6 +1,7 @@
 import { measureBackup } from "./backup/backup-suite.ts";
 import { measureCache } from "./cache/cache-suite.ts";
 import { measureClients } from "./clients/clients-suite.ts";
+import { measureCollections } from "./collections/collections-suite.ts";
 import { measureContention } from "./contention/contention-suite.ts";
 import type { Row } from "./contest.ts";
 import { measureFailover } from "./failover/failover-suite.ts";
@@ -52,6 +53,7 @@ export type SuiteName =
   | "start"
   | "open"
   | "load"
+  | "collections"
   | "mixes"
   | "functions"
   | "shop"
@@ -83,6 +85,7 @@ export const SUITES: Readonly<Record<SuiteName, (sizes: Sizes) => Promise<readon
   start: ({ start }) => measureStart(start),
   open: ({ open }) => measureOpen(open),
   load: ({ load }) => measureLoad(load),
+  collections: ({ collections }) => measureCollections(collections),
   mixes: ({ mixes }) => measureMixes(mixes),
   functions: ({ functions }) => measureFunctions(functions),
   shop: ({ shop }) => measureShop(shop),
@@ -117,6 +120,7 @@ export const SUITE_NAMES: readonly SuiteName[] = [
   "start",
   "open",
   "load",
+  "collections",
   "mixes",
   "functions",
   "shop",

@@ -75,6 +75,7 @@ const TINY: Sizes = {
     command: inject("command"),
   },
   load: { megabytes: [1], command: inject("command") },
+  collections: { counts: [20, 40], rounds: 1, callsCount: 2, hasSqlite: false, command: inject("command") },
   mixes: {
     rounds: 1,
     keysCount: 30,
@@ -133,6 +134,7 @@ const PEERS: Readonly<Record<SuiteName, readonly string[]>> = {
   start: ["node -e 0"],
   open: ["lmdb"],
   load: ["classic-level"],
+  collections: ["the limit"],
   mixes: ["lmdb"],
   functions: [],
   backup: ["no backup", "a backup file"],

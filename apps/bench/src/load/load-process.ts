@@ -9,6 +9,7 @@ import { pathToFileURL } from "node:url";
 import type * as Level from "classic-level";
 import type * as Holdfast from "holdfast";
 import { parentGone, say } from "../parent.ts";
+import { peakBytes } from "../peak-memory.ts";
 import { processorUs } from "../processor-time.ts";
 
 /** What one process loads. */
@@ -53,8 +54,7 @@ const cost: Cost = {
   // `write_bytes` counts whole folios of the page cache, which is several times what the device gets.
   writtenBytes: Number(/^wchar: (\d+)/m.exec(readFileSync("/proc/self/io", "utf8"))?.[1]),
   causes,
-  // `maxRSS` would start at the size of the parent.
-  peakBytes: 1024 * Number(/^VmHWM:\s+(\d+)/m.exec(readFileSync("/proc/self/status", "utf8"))?.[1]),
+  peakBytes: peakBytes(),
   processorMs: processorUs() / 1000,
 };
 say(JSON.stringify(cost));

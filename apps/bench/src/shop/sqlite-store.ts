@@ -20,7 +20,8 @@ interface Statement {
   pluck(): Statement;
 }
 
-interface Sqlite {
+/** A database of better-sqlite3. */
+export interface Sqlite {
   exec(sql: string): void;
   prepare(sql: string): Statement;
   transaction(run: (work: () => void) => void): { immediate(work: () => void): void };
