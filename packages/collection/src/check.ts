@@ -29,16 +29,14 @@ export async function checkIndexes(
       const after = position;
       const step = await store.read(async (items) => {
         const view = { subject: store, items, indexes: await readIndexes(items) };
-        const examined: { key: string; found: readonly IndexProblem[] }[] = [];
-        for await (const item of items.scan({ prefix, after, limit: STEP_COUNT })) {
+        const page: Item[] = [];
+        for await (const item of items.scan({ prefix, after, limit: STEP_COUNT })) page.push(item);
+        const examined = page.map(async (item) => {
           const found = await examine(view, item);
           // A record and its entries may have expired between two reads.
-          examined.push({
-            key: item.key,
-            found: (item.expiresAtMs ?? Infinity) > store.wallMs() ? found : [],
-          });
-        }
-        return examined;
+          return { key: item.key, found: (item.expiresAtMs ?? Infinity) > store.wallMs() ? found : [] };
+        });
+        return await Promise.all(examined);
       }, options);
       for (const { key, found } of step) {
         [count, position] = [count + 1, key];
