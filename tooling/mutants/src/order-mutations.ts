@@ -49,8 +49,8 @@ export const ORDER_MUTATIONS: readonly Mutation[] = [
     edits: [
       {
         file: "packages/database/src/transaction-order.ts",
-        text: "earlier !== undefined",
-        replacement: "false",
+        text: "if (earlier !== undefined) run.waitFor?.(earlier);\n      return calls;",
+        replacement: "return calls;",
       },
     ],
   },
