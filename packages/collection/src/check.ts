@@ -1,5 +1,6 @@
 /* Compares the indexes with the records, in both directions. Each small step reads one moment, so writers may go on. */
 import type { SignalOptions } from "@holdfast/environment";
+import { countIfBalanced } from "./balance.ts";
 import { type Index, readIndexes } from "./definitions.ts";
 import { entryOf, readOwner } from "./entries.ts";
 import { decodeRecord, ENTRIES, GARBAGE, ownerOf, recordKeyOf, RECORDS } from "./layout.ts";
@@ -22,6 +23,8 @@ export async function checkIndexes(
   store: Omit<Store, "transact">,
   options: SignalOptions,
 ): Promise<CollectionCheck> {
+  const counts = await countIfBalanced(store, options);
+  if (counts !== undefined) return { ...counts, problemsCount: 0, problems: [] };
   const problems: IndexProblem[] = [];
   let problemsCount = 0;
   const examineAll = async (prefix: string, examine: Examiner): Promise<number> => {

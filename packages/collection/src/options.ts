@@ -147,6 +147,10 @@ function fieldsOf(name: string, fields: readonly string[]): readonly string[] {
   integerIn(1, FIELDS_MAX)(`${name}.length`, fields.length);
   return Array.from(fields, (field: string, at) => {
     checkText(`${name}[${at}]`, field);
+    if (field.startsWith("-"))
+      throw new RangeError(
+        `${name}[${at}] begins with a dash, but all fields sort upwards: query with reverse, or store the negative number`,
+      );
     if (field.length <= FIELD_LENGTH_MAX && !field.split(".").includes("")) return field;
     throw outOfRange(
       `${name}[${at}]`,

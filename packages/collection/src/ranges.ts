@@ -4,6 +4,7 @@
  * A cursor is only one more bound, and the narrower of two bounds counts. So no cursor, whoever made it, leads out of its query's range.
  */
 import { Buffer } from "node:buffer";
+import { createHash } from "node:crypto";
 import { outOfRange, wrongType } from "@holdfast/environment/internal";
 import { USER_KEY_BYTES_MAX } from "@holdfast/item-store/internal";
 import type { Index } from "./definitions.ts";
@@ -20,7 +21,8 @@ export interface Span {
 
 type BoundName = "from" | "to" | "after" | "before";
 
-const CURSOR = /^[\w-]{1,1400}$/;
+const CURSOR_LENGTH_MAX = 1400;
+const CHECK_LENGTH = 4;
 
 export function spanOfRecords(given: RecordRange): Span {
   const { prefix = "", limit, reverse, signal } = given;
@@ -80,14 +82,25 @@ export async function readPage(
   const found: Item[] = [];
   for await (const item of items.scan({ ...behind(span, cursor ?? ""), limit: limit + 1 })) found.push(item);
   const last = found.splice(limit).length > 0 ? found.at(-1) : undefined;
-  return { found, cursor: last && Buffer.from(last.key.slice(span.base.length)).toString("base64url") };
+  return { found, cursor: last && cursorOf(last.key.slice(span.base.length)) };
+}
+
+/** The checksum tells a cursor from "undefined", a page number or a cut link, which would silently give another page. */
+function cursorOf(rest: string): string {
+  return (
+    createHash("sha256").update(rest).digest("base64url").slice(0, CHECK_LENGTH) +
+    Buffer.from(rest).toString("base64url")
+  );
 }
 
 function behind({ base, range }: Span, cursor: unknown): RecordRange {
   if (cursor === "") return range;
-  const isWellFormed = typeof cursor === "string" && CURSOR.test(cursor);
-  const key = isWellFormed ? base + Buffer.from(cursor, "base64url").toString() : undefined;
-  if (key === undefined || Buffer.byteLength(key) > USER_KEY_BYTES_MAX)
+  const rest =
+    typeof cursor === "string" && cursor.length <= CURSOR_LENGTH_MAX
+      ? Buffer.from(cursor.slice(CHECK_LENGTH), "base64url").toString()
+      : "";
+  const key = base + rest;
+  if (cursorOf(rest) !== cursor || Buffer.byteLength(key) > USER_KEY_BYTES_MAX)
     throw outOfRange("cursor", "the cursor of an earlier page", cursor);
   if (range.reverse === true) return isBelow(range.before, key) ? range : { ...range, before: key };
   return isBelow(key, range.after) ? range : { ...range, after: key };
@@ -97,7 +110,7 @@ function behind({ base, range }: Span, cursor: unknown): RecordRange {
 function beginningOf({ id, name, fields }: Index, option: string, values: readonly unknown[]): string {
   if (values.length > fields.length)
     throw new RangeError(
-      `${option} needs ${values.length} fields, but the index "${name}" has only ${fields.join(", ")}`,
+      `${option} reaches field ${values.length}, but the index "${name}" has only ${fields.join(", ")}`,
     );
   let key = ENTRIES + id;
   for (const [at, value] of values.entries()) {

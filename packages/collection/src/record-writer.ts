@@ -2,7 +2,6 @@
 import {
   checkFunction,
   objectWith,
-  ownBytes,
   SIGNAL_OPTIONS,
   type SignalOptions,
   strictOptionsOf,
@@ -11,7 +10,7 @@ import type { Declared } from "./definitions.ts";
 import { itemKeyOf } from "./layout.ts";
 import { newKey } from "./new-key.ts";
 import { changesOf, LIFETIME_OPTIONS, PUT_OPTIONS, timedOptionsOf, UPDATE_OPTIONS } from "./options.ts";
-import { type Packer, packResult } from "./packer.ts";
+import { type Packer, rewrite } from "./packer.ts";
 import type { WriteAccess, WritePlan, Writes } from "./ports.ts";
 import { RecordReader } from "./record-reader.ts";
 import type {
@@ -22,6 +21,7 @@ import type {
   RecordLifetime,
   UpdateRecordOptions,
 } from "./types.ts";
+import { withUnknownFields } from "./unknown-fields.ts";
 import { applyChanges, type Packed, readRecord } from "./upkeep.ts";
 
 /** The assumed size of a record's entries, and of a record that is not known yet. */
@@ -98,11 +98,10 @@ export class RecordWriter<
       const { initial, ...own } = timedOptionsOf<UpdateRecordOptions<unknown>>(options, UPDATE_OPTIONS);
       const { keepLifetime = (own.expiresMs ?? own.expiresAtMs) === undefined } = own;
       const outcome = await this.#rewrite(key, own, async (items) => {
-        // The function may change its argument, so each run gets a copy.
-        const before = (await readRecord(access, items, key))?.value ?? copyOf(access, initial);
-        if (before === undefined) return undefined;
-        // The program declares the type of its records.
-        const run = async (): Promise<Packed> => await packResult(this.#pack, key, change(before as T));
+        const value = (await readRecord(access, items, key))?.value ?? initial;
+        if (value === undefined) return undefined;
+        const run = (): Promise<Packed> =>
+          rewrite(access, this.#pack, { key, value, change, amend: withUnknownFields });
         // The program's error must not fail the other updates that share this transaction.
         const [result] = await Promise.allSettled([access.confine(run)]);
         if (result.status === "fulfilled")
@@ -110,6 +109,7 @@ export class RecordWriter<
         return result;
       });
       if (outcome?.status === "rejected") throw outcome.reason;
+      // The program declares the type of its records.
       return outcome?.value.value as T | undefined;
     });
   }
@@ -169,8 +169,4 @@ function weightOf(
     sizeBytes += 2 * (record?.bytes.length ?? 0);
   }
   return { kind: records.every((record) => record === undefined) ? "delete" : "put", sizeBytes };
-}
-
-function copyOf({ codec }: WriteAccess, value: unknown): unknown {
-  return value === undefined ? undefined : codec.decode(ownBytes("initial", codec.encode(value)));
 }

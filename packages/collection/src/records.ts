@@ -11,11 +11,12 @@ import { checkIndexes } from "./check.ts";
 import type { StoredRecord } from "./entries.ts";
 import { MIGRATIONS } from "./layout.ts";
 import { checkName, WORK_OPTIONS } from "./options.ts";
-import { type Packer, packResult } from "./packer.ts";
+import { type Packer, rewrite } from "./packer.ts";
 import { runPass } from "./pass.ts";
 import type { Store, WriteAccess, Writes } from "./ports.ts";
 import { type Declaration, RecordWriter } from "./record-writer.ts";
 import type { CollectionCheck, CollectionWorkOptions, IndexDeclarations, KnownIndexes } from "./types.ts";
+import { withAddedFields } from "./unknown-fields.ts";
 import { applyChanges } from "./upkeep.ts";
 
 /** The records of a collection, with the calls that pass them all. */
@@ -43,9 +44,13 @@ export class Records<
     options?: CollectionWorkOptions,
   ): Promise<number> {
     const store = this.#store;
-    const rewrite = async (items: Writes, { key, value, expiresAtMs }: StoredRecord): Promise<void> => {
-      // The program declares the type of its records.
-      const record = await packResult(this.#pack, key, change(value as Old, key));
+    const visit = async (items: Writes, { key, value, expiresAtMs }: StoredRecord): Promise<void> => {
+      const record = await rewrite(store, this.#pack, {
+        key,
+        value,
+        change: (old) => change(old, key),
+        amend: withAddedFields,
+      });
       await applyChanges(store, items, [{ key, record, expiresAtMs }]);
     };
     return store.call("migrate", undefined, () => {
@@ -54,7 +59,7 @@ export class Records<
       const { onProgress, signal } = strictOptionsOf(options, WORK_OPTIONS);
       return runPass(store, {
         positionKey: MIGRATIONS + name,
-        stepIn: async (items) => ({ visit: (record) => rewrite(items, record) }),
+        stepIn: async (items) => ({ visit: (record) => visit(items, record) }),
         report: (doneCount) => onProgress?.({ task: "migration", names: [name], doneCount }),
         signal,
       });

@@ -128,7 +128,7 @@ export class BackupOption {
     else
       log.warn(
         facts,
-        "the database was missing, and has been restored from its backup, which it now owns; staging needs restoreOnly",
+        "the database was missing, and has been restored from its backup; it now writes to that backup, so give a test copy the option restoreOnly",
       );
   }
 

@@ -89,7 +89,7 @@ export function conflictError(finding: string, { bucket }: BucketAccess, url: st
   ]);
   return new BackupError(
     "ERR_HOLDFAST_BACKUP_CONFLICT",
-    `${finding}: if this database is out of date, move it away and restore the backup. Otherwise give it another address, or have it restored in place of the other with ${command}`,
+    `${finding}: if this database is out of date, move it away and restore the backup. Otherwise give it another address, or let it replace the other database in this backup with ${command}`,
   );
 }
 

@@ -53,7 +53,7 @@ test("a foreign or edited cursor never leaves the range", async () => {
     await users.page({ limit: 1 }),
   ];
 
-  for (const cursor of [...foreign.map((page) => page.cursor), "A", "AAAA", "____"])
+  for (const cursor of foreign.map((page) => page.cursor))
     for (const reverse of [false, true]) {
       const { items } = await rank.page({
         prefix: ["red"],
@@ -68,7 +68,8 @@ test("a foreign or edited cursor never leaves the range", async () => {
         keysOf((await users.page({ after: "b", before: "e", limit: 9, cursor, reverse })).items),
       ).toMatch(/^[cd ]*$/);
     }
-  await expect(rank.page({ limit: 1, cursor: "<b>" })).rejects.toThrow(RangeError);
+  for (const cursor of ["<b>", "undefined", "2", "____", foreign[0]?.cursor?.slice(0, -2)])
+    await expect(rank.page({ limit: 1, cursor })).rejects.toThrow(RangeError);
 });
 
 test("a query that cannot be meant is refused instead of finding nothing", async () => {

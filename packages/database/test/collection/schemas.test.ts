@@ -50,6 +50,30 @@ test.each([
   },
 );
 
+test("an update by an older program does not erase the fields that its schema lacks", async () => {
+  const db = await openHere(":memory:");
+  const [older, newer] = [await db.collection("users", { schema: ZOD }), await db.collection("users")];
+  const ada = { email: "a", points: 1, level: 2, home: { city: "Oslo", zip: "0150" } };
+  await newer.put("ada", ada);
+
+  await older.update("ada", (user) => Object.assign(user, { points: 7, level: "unchecked", isAdmin: true }));
+
+  expect(await newer.get("ada")).toEqual({ ...ada, points: 7 });
+});
+
+test("a migration whose new field the schema drops fails, instead of using up its name", async () => {
+  const db = await openHere(":memory:");
+  const [older, newer] = [await db.collection("users", { schema: ZOD }), await db.collection("users")];
+  await older.put("ada", { email: "a" });
+
+  await expect(older.migrate("level", (user) => Object.assign(user, { level: 1 }))).rejects.toThrow(
+    'adds the field "level"',
+  );
+
+  await newer.migrate("level", (user) => ({ ...user, level: 1 }));
+  expect(await newer.get("ada")).toMatchObject({ level: 1 });
+});
+
 test("the types of records, indexes and queries follow from a schema", async () => {
   const db = await openHere(":memory:");
   const users = await db.collection("users", {

@@ -162,6 +162,9 @@ test("a collection refuses mistakes, also in a database that is not strict", asy
   await expect(users.batch([{ key: "bob", value: undefined as never }])).rejects.toThrow("omit the field");
   await expect(users.batch(manyUsers(10_001))).rejects.toThrow("at most 10000");
   await expect(users.update("bob", () => undefined as never)).rejects.toThrow("must return the new record");
+  await expect(db.collection("users", { indexes: { best: { fields: ["-points"] } } })).rejects.toThrow(
+    "sort upwards",
+  );
   await expect(db.collection("main")).rejects.toThrow("is a plain dataset");
   expect(keysOf(await all(users.scan()))).toBe("bob");
 });

@@ -1,0 +1,55 @@
+/* A quick check without look-ups: the hashes of the entries that the records need must add up to those of the stored ones. */
+import { createHash } from "node:crypto";
+import type { SignalOptions } from "@holdfast/environment";
+import { readIndexes } from "./definitions.ts";
+import { entryOf } from "./entries.ts";
+import { decodeRecord, ENTRIES, ownerOf, recordKeyOf, RECORDS } from "./layout.ts";
+import type { Item, ReadAccess, Reads, Runner, Subject } from "./ports.ts";
+import type { CollectionCheck } from "./types.ts";
+
+const STEP_COUNT = 1000;
+
+/** Undefined if the sums differ. That may also come from a build, or from writers if the store cannot take a moment. */
+export async function countIfBalanced(
+  store: Subject & Pick<ReadAccess, "read" | "takeMoment">,
+  options: SignalOptions,
+): Promise<Pick<CollectionCheck, "recordsCount" | "entriesCount"> | undefined> {
+  const moment = await store.takeMoment?.(options);
+  const read: Runner<Reads> = (body) => (moment ?? store).read(body, options);
+  try {
+    const indexes = await read(readIndexes);
+    const needed = await sumOver(read, RECORDS, ({ key: itemKey, value, expiresAtMs }) => {
+      const key = recordKeyOf(itemKey);
+      const record = { key, value: decodeRecord(store, key, value) };
+      return indexes
+        .flatMap((index) => entryOf(index, record) ?? [])
+        .map((entry) => [entry, key, expiresAtMs]);
+    });
+    const stored = await sumOver(read, ENTRIES, ({ key, value, expiresAtMs }) => [
+      [key, ownerOf(value), expiresAtMs],
+    ]);
+    return needed.sum === stored.sum ? { recordsCount: needed.count, entriesCount: stored.count } : undefined;
+  } finally {
+    moment?.release();
+  }
+}
+
+async function sumOver(
+  read: Runner<Reads>,
+  prefix: string,
+  entriesOf: (item: Item) => unknown[],
+): Promise<{ sum: bigint; count: number }> {
+  for (let total = { sum: 0n, count: 0, after: prefix }; ;) {
+    const before = total;
+    total = await read(async (items) => {
+      let { sum, count, after } = before;
+      for await (const item of items.scan({ prefix, after, limit: STEP_COUNT })) {
+        for (const entry of entriesOf(item))
+          sum += createHash("sha256").update(JSON.stringify(entry)).digest().readBigUInt64LE();
+        [count, after] = [count + 1, item.key];
+      }
+      return { sum, count, after };
+    });
+    if (total.count < before.count + STEP_COUNT) return total;
+  }
+}
