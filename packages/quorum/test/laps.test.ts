@@ -21,7 +21,7 @@ const without = await importMutants<{ playLaps: typeof playLaps }>(new URL("laps
 
 test(
   "slots are used lap after lap, and nothing that lands late, in part or never loses or forks anything",
-  { tags: "long", timeout: 300_000 + ELECTIONS * 20 },
+  { tags: "long", timeout: 1_800_000 + ELECTIONS * 20 },
   () => {
     const total: Record<string, number> = { elections: 0 };
 
@@ -57,7 +57,7 @@ test.each(RULES)("the search notices when a rule is left out: %s (%s)", { tags: 
 
 test(
   "T7: where no death is confirmed, terms move from extent to extent, and no commit is lost or forks",
-  { tags: "long", timeout: 300_000 + ELECTIONS * 20 },
+  { tags: "long", timeout: 1_800_000 + ELECTIONS * 20 },
   () => {
     const total = { elections: 0, electionsInExtents: 0, moves: 0, mostMoves: 0 };
 

@@ -3,8 +3,6 @@ import { expect, test } from "vitest";
 import { MemberCluster, parseSimulateArguments, planRun, runSeeds } from "../src/index.ts";
 import type { Simulator } from "../src/load-simulator.ts";
 
-const A_WHILE = { timeout: 300_000 };
-
 const RULES = [
   ["gets-await-overdue", "cached"],
   ["round-orders-ranges", "served"],
@@ -19,7 +17,7 @@ test.each([
   ["cached", "crash"],
   ["served", "crash-server"],
   ["split", "slow-links"],
-])("transactions on %s ranges are serializable under the fault %s", A_WHILE, async (layout, fault) => {
+])("transactions on %s ranges are serializable under the fault %s", async (layout, fault) => {
   let readCount = 0;
 
   // Not each seed brings a range into this state.
@@ -37,7 +35,7 @@ test.each([
   expect(readCount).toBeGreaterThan(0);
 });
 
-test.each(RULES)("without the rule %s, transactions have no serial order", A_WHILE, async (rule, layout) => {
+test.each(RULES)("without the rule %s, transactions have no serial order", async (rule, layout) => {
   const mutant = without(rule);
   const args = ["--seeds", "12", "--transactions", layout, "--faults", "wall-jump", "--chaos", "2500"];
 
