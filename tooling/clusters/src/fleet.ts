@@ -43,6 +43,11 @@ export class Fleet {
     this.#notesPath = notesPath;
   }
 
+  /** Where the hosts send a continuous backup, if they can. */
+  get backup(): string | undefined {
+    return this.#site.sharesFiles === true ? `${this.#lab.directory}/backup/` : undefined;
+  }
+
   /** The host whose member serves, as last reported. */
   get server(): Host | undefined {
     return [...this.#workers].find(([, worker]) => worker.isServing)?.[0];
@@ -149,7 +154,14 @@ export class Fleet {
     const options = { listen: `tls://${host.address}:${PORT}`, ...host.options };
     const worker = new Worker(
       await host.startWorker(),
-      { type: "start", name, url: host.url, timingFactor: this.#site.timingFactor, options },
+      {
+        type: "start",
+        name,
+        url: host.url,
+        timingFactor: this.#site.timingFactor,
+        backup: this.backup,
+        options,
+      },
       { notesPath: this.#notesPath, onMessage: (message) => this.#take(message) },
     );
     this.#workers.set(host, worker);

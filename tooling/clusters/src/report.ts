@@ -28,6 +28,8 @@ export interface Report {
   readonly violations: readonly string[];
   /** What `holdfast check` found. */
   readonly check: "sound" | "failed";
+  /** How the restore of the continuous backup compares with the volume. */
+  readonly backup: "equal" | "failed" | "none";
   /** Where a run with violations has left its notes and logs. */
   readonly keptIn?: string;
 }
@@ -52,6 +54,7 @@ export function textOf(report: Report): string {
     `longest wait of the others for a host whose disk hung: ${report.longestHangMs} ms`,
     `quarantine at the end: ${report.quarantinedBytes ?? "unknown"} bytes`,
     `holdfast check: ${report.check}`,
+    `restored backup: ${report.backup}`,
     `violations: ${violations.length}`,
     ...violations.map((violation) => `  ${violation}`),
     ...(report.keptIn === undefined ? [] : [`the notes and logs stay in ${report.keptIn}`]),

@@ -2,6 +2,7 @@
  * One run: start a site, work on all hosts under rounds of faults, then judge the notes and check the volume. After each round all hosts
  * must be at work again, without help other than the fleet's.
  */
+import { deepStrictEqual } from "node:assert";
 import { copyFile, mkdtemp, readdir, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -92,6 +93,7 @@ class Run {
       this.#failed("the books are unreadable", error),
     );
     const check = await this.#check();
+    const backup = await this.#compareBackup();
     const lanes = verdict?.lanes ?? {};
     return {
       seed: this.#options.seed,
@@ -109,6 +111,7 @@ class Run {
       quarantinedBytes: this.#quarantinedBytes,
       violations: [...(verdict?.faults ?? []), ...this.#violations],
       check,
+      backup,
     };
   }
 
@@ -165,7 +168,7 @@ class Run {
   async #judge(): Promise<Verdict> {
     const judge = new Judge();
     for await (const note of readNotes(this.#notesPath)) judge.take(note);
-    const totals = await this.#withVolume(async (volume) => (await Books.open(volume)).totals());
+    const totals = await this.#withVolume(totalsOf);
     // A call may wait as long as a fault lasts. The fleet has seen each host at work after each.
     const verdict = judge.verdict(totals, Infinity);
     for (const lane of ["count", "transfer", "audit", "read", "lock", "watch"] as const) {
@@ -187,12 +190,27 @@ class Run {
     }
   }
 
+  /** All hosts have closed in order, so the backup must have every write. */
+  async #compareBackup(): Promise<Report["backup"]> {
+    const { backup } = this.#fleet;
+    if (backup === undefined) return "none";
+    const copy = join(this.#lab.directory, "restored.hf");
+    try {
+      await this.#lab.run([process.execPath, COMMAND, "restore", backup, copy]);
+      deepStrictEqual(await this.#withVolume(totalsOf, copy), await this.#withVolume(totalsOf));
+      return "equal";
+    } catch (error) {
+      this.#failed("the restored backup", error);
+      return "failed";
+    }
+  }
+
   #holdfast(command: string): Promise<string> {
     return this.#lab.run([process.execPath, COMMAND, command, this.#site.url]);
   }
 
-  async #withVolume<T>(use: (volume: Volume) => Promise<T>): Promise<T> {
-    const volume = await openVolume(this.#site.url, { signal: this.#lab.signal });
+  async #withVolume<T>(use: (volume: Volume) => Promise<T>, url: string = this.#site.url): Promise<T> {
+    const volume = await openVolume(url, { signal: this.#lab.signal });
     try {
       return await use(volume);
     } finally {
@@ -210,6 +228,10 @@ class Run {
     writeNote(this.#notesPath, "run", { type: "logged", text });
     this.#options.onProgress(text);
   }
+}
+
+async function totalsOf(volume: Volume): ReturnType<Books["totals"]> {
+  return await (await Books.open(volume)).totals();
 }
 
 /** Copies the logs of a lab to a new folder, and returns its path. */

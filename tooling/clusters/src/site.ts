@@ -50,6 +50,8 @@ export interface Site {
   readonly timingFactor: number;
   /** What confirms deaths: the name of the fence in the hosts' options, or "operator" if the run must do it. */
   readonly fence: string;
+  /** True if the hosts see the files of this machine. They then send a continuous backup to a folder. */
+  readonly sharesFiles?: boolean;
   /** Faults of the storage. At most one of them is under way at a time. */
   readonly faults: readonly Fault[];
   /**

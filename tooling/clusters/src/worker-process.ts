@@ -5,8 +5,9 @@
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
 import { inspect } from "node:util";
+import type { ContinuousBackup } from "@holdfast/backup";
 import { type FeedReader, type Happening, type Notebook, Workload } from "@holdfast/real-faults/workload";
-import { DEFAULT_MEMBER_TIMING, HoldfastError, openVolume, type Volume } from "holdfast";
+import { DEFAULT_MEMBER_TIMING, HoldfastError, type Logger, openVolume, type Volume } from "holdfast";
 import type { Message, Order, Settings } from "./worker-protocol.ts";
 
 /** A lost host, network or disk explains these errors; a fence cannot enrol without its storage. Any other one is a violation. */
@@ -74,21 +75,35 @@ async function work(settings: Settings): Promise<void> {
 }
 
 function open(member: string, { url, timingFactor, options }: Settings): Promise<Volume> {
-  const logged = (facts: object): void =>
-    note(member, { type: "logged", text: inspect(facts, { breakLength: Infinity }) });
   return openVolume(url, {
     name: member,
     timing: multiplied(DEFAULT_MEMBER_TIMING, timingFactor),
     lockLeaseMs: timingFactor * TIMES.lockLeaseMs,
     openTimeoutMs: timingFactor * TIMES.openTimeoutMs,
     pollMaxUs: 0,
-    log: { debug: () => undefined, info: logged, warn: logged, error: logged },
+    log: logOf(member),
     ...options,
   });
 }
 
+function logOf(member: string): Logger {
+  const logged = (facts: object): void =>
+    note(member, { type: "logged", text: inspect(facts, { breakLength: Infinity }) });
+  return { debug: () => undefined, info: logged, warn: logged, error: logged };
+}
+
+/** A guest has neither an address nor this package. */
+async function backupOf(member: string, { backup, url }: Settings): Promise<ContinuousBackup | undefined> {
+  if (backup === undefined) return undefined;
+  const code = await import("@holdfast/backup");
+  const settings = { url, log: logOf(member), closeTimeoutMs: TIMES.openTimeoutMs };
+  return new code.ContinuousBackup(await code.openBucket(backup, { database: url }), settings);
+}
+
 /** Works until the end of the run or the first error, and closes the volume. */
-async function live(volume: Volume, member: string, { name, timingFactor }: Settings): Promise<void> {
+async function live(volume: Volume, member: string, settings: Settings): Promise<void> {
+  const { name, timingFactor } = settings;
+  const backup = await backupOf(member, settings);
   current = { volume, member };
   send({ type: "joined", member, rid: String(volume.rid) });
   const over = new AbortController();
@@ -104,16 +119,20 @@ async function live(volume: Volume, member: string, { name, timingFactor }: Sett
     }
   };
   const runAll = async (): Promise<void> => {
+    await backup?.checkAddress(volume, over.signal);
+    await backup?.start(volume);
     const workload = await Workload.open(volume, member, notebookOf(member));
     reader ??= { name, position: await workload.books.feedPosition() };
     const watching = workload.watch(reader, over.signal).catch(fail);
     await Promise.all(STEPS.map((step) => repeat(workload, step).catch(fail)));
+    if (!over.signal.aborted) await backup?.sendRest("leaves", undefined);
     over.abort();
     await watching;
   };
   const working = runAll().catch(fail);
   await new Promise((resolve) => over.signal.addEventListener("abort", resolve));
   current = undefined;
+  backup?.stop();
   await volume.close().catch(fail);
   await working;
   note(member, { type: "left" });

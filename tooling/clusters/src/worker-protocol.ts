@@ -10,6 +10,8 @@ export interface Settings {
   readonly name: string;
   readonly url: string;
   readonly timingFactor: number;
+  /** The address of a continuous backup. */
+  readonly backup: string | undefined;
   /** Of `openVolume`. */
   readonly options: Readonly<Record<string, unknown>>;
 }

@@ -21,6 +21,7 @@ async function start(lab: Lab, hub: Hub): Promise<Site> {
     hosts,
     url: await ceph.startOutsideBridge(),
     timingFactor: 1,
+    sharesFiles: true,
     fence: "ceph",
     faults: faultsOf(ceph),
     async remember() {

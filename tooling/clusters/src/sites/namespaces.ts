@@ -38,6 +38,7 @@ async function start(lab: Lab, hub: Hub): Promise<Site> {
     hosts,
     url: path,
     timingFactor: 1,
+    sharesFiles: true,
     fence: "operator",
     faults: servers.faults(),
     async remember() {
