@@ -1705,6 +1705,9 @@ importers:
       '@holdfast/memory-ports':
         specifier: workspace:*
         version: link:../../tooling/memory-ports
+      '@holdfast/on-demand':
+        specifier: workspace:*
+        version: link:../on-demand
       '@holdfast/tsconfig':
         specifier: workspace:*
         version: link:../../tooling/tsconfig
@@ -2130,6 +2133,9 @@ importers:
 
   tooling/clusters:
     dependencies:
+      '@holdfast/backup':
+        specifier: workspace:*
+        version: link:../../packages/backup
       '@holdfast/demo':
         specifier: workspace:*
         version: link:../demo

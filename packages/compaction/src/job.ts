@@ -5,7 +5,7 @@ import {
   type Kind,
   type MessageCodec,
   type StructCodec,
-  message,
+  openMessage,
   uint,
 } from "@holdfast/wire-format";
 import { array, binary, bool, compareBytes, keyKind, optional, uint64 } from "@holdfast/wire-format/stable";
@@ -34,7 +34,7 @@ export interface CompactionOutput {
 }
 
 /** Layout of an output on the wire. */
-export const CompactionOutput: MessageCodec<CompactionOutput> = message("CompactionOutput", {
+export const CompactionOutput: MessageCodec<CompactionOutput> = openMessage("CompactionOutput", {
   id: uint64,
   extent: structKind(SegmentExtent),
   isShared: optional(bool),
@@ -55,7 +55,7 @@ export interface CompactionJob extends Omit<CompactionPlan, "outputBlocks" | "ne
 }
 
 /** Layout of a job on the wire. */
-export const CompactionJob: MessageCodec<CompactionJob> = message("CompactionJob", {
+export const CompactionJob: MessageCodec<CompactionJob> = openMessage("CompactionJob", {
   id: uint64,
   upperLevel: uint,
   upper: array(segmentRef, JOB_INPUTS_MAX),
@@ -101,14 +101,14 @@ export interface CompactionResult {
 }
 
 /** Layout of a result on the wire. */
-export const CompactionResult: MessageCodec<CompactionResult> = message("CompactionResult", {
+export const CompactionResult: MessageCodec<CompactionResult> = openMessage("CompactionResult", {
   jobId: uint64,
   outputs: array(segmentRef, JOB_OUTPUTS_MAX),
   unused: array(structKind(SegmentExtent), JOB_OUTPUTS_MAX + SPARE_IDS),
   isKept: bool,
   liveBlocks: uint,
   aside: optional(array(segmentRef, SPARE_IDS)),
-  stop: optional(message<EarlyStop>("EarlyStop", { key: keyKind, rests: array(segmentRef, SPARE_IDS) })),
+  stop: optional(openMessage<EarlyStop>("EarlyStop", { key: keyKind, rests: array(segmentRef, SPARE_IDS) })),
 });
 
 /** Builds the job that executes a plan. */

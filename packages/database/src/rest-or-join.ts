@@ -29,7 +29,7 @@ export interface RestOrJoin {
   readonly need: () => Need;
   /** True if this process has been a member, which proves that the format is the present one. */
   readonly hasJoined: boolean;
-  readonly join: (plan: Pick<OpeningPlan, "beganMs">) => Promise<Volume>;
+  readonly join: (plan: Pick<OpeningPlan, "beganMs" | "keepsFormat">) => Promise<Volume>;
 }
 
 /** Waits while processes of another release use the volume. */
@@ -48,7 +48,7 @@ export async function restOrJoin({ url, options, need, hasJoined, join }: RestOr
     }
     if (isEarlier) await others.untilAlone();
     try {
-      return await join(plan);
+      return await join({ ...plan, keepsFormat: need() !== "writing" });
     } catch (error) {
       if (isOfOtherRelease(error)) {
         await others.after(`a server of another release to end (${error.message})`);

@@ -10,8 +10,8 @@ import {
   bytes,
   type Key,
   type Kind,
-  message,
   type MessageCodec,
+  openMessage,
   struct,
   type StructCodec,
   u64,
@@ -128,7 +128,7 @@ const lockReport: Kind<LockReport> = {
   },
 };
 
-export const ReclaimRequest: MessageCodec<ReclaimRequest> = message("ReclaimRequest", {
+export const ReclaimRequest: MessageCodec<ReclaimRequest> = openMessage("ReclaimRequest", {
   locks: array(lockReport, RECLAIM_LOCKS_MAX),
   isLast: bool,
 });

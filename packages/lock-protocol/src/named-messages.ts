@@ -3,7 +3,7 @@
  *
  * A claim is one call for a lock, from its request to its release. The client numbers its claims.
  */
-import { type Format, type Kind, type MessageCodec, message, uint } from "@holdfast/wire-format";
+import { type Format, type Kind, type MessageCodec, openMessage, uint } from "@holdfast/wire-format";
 import { array, bool, optional, string, uint64 } from "@holdfast/wire-format/stable";
 import { NameGrant, NamesRelease } from "./hand-over-messages.ts";
 import { RelayedReply, RelayedRequest } from "./relay-messages.ts";
@@ -74,7 +74,7 @@ const mode: Kind<NamedLockMode> = {
   unpack: (data) => (bool.unpack(data) ? "shared" : "exclusive"),
 };
 
-const TokenParts = message<{ term: bigint; counter: bigint }>("Token", { term: uint64, counter: uint64 });
+const TokenParts = openMessage<{ term: bigint; counter: bigint }>("Token", { term: uint64, counter: uint64 });
 const COUNTER_MASK = (1n << WRITE_SEQ_COUNTER_BITS) - 1n;
 
 /** In two parts: a server without elections takes the time as its term, and its tokens exceed 64 bits. */
@@ -111,12 +111,12 @@ export interface NamesReport {
   readonly isLast: boolean;
 }
 
-export const NamesReport: MessageCodec<NamesReport> = message("NamesReport", {
+export const NamesReport: MessageCodec<NamesReport> = openMessage("NamesReport", {
   term: uint64,
   member,
   leaseMs: uint,
   held: array(
-    message<ReportedName>("ReportedName", { id: uint, name, mode, token, forMs: uint }),
+    openMessage<ReportedName>("ReportedName", { id: uint, name, mode, token, forMs: uint }),
     NAMED_LOCK_LIMITS.reported,
   ),
   isFirst: bool,
@@ -134,7 +134,7 @@ export interface NameClaim {
   readonly holding: readonly bigint[];
 }
 
-export const NameClaim: MessageCodec<NameClaim> = message("NameClaim", {
+export const NameClaim: MessageCodec<NameClaim> = openMessage("NameClaim", {
   id: uint,
   name,
   mode,
@@ -155,9 +155,9 @@ export interface WaitCycle {
   readonly steps: readonly WaitStep[];
 }
 
-export const WaitCycle: MessageCodec<WaitCycle> = message("WaitCycle", {
+export const WaitCycle: MessageCodec<WaitCycle> = openMessage("WaitCycle", {
   steps: array(
-    message<WaitStep>("WaitStep", { rid: uint64, member, holds: name, waitsFor: name }),
+    openMessage<WaitStep>("WaitStep", { rid: uint64, member, holds: name, waitsFor: name }),
     NAMED_LOCK_LIMITS.steps,
   ),
 });
@@ -167,14 +167,14 @@ export interface NamesQuery {
   readonly prefix: string;
 }
 
-export const NamesQuery: MessageCodec<NamesQuery> = message("NamesQuery", { prefix: name });
+export const NamesQuery: MessageCodec<NamesQuery> = openMessage("NamesQuery", { prefix: name });
 
 /** Another length for a running lease. */
 export interface LeaseLength {
   readonly leaseMs: number;
 }
 
-export const LeaseLength: MessageCodec<LeaseLength> = message("LeaseLength", { leaseMs: uint });
+export const LeaseLength: MessageCodec<LeaseLength> = openMessage("LeaseLength", { leaseMs: uint });
 
 /** A holder of a lock, or a waiter. */
 export interface LockParty {
@@ -209,13 +209,13 @@ export interface LockList {
 }
 
 const parties = array(
-  message<LockParty>("LockParty", { rid: uint64, member, mode, token: optional(token), forMs: uint }),
+  openMessage<LockParty>("LockParty", { rid: uint64, member, mode, token: optional(token), forMs: uint }),
   NAMED_LOCK_LIMITS.listed,
 );
 
-export const LockList: MessageCodec<LockList> = message("LockList", {
+export const LockList: MessageCodec<LockList> = openMessage("LockList", {
   locks: array(
-    message<ListedLock>("ListedLock", { name, holders: parties, waiters: parties }),
+    openMessage<ListedLock>("ListedLock", { name, holders: parties, waiters: parties }),
     NAMED_LOCK_LIMITS.listed,
   ),
   omittedCount: uint,

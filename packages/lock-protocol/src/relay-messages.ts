@@ -1,7 +1,7 @@
 /*
  * Named locks of a client that has no session with the server: a member relays its requests (K9, K10 in docs/protocols/named-locks.md).
  */
-import { type MessageCodec, message, uint } from "@holdfast/wire-format";
+import { type MessageCodec, openMessage, uint } from "@holdfast/wire-format";
 import { binary, uint64 } from "@holdfast/wire-format/stable";
 
 /** The number of a {@link RelayedRequest} on a session. */
@@ -24,7 +24,7 @@ export interface RoutedRequest {
   readonly body: Uint8Array;
 }
 
-export const RoutedRequest: MessageCodec<RoutedRequest> = message("RoutedRequest", {
+export const RoutedRequest: MessageCodec<RoutedRequest> = openMessage("RoutedRequest", {
   route: uint,
   command: uint,
   body,
@@ -37,7 +37,7 @@ export interface RelayedRequest {
   readonly request: RoutedRequest;
 }
 
-export const RelayedRequest: MessageCodec<RelayedRequest> = message("RelayedRequest", {
+export const RelayedRequest: MessageCodec<RelayedRequest> = openMessage("RelayedRequest", {
   rid: uint64,
   request: RoutedRequest,
 });
@@ -50,7 +50,7 @@ export interface RelayedReply {
   readonly body: Uint8Array;
 }
 
-export const RelayedReply: MessageCodec<RelayedReply> = message("RelayedReply", {
+export const RelayedReply: MessageCodec<RelayedReply> = openMessage("RelayedReply", {
   term: uint64,
   error: uint,
   body,

@@ -86,7 +86,7 @@ export class RemoteError extends HoldfastError<string, Record<string, never>> {
     readonly category: string;
     readonly message: string;
   }) {
-    // Both ends are of one release, so the category is one of ours.
+    // Both ends speak one protocol, so the category is one of ours.
     super(code, category as ErrorCategory, message, {});
   }
 }

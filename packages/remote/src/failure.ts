@@ -10,18 +10,25 @@ import {
   type PlainFact,
   toPlain,
 } from "@holdfast/environment/internal";
-import { array, bool, message, type MessageCodec, optional, string } from "@holdfast/wire-format/internal";
+import {
+  array,
+  bool,
+  type MessageCodec,
+  openMessage,
+  optional,
+  string,
+} from "@holdfast/wire-format/internal";
 import { ClientError, isClientErrorCode } from "./errors.ts";
 
 /** Why a call failed. It has no code if an argument was wrong. */
 export type Failure = PlainError;
 
 const Text = string(PLAIN_TEXT_LENGTH_MAX);
-const FactList = array(message<PlainFact>("Fact", { name: Text, type: Text, text: Text }), 64);
+const FactList = array(openMessage<PlainFact>("Fact", { name: Text, type: Text, text: Text }), 64);
 
 const answered: WeakSet<Error> = new WeakSet();
 
-export const Failure: MessageCodec<Failure> = message("Failure", {
+export const Failure: MessageCodec<Failure> = openMessage("Failure", {
   code: optional(Text),
   isOfType: bool,
   classes: array(Text, 16),

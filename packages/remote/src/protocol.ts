@@ -3,7 +3,7 @@
  *
  * Both sides count the calls of a session from 1. That number cancels a call, and is the handle of what the call has opened.
  */
-import { FRAME_BODY_BYTES_MAX, message, type MessageCodec, uint53 } from "@holdfast/wire-format/internal";
+import { FRAME_BODY_BYTES_MAX, type MessageCodec, openMessage, uint53 } from "@holdfast/wire-format/internal";
 
 /** Requests that are no calls. Their answers are empty. */
 export const Control = {
@@ -35,7 +35,7 @@ export interface Handle {
   readonly handle: number;
 }
 
-export const Handle: MessageCodec<Handle> = message("Handle", { handle: uint53 });
+export const Handle: MessageCodec<Handle> = openMessage("Handle", { handle: uint53 });
 
 /** Splits a body into parts that fit into frames. */
 export function partsOf(body: Uint8Array): Uint8Array[] {

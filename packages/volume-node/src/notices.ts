@@ -5,6 +5,7 @@
 import { longWaitText } from "@holdfast/volume/internal";
 import {
   BLOCK_BYTES,
+  hexId,
   type Logger,
   messageOf,
   MIB,
@@ -17,7 +18,9 @@ import { isThreadDeath } from "./threads/thread-deaths.ts";
 
 /** The notice for the facts of a log line. Undefined for other events. */
 export function noticeOf(url: string, facts: object): string | undefined {
-  const { event, from, to, blocks, roomBlocks, err, detail } = facts as Readonly<Record<string, unknown>>;
+  const { event, from, to, blocks, roomBlocks, err, detail, awaited, rid } = facts as Readonly<
+    Record<string, unknown>
+  >;
   if (event === "quarantine.lasts")
     return (
       `${mibOf(blocks)} MiB of ${withoutSecrets(url)} are kept for members whose end is not confirmed, and ${mibOf(roomBlocks)} MiB are left for data: ` +
@@ -30,6 +33,8 @@ export function noticeOf(url: string, facts: object): string | undefined {
     return `all acknowledged writes are durable, but some stay in a journal, and others may have to wait for them until there is room: ${messageOf(err)}`;
   if (event === "journal.cut-off")
     return `the last write of a dead member of ${withoutSecrets(url)} is incomplete, and is left out. If a crash cut it off, it was never acknowledged, or was relaxed; if the device damaged it, older values are back. It had ${String(detail)}`;
+  if (event === "upgrade.unconfirmed")
+    return `${withoutSecrets(url)} keeps its format while ${String(awaited)} of an earlier release may still run; if the first of these is dead, run ${suggestedCommand(["holdfast", "fence", pathOperand(withoutSecrets(url)), hexId(BigInt(String(rid))), "--yes"])}`;
   if (event !== "volume.upgraded") return undefined;
   return `${url} was upgraded from format ${String(from)} to ${String(to)}: earlier releases cannot open it any more`;
 }

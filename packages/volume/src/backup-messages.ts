@@ -19,6 +19,7 @@ import {
   type Format,
   message,
   type MessageCodec,
+  openMessage,
   optional,
   string,
   uint,
@@ -63,7 +64,10 @@ export interface WriteNotice {
   readonly cut: number;
 }
 
-export const WriteNotice: MessageCodec<WriteNotice> = message("WriteNotice", { dataset: uint64, cut: uint });
+export const WriteNotice: MessageCodec<WriteNotice> = openMessage("WriteNotice", {
+  dataset: uint64,
+  cut: uint,
+});
 
 const address = optional(utf8Text(3 * BACKUP_ADDRESS_LENGTH_MAX));
 
@@ -73,7 +77,7 @@ export interface BackupOffer extends Pick<BackupRecord, "target" | "everyMs"> {
   readonly keepMs?: number | undefined;
 }
 
-export const BackupOffer: MessageCodec<BackupOffer> = message<BackupOffer>("BackupOffer", {
+export const BackupOffer: MessageCodec<BackupOffer> = openMessage<BackupOffer>("BackupOffer", {
   address,
   target: string(BACKUP_TARGET_LENGTH),
   everyMs: uint53,
@@ -88,7 +92,7 @@ export interface FlushBackupRequest {
   readonly isOwnOnly: boolean;
 }
 
-export const FlushBackupRequest: MessageCodec<FlushBackupRequest> = message("FlushBackupRequest", {
+export const FlushBackupRequest: MessageCodec<FlushBackupRequest> = openMessage("FlushBackupRequest", {
   offer: optional(BackupOffer),
   isOwnOnly: bool,
 });
@@ -101,7 +105,7 @@ export interface BackupProblem {
   readonly message: string;
 }
 
-const BackupProblem = message<BackupProblem>("BackupProblem", {
+const BackupProblem = openMessage<BackupProblem>("BackupProblem", {
   code: string(64),
   message: utf8Text(3 * BACKUP_PROBLEM_LENGTH_MAX),
 });
@@ -113,7 +117,7 @@ export interface BackupOutcome {
   readonly warning?: BackupProblem | undefined;
 }
 
-export const BackupOutcome: MessageCodec<BackupOutcome> = message<BackupOutcome>("BackupOutcome", {
+export const BackupOutcome: MessageCodec<BackupOutcome> = openMessage<BackupOutcome>("BackupOutcome", {
   problem: optional(BackupProblem),
   warning: optional(BackupProblem),
 });
@@ -123,7 +127,7 @@ export interface StoredBackup {
   readonly record: BackupRecord | undefined;
 }
 
-export const StoredBackup: MessageCodec<StoredBackup> = message("StoredBackup", {
+export const StoredBackup: MessageCodec<StoredBackup> = openMessage("StoredBackup", {
   record: optional(BackupRecord),
 });
 
@@ -136,7 +140,7 @@ export interface SendOrder extends StoredBackup {
   readonly mustList: boolean;
 }
 
-export const SendOrder: MessageCodec<SendOrder> = message("SendOrder", {
+export const SendOrder: MessageCodec<SendOrder> = openMessage("SendOrder", {
   order: uint64,
   record: optional(BackupRecord),
   keepMs: optional(uint53),
@@ -152,7 +156,7 @@ export interface BeginMomentRequest {
   readonly state?: string | undefined;
 }
 
-export const BeginMomentRequest: MessageCodec<BeginMomentRequest> = message<BeginMomentRequest>(
+export const BeginMomentRequest: MessageCodec<BeginMomentRequest> = openMessage<BeginMomentRequest>(
   "BeginMomentRequest",
   {
     order: uint64,
@@ -189,15 +193,19 @@ export interface ReserveIdsRequest {
   readonly entries: readonly ReservedId[];
 }
 
-export const ReserveIdsRequest: MessageCodec<ReserveIdsRequest> = message("ReserveIdsRequest", {
+export const ReserveIdsRequest: MessageCodec<ReserveIdsRequest> = openMessage("ReserveIdsRequest", {
   counters: IdCounters,
   entries: array(
-    message<ReservedId>("ReservedId", {
+    openMessage<ReservedId>("ReservedId", {
       dataset: optional(DatasetRecord),
       store: optional(
-        message("ReservedStore", { id: uint53, name: string(STORE_NAME_BYTES_MAX), settings: StoreSettings }),
+        openMessage("ReservedStore", {
+          id: uint53,
+          name: string(STORE_NAME_BYTES_MAX),
+          settings: StoreSettings,
+        }),
       ),
-      object: optional(message("ReservedObject", { id: uint53, store: uint53 })),
+      object: optional(openMessage("ReservedObject", { id: uint53, store: uint53 })),
     }),
     RESERVED_PER_PAGE,
   ),
@@ -209,7 +217,7 @@ export interface ResumeBackupRequest extends Pick<BackupRecord, "target" | "stat
   readonly createdMs: number;
 }
 
-export const ResumeBackupRequest: MessageCodec<ResumeBackupRequest> = message("ResumeBackupRequest", {
+export const ResumeBackupRequest: MessageCodec<ResumeBackupRequest> = openMessage("ResumeBackupRequest", {
   address,
   target: string(BACKUP_TARGET_LENGTH),
   state: utf8Text(BACKUP_STATE_BYTES_MAX),
@@ -231,7 +239,7 @@ export interface BackupMoment {
   readonly counters: IdCounters;
 }
 
-export const BackupMoment: MessageCodec<BackupMoment> = message<BackupMoment>("BackupMoment", {
+export const BackupMoment: MessageCodec<BackupMoment> = openMessage<BackupMoment>("BackupMoment", {
   cut: uint,
   createdMs: uint53,
   listsAll: bool,
@@ -254,7 +262,7 @@ export const ChangedDataset: MessageCodec<ChangedDataset> = message<ChangedDatas
   id: uint64,
   record: optional(DatasetRecord),
   user: array(
-    message<ChangedDataset["user"][number]>("ChangedProperty", {
+    openMessage<ChangedDataset["user"][number]>("ChangedProperty", {
       name: string(PROPERTY_NAME_LENGTH_MAX),
       value: optional(utf8Text(PROPERTY_VALUE_BYTES_MAX)),
     }),
@@ -291,18 +299,18 @@ export interface BackupChange {
   readonly object?: ChangedObject | undefined;
 }
 
-const BackupChange = message<BackupChange>("BackupChange", {
+const BackupChange = openMessage<BackupChange>("BackupChange", {
   dataset: optional(ChangedDataset),
   items: optional(
-    message<WrittenDataset>("WrittenDataset", {
+    openMessage<WrittenDataset>("WrittenDataset", {
       id: uint64,
       name: string(DATASET_NAME_LENGTH_MAX),
       baseCut: optional(uint),
     }),
   ),
-  store: optional(message<ChangedStore>("ChangedStore", { id: uint53, state: optional(StoreState) })),
+  store: optional(openMessage<ChangedStore>("ChangedStore", { id: uint53, state: optional(StoreState) })),
   object: optional(
-    message<ChangedObject>("ChangedObject", {
+    openMessage<ChangedObject>("ChangedObject", {
       store: uint53,
       name: utf8Text(OBJECT_NAME_BYTES_MAX),
       before: optional(ObjectHead),
@@ -319,7 +327,7 @@ export interface ChangesRequest {
   readonly from: number;
 }
 
-export const ChangesRequest: MessageCodec<ChangesRequest> = message("ChangesRequest", {
+export const ChangesRequest: MessageCodec<ChangesRequest> = openMessage("ChangesRequest", {
   order: uint64,
   isLater: bool,
   from: uint,
@@ -330,7 +338,7 @@ export interface ChangesPage {
   readonly changes: readonly BackupChange[];
 }
 
-export const ChangesPage: MessageCodec<ChangesPage> = message("ChangesPage", {
+export const ChangesPage: MessageCodec<ChangesPage> = openMessage("ChangesPage", {
   changes: array(BackupChange, CHANGES_PER_PAGE),
 });
 
@@ -344,7 +352,7 @@ export interface SaveBackupRequest {
   readonly mayWait?: boolean | undefined;
 }
 
-export const SaveBackupRequest: MessageCodec<SaveBackupRequest> = message<SaveBackupRequest>(
+export const SaveBackupRequest: MessageCodec<SaveBackupRequest> = openMessage<SaveBackupRequest>(
   "SaveBackupRequest",
   {
     order: uint64,
@@ -370,17 +378,15 @@ export interface ContinuousBackupStatus {
   readonly problem?: BackupProblem | undefined;
 }
 
-export const ContinuousBackupStatus: MessageCodec<ContinuousBackupStatus> = message<ContinuousBackupStatus>(
-  "ContinuousBackupStatus",
-  {
+export const ContinuousBackupStatus: MessageCodec<ContinuousBackupStatus> =
+  openMessage<ContinuousBackupStatus>("ContinuousBackupStatus", {
     everyMs: uint53,
     lagMs: uint53,
     address,
     isLate: bool,
     hasSender: bool,
     problem: optional(BackupProblem),
-  },
-);
+  });
 
 /** The formats of these messages. */
 export const BACKUP_MESSAGE_FORMATS: readonly Format[] = [

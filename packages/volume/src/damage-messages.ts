@@ -11,7 +11,7 @@ import {
   binary,
   bool,
   type MessageCodec,
-  message,
+  openMessage,
   optional,
   string,
   uint,
@@ -40,7 +40,7 @@ export interface DamageRequest {
   readonly mark?: number | undefined;
 }
 
-export const DamageRequest: MessageCodec<DamageRequest> = message("DamageRequest", {
+export const DamageRequest: MessageCodec<DamageRequest> = openMessage("DamageRequest", {
   segment: uint64,
   offset: optional(uint),
   rowCount: optional(uint),
@@ -55,7 +55,7 @@ export interface DamagedObjectReport {
   readonly object: number;
 }
 
-export const DamagedObjectReport: MessageCodec<DamagedObjectReport> = message("DamagedObjectReport", {
+export const DamagedObjectReport: MessageCodec<DamagedObjectReport> = openMessage("DamagedObjectReport", {
   store: string(STORE_NAME_BYTES_MAX),
   name: string(OBJECT_NAME_BYTES_MAX),
   object: uint53,
@@ -89,12 +89,12 @@ const LISTED_MAX = 1 << 20;
 const key = binary(USER_KEY_BYTES_MAX);
 const name = string(DATASET_NAME_LENGTH_MAX);
 
-export const SegmentLoss: MessageCodec<SegmentLoss> = message("SegmentLoss", {
+export const SegmentLoss: MessageCodec<SegmentLoss> = openMessage("SegmentLoss", {
   rowCount: uint,
   mark: optional(uint),
   itemCount: uint,
   losses: array(
-    message<DatasetLoss>("DatasetLoss", {
+    openMessage<DatasetLoss>("DatasetLoss", {
       dataset: name,
       isLive: bool,
       snapshots: array(name, SNAPSHOTS_MAX),
@@ -113,7 +113,7 @@ export interface RepairReply {
   readonly problem?: string | undefined;
 }
 
-export const RepairReply: MessageCodec<RepairReply> = message("RepairReply", {
+export const RepairReply: MessageCodec<RepairReply> = openMessage("RepairReply", {
   problem: optional(string(512)),
 });
 
@@ -124,7 +124,7 @@ export interface JournalRequest {
   readonly mark: number;
 }
 
-export const JournalRequest: MessageCodec<JournalRequest> = message("JournalRequest", {
+export const JournalRequest: MessageCodec<JournalRequest> = openMessage("JournalRequest", {
   rid: uint64,
   mark: uint53,
 });
@@ -137,7 +137,7 @@ export interface JournalReply {
   readonly isConnected: boolean;
 }
 
-export const JournalReply: MessageCodec<JournalReply> = message("JournalReply", {
+export const JournalReply: MessageCodec<JournalReply> = openMessage("JournalReply", {
   isRecorded: bool,
   isConnected: bool,
 });
@@ -157,7 +157,7 @@ export interface DamageStatus {
   readonly messages: readonly string[];
 }
 
-export const DamageStatus: MessageCodec<DamageStatus> = message("DamageStatus", {
+export const DamageStatus: MessageCodec<DamageStatus> = openMessage("DamageStatus", {
   segmentsCount: uint,
   objectsCount: uint,
   lostItemsCount: uint,

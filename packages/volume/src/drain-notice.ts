@@ -2,7 +2,7 @@
  * A process tells the server that writes of one of its members have ended (docs/protocols/leaving.md).
  */
 import type { BlockExtent } from "@holdfast/environment";
-import { array, type MessageCodec, message, optional, uint64 } from "@holdfast/wire-format/internal";
+import { array, type MessageCodec, openMessage, optional, uint64 } from "@holdfast/wire-format/internal";
 import { ExtentMessage } from "./protocol.ts";
 
 /** The most runs of blocks that a notice excepts. */
@@ -17,7 +17,7 @@ export interface DrainNotice {
   readonly doubtful: readonly BlockExtent[];
 }
 
-export const DrainNotice: MessageCodec<DrainNotice> = message("DrainNotice", {
+export const DrainNotice: MessageCodec<DrainNotice> = openMessage("DrainNotice", {
   rid: uint64,
   doubtful: array(ExtentMessage, DRAIN_DOUBTS_MAX),
   belowTerm: optional(uint64),

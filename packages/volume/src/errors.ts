@@ -85,7 +85,7 @@ export class SessionRefusedError extends HoldfastError<
       "usage",
       serverRelease === undefined
         ? `the server refused this member with code ${refusal}: it serves another volume`
-        : `the volume is served by ${otherBuild(serverRelease)}, this is Holdfast ${RELEASE}, and members of one volume must run the same release: use ${serverRelease === RELEASE ? "that build" : serverRelease} here too, or stop its members and then start this one`,
+        : `the volume is served by ${otherBuild(serverRelease)}, this is Holdfast ${RELEASE}, and these two cannot be members of one volume: use ${serverRelease === RELEASE ? "that build" : serverRelease} here too, or stop its members and then start this one`,
       { refusal },
     );
   }

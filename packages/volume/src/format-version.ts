@@ -1,7 +1,7 @@
 /*
  * Format versions of a volume, and their releases.
  *
- * One number covers everything on a volume. Each version keeps its decoders and has one upgrade step to the next, which the first server of
+ * One number covers everything on a volume. Each version keeps its decoders and has one upgrade step to the next, which a server of
  * a newer release performs (reign/upgrade.ts of the server package).
  */
 
@@ -12,6 +12,15 @@ export const RELEASE_BYTES_MAX = 30;
 
 /** The format version that this code writes. */
 export const FORMAT_VERSION = 7;
+
+/**
+ * The version of the messages of members and clients. Releases with the same one work together. Only an incompatible change raises it,
+ * together with {@link FORMAT_VERSION} and {@link SHARED_FORMAT_VERSION_MIN} (docs/protocols/releases.md).
+ */
+export const PROTOCOL_VERSION = 1;
+
+/** The lowest format version whose releases speak this protocol. This release can be a member of such a volume without upgrading it. */
+export const SHARED_FORMAT_VERSION_MIN = 7;
 
 /** The first format version: its volumes name neither a version in their state nor a release. */
 export const FIRST_FORMAT_VERSION = 1;

@@ -1,8 +1,7 @@
 /*
  * Two independent sets of formats: data stored on a volume, and messages between members.
  *
- * Stored data has one version number, in the super block. Messages need no upgrade: all members of a volume run the same release, and a
- * greeting with another hash is refused.
+ * Stored data has one version number, in the super block. Messages have another, in each greeting.
  */
 import { FREE_SPACE_FORMAT, QuarantineValue } from "@holdfast/alloc-extent/internal";
 import { TREE_NODE_FORMAT } from "@holdfast/btree/internal";
@@ -61,6 +60,7 @@ import { ConfirmReignRequest, DropSegmentsReply, DropSegmentsRequest } from "./d
 import { ITEM_OWNER_FORMATS } from "./item-owner-messages.ts";
 import { DATASET_MESSAGE_FORMATS } from "./datasets/dataset-messages.ts";
 import { DATASET_TREE_FORMATS } from "./datasets/dataset-records.ts";
+import { PROTOCOL_VERSION } from "./format-version.ts";
 import { GrowReply, Growth } from "./growth-messages.ts";
 import { TicketMark } from "./renewal-ticket.ts";
 import { SNAPSHOT_MESSAGE_FORMATS } from "./snapshot-messages.ts";
@@ -172,5 +172,5 @@ export const MESSAGE_FORMATS: readonly Format[] = [
 /** Hash of {@link VOLUME_FORMATS}, stored in the super block of each volume of the present format version. */
 export const VOLUME_FORMAT_HASH: bigint = formatHash(VOLUME_FORMATS);
 
-/** Hash of {@link MESSAGE_FORMATS}, sent in each greeting. */
-export const MESSAGE_FORMAT_HASH: bigint = formatHash(MESSAGE_FORMATS);
+/** Sent in each greeting. It names the version of the protocol, and does not change with a compatible change of a message. */
+export const MESSAGE_FORMAT_HASH: bigint = formatHash([{ signature: `members ${PROTOCOL_VERSION}` }]);

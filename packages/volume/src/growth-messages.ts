@@ -1,6 +1,6 @@
 /* The messages with which a volume grows (docs/protocols/members.md). */
 import { HoldfastError } from "@holdfast/environment";
-import { type MessageCodec, message, optional, string, uint64 } from "@holdfast/wire-format/internal";
+import { type MessageCodec, openMessage, optional, string, uint64 } from "@holdfast/wire-format/internal";
 import { NAME_BYTES_MAX } from "./protocol.ts";
 
 /** A size of the volume: wanted by `grow`, proposed by `measureDevice`, committed by `grown`. */
@@ -9,7 +9,7 @@ export interface Growth {
   readonly addedBlocks: bigint;
 }
 
-export const Growth: MessageCodec<Growth> = message("Growth", { addedBlocks: uint64 });
+export const Growth: MessageCodec<Growth> = openMessage("Growth", { addedBlocks: uint64 });
 
 /** The answer to `grow`, with the size that the volume has now. */
 export interface GrowReply extends Growth {
@@ -17,7 +17,7 @@ export interface GrowReply extends Growth {
   readonly shortMember?: string | undefined;
 }
 
-export const GrowReply: MessageCodec<GrowReply> = message<GrowReply>("GrowReply", {
+export const GrowReply: MessageCodec<GrowReply> = openMessage<GrowReply>("GrowReply", {
   addedBlocks: uint64,
   shortMember: optional(string(NAME_BYTES_MAX)),
 });

@@ -5,8 +5,8 @@ import {
   array,
   bool,
   type Format,
-  message,
   type MessageCodec,
+  openMessage,
   optional,
   uint,
   uint53,
@@ -34,7 +34,7 @@ export interface ScopeReport {
   readonly open: readonly number[];
 }
 
-export const ScopeReport: MessageCodec<ScopeReport> = message("ScopeReport", {
+export const ScopeReport: MessageCodec<ScopeReport> = openMessage("ScopeReport", {
   version: uint53,
   lastScope: uint,
   open: array(uint, OPEN_SCOPES_MAX),
@@ -51,8 +51,8 @@ export interface FindEndedRequest {
   readonly owners: readonly MemberScope[];
 }
 
-export const FindEndedRequest: MessageCodec<FindEndedRequest> = message("FindEndedRequest", {
-  owners: array(message<MemberScope>("MemberScope", { rid: uint64, scope: uint }), OWNERS_PER_MESSAGE),
+export const FindEndedRequest: MessageCodec<FindEndedRequest> = openMessage("FindEndedRequest", {
+  owners: array(openMessage<MemberScope>("MemberScope", { rid: uint64, scope: uint }), OWNERS_PER_MESSAGE),
 });
 
 /** The answer, in the order of the question. */
@@ -60,7 +60,7 @@ export interface FindEndedReply {
   readonly haveEnded: readonly boolean[];
 }
 
-export const FindEndedReply: MessageCodec<FindEndedReply> = message("FindEndedReply", {
+export const FindEndedReply: MessageCodec<FindEndedReply> = openMessage("FindEndedReply", {
   haveEnded: array(bool, OWNERS_PER_MESSAGE),
 });
 
@@ -79,9 +79,9 @@ export interface OwnerCensus {
   readonly members: readonly CountedMember[];
 }
 
-export const OwnerCensus: MessageCodec<OwnerCensus> = message("OwnerCensus", {
+export const OwnerCensus: MessageCodec<OwnerCensus> = openMessage("OwnerCensus", {
   members: array(
-    message<CountedMember>("CountedMember", { rid: uint64, scopes: optional(ScopeReport) }),
+    openMessage<CountedMember>("CountedMember", { rid: uint64, scopes: optional(ScopeReport) }),
     CENSUS_ENTRIES_MAX,
   ),
 });

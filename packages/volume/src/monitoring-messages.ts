@@ -11,7 +11,7 @@ import {
   bool,
   type Kind,
   type MessageCodec,
-  message,
+  openMessage,
   optional,
   string,
   uint,
@@ -23,13 +23,13 @@ import { MEMBERS_MAX } from "./protocol.ts";
 /** A sum of durations, with its fraction. */
 const totalMs: Kind<number> = { kind: "float", pack: checkedDuration, unpack: checkedDuration };
 
-const durations = message<Durations>("Durations", {
+const durations = openMessage<Durations>("Durations", {
   buckets: array(uint53, BUCKET_BOUNDS_MS.length + 1),
   totalMs,
   failuresCount: uint53,
 });
 
-const tally = message<Tally>("Tally", { cachedReadsCount: uint53, ...byCallKind(() => durations) });
+const tally = openMessage<Tally>("Tally", { cachedReadsCount: uint53, ...byCallKind(() => durations) });
 
 /** The bytes that were written to the device for one cause (docs/reference/metrics.md). */
 export interface WrittenBytes {
@@ -41,7 +41,10 @@ export interface WrittenBytes {
 const WRITE_CAUSES_MAX = 64;
 
 const written = optional(
-  array(message<WrittenBytes>("WrittenBytes", { cause: string(16), sizeBytes: uint53 }), WRITE_CAUSES_MAX),
+  array(
+    openMessage<WrittenBytes>("WrittenBytes", { cause: string(16), sizeBytes: uint53 }),
+    WRITE_CAUSES_MAX,
+  ),
 );
 
 /** What a member has done since its last report, to whichever server. */
@@ -52,7 +55,7 @@ export interface ActivityReport {
   readonly written?: readonly WrittenBytes[] | undefined;
 }
 
-export const ActivityReport: MessageCodec<ActivityReport> = message("ActivityReport", {
+export const ActivityReport: MessageCodec<ActivityReport> = openMessage("ActivityReport", {
   tally,
   cachedBytes: uint53,
   written,
@@ -82,13 +85,13 @@ export interface ClusterActivity {
   readonly members: readonly MemberActivity[];
 }
 
-export const ClusterActivity: MessageCodec<ClusterActivity> = message("ClusterActivity", {
+export const ClusterActivity: MessageCodec<ClusterActivity> = openMessage("ClusterActivity", {
   term: uint64,
   servedMs: uint53,
   tally,
   written,
   members: array(
-    message<MemberActivity>("MemberActivity", {
+    openMessage<MemberActivity>("MemberActivity", {
       rid: uint64,
       isCurrent: bool,
       readsCount: uint53,
@@ -135,11 +138,11 @@ export interface Inventory {
 
 const name = string(DATASET_NAME_LENGTH_MAX);
 
-export const Inventory: MessageCodec<Inventory> = message("Inventory", {
-  datasets: array(message<DatasetSize>("DatasetSize", { name, usedBytes: uint53 }), INVENTORY_ROWS_MAX),
+export const Inventory: MessageCodec<Inventory> = openMessage("Inventory", {
+  datasets: array(openMessage<DatasetSize>("DatasetSize", { name, usedBytes: uint53 }), INVENTORY_ROWS_MAX),
   datasetsCount: uint,
   marks: array(
-    message<ReplicationMark>("ReplicationMark", {
+    openMessage<ReplicationMark>("ReplicationMark", {
       dataset: name,
       job: optional(name),
       createdMs: uint53,

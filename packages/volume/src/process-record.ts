@@ -13,7 +13,7 @@ import {
   bool,
   flag,
   type MessageCodec,
-  message,
+  openMessage,
   type StructCodec,
   string,
   struct,
@@ -47,7 +47,7 @@ export const ProcessRecord: StructCodec<ProcessRecord> = struct("ProcessRecord",
   isDeviceLocal: flag,
 });
 
-export const ProcessMessage: MessageCodec<ProcessRecord> = message("Process", {
+export const ProcessMessage: MessageCodec<ProcessRecord> = openMessage("Process", {
   hostName: string(HOST_NAME_BYTES_MAX),
   bootId: string(BOOT_ID_BYTES_MAX),
   namespace: uint64,

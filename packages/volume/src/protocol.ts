@@ -17,7 +17,7 @@ import {
   binary,
   bool,
   type MessageCodec,
-  message,
+  openMessage,
   optional,
   string,
   uint,
@@ -103,6 +103,7 @@ export const Refusal = {
   unknownMember: 0x10e,
   serves: 0x10f,
   otherReign: 0x150,
+  upgraded: 0x151,
   deviceTooShort: 0x1c0,
 } as const;
 
@@ -124,7 +125,7 @@ export const SEGMENTS_PER_MESSAGE = 64;
 /** A run of blocks in a message. */
 export interface ExtentMessage extends BlockExtent {}
 
-export const ExtentMessage: MessageCodec<ExtentMessage> = message("Extent", {
+export const ExtentMessage: MessageCodec<ExtentMessage> = openMessage("Extent", {
   start: uint64,
   lengthBlocks: uint,
 });
@@ -149,9 +150,11 @@ export interface JoinRequest {
   readonly wantsReceipt?: boolean | undefined;
   /** What a fence must cut to stop its writes. */
   readonly fenceTag?: string | undefined;
+  /** The volume must not be upgraded beyond this format version while the member may run. */
+  readonly formatVersion?: number | undefined;
 }
 
-export const JoinRequest: MessageCodec<JoinRequest> = message("JoinRequest", {
+export const JoinRequest: MessageCodec<JoinRequest> = openMessage("JoinRequest", {
   isVoter: bool,
   address: string(255),
   name: string(NAME_BYTES_MAX),
@@ -161,6 +164,7 @@ export const JoinRequest: MessageCodec<JoinRequest> = message("JoinRequest", {
   machineId: optional(string(MACHINE_ID_BYTES_MAX)),
   wantsReceipt: optional(bool),
   fenceTag: optional(string(FENCE_TAG_BYTES_MAX)),
+  formatVersion: optional(uint),
 });
 
 /** The answer to a join. */
@@ -177,7 +181,7 @@ export interface JoinReply {
   readonly votes: number;
 }
 
-export const JoinReply: MessageCodec<JoinReply> = message<JoinReply>("JoinReply", {
+export const JoinReply: MessageCodec<JoinReply> = openMessage<JoinReply>("JoinReply", {
   number: uint,
   journal: array(ExtentMessage, 2),
   addedBlocks: optional(uint64),
@@ -195,7 +199,7 @@ export interface Membership {
   readonly votes: number;
 }
 
-export const Membership: MessageCodec<Membership> = message("Membership", {
+export const Membership: MessageCodec<Membership> = openMessage("Membership", {
   cut: uint,
   evictGeneration: uint64,
   votes: uint,
@@ -213,7 +217,7 @@ export interface FarewellRequest {
   readonly patienceMs: number;
 }
 
-export const FarewellRequest: MessageCodec<FarewellRequest> = message("FarewellRequest", {
+export const FarewellRequest: MessageCodec<FarewellRequest> = openMessage("FarewellRequest", {
   mayBeWritten: bool,
   isServing: bool,
   saidTerm: uint64,
@@ -229,7 +233,7 @@ export interface ServerLeaves {
   readonly successor?: bigint | undefined;
 }
 
-export const ServerLeaves: MessageCodec<ServerLeaves> = message("ServerLeaves", {
+export const ServerLeaves: MessageCodec<ServerLeaves> = openMessage("ServerLeaves", {
   term: uint64,
   isVacant: bool,
   successor: optional(uint64),
@@ -243,7 +247,10 @@ export interface TuneRequest {
   readonly isForced: boolean;
 }
 
-export const TuneRequest: MessageCodec<TuneRequest> = message("TuneRequest", { votes: uint, isForced: bool });
+export const TuneRequest: MessageCodec<TuneRequest> = openMessage("TuneRequest", {
+  votes: uint,
+  isForced: bool,
+});
 
 /** Identifies an operation of a member. */
 export interface Operation {
@@ -256,7 +263,7 @@ export interface Operation {
 /** Changes how the volume is run. */
 export interface TuneOperation extends Operation, TuneRequest {}
 
-export const TuneOperation: MessageCodec<TuneOperation> = message("TuneOperation", {
+export const TuneOperation: MessageCodec<TuneOperation> = openMessage("TuneOperation", {
   operation: uint64,
   seen: uint64,
   votes: uint,
@@ -277,7 +284,7 @@ export interface TakeExtentRequest extends Operation {
   readonly runBlocks?: number | undefined;
 }
 
-export const TakeExtentRequest: MessageCodec<TakeExtentRequest> = message("TakeExtentRequest", {
+export const TakeExtentRequest: MessageCodec<TakeExtentRequest> = openMessage("TakeExtentRequest", {
   operation: uint64,
   seen: uint64,
   blocks: uint,
@@ -294,7 +301,7 @@ export interface GiveExtentsRequest extends Operation {
   readonly mayBeWritten: boolean;
 }
 
-export const GiveExtentsRequest: MessageCodec<GiveExtentsRequest> = message("GiveExtentsRequest", {
+export const GiveExtentsRequest: MessageCodec<GiveExtentsRequest> = openMessage("GiveExtentsRequest", {
   operation: uint64,
   seen: uint64,
   extents: array(ExtentMessage, EXTENTS_PER_MESSAGE),
@@ -309,7 +316,7 @@ export interface MoveJournalRequest extends Operation {
   readonly to: ExtentMessage;
 }
 
-export const MoveJournalRequest: MessageCodec<MoveJournalRequest> = message("MoveJournalRequest", {
+export const MoveJournalRequest: MessageCodec<MoveJournalRequest> = openMessage("MoveJournalRequest", {
   operation: uint64,
   seen: uint64,
   from: uint64,
@@ -324,12 +331,15 @@ export interface RecordSegmentsRequest extends Operation {
   readonly journalEpoch: bigint;
 }
 
-export const RecordSegmentsRequest: MessageCodec<RecordSegmentsRequest> = message("RecordSegmentsRequest", {
-  operation: uint64,
-  seen: uint64,
-  segments: array(binary(SEGMENT_REF_BYTES_MAX), SEGMENTS_PER_MESSAGE),
-  journalEpoch: uint64,
-});
+export const RecordSegmentsRequest: MessageCodec<RecordSegmentsRequest> = openMessage(
+  "RecordSegmentsRequest",
+  {
+    operation: uint64,
+    seen: uint64,
+    segments: array(binary(SEGMENT_REF_BYTES_MAX), SEGMENTS_PER_MESSAGE),
+    journalEpoch: uint64,
+  },
+);
 
 /** The committed manifest. */
 export interface ManifestReply {
@@ -342,7 +352,7 @@ export interface ManifestReply {
   readonly watched?: readonly bigint[] | undefined;
 }
 
-export const ManifestReply: MessageCodec<ManifestReply> = message("ManifestReply", {
+export const ManifestReply: MessageCodec<ManifestReply> = openMessage("ManifestReply", {
   cut: uint,
   version: uint64,
   root: binary(64),
@@ -356,7 +366,7 @@ export interface CompactedRequest extends Operation {
   readonly result: Uint8Array;
 }
 
-export const CompactedRequest: MessageCodec<CompactedRequest> = message("CompactedRequest", {
+export const CompactedRequest: MessageCodec<CompactedRequest> = openMessage("CompactedRequest", {
   operation: uint64,
   seen: uint64,
   job: uint64,
@@ -374,7 +384,7 @@ export interface FenceRequest {
   readonly hasEnded?: boolean | undefined;
 }
 
-export const FenceRequest: MessageCodec<FenceRequest> = message("FenceRequest", {
+export const FenceRequest: MessageCodec<FenceRequest> = openMessage("FenceRequest", {
   rid: uint64,
   isForced: bool,
   operator: string(NAME_BYTES_MAX),
@@ -389,7 +399,10 @@ export interface FenceReply {
   readonly wasMember: boolean;
 }
 
-export const FenceReply: MessageCodec<FenceReply> = message("FenceReply", { blocks: uint, wasMember: bool });
+export const FenceReply: MessageCodec<FenceReply> = openMessage("FenceReply", {
+  blocks: uint,
+  wasMember: bool,
+});
 
 /** One owner of blocks in quarantine, as the server sees it. */
 export interface QuarantineStatus {
@@ -413,7 +426,7 @@ export interface QuarantineStatus {
   readonly livesHere?: boolean | undefined;
 }
 
-export const QuarantineStatus: MessageCodec<QuarantineStatus> = message("QuarantineStatus", {
+export const QuarantineStatus: MessageCodec<QuarantineStatus> = openMessage("QuarantineStatus", {
   rid: uint64,
   blocks: uint,
   extentCount: uint,
@@ -456,9 +469,9 @@ export interface RelaxedNotice {
   readonly isHonoured: boolean;
 }
 
-export const RelaxedNotice: MessageCodec<RelaxedNotice> = message("RelaxedNotice", { isHonoured: bool });
+export const RelaxedNotice: MessageCodec<RelaxedNotice> = openMessage("RelaxedNotice", { isHonoured: bool });
 
-export const MemberStatus: MessageCodec<MemberStatus> = message("MemberStatus", {
+export const MemberStatus: MessageCodec<MemberStatus> = openMessage("MemberStatus", {
   rid: uint64,
   number: uint,
   isVoter: bool,
@@ -485,7 +498,7 @@ export interface LongWait {
   readonly livesHere?: boolean | undefined;
 }
 
-export const LongWait: MessageCodec<LongWait> = message("LongWait", {
+export const LongWait: MessageCodec<LongWait> = openMessage("LongWait", {
   rid: uint64,
   name: string(NAME_BYTES_MAX),
   remainingMs: uint53,
@@ -561,7 +574,7 @@ export interface StatusReply {
   readonly members: readonly MemberStatus[];
 }
 
-export const StatusReply: MessageCodec<StatusReply> = message("StatusReply", {
+export const StatusReply: MessageCodec<StatusReply> = openMessage("StatusReply", {
   term: uint64,
   server: uint64,
   termsMax: uint,

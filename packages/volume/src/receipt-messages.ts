@@ -2,7 +2,14 @@
  * A member asks for the receipt of a former member of its process (docs/protocols/recovery.md).
  */
 import type { JournalEnd } from "@holdfast/item-store";
-import { binary, message, type MessageCodec, optional, uint, uint64 } from "@holdfast/wire-format/internal";
+import {
+  binary,
+  type MessageCodec,
+  openMessage,
+  optional,
+  uint,
+  uint64,
+} from "@holdfast/wire-format/internal";
 
 /** Longer than the result of any operation on objects. */
 const RESULT_BYTES_MAX = 4096;
@@ -14,7 +21,7 @@ export interface ReceiptRequest {
   readonly operation?: bigint | undefined;
 }
 
-export const ReceiptRequest: MessageCodec<ReceiptRequest> = message<ReceiptRequest>("ReceiptRequest", {
+export const ReceiptRequest: MessageCodec<ReceiptRequest> = openMessage<ReceiptRequest>("ReceiptRequest", {
   rid: uint64,
   operation: optional(uint64),
 });
@@ -27,7 +34,7 @@ export interface ReceiptReply {
   readonly result?: Uint8Array | undefined;
 }
 
-export const ReceiptReply: MessageCodec<ReceiptReply> = message("ReceiptReply", {
-  replayed: optional(message<JournalEnd>("JournalEnd", { epoch: uint64, entryCount: uint })),
+export const ReceiptReply: MessageCodec<ReceiptReply> = openMessage("ReceiptReply", {
+  replayed: optional(openMessage<JournalEnd>("JournalEnd", { epoch: uint64, entryCount: uint })),
   result: optional(binary(RESULT_BYTES_MAX)),
 });

@@ -1,4 +1,4 @@
-import { message, type MessageCodec, string, uint53 } from "@holdfast/wire-format/internal";
+import { type MessageCodec, openMessage, string, uint53 } from "@holdfast/wire-format/internal";
 
 /** A warning or an error in the log of a process. */
 export interface RecentError {
@@ -17,7 +17,7 @@ export const RECENT_ERRORS_MAX = 8;
 /** Longest event and message, in UTF-16 code units; each takes at most three bytes. */
 export const RECENT_ERROR_TEXT_MAX = 200;
 
-export const RecentError: MessageCodec<RecentError> = message("RecentError", {
+export const RecentError: MessageCodec<RecentError> = openMessage("RecentError", {
   timeMs: uint53,
   event: string(3 * RECENT_ERROR_TEXT_MAX),
   message: string(3 * RECENT_ERROR_TEXT_MAX),

@@ -1,5 +1,5 @@
 /* What `status` says about contended lock ranges (docs/protocols/served-ranges.md). */
-import { message, type MessageCodec, string, uint, uint64 } from "@holdfast/wire-format/internal";
+import { type MessageCodec, openMessage, string, uint, uint64 } from "@holdfast/wire-format/internal";
 
 /** Ranges that are served at a time: all fit one status. Others keep passing their locks. */
 export const SERVED_RANGES_MAX = 2048;
@@ -20,7 +20,7 @@ export interface ServedRangeStatus {
   readonly operations: bigint;
 }
 
-export const ServedRangeStatus: MessageCodec<ServedRangeStatus> = message("ServedRangeStatus", {
+export const ServedRangeStatus: MessageCodec<ServedRangeStatus> = openMessage("ServedRangeStatus", {
   dataset: uint64,
   datasetName: string(255),
   firstByte: uint,

@@ -13,7 +13,7 @@ import {
   bool,
   type Format,
   type MessageCodec,
-  message,
+  openMessage,
   optional,
   string,
   uint,
@@ -61,7 +61,7 @@ export interface TakeSnapshotRequest extends Operation {
   readonly isEphemeral?: boolean | undefined;
 }
 
-export const TakeSnapshotRequest: MessageCodec<TakeSnapshotRequest> = message("TakeSnapshotRequest", {
+export const TakeSnapshotRequest: MessageCodec<TakeSnapshotRequest> = openMessage("TakeSnapshotRequest", {
   ...OPERATION,
   datasets: array(uint64, SNAPSHOT_DATASETS_MAX),
   name: NAME,
@@ -78,14 +78,14 @@ export interface SnapshotMoment {
 
 const MOMENT = { cut: uint, creation: uint53, createdMs: uint53 };
 
-export const SnapshotMoment: MessageCodec<SnapshotMoment> = message("SnapshotMoment", MOMENT);
+export const SnapshotMoment: MessageCodec<SnapshotMoment> = openMessage("SnapshotMoment", MOMENT);
 
 /** Lists the snapshots and bookmarks of a dataset. */
 export interface ListBasesRequest {
   readonly dataset: bigint;
 }
 
-export const ListBasesRequest: MessageCodec<ListBasesRequest> = message("ListBasesRequest", {
+export const ListBasesRequest: MessageCodec<ListBasesRequest> = openMessage("ListBasesRequest", {
   dataset: uint64,
 });
 
@@ -98,7 +98,7 @@ export interface BaseAddress {
   readonly guid: string | undefined;
 }
 
-export const BaseAddress: MessageCodec<BaseAddress> = message("BaseAddress", {
+export const BaseAddress: MessageCodec<BaseAddress> = openMessage("BaseAddress", {
   dataset: uint64,
   isBookmark: bool,
   name: NAME,
@@ -112,7 +112,7 @@ export interface DestroyBaseRequest extends Operation {
   readonly isRecursive: boolean;
 }
 
-export const DestroyBaseRequest: MessageCodec<DestroyBaseRequest> = message("DestroyBaseRequest", {
+export const DestroyBaseRequest: MessageCodec<DestroyBaseRequest> = openMessage("DestroyBaseRequest", {
   ...OPERATION,
   base: BaseAddress,
   isRecursive: bool,
@@ -125,7 +125,7 @@ export interface LabelBaseRequest extends Operation {
   readonly label: string;
 }
 
-export const LabelBaseRequest: MessageCodec<LabelBaseRequest> = message("LabelBaseRequest", {
+export const LabelBaseRequest: MessageCodec<LabelBaseRequest> = openMessage("LabelBaseRequest", {
   ...OPERATION,
   base: BaseAddress,
   label: NAME,
@@ -140,7 +140,7 @@ export interface BaseEntry extends SnapshotMoment {
   readonly isEphemeral?: boolean | undefined;
 }
 
-export const BaseEntry: MessageCodec<BaseEntry> = message("BaseEntry", {
+export const BaseEntry: MessageCodec<BaseEntry> = openMessage("BaseEntry", {
   ...MOMENT,
   isBookmark: bool,
   name: NAME,
@@ -175,16 +175,16 @@ export interface SnapshotReply {
   readonly manifestVersion: bigint;
 }
 
-export const SnapshotReply: MessageCodec<SnapshotReply> = message("SnapshotReply", {
+export const SnapshotReply: MessageCodec<SnapshotReply> = openMessage("SnapshotReply", {
   problem: optional(
-    message<SnapshotProblem>("SnapshotProblem", {
+    openMessage<SnapshotProblem>("SnapshotProblem", {
       refusal: uint,
       dataset: DATASET_NAME,
       detail: string(4096),
     }),
   ),
   datasets: array(
-    message<DatasetBases>("DatasetBases", {
+    openMessage<DatasetBases>("DatasetBases", {
       name: DATASET_NAME,
       bases: array(BaseEntry, SNAPSHOTS_MAX + BOOKMARKS_MAX),
     }),
@@ -198,7 +198,7 @@ export interface CutRequest {
   readonly cut: number;
 }
 
-export const CutRequest: MessageCodec<CutRequest> = message("CutRequest", { cut: uint });
+export const CutRequest: MessageCodec<CutRequest> = openMessage("CutRequest", { cut: uint });
 
 /** Asks for blocks for deletions (U11). The answer is an extent, or empty if deletions in these datasets need reserve none. */
 export interface TakeForDeletionsRequest extends Operation {
@@ -208,7 +208,7 @@ export interface TakeForDeletionsRequest extends Operation {
   readonly leastBlocks: number;
 }
 
-export const TakeForDeletionsRequest: MessageCodec<TakeForDeletionsRequest> = message(
+export const TakeForDeletionsRequest: MessageCodec<TakeForDeletionsRequest> = openMessage(
   "TakeForDeletionsRequest",
   {
     ...OPERATION,

@@ -4,8 +4,8 @@
 import {
   array,
   type Format,
-  message,
   type MessageCodec,
+  openMessage,
   uint53,
   uint64,
 } from "@holdfast/wire-format/internal";
@@ -24,7 +24,7 @@ export interface SpareBlocksRequest {
   readonly extents: readonly ExtentMessage[];
 }
 
-export const SpareBlocksRequest: MessageCodec<SpareBlocksRequest> = message("SpareBlocksRequest", {
+export const SpareBlocksRequest: MessageCodec<SpareBlocksRequest> = openMessage("SpareBlocksRequest", {
   version: uint53,
   extents: array(ExtentMessage, SPARED_EXTENTS_MAX),
 });
@@ -34,7 +34,7 @@ export interface SpareBlocksReply {
   readonly manifestVersion: bigint;
 }
 
-export const SpareBlocksReply: MessageCodec<SpareBlocksReply> = message("SpareBlocksReply", {
+export const SpareBlocksReply: MessageCodec<SpareBlocksReply> = openMessage("SpareBlocksReply", {
   manifestVersion: uint64,
 });
 

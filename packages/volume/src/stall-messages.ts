@@ -2,8 +2,8 @@
 import {
   bool,
   type Format,
-  message,
   type MessageCodec,
+  openMessage,
   uint53,
   uint64,
 } from "@holdfast/wire-format/internal";
@@ -16,7 +16,7 @@ export interface StallNotice {
   readonly limitMs: number;
 }
 
-export const StallNotice: MessageCodec<StallNotice> = message("StallNotice", {
+export const StallNotice: MessageCodec<StallNotice> = openMessage("StallNotice", {
   stall: uint53,
   limitMs: uint53,
 });
@@ -29,7 +29,7 @@ export interface RollCallReply {
   readonly isDeviceWorking: boolean;
 }
 
-export const RollCallReply: MessageCodec<RollCallReply> = message("RollCallReply", {
+export const RollCallReply: MessageCodec<RollCallReply> = openMessage("RollCallReply", {
   wonTerm: uint64,
   isDeviceWorking: bool,
 });
@@ -40,7 +40,7 @@ export interface PaceOrder {
   readonly idleMs: number;
 }
 
-export const PaceOrder: MessageCodec<PaceOrder> = message("PaceOrder", { idleMs: uint53 });
+export const PaceOrder: MessageCodec<PaceOrder> = openMessage("PaceOrder", { idleMs: uint53 });
 
 /** The formats above. */
 export const STALL_MESSAGE_FORMATS: readonly Format[] = [StallNotice, RollCallReply, PaceOrder];

@@ -7,7 +7,7 @@ import {
   binary,
   bool,
   type MessageCodec,
-  message,
+  openMessage,
   string,
   uint,
   uint53,
@@ -80,7 +80,7 @@ const name = string(DATASET_NAME_LENGTH_MAX);
 /** More rows than a volume has. */
 const ROWS_MAX = 1 << 24;
 
-export const VolumeSpace: MessageCodec<VolumeSpace> = message("VolumeSpace", {
+export const VolumeSpace: MessageCodec<VolumeSpace> = openMessage("VolumeSpace", {
   totalBytes: uint53,
   reservedBytes: uint53,
   freeBytes: uint53,
@@ -94,7 +94,7 @@ export const VolumeSpace: MessageCodec<VolumeSpace> = message("VolumeSpace", {
   metadataBytes: uint53,
   quarantinedBytes: uint53,
   datasets: array(
-    message<DatasetSpace>("DatasetSpace", {
+    openMessage<DatasetSpace>("DatasetSpace", {
       name,
       isEstimate: bool,
       usedBytes: uint53,
@@ -103,7 +103,7 @@ export const VolumeSpace: MessageCodec<VolumeSpace> = message("VolumeSpace", {
       snapshotBytes: uint53,
       stagedBytes: uint53,
       snapshots: array(
-        message<SnapshotSpace>("SnapshotSpace", {
+        openMessage<SnapshotSpace>("SnapshotSpace", {
           name,
           guid: string(32),
           aloneBytes: uint53,
@@ -114,7 +114,7 @@ export const VolumeSpace: MessageCodec<VolumeSpace> = message("VolumeSpace", {
     }),
     ROWS_MAX,
   ),
-  stores: array(message<StoreSpace>("StoreSpace", { name, usedBytes: uint53 }), ROWS_MAX),
+  stores: array(openMessage<StoreSpace>("StoreSpace", { name, usedBytes: uint53 }), ROWS_MAX),
 });
 
 /** An encoded account travels in parts of this size, since it may exceed a frame. */
@@ -126,7 +126,7 @@ export interface SpaceRequest {
   readonly isExact: boolean;
 }
 
-export const SpaceRequest: MessageCodec<SpaceRequest> = message("SpaceRequest", {
+export const SpaceRequest: MessageCodec<SpaceRequest> = openMessage("SpaceRequest", {
   offset: uint,
   isExact: bool,
 });
@@ -138,7 +138,7 @@ export interface SpacePart {
   readonly bytes: Uint8Array;
 }
 
-export const SpacePart: MessageCodec<SpacePart> = message("SpacePart", {
+export const SpacePart: MessageCodec<SpacePart> = openMessage("SpacePart", {
   lengthBytes: uint,
   bytes: binary(SPACE_PART_BYTES),
 });

@@ -28,6 +28,6 @@ export type { Key, KeyRange } from "./key.ts";
 export { uint } from "./kinds.ts";
 export type { Vector } from "./lanes-module.ts";
 export { type Lanes, type LanesMixing, makeLanes, type WebAssemblyHost } from "./lanes.ts";
-export { type Kind, message, type MessageCodec } from "./message.ts";
+export { type Kind, message, type MessageCodec, openMessage } from "./message.ts";
 export { struct, type StructCodec } from "./struct.ts";
 export * from "./deprecated.ts";

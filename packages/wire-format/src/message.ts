@@ -33,10 +33,24 @@ export interface MessageCodec<V> extends Kind<V> {
   decode(bytes: Uint8Array): V;
 }
 
+type Shape<V> = { readonly [K in keyof V]-?: Kind<V[K]> };
+
 /** Declares a message: an array with one entry per field, in the order of the shape. Messages nest. */
 export function message<V>(name: string, shape: { readonly [K in keyof V]-?: Kind<V[K]> }): MessageCodec<V> {
+  return codecOf(name, shape, "");
+}
+
+/**
+ * Declares a message to whose end a later release may add optional fields. A reader skips the fields that it does not know, and takes
+ * those that are missing as undefined. Its signature ends with "+".
+ */
+export function openMessage<V>(name: string, shape: Shape<V>): MessageCodec<V> {
+  return codecOf(name, shape, "+");
+}
+
+function codecOf<V>(name: string, shape: Shape<V>, end: "" | "+"): MessageCodec<V> {
   const entries = Object.entries(shape) as [keyof V & string, Kind<V[keyof V & string]>][];
-  const signature = `${name}[${entries.map(([key, kind]) => `${key}:${kind.kind}`).join(",")}]`;
+  const signature = `${name}[${entries.map(([key, kind]) => `${key}:${kind.kind}`).join(",")}]${end}`;
   const fields = entries.map(([key, kind]) => ({ key, kind }));
   return { name, kind: signature, signature, pack, unpack, encode, decode };
 
@@ -52,13 +66,13 @@ export function message<V>(name: string, shape: { readonly [K in keyof V]-?: Kin
 
   function unpack(data: unknown): V {
     if (!Array.isArray(data)) throw new RangeError("not an array");
-    if (data.length !== entries.length)
+    if (data.length !== entries.length && end === "")
       throw new RangeError(`${data.length} fields instead of ${entries.length}`);
     const value: Partial<V> = {};
     let index = 0;
     try {
       for (const { key, kind } of fields) {
-        value[key] = kind.unpack(data[index]);
+        value[key] = kind.unpack(data[index] ?? null);
         index += 1;
       }
     } catch (cause) {

@@ -8,6 +8,7 @@ import {
   MESSAGE_DEPTH_MAX,
   type MessageCodec,
   type MessageError,
+  openMessage,
   optional,
   string,
   toHex,
@@ -295,3 +296,18 @@ function codeOf(action: () => unknown): string {
   // Every refusal is a MessageError; anything else shows as a code that no test expects.
   return (error as MessageError).code ?? "another error";
 }
+
+test("an open message is read by a version with an added optional field, and the other way round", () => {
+  const before = openMessage<Part>("Part", { id: uint64, tag: uint });
+  const after = openMessage<Part & { note?: string | undefined }>("Part", {
+    id: uint64,
+    tag: uint,
+    note: optional(string(8)),
+  });
+  const part = { id: 1n, tag: 2 };
+
+  expect(before.decode(after.encode({ ...part, note: "new" }))).toStrictEqual(part);
+  expect(after.decode(before.encode(part))).toStrictEqual({ ...part, note: undefined });
+  expect(() => before.decode(message<{ id: bigint }>("Part", { id: uint64 }).encode(part))).toThrow("tag");
+  expect(() => Part.decode(after.encode(part))).toThrow("3 fields instead of 2");
+});

@@ -1,12 +1,18 @@
-// node --import next-release.mjs: makes this build pass for the next release, with other messages and a later format.
+// node --import next-release.mjs: makes this build pass for a release with another protocol and a later format.
 import { register } from "node:module";
 import { isMainThread } from "node:worker_threads";
 
 const CHANGES = [
   ["/volume/dist/release.js", /(?<=const RELEASE = )"[^"]+"/, '"99.0.0"'],
-  ["/volume/dist/formats.js", /formatHash\(MESSAGE_FORMATS\)/, "$& ^ 1n"],
+  ["/volume/dist/formats.js", /(?<=\$\{)PROTOCOL_VERSION/, "$& + 1"],
 ];
-const LATER_FORMAT = [["/volume/dist/format-version.js", /(?<=const FORMAT_VERSION = )\d+/, "$& + 1"]];
+const LATER_FORMAT = [
+  [
+    "/volume/dist/format-version.js",
+    /(?<=const (?:FORMAT_VERSION|SHARED_FORMAT_VERSION_MIN) = )\d+/g,
+    "$& + 1",
+  ],
+];
 
 if (isMainThread) register(import.meta.url);
 

@@ -3,7 +3,7 @@ import { BLOCK_BYTES } from "@holdfast/environment";
 import { MIB } from "@holdfast/environment/stable";
 import { SEGMENT_REF_BYTES_MAX } from "@holdfast/segment";
 import { CHUNK_BLOCKS } from "@holdfast/segment/stable";
-import { type MessageCodec, message, uint } from "@holdfast/wire-format";
+import { type MessageCodec, openMessage, uint } from "@holdfast/wire-format";
 import { array, optional, uint64 } from "@holdfast/wire-format/stable";
 import { blocksOf, hullOf } from "../manifest-view.ts";
 import { runEndBlocksOf, segmentBlocksOf } from "../output-room.ts";
@@ -42,9 +42,11 @@ export interface JobPast {
 }
 
 /** Layout of {@link JobPast} on the wire. */
-export const JobPast: MessageCodec<JobPast> = message("JobPast", {
+export const JobPast: MessageCodec<JobPast> = openMessage("JobPast", {
   bases: array(DatasetBases, JOB_CUTS_MAX),
-  known: optional(message<NonNullable<JobPast["known"]>>("KnownDatasets", { first: uint64, last: uint64 })),
+  known: optional(
+    openMessage<NonNullable<JobPast["known"]>>("KnownDatasets", { first: uint64, last: uint64 }),
+  ),
   pilesMax: uint,
   firstId: uint64,
 });

@@ -6,8 +6,8 @@ import {
   type Key,
   keyKind,
   type KeyRange,
-  message,
   type MessageCodec,
+  openMessage,
   optional,
   string,
   uint,
@@ -80,16 +80,16 @@ export interface LookReply {
   readonly piece: FeedPiece | undefined;
 }
 
-export const FollowRequest: MessageCodec<FollowRequest> = message<FollowRequest>("FollowRequest", {
+export const FollowRequest: MessageCodec<FollowRequest> = openMessage<FollowRequest>("FollowRequest", {
   feed: optional(uint64),
   wanted: array(keyKind, ASKED_RANGES_MAX),
-  read: array(message<KeyRange>("ReadKeys", { start: keyKind, end: keyKind }), ASKED_RANGES_MAX),
+  read: array(openMessage<KeyRange>("ReadKeys", { start: keyKind, end: keyKind }), ASKED_RANGES_MAX),
   isWhole: optional(bool),
 });
 
-export const FollowReply: MessageCodec<FollowReply> = message("FollowReply", {
+export const FollowReply: MessageCodec<FollowReply> = openMessage("FollowReply", {
   start: optional(
-    message<FeedStart>("FeedStart", {
+    openMessage<FeedStart>("FeedStart", {
       feed: uint64,
       secret: uint,
       sizeBytes: uint,
@@ -100,15 +100,15 @@ export const FollowReply: MessageCodec<FollowReply> = message("FollowReply", {
   ),
 });
 
-export const LookRequest: MessageCodec<LookRequest> = message("LookRequest", {
+export const LookRequest: MessageCodec<LookRequest> = openMessage("LookRequest", {
   feed: uint64,
   position: uint53,
   wantsFile: bool,
 });
 
-export const LookReply: MessageCodec<LookReply> = message("LookReply", {
+export const LookReply: MessageCodec<LookReply> = openMessage("LookReply", {
   piece: optional(
-    message<FeedPiece>("FeedPiece", {
+    openMessage<FeedPiece>("FeedPiece", {
       bytes: binary(LOOK_BYTES_MAX),
       end: uint53,
       nowMs: uint53,

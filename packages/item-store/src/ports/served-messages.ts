@@ -11,8 +11,8 @@ import {
   keyKind,
   type KeyRange,
   type Kind,
-  message,
   type MessageCodec,
+  openMessage,
   optional,
   uint,
   uint53,
@@ -146,7 +146,7 @@ export interface OperateReply extends ShipmentResult {
 export const DECLINED: ShipmentResult = { outcome: OperateOutcome.declined, items: [] };
 
 const items = array(
-  message<Operation>("ShippedItem", {
+  openMessage<Operation>("ShippedItem", {
     key: keyKind,
     value: optional(binary(SHIPPED_BYTES_MAX)),
     isRelaxed: optional(bool),
@@ -154,7 +154,7 @@ const items = array(
   ITEMS_MAX,
 );
 
-const rangeRead = message<RangeRead>("RangeRead", {
+const rangeRead = openMessage<RangeRead>("RangeRead", {
   start: keyKind,
   end: keyKind,
   isReverse: bool,
@@ -162,7 +162,7 @@ const rangeRead = message<RangeRead>("RangeRead", {
   hash: binary(HASH128_BYTES),
 });
 
-const ownerParts = message<{ rid: bigint; scope: number }>("Owner", { rid: uint64, scope: uint });
+const ownerParts = openMessage<{ rid: bigint; scope: number }>("Owner", { rid: uint64, scope: uint });
 
 /** An owner id has 96 bits, so it is sent as two numbers. */
 const owner: Kind<bigint> = {
@@ -174,14 +174,14 @@ const owner: Kind<bigint> = {
   },
 };
 
-export const OperateRequest: MessageCodec<OperateRequest> = message("OperateRequest", {
+export const OperateRequest: MessageCodec<OperateRequest> = openMessage("OperateRequest", {
   term: uint64,
   slot: uint,
   sequence: uint64,
   reads: items,
   ranges: optional(array(rangeRead, ITEMS_MAX)),
   alive: optional(
-    message<SeenAlive>("SeenAlive", {
+    openMessage<SeenAlive>("SeenAlive", {
       untilMs: optional(uint53),
       owners: array(owner, ITEMS_MAX),
       fromMs: optional(uint53),
@@ -189,7 +189,7 @@ export const OperateRequest: MessageCodec<OperateRequest> = message("OperateRequ
   ),
   writes: items,
   scan: optional(
-    message<ShippedScan>("ShippedScan", {
+    openMessage<ShippedScan>("ShippedScan", {
       start: keyKind,
       end: keyKind,
       limit: uint,
@@ -205,7 +205,7 @@ export const OperateRequest: MessageCodec<OperateRequest> = message("OperateRequ
   usesReserve: optional(bool),
   isIncrement: optional(bool),
   call: optional(
-    message<ProcedureCall>("ProcedureCall", {
+    openMessage<ProcedureCall>("ProcedureCall", {
       key: keyKind,
       request: binary(SHIPPED_BYTES_MAX),
       isRelaxed: optional(bool),
@@ -213,13 +213,13 @@ export const OperateRequest: MessageCodec<OperateRequest> = message("OperateRequ
   ),
 });
 
-export const OperateReply: MessageCodec<OperateReply> = message<OperateReply>("OperateReply", {
+export const OperateReply: MessageCodec<OperateReply> = openMessage<OperateReply>("OperateReply", {
   outcome: uint,
   items,
   turn: optional(uint64),
   served: array(keyKind, ITEMS_MAX),
   parts: array(
-    message<RangePart>("RangePart", {
+    openMessage<RangePart>("RangePart", {
       lock: keyKind,
       from: binary(KEY_BYTES_MAX),
       before: optional(binary(KEY_BYTES_MAX)),
@@ -237,7 +237,7 @@ export interface WakeRequest {
   readonly term: bigint;
 }
 
-export const WakeRequest: MessageCodec<WakeRequest> = message("WakeRequest", { term: uint64 });
+export const WakeRequest: MessageCodec<WakeRequest> = openMessage("WakeRequest", { term: uint64 });
 
 /** The datasets in which keys that the member has waited for may have changed. */
 export interface WakeReply {
@@ -245,7 +245,7 @@ export interface WakeReply {
   readonly datasets: readonly bigint[];
 }
 
-export const WakeReply: MessageCodec<WakeReply> = message("WakeReply", {
+export const WakeReply: MessageCodec<WakeReply> = openMessage("WakeReply", {
   term: uint64,
   datasets: array(uint64, WOKEN_DATASETS_MAX),
 });

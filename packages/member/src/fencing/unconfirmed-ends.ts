@@ -16,6 +16,7 @@ import {
   MemberRecords,
   NodeStore,
   orphansAfter,
+  type ProcessRecord,
   readCurrentCommit,
   readSuper,
   recordedWriters,
@@ -64,7 +65,7 @@ export interface DevicePorts extends Pick<WatchPorts, "wakeVoters" | "lifeOf"> {
  *
  * @throws as {@link unconfirmedEnds}.
  */
-export async function memberProcesses(ports: DevicePorts): Promise<ReadonlyMap<bigint, ProcessIdentity>> {
+export async function memberProcesses(ports: DevicePorts): Promise<ReadonlyMap<bigint, ProcessRecord>> {
   const members = await fromNewestCommit(ports, ({ state, region }) =>
     new MemberRecords(new BTree(state.membersRoot, new NodeStore(ports.device, region.fsid))).list(),
   );

@@ -89,6 +89,8 @@ export interface OpenMemberOptions extends Required<SessionPorts>, RetiredOption
   readonly onHeir?: (() => Promise<void>) | undefined;
   /** While this member serves, reports whether any named lock has a lease. Lease renewals must not be delayed by a blocking device request. */
   readonly onLeases?: ((hasLeases: boolean) => void) | undefined;
+  /** For a reader beside members of an earlier release: the volume keeps its format while this member is there, so they can restart. */
+  readonly keepsFormat?: boolean | undefined;
   /** Refuses a volume with another fsid. */
   readonly expectedFsid?: bigint;
   /** A name for display, such as host and process; at most 128 bytes of UTF-8. */

@@ -22,6 +22,7 @@ import type { NamedLockClient } from "@holdfast/lock-client";
 import { findBeacon, Patience, type QuorumRegion, RECORD_ADDRESS_BYTES_MAX } from "@holdfast/quorum/internal";
 import { SharedListener } from "@holdfast/server/internal";
 import {
+  FORMAT_VERSION,
   ClosedError,
   Command,
   EvictedError,
@@ -439,6 +440,7 @@ export class MemberParts {
           wantsShortJournal: !device.isLocal,
           machineId: machineId === "" ? undefined : machineId,
           fenceTag: fenceAgent?.tag,
+          formatVersion: options.keepsFormat === true ? superBlock.formatVersion : FORMAT_VERSION,
           wantsReceipt: options.receipts === undefined ? undefined : true,
         },
         timing,

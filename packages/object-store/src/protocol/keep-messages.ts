@@ -1,5 +1,5 @@
 /* The messages by which a backup finds the objects of one moment, and keeps them readable (O12 in docs/protocols/objects.md). */
-import { array, bool, type MessageCodec, message, uint53 } from "@holdfast/wire-format/internal";
+import { array, bool, type MessageCodec, openMessage, uint53 } from "@holdfast/wire-format/internal";
 import { LISTED_OBJECTS_MAX, OBJECT_NAME_BYTES_MAX } from "./limits.ts";
 import { ObjectHead } from "./records.ts";
 import { utf8Text } from "./utf8-text.ts";
@@ -12,7 +12,7 @@ export interface KeepRequest {
   readonly bound: number;
 }
 
-export const KeepRequest: MessageCodec<KeepRequest> = message<KeepRequest>("KeepRequest", {
+export const KeepRequest: MessageCodec<KeepRequest> = openMessage<KeepRequest>("KeepRequest", {
   keep: uint53,
   bound: uint53,
 });
@@ -32,11 +32,11 @@ export interface KeepPage {
   readonly entries: readonly KeptObject[];
 }
 
-export const KeepPage: MessageCodec<KeepPage> = message<KeepPage>("KeepPage", {
+export const KeepPage: MessageCodec<KeepPage> = openMessage<KeepPage>("KeepPage", {
   isWhole: bool,
   count: uint53,
   entries: array(
-    message<KeptObject>("KeptObject", { name: utf8Text(OBJECT_NAME_BYTES_MAX), head: ObjectHead }),
+    openMessage<KeptObject>("KeptObject", { name: utf8Text(OBJECT_NAME_BYTES_MAX), head: ObjectHead }),
     LISTED_OBJECTS_MAX,
   ),
 });

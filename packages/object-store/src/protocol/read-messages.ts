@@ -3,7 +3,7 @@ import {
   array,
   bool,
   type MessageCodec,
-  message,
+  openMessage,
   optional,
   uint,
   uint53,
@@ -20,7 +20,7 @@ export interface OpenObjectRequest {
   readonly pin: number;
 }
 
-export const OpenObjectRequest: MessageCodec<OpenObjectRequest> = message<OpenObjectRequest>(
+export const OpenObjectRequest: MessageCodec<OpenObjectRequest> = openMessage<OpenObjectRequest>(
   "OpenObjectRequest",
   {
     store: uint53,
@@ -35,7 +35,7 @@ export interface ObjectPin {
   readonly object: number;
 }
 
-export const ObjectPin: MessageCodec<ObjectPin> = message<ObjectPin>("ObjectPin", {
+export const ObjectPin: MessageCodec<ObjectPin> = openMessage<ObjectPin>("ObjectPin", {
   pin: uint53,
   object: uint53,
 });
@@ -48,7 +48,7 @@ export interface LocateRequest {
   readonly end: number;
 }
 
-export const LocateRequest: MessageCodec<LocateRequest> = message<LocateRequest>("LocateRequest", {
+export const LocateRequest: MessageCodec<LocateRequest> = openMessage<LocateRequest>("LocateRequest", {
   object: uint53,
   start: uint53,
   end: uint53,
@@ -61,7 +61,7 @@ export interface LocatedExtents {
   readonly end: number;
 }
 
-export const LocatedExtents: MessageCodec<LocatedExtents> = message<LocatedExtents>("LocatedExtents", {
+export const LocatedExtents: MessageCodec<LocatedExtents> = openMessage<LocatedExtents>("LocatedExtents", {
   extents: array(ObjectExtent, LOCATED_EXTENTS_MAX),
   end: uint53,
 });
@@ -73,17 +73,20 @@ export interface OpenObjectReply {
   readonly located: LocatedExtents;
 }
 
-export const OpenObjectReply: MessageCodec<OpenObjectReply> = message<OpenObjectReply>("OpenObjectReply", {
-  head: optional(ObjectHead),
-  located: LocatedExtents,
-});
+export const OpenObjectReply: MessageCodec<OpenObjectReply> = openMessage<OpenObjectReply>(
+  "OpenObjectReply",
+  {
+    head: optional(ObjectHead),
+    located: LocatedExtents,
+  },
+);
 
 /** Gives up pins whose requests have been answered. */
 export interface UnpinRequest {
   readonly pins: readonly number[];
 }
 
-export const UnpinRequest: MessageCodec<UnpinRequest> = message<UnpinRequest>("UnpinRequest", {
+export const UnpinRequest: MessageCodec<UnpinRequest> = openMessage<UnpinRequest>("UnpinRequest", {
   pins: array(uint53, OBJECT_PINS_MAX),
 });
 
@@ -92,7 +95,7 @@ export interface PinReport {
   readonly pins: readonly ObjectPin[];
 }
 
-export const PinReport: MessageCodec<PinReport> = message<PinReport>("PinReport", {
+export const PinReport: MessageCodec<PinReport> = openMessage<PinReport>("PinReport", {
   pins: array(ObjectPin, OBJECT_PINS_MAX),
 });
 
@@ -108,7 +111,7 @@ export interface ListObjectsRequest {
   readonly isFolded: boolean;
 }
 
-export const ListObjectsRequest: MessageCodec<ListObjectsRequest> = message<ListObjectsRequest>(
+export const ListObjectsRequest: MessageCodec<ListObjectsRequest> = openMessage<ListObjectsRequest>(
   "ListObjectsRequest",
   {
     store: uint53,
@@ -126,7 +129,7 @@ export interface ListedObject {
   readonly head?: ObjectHead | undefined;
 }
 
-export const ListedObject: MessageCodec<ListedObject> = message<ListedObject>("ListedObject", {
+export const ListedObject: MessageCodec<ListedObject> = openMessage<ListedObject>("ListedObject", {
   name: utf8Text(OBJECT_NAME_BYTES_MAX),
   head: optional(ObjectHead),
 });
@@ -137,7 +140,7 @@ export interface ListObjectsReply {
   readonly hasMore: boolean;
 }
 
-export const ListObjectsReply: MessageCodec<ListObjectsReply> = message<ListObjectsReply>(
+export const ListObjectsReply: MessageCodec<ListObjectsReply> = openMessage<ListObjectsReply>(
   "ListObjectsReply",
   {
     entries: array(ListedObject, LISTED_OBJECTS_MAX),

@@ -1,5 +1,12 @@
 /* Messages about whole stores (docs/protocols/objects.md). */
-import { array, bool, type MessageCodec, message, optional, uint53 } from "@holdfast/wire-format/internal";
+import {
+  array,
+  bool,
+  type MessageCodec,
+  openMessage,
+  optional,
+  uint53,
+} from "@holdfast/wire-format/internal";
 import { STORE_NAME_BYTES_MAX, OBJECT_STORES_MAX } from "./limits.ts";
 import { NUMBERED, type Numbered } from "./numbered.ts";
 import { StoreSettings, StoreCounts } from "./records.ts";
@@ -14,7 +21,7 @@ export interface StoreState {
   readonly counts: StoreCounts;
 }
 
-export const StoreState: MessageCodec<StoreState> = message<StoreState>("StoreState", {
+export const StoreState: MessageCodec<StoreState> = openMessage<StoreState>("StoreState", {
   id: uint53,
   name: utf8Text(STORE_NAME_BYTES_MAX),
   settings: StoreSettings,
@@ -26,7 +33,7 @@ export interface StoresRequest {
   readonly name?: string | undefined;
 }
 
-export const StoresRequest: MessageCodec<StoresRequest> = message<StoresRequest>("StoresRequest", {
+export const StoresRequest: MessageCodec<StoresRequest> = openMessage<StoresRequest>("StoresRequest", {
   name: optional(utf8Text(STORE_NAME_BYTES_MAX)),
 });
 
@@ -37,7 +44,7 @@ export interface StoresReply {
   readonly roomBytes: number;
 }
 
-export const StoresReply: MessageCodec<StoresReply> = message<StoresReply>("StoresReply", {
+export const StoresReply: MessageCodec<StoresReply> = openMessage<StoresReply>("StoresReply", {
   stores: array(StoreState, OBJECT_STORES_MAX),
   roomBytes: uint53,
 });
@@ -52,13 +59,16 @@ export interface PutStoreRequest extends Numbered {
   readonly mayChange: boolean;
 }
 
-export const PutStoreRequest: MessageCodec<PutStoreRequest> = message<PutStoreRequest>("PutStoreRequest", {
-  ...NUMBERED,
-  name: utf8Text(STORE_NAME_BYTES_MAX),
-  settings: StoreSettings,
-  mayCreate: bool,
-  mayChange: bool,
-});
+export const PutStoreRequest: MessageCodec<PutStoreRequest> = openMessage<PutStoreRequest>(
+  "PutStoreRequest",
+  {
+    ...NUMBERED,
+    name: utf8Text(STORE_NAME_BYTES_MAX),
+    settings: StoreSettings,
+    mayCreate: bool,
+    mayChange: bool,
+  },
+);
 
 /** The result of a change of a store. */
 export interface StoreOutcome {
@@ -67,7 +77,7 @@ export interface StoreOutcome {
   readonly isCreated: boolean;
 }
 
-export const StoreOutcome: MessageCodec<StoreOutcome> = message<StoreOutcome>("StoreOutcome", {
+export const StoreOutcome: MessageCodec<StoreOutcome> = openMessage<StoreOutcome>("StoreOutcome", {
   store: uint53,
   isCreated: bool,
 });
@@ -77,7 +87,7 @@ export interface DropStoreRequest extends Numbered {
   readonly name: string;
 }
 
-export const DropStoreRequest: MessageCodec<DropStoreRequest> = message<DropStoreRequest>(
+export const DropStoreRequest: MessageCodec<DropStoreRequest> = openMessage<DropStoreRequest>(
   "DropStoreRequest",
   {
     ...NUMBERED,

@@ -3,7 +3,7 @@ import {
   array,
   bool,
   type MessageCodec,
-  message,
+  openMessage,
   optional,
   uint,
   uint53,
@@ -24,7 +24,7 @@ export interface TakeObjectBlocksRequest extends Numbered {
 }
 
 export const TakeObjectBlocksRequest: MessageCodec<TakeObjectBlocksRequest> =
-  message<TakeObjectBlocksRequest>("TakeObjectBlocksRequest", {
+  openMessage<TakeObjectBlocksRequest>("TakeObjectBlocksRequest", {
     ...NUMBERED,
     blocks: uint,
     leastBlocks: uint,
@@ -40,7 +40,7 @@ export interface RecordExtentsRequest extends Numbered {
   readonly extents: readonly ObjectExtent[];
 }
 
-export const RecordExtentsRequest: MessageCodec<RecordExtentsRequest> = message<RecordExtentsRequest>(
+export const RecordExtentsRequest: MessageCodec<RecordExtentsRequest> = openMessage<RecordExtentsRequest>(
   "RecordExtentsRequest",
   {
     ...NUMBERED,
@@ -57,7 +57,7 @@ export interface RecordExtentsReply {
   readonly taken: readonly boolean[];
 }
 
-export const RecordExtentsReply: MessageCodec<RecordExtentsReply> = message<RecordExtentsReply>(
+export const RecordExtentsReply: MessageCodec<RecordExtentsReply> = openMessage<RecordExtentsReply>(
   "RecordExtentsReply",
   {
     object: uint53,
@@ -87,7 +87,7 @@ export interface PublishObjectRequest extends Numbered {
   readonly formerName?: string | undefined;
 }
 
-export const PublishObjectRequest: MessageCodec<PublishObjectRequest> = message<PublishObjectRequest>(
+export const PublishObjectRequest: MessageCodec<PublishObjectRequest> = openMessage<PublishObjectRequest>(
   "PublishObjectRequest",
   {
     ...NUMBERED,
@@ -109,7 +109,7 @@ export interface AbandonDraftRequest extends Numbered {
   readonly draft: number;
 }
 
-export const AbandonDraftRequest: MessageCodec<AbandonDraftRequest> = message<AbandonDraftRequest>(
+export const AbandonDraftRequest: MessageCodec<AbandonDraftRequest> = openMessage<AbandonDraftRequest>(
   "AbandonDraftRequest",
   {
     ...NUMBERED,
@@ -125,7 +125,7 @@ export interface AdoptDraftRequest extends Numbered {
   readonly owner: bigint;
 }
 
-export const AdoptDraftRequest: MessageCodec<AdoptDraftRequest> = message<AdoptDraftRequest>(
+export const AdoptDraftRequest: MessageCodec<AdoptDraftRequest> = openMessage<AdoptDraftRequest>(
   "AdoptDraftRequest",
   { ...NUMBERED, store: uint53, draft: uint53, owner: uint64 },
 );
@@ -138,7 +138,7 @@ export interface DeleteObjectRequest extends Numbered {
   readonly ifVersion?: string | undefined;
 }
 
-export const DeleteObjectRequest: MessageCodec<DeleteObjectRequest> = message<DeleteObjectRequest>(
+export const DeleteObjectRequest: MessageCodec<DeleteObjectRequest> = openMessage<DeleteObjectRequest>(
   "DeleteObjectRequest",
   {
     ...NUMBERED,
@@ -153,6 +153,6 @@ export interface RemovalReply {
   readonly wasThere: boolean;
 }
 
-export const RemovalReply: MessageCodec<RemovalReply> = message<RemovalReply>("RemovalReply", {
+export const RemovalReply: MessageCodec<RemovalReply> = openMessage<RemovalReply>("RemovalReply", {
   wasThere: bool,
 });

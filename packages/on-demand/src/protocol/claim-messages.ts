@@ -5,7 +5,7 @@ import {
   binary,
   bool,
   type MessageCodec,
-  message,
+  openMessage,
   optional,
   string,
   uint53,
@@ -27,7 +27,7 @@ export interface OfferRequest {
   readonly stallMs: number;
 }
 
-export const OfferRequest: MessageCodec<OfferRequest> = message<OfferRequest>("OfferRequest", {
+export const OfferRequest: MessageCodec<OfferRequest> = openMessage<OfferRequest>("OfferRequest", {
   store: uint53,
   serial: uint53,
   role: fetcherRole,
@@ -46,7 +46,7 @@ export interface ClaimedRange {
   readonly isResumed: boolean;
 }
 
-export const ClaimedRange: MessageCodec<ClaimedRange> = message<ClaimedRange>("ClaimedRange", {
+export const ClaimedRange: MessageCodec<ClaimedRange> = openMessage<ClaimedRange>("ClaimedRange", {
   object: uint53,
   version: string(OBJECT_LABEL_BYTES_MAX),
   start: uint53,
@@ -65,7 +65,7 @@ export interface Claim {
   readonly failuresCount: number;
 }
 
-export const Claim: MessageCodec<Claim> = message<Claim>("Claim", {
+export const Claim: MessageCodec<Claim> = openMessage<Claim>("Claim", {
   claim: uint53,
   name: objectName,
   range: optional(ClaimedRange),
@@ -79,7 +79,7 @@ export interface OfferReply {
   readonly claims: readonly Claim[];
 }
 
-export const OfferReply: MessageCodec<OfferReply> = message<OfferReply>("OfferReply", {
+export const OfferReply: MessageCodec<OfferReply> = openMessage<OfferReply>("OfferReply", {
   term: uint64,
   claims: array(Claim, MEMBER_CLAIMS_MAX),
 });
@@ -91,7 +91,7 @@ export interface ClaimId {
   readonly claim: number;
 }
 
-export const ClaimId: MessageCodec<ClaimId> = message<ClaimId>("ClaimId", {
+export const ClaimId: MessageCodec<ClaimId> = openMessage<ClaimId>("ClaimId", {
   store: uint53,
   term: uint64,
   claim: uint53,
@@ -103,7 +103,7 @@ export interface RenewalReply {
   readonly isHeld: boolean;
 }
 
-export const RenewalReply: MessageCodec<RenewalReply> = message<RenewalReply>("RenewalReply", {
+export const RenewalReply: MessageCodec<RenewalReply> = openMessage<RenewalReply>("RenewalReply", {
   isHeld: bool,
 });
 
@@ -116,7 +116,7 @@ export interface Description {
   readonly headers?: string | undefined;
 }
 
-export const Description: MessageCodec<Description> = message<Description>("Description", {
+export const Description: MessageCodec<Description> = openMessage<Description>("Description", {
   attributes: ObjectAttributes,
   hasRanges: bool,
   freshMs: optional(uint53),
@@ -132,7 +132,7 @@ export interface ClaimReport {
   readonly page?: OriginPage | undefined;
 }
 
-export const ClaimReport: MessageCodec<ClaimReport> = message<ClaimReport>("ClaimReport", {
+export const ClaimReport: MessageCodec<ClaimReport> = openMessage<ClaimReport>("ClaimReport", {
   id: ClaimId,
   failure: optional(FetchFailure),
   description: optional(Description),

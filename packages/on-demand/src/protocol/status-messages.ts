@@ -1,6 +1,6 @@
 /* The part of a cache's status that only the server's memory holds. */
 import type { CacheStatus, CacheTrouble } from "@holdfast/object-store";
-import { array, type MessageCodec, message, uint53 } from "@holdfast/wire-format/internal";
+import { array, type MessageCodec, openMessage, uint53 } from "@holdfast/wire-format/internal";
 import { objectName, troubleText, waitReason } from "./kinds.ts";
 
 /** Troubles in one status: people read them. */
@@ -11,11 +11,14 @@ export interface ActivityRequest {
   readonly store: number;
 }
 
-export const ActivityRequest: MessageCodec<ActivityRequest> = message<ActivityRequest>("ActivityRequest", {
-  store: uint53,
-});
+export const ActivityRequest: MessageCodec<ActivityRequest> = openMessage<ActivityRequest>(
+  "ActivityRequest",
+  {
+    store: uint53,
+  },
+);
 
-const trouble = message<CacheTrouble>("ReportedTrouble", {
+const trouble = openMessage<CacheTrouble>("ReportedTrouble", {
   name: objectName,
   reason: waitReason,
   message: troubleText,
@@ -28,7 +31,7 @@ export type CacheActivity = Omit<
   "origin" | "limitBytes" | "maxAgeMs" | "usedBytes" | "objectsCount"
 >;
 
-export const CacheActivity: MessageCodec<CacheActivity> = message<CacheActivity>("CacheActivity", {
+export const CacheActivity: MessageCodec<CacheActivity> = openMessage<CacheActivity>("CacheActivity", {
   fillersCount: uint53,
   fetchingCount: uint53,
   waitingCount: uint53,

@@ -4,7 +4,7 @@ import {
   array,
   bool,
   type MessageCodec,
-  message,
+  openMessage,
   optional,
   uint53,
   uint64,
@@ -36,7 +36,7 @@ export interface RangeWish {
   readonly pieceBytesMax: number;
 }
 
-export const RangeWish: MessageCodec<RangeWish> = message<RangeWish>("RangeWish", {
+export const RangeWish: MessageCodec<RangeWish> = openMessage<RangeWish>("RangeWish", {
   object: uint53,
   start: uint53,
   end: uint53,
@@ -67,7 +67,7 @@ export interface WaitRequest {
   readonly refusesStale?: boolean | undefined;
 }
 
-export const WaitRequest: MessageCodec<WaitRequest> = message<WaitRequest>("WaitRequest", {
+export const WaitRequest: MessageCodec<WaitRequest> = openMessage<WaitRequest>("WaitRequest", {
   store: uint53,
   ticket: uint53,
   name: objectName,
@@ -89,7 +89,7 @@ export interface FetchFailure {
   readonly headers?: string | undefined;
 }
 
-export const FetchFailure: MessageCodec<FetchFailure> = message<FetchFailure>("FetchFailure", {
+export const FetchFailure: MessageCodec<FetchFailure> = openMessage<FetchFailure>("FetchFailure", {
   kind: failureKind,
   message: failureText,
   retryAfterMs: optional(uint53),
@@ -102,7 +102,7 @@ export interface WaitCause {
   readonly message: string;
 }
 
-export const WaitCause: MessageCodec<WaitCause> = message<WaitCause>("WaitCause", {
+export const WaitCause: MessageCodec<WaitCause> = openMessage<WaitCause>("WaitCause", {
   reason: waitReason,
   message: troubleText,
 });
@@ -117,7 +117,7 @@ export interface PageEntry {
   readonly leftOut?: string | undefined;
 }
 
-export const PageEntry: MessageCodec<PageEntry> = message<PageEntry>("PageEntry", {
+export const PageEntry: MessageCodec<PageEntry> = openMessage<PageEntry>("PageEntry", {
   name: objectName,
   size: optional(uint53),
   modifiedMs: optional(uint53),
@@ -130,7 +130,7 @@ export interface OriginPage {
   readonly hasMore: boolean;
 }
 
-export const OriginPage: MessageCodec<OriginPage> = message<OriginPage>("OriginPage", {
+export const OriginPage: MessageCodec<OriginPage> = openMessage<OriginPage>("OriginPage", {
   entries: array(PageEntry, PAGE_ENTRIES_MAX),
   hasMore: bool,
 });
@@ -147,7 +147,7 @@ export interface WaitReply {
   readonly outage?: WaitCause | undefined;
 }
 
-export const WaitReply: MessageCodec<WaitReply> = message<WaitReply>("WaitReply", {
+export const WaitReply: MessageCodec<WaitReply> = openMessage<WaitReply>("WaitReply", {
   failure: optional(FetchFailure),
   cause: optional(WaitCause),
   page: optional(OriginPage),
@@ -160,17 +160,20 @@ export interface WithdrawRequest {
   readonly ticket: number;
 }
 
-export const WithdrawRequest: MessageCodec<WithdrawRequest> = message<WithdrawRequest>("WithdrawRequest", {
-  store: uint53,
-  ticket: uint53,
-});
+export const WithdrawRequest: MessageCodec<WithdrawRequest> = openMessage<WithdrawRequest>(
+  "WithdrawRequest",
+  {
+    store: uint53,
+    ticket: uint53,
+  },
+);
 
 /** Says something about an object; the command tells what. */
 export interface ObjectNotice {
   readonly object: number;
 }
 
-export const ObjectNotice: MessageCodec<ObjectNotice> = message<ObjectNotice>("ObjectNotice", {
+export const ObjectNotice: MessageCodec<ObjectNotice> = openMessage<ObjectNotice>("ObjectNotice", {
   object: uint53,
 });
 
@@ -183,7 +186,7 @@ export interface DamageNotice {
   readonly start: bigint;
 }
 
-export const DamageNotice: MessageCodec<DamageNotice> = message<DamageNotice>("DamageNotice", {
+export const DamageNotice: MessageCodec<DamageNotice> = openMessage<DamageNotice>("DamageNotice", {
   store: uint53,
   object: uint53,
   offset: uint53,

@@ -10,9 +10,8 @@ import * as snapshotCalls from "./snapshot-calls.ts";
 import * as storeCalls from "./store-calls.ts";
 import * as transactionCalls from "./transaction-calls.ts";
 import * as volumeCalls from "./volume-calls.ts";
-import { NAMED_LOCK_FORMATS } from "@holdfast/lock-protocol/internal";
+import { PROTOCOL_VERSION } from "@holdfast/volume/internal";
 import { formatHash } from "@holdfast/wire-format";
-import { Failure } from "../failure.ts";
 import type { Call } from "./call.ts";
 
 /** Each module exports calls and nothing else. */
@@ -40,9 +39,5 @@ export const CALLS: ReadonlyMap<number, Call<unknown, unknown>> = new Map(
   [...NAMED_CALLS.values()].toSorted((a, b) => a.command - b.command).map((call) => [call.command, call]),
 );
 
-/** Hash over everything that a caller and a member say to each other. */
-export const CALLS_FORMAT_HASH: bigint = formatHash([
-  Failure,
-  ...NAMED_LOCK_FORMATS,
-  ...[...CALLS.values()].flatMap(({ request, reply }) => [request, reply]),
-]);
+/** Sent in a caller's greeting. It names the version of the protocol, and does not change with a compatible change of a call. */
+export const CALLS_FORMAT_HASH: bigint = formatHash([{ signature: `calls ${PROTOCOL_VERSION}` }]);

@@ -6,7 +6,7 @@ import {
   skipIds,
 } from "@holdfast/item-store/internal";
 import { VolumeSpace, VolumeStatfs } from "@holdfast/volume/internal";
-import { bool, type Kind, message, optional, uint53, uint64 } from "@holdfast/wire-format/internal";
+import { bool, type Kind, openMessage, optional, uint53, uint64 } from "@holdfast/wire-format/internal";
 import { needsDisk } from "../errors.ts";
 import { DatasetName } from "../messages/item-messages.ts";
 import { listOf, Nothing, Word } from "../messages/kinds.ts";
@@ -21,13 +21,13 @@ export interface PropertyChanges {
   readonly user: Readonly<Record<string, string | undefined>>;
 }
 
-const PropertyChanges = message<PropertyChanges>("PropertyChanges", {
+const PropertyChanges = openMessage<PropertyChanges>("PropertyChanges", {
   isReadOnly: optional(bool),
   isPlaceholder: optional(bool),
   user: recordOf(optional(Word)),
 });
 
-const Info = message<DatasetInfo>("DatasetInfo", {
+const Info = openMessage<DatasetInfo>("DatasetInfo", {
   name: Word,
   id: uint64,
   createdMs: uint53,
@@ -52,7 +52,7 @@ export const createDataset: Call<{ name: string; parents: boolean; changes: Prop
   command: 30,
   kind: "write",
   isBulk: true,
-  request: message("CreateDataset", { name: Word, parents: bool, changes: PropertyChanges }),
+  request: openMessage("CreateDataset", { name: Word, parents: bool, changes: PropertyChanges }),
   reply: Nothing,
   needs: toCreate,
   async run({ name, parents, changes }, { client: { volume } }) {
@@ -66,7 +66,7 @@ export const renameDataset: Call<{ name: string; newName: string; parents: boole
   command: 31,
   kind: "write",
   isBulk: true,
-  request: message("RenameDataset", { name: Word, newName: Word, parents: bool }),
+  request: openMessage("RenameDataset", { name: Word, newName: Word, parents: bool }),
   reply: Nothing,
   // The datasets below it move too.
   needs: ({ name, newName, parents }) => [
@@ -85,7 +85,7 @@ export const destroyDataset: Call<{ name: string; recursive: boolean }, object> 
   command: 32,
   kind: "write",
   isBulk: true,
-  request: message("DestroyDataset", { name: Word, recursive: bool }),
+  request: openMessage("DestroyDataset", { name: Word, recursive: bool }),
   reply: Nothing,
   needs: ({ name, recursive }) => subtreeOf(name, { recursive }).map((each) => toManage("dataset", each)),
   async run({ name, recursive }, { client: { volume } }) {
@@ -103,8 +103,8 @@ export const describeDatasets: Call<
   kind: "read",
   isBulk: true,
   worksAtRest: true,
-  request: message("DescribeDatasets", { name: optional(Word), recursive: bool }),
-  reply: message("DatasetInfos", { infos: listOf(Info) }),
+  request: openMessage("DescribeDatasets", { name: optional(Word), recursive: bool }),
+  reply: openMessage("DatasetInfos", { infos: listOf(Info) }),
   needs: ({ name }) => (name === undefined ? [] : [toRead("dataset", name)]),
   async run({ name, recursive }, { client: { volume, rights } }) {
     if (name !== undefined && !recursive) return { infos: [await (await volume.dataset(name)).info()] };
@@ -117,7 +117,7 @@ export const describeDatasets: Call<
 export const describeDataset: Call<Named, DatasetInfo> = {
   command: 172,
   kind: "read",
-  request: message("DescribeDataset", NAMED),
+  request: openMessage("DescribeDataset", NAMED),
   reply: Info,
   needs: ({ name }) => [toRead("dataset", name)],
   run: async ({ name, id }, { client, signal }) => (await client.openings.present(name, id)).info(signal),
@@ -130,8 +130,8 @@ export const allocateIds: Call<{ dataset: DatasetName; count: number; pooled: bo
     // A repetition through the next member only leaves a gap.
     kind: "read",
     reserveBytes: 0,
-    request: message("AllocateIds", { dataset: DatasetName, count: uint53, pooled: bool }),
-    reply: message("AllocatedIds", { first: uint64 }),
+    request: openMessage("AllocateIds", { dataset: DatasetName, count: uint53, pooled: bool }),
+    reply: openMessage("AllocatedIds", { first: uint64 }),
     needs: ({ dataset, count }) => [(count > IDS_PER_CALL_MAX ? toManage : toWrite)("dataset", dataset.name)],
     async run({ dataset, count, pooled }, { client, signal }) {
       const items = await client.openings.dataset(dataset);
@@ -145,7 +145,7 @@ export const setProperties: Call<Named & { changes: PropertyChanges }, DatasetIn
   command: 34,
   kind: "write",
   isBulk: true,
-  request: message("SetProperties", { ...NAMED, changes: PropertyChanges }),
+  request: openMessage("SetProperties", { ...NAMED, changes: PropertyChanges }),
   reply: Info,
   needs: ({ name }) => [toManage("dataset", name)],
   async run({ name, id, changes }, { client }) {
@@ -160,7 +160,7 @@ export const promote: Call<Named, object> = {
   command: 35,
   kind: "write",
   isBulk: true,
-  request: message("Promote", NAMED),
+  request: openMessage("Promote", NAMED),
   reply: Nothing,
   needs: ({ name }) => [toManage("dataset", name)],
   async run({ name, id }, { client }) {
@@ -176,7 +176,7 @@ export const measureSpace: Call<{ isExact: boolean }, VolumeSpace> = {
   isBulk: true,
   worksAtRest: true,
   isLong: true,
-  request: message("MeasureSpace", { isExact: bool }),
+  request: openMessage("MeasureSpace", { isExact: bool }),
   reply: VolumeSpace,
   needs: ({ isExact }) => {
     // It reads the whole volume in one call.
@@ -210,7 +210,7 @@ function propertiesOf({ isReadOnly, isPlaceholder, user }: PropertyChanges): Dat
 }
 
 function recordOf<T>(of: Kind<T>): Kind<Readonly<Record<string, T>>> {
-  const pairs = listOf(message<{ name: string; value: T }>("Property", { name: Word, value: of }));
+  const pairs = listOf(openMessage<{ name: string; value: T }>("Property", { name: Word, value: of }));
   return {
     kind: pairs.kind,
     pack: (record) => pairs.pack(Object.entries(record).map(([name, value]) => ({ name, value }))),

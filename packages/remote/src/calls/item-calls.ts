@@ -1,6 +1,6 @@
 /* The calls on single items, and batches. */
 import type { Dataset } from "@holdfast/item-store";
-import { array, bool, message, optional, toHex, uint53 } from "@holdfast/wire-format/internal";
+import { array, bool, openMessage, optional, toHex, uint53 } from "@holdfast/wire-format/internal";
 import { MESSAGE_ITEMS_MAX } from "../limits.ts";
 import {
   DatasetName,
@@ -28,8 +28,8 @@ export const getValue: Call<{ source: Source; key: Uint8Array }, { value: Uint8A
   command: 205,
   kind: "read",
   worksAtRest: true,
-  request: message("GetValue", { source: Source, key: ItemKey }),
-  reply: message("Value", { value: ItemValue }),
+  request: openMessage("GetValue", { source: Source, key: ItemKey }),
+  reply: openMessage("Value", { value: ItemValue }),
   needs: ({ source }) => [toRead("dataset", source.dataset.name)],
   run: async ({ source, key }, { client, signal }) => ({
     value: await (await client.items(source)).get(key, signal),
@@ -41,7 +41,7 @@ export const getValues: Call<{ source: Source; keys: readonly Uint8Array[] }, Va
   command: 206,
   kind: "read",
   isBulk: true,
-  request: message("GetValues", { source: Source, keys: ItemKeys }),
+  request: openMessage("GetValues", { source: Source, keys: ItemKeys }),
   reply: Values,
   needs: ({ source }) => [toRead("dataset", source.dataset.name)],
   async run({ source, keys }, { client, signal }) {
@@ -58,8 +58,8 @@ export const getLifetime: Call<
   command: 207,
   kind: "read",
   worksAtRest: true,
-  request: message("GetLifetime", { dataset: DatasetName, key: ItemKey }),
-  reply: message("Lifetime", { lifetime: optional(SentLifetime) }),
+  request: openMessage("GetLifetime", { dataset: DatasetName, key: ItemKey }),
+  reply: openMessage("Lifetime", { lifetime: optional(SentLifetime) }),
   needs: ({ dataset }) => [toRead("dataset", dataset.name)],
   run: async ({ dataset, key }, { client, signal }) => ({
     lifetime: await (await client.openings.dataset(dataset)).lifetime(key, signal),
@@ -70,7 +70,7 @@ export const getLifetime: Call<
 export const writeItems: Call<{ writes: readonly Write[] }, object> = {
   command: 208,
   kind: "write",
-  request: message("WriteItems", { writes: Writes }),
+  request: openMessage("WriteItems", { writes: Writes }),
   reply: Nothing,
   isEphemeral: hasEphemeral,
   needs: ({ writes }) => writes.map(({ dataset }) => toWrite("dataset", dataset.name)),
@@ -91,7 +91,7 @@ export const writeItems: Call<{ writes: readonly Write[] }, object> = {
 export const putKeepingLifetime: Call<{ dataset: DatasetName; change: SentChange }, object> = {
   command: 229,
   kind: "write",
-  request: message("PutKeepingLifetime", { dataset: DatasetName, change: SentChange }),
+  request: openMessage("PutKeepingLifetime", { dataset: DatasetName, change: SentChange }),
   reply: Nothing,
   isEphemeral: ({ change }) => change.ephemeral === true,
   needs: ({ dataset }) => [toWrite("dataset", dataset.name)],
@@ -110,8 +110,8 @@ export const compareAndSet: Call<
 > = {
   command: 209,
   kind: "write",
-  request: message("CompareAndSet", { dataset: DatasetName, expected: ItemValue, change: SentChange }),
-  reply: message("Compared", { isSet: bool }),
+  request: openMessage("CompareAndSet", { dataset: DatasetName, expected: ItemValue, change: SentChange }),
+  reply: openMessage("Compared", { isSet: bool }),
   isEphemeral: ({ change }) => change.ephemeral === true,
   needs: ({ dataset }) => [toWrite("dataset", dataset.name)],
   async run({ dataset, expected, change: { key, value, ...lifetime } }, { client, signal }) {
@@ -129,13 +129,13 @@ export const increment: Call<
 > = {
   command: 210,
   kind: "write",
-  request: message("Increment", {
+  request: openMessage("Increment", {
     dataset: DatasetName,
     key: ItemKey,
     by: anyNumber,
     lifetime: SentLifetime,
   }),
-  reply: message("Sum", { sum: anyNumber }),
+  reply: openMessage("Sum", { sum: anyNumber }),
   isEphemeral: ({ lifetime }) => lifetime.ephemeral === true,
   needs: ({ dataset }) => [toWrite("dataset", dataset.name)],
   async run({ dataset, key, by, lifetime }, { client, signal }) {
@@ -149,8 +149,8 @@ export const deleteKeys: Call<{ dataset: DatasetName; keys: readonly Uint8Array[
   command: 91,
   kind: "write",
   isBulk: true,
-  request: message("DeleteKeys", { dataset: DatasetName, keys: array(ItemKey, MESSAGE_ITEMS_MAX) }),
-  reply: message("Deleted", { deleted: uint53 }),
+  request: openMessage("DeleteKeys", { dataset: DatasetName, keys: array(ItemKey, MESSAGE_ITEMS_MAX) }),
+  reply: openMessage("Deleted", { deleted: uint53 }),
   needs: ({ dataset }) => [toWrite("dataset", dataset.name)],
   async run(request, { client }) {
     const items = await client.inOrder(client.openings.dataset(request.dataset));

@@ -1,7 +1,7 @@
 /* The calls on single objects. */
 import { onAbort } from "@holdfast/environment/internal";
 import type { ObjectInfo, OpenObjectOptions } from "@holdfast/object-store";
-import { binary, bool, message, optional, uint, uint53 } from "@holdfast/wire-format/internal";
+import { binary, bool, openMessage, optional, uint, uint53 } from "@holdfast/wire-format/internal";
 import { PAGE_BYTES } from "../limits.ts";
 import { Name } from "../messages/item-messages.ts";
 import { anyNumber } from "../messages/kinds.ts";
@@ -37,7 +37,7 @@ const Piece = binary(PAGE_BYTES);
 export const putObject: Call<PutRequest, ObjectInfo> = {
   command: 240,
   kind: "write",
-  request: message("PutObject", {
+  request: openMessage("PutObject", {
     ...PLACE,
     isAppend: bool,
     bytes: Piece,
@@ -69,8 +69,8 @@ export const putObject: Call<PutRequest, ObjectInfo> = {
 export const deleteObject: Call<Place & { ifVersion: string | undefined }, { hasExisted: boolean }> = {
   command: 241,
   kind: "write",
-  request: message("DeleteObject", { ...PLACE, ifVersion: Label }),
-  reply: message("DeletedObject", { hasExisted: bool }),
+  request: openMessage("DeleteObject", { ...PLACE, ifVersion: Label }),
+  reply: openMessage("DeletedObject", { hasExisted: bool }),
   needs: ({ store }) => [toWrite("store", store)],
   run: async ({ store, name, ifVersion }, { client, signal }) => ({
     hasExisted: await (await client.openings.store(store)).delete(name, { ifVersion, signal }),
@@ -82,8 +82,8 @@ export const statObject: Call<Place, { info: ObjectInfo | undefined }> = {
   command: 242,
   kind: "read",
   reserveBytes: 0,
-  request: message("StatObject", PLACE),
-  reply: message("ObjectStat", { info: optional(Info) }),
+  request: openMessage("StatObject", PLACE),
+  reply: openMessage("ObjectStat", { info: optional(Info) }),
   needs: ({ store }) => [toRead("store", store)],
   run: async ({ store, name }, { client, signal }) => ({
     info: await (await client.openings.store(store)).stat(name, { signal }),
@@ -98,7 +98,7 @@ export const openObject: Call<
   command: 243,
   kind: "read",
   reserveBytes: 0,
-  request: message("OpenObject", {
+  request: openMessage("OpenObject", {
     ...PLACE,
     version: Label,
     maxAgeMs: optional(anyNumber),
@@ -121,8 +121,8 @@ export const readObject: Call<Handle & { offset: number; length: number }, { byt
   kind: "read",
   isBulk: true,
   reserveBytes: PAGE_BYTES,
-  request: message("ReadObject", { handle: uint53, offset: uint53, length: uint }),
-  reply: message("ObjectPiece", { bytes: Piece }),
+  request: openMessage("ReadObject", { handle: uint53, offset: uint53, length: uint }),
+  reply: openMessage("ObjectPiece", { bytes: Piece }),
   needs: () => [],
   async run({ handle, offset, length }, { client, signal }) {
     const bytes = new Uint8Array(Math.min(length, PAGE_BYTES));
@@ -135,7 +135,7 @@ export const warmObject: Call<Place & { start: number; end: number }, ObjectInfo
   command: 245,
   kind: "read",
   reserveBytes: 0,
-  request: message("WarmObject", { ...PLACE, start: uint53, end: anyNumber }),
+  request: openMessage("WarmObject", { ...PLACE, start: uint53, end: anyNumber }),
   reply: Info,
   needs: ({ store }) => [toRead("store", store)],
   run: async ({ store, name, start, end }, { client, signal }) =>

@@ -1,6 +1,6 @@
 /* The changes that an operator makes to a queue of jobs. Looking at jobs needs only the calls that read items. */
 import { askQueue, changeJobs, ID_LENGTH_MAX } from "@holdfast/job-queue/internal";
-import { array, bool, message, string } from "@holdfast/wire-format/internal";
+import { array, bool, openMessage, string } from "@holdfast/wire-format/internal";
 import { QUEUE_IDS_MAX } from "../limits.ts";
 import { DatasetName } from "../messages/item-messages.ts";
 import { Nothing } from "../messages/kinds.ts";
@@ -18,12 +18,12 @@ export const changeQueue: Call<
   command: 246,
   kind: "write",
   isBulk: true,
-  request: message("ChangeQueue", {
+  request: openMessage("ChangeQueue", {
     dataset: DatasetName,
     ids: array(string(ID_BYTES_MAX), QUEUE_IDS_MAX),
     isRemoval: bool,
   }),
-  reply: message("QueueChanged", { outcomes: array(bool, QUEUE_IDS_MAX) }),
+  reply: openMessage("QueueChanged", { outcomes: array(bool, QUEUE_IDS_MAX) }),
   needs: ({ dataset }) => [toWrite("dataset", dataset.name)],
   async run({ dataset, ids, isRemoval }, { client, signal }) {
     const ask = askQueue(await client.inOrder(client.openings.dataset(dataset)));
@@ -41,7 +41,7 @@ export const changeQueue: Call<
 export const pauseQueue: Call<{ dataset: DatasetName; isPaused: boolean }, object> = {
   command: 247,
   kind: "write",
-  request: message("PauseQueue", { dataset: DatasetName, isPaused: bool }),
+  request: openMessage("PauseQueue", { dataset: DatasetName, isPaused: bool }),
   reply: Nothing,
   needs: ({ dataset }) => [toWrite("dataset", dataset.name)],
   async run({ dataset, isPaused }, { client, signal }) {
@@ -54,8 +54,8 @@ export const pauseQueue: Call<{ dataset: DatasetName; isPaused: boolean }, objec
 export const unscheduleQueue: Call<{ dataset: DatasetName; name: string }, { isRemoved: boolean }> = {
   command: 248,
   kind: "write",
-  request: message("UnscheduleQueue", { dataset: DatasetName, name: string(ID_BYTES_MAX) }),
-  reply: message("QueueUnscheduled", { isRemoved: bool }),
+  request: openMessage("UnscheduleQueue", { dataset: DatasetName, name: string(ID_BYTES_MAX) }),
+  reply: openMessage("QueueUnscheduled", { isRemoved: bool }),
   needs: ({ dataset }) => [toWrite("dataset", dataset.name)],
   async run({ dataset, name }, { client, signal }) {
     const ask = askQueue(await client.inOrder(client.openings.dataset(dataset)));

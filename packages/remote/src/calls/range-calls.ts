@@ -1,6 +1,6 @@
 /* The calls on ranges of keys. Each does a bounded step. */
 import { LONG_VALUE_BYTES_MAX, type WatchEvent, type WatchPage } from "@holdfast/item-store/internal";
-import { binary, bool, message, optional, uint } from "@holdfast/wire-format/internal";
+import { binary, bool, openMessage, optional, uint } from "@holdfast/wire-format/internal";
 import { DatasetName, ItemKey, PageRange, ScanPage, Source } from "../messages/item-messages.ts";
 import { listOf, Word } from "../messages/kinds.ts";
 import { pagesIn } from "../messages/page-range.ts";
@@ -23,7 +23,7 @@ export const beginScan: Call<ScanRequest, ScanPage> = {
   command: 211,
   kind: "read",
   isBulk: true,
-  request: message("BeginScan", { source: Source, range: PageRange, isCount: bool }),
+  request: openMessage("BeginScan", { source: Source, range: PageRange, isCount: bool }),
   reply: ScanPage,
   needs: ({ source }) => [toRead("dataset", source.dataset.name)],
   async run({ source, range, isCount }, execution) {
@@ -56,8 +56,8 @@ export const deleteItems: Call<
   command: 213,
   kind: "write",
   isBulk: true,
-  request: message("RangeStep", { dataset: DatasetName, range: PageRange }),
-  reply: message("RangeStepped", { count: uint, after: optional(ItemKey) }),
+  request: openMessage("RangeStep", { dataset: DatasetName, range: PageRange }),
+  reply: openMessage("RangeStepped", { count: uint, after: optional(ItemKey) }),
   needs: ({ dataset }) => [toWrite("dataset", dataset.name)],
   async run({ dataset, range }, { client, signal }) {
     const items = await client.openings.dataset(dataset);
@@ -91,14 +91,16 @@ const Bytes = binary(LONG_VALUE_BYTES_MAX);
 export const watchItems: Call<WatchRequest, WatchPage> = {
   command: 214,
   kind: "watch",
-  request: message("WatchItems", {
+  request: openMessage("WatchItems", {
     dataset: DatasetName,
     prefix: Bytes,
     from: optional(Word),
     waitMs: uint,
   }),
-  reply: message("WatchPage", {
-    events: listOf(message<WatchEvent>("WatchEvent", { key: Bytes, value: optional(Bytes), position: Word })),
+  reply: openMessage("WatchPage", {
+    events: listOf(
+      openMessage<WatchEvent>("WatchEvent", { key: Bytes, value: optional(Bytes), position: Word }),
+    ),
     position: Word,
   }),
   needs: ({ dataset }) => [toRead("dataset", dataset.name)],

@@ -1,6 +1,6 @@
 /* Rollbacks and clones. The member copies the items; the end of the caller's session cancels the copy. */
 import type { RestoreProgress } from "@holdfast/item-store/internal";
-import { bool, message, optional, uint53, uint64 } from "@holdfast/wire-format/internal";
+import { bool, openMessage, optional, uint53, uint64 } from "@holdfast/wire-format/internal";
 import { type Base, IN_DATASET } from "../messages/in-dataset.ts";
 import { Word } from "../messages/kinds.ts";
 import { toManage, toRead, toWrite } from "../rights.ts";
@@ -15,8 +15,8 @@ export const rollBack: Call<Base & { demote: boolean }, RestoreProgress> = {
   kind: "write",
   isBulk: true,
   isLong: true,
-  request: message("RollBack", { ...RESTORED, demote: bool }),
-  reply: message("RolledBack", PROGRESS),
+  request: openMessage("RollBack", { ...RESTORED, demote: bool }),
+  reply: openMessage("RolledBack", PROGRESS),
   needs: ({ dataset }) => [toManage("dataset", dataset)],
   async run({ dataset, id, name, guid, demote }, { client, signal }) {
     const items = await client.openings.present(dataset, id);
@@ -32,8 +32,8 @@ export const cloneSnapshot: Call<Base & { newName: string }, RestoreProgress & {
   kind: "write",
   isBulk: true,
   isLong: true,
-  request: message("CloneSnapshot", { ...RESTORED, newName: Word }),
-  reply: message("Cloned", { ...PROGRESS, id: uint64 }),
+  request: openMessage("CloneSnapshot", { ...RESTORED, newName: Word }),
+  reply: openMessage("Cloned", { ...PROGRESS, id: uint64 }),
   needs: ({ dataset, newName }) => [toRead("dataset", dataset), toWrite("dataset", newName)],
   async run({ dataset, id, name, guid, newName }, { client, signal }) {
     const items = await client.openings.present(dataset, id);

@@ -6,7 +6,7 @@ import {
   type SnapshotInfo,
   USER_KEY_BYTES_MAX,
 } from "@holdfast/item-store/internal";
-import { binary, bool, message, optional, uint53 } from "@holdfast/wire-format/internal";
+import { binary, bool, openMessage, optional, uint53 } from "@holdfast/wire-format/internal";
 import { LOCAL_LIMITS, MESSAGE_ITEMS_MAX } from "../limits.ts";
 import { type Base, IN_DATASET, type InDataset } from "../messages/in-dataset.ts";
 import { SentChange } from "../messages/item-messages.ts";
@@ -27,14 +27,14 @@ export interface ChangesRequest extends InDataset {
 
 const BASE = { ...IN_DATASET, name: Word, guid: optional(Word) };
 const MOMENT = { dataset: Word, name: Word, guid: Word, creation: uint53, createdMs: uint53 };
-const Bookmark = message<BookmarkInfo>("BookmarkInfo", MOMENT);
-const Snapshot = message<Omit<SnapshotInfo, "isEphemeral">>("SnapshotInfo", {
+const Bookmark = openMessage<BookmarkInfo>("BookmarkInfo", MOMENT);
+const Snapshot = openMessage<Omit<SnapshotInfo, "isEphemeral">>("SnapshotInfo", {
   ...MOMENT,
   holds: listOf(Word),
 });
-const Snapshots = message<{ found: readonly SnapshotInfo[] }>("Snapshots", { found: listOf(Snapshot) });
+const Snapshots = openMessage<{ found: readonly SnapshotInfo[] }>("Snapshots", { found: listOf(Snapshot) });
 const Bound = optional(binary(USER_KEY_BYTES_MAX));
-const Changes = message<ChangesRequest>("ReadChanges", {
+const Changes = openMessage<ChangesRequest>("ReadChanges", {
   ...IN_DATASET,
   from: optional(Word),
   fromGuid: optional(Word),
@@ -56,7 +56,7 @@ export const takeSnapshots: Call<
   command: 40,
   kind: "write",
   isBulk: true,
-  request: message("TakeSnapshots", { datasets: listOf(Word), name: Word, recursive: bool }),
+  request: openMessage("TakeSnapshots", { datasets: listOf(Word), name: Word, recursive: bool }),
   reply: Snapshots,
   needs: ({ datasets, recursive }) =>
     datasets.flatMap((name) => subtreeOf(name, { recursive })).map((name) => toWrite("dataset", name)),
@@ -70,7 +70,7 @@ export const takeSnapshot: Call<InDataset & { name: string; recursive: boolean }
   command: 177,
   kind: "write",
   isBulk: true,
-  request: message("TakeSnapshot", { ...IN_DATASET, name: Word, recursive: bool }),
+  request: openMessage("TakeSnapshot", { ...IN_DATASET, name: Word, recursive: bool }),
   reply: Snapshot,
   needs: ({ dataset, recursive }) =>
     subtreeOf(dataset, { recursive }).map((name) => toWrite("dataset", name)),
@@ -84,7 +84,7 @@ export const listSnapshots: ListCall<SnapshotInfo> = {
   kind: "read",
   isBulk: true,
   worksAtRest: true,
-  request: message("ListSnapshots", IN_DATASET),
+  request: openMessage("ListSnapshots", IN_DATASET),
   reply: Snapshots,
   needs: ({ dataset }) => [toRead("dataset", dataset)],
   run: async ({ dataset, id }, { client }) => ({
@@ -97,7 +97,7 @@ export const destroySnapshot: Call<Base & { recursive: boolean }, object> = {
   command: 42,
   kind: "write",
   isBulk: true,
-  request: message("DestroySnapshot", { ...BASE, recursive: bool }),
+  request: openMessage("DestroySnapshot", { ...BASE, recursive: bool }),
   reply: Nothing,
   needs: ({ dataset, recursive }) =>
     subtreeOf(dataset, { recursive }).map((name) => toManage("dataset", name)),
@@ -112,7 +112,7 @@ export const createBookmark: Call<Base & { source: string }, BookmarkInfo> = {
   command: 43,
   kind: "write",
   isBulk: true,
-  request: message("CreateBookmark", { ...BASE, source: Word }),
+  request: openMessage("CreateBookmark", { ...BASE, source: Word }),
   reply: Bookmark,
   needs: ({ dataset }) => [toWrite("dataset", dataset)],
   run: async ({ dataset, id, name, guid, source }, { client }) =>
@@ -125,8 +125,8 @@ export const listBookmarks: ListCall<BookmarkInfo> = {
   kind: "read",
   isBulk: true,
   worksAtRest: true,
-  request: message("ListBookmarks", IN_DATASET),
-  reply: message("Bookmarks", { found: listOf(Bookmark) }),
+  request: openMessage("ListBookmarks", IN_DATASET),
+  reply: openMessage("Bookmarks", { found: listOf(Bookmark) }),
   needs: ({ dataset }) => [toRead("dataset", dataset)],
   run: async ({ dataset, id }, { client }) => ({
     found: await (await client.openings.present(dataset, id)).bookmarks(),
@@ -138,7 +138,7 @@ export const destroyBookmark: Call<Base, object> = {
   command: 45,
   kind: "write",
   isBulk: true,
-  request: message("DestroyBookmark", BASE),
+  request: openMessage("DestroyBookmark", BASE),
   reply: Nothing,
   needs: ({ dataset }) => [toManage("dataset", dataset)],
   async run({ dataset, id, name, guid }, { client }) {
@@ -152,7 +152,7 @@ export const setHold: Call<Base & { tag: string; isHeld: boolean }, object> = {
   command: 46,
   kind: "write",
   isBulk: true,
-  request: message("SetHold", { ...BASE, tag: Word, isHeld: bool }),
+  request: openMessage("SetHold", { ...BASE, tag: Word, isHeld: bool }),
   reply: Nothing,
   needs: ({ dataset }) => [toManage("dataset", dataset)],
   async run({ dataset, id, name, guid, tag, isHeld }, { client }) {
@@ -170,7 +170,7 @@ export const readChanges: Call<ChangesRequest, { changes: readonly ChangedEntry[
   worksAtRest: true,
   isLong: true,
   request: Changes,
-  reply: message("Changes", { changes: listOf(SentChange), isLast: bool }),
+  reply: openMessage("Changes", { changes: listOf(SentChange), isLast: bool }),
   needs: ({ dataset }) => [toRead("dataset", dataset)],
   async run({ dataset, id, ...options }, { client }) {
     const changes: ChangedEntry[] = [];
@@ -193,7 +193,7 @@ export const estimateChanges: Call<ChangesRequest, ChangesEstimate> = {
   kind: "read",
   isBulk: true,
   request: Changes,
-  reply: message("ChangesEstimate", { itemCount: uint53, sizeBytes: uint53 }),
+  reply: openMessage("ChangesEstimate", { itemCount: uint53, sizeBytes: uint53 }),
   needs: ({ dataset }) => [toRead("dataset", dataset)],
   run: async ({ dataset, id, ...options }, { client, signal }) =>
     (await client.openings.present(dataset, id)).estimateChanges({ ...options, signal }),

@@ -6,7 +6,7 @@ import type {
   ObjectStore,
   ObjectStoreInfo,
 } from "@holdfast/object-store";
-import { bool, message, type MessageCodec, optional, uint } from "@holdfast/wire-format/internal";
+import { bool, type MessageCodec, openMessage, optional, uint } from "@holdfast/wire-format/internal";
 import { PAGE_ITEMS_MAX } from "../limits.ts";
 import { Name } from "../messages/item-messages.ts";
 import { listOf, Nothing, Word } from "../messages/kinds.ts";
@@ -35,7 +35,7 @@ export interface Listed {
 export const openStore: Call<{ store: string; create: boolean }, object> = {
   command: 230,
   kind: "read",
-  request: message("OpenStore", { store: Name, create: bool }),
+  request: openMessage("OpenStore", { store: Name, create: bool }),
   reply: Nothing,
   needs: ({ store, create }) => [(create ? toWrite : toRead)("store", store)],
   async run({ store, create }, { client, signal }) {
@@ -51,7 +51,7 @@ export const listStores: Call<object, { stores: readonly ObjectStoreInfo[] }> = 
   kind: "read",
   isBulk: true,
   request: Nothing,
-  reply: message("Stores", { stores: listOf(StoreInfo) }),
+  reply: openMessage("Stores", { stores: listOf(StoreInfo) }),
   needs: () => [],
   run: async (_request, { client: { volume, rights }, signal }) => ({
     stores: (await volume.objectStores({ signal })).filter(({ name }) =>
@@ -65,8 +65,8 @@ export const dropStore: Call<{ store: string }, { hasExisted: boolean }> = {
   command: 176,
   kind: "write",
   isBulk: true,
-  request: message("DropStore", { store: Name }),
-  reply: message("StoreDropped", { hasExisted: bool }),
+  request: openMessage("DropStore", { store: Name }),
+  reply: openMessage("StoreDropped", { hasExisted: bool }),
   needs: ({ store }) => [toManage("store", store)],
   async run({ store }, { client, signal }) {
     const hasExisted = await client.volume.dropObjectStore(store, { signal });
@@ -80,7 +80,7 @@ export const listObjects: Call<ListRequest, { entries: readonly Listed[]; outage
   command: 232,
   kind: "read",
   isBulk: true,
-  request: message("ListObjects", {
+  request: openMessage("ListObjects", {
     store: Name,
     prefix: Name,
     after: optional(Name),
@@ -88,8 +88,10 @@ export const listObjects: Call<ListRequest, { entries: readonly Listed[]; outage
     cached: optional(bool),
     isFolder: bool,
   }),
-  reply: message("ListedObjects", {
-    entries: listOf(message<Listed>("Listed", { name: Name, info: optional(Info), leftOut: optional(Word) })),
+  reply: openMessage("ListedObjects", {
+    entries: listOf(
+      openMessage<Listed>("Listed", { name: Name, info: optional(Info), leftOut: optional(Word) }),
+    ),
     outage: optional(Word),
   }),
   needs: ({ store }) => [toRead("store", store)],
@@ -128,7 +130,7 @@ export const readCacheStatus: Call<{ store: string }, CacheStatus> = question(
 /** See `ObjectStore.canList`. */
 export const askCanList: Call<{ store: string }, { canList: boolean }> = question(
   235,
-  message<{ canList: boolean }>("CanList", { canList: bool }),
+  openMessage<{ canList: boolean }>("CanList", { canList: bool }),
   async (store, signal) => ({ canList: await store.canList({ signal }) }),
 );
 
@@ -140,7 +142,7 @@ function question<Reply>(
   return {
     command,
     kind: "read",
-    request: message("StoreName", { store: Name }),
+    request: openMessage("StoreName", { store: Name }),
     reply,
     needs: ({ store }) => [toRead("store", store)],
     run: async ({ store }, { client, signal }) => await answer(await client.openings.store(store), signal),

@@ -4,7 +4,7 @@
  * Only the commit is of the kind "write": nothing else has an effect if the session ends. The steps begin in the order of their arrival.
  */
 import type { DatasetScanOptions as ScanOptions } from "@holdfast/item-store";
-import { array, bool, message, type MessageCodec, uint53 } from "@holdfast/wire-format/internal";
+import { array, bool, type MessageCodec, openMessage, uint53 } from "@holdfast/wire-format/internal";
 import { MESSAGE_ITEMS_MAX } from "../limits.ts";
 import {
   type CursorMark,
@@ -48,12 +48,14 @@ interface Entries {
 }
 
 /** Not done: the reads no longer hold, and the body must run again. */
-const Verdict = message<{ isDone: boolean }>("Verdict", { isDone: bool });
+const Verdict = openMessage<{ isDone: boolean }>("Verdict", { isDone: bool });
 
 const IN_DATASET = { handle: uint53, dataset: DatasetName };
-const InRange: MessageCodec<InRange> = message("RangeInTransaction", { ...IN_DATASET, range: PageRange });
-const Entries: MessageCodec<Entries> = message("Entries", { entries: array(SentEntry, MESSAGE_ITEMS_MAX) });
-const Count = message<{ count: number }>("Count", { count: uint53 });
+const InRange: MessageCodec<InRange> = openMessage("RangeInTransaction", { ...IN_DATASET, range: PageRange });
+const Entries: MessageCodec<Entries> = openMessage("Entries", {
+  entries: array(SentEntry, MESSAGE_ITEMS_MAX),
+});
+const Count = openMessage<{ count: number }>("Count", { count: uint53 });
 
 /** Begins a transaction, and keeps it open under the call's handle. */
 export const beginTransaction: Call<object, object> = {
@@ -74,7 +76,7 @@ export const beginTransaction: Call<object, object> = {
 export const readInTransaction: Call<InDataset & { keys: readonly Uint8Array[] }, Values> = {
   command: 216,
   kind: "read",
-  request: message("ReadInTransaction", { ...IN_DATASET, keys: ItemKeys }),
+  request: openMessage("ReadInTransaction", { ...IN_DATASET, keys: ItemKeys }),
   reply: Values,
   needs: reading,
   async run({ handle, dataset, keys }, { client }) {
@@ -90,7 +92,7 @@ export const lifetimeInTransaction: Call<
 > = {
   command: 222,
   kind: "read",
-  request: message("LifetimeInTransaction", { ...IN_DATASET, key: ItemKey }),
+  request: openMessage("LifetimeInTransaction", { ...IN_DATASET, key: ItemKey }),
   reply: getLifetime.reply,
   needs: reading,
   async run({ handle, dataset, key }, { client }) {
@@ -106,7 +108,7 @@ export const incrementInTransaction: Call<
 > = {
   command: 223,
   kind: "read",
-  request: message("IncrementInTransaction", {
+  request: openMessage("IncrementInTransaction", {
     ...IN_DATASET,
     key: ItemKey,
     by: anyNumber,
@@ -126,7 +128,7 @@ export const scanInTransaction: Call<InRange & Marked & { cursor: number }, Entr
   command: 224,
   kind: "read",
   isBulk: true,
-  request: message("ScanInTransaction", {
+  request: openMessage("ScanInTransaction", {
     ...IN_DATASET,
     range: PageRange,
     cursor: uint53,
@@ -147,7 +149,7 @@ export const continueInTransaction: Call<Handle & { cursor: number }, Entries> =
   command: 225,
   kind: "read",
   isBulk: true,
-  request: message("ContinueInTransaction", { handle: uint53, cursor: uint53 }),
+  request: openMessage("ContinueInTransaction", { handle: uint53, cursor: uint53 }),
   reply: Entries,
   needs: () => [],
   run: async ({ handle, cursor }, { client }) => ({
@@ -189,7 +191,7 @@ export const stageWrites: Call<Handle & { writes: readonly Write[] }, object> = 
   command: 228,
   kind: "read",
   reserveBytes: 0,
-  request: message("StageWrites", { handle: uint53, writes: Writes }),
+  request: openMessage("StageWrites", { handle: uint53, writes: Writes }),
   reply: Nothing,
   isEphemeral: hasEphemeral,
   needs: ({ writes }) => writes.flatMap(writing),
@@ -204,7 +206,7 @@ export const stageWrites: Call<Handle & { writes: readonly Write[] }, object> = 
 export const confirmReads: Call<Marked, { isDone: boolean }> = {
   command: 217,
   kind: "read",
-  request: message("ConfirmReads", { handle: uint53, marks: CursorMarks }),
+  request: openMessage("ConfirmReads", { handle: uint53, marks: CursorMarks }),
   reply: Verdict,
   needs: () => [],
   async run({ handle, marks }, { client }) {
@@ -219,7 +221,7 @@ export const confirmReads: Call<Marked, { isDone: boolean }> = {
 export const commitTransaction: Call<Marked & { writes: readonly Write[] }, { isDone: boolean }> = {
   command: 218,
   kind: "write",
-  request: message("CommitTransaction", { handle: uint53, marks: CursorMarks, writes: Writes }),
+  request: openMessage("CommitTransaction", { handle: uint53, marks: CursorMarks, writes: Writes }),
   reply: Verdict,
   isEphemeral: hasEphemeral,
   needs: ({ writes }) => writes.flatMap(writing),

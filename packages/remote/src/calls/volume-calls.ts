@@ -1,6 +1,6 @@
 /* The calls on a volume as a whole. */
 import { FenceReply, FenceRequest, StatusReply, TuneRequest } from "@holdfast/volume/internal";
-import { array, bool, message, string, uint, uint53, uint64 } from "@holdfast/wire-format/internal";
+import { array, bool, openMessage, string, uint, uint53, uint64 } from "@holdfast/wire-format/internal";
 import { FORMER_OWNERS_MAX } from "../limits.ts";
 import { Name } from "../messages/item-messages.ts";
 import { Nothing } from "../messages/kinds.ts";
@@ -19,7 +19,7 @@ export interface SessionOwner {
   readonly scope: number;
 }
 
-const SessionOwner = message<SessionOwner>("SessionOwner", { rid: uint64, scope: uint });
+const SessionOwner = openMessage<SessionOwner>("SessionOwner", { rid: uint64, scope: uint });
 
 const RightList = array(Name, RIGHTS_MAX);
 
@@ -27,8 +27,8 @@ const RightList = array(Name, RIGHTS_MAX);
 export const introduce: Call<{ id: bigint; session: number }, Welcome> = {
   command: 200,
   kind: "read",
-  request: message("Introduce", { id: uint64, session: uint53 }),
-  reply: message("ClientWelcome", {
+  request: openMessage("Introduce", { id: uint64, session: uint53 }),
+  reply: openMessage("ClientWelcome", {
     fsid: uint64,
     label: Name,
     read: RightList,
@@ -58,8 +58,8 @@ export const claimOwner: Call<object, SessionOwner> = {
 export const checkOwners: Call<{ owners: readonly SessionOwner[] }, { haveEnded: readonly boolean[] }> = {
   command: 203,
   kind: "lock",
-  request: message("CheckOwners", { owners: array(SessionOwner, FORMER_OWNERS_MAX) }),
-  reply: message("OwnersChecked", { haveEnded: array(bool, FORMER_OWNERS_MAX) }),
+  request: openMessage("CheckOwners", { owners: array(SessionOwner, FORMER_OWNERS_MAX) }),
+  reply: openMessage("OwnersChecked", { haveEnded: array(bool, FORMER_OWNERS_MAX) }),
   needs: () => [],
   run: async ({ owners }, { client, signal }) => ({
     haveEnded: await client.member.sessionOwners.haveEnded(owners, signal),
@@ -90,7 +90,7 @@ export const takeOverview: Call<object, { json: string }> = {
   kind: "read",
   isBulk: true,
   request: Nothing,
-  reply: message("Overview", { json: string(1 << 24) }),
+  reply: openMessage("Overview", { json: string(1 << 24) }),
   needs: () => [toRead("dataset", "*"), toRead("store", "*"), toRead("lock", "*")],
   run: async (_request, { client }) => ({
     json: JSON.stringify({ ...(await client.volume.overview()), history: [] }),

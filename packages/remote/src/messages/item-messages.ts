@@ -5,8 +5,8 @@ import {
   binary,
   bool,
   type Kind,
-  message,
   type MessageCodec,
+  openMessage,
   optional,
   string,
   uint,
@@ -78,7 +78,7 @@ export interface PageRange {
   readonly isReverse: boolean;
 }
 
-export const PageRange: MessageCodec<PageRange> = message("PageRange", {
+export const PageRange: MessageCodec<PageRange> = openMessage("PageRange", {
   from: optional(ItemKey),
   to: optional(ItemKey),
   prefix: optional(ItemKey),
@@ -112,7 +112,7 @@ export interface ScanPage {
   readonly isLast: boolean;
 }
 
-export const ScanPage: MessageCodec<ScanPage> = message("ScanPage", {
+export const ScanPage: MessageCodec<ScanPage> = openMessage("ScanPage", {
   entries: array(SentEntry, MESSAGE_ITEMS_MAX),
   count: uint,
   isLast: bool,
@@ -125,7 +125,7 @@ export interface DatasetName {
   readonly id?: bigint | undefined;
 }
 
-export const DatasetName: MessageCodec<DatasetName> = message("DatasetName", {
+export const DatasetName: MessageCodec<DatasetName> = openMessage("DatasetName", {
   name: Word,
   id: optional(uint64),
 });
@@ -136,10 +136,13 @@ export interface Source {
   readonly snapshot: { readonly name: string; readonly guid: string | undefined } | undefined;
 }
 
-export const Source: MessageCodec<Source> = message("Source", {
+export const Source: MessageCodec<Source> = openMessage("Source", {
   dataset: DatasetName,
   snapshot: optional(
-    message<{ name: string; guid: string | undefined }>("SnapshotName", { name: Word, guid: optional(Word) }),
+    openMessage<{ name: string; guid: string | undefined }>("SnapshotName", {
+      name: Word,
+      guid: optional(Word),
+    }),
   ),
 });
 
@@ -148,7 +151,9 @@ export interface Values {
   readonly values: readonly (Uint8Array | undefined)[];
 }
 
-export const Values: MessageCodec<Values> = message("Values", { values: array(ItemValue, PAGE_ITEMS_MAX) });
+export const Values: MessageCodec<Values> = openMessage("Values", {
+  values: array(ItemValue, PAGE_ITEMS_MAX),
+});
 
 /** The changes in one dataset. */
 export interface Write {
@@ -158,7 +163,7 @@ export interface Write {
 
 /** Changes that are made at once. */
 export const Writes: Kind<readonly Write[]> = array(
-  message<Write>("Write", { dataset: DatasetName, changes: array(SentChange, CHANGES_MAX) }),
+  openMessage<Write>("Write", { dataset: DatasetName, changes: array(SentChange, CHANGES_MAX) }),
   CHANGES_MAX,
 );
 
@@ -171,7 +176,7 @@ export interface CursorMark {
 
 /** Marks of scans. Each scan takes some of its client's bytes, which bounds them long before this. */
 export const CursorMarks: Kind<readonly CursorMark[]> = array(
-  message<CursorMark>("CursorMark", { cursor: uint53, takenCount: uint53 }),
+  openMessage<CursorMark>("CursorMark", { cursor: uint53, takenCount: uint53 }),
   1 << 17,
 );
 

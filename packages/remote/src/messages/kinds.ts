@@ -1,5 +1,5 @@
 /* Kinds of values that only the messages of this package have. */
-import { array, type Kind, message, type MessageCodec, string } from "@holdfast/wire-format/internal";
+import { array, type Kind, type MessageCodec, openMessage, string } from "@holdfast/wire-format/internal";
 
 /** Any number. The call that takes it checks its range. */
 export const anyNumber: Kind<number> = { kind: "number", pack: checkedNumber, unpack: checkedNumber };
@@ -10,7 +10,7 @@ export function leanMessage<V extends object>(
   shape: { readonly [K in keyof V]-?: Kind<V[K]> },
   omitted: readonly (keyof V)[],
 ): MessageCodec<V> {
-  const codec = message<V>(name, shape);
+  const codec = openMessage<V>(name, shape);
   const lean = (full: V): V => {
     const value: Partial<V> = {};
     for (const key in full) if (full[key] !== undefined || !omitted.includes(key)) value[key] = full[key];
@@ -25,7 +25,7 @@ export function leanMessage<V extends object>(
 }
 
 /** A request or a reply without content. */
-export const Nothing: MessageCodec<object> = message("Nothing", {});
+export const Nothing: MessageCodec<object> = openMessage("Nothing", {});
 
 /** A word of the user. Any length that a command line has travels, so that the member says what is wrong with it. */
 export const Word: Kind<string> = string(1 << 17);

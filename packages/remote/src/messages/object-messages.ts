@@ -1,7 +1,7 @@
 /* The descriptions of objects and stores on their way to a client. */
 import { headersOfLines, linesOfHeaders, type OriginHeaders } from "@holdfast/environment/internal";
 import type { CacheStatus, ObjectInfo, ObjectStoreInfo } from "@holdfast/object-store";
-import { bool, type Kind, message, type MessageCodec, optional } from "@holdfast/wire-format/internal";
+import { bool, type Kind, type MessageCodec, openMessage, optional } from "@holdfast/wire-format/internal";
 import { anyNumber, leanMessage, listOf, Word } from "./kinds.ts";
 
 type Trouble = CacheStatus["troubles"][number];
@@ -44,7 +44,7 @@ export const StoreInfo: MessageCodec<ObjectStoreInfo> = leanMessage<ObjectStoreI
   ["limitBytes", "origin"],
 );
 
-export const CacheReport: MessageCodec<CacheStatus> = message("CacheStatus", {
+export const CacheReport: MessageCodec<CacheStatus> = openMessage("CacheStatus", {
   origin: optional(Word),
   limitBytes: optional(anyNumber),
   maxAgeMs: optional(anyNumber),
@@ -61,7 +61,7 @@ export const CacheReport: MessageCodec<CacheStatus> = message("CacheStatus", {
   damagedCount: anyNumber,
   troubles: listOf(
     // The reason is one of the member's words.
-    message<Trouble>("CacheTrouble", {
+    openMessage<Trouble>("CacheTrouble", {
       name: Word,
       reason: Word as Kind<Trouble["reason"]>,
       message: Word,

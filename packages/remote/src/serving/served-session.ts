@@ -227,7 +227,10 @@ export class ServedSession implements TurnTaker {
     if (parts instanceof ClientError) throw parts;
     const call = CALLS.get(command);
     if (call === undefined)
-      throw new ClientError("ERR_HOLDFAST_CLIENT_DENIED", `no key allows the call ${command}`);
+      throw new ClientError(
+        "ERR_HOLDFAST_CLIENT_DENIED",
+        `no key allows the call ${command}, which this member does not know: it may need a later release`,
+      );
     const [countMax, what] = KIND_LIMITS[call.kind];
     if (this.#counts[call.kind] >= countMax) throw overLimit(countMax, what);
     const body = concatBytes([...parts, last]);

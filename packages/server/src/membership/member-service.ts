@@ -208,6 +208,9 @@ export class MemberService implements Service {
   async #admit(trees: VolumeTrees, rid: bigint, request: JoinRequest): Promise<MemberRecord> {
     const { sizes, leadership } = this.#options;
     const number = trees.state.nextMember;
+    const { formatVersion = trees.state.formatVersion } = request;
+    if (formatVersion < trees.state.formatVersion)
+      throw new RefusedError(Refusal.upgraded, "the volume was upgraded while this member opened it");
     if (number > MEMBER_NUMBER_MAX || (await this.#isFull(trees)))
       throw new RefusedError(
         Refusal.tooManyMembers,
@@ -240,6 +243,7 @@ export class MemberService implements Service {
     if (request.times !== undefined) await trees.members.putTimes(rid, request.times);
     if (request.machineId !== undefined) await trees.members.putMachineId(rid, request.machineId);
     if (request.fenceTag !== undefined) await trees.members.putFenceTag(rid, request.fenceTag);
+    if (request.formatVersion !== undefined) await trees.members.putFormatVersion(rid, formatVersion);
     if (request.wantsReceipt === true) await trees.members.noteWantsReceipt(rid);
     this.#countMax += 1;
     return record;

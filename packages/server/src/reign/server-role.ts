@@ -42,6 +42,7 @@ import { ServerParts, type ServerPartsOptions } from "./server-parts.ts";
 import { livesHere } from "../membership/fencing/lives-here.ts";
 import { statusOf } from "../status.ts";
 import { upgradeVolume } from "./upgrade.ts";
+import { upgradeWhenAlone } from "./upgrade-wait.ts";
 import type { ServerRoleOptions } from "./server-role-options.ts";
 
 /** The server has stopped. Pending requests go to the next one. */
@@ -301,7 +302,8 @@ export class ServerRole {
       );
     // Do not commit the repayment yet: format 1 cannot record a growth, so the upgrade must be in the next commit.
     if (hasBorrowed) await committer.read((trees) => repay(trees, this.#options.layout));
-    await upgradeVolume({ device, committer, leadership: this.#leadership, region, log });
+    const upgrade = { device, committer, leadership: this.#leadership, region, log };
+    await upgradeVolume(upgrade);
     if (hasBorrowed) await committer.mutate(() => Promise.resolve());
     this.#parts.geometry.follow(committer.committed.addedBlocks);
     const members = await this.#parts.committer.read((trees) => trees.members.list());
@@ -325,6 +327,8 @@ export class ServerRole {
     this.#parts.router.open();
     this.#parts.terms.open();
     this.#inBackground(this.#settle(evicted));
+    if (committer.committed.formatVersion < FORMAT_VERSION)
+      this.#inBackground(upgradeWhenAlone(upgrade, this.#options.clock));
   }
 
   /** True if members may be resting. A CLI command never rests, but may become the server of a folder whose members do. */

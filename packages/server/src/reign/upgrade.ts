@@ -1,7 +1,7 @@
 /*
- * Upgrades a volume to the format of this release. The first server of a newer release does this before it admits any member.
+ * Upgrades a volume to the format of this release. A server tries that before it admits any member, and later in upgrade-wait.ts.
  *
- *   1. It commits its opening record in the old format. The volume now names this server, and the terms cannot be renewed until its death
+ *   1. The server commits its opening record in the old format. The volume now names this server, and the terms cannot be renewed until its death
  *      is confirmed. A late write of step 2 therefore never overwrites a newer super block.
  *   2. It marks the super block as needing this release. The copy at the end is written first, since readers use the other one.
  *   3. One commit writes the state in the new format.
@@ -14,9 +14,11 @@ import { firstLimits, type Leadership, type QuorumRegion } from "@holdfast/quoru
 import {
   FIRST_FORMAT_VERSION,
   FORMAT_VERSION,
+  type MemberRecords,
   RELEASE,
   readSuperToRenew,
   sealSuper,
+  SHARED_FORMAT_VERSION_MIN,
   tokenEpochOfTerm,
   VOLUME_FORMAT_HASH,
 } from "@holdfast/volume/internal";
@@ -32,31 +34,44 @@ export interface UpgradeOptions {
   readonly log: Logger;
 }
 
-/** Upgrades the volume to {@link FORMAT_VERSION}, unless it already has that version. */
+/** A member, or an evicted one whose end is not confirmed, that does not accept the format of this release. */
+export interface OlderProcess {
+  readonly rid: bigint;
+  readonly name: string;
+  readonly isEvicted: boolean;
+}
+
+/** The processes that an upgrade would lock out. An evicted one may only be paused or cut off. */
+export async function olderProcesses(members: MemberRecords): Promise<readonly OlderProcess[]> {
+  const older: OlderProcess[] = [];
+  for (const rid of await members.olderThan(FORMAT_VERSION)) {
+    const [member, owner] = [await members.get(rid), await members.owner(rid)];
+    if (member !== undefined) older.push({ rid, name: member.name, isEvicted: false });
+    else if (owner?.evidence.kind === "none") older.push({ rid, name: owner.name, isEvicted: true });
+  }
+  return older;
+}
+
+/** Upgrades the volume to {@link FORMAT_VERSION}, unless it already has that version, or {@link olderProcesses} has any. */
 export async function upgradeVolume(options: UpgradeOptions): Promise<void> {
   const { device, committer, leadership, region, log } = options;
   const { formatVersion } = committer.committed;
   if (formatVersion === FORMAT_VERSION) return;
-  const { superBlock } = await readSuperToRenew(device, VOLUME_FORMAT_HASH);
-  if (superBlock.formatVersion !== FORMAT_VERSION) {
-    const upgraded = {
-      ...superBlock,
-      formatVersion: FORMAT_VERSION,
-      formatHash: VOLUME_FORMAT_HASH,
-      release: RELEASE,
-    };
-    for (const { address, block } of sealSuper(upgraded).toReversed())
-      await device.write(blockOffset(address), block, { isDurable: true });
-  }
-  await committer.mutate((trees) => {
+  // All in one change, so that no older member joins in between.
+  const isUpgraded = await committer.mutate(async (trees) => {
+    if (formatVersion >= SHARED_FORMAT_VERSION_MIN && (await olderProcesses(trees.members)).length > 0)
+      return false;
+    await markSuperBlock(device);
+    trees.amend({ formatVersion: FORMAT_VERSION, release: RELEASE });
+    if (formatVersion >= SHARED_FORMAT_VERSION_MIN) return true;
     // Format 3 has an epoch already.
     const [recorded = 0n, least] = [committer.committed.tokenEpoch, tokenEpochOfTerm(leadership.term)];
-    const tokenEpoch = recorded > least ? recorded : least;
-    trees.amend({ formatVersion: FORMAT_VERSION, release: RELEASE, tokenEpoch });
+    trees.amend({ tokenEpoch: recorded > least ? recorded : least });
     // Later formats have limits already, and their terms may be laps ahead.
     if (formatVersion === FIRST_FORMAT_VERSION) leadership.limit(firstLimits(region, leadership.term));
-    return Promise.resolve();
+    return true;
   });
+  if (!isUpgraded) return;
   log.warn(
     {
       event: "volume.upgraded",
@@ -66,4 +81,17 @@ export async function upgradeVolume(options: UpgradeOptions): Promise<void> {
     },
     "the volume has the format of this release now, and earlier ones cannot open it any more",
   );
+}
+
+async function markSuperBlock(device: BlockDevice): Promise<void> {
+  const { superBlock } = await readSuperToRenew(device, VOLUME_FORMAT_HASH);
+  if (superBlock.formatVersion === FORMAT_VERSION) return;
+  const upgraded = {
+    ...superBlock,
+    formatVersion: FORMAT_VERSION,
+    formatHash: VOLUME_FORMAT_HASH,
+    release: RELEASE,
+  };
+  for (const { address, block } of sealSuper(upgraded).toReversed())
+    await device.write(blockOffset(address), block, { isDurable: true });
 }

@@ -1,7 +1,25 @@
-import { FORMAT_VERSION } from "@holdfast/volume/internal";
+import { openBlockDevice } from "@holdfast/block-device";
+import { memberProcesses } from "@holdfast/member/internal";
+import { nodeClock } from "@holdfast/platform-node";
+import { FORMAT_VERSION, SHARED_FORMAT_VERSION_MIN } from "@holdfast/volume/internal";
+import { lifeOn } from "./member-life.ts";
 import { superOf } from "./super-of.ts";
 
-/** True if joining would upgrade the volume, which cannot be undone. A command that only reads must then not join. */
+/** True if joining the volume would upgrade its format. Beside members that speak this release's protocol, it would not. */
 export async function hasEarlierFormat(url: string, signal?: AbortSignal): Promise<boolean> {
-  return (await superOf(url, undefined, signal)).superBlock.formatVersion < FORMAT_VERSION;
+  const { formatVersion } = (await superOf(url, undefined, signal)).superBlock;
+  if (formatVersion === FORMAT_VERSION) return false;
+  return formatVersion < SHARED_FORMAT_VERSION_MIN || !(await mayHaveMembers(url, signal));
+}
+
+async function mayHaveMembers(url: string, signal: AbortSignal | undefined): Promise<boolean> {
+  const device = await openBlockDevice(url, { isReadOnly: true, ...(signal && { signal }) });
+  try {
+    const lifeOf = lifeOn(device);
+    for (const [rid, process] of await memberProcesses({ device, clock: nodeClock }))
+      if ((await lifeOf({ rid, process })) !== "ended") return true;
+    return false;
+  } finally {
+    await device.close();
+  }
 }

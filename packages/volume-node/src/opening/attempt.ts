@@ -99,6 +99,7 @@ export async function attempt(
       receipts: plan.receipts,
       completeStatus: (status) => deaths.addTo(status),
       grower: plan.grower,
+      keepsFormat: plan.keepsFormat,
       growthRoom: plan.growthRoom ?? recordedGrowthRoom(url, superBlock),
       onAwaiting: opening.awaits,
       ...(fenceAgent === undefined ? {} : { fenceAgent }),

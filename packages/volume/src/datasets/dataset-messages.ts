@@ -14,7 +14,7 @@ import {
   bool,
   type Format,
   type MessageCodec,
-  message,
+  openMessage,
   optional,
   string,
   uint,
@@ -67,7 +67,7 @@ export interface UserProperty {
 }
 
 const user = array(
-  message<UserProperty>("UserProperty", {
+  openMessage<UserProperty>("UserProperty", {
     name: string(PROPERTY_NAME_LENGTH_MAX),
     value: optional(string(PROPERTY_VALUE_BYTES_MAX)),
   }),
@@ -89,7 +89,7 @@ export interface FindDatasetRequest {
   readonly id: bigint;
 }
 
-export const FindDatasetRequest: MessageCodec<FindDatasetRequest> = message("FindDatasetRequest", {
+export const FindDatasetRequest: MessageCodec<FindDatasetRequest> = openMessage("FindDatasetRequest", {
   name: optional(name),
   id: uint64,
 });
@@ -100,7 +100,7 @@ export interface ListDatasetsRequest {
   readonly after: bigint;
 }
 
-export const ListDatasetsRequest: MessageCodec<ListDatasetsRequest> = message("ListDatasetsRequest", {
+export const ListDatasetsRequest: MessageCodec<ListDatasetsRequest> = openMessage("ListDatasetsRequest", {
   under: optional(name),
   after: uint64,
 });
@@ -120,9 +120,9 @@ export interface DatasetPage {
   readonly namesVersion: number;
 }
 
-export const DatasetPage: MessageCodec<DatasetPage> = message("DatasetPage", {
+export const DatasetPage: MessageCodec<DatasetPage> = openMessage("DatasetPage", {
   datasets: array(
-    message<ListedDataset>("ListedDataset", { name, record: DatasetRecord, user }),
+    openMessage<ListedDataset>("ListedDataset", { name, record: DatasetRecord, user }),
     DATASETS_PER_PAGE,
   ),
   isLast: bool,
@@ -135,7 +135,7 @@ export interface CreateDatasetRequest extends Operation, PropertyChanges {
   readonly parents: boolean;
 }
 
-export const CreateDatasetRequest: MessageCodec<CreateDatasetRequest> = message("CreateDatasetRequest", {
+export const CreateDatasetRequest: MessageCodec<CreateDatasetRequest> = openMessage("CreateDatasetRequest", {
   ...OPERATION,
   name,
   parents: bool,
@@ -149,7 +149,7 @@ export interface RenameDatasetRequest extends Operation {
   readonly parents: boolean;
 }
 
-export const RenameDatasetRequest: MessageCodec<RenameDatasetRequest> = message("RenameDatasetRequest", {
+export const RenameDatasetRequest: MessageCodec<RenameDatasetRequest> = openMessage("RenameDatasetRequest", {
   ...OPERATION,
   name,
   newName: name,
@@ -167,16 +167,19 @@ export interface DestroyDatasetRequest extends RecallingOperation, OpenedDataset
   readonly recursive: boolean;
 }
 
-export const DestroyDatasetRequest: MessageCodec<DestroyDatasetRequest> = message("DestroyDatasetRequest", {
-  ...ON_DATASET,
-  isRehearsal: bool,
-  recursive: bool,
-});
+export const DestroyDatasetRequest: MessageCodec<DestroyDatasetRequest> = openMessage(
+  "DestroyDatasetRequest",
+  {
+    ...ON_DATASET,
+    isRehearsal: bool,
+    recursive: bool,
+  },
+);
 
 /** Changes properties. */
 export interface SetPropertiesRequest extends RecallingOperation, OpenedDataset, PropertyChanges {}
 
-export const SetPropertiesRequest: MessageCodec<SetPropertiesRequest> = message("SetPropertiesRequest", {
+export const SetPropertiesRequest: MessageCodec<SetPropertiesRequest> = openMessage("SetPropertiesRequest", {
   ...ON_DATASET,
   isRehearsal: bool,
   ...PROPERTIES,
@@ -188,7 +191,7 @@ export interface PromoteRequest extends Operation, OpenedDataset {
   readonly keepsIds?: boolean | undefined;
 }
 
-export const PromoteRequest: MessageCodec<PromoteRequest> = message<PromoteRequest>("PromoteRequest", {
+export const PromoteRequest: MessageCodec<PromoteRequest> = openMessage<PromoteRequest>("PromoteRequest", {
   ...ON_DATASET,
   keepsIds: optional(bool),
 });
@@ -198,7 +201,7 @@ export interface AllocateIdsRequest extends Operation, OpenedDataset {
   readonly count: number;
 }
 
-export const AllocateIdsRequest: MessageCodec<AllocateIdsRequest> = message("AllocateIdsRequest", {
+export const AllocateIdsRequest: MessageCodec<AllocateIdsRequest> = openMessage("AllocateIdsRequest", {
   ...ON_DATASET,
   count: uint53,
 });
@@ -213,7 +216,7 @@ export interface DatasetOutcome {
   readonly name: string;
 }
 
-export const DatasetOutcome: MessageCodec<DatasetOutcome> = message("DatasetOutcome", {
+export const DatasetOutcome: MessageCodec<DatasetOutcome> = openMessage("DatasetOutcome", {
   value: uint64,
   problem: optional(oneOf(DATASET_PROBLEMS)),
   name,
@@ -226,9 +229,9 @@ export interface CarryOverRequest {
   readonly nextDataset: bigint | undefined;
 }
 
-export const CarryOverRequest: MessageCodec<CarryOverRequest> = message("CarryOverRequest", {
+export const CarryOverRequest: MessageCodec<CarryOverRequest> = openMessage("CarryOverRequest", {
   datasets: array(
-    message<OpenedDataset>("CarriedDataset", { id: uint64, name: string(DATASET_PART_LENGTH_MAX) }),
+    openMessage<OpenedDataset>("CarriedDataset", { id: uint64, name: string(DATASET_PART_LENGTH_MAX) }),
     CARRIED_PER_MESSAGE,
   ),
   nextDataset: optional(uint64),
@@ -245,7 +248,7 @@ export interface VolumeStatfs {
   readonly availableBlocks: bigint;
 }
 
-export const VolumeStatfs: MessageCodec<VolumeStatfs> = message("VolumeStatfs", {
+export const VolumeStatfs: MessageCodec<VolumeStatfs> = openMessage("VolumeStatfs", {
   blockBytes: uint,
   totalBlocks: uint64,
   freeBlocks: uint64,

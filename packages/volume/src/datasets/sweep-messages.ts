@@ -1,14 +1,14 @@
 /*
  * What a server's own member asks while it removes destroyed datasets (docs/protocols/datasets.md).
  */
-import { array, type MessageCodec, message, uint, uint64 } from "@holdfast/wire-format/internal";
+import { array, type MessageCodec, openMessage, uint, uint64 } from "@holdfast/wire-format/internal";
 
 /** Asks whether the server of this term still reigns. It answers when its recovery is over. */
 export interface ConfirmReignRequest {
   readonly term: bigint;
 }
 
-export const ConfirmReignRequest: MessageCodec<ConfirmReignRequest> = message("ConfirmReignRequest", {
+export const ConfirmReignRequest: MessageCodec<ConfirmReignRequest> = openMessage("ConfirmReignRequest", {
   term: uint64,
 });
 
@@ -18,7 +18,7 @@ export interface DropSegmentsRequest {
   readonly dataset: bigint;
 }
 
-export const DropSegmentsRequest: MessageCodec<DropSegmentsRequest> = message("DropSegmentsRequest", {
+export const DropSegmentsRequest: MessageCodec<DropSegmentsRequest> = openMessage("DropSegmentsRequest", {
   term: uint64,
   dataset: uint64,
 });
@@ -29,7 +29,7 @@ export interface DropSegmentsReply {
   readonly busyCount: number;
 }
 
-export const DropSegmentsReply: MessageCodec<DropSegmentsReply> = message("DropSegmentsReply", {
+export const DropSegmentsReply: MessageCodec<DropSegmentsReply> = openMessage("DropSegmentsReply", {
   busyCount: uint,
 });
 
@@ -41,7 +41,7 @@ export interface DestroyedReply {
   readonly datasets: readonly bigint[];
 }
 
-export const DestroyedReply: MessageCodec<DestroyedReply> = message("DestroyedReply", {
+export const DestroyedReply: MessageCodec<DestroyedReply> = openMessage("DestroyedReply", {
   datasets: array(uint64, DESTROYED_PER_MESSAGE),
 });
 
@@ -51,6 +51,6 @@ export interface RemainsReply {
   readonly firstBytes: readonly number[];
 }
 
-export const RemainsReply: MessageCodec<RemainsReply> = message("RemainsReply", {
+export const RemainsReply: MessageCodec<RemainsReply> = openMessage("RemainsReply", {
   firstBytes: array(uint, 256),
 });

@@ -7,6 +7,7 @@ import {
   type Kind,
   message,
   type MessageCodec,
+  openMessage,
   optional,
   uint53,
   uint64,
@@ -19,7 +20,7 @@ export const WatchCommand = { open: 113, read: 114 } as const;
 /** Stretches of one log: its record fits a value of the tree. */
 export const STRETCHES_MAX = 24;
 
-const halves = message<{ token: bigint; count: bigint }>("Place", { token: uint64, count: uint64 });
+const halves = openMessage<{ token: bigint; count: bigint }>("Place", { token: uint64, count: uint64 });
 
 const place: Kind<bigint> = {
   kind: "uint128",
@@ -30,7 +31,7 @@ const place: Kind<bigint> = {
   },
 };
 
-const position = message<LogPosition>("LogPosition", { log: uint64, place });
+const position = openMessage<LogPosition>("LogPosition", { log: uint64, place });
 
 /** Asks about the log of a dataset. */
 export interface LogRequest {
@@ -38,16 +39,16 @@ export interface LogRequest {
   readonly after: LogPosition | undefined;
 }
 
-export const LogRequest: MessageCodec<LogRequest> = message("LogRequest", {
+export const LogRequest: MessageCodec<LogRequest> = openMessage("LogRequest", {
   dataset: uint64,
   after: optional(position),
 });
 
-export const LogReply: MessageCodec<LogAnswer> = message("LogReply", {
+export const LogReply: MessageCodec<LogAnswer> = openMessage("LogReply", {
   problem: optional(oneOf(["trimmed", "ended", "destroyed", "too-many"])),
   head: position,
   rows: array(
-    message<PlacedRow>("PlacedRow", { place, bytes: binary(VALUE_BYTES_MAX) }),
+    openMessage<PlacedRow>("PlacedRow", { place, bytes: binary(VALUE_BYTES_MAX) }),
     SCAN_PAGE_ITEMS_MAX,
   ),
 });

@@ -11,7 +11,7 @@ import {
   type Key,
   keyKind,
   type MessageCodec,
-  message,
+  openMessage,
   optional,
   string,
   uint53,
@@ -66,7 +66,7 @@ export interface ReceiveSession {
   readonly session: number;
 }
 
-export const ReceiveSession: MessageCodec<ReceiveSession> = message("ReceiveSession", SESSION);
+export const ReceiveSession: MessageCodec<ReceiveSession> = openMessage("ReceiveSession", SESSION);
 
 /** Begins or resumes a stream from another volume. */
 export interface BeginStreamRequest extends Operation {
@@ -78,7 +78,7 @@ export interface BeginStreamRequest extends Operation {
   readonly createdMs: number;
 }
 
-export const BeginStreamRequest: MessageCodec<BeginStreamRequest> = message("BeginStreamRequest", {
+export const BeginStreamRequest: MessageCodec<BeginStreamRequest> = openMessage("BeginStreamRequest", {
   ...OPERATION,
   name: string(DATASET_NAME_LENGTH_MAX),
   fromGuid: optional(guid),
@@ -99,7 +99,7 @@ export interface BeginRestoreRequest extends Operation {
   readonly isDemotion: boolean;
 }
 
-export const BeginRestoreRequest: MessageCodec<BeginRestoreRequest> = message("BeginRestoreRequest", {
+export const BeginRestoreRequest: MessageCodec<BeginRestoreRequest> = openMessage("BeginRestoreRequest", {
   ...OPERATION,
   source: uint64,
   snapshot: string(BASE_NAME_LENGTH_MAX),
@@ -117,7 +117,7 @@ export interface ReceiveState extends ReceiveSession {
   readonly stagedBlocks: number;
 }
 
-export const ReceiveState: MessageCodec<ReceiveState> = message("ReceiveState", {
+export const ReceiveState: MessageCodec<ReceiveState> = openMessage("ReceiveState", {
   ...SESSION,
   fromGuid: optional(guid),
   guid,
@@ -130,7 +130,7 @@ export interface StageRequest extends Operation, ReceiveSession {
   readonly segments: readonly Uint8Array[];
 }
 
-export const StageRequest: MessageCodec<StageRequest> = message("StageRequest", {
+export const StageRequest: MessageCodec<StageRequest> = openMessage("StageRequest", {
   ...OPERATION,
   ...SESSION,
   segments: array(binary(SEGMENT_REF_BYTES_MAX), STAGED_PER_MESSAGE),
@@ -144,7 +144,7 @@ export interface AcceptRequest extends Operation, ReceiveSession {
   readonly tokenEpoch?: bigint | undefined;
 }
 
-export const AcceptRequest: MessageCodec<AcceptRequest> = message("AcceptRequest", {
+export const AcceptRequest: MessageCodec<AcceptRequest> = openMessage("AcceptRequest", {
   ...OPERATION,
   ...SESSION,
   nextId: uint64,
@@ -157,7 +157,7 @@ export interface DiscardRequest extends Operation {
   readonly name: string;
 }
 
-export const DiscardRequest: MessageCodec<DiscardRequest> = message("DiscardRequest", {
+export const DiscardRequest: MessageCodec<DiscardRequest> = openMessage("DiscardRequest", {
   ...OPERATION,
   session: optional(ReceiveSession),
   name: string(DATASET_NAME_LENGTH_MAX),
@@ -168,14 +168,16 @@ export interface PartialsRequest {
   readonly from: bigint;
 }
 
-export const PartialsRequest: MessageCodec<PartialsRequest> = message("PartialsRequest", { from: uint64 });
+export const PartialsRequest: MessageCodec<PartialsRequest> = openMessage("PartialsRequest", {
+  from: uint64,
+});
 
 /** Unfinished streams, by dataset. More may follow a full answer. */
 export interface PartialsReply {
   readonly partials: readonly ReceiveState[];
 }
 
-export const PartialsReply: MessageCodec<PartialsReply> = message("PartialsReply", {
+export const PartialsReply: MessageCodec<PartialsReply> = openMessage("PartialsReply", {
   partials: array(ReceiveState, PARTIALS_PER_MESSAGE),
 });
 
@@ -184,7 +186,7 @@ export interface TokenEpochReply {
   readonly tokenEpoch: bigint;
 }
 
-export const TokenEpochReply: MessageCodec<TokenEpochReply> = message("TokenEpochReply", {
+export const TokenEpochReply: MessageCodec<TokenEpochReply> = openMessage("TokenEpochReply", {
   tokenEpoch: uint64,
 });
 

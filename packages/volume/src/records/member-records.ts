@@ -12,8 +12,9 @@
  *   rid, 8                  the receipt of its eviction, until its process has read it
  *   rid, 9                  the machine id of its host, while it is a member or an owner
  *   rid, 10                 its fence tag, as long
+ *   rid, 11                 the highest format version that it accepts, as long
  *
- * One scan finds all entries of a member. They are removed together, the member's record last. Only the kinds 3, 4, 8, 9 and 10 outlive
+ * One scan finds all entries of a member. They are removed together, the member's record last. Only the kinds 3, 4 and 8 to 11 outlive
  * the membership, because a former member may still act. Results stay as long as the receipt (W20).
  */
 import { JournalRegion } from "@holdfast/item-store";
@@ -63,6 +64,8 @@ export const MemberRecord: StructCodec<MemberRecord> = struct("MemberRecord", {
   process: ProcessRecord,
 });
 
+const MemberFormat = struct<{ readonly formatVersion: number }>("MemberFormat", { formatVersion: u32 });
+
 /** Most grants that one change revokes: each may change several leaves of other trees. */
 export const GRANTS_PER_COMMIT = 32;
 
@@ -94,6 +97,7 @@ const WANTS_RECEIPT = 7;
 const RECEIPT = 8;
 const MACHINE = 9;
 const FENCE_TAG = 10;
+const FORMAT = 11;
 
 /** Reads and writes the members tree; changes belong to the commit that is being made. */
 export class MemberRecords {
@@ -164,6 +168,20 @@ export class MemberRecords {
   async fenceTag(rid: bigint): Promise<string> {
     const value = await this.#tree.get(keyOf(rid, FENCE_TAG));
     return value === undefined ? "" : utf8.decode(value);
+  }
+
+  /** Records the highest format version that a member accepts. */
+  putFormatVersion(rid: bigint, formatVersion: number): Promise<void> {
+    return this.#tree.put(keyOf(rid, FORMAT), MemberFormat.encode({ formatVersion }));
+  }
+
+  /** The members and owners that do not accept this format version. */
+  async olderThan(formatVersion: number): Promise<readonly bigint[]> {
+    const rids: bigint[] = [];
+    for await (const { key, value } of this.#tree.scan())
+      if (key[8] === FORMAT && MemberFormat.decode(value).formatVersion < formatVersion)
+        rids.push(wordAt(key, 0));
+    return rids;
   }
 
   /** Notes that a member is away and has no lease. */
@@ -337,6 +355,7 @@ export class MemberRecords {
   async #forgetHost(rid: bigint): Promise<void> {
     await this.#tree.delete(keyOf(rid, MACHINE));
     await this.#tree.delete(keyOf(rid, FENCE_TAG));
+    await this.#tree.delete(keyOf(rid, FORMAT));
   }
 
   /** Takes a part out of one grant. */

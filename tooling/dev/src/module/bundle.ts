@@ -1,7 +1,7 @@
 /* Writes the code of the installed package: the library in each module format, and the command, which shares the library's scripts. */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
-import type { OutputChunk } from "rolldown";
+import type { OutputChunk, Plugin } from "rolldown";
 import { ENTRIES, FORMATS } from "../entries.ts";
 import { licencesOf } from "../licences.ts";
 import { ROOT } from "../workspace.ts";
@@ -13,14 +13,16 @@ import { codeFile, entryFile } from "./entry-files.ts";
  * Fills a package's `dist`, and gives the path of the command.
  *
  * @param programs - The files of further commands, by name. Each becomes `NAME.cjs` beside the command.
+ * @param plugins - Change the code, for a test that needs another build.
  * @throws Error for an import that would not work where it is installed.
  */
 export async function writePackageCode(
   dist: string,
   programs: Readonly<Record<string, string>> = {},
+  plugins: readonly Plugin[] = [],
 ): Promise<string> {
   const commands = { holdfast: join(ROOT, "apps/node/dist/main.js"), ...programs };
-  const { library, command } = await ownChunks(commands);
+  const { library, command } = await ownChunks(commands, plugins);
   await writeLibrary(dist, library);
 
   const folder = join(dist, "command");

@@ -54,12 +54,13 @@ const threadsThroughLoader: Plugin = {
 /** The chunks that the library can load, and those that only the commands need. @throws Error if the library imports an unknown package. */
 export async function ownChunks(
   commands: Readonly<Record<string, string>>,
+  plugins: readonly Plugin[],
 ): Promise<Record<"library" | "command", readonly OutputChunk[]>> {
   const inputs = Object.entries(LIBRARY_INPUTS).map(([name, path]) => [name, join(ROOT, `${path}.js`)]);
   const external = [...LIBRARIES, "abstract-level", ...Object.keys(readManifest(".").peerDependencies ?? {})];
   const chunks = await chunksOf({
     input: { ...Object.fromEntries(inputs), ...commands },
-    plugins: [threadsThroughLoader],
+    plugins: [threadsThroughLoader, ...plugins],
     external,
     output: { ...AS_SCRIPT, chunkFileNames: "_[name]-[hash].js" },
   });

@@ -27,7 +27,7 @@ type Choose = (field: string, signature: string) => { readonly value: unknown } 
 export function sampleOf(signature: string, choose?: Choose, field: string = ""): unknown {
   const chosen = choose?.(field, signature);
   if (chosen !== undefined) return chosen.value;
-  const [, kind = "", bracket, inner = ""] = /^(\w+)(?:([[(])(.*).)?$/.exec(signature) ?? [];
+  const [, kind = "", bracket, inner = ""] = /^(\w+)(?:([[(])(.*)[\])]\+?)?$/.exec(signature) ?? [];
   const parts = partsOf(inner);
   // These two travel in another shape than their values have.
   if (signature.startsWith("array(Property[")) return { "a:b": "c" };

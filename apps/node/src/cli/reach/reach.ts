@@ -17,7 +17,6 @@ import type { SuperBlock } from "@holdfast/volume";
 import type { OpenVolumeOptions, Volume } from "@holdfast/volume-node";
 import {
   CommandAccess,
-  hasEarlierFormat,
   isAbandoned,
   isUnfinishedFile,
   localProof,
@@ -30,7 +29,7 @@ import {
   superOf,
   type VolumeCaller,
 } from "@holdfast/volume-node/light";
-import { VolumeError } from "@holdfast/volume/internal";
+import { FORMAT_VERSION, VolumeError } from "@holdfast/volume/internal";
 import type { RemoteCaller } from "../clients/remote-caller.ts";
 import { withEnding } from "../ending.ts";
 import { UnavailableError } from "../exit-codes.ts";
@@ -260,7 +259,8 @@ async function reach(
   const join = async (): Promise<MemberCaller> =>
     new MemberCaller(await joinVolume(url, found, options, ending));
   const { purpose } = options;
-  if (purpose !== "reading" && !(purpose === "listing" && (await hasEarlierFormat(url)))) return await join();
+  if (purpose !== "reading" && !(purpose === "listing" && found.superBlock.formatVersion < FORMAT_VERSION))
+    return await join();
   const { openAtRest } = await import("./open-at-rest.ts");
   return (await openAtRest(url, found, { join, tell })) ?? (await join());
 }

@@ -1,0 +1,123 @@
+/* Neighbouring releases work together. With `--reporter=verbose`, the first test prints the longest pauses. */
+import { FORMAT_VERSION } from "@holdfast/volume/internal";
+import { HOLDFAST, newFolder, Program } from "@holdfast/workplace";
+import { expect, test } from "vitest";
+import { makeClientKey } from "../../src/index.ts";
+import { LATER_RELEASE, makeLaterBuild } from "./later-build.ts";
+
+const KEY = JSON.stringify(makeClientKey("shop"));
+
+/** Answers each line of its input with the JSON of that expression. */
+const OBEY = `
+  const { createInterface } = await import("node:readline");
+  for await (const line of createInterface({ input: process.stdin })) console.log(JSON.stringify((await eval(line)) ?? null));`;
+
+/** A call that fails ends the process, and so the test. */
+const LOAD = `
+  const { setTimeout: sleep } = await import("node:timers/promises");
+  let [count, longestMs, isOver] = [0, 0, false];
+  await items.get("count");
+  const load = (async () => {
+    for (; !isOver; count += 1, await sleep(20)) {
+      const beganMs = performance.now();
+      if ((await items.increment("count")) > (await items.get("count"))) throw new Error("a stale read");
+      longestMs = Math.max(longestMs, performance.now() - beganMs);
+    }
+  })();
+  const work = async () => { for (const end = count + 30; count < end; ) await sleep(20); return [longestMs, (longestMs = 0)][0]; };
+  const stop = async () => { isOver = true; await load; await close(); return count; };
+  ${OBEY}`;
+
+const STATUS = `const status = async () => { const { formatVersion, release } = await volume().status(); return { formatVersion, release }; };`;
+
+const MEMBER = `
+  const events = [];
+  const note = (facts) => events.push(facts.event);
+  const items = await open(folder, { readOnly: process.env.READS === "1", volume: { log: { debug() {}, info: note, warn: note, error: note } } });
+  const volume = () => items.presentVolume();
+  ${STATUS}`;
+
+class Process extends Program {
+  async ask<T>(expression: string): Promise<T> {
+    this.child.stdin?.write(`${expression}\n`);
+    return JSON.parse((await this.line()) ?? `the process has ended before ${expression}`);
+  }
+}
+
+function serving(listen: string): string {
+  return `${MEMBER}
+    const service = await volume().serveClients({ listen: "${listen}", clients: [{ key: ${KEY}, read: ["*"], write: ["*"] }] });
+    const close = () => service.close().then(() => items.close());
+    ${LOAD}`;
+}
+
+function client(addresses: readonly string[]): string {
+  return `const remote = await (await import(HOLDFAST)).connect("${addresses.join()}", { key: ${KEY} });
+    const [items, volume, close] = [(await remote.dataset()).as("json"), () => remote, () => remote.close()];
+    ${STATUS} ${LOAD}`;
+}
+
+test("three members and a client move to a later release one by one under load, and the format follows the last member", async () => {
+  const [folder, later] = [await newFolder(), await makeLaterBuild()];
+  const all: Process[] = [];
+  const addresses: string[] = [];
+  for (let at = 0; at < 3; at += 1)
+    addresses.push(
+      await (all[at] = new Process(folder, serving("tls://127.0.0.1:0"))).ask("service.address"),
+    );
+  const texts = [...addresses.map(serving), client(addresses)];
+  all.push(new Process(folder, client(addresses)));
+  const askAll = <T>(expression: string): Promise<T[]> =>
+    Promise.all(all.map((each) => each.ask<T>(expression)));
+  let count = 0;
+  const restart = async (places: readonly number[], module: string): Promise<number> => {
+    let longestMs = 0;
+    for (const at of places) {
+      count += Number(await all[at]?.ask("stop()"));
+      all[at] = new Process(folder, String(texts[at]), { module });
+      longestMs = Math.max(longestMs, ...(await askAll<number>("work()")));
+      await askAll("status()");
+    }
+    return Math.round(longestMs);
+  };
+  await askAll("work()");
+  const withinMs = await restart([0, 3, 1, 2], HOLDFAST);
+
+  const mixedMs = await restart([0, 3, 1], later);
+  expect(await all[0]?.ask("status()")).toMatchObject({ formatVersion: FORMAT_VERSION });
+  const lastMs = await restart([2], later);
+
+  await expect
+    .poll(() => all[3]?.ask("status()"))
+    .toEqual({ formatVersion: FORMAT_VERSION + 1, release: LATER_RELEASE });
+  const upgradeMs = Math.round(Math.max(mixedMs, lastMs, ...(await askAll<number>("work()"))));
+  for (const each of all.toReversed()) count += await each.ask<number>("stop()");
+  expect(await new Process(folder, MEMBER + OBEY, { module: later }).ask("items.get('count')")).toBe(count);
+  console.log(
+    `${count} increments; longest pause: ${withinMs} ms within one release, ${upgradeMs} ms in the upgrade`,
+  );
+});
+
+test("a later server keeps the format for an older member and for a reader, and upgrades when they are dead", async () => {
+  const [folder, module] = [await newFolder(), await makeLaterBuild()];
+  const first = new Process(folder, MEMBER + OBEY);
+  await first.ask("items.increment('count')");
+  const reader = new Process(folder, MEMBER + OBEY, { module, env: { READS: "1" } });
+  expect(await reader.ask("items.get('count')")).toBe(1);
+
+  await first.ask("items.close()");
+  await expect.poll(() => reader.ask("events")).toContain("upgrade.awaited");
+  const older = new Process(folder, MEMBER + OBEY);
+  expect(await older.ask("items.increment('count')")).toBe(2);
+  const writer = new Process(folder, MEMBER + OBEY, { module });
+  expect(await writer.ask("items.increment('count')")).toBe(3);
+  await reader.ask("items.close()");
+  await expect.poll(() => writer.ask("events")).toContain("upgrade.awaited");
+  expect(await older.ask("status()")).toEqual({ formatVersion: FORMAT_VERSION, release: LATER_RELEASE });
+  older.child.kill("SIGKILL");
+
+  await expect.poll(() => writer.ask("status()")).toMatchObject({ formatVersion: FORMAT_VERSION + 1 });
+  expect(await new Program(folder, "await open(folder).catch(({ code }) => console.log(code));").line()).toBe(
+    "ERR_HOLDFAST_FORMAT_VERSION",
+  );
+});
