@@ -29,13 +29,13 @@ export interface RestOrJoin {
   readonly need: () => Need;
   /** True if this process has been a member, which proves that the format is the present one. */
   readonly hasJoined: boolean;
-  readonly join: (plan: Pick<OpeningPlan, "beganMs" | "keepsFormat">) => Promise<Volume>;
+  readonly join: (plan: OpeningPlan) => Promise<Volume>;
 }
 
 /** Waits while processes of another release use the volume. */
 export async function restOrJoin({ url, options, need, hasJoined, join }: RestOrJoin): Promise<Volume> {
-  const plan = { beganMs: nodeClock.now() };
-  const others = new OtherReleaseWait(new Opening(url, options, plan));
+  const opening = new Opening(url, options, { beganMs: nodeClock.now() });
+  const others = new OtherReleaseWait(opening, { isReading: () => need() !== "writing" });
   for (;;) {
     const isEarlier = !hasJoined && (await isKnownAsEarlier(url, options.signal));
     const mayRest = (): boolean => need() === "reading" || (isEarlier && need() !== "writing");
@@ -48,10 +48,10 @@ export async function restOrJoin({ url, options, need, hasJoined, join }: RestOr
     }
     if (isEarlier) await others.untilAlone();
     try {
-      return await join({ ...plan, keepsFormat: need() !== "writing" });
+      return await join({ ...opening.plan, keepsFormat: need() !== "writing" });
     } catch (error) {
       if (isOfOtherRelease(error)) {
-        await others.after(`a server of another release to end (${error.message})`);
+        await others.afterRefusal(error);
         continue;
       }
       // Without write permission, a read-only handle stays at rest. Only the call that needs a membership fails.

@@ -78,16 +78,21 @@ export class SessionRefusedError extends HoldfastError<
 > {
   static override readonly name: string = "SessionRefusedError";
 
+  /** The server's release, if it uses other messages. */
+  readonly serverRelease: string | undefined;
+
   /** @param serverRelease - The server's release. Pass it if the server uses the messages of another release. */
-  constructor(refusal: number, serverRelease?: string) {
+  constructor(refusal: number, serverRelease?: string, message?: string) {
     super(
       "ERR_HOLDFAST_SESSION_REFUSED",
       "usage",
-      serverRelease === undefined
-        ? `the server refused this member with code ${refusal}: it serves another volume`
-        : `the volume is served by ${otherBuild(serverRelease)}, this is Holdfast ${RELEASE}, and these two cannot be members of one volume: use ${serverRelease === RELEASE ? "that build" : serverRelease} here too, or stop its members and then start this one`,
+      message ??
+        (serverRelease === undefined
+          ? `the server refused this member with code ${refusal}: it serves another volume`
+          : `the volume is served by ${otherBuild(serverRelease)}, this is Holdfast ${RELEASE}, and these two cannot be members of one volume: use ${serverRelease === RELEASE ? "that build" : serverRelease} here too, or stop its members and then start this one`),
       { refusal },
     );
+    this.serverRelease = serverRelease;
   }
 }
 

@@ -1,16 +1,9 @@
 /* Lists the processes whose end is not confirmed. It reads the device alone, so it needs no server and no free block. */
 import { quarantineEntry } from "@holdfast/alloc-extent/internal";
 import { BTree } from "@holdfast/btree";
-import {
-  type BlockDevice,
-  type Clock,
-  isTraceable,
-  type Processes,
-  type ProcessIdentity,
-} from "@holdfast/environment/internal";
+import { type BlockDevice, type Clock, isTraceable, type Processes } from "@holdfast/environment/internal";
 import { factsOfServer } from "@holdfast/server/internal";
 import {
-  FORMAT_VERSION,
   livingVoters,
   type WatchPorts,
   MemberRecords,
@@ -20,7 +13,6 @@ import {
   readCurrentCommit,
   readSuper,
   recordedWriters,
-  RELEASE,
   type Suspect,
   VOLUME_FORMAT_HASH,
   type VolumeCommit,
@@ -119,42 +111,8 @@ export function isAbsent({ isVoting, livesHere = false }: UnconfirmedProcess): b
   return !isVoting && !livesHere;
 }
 
-/** The running members of a release other than this one. */
-export interface OtherRelease {
-  readonly release: string;
-  readonly members: readonly {
-    readonly rid: bigint;
-    readonly name: string;
-    readonly process: ProcessIdentity;
-  }[];
-}
-
-/**
- * Undefined if the last server was of this release, or none of its members runs.
- *
- * @param isRunning - Undefined if this host cannot tell. Such a member counts as running while it votes.
- * @throws as {@link unconfirmedEnds}.
- */
-export function otherRelease(
-  ports: DevicePorts,
-  isRunning: (process: ProcessIdentity, rid: bigint) => Promise<boolean | undefined>,
-): Promise<OtherRelease | undefined> {
-  return fromNewestCommit(ports, async ({ state, region }) => {
-    const { release, formatVersion } = state;
-    if (release === RELEASE && formatVersion === FORMAT_VERSION) return undefined;
-    const records = new MemberRecords(new BTree(state.membersRoot, new NodeStore(ports.device, region.fsid)));
-    const members: OtherRelease["members"][number][] = [];
-    let voters: Promise<readonly { readonly rid: bigint }[]> | undefined;
-    const isVoting = async (rid: bigint): Promise<boolean> =>
-      (await (voters ??= livingVoters(region, ports))).some((voter) => voter.rid === rid);
-    for (const [rid, { name, process, isEvicted }] of await records.list())
-      if (!isEvicted && ((await isRunning(process, rid)) ?? (await isVoting(rid))))
-        members.push({ rid, name, process });
-    return members.length === 0 ? undefined : { release, members };
-  });
-}
-
-async function fromNewestCommit<T>(
+/** Runs `read` on the newest commit, and again on a later one if a server overtakes it. @throws as {@link unconfirmedEnds}. */
+export async function fromNewestCommit<T>(
   ports: DevicePorts,
   read: (commit: VolumeCommit) => Promise<T>,
 ): Promise<T> {

@@ -116,6 +116,12 @@ export class ServerRole {
     const { device, superBlock, listenAddress, timing, rescue, onWake } = options;
     const layout = await adoptedLayout(options, leadership);
     const { adopted } = leadership;
+    if (options.checkAdopted !== undefined)
+      await options.checkAdopted(adopted).catch(async (error: unknown) => {
+        // A later server may have reused the blocks that the check has read.
+        await leadership.check();
+        throw error;
+      });
     const loan = rescue && (await loanFor({ device, fsid: superBlock.fsid, layout, adopted }, rescue));
     let role: ServerRole | undefined;
     const waiting: (() => void)[] = [];

@@ -8,14 +8,17 @@ import { SILENT_LOGGER } from "@holdfast/environment";
 import { isSameFile } from "@holdfast/host/internal";
 import { createNodeTransport, openFilesOf, unlessCode } from "@holdfast/platform-node/internal";
 import type { MemberLife, MemberProcess } from "@holdfast/volume/internal";
-import { type HostEvidence, hostEvidence } from "../fencing/host-evidence.ts";
+import { type HostEvidence, hostEvidence, type HostOptions } from "../fencing/host-evidence.ts";
 
 /** Returns the port `lifeOf` for the members that this device records. It writes nothing. */
-export function lifeOn(device: OpenedBlockDevice): (member: MemberProcess) => Promise<MemberLife> {
+export function lifeOn(
+  device: OpenedBlockDevice,
+  declared: HostOptions = {},
+): (member: MemberProcess) => Promise<MemberLife> {
   const path = devicePath(device.url);
   let found: Promise<HostEvidence> | undefined;
   const ask = async ({ rid, process }: MemberProcess): Promise<MemberLife> => {
-    found ??= hostEvidence(device, { transport: createNodeTransport(), log: SILENT_LOGGER });
+    found ??= hostEvidence(device, { ...declared, transport: createNodeTransport(), log: SILENT_LOGGER });
     const { processes, sockets } = await found;
     if (process.pid !== 0 && (await processes.isGone(process, rid))) return "ended";
     if (sockets !== undefined && (await acceptsConnection(sockets, rid))) return "alive";

@@ -28,6 +28,7 @@ import { type Principal, ServerThread } from "../threads/server/server-thread.ts
 import { ThreadDeaths } from "../threads/thread-deaths.ts";
 import { Volume } from "../volume.ts";
 import { withWaitNotices } from "../wait-notice.ts";
+import { guardOlderMembers } from "./other-members.ts";
 import type { Opening } from "./plan.ts";
 
 /** The interval of expiry checks under a test's fake wall clock. */
@@ -72,6 +73,7 @@ export async function attempt(
     }
     const { growsToBlocks, fencesFirst, givesUpJournals, rest, threadKeeper } = plan;
     const opened = { url, device, superBlock, log };
+    const checkAdopted = await guardOlderMembers(device, superBlock, opening);
     // Look for damage first: an opening that is bound to fail would use up a term and a spare, and leave a journal behind.
     const knownDamage =
       givesUpJournals === undefined
@@ -107,6 +109,7 @@ export async function attempt(
       fencesFirst,
       givesUpJournals,
       knownDamage,
+      checkAdopted,
       ...(fsid === undefined ? {} : { expectedFsid: fsid }),
       ...(signal === undefined ? {} : { signal }),
       openTimeoutMs: opening.leftMs,

@@ -16,6 +16,8 @@ export interface OpeningPlan extends Pick<
 > {
   /** The volume grows to this many blocks before this process needs any. */
   readonly growsToBlocks?: bigint | undefined;
+  /** Members of another release that count as ended, so that this opening need not look at them. */
+  readonly endedMembers?: ReadonlySet<bigint> | undefined;
   /** How a read-only opening reads the volume, if not as `openVolume` does. */
   readonly read?: typeof openReadOnly;
   /** When the time limit began, if that was before this opening. */

@@ -1,15 +1,15 @@
 /*
- * A worker of the shop in deploy.ts: `deploy-process MODULE FOLDER`. It listens before its database is open, as docs/programs/upgrading.md
+ * A worker of the shop in deploy.ts: `deploy-process MODULE LOCATION`. It listens before its database is open, as docs/programs/upgrading.md
  * advises, and sends its port to the parent.
  */
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import type * as holdfast from "holdfast";
 
-const [module = "", folder = ""] = process.argv.slice(2);
+const [module = "", location = ""] = process.argv.slice(2);
 const { open }: typeof holdfast = await import(module);
 
-const shop = open(folder).then(async (db) => {
+const shop = open(location).then(async (db) => {
   const mail = await db.queue<string>("mail");
   mail.work(({ data }) => db.increment(`mailed/${data}`), { concurrency: 4 });
   return { db, mail };

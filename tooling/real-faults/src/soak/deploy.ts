@@ -1,16 +1,15 @@
 /*
- * `npm run soak -- deploy CHECKOUT`: the rolling restart of docs/programs/upgrading.md, from the bundle of an earlier release to ours.
+ * `npm run soak -- deploy CHECKOUT [--nbd]`: the rolling restart of docs/programs/upgrading.md, from the bundle of an earlier release to ours.
  * This process is the load balancer. It sends orders at a fixed rate, and repeats none.
  */
 import { deepEqual, equal } from "node:assert/strict";
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { join, resolve } from "node:path";
+import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { pathToFileURL } from "node:url";
 import { type Child, startModule } from "@holdfast/processes";
 import { type Database, open } from "holdfast";
 import { PATIENCE_MS, until } from "../until.ts";
+import { makeUpgradedSite } from "./upgraded-site.ts";
 
 interface Worker {
   readonly child: Child<never, number>;
@@ -23,10 +22,7 @@ const ORDER_EVERY_MS = 20;
 const STEADY_MS = 10_000;
 const BUNDLE = "dist/module/index.js";
 
-const [checkout] = process.argv.slice(2);
-if (checkout === undefined) throw new Error("name the folder of a built checkout of the earlier release");
-
-const folder = await mkdtemp(join(tmpdir(), "holdfast-deploy-"));
+const site = await makeUpgradedSite();
 const started: Worker[] = [];
 const failures: string[] = [];
 /** The value of the shared counter in each answer. */
@@ -35,17 +31,17 @@ let ordersCount = 0;
 let worstMs = 0;
 
 try {
-  await deploy(pathToFileURL(resolve(checkout, BUNDLE)), new URL(`../../../../${BUNDLE}`, import.meta.url));
+  await deploy(pathToFileURL(join(site.earlier, BUNDLE)), pathToFileURL(join(site.ours, BUNDLE)));
   console.log(
     `${ordersCount} requests, ${failures.length} failed, the slowest took ${worstMs.toFixed(0)} ms`,
   );
   deepEqual(failures, []);
-  const db = await open(folder);
+  const db = await open(site.location);
   await judge(db).finally(() => db.close());
   console.log("each order is stored and counted, and its job has run once");
 } finally {
   await Promise.all(started.map(({ child }) => child.stop("SIGKILL")));
-  await rm(folder, { recursive: true });
+  await site.remove();
 }
 
 async function deploy(earlier: URL, ours: URL): Promise<void> {
@@ -71,7 +67,7 @@ async function deploy(earlier: URL, ours: URL): Promise<void> {
 
 async function startWorker(bundle: URL): Promise<Worker> {
   const program = new URL("deploy-process.js", import.meta.url);
-  const child = startModule<never, number>(program, [bundle.href, folder]);
+  const child = startModule<never, number>(program, [bundle.href, site.location]);
   const worker = { child, port: await child.next(), requests: [] };
   started.push(worker);
   return worker;

@@ -24,6 +24,8 @@ export interface Confirmation extends ReachOptions {
   readonly operator: string;
   /** The operator promises that the processes have ended. */
   readonly hasEnded: boolean;
+  /** The members that the same command fences next. An upgrade of the format need not wait for them. */
+  readonly laterRids?: readonly bigint[];
 }
 
 /** The processes that the volume records as able to write, and that show no sign of life. */
@@ -62,7 +64,7 @@ export async function confirmOn(confirmation: Confirmation, signal: AbortSignal)
             openByPlan(
               url,
               { ...options, ...(votes !== undefined && { votes }), log: withoutWaitsFor(hasEnded, log) },
-              plan,
+              { ...plan, endedMembers: new Set(confirmation.laterRids) },
             ),
           { ...confirmation, purpose: "any" },
           signal,

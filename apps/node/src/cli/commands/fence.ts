@@ -32,7 +32,7 @@ export async function runFence(command: FenceCommand, reach: ReachOptions): Prom
   if (command.rid === undefined) return await list(command, reach);
   const rids = [...new Set(command.rid.split(",").map(parseRid))];
   if (!command.isConfirmed) throw new UsageError(promiseOf(rids));
-  for (const rid of rids) await fence(command, rid, reach);
+  for (const [index, rid] of rids.entries()) await fence(command, [rid, ...rids.slice(index + 1)], reach);
 }
 
 /** Several members to fence. */
@@ -63,6 +63,7 @@ export async function runFenceMany(command: FenceManyCommand, reach: ReachOption
 
 interface OperatorPromise {
   readonly choice: EndsChoice;
+  readonly laterRids?: readonly bigint[];
   readonly hasEnded: boolean;
 }
 
@@ -129,9 +130,10 @@ function list({ url, isJson }: FenceCommand, reach: ReachOptions): Promise<void>
   return withAccess(url, reach, show, "listing");
 }
 
+/** Fences the first of these members. */
 async function fence(
   { url, isForced, hasEnded, isJson }: FenceCommand,
-  rid: bigint,
+  [rid, ...laterRids]: readonly [bigint, ...bigint[]],
   reach: ReachOptions,
 ): Promise<void> {
   const hasExited = async (): Promise<boolean> =>
@@ -146,7 +148,8 @@ async function fence(
     via: access.via,
   }));
   const { blocks, wasMember, via } =
-    answered ?? (await fenceAlone(url, { choice: { type: "member", rid, isForced }, hasEnded }, reach));
+    answered ??
+    (await fenceAlone(url, { choice: { type: "member", rid, isForced }, hasEnded, laterRids }, reach));
   const outcome = wasMember && blocks === 0 ? WAITS_FOR_ROOM : `${formatBlocks(blocks)} came back`;
   await print(isJson, { url, rid, blocks, wasMember, via }, [
     `fenced ${hexId(rid)}: ${wasMember ? "evicted it; " : ""}${outcome}`,

@@ -4,7 +4,7 @@ import { nodeClock } from "@holdfast/platform-node";
 import { DirectCaller, type Hosting } from "@holdfast/remote/internal";
 import type { OpenVolumeOptions, Volume } from "@holdfast/volume-node";
 import { CommandAccess, LastingVolume } from "@holdfast/volume-node/light";
-import { openGrowing } from "@holdfast/database/internal";
+import { openForService } from "../reach/open-for-service.ts";
 
 /** A caller gets `ReopeningError` after this time, well before a command gives up by itself. */
 const PATIENCE_MS = 5000;
@@ -30,7 +30,7 @@ export async function joinToRun(
   let latest: Volume;
   const lasting = new LastingVolume({
     open: ({ onLost, signal, fsid }) =>
-      openGrowing(url, { ...options, onLost, ...(fsid === undefined ? {} : { signal }) }),
+      openForService(url, { ...options, onLost, ...(fsid === undefined ? {} : { signal }) }),
     rejoining: { role: "service", outlastsEvictions: false, log: options.log },
     patienceMs: PATIENCE_MS,
     onJoined: ({ volume }) => (latest = volume),
