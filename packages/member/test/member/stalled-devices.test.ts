@@ -153,6 +153,21 @@ describe("a device that hangs for one host", () => {
     expect(await world.finish(overlaps(held, next.member.namedLocks.lock("job")))).toBe(false);
   });
 
+  test("K13: a clone that looks like the server's host after a reboot does not share its lock", async () => {
+    const world = await MemberWorld.format({ sizeBytes: 16 * MIB });
+    const path = pathTo(world);
+    const server = await world.open({ ...inBoot("first"), device: path.device });
+    const held = await world.finish(server.member.namedLocks.lock("job"));
+
+    path.hang();
+    const clone = await world.open({ ...inBoot("second"), network: unreachable(world, "memory:1") });
+    const overlap = overlaps(held, clone.member.namedLocks.lock("job"));
+    await world.clock.advance(10_000);
+
+    expect(held.isHeld).toBe(true);
+    expect(await world.finish(overlap)).toBe(false);
+  });
+
   test("K13: a new process on the same host knocks, and waits only for the usual lease", async () => {
     const place = await RestingWorld.of(0);
     const { world } = place;
@@ -168,6 +183,12 @@ describe("a device that hangs for one host", () => {
     expect(world.clock.now() - sinceMs).toBeLessThan(6000);
   });
 });
+
+/** A process on a host whose name and machine id are always the same. */
+function inBoot(bootId: string): TestOptions {
+  const own = { hostName: "db", bootId, namespace: 1n, pid: 1, startTime: 1n };
+  return { machineId: "image", processes: { own, isGone: () => Promise.resolve(false) } };
+}
 
 /** The network of a host whose connections to that address are never made. */
 function unreachable({ network }: MemberWorld, address: string): NonNullable<TestOptions["network"]> {
