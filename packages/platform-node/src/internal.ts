@@ -23,4 +23,5 @@ export { createNodeTransport, nodeTransport } from "./transport.ts";
 export type { NodeListener, NodeTransport, NodeTransportOptions, NodeTransportStats } from "./transport.ts";
 export { GUARD_WORD_PREFIX, guardWordOf } from "./process-guards.ts";
 export { repeatTogether } from "./shared-timers.ts";
+export { tryHandshake } from "./sized-handshake.ts";
 export { unlessCode } from "./unless-code.ts";

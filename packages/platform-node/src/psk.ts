@@ -52,4 +52,9 @@ export function dialWithPsk(psk: Buffer, identity: string): ConnectionOptions {
   };
 }
 
+/** Why a dialled socket must not be used. TLS 1.3 shows a key known beforehand as a resumed session; anything else went without it. */
+export function objectionWithoutPsk(socket: TLSSocket): string | undefined {
+  return socket.isSessionReused() ? undefined : "the other side has not proved that it knows the key";
+}
+
 const onlyPsk = { minVersion: "TLSv1.3", maxVersion: "TLSv1.3", ciphers: CIPHERS } as const;

@@ -37,8 +37,8 @@ const CARD_GENERATION = 2n ** 64n - 2n;
 /** The phases of a doctor. Each completed timing trial adds one to the step, starting from `trials`. */
 export const Step = { gathering: 0, racing: 1, trials: 2, finished: 255 } as const;
 
-/** The outcome of dialling another doctor. */
-export const Dial = { untried: 0, reached: 1, failed: 2 } as const;
+/** The outcome of dialling another doctor. `onlySmall`: small packets arrive, and those of full size do not. */
+export const Dial = { untried: 0, reached: 1, failed: 2, onlySmall: 3 } as const;
 
 /** A doctor's host. */
 export interface Place {

@@ -1,5 +1,6 @@
 /*
- * A doctor listens and dials as a member would. A TLS handshake with the volume's key is the whole test; nothing else is sent.
+ * A doctor listens and dials as a member would. The test is a small and a large TLS handshake with the volume's key; nothing else is sent.
+ * The large one tests only the way out. The other host's doctor tests the way back.
  */
 import { TransportError } from "@holdfast/environment";
 import {
@@ -8,6 +9,7 @@ import {
   parseAddress,
   type NodeListener,
   type NodeTransport,
+  tryHandshake,
 } from "@holdfast/platform-node/internal";
 import { resolveListenAddress } from "../addresses/auto-address.ts";
 import type { OpenedVolume } from "../node-member.ts";
@@ -17,6 +19,9 @@ import type { Peer } from "./peer.ts";
 
 /** Two attempts, so that one pause of a busy host is not taken for a firewall. The transport limits each. */
 const ATTEMPTS_COUNT = 2;
+
+/** More than a jumbo frame of 9,000 bytes holds, and less than one TLS record. */
+const PADDING_BYTES = 12_000;
 
 /** The connections of one doctor. */
 export class DoctorNetwork {
@@ -53,7 +58,8 @@ export class DoctorNetwork {
       if (error.code !== "ERR_HOLDFAST_ADDRESS_IN_USE") throw error;
       const { address } = error.facts;
       // If the process on this port has the volume's key, it is a member, and can answer the other hosts' dials instead of the doctor.
-      const isMember = address.startsWith("tls:") && (await this.#attempt(address)).outcome === Dial.reached;
+      const isMember =
+        address.startsWith("tls:") && (await this.#attempt(address, 0)).outcome === Dial.reached;
       if (!isMember) return problem(error.message, "stop the program that has this port, or choose another");
       this.own = { address, isHostOnly: isLoopbackAddress(address) };
       return undefined;
@@ -63,19 +69,29 @@ export class DoctorNetwork {
   /** Dials another doctor, unless it has no address for other hosts. */
   async dial({ address, isHostOnly }: Place): Promise<Peer["dial"]> {
     if (address === "" || isHostOnly) return { outcome: Dial.untried };
-    for (let attempt = 1; ; attempt += 1) {
-      const result = await this.#attempt(address);
-      if (result.outcome === Dial.reached || attempt === ATTEMPTS_COUNT) return result;
-    }
+    const small = await this.#reach(address, 0);
+    if (small.outcome !== Dial.reached) return small;
+    const large = await this.#reach(address, PADDING_BYTES);
+    if (large.outcome === Dial.reached) return large;
+    // The size is the cause only if the other side is still there.
+    const again = await this.#reach(address, 0);
+    return again.outcome === Dial.reached ? { outcome: Dial.onlySmall } : again;
   }
 
   async close(): Promise<void> {
     await this.#listener?.close();
   }
 
-  async #attempt(address: string): Promise<Peer["dial"]> {
+  async #reach(address: string, paddingBytes: number): Promise<Peer["dial"]> {
+    for (let attempt = 1; ; attempt += 1) {
+      const result = await this.#attempt(address, paddingBytes);
+      if (result.outcome === Dial.reached || attempt === ATTEMPTS_COUNT) return result;
+    }
+  }
+
+  async #attempt(address: string, paddingBytes: number): Promise<Peer["dial"]> {
     try {
-      (await this.#transport.dial(address, this.#signal)).destroy();
+      await tryHandshake(address, { key: this.#volume.superBlock.key, paddingBytes, signal: this.#signal });
       return { outcome: Dial.reached };
     } catch (error) {
       if (!(error instanceof TransportError)) throw error;

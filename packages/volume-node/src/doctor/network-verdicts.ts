@@ -49,6 +49,13 @@ function faultsOfWay(
   { outcome, reason }: Peer["dial"],
 ): readonly Verdict[] {
   if (outcome === Dial.reached || to.address === "" || to.isHostOnly) return [];
+  if (outcome === Dial.onlySmall)
+    return [
+      problem(
+        `${from.name} reaches ${to.name} at ${to.address} only with small packets: those of full size are lost, so larger calls would hang`,
+        'give both hosts an MTU that every switch and tunnel between them carries, and let the ICMP messages "fragmentation needed" and "packet too big" through the firewalls',
+      ),
+    ];
   const why = reason === undefined ? "" : `: ${reason}`;
   const parsed = parseAddress(to.address);
   const port = parsed?.type === "tls" ? `TCP port ${parsed.port}` : "that port";

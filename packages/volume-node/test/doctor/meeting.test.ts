@@ -24,6 +24,8 @@ interface Host {
   readonly rate?: number;
   /** The name of a host that it cannot dial. */
   readonly misses?: string;
+  /** How that dial ends. */
+  readonly miss?: number;
 }
 
 const HINT = { rid: 1n, term: 1n, counter: 1, reachesServer: true, isServing: true, address: "" };
@@ -99,7 +101,7 @@ class World {
     const place = { host: name, name, address: `tls://${name}:7000`, isHostOnly: false, ...host.place };
     const options = { fsid: REGION.fsid, place, hostsCount, waitMs: 5000, signal: death.signal };
     const dial = async (other: Place) => ({
-      outcome: other.name === host.misses ? Dial.failed : Dial.reached,
+      outcome: other.name === host.misses ? (host.miss ?? Dial.failed) : Dial.reached,
     });
     try {
       const minutes = await new Meeting(options, { device, clock, random: this.random, dial }).hold();
@@ -293,6 +295,13 @@ test("a clock that is ahead, and one that runs fast, are found", async () => {
       /^problem clocks: the clock of c runs [23]\.\d % faster/,
     ),
   );
+});
+
+test("a way that loses packets of full size is named on both hosts", async () => {
+  expect(await new World().examine({ misses: "b", miss: Dial.onlySmall }, {})).toEqual([
+    like(/^problem network: this host reaches b .* only with small packets.* MTU/),
+    like(/^problem network: a reaches this host .* only with small packets.* MTU/),
+  ]);
 });
 
 test("a way that is closed in one direction is named on both hosts", async () => {
