@@ -8,7 +8,8 @@ import { promisify } from "node:util";
 import { openVolume } from "@holdfast/volume-node";
 import { chooseAddress, type RouteSources } from "@holdfast/volume-node/light";
 import { useWorkplace } from "@holdfast/workplace";
-import { expect, test } from "vitest";
+import { keepDefaultTimes, timeOptions } from "@holdfast/workplace/times";
+import { describe, expect, test } from "vitest";
 
 const place = useWorkplace();
 
@@ -87,3 +88,47 @@ test.runIf(hasNamespaces)("auto follows the kernel's interfaces and routes (need
     onlyIpv6: "tls://[fd00::1:5]:7000",
   });
 });
+
+describe.runIf(hasNamespaces)("a host whose address changes (needs namespaces)", () => {
+  test("does not hang at the next fail-over, and keeps its interface and port", async ({ signal }) => {
+    expect(await outcomeOf("failOver", signal)).toEqual(["tls://10.1.0.6:7001"]);
+  });
+
+  test("starts the server's thread at the new address", { tags: "long" }, async ({ signal }) => {
+    keepDefaultTimes();
+    expect(await outcomeOf("thread", signal)).toMatch(/^tls:\/\/10\.1\.0\.6:/);
+  });
+
+  test(
+    "warns that an explicit address has vanished, and takes no other",
+    { tags: "long" },
+    async ({ signal }) => {
+      expect(await outcomeOf("explicit", signal)).toEqual({
+        code: "address.lost",
+        message: expect.stringMatching(/^this host no longer has the address 10\.1\.0\.5, .*--listen auto/),
+        addresses: ["tls://10.1.0.5:7000"],
+      });
+    },
+  );
+
+  test("uses another interface only while its own has no address", { tags: "long" }, async ({ signal }) => {
+    expect(await outcomeOf("otherInterface", signal)).toEqual([
+      "address.lost tls://10.1.0.5:7000",
+      "address.regained tls://10.2.0.5:7000",
+      "address.regained tls://10.1.0.6:7000",
+    ]);
+  });
+});
+
+async function outcomeOf(scene: string, signal: AbortSignal): Promise<unknown> {
+  const words = [
+    join(import.meta.dirname, "changed-address.mjs"),
+    await place.volume(`${scene}.hf`),
+    scene,
+    JSON.stringify(timeOptions() ?? {}),
+  ];
+  const { stdout } = await promisify(execFile)("unshare", [...NAMESPACE, process.execPath, ...words], {
+    signal,
+  });
+  return JSON.parse(stdout);
+}

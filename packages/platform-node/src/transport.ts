@@ -45,7 +45,7 @@ import { cancelledDial, insecure, keyless, malformed, transportError } from "./f
 import { HANDSHAKE_TIMEOUT_MS, Handshakes } from "./handshakes.ts";
 import { listening, stopListening } from "./listening.ts";
 import { Polling } from "./polling.ts";
-import { derivePsk, dialWithPsk, listenWithPsk, SHARED_IDENTITY } from "./psk.ts";
+import { derivePsk, dialWithPsk, listenWithPsk, objectionWithoutPsk, SHARED_IDENTITY } from "./psk.ts";
 import { readDialled, readTarget, takeOver } from "./reading.ts";
 import { type SocketPath, shortSocketPath } from "./socket-path.ts";
 import { SocketStream } from "./socket-stream.ts";
@@ -180,6 +180,7 @@ class SocketTransport implements NodeTransport {
     if (!this.#keepsAlive) server.unref();
     return {
       address: boundAddress(server, place, address),
+      ip: boundIp(server),
       isHostOnly: place.type === "unix" || isBoundToLoopback(server),
       close: () => stopListening(server),
       unref: () => void server.unref(),
@@ -293,9 +294,7 @@ async function dialTls(
 ): Promise<SocketStream> {
   const socket = connectTls({ ...options, ...hostOf(target) });
   socket.setNoDelay(true);
-  // TLS 1.3 shows a key known beforehand as a resumed session; anything else went without it.
-  const objection = (): string | undefined =>
-    socket.isSessionReused() ? undefined : "the other side has not proved that it knows the key";
+  const objection = (): string | undefined => objectionWithoutPsk(socket);
   await dialled({ socket, address, readyEvent: "secureConnect", objection }, signal);
   return new SocketStream(socket, address, polling);
 }
@@ -306,8 +305,13 @@ function hostOf({ host, port }: HostAddress): { readonly host: string; readonly 
 
 /** A name may mean another address than it says. */
 function isBoundToLoopback(server: Server): boolean {
+  const ip = boundIp(server);
+  return ip !== undefined && isLoopback(ip);
+}
+
+function boundIp(server: Server): string | undefined {
   const bound = server.address();
-  return bound !== null && typeof bound !== "string" && isLoopback(bound.address);
+  return typeof bound === "string" ? undefined : bound?.address;
 }
 
 function boundAddress(server: Server, place: StreamAddress, address: string): string {

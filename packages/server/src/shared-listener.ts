@@ -25,8 +25,6 @@ import { type PairOptions, streamPair } from "./stream-pair.ts";
 
 /** A listener that the successive servers of one process share. */
 export class SharedListener {
-  /** The address that other members dial. */
-  readonly address: string;
   /** True if other hosts cannot dial the address. */
   readonly isHostOnly: boolean;
   /** The transport for servers: they listen here, whichever address they ask for. */
@@ -36,7 +34,6 @@ export class SharedListener {
   #socket: MemberSocket | undefined;
 
   private constructor(transport: Transport, listener: Listener, routing: Routing) {
-    this.address = listener.address;
     this.isHostOnly = listener.isHostOnly ?? false;
     this.#listener = listener;
     this.#routing = routing;
@@ -63,6 +60,16 @@ export class SharedListener {
       routeFromOutside(routing, stream);
     });
     return new SharedListener(transport, listener, routing);
+  }
+
+  /** The address that other members dial. It may change. */
+  get address(): string {
+    return this.#listener.address;
+  }
+
+  /** See {@link Listener.watchAddress}. */
+  watchAddress(onChange: () => void): void {
+    this.#listener.watchAddress?.(onChange);
   }
 
   /** Also listens at a socket beside the volume, for members that share the volume but not the network. */
@@ -144,8 +151,11 @@ export class SharedListener {
   #attach(server: AttachedServer): Listener {
     invariant(this.#routing.server === undefined, "one server answers at a time");
     this.#routing.server = server;
+    const listener = this.#listener;
     return {
-      address: this.address,
+      get address() {
+        return listener.address;
+      },
       close: () => {
         if (this.#routing.server === server) this.#routing.server = undefined;
         return Promise.resolve();

@@ -1,6 +1,5 @@
 /* Opens a member with the drivers of Node.js: that of an application, or that of a server's thread. */
-import { devicePath, type OpenedBlockDevice } from "@holdfast/block-device/internal";
-import type { Logger } from "@holdfast/environment";
+import { devicePath } from "@holdfast/block-device/internal";
 import {
   damageOfEvicted,
   EndedMembers,
@@ -13,7 +12,6 @@ import {
   completeTiming,
   FOURTH_FORMAT_VERSION,
   type SomeTiming,
-  type SuperBlock,
 } from "@holdfast/volume/internal";
 import {
   backgroundClock,
@@ -21,6 +19,7 @@ import {
   nodePorts,
   readMachineId,
 } from "@holdfast/platform-node/internal";
+import { followingTransport } from "./addresses/following-transport.ts";
 import { defaultName } from "./default-name.ts";
 import { proofOfCopy } from "./files/copy-proof.ts";
 import { processesBeside } from "./files/device-holders.ts";
@@ -29,6 +28,7 @@ import { hostEvidence, type HostOptions } from "./fencing/host-evidence.ts";
 import { folderEnlarger } from "./growing/folder-enlarger.ts";
 import { createLimiter } from "./limiter.ts";
 import { DEFAULT_LISTEN_ADDRESS } from "./listen-address.ts";
+import type { OpenedVolume } from "./opened-volume.ts";
 import { cacheLimitsFor } from "./shared-caches.ts";
 import { sharedMerges } from "./threads/merges/shared-merges.ts";
 import { privateTransport, withoutNeedOfLoopback } from "./private-transport.ts";
@@ -36,6 +36,8 @@ import { privateTransport, withoutNeedOfLoopback } from "./private-transport.ts"
 /** Options of `openVolume` that are plain data, and so can be sent to another thread. */
 export interface MemberSettings extends HostOptions {
   readonly listen?: string | false;
+  /** True if `auto` has chosen `listen`, and may choose again. */
+  readonly isListenAuto?: boolean;
   readonly isCopy?: boolean;
   readonly name?: string;
   readonly timing?: SomeTiming;
@@ -49,13 +51,7 @@ export interface MemberSettings extends HostOptions {
   readonly rest?: { readonly isPrivate: boolean };
 }
 
-/** A volume whose device is open. */
-export interface OpenedVolume {
-  readonly url: string;
-  readonly device: OpenedBlockDevice;
-  readonly superBlock: SuperBlock;
-  readonly log: Logger;
-}
+export type { OpenedVolume };
 
 type MoreOptions = Partial<OpenMemberOptions> & Required<Pick<OpenMemberOptions, "origins">>;
 
@@ -120,11 +116,8 @@ async function declareCopy(member: Member, signal: AbortSignal | undefined): Pro
     await continuous.reset(JSON.stringify({ ...state, copy: "declared" }), signal);
 }
 
-async function join(
-  { device, superBlock, log }: OpenedVolume,
-  settings: MemberSettings,
-  more: MoreOptions,
-): Promise<Member> {
+async function join(volume: OpenedVolume, settings: MemberSettings, more: MoreOptions): Promise<Member> {
+  const { device, superBlock, log } = volume;
   const { listen = DEFAULT_LISTEN_ADDRESS, timing, votes, pollMaxUs, keepsAlive = true, rest } = settings;
   const transport = createNodeTransport({
     key: superBlock.key,
@@ -139,7 +132,9 @@ async function join(
     prefersSigns: rest !== undefined,
   });
   const mayLackLoopback = sockets !== undefined && listen === DEFAULT_LISTEN_ADDRESS;
-  const shared = mayLackLoopback ? withoutNeedOfLoopback(transport, nodePorts) : transport;
+  const shared = mayLackLoopback
+    ? withoutNeedOfLoopback(transport, nodePorts)
+    : followingTransport(transport, { volume, isAuto: settings.isListenAuto === true });
   const canBeWoken = device.isLocal && sockets?.areBesideVolume === true;
   const restingFile = rest !== undefined && canBeWoken ? devicePath(device.url) : undefined;
   return await openMember({

@@ -28,6 +28,8 @@ export function noticeOf(url: string, facts: object): string | undefined {
     );
   if (isThreadDeath(facts))
     return `a thread of Holdfast for ${withoutSecrets(url)} has died, and calls may be slower until a new one runs: ${messageOf(err)}`;
+  if (event === "address.lost" && "ip" in facts)
+    return `this host no longer has the address ${String(facts.ip)}, so this process cannot be the server, and its calls wait if no other can: ${messageOf(err)}`;
   if (event === "member.awaited") return awaitedText(url, facts);
   if (event === "member.left-journal")
     return `all acknowledged writes are durable, but some stay in a journal, and others may have to wait for them until there is room: ${messageOf(err)}`;

@@ -184,6 +184,10 @@ export interface Listener {
   readonly address: string;
   /** True if other hosts cannot dial it: a loopback address or a Unix socket. */
   readonly isHostOnly?: boolean;
+  /** The IP address that it is bound to, if it has one. */
+  readonly ip?: string | undefined;
+  /** Calls `onChange` whenever `address` has changed, or works again after the host had lost it. */
+  watchAddress?(onChange: () => void): void;
   /** Stops accepting connections. Streams that were already accepted stay open. */
   close(): Promise<void>;
 }

@@ -345,6 +345,11 @@ export class ServerLink {
     this.#evictGeneration = evictGeneration;
   }
 
+  /** Has the server record that this member listens at another address. */
+  async restateAddress(address: string): Promise<void> {
+    await this.request(Command.confirm, JoinRequest.encode({ ...this.#options.join, address }));
+  }
+
   /** Why the server no longer knows this member. */
   goneError(): Error {
     return this.#isLeaving ? new ClosedError() : new EvictedError(this.#options.rid);

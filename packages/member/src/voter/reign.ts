@@ -174,6 +174,12 @@ export class Reign {
     this.#voter.wake?.();
   }
 
+  /** This process has a new address, or has its address again. A pause for the lack of one need not run out. */
+  addressChanged(): void {
+    this.#addressPause.probeNow();
+    this.wake();
+  }
+
   /** Calls `listener` whenever the voter's rest ends. */
   onWake(listener: () => void): Cancel {
     this.#wakeListeners.add(listener);
@@ -270,13 +276,13 @@ export class Reign {
   #vote(): Voter {
     const { server, region, votes, network, holdMs, mayRest, knock, hasDeputy, onWon, onHalted } =
       this.#options;
-    const { clock, random, log, rid, listenAddress, timing } = server;
+    const { clock, random, log, rid, timing } = server;
     const { device } = this.#outage;
     return startVoter(
       {
         region,
         rid,
-        address: () => listenAddress,
+        address: () => server.listenAddress,
         votes,
         network,
         holdMs,

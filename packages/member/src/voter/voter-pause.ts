@@ -32,6 +32,8 @@ export class VoterPause {
   #pauseMs: number;
   #beganMs: number = Number.NEGATIVE_INFINITY;
   #cancelTimer: Cancel = () => {};
+  #isWaiting = false;
+  #isProbeOutdated = false;
   #isClosed = false;
 
   constructor(options: VoterPauseOptions) {
@@ -47,9 +49,18 @@ export class VoterPause {
     if (now - this.#beganMs > CALM_MS) this.#pauseMs = this.#options.pauseMs;
     const pauseMs = this.#pauseMs;
     this.#beganMs = now;
+    this.#isWaiting = true;
     this.#pauseMs = doubledPause(pauseMs, PAUSE_MS_MAX);
     this.#cancelTimer = clock.at(now + pauseMs, () => this.#probe());
     return pauseMs;
+  }
+
+  /** Ends the wait of a pause, because its cause may be gone. A running probe is repeated if it fails. */
+  probeNow(): void {
+    this.#isProbeOutdated = true;
+    if (!this.#isWaiting || this.#isClosed) return;
+    this.#cancelTimer();
+    this.#probe();
   }
 
   /** Cancels the pause for good, without a call of `onOver`. */
@@ -60,6 +71,8 @@ export class VoterPause {
 
   #probe(): void {
     const { clock, probe, probeMs, onOver } = this.#options;
+    this.#isWaiting = false;
+    this.#isProbeOutdated = false;
     const aborter = makeAborter();
     const cancelLimit = clock.at(clock.now() + probeMs, () => aborter.abort());
     this.#cancelTimer = () => {
@@ -75,6 +88,7 @@ export class VoterPause {
       () => {
         cancelLimit();
         this.begin();
+        if (this.#isProbeOutdated) this.probeNow();
       },
     );
   }

@@ -47,7 +47,7 @@ export class Voting {
     if (listener === undefined) return undefined;
     const { device, clock, random, cryptography, log, processes, fenceAgent, sockets } = options;
     const { compactorLimits = DEFAULT_COMPACTOR_LIMITS, name = "", grower, onStanding } = options;
-    const { transport, address: listenAddress } = listener;
+    const { transport } = listener;
     const own = ownProcess(processes, device);
     const rescue = rescueOf(options);
     // Containers on one host have different host names, but the same boot id.
@@ -57,6 +57,7 @@ export class Voting {
       this.#parts.reign?.wake();
       if (options.rests === true) void this.#search.lookForSuccessor();
     });
+    listener.watchAddress(() => this.#listensAt(listener.address));
     const knock = async (other: bigint): Promise<boolean> =>
       knockAt(options.transport, await sockets?.addressOf(other));
     return Reign.start({
@@ -79,7 +80,9 @@ export class Voting {
         superBlock,
         layout,
         rid,
-        listenAddress,
+        get listenAddress() {
+          return listener.address;
+        },
         checkAddress: (signal) => listener.checkAddress(signal),
         timing,
         compactorLimits,
@@ -116,6 +119,19 @@ export class Voting {
         link.lease.won(term);
       },
       onHalted: (error, isForGood) => this.#halted(error, isForGood),
+    });
+  }
+
+  #listensAt(address: string): void {
+    const { reign, link, options } = this.#parts;
+    reign?.addressChanged();
+    link.restateAddress(address).catch((error: unknown) => {
+      // Elections take the address from hints, and each commit has the server's. So the member can go on with an outdated record.
+      if (link.failure === undefined)
+        options.log.warn(
+          { event: "address.unrecorded", address, err: error },
+          "the volume keeps this member's former address",
+        );
     });
   }
 

@@ -65,7 +65,7 @@ export type DrainReport = Pick<FarewellRequest, "mayBeWritten" | "isServing" | "
 export class MemberService implements Service {
   readonly commands: ReadonlyMap<number, Handler> = new Map<number, Handler>([
     [Command.renew, (rid, body) => (body.length === 0 ? this.renew(rid) : this.#restate(rid, body))],
-    [Command.confirm, (rid) => this.confirm(rid)],
+    [Command.confirm, (rid, body) => (body.length === 0 ? this.confirm(rid) : this.#move(rid, body))],
   ]);
   readonly #options: MemberServiceOptions;
   readonly #operations: Operations;
@@ -203,6 +203,15 @@ export class MemberService implements Service {
       "a member has fitted its lease to the time that renewals take, or to its deputy",
     );
     return await this.renew(rid);
+  }
+
+  /** Records a member's new address. For the server's own member, this commit also publishes the server's new address. */
+  async #move(rid: bigint, body: Uint8Array): Promise<Uint8Array> {
+    const { address } = JoinRequest.decode(body);
+    await this.#options.committer.mutate(async (trees) => {
+      await trees.members.put(rid, { ...(await livingMember(trees, rid)), address });
+    });
+    return await this.confirm(rid);
   }
 
   async #admit(trees: VolumeTrees, rid: bigint, request: JoinRequest): Promise<MemberRecord> {

@@ -88,7 +88,9 @@ export class ServerParts {
       devicePace: options.devicePace,
       onStalling: () => this.rollCall.stalling(),
       leadership,
-      address: sessions.address,
+      get address() {
+        return sessions.address;
+      },
       // The address is published only with the opening record.
       isOwnMissing: () => this.router.isOpen && this.membership.isOwnMissing,
       onEnd: onFatal,
@@ -165,8 +167,19 @@ export class ServerParts {
     const trees = new VolumeTrees({ device, fsid, rid, term, data, sizes, isQuarantineOfLiving }, opening);
     trees.manifest.onLifetimes = () => this.#options.operationHost?.onLifetimes?.(term);
     const onRecorded = (written: VolumeTrees): void => this.membership.fencing.recorded(written);
-    const { address } = sessions;
-    return new Committer({ trees, leadership, address, log, onFatal, onRecorded }, opening);
+    return new Committer(
+      {
+        trees,
+        leadership,
+        get address() {
+          return sessions.address;
+        },
+        log,
+        onFatal,
+        onRecorded,
+      },
+      opening,
+    );
   }
 
   #makeCompactor(): Compactor {

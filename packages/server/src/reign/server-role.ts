@@ -101,7 +101,9 @@ export class ServerRole {
     this.#addressWatch = new AddressWatch({
       ...options,
       term: leadership.term,
-      address: sessions.address,
+      get address() {
+        return sessions.address;
+      },
       readHints: () => readNewestHints(this.#parts.region, options.device),
       onEnd: (error) => this.#end(error),
     });

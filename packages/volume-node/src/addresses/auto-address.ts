@@ -6,9 +6,9 @@ import { blockOffset, TransportError, unlessAborted } from "@holdfast/environmen
 import { formatHostAddress, nodeClock, parseAddress } from "@holdfast/platform-node/internal";
 import { readNewestRecord } from "@holdfast/quorum/internal";
 import { layoutFor, quorumRegionOf } from "@holdfast/volume/internal";
-import type { OpenedVolume } from "../node-member.ts";
+import type { OpenedVolume } from "../opened-volume.ts";
 import { chooseAddress, type RouteSources } from "./choose-address.ts";
-import { type OwnAddress, readHostNetwork, sourceTowards } from "./host-network.ts";
+import { type HostNetwork, type OwnAddress, readHostNetwork, sourceTowards } from "./host-network.ts";
 
 const AUTO = /^auto(?::(\d{1,5}))?$/;
 
@@ -28,19 +28,42 @@ export async function resolveListenAddress(
 ): Promise<string> {
   if (parseAddress(listen) !== undefined) return listen;
   const port = autoPortOf(listen);
+  const own = await chooseOwnAddress(listen, { volume, signal, network: await readHostNetwork() });
+  return formatHostAddress({ type: "tls", host: own.address, port });
+}
+
+/** The settings of a member that listens at `listen`. See {@link resolveListenAddress}. */
+export async function listenSettings(
+  listen: string,
+  volume: OpenedVolume,
+  signal: AbortSignal,
+): Promise<{ readonly listen: string; readonly isListenAuto: boolean }> {
+  return { listen: await resolveListenAddress(listen, volume, signal), isListenAuto: AUTO.test(listen) };
+}
+
+/** Chooses among the addresses of `network`, for `auto[:PORT]`. See {@link resolveListenAddress}. */
+export async function chooseOwnAddress(
+  listen: string,
+  {
+    volume,
+    signal,
+    network,
+  }: { readonly volume: OpenedVolume; readonly signal: AbortSignal; readonly network: HostNetwork },
+): Promise<OwnAddress> {
+  const port = autoPortOf(listen);
   const sources = await unlessAborted(routeSources(volume), signal, () => signal.reason).catch(
     (error: unknown) => {
       if (!signal.aborted) throw error;
       return {};
     },
   );
-  const choice = chooseAddress(await readHostNetwork(), sources);
+  const choice = chooseAddress(network, sources);
   const addressOf = (own: OwnAddress): string => formatHostAddress({ type: "tls", host: own.address, port });
   if (choice.type === "chosen") {
     const { own, reason } = choice;
     const address = addressOf(own);
     volume.log.info({ event: "address.chosen", address, link: own.link, reason }, "chose an address");
-    return address;
+    return own;
   }
   const candidates = choice.candidates.map((own) => `${addressOf(own)} (${own.link})`).join(", ");
   const why =

@@ -4,7 +4,9 @@
 import { createSocket } from "node:dgram";
 import { lookup } from "node:dns/promises";
 import { readFile } from "node:fs/promises";
+import { isIPv6 } from "node:net";
 import { networkInterfaces } from "node:os";
+import { codeOf } from "@holdfast/environment/internal";
 
 /** An address of this host that other hosts might dial. */
 export interface OwnAddress {
@@ -75,6 +77,23 @@ export async function sourceTowards(host: string): Promise<string | undefined> {
   });
   socket.close();
   return source;
+}
+
+/** False if the kernel says that this host does not have that IP address. */
+export async function hasAddress(ip: string): Promise<boolean> {
+  // The list omits interfaces without a carrier, which keep their addresses, and a sandbox may refuse it. A socket decides those cases.
+  const [list] = await Promise.allSettled([Promise.resolve().then(networkInterfaces)]);
+  const listed = list.status === "fulfilled" ? Object.values(list.value).flat() : [];
+  if (listed.some((entry) => entry?.address === ip)) return true;
+  const socket = createSocket(isIPv6(ip) ? "udp6" : "udp4");
+  // With `ip_nonlocal_bind`, any address can be bound, but a foreign one has no route to itself.
+  const code = await new Promise<string | undefined>((resolve) => {
+    socket.once("error", (error) => resolve(codeOf(error)));
+    socket.once("connect", () => resolve(undefined));
+    socket.bind({ address: ip, port: 0, exclusive: true }, () => socket.connect(SOME_PORT, ip));
+  });
+  socket.close();
+  return code !== "EADDRNOTAVAIL" && code !== "ENETUNREACH";
 }
 
 /** The rows of a table in /proc. None if the system has no such table, or hides it. */

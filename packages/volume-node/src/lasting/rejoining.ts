@@ -4,7 +4,7 @@
  * A disk that is briefly out of space, such as thin storage before it is extended, must not stop a service permanently. But a failed
  * write may keep its blocks in quarantine until this process has ended, so the number of such memberships is limited.
  */
-import { type Clock, doubledPause, type Logger, sleep } from "@holdfast/environment/internal";
+import { type Clock, doubledPause, type Logger, sleep, TransportError } from "@holdfast/environment/internal";
 import { EvictedError } from "@holdfast/volume";
 import { backgroundClock, nodeClock } from "@holdfast/platform-node/internal";
 import type { Volume } from "../volume.ts";
@@ -77,6 +77,8 @@ export class Rejoining {
 
   /** True if this error may be temporary. */
   outlasts(error: unknown): boolean {
+    // The host may be between two addresses. A program's call fails with that cause instead, and its next call tries again.
+    if (this.isFailureFinal && lacksAutoAddress(error)) return true;
     return isOfDevice(error) || (this.#options.outlastsEvictions && error instanceof EvictedError);
   }
 
@@ -89,4 +91,13 @@ export class Rejoining {
     this.#pauseMs = doubledPause(pauseMs, PAUSE_MAX_MS[role]);
     await sleep(this.#clock, pauseMs, signal);
   }
+}
+
+/** An explicit address is not awaited, because a restart may bring a corrected one. */
+function lacksAutoAddress(error: unknown): boolean {
+  return (
+    error instanceof TransportError &&
+    error.code === "ERR_HOLDFAST_LISTEN" &&
+    error.facts.address.startsWith("auto")
+  );
 }

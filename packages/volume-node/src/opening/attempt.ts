@@ -9,7 +9,7 @@ import { checkLive, unlessAborted, visible } from "@holdfast/environment/interna
 import { openReadOnly } from "@holdfast/member/internal";
 import { backgroundClock } from "@holdfast/platform-node/internal";
 import { readSuper, VOLUME_FORMAT_HASH } from "@holdfast/volume/internal";
-import { resolveListenAddress } from "../addresses/auto-address.ts";
+import { listenSettings } from "../addresses/auto-address.ts";
 import { isOneHost } from "../fencing/host-evidence.ts";
 import { openFenced } from "../fencing/open-fence.ts";
 import { removeDraftsBeside } from "../files/drafts.ts";
@@ -83,12 +83,9 @@ export async function attempt(
       throw knownDamage;
     const isDialled = listen !== false && rest?.isPrivate !== true;
     opening.awaits("its device, or the search for an address to listen at");
-    const own = {
-      ...options,
-      ...(rest && { rest }),
-      ...(isDialled && { listen: await resolveListenAddress(listen, opened, opening.signal) }),
-    };
-    const settings = options.usesServerThread === true ? deputySettingsOf(opened, own) : undefined;
+    const given = { ...options, ...(rest && { rest }) };
+    const own = { ...given, ...(isDialled && (await listenSettings(listen, opened, opening.signal))) };
+    const settings = options.usesServerThread === true ? deputySettingsOf(opened, given) : undefined;
     const thread = settings && (threadKeeper?.thread ?? new ServerThread());
     const forThread = thread?.prepare();
     const member = await openNodeMember(opened, own, {

@@ -9,6 +9,7 @@ import { type Deferred, deferred, type Logger, signalWithin } from "@holdfast/en
 import { clearTimeout, setTimeout, type Timer } from "@holdfast/environment/real-time";
 import type { Standing } from "@holdfast/member";
 import { readSuper, VOLUME_FORMAT_HASH } from "@holdfast/volume";
+import { listenSettings } from "../../addresses/auto-address.ts";
 import { isOneHost } from "../../fencing/host-evidence.ts";
 import { openFenced } from "../../fencing/open-fence.ts";
 import { expectDevice } from "../../files/expect-device.ts";
@@ -107,14 +108,22 @@ export class DeputyMain {
     const { url, identity, fsid, usesPageCache, grower } = settings;
     const [log, { signal }] = [this.#log, this.#abort];
     const options = { log, usesPageCache, mayBlock: this.#mayBlock, oneHost: isOneHost(settings.member) };
+    const limit = AbortSignal.any([signal, signalWithin(OPEN_TIMEOUT_MS)]);
     const { device, fenceAgent } = await openFenced(settings, {
       open: async () => await expectDevice(await openBlockDevice(url, options), { url, identity }),
       log,
-      signal: AbortSignal.any([signal, signalWithin(OPEN_TIMEOUT_MS)]),
+      signal: limit,
     });
     try {
       const { superBlock } = await readSuper(device, VOLUME_FORMAT_HASH, fsid);
-      const member = await openNodeMember({ url, device, superBlock, log }, settings.member, {
+      const opened = { url, device, superBlock, log };
+      const { listen = false } = settings.member;
+      // The host's address may have changed since the principal opened the volume.
+      const own = {
+        ...settings.member,
+        ...(listen !== false && (await listenSettings(listen, opened, limit))),
+      };
+      const member = await openNodeMember(opened, own, {
         rid,
         origins: originOpeners(url, this.#openOther),
         ...(fenceAgent !== undefined && { fenceAgent }),
@@ -170,7 +179,7 @@ export class DeputyMain {
     return (given, message) => {
       const { err, ...facts }: { readonly err?: unknown; readonly event?: unknown } = given;
       // The principal logs the same event.
-      if (facts.event === "member.awaited") return;
+      if (facts.event === "member.awaited" || facts.event === "address.lost") return;
       this.#send({
         type: "log",
         level,

@@ -20,7 +20,7 @@ const SHARED = [
 ] as const;
 
 /** Matches addresses with port 0, at which a second member can listen too. A fixed port may be the only one that a firewall allows. */
-const ANY_PORT = /^(?:tcp|tls):\/\/.*:0$/i;
+const ANY_PORT = /^(?:(?:tcp|tls):\/\/.*:0|auto(?::0+)?)$/i;
 
 /** The settings of a member's deputy; undefined if another thread could not open that device, or not listen like the member. */
 export function deputySettingsOf(

@@ -1,0 +1,91 @@
+/* Decides where a member listens after its host has lost an address. Only `auto` and a host name allow another one. */
+import { lookup } from "node:dns/promises";
+import { isIP } from "node:net";
+import { signalWithin, type Transport, TransportError } from "@holdfast/environment/internal";
+import {
+  backgroundClock,
+  formatHostAddress,
+  isLoopback,
+  parseAddress,
+} from "@holdfast/platform-node/internal";
+import type { OpenedVolume } from "../opened-volume.ts";
+import { chooseOwnAddress } from "./auto-address.ts";
+import { type Binding, FollowingListener, type FollowingPorts } from "./following-listener.ts";
+import { hasAddress, type OwnAddress, readHostNetwork } from "./host-network.ts";
+
+/** `auto` waits this long for its interface to get an address. Another interface may lead to a network that the members do not share. */
+const OWN_LINK_WAIT_MS = 10_000;
+
+/** A device behind the lost address may hang. After this time the choice is made without it. */
+const ROUTES_WAIT_MS = 1000;
+
+type Bind = (host: string) => Promise<Binding>;
+
+/** A transport whose listeners for other hosts follow this host's addresses. `isAuto` says that `auto` has chosen their address. */
+export function followingTransport(
+  transport: Transport,
+  { volume, isAuto }: { readonly volume: OpenedVolume; readonly isAuto: boolean },
+): Transport {
+  return {
+    dial: (address, signal) => transport.dial(address, signal),
+    checkAddress: (address) => transport.checkAddress?.(address),
+    async listen(address, accept) {
+      const place = parseAddress(address);
+      if (place?.type !== "tls") return await transport.listen(address, accept);
+      const bind: Bind = async (host) => {
+        const listener = await transport.listen(formatHostAddress({ ...place, host }), accept);
+        return { listener, ip: listener.ip ?? host };
+      };
+      const replace = isAuto ? await replacingChosen(place, volume, bind) : replacingGiven(place.host, bind);
+      const first = await bind(place.host);
+      if (first.listener.isHostOnly === true) return first.listener;
+      return new FollowingListener(first, { clock: backgroundClock, log: volume.log, hasAddress, replace });
+    },
+  };
+}
+
+/** Chooses again. The first interface and its family of addresses are preferred, also after a move to another one. */
+async function replacingChosen(
+  { host, port }: { readonly host: string; readonly port: number },
+  volume: OpenedVolume,
+  bind: Bind,
+): Promise<FollowingPorts["replace"]> {
+  const first = (await readHostNetwork()).addresses.find(({ address }) => address === host);
+  const isPreferred = ({ link, family, isLasting }: OwnAddress): boolean =>
+    isLasting && (first === undefined || (link === first.link && family === first.family));
+  let isAtPreferred = true;
+  return async ({ listener }, missingMs) => {
+    if (missingMs === 0 && isAtPreferred) return undefined;
+    const network = await readHostNetwork();
+    const preferred = network.addresses.filter(isPreferred);
+    const addresses = preferred.length > 0 || missingMs < OWN_LINK_WAIT_MS ? preferred : network.addresses;
+    if (addresses.length === 0 && missingMs === 0) return undefined;
+    if (addresses.length === 0)
+      throw new TransportError(
+        "ERR_HOLDFAST_LISTEN",
+        `auto waits for a new address on ${first?.link ?? "any interface"}`,
+        listener.address,
+      );
+    const search = { volume, signal: signalWithin(ROUTES_WAIT_MS), network: { ...network, addresses } };
+    const own = await chooseOwnAddress(port === 0 ? "auto" : `auto:${port}`, search);
+    const binding = await bind(own.address);
+    isAtPreferred = isPreferred(own);
+    return binding;
+  };
+}
+
+/** Looks a host name up again. An IP address that the user has written is never replaced. */
+function replacingGiven(host: string, bind: Bind): FollowingPorts["replace"] {
+  return async ({ listener, ip }, missingMs) => {
+    if (missingMs === 0) return undefined;
+    const { address } = await lookup(host);
+    if (isIP(host) === 0 && address !== ip && !isLoopback(address)) return await bind(host);
+    const remedy =
+      isIP(host) === 0 ? `let ${host} resolve to the new address` : "give the host that address again";
+    throw new TransportError(
+      "ERR_HOLDFAST_LISTEN",
+      `${remedy}, or restart with --listen auto or the option listen: "auto"`,
+      listener.address,
+    );
+  };
+}
