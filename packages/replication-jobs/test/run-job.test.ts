@@ -242,3 +242,21 @@ test("a source without any snapshot is no backup", async () => {
     datasets: [{ state: "nothing-to-send", reason: expect.stringContaining("let --snapshot make them") }],
   });
 });
+
+test("the advice for the root of a pool names a free target below it, which works", async () => {
+  const world = await worldWith();
+  for (const path of ["", "copy"]) world.backup.create(path);
+  const traits = { ...(await world.backup.traits()), isRootFixed: true };
+  world.backup.traits = async () => traits;
+  world.open = async (side) => {
+    const [pool, path = ""] = String(Reflect.get(side, "root")).split("/");
+    return endpointBelow(pool === "tank" ? world.tank : world.backup, path);
+  };
+
+  const [root] = (await world.run({})).datasets;
+  const [below] = (await world.run({ target: "zfs:backup/copy" })).datasets;
+
+  expect(root?.reason).toMatch(/cannot be renamed[^`]*`zfs:backup\/copy-2`\.$/);
+  expect(below?.reason).toContain("memory rename backup/copy");
+  expect(await world.run({ target: "zfs:backup/copy-2" })).toMatchObject({ isGood: true });
+});

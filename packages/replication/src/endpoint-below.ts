@@ -90,8 +90,9 @@ class EndpointBelow implements DatasetSender, DatasetReceiver {
     return this.#endpoint.nameOf(this.#whole(path));
   }
 
-  traits(signal?: AbortSignal): Promise<EndpointTraits> {
-    return this.#endpoint.traits(signal);
+  async traits(signal?: AbortSignal): Promise<EndpointTraits> {
+    const traits = await this.#endpoint.traits(signal);
+    return traits.isRootFixed === true ? { ...traits, isRootFixed: false } : traits;
   }
 
   async *datasets(signal?: AbortSignal): AsyncGenerator<DatasetState> {

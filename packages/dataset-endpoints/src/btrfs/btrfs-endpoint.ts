@@ -111,10 +111,12 @@ class BtrfsEndpoint implements DatasetSender, DatasetReceiver {
 
   async traits(signal?: AbortSignal): Promise<EndpointTraits> {
     checkLive(signal, "the question for traits");
+    const root = (await this.#viewer.recall(() => true, signal))?.root;
     return {
       baseIsNewest: false,
       bookmarks: false,
       ranges: false,
+      ...(root !== undefined && root.folder === root.point && { isRootFixed: true }),
       remedies: { setAside: "mv -T {dataset} {dataset}.old" },
     };
   }

@@ -101,6 +101,7 @@ class ZfsEndpoint implements DatasetSender, DatasetReceiver {
       baseIsNewest: true,
       bookmarks,
       ranges: true,
+      ...(!this.#root.includes("/") && { isRootFixed: true }),
       remedies: {
         setAside: "zfs rename {dataset} {dataset}.set-aside",
         rollBack: "zfs rollback -r {snapshot}",
@@ -241,13 +242,7 @@ class ZfsEndpoint implements DatasetSender, DatasetReceiver {
   }
 
   async createPlaceholder(path: string, signal?: AbortSignal): Promise<void> {
-    const dataset = this.#checked(path, signal);
-    const properties = [`${PLACEHOLDER_PROPERTY}=on`, "canmount=off", "readonly=on"].flatMap((setting) => [
-      "-o",
-      setting,
-    ]);
-    // Somebody else may need the same parent.
-    await this.#commands.runUnless(/already exists/, ["create", ...properties, dataset], dataset, signal);
+    await this.#makePlaceholder(this.#checked(path, signal), signal);
   }
 
   async discardPartial(path: string, signal?: AbortSignal): Promise<void> {
@@ -280,6 +275,9 @@ class ZfsEndpoint implements DatasetSender, DatasetReceiver {
           `${dataset} does not exist, and this stream continues one that did; the next run begins anew`,
           { dataset },
         );
+      const parent = target === undefined ? parentBelowPool(dataset) : undefined;
+      if (parent !== undefined && (await this.#commands.look(parent, signal)) === undefined)
+        await this.#makePlaceholder(parent, signal);
       const isMarked = isFirst && target?.get(PLACEHOLDER_PROPERTY) === "on";
       const isResumed = target?.has("receive_resume_token") === true;
       // The rest of a stream replaces a placeholder as its beginning would have: OpenZFS asks for -F again.
@@ -503,6 +501,22 @@ class ZfsEndpoint implements DatasetSender, DatasetReceiver {
     if (token !== undefined && token === step.partial?.position) await this.discardPartial(path, signal);
   }
 
+  /** Missing parents become placeholders too, also above the root. `zfs create -p` would leave them unmarked, and mount them. */
+  async #makePlaceholder(dataset: string, signal: AbortSignal | undefined): Promise<void> {
+    const settings = [`${PLACEHOLDER_PROPERTY}=on`, "canmount=off", "readonly=on"];
+    const words = ["create", ...settings.flatMap((setting) => ["-o", setting]), dataset];
+    // Somebody else may need the same parent.
+    const create = (): Promise<unknown> => this.#commands.runUnless(/already exists/, words, dataset, signal);
+    try {
+      await create();
+    } catch (error) {
+      const parent = parentBelowPool(dataset);
+      if (parent === undefined || !isMissing(error)) throw error;
+      await this.#makePlaceholder(parent, signal);
+      await create();
+    }
+  }
+
   /** Destroys a placeholder, so that a whole stream has room. Gives false for one with datasets below it: that can only be overwritten. */
   async #removePlaceholder(dataset: string, signal: AbortSignal | undefined): Promise<boolean> {
     await this.#checkUnused(dataset, signal);
@@ -577,6 +591,12 @@ class ZfsEndpoint implements DatasetSender, DatasetReceiver {
       { dataset, guid: to.guid },
     );
   }
+}
+
+/** Undefined for a pool, and for a dataset directly in it. */
+function parentBelowPool(dataset: string): string | undefined {
+  const above = dataset.split("/").slice(0, -1);
+  return above.length > 1 ? above.join("/") : undefined;
 }
 
 function snapshotName(dataset: string, name: string): string {

@@ -69,7 +69,7 @@ const troubles: readonly Trouble[] = [
     words: /raw receive on top of\s+existing unencrypted|IV set guid|encryption key does not match/,
     code: "ERR_HOLDFAST_ENDPOINT_CONFLICT",
     advice: (dataset) =>
-      `the copy was made from decrypted streams, without \`zfs send -w\`, and takes no encrypted one. To go on, ${DECRYPT_ADVICE}. To start anew, encrypted: zfs rename ${dataset} NEW-NAME`,
+      `the copy was made from decrypted streams, without \`zfs send -w\`, and takes no encrypted one. To go on, ${DECRYPT_ADVICE}. To start anew, encrypted: ${wayToStartAnew(dataset)}`,
   },
   {
     words: /key (must be|is not) loaded/,
@@ -86,7 +86,7 @@ const troubles: readonly Trouble[] = [
   {
     words: /destination .*exists|already exists|must specify -F|destination has snapshots/,
     code: "ERR_HOLDFAST_ENDPOINT_CONFLICT",
-    advice: (dataset) => `nothing is overwritten; to keep it and start anew: zfs rename ${dataset} NEW-NAME`,
+    advice: (dataset) => `nothing is overwritten; to keep it and start anew: ${wayToStartAnew(dataset)}`,
   },
   {
     words: /out of space|quota exceeded|no space left/i,
@@ -115,12 +115,13 @@ const troubles: readonly Trouble[] = [
     code: "ERR_HOLDFAST_ENDPOINT_CUT",
   },
   {
-    words: /cannot receive new filesystem stream: (.*does not exist|unable to restore to destination)/,
+    words:
+      /cannot receive new filesystem stream: (.*does not exist|unable to restore to destination)|cannot create '[^'@#]*': (no such pool|parent does not exist)/,
     code: "ERR_HOLDFAST_ENDPOINT_MISSING",
     advice: (dataset) => {
       const above = parentOf(dataset);
       return above.includes("/")
-        ? `create its parent dataset: \`zfs create -p ${above}\``
+        ? `${above} is gone; the next run makes it again`
         : `import or create the pool ${above}`;
     },
   },
@@ -151,6 +152,12 @@ export function saidError(
     { dataset },
     { cause },
   );
+}
+
+function wayToStartAnew(dataset: string): string {
+  return dataset.includes("/")
+    ? `zfs rename ${dataset} NEW-NAME`
+    : `replicate to ${dataset}/NEW-NAME, because the root of a pool cannot be renamed`;
 }
 
 /** The dataset above one whose name may be quoted; a pool for itself. */

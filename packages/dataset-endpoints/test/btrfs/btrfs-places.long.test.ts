@@ -49,6 +49,13 @@ describe.skipIf(obstacle !== undefined)(`places on btrfs${obstacle ? ` (skipped:
     return found;
   }
 
+  test("a mount point is not advised to be moved", async () => {
+    expect(await btrfsEndpoint({ root: backup, run: world.run }).traits()).toMatchObject({
+      isRootFixed: true,
+    });
+    expect(await (await sides("movable")).target.traits()).not.toHaveProperty("isRootFixed");
+  });
+
   test(
     "each host sees the bases of all jobs, until they move or are forgotten",
     async () => {

@@ -90,7 +90,7 @@ test("a pool is identified before the root exists, and a missing one is not", as
 
 test.each([
   { root: "unplugged/a", advice: "import or create the pool unplugged" },
-  { root: "far/missing/a", advice: "zfs create -p far/missing" },
+  { root: "unplugged/missing/a", advice: "import or create the pool unplugged" },
 ])("a first stream to $root says what is missing above it", async ({ root, advice }) => {
   const [one] = (await prepare("one")) as [DatasetVersion];
   const step: TransferStep = { through: [], to: one };

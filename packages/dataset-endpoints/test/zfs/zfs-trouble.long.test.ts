@@ -45,6 +45,41 @@ describe.skipIf(obstacle !== undefined)(
       return { first, next: { from: one, through: [], to: two } };
     }
 
+    test.each([
+      { top: "above", root: "far/above/a/b", path: "" },
+      { top: "served", root: "far/served", path: "a/b" },
+    ])("missing parents of $root and its path $path get placeholders", async ({ top, root, path }) => {
+      await world.zfs("create", `near/${top}`);
+      await source.createSnapshots([top], "one");
+      const step = { through: [], to: (await snapshotsOf(top))[0] };
+
+      await zfsEndpoint({ root, run: world.run }).receive(path, step, source.send(top, step));
+
+      const states = await Promise.all(["", "/a", "/a/b"].map((below) => target.dataset(top + below)));
+      expect(states.map((state) => state?.isPlaceholder)).toEqual([true, true, false]);
+    });
+
+    test("a placeholder gets its missing parents, but no pool", async () => {
+      await zfsEndpoint({ root: "far/deep/a/b", run: world.run }).createPlaceholder("");
+
+      expect(await target.dataset("deep")).toMatchObject({ isPlaceholder: true });
+      await expect(zfsEndpoint({ root: "away/a/b", run: world.run }).createPlaceholder("")).rejects.toThrow(
+        "import or create the pool away",
+      );
+    });
+
+    test("the root of a pool is not advised to be renamed", async () => {
+      const { first } = await prepare("rooted");
+
+      await expect(target.receive("", first, source.send("rooted", first))).rejects.toThrow(
+        "replicate to far/NEW-NAME",
+      );
+      expect(await target.traits()).toMatchObject({ isRootFixed: true });
+      expect(await zfsEndpoint({ root: "far/rooted", run: world.run }).traits()).not.toHaveProperty(
+        "isRootFixed",
+      );
+    });
+
     test("what was received is read-only, and is not mounted by itself", async () => {
       await prepare("quiet");
 

@@ -55,11 +55,11 @@ export function readMappingRules(rules: MappingRules): MappingRules {
   return plain;
 }
 
-/** Applies the rules of a job to its sides. */
+/** Applies the rules of a job to its sides. Without a target, a mapping may lead anywhere. */
 export function chooseDatasets(
   rules: DatasetRules,
   source: DatasetEndpoint,
-  target: DatasetEndpoint,
+  target: Names = { nameOf: (path) => path },
 ): DatasetChoice {
   if (source.volume !== undefined)
     return chooseByName(rules, namesWithoutUrl(source), namesWithoutUrl(target));

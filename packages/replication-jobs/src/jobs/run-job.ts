@@ -13,7 +13,7 @@ import {
   suggestedCommand,
   type TransferStep,
 } from "@holdfast/environment";
-import { COPY_MARK, type CopyMark } from "@holdfast/environment/internal";
+import { COPY_MARK, type CopyMark, messageOf } from "@holdfast/environment/internal";
 import {
   type DatasetOutcome,
   type OutcomeState,
@@ -27,7 +27,7 @@ import {
   type VolumeOutcome,
   withPatience,
 } from "@holdfast/replication/internal";
-import { warningText } from "@holdfast/text";
+import { NotFoundError, UsageError, warningText } from "@holdfast/text";
 import { SNAPSHOTS_MAX } from "@holdfast/item-store/internal";
 import { chooseDatasets, type DatasetChoice } from "./dataset-rules.ts";
 import { DEFAULT_SNAPSHOT_PREFIX, type ReplicationJob, snapshotName } from "./job.ts";
@@ -38,7 +38,7 @@ import type { SideOptions } from "../sides/open-side.ts";
 import { foreseePruning, pruneDataset, type Pruner, type SidePruning } from "./prune-dataset.ts";
 import { replicaNotes } from "./replica-notes.ts";
 import { type SideAddress, targetWithin } from "../sides/side-address.ts";
-import { withHooks } from "./snapshot-hooks.ts";
+import { takeSnapshots } from "./take-snapshots.ts";
 import { whichCopy } from "./target-copies.ts";
 import type { TargetMount } from "../sides/target-mount.ts";
 import { identifyTarget, listDatasets, removeForgotten } from "./target-run.ts";
@@ -55,10 +55,9 @@ import {
   sweepTarget,
 } from "./volume-run.ts";
 import { watchListing, type WatchedListing } from "./watched-listing.ts";
-import { limitBacklog } from "./limit-backlog.ts";
 import { recordBackup } from "./record-backup.ts";
 import { destroyReplaced, type ListedRun, setReplacedAside } from "./replaced-replicas.ts";
-import { isMomentLost, MOMENT_ATTEMPTS_MAX, type RunMoment, takeMoment } from "./whole-moment.ts";
+import { isMomentLost, MOMENT_ATTEMPTS_MAX, type RunMoment } from "./whole-moment.ts";
 
 /** A side that can send and receive. */
 export type Side = DatasetSender & DatasetReceiver;
@@ -78,6 +77,8 @@ export interface JobRunOptions {
   readonly isDryRun: boolean;
   /** False: a job that makes snapshots has just made them, and this run sends those. */
   readonly makesSnapshots: boolean;
+  /** Called when the run has made its snapshots. It may still fail afterwards. */
+  readonly onSnapshots?: () => void;
   readonly signal: AbortSignal;
   /** Returns the guids of snapshots that other jobs need now. They are never destroyed. */
   readonly neededGuids?: () => Promise<ReadonlySet<string>>;
@@ -144,7 +145,7 @@ const FORESEEN_TARGET = "ID";
 const GOOD: ReadonlySet<OutcomeState> = new Set(["in-sync", "replicated", "nothing-to-send"]);
 
 /**
- * Runs a job once.
+ * Runs a job once. It makes its snapshots even if the target is away.
  *
  * @throws if the run cannot begin: a side is unreachable, or the datasets do not fit the rules.
  */
@@ -174,19 +175,73 @@ export async function runJob(
   const sides = openings.flatMap((opening) => (opening.status === "fulfilled" ? [opening.value] : []));
   try {
     signal.throwIfAborted();
-    for (const opening of openings) if (opening.status === "rejected") throw opening.reason;
-    const [source, target] = sides as [Side, Side];
-    const volumes = await pairVolumes(job, { source, target }, patience);
-    const openness = volumes && opennessWarning(volumes);
-    if (openness !== undefined) options.warn?.(openness);
-    return await new JobRun(job, patience, options, {
-      source,
-      target: volumes?.target.side ?? target,
-      volumes,
-    }).run(await ports.mountOf?.(job.target.address));
+    const [first, second] = openings as [PromiseSettledResult<Side>, PromiseSettledResult<Side>];
+    const source = openedSide(first);
+    // A volume opens at its first call. A failure of the source must not count as one of the target.
+    await withPatience(
+      patience,
+      `the answer of ${source.nameOf("")}`,
+      async (end) => await source.volume?.describe(end),
+    );
+    let run: JobRun;
+    let found: FoundTarget;
+    try {
+      const target = openedSide(second);
+      const volumes = await pairVolumes(job, { source, target }, patience);
+      const openness = volumes && opennessWarning(volumes);
+      if (openness !== undefined) options.warn?.(openness);
+      run = new JobRun(job, patience, options, { source, target: volumes?.target.side ?? target, volumes });
+      found = await run.findTarget(await ports.mountOf?.(job.target.address));
+    } catch (error) {
+      const isMistake = error instanceof UsageError || error instanceof NotFoundError;
+      if (!isMistake && !signal.aborted) await snapshotAlone(job, { source, patience }, options);
+      throw error;
+    }
+    return await run.run(found);
   } finally {
     await closeAll(sides, ports.clock);
   }
+}
+
+interface FoundTarget {
+  /** Undefined if its volume or pool does not exist. */
+  readonly id: string | undefined;
+  readonly mount: TargetMount | undefined;
+}
+
+function openedSide(opening: PromiseSettledResult<Side>): Side {
+  if (opening.status === "rejected") throw opening.reason;
+  return opening.value;
+}
+
+/** Makes the snapshots of a run whose target is away. The run fails with the target's error, so further failures are warnings. */
+async function snapshotAlone(
+  job: ReplicationJob,
+  { source, patience }: Omit<RunMoment, "name">,
+  { isDryRun, makesSnapshots, neededGuids, targets, onSnapshots, warn = () => {} }: JobRunOptions,
+): Promise<void> {
+  if (job.snapshotPrefix === undefined || !makesSnapshots || isDryRun) return;
+  const choice = chooseDatasets(job.rules, source);
+  const copies = targetWithin(job.source.address, job.target.address);
+  const failure = await takeSnapshots({
+    job,
+    source,
+    target: undefined,
+    patience,
+    name: snapshotName(job.snapshotPrefix, patience.clock.wallMs()),
+    neededGuids: neededGuids ?? (async () => new Set()),
+    awaitedGuids: targets?.awaitedGuids ?? new Set(),
+    isSent: (path) =>
+      !isWithin(path, copies) && choice.isIncluded(path) && choice.targetOf(path) !== undefined,
+    warn,
+    report: warn,
+    onTaken: onSnapshots,
+  }).catch((error: unknown) => `the snapshots of ${job.source.text} failed too: ${messageOf(error)}`);
+  if (failure !== undefined) warn(failure);
+}
+
+function isWithin(path: string, root: string | undefined): boolean {
+  return root !== undefined && `${path}/`.startsWith(`${root}/`);
 }
 
 class JobRun {
@@ -237,13 +292,17 @@ class JobRun {
     this.#copies = volumes?.copies ?? targetWithin(job.source.address, job.target.address);
   }
 
-  async run(mount: TargetMount | undefined): Promise<JobReport> {
-    const { isDryRun, signal } = this.#options;
-    const { name } = this.#job;
-    const startedMs = this.#clock.now();
-    const id = await identifyTarget(name, this.#target.endpoint, this.#patience);
+  /** @throws if the target does not answer, or its disk is missing. */
+  async findTarget(mount: TargetMount | undefined): Promise<FoundTarget> {
+    const id = await identifyTarget(this.#job.name, this.#target.endpoint, this.#patience);
     this.#targets.checkMounted(id, mount);
     this.#targets.checkFolder(this.#volumes && missingPlace(this.#job, this.#volumes));
+    return { id, mount };
+  }
+
+  async run({ id, mount }: FoundTarget): Promise<JobReport> {
+    const { isDryRun, signal } = this.#options;
+    const startedMs = this.#clock.now();
     const created = await this.#prepareVolumes();
     await this.#meetTarget(created === undefined ? id : await this.#createdId(), mount);
     const met = this.#targets.current;
@@ -497,32 +556,22 @@ class JobRun {
 
   async #chosenDatasets(): Promise<readonly DatasetState[]> {
     return (await listDatasets(this.#source.endpoint, "source", this.#patience)).filter(
-      ({ path, isPlaceholder }) =>
-        !isPlaceholder && this.#isIncluded(path) && this.#choice.targetOf(path) !== undefined,
+      ({ path, isPlaceholder }) => !isPlaceholder && this.#isSent(path),
     );
   }
 
-  /** Snapshots exactly the datasets that will be sent, at one moment. Resolves as {@link withHooks}. */
-  async #makeSnapshots(moment: RunMoment): Promise<string | undefined> {
-    const { source, name } = moment;
-    const list = async (): Promise<readonly DatasetState[]> =>
-      (await this.#chosenDatasets()).filter(({ isReplica }) => isReplica !== true);
-    const datasets = await list();
-    // The run itself reports why there are no datasets.
-    if (datasets.length === 0) return undefined;
-    const { signal, warn = () => {} } = this.#options;
-    const hooked = { job: this.#job, snapshot: name, clock: this.#clock, signal, warn };
-    if (this.#volumes === undefined) {
-      const paths = datasets.map(({ path }) => path);
-      return await withHooks(hooked, () =>
-        withPatience(this.#patience, `making the snapshots ${name}`, (end) =>
-          source.createSnapshots(paths, name, end),
-        ),
-      );
-    }
-    this.#warnings.push(...(await limitBacklog(this.#pruner, datasets)));
-    return await withHooks(hooked, async () => {
-      this.#warnings.push(...(await takeMoment(moment, datasets, list)));
+  #isSent(path: string): boolean {
+    return this.#isIncluded(path) && this.#choice.targetOf(path) !== undefined;
+  }
+
+  #makeSnapshots(moment: RunMoment): Promise<string | undefined> {
+    return takeSnapshots({
+      ...this.#pruner,
+      ...moment,
+      isSent: (path) => this.#isSent(path),
+      warn: (message) => this.#options.warn?.(message),
+      report: (message) => this.#warnings.push(message),
+      onTaken: this.#options.onSnapshots,
     });
   }
 
@@ -651,8 +700,7 @@ class JobRun {
 
   /** Excludes a target below the source. Otherwise each run would copy the copy, one level deeper. */
   #isIncluded(path: string): boolean {
-    const isCopy = this.#copies !== undefined && `${path}/`.startsWith(`${this.#copies}/`);
-    return !isCopy && this.#choice.isIncluded(path);
+    return !isWithin(path, this.#copies) && this.#choice.isIncluded(path);
   }
 
   #isChosen({ name }: DatasetVersion): boolean {

@@ -75,6 +75,7 @@ function volumeAdvice({ options, survey, planOf }: PlannedRun, pair: DatasetPair
 
 function setAsideAdvice({ options, survey, planOf }: PlannedRun, { targetPath }: DatasetPair): string {
   const { target } = options;
+  if (targetPath === "" && survey.targetTraits.isRootFixed === true) return newTargetAdvice(options, survey);
   for (let path = target.volume && parentOf(targetPath); path !== undefined; path = parentOf(path)) {
     const above = survey.pairsByTarget.get(path);
     // `main` is not renamed, so its children stay.
@@ -82,6 +83,17 @@ function setAsideAdvice({ options, survey, planOf }: PlannedRun, { targetPath }:
       return ` It moves along if you set ${target.nameOf(path)} aside.`;
   }
   return told("To keep it and start anew", survey.targetTraits.remedies.setAside, target.nameOf(targetPath));
+}
+
+function newTargetAdvice(
+  { target, commandWords }: SettledOptions,
+  { targets, claimedPaths }: Survey,
+): string {
+  let name = "copy";
+  for (let number = 2; targets.has(name) || claimedPaths.has(name); number += 1) name = `copy-${number}`;
+  const side = commandWords[1] ?? target.nameOf("");
+  const below = suggestedCommand([side.endsWith("/") ? side + name : `${side}/${name}`]);
+  return ` It is the root of a pool or a mount, and cannot be renamed. To keep it and start anew, choose a target below it, also in a mapping: \`${below}\`.`;
 }
 
 function listed(versions: readonly DatasetVersion[]): string {

@@ -96,7 +96,7 @@ export function runJobs(
   });
 }
 
-type RunWay = Pick<JobRunOptions, "makesSnapshots">;
+type RunWay = Pick<JobRunOptions, "makesSnapshots" | "onSnapshots">;
 
 class JobsRunner {
   /** False while jobs run concurrently. */
@@ -145,8 +145,11 @@ class JobsRunner {
           let hasSnapshots = false;
           await repeat(schedule, alarm, async (isRetry) => {
             // A lasting failure must not fill the source with snapshots.
-            const report = await this.#attempt(job, { makesSnapshots: !isRetry || !hasSnapshots });
-            hasSnapshots = report?.snapshot !== undefined || (isRetry && hasSnapshots);
+            hasSnapshots &&= isRetry;
+            const report = await this.#attempt(job, {
+              makesSnapshots: !hasSnapshots,
+              onSnapshots: () => void (hasSnapshots = true),
+            });
             if ((report?.volume?.lacks.length ?? 0) > 0) return false;
             return report?.datasets.every(({ state }) => state !== "failed") ?? false;
           });
@@ -168,14 +171,14 @@ class JobsRunner {
     }
   }
 
-  async #run(job: ReplicationJob, { makesSnapshots }: RunWay): Promise<JobReport> {
+  async #run(job: ReplicationJob, way: RunWay): Promise<JobReport> {
     const { isDryRun, isJson, isQuiet } = this.#settings;
     const progress = showReplication({ isQuiet: isQuiet || isJson, isAlone: this.#isAlone });
     let report: JobReport;
     try {
       report = await recordRun(job, this.#world, {
         isDryRun,
-        makesSnapshots,
+        ...way,
         signal: this.#ending,
         states: this.#world.states,
         onEvent: (event, dataset) => progress.show(event, dataset),
