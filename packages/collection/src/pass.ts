@@ -39,7 +39,12 @@ export interface Pass extends SignalOptions {
 }
 
 /** Resolves with the number of records, once this process or another one has finished the pass. */
-export async function runPass(store: Store, pass: Pass): Promise<number> {
+export function runPass(store: Store, pass: Pass): Promise<number> {
+  const release = store.holdCaches?.();
+  return runSteps(store, pass).finally(release);
+}
+
+async function runSteps(store: Store, pass: Pass): Promise<number> {
   const { positionKey, signal } = pass;
   let known: Position | undefined;
   let limit: number = STEP.count;

@@ -1,5 +1,5 @@
 /* What a collection needs from a database: reads and transactions on one dataset, with text keys and values in bytes. */
-import type { SignalOptions } from "@holdfast/environment";
+import type { Cancel, SignalOptions } from "@holdfast/environment";
 import type { Bytes, Codec, EncodedEntry, ItemLifetime } from "@holdfast/item-store/internal";
 import type { RecordRange } from "./types.ts";
 
@@ -73,4 +73,6 @@ export interface Store extends Subject {
   readonly read: Runner<Reads>;
   /** Each body gets a transaction of its own. */
   readonly transact: Runner<Writes>;
+  /** Keeps the caches from growing until it is cancelled. A pass reads each record once, and would fill them in vain. */
+  holdCaches?(): Cancel | undefined;
 }

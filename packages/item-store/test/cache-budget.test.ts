@@ -33,6 +33,29 @@ test("gets and scans of more than the cache holds stay within cacheBytes", async
   expect(mostBytes).toBeGreaterThan(0.75 * CACHE_BYTES_MIN);
 });
 
+test("a pass over much data does not fill a large cache while that is held, and the cache grows again afterwards", async () => {
+  const server = new Server();
+  const writer = openMember(server, 11n, { halfBlocks: 1024 }).store;
+  const keys = Array.from({ length: 5400 }, (_, number) => key(`k${1000 + number}`));
+  for (let first = 0; first < keys.length; first += 600) {
+    await writer.transact(
+      keys.slice(first, first + 600).map((key) => ({ key, value: new Uint8Array(4000) })),
+    );
+    await writer.flush();
+  }
+  const { store } = openMember(server, 12n, { cacheBytes: 2 ** 30 });
+  const usedAfterPass = async (): Promise<number> => {
+    for (const each of keys) await store.get(each);
+    return store.stats().cachedBytes / 2 ** 20;
+  };
+
+  const release = store.holdCaches();
+  expect(await usedAfterPass()).toBeLessThan(17);
+  release();
+
+  expect(await usedAfterPass()).toBeGreaterThan(20);
+});
+
 /** Stores of the same items that share so many MiB. `second` runs a review, if any is due. */
 async function pooled(storesCount: number, totalMiB: number) {
   const reviews = new Set<() => void>();

@@ -5,6 +5,7 @@ import {
   type Dataset,
   EncodedDataset,
   type EncodedReads,
+  holdCaches,
   isAtRest,
   takeMoment,
 } from "@holdfast/item-store/internal";
@@ -63,6 +64,7 @@ export function handleAccess({ subject, parts, items, calls }: CollectionParts):
         isDeletion: kind === "delete",
         isQuick: kind !== "slow",
       }),
+    holdCaches: () => dataset.now && holdCaches(dataset.now.value),
     transact: (body, options) => items.transaction(body, options),
   };
 }

@@ -16,6 +16,9 @@ const FULL_INDEX_BYTES = 65_536;
 /** The part of the budget that indexes may take. */
 const INDEX_SHARE = 7 / 8;
 
+/** The least room for items, and for blocks, while the caches are held. */
+const HELD_BYTES_MIN = 8 * MIB;
+
 const SMALL_VOLUME_BLOCKS_MAX = (64 * MIB) / BLOCK_BYTES;
 
 /** True if the volume is small enough for the cache to hold a large part of its items. */
@@ -53,6 +56,7 @@ export class CacheBudget {
   readonly #blockBytesMax: number;
   #textHeapBytesMax: number | undefined;
   #indexBytes = 0;
+  readonly #holds: Set<Readonly<Record<"itemBytes" | "blockBytes", number>>> = new Set();
   #lent: ReadCache | undefined;
 
   constructor(limits: CacheLimits = {}) {
@@ -118,14 +122,33 @@ export class CacheBudget {
     this.addIndexBytes(0);
   }
 
+  /** Keeps items and blocks at their present size until it is cancelled, for work that reads much data only once. */
+  hold(): Cancel {
+    const hold = {
+      itemBytes: Math.max(HELD_BYTES_MIN, this.items.sizeBytes, this.#lent?.sizeBytes ?? 0),
+      blockBytes: Math.max(HELD_BYTES_MIN, this.blocks.usedBytes),
+    };
+    this.#holds.add(hold);
+    this.addIndexBytes(0);
+    return () => {
+      this.#holds.delete(hold);
+      this.addIndexBytes(0);
+    };
+  }
+
   /** Accounts for an index that was loaded, or evicted (negative size), and resizes the other caches to match. */
   addIndexBytes(sizeBytes: number): void {
     this.#indexBytes += sizeBytes;
     // Never 0: a read cache that is switched off would miss the writes that invalidate its content.
     const halfBytes = Math.max(1, (this.#totalBytes - this.#indexBytes) / 2);
-    const itemBytes = Math.min(this.#itemBytesMax, this.#lent === undefined ? halfBytes : halfBytes / 2);
+    const [held] = this.#holds;
+    const itemBytes = Math.min(
+      this.#itemBytesMax,
+      held?.itemBytes ?? Infinity,
+      this.#lent === undefined ? halfBytes : halfBytes / 2,
+    );
     this.items.resize(itemBytes);
     this.#lent?.resize(itemBytes);
-    this.blocks.resize(Math.min(this.#blockBytesMax, halfBytes));
+    this.blocks.resize(Math.min(this.#blockBytesMax, held?.blockBytes ?? Infinity, halfBytes));
   }
 }

@@ -1,5 +1,5 @@
 /* Access to the internals of a dataset handle, for layers that keep working after a rejoin. */
-import { invariant } from "@holdfast/environment";
+import { type Cancel, invariant } from "@holdfast/environment";
 import type { Durability } from "../types/operation.ts";
 import { type Binding, findBinding } from "../handles/binding.ts";
 import { Dataset } from "./dataset.ts";
@@ -64,6 +64,11 @@ export async function flushWrites(dataset: Dataset): Promise<void> {
 /** Resolves when the member's writes in flight have settled, including those whose callers have cancelled them. */
 export async function writesSettled(dataset: Dataset): Promise<void> {
   await bindingOf(dataset).live?.settled();
+}
+
+/** Keeps the member's caches from growing, until it is cancelled. */
+export function holdCaches(dataset: Dataset): Cancel | undefined {
+  return bindingOf(dataset).live?.holdCaches();
 }
 
 /** Describes any known reason why locks are not being granted. */

@@ -60,6 +60,8 @@ export interface LiveStore extends StoreCalls {
   tryScanLiving(scan: ShortScan): ScanAttempt;
   /** @internal */
   takeMoment(range: KeyRange, signal: AbortSignal | undefined): Promise<MomentReader>;
+  /** @internal */
+  holdCaches(): Cancel;
   spare(manifest: { readonly view: StoreManifestView }, range: KeyRange): Promise<Cancel>;
 
   copyOf(operations: readonly Operation[]): readonly Operation[];

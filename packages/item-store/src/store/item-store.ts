@@ -398,6 +398,11 @@ export class ItemStore implements LiveStore {
     return await this.#parts.meter.time("transaction", beganMs, running);
   }
 
+  /** Keeps the caches from growing, until it is cancelled. */
+  holdCaches(): Cancel {
+    return this.#parts.budget.hold();
+  }
+
   /** Captures one moment of a range, for any number of reads. @internal */
   async takeMoment(range: KeyRange, signal: AbortSignal | undefined): Promise<MomentReader> {
     if (this.#isOver) await this.#refuse();
