@@ -12,6 +12,7 @@ import type { DatasetCallOptions, ItemStore } from "@holdfast/item-store";
 import {
   Command,
   EMPTY_BODY,
+  OperationRefusedError,
   Refusal,
   type Respond,
   SpacePart,
@@ -69,7 +70,7 @@ export class SpaceReader {
       checkLive(signal, WHAT);
       try {
         for (;;) {
-          const bytes = await this.#gather({ isExact, signal });
+          const bytes = await this.#gather({ isExact, signal }).catch(unlessDropped);
           if (bytes !== undefined) return VolumeSpace.decode(bytes);
         }
       } finally {
@@ -93,4 +94,9 @@ export class SpaceReader {
     }
     return whole;
   }
+}
+
+/** The server drops the account of a member that leaves or is evicted. The next request then fails with that cause. */
+function unlessDropped(error: unknown): undefined {
+  if (!(error instanceof OperationRefusedError) || error.facts.refusal !== Refusal.busy) throw error;
 }

@@ -137,7 +137,9 @@ export class Member {
     this.#parts = parts;
     this.#space = new SpaceReader({
       request: (command, body, signal) =>
-        parts.directory.withTree(() => parts.link.request(command, body, signal), signal),
+        this.ending.aborted
+          ? Promise.reject(this.ending.reason)
+          : parts.directory.withTree(() => parts.link.request(command, body, signal), signal),
     });
     this.rid = parts.rid;
     this.fsid = parts.superBlock.fsid;

@@ -1,4 +1,4 @@
-import { KIB, MIB, sleep, utf8 } from "@holdfast/environment/internal";
+import { deferred, KIB, MIB, sleep, utf8 } from "@holdfast/environment/internal";
 import { SPACE_PART_BYTES, SpacePart, SpaceRequest } from "@holdfast/volume/internal";
 import { expect, test } from "vitest";
 import { SpaceReader } from "../../src/space/space-reader.ts";
@@ -119,6 +119,29 @@ test("a large dataset is marked as estimated, is counted on request, and a cance
   expect(counted?.aloneBytes).toBeGreaterThan(132 * 48);
   expect(counted?.aloneBytes).toBeLessThanOrEqual(16 * KIB);
   expect(readsOfCancelled).toBeLessThan(reads.long / 4);
+});
+
+test("an account that its member's close overtakes fails as closed, and not with a refusal's number", async () => {
+  const { world, member } = await stage();
+  await world.finish(changeOneOf(20_000, member));
+  await world.clock.advance(1000);
+  const leaving = (await world.open()).member;
+  const reading = deferred<void>();
+  world.device.onRead = async (_block, count) => {
+    if (count < 32) return;
+    reading.resolve();
+    await sleep(world.clock, 1);
+  };
+
+  const outcomes = Promise.allSettled([
+    leaving.space({ isExact: true }),
+    reading.promise.then(() => leaving.close()),
+  ]);
+
+  expect(await world.finish(outcomes)).toMatchObject([
+    { reason: { code: "ERR_HOLDFAST_CLOSED" } },
+    { status: "fulfilled" },
+  ]);
 });
 
 test("writes in another member's journal count; if that member is silent they are marked as missing, and it is not evicted", async () => {
