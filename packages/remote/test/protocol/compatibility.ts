@@ -5,12 +5,13 @@ const ADDED_FIELD = /^,?\w+:optional\(/;
 
 /** True if `present` is `recorded`, except for optional fields at the ends of open messages. */
 export function isCompatible(recorded: string, present: string): boolean {
-  let rest = present;
-  for (const [index, piece] of recorded.split(OPEN_END).entries()) {
-    while (index > 0 && ADDED_FIELD.test(rest)) rest = rest.slice(endOfField(rest));
-    const expected = index === 0 ? piece : OPEN_END + piece;
-    if (!rest.startsWith(expected)) return false;
-    rest = rest.slice(expected.length);
+  const [first = "", ...pieces] = recorded.split(OPEN_END);
+  if (!present.startsWith(first)) return false;
+  let rest = present.slice(first.length);
+  for (const piece of pieces) {
+    while (ADDED_FIELD.test(rest)) rest = rest.slice(endOfField(rest));
+    if (!rest.startsWith(OPEN_END + piece)) return false;
+    rest = rest.slice(OPEN_END.length + piece.length);
   }
   return rest === "";
 }
