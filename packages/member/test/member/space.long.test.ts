@@ -126,6 +126,8 @@ test("an account that its member's close overtakes fails as closed, and not with
   await world.finish(changeOneOf(20_000, member));
   await world.clock.advance(1000);
   const leaving = (await world.open()).member;
+  // The server holds the farewell of a voter that it needs.
+  await world.finish(member.tune({ votes: 2 }));
   const reading = deferred<void>();
   world.device.onRead = async (_block, count) => {
     if (count < 32) return;
