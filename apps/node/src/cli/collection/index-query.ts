@@ -21,6 +21,8 @@ type Query = QueryOptions & { readonly index: string };
 /** The records of one transaction, which the member keeps in memory. */
 const PAGE_COUNT = 100;
 
+const SEVERAL_MOMENTS = `each ${PAGE_COUNT} records are read anew, so one that moves in the index meanwhile may be missed or repeated: --at reads a snapshot`;
+
 const JSON_WORD = /^(?:true|false|-?(?:0|[1-9]\d*)(?:\.\d+)?|".*")$/s;
 
 /** Prints the record that has these values. */
@@ -45,7 +47,8 @@ export function scanByIndex(url: string, flags: Query): Promise<void> {
     keyEncoding: flags.keyEncoding,
   };
   let leftCount = parseLimit(flags.limit) ?? Infinity;
-  return withIndex(url, flags, async (index) => {
+  return withIndex(url, flags, async (index, mayChange) => {
+    let hasWarned = false;
     for (let cursor: string | undefined = ""; cursor !== undefined && leftCount > 0;) {
       const page: RecordPage = await index.page({
         ...range,
@@ -53,6 +56,10 @@ export function scanByIndex(url: string, flags: Query): Promise<void> {
         limit: Math.min(leftCount, PAGE_COUNT),
       });
       if (cursor === "" && page.items.length === 0) warnOfTypes(flags);
+      if (cursor !== "" && !hasWarned && mayChange()) {
+        printWarning(style.isJson, SEVERAL_MOMENTS);
+        hasWarned = true;
+      }
       const lines = page.items.map((record) => `${scanLine(itemOf(record), style, structuredText)}\n`);
       if (!(await writeOut(lines.join("")))) return;
       [cursor, leftCount] = [page.cursor, leftCount - lines.length];
@@ -70,7 +77,11 @@ export function countByIndex(url: string, flags: Query): Promise<void> {
   });
 }
 
-function withIndex(url: string, flags: Query, use: (index: CollectionIndex) => Promise<void>): Promise<void> {
+function withIndex(
+  url: string,
+  flags: Query,
+  use: (index: CollectionIndex, mayChange: () => boolean) => Promise<void>,
+): Promise<void> {
   const { dataset } = target(url, flags);
   return withReadAccess(url, reachOf(flags), async (access) => {
     const store = commandStore(
@@ -78,7 +89,8 @@ function withIndex(url: string, flags: Query, use: (index: CollectionIndex) => P
       await collectionNamed(access, dataset),
       await pinnedSource(access, dataset),
     );
-    await use(new RecordReader(store, []).by(flags.index)).catch((cause: unknown) => {
+    const mayChange = (): boolean => !dataset.includes("@") && access.via !== "volume at rest";
+    await use(new RecordReader(store, []).by(flags.index), mayChange).catch((cause: unknown) => {
       // The values do not fit the fields of the index.
       throw cause instanceof TypeError
         ? new UsageError(cause.message.replace(/page\(\).*/, "scan takes fewer with --equals"), { cause })

@@ -165,6 +165,22 @@ test("an import names the line and field of a duplicate or a misfit, or skips it
   expect(await output(folder, "scan --dataset users --index email --keys-only")).toBe("1\nada\n2\n4");
 });
 
+test("a long scan by an index does not hide that writers may move its records", LONG, async () => {
+  const { folder } = await made(
+    "long",
+    Object.fromEntries(Array.from({ length: 100 }, (_, email) => [email, { email }])),
+  );
+  const scan = (): Promise<Result> => run(folder, "scan --dataset users --index email --keys-only");
+  const atRest = await scan();
+  await openHere(folder);
+
+  expect(await scan()).toMatchObject({
+    stdout: atRest.stdout,
+    stderr: expect.stringContaining("missed or repeated"),
+  });
+  expect(atRest.stderr).toBe("");
+});
+
 test("after a repair, check finds the entry of a lost record, and reindex removes it", LONG, async () => {
   const { folder, url } = await made("damage", { bob: { email: "bob@x", text: "<rot>".padEnd(40_000) } });
   const [bytes, file] = [await readFile(url), await open(url, "r+")];
