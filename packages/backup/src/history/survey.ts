@@ -64,6 +64,6 @@ export async function hasLaterBase(access: BucketAccess, { history, newest }: Hi
 function refuseFolder({ bucket }: BucketAccess, name: string): never {
   throw new BackupError(
     "ERR_HOLDFAST_BACKUP_DAMAGED",
-    `${bucket.address} has the folder ${JSON.stringify(HISTORIES + name)}, which this release has not written: move it away, or use a later release`,
+    `${bucket.address} has the folder ${JSON.stringify(HISTORIES + name)}, which this release has not written: use a later release, or give the backup a new address. Move it away only if no release has written it, or a restore may lack the newest data`,
   );
 }
