@@ -193,8 +193,7 @@ export async function runJob(
       run = new JobRun(job, patience, options, { source, target: volumes?.target.side ?? target, volumes });
       found = await run.findTarget(await ports.mountOf?.(job.target.address));
     } catch (error) {
-      const isMistake = error instanceof UsageError || error instanceof NotFoundError;
-      if (!isMistake && !signal.aborted) await snapshotAlone(job, { source, patience }, options);
+      if (!isMistake(error) && !signal.aborted) await snapshotAlone(job, { source, patience }, options);
       throw error;
     }
     return await run.run(found);
@@ -212,6 +211,12 @@ interface FoundTarget {
 function openedSide(opening: PromiseSettledResult<Side>): Side {
   if (opening.status === "rejected") throw opening.reason;
   return opening.value;
+}
+
+/** True if the job names a wrong target, which no wait would mend. */
+function isMistake(error: unknown): boolean {
+  if (error instanceof UsageError || error instanceof NotFoundError) return true;
+  return isError(error) && Reflect.get(error, "code") === "ERR_HOLDFAST_NOT_A_VOLUME";
 }
 
 /** Makes the snapshots of a run whose target is away. The run fails with the target's error, so further failures are warnings. */
