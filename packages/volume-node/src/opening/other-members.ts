@@ -21,7 +21,7 @@ import {
 } from "@holdfast/volume/internal";
 import { lifeOn } from "../files/member-life.ts";
 import { watchPorts } from "../watch-ports.ts";
-import { OtherReleaseError, type RemainingMembers } from "./other-release-error.ts";
+import { foreseenRefusal, type RemainingMembers } from "./other-release-error.ts";
 import type { Opening } from "./plan.ts";
 
 /** The recorded members of another protocol. */
@@ -41,7 +41,7 @@ export interface EarlierFindings {
  * Lets an opening vote on a volume of an earlier protocol only if no member remains. An older process may still join between this look and
  * the election, so the result is a check for the commit that a winner adopts.
  *
- * @throws {@link OtherReleaseError}, and so does the check.
+ * @throws a {@link foreseenRefusal}, and so does the check.
  */
 export async function guardOlderMembers(
   device: OpenedBlockDevice,
@@ -50,11 +50,11 @@ export async function guardOlderMembers(
 ): Promise<OpenMemberOptions["checkAdopted"]> {
   if (formatVersion >= SHARED_FORMAT_VERSION_MIN || opening.options.listen === false) return undefined;
   const others = await otherMembers(device, opening);
-  if (others.running.length + others.silent.length > 0) throw new OtherReleaseError(opening.url, others);
+  if (others.running.length + others.silent.length > 0) throw foreseenRefusal(opening.url, others);
   return async (record) => {
     const { release, members } = await recordedIn(record, new NodeStore(device, fsid));
     const running = members.filter(({ rid }) => !others.ended.has(rid));
-    if (running.length > 0) throw new OtherReleaseError(opening.url, { release, running, silent: [] });
+    if (running.length > 0) throw foreseenRefusal(opening.url, { release, running, silent: [] });
   };
 }
 

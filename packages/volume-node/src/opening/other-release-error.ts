@@ -20,12 +20,20 @@ export interface RemainingMembers {
 /** The most processes that a message names. */
 const NAMED_MAX = 8;
 
+/** Not a subclass, because programs know a refusal by the name of its class. */
+const foreseen: WeakSet<SessionRefusedError> = new WeakSet();
+
 /** The refusal that a server of those members would give, whether or not one answers now. */
-export class OtherReleaseError extends SessionRefusedError {
-  constructor(url: string, remaining: RemainingMembers) {
-    const message = `Holdfast ${RELEASE} cannot open ${withoutSecrets(url)} yet, and needs ${awaitedText(url, remaining)}`;
-    super(REFUSAL.WRONG_FORMAT, remaining.release, message);
-  }
+export function foreseenRefusal(url: string, remaining: RemainingMembers): SessionRefusedError {
+  const message = `Holdfast ${RELEASE} cannot open ${withoutSecrets(url)} yet, and needs ${awaitedText(url, remaining)}`;
+  const refusal = new SessionRefusedError(REFUSAL.WRONG_FORMAT, remaining.release, message);
+  foreseen.add(refusal);
+  return refusal;
+}
+
+/** False for a refusal that a server has sent. */
+export function isForeseen(refusal: SessionRefusedError): boolean {
+  return foreseen.has(refusal);
 }
 
 /** Has the command only if all members are silent, because this release cannot fence beside a running one. */

@@ -11,7 +11,7 @@ import { REFUSAL } from "@holdfast/net-reliable";
 import { backgroundClock, nodeClock } from "@holdfast/platform-node/internal";
 import { isOneHost } from "../fencing/host-evidence.ts";
 import { type EarlierFindings, otherMembers } from "./other-members.ts";
-import { awaitedText, namesOf, OtherReleaseError } from "./other-release-error.ts";
+import { awaitedText, isForeseen, namesOf } from "./other-release-error.ts";
 import type { Opening, Remedy } from "./plan.ts";
 
 /** The pause between two looks at the members. */
@@ -67,7 +67,7 @@ export class OtherReleaseWait {
   /** Waits after an error for which {@link isOfOtherRelease} is true. */
   async afterRefusal(error: SessionRefusedError): Promise<void> {
     // Two builds of one release cannot be told apart by their commits.
-    if (!(error instanceof OtherReleaseError) && error.serverRelease !== RELEASE)
+    if (!isForeseen(error) && error.serverRelease !== RELEASE)
       this.#found.refusingRelease = error.serverRelease;
     await this.after(`a process of another release to end (${error.message})`);
   }
