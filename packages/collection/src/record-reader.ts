@@ -31,6 +31,7 @@ export class RecordReader<T = unknown, Indexes extends KnownIndexes = IndexDecla
   readonly #access: ReadAccess;
   readonly #declared: readonly Declared[];
 
+  /** @hidden Only other packages of Holdfast call it. */
   constructor(access: ReadAccess, declared: readonly Declared[]) {
     this.name = access.name;
     this.#access = access;

@@ -42,6 +42,7 @@ export class RecordWriter<
   readonly #access: WriteAccess;
   readonly #pack: Packer;
 
+  /** @hidden Only other packages of Holdfast call it. */
   constructor(access: WriteAccess, { indexes, pack }: Declaration) {
     super(access, indexes);
     this.#access = access;

@@ -28,6 +28,7 @@ export class Records<
   readonly #store: Store & WriteAccess;
   readonly #pack: Packer;
 
+  /** @hidden Only other packages of Holdfast call it. */
   constructor(store: Store & WriteAccess, declaration: Declaration) {
     super(store, declaration);
     this.#store = store;

@@ -136,7 +136,10 @@ function isShown(member: ts.Declaration): boolean {
   // Users cannot name a symbol of the package's own.
   const name = ts.getNameOfDeclaration(member);
   if (name !== undefined && ts.isComputedPropertyName(name) && ts.isIdentifier(name.expression)) return false;
-  return !isPrivate(member) && !ts.getJSDocTags(member).some(({ tagName }) => tagName.text === "internal");
+  return (
+    !isPrivate(member) &&
+    !ts.getJSDocTags(member).some(({ tagName }) => ["internal", "hidden"].includes(tagName.text))
+  );
 }
 
 /** The text of a declaration's comment, with its parameters and errors. */
