@@ -77,6 +77,8 @@ test("--expires gives an item its lifetime, and a counter keeps its first one", 
 test("an increment whose answer is lost counts once, and does not ask for another try", async () => {
   const vanishing: Hosting = async (work) => {
     const reply = await work(volume);
+    // The command asks for the kind of its dataset first.
+    if ((await items.get("once")) === undefined) return reply;
     const former = admin;
     await serve();
     await former.close();

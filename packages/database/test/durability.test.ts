@@ -27,19 +27,30 @@ const SYNC_SPY = `
     for (let index = 0; index < count; index += 1) await write(index);
     return syncsCount - before;
   };
+  const fewestSyncsIn = async (count, write) => {
+    const syncs = await syncsIn(count, write);
+    return syncs < count ? syncs : await syncsIn(count, write);
+  };
   const [STRICT, RELAXED] = [{ durability: "strict" }, { durability: "relaxed" }];`;
 
 const WRITES_COUNT = 40;
 
 async function resultOf<T>(text: string): Promise<T> {
   const program = new Program(await newFolder(), text, { before: SYNC_SPY });
-  return JSON.parse((await program.line()) ?? "the program has printed nothing");
+  const line = await program.line();
+  if (line === undefined)
+    throw new Error(`the program has ended with ${await program.exit()}, and printed nothing`);
+  return JSON.parse(line);
 }
 
 /** The names of the writes that did not sync each time. Timers and upkeep sync now and then. */
-async function relaxedAmong(setUp: string, writes: Readonly<Record<string, string>>): Promise<string[]> {
+async function relaxedAmong(
+  setUp: string,
+  writes: Readonly<Record<string, string>>,
+  counter: "syncsIn" | "fewestSyncsIn" = "syncsIn",
+): Promise<string[]> {
   const fields = Object.entries(writes).map(
-    ([name, write]) => `${name}: await syncsIn(${WRITES_COUNT}, async (index) => { await ${write}; })`,
+    ([name, write]) => `${name}: await ${counter}(${WRITES_COUNT}, async (index) => { await ${write}; })`,
   );
   const counts = await resultOf<object>(`${setUp}; console.log(JSON.stringify({ ${fields.join()} }));`);
   return Object.entries(counts).flatMap(([name, count]) => (count < WRITES_COUNT ? name : []));
@@ -131,8 +142,7 @@ test.for(["folder", "await open(folder)"])(
     other.on("ask", (answer) => answer());
     for (const io of [one, other])
       while ((await io.sockets.adapter.serverCount()) < 2) await new Promise((resolve) => setTimeout(resolve, 10));
-    const { promisify } = await import("node:util");
-    const save = (store, index) => promisify(store.set).call(store, "id", { cookie: {}, index })`;
+    const save = (store, index) => store.set("id", { cookie: {}, index })`;
     const writes = {
       keyv: `cache.set("k", index)`,
       express: `save(express, index)`,
@@ -142,7 +152,8 @@ test.for(["folder", "await open(folder)"])(
       socketIo: `one.serverSideEmitWithAck("ask")`,
     };
 
-    expect(await relaxedAmong(setUp, writes)).toEqual(Object.keys(writes));
+    // On a busy machine, other syncs can fill one round. A strict write would fill the second too.
+    expect(await relaxedAmong(setUp, writes, "fewestSyncsIn")).toEqual(Object.keys(writes));
   },
 );
 

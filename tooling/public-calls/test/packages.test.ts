@@ -138,7 +138,7 @@ describe("platform-node", () => {
     platformNode,
     calls,
     `
-    isListening repeatTogether
+    isListening repeatTogether tryHandshake
     formatHostAddress isLoopback parseAddress unlessCode
     NodeMemberSockets guardWordOf openFilesOf parseProcessStat wakeMembers
   `,
@@ -445,7 +445,7 @@ describe("item-store", async () => {
     checkStep incrementTogether callProcedure mayWrite procedureItemsOf slowdownOf textReadsOf
     plausibleKeysOf openEntry cutsOfEntry keysOfRun runOf familyNameOf familyOf isDeletionType isPermanent shippedBytes isShippable isFolderBatch
     Shortage hullOf hasUserKeyAt userKeyAt userKeyLength
-    isCopySnapshot isUnreadableJournal
+    isCopySnapshot isUnreadableJournal DecodedWatcher holdCaches holdsCollection isAtRest isCollection takeMoment
   `,
   );
 });
@@ -480,7 +480,7 @@ describe("wire-format", () => {
     compareBytes copyRange counterAt crc32c crc32cOfView decodeFrame encodeFrame equalBytes
     formatHash frameBytesAt frameIdAt frameSpace framesChecksum hash128 initialLanes keyAfter
     checkShortKey isKey isPageAligned nextKey previousKey
-    keyBefore list makeLanes message openReferencedBlock optional parseFrame
+    keyBefore list makeLanes message openMessage openReferencedBlock optional parseFrame
     putCounter rangeHas rangesOverlap readVerified refTo resealBlock reusedFrame 
     string text toHex verifyBatch webAssemblyHost wideChecksum writeBatchHeader writeFrame
     xxhash32

@@ -1,10 +1,11 @@
-import { deviceWith } from "@holdfast/environment/internal";
+import { deviceWith, MIB } from "@holdfast/environment/internal";
 import { expect, test } from "vitest";
 import { textOf } from "../world/member-world.ts";
 import { ABSENT, confirm, SMALL, withAda } from "./ruin-rig.ts";
 
 test("closing does not report a refusal after a deletion that has taken effect", async () => {
-  const world = await withAda(SMALL);
+  // With some sizes, the room ends at an opening instead of a deletion.
+  const world = await withAda({ ...SMALL, sizeBytes: 17 * MIB });
   const device = { ...deviceWith(world.device, {}), isLocal: false };
 
   // Each death takes room, until a deletion can no longer leave the journal. An opening that is refused fails the test.

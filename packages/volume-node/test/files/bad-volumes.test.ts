@@ -87,7 +87,7 @@ describe("a command refuses, and changes nothing:", () => {
   test("a volume of another format version", async () => {
     const path = await place.volume("version.hf", SIZE_BYTES);
     await patch(path, SUPERS, (block) =>
-      resealed(block, (payload) => payload.writeUInt32LE(7, VERSION_OFFSET)),
+      resealed(block, (payload) => payload.writeUInt32LE(8, VERSION_OFFSET)),
     );
 
     expect(await refusal(path)).toEqual({
