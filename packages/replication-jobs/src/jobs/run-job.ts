@@ -216,7 +216,10 @@ function openedSide(opening: PromiseSettledResult<Side>): Side {
 /** True if the job names a wrong target, which no wait would mend. */
 function isMistake(error: unknown): boolean {
   if (error instanceof UsageError || error instanceof NotFoundError) return true;
-  return isError(error) && Reflect.get(error, "code") === "ERR_HOLDFAST_NOT_A_VOLUME";
+  if (!isError(error)) return false;
+  const code: unknown = Reflect.get(error, "code");
+  // A device that cannot be reached has the system's error as its cause.
+  return code === "ERR_HOLDFAST_DEVICE_OPEN" ? !isError(error.cause) : code === "ERR_HOLDFAST_NOT_A_VOLUME";
 }
 
 /** Makes the snapshots of a run whose target is away. The run fails with the target's error, so further failures are warnings. */
