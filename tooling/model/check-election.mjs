@@ -1,4 +1,4 @@
-// Runs the election's models under Spin: docs/protocols/election.pml, and turns.pml beside it, where the slots of terms are used again
+// Runs the election's models under Spin: docs/internals/protocols/election.pml, and turns.pml beside it, where the slots of terms are used again
 // and again. The protocol must hold, every mutant must be caught.
 //
 //     node tooling/model/check-election.mjs
@@ -12,8 +12,8 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 
-const MODEL = fileURLToPath(new URL("../../docs/protocols/election.pml", import.meta.url));
-const TURNS = fileURLToPath(new URL("../../docs/protocols/turns.pml", import.meta.url));
+const MODEL = fileURLToPath(new URL("../../docs/internals/protocols/election.pml", import.meta.url));
+const TURNS = fileURLToPath(new URL("../../docs/internals/protocols/turns.pml", import.meta.url));
 const SEARCH_DEPTH_MAX = 1_000_000;
 const MEMORY_MIB_MAX = 3072;
 // At a time. Each may take that much memory.
@@ -21,7 +21,7 @@ const SEARCHES_MAX = 2;
 // A search reads its table of states at random. Huge pages save a fifth of its time.
 const env = { GLIBC_TUNABLES: "glibc.malloc.hugetlb=1", ...process.env };
 
-// Each takes seconds. The larger searches that were run once are listed in docs/protocols/election.md and at the top of turns.pml.
+// Each takes seconds. The larger searches that were run once are listed in docs/internals/protocols/election.md and at the top of turns.pml.
 const HOLDS = [
   { name: "3 voters, 3 terms, 1 commit each", defines: ["COMMITS=1"] },
   { name: "3 voters, 3 terms, 2 commits each", defines: ["COMMITS=2"] },

@@ -15,7 +15,7 @@ import {
 } from "../src/internal.ts";
 import { BlockStore, entriesOf } from "./block-store.ts";
 
-const document = readFileSync(new URL("../../../docs/formats/extents.md", import.meta.url), "utf8");
+const document = readFileSync(new URL("../../../docs/internals/formats/extents.md", import.meta.url), "utf8");
 
 test.each([Extent, FreeSpaceCounters, QuarantineValue, QuarantineTotals])(
   "the documented table of $name is the declared one",

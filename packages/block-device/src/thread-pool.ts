@@ -1,5 +1,5 @@
 /*
- * Keeps file calls out of the thread pool of Node.js while the application has filled it (docs/protocols/host-io.md).
+ * Keeps file calls out of the thread pool of Node.js while the application has filled it (docs/internals/protocols/host-io.md).
  *
  * A call in the pool's queue cannot be withdrawn, and a write must not be made twice: the late copy could overwrite newer data. So a probe goes
  * first, a job that fills a few bytes. The queue is served in order. Once the bytes change, nothing waits in it, and the probe's thread is

@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { BTree, TREE_NODE_FORMAT, TreeEntryHeader, TreeNodeHeader } from "../src/internal.ts";
 import { BlockStore } from "./block-store.ts";
 
-const document = readFileSync(new URL("../../../docs/formats/btree.md", import.meta.url), "utf8");
+const document = readFileSync(new URL("../../../docs/internals/formats/btree.md", import.meta.url), "utf8");
 
 test("the documented tables are the declared ones", () => {
   expect(document).toContain(TreeNodeHeader.table);

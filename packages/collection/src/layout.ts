@@ -1,5 +1,5 @@
 /*
- * The items of a collection's dataset (docs/formats/collections.md).
+ * The items of a collection's dataset (docs/internals/formats/collections.md).
  *
  *   KEY                   VALUE
  *   b BUILD               how far a build has come

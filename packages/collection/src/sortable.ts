@@ -1,5 +1,5 @@
 /*
- * Values as text whose UTF-8 bytes sort as the values do (docs/formats/collections.md).
+ * Values as text whose UTF-8 bytes sort as the values do (docs/internals/formats/collections.md).
  *
  * No encoded value is the beginning of another one. So the values of several fields can simply be joined.
  */

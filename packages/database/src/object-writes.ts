@@ -2,7 +2,7 @@
  * Writes of objects that outlast an eviction, and make the volume grow.
  *
  * An object changes by one commit. The next membership learns from the receipt whether that commit was made. If not, it writes bytes
- * again from their start, and continues a stream after the part that the server has recorded (docs/protocols/recovery.md).
+ * again from their start, and continues a stream after the part that the server has recorded (docs/internals/protocols/recovery.md).
  */
 import { BLOCK_BYTES, checkLive, KIB, ownBytes, wrongType } from "@holdfast/environment/internal";
 import { UploadTrail } from "@holdfast/member/internal";

@@ -21,7 +21,7 @@ export interface Growing {
 export interface Changing {
   /**
    * Decides whether the change is retried after a rejoin. A "write" is retried if it is known to be unwritten; it must make one write of
-   * items, with no fallible step after it (docs/protocols/recovery.md). A "repeatable" change is idempotent, and always retried. A "bound"
+   * items, with no fallible step after it (docs/internals/protocols/recovery.md). A "repeatable" change is idempotent, and always retried. A "bound"
    * change never is.
    */
   readonly kind: "write" | "repeatable" | "bound";

@@ -1,4 +1,4 @@
-/* A folder grows before it takes the blocks of a running scan (W28 in docs/protocols/scans.md). */
+/* A folder grows before it takes the blocks of a running scan (W28 in docs/internals/protocols/scans.md). */
 import { stat } from "node:fs/promises";
 import { join } from "node:path";
 import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";

@@ -1,4 +1,4 @@
-/* The rules of following (docs/protocols/served-ranges.md), between two stores without members. */
+/* The rules of following (docs/internals/protocols/served-ranges.md), between two stores without members. */
 import { deferred } from "@holdfast/environment";
 import { describe, expect, test } from "vitest";
 import { FEED_BYTES, FollowingRig } from "./following-rig.ts";

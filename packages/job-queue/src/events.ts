@@ -1,5 +1,5 @@
 /*
- * Job events for the subscribers (followers) of a queue (Q25 in docs/protocols/queues.md).
+ * Job events for the subscribers (followers) of a queue (Q25 in docs/internals/protocols/queues.md).
  *
  * Each commit overwrites one item with its events and the next serial number. So the log of a watch is their only history, and a queue
  * that nobody has ever followed has no such item.

@@ -1,6 +1,6 @@
 /*
  * Reports the status of jobs to a subscriber (follower), with the serial number of the last events that this status reflects (Q25 in
- * docs/protocols/queues.md). The subscriber starts its watch first, so the end of each job is either in the reply or in a later
+ * docs/internals/protocols/queues.md). The subscriber starts its watch first, so the end of each job is either in the reply or in a later
  * event.
  */
 import type { ProcedureItems } from "@holdfast/item-store/internal";

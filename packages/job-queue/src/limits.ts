@@ -1,5 +1,5 @@
 /*
- * The limits on starting jobs, across all workers (Q26 to Q28 in docs/protocols/queues.md). They are a part of the head.
+ * The limits on starting jobs, across all workers (Q26 to Q28 in docs/internals/protocols/queues.md). They are a part of the head.
  *
  * A handler begins some time after its job was taken, and after a change of the server that may be seconds. So a job occupies a slot of
  * the rate limit as soon as it is taken, but its window starts only when the worker reports that the handler has begun. A blocking

@@ -1,5 +1,5 @@
 /*
- * The items of a queue's dataset (docs/formats/queues.md). All values are JSON, and all keys share their first byte, and so one lock.
+ * The items of a queue's dataset (docs/internals/formats/queues.md). All values are JSON, and all keys share their first byte, and so one lock.
  *
  * The state records point to the next tickets of each priority. So no request scans over the deleted keys of finished jobs.
  *

@@ -1,5 +1,5 @@
 /*
- * Retention of completed and failed jobs (Q21 to Q23 in docs/protocols/queues.md).
+ * Retention of completed and failed jobs (Q21 to Q23 in docs/internals/protocols/queues.md).
  *
  * Jobs expire by three rising values, called gauges: the time, and the numbers of completed and of failed jobs that had a keep rule. For
  * each gauge in its rule, a kept job has a mark: an index entry with the value at which the job is deleted. So no job's rule affects

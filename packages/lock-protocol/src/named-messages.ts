@@ -1,5 +1,5 @@
 /*
- * The messages of named locks (docs/protocols/named-locks.md). The client sends all requests.
+ * The messages of named locks (docs/internals/protocols/named-locks.md). The client sends all requests.
  *
  * A claim is one call for a lock, from its request to its release. The client numbers its claims.
  */

@@ -1,5 +1,5 @@
 /*
- * Named locks of a client that has no session with the server: a member relays its requests (K9, K10 in docs/protocols/named-locks.md).
+ * Named locks of a client that has no session with the server: a member relays its requests (K9, K10 in docs/internals/protocols/named-locks.md).
  */
 import { type MessageCodec, openMessage, uint } from "@holdfast/wire-format";
 import { binary, uint64 } from "@holdfast/wire-format/stable";

@@ -1,5 +1,5 @@
 /*
- * READ locks that stand for a run of neighbouring locks (docs/protocols/scans.md). A span's name says what it covers, so a new server needs
+ * READ locks that stand for a run of neighbouring locks (docs/internals/protocols/scans.md). A span's name says what it covers, so a new server needs
  * nothing beyond the reports of the holders.
  */
 import type { LockEntry } from "./lock-entry.ts";

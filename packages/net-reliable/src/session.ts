@@ -1,7 +1,7 @@
 /*
  * One side of a session with one peer: numbers, acknowledgements, unanswered requests, unsent answers.
  *
- * A session outlives its connections. The rules that make it exactly-once, by their numbers in docs/protocols/sessions.md:
+ * A session outlives its connections. The rules that make it exactly-once, by their numbers in docs/internals/protocols/sessions.md:
  *
  *   - Frames are numbered 1, 2, 3 … per direction. A connection continues exactly where the greeting said. So the network
  *     cannot cause a repeated or missing number, and such a number closes the connection (M1).

@@ -1,6 +1,6 @@
 /*
  * What peers may do to a session, with and without the key. The numbers are those of the table in
- * docs/protocols/sessions.md.
+ * docs/internals/protocols/sessions.md.
  */
 import { FrameParser, encodeFrame, xxhash32 } from "@holdfast/wire-format/internal";
 import * as fc from "fast-check";

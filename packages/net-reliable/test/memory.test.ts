@@ -1,6 +1,6 @@
 /*
- * Scenario 59 (docs/protocols/scenarios.md): a server, and a member, under all the load at once that careless and hostile peers can
- * bring. What they hold stays below the bound of docs/protocols/sessions.md#memory, which the limits make, and is given back.
+ * Scenario 59 (docs/internals/protocols/scenarios.md): a server, and a member, under all the load at once that careless and hostile peers can
+ * bring. What they hold stays below the bound of docs/internals/protocols/sessions.md#memory, which the limits make, and is given back.
  *
  * Memory is measured after collecting garbage, against what a part of the load left behind in a first world: code, pools, and
  * the memory that all streams share, which stay for good, are there by then.

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 
-const page = read("../../../docs/protocols/sessions.md");
+const page = read("../../../docs/internals/protocols/sessions.md");
 const rows = [...page.matchAll(/^\| ([NMFH]\d+(?:, [NMFH]\d+)*) \| [^|]+ \| ([\w./, -]+\.ts) \|$/gm)];
 
 function read(path: string): string {
@@ -9,7 +9,7 @@ function read(path: string): string {
 }
 
 test.each(rows.map(([, rules = "", files = ""]) => [rules, files] as const))(
-  "%s: the tests are where docs/protocols/sessions.md says",
+  "%s: the tests are where docs/internals/protocols/sessions.md says",
   (rules, files) => {
     for (const file of files.split(", ")) {
       const source = read(file);
@@ -26,6 +26,6 @@ test("the page names every rule that sessions must keep", () => {
 
   for (let number = 1; number <= 31; number += 1) expect(named).toContain(`N${number}`);
   for (let number = 1; number <= 6; number += 1) expect(named).toContain(`M${number}`);
-  const ofServer = read("../../../docs/protocols/leaving.md").match(/\bF\d+\b/g) ?? [];
+  const ofServer = read("../../../docs/internals/protocols/leaving.md").match(/\bF\d+\b/g) ?? [];
   for (let number = 1; number <= 12; number += 1) expect([...named, ...ofServer]).toContain(`F${number}`);
 });

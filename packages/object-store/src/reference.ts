@@ -1,6 +1,6 @@
 /*
  * References: item values that name one version of an object. A magic number and a checksum make them recognizable among other values
- * (docs/formats/objects.md).
+ * (docs/internals/formats/objects.md).
  */
 import { checkBytes, isRangeError, isTypeError, objectWith, utf8 } from "@holdfast/environment/internal";
 import { crc32c, frameSpace } from "@holdfast/wire-format/internal";

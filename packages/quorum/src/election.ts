@@ -1,5 +1,5 @@
 /*
- * One attempt at becoming the server: rules E1 to E5 of docs/protocols/election.md.
+ * One attempt at becoming the server: rules E1 to E5 of docs/internals/protocols/election.md.
  *
  * To save terms, an attempt makes two checks before it writes. If the first term, or a term on its way, is unreadable, it reads the start
  * of the slots: the device may hold another volume by now. It also reads the records, because a volume whose newest record is damaged
@@ -16,7 +16,7 @@
  * the other has set Y. Y is also the announcement. The records of lower terms are read only once Y is durable. So if a server's check
  * missed the announcement, this attempt sees that server's record.
  *
- * The order of the effects is the proof. Do not change it without running docs/protocols/election.pml again.
+ * The order of the effects is the proof. Do not change it without running docs/internals/protocols/election.pml again.
  */
 import { invariant, type RetiredOptions } from "@holdfast/environment";
 import { checkRetiredOptions } from "@holdfast/environment/stable";

@@ -1,5 +1,5 @@
 /*
- * Makes some slots of an unused bank pristine for its next lap (docs/protocols/election.md, rule T2).
+ * Makes some slots of an unused bank pristine for its next lap (docs/internals/protocols/election.md, rule T2).
  *
  * A paused winner may write its first record at any later time, and only that record names the winner. So a slot is free only if no process
  * can return to it: its last winner has signed out or is known to have ended, or no record names a winner. Any other slot is left out. Its

@@ -1,5 +1,5 @@
 /*
- * When a voter may stop writing hints (docs/protocols/election.md). Liveness only, like the hints themselves.
+ * When a voter may stop writing hints (docs/internals/protocols/election.md). Liveness only, like the hints themselves.
  *
  * Only a process that misses the server or looks for living voters needs hints. Such a process wakes a voter by connecting to it. Some
  * processes cannot connect, so the server also looks for new hints once a second. Those processes wait that long for a server whose hints

@@ -1,5 +1,5 @@
 /*
- * The steps that a server takes so that terms never run out: rules T2 to T4, T6 and T7 (docs/protocols/election.md).
+ * The steps that a server takes so that terms never run out: rules T2 to T4, T6 and T7 (docs/internals/protocols/election.md).
  *
  * A server prepares another bank only if its term is in the last ready bank. The newest valid record is then in its own bank.
  */

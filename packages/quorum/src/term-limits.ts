@@ -3,7 +3,7 @@
  *
  * A server prepares the next bank. It records that before the first block changes, records "ready" once all blocks are durable, and then
  * records "open". Candidates stop at the last open term. Checks read up to the last ready term, so no announcement can escape them
- * (docs/protocols/election.md, rules T1 to T7).
+ * (docs/internals/protocols/election.md, rules T1 to T7).
  */
 import { type StructCodec, struct, u64 } from "@holdfast/wire-format";
 import { list, u32 } from "@holdfast/wire-format/stable";

@@ -1,5 +1,5 @@
 /*
- * Terms move to a new extent when their banks are held or worn (docs/protocols/election.md, rule T7).
+ * Terms move to a new extent when their banks are held or worn (docs/internals/protocols/election.md, rule T7).
  *
  * The old area is never prepared again. Its newest record names the extent, so a process that knows only the first slots can find it.
  */

@@ -1,5 +1,5 @@
 /*
- * What a client without the disk and a member say to each other over a session, beside the calls (docs/protocols/clients.md).
+ * What a client without the disk and a member say to each other over a session, beside the calls (docs/internals/protocols/clients.md).
  *
  * Both sides count the calls of a session from 1. That number cancels a call, and is the handle of what the call has opened.
  */

@@ -1,5 +1,5 @@
 /*
- * Which cuts the rows of each data block have (V12 in docs/protocols/snapshots.md).
+ * Which cuts the rows of each data block have (V12 in docs/internals/protocols/snapshots.md).
  *
  * Bounds would not do: after merges nearly every block has a row from before the wanted cuts, and one from after them. The list of a block
  * holds the steps from its greatest cut down to each other one, then 0. A step has 7 bits in each byte, the lowest first.

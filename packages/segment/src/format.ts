@@ -1,5 +1,5 @@
 /*
- * How a segment stands in its extent. docs/formats/segments.md draws it.
+ * How a segment stands in its extent. docs/internals/formats/segments.md draws it.
  *
  *   data blocks      4 KiB each (more when longer items need it), whole 4 KiB blocks, one after another
  *   tail             index (an entry and a separator per data block), filter and lists of cuts, padded to whole 4 KiB blocks

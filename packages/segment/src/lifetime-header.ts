@@ -1,6 +1,6 @@
 /*
- * The header in front of the value of an item that ends by itself (docs/formats/segments.md). Other items have none, so they cost no byte.
- * A value that begins like a header is stored behind one that says "for ever" (Z1 in docs/protocols/lifetimes.md).
+ * The header in front of the value of an item that ends by itself (docs/internals/formats/segments.md). Other items have none, so they cost no byte.
+ * A value that begins like a header is stored behind one that says "for ever" (Z1 in docs/internals/protocols/lifetimes.md).
  */
 import type { Format } from "@holdfast/wire-format";
 import type { ItemPosition } from "./item-position.ts";

@@ -1,5 +1,5 @@
 /*
- * What is left of a damaged segment: its verified rows, and what is known of the others (docs/protocols/damage.md).
+ * What is left of a damaged segment: its verified rows, and what is known of the others (docs/internals/protocols/damage.md).
  *
  * Keys in damaged blocks are only candidates. A key counts as known when the digest of the footer confirms it; no value ever does.
  */

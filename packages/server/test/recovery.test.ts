@@ -1,4 +1,4 @@
-/* The edge conditions and scenarios of docs/protocols/recovery.md, by their numbers. */
+/* The edge conditions and scenarios of docs/internals/protocols/recovery.md, by their numbers. */
 import { deferred, MIB } from "@holdfast/environment/internal";
 import { ReclaimRequest } from "@holdfast/lock-protocol";
 import { SeededRandom } from "@holdfast/memory-ports";

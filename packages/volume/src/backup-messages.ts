@@ -1,4 +1,4 @@
-/* The messages of the continuous backup (docs/protocols/continuous-backup.md). */
+/* The messages of the continuous backup (docs/internals/protocols/continuous-backup.md). */
 import {
   DATASET_NAME_LENGTH_MAX,
   PROPERTY_NAME_LENGTH_MAX,

@@ -1,4 +1,4 @@
-/* The messages about damaged segments, objects and journals (docs/protocols/damage.md). Each request may be repeated at any server. */
+/* The messages about damaged segments, objects and journals (docs/internals/protocols/damage.md). Each request may be repeated at any server. */
 import {
   DATASET_NAME_LENGTH_MAX,
   type LostItems,

@@ -1,5 +1,5 @@
 /*
- * A process tells the server that writes of one of its members have ended (docs/protocols/leaving.md).
+ * A process tells the server that writes of one of its members have ended (docs/internals/protocols/leaving.md).
  */
 import type { BlockExtent } from "@holdfast/environment";
 import { array, type MessageCodec, openMessage, optional, uint64 } from "@holdfast/wire-format/internal";

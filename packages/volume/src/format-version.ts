@@ -15,7 +15,7 @@ export const FORMAT_VERSION = 7;
 
 /**
  * The version of the messages of members and clients. Releases with the same one work together. Only an incompatible change raises it,
- * together with {@link FORMAT_VERSION} and {@link SHARED_FORMAT_VERSION_MIN} (docs/protocols/releases.md).
+ * together with {@link FORMAT_VERSION} and {@link SHARED_FORMAT_VERSION_MIN} (docs/internals/protocols/releases.md).
  */
 export const PROTOCOL_VERSION = 1;
 

@@ -1,5 +1,5 @@
 /*
- * What follows from the size of a volume that may grow (docs/protocols/members.md).
+ * What follows from the size of a volume that may grow (docs/internals/protocols/members.md).
  *
  * A1: nothing that mkfs has placed ever moves. The extents' area is extended over the former end of the volume, whose blocks stay reserved.
  */

@@ -1,4 +1,4 @@
-/* The messages with which a volume grows (docs/protocols/members.md). */
+/* The messages with which a volume grows (docs/internals/protocols/members.md). */
 import { HoldfastError } from "@holdfast/environment";
 import { type MessageCodec, openMessage, optional, string, uint64 } from "@holdfast/wire-format/internal";
 import { NAME_BYTES_MAX } from "./protocol.ts";

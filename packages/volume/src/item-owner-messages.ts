@@ -1,5 +1,5 @@
 /*
- * What members tell and ask about the owners of ephemeral items (docs/protocols/lifetimes.md).
+ * What members tell and ask about the owners of ephemeral items (docs/internals/protocols/lifetimes.md).
  */
 import {
   array,

@@ -1,5 +1,5 @@
 /*
- * Where everything stands on a volume (docs/formats/volume.md).
+ * Where everything stands on a volume (docs/internals/formats/volume.md).
  *
  *   block 0 … 15            left alone (boot loaders, partition tables)
  *   block 16                super block, first copy

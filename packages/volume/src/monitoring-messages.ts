@@ -1,4 +1,4 @@
-/* The messages behind the status page and the metrics (docs/protocols/members.md#monitoring). */
+/* The messages behind the status page and the metrics (docs/internals/protocols/members.md#monitoring). */
 import {
   BUCKET_BOUNDS_MS,
   byCallKind,

@@ -1,5 +1,5 @@
 /*
- * The messages between members and the server, on top of sessions (docs/protocols/members.md).
+ * The messages between members and the server, on top of sessions (docs/internals/protocols/members.md).
  *
  * A mutating request carries a rising operation number, and the number up to which the member has seen all results. The result is committed
  * with the effect. If one server applies a request and its reply is lost, the next server answers the repeated request with the same

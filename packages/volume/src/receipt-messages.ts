@@ -1,5 +1,5 @@
 /*
- * A member asks for the receipt of a former member of its process (docs/protocols/recovery.md).
+ * A member asks for the receipt of a former member of its process (docs/internals/protocols/recovery.md).
  */
 import type { JournalEnd } from "@holdfast/item-store";
 import {

@@ -1,4 +1,4 @@
-/* What `status` says about contended lock ranges (docs/protocols/served-ranges.md). */
+/* What `status` says about contended lock ranges (docs/internals/protocols/served-ranges.md). */
 import { type MessageCodec, openMessage, string, uint, uint64 } from "@holdfast/wire-format/internal";
 
 /** Ranges that are served at a time: all fit one status. Others keep passing their locks. */

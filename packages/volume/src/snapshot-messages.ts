@@ -1,5 +1,5 @@
 /*
- * The messages about snapshots, bookmarks and holds (docs/protocols/snapshots.md).
+ * The messages about snapshots, bookmarks and holds (docs/internals/protocols/snapshots.md).
  */
 import {
   BOOKMARKS_MAX,

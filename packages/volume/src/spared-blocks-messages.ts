@@ -1,5 +1,5 @@
 /*
- * A member tells the server which blocks its long scans still read (docs/protocols/scans.md).
+ * A member tells the server which blocks its long scans still read (docs/internals/protocols/scans.md).
  */
 import {
   array,

@@ -1,4 +1,4 @@
-/* The messages about slow processes and devices (docs/protocols/patience.md). */
+/* The messages about slow processes and devices (docs/internals/protocols/patience.md). */
 import {
   bool,
   type Format,

@@ -1,5 +1,5 @@
 /*
- * The tokens of named locks on a volume: epoch × 2^20 + counter (K2 and K11 in docs/protocols/named-locks.md).
+ * The tokens of named locks on a volume: epoch × 2^20 + counter (K2 and K11 in docs/internals/protocols/named-locks.md).
  *
  * A server commits an epoch before it grants a token of it. The epoch is greater than the recorded one, so tokens rise on one volume
  * whatever the clocks show. It is also at least the wall clock in milliseconds. That is all that a copy, a backup or a replica can know

@@ -15,7 +15,7 @@ import { HASH128_BYTES, hash128 } from "./hash128.ts";
 import { compareBytes } from "./key.ts";
 import { type StructCodec, struct } from "./struct.ts";
 
-/** The header of a block. The table in docs/formats is made from the declaration below. */
+/** The header of a block. The table in docs/internals/formats is made from the declaration below. */
 export interface BlockHeader {
   /** CRC-32C of bytes 4 … 4095. */
   readonly checksum: number;

@@ -1,5 +1,5 @@
 /*
- * docs/formats/blocks-and-frames.md shows the layouts; here it is held to the declarations.
+ * docs/internals/formats/blocks-and-frames.md shows the layouts; here it is held to the declarations.
  */
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
@@ -15,9 +15,12 @@ import {
   unpackKey,
 } from "../src/internal.ts";
 
-const page = readFileSync(new URL("../../../docs/formats/blocks-and-frames.md", import.meta.url), "utf8");
+const page = readFileSync(
+  new URL("../../../docs/internals/formats/blocks-and-frames.md", import.meta.url),
+  "utf8",
+);
 
-describe("docs/formats/blocks-and-frames.md", () => {
+describe("docs/internals/formats/blocks-and-frames.md", () => {
   test.each([BlockHeader, BlockRef, BatchLayout, FrameLayout])(
     "shows the layout of $name as it is declared",
     ({ name, table }) => {

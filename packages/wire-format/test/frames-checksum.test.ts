@@ -29,7 +29,7 @@ const LONG_BYTES = fc.uint8Array({
   size: "max",
 });
 
-// Computed once, by a program of its own that follows docs/formats step by step.
+// Computed once, by a program of its own that follows docs/internals/formats step by step.
 test.each([
   [1024, 0xb26f5578],
   [1151, 0x317966f6],

@@ -1,6 +1,6 @@
 import type { Mutation } from "./mutation.ts";
 
-/** The rules of backups (docs/formats/replication-stream.md). */
+/** The rules of backups (docs/internals/formats/replication-stream.md). */
 export const BACKUP_MUTATIONS: readonly Mutation[] = [
   {
     rule: "backup-keeps-objects",

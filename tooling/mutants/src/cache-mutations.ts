@@ -4,7 +4,7 @@ const MACHINE = "packages/on-demand/src/claims";
 const MEMBER = "packages/member/src";
 const SERVER = "packages/server/src";
 
-/** The rules of caches (docs/protocols/objects.md). */
+/** The rules of caches (docs/internals/protocols/objects.md). */
 export const CACHE_MUTATIONS: readonly Mutation[] = [
   {
     rule: "fetches-are-shared",

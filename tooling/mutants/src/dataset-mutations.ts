@@ -2,7 +2,7 @@ import type { Mutation } from "./mutation.ts";
 
 const READS = "packages/item-store/src/handles/item-reads.ts";
 
-/** The rules of destroyed datasets (docs/protocols/datasets.md). */
+/** The rules of destroyed datasets (docs/internals/protocols/datasets.md). */
 export const DATASET_MUTATIONS: readonly Mutation[] = [
   {
     rule: "destroy-shuts-gate",

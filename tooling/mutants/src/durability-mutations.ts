@@ -1,5 +1,5 @@
 /*
- * The rules of the page cache and of relaxed writes (docs/protocols/durability.md).
+ * The rules of the page cache and of relaxed writes (docs/internals/protocols/durability.md).
  */
 import type { Mutation } from "./mutation.ts";
 

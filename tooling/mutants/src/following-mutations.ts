@@ -1,4 +1,4 @@
-/* The safety rules of following (docs/protocols/served-ranges.md), and the change that breaks each. */
+/* The safety rules of following (docs/internals/protocols/served-ranges.md), and the change that breaks each. */
 import type { Edit, Mutation } from "./mutation.ts";
 
 const STORE = "packages/item-store/src";

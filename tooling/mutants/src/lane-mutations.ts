@@ -1,4 +1,4 @@
-/* The safety rules of the lane (docs/protocols/lane.md), and the change that breaks each. */
+/* The safety rules of the lane (docs/internals/protocols/lane.md), and the change that breaks each. */
 import type { Mutation } from "./mutation.ts";
 
 const ROUND = "packages/item-store/src/served/lane-round.ts";

@@ -1,4 +1,4 @@
-/* The rules of named locks (K in docs/protocols/named-locks.md). */
+/* The rules of named locks (K in docs/internals/protocols/named-locks.md). */
 import type { Mutation } from "./mutation.ts";
 
 /** Mutations of named locks. */

@@ -4,7 +4,7 @@ const DATA = "packages/object-store/src/data";
 const MEMBER = "packages/member/src/objects";
 const SERVER = "packages/server/src/objects";
 
-/** The rules of objects (docs/protocols/objects.md). */
+/** The rules of objects (docs/internals/protocols/objects.md). */
 export const OBJECT_MUTATIONS: readonly Mutation[] = [
   {
     rule: "object-is-durable",

@@ -1,4 +1,4 @@
-/* The safety rules of procedures and queues (docs/protocols/queues.md), and the change that breaks each. */
+/* The safety rules of procedures and queues (docs/internals/protocols/queues.md), and the change that breaks each. */
 import type { Mutation } from "./mutation.ts";
 
 const QUEUE = "packages/job-queue/src";

@@ -1,4 +1,4 @@
-/* The safety rules of served ranges (docs/protocols/served-ranges.md), and the change that breaks each. */
+/* The safety rules of served ranges (docs/internals/protocols/served-ranges.md), and the change that breaks each. */
 import type { Mutation } from "./mutation.ts";
 
 const SERVED = "packages/item-store/src/served";

@@ -1,6 +1,6 @@
 import type { Mutation } from "./mutation.ts";
 
-/** The rules of cuts, versions and receives (docs/protocols/snapshots.md). */
+/** The rules of cuts, versions and receives (docs/internals/protocols/snapshots.md). */
 export const SNAPSHOT_MUTATIONS: readonly Mutation[] = [
   {
     rule: "write-looks-for-cut",

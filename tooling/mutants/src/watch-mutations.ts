@@ -1,4 +1,4 @@
-/* The safety rules of watches (docs/protocols/watches.md), and the change that breaks each. */
+/* The safety rules of watches (docs/internals/protocols/watches.md), and the change that breaks each. */
 import type { Mutation } from "./mutation.ts";
 
 const WRITER = "packages/item-store/src/watch/log-writer.ts";

@@ -34,7 +34,7 @@ const LIST_MISSING = `
   console.log(JSON.stringify(missing));
   await db.close();`;
 
-/** Types of blocks, and the offset of that field (docs/formats/blocks-and-frames.md). */
+/** Types of blocks, and the offset of that field (docs/internals/formats/blocks-and-frames.md). */
 const TYPES = { splitter: [4], record: [6, 12], treeNode: [7], footer: [8] };
 const TYPE_OFFSET = 48;
 

@@ -1,5 +1,5 @@
 /*
- * Scenarios of faults and abuse that need a whole cluster, each with its own schedule. docs/protocols/scenarios.md says where
+ * Scenarios of faults and abuse that need a whole cluster, each with its own schedule. docs/internals/protocols/scenarios.md says where
  * each number is tested.
  */
 import { expect, test } from "vitest";

@@ -1,11 +1,11 @@
 /*
- * Scenario 55 (docs/protocols/scenarios.md): a decompression bomb needs somebody who decompresses. Only the files in BOUNDED do. Whoever
+ * Scenario 55 (docs/internals/protocols/scenarios.md): a decompression bomb needs somebody who decompresses. Only the files in BOUNDED do. Whoever
  * adds one bounds what comes out by what was announced, tests it, and says so in the row.
  */
 import { expect, test } from "vitest";
 import { lineAt, readTree, type SourceFile, withoutComments } from "../src/tree.ts";
 
-const PAGE = "docs/protocols/scenarios.md";
+const PAGE = "docs/internals/protocols/scenarios.md";
 const SAID = "nothing else decompresses";
 
 /** Inflate no more than was announced or configured, and have tests that say so. */

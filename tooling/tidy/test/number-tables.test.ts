@@ -7,25 +7,25 @@ import { REPOSITORY_ROOT } from "../src/index.ts";
 
 const TABLES = [
   {
-    page: "docs/protocols/named-locks.md",
+    page: "docs/internals/protocols/named-locks.md",
     heading: "Messages",
     source: "packages/lock-protocol/src/named-messages.ts",
     constant: "NAMED_LOCK_COMMANDS",
   },
   {
-    page: "docs/protocols/named-locks.md",
+    page: "docs/internals/protocols/named-locks.md",
     heading: "Refusals",
     source: "packages/lock-protocol/src/named-messages.ts",
     constant: "NAMED_LOCK_REFUSALS",
   },
   {
-    page: "docs/protocols/members.md",
+    page: "docs/internals/protocols/members.md",
     heading: "Commands",
     source: "packages/volume/src/protocol.ts",
     constant: "Command",
   },
   {
-    page: "docs/protocols/members.md",
+    page: "docs/internals/protocols/members.md",
     heading: "Refusals",
     source: "packages/volume/src/protocol.ts",
     constant: "Refusal",

@@ -4,7 +4,7 @@ import { readTree } from "../src/index.ts";
 test("each rule, edge condition and possible scenario of the pages on recovery, patience and rest has a test that carries its number", () => {
   const tree = readTree();
   const page = (name: string): string =>
-    tree.find(({ path }) => path === `docs/protocols/${name}`)?.text ?? "";
+    tree.find(({ path }) => path === `docs/internals/protocols/${name}`)?.text ?? "";
   const [rules = "", edges = "", scenarios = ""] = page("recovery.md").split(/^\| (?:edge|scenario) \|/m);
   const names = [
     ...namesIn(rules + page("patience.md"), ""),

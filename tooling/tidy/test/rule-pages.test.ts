@@ -4,10 +4,10 @@
 import { expect, test } from "vitest";
 import { readTree } from "../src/index.ts";
 
-const SESSIONS = "docs/protocols/sessions.md";
-const LEAVING = "docs/protocols/leaving.md";
-const RULES = "docs/protocols/rules.md";
-const MEMBERS = "docs/protocols/members.md";
+const SESSIONS = "docs/internals/protocols/sessions.md";
+const LEAVING = "docs/internals/protocols/leaving.md";
+const RULES = "docs/internals/protocols/rules.md";
+const MEMBERS = "docs/internals/protocols/members.md";
 
 const texts = new Map(readTree().map(({ path, text }) => [path, text]));
 

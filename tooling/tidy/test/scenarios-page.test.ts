@@ -4,7 +4,7 @@
 import { expect, test } from "vitest";
 import { readTree } from "../src/index.ts";
 
-const PAGE = "docs/protocols/scenarios.md";
+const PAGE = "docs/internals/protocols/scenarios.md";
 
 test("every test that the page of scenarios names is there", () => {
   const texts = new Map(readTree().map(({ path, text }) => [path, text]));

@@ -1,5 +1,5 @@
 /*
- * docs/formats/volume.md shows the layouts; here it is held to the declarations.
+ * docs/internals/formats/volume.md shows the layouts; here it is held to the declarations.
  */
 import { readFileSync } from "node:fs";
 import { HintNote } from "@holdfast/quorum";
@@ -20,9 +20,9 @@ import {
 import { describe, expect, test } from "vitest";
 import { REPOSITORY_ROOT } from "../src/index.ts";
 
-const page = readFileSync(new URL("docs/formats/volume.md", REPOSITORY_ROOT), "utf8");
+const page = readFileSync(new URL("docs/internals/formats/volume.md", REPOSITORY_ROOT), "utf8");
 
-describe("docs/formats/volume.md", () => {
+describe("docs/internals/formats/volume.md", () => {
   test.each([
     SuperBlock,
     VolumeState,

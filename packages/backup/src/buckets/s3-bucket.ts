@@ -1,4 +1,4 @@
-/* A prefix in an S3 bucket. docs/protocols/continuous-backup.md lists what it assumes of the server. */
+/* A prefix in an S3 bucket. docs/internals/protocols/continuous-backup.md lists what it assumes of the server. */
 import type { IncomingMessage } from "node:http";
 import {
   contentOf,

@@ -1,4 +1,4 @@
-/* The keys of claims, and the numbers of moments that each claim owns (docs/formats/continuous-backup.md). */
+/* The keys of claims, and the numbers of moments that each claim owns (docs/internals/formats/continuous-backup.md). */
 import { randomBytes } from "node:crypto";
 
 /** The announcement of a database that it sends to an address. */

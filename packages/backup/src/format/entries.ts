@@ -1,5 +1,5 @@
 /*
- * A moment is one sorted map, and a piece holds the entries in which two moments differ (docs/formats/continuous-backup.md). So one merge
+ * A moment is one sorted map, and a piece holds the entries in which two moments differ (docs/internals/formats/continuous-backup.md). So one merge
  * serves restores and the merging of pieces. Keys have the ids of datasets and stores, so a rename changes one entry.
  */
 import { isUtf8 } from "node:buffer";

@@ -1,5 +1,5 @@
 /*
- * The keys in a bucket (docs/formats/continuous-backup.md). A listing alone tells which moments exist and which pieces lead to them.
+ * The keys in a bucket (docs/internals/formats/continuous-backup.md). A listing alone tells which moments exist and which pieces lead to them.
  *
  * Each history and each moment has a random part in its name, so two writers never give one key different content.
  */

@@ -1,5 +1,5 @@
 /*
- * The claims to an address (docs/protocols/continuous-backup.md#claims). The highest one owns it.
+ * The claims to an address (docs/internals/protocols/continuous-backup.md#claims). The highest one owns it.
  *
  * Both sides announce, and then read. A database that claims reads the pieces afterwards, and a sender looks for a higher claim after each
  * step. So either the successor has the step, or the sender knows that it may not. No write is conditional.

@@ -1,5 +1,5 @@
 /*
- * Executes the server's orders to send a moment (docs/protocols/continuous-backup.md).
+ * Executes the server's orders to send a moment (docs/internals/protocols/continuous-backup.md).
  *
  * Each step leads from the last confirmed moment to a new one. If its fate is unknown, the next step starts at the same moment again. So
  * a crash or a lost answer at any point needs no recovery.

@@ -1,5 +1,5 @@
 /*
- * Decides whether a database owns its address (docs/protocols/continuous-backup.md#claims).
+ * Decides whether a database owns its address (docs/internals/protocols/continuous-backup.md#claims).
  *
  * A database may claim only while it has every write that a sender may have confirmed. That depends on numbers alone. Times decide only
  * how long it waits for a successor that has sent nothing.

@@ -1,5 +1,5 @@
 /*
- * Holds writes back until their writer has confirmed that it may still write (B9 in docs/protocols/members.md).
+ * Holds writes back until their writer has confirmed that it may still write (B9 in docs/internals/protocols/members.md).
  *
  * A new connection, or a write that the server has refused, may mark a time in which the writer was cut off and fenced. A call of a guard
  * counts only if it began after the last such event.

@@ -1,5 +1,5 @@
 /*
- * Determines which rows a damaged segment has lost (docs/protocols/damage.md).
+ * Determines which rows a damaged segment has lost (docs/internals/protocols/damage.md).
  *
  * V18: each key that a lost row may have gets a deletion in its place, so no older version reappears. The deletion has the lowest cut
  * that the row can have had, so every snapshot that saw the row sees the deletion.

@@ -1,5 +1,5 @@
 /*
- * How runs are stored in the tree of the manifest (docs/protocols/snapshots.md).
+ * How runs are stored in the tree of the manifest (docs/internals/protocols/snapshots.md).
  *
  *   KEY                                                VALUE
  *   0x20, run u64                                      Acceptance

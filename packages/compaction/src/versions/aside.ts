@@ -1,6 +1,6 @@
 /*
  * Marks segments as set aside, which means that they hold old versions that only snapshots read (V3 in
- * docs/protocols/snapshots.md).
+ * docs/internals/protocols/snapshots.md).
  *
  * Such a segment has keys of one dataset and the level `ASIDE_LEVEL`. It needs no age, so its `order` holds the cut of its group.
  */

@@ -1,5 +1,5 @@
 /*
- * The snapshots and bookmarks that a merge must respect, as cuts (docs/protocols/snapshots.md).
+ * The snapshots and bookmarks that a merge must respect, as cuts (docs/internals/protocols/snapshots.md).
  */
 import { partitionPoint } from "@holdfast/environment/stable";
 import type { ItemCuts } from "@holdfast/segment";

@@ -1,5 +1,5 @@
 /*
- * The merge of rows that hold cuts (docs/protocols/snapshots.md).
+ * The merge of rows that hold cuts (docs/internals/protocols/snapshots.md).
  *
  * A row stands for all versions of its key from `since` to `cut`. The earlier versions that a snapshot sees are in groups already.
  * Rows are modified in place, which is safe because a merge reads into its own buffers.

@@ -1,5 +1,5 @@
 /*
- * The entry of each item in the ledger of a limited dataset. The ledger is a dataset of JSON rows; docs/protocols/datasets.md lists
+ * The entry of each item in the ledger of a limited dataset. The ledger is a dataset of JSON rows; docs/internals/protocols/datasets.md lists
  * them.
  *
  * An entry is written in the transaction that writes its item, and is found by the hash of the key, because a key may fill all 1,024 bytes.

@@ -2,7 +2,7 @@
  * Detects which calls a transaction's body makes through the database instead of the transaction.
  *
  * That matters once the body is retried. The server may then hold other writes back until the transaction commits, so the body's calls
- * must not wait for those (W21 in docs/protocols/order.md). And a write to a key that the body has read would make it retry forever.
+ * must not wait for those (W21 in docs/internals/protocols/order.md). And a write to a key that the body has read would make it retry forever.
  *
  * `AsyncLocalStorage` can tell where a call comes from, but on Node.js 20 it slows every promise of the process. So a first run is never
  * traced, and a later one only if this thread has made other calls meanwhile.

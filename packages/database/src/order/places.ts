@@ -1,5 +1,5 @@
 /*
- * The pending calls of one thread on one location, in the order in which they were made (W16 in docs/protocols/order.md).
+ * The pending calls of one thread on one location, in the order in which they were made (W16 in docs/internals/protocols/order.md).
  *
  * A call begins when each earlier call that shares a key with it has ended. There are two exceptions. Reads do not wait for reads. And a
  * write may join the gatherer of earlier writes, which commits them in order. A call keeps its place while it waits for a membership, for

@@ -1,5 +1,5 @@
 /*
- * Delivers job events to all subscribers of one handle (Q25 in docs/protocols/queues.md).
+ * Delivers job events to all subscribers of one handle (Q25 in docs/internals/protocols/queues.md).
  *
  * Subscribers share one watch, and those that begin together share a request. So an event costs the same even with thousands of
  * waiters. The watch waits for no subscriber, because the log of a small database keeps less than one burst of jobs.

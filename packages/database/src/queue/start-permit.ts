@@ -1,6 +1,6 @@
 /*
  * Under a rate limit, a worker promises with each step to begin its handlers within a short time, or else to ask again (Q27 in
- * docs/protocols/queues.md). So the server knows the latest moment of a start, also if the handler blocks the report of it.
+ * docs/internals/protocols/queues.md). So the server knows the latest moment of a start, also if the handler blocks the report of it.
  */
 import { elapsedMs } from "./lease.ts";
 

@@ -1,5 +1,5 @@
 /*
- * The encoding "structured": values that JSON cannot hold (docs/formats/datasets.md).
+ * The encoding "structured": values that JSON cannot hold (docs/internals/formats/datasets.md).
  *
  * A value is the byte 0xc1 and MessagePack. Neither MessagePack nor UTF-8 uses that byte, so anything else is read as JSON. A dataset can
  * therefore change from "json" to this encoding, and counters and the values that commands write stay readable.

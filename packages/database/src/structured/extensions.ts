@@ -1,4 +1,4 @@
-/* Constants shared by the encoder and the decoder of structured values (docs/formats/datasets.md). */
+/* Constants shared by the encoder and the decoder of structured values (docs/internals/formats/datasets.md). */
 
 /** The extension types of MessagePack. Their numbers are stored. */
 export const Type = {

@@ -1,5 +1,5 @@
 /*
- * Decides whether a read may skip a corrupt block (docs/protocols/damage.md).
+ * Decides whether a read may skip a corrupt block (docs/internals/protocols/damage.md).
  *
  * V15: it may if the keys of all lost rows are known, and each one that it asks for has a newer row in its own sources. The rule holds
  * whether the block is damaged or was reused, so nothing here needs the server.

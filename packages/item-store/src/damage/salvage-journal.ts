@@ -1,5 +1,5 @@
 /*
- * Replays what is left of a damaged journal (docs/protocols/damage.md).
+ * Replays what is left of a damaged journal (docs/internals/protocols/damage.md).
  *
  * V22: each valid entry is kept, even after a gap, since its own checksum proves it intact. Each key that can be read in a lost entry
  * gets a deletion at that place. A gap whose keys are not certain is marked as inexact. A broken last entry is not a gap: it may never

@@ -1,5 +1,5 @@
 /*
- * The catalog of format 1: items of dataset 0 that map names to numbers (docs/protocols/datasets.md).
+ * The catalog of format 1: items of dataset 0 that map names to numbers (docs/internals/protocols/datasets.md).
  *
  * A volume's catalog is read until it is migrated to the datasets tree. Only a store without a server still writes one.
  */

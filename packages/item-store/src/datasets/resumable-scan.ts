@@ -1,6 +1,6 @@
 /*
  * A scan that can resume at the same point in time through another member of the same volume (W15 in
- * docs/protocols/recovery.md).
+ * docs/internals/protocols/recovery.md).
  */
 import { invariant } from "@holdfast/environment";
 import { rest } from "../keys/key-ranges.ts";

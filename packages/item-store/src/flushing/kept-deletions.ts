@@ -1,5 +1,5 @@
 /*
- * Decides which deletions must reserve their blocks (U11 in docs/protocols/snapshots.md).
+ * Decides which deletions must reserve their blocks (U11 in docs/internals/protocols/snapshots.md).
  *
  * Under a snapshot or a bookmark a deletion may free nothing. Only the server knows which datasets have one. Its answer that a dataset
  * has none stays valid until the next cut, because a dataset's first snapshot or bookmark always raises the cut.

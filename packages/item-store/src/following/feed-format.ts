@@ -1,5 +1,5 @@
 /*
- * The entries of a feed (docs/protocols/served-ranges.md). All numbers are little-endian.
+ * The entries of a feed (docs/internals/protocols/served-ranges.md). All numbers are little-endian.
  *
  *   OFFSET  SIZE  MEANING
  *        0     4  CRC-32C of the rest of the entry, begun from the feed's secret

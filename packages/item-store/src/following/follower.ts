@@ -1,6 +1,6 @@
 /*
  * Decides when a member follows its server, which means reading served ranges locally from the server's feed
- * (docs/protocols/served-ranges.md).
+ * (docs/internals/protocols/served-ranges.md).
  *
  * Following costs a flush at its start, and then the work of applying each write. So a member follows only while it reads enough. Only
  * {@link Follower.stop} matters for safety here; scans/followed-moment.ts has the order of steps for scans.

@@ -1,5 +1,5 @@
 /*
- * Reads under the server's locks, from one feed (docs/protocols/served-ranges.md).
+ * Reads under the server's locks, from one feed (docs/internals/protocols/served-ranges.md).
  *
  * D33: a read needs a look (one reading of the feed to its end) that began after the call. D34: its result is valid only if, after its data
  * was fetched, the lease still runs and this member has not reported to a later server.

@@ -1,5 +1,5 @@
 /*
- * Publishes what the server's store writes, so that other members read under its locks (docs/protocols/served-ranges.md).
+ * Publishes what the server's store writes, so that other members read under its locks (docs/internals/protocols/served-ranges.md).
  *
  * A dataset is *fed* once a follower has asked for one of its ranges: all later writes there enter the feed. A flush then moves the earlier
  * ones to the manifest. From then on a range of the dataset *begins* when the store is seen to hold its lock, and *ends* with that lock.

@@ -1,5 +1,5 @@
 /*
- * Gates: one cluster lock for each dataset, which covers no item (docs/protocols/datasets.md).
+ * Gates: one cluster lock for each dataset, which covers no item (docs/internals/protocols/datasets.md).
  *
  * A write stays inside the gate, with READ, until it has taken effect. The server shuts the gate, with WRITE, to destroy the dataset. So a
  * member that has found a dataset knows that it exists until the lock is revoked, and no write is in flight when the dataset is destroyed.

@@ -1,5 +1,5 @@
 /*
- * Tracks commits in flight whose transactions read an item that can expire (Z9, Z10 and Z14 in docs/protocols/lifetimes.md).
+ * Tracks commits in flight whose transactions read an item that can expire (Z9, Z10 and Z14 in docs/internals/protocols/lifetimes.md).
  *
  * Such a transaction precedes the item's expiry in the serial order. So once the item may have expired, the commit is overdue: readers
  * must see its writes, and reads of those keys wait for it. Other members wait anyway, for its locks.

@@ -1,5 +1,5 @@
 /*
- * Gives items their lifetimes, and decides whether they have ended (docs/protocols/lifetimes.md).
+ * Gives items their lifetimes, and decides whether they have ended (docs/internals/protocols/lifetimes.md).
  *
  * Z2: each read checks the expiry of the item that it has fetched. So an ended item is absent at once, however late the reaper deletes it.
  *

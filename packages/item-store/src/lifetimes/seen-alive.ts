@@ -1,6 +1,6 @@
 /*
  * Tracks the lifetimes of the items that a transaction has read, which must still be alive at its commit (Z9 and Z13 in
- * docs/protocols/lifetimes.md).
+ * docs/internals/protocols/lifetimes.md).
  */
 import { hasLifetime, type Lifetime, readLifetime } from "@holdfast/segment/internal";
 import type { SeenAlive } from "../types/lifetimes.ts";

@@ -1,5 +1,5 @@
 /*
- * The rows of a table that a write of a later cut has replaced (U6 in docs/protocols/snapshots.md).
+ * The rows of a table that a write of a later cut has replaced (U6 in docs/internals/protocols/snapshots.md).
  *
  * A snapshot may need them, but a segment holds each key once. So they are written out in layers below the newest rows: layer 0 has the
  * oldest version of each such key, layer 1 the next one. A table whose keys are each written under one cut has no layers.

@@ -1,5 +1,5 @@
 /*
- * Computes the items that a rollback or a clone writes (docs/protocols/snapshots.md).
+ * Computes the items that a rollback or a clone writes (docs/internals/protocols/snapshots.md).
  *
  * A rollback is a write: each key that was written since the snapshot gets its old value, or a deletion. Its cost is proportional to what
  * has changed. A clone is a copy, because each key contains the number of its dataset.

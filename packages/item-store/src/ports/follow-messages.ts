@@ -1,4 +1,4 @@
-/* The messages between followers and their server (docs/protocols/served-ranges.md). */
+/* The messages between followers and their server (docs/internals/protocols/served-ranges.md). */
 import {
   array,
   binary,

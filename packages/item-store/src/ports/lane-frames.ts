@@ -1,5 +1,5 @@
 /*
- * The frames of the lane (docs/protocols/lane.md). All integers are little-endian. Both directions begin alike:
+ * The frames of the lane (docs/internals/protocols/lane.md). All integers are little-endian. Both directions begin alike:
  *
  *   OFFSET  SIZE  MEANING
  *        0     4  bytes of the whole frame

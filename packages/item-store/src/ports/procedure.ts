@@ -1,5 +1,5 @@
 /*
- * A procedure is a transaction that is sent as a request, and runs at the server (D27 in docs/protocols/served-ranges.md). Every member
+ * A procedure is a transaction that is sent as a request, and runs at the server (D27 in docs/internals/protocols/served-ranges.md). Every member
  * has the same one. It works on the text items of one lock range.
  */
 

@@ -1,4 +1,4 @@
-/* Receipts tell an evicted member which of its last writes took effect (docs/protocols/recovery.md). */
+/* Receipts tell an evicted member which of its last writes took effect (docs/internals/protocols/recovery.md). */
 
 /** A position in a journal: after the first `entryCount` entries of an epoch. */
 export interface JournalEnd {

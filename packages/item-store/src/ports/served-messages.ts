@@ -1,5 +1,5 @@
 /*
- * The operation that a member sends to the server instead of taking a lock, and its answer (docs/protocols/served-ranges.md).
+ * The operation that a member sends to the server instead of taking a lock, and its answer (docs/internals/protocols/served-ranges.md).
  */
 import {
   array,

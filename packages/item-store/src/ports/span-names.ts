@@ -1,5 +1,5 @@
 /*
- * The names of spans. A span is a READ lock on neighbouring lock ranges of one dataset (docs/protocols/scans.md).
+ * The names of spans. A span is a READ lock on neighbouring lock ranges of one dataset (docs/internals/protocols/scans.md).
  *
  *   OFFSET  SIZE  MEANING
  *        0     1  zone, 3

@@ -1,5 +1,5 @@
 /*
- * The caller's side of the lane, the fast path for plain writes to served ranges (docs/protocols/lane.md).
+ * The caller's side of the lane, the fast path for plain writes to served ranges (docs/internals/protocols/lane.md).
  *
  * One request is in flight, and the calls that arrive meanwhile are batched into the next. The lane keeps no order: its user makes no call
  * while an earlier one with a common key is pending (D42).

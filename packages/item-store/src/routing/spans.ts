@@ -1,6 +1,6 @@
 /*
  * Takes the locks for reading ranges of keys: spans (one lock over adjacent lock ranges) where nobody else writes, and single locks
- * elsewhere (docs/protocols/scans.md).
+ * elsewhere (docs/internals/protocols/scans.md).
  *
  * The server refuses a span rather than take a lock from a writer, and names the lock ranges in its way. These are the dataset's holes from
  * then on, so later spans go around them.

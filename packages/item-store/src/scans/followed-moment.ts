@@ -1,5 +1,5 @@
 /*
- * Captures a consistent view (moment) of ranges of which some are read from the server's feed (D41 in docs/protocols/served-ranges.md).
+ * Captures a consistent view (moment) of ranges of which some are read from the server's feed (D41 in docs/internals/protocols/served-ranges.md).
  *
  * The member holds the locks of the other ranges from before it reads the feed until the capture, and applies no write of its own in
  * between. So the view is as of that reading. If this is not possible, the caller sends its read to the server, or takes the locks.

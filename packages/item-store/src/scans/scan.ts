@@ -1,5 +1,5 @@
 /*
- * A scan: the items of a range as of one moment, page by page (docs/protocols/scans.md).
+ * A scan: the items of a range as of one moment, page by page (docs/internals/protocols/scans.md).
  *
  * W6: the READ locks of the range are held together, for as long as the capture takes. A scan with a small limit first tries with the
  * locks at its beginning only. No lock is held while a page is read or consumed, so a slow scan stops no writer.

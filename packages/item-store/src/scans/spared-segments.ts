@@ -1,6 +1,6 @@
 /*
  * Tracks the segments that a store's long scans read, so that the server reuses their blocks last (spares them). The
- * server is told all of them whenever they change (W8 in docs/protocols/scans.md).
+ * server is told all of them whenever they change (W8 in docs/internals/protocols/scans.md).
  */
 import { type Cancel, cancellable } from "@holdfast/environment/internal";
 import type { SegmentRef } from "@holdfast/segment";

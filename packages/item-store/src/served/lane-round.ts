@@ -1,6 +1,6 @@
 /*
  * Accepts or declines the calls of one round (batch) of the lane, and gathers their writes and locks (D43 to D46 in
- * docs/protocols/lane.md).
+ * docs/internals/protocols/lane.md).
  */
 import { DONE } from "@holdfast/environment/internal";
 import { hasLifetime, readLifetime } from "@holdfast/segment/internal";

@@ -1,5 +1,5 @@
 /*
- * The server's side of the lane: commits the requests that have arrived together as one transaction of its store (docs/protocols/lane.md).
+ * The server's side of the lane: commits the requests that have arrived together as one transaction of its store (docs/internals/protocols/lane.md).
  *
  * A call never waits for a lock, a reservation or a read here. It is declined instead, and its caller falls back to the regular path. No
  * await lies between the verdicts and the submission.

@@ -1,5 +1,5 @@
 /*
- * Turns expired items into deletions, so that watchers see them and their space returns (docs/protocols/lifetimes.md).
+ * Turns expired items into deletions, so that watchers see them and their space returns (docs/internals/protocols/lifetimes.md).
  *
  * Z4: each member reaps its memtables, and the server's member also the segments. A row is always in one of them, or in a journal whose
  * replay makes a segment. The reaper keeps nothing that a successor needs.

@@ -1,5 +1,5 @@
 /*
- * Deletes the items that a destroyed dataset has in the segments that it shares with its neighbours (docs/protocols/datasets.md). This
+ * Deletes the items that a destroyed dataset has in the segments that it shares with its neighbours (docs/internals/protocols/datasets.md). This
  * needs no free space beyond the reserve for deletions.
  */
 import type { KeyRange } from "@holdfast/wire-format";

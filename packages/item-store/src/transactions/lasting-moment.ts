@@ -1,5 +1,5 @@
 /*
- * A moment of whole lock ranges that an attempt of a transaction reads from (W11 in docs/protocols/scans.md). If the attempt only reads,
+ * A moment of whole lock ranges that an attempt of a transaction reads from (W11 in docs/internals/protocols/scans.md). If the attempt only reads,
  * and only there, it needs no validation, and no writer can make it fail.
  */
 import type { Cancel } from "@holdfast/environment";

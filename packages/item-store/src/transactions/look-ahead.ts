@@ -1,5 +1,5 @@
 /*
- * Lets a transaction commit although the items that it reads keep expiring (Z13 in docs/protocols/lifetimes.md).
+ * Lets a transaction commit although the items that it reads keep expiring (Z13 in docs/internals/protocols/lifetimes.md).
  *
  * Expiry times are known in advance. So an attempt evaluates them at a time shortly after its expected commit, and takes effect at that
  * time. No item that it sees can expire earlier, and no reader has to wait for its body. A wrong estimate costs only another attempt.

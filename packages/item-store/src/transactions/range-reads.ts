@@ -1,5 +1,5 @@
 /*
- * Records and validates the ranges that a transaction has read (W10 in docs/protocols/scans.md).
+ * Records and validates the ranges that a transaction has read (W10 in docs/internals/protocols/scans.md).
  *
  * A transaction keeps a hash in place of the items, so a count of a million needs no memory and a message stays short.
  */

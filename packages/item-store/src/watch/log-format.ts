@@ -1,5 +1,5 @@
 /*
- * The change log of a watched dataset: hidden items, called rows (docs/protocols/watches.md). The key of a row:
+ * The change log of a watched dataset: hidden items, called rows (docs/internals/protocols/watches.md). The key of a row:
  *
  *   OFFSET  SIZE  MEANING
  *        0     1  zone, 9

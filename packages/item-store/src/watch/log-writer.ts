@@ -1,5 +1,5 @@
 /*
- * Adds the rows of the log to each transaction that writes to a watched dataset (docs/protocols/watches.md).
+ * Adds the rows of the log to each transaction that writes to a watched dataset (docs/internals/protocols/watches.md).
  *
  * J1: under a WRITE lock of items, this member knows whether their dataset is watched. J2: changes and rows are one transaction. J3: places
  * are taken under the log's WRITE lock, with no await before the submission, so they rise in the order of effect.

@@ -3,7 +3,7 @@
  *
  * Each group goes through these steps: write the journal entry, durably unless it is relaxed (write-back.ts); check that this member was not evicted before the entry could be read;
  * put the items into the memtable; answer the transactions. Journal order and order of effect are the same, and no reader sees
- * an unacknowledged write. A group takes the cut that is known after its check (U1 in docs/protocols/snapshots.md).
+ * an unacknowledged write. A group takes the cut that is known after its check (U1 in docs/internals/protocols/snapshots.md).
  *
  * These steps are one synchronous call, unless the device or the check has to wait.
  *

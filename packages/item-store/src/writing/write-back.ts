@@ -1,5 +1,5 @@
 /*
- * Decides which groups may be acknowledged before they are durable, and flushes their entries soon afterwards (docs/protocols/durability.md).
+ * Decides which groups may be acknowledged before they are durable, and flushes their entries soon afterwards (docs/internals/protocols/durability.md).
  */
 import type { Cancel, Clock } from "@holdfast/environment/internal";
 import type { Journal } from "../journal/journal.ts";

@@ -1,5 +1,5 @@
 /*
- * The lease under which a client holds all its named locks (K3 in docs/protocols/named-locks.md).
+ * The lease under which a client holds all its named locks (K3 in docs/internals/protocols/named-locks.md).
  *
  * It runs from the request of a renewal, not from the answer. The client gives its locks up a fifth of the lease before a server may free
  * them. A lapse is final: a later answer brings no lock back, and no later report names one. The lease begins with the first claim and ends

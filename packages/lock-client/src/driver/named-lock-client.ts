@@ -1,5 +1,5 @@
 /*
- * Named locks for the callers of one process, over a session (docs/protocols/named-locks.md).
+ * Named locks for the callers of one process, over a session (docs/internals/protocols/named-locks.md).
  *
  * Each call is a claim of its own at the server, and nothing is cached. So callers of one process exclude each other like any others, all
  * wait in one queue, and a hand-over takes two messages.

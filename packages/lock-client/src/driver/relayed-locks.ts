@@ -1,5 +1,5 @@
 /*
- * Named locks through a member that relays the requests (K9, K10 in docs/protocols/named-locks.md).
+ * Named locks through a member that relays the requests (K9, K10 in docs/internals/protocols/named-locks.md).
  *
  * The lease is between this client and the server, so K3 holds whatever becomes of the member. The client learns of a new server from the
  * term in an answer.

@@ -1,5 +1,5 @@
 /*
- * Serves named locks to the clients of sessions, and keeps their leases (docs/protocols/named-locks.md).
+ * Serves named locks to the clients of sessions, and keeps their leases (docs/internals/protocols/named-locks.md).
  *
  * A grant needs neither a write nor a check. A client uses a grant only during its lease (K3), a lease is recorded and checked (K4), and a
  * new server waits for every recorded lease (K5). So the grants of a superseded server are reported, or over, before its successor grants.

@@ -1,4 +1,4 @@
-/* The frames of a backup (docs/formats/replication-stream.md). Its data frames carry streams of replication, so one chain of checksums covers all. */
+/* The frames of a backup (docs/internals/formats/replication-stream.md). Its data frames carry streams of replication, so one chain of checksums covers all. */
 import type { TransferStep } from "@holdfast/environment";
 import { DATASET_NAME_LENGTH_MAX } from "@holdfast/item-store/internal";
 import { STORE_NAME_BYTES_MAX, StoreSettings } from "@holdfast/object-store/internal";

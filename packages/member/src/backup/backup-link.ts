@@ -1,4 +1,4 @@
-/* A member's part in a continuous backup: its offer to send, and its requests (docs/protocols/continuous-backup.md). */
+/* A member's part in a continuous backup: its offer to send, and its requests (docs/internals/protocols/continuous-backup.md). */
 import { type Cancel, cancellable } from "@holdfast/environment/internal";
 import {
   BackupCommand,

@@ -1,4 +1,4 @@
-/* Reads a backup (docs/formats/replication-stream.md). It passes on verified frames only, and succeeds only after the last frame. */
+/* Reads a backup (docs/internals/formats/replication-stream.md). It passes on verified frames only, and succeeds only after the last frame. */
 import { copyBytes } from "@holdfast/environment/internal";
 import { MessageError } from "@holdfast/wire-format";
 import { foreignStream, VolumeEndpointError } from "../endpoint/endpoint-error.ts";

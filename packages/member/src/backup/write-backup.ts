@@ -1,4 +1,4 @@
-/* Writes a whole volume as one stream (docs/formats/replication-stream.md). The last frame is written only if everything before it was read whole. */
+/* Writes a whole volume as one stream (docs/internals/formats/replication-stream.md). The last frame is written only if everything before it was read whole. */
 import {
   cancellable,
   checkFunction,

@@ -1,5 +1,5 @@
 /*
- * The frames of a stream between volumes (docs/formats/replication-stream.md). Each checksum covers the previous one, so a frame that is
+ * The frames of a stream between volumes (docs/internals/formats/replication-stream.md). Each checksum covers the previous one, so a frame that is
  * lost, repeated, moved or from another stream is detected like damage. A reader passes on verified frames only.
  */
 import { cancellable, checkLive, MIB, utf8 } from "@holdfast/environment/internal";

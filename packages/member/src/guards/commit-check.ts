@@ -8,7 +8,7 @@
  *
  * If the record counts evictions that the member does not know, or damage may hide a newer record, the member asks the server. The
  * server answers after a check that began after the request, so the answer is as good as the read: any eviction of this member comes
- * later. The member also asks if the record has a cut that it does not know (U1 in docs/protocols/snapshots.md).
+ * later. The member also asks if the record has a cut that it does not know (U1 in docs/internals/protocols/snapshots.md).
  *
  * A device that shows an older state than before has lost acknowledged writes. That ends the membership.
  */

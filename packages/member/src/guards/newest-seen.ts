@@ -20,7 +20,7 @@ export class DeviceRolledBackError extends HoldfastError<
 
 /**
  * The newest commit that this member has read. A new process cannot know that a whole device was rolled back. A running process can,
- * and must stop (scenario 23 in docs/protocols/scenarios.md).
+ * and must stop (scenario 23 in docs/internals/protocols/scenarios.md).
  */
 export class NewestSeen {
   #term = 0n;

@@ -2,7 +2,7 @@
  * Tracks whether the server that the device names serves this same device.
  *
  * A copy of a volume in use names the original's server. That server answers and knows the key, but refuses a member that cannot see
- * its beacon (docs/protocols/sessions.md). On the copy, its record stays the newest until a server is elected there. So a refused
+ * its beacon (docs/internals/protocols/sessions.md). On the copy, its record stays the newest until a server is elected there. So a refused
  * member stops dialling for that record, and treats the reign as over on this device.
  *
  * That holds only for a device that is known to be a copy; see unshared-device.ts for all others.

@@ -1,5 +1,5 @@
 /*
- * Tells the server while this member's device makes no progress (docs/protocols/patience.md).
+ * Tells the server while this member's device makes no progress (docs/internals/protocols/patience.md).
  *
  * Time is counted in ticks, so a pause of the process is no stall. The timer runs only while requests are under way.
  */

@@ -1,5 +1,5 @@
 /*
- * Removes the remaining data of destroyed datasets, in the background, while this process serves (docs/protocols/datasets.md).
+ * Removes the remaining data of destroyed datasets, in the background, while this process serves (docs/internals/protocols/datasets.md).
  *
  * The sweeper runs at the start of a reign, and after each destruction. Every step may be repeated, and the record of the dataset is
  * removed last.

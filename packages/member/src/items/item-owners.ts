@@ -1,5 +1,5 @@
 /*
- * The owners of ephemeral items at one member: the member itself, and scopes that end earlier (Z5 to Z7 in docs/protocols/lifetimes.md).
+ * The owners of ephemeral items at one member: the member itself, and scopes that end earlier (Z5 to Z7 in docs/internals/protocols/lifetimes.md).
  */
 import { CancelledError, copyBytes, type Logger, Mutex, unlessAborted } from "@holdfast/environment/internal";
 import type { Census, ItemOwner, Owners } from "@holdfast/item-store";

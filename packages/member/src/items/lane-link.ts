@@ -1,5 +1,5 @@
 /*
- * Carries the requests of the lane to the server (docs/protocols/lane.md).
+ * Carries the requests of the lane to the server (docs/internals/protocols/lane.md).
  *
  * The socket only saves time. A request goes by the session while there is no socket, and again by the session if the socket ends or its
  * answer is late (D44). So only the session has to detect that a server is silent, replaced, or has evicted this member.

@@ -1,5 +1,5 @@
 /*
- * The datasets of a volume, as its server knows them (docs/protocols/datasets.md).
+ * The datasets of a volume, as its server knows them (docs/internals/protocols/datasets.md).
  */
 import { cancellable } from "@holdfast/environment/internal";
 import {

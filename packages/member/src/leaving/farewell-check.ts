@@ -1,5 +1,5 @@
 /*
- * Reads from the volume whether a farewell has taken effect: the member's record is gone (F6 and F12 in docs/protocols/leaving.md).
+ * Reads from the volume whether a farewell has taken effect: the member's record is gone (F6 and F12 in docs/internals/protocols/leaving.md).
  *
  * The server may die before it answers a farewell, and the last voters may leave before another server is elected. The volume still
  * shows the outcome. A commit record counts as committed only if no later term is announced after it was read: a candidate that

@@ -1,6 +1,6 @@
 /*
  * Runs the steps of leaving, which wait for other processes. Each step has a name, so that logs and errors can say what is awaited.
- * One time limit covers all steps (F10 in docs/protocols/sessions.md).
+ * One time limit covers all steps (F10 in docs/internals/protocols/sessions.md).
  */
 import {
   CancelledError,

@@ -1,4 +1,4 @@
-/* Tells each server which blocks this member's long scans read (docs/protocols/scans.md). */
+/* Tells each server which blocks this member's long scans read (docs/internals/protocols/scans.md). */
 import { coveringExtents } from "@holdfast/alloc-extent/internal";
 import type { BlockExtent } from "@holdfast/environment";
 import {

@@ -1,5 +1,5 @@
 /*
- * The objects of one moment (O12 in docs/protocols/objects.md): the listing, corrected by the server's log of what changed meanwhile.
+ * The objects of one moment (O12 in docs/internals/protocols/objects.md): the listing, corrected by the server's log of what changed meanwhile.
  * The moment lies between `begin` and `list`. An object that is created during the listing may be included.
  */
 import {

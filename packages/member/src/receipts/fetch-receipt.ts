@@ -1,5 +1,5 @@
 /*
- * Fetches the receipt of a former member, and then has the volume drop it (docs/protocols/recovery.md).
+ * Fetches the receipt of a former member, and then has the volume drop it (docs/internals/protocols/recovery.md).
  */
 import type { ItemStore, JournalEnd, Receipt } from "@holdfast/item-store";
 import { Command, ReceiptReply, ReceiptRequest } from "@holdfast/volume/internal";

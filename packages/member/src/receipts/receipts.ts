@@ -1,6 +1,6 @@
 /*
  * Connects the members that follow each other in one process. An evicted member claims its receipt here, and the next one fetches it
- * (docs/protocols/recovery.md).
+ * (docs/internals/protocols/recovery.md).
  */
 import { type Cancel, type Deferred, deferred } from "@holdfast/environment";
 import type { Receipt } from "@holdfast/item-store";

@@ -1,5 +1,5 @@
 /*
- * The progress of one put or append, from which the process's next member can resume it (docs/protocols/recovery.md).
+ * The progress of one put or append, from which the process's next member can resume it (docs/internals/protocols/recovery.md).
  */
 import type { Cancel, Digest } from "@holdfast/environment";
 import type { ObjectSource } from "@holdfast/object-store";

@@ -1,5 +1,5 @@
 /*
- * The streams that a member receives from other volumes (docs/protocols/snapshots.md).
+ * The streams that a member receives from other volumes (docs/internals/protocols/snapshots.md).
  */
 import {
   BLOCK_BYTES,

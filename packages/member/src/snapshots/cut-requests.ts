@@ -1,5 +1,5 @@
 /*
- * A member's answers to the two requests that the server sends for a snapshot (docs/protocols/snapshots.md).
+ * A member's answers to the two requests that the server sends for a snapshot (docs/internals/protocols/snapshots.md).
  */
 import { type ItemStore, SpaceFragmentedError } from "@holdfast/item-store";
 import {

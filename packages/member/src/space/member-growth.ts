@@ -1,4 +1,4 @@
-/* A member's part in the growth of its volume (docs/protocols/members.md). */
+/* A member's part in the growth of its volume (docs/internals/protocols/members.md). */
 import type { BlockDevice, Logger } from "@holdfast/environment";
 import {
   Command,

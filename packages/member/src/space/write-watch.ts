@@ -2,7 +2,7 @@
  * Tracks whether a write of this member may still land in its granted blocks.
  *
  * A write that failed, timed out or was resent after a lost connection may reach the device at any later time. Its blocks must not be
- * reassigned until this process is confirmed dead (B3 in docs/protocols/members.md). So a leaving member reports whether it had such a
+ * reassigned until this process is confirmed dead (B3 in docs/internals/protocols/members.md). So a leaving member reports whether it had such a
  * write, or has a write in flight.
  */
 import {

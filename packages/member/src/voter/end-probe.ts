@@ -1,5 +1,5 @@
 /*
- * Shows that a membership has ended although its process lives (Y22 in docs/protocols/patience.md).
+ * Shows that a membership has ended although its process lives (Y22 in docs/internals/protocols/patience.md).
  *
  * It needs neither the device nor a server, unlike a drain notice. It proves nothing about writes, and only ends the server's patience.
  */

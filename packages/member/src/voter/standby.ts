@@ -1,5 +1,5 @@
 /*
- * Whether a member stands by: it writes no hints, and renews its lease only while it reads (docs/protocols/election.md).
+ * Whether a member stands by: it writes no hints, and renews its lease only while it reads (docs/internals/protocols/election.md).
  *
  * Only a server's order starts a standby. It lapses without a server, so this member votes again even if all others are lost.
  */

@@ -1,5 +1,5 @@
 /*
- * Timers for a resting server's periodic work, which is needed only after some process has written (docs/protocols/election.md).
+ * Timers for a resting server's periodic work, which is needed only after some process has written (docs/internals/protocols/election.md).
  *
  * The timers fire together at the next poll that detects a write, so an idle volume causes no wake-ups of its own. Leases and checks do
  * not use them.

@@ -66,14 +66,14 @@ export interface OpenMemberOptions extends Required<SessionPorts>, RetiredOption
   readonly sockets?: MemberSockets;
   /** Items that expire because the wall clock jumps are deleted within this time, in milliseconds. Default 10,000. */
   readonly clockCheckMs?: number | undefined;
-  /** Shared files for the server's feed. Without them, a follower sends a request for each read of the feed; see docs/protocols/served-ranges.md. */
+  /** Shared files for the server's feed. Without them, a follower sends a request for each read of the feed; see docs/internals/protocols/served-ranges.md. */
   readonly sharedFiles?: SharedFiles | undefined;
   /**
-   * If true, the member has a timer only while it waits for something; see docs/protocols/election.md. With `sockets`, it rests only while both
+   * If true, the member has a timer only while it waits for something; see docs/internals/protocols/election.md. With `sockets`, it rests only while both
    * its own socket and the server's are visible. Without `sockets`, the caller must ensure that no other process opens the device.
    */
   readonly rests?: boolean;
-  /** True if all members are on one host. As the server, this member then serves whole datasets; see docs/protocols/served-ranges.md. */
+  /** True if all members are on one host. As the server, this member then serves whole datasets; see docs/internals/protocols/served-ranges.md. */
   readonly servesDatasets?: boolean;
   /** If given, a resting server reads the hints only after a write. */
   readonly watchWrites?: WatchWrites | undefined;

@@ -344,7 +344,7 @@ export class Member {
 
   /**
    * Appoints another member of this process as this member's deputy, or none if undefined. The status then shows both as one member, and this member
-   * gets a server's short lease; see docs/protocols/leaving.md. Resolves with true when a server has recorded the appointment.
+   * gets a server's short lease; see docs/internals/protocols/leaving.md. Resolves with true when a server has recorded the appointment.
    */
   async appoint(deputy: bigint | undefined): Promise<boolean> {
     if (deputy !== undefined) checkRid("deputy", deputy);

@@ -1,4 +1,4 @@
-/* When a resting member watches its server: rules Y17 to Y19 of docs/protocols/election.md. */
+/* When a resting member watches its server: rules Y17 to Y19 of docs/internals/protocols/election.md. */
 import { NAMED_LOCK_COMMANDS } from "@holdfast/lock-protocol/internal";
 import type { SleepPolicy } from "@holdfast/net-reliable";
 import { ClaimCommand } from "@holdfast/on-demand/internal";

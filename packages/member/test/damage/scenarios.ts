@@ -1,4 +1,4 @@
-/* One story for each rule about damage (docs/protocols/damage.md). Each returns what a user has seen. */
+/* One story for each rule about damage (docs/internals/protocols/damage.md). Each returns what a user has seen. */
 import { sleep } from "@holdfast/environment";
 import { killWithDamagedJournal, lossesOf } from "./damaged-journal.ts";
 import {

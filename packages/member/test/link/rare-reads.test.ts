@@ -1,4 +1,4 @@
-/* Reads without a lease (W27 in docs/protocols/members.md). */
+/* Reads without a lease (W27 in docs/internals/protocols/members.md). */
 import { DeviceError } from "@holdfast/environment";
 import { importMutants } from "@holdfast/mutants";
 import { formatVolume } from "@holdfast/volume/internal";

@@ -1,5 +1,5 @@
 /*
- * Members that write hints only while somebody may need them (docs/protocols/election.md).
+ * Members that write hints only while somebody may need them (docs/internals/protocols/election.md).
  */
 import { importMutant } from "@holdfast/mutants";
 import { describe, expect, test } from "vitest";

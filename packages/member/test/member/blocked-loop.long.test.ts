@@ -1,5 +1,5 @@
 /*
- * Scenario 28 (docs/protocols/scenarios.md): the event loop of the server is blocked for longer than every time limit, at each of its
+ * Scenario 28 (docs/internals/protocols/scenarios.md): the event loop of the server is blocked for longer than every time limit, at each of its
  * writes in turn. Its writes that were under way land while it is blocked, or long after its successor went on; its sockets stay
  * open. Then it goes on in the middle of what it was doing.
  */

@@ -1,4 +1,4 @@
-/* Y22 (docs/protocols/patience.md): the others do not wait for a member that has ended, although the kernel shows its process. */
+/* Y22 (docs/internals/protocols/patience.md): the others do not wait for a member that has ended, although the kernel shows its process. */
 import {
   DeviceError,
   deviceWith,

@@ -1,5 +1,5 @@
 /*
- * Y10 and Y11 (docs/protocols/patience.md): processes that are starved, busy or stopped.
+ * Y10 and Y11 (docs/internals/protocols/patience.md): processes that are starved, busy or stopped.
  */
 import { MIB, type ProcessActivity, type Processes, UNKNOWN_PROCESS } from "@holdfast/environment/internal";
 import { describe, expect, test } from "vitest";

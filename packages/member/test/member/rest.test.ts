@@ -1,5 +1,5 @@
 /*
- * Members that have a timer only while they wait for something (docs/protocols/election.md).
+ * Members that have a timer only while they wait for something (docs/internals/protocols/election.md).
  */
 import { deviceWith, UNKNOWN_PROCESS } from "@holdfast/environment/internal";
 import type { Dataset } from "@holdfast/item-store";

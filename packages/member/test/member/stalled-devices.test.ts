@@ -1,5 +1,5 @@
 /*
- * Y12, Y13, K12 and K13 (docs/protocols/patience.md): a device that stands still for all members, or for one.
+ * Y12, Y13, K12 and K13 (docs/internals/protocols/patience.md): a device that stands still for all members, or for one.
  */
 import { type Deferred, deferred, deviceWith, MIB } from "@holdfast/environment/internal";
 import type { Lock } from "@holdfast/lock-client";

@@ -1,4 +1,4 @@
-/* D26 (docs/protocols/served-ranges.md): increments that the server executes. */
+/* D26 (docs/internals/protocols/served-ranges.md): increments that the server executes. */
 import { expect, test, vi } from "vitest";
 import { failWrite, gather } from "./crowd.ts";
 

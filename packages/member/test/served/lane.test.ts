@@ -1,4 +1,4 @@
-/* D43 to D47 (docs/protocols/lane.md). */
+/* D43 to D47 (docs/internals/protocols/lane.md). */
 import { importMutants } from "@holdfast/mutants";
 import { expect, test } from "vitest";
 import * as plays from "./lane-plays.ts";

@@ -1,5 +1,5 @@
 /*
- * docs/protocols/streams.md shows layouts, types and limits; here it is held to the declarations.
+ * docs/internals/protocols/streams.md shows layouts, types and limits; here it is held to the declarations.
  */
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
@@ -16,9 +16,12 @@ import {
 } from "../../src/internal.ts";
 import { STREAM_FRAME } from "../../src/streams/stream-frames.ts";
 
-const page = readFileSync(new URL("../../../../docs/protocols/streams.md", import.meta.url), "utf8");
+const page = readFileSync(
+  new URL("../../../../docs/internals/protocols/streams.md", import.meta.url),
+  "utf8",
+);
 
-describe("docs/protocols/streams.md", () => {
+describe("docs/internals/protocols/streams.md", () => {
   test.each([StreamFrameLayout, StreamHeading, StreamTrailer, StreamGreeting, StreamWelcome, StreamTicket])(
     "shows the layout of $name as it is declared",
     ({ name, table }) => {

@@ -24,7 +24,7 @@ function sumOf(
   return sum.digest();
 }
 
-/** The sum of a whole stream, said again from docs/protocols/streams.md with half words in plain arrays. */
+/** The sum of a whole stream, said again from docs/internals/protocols/streams.md with half words in plain arrays. */
 function sumByTheBook(bytes: Uint8Array): number {
   const halfWords = (word: number): readonly number[] => [word & 0xffff, word >>> 16];
   let state = Array.from({ length: 32 }, (_, index) => halfWords(Math.imul(index + 1, 0x85ebca77))).flat();

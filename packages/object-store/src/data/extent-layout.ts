@@ -1,5 +1,5 @@
 /*
- * The layout of an extent (docs/formats/objects.md). The data is cut into pieces, and a table has a checksum for each. The seal in
+ * The layout of an extent (docs/internals/formats/objects.md). The data is cut into pieces, and a table has a checksum for each. The seal in
  * the objects tree is that table, or its hash. Blocks never vouch for themselves, so stale or misplaced ones fail the check.
  */
 import { BLOCK_BYTES } from "@holdfast/environment";

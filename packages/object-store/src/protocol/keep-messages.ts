@@ -1,4 +1,4 @@
-/* The messages by which a backup finds the objects of one moment, and keeps them readable (O12 in docs/protocols/objects.md). */
+/* The messages by which a backup finds the objects of one moment, and keeps them readable (O12 in docs/internals/protocols/objects.md). */
 import { array, bool, type MessageCodec, openMessage, uint53 } from "@holdfast/wire-format/internal";
 import { LISTED_OBJECTS_MAX, OBJECT_NAME_BYTES_MAX } from "./limits.ts";
 import { ObjectHead } from "./records.ts";

@@ -1,6 +1,6 @@
 import { type Kind, uint64 } from "@holdfast/wire-format/internal";
 
-/** The numbers by which a request takes effect exactly once (docs/protocols/members.md). */
+/** The numbers by which a request takes effect exactly once (docs/internals/protocols/members.md). */
 export interface Numbered {
   readonly operation: bigint;
   readonly seen: bigint;

@@ -1,4 +1,4 @@
-/* Messages that find objects and keep them readable (docs/protocols/objects.md). */
+/* Messages that find objects and keep them readable (docs/internals/protocols/objects.md). */
 import {
   array,
   bool,

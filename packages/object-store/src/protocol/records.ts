@@ -1,4 +1,4 @@
-/* Values that both the objects tree and messages hold (docs/formats/objects.md). */
+/* Values that both the objects tree and messages hold (docs/internals/formats/objects.md). */
 import { ORIGIN_ADDRESS_BYTES_MAX } from "@holdfast/environment/internal";
 import {
   binary,

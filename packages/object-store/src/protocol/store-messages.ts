@@ -1,4 +1,4 @@
-/* Messages about whole stores (docs/protocols/objects.md). */
+/* Messages about whole stores (docs/internals/protocols/objects.md). */
 import {
   array,
   bool,

@@ -1,4 +1,4 @@
-/* Messages that change objects (docs/protocols/objects.md). A refused request has changed nothing: its blocks stay with the sender. */
+/* Messages that change objects (docs/internals/protocols/objects.md). A refused request has changed nothing: its blocks stay with the sender. */
 import {
   array,
   bool,

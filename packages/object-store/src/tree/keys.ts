@@ -1,4 +1,4 @@
-/* The keys of the objects tree: one byte for the section, big-endian words of 8 bytes, then perhaps text (docs/formats/objects.md). */
+/* The keys of the objects tree: one byte for the section, big-endian words of 8 bytes, then perhaps text (docs/internals/formats/objects.md). */
 
 /** The first byte of a key. */
 export const ObjectSection = {

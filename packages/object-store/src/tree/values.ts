@@ -1,4 +1,4 @@
-/* The values that only the objects tree holds (docs/formats/objects.md). */
+/* The values that only the objects tree holds (docs/internals/formats/objects.md). */
 import {
   type MessageCodec,
   message,

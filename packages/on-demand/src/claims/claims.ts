@@ -1,5 +1,5 @@
 /*
- * The claims of one cache: which member fetches what, and which readers wait for it (docs/protocols/objects.md).
+ * The claims of one cache: which member fetches what, and which readers wait for it (docs/internals/protocols/objects.md).
  *
  * P2: only a commit of its bytes fulfils the wait for a range, never the word of a fetcher.
  * P3: every claim ends, by a report, by the loss of its member or by its deadline, and its task is then planned again.

@@ -1,4 +1,4 @@
-/* What fetchers and the claims service tell each other (docs/protocols/objects.md). */
+/* What fetchers and the claims service tell each other (docs/internals/protocols/objects.md). */
 import { OBJECT_LABEL_BYTES_MAX, ObjectAttributes } from "@holdfast/object-store/internal";
 import {
   array,

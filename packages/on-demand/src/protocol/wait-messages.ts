@@ -1,4 +1,4 @@
-/* What readers ask of the claims service (docs/protocols/objects.md). */
+/* What readers ask of the claims service (docs/internals/protocols/objects.md). */
 import type { CacheWaitReason } from "@holdfast/object-store";
 import {
   array,

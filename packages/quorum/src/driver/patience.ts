@@ -1,5 +1,5 @@
 /*
- * The one estimate of how much longer than its time-outs a member waits for others (docs/protocols/patience.md).
+ * The one estimate of how much longer than its time-outs a member waits for others (docs/internals/protocols/patience.md).
  *
  * Its inputs are the latency of the device, the number of voters, the lateness of this thread's own timers, slow renewals, recent false
  * alarms, and what the kernel or the hints say of a silent process. It only lengthens waits, so no safety rule depends on it.

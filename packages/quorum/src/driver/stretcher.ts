@@ -1,5 +1,5 @@
 /*
- * The part of patience.ts that decides how much longer than usual a lease lasts (Y16 in docs/protocols/patience.md).
+ * The part of patience.ts that decides how much longer than usual a lease lasts (Y16 in docs/internals/protocols/patience.md).
  *
  * A renewal waits for the server to read the device, and a lease runs from the request. If that takes as long as the lease, the member
  * never holds it. This is policy only: a lease is stretched after the volume has recorded it (G5, K14), whatever was measured.

@@ -1,5 +1,5 @@
 /*
- * Takes the moments of a continuous backup (docs/protocols/continuous-backup.md). The caller makes one call at a time.
+ * Takes the moments of a continuous backup (docs/internals/protocols/continuous-backup.md). The caller makes one call at a time.
  *
  *   1. A commit raises the cut. Datasets, stores and objects are read within that change, and dropped objects are kept from then on.
  *   2. All writers enter the cut. Only then is it known which datasets were written before it.

@@ -1,5 +1,5 @@
 /*
- * The claims service: fills caches on demand (docs/protocols/objects.md). A new server starts without claims. Members resend their
+ * The claims service: fills caches on demand (docs/internals/protocols/objects.md). A new server starts without claims. Members resend their
  * pending waits and offers to it.
  */
 import { ObjectRefusal } from "@holdfast/object-store/internal";

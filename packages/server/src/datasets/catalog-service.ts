@@ -1,5 +1,5 @@
 /*
- * Answers the members' questions about datasets, and commits their changes (docs/protocols/datasets.md).
+ * Answers the members' questions about datasets, and commits their changes (docs/internals/protocols/datasets.md).
  */
 import { BLOCK_BYTES } from "@holdfast/environment";
 import { gateLockOf } from "@holdfast/item-store/internal";

@@ -1,5 +1,5 @@
 /*
- * Frees the segments of destroyed datasets, unread, for the server's own member (docs/protocols/datasets.md).
+ * Frees the segments of destroyed datasets, unread, for the server's own member (docs/internals/protocols/datasets.md).
  *
  * Requests name their term. One that is repeated at a later server is refused, since that server's member has taken the work over.
  */

@@ -1,5 +1,5 @@
 /*
- * The steps of a sweep that concern the datasets tree and the locks, for the server's own member (docs/protocols/datasets.md). Each step may
+ * The steps of a sweep that concern the datasets tree and the locks, for the server's own member (docs/internals/protocols/datasets.md). Each step may
  * be repeated.
  */
 import {

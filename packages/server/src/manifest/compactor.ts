@@ -3,7 +3,7 @@
  *
  * Merges keep the levels in shape, and are tried with fewer inputs when space is short. Rewrites free space by dropping the items that
  * newer segments hide (rewrite.ts of the compaction package); a reserve guarantees room for them. Upkeep frees what destroyed snapshots
- * have held, and keeps the groups of the others in shape (docs/protocols/snapshots.md). Damaged segments rest until they are repaired.
+ * have held, and keeps the groups of the others in shape (docs/internals/protocols/snapshots.md). Damaged segments rest until they are repaired.
  */
 import {
   type Assessment,

@@ -2,7 +2,7 @@
  * The manifest service: members record new segments, read the manifest's root, and deliver results of compactions.
  *
  * A request is answered after the commit that holds its effect or, if it has none, after a check that began after its arrival (E8 in
- * docs/protocols/election.md).
+ * docs/internals/protocols/election.md).
  */
 import { blocksOf } from "@holdfast/compaction/internal";
 import type { Leadership } from "@holdfast/quorum";

@@ -1,4 +1,4 @@
-/* Tells the server's process whether members on other event loops depend on it (docs/protocols/leaving.md). */
+/* Tells the server's process whether members on other event loops depend on it (docs/internals/protocols/leaving.md). */
 import type { ProcessRecord } from "@holdfast/volume";
 import type { Handler, Service, ServiceContext } from "../service.ts";
 

@@ -1,5 +1,5 @@
 /*
- * Courtesy: a silent member stays a member while nothing that it holds is needed (Y1 to Y6 in docs/protocols/recovery.md).
+ * Courtesy: a silent member stays a member while nothing that it holds is needed (Y1 to Y6 in docs/internals/protocols/recovery.md).
  *
  * Courtesy only postpones an eviction. The member keeps its locks in every table, so no conflicting lock is granted meanwhile. Its lease is
  * over when the courtesy begins, so the eviction can start at any moment.

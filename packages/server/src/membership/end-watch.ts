@@ -1,5 +1,5 @@
 /*
- * Finds the awaited members that have ended although their processes live (Y22 in docs/protocols/patience.md).
+ * Finds the awaited members that have ended although their processes live (Y22 in docs/internals/protocols/patience.md).
  *
  * The kernel shows such a process like a busy one, so Y10 would extend the wait for a member that never returns.
  */

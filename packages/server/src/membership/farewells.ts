@@ -1,5 +1,5 @@
 /*
- * The unmount barrier: the order in which members leave (F4 to F12 in docs/protocols/leaving.md and sessions.md).
+ * The unmount barrier: the order in which members leave (F4 to F12 in docs/internals/protocols/leaving.md and sessions.md).
  *
  * A member that does not vote may leave at once. A voter may leave if enough voters remain to elect a server, or if all remaining voters
  * are leaving; the server's own member is then the last. Any other voter is held, for at most the time given in its request, so every

@@ -1,5 +1,5 @@
 /*
- * The time in which the recorded members report their locks to a new server (Y7 and Y8 in docs/protocols/recovery.md).
+ * The time in which the recorded members report their locks to a new server (Y7 and Y8 in docs/internals/protocols/recovery.md).
  *
  * It lasts `recoveryMs`. Beyond that it lasts while reports keep arriving: a member that
  * is still missing then may only be queued behind the others. The more members are missing, the longer the pause between reports may be,

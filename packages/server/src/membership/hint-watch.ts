@@ -1,5 +1,5 @@
 /*
- * An input of the server's patience: the missing members that run on its own host (Y9 in docs/protocols/recovery.md).
+ * An input of the server's patience: the missing members that run on its own host (Y9 in docs/internals/protocols/recovery.md).
  *
  * No network lies between them and a server that listens on that host only. If they keep writing hints, they are running, and only a busy
  * processor delays their report. A paused or dead member writes no hints, so its deadline is not extended.

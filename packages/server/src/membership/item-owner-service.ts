@@ -1,5 +1,5 @@
 /*
- * Says which owners of ephemeral items have ended (Z5 to Z7 in docs/protocols/lifetimes.md). It keeps nothing on the volume: members are
+ * Says which owners of ephemeral items have ended (Z5 to Z7 in docs/internals/protocols/lifetimes.md). It keeps nothing on the volume: members are
  * recorded anyway, and report their scopes to each server.
  */
 import { type Deferred, deferred } from "@holdfast/environment";

@@ -2,7 +2,7 @@
  * The records of members: created when they join, confirmed on request, removed when they leave.
  *
  * A request is answered after the commit that holds its effect or, if it has none, after a check that began after its arrival (E8 in
- * docs/protocols/election.md).
+ * docs/internals/protocols/election.md).
  */
 import type { Clock, Logger } from "@holdfast/environment";
 import { JOURNAL_HALF_BLOCKS_MIN } from "@holdfast/item-store";

@@ -6,7 +6,7 @@
  * order.
  *
  * A member's report of locks never overlaps its farewell, because locks reported during the farewell would never be released (F4 in
- * docs/protocols/leaving.md). A farewell therefore waits for earlier reports, and later reports are refused. A member that says farewell
+ * docs/internals/protocols/leaving.md). A farewell therefore waits for earlier reports, and later reports are refused. A member that says farewell
  * has drained, so its locks are released at once, even while its farewell is held.
  */
 import { copyBytes, type Deferred, deferred } from "@holdfast/environment/internal";

@@ -1,5 +1,5 @@
 /*
- * Hands the receipts of evicted members to their processes, and drops those that no process will read (docs/protocols/recovery.md).
+ * Hands the receipts of evicted members to their processes, and drops those that no process will read (docs/internals/protocols/recovery.md).
  *
  * A missing receipt proves nothing, so dropping one too early makes an outcome unknown, never wrong.
  */

@@ -1,5 +1,5 @@
 /*
- * Keeps a few voters active, and has all other members stand by (docs/protocols/election.md).
+ * Keeps a few voters active, and has all other members stand by (docs/internals/protocols/election.md).
  *
  * Neither safety nor liveness depends on which voters are chosen: a standby that loses its connection votes again by itself. The choice
  * only makes it likely that enough active voters outlive the server, so that no election waits for standbys.

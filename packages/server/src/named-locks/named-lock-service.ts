@@ -1,5 +1,5 @@
 /*
- * Named locks on a volume: their leases are recorded in the members tree (docs/protocols/named-locks.md).
+ * Named locks on a volume: their leases are recorded in the members tree (docs/internals/protocols/named-locks.md).
  *
  * K7: only a farewell or the exit of the process ends a lease early. An eviction does not, nor does the word of a fence agent or an
  * operator. They keep a process from writing to the volume, but named locks protect things elsewhere.

@@ -1,5 +1,5 @@
 /*
- * The objects of a volume, for the services of its server (docs/protocols/objects.md).
+ * The objects of a volume, for the services of its server (docs/internals/protocols/objects.md).
  *
  * Every call ends after a commit or a check that began later than the call, so its result may be passed on to members. A call that drops
  * objects ends when those without readers are freed.

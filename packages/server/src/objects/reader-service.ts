@@ -1,4 +1,4 @@
-/* The requests of readers of objects, and the life of their pins across changes of members and servers (docs/protocols/objects.md). */
+/* The requests of readers of objects, and the life of their pins across changes of members and servers (docs/internals/protocols/objects.md). */
 import { BLOCK_BYTES } from "@holdfast/environment";
 import {
   KeepPage,

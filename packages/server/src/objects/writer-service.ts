@@ -1,4 +1,4 @@
-/* The requests that change objects and stores, and the life of drafts (docs/protocols/objects.md). Removals work on a full volume. */
+/* The requests that change objects and stores, and the life of drafts (docs/internals/protocols/objects.md). Removals work on a full volume. */
 import {
   AbandonDraftRequest,
   AdoptDraftRequest,

@@ -1,5 +1,5 @@
 /*
- * The lanes of one reign: their sockets, and the last request of each member (docs/protocols/lane.md).
+ * The lanes of one reign: their sockets, and the last request of each member (docs/internals/protocols/lane.md).
  *
  * A request may arrive twice, by the socket and by the session. It is executed once, and both copies get the same answer (D44).
  */

@@ -1,6 +1,6 @@
 /*
  * Serves contended ranges: refuses their locks, and passes the operations of members to the store of the server's own member
- * (docs/protocols/served-ranges.md).
+ * (docs/internals/protocols/served-ranges.md).
  */
 import {
   type Aborter,

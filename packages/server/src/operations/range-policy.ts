@@ -1,5 +1,5 @@
 /*
- * The states of contended lock ranges: served, split, and delegated again (D3, D21, D23 in docs/protocols/served-ranges.md).
+ * The states of contended lock ranges: served, split, and delegated again (D3, D21, D23 in docs/internals/protocols/served-ranges.md).
  *
  * A state is only advice, so it lives in memory and ends with the reign. Nothing here has a timer: a range is reviewed when it is used.
  */

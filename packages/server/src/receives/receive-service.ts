@@ -1,5 +1,5 @@
 /*
- * The service for data that enters a dataset as one run: streams from other volumes, rollbacks and clones (docs/protocols/snapshots.md).
+ * The service for data that enters a dataset as one run: streams from other volumes, rollbacks and clones (docs/internals/protocols/snapshots.md).
  */
 import { SegmentRef } from "@holdfast/segment";
 import {

@@ -1,4 +1,4 @@
-/* Decides when a resting server pings its members (Y17 and Y20 in docs/protocols/election.md). */
+/* Decides when a resting server pings its members (Y17 and Y20 in docs/internals/protocols/election.md). */
 import type { Cancel, Clock } from "@holdfast/environment";
 import type { SleepPolicy } from "@holdfast/net-reliable";
 import { skippedHeartbeats } from "@holdfast/quorum/internal";

@@ -1,5 +1,5 @@
 /*
- * Blocks for term slots, when the terms move to an extent (rule T7 of docs/protocols/election.md).
+ * Blocks for term slots, when the terms move to an extent (rule T7 of docs/internals/protocols/election.md).
  *
  * While the server writes the slots, the extent is one of its own grants: if it dies, the blocks go into quarantine with the others. The
  * record that makes the extent ready takes it out of use permanently, because a candidate that no record names may write there at any

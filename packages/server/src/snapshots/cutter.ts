@@ -1,5 +1,5 @@
 /*
- * Takes snapshots, in rounds (docs/protocols/snapshots.md). All requests that wait when a round begins share its cut (U7).
+ * Takes snapshots, in rounds (docs/internals/protocols/snapshots.md). All requests that wait when a round begins share its cut (U7).
  *
  *   1. Their records are committed as "cutting". Merges thus know them before any item has the new number (V5).
  *   2. A commit raises the cut.

@@ -1,5 +1,5 @@
 /*
- * The records of a snapshot on their way from "cutting" to "taken" (U10 in docs/protocols/snapshots.md).
+ * The records of a snapshot on their way from "cutting" to "taken" (U10 in docs/internals/protocols/snapshots.md).
  *
  * The records of one request share a creation number, and may need many commits. One entry under that number decides for all of them.
  */

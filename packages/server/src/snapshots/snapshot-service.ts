@@ -1,8 +1,8 @@
 /*
- * The snapshot service: snapshots, bookmarks and holds (docs/protocols/snapshots.md).
+ * The snapshot service: snapshots, bookmarks and holds (docs/internals/protocols/snapshots.md).
  *
  * A request is answered after the commit that holds its effect or, if it has none, after a check that began after its arrival (E8 in
- * docs/protocols/election.md).
+ * docs/internals/protocols/election.md).
  */
 import {
   BaseAddress,

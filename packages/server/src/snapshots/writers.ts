@@ -1,5 +1,5 @@
 /*
- * Asks the members that may have unrecorded items of some datasets (U3 and U4 in docs/protocols/snapshots.md).
+ * Asks the members that may have unrecorded items of some datasets (U3 and U4 in docs/internals/protocols/snapshots.md).
  *
  * Those are the holders of WRITE locks, because a lock is given up only when its items are recorded (G2). A member under eviction keeps
  * its locks until its journal is replayed, so it is waited for like any other.

@@ -1,5 +1,5 @@
 /*
- * Grows the volume (docs/protocols/members.md).
+ * Grows the volume (docs/internals/protocols/members.md).
  *
  * One commit frees the new blocks and records the new size, so a crash leaves either size. A request names the size and not the gain, so it
  * may be repeated.

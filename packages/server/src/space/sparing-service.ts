@@ -1,5 +1,5 @@
 /*
- * Spares the blocks that long scans still read (W8 and W9 in docs/protocols/scans.md). They are freed as always, so nothing is recorded and
+ * Spares the blocks that long scans still read (W8 and W9 in docs/internals/protocols/scans.md). They are freed as always, so nothing is recorded and
  * nothing can leak. The allocator only hands them out last, and a folder grows before that (W28).
  */
 import { coveringExtents, ExtentSet, type FreeSpace } from "@holdfast/alloc-extent/internal";

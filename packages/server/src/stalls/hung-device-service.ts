@@ -1,5 +1,5 @@
 /*
- * Evicts a member whose device alone hangs, when something waits for it (Y12 in docs/protocols/patience.md).
+ * Evicts a member whose device alone hangs, when something waits for it (Y12 in docs/internals/protocols/patience.md).
  *
  * Such a member goes on sending heartbeats, but cannot give up a lock or finish a job. A stall counts as specific to the member if it
  * continues long after this server has completed a commit.

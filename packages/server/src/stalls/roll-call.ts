@@ -1,5 +1,5 @@
 /*
- * A roll call queries the members while the server's own device does not answer (docs/protocols/patience.md).
+ * A roll call queries the members while the server's own device does not answer (docs/internals/protocols/patience.md).
  *
  * If the device stalls for all members, no successor would do better, so the server stays. It cannot check its reign then, so the answers
  * of all voters confirm the leases of named locks instead (K12).

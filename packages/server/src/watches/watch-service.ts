@@ -1,4 +1,4 @@
-/* Serves watchers, and looks after the logs of watched datasets (docs/protocols/watches.md). Without a log it has no timer. */
+/* Serves watchers, and looks after the logs of watched datasets (docs/internals/protocols/watches.md). Without a log it has no timer. */
 import { type Cancel, type Deferred, deferred, HoldfastError } from "@holdfast/environment";
 import type { LogAnswer } from "@holdfast/item-store";
 import { LogRecord, LogReply, LogRequest, WatchCommand } from "@holdfast/volume/internal";

@@ -1,5 +1,5 @@
 /*
- * Lets the server of a folder grow it for a running scan (W28 in docs/protocols/scans.md).
+ * Lets the server of a folder grow it for a running scan (W28 in docs/internals/protocols/scans.md).
  *
  * Any process may serve, also a command or a reader that was given no size limit. So the limit that is recorded beside the volume counts.
  */

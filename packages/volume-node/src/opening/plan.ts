@@ -22,7 +22,7 @@ export interface OpeningPlan extends Pick<
   readonly read?: typeof openReadOnly;
   /** When the time limit began, if that was before this opening. */
   readonly beganMs?: number;
-  /** The member rests if others can wake it (docs/protocols/election.md). A private one listens on no socket. */
+  /** The member rests if others can wake it (docs/internals/protocols/election.md). A private one listens on no socket. */
   readonly rest?: { readonly isPrivate: boolean };
   /** If true, the opening first takes a permit, so that only a few processes open a folder at a time. */
   readonly takesTurn?: boolean;

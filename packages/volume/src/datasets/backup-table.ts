@@ -1,4 +1,4 @@
-/* What the datasets tree records of a continuous backup (docs/formats/continuous-backup.md). */
+/* What the datasets tree records of a continuous backup (docs/internals/formats/continuous-backup.md). */
 import { utf8 } from "@holdfast/environment";
 import { temporarySnapshotName } from "@holdfast/item-store/internal";
 import { type ObjectHead, utf8Text } from "@holdfast/object-store/internal";

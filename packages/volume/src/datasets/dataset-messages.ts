@@ -1,5 +1,5 @@
 /*
- * What members ask of the datasets tree (docs/protocols/datasets.md).
+ * What members ask of the datasets tree (docs/internals/protocols/datasets.md).
  */
 import {
   DATASET_NAME_LENGTH_MAX,

@@ -1,5 +1,5 @@
 /*
- * The values of the datasets tree (docs/formats/datasets.md).
+ * The values of the datasets tree (docs/internals/formats/datasets.md).
  */
 import { DATASET_PART_LENGTH_MAX } from "@holdfast/item-store/internal";
 import {

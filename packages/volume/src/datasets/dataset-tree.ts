@@ -1,5 +1,5 @@
 /*
- * The datasets tree (docs/formats/datasets.md). The server changes it, and any process can read it from a root.
+ * The datasets tree (docs/internals/formats/datasets.md). The server changes it, and any process can read it from a root.
  *
  * A dataset exists while it and all its ancestors have records. So renaming or destroying a subtree of any size changes three entries.
  * `main` exists without a record, and a volume that uses nothing else has no such tree.

@@ -1,5 +1,5 @@
 /*
- * What a server's own member asks while it removes destroyed datasets (docs/protocols/datasets.md).
+ * What a server's own member asks while it removes destroyed datasets (docs/internals/protocols/datasets.md).
  */
 import { array, type MessageCodec, openMessage, uint, uint64 } from "@holdfast/wire-format/internal";
 

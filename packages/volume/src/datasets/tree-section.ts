@@ -1,5 +1,5 @@
 /*
- * The keys of the datasets tree (docs/formats/datasets.md): one byte for the section, words of 8 bytes, big-endian, then text.
+ * The keys of the datasets tree (docs/internals/formats/datasets.md): one byte for the section, words of 8 bytes, big-endian, then text.
  */
 import { type BTree, TREE_KEY_BYTES_MAX } from "@holdfast/btree/internal";
 import { utf8 } from "@holdfast/environment";

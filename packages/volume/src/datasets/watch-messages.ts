@@ -1,4 +1,4 @@
-/* The messages of watches, and the record of a log (docs/protocols/watches.md). */
+/* The messages of watches, and the record of a log (docs/internals/protocols/watches.md). */
 import { type LogAnswer, type LogPosition, type PlacedRow, SCAN_PAGE_ITEMS_MAX } from "@holdfast/item-store";
 import { VALUE_BYTES_MAX } from "@holdfast/segment";
 import {

@@ -1,5 +1,5 @@
 /*
- * The messages of receives, rollbacks and clones (docs/protocols/snapshots.md).
+ * The messages of receives, rollbacks and clones (docs/internals/protocols/snapshots.md).
  */
 import { DATASET_NAME_LENGTH_MAX } from "@holdfast/item-store/internal";
 import { SEGMENT_REF_BYTES_MAX } from "@holdfast/segment";

@@ -1,5 +1,5 @@
 /*
- * Receives in the datasets tree (docs/protocols/snapshots.md). Their segments stand in the manifest.
+ * Receives in the datasets tree (docs/internals/protocols/snapshots.md). Their segments stand in the manifest.
  */
 import { utf8 } from "@holdfast/environment";
 import { DATASET_PART_LENGTH_MAX } from "@holdfast/item-store/internal";

@@ -1,6 +1,6 @@
 /*
  * What the replay of an evicted member's journal has found. The member's process reads it to learn the outcome of its last writes
- * (docs/protocols/recovery.md).
+ * (docs/internals/protocols/recovery.md).
  */
 import { type StructCodec, struct, u32, u64 } from "@holdfast/wire-format/internal";
 import { ProcessRecord } from "../process-record.ts";

@@ -1,5 +1,5 @@
 /*
- * Judges which writes may be lost (docs/protocols/durability.md). It sees only calls and losses, never the device.
+ * Judges which writes may be lost (docs/internals/protocols/durability.md). It sees only calls and losses, never the device.
  *
  * A relaxed write is *exposed* if a loss strikes before the promise calls it durable. Only an exposed write may vanish. It then vanishes
  * from all its keys and for good, together with each transaction that has read it. Each write has its own value, so a read names a write.

@@ -1,5 +1,5 @@
 /*
- * Members use datasets while others destroy them (X1 to X3 in docs/protocols/datasets.md).
+ * Members use datasets while others destroy them (X1 to X3 in docs/internals/protocols/datasets.md).
  *
  * A call that begins after a destruction was answered must fail. A call that succeeds must find the dataset whole. In the end a dataset
  * without a name has no mark and no item. Each name is created once, so it stands for one dataset.

@@ -2,7 +2,7 @@
  * The server that callers call: answers each question after a while of its own, and judges what reaches it.
  *
  * What one server is asked by one caller comes once and in order, whatever became of the connections between them
- * (docs/protocols/sessions.md). What a former server was asked may come again.
+ * (docs/internals/protocols/sessions.md). What a former server was asked may come again.
  */
 import { invariant } from "@holdfast/environment";
 import { type RequestHandler, type ServerSessions, startServerSessions } from "@holdfast/net-reliable";

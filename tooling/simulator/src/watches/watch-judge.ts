@@ -1,5 +1,5 @@
 /*
- * Judges what watchers see (docs/protocols/watches.md). Each write has a name of its own.
+ * Judges what watchers see (docs/internals/protocols/watches.md). Each write has a name of its own.
  *
  * All watchers agree on what follows a position, and no name has two positions. A watcher that sees a write has seen each one that began
  * after its start and was answered before that write began. A rollback counts as a write that no watcher can see.

@@ -1,5 +1,5 @@
 /*
- * Takes the notices of living processes that writes of their former reigns or memberships have ended (docs/protocols/leaving.md).
+ * Takes the notices of living processes that writes of their former reigns or memberships have ended (docs/internals/protocols/leaving.md).
  *
  * A member that has ended is evicted at once: it reads nothing, so its lease need not expire. Its program still runs, so its named locks
  * keep their lease. The answer follows the release; an interrupted request starts again at the next server.

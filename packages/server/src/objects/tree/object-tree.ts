@@ -1,5 +1,5 @@
 /*
- * The objects tree (docs/formats/objects.md). Changes belong to the commit that is being made.
+ * The objects tree (docs/internals/formats/objects.md). Changes belong to the commit that is being made.
  *
  * O3: each head is reached by exactly one name, draft mark or dropped mark, so no object can be lost track of. Nothing is kept in memory
  * beside the tree, so undoing a change of the tree undoes all of it.

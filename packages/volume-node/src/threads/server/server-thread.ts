@@ -1,5 +1,5 @@
 /*
- * Moves the server off the event loop of the application, once others depend on it (docs/protocols/leaving.md).
+ * Moves the server off the event loop of the application, once others depend on it (docs/internals/protocols/leaving.md).
  *
  * The member of the application is the principal. It names a member in the server's thread as its deputy, and hands the role to it.
  * The deputy outlasts an eviction of the principal: the others go on, and the next membership names the same deputy.
