@@ -5,7 +5,7 @@ import type { Sources } from "./committed-sources.ts";
 import type { NewMachine } from "./new-machine.ts";
 import { ROOT } from "./workspace.ts";
 
-const PAGES = ["README.md", "docs/programs/installing.md"];
+const PAGES = ["README.md", "docs/reference/installing.md"];
 
 /** Runs the first line of the pages that begins with `start`, in a shell. Only its placeholders are replaced. */
 export async function typeInstallLine(machine: NewMachine, start: string, sources: Sources): Promise<void> {
