@@ -280,7 +280,7 @@ export class Volume implements AsyncDisposable {
     return this.#member.space(options);
   }
 
-  /** The figures of the status page, for the whole cluster; waits until there is a server. See docs/programs/monitoring.md. */
+  /** The figures of the status page, for the whole cluster; waits until there is a server. See docs/guide/operating.md. */
   async overview(options?: Cancellation): Promise<Overview> {
     const signal = signalOf(options);
     this.#monitor ??= new Monitor(this.#joined(), this.#device.url);
@@ -313,7 +313,7 @@ export class Volume implements AsyncDisposable {
   }
 
   /**
-   * Checks the volume, discards the data that was lost in damaged blocks, and lists it; see docs/programs/damage.md. All members keep
+   * Checks the volume, discards the data that was lost in damaged blocks, and lists it; see docs/guide/damage.md. All members keep
    * running.
    */
   async repair(options?: RepairOptions | AbortSignal): Promise<RepairReport> {
@@ -325,7 +325,7 @@ export class Volume implements AsyncDisposable {
   }
 
   /**
-   * Gives the volume more space while all members keep running; see docs/programs/space.md.
+   * Gives the volume more space while all members keep running; see docs/reference/space.md.
    *
    * @example await volume.grow({ sizeBytes: 4 * 1024 ** 3 });
    * @throws {@link GrowRefusedError}; RangeError for a gain below 16 MiB, or a size that a disk or an export does not have.

@@ -135,7 +135,7 @@ describe.concurrent("the examples", () => {
     await app.output.until(/mail to ada/);
 
     expect([made.status, await second.json()]).toEqual([201, { visits: 2, users: 1 }]);
-    const page = readFileSync(join(SOURCE, "../docs/programs/web-apps.md"), "utf8");
+    const page = readFileSync(join(SOURCE, "../docs/guide/web-apps.md"), "utf8");
     expect(page).toContain(readFileSync(path, "utf8"));
   });
 

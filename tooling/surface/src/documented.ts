@@ -9,7 +9,7 @@ import type { Published } from "./published.ts";
 const PRODUCTS = new Set(["holdfast", "@holdfast/level"]);
 
 /** The pages for users. Builds of releases before 0.3 have them all in "operations". */
-const PAGE_FOLDERS = ["programs", "hosts", "copies", "reference", "operations"];
+const PAGE_FOLDERS = ["guide", "programs", "hosts", "copies", "reference", "operations"];
 
 /** Blocks and spans of code in Markdown. */
 const CODE = /```[^]*?```|`[^`\n]+`/g;

@@ -32,7 +32,7 @@ const ELSEWHERE: ReadonlyMap<string, string> = new Map([
 
 const HEAD = `# Reference of \`open\`
 
-[The guide](../programs/open.md) explains how these fit together, and [errors](errors.md) lists the codes. \`npm run reference\` makes this page from the declarations.
+[The guide](../guide/start.md) explains how these fit together, and [errors](errors.md) lists the codes. \`npm run reference\` makes this page from the declarations.
 
 The adapters follow at the end: ${ADAPTERS.map((name) => `[\`holdfast/${name}\`](#holdfast${name.replace(".", "")})`).join(", ")}.`;
 

@@ -46,7 +46,7 @@ test("the pages of holdfast have no dead link or anchor", () => {
   unlinkUnpacked(folder, files);
 
   expect(files).toEqual(
-    expect.arrayContaining(["docs/programs/open.md", "packages/level/README.md", "examples/cron/cron.mjs"]),
+    expect.arrayContaining(["docs/guide/start.md", "packages/level/README.md", "examples/cron/cron.mjs"]),
   );
   expect(deadLinks(folder)).toEqual([]);
 });

@@ -6,7 +6,7 @@ import { nodeClock } from "@holdfast/platform-node";
 import { FileShelf } from "./file-shelf.ts";
 
 /**
- * Verifies every reference, checksum and block of a volume, in use or not; see docs/programs/damage.md. It needs only the right to read,
+ * Verifies every reference, checksum and block of a volume, in use or not; see docs/guide/damage.md. It needs only the right to read,
  * and also works on a volume that is too damaged to be opened.
  *
  * @throws {@link VolumeError} when it is not a volume; {@link DeviceError}; {@link CancelledError}. Damage is in the report.

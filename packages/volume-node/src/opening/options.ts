@@ -32,7 +32,7 @@ export interface OpenVolumeOptions extends HostOptions {
   readonly listen?: string | false;
   /**
    * If true, nothing is written and only read permission is needed. The process does not become a member, and can read a volume whose
-   * members have left or were killed; see docs/programs/damage.md. Default false.
+   * members have left or were killed; see docs/reference/damage.md. Default false.
    */
   readonly readOnly?: boolean;
   /** Another spelling of `readOnly`. */
@@ -48,7 +48,7 @@ export interface OpenVolumeOptions extends HostOptions {
   readonly device?: string;
   /**
    * Declares that this disk or export is a copy of a volume that may be in use. Without it, opening fails while the original's server
-   * answers. A copy in a local file does not need it. See docs/copies/backup.md.
+   * answers. A copy in a local file does not need it. See docs/reference/backup.md.
    */
   readonly isCopy?: boolean;
   /** Name of this process in `holdfast status`, 1 to 128 bytes; default host and process id. */
@@ -81,7 +81,7 @@ export interface OpenVolumeOptions extends HostOptions {
   readonly pollMaxUs?: number;
   /**
    * Memory for reading, in bytes: items, blocks, indexes and filters together; at least 1 MiB. By default a sixteenth of what the machine or
-   * its container has, from 8 MiB to 1 GiB. See docs/programs/space.md.
+   * its container has, from 8 MiB to 1 GiB. See docs/reference/space.md.
    */
   readonly cacheBytes?: number;
   /**

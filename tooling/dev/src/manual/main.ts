@@ -3,23 +3,22 @@
  *
  *     npm run manual [-- PAGE…]
  *
+ * A PAGE is the end of a path: `guide/items.md` is one page, and `items.md` each page of that name.
  * Each page has a network and processes of its own, so its ports are free, it reaches no other host, and nothing outlives it.
  */
 import { spawnSync } from "node:child_process";
 import { mkdirSync, readdirSync, readFileSync } from "node:fs";
-import { basename, dirname, join } from "node:path";
+import { dirname, join } from "node:path";
 import { NewMachine } from "../new-machine.ts";
 import { readManifest, ROOT, tarballOf } from "../workspace.ts";
 import { pageScript } from "./page-script.ts";
 import { SCENES } from "./scenes.ts";
 
-/** The path of each page, by its name. */
-const PAGES = new Map(
-  ["programs", "hosts", "copies", "reference"].flatMap((reader) =>
-    readdirSync(join(ROOT, "docs", reader))
-      .filter((name) => name.endsWith(".md"))
-      .map((name) => [name, join(ROOT, "docs", reader, name)] as const),
-  ),
+/** The path of each page below `docs`. */
+const PAGES = ["guide", "programs", "hosts", "copies", "reference"].flatMap((reader) =>
+  readdirSync(join(ROOT, "docs", reader))
+    .filter((name) => name.endsWith(".md"))
+    .map((name) => `${reader}/${name}`),
 );
 const EXAMPLES = "examples";
 const PAGE_SECONDS = "120";
@@ -58,8 +57,9 @@ if (spawnSync("unshare", [...NAMESPACES, "ip", "link"]).status !== 0) {
   process.exit(0);
 }
 
-const waiting =
-  process.argv.length > 2 ? process.argv.slice(2).map((page) => basename(page)) : [EXAMPLES, ...PAGES.keys()];
+const stale = Object.keys(SCENES).find((name) => !PAGES.includes(name));
+if (stale !== undefined) throw new Error(`there is a scene for ${stale}, but no such page`);
+const waiting = process.argv.length > 2 ? process.argv.slice(2).flatMap(pagesNamed) : [EXAMPLES, ...PAGES];
 const machine = new NewMachine([dirname(process.execPath)]);
 const modules = join(machine.project, "node_modules");
 const count = { passed: 0, failed: 0, skipped: 0 };
@@ -74,13 +74,22 @@ const skipped = count.skipped > 0 ? `, ${count.skipped} skipped` : "";
 console.log(`on Node.js ${process.versions.node}\n${count.passed} passed, ${count.failed} failed${skipped}`);
 process.exitCode = count.failed === 0 ? 0 : 1;
 
+function pagesNamed(end: string): readonly string[] {
+  const names = [EXAMPLES, ...PAGES].filter((name) => `/docs/${name}`.endsWith(join("/", end)));
+  if (names.length === 0) throw new Error(`the manual has no page ${end}`);
+  return names;
+}
+
 async function tryWaiting(): Promise<void> {
   for (let name = waiting.shift(); name !== undefined; name = waiting.shift()) {
     const test = name === EXAMPLES ? "tooling/examples/test/applications.long.test.ts" : SCENES[name]?.test;
     const startedMs = performance.now();
     try {
-      const outcome = await (test === undefined ? typePage(name) : runTest(test));
-      if (outcome === undefined) continue;
+      const typed =
+        test === undefined || SCENES[name]?.section !== undefined ? await typePage(name) : undefined;
+      const tested = test === undefined ? undefined : await runTest(test);
+      const outcome = [typed, tested].filter((part) => part !== undefined).join(", ");
+      if (outcome === "") continue;
       console.log(`passed in ${Math.round((performance.now() - startedMs) / 1000)} s: ${name}: ${outcome}`);
     } catch (error) {
       count.failed += 1;
@@ -91,18 +100,26 @@ async function tryWaiting(): Promise<void> {
 
 /** Undefined for a page with nothing to type. */
 async function typePage(name: string): Promise<string | undefined> {
-  const path = PAGES.get(name);
-  if (path === undefined) throw new Error("the manual has no such page");
+  const path = join(ROOT, "docs", name);
   const { text, typedCount, leftOut } = pageScript(readFileSync(path, "utf8"), SCENES[name] ?? {});
   for (const reason of leftOut) console.log(`left out: a block of ${name}: ${reason}`);
   if (typedCount === 0) return undefined;
-  mkdirSync(join(machine.project, name));
+  const folder = name.replace("/", "-");
+  mkdirSync(join(machine.project, folder));
   // A page has no network, and Node.js would parse those certificates at each start.
   machine.write(
-    `${name}.sh`,
-    `unset NODE_EXTRA_CA_CERTS; PATH=$PWD/node_modules/.bin:$PATH; cd ${name}; export XDG_RUNTIME_DIR=$PWD XDG_STATE_HOME=$PWD\n${KEEP_WARNINGS}\n${text}\n${REFUSE_WARNINGS}\n`,
+    `${folder}.sh`,
+    `unset NODE_EXTRA_CA_CERTS; PATH=$PWD/node_modules/.bin:$PATH; cd ${folder}; export XDG_RUNTIME_DIR=$PWD XDG_STATE_HOME=$PWD\n${KEEP_WARNINGS}\n${text}\n${REFUSE_WARNINGS}\n`,
   );
-  await machine.run("timeout", "--signal=KILL", PAGE_SECONDS, "unshare", ...NAMESPACES, "bash", `${name}.sh`);
+  await machine.run(
+    "timeout",
+    "--signal=KILL",
+    PAGE_SECONDS,
+    "unshare",
+    ...NAMESPACES,
+    "bash",
+    `${folder}.sh`,
+  );
   count.passed += 1;
   return `${typedCount} typed`;
 }

@@ -13,15 +13,16 @@ export interface PageScript {
 
 const BLOCK = /^```(\w*)\n([^]*?)^```$|(?<=\n\n)((?: {4}.*\n)+)/gm;
 const LANGUAGES = new Set(["sh", "console", "js", "ts"]);
+const PRINTED = "printed.txt";
 
 /** @throws Error if the scene names something that the page no longer has. */
 export function pageScript(page: string, scene: Scene): PageScript {
-  const { given = "", standIns = {}, leftOut = {} } = scene;
+  const { given = "", standIns = {}, leftOut = {}, prints, section } = scene;
   const stale = [...Object.keys(standIns), ...Object.keys(leftOut)].find((text) => !page.includes(text));
   if (stale !== undefined) throw new Error(`its scene names ${JSON.stringify(stale)}, which the page lacks`);
 
   const [steps, reasons]: [string[], string[]] = [[], []];
-  for (const [, language = "sh", fenced, indented = ""] of page.matchAll(BLOCK)) {
+  for (const [, language = "sh", fenced, indented = ""] of sectionOf(page, section).matchAll(BLOCK)) {
     if (!LANGUAGES.has(language)) continue;
     const written = fenced ?? indented.replaceAll(/^ {4}/gm, "");
     const [, reason] = Object.entries(leftOut).find(([text]) => written.includes(text)) ?? [];
@@ -31,9 +32,24 @@ export function pageScript(page: string, scene: Scene): PageScript {
     else if (language === "console") steps.push(dialogue(block));
     else steps.push(program(block, page, scene));
   }
+  const checks =
+    prints === undefined
+      ? []
+      : [
+          `printed=$(paste -s -d ' ' ${PRINTED}); echo "$printed"`,
+          ...prints.map((text) => `grep -qFf - <(echo "$printed") ${hereDocument(`${text}\n`)}`),
+        ];
   // The page's first job must be %1.
-  const text = ["set -ev", "ip link set lo up", `(:\n${commands(given)}\n)`, ...steps].join("\n");
+  const text = ["set -ev", "ip link set lo up", `(:\n${commands(given)}\n)`, ...steps, ...checks].join("\n");
   return { text, typedCount: steps.length, leftOut: reasons };
+}
+
+function sectionOf(page: string, heading: string | undefined): string {
+  if (heading === undefined) return page;
+  const section = page.split(/^## /m).find((text) => text.startsWith(`${heading}\n`));
+  if (section === undefined)
+    throw new Error(`its scene names the section "${heading}", which the page lacks`);
+  return section;
 }
 
 /** A reader waits for the first line of a command in the background, and for the end of one that was stopped. */
@@ -56,7 +72,8 @@ function dialogue(block: string): string {
 }
 
 /** A program runs where it stands, unless the page has a command for it. A fragment runs within the scene's program. */
-function program(block: string, page: string, { args = "", argsOf = {}, before = "" }: Scene): string {
+function program(block: string, page: string, scene: Scene): string {
+  const { prints, args = prints === undefined ? "" : `>>${PRINTED}`, argsOf = {}, before = "" } = scene;
   const [, file = "program.mjs"] = /^\/\/ (?:node )?(\S+\.mjs)/.exec(block) ?? [];
   const isWhole = /^import /m.test(block);
   const source = isWhole

@@ -10,6 +10,8 @@ export interface Scene {
   readonly args?: string;
   /** The same for single programs, by the file that their first line names. */
   readonly argsOf?: Readonly<Record<string, string>>;
+  /** Texts that its programs without arguments must print. A space stands for the end of a line. */
+  readonly prints?: readonly string[];
   /** The code before each of its fragments, after `volume` is open. */
   readonly before?: string;
   /** Hosts, disks and programs that only a reader has, and what takes their place. */
@@ -18,9 +20,13 @@ export interface Scene {
   readonly leftOut?: Readonly<Record<string, string>>;
   /** The test that types the page instead, on file systems of its own. */
   readonly test?: string;
+  /** The heading of a section that the test leaves out, and that is typed as usual. */
+  readonly section?: string;
 }
 
 const VOLUME = "holdfast mkfs volume.hf --size 64M";
+const DATA_VOLUME = `holdfast mkfs data.hf --size 64M
+holdfast put data.hf ada 1815`;
 const ORIGIN = `${VOLUME}
 holdfast mkfs origin.hf --size 32M
 seq 200000 > numbers
@@ -33,86 +39,23 @@ const HAS_USING = Number.parseInt(process.versions.node, 10) >= 24;
 const FRAMEWORK = "it needs a framework, which npm run soak -- frameworks installs";
 const REGISTRIES = "it needs public registries; npm run faults has the same clients with local ones";
 
-/** By the name of the page, without its folder. */
+/** By the path of the page below `docs`. */
 export const SCENES: Readonly<Record<string, Scene>> = {
-  "backup.md": {
-    given: `${VOLUME}
-holdfast mkfs data.hf --size 64M
-holdfast dataset create data.hf users
-holdfast put data.hf ada 1815`,
-    before: "const [dataset, greatestUsedId] = [await volume.dataset(), 2n ** 33n];",
-    // The volume is lost before it is restored.
-    standIns: { "holdfast replicate backup.hf data.hf": "rm data.hf; $&" },
-  },
-  "caches.md": {
+  "copies/caches.md": {
     given: ORIGIN,
     // The filler runs until it is stopped.
     standIns: { ...WEB, ...DISK, "holdfast fill": "timeout --preserve-status 4 $&" },
     before: 'const models = await volume.objects("models", { origin: "http://127.0.0.1:8000/models/" });',
     leftOut: { "npm install @aws-sdk": "it installs a package of others" },
   },
-  "ceph.md": {
-    leftOut: { "rbd/volume": "it needs Ceph, which npm run soak -- cluster ceph starts" },
+  "copies/replication.md": {
+    test: "apps/node/test/cli/replicate/replication-page.long.test.ts",
+    section: "A second volume",
+    given: `${DATA_VOLUME}\nholdfast dataset create data.hf users`,
+    // The volume is lost before it is restored.
+    standIns: { "holdfast replicate backup.hf data.hf": "rm data.hf; $&" },
   },
-  "clouds.md": { leftOut: { "aws ec2": "it needs accounts in the clouds" } },
-  "datasets.md": { args: ">said; grep -F 'usedBytes: 146' said" },
-  "doctor.md": {
-    given: "truncate --size 64M volume.hf",
-    standIns: { ...DISK, "--hosts 2 --listen auto": "--hosts 1" },
-    leftOut: { "rbd feature": "it needs Ceph; npm run soak -- doctor runs it" },
-  },
-  "fencing.md": {
-    given: VOLUME,
-    standIns: { "nbds://storage/volume": "volume.hf", "/usr/local/sbin/fence-holdfast": "/bin/true &" },
-    leftOut: { ipmitool: "it powers a host off" },
-  },
-  "first-five-minutes.md": { test: "apps/node/test/cli/first-five-minutes.long.test.ts" },
-  "frameworks.md": {
-    leftOut: { "await visit()": FRAMEWORK, defineEventHandler: FRAMEWORK, "@Module": FRAMEWORK },
-  },
-  "from-bullmq.md": {
-    args: "| grep -x ada@example.org",
-    leftOut: { 'from "bullmq"': "it needs Redis and a package of others" },
-  },
-  "installing.md": { given: "ln -s ../node_modules .", leftOut: { "npm ": "npm run installs does that" } },
-  "job-results.md": { args: ">said; paste -s -d ' ' said | grep -x 'active progress completed sales-7.pdf'" },
-  "kubernetes.md": { leftOut: { kubectl: "it needs a cluster" } },
-  "level.md": { standIns: { "npm install classic-level": "npm ls classic-level" } },
-  "locks.md": {
-    given: VOLUME,
-    before:
-      'const [db, invoice, send] = [await (await import("holdfast")).open("./data", { strict: true }), 42, console.log];',
-  },
-  "nfs.md": {
-    standIns: { "/mnt/shared/volume.hf": "volume.hf", "auto:7000": "tls://127.0.0.1:0 &" },
-    leftOut: { "mount -t nfs4": "it needs an NFS server; npm run soak -- cluster nfs has one" },
-  },
-  "nbd.md": { given: "nbdkit --ipaddr 127.0.0.1 memory 64M", standIns: { "disks.example": "127.0.0.1" } },
-  "objects.md": { given: "seq 200000 > numbers", args: "./data numbers | cmp - numbers" },
-  "open-volume.md": {
-    given: `${VOLUME}\nfor name in orders index; do holdfast dataset create volume.hf $name; done`,
-    before: `const handles = (await volume.datasets()).map(async (name) => [name, await volume.dataset(name)]);
-const { orders, index, prices } = Object.fromEntries(await Promise.all(handles));`,
-    argsOf: {
-      "snapshots.mjs": "volume.hf",
-      "through.mjs": `"$(
-holdfast run volume.hf --json >member.json 2>member.log &
-until [ -s member.json ]; do sleep 0.05; done
-node -p 'require("./member.json").socket')"`,
-    },
-    leftOut: HAS_USING ? {} : { "await using from": "it needs Node.js 24" },
-  },
-  "san.md": {
-    leftOut: { "/dev/disk/by-id": "it needs a disk with reservations: npm run soak -- reservations" },
-  },
-  "queues.md": { args: String.raw`>said; paste -s -d ' ' said | grep -xE 'ada alan|delayed ticket-7'` },
-  "replication.md": { test: "apps/node/test/cli/replicate/replication-page.long.test.ts" },
-  "schedules.md": { args: "| grep -x 2" },
-  "scripts.md": {
-    given: `${VOLUME}\nln -s /bin/true report.sh\nholdfast run volume.hf &`,
-    standIns: { "rsync -a /srv/ /mnt/backup/": "true" },
-  },
-  "serving.md": {
+  "copies/serving.md": {
     given: ORIGIN,
     standIns: {
       ...WEB,
@@ -126,13 +69,44 @@ node -p 'require("./member.json").socket')"`,
       "huggingface.co": REGISTRIES,
     },
   },
-  "space.md": { given: `node --input-type=module -e 'await (await import("holdfast")).open("./data")'` },
-  "web-apps.md": {
+  "copies/zfs-and-btrfs.md": { test: "apps/node/test/cli/replicate/restoring.long.test.ts" },
+  "guide/backup.md": {
+    standIns: { "2027-03-01T14:30:00Z": "$(date --utc +%FT%T.%3NZ)" },
+    prints: ["1815 1815"],
+  },
+  "guide/collections.md": {
+    prints: ["[ 'alan 10', 'ada 9' ] 2", "email is taken by ada", "400 900 [ 'ada' ] [ 'alan' ]", "2 done"],
+  },
+  "guide/damage.md": { prints: ["42"] },
+  "guide/guarantees.md": { prints: ["500"] },
+  "guide/items.md": {
+    prints: ["false 1000 1 1 open undefined", "usedBytes: 146", "done/1 waiting/2", "[ 'printer' ] 3 350"],
+  },
+  "guide/locks.md": { prints: ["begin end begin end", "poll 3"] },
+  "guide/operating.md": { prints: ["true [] 200"] },
+  "guide/queues.md": {
+    prints: [
+      "ada alan",
+      "1 busy 2 busy gone",
+      "delayed ticket-7",
+      "active progress completed sales-7.pdf 200 2",
+    ],
+  },
+  "guide/start.md": { standIns: { "holdfast get ./data runs": "$& | grep -x 3" }, prints: ["2"] },
+  "guide/upgrading.md": {
+    args: `>said &
+until curl -fs http://127.0.0.1:3000/; do kill -0 $!; sleep 0.05; done
+until grep -q 'mail to ada' said; do kill -0 $!; sleep 0.05; done
+kill $!; wait $!`,
+  },
+  "guide/watching.md": { prints: ["mail/host smtp.example.org mail/host deleted", "'mail/port' => 587"] },
+  "guide/web-apps.md": {
     // One worker without pm2, which npm run soak -- pm2 tries. It ends on the signal of a reload.
     standIns: {
+      "SECRET } = process.env": 'SECRET = "change-me" } = process.env',
       "npm install express express-session express-rate-limit keyv pm2":
         "npm ls express express-session express-rate-limit keyv",
-      "SECRET=change-me npx pm2 start app.mjs --instances 4 --kill-timeout 10000": "export SECRET=change-me",
+      "SECRET=change-me npx pm2 start app.mjs --instances 4 --kill-timeout 10000": "",
     },
     args: `>said &
 until grep -q port said; do kill -0 $!; sleep 0.05; done
@@ -151,10 +125,73 @@ kill -INT $!; wait $!`,
 node --input-type=module -e 'await (await (await (await import("holdfast")).open("./data")).queue("mail")).add({ to: "alan" })'
 until grep -q 'mail to alan' said; do kill -0 $!; sleep 0.05; done
 kill $!`,
-      "storage.mjs": "| grep 1815",
     },
-    leftOut: { defineNuxtConfig: "it needs Nuxt" },
   },
-  "workers.md": { args: "| grep -x 200" },
-  "zfs-and-btrfs.md": { test: "apps/node/test/cli/replicate/restoring.long.test.ts" },
+  "hosts/ceph.md": {
+    leftOut: { "rbd/volume": "it needs Ceph, which npm run soak -- cluster ceph starts" },
+  },
+  "hosts/clouds.md": { leftOut: { "aws ec2": "it needs accounts in the clouds" } },
+  "hosts/doctor.md": {
+    given: "truncate --size 64M volume.hf",
+    standIns: { ...DISK, "--hosts 2 --listen auto": "--hosts 1" },
+    leftOut: { "rbd feature": "it needs Ceph; npm run soak -- doctor runs it" },
+  },
+  "hosts/fencing.md": {
+    given: VOLUME,
+    standIns: { "nbds://storage/volume": "volume.hf", "/usr/local/sbin/fence-holdfast": "/bin/true &" },
+    leftOut: { ipmitool: "it powers a host off" },
+  },
+  "hosts/first-five-minutes.md": { test: "apps/node/test/cli/first-five-minutes.long.test.ts" },
+  "hosts/kubernetes.md": { leftOut: { kubectl: "it needs a cluster" } },
+  "hosts/nbd.md": {
+    given: "nbdkit --ipaddr 127.0.0.1 memory 64M",
+    standIns: { "disks.example": "127.0.0.1" },
+  },
+  "hosts/nfs.md": {
+    standIns: { "/mnt/shared/volume.hf": "volume.hf", "auto:7000": "tls://127.0.0.1:0 &" },
+    leftOut: { "mount -t nfs4": "it needs an NFS server; npm run soak -- cluster nfs has one" },
+  },
+  "hosts/san.md": {
+    leftOut: { "/dev/disk/by-id": "it needs a disk with reservations: npm run soak -- reservations" },
+  },
+  "programs/frameworks.md": {
+    leftOut: { "await visit()": FRAMEWORK, defineEventHandler: FRAMEWORK, "@Module": FRAMEWORK },
+  },
+  "programs/from-bullmq.md": {
+    args: "| grep -x ada@example.org",
+    leftOut: { 'from "bullmq"': "it needs Redis and a package of others" },
+  },
+  "programs/level.md": { standIns: { "npm install classic-level": "npm ls classic-level" } },
+  "programs/objects.md": { given: "seq 200000 > numbers", args: "./data numbers | cmp - numbers" },
+  "programs/scripts.md": {
+    given: `${VOLUME}\nln -s /bin/true report.sh\nholdfast run volume.hf &`,
+    standIns: { "rsync -a /srv/ /mnt/backup/": "true" },
+  },
+  "reference/backup.md": {
+    given: `${VOLUME}\n${DATA_VOLUME}`,
+    before: "const [dataset, greatestUsedId] = [await volume.dataset(), 2n ** 33n];",
+  },
+  "reference/damage.md": { given: `${VOLUME}\nholdfast put volume.hf ada 1815` },
+  "reference/installing.md": {
+    given: "ln -s ../node_modules .",
+    leftOut: { "npm ": "npm run installs does that" },
+  },
+  "reference/open-volume.md": {
+    given: `${VOLUME}\nfor name in orders index; do holdfast dataset create volume.hf $name; done`,
+    before: `const handles = (await volume.datasets()).map(async (name) => [name, await volume.dataset(name)]);
+const { orders, index, prices } = Object.fromEntries(await Promise.all(handles));`,
+    argsOf: {
+      "snapshots.mjs": "volume.hf",
+      "through.mjs": `"$(
+holdfast run volume.hf --json >member.json 2>member.log &
+until [ -s member.json ]; do sleep 0.05; done
+node -p 'require("./member.json").socket')"`,
+    },
+    leftOut: HAS_USING ? {} : { "await using from": "it needs Node.js 24" },
+  },
+  "reference/queues.md": {
+    given: `node --input-type=module -e 'const db = await (await import("holdfast")).open("./data");
+await (await db.queue("reports")).schedule("sweep", { everyMs: 60_000 })'`,
+  },
+  "reference/web-apps.md": { prints: ["1815"], leftOut: { defineNuxtConfig: "it needs Nuxt" } },
 };

@@ -1,4 +1,4 @@
-/* `holdfast replicate` between volume files, as docs/copies/backup.md and the command's own messages tell people to type it. */
+/* `holdfast replicate` between volume files, as docs/copies/replication.md and the command's own messages tell people to type it. */
 import { existsSync } from "node:fs";
 import { mkdtemp, readFile, rm, symlink, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -34,7 +34,7 @@ afterEach(async () => {
 });
 
 test("a live volume is backed up, lost and restored as the page says", async () => {
-  const page = await readFile(new URL("../../../../../docs/copies/backup.md", import.meta.url), "utf8");
+  const page = await readFile(new URL("../../../../../docs/copies/replication.md", import.meta.url), "utf8");
   const [nightly = [], restore = [], beside = []] = [
     ...page.slice(page.indexOf("## A second volume")).matchAll(/^```sh\n(.*?)\n```/gms),
   ].map(([, block = ""]) => block.split("\n"));

@@ -17,7 +17,8 @@ const read = (name: string): Promise<string> =>
   readFile(new URL(`../../../../../docs/copies/${name}`, import.meta.url), "utf8");
 /** restoring.long.test.ts types the rest. */
 const [fileSystems = ""] = (await read("zfs-and-btrfs.md")).split(/^## Restoring$/m);
-const page = (await read("replication.md")) + fileSystems;
+/** backup.long.test.ts types the section that is left out. */
+const page = (await read("replication.md")).replace(/^## A second volume$.*?(?=^## )/ms, "") + fileSystems;
 
 let folder = "";
 beforeAll(async () => {

@@ -1,5 +1,5 @@
 /*
- * `npm run soak -- backups`: each seed lives through some weeks of a service with one recipe of docs/copies/backup.md (drill.ts).
+ * `npm run soak -- backups`: each seed lives through some weeks of a service with one recipe of the manual (drill.ts).
  * A seed fixes the service's changes and the operator's choices. The exact place of a kill varies from run to run.
  */
 import { moveTo } from "./moved-clock.ts";

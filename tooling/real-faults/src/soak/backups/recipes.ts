@@ -1,4 +1,4 @@
-/* The recipes of docs/copies/backup.md, for a database in the folder `data`. */
+/* The recipes of docs/guide/backup.md and docs/copies/replication.md, for a database in the folder `data`. */
 import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import type { Database } from "holdfast";
