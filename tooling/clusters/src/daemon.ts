@@ -3,7 +3,7 @@
  */
 import { readFileSync } from "node:fs";
 import { type Child, start } from "@holdfast/processes";
-import type { Channel } from "./site.ts";
+import type { Channel } from "./channel.ts";
 
 /** So much of a log explains a failure. */
 const LOG_TAIL_CHARACTERS = 2000;

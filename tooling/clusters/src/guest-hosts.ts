@@ -14,7 +14,8 @@ import {
 } from "@holdfast/file-systems";
 import type { Hub, Tap } from "./hub.ts";
 import type { Lab } from "./lab.ts";
-import type { Channel, Fault, Host, Site } from "./site.ts";
+import type { Channel } from "./channel.ts";
+import type { Fault, Host, Site } from "./site.ts";
 import { WORKER_PROGRAM } from "./worker-program.ts";
 
 const NAMES = ["guest1", "guest2"];

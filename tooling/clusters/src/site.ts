@@ -1,16 +1,9 @@
 /*
  * What a run needs of a place: hosts that share a disk, and the faults of its storage.
  */
-import type { Readable, Writable } from "node:stream";
+import type { Channel } from "./channel.ts";
 import type { Hub } from "./hub.ts";
 import type { Lab } from "./lab.ts";
-
-/** The standard input and output of a program on a host. A socket may be both. */
-export interface Channel {
-  readonly input: Writable;
-  /** It must end when the program ends. */
-  readonly output: Readable;
-}
 
 /** One machine. It is off at first. */
 export interface Host {

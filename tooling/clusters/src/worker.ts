@@ -6,7 +6,7 @@
 import { createInterface } from "node:readline";
 import { writeNote } from "@holdfast/real-faults";
 import type { Happening } from "@holdfast/real-faults/workload";
-import type { Channel } from "./site.ts";
+import type { Channel } from "./channel.ts";
 import type { Message, Order, Settings } from "./worker-protocol.ts";
 
 /** A worker is at work when it has had one call of each of these kinds answered, and has seen a post. */

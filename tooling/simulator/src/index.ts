@@ -15,6 +15,7 @@ export * from "./objects/content.ts";
 export * from "./sweep/crash-sweep.ts";
 export * from "./objects/name-history.ts";
 export * from "./objects/version-judge.ts";
+export * from "./plan/damage-scope.ts";
 export * from "./plan/draw-faults.ts";
 export * from "./plan/fault-kinds.ts";
 export * from "./plan/plan-text.ts";

@@ -59,6 +59,8 @@ test.each([
   "packages/member/src/",
   "packages/quorum/src/",
   "packages/remote/src/",
+  "apps/bench/src/",
+  "tooling/simulator/src/",
 ])("a circle in %s is found", (root) => {
   for (const form of FORMS) {
     const tree = {

@@ -19,7 +19,7 @@ const RULES: readonly (readonly [string, tidy.Rule])[] = [
   ["every published package is staged, and a patch of it releases holdfast", tidy.publishing],
   ["storage packages import downward only", tidy.storageOrder],
   ["the app's folders import downward only", tidy.importRows],
-  ["the app and the packages have no circle of files", tidy.circles],
+  ["the apps, the packages and the tooling have no circle of files", tidy.circles],
   ["one place listens to signals", tidy.abortListeners],
   ["bytes are copied by copyBytes, never by slice()", tidy.byteCopies],
   ["the library loads no file after its start", tidy.lateImports],

@@ -13,7 +13,7 @@
  * that nobody ran for: nothing that stands once and has no parent can be protected against that, so it is not drawn.
  */
 import type { RandomStream } from "../world/random-stream.ts";
-import type { DamageScope } from "../plan/run-config.ts";
+import type { DamageScope } from "../plan/damage-scope.ts";
 import type { DamageKind } from "../plan/fault-kinds.ts";
 import type { Anatomy, Place, PlaceKind } from "./anatomy.ts";
 

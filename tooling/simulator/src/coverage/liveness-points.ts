@@ -1,5 +1,5 @@
 /* What the long faults must have reached, and how volumes came back. */
-import type { CoveragePoint } from "./points.ts";
+import type { CoveragePoint } from "./coverage-point.ts";
 
 /** Points of liveness. */
 export const LIVENESS_POINTS: readonly CoveragePoint[] = [

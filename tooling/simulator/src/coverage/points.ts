@@ -4,24 +4,12 @@
  * A point is counted by its name, or by the name of another counter of the runs. A common one is met by any hundred seeds, a
  * rare one by any thousand, a seldom one by five thousand.
  */
+import type { CoveragePoint, Frequency } from "./coverage-point.ts";
 import { LIVENESS_POINTS } from "./liveness-points.ts";
 import { OBJECT_POINTS } from "./object-points.ts";
 import { SERVED_POINTS } from "./served-points.ts";
 import { SNAPSHOT_POINTS } from "./snapshot-points.ts";
 import { TRANSACTION_POINTS } from "./transaction-points.ts";
-
-/** How often a point is met. */
-export type Frequency = "common" | "rare" | "seldom";
-
-/** One thing that must happen sometimes. */
-export interface CoveragePoint {
-  readonly name: string;
-  readonly frequency: Frequency;
-  /** What happens there. */
-  readonly what: string;
-  /** Counters whose sum it is; the one of its name by default. */
-  readonly counters?: readonly string[];
-}
 
 /** From so many seeds on points are required, by how often they are met. */
 export const REQUIRED_FROM_SEEDS: Readonly<Record<Frequency, number>> = {

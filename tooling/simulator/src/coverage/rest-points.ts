@@ -1,5 +1,5 @@
 /* What runs with `--rest` must have reached. */
-import type { CoveragePoint } from "./points.ts";
+import type { CoveragePoint } from "./coverage-point.ts";
 
 /** They replace the usual points. */
 export const REST_POINTS: readonly CoveragePoint[] = [

@@ -1,5 +1,5 @@
 /* What transactions with range reads and lifetimes, and long scans, must have gone through sometimes. */
-import type { CoveragePoint } from "./points.ts";
+import type { CoveragePoint } from "./coverage-point.ts";
 
 /** The points of the load of transactions. */
 export const TRANSACTION_POINTS: readonly CoveragePoint[] = [

@@ -2,21 +2,14 @@
  * Tasks in each member that take named locks during the chaos: shared and exclusive, with and without deadlines, nested in any order.
  * All of them must end afterwards, so a lost wake-up or a deadlock that is not told shows as a lack of progress.
  */
-import { type Clock, HoldfastError, sleep } from "@holdfast/environment";
-import type { NamedLocks } from "@holdfast/member";
+import { HoldfastError, sleep } from "@holdfast/environment";
 import { pauseMsOf, SPELL_MS } from "../plan/rest-plan.ts";
 import type { ClusterWorld } from "../scenario/cluster.ts";
 import { isVisitor } from "../scenario/fleet.ts";
 import type { SimulatedProcess } from "../world/process.ts";
 import type { RandomStream } from "../world/random-stream.ts";
 import { type Lock, LockJudge } from "./lock-judge.ts";
-
-/** A member or a client that takes locks. */
-export interface Locker {
-  readonly process: SimulatedProcess;
-  readonly clock: Clock;
-  readonly locks: Pick<NamedLocks, "lock" | "tryLock">;
-}
+import type { Locker } from "./locker.ts";
 
 const NAMES = ["a", "b", "c"];
 

@@ -7,7 +7,7 @@
  */
 import type { RandomStream } from "../world/random-stream.ts";
 import { drawableKinds, type FaultKind, isDamage, isHalting } from "./fault-kinds.ts";
-import type { DamageScope } from "./run-config.ts";
+import type { DamageScope } from "./damage-scope.ts";
 
 /** One fault of a plan. */
 export interface Fault {

@@ -1,7 +1,7 @@
 /*
  * Kinds of fault, and when a seed may draw them.
  */
-import type { DamageScope } from "./run-config.ts";
+import type { DamageScope } from "./damage-scope.ts";
 
 /** Faults of processes. */
 const PROCESS_FAULTS = [

@@ -7,17 +7,9 @@
  */
 import type { RandomStream } from "../world/random-stream.ts";
 import { NO_OBJECTS, type ObjectsConfig } from "./objects-config.ts";
+import type { DamageScope } from "./damage-scope.ts";
 import { NO_SNAPSHOTS, type SnapshotsConfig } from "./snapshots-config.ts";
 import { NO_TRANSACTIONS, type TransactionsConfig } from "./transactions-config.ts";
-
-/** What of the device may be damaged in a run, beside what every device does. */
-export type DamageScope =
-  /** Nothing. */
-  | "none"
-  /** One copy of what stands twice, and marks of elections: nobody may notice. */
-  | "mirrored"
-  /** Also what stands once: errors and loss of service are allowed, wrong data is not. */
-  | "anything";
 
 /** The writes of a run with a page cache: all strict, or relaxed ones too. */
 export const CACHE_MODES = ["strict", "relaxed"] as const;

@@ -8,7 +8,7 @@ import type { ObjectTreeEntry } from "@holdfast/object-store/internal";
 import type { Anatomy } from "../atlas/anatomy.ts";
 import type { FaultAtlas } from "../atlas/fault-atlas.ts";
 import type { OperatorCommand } from "../liveness/printed-command.ts";
-import type { Locker } from "../locks/lock-load.ts";
+import type { Locker } from "../locks/locker.ts";
 import type { RunConfig } from "../plan/run-config.ts";
 import type { LandingJudge } from "../world/landings.ts";
 import type { SimulatedDisk } from "../world/disk.ts";

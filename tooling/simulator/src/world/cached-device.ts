@@ -6,7 +6,7 @@
 import { DONE } from "@holdfast/environment/internal";
 import type { WriteOptions } from "@holdfast/environment";
 import { injectedError, SimulatedDevice } from "./device.ts";
-import type { SimulatedDisk } from "./disk.ts";
+import type { DiskRequests } from "./disk-requests.ts";
 import type { KernelCache } from "./kernel-cache.ts";
 import type { SimulatedProcess } from "./process.ts";
 
@@ -22,8 +22,8 @@ export class CachedDevice extends SimulatedDevice {
   /** True once a failure may have hit such a write. */
   #hasLoss = false;
 
-  /** Made by {@link SimulatedDisk.open}. */
-  constructor(disk: SimulatedDisk, process: SimulatedProcess, url: string, cache: KernelCache) {
+  /** Made by `SimulatedDisk.open`. */
+  constructor(disk: DiskRequests, process: SimulatedProcess, url: string, cache: KernelCache) {
     super(disk, process, url);
     this.#cache = cache;
     this.#process = process;

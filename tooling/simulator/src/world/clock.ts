@@ -2,8 +2,7 @@
  * The clock of one simulated process: virtual time with an origin and a rate of its own.
  */
 import type { Cancel, Clock } from "@holdfast/environment";
-import type { SimulatedEvent } from "./event-queue.ts";
-import type { SimulatedProcess } from "./process.ts";
+import type { SimulatedEvent, SimulatedProcess } from "./process.ts";
 
 /** A timer never fires in the instant it was armed, so that a loop of due timers cannot stop time. */
 const TIMER_MIN_MS = 0.001;

@@ -3,7 +3,7 @@
  */
 import { BLOCK_BYTES, deferred, DeviceError, DONE } from "@holdfast/environment/internal";
 import type { BlockDevice, PageCache, WriteOptions } from "@holdfast/environment";
-import type { SimulatedDisk } from "./disk.ts";
+import type { DiskRequests } from "./disk-requests.ts";
 import { SECTOR_BYTES } from "./medium.ts";
 import { misleadingPageCache } from "./page-cache.ts";
 import type { SimulatedProcess } from "./process.ts";
@@ -18,14 +18,14 @@ export class SimulatedDevice implements BlockDevice {
   readonly sectorBytes: number = SECTOR_BYTES;
   readonly isLocal: boolean;
   readonly pageCache: PageCache = misleadingPageCache(this);
-  readonly #disk: SimulatedDisk;
+  readonly #disk: DiskRequests;
   readonly #process: SimulatedProcess;
   #isClosed = false;
   /** When a write has blocked last. The reads of its check may block too. */
   #blockedAtMs = Number.NaN;
 
-  /** Made by {@link SimulatedDisk.open}. */
-  constructor(disk: SimulatedDisk, process: SimulatedProcess, url: string) {
+  /** Made by `SimulatedDisk.open`. */
+  constructor(disk: DiskRequests, process: SimulatedProcess, url: string) {
     this.#disk = disk;
     this.#process = process;
     this.url = url;

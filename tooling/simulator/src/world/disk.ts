@@ -9,12 +9,12 @@ import { BLOCK_BYTES } from "@holdfast/environment";
 import { equalBytes } from "@holdfast/wire-format/internal";
 import { CachedDevice } from "./cached-device.ts";
 import { SimulatedDevice } from "./device.ts";
+import type { DiskRequests } from "./disk-requests.ts";
 import { KernelCache } from "./kernel-cache.ts";
 import { JudgedLandings, type LandingJudge } from "./landings.ts";
 import { Medium, SECTOR_BYTES, type Tearing } from "./medium.ts";
-import type { SimulatedProcess } from "./process.ts";
+import type { SimulatedEvent, SimulatedProcess } from "./process.ts";
 import type { RandomStream } from "./random-stream.ts";
-import type { SimulatedEvent } from "./event-queue.ts";
 import type { SimulatedWorld } from "./world.ts";
 import { type PendingWrite, type WriteTrap, WriteTraps } from "./write-traps.ts";
 
@@ -66,7 +66,7 @@ const LATE_MAX_MS = 6000;
 const NO_ERRORS: DiskErrors = { read: 0, write: 0, flush: 0 };
 
 /** A disk that all processes of a world share. */
-export class SimulatedDisk {
+export class SimulatedDisk implements DiskRequests {
   readonly world: SimulatedWorld;
   readonly medium: Medium = new Medium();
   readonly sizeBytes: bigint;

@@ -4,27 +4,7 @@
  * Order is (time, tie, number of arming). Whoever arms an event chooses the tie: events that must keep their order
  * share one, the rest draw one from the seed, so that ties between strangers fall differently in each world.
  */
-import type { SimulatedProcess } from "./process.ts";
-
-/** What an event is for the process it happens to; decides the order in which a resumed process catches up. */
-export type EventKind = "message" | "completion" | "timer" | "world";
-
-/** Something that will happen once. */
-export interface SimulatedEvent {
-  /** When, in milliseconds of virtual time. */
-  timeMs: number;
-  /** Order among events of one time, 0 … 2^32−1. */
-  tie: number;
-  /** Order of arming. */
-  number: number;
-  /** True while it is in the heap; kept by the queue. */
-  isQueued: boolean;
-  readonly kind: EventKind;
-  /** Whom it happens to; undefined for the world itself. */
-  readonly process: SimulatedProcess | undefined;
-  /** What happens; undefined once cancelled. */
-  action: (() => void) | undefined;
-}
+import type { SimulatedEvent } from "./process.ts";
 
 /** Below this many events cancelled ones are not worth sweeping. */
 const SWEEP_EVENTS_MIN = 1024;

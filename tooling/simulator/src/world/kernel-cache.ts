@@ -4,7 +4,7 @@
  * A sync writes back the dirty pages of all processes. A page whose write-back fails stays readable and counts as clean, until it is
  * evicted. The kernel only counts failures, and does not say whose page it was.
  */
-import type { SimulatedDisk } from "./disk.ts";
+import type { DiskRequests } from "./disk-requests.ts";
 import type { FlushMark } from "./medium.ts";
 import type { SimulatedProcess } from "./process.ts";
 import type { RandomStream } from "./random-stream.ts";
@@ -20,7 +20,7 @@ const EVICTION_MS_MAX = 5000;
 
 /** The cache over a disk's medium. */
 export class KernelCache {
-  readonly #disk: SimulatedDisk;
+  readonly #disk: DiskRequests;
   readonly #random: RandomStream;
   readonly #listeners: ((loss: Loss) => void)[] = [];
   /** For each bad block, the count of write-backs that are still to fail. */
@@ -29,7 +29,7 @@ export class KernelCache {
   #stallUntilMs = 0;
   #isRoundDue = false;
 
-  constructor(disk: SimulatedDisk) {
+  constructor(disk: DiskRequests) {
     this.#disk = disk;
     this.#random = disk.world.random("kernel-cache");
   }

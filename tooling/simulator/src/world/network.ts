@@ -9,7 +9,7 @@ import { TransportError } from "@holdfast/environment";
 import type { ByteStream } from "@holdfast/environment";
 import type { SimulatedProcess } from "./process.ts";
 import type { RandomStream } from "./random-stream.ts";
-import { connectStreams, type SimulatedStream } from "./stream.ts";
+import { connectStreams, type SimulatedStream, type StreamCarrier } from "./stream.ts";
 import type { SimulatedWorld } from "./world.ts";
 
 /** How the network behaves when nobody disturbs it. */
@@ -34,7 +34,7 @@ const SPIKE_PROBABILITY = 0.01;
 const SPIKE_FACTOR = 20;
 
 /** All hosts, links and streams of a world. */
-export class SimulatedNetwork {
+export class SimulatedNetwork implements StreamCarrier {
   readonly world: SimulatedWorld;
   readonly random: RandomStream;
   readonly dialTimeoutMs: number;

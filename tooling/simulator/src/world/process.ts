@@ -5,10 +5,7 @@
  * so its timers, streams and promises die with it: what it awaited never settles. A paused process gets them when it
  * resumes, messages before timers, as a stopped Node.js process really does. On a starved machine they wait for its processor.
  */
-import type { EventKind, SimulatedEvent } from "./event-queue.ts";
-import type { SimulatedProcessor } from "./processor.ts";
 import type { RandomStream } from "./random-stream.ts";
-import type { SimulatedWorld } from "./world.ts";
 
 /** Where an incarnation is in its life. */
 export type ProcessState = "running" | "paused" | "dead";
@@ -24,18 +21,67 @@ export interface KillOptions {
 /** Told when a process is paused or dies. */
 export type StateListener = (state: "paused" | "dead", options: KillOptions) => void;
 
+/** What an event is for the process it happens to; decides the order in which a resumed process catches up. */
+export type EventKind = "message" | "completion" | "timer" | "world";
+
+/** Something that will happen once. */
+export interface SimulatedEvent {
+  /** When, in milliseconds of virtual time. */
+  timeMs: number;
+  /** Order among events of one time, 0 … 2^32−1. */
+  tie: number;
+  /** Order of arming. */
+  number: number;
+  /** True while it is in the heap; kept by the queue. */
+  isQueued: boolean;
+  readonly kind: EventKind;
+  /** Whom it happens to; undefined for the world itself. */
+  readonly process: SimulatedProcess | undefined;
+  /** What happens; undefined once cancelled. */
+  action: (() => void) | undefined;
+}
+
+/** What {@link ProcessWorld.schedule} needs to know of an event. */
+export type EventPlan = Readonly<Omit<SimulatedEvent, "number" | "isQueued">>;
+
+/** What a process, its ports and its processor use of their world. */
+export interface ProcessWorld {
+  readonly nowMs: number;
+  readonly driftPpmMax: number;
+  readonly processes: readonly SimulatedProcess[];
+  random(name: string): RandomStream;
+  tie(): number;
+  processorOf(machine: string): Processor;
+  plan(plan: EventPlan): SimulatedEvent;
+  schedule(plan: EventPlan): SimulatedEvent;
+  after(delayMs: number, action: () => void): SimulatedEvent;
+  rearm(event: SimulatedEvent): void;
+  cancel(event: SimulatedEvent): void;
+  perform(event: SimulatedEvent): void;
+  runIn(process: SimulatedProcess, action: () => void): void;
+  note(who: string, what: string | (() => string)): void;
+}
+
+/** Where the events of a process wait while its machine is starved. */
+export interface Processor {
+  hasWork(process: SimulatedProcess): boolean;
+  isShortFor(process: SimulatedProcess): boolean;
+  enqueue(process: SimulatedProcess, event: SimulatedEvent): void;
+  withdraw(process: SimulatedProcess): readonly SimulatedEvent[];
+}
+
 const LAST_TIE = 0xffff_ffff;
 
 /** One incarnation of a process. */
 export class SimulatedProcess {
-  readonly world: SimulatedWorld;
+  readonly world: ProcessWorld;
   /** Unique in its world, e.g. `member-2#3`. */
   readonly name: string;
   /** Where it runs; the network knows hosts. A restarted process has the same host. */
   readonly host: string;
   /** The kernel that runs it. Several hosts of the network may be one machine. */
   readonly machine: string;
-  readonly processor: SimulatedProcessor;
+  readonly processor: Processor;
   /** Number of this incarnation in its world, from 1. */
   readonly number: number;
   /** Chance for this incarnation alone. */
@@ -61,9 +107,9 @@ export class SimulatedProcess {
   readonly #listeners: StateListener[] = [];
   readonly #resumeListeners: (() => void)[] = [];
 
-  /** Made by {@link SimulatedWorld.startProcess}. */
+  /** Made by `SimulatedWorld.startProcess`. */
   constructor(
-    world: SimulatedWorld,
+    world: ProcessWorld,
     options: { readonly host: string; readonly machine: string; readonly number: number },
   ) {
     this.world = world;

@@ -5,10 +5,8 @@
  * delays its own process most. The machine gets the processor in pieces, between which its rivals run. Work that does not fit
  * into one piece waits for the next. So work causes lateness, and timers are as late as messages.
  */
-import type { SimulatedEvent } from "./event-queue.ts";
-import type { SimulatedProcess } from "./process.ts";
+import type { Processor, ProcessWorld, SimulatedEvent, SimulatedProcess } from "./process.ts";
 import type { RandomStream } from "./random-stream.ts";
-import type { SimulatedWorld } from "./world.ts";
 
 /** How short processor time is. */
 export interface Starvation {
@@ -35,8 +33,8 @@ const LONG_STEP_PROBABILITY = 0.002;
 const PIECE_END_MS = 1e-6;
 
 /** The scheduler of one machine. */
-export class SimulatedProcessor {
-  readonly #world: SimulatedWorld;
+export class SimulatedProcessor implements Processor {
+  readonly #world: ProcessWorld;
   readonly #random: RandomStream;
   /** The processes that have steps to do, in the order of their turns. */
   readonly #waiting: Map<SimulatedProcess, Step[]> = new Map();
@@ -46,7 +44,7 @@ export class SimulatedProcessor {
   #sliceMs = SLICE_MS;
   #isBusy = false;
 
-  constructor(world: SimulatedWorld, machine: string) {
+  constructor(world: ProcessWorld, machine: string) {
     this.#world = world;
     this.#random = world.random(`processor/${machine}`);
   }

@@ -6,8 +6,21 @@
  * forgets a random tail of it.
  */
 import type { ByteStream, ByteStreamHandlers } from "@holdfast/environment";
-import type { SimulatedNetwork } from "./network.ts";
 import type { SimulatedProcess } from "./process.ts";
+import type { RandomStream } from "./random-stream.ts";
+import type { SimulatedWorld } from "./world.ts";
+
+/** What a stream needs of its network. */
+export interface StreamCarrier {
+  readonly world: SimulatedWorld;
+  readonly random: RandomStream;
+  readonly chunkingProbability: number;
+  readonly tap: ((stream: SimulatedStream, bytes: Uint8Array) => void) | undefined;
+  isOpen(from: string, to: string): boolean;
+  whenOpened(retry: () => void): void;
+  delayMs(from: string, to: string): number;
+  forget(stream: SimulatedStream): void;
+}
 
 /** Above this many bytes on their way, `write` asks its caller to wait. */
 const STREAM_HIGH_WATER_BYTES = 64 * 1024;
@@ -17,7 +30,7 @@ const HALF_OPEN_MS = 10_000;
 
 /** Connects two processes. */
 export function connectStreams(
-  network: SimulatedNetwork,
+  network: StreamCarrier,
   link: {
     readonly dialer: SimulatedProcess;
     readonly listener: SimulatedProcess;
@@ -36,7 +49,7 @@ export class SimulatedStream implements ByteStream {
   readonly peer: string;
   /** True at the end that dialed. */
   readonly isDialed: boolean;
-  readonly #network: SimulatedNetwork;
+  readonly #network: StreamCarrier;
   readonly #process: SimulatedProcess;
   #other: SimulatedStream | undefined;
   #handlers: ByteStreamHandlers | undefined;
@@ -55,7 +68,7 @@ export class SimulatedStream implements ByteStream {
   #heldCount = 0;
   #ending: { readonly error: Error | undefined } | undefined;
 
-  constructor(network: SimulatedNetwork, process: SimulatedProcess, peer: string, isDialed: boolean) {
+  constructor(network: StreamCarrier, process: SimulatedProcess, peer: string, isDialed: boolean) {
     this.#network = network;
     this.#process = process;
     this.peer = peer;

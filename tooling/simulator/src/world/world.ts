@@ -6,8 +6,8 @@
  */
 import { invariant } from "@holdfast/environment";
 import { findTickRunner, inMacrotask, nextMacrotask } from "./drain.ts";
-import { EventQueue, type SimulatedEvent } from "./event-queue.ts";
-import { SimulatedProcess } from "./process.ts";
+import { EventQueue } from "./event-queue.ts";
+import { type EventPlan, type ProcessWorld, type SimulatedEvent, SimulatedProcess } from "./process.ts";
 import { SimulatedProcessor } from "./processor.ts";
 import { RandomStream } from "./random-stream.ts";
 import { Trace } from "./trace.ts";
@@ -49,14 +49,11 @@ export interface RunOptions {
 /** Why {@link SimulatedWorld.run} came back: `idle` means that nothing will ever happen again. */
 export type RunEnd = "done" | "time" | "events" | "idle";
 
-/** What {@link SimulatedWorld.schedule} needs to know of an event. */
-export type EventPlan = Readonly<Omit<SimulatedEvent, "number" | "isQueued">>;
-
 /** Events between two real macrotasks, so that signals and progress output get their turn. */
 const BATCH_EVENTS = 8192;
 
 /** A deterministic world. */
-export class SimulatedWorld {
+export class SimulatedWorld implements ProcessWorld {
   readonly seed: bigint;
   readonly trace: Trace;
   /** Bounds of the drift of every clock, parts per million. */

@@ -58,7 +58,7 @@ const ORDERS: readonly Rows[] = [
 /** The only files beside those folders. They stand above all rows. */
 const ENTRIES: ReadonlySet<string> = new Set(["main.ts", "index.ts", "internal.ts", "deprecated.ts"]);
 
-const WITHOUT_CIRCLES = /^(?:apps\/node|packages\/[^/]+)\/src\//;
+const WITHOUT_CIRCLES = /^(?:apps|packages|tooling)\/[^/]+\/src\//;
 
 const RELATIVE_IMPORT = /\b(?:from|import)[\s(]+"(\.\.?\/[^"]+)"/g;
 

@@ -3,12 +3,29 @@ import { copyFile, mkdir, rename } from "node:fs/promises";
 import { join } from "node:path";
 import { hasCode, messageOf } from "@holdfast/environment/internal";
 import type { Actor } from "../continuous/actor.ts";
+import type { FaultyBucket } from "../continuous/faulty-bucket.ts";
+import type { SeedOptions } from "../continuous/run-seeds.ts";
 import { Writer } from "../continuous/writer.ts";
 import { type Facts, factsAfter, type Write } from "../continuous/writes.ts";
-import type { Site } from "./site.ts";
+import type { Dice } from "../dice.ts";
+import type { Ledger } from "./ledger.ts";
 
 export const CONFLICT = "ERR_HOLDFAST_BACKUP_CONFLICT";
 const UNAVAILABLE = "ERR_HOLDFAST_BACKUP_UNAVAILABLE";
+
+/** What a machine shares with the others. */
+export interface MachineSite {
+  readonly options: SeedOptions;
+  readonly dice: Dice;
+  readonly bucket: FaultyBucket;
+  readonly backup: Readonly<{ address: string; everyMs: number; keepMs: number }>;
+  readonly ledger: Ledger;
+  readonly disturbed: Set<Machine>;
+  readonly passedMs: number;
+  newMachine(): Machine;
+  actorOf(machine: Machine): Actor;
+  release(machine: Machine): void;
+}
 
 export class Machine {
   readonly name: string;
@@ -21,9 +38,9 @@ export class Machine {
   readonly receipts: string[] = [];
   /** The message of the conflict with which its last flush was rejected. */
   conflict: string | undefined;
-  readonly #site: Site;
+  readonly #site: MachineSite;
 
-  constructor(site: Site, name: string) {
+  constructor(site: MachineSite, name: string) {
     this.#site = site;
     this.name = name;
     this.folder = join(site.options.directory, name);

@@ -6,7 +6,7 @@ import type { SeedOptions } from "../continuous/run-seeds.ts";
 import { all } from "../continuous/service.ts";
 import { Dice } from "../dice.ts";
 import { Ledger } from "./ledger.ts";
-import { Machine } from "./machine.ts";
+import { Machine, type MachineSite } from "./machine.ts";
 import { memoryFiles } from "./memory-files.ts";
 
 export const MINUTE_MS = 60_000;
@@ -22,11 +22,11 @@ export interface Racer {
   readonly requests: readonly [string, ...string[]];
 }
 
-export class Site {
+export class Site implements MachineSite {
   readonly options: SeedOptions;
   readonly dice: Dice;
   readonly bucket: FaultyBucket;
-  readonly backup: Readonly<{ address: string; everyMs: number; keepMs: number }>;
+  readonly backup: MachineSite["backup"];
   readonly ledger: Ledger = new Ledger();
   readonly hasWrongClocks: boolean;
   /** The machines of which a request has failed. */
