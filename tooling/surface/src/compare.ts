@@ -1,9 +1,21 @@
 /*
  * A surface is text: one promise a line, `what: shape`. Later surfaces may have more lines, and shapes that go with everything that programs were written for.
  */
+import { readFileSync } from "node:fs";
 
 /** Members of what callers make and hand in, rather than get: `… OpenOptions.name`. */
 const HANDED_IN = /^(.* \w*(?:Options|Events|Ports))\.[^.]+$/;
+
+/** No program could call these: 0.2 exported `RemoteVolume` only as a type, and no release has exported the symbol `JOIN`. */
+export const isReachable = (finding: string): boolean =>
+  !/^holdfast\S* (RemoteVolume\.connect\b|\S+\.\[JOIN\]\(joining\)\.)/.test(finding);
+
+/** The lines of a record, without its title. */
+export function promisesIn(record: string | URL): readonly string[] {
+  return readFileSync(record, "utf8")
+    .split("\n")
+    .filter((line) => line !== "" && !line.startsWith("# "));
+}
 
 /** The promises of a release that today's surface breaks, each with what there is instead. */
 export function brokenPromises(released: readonly string[], today: readonly string[]): readonly string[] {

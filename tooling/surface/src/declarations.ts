@@ -37,15 +37,23 @@ export function recordTypes(root: string, packages: readonly Published[] = publi
   return [...bundle.print(), ...exported.toSorted()].join("\n");
 }
 
+/** The part of a record that these of its exports need. */
+export function excerptOf(program: ts.Program, exports: readonly ts.Symbol[]): string {
+  // The record has already hidden the constructors that users do not call.
+  const bundle = new Bundle(program, { constructs: () => true });
+  const exported = exports.map((symbol) => `export { ${bundle.nameOf(symbol)} as "${symbol.name}" };`);
+  return [...bundle.print(), ...exported].join("\n");
+}
+
 /** Declarations of many files under names that are unique in one. */
 class Bundle {
   readonly #checker: ts.TypeChecker;
-  readonly #manual: Manual;
+  readonly #manual: Pick<Manual, "constructs">;
   readonly #names: Map<ts.Symbol, string> = new Map();
   readonly #taken: Set<string>;
   readonly #imports: Map<string, string> = new Map();
 
-  constructor(program: ts.Program, manual: Manual) {
+  constructor(program: ts.Program, manual: Pick<Manual, "constructs">) {
     this.#checker = program.getTypeChecker();
     this.#manual = manual;
     // A declaration must not hide a global one of its name from the others.

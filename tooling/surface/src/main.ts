@@ -1,5 +1,6 @@
 /*
  * Records a built release as `released/VERSION.txt` and `released/VERSION.d.ts`. A further release of one version is VERSION+COMMIT.
+ * It then removes from the older records what the new ones imply.
  *
  *     npm run surface -- FOLDER COMMIT
  *
@@ -10,8 +11,9 @@ import { join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { brokenTypes } from "./compare-types.ts";
 import { recordTypes } from "./declarations.ts";
-import { STABLE_RECORD, stableEntries } from "./published.ts";
+import { publishedEntries, STABLE_RECORD, stableEntries } from "./published.ts";
 import { recordSurface } from "./record.ts";
+import { retireRecords } from "./retire.ts";
 
 const [first, second] = process.argv.slice(2);
 if (first === "--stable") recordStable(fileURLToPath(new URL("../../../", import.meta.url)));
@@ -29,6 +31,8 @@ async function recordRelease(root: string, commit: string): Promise<void> {
     ...(await recordSurface(root)),
   ]);
   keep(`${name}.d.ts`, [`// ${title("the types of documented names")}`, recordTypes(root)]);
+  for (const line of retireRecords(fileURLToPath(recordOf("")), name, publishedEntries(root)))
+    console.log(line);
 }
 
 function recordStable(root: string): void {

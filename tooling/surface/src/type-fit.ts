@@ -33,6 +33,7 @@ export class TypeFit {
     in: new Map(),
     out: new Map(),
   };
+  readonly #met: Record<Place["flow"], Set<object>> = { in: new Set(), out: new Set() };
   /** The places whose members are being compared. */
   readonly #open: Place[] = [];
 
@@ -46,6 +47,7 @@ export class TypeFit {
   compare(place: Place): Findings {
     const { flow, released, now } = place;
     if (released === now) return [];
+    this.#met[flow].add(declarationOf(now));
     const known = this.#known[flow].get(released) ?? new Map<ts.Type, Findings>();
     this.#known[flow].set(released, known);
     const before = known.get(now);
@@ -58,9 +60,16 @@ export class TypeFit {
     return findings;
   }
 
+  /** True if a comparison has met today's type with this flow. */
+  hasCompared({ flow, now }: Place): boolean {
+    return this.#met[flow].has(declarationOf(now));
+  }
+
   #compareAnew(place: Place): Findings {
     const { source, target } = endsOf(place);
     if (target.flags & (ts.TypeFlags.Any | ts.TypeFlags.Unknown | ts.TypeFlags.Void)) return [];
+    // `any` would fit, and the next record would then promise nothing.
+    if (source.flags & ts.TypeFlags.Any && place.flow === "out") return this.#unless(false, place);
     if (source.flags & ts.TypeFlags.Never) return [];
     if (source.isUnion() || target.isUnion()) return this.#compareUnions(place);
     if (source.isTypeParameter() && target.isTypeParameter())
@@ -82,6 +91,7 @@ export class TypeFit {
     const { source, target } = endsOf(place);
     const targets = membersOf(target);
     if (place.flow === "out" && hasMoreNames(place)) return [];
+    if (place.flow === "out" && hasLostName(place)) return this.#unless(false, place);
     return membersOf(source).flatMap((one) => {
       if (targets.includes(one)) return [];
       // Only a namesake, or the only object, can explain what has changed inside.
@@ -287,6 +297,12 @@ function between(place: Place, source: ts.Type, target: ts.Type): Place {
     : { ...place, released: target, now: source };
 }
 
+/** The same for all instances of a generic type. */
+function declarationOf(type: ts.Type): object {
+  const symbol = type.aliasSymbol ?? type.getSymbol();
+  return symbol?.declarations?.some((one) => !isForeign(one)) === true ? symbol : type;
+}
+
 function membersOf(type: ts.Type): readonly ts.Type[] {
   return type.isUnion() ? type.types : [type];
 }
@@ -299,6 +315,11 @@ function hasMoreNames({ released, now }: Place): boolean {
     before.every((type) => after.includes(type)) &&
     after.every((type) => before.includes(type) || type.isStringLiteral())
   );
+}
+
+/** A program that compares a result with the lost name no longer compiles. */
+function hasLostName({ released, now }: Place): boolean {
+  return membersOf(released).some((type) => type.isStringLiteral() && !membersOf(now).includes(type));
 }
 
 function isObject(type: ts.Type): boolean {

@@ -18,8 +18,8 @@ import {
 
 const ROOT = fileURLToPath(new URL("../../../", import.meta.url));
 
-/** The releases without a boundary. Later ones export no undocumented name that these lack. */
-const RECORDS = ["0.1.0.txt", "0.2.0-dev.txt"];
+/** A line for each package, with all that it exported in 0.1 and 0.2. Later releases export no other undocumented name. */
+const FIRST_EXPORTS = new URL("first-exports.txt", import.meta.url);
 
 const entryOf = ({ folder }: Published, entry: string): string => join(folder, "dist", `${entry}.d.ts`);
 const packages = publishedPackages(ROOT).filter(({ folder }) =>
@@ -32,10 +32,10 @@ const program = ts.createProgram(
 );
 
 test("each deprecated name was released: a new internal name belongs in internal.ts", () => {
-  const records = RECORDS.map((file) =>
-    readFileSync(new URL(`../released/${file}`, import.meta.url), "utf8"),
-  );
-  const released = new Set(records.join("\n").match(/^\S+ \w+(?=: )/gm));
+  const rows = readFileSync(FIRST_EXPORTS, "utf8")
+    .split("\n")
+    .map((line) => line.split(" "));
+  const released = new Set(rows.flatMap(([owner, ...names]) => names.map((name) => `${owner} ${name}`)));
   const deprecated = packages.flatMap((one) =>
     namesOf(one, "deprecated").map((name) => `${one.name} ${name}`),
   );

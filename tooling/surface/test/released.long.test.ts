@@ -1,9 +1,10 @@
 /*
  * What a release gave to its users is there today: names, parameters, members, types, commands, options, exit codes, error codes, fields of JSON.
  */
-import { readdirSync, readFileSync } from "node:fs";
+import { readdirSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { beforeAll, describe, expect, inject, test } from "vitest";
+import { isReachable, promisesIn } from "../src/compare.ts";
 import { brokenPromises, brokenTypes, recordSurface } from "../src/index.ts";
 import { STABLE_RECORD, stableEntries } from "../src/published.ts";
 
@@ -20,10 +21,6 @@ const releases = readdirSync(RELEASED).filter((file) => file.endsWith(".txt"));
 const declarations = readdirSync(RELEASED).filter((file) => file.endsWith(".d.ts"));
 let today: readonly string[] = [];
 
-/** No program could call these: 0.2 exported `RemoteVolume` only as a type, and no release has exported the symbol `JOIN`. */
-const isReachable = (finding: string): boolean =>
-  !/^holdfast\S* (RemoteVolume\.connect\b|\S+\.\[JOIN\]\(joining\)\.)/.test(finding);
-
 beforeAll(async () => {
   today = await recordSurface(ROOT, inject("command"));
 }, 900_000);
@@ -34,9 +31,7 @@ test("there is a release to keep promises of", () => {
 });
 
 test.each(releases)("programs and scripts written for %s find everything that they use", (file) => {
-  const released = readFileSync(new URL(file, RELEASED), "utf8")
-    .split("\n")
-    .filter((line) => line !== "" && !line.startsWith("# "));
+  const released = promisesIn(new URL(file, RELEASED));
 
   expect(released.length).toBeGreaterThan(1000);
   expect(brokenPromises(released, today).filter(isReachable)).toEqual([]);

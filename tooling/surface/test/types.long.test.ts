@@ -101,6 +101,8 @@ const BREAKS: readonly (readonly [...Change, finding: string])[] = [
   ["a field may be absent", "size: number", "size?: number", "size has become optional"],
   ["an optional field is gone", "readonly note?: string;", "", "note is missing"],
   ["a set of names becomes any text", '"live" | "ended"', "string", "has become string"],
+  ["a set of names loses one", '"live" | "ended"', '"live"', 'has become "live"'],
+  ["a field loses its type", "size: number", "size: any", "size: number has become any"],
   ["a name of a set is replaced", '"live" | "ended"', '"live" | "over"', 'has become "live" | "over"'],
   [
     "a callback is given something else",
