@@ -21,9 +21,9 @@ export interface MomentsStyle {
 }
 
 const ROLE_TEXTS: Readonly<Record<HistoryMoments["role"], string>> = {
-  main: "a restore takes it",
-  ancestor: "a restore takes it for earlier times",
-  other: "a restore takes it only with --history",
+  main: "restored by default",
+  ancestor: "restored when --at names an earlier time",
+  other: "restored only with --history",
 };
 
 /** Lists the moments by the names of their files. */
