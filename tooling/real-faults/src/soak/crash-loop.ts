@@ -3,16 +3,16 @@
  * runs the one command that the last error prints. Every acknowledged write must be there, and the space must be what it was.
  */
 import { execFile } from "node:child_process";
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { parseArgs, promisify } from "node:util";
-import { type Child, startModule } from "@holdfast/processes";
-import { FaultyDisk } from "../index.ts";
-import { checkVolume, makeVolume, openVolume } from "holdfast";
+import { inspect, parseArgs, promisify } from "node:util";
+import type { Child } from "@holdfast/processes";
+import { checkVolume } from "holdfast";
+import { countOf } from "./driver/flags.ts";
+import { runSoak, type Soak } from "./driver/soak.ts";
+import { settledFreeBlocks } from "./driver/verdict.ts";
+import { Written } from "./driver/written.ts";
 
-const PROGRAM = fileURLToPath(new URL("crash-looper.js", import.meta.url));
+const PROGRAM = new URL("crash-looper.js", import.meta.url);
 const COMMAND = fileURLToPath(new URL("main.js", import.meta.resolve("holdfast")));
 
 /** One process in so many is killed as soon as it is elected, the others after their write or their error. */
@@ -33,49 +33,41 @@ const METADATA_BLOCKS = 256;
 const { values } = parseArgs({
   options: { count: { type: "string", default: "200" }, size: { type: "string", default: "256" } },
 });
-const [count, mib] = [Number(values.count), Number(values.size)];
-if (![count, mib].every((number) => Number.isInteger(number) && number > 0))
-  throw new Error("--count takes a number of crashes, and --size one of MiB");
+const [count, sizeMib] = [countOf("count", values.count), countOf("size", values.size)];
+const loading: Promise<Child<string>>[] = [];
+const written = new Written();
 
-const directory = await mkdtemp(join(tmpdir(), "holdfast-crash-loop-"));
-await makeVolume(join(directory, "disk"), { sizeBytes: BigInt(mib) << 20n });
-const disk = await FaultyDisk.start(join(directory, "disk"));
-const loading: Promise<Child>[] = [];
-try {
-  const before = await freeBlocks([]);
-  const written: string[] = [];
+process.exitCode = await runSoak({ label: "crash-loop", sizeMib, isNbd: true }, async (soak) => {
+  const before = await freeBlocks(soak);
   const outcomes = new Map<string, number>();
   for (let number = 1; number <= count; number += 1) {
-    const outcome = await crash(`key-${number}`, number % EARLY === 0 ? "elected" : "written");
-    if (outcome === "written") written.push(`key-${number}`);
+    const outcome = await crash(soak, `key-${number}`, number % EARLY === 0 ? "elected" : "written");
+    if (outcome === "written") written.acknowledge(`key-${number}`, `key-${number}`);
     outcomes.set(outcome, (outcomes.get(outcome) ?? 0) + 1);
     if (number % 20 === 0 || number === count)
-      say(`${number} crashes: ${JSON.stringify(Object.fromEntries(outcomes))}`);
+      console.log(`${number} crashes: ${JSON.stringify(Object.fromEntries(outcomes))}`);
   }
-  await confirmEnds();
-  const after = await freeBlocks(written);
-  const { findings } = await checkVolume(disk.url);
-  say(
-    `${written.length} writes read back; ${before} blocks free before, ${after} after; ${findings.length} findings`,
+  await confirmEnds(soak.url);
+  const after = await freeBlocks(soak);
+  const { findings } = await checkVolume(soak.url);
+  console.log(
+    `${written.size} writes read back; ${before} blocks free before, ${after} after; ${findings.length} findings`,
   );
-  const isLevel = before - after <= written.length * WRITE_BLOCKS + METADATA_BLOCKS;
-  process.exitCode = isLevel && findings.length === 0 ? 0 : 1;
-} finally {
-  for (const child of await Promise.all(loading)) child.signal("SIGKILL");
-  await disk.stop();
-  await rm(directory, { recursive: true, force: true });
-}
+  soak.verdict.expectLevelSpace(before, after, written.size * WRITE_BLOCKS + METADATA_BLOCKS);
+  soak.verdict.add(findings.map((finding) => inspect(finding)));
+  await Promise.all(loading);
+});
 
-async function load(): Promise<Child> {
-  const child = startModule(PROGRAM, [disk.url], { stdio: ["ignore", "ignore", "inherit", "ipc"] });
+async function load(soak: Soak): Promise<Child<string>> {
+  const child: Child<string> = soak.start(PROGRAM);
   await child.next();
   return child;
 }
 
 /** Starts the program and kills it. Resolves with how far it came. */
-async function crash(key: string, fatal: "elected" | "written"): Promise<string> {
-  const child = await (loading.shift() ?? load());
-  while (loading.length < LOADED_AHEAD) loading.push(load());
+async function crash(soak: Soak, key: string, fatal: "elected" | "written"): Promise<string> {
+  const child = await (loading.shift() ?? load(soak));
+  while (loading.length < LOADED_AHEAD) loading.push(load(soak));
   child.tell(key);
   const timer = setTimeout(() => child.signal("SIGKILL"), PATIENCE_MS);
   let outcome = "no answer";
@@ -90,35 +82,27 @@ async function crash(key: string, fatal: "elected" | "written"): Promise<string>
 }
 
 /** Runs the command that a refused write prints. A volume that still takes writes gets the usual one. */
-async function confirmEnds(): Promise<void> {
-  const refusal = await shell('holdfast put "$URL" probe 1 2>&1 || true');
+async function confirmEnds(url: string): Promise<void> {
+  const refusal = await shell(url, 'holdfast put "$URL" probe 1 2>&1 || true');
   const command = /run "(holdfast [^"]+)"/.exec(refusal)?.[1] ?? 'holdfast fence "$URL" --absent --yes';
   const sinceMs = performance.now();
-  const [summary] = (await shell(command)).split("\n");
-  say(`${command.slice(0, 120)}\n${summary} (${((performance.now() - sinceMs) / 1000).toFixed(1)} s)`);
+  const [summary] = (await shell(url, command)).split("\n");
+  console.log(
+    `${command.slice(0, 120)}\n${summary} (${((performance.now() - sinceMs) / 1000).toFixed(1)} s)`,
+  );
 }
 
 /** Runs a line in which `holdfast` is the command, and `$URL` the volume. */
-async function shell(line: string): Promise<string> {
+async function shell(url: string, line: string): Promise<string> {
   const script = `holdfast() { "$NODE" "$COMMAND" "$@"; }; ${line}`;
-  const env = { ...process.env, NODE: process.execPath, COMMAND, URL: disk.url };
+  const env = { ...process.env, NODE: process.execPath, COMMAND, URL: url };
   return (await promisify(execFile)("sh", ["-c", script], { env })).stdout;
 }
 
 /** Reads the keys back, and counts the free blocks of an opened volume. */
-async function freeBlocks(keys: readonly string[]): Promise<number> {
-  await using volume = await openVolume(disk.url, { openTimeoutMs: 60_000 });
-  const main = await volume.dataset();
-  for (const key of keys) if ((await main.get(key)) === undefined) throw new Error(`${key} is lost`);
+async function freeBlocks(soak: Soak): Promise<number> {
+  await using volume = await soak.open();
+  soak.verdict.add(written.lostIn(await written.readFrom(volume)));
   // After a renewal, the first server releases the blocks in the background.
-  for (let look = 0; look < 600; look += 1) {
-    const status = await volume.status();
-    if (status.quarantinedBlocks === 0n && status.members.length === 1) return Number(status.freeBlocks);
-    await new Promise((resolve) => setTimeout(resolve, 100));
-  }
-  throw new Error("blocks stay in quarantine");
-}
-
-function say(line: string): void {
-  process.stdout.write(`${line}\n`);
+  return await settledFreeBlocks(volume, 1);
 }

@@ -4,13 +4,13 @@
  * refused. At the end everything acknowledged must be there, and the space that `status` tells must add up.
  */
 import { randomBytes } from "node:crypto";
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
-import { type Access, connectToMember, HoldfastError, makeVolume } from "holdfast";
-import { type MemberProcess, startMember } from "@holdfast/demo/member-process";
+import type { MemberProcess } from "@holdfast/demo/member-process";
+import { type Access, connectToMember, HoldfastError } from "holdfast";
+import { amountOf } from "./driver/flags.ts";
+import { runSoak, type Soak } from "./driver/soak.ts";
+import { readAll, Written } from "./driver/written.ts";
 
 const MEMBERS = ["a", "b", "c"] as const;
 
@@ -34,16 +34,9 @@ const { values } = parseArgs({
     share: { type: "string", default: "95" },
   },
 });
-const minutes = positive("minutes", values.minutes, 1440);
-const sizeMib = positive("size", values.size, 65_536);
-const share = positive("share", values.share, 99);
-
-/** What a key may hold: what was acknowledged last, and what was begun since. Nothing: deleted. */
-interface Expected {
-  acknowledged: string | undefined;
-  begun: (string | undefined)[];
-  sizeBytes: number;
-}
+const minutes = amountOf("minutes", values.minutes, 1440);
+const sizeMib = amountOf("size", values.size, 65_536);
+const share = amountOf("share", values.share, 99);
 
 /** One member, and whoever takes its place. */
 interface Post {
@@ -52,66 +45,66 @@ interface Post {
   access: Access;
 }
 
-const expected = new Map<string, Expected>();
+const written = new Written();
+/** The most bytes that each key may hold. */
+const sizes = new Map<string, number>();
 const busy = new Set<string>();
-const refusals: string[] = [];
-const unaccounted: string[] = [];
-const counts = { writes: 0, deletions: 0, kills: 0, evictions: 0, uncertain: 0 };
+const counts = { writes: 0, deletions: 0, kills: 0, evictions: 0, refusals: 0 };
 let liveBytes = 0;
 let limitBytes = Number.POSITIVE_INFINITY;
 const load = new AbortController();
-
-const directory = await mkdtemp(join(tmpdir(), "holdfast-endure-"));
-const url = join(directory, "volume.hf");
 const posts: Post[] = [];
-try {
-  await makeVolume(url, { sizeBytes: BigInt(sizeMib) << 20n, label: "endure" });
-  for (const letter of MEMBERS) posts.push({ letter, ...(await begin(letter)) });
+
+process.exitCode = await runSoak({ label: "endure", sizeMib }, async (soak) => {
+  for (const letter of MEMBERS) posts.push({ letter, ...(await begin(soak, letter)) });
   await fill();
   limitBytes = liveBytes * (share / 100);
-  say(`full with ${mib(liveBytes)} of values; from now on at most ${mib(limitBytes)}`);
-  const work = posts.flatMap((post) => Array.from({ length: LOOPS_PER_MEMBER }, () => churn(post)));
+  console.log(`full with ${mib(liveBytes)} of values; from now on at most ${mib(limitBytes)}`);
+  const work = posts.flatMap((post) => Array.from({ length: LOOPS_PER_MEMBER }, () => churn(soak, post)));
   const end = Date.now() + minutes * 60_000;
   let reportAt = Date.now() + REPORT_MS;
   let killAt = Date.now() + KILL_MS;
-  while (Date.now() < end && refusals.length === 0) {
+  while (Date.now() < end && counts.refusals === 0) {
     await sleep(250);
     if (Date.now() >= killAt) {
       killAt = Date.now() + KILL_MS;
-      await replace(posts[counts.kills % posts.length]);
+      await replace(soak, posts[counts.kills % posts.length]);
       counts.kills += 1;
     }
     // A machine that is busy with other things can keep a member from its lease: a supervisor starts it again.
     for (const post of posts.filter(({ process }) => !process.child.isRunning)) {
       counts.evictions += 1;
-      await replace(post);
+      await replace(soak, post);
     }
     if (Date.now() >= reportAt) {
       reportAt = Date.now() + REPORT_MS;
-      await report();
+      await report(soak);
     }
   }
   load.abort();
   await Promise.all(work);
-  await report();
-  const wrong = [...refusals, ...unaccounted, ...(await judge())];
-  for (const line of wrong) process.stderr.write(`wrong: ${line}\n`);
-  process.exitCode = wrong.length === 0 ? 0 : 1;
-} finally {
-  await Promise.all(posts.map((post) => post.process.child.stop("SIGKILL")));
-  await rm(directory, { recursive: true, force: true });
+  await report(soak);
+  const found = await readAll(reader());
+  const wrong = [...written.lostIn(found), ...written.straysIn(found)];
+  console.log(`${written.size} keys read back: ${wrong.length} wrong`);
+  soak.verdict.add(wrong);
+});
+
+function reader(): Access {
+  if (posts[0] === undefined) throw new Error("no member has started");
+  return posts[0].access;
 }
 
-async function begin(letter: string): Promise<Pick<Post, "process" | "access">> {
-  const member = await startMember(url, `${letter}${counts.kills + counts.evictions}`);
-  return { process: member, access: await connectToMember(url, member.socket) };
+async function begin(soak: Soak, letter: string): Promise<Pick<Post, "process" | "access">> {
+  const member = await soak.startMember(`${letter}${counts.kills + counts.evictions}`);
+  return { process: member, access: await connectToMember(soak.url, member.socket) };
 }
 
-async function replace(post: Post | undefined): Promise<void> {
+async function replace(soak: Soak, post: Post | undefined): Promise<void> {
   if (post === undefined) return;
   await post.process.child.stop("SIGKILL");
   await post.access.close();
-  Object.assign(post, await begin(post.letter));
+  Object.assign(post, await begin(soak, post.letter));
 }
 
 /** Writes new keys until the volume refuses. */
@@ -128,7 +121,7 @@ async function fill(): Promise<void> {
 }
 
 /** Overwrites and deletes at random, within the limit. */
-async function churn(post: Post): Promise<void> {
+async function churn({ verdict }: Soak, post: Post): Promise<void> {
   while (!load.signal.aborted) {
     const letter = Math.random() < 0.02 ? MEMBERS[below(MEMBERS.length)] : post.letter;
     const key = `${letter}/${below(KEYS_PER_MEMBER)}`;
@@ -138,10 +131,12 @@ async function churn(post: Post): Promise<void> {
       liveBytes + VALUE_BYTES.most > limitBytes || Math.random() < 0.1
         ? await remove(post, await someKey(post.letter))
         : await put(post, key);
-    if (outcome === "refused")
-      refusals.push(
+    if (outcome === "refused") {
+      counts.refusals += 1;
+      verdict.add([
         `a write was refused after ${Date.now() - began} ms with ${mib(liveBytes)} of at most ${mib(limitBytes)} there`,
-      );
+      ]);
+    }
     if (outcome === "uncertain") await sleep(200);
   }
 }
@@ -150,7 +145,7 @@ async function churn(post: Post): Promise<void> {
 async function someKey(letter: string): Promise<string> {
   for (let tries = 0; tries < KEYS_PER_MEMBER; tries += 1) {
     const key = `${letter}/${below(KEYS_PER_MEMBER)}`;
-    if (!busy.has(key) && expected.get(key)?.acknowledged !== undefined) return key;
+    if (!busy.has(key) && written.hasAcknowledgedValue(key)) return key;
   }
   await sleep(10);
   return `${letter}/0`;
@@ -171,16 +166,16 @@ type Outcome = "done" | "refused" | "uncertain";
 async function change(post: Post, key: string, value: string | undefined): Promise<Outcome> {
   if (busy.has(key)) return "uncertain";
   busy.add(key);
-  const item = expected.get(key) ?? { acknowledged: undefined, begun: [], sizeBytes: 0 };
-  expected.set(key, item);
+  const heldBytes = sizes.get(key) ?? 0;
   const sizeBytes = value?.length ?? 0;
   // What may be there counts, so that the limit holds whatever came of a write that was cut off.
-  const reserved = Math.max(0, sizeBytes - item.sizeBytes);
+  const reserved = Math.max(0, sizeBytes - heldBytes);
   liveBytes += reserved;
   try {
     await post.access.batch("main", [value === undefined ? { key } : { key, value }]);
-    liveBytes += sizeBytes - item.sizeBytes - reserved;
-    Object.assign(item, { acknowledged: value, begun: [], sizeBytes });
+    liveBytes += sizeBytes - heldBytes - reserved;
+    written.acknowledge(key, value);
+    sizes.set(key, sizeBytes);
     counts[value === undefined ? "deletions" : "writes"] += 1;
     return "done";
   } catch (error) {
@@ -189,63 +184,33 @@ async function change(post: Post, key: string, value: string | undefined): Promi
       liveBytes -= reserved;
       return "refused";
     }
-    item.begun.push(value);
-    item.sizeBytes += reserved;
-    counts.uncertain += 1;
+    written.doubt(key, value);
+    sizes.set(key, heldBytes + reserved);
     return "uncertain";
   } finally {
     busy.delete(key);
   }
 }
 
-async function report(): Promise<void> {
-  const post = posts[0];
-  if (post === undefined) return;
-  const status = await post.access.status().catch((error: unknown) => {
-    if (!(error instanceof HoldfastError)) throw error;
-    say(`no status this time: ${error.message}`);
-  });
+async function report({ verdict }: Soak): Promise<void> {
+  const status = await reader()
+    .status()
+    .catch((error: unknown) => {
+      if (!(error instanceof HoldfastError)) throw error;
+      console.log(`no status this time: ${error.message}`);
+    });
   if (status === undefined) return;
   const { freeBlocks, itemBlocks, journalBlocks, grantedBlocks, metadataBlocks, quarantinedBlocks } = status;
   const parts = [freeBlocks, itemBlocks, journalBlocks, grantedBlocks, metadataBlocks, quarantinedBlocks].map(
     Number,
   );
-  const sum = parts.reduce((total, part) => total + part);
-  if (sum !== Number(status.totalBlocks))
-    unaccounted.push(
-      `the parts that status tells are ${sum} blocks, and the volume has ${status.totalBlocks}`,
-    );
+  verdict.expectSpaceToAddUp(parts, Number(status.totalBlocks));
   const [free, items, journals, granted, metadata, quarantined] = parts.map((blocks) => mib(blocks * 4096));
-  say(
-    `${counts.writes} writes, ${counts.deletions} deletions, ${counts.kills} kills, ${counts.evictions} evictions, ${refusals.length} refusals; ` +
+  console.log(
+    `${counts.writes} writes, ${counts.deletions} deletions, ${counts.kills} kills, ${counts.evictions} evictions, ${counts.refusals} refusals; ` +
       `${mib(liveBytes)} live; of ${mib(Number(status.totalBlocks) * 4096)}: ${free} free, ${items} items, ${journals} journals, ` +
       `${granted} given to members, ${metadata} metadata, ${quarantined} in quarantine`,
   );
-}
-
-/** Reads everything and compares it with what was acknowledged. */
-async function judge(): Promise<readonly string[]> {
-  const post = posts[0];
-  if (post === undefined) return [];
-  const wrong: string[] = [];
-  const found = new Map<string, string>();
-  for await (const page of post.access.pages("main", {}))
-    for (const { key, value } of page) found.set(Buffer.from(key).toString(), Buffer.from(value).toString());
-  for (const [key, { acknowledged, begun }] of expected) {
-    const value = found.get(key);
-    found.delete(key);
-    if (value !== acknowledged && !begun.includes(value))
-      wrong.push(
-        `${key} has ${value?.length ?? "no"} bytes, ${acknowledged?.length ?? "none"} were acknowledged`,
-      );
-  }
-  for (const key of found.keys()) wrong.push(`${key} was never written`);
-  say(`${expected.size} keys read back: ${wrong.length} wrong`);
-  return wrong;
-}
-
-function say(text: string): void {
-  process.stdout.write(`${text}\n`);
 }
 
 function mib(bytes: number): string {
@@ -254,10 +219,4 @@ function mib(bytes: number): string {
 
 function below(limit: number): number {
   return Math.floor(Math.random() * limit);
-}
-
-function positive(name: string, text: string, most: number): number {
-  const number = Number(text);
-  if (!(number > 0 && number <= most)) throw new RangeError(`--${name} must be more than 0, at most ${most}`);
-  return number;
 }

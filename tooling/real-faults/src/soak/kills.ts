@@ -4,14 +4,14 @@
  * some order of all reads and writes explains what the members were told. With `--stall-seconds` the server also stands still for so
  * long, in every eighth judgement. With `--folder` the volume is that of a folder, and all writes have the given durability.
  */
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
-import { FOLDER_LABEL, killLoop, type KillLoopResult } from "../index.ts";
-import { connectToMember, makeVolume } from "holdfast";
-import { findServer, type MemberProcess, startMember } from "@holdfast/demo/member-process";
+import { findServer, type MemberProcess } from "@holdfast/demo/member-process";
+import { connectToMember } from "holdfast";
+import { FOLDER_LABEL, killLoop, type KillLoopResult } from "../kill-loop.ts";
+import { amountOf, countOf } from "./driver/flags.ts";
+import { runSoak, type Soak } from "./driver/soak.ts";
+import { readAll } from "./driver/written.ts";
 import { Writer } from "./writer.ts";
 
 /** What one kill did. */
@@ -23,8 +23,6 @@ interface KillResult {
   /** Until a write that needed the server to hand a lock over. */
   readonly sharedMs: number;
 }
-
-const VOLUME_BYTES = 1024n * 1024n * 1024n;
 
 /** A day. */
 const MINUTES_MAX = 1440;
@@ -50,11 +48,8 @@ const { values } = parseArgs({
     "stall-seconds": { type: "string", default: "0" },
   },
 });
-const runs = Number(values.runs);
-if (!Number.isInteger(runs) || runs < 1) throw new RangeError("--runs must be a positive number");
-const minutes = Number(values.minutes);
-if (!(minutes > 0 && minutes <= MINUTES_MAX))
-  throw new RangeError(`--minutes must be more than 0, at most ${MINUTES_MAX}`);
+const runs = countOf("runs", values.runs);
+const minutes = amountOf("minutes", values.minutes, MINUTES_MAX);
 const seed = Number(values.seed);
 if (!Number.isInteger(seed)) throw new RangeError("--seed must be a whole number");
 
@@ -66,27 +61,10 @@ const durability = (["strict", "relaxed"] as const).find((name) => name === valu
 if (durability !== values.folder) throw new RangeError("--folder must be strict or relaxed");
 if (durability !== undefined && !values.any) throw new RangeError("--folder needs --any");
 
-const directory = await mkdtemp(join(tmpdir(), "holdfast-kills-"));
-try {
-  const url = join(directory, "volume.hf");
-  process.exitCode = (await (values.any ? killAny(url) : killServers(url))) ? 0 : 1;
-} finally {
-  await rm(directory, { recursive: true, force: true });
-}
+const label = durability === undefined ? "kills" : FOLDER_LABEL;
+process.exitCode = await runSoak({ label, sizeMib: 1024 }, values.any ? killAny : killServers);
 
-/** True if nothing was lost. */
-async function killServers(url: string): Promise<boolean> {
-  const results = await killAgainAndAgain(url);
-  report(results);
-  return results.every(({ lost }) => lost.length === 0);
-}
-
-/** True if nothing was lost, and nothing was read that was not to be. */
-async function killAny(url: string): Promise<boolean> {
-  await makeVolume(url, {
-    sizeBytes: VOLUME_BYTES,
-    label: durability === undefined ? "kills" : FOLDER_LABEL,
-  });
+async function killAny({ url, verdict }: Soak): Promise<void> {
   const result = await killLoop(url, {
     durability,
     rounds: Number.POSITIVE_INFINITY,
@@ -96,7 +74,7 @@ async function killAny(url: string): Promise<boolean> {
     signal: AbortSignal.timeout(minutes * 60_000),
     onRound: sayRound,
   });
-  return result.contradictions.length === 0;
+  verdict.add(result.contradictions);
 }
 
 function sayRound(result: KillLoopResult): void {
@@ -108,29 +86,22 @@ function sayRound(result: KillLoopResult): void {
       : `, ${stalls} stalls of the server (the others wrote again within ${slowestResumptionMs} ms)`;
   const text = `${kills} kills, ${serverKills} of them of the server${stalled}; ${acknowledged} acknowledged writes, ${followings} followings, ${contradictions.length} contradictions`;
   process.stdout.write(`${values.json ? JSON.stringify(result) : text}\n`);
-  for (const contradiction of contradictions) process.stderr.write(`wrong: ${contradiction}\n`);
 }
 
-async function killAgainAndAgain(url: string): Promise<readonly KillResult[]> {
-  await makeVolume(url, { sizeBytes: VOLUME_BYTES, label: "kills" });
-  let members = await Promise.all(["member-1", "member-2", "member-3"].map((name) => startMember(url, name)));
+async function killServers(soak: Soak): Promise<void> {
+  let members = await Promise.all([1, 2, 3].map((number) => soak.startMember(`member-${number}`)));
   const results: KillResult[] = [];
-  try {
-    for (let run = 1; run <= runs; run += 1) {
-      const { result, survivors } = await killOnce(url, members);
-      results.push(result);
-      if (!values.json) {
-        process.stdout.write(
-          `run ${run}: ${result.acknowledged} acknowledged, ${result.lost.length} lost, next acknowledged write ${result.cachedMs.toFixed(0)} ms (cached lock), ${result.sharedMs.toFixed(0)} ms (lock handed over by the new server)\n`,
-        );
-      }
-      for (const lost of result.lost) process.stderr.write(`lost: ${lost}\n`);
-      members = [...survivors, await startMember(url, `member-${run + 3}`)];
-    }
-  } finally {
-    await Promise.all(members.map((member) => member.child.stop("SIGKILL")));
+  for (let run = 1; run <= runs; run += 1) {
+    const { result, survivors } = await killOnce(soak.url, members);
+    results.push(result);
+    if (!values.json)
+      console.log(
+        `run ${run}: ${result.acknowledged} acknowledged, ${result.lost.length} lost, next acknowledged write ${result.cachedMs.toFixed(0)} ms (cached lock), ${result.sharedMs.toFixed(0)} ms (lock handed over by the new server)`,
+      );
+    soak.verdict.add(result.lost);
+    members = [...survivors, await soak.startMember(`member-${run + 3}`)];
   }
-  return results;
+  report(results);
 }
 
 async function killOnce(
@@ -148,28 +119,17 @@ async function killOnce(
   await server.child.stop("SIGKILL");
   await sleep(AFTER_MS);
   await Promise.all(writers.map((writer) => writer.stop()));
-  const read = await readAll(url, survivors);
+  const reader = await connectToMember(url, survivors.at(-1)?.socket ?? "");
+  const read = await readAll(reader).finally(() => reader.close());
   const best = (isShared: boolean): number =>
     Math.min(...writers.map((writer) => writer.nextAcknowledgement(killedMs, isShared)));
   const result = {
     acknowledged: writers.reduce((sum, writer) => sum + writer.count, 0),
-    lost: writers.flatMap((writer) => writer.lostIn(read)),
+    lost: writers.flatMap((writer) => writer.written.lostIn(read)),
     cachedMs: best(false),
     sharedMs: best(true),
   };
   return { result, survivors };
-}
-
-async function readAll(url: string, members: readonly MemberProcess[]): Promise<ReadonlyMap<string, string>> {
-  const last = members.at(-1);
-  if (last === undefined) throw new Error("there are no members");
-  const access = await connectToMember(url, last.socket);
-  const read = new Map<string, string>();
-  for await (const page of access.pages("main", {})) {
-    for (const { key, value } of page) read.set(Buffer.from(key).toString(), Buffer.from(value).toString());
-  }
-  await access.close();
-  return read;
 }
 
 function report(results: readonly KillResult[]): void {

@@ -3,17 +3,14 @@
  * opening is an election. Some of the processes are killed, some stand still for as long as others need for several laps of the term
  * slots. Nobody renews the terms. At the end everything acknowledged must be there.
  */
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
-import { type Child, startModule } from "@holdfast/processes";
-import { makeVolume, openVolume } from "holdfast";
+import type { Child } from "@holdfast/processes";
+import { countOf } from "./driver/flags.ts";
+import { runSoak, type Soak } from "./driver/soak.ts";
+import { Written } from "./driver/written.ts";
 
-const PROGRAM = fileURLToPath(new URL("opener.js", import.meta.url));
-const VOLUME_BYTES = 16n << 20n;
+const PROGRAM = new URL("opener.js", import.meta.url);
 const KEYS = 500;
 /** One opening in so many is killed, or stopped, at a moment of its own. */
 const KILLED = 50;
@@ -24,9 +21,7 @@ const MOMENT_MS = 60;
 const REPORT = 1000;
 
 const { values } = parseArgs({ options: { count: { type: "string", default: "10000" } } });
-const count = Number(values.count);
-if (!Number.isInteger(count) || count < 1)
-  throw new Error(`--count takes a number of openings, not ${values.count}`);
+const count = countOf("count", values.count);
 
 type Opener = Child<{ readonly key: string; readonly value: string }, Outcome>;
 
@@ -42,32 +37,31 @@ interface Outcome {
   readonly error?: string;
 }
 
-const directory = await mkdtemp(join(tmpdir(), "holdfast-openings-"));
-const url = join(directory, "volume.hf");
-const possible = new Map<string, string[]>();
+const written = new Written();
 const sleepers: Sleeper[] = [];
-const counts = { kills: 0, stops: 0, refusals: 0, failures: 0, term: 0 };
-const wrong: string[] = [];
+const counts = { kills: 0, stops: 0, refusals: 0, failures: 0 };
 let child: Opener | undefined;
-try {
-  await makeVolume(url, { sizeBytes: VOLUME_BYTES, label: "openings" });
+
+process.exitCode = await runSoak({ label: "openings", sizeMib: 16 }, async (soak) => {
   const sinceMs = performance.now();
   for (let number = 1; number <= count; number += 1) {
     await wake(number);
-    await write(`key-${number % KEYS}`, `${number}`, number);
-    if (number % REPORT === 0 || number === count) await report(number, performance.now() - sinceMs);
+    await write(soak, number);
+    if (number % REPORT === 0 || number === count) await report(soak, number, performance.now() - sinceMs);
   }
   await wake(Number.POSITIVE_INFINITY);
-  wrong.push(...(await judge()));
-  for (const line of wrong) process.stderr.write(`wrong: ${line}\n`);
-  process.exitCode = wrong.length === 0 ? 0 : 1;
-} finally {
-  for (const one of [child, ...sleepers.map((sleeper) => sleeper.child)]) one?.signal("SIGKILL");
-  await rm(directory, { recursive: true, force: true });
-}
+  await using volume = await soak.open();
+  const lost = written.lostIn(await written.readFrom(volume));
+  console.log(`${written.size} keys read back: ${lost.length} wrong`);
+  soak.verdict.add(lost);
+});
 
-async function write(key: string, value: string, number: number): Promise<void> {
-  child ??= await start();
+async function write(soak: Soak, number: number): Promise<void> {
+  const [key, value] = [`key-${number % KEYS}`, `${number}`];
+  if (child === undefined) {
+    child = soak.start(PROGRAM);
+    await child.next();
+  }
   const one = child;
   const fate = fateOf();
   const outcome = one.ask({ key, value });
@@ -85,20 +79,11 @@ async function write(key: string, value: string, number: number): Promise<void> 
     sleepers.push({ child: one, until: number + 1 + Math.floor(Math.random() * STOPPED_FOR) });
   }
   const { term, error } = fate === "none" ? await outcome : {};
-  if (term !== undefined) {
-    possible.set(key, [value]);
-    counts.term = term;
-    return;
-  }
-  possible.set(key, [...(possible.get(key) ?? [""]), value]);
+  if (term === undefined) written.doubt(key, value);
+  else written.acknowledge(key, value);
   if (error === undefined) return;
-  if (sleepers.length > 0 && error.includes("dead members may still write")) {
-    counts.refusals += 1;
-    return;
-  }
-  counts.failures += 1;
-  wrong.push(`opening ${number}: ${error}`);
-  process.stderr.write(`${wrong.at(-1)}\n`);
+  const isExcused = soak.verdict.excusesOpening(`opening ${number}: ${error}`, sleepers.length);
+  counts[isExcused ? "refusals" : "failures"] += 1;
 }
 
 function fateOf(): "none" | "killed" | "stopped" {
@@ -118,31 +103,11 @@ async function wake(number: number): Promise<void> {
   }
 }
 
-async function start(): Promise<Opener> {
-  const started: Opener = startModule(PROGRAM, [url], { stdio: ["ignore", "ignore", "inherit", "ipc"] });
-  await started.next();
-  return started;
-}
-
-async function report(number: number, tookMs: number): Promise<void> {
-  await using volume = await openVolume(url, { openTimeoutMs: 60_000 });
+async function report(soak: Soak, number: number, tookMs: number): Promise<void> {
+  await using volume = await soak.open();
   const { freeBlocks, quarantinedBlocks, term, termsUsed, termsMax } = await volume.status();
   process.stdout.write(
     `${number} openings, ${(tookMs / number).toFixed(0)} ms each; ${counts.kills} killed, ${counts.stops} stopped, ${counts.failures} failed, ${counts.refusals} refused for blocks of who stands still; ` +
       `term ${term} (${termsUsed} of ${termsMax}); ${freeBlocks} blocks free, ${quarantinedBlocks} in quarantine\n`,
   );
-}
-
-/** What is not there as it must be. */
-async function judge(): Promise<readonly string[]> {
-  await using volume = await openVolume(url, { openTimeoutMs: 60_000 });
-  const main = await volume.dataset();
-  const lines: string[] = [];
-  for (const [key, expected] of possible) {
-    const bytes = await main.get(key);
-    const found = bytes === undefined ? "" : Buffer.from(bytes).toString();
-    if (!expected.includes(found)) lines.push(`${key} is "${found}", not one of ${expected.join(", ")}`);
-  }
-  process.stdout.write(`${possible.size} keys read back: ${lines.length} wrong\n`);
-  return lines;
 }

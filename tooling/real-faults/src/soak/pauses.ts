@@ -2,54 +2,45 @@
  * `npm run soak -- pauses`: one Level process on a 32 MiB volume is stopped until another process has taken its lock, and goes on. Every fourth
  * time it is the server. No operator acts. At the end nothing may be in quarantine, and as much must be free as after the first pauses.
  */
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
-import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
-import { startModule } from "@holdfast/processes";
-import { makeVolume, openVolume, type Volume } from "holdfast";
+import type { Child } from "@holdfast/processes";
+import type { Volume } from "holdfast";
+import { PATIENCE_MS } from "../until.ts";
+import { countOf } from "./driver/flags.ts";
+import { runSoak, type Soak } from "./driver/soak.ts";
+import { settledFreeBlocks } from "./driver/verdict.ts";
+import { Written } from "./driver/written.ts";
 
-const PROGRAM = fileURLToPath(new URL("paused-level.js", import.meta.url));
-const VOLUME_BYTES = 32n << 20n;
+const PROGRAM = new URL("paused-level.js", import.meta.url);
 const SERVES_EVERY = 4;
 const REPORT = 20;
-const PATIENCE_MS = 60_000;
 /** What small segments, pools and metadata may take more at one moment than at another: 3 MiB, the cost of one pause without a release. */
 const SLACK_BLOCKS = 768;
 
 const { values } = parseArgs({ options: { count: { type: "string", default: "200" } } });
-const count = Number(values.count);
-if (!Number.isInteger(count) || count < 1)
-  throw new Error(`--count takes a number of pauses, not ${values.count}`);
-
-const directory = await mkdtemp(join(tmpdir(), "holdfast-pauses-"));
-const url = join(directory, "volume.hf");
-await makeVolume(url, { sizeBytes: VOLUME_BYTES, label: "pauses" });
-let volume = await open();
-const child = startModule(PROGRAM, [url]);
+const count = countOf("count", values.count);
 const counts = { evictions: 0, asServer: 0 };
-try {
-  await answer();
-  const free: number[] = [];
-  for (let pause = 1; pause <= count; pause += 1) {
-    await pauseOnce(pause);
-    if (pause % REPORT === 0 || pause === count) free.push(await report(pause));
-  }
-  const lostBlocks = (free.at(0) ?? 0) - (free.at(-1) ?? 0);
-  if (lostBlocks > SLACK_BLOCKS)
-    throw new Error(`${lostBlocks} blocks fewer are free than at the first report`);
-  process.stdout.write("space is level\n");
-} finally {
-  child.signal("SIGKILL");
-  await volume.close();
-  await rm(directory, { recursive: true, force: true });
-}
+let volume: Volume;
+let child: Child<{ readonly key: string; readonly value: string }>;
 
-function open(): Promise<Volume> {
-  return openVolume(url, { openTimeoutMs: PATIENCE_MS });
-}
+process.exitCode = await runSoak({ label: "pauses", sizeMib: 32 }, async (soak) => {
+  volume = await soak.open();
+  child = soak.start(PROGRAM);
+  try {
+    await answer();
+    const free: number[] = [];
+    for (let pause = 1; pause <= count && !soak.verdict.hasFailed; pause += 1) {
+      await pauseOnce(soak, pause);
+      if (pause % REPORT === 0 || pause === count) free.push(await report(pause));
+    }
+    soak.verdict.expectLevelSpace(free.at(0) ?? 0, free.at(-1) ?? 0, SLACK_BLOCKS);
+    if (!soak.verdict.hasFailed) console.log("space is level");
+  } finally {
+    // A server that still stands would delay the closing.
+    child.signal("SIGKILL");
+    await volume.close();
+  }
+});
 
 /** The child's next message. @throws Error unless it is "ok". */
 async function answer(): Promise<void> {
@@ -62,7 +53,7 @@ async function write(key: string, value: string): Promise<void> {
   await answer();
 }
 
-async function pauseOnce(pause: number): Promise<void> {
+async function pauseOnce(soak: Soak, pause: number): Promise<void> {
   // Keys with different first bytes have different locks, so the server does not take them over.
   const [key, value] = [`${String.fromCodePoint(0x30 + (pause % 64))}-key`, `${pause}`];
   await write(key, value);
@@ -70,17 +61,18 @@ async function pauseOnce(pause: number): Promise<void> {
     await volume.close();
     await write(key, value);
     await write(`${key}-again`, value);
-    volume = await open();
+    volume = await soak.open();
     await write(key, value);
   }
-  const main = await volume.dataset();
+  const main = (await volume.dataset()).as("text");
   const before = await volume.status();
   child.signal("SIGSTOP");
   const found = await main.get(key, AbortSignal.timeout(PATIENCE_MS));
   const after = await volume.status();
   child.signal("SIGCONT");
-  if (Buffer.from(found ?? []).toString() !== value)
-    throw new Error(`pause ${pause}: ${key} is not ${value}`);
+  const written = new Written();
+  written.acknowledge(key, value);
+  soak.verdict.add(written.lostIn(new Map([[key, found]])));
   if (after.members.length < before.members.length) counts.evictions += 1;
   if (after.term > before.term) counts.asServer += 1;
 }
@@ -88,14 +80,9 @@ async function pauseOnce(pause: number): Promise<void> {
 /** Waits until the quarantine is empty, and resolves with the free blocks then. */
 async function report(pause: number): Promise<number> {
   await write("report", `${pause}`);
-  const untilMs = performance.now() + PATIENCE_MS;
-  for (; ; await sleep(50)) {
-    const { freeBlocks, quarantinedBlocks } = await volume.status();
-    if (quarantinedBlocks > 0n && performance.now() < untilMs) continue;
-    process.stdout.write(
-      `${pause} pauses, ${counts.evictions} evictions, ${counts.asServer} of the server; ${freeBlocks} blocks free, ${quarantinedBlocks} in quarantine\n`,
-    );
-    if (quarantinedBlocks > 0n) throw new Error("the quarantine does not empty");
-    return Number(freeBlocks);
-  }
+  const freeBlocks = await settledFreeBlocks(volume);
+  console.log(
+    `${pause} pauses, ${counts.evictions} evictions, ${counts.asServer} of the server; ${freeBlocks} blocks free, none in quarantine`,
+  );
+  return freeBlocks;
 }

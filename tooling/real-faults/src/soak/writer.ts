@@ -5,6 +5,7 @@
  * share, so that they need the server to hand the lock over.
  */
 import type { Access } from "holdfast";
+import { Written } from "./driver/written.ts";
 
 /** Keys that a writer cycles through in each range. */
 const KEYS = 50;
@@ -19,10 +20,8 @@ interface Acknowledged {
 /** Writes until it is told to stop. */
 export class Writer {
   readonly name: string;
+  readonly written: Written = new Written();
   readonly #access: Access;
-  /** Newest acknowledged, and newest submitted, counter of each key. */
-  readonly #acknowledged: Map<string, number> = new Map();
-  readonly #submitted: Map<string, number> = new Map();
   readonly #times: Acknowledged[] = [];
   #isStopping = false;
   #running: Promise<void> = Promise.resolve();
@@ -56,23 +55,13 @@ export class Writer {
     return (next?.acknowledgedMs ?? Number.POSITIVE_INFINITY) - sinceMs;
   }
 
-  /** Keys whose value in `read` is older than what was acknowledged, or was never submitted. */
-  lostIn(read: ReadonlyMap<string, string>): readonly string[] {
-    return [...this.#acknowledged].flatMap(([key, acknowledged]) => {
-      const found = Number(read.get(key) ?? -1);
-      const isPlausible = found >= acknowledged && found <= (this.#submitted.get(key) ?? -1);
-      return isPlausible ? [] : [`${key}: found ${found}, acknowledged ${acknowledged}`];
-    });
-  }
-
   async #run(): Promise<void> {
     for (let counter = 0; !this.#isStopping; counter += 1) {
       const isShared = counter % 2 === 1;
       const key = `${isShared ? "shared" : this.name}-${Math.floor(counter / 2) % KEYS}-${this.name}`;
       const submittedMs = performance.now();
-      this.#submitted.set(key, counter);
       await this.#access.batch("main", [{ key, value: String(counter) }]);
-      this.#acknowledged.set(key, counter);
+      this.written.acknowledge(key, String(counter));
       this.#times.push({ submittedMs, acknowledgedMs: performance.now(), isShared });
     }
   }

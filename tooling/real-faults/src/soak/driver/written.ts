@@ -1,0 +1,61 @@
+/* What each key may hold: the value that was acknowledged last, or one whose write was cut off since. `undefined` is no item. */
+import type { Access, Volume } from "holdfast";
+
+type Value = string | undefined;
+
+/** The items that were read back. */
+export type Found = ReadonlyMap<string, Value>;
+
+export class Written {
+  readonly #possible: Map<string, readonly Value[]> = new Map();
+
+  get size(): number {
+    return this.#possible.size;
+  }
+
+  acknowledge(key: string, value: Value): void {
+    this.#possible.set(key, [value]);
+  }
+
+  /** Notes a write that may or may not have happened. */
+  doubt(key: string, value: Value): void {
+    this.#possible.set(key, [...(this.#possible.get(key) ?? [undefined]), value]);
+  }
+
+  hasAcknowledgedValue(key: string): boolean {
+    return this.#possible.get(key)?.[0] !== undefined;
+  }
+
+  /** Gets each written key. */
+  async readFrom(volume: Volume): Promise<Found> {
+    const main = (await volume.dataset()).as("text");
+    const found = new Map<string, Value>();
+    for (const key of this.#possible.keys()) found.set(key, await main.get(key));
+    return found;
+  }
+
+  lostIn(found: Found): readonly string[] {
+    return [...this.#possible]
+      .filter(([key, values]) => !values.includes(found.get(key)))
+      .map(([key, values]) => `${key} is ${brief(found.get(key))}, not ${values.map(brief).join(" or ")}`);
+  }
+
+  straysIn(found: Found): readonly string[] {
+    return [...found.keys()]
+      .filter((key) => !this.#possible.has(key))
+      .map((key) => `${key} was never written`);
+  }
+}
+
+/** Scans all items through a member. */
+export async function readAll(access: Access): Promise<Found> {
+  const found = new Map<string, string>();
+  for await (const page of access.pages("main", {}))
+    for (const { key, value } of page) found.set(Buffer.from(key).toString(), Buffer.from(value).toString());
+  return found;
+}
+
+function brief(value: Value): string {
+  if (value === undefined) return "absent";
+  return value.length > 16 ? `"${value.slice(0, 16)}…" (${value.length} bytes)` : `"${value}"`;
+}
