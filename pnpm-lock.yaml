@@ -196,9 +196,6 @@ importers:
       '@exodus/bytes':
         specifier: 1.16.0
         version: 1.16.0
-      '@msgpack/msgpack':
-        specifier: 3.1.3
-        version: 3.1.3
       abstract-level:
         specifier: 3.1.1
         version: 3.1.1
@@ -217,9 +214,6 @@ importers:
       express-session:
         specifier: ^1.17.0
         version: 1.19.0
-      https-proxy-agent:
-        specifier: 7.0.6
-        version: 7.0.6
       mrmime:
         specifier: 2.0.1
         version: 2.0.1
@@ -230,6 +224,9 @@ importers:
         specifier: 2.9.1
         version: 2.9.1
     devDependencies:
+      '@msgpack/msgpack':
+        specifier: 3.1.3
+        version: 3.1.3
       '@opentelemetry/api':
         specifier: 1.9.1
         version: 1.9.1
@@ -239,6 +236,9 @@ importers:
       '@types/node':
         specifier: 20.19.43
         version: 20.19.43
+      https-proxy-agent:
+        specifier: 7.0.6
+        version: 7.0.6
       keyv:
         specifier: 5.6.0
         version: 5.6.0
@@ -2308,6 +2308,9 @@ importers:
 
   tooling/file-systems:
     devDependencies:
+      '@holdfast/dev':
+        specifier: workspace:*
+        version: link:../dev
       '@holdfast/processes':
         specifier: workspace:*
         version: link:../processes

@@ -7,10 +7,9 @@
 import { execFileSync, spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, rmSync, symlinkSync, unlinkSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
-import { copyTypes } from "./copy-types.ts";
-import { FORMATS } from "./entries.ts";
+import { writePackageTypes } from "./copy-types.ts";
 import { writePackageCode } from "./module/bundle.ts";
-import { isTemporaryClone, packedRootFiles, unlinkUnpacked } from "./release/root-pages.ts";
+import { isTemporaryClone, packedRootFiles, rewritePages } from "./release/root-pages.ts";
 import { installedFolders, ROOT } from "./workspace.ts";
 
 const MAIN_PACKAGE = join("apps", "node");
@@ -31,12 +30,12 @@ try {
   if (error !== undefined) throw error;
   if (status !== 0) throw new Error("the compiler refused its sources, see above");
   rmSync(DIST, { recursive: true, force: true });
-  for (const format of FORMATS) copyTypes(join(DIST, format));
+  writePackageTypes(DIST);
   const command = await writePackageCode(DIST);
   execFileSync(process.execPath, [command, "man", join(DIST, "man", "man1")], {
     env: { ...process.env, HOLDFAST_BYTECODE: "off" },
   });
-  if (isTemporaryClone(ROOT)) unlinkUnpacked(ROOT, packedRootFiles());
+  if (isTemporaryClone(ROOT)) rewritePages(ROOT, packedRootFiles());
 } catch (error) {
   console.error(`holdfast could not be built: ${error instanceof Error ? error.message : String(error)}`);
   process.exitCode = 1;

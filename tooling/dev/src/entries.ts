@@ -12,7 +12,7 @@ export const ENTRIES: Readonly<Record<string, string>> = {
   unstorage: "apps/node/dist/open/adapters/unstorage",
 };
 
-/** Folders in `dist`, for `import` and for `require`. Each has all entries, their types, and the same code. */
+/** Folders in `dist`, for `import` and for `require`. Each has all entries. They share the code in `module`, and the types in `commonjs`. */
 export const FORMATS = ["module", "commonjs"] as const;
 
 /** One of {@link FORMATS}. */

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { checkInstalledPages } from "./installed-pages.ts";
 import type { NewMachine } from "./new-machine.ts";
+import { contentProblems } from "./release/packed-contents.ts";
 import { useLevel } from "./use-level.ts";
 import { readManifest, ROOT } from "./workspace.ts";
 
@@ -54,7 +54,8 @@ export async function runHoldfast(machine: NewMachine, version: string): Promise
   expect("the version", (await machine.run("npx", "holdfast", "--version")).trim(), version);
   const manualPage = machine.read("node_modules/holdfast/dist/man/man1/holdfast-get.1");
   expect("the manual page's version", /"Holdfast (\d[^"]*)"/.exec(manualPage)?.[1] ?? "", version);
-  checkInstalledPages(join(machine.project, "node_modules/holdfast"));
+  const problems = contentProblems(join(machine.project, "node_modules/holdfast"));
+  if (problems.length > 0) throw new Error(problems.join("\n"));
 
   await machine.run(holdfast, "mkfs", "volume.hf", "--size", "64M");
   await machine.during([holdfast, "run", "volume.hf", "--log-level", "silent"], async () => {

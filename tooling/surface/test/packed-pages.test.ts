@@ -11,12 +11,21 @@ import {
   readFileSync,
   rmSync,
   symlinkSync,
+  truncateSync,
   writeFileSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { deadLinks, isTemporaryClone, packedRootFiles, unlinkUnpacked, writeReadme } from "@holdfast/dev";
+import {
+  contentProblems,
+  deadLinks,
+  isTemporaryClone,
+  packedRootFiles,
+  rewritePages,
+  unlinkUnpacked,
+  writeReadme,
+} from "@holdfast/dev";
 import { afterEach, beforeEach, expect, test } from "vitest";
 
 const ROOT = fileURLToPath(new URL("../../../", import.meta.url));
@@ -39,16 +48,33 @@ function write(files: Readonly<Record<string, string>>): void {
   }
 }
 
-test("the pages of holdfast have no dead link or anchor", () => {
+test("the pages of holdfast are for its users, and have no dead link or anchor", () => {
   const files = packedRootFiles();
   for (const file of files) cpSync(join(ROOT, file), join(folder, file));
 
-  unlinkUnpacked(folder, files);
+  rewritePages(folder, files);
 
   expect(files).toEqual(
-    expect.arrayContaining(["docs/guide/start.md", "packages/level/README.md", "examples/cron/cron.mjs"]),
+    expect.arrayContaining(["docs/guide/start.md", "apps/node/README.md", "examples/cron/cron.mjs"]),
   );
-  expect(deadLinks(folder)).toEqual([]);
+  expect(contentProblems(folder)).toEqual([]);
+});
+
+test("a package that is too large, has an internal page or the README of a clone is refused", () => {
+  write({
+    "README.md": "    npm install git+file:///x\n    npm start\n",
+    "docs/internals/a.md": "",
+    code: "",
+  });
+  truncateSync(join(folder, "code"), 14_000_000);
+
+  expect(contentProblems(folder)).toEqual([
+    expect.stringContaining("more than 14000000"),
+    "docs/internals/a.md is an internal page",
+    "README.md needs a clone for: npm install git+file:///x",
+    "README.md needs a clone for: npm start",
+    "README.md lacks: npm install holdfast",
+  ]);
 });
 
 test.each(PACKAGES)("the pages of %s have no dead link or anchor", (path) => {

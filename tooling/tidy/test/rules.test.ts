@@ -136,6 +136,8 @@ describe("root package", () => {
     "pnpm-workspace.yaml": 'packages: [apps/*]\ncatalog:\n  "@a/a": 1.0.0\n  b: 2.0.0\n  c: 3.0.0\n',
   };
 
+  const misplaced = '"b" belongs either in dependencies or, if it is bundled, in devDependencies';
+
   test("what all packages need passes, in versions of the catalog", () => {
     expect(found(tidy.rootPackage, whole)).toEqual([]);
   });
@@ -143,7 +145,8 @@ describe("root package", () => {
   test.each([
     ["name", '"name": "x"', '"name": "y"', 'name is not that of apps/node/package.json: "x"'],
     ["version", "3.0.0", "3.0.1", "has c 3.0.1, the catalog 3.0.0"],
-    ["dependency that is missing", ', "b": "2.0.0"', "", 'dependencies lack "b"'],
+    ["dependency that is missing", ', "b": "2.0.0"', "", misplaced],
+    ["library that is both installed and bundled", '"c": "3.0.0"', '"b": "2.0.0"', misplaced],
     [
       "dependency that nobody needs",
       '"b": "2.0.0"',

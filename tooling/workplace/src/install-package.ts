@@ -4,7 +4,7 @@ import { chmod, copyFile, mkdir, mkdtemp, rm, symlink } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { writePackageCode } from "@holdfast/dev";
+import { installLibraries, writePackageCode } from "@holdfast/dev";
 import type { TestProject } from "vitest/node";
 
 const ROOT = fileURLToPath(new URL("../../../", import.meta.url));
@@ -26,17 +26,19 @@ export default async function providePackage(project: TestProject): Promise<() =
   project.provide("packages", packages);
   project.provide(
     "command",
-    installed === undefined ? await install(join(packages, "holdfast")) : join(installed, ".bin/holdfast"),
+    installed === undefined ? await install(folder) : join(installed, ".bin/holdfast"),
   );
   return () => rm(folder, { recursive: true });
 }
 
 /** Gives the path of the command. */
-async function install(target: string): Promise<string> {
+async function install(folder: string): Promise<string> {
+  const target = join(folder, "node_modules/holdfast");
   await mkdir(target, { recursive: true });
   await copyFile(join(ROOT, "package.json"), join(target, "package.json"));
-  // On Windows any other link needs a privilege.
-  await symlink(join(ROOT, "node_modules"), join(target, "node_modules"), "junction");
+  installLibraries(join(folder, "libraries"));
+  // A link keeps copies of the package small. On Windows any other link needs a privilege.
+  await symlink(join(folder, "libraries/node_modules"), join(target, "node_modules"), "junction");
   const command = await writePackageCode(join(target, "dist"), PROGRAMS);
   // The first run saves the bytecode.
   execFileSync(process.execPath, [command, "--version"], { env: { ...process.env, NODE_OPTIONS: "" } });

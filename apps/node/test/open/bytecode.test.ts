@@ -42,7 +42,7 @@ const COMMAND = "dist/command/holdfast.cjs";
 
 async function installation() {
   const root = join(dirname(await newFolder()), "holdfast");
-  const filter = (path: string) => !/bytecode-|dist\/module/.test(path);
+  const filter = (path: string) => !path.includes("bytecode-");
   await cp(join(inject("packages"), "holdfast"), root, { recursive: true, filter });
   const chunks = join(root, "dist");
   const node = async (words: readonly string[], env = {}) =>
@@ -138,14 +138,14 @@ test(
     const { node, files } = await installation();
     // With flags, only the scripts in use are saved.
     const help = () => node(["--no-warnings", COMMAND, "--help"]);
-    expect(await help()).toContain("Usage");
+    expect(await help()).toContain("a database");
 
     for (const file of await files(/_code\.js$/))
-      await writeFile(file, (await readFile(file, "latin1")).replaceAll("Usage", "USAGE"));
-    expect(await help()).toContain("USAGE");
+      await writeFile(file, (await readFile(file, "latin1")).replaceAll("a database", "A DATABASE"));
+    expect(await help()).toContain("A DATABASE");
 
     for (const file of await files(/\.bin$/))
       await writeFile(file, (await readFile(file)).fill(0xff, 10, 20));
-    expect(await help()).toContain("USAGE");
+    expect(await help()).toContain("A DATABASE");
   },
 );

@@ -1,7 +1,7 @@
 /* A build as that of a later release could be: another version, a higher format, and a further optional field in three messages. */
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { writePackageCode } from "@holdfast/dev";
+import { installLibraries, writePackageCode } from "@holdfast/dev";
 import { newFolder } from "@holdfast/workplace";
 import { expect } from "vitest";
 
@@ -28,6 +28,7 @@ export async function makeLaterBuild(): Promise<string> {
     return changes.reduce((changed, [pattern, replacement]) => changed.replace(pattern, replacement), code);
   };
   await writePackageCode(folder, {}, [{ name: "later", transform }]);
+  installLibraries(folder);
   expect([...unmade]).toEqual([]);
   return pathToFileURL(join(folder, "module/index.js")).href;
 }

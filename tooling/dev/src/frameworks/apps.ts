@@ -24,6 +24,10 @@ export interface App {
 const REACT = ["react@19.3.1", "react-dom@19.3.1"];
 const VITE = "vite@8.4.6";
 
+/** `require` reaches the code by other files than `import`. */
+const REQUIRING = `import { open } from "holdfast";
+if (require("holdfast").open !== open) throw new Error("require gives another Holdfast than import");`;
+
 const NITRO_ROUTE = `import { answer } from "../../shop.js";
 export default defineEventHandler((event) => answer(event.path));`;
 
@@ -51,15 +55,18 @@ export const dynamic = "force-dynamic";
 export default async () => <p>{(await answer("?do=totals")).visits}</p>;`,
     "app/shop/route.js": `import { answer } from "../../shop.js";
 export const GET = async ({ url }) => Response.json(await answer(url));`,
+    "app/required/route.js": `${REQUIRING}
+export const GET = () => new Response("");`,
   },
   build: "next build",
   start: ["node_modules/next/dist/bin/next", "start", "--hostname", "127.0.0.1"],
-  pages: ["/"],
+  pages: ["/", "/required"],
 };
 
 function esbuildApp(format: "esm" | "cjs", file: string): App {
   const main = `import { createServer } from "node:http";
 import { answer } from "./shop.js";
+${REQUIRING}
 createServer(async ({ url }, response) => response.end(url.startsWith("/shop") ? JSON.stringify(await answer(url)) : "")).listen(process.env.PORT, process.env.HOST);`;
   return {
     packages: ["esbuild@0.28.2"],

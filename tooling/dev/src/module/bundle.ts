@@ -1,20 +1,20 @@
-/* Writes the code of the installed package: the library in each module format, and the command, which shares the library's scripts. */
+/* Writes the code of the installed package: the library with its entries in each module format, and the command, which shares the library's scripts. */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import type { OutputChunk, Plugin } from "rolldown";
 import { ENTRIES, FORMATS } from "../entries.ts";
-import { licencesOf } from "../licences.ts";
 import { ROOT } from "../workspace.ts";
-import { AS_SCRIPT, LIBRARIES, ownChunks, scriptsOf, wholeOf } from "./chunks.ts";
+import { billOfMaterials, bundledLibraries, licencesOf } from "./bundled-libraries.ts";
+import { AS_SCRIPT, BUNDLED, IMPORTED, ownChunks, scriptsOf, wholeOf } from "./chunks.ts";
 import { CODE_FILE, LOADER } from "./code.ts";
-import { codeFile, entryFile } from "./entry-files.ts";
+import { codeFile, entryFile, REQUIRED_CODE } from "./entry-files.ts";
 
 /**
  * Fills a package's `dist`, and gives the path of the command.
  *
  * @param programs - The files of further commands, by name. Each becomes `NAME.cjs` beside the command.
  * @param plugins - Change the code, for a test that needs another build.
- * @throws Error for an import that would not work where it is installed.
+ * @throws Error for an import that would not work where it is installed, and for a library that is both bundled and installed.
  */
 export async function writePackageCode(
   dist: string,
@@ -23,19 +23,28 @@ export async function writePackageCode(
 ): Promise<string> {
   const commands = { holdfast: join(ROOT, "apps/node/dist/main.js"), ...programs };
   const { library, command } = await ownChunks(commands, plugins);
-  await writeLibrary(dist, library);
+  const libraryFiles = await writeLibrary(dist, library);
+  const commandFiles = command.flatMap(({ moduleIds }) => moduleIds);
+  writeFileSync(
+    join(dist, "bundled.cdx.json"),
+    billOfMaterials(bundledLibraries([...libraryFiles, ...commandFiles])),
+  );
 
   const folder = join(dist, "command");
-  const licences = licencesOf(command.flatMap(({ moduleIds }) => moduleIds));
-  const { code } = await wholeOf(join(ROOT, "tooling/dev/dist/module/command.js"), AS_SCRIPT);
+  const licences = licencesOf(bundledLibraries(commandFiles));
+  const { code } = await wholeOf(join(ROOT, "tooling/dev/dist/module/command.js"), {
+    ...AS_SCRIPT,
+    dynamicImportInCjs: true,
+  });
   mkdirSync(folder, { recursive: true });
-  writeFileSync(join(folder, CODE_FILE), codeFile(scriptsOf(command), licences, "module"));
+  writeFileSync(join(folder, CODE_FILE), codeFile(scriptsOf(command), licences));
   for (const name of Object.keys(commands))
     writeFileSync(join(folder, `${name}.cjs`), `#!/usr/bin/env node\n${code}`, { mode: 0o755 });
   return join(folder, "holdfast.cjs");
 }
 
-async function writeLibrary(dist: string, chunks: readonly OutputChunk[]): Promise<void> {
+/** Resolves with the files of other libraries that it has bundled. */
+async function writeLibrary(dist: string, chunks: readonly OutputChunk[]): Promise<readonly string[]> {
   const entries = chunks
     .map((chunk) => ({ fileName: chunk.fileName, exports: chunk.exports, peer: peerOf(chunk) }))
     .filter(({ fileName }) => basename(fileName, ".js") in ENTRIES);
@@ -46,29 +55,34 @@ async function writeLibrary(dist: string, chunks: readonly OutputChunk[]): Promi
   };
   const modules = scriptsOf(chunks).set(LOADER, loaders.commonjs.code);
   const libraryFiles: string[] = [];
-  for (const name of LIBRARIES) {
+  for (const name of BUNDLED) {
     // A library in CommonJS has only a default export, which then becomes its `module.exports`.
     const { code, moduleIds } = await wholeOf(name, { ...AS_SCRIPT, exports: "auto" });
     modules.set(name, code);
     libraryFiles.push(...moduleIds);
   }
+  const code = {
+    module: codeFile(modules, licencesOf(bundledLibraries(libraryFiles))),
+    commonjs: REQUIRED_CODE,
+  };
 
   for (const format of FORMATS) {
     const write = (name: string, text: string): void => writeFileSync(join(dist, format, name), text);
     mkdirSync(join(dist, format), { recursive: true });
     write("package.json", `${JSON.stringify({ type: format, sideEffects: false })}\n`);
     write(LOADER, loaders[format].code);
-    write(CODE_FILE, codeFile(modules, licencesOf(libraryFiles), format));
+    write(CODE_FILE, code[format]);
     for (const entry of entries) write(entry.fileName, entryFile(entry, format));
   }
+  return libraryFiles;
 }
 
 /** The package that a chunk needs from outside. Only the file of an entry can pass one in. */
 function peerOf({ name, imports }: OutputChunk): string | undefined {
   const peers = imports.filter(
-    (specifier) => !/^(?:_|node:)/.test(specifier) && !LIBRARIES.includes(specifier),
+    (specifier) => !/^(?:_|node:)/.test(specifier) && ![...BUNDLED, ...IMPORTED].includes(specifier),
   );
   if (peers.length > (name in ENTRIES ? 1 : 0))
-    throw new Error(`the chunk ${name} imports ${peers.join(" and ")}: add a package to LIBRARIES`);
+    throw new Error(`the chunk ${name} imports ${peers.join(" and ")}: add a package to IMPORTED or BUNDLED`);
   return peers[0];
 }

@@ -8,8 +8,14 @@ import { build, type BuildOptions, type OutputChunk, type OutputOptions, type Pl
 import { ENTRIES } from "../entries.ts";
 import { readManifest, ROOT } from "../workspace.ts";
 
-/** These become scripts of their own, because the thread of a bundled program has no `node_modules`. */
-export const LIBRARIES: readonly string[] = ["@msgpack/msgpack", "croner", "https-proxy-agent", "mrmime"];
+/**
+ * These become scripts of their own. Threads need the first, and the thread of a bundled program has no `node_modules`. The second is
+ * CommonJS that requires modules of Node.js, which fails in esbuild's ES modules.
+ */
+export const BUNDLED: readonly string[] = ["@msgpack/msgpack", "https-proxy-agent"];
+
+/** The installed libraries that each entry imports for the scripts. So bundlers see them, and a deploy may delete them after the start. */
+export const IMPORTED: readonly string[] = ["croner", "mrmime"];
 
 /** The output that the loader can run. */
 export const AS_SCRIPT: OutputOptions = {
@@ -24,11 +30,12 @@ export const AS_SCRIPT: OutputOptions = {
   strict: true,
 };
 
-const LIBRARY_INPUTS = {
-  ...ENTRIES,
+const THREADS = {
   "thread-main": "packages/volume-node/dist/threads/merges/thread-main",
   "server-main": "packages/volume-node/dist/threads/server/server-main",
 };
+
+const LIBRARY_INPUTS = { ...ENTRIES, ...THREADS };
 
 const INSTALLED = /[\\/]node_modules[\\/]/;
 const CONSTANT = /^(?:const (?=\S+ = )|(?:async )?function\*? |var (?=\S+ = class\b))([\w$]+)/gm;
@@ -51,30 +58,57 @@ const threadsThroughLoader: Plugin = {
   },
 };
 
-/** The chunks that the library can load, and those that only the commands need. @throws Error if the library imports an unknown package. */
+/** A script cannot import, and Node.js 22 cannot require an ES module before 22.12. So the command's own file imports for its scripts. */
+const importsThroughCommand: Plugin = {
+  name: "imports-through-command",
+  transform: {
+    filter: { code: /\bimport\("(?!\.|node:|@holdfast\/)/, id: { exclude: INSTALLED } },
+    handler(code) {
+      const { dependencies = {} } = readManifest(".");
+      return code.replaceAll(/\bimport(?=\("((?:@[^/"]+\/)?[^/"]+))/g, (word, name: string) =>
+        name in dependencies ? "importInstalled" : word,
+      );
+    },
+  },
+};
+
+/** The chunks that the library can load, and those that only the commands need. @throws Error if the library imports a package that it could not load. */
 export async function ownChunks(
   commands: Readonly<Record<string, string>>,
   plugins: readonly Plugin[],
 ): Promise<Record<"library" | "command", readonly OutputChunk[]>> {
   const inputs = Object.entries(LIBRARY_INPUTS).map(([name, path]) => [name, join(ROOT, `${path}.js`)]);
-  const external = [...LIBRARIES, "abstract-level", ...Object.keys(readManifest(".").peerDependencies ?? {})];
+  const { dependencies, peerDependencies } = readManifest(".");
+  const installed = Object.keys({ ...dependencies, ...peerDependencies });
   const chunks = await chunksOf({
     input: { ...Object.fromEntries(inputs), ...commands },
-    plugins: [threadsThroughLoader, ...plugins],
-    external,
+    plugins: [threadsThroughLoader, importsThroughCommand, ...plugins],
+    external: [...BUNDLED, ...installed.map((name) => new RegExp(`^${name}(?:/|$)`))],
     output: { ...AS_SCRIPT, chunkFileNames: "_[name]-[hash].js" },
   });
-  const byName = new Map(chunks.map((chunk) => [chunk.fileName, chunk]));
-  // The set grows during the loop.
-  const library = new Set(chunks.filter(({ isEntry, name }) => isEntry && name in LIBRARY_INPUTS));
-  for (const { imports, dynamicImports, moduleIds } of library) {
+  const library = reachedFrom(LIBRARY_INPUTS, chunks);
+  for (const { name, code, moduleIds } of library) {
     const foreign = moduleIds.find((id) => id.startsWith(ROOT) && INSTALLED.test(id.slice(ROOT.length - 1)));
     if (foreign !== undefined)
-      throw new Error(`the library imports ${foreign}: add its package to LIBRARIES`);
-    for (const chunk of [...imports, ...dynamicImports].flatMap((name) => byName.get(name) ?? []))
-      library.add(chunk);
+      throw new Error(`the library imports ${foreign}: add its package to IMPORTED or BUNDLED`);
+    if (code.includes("importInstalled("))
+      throw new Error(`the chunk ${name} imports a dependency late, which only the command may do`);
+  }
+  for (const { imports } of reachedFrom(THREADS, chunks)) {
+    const missing = imports.find((name) => IMPORTED.includes(name));
+    if (missing !== undefined) throw new Error(`a thread imports ${missing}: move it to BUNDLED`);
   }
   return { library: [...library], command: chunks.filter((chunk) => !library.has(chunk)) };
+}
+
+function reachedFrom(inputs: object, chunks: readonly OutputChunk[]): ReadonlySet<OutputChunk> {
+  const byName = new Map(chunks.map((chunk) => [chunk.fileName, chunk]));
+  // The set grows during the loop.
+  const reached = new Set(chunks.filter(({ isEntry, name }) => isEntry && name in inputs));
+  for (const { imports, dynamicImports } of reached)
+    for (const chunk of [...imports, ...dynamicImports].flatMap((name) => byName.get(name) ?? []))
+      reached.add(chunk);
+  return reached;
 }
 
 /** The code of chunks by their file names. Constants are exported as values, because the bundler's getters cost a call at each use. */

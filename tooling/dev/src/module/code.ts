@@ -1,23 +1,29 @@
 /* The library as the installed package holds it: as text, which every bundler and tracer carries along unchanged. */
 
-/** The file beside the loader that has the {@link Code}. */
+/** The file beside the loader that gives the {@link Code}. */
 export const CODE_FILE = "_code.js";
+
+/** The one file that contains the library's scripts, from any folder in `dist`. */
+export const LIBRARY_CODE: string = `../module/${CODE_FILE}`;
+
+/** A file that contains scripts begins with this. */
+export const CODE_START = "export default";
 
 /** The name of the loader's file, and of its script. */
 export const LOADER = "_loader.js";
 
-/** A CommonJS module as a function expression, whose parameters are `exports`, `require`, `module` and `startThread`. */
+/** A CommonJS module as a function expression, whose parameters are `exports`, `require`, `module`, `startThread` and `importInstalled`. */
 export interface Script {
   /** The number of lines before it in {@link CODE_FILE}. */
   readonly lineOffset: number;
   readonly source: string;
-  /** The file that stack traces name, if that is not the one beside the loader. */
+  /** The file that stack traces name, if that is not {@link LIBRARY_CODE}. */
   readonly file?: string;
 }
 
 /** The scripts that a thread can run. */
 export interface Code {
-  /** Chunks by their file names, and other libraries by their package names. */
+  /** Chunks by their file names, and bundled libraries by their package names. */
   readonly scripts: Readonly<Record<string, Script>>;
 }
 

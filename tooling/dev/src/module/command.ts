@@ -20,13 +20,16 @@ interface PackedScript {
 /** `codeFile` writes this between the name of a script and its fields. */
 const MARK = '": { lineOffset: ';
 
-const library = path.join(__dirname, "../commonjs");
+const library = path.join(__dirname, "../module");
 const loader = path.join(library, LOADER);
 const cache = cacheBeside(loader, "texts");
 const scripts: Record<string, Script> = {};
 addScripts(library);
 addScripts(__dirname);
-runCommand({ scripts }, `${path.basename(__filename, ".cjs")}.js`, loader);
+runCommand({ scripts }, `${path.basename(__filename, ".cjs")}.js`, {
+  file: loader,
+  importInstalled: (specifier) => import(specifier),
+});
 
 function addScripts(folder: string): void {
   const file = path.join(folder, CODE_FILE);

@@ -1,7 +1,8 @@
-/* The texts of the files that Node.js, bundlers and tracers see. Each format reaches only files of its own, by static imports. */
+/* The texts of the files that Node.js, bundlers and tracers see. All their imports are static, and no ES module imports CommonJS of this package. */
 import { createHash } from "node:crypto";
 import type { Format } from "../entries.ts";
-import { CODE_FILE, LOADER } from "./code.ts";
+import { IMPORTED } from "./chunks.ts";
+import { CODE_FILE, CODE_START, LIBRARY_CODE, LOADER } from "./code.ts";
 
 /** What a program can import. */
 export interface Entry {
@@ -11,24 +12,28 @@ export interface Entry {
   readonly peer: string | undefined;
 }
 
+/** The {@link CODE_FILE} of CommonJS. Jest cannot require an ES module, so that is read as text. Bundlers and tracers follow the `require`. */
+export const REQUIRED_CODE: string = `module.exports = require("./${LOADER}").readCode(module.filename) ?? require("${LIBRARY_CODE}").default;\n`;
+
 /** The file of an entry. */
 export function entryFile({ fileName, exports, peer }: Entry, format: Format): string {
   const peerArgument = peer === undefined ? "" : `, { name: "${peer}", exports: peer }`;
   return [
     peer === undefined ? "" : importOf("peer", peer, format),
+    ...IMPORTED.map((name) => importOf(name, name, format)),
     ownImports(format),
-    `const entry = loader.load(code, "${fileName}"${peerArgument});\n`,
+    `const entry = loader.load({ code, imported: { ${IMPORTED.join(", ")} } }, "${fileName}"${peerArgument});\n`,
     ...(format === "module" ? moduleExports(exports) : commonExports(exports)),
   ].join("");
 }
 
 /** The text of {@link CODE_FILE}. A script keeps its lines, so stack traces lead to them, and people can read and patch it. */
-export function codeFile(modules: ReadonlyMap<string, string>, licences: string, format: Format): string {
+export function codeFile(modules: ReadonlyMap<string, string>, licences: string): string {
   const build = createHash("sha256");
-  const lines = [`${format === "module" ? "export default" : "module.exports ="} { scripts: {`];
+  const lines = [`${CODE_START} { scripts: {`];
   let lineOffset = 1;
   for (const [name, code] of modules) {
-    const source = asciiOf(`(function (exports, require, module, startThread) {${code}\n})`);
+    const source = asciiOf(`(function (exports, require, module, startThread, importInstalled) {${code}\n})`);
     build.update(source);
     // V8 reads a template literal half as fast.
     const literal = source.replaceAll(/['\\]/g, "\\$&").replaceAll("\r", "\\r").replaceAll("\n", "\\n\\\n");

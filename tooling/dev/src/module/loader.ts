@@ -6,7 +6,7 @@
  */
 import type { Worker, WorkerOptions } from "node:worker_threads";
 import { Bytecode, COMMAND_ROLE, PROGRAM_ROLE } from "./bytecode.ts";
-import { type Build, type Code, CODE_FILE, LOADER, type Script } from "./code.ts";
+import { type Build, type Code, CODE_FILE, CODE_START, LIBRARY_CODE, LOADER, type Script } from "./code.ts";
 import { ownFile } from "./own-file.ts";
 
 const fs = process.getBuiltinModule("node:fs");
@@ -14,8 +14,7 @@ const path = process.getBuiltinModule("node:path");
 const vm = process.getBuiltinModule("node:vm");
 
 /** Each takes long to load, and most programs use none, although the chunks import them. */
-const DEFERRED =
-  /^(?:node:(?:child_process|dgram|dns|stream\/consumers|tls)|croner|https-proxy-agent|mrmime)/;
+const DEFERRED = /^(?:node:(?:child_process|dgram|dns|stream\/consumers|tls)|croner|https-proxy-agent)/;
 
 const THREAD_DATA = "holdfast.thread";
 
@@ -36,25 +35,55 @@ interface Module {
   readonly exports: object;
 }
 
+/** What the file of each entry has imported. */
+interface Parts {
+  readonly code: Build;
+  /** The exports of installed libraries, by their names. */
+  readonly imported: Readonly<Record<string, object>>;
+}
+
+/** What the scripts run in. */
+interface Host {
+  /** The loader's file, or the bundle that contains it. */
+  readonly file: string;
+  /** Threads of different roles use different functions, so the role chooses the bytecode. */
+  readonly role: string;
+  readonly imported?: Parts["imported"];
+  /** The `import()` of the command's file. */
+  readonly importInstalled?: (specifier: string) => Promise<unknown>;
+}
+
 /** The exports of an entry. */
-export function load(code: Build, name: string, peer?: Peer): object {
+export function load({ code, imported }: Parts, name: string, peer?: Peer): object {
   const instances = globalThis as Record<symbol, Library | undefined>;
-  const library = (instances[Symbol.for(`holdfast.${code.build}`)] ??= new Library(
-    code,
-    ownFile(),
-    PROGRAM_ROLE,
-  ));
+  const library = (instances[Symbol.for(`holdfast.${code.build}`)] ??= new Library(code, {
+    file: ownFile(),
+    role: PROGRAM_ROLE,
+    imported,
+  }));
   return peer === undefined ? library.require(name) : library.requireWith(name, peer);
+}
+
+/** The scripts of the package that has this {@link CODE_FILE}. Undefined in a bundle, whose modules have no files of their own. */
+export function readCode(file: string | undefined): Build | undefined {
+  if (file === undefined || path.basename(file) !== CODE_FILE) return undefined;
+  const filename = path.join(file, "..", LIBRARY_CODE);
+  const text = fs.readFileSync(filename, "utf8");
+  return Reflect.apply(
+    vm.compileFunction(text.replace(CODE_START, "return"), [], { filename }),
+    undefined,
+    [],
+  );
 }
 
 /** Runs the program of a thread, in that thread. */
 export function runThread(code: Code, name: string, file: string): void {
-  new Library(code, file, path.basename(name, ".js")).require(name);
+  new Library(code, { file, role: path.basename(name, ".js") }).require(name);
 }
 
 /** Runs a command. */
-export function runCommand(code: Code, name: string, file: string): void {
-  const library = new Library(code, file, COMMAND_ROLE);
+export function runCommand(code: Code, name: string, host: Omit<Host, "role">): void {
+  const library = new Library(code, { ...host, role: COMMAND_ROLE });
   library.bytecode?.saveAll(code.scripts);
   library.require(name);
 }
@@ -74,6 +103,7 @@ class Library {
   readonly bytecode: Bytecode | undefined;
   readonly #code: Code;
   readonly #file: string;
+  readonly #importInstalled: Host["importInstalled"];
   /** The file that stack traces name. */
   readonly #codeFile: string;
   /** Test runners such as Jest have a realm of their own. */
@@ -81,18 +111,16 @@ class Library {
   readonly #modules = new Map<string, Module>();
   readonly #adapters = new Map<string, Map<unknown, Module>>();
 
-  /**
-   * @param file - The loader's file, or the bundle that contains it.
-   * @param role - Threads of different roles use different functions, so the role chooses the bytecode.
-   */
-  constructor(code: Code, file: string, role: string) {
+  constructor(code: Code, { file, role, imported = {}, importInstalled }: Host) {
     this.#code = code;
     this.#file = file;
-    this.#codeFile = isInstalled(file) ? path.join(file, "..", CODE_FILE) : `holdfast/${CODE_FILE}`;
+    this.#importInstalled = importInstalled;
+    for (const [name, exports] of Object.entries(imported)) this.#modules.set(name, { exports });
+    this.#codeFile = isInstalled(file) ? path.join(file, "..", LIBRARY_CODE) : `holdfast/${CODE_FILE}`;
     this.bytecode = cacheBeside(file, role);
   }
 
-  /** The exports of a script, of a module of Node.js, or of an optional package. */
+  /** The exports of a script, of a module of Node.js, or of an installed package. */
   require(specifier: string): object {
     const name = specifier.replace(/^\.\//, "");
     const known = this.#modules.get(name);
@@ -124,11 +152,11 @@ class Library {
       if (!DEFERRED.test(specifier)) return this.require(specifier);
       return new Proxy({}, { get: (_, key): unknown => Reflect.get(this.require(specifier), key) });
     };
-    this.#compile(name)(module.exports, requireOther, module, this.#startThread);
+    this.#compile(name)(module.exports, requireOther, module, this.#startThread, this.#importInstalled);
     return module;
   }
 
-  #compile(name: string): (...parameters: readonly object[]) => void {
+  #compile(name: string): (...parameters: readonly unknown[]) => void {
     // The build has checked that each name is that of a script.
     const { source, lineOffset, file: filename = this.#codeFile } = this.#code.scripts[name] as Script;
     if (this.#isSandboxed) {

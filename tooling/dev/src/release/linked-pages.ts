@@ -2,12 +2,13 @@
  * Makes the links of a package's README work where the package is installed. The project has no public URL to point them to.
  *
  * The package gets a copy of each file that its README links to. Following the links of those copies would put the whole manual into
- * every package, so such a link becomes text that names the file.
+ * every package, so such a link becomes text that names the file: in the package `holdfast` if that has it, otherwise in the repository.
  */
 import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { dirname, join, posix } from "node:path";
 import { linksOf, replaceLinks } from "../page-links.ts";
 import { ROOT } from "../workspace.ts";
+import { packedRootFiles } from "./root-pages.ts";
 
 /** The folder of a package that has the copies, under their paths in the repository. */
 export const PAGES_FOLDER = "pages";
@@ -17,6 +18,7 @@ export function writeReadme(folder: string, target: string): void {
   const readme = `${folder}/README.md`;
   const linked = linksOf(read(readme)).flatMap(({ path }) => (path === "" ? [] : [resolve(readme, path)]));
   const copied = new Set([readme, ...linked.filter((file) => !isSource(file))]);
+  const inHoldfast = new Set(packedRootFiles());
   for (const file of copied) {
     const copy = join(target, placeOf(file));
     mkdirSync(dirname(copy), { recursive: true });
@@ -27,9 +29,8 @@ export function writeReadme(folder: string, target: string): void {
     return replaceLinks(read(page), ({ mark, text, path, anchor }) => {
       if (path === "") return undefined;
       const file = resolve(page, path);
-      // The package `holdfast` has all pages.
       if (!copied.has(file) && !isSource(file))
-        return `${text} (\`${file.endsWith(".md") ? "holdfast/" : ""}${file}\`)`;
+        return `${text} (\`${inHoldfast.has(file) ? "holdfast/" : ""}${file}\`)`;
       return `${mark}[${text}](${posix.relative(posix.dirname(placeOf(page)), placeOf(file))}${anchor})`;
     });
   }

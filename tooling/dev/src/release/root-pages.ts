@@ -1,14 +1,15 @@
 /*
- * The package `holdfast` has all pages of the repository, but not the sources and tests that some of them link to. Such a link becomes
+ * The package `holdfast` has the pages for users, but not the internal pages, sources and tests that some of them link to. Such a link becomes
  * text that names the file.
  *
- * Package managers pack the root's pages from where they stand, and a checkout must not change. So the links are replaced in the finished
+ * Package managers pack the root's pages from where they stand, and a checkout must not change. So the pages are rewritten in the finished
  * tarball (`mend-tarball.ts`), or in the temporary clone from which a git URL is installed (`build-package.ts`).
  */
 import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join, posix } from "node:path";
 import { filesIn, replaceLinks, targetOf } from "../page-links.ts";
 import { readManifest, ROOT } from "../workspace.ts";
+import { packedReadme } from "./packed-readme.ts";
 
 /** Package managers pack these without being asked. */
 const ALWAYS_PACKED = ["README.md", "LICENSE", "package.json"];
@@ -24,7 +25,19 @@ export function isTemporaryClone(folder: string): boolean {
 /** The files of the repository that the root's package.json packs, without the build. */
 export function packedRootFiles(): readonly string[] {
   const patterns = (readManifest(".").files ?? []).filter((pattern) => pattern !== "dist");
-  return [...ALWAYS_PACKED, ...patterns].flatMap((pattern) => matching("", pattern.split("/")));
+  const files = new Set<string>();
+  for (const pattern of [...ALWAYS_PACKED, ...patterns])
+    for (const file of matching("", pattern.replace(/^!/, "").split("/")))
+      if (pattern.startsWith("!")) files.delete(file);
+      else files.add(file);
+  return [...files];
+}
+
+/** Makes the pages of the repository those of the package, which has these files in `folder`. */
+export function rewritePages(folder: string, files: readonly string[]): void {
+  const readme = join(folder, "README.md");
+  writeFileSync(readme, packedReadme(readFileSync(readme, "utf8")));
+  unlinkUnpacked(folder, files);
 }
 
 /** Rewrites the pages among `files`, which are given from `folder`, so that they link to nothing but these files and their folders. */

@@ -1,11 +1,12 @@
 /*
- * The image of a guest that is a host of a cluster: Node.js, the bundled Holdfast, an iSCSI initiator and an NFS client.
+ * The image of a guest that is a host of a cluster: Node.js, Holdfast with its dependencies, an iSCSI initiator and an NFS client.
  *
  * `holdfast` is a command there, and programs below /app import "holdfast".
  */
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { installedLibraries } from "@holdfast/dev/installed-libraries";
 
 import { cacheFolder, doOnce } from "../guest/cache-folder.ts";
 import { DebianPackages } from "../guest/debian-packages.ts";
@@ -35,8 +36,9 @@ export function makeHostImage(image: string, contents: HostContents, tell: (line
     unpack(join(cache, "apt"), root);
   });
   outputOf(["npm", "run", "prepare"], { cwd: REPOSITORY });
-  const installed = PACKAGE_PARTS.map(
-    (part) => [`/app/node_modules/holdfast/${part}`, join(REPOSITORY, part)] as const,
+  const parts = PACKAGE_PARTS.map((place) => ({ place, folder: join(REPOSITORY, place) }));
+  const installed = [...parts, ...installedLibraries()].map(
+    ({ place, folder }) => [`/app/node_modules/holdfast/${place}`, folder] as const,
   );
   makeGuestImage(image, {
     kernel: kernelIn(root),

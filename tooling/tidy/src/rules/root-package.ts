@@ -13,6 +13,8 @@ interface Manifest {
 /**
  * The package.json at the root is what npm sees of a git URL: it describes `holdfast`, and names what all of its packages
  * need. npm knows no catalog, so the versions are written out there, and are those of the catalog.
+ *
+ * Only the build needs a bundled library. The build itself refuses to bundle one that users install.
  */
 export function rootPackage(files: readonly SourceFile[]): readonly Finding[] {
   const texts = new Map(files.map(({ path, text }) => [path, text]));
@@ -30,8 +32,11 @@ export function rootPackage(files: readonly SourceFile[]): readonly Finding[] {
       .filter((name) => !name.startsWith("@holdfast/")),
   );
   const named = Object.entries({ ...root.dependencies, ...root.devDependencies });
-  for (const name of needed)
-    if (root.dependencies?.[name] === undefined) messages.push(`dependencies lack "${name}"`);
+  for (const name of needed) {
+    const lists = [root.dependencies, root.devDependencies].filter((list) => list?.[name] !== undefined);
+    if (lists.length !== 1)
+      messages.push(`"${name}" belongs either in dependencies or, if it is bundled, in devDependencies`);
+  }
   for (const name of Object.keys(root.dependencies ?? {}))
     if (!needed.has(name)) messages.push(`dependencies name ${name}, which no installed package needs`);
   for (const [name, version] of named)
