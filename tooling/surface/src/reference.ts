@@ -1,7 +1,7 @@
 /*
  * The reference of `open` as a page, made from the built declarations and their comments.
  *
- * It begins with the names that users import, and goes on with each type of ours that a signature names.
+ * Its chapters follow the order of use. Each begins with its main names, and goes on with each type of ours that their signatures name.
  */
 import { join } from "node:path";
 import ts from "typescript-api";
@@ -10,8 +10,30 @@ import { COMPILER_OPTIONS, exportsOf, isForeign, isPrivate, resolved } from "./p
 /** The page, from the root of the repository. */
 export const REFERENCE_PAGE = "docs/reference/api.md";
 
-/** The names of `holdfast` to begin with. */
-const FIRST_NAMES: ReadonlySet<string> = new Set(["open", "isHoldfastError", "QueueTransaction"]);
+/** The title of each chapter, and its main names. Any other type stands in the first chapter that needs it. */
+const CHAPTERS: readonly (readonly [title: string, names: readonly string[]])[] = [
+  ["Opening a database", ["open", "OpenOptions", "Database"]],
+  ["Reading and writing", ["Items", "SetOptions", "KeyRangeOptions", "PageOptions", "Transaction"]],
+  [
+    "Collections and indexes",
+    ["CollectionOptions", "IndexDeclaration", "IndexDeclarations", "Collection", "Records", "CollectionIndex"],
+  ],
+  ["Watching", ["KeyWatchOptions", "Watcher", "WatchEvent"]],
+  ["Locks and leaders", ["TakeLockOptions", "DatabaseLock", "LeadOptions", "Lead"]],
+  [
+    "Queues and workers",
+    ["QueueOptions", "Queue", "JobOptions", "WorkOptions", "ActiveJob", "QueueWorker", "QueueTransaction"],
+  ],
+  ["Large objects", ["ObjectsOptions", "Objects", "ObjectStore"]],
+  [
+    "Backups and snapshots",
+    ["ContinuousBackupOptions", "SaveOptions", "SavedBackup", "SnapshotInfo", "PastItems"],
+  ],
+  ["Status and errors", ["DatabaseStatus", "DatabaseEvents", "DatabaseListener", "isHoldfastError"]],
+];
+
+/** A chapter's names are these exports of `holdfast`, or types that they lead to. */
+const ROOT_NAMES: ReadonlySet<string> = new Set(["open", "isHoldfastError", "QueueTransaction"]);
 
 /** Subpaths of `holdfast`. Each gets a section with all its exports, because their names repeat. */
 const ADAPTERS = [
@@ -34,6 +56,8 @@ const HEAD = `# Reference of \`open\`
 
 [The guide](../guide/start.md) explains how these fit together, and [errors](errors.md) lists the codes. \`npm run reference\` makes this page from the declarations.
 
+${CHAPTERS.map(([title], index) => `${index + 1}. [${title}](#${title.toLowerCase().replaceAll(" ", "-")})`).join("\n")}
+
 The adapters follow at the end: ${ADAPTERS.map((name) => `[\`holdfast/${name}\`](#holdfast${name.replace(".", "")})`).join(", ")}.`;
 
 /** The text of the page. */
@@ -43,41 +67,53 @@ export function referenceOf(root: string): string {
     join(root, "packages/database/dist/adapters", `${adapter.replace(".", "-")}.d.ts`);
   const program = ts.createProgram([main, ...ADAPTERS.map(pathOf)], COMPILER_OPTIONS);
   const page = new Page(program.getTypeChecker());
-  for (const symbol of exportsOf(program, main)) if (FIRST_NAMES.has(symbol.name)) page.add(symbol);
-  const parts = [HEAD, ...page.newSections("##")];
-  for (const adapter of ADAPTERS) {
-    for (const symbol of exportsOf(program, pathOf(adapter))) page.add(symbol);
-    parts.push(`## holdfast/${adapter}`, ...page.newSections("###"));
+  const reached = page.reachedFrom(exportsOf(program, main).filter(({ name }) => ROOT_NAMES.has(name)));
+  const named = (name: string): ts.Symbol => {
+    const symbol = reached.find((one) => one.name === name);
+    if (symbol === undefined) throw new Error(`a chapter names ${name}, which no signature of open needs`);
+    return symbol;
+  };
+  const chapters = [
+    ...CHAPTERS.map(([title, names]) => [title, names.map(named)] as const),
+    ...ADAPTERS.map((name) => [`holdfast/${name}`, exportsOf(program, pathOf(name))] as const),
+  ];
+  const placed = new Set(CHAPTERS.flatMap(([, names]) => names.map(named)));
+  const shown = new Set<ts.Symbol>();
+  const parts = [HEAD];
+  for (const [title, first] of chapters) {
+    parts.push(`## ${title}`);
+    for (const symbol of page.reachedFrom(first, placed)) {
+      if (!shown.has(symbol)) parts.push(`### ${page.section(symbol)}`);
+      placed.add(symbol);
+      shown.add(symbol);
+    }
   }
   return `${parts.join("\n\n")}\n`;
 }
 
 class Page {
   readonly #checker: ts.TypeChecker;
-  readonly #symbols: Set<ts.Symbol> = new Set();
   readonly #printer: ts.Printer = ts.createPrinter({ removeComments: true });
-  readonly #shown: Set<ts.Symbol> = new Set();
+  /** The types that the last section names. */
+  #named: ts.Symbol[] = [];
 
   constructor(checker: ts.TypeChecker) {
     this.#checker = checker;
   }
 
-  add(symbol: ts.Symbol): void {
-    this.#symbols.add(resolved(this.#checker, symbol));
-  }
-
-  /** The sections of the names that have none yet, under headings with this mark. */
-  newSections(mark: string): readonly string[] {
-    const sections: string[] = [];
+  /** These symbols, and then the types that their sections lead to without passing one of `placed`. */
+  reachedFrom(first: readonly ts.Symbol[], placed: ReadonlySet<ts.Symbol> = new Set()): readonly ts.Symbol[] {
+    const reached = new Set(first.map((symbol) => resolved(this.#checker, symbol)));
     // The loop also visits what it adds.
-    for (const symbol of this.#symbols) {
-      if (!this.#shown.has(symbol)) sections.push(`${mark} ${this.#section(symbol)}`);
-      this.#shown.add(symbol);
+    for (const symbol of reached) {
+      this.section(symbol);
+      for (const type of this.#named) if (!placed.has(type)) reached.add(type);
     }
-    return sections;
+    return [...reached];
   }
 
-  #section({ name, declarations = [] }: ts.Symbol): string {
+  section({ name, declarations = [] }: ts.Symbol): string {
+    this.#named = [];
     const [first] = declarations;
     const page = ELSEWHERE.get(name);
     if (first === undefined || page !== undefined) return `${name}\n\nSee [its page](${page}).`;
@@ -125,7 +161,7 @@ class Page {
       !isForeign(declaration) &&
       ts.isSourceFile(declaration.parent)
     )
-      this.add(found);
+      this.#named.push(resolved(this.#checker, found));
     ts.forEachChild(node, (child) => this.#follow(child));
   }
 }

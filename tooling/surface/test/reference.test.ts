@@ -13,6 +13,8 @@ test("the reference of open agrees with the declarations; npm run reference writ
   expect(page).toContain(
     "| `put(key: string, value: T, options?: SetOptions): Promise<void>` | Stores a value. |",
   );
+  expect(page.match(/(?<=^### )(?:open|Database|Items|Collection|Queue|QueueTransaction)$/gm)).toEqual([
+    "open", "Database", "Items", "Collection", "Queue", "QueueTransaction"]);
   // Programs construct only the stores of adapters.
   const [own, ...adapters] = page.split("\n## holdfast/");
   expect(own).not.toContain("constructor");
