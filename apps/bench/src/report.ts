@@ -36,9 +36,10 @@ export function tableOf(rows: readonly Row[]): string {
     .join("\n");
 }
 
-/** All rows as JSON. */
+/** All rows as JSON, one on each line. */
 export function reportOf(suites: readonly SuiteReport[], machine: Machine, isQuick: boolean): string {
-  return JSON.stringify({ ...machine, isQuick, suites }, undefined, 2);
+  // Quotes within a string are escaped, so only the start of a row matches.
+  return JSON.stringify({ ...machine, isQuick, suites }).replaceAll('{"row":', '\n{"row":');
 }
 
 function linesOf({

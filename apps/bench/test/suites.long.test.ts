@@ -89,6 +89,7 @@ const TINY: Sizes = {
   },
   functions: { shortTurns: 1, longTurns: 5, keysCount: 100, settleMs: 0, writes: ["put", "job"] },
   shop: {
+    rounds: 1,
     customersCount: 20,
     datasetsCount: 8,
     warmUpCount: 5,

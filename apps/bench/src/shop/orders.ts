@@ -21,7 +21,13 @@ export interface Visit {
   readonly buys: boolean;
 }
 
-/** Visits overlap, so each is answered with its own text. "look" is answered with the processor time so far, in microseconds. */
+/** The processor time of a process since its start, and its memory now. */
+export interface Use {
+  readonly processorUs: number;
+  readonly residentBytes: number;
+}
+
+/** Visits overlap, so each is answered with its own text. "look" is answered with a {@link Use}. */
 export type Order = Visit | { readonly type: "fill" | "look" };
 
 /** Hits, sessions, users and orders. */

@@ -2,7 +2,7 @@
 import { say } from "../parent.ts";
 import { processorUs } from "../processor-time.ts";
 import { openHoldfast } from "./holdfast-store.ts";
-import type { Order, Setting, Visit } from "./orders.ts";
+import type { Order, Setting, Use, Visit } from "./orders.ts";
 import { customerOf, FIRST_ORDER_IDS, orderIdOf, PAGE_LENGTH } from "./records.ts";
 import { openRedis } from "./redis-store.ts";
 import { openSqlite } from "./sqlite-store.ts";
@@ -18,7 +18,7 @@ say("open");
 
 async function obey(line: string): Promise<string> {
   const order = JSON.parse(line) as Order;
-  if (order.type === "look") return String(processorUs());
+  if (order.type === "look") return JSON.stringify({ processorUs: processorUs(), residentBytes: process.memoryUsage.rss() } satisfies Use);
   await (order.type === "visit" ? serve(order) : store.fill(customers));
   return line;
 }

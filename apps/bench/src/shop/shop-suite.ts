@@ -8,11 +8,13 @@ import { type Row, rowOf } from "../contest.ts";
 import { connectRedis, processorUsOfRedis, withRedis } from "../peers/redis.ts";
 import { withDirectory } from "../scratch.ts";
 import { countCommits } from "./commits.ts";
-import type { Setting } from "./orders.ts";
+import type { Setting, Use } from "./orders.ts";
 import { type Shop, withShop } from "./shop.ts";
 
 /** Work of the suite. */
 export interface ShopSizes extends Pick<Setting, "customersCount" | "datasetsCount"> {
+  /** Each round has new processes and new stores. */
+  readonly rounds: number;
   /** The requests before those that are measured. */
   readonly warmUpCount: number;
   readonly requestsCount: number;
@@ -29,7 +31,7 @@ interface Side extends Pick<Setting, "store" | "module"> {
   /** Only Holdfast has one. */
   readonly command?: string;
   /** Only Redis has one. */
-  readonly server?: { readonly socket: string; processorUs(): Promise<number> };
+  readonly server?: { readonly socket: string; use(): Promise<Use> };
 }
 
 interface OpenSide extends Side {
@@ -41,6 +43,7 @@ interface Outcome {
   readonly name: string;
   readonly sortedWaitsMs: readonly number[];
   readonly processorMs: number;
+  readonly residentBytes: number;
   readonly commitsPerMinute: number | undefined;
 }
 
@@ -57,6 +60,7 @@ const FIGURES: readonly (readonly [
     "ms",
     ({ processorMs, sortedWaitsMs }) => processorMs / sortedWaitsMs.length,
   ],
+  ["memory of all processes", "MiB", ({ residentBytes }) => residentBytes / 2 ** 20],
   ["commits of metadata", "commits/min", ({ commitsPerMinute }) => commitsPerMinute],
 ];
 
@@ -67,22 +71,32 @@ export async function measureShop(sizes: ShopSizes): Promise<readonly Row[]> {
     if (sizes.otherCommand !== undefined) sides.push(holdfastSide("the other checkout", sizes.otherCommand));
     if (sizes.hasSqlite)
       sides.push({ name: "better-sqlite3", store: "better-sqlite3", module: builtSqlite() });
-    return await withRedis("fsync-always", async (url, socket = "") => {
-      if (url === undefined) return await openAndPlay(sides, [], sizes);
-      const redis = await connectRedis(url);
-      const server = { socket, processorUs: async () => processorUsOfRedis(await redis.info("cpu")) };
-      sides.push({ name: "Redis, fsync always", store: "redis", module: "", server });
-      return await openAndPlay(sides, [], sizes).finally(() => redis.close());
-    });
+    const all: Outcome[] = [];
+    for (let round = 0; round < sizes.rounds; round += 1) all.push(...(await playRound(sides, sizes)));
+    return all;
   });
   return FIGURES.map(([row, unit, of]) => {
-    const figures: Record<string, readonly number[]> = {};
+    const figures: Record<string, number[]> = {};
     for (const outcome of outcomes) {
       const figure = of(outcome);
-      if (figure !== undefined) figures[outcome.name] = [figure];
+      if (figure !== undefined) (figures[outcome.name] ??= []).push(figure);
     }
     const { ours = [], ...peers } = figures;
     return rowOf({ row, unit, isLowerBetter: true }, ours, peers);
+  });
+}
+
+function playRound(sides: readonly Side[], sizes: ShopSizes): Promise<readonly Outcome[]> {
+  return withRedis("fsync-always", async (url, socket = "") => {
+    if (url === undefined) return await openAndPlay(sides, [], sizes);
+    const redis = await connectRedis(url);
+    const use = async (): Promise<Use> => {
+      const info = await redis.info();
+      const residentBytes = Number(/^used_memory_rss:(\d+)/m.exec(info)?.[1]);
+      return { processorUs: processorUsOfRedis(info), residentBytes };
+    };
+    const side: Side = { name: "Redis, fsync always", store: "redis", module: "", server: { socket, use } };
+    return await openAndPlay([...sides, side], [], sizes).finally(() => redis.close());
   });
 }
 
@@ -115,9 +129,11 @@ async function play(sides: readonly OpenSide[], sizes: ShopSizes): Promise<reado
   const beganMs = performance.now();
   const periods = await Promise.all(
     sides.map(async (side) => {
-      const beforeUs = await processorUsOf(side);
+      const before = await useOf(side);
       const sortedWaitsMs = (await side.shop.play(sizes.requestsCount)).toSorted((a, b) => a - b);
-      return { name: side.name, sortedWaitsMs, processorMs: ((await processorUsOf(side)) - beforeUs) / 1000 };
+      const { processorUs, residentBytes } = await useOf(side);
+      const processorMs = (processorUs - before.processorUs) / 1000;
+      return { name: side.name, sortedWaitsMs, processorMs, residentBytes };
     }),
   );
   const minutes = (performance.now() - beganMs) / 60_000;
@@ -129,8 +145,10 @@ async function play(sides: readonly OpenSide[], sizes: ShopSizes): Promise<reado
   );
 }
 
-async function processorUsOf({ shop, server }: OpenSide): Promise<number> {
-  return (await shop.processorUs()) + ((await server?.processorUs()) ?? 0);
+async function useOf({ shop, server }: OpenSide): Promise<Use> {
+  const uses = [...(await shop.uses()), ...(server === undefined ? [] : [await server.use()])];
+  const total = (field: keyof Use): number => uses.reduce((sum, use) => sum + use[field], 0);
+  return { processorUs: total("processorUs"), residentBytes: total("residentBytes") };
 }
 
 function waitAt({ sortedWaitsMs }: Outcome, share: number): number | undefined {

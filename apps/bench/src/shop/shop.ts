@@ -2,14 +2,14 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { SeededRandom } from "@holdfast/memory-ports/seeded-random";
 import { type Program, startProgram } from "../programs.ts";
-import type { Order, Setting } from "./orders.ts";
+import type { Order, Setting, Use } from "./orders.ts";
 
 /** Processes that wait for requests. Call one method at a time. */
 export interface Shop {
   /** Sends the next requests, and resolves with the wait of each, in milliseconds. */
   play(requestsCount: number): Promise<readonly number[]>;
-  /** The processor time of all processes since their start. */
-  processorUs(): Promise<number>;
+  /** What each process has used. */
+  uses(): Promise<readonly Use[]>;
 }
 
 const PROCESSES_COUNT = 4;
@@ -44,9 +44,9 @@ function shopOf(children: readonly Program[], { customersCount }: Setting): Shop
     // No request waits for an earlier answer. The times have no seed, because stores that run side by side must not be called in step.
     play: (length) =>
       Promise.all(Array.from({ length }, () => sleep(Math.random() * length * MEAN_PAUSE_MS).then(visit))),
-    async processorUs() {
+    async uses() {
       const answers = await Promise.all(children.map((child) => child.ask(lineOf({ type: "look" }))));
-      return answers.reduce((sum, answer) => sum + Number(answer), 0);
+      return answers.map((answer) => JSON.parse(answer) as Use);
     },
   };
 }
