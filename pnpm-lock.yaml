@@ -2663,11 +2663,33 @@ importers:
         specifier: 'catalog:'
         version: 4.1.12(@opentelemetry/api@1.9.1)(@types/node@20.19.43)(@vitest/coverage-v8@4.1.12)(vite@8.3.8(@types/node@20.19.43)(jiti@2.7.0)(yaml@2.9.1))
 
+  tooling/site:
+    dependencies:
+      '@holdfast/dev':
+        specifier: workspace:*
+        version: link:../dev
+      express:
+        specifier: 'catalog:'
+        version: 5.3.0
+    devDependencies:
+      '@holdfast/tsconfig':
+        specifier: workspace:*
+        version: link:../tsconfig
+      '@types/express':
+        specifier: 'catalog:'
+        version: 5.0.6
+      '@types/node':
+        specifier: 'catalog:'
+        version: 20.19.43
+
   tooling/status-page:
     dependencies:
       '@holdfast/processes':
         specifier: workspace:*
         version: link:../processes
+      '@holdfast/site':
+        specifier: workspace:*
+        version: link:../site
       axe-core:
         specifier: 'catalog:'
         version: 4.14.1

@@ -228,7 +228,14 @@ export const FULL_SIZES: Sizes = {
     durationMs: 4000,
   },
   functions: { shortTurns: 100, longTurns: 500, keysCount: 100_000, settleMs: 5000 },
-  shop: { rounds: 3, customersCount: 2000, datasetsCount: 4, warmUpCount: 150, requestsCount: 1000, hasSqlite: true },
+  shop: {
+    rounds: 3,
+    customersCount: 2000,
+    datasetsCount: 4,
+    warmUpCount: 150,
+    requestsCount: 1000,
+    hasSqlite: true,
+  },
   light: {
     rounds: 3,
     keysCount: 20_000,

@@ -1,6 +1,7 @@
 /*
  * The relative links in the Markdown pages of a package.
  */
+import { execFileSync } from "node:child_process";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join, posix } from "node:path";
 
@@ -50,10 +51,18 @@ export function filesIn(folder: string): readonly string[] {
   });
 }
 
+/** The files of a checkout that git has, or does not ignore. */
+export function committedFiles(checkout: string): readonly string[] {
+  const args = ["ls-files", "-z", "--cached", "--others", "--exclude-standard"];
+  return execFileSync("git", args, { cwd: checkout, encoding: "utf8", maxBuffer: Infinity })
+    .split("\0")
+    .filter((file) => file !== "" && existsSync(join(checkout, file)));
+}
+
 /** Describes each link in the pages of a package that leads to no file, folder or heading of that package. */
-export function deadLinks(folder: string): readonly string[] {
+export function deadLinks(folder: string, files: readonly string[] = filesIn(folder)): readonly string[] {
   const pages = new Map(
-    filesIn(folder)
+    files
       .filter((file) => file.endsWith(".md"))
       .map((page) => [page, readFileSync(join(folder, page), "utf8")]),
   );
@@ -70,12 +79,19 @@ export function deadLinks(folder: string): readonly string[] {
   );
 }
 
+/** The anchor that GitHub gives a heading, without its "#". */
+export function slugOf(heading: string): string {
+  return heading
+    .replaceAll(/\]\([^)]*\)|[^\p{L}\p{N}_ -]/gu, "")
+    .toLowerCase()
+    .replaceAll(" ", "-");
+}
+
 /** The anchors that GitHub gives the headings of a page. */
 function anchorsOf(page: string): ReadonlySet<string> {
   const anchors = new Set<string>();
   for (const [, heading = ""] of page.replace(FENCED_CODE, "").matchAll(/^#+ (.+)$/gm)) {
-    const words = heading.replaceAll(/\]\([^)]*\)|[^\p{L}\p{N}_ -]/gu, "");
-    const first = `#${words.toLowerCase().replaceAll(" ", "-")}`;
+    const first = `#${slugOf(heading)}`;
     let anchor = first;
     for (let count = 1; anchors.has(anchor); count += 1) anchor = `${first}-${count}`;
     anchors.add(anchor);

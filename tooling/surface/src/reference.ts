@@ -16,7 +16,14 @@ const CHAPTERS: readonly (readonly [title: string, names: readonly string[]])[] 
   ["Reading and writing", ["Items", "SetOptions", "KeyRangeOptions", "PageOptions", "Transaction"]],
   [
     "Collections and indexes",
-    ["CollectionOptions", "IndexDeclaration", "IndexDeclarations", "Collection", "Records", "CollectionIndex"],
+    [
+      "CollectionOptions",
+      "IndexDeclaration",
+      "IndexDeclarations",
+      "Collection",
+      "Records",
+      "CollectionIndex",
+    ],
   ],
   ["Watching", ["KeyWatchOptions", "Watcher", "WatchEvent"]],
   ["Locks and leaders", ["TakeLockOptions", "DatabaseLock", "LeadOptions", "Lead"]],

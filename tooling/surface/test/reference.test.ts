@@ -14,7 +14,13 @@ test("the reference of open agrees with the declarations; npm run reference writ
     "| `put(key: string, value: T, options?: SetOptions): Promise<void>` | Stores a value. |",
   );
   expect(page.match(/(?<=^### )(?:open|Database|Items|Collection|Queue|QueueTransaction)$/gm)).toEqual([
-    "open", "Database", "Items", "Collection", "Queue", "QueueTransaction"]);
+    "open",
+    "Database",
+    "Items",
+    "Collection",
+    "Queue",
+    "QueueTransaction",
+  ]);
   // Programs construct only the stores of adapters.
   const [own, ...adapters] = page.split("\n## holdfast/");
   expect(own).not.toContain("constructor");

@@ -45,5 +45,7 @@ function cellsOf(title: string, { ours, unit, peers }: Row): readonly string[] {
 }
 
 function markdownOf(heads: readonly string[], lines: readonly (readonly string[])[]): string {
-  return [heads, heads.map(() => "---"), ...lines].map((cells) => `| ${cells.map((cell) => cell.replaceAll("|", String.raw`\|`)).join(" | ")} |`).join("\n");
+  return [heads, heads.map(() => "---"), ...lines]
+    .map((cells) => `| ${cells.map((cell) => cell.replaceAll("|", String.raw`\|`)).join(" | ")} |`)
+    .join("\n");
 }

@@ -18,7 +18,11 @@ say("open");
 
 async function obey(line: string): Promise<string> {
   const order = JSON.parse(line) as Order;
-  if (order.type === "look") return JSON.stringify({ processorUs: processorUs(), residentBytes: process.memoryUsage.rss() } satisfies Use);
+  if (order.type === "look")
+    return JSON.stringify({
+      processorUs: processorUs(),
+      residentBytes: process.memoryUsage.rss(),
+    } satisfies Use);
   await (order.type === "visit" ? serve(order) : store.fill(customers));
   return line;
 }

@@ -1,0 +1,2 @@
+export { SITE } from "./places.ts";
+export { serveSite } from "./serve.ts";
