@@ -36,7 +36,7 @@ export function noticeOf(url: string, facts: object): string | undefined {
   if (event === "journal.cut-off")
     return `the last write of a dead member of ${withoutSecrets(url)} is incomplete, and is left out. If a crash cut it off, it was never acknowledged, or was relaxed; if the device damaged it, older values are back. It had ${String(detail)}`;
   if (event === "upgrade.unconfirmed")
-    return `${withoutSecrets(url)} keeps its format while ${String(awaited)} of an earlier release may still run; if the first of these is dead, run ${suggestedCommand(["holdfast", "fence", pathOperand(withoutSecrets(url)), hexId(BigInt(String(rid))), "--yes"])}`;
+    return `${withoutSecrets(url)} keeps its format while ${String(awaited)} of an earlier release may still run; if the first of these is dead and none of its writes is in flight, run ${suggestedCommand(["holdfast", "fence", pathOperand(withoutSecrets(url)), hexId(BigInt(String(rid))), "--yes"])}`;
   if (event !== "volume.upgraded") return undefined;
   return `${url} was upgraded from format ${String(from)} to ${String(to)}: earlier releases cannot open it any more`;
 }

@@ -8,7 +8,7 @@ const SOME_URL = "URL";
 /** Tells how to confirm the end of all absent members, and what that promises. */
 export function fenceRemedy(url: string = SOME_URL): string {
   const command = suggestedCommand(["holdfast", "fence", pathOperand(url), "--absent", "--yes"]);
-  return `let each member that is only paused go on; if every other member that does not answer has ended or is cut off from the device, run "${command}"`;
+  return `let each member that is only paused go on; if every other member that does not answer has ended or is cut off from the device, and none of its writes is in flight, run "${command}"`;
 }
 
 /** The quarantined blocks that may need an operator: all but those of processes that live on the server's host. */
@@ -39,7 +39,7 @@ export function longWaitText(wait: LongWait, url: string = SOME_URL): string {
   const end =
     wait.livesHere === true
       ? `${othersCount === 0 ? "its process" : "one of their processes"} lives on the server's host and is paused or slow, so let it go on`
-      : `if ${condition} ended, run "${command}"`;
+      : `if ${condition} ended and left no write in flight, run "${command}"`;
   return (
     `the server waits up to ${Math.ceil(remainingMs / 1000)} s more for the silent ${whom}, whose lease may still run, ` +
     `and a new server begins that wait again; ${end}`

@@ -114,7 +114,7 @@ export class OtherReleaseWait {
     if (signal?.aborted === true || opening.leftMs === 0) throw opening.givenUp(text);
     if (reasons.some((reason) => !this.#told.has(reason)) && nodeClock.now() - this.#beganMs >= QUIET_MS) {
       this.#told = new Set([...this.#told, ...reasons].slice(-TOLD_MAX));
-      const message = `Holdfast ${RELEASE} opens ${withoutSecrets(opening.url)} by itself later, and waits for ${text}. See docs/programs/upgrading.md`;
+      const message = `Holdfast ${RELEASE} cannot open ${withoutSecrets(opening.url)} yet, and waits for ${text}. It goes on by itself. See docs/programs/upgrading.md`;
       log?.warn({ event: "release.awaited", awaited: text }, "processes of another release use the volume");
       if (this.#options.onlyLogs !== true)
         process.emitWarning(visible(message), { type: "HoldfastWarning", code: "release.awaited" });
