@@ -3,10 +3,17 @@ import { slugOf } from "@holdfast/dev/pages";
 import { SITE } from "./places.ts";
 import { sidebar } from "./sidebar.ts";
 
+// VitePress sends the text of these functions to the browser, so they can name nothing outside themselves.
+const options = {
+  // An error's code is one word. Its parts would match nearly every page.
+  tokenize: (text: string): string[] => text.match(/[\p{L}\p{N}_]+/gu) ?? [],
+};
 const searchOptions = {
+  // Codes share a long prefix, so a tolerance of several letters would find other codes.
+  maxFuzzy: 1,
   combineWith: "AND",
-  // VitePress sends this function's text to the browser, so it can name nothing outside itself.
-  boostDocument: (address: string): number => {
+  boostDocument: (address: string, word: string): number => {
+    if (word.startsWith("err_") && address.includes("/reference/errors")) return 5;
     if (address.includes("/docs/guide/")) return 3;
     return /\/docs\/(?!internals\/)/.test(address) ? 1 : 0.2;
   },
@@ -19,7 +26,7 @@ export const config: object = {
   // Otherwise each page carries a copy of the sidebar's data.
   metaChunk: true,
   // The pages are written for GitHub's Markdown: its anchors, and braces that are text.
-  markdown: { anchor: { slugify: slugOf }, attrs: { disable: true } },
+  markdown: { anchor: { slugify: slugOf }, attrs: { disable: true }, config: frameIndentedCode },
   // The index of the search is one large file, which a browser loads at the first search.
   vite: { build: { chunkSizeWarningLimit: 4096 } },
   themeConfig: {
@@ -30,6 +37,15 @@ export const config: object = {
     ],
     sidebar: sidebar(),
     outline: [2, 3],
-    search: { provider: "local", options: { miniSearch: { searchOptions } } },
+    search: { provider: "local", options: { miniSearch: { options, searchOptions } } },
   },
 };
+
+/** The theme styles only fenced code. An indented block would be wider than a phone. */
+function frameIndentedCode({
+  renderer,
+}: {
+  readonly renderer: { readonly rules: Record<string, unknown> };
+}): void {
+  renderer.rules["code_block"] = renderer.rules["fence"];
+}
