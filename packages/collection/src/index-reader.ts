@@ -5,6 +5,7 @@ import {
   type SignalOptions,
   strictOptionsOf,
 } from "@holdfast/environment/internal";
+import { checkBoundTypes } from "./bound-types.ts";
 import { checkDeclared, type Declared, type Index, readIndexes, readyIndex } from "./definitions.ts";
 import { entryOf } from "./entries.ts";
 import { IndexError } from "./errors.ts";
@@ -98,6 +99,7 @@ export class CollectionIndex<T = unknown, Values extends readonly unknown[] = re
         for (;;) {
           const index = await this.#index(items);
           const count = await items.count(spanOfIndex(index, range).range);
+          await checkBoundTypes(items, { index, range });
           if ((await this.#index(items)).id === index.id) return count;
         }
       }, range);
@@ -117,6 +119,7 @@ export class CollectionIndex<T = unknown, Values extends readonly unknown[] = re
   async #page(items: Reads, options: IndexRange<readonly unknown[]> & CursorOptions): Promise<RecordPage<T>> {
     const index = await this.#index(items);
     const { found, cursor } = await readPage(items, spanOfIndex(index, options), options);
+    await checkBoundTypes(items, { index, range: options, found });
     const records = await Promise.all(found.map((entry) => this.#recordOf(items, index, entry)));
     return { items: records.filter((record) => record !== undefined), cursor };
   }

@@ -107,7 +107,7 @@ function behind({ base, range }: Span, cursor: unknown): RecordRange {
 }
 
 /** What the keys of all entries with these first values begin with. */
-function beginningOf({ id, name, fields }: Index, option: string, values: readonly unknown[]): string {
+export function beginningOf({ id, name, fields }: Index, option: string, values: readonly unknown[]): string {
   if (values.length > fields.length)
     throw new RangeError(
       `${option} reaches field ${values.length}, but the index "${name}" has only ${fields.join(", ")}`,

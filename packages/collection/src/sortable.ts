@@ -32,6 +32,11 @@ export function sortable(value: IndexValue): string {
   return `n${double(nearest)}${remainder(value - BigInt(nearest))}`;
 }
 
+/** The type of an encoded value, for messages. */
+export function typeNameOf(encoded: string): string {
+  return { b: "a boolean", d: "a Date", n: "a number" }[encoded.charAt(0)] ?? "text";
+}
+
 /** What the encodings of all strings that begin with `text` begin with. */
 export function textBeginning(text: string): string {
   return `t${text.replaceAll(ESCAPED, (unit) => `${unit < " " ? "\u0001" : "\uD7FF"}${unit.charCodeAt(0).toString(16)}`)}`;

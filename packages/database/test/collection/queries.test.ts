@@ -44,6 +44,37 @@ test.each([
   expect(await rank.count(range)).toBe(keys.replaceAll(" ", "").length);
 });
 
+test.each([
+  [{ prefix: ["ada"], to: "2026-03-03" }, 'the bound "to" is text, but the field at holds a Date'],
+  [{ prefix: ["ada"], from: "2026-03-01", before: "2026-04-01" }, '"from" is text'],
+  [{ prefix: ["ada"], before: 0 }, '"before" is a number'],
+  [{ after: ["ada", "2026"] }, '"after" is text'],
+  [{ from: [7, new Date(0)] }, "is a number, but the field reader holds text"],
+] as const)(
+  "a bound of the wrong type does not silently select all records or none (%#)",
+  async (range, cause) => {
+    const db = await openHere(":memory:");
+    const loans = await db.collection("loans", { indexes: { lent: { fields: ["reader", "at"] } } });
+    const lent = loans.by("lent");
+    expect(await lent.count(range)).toBe(0);
+    await loans.add({ reader: "ada", at: new Date("2026-03-20") });
+
+    await expect(lent.page({ ...range, limit: 5 })).rejects.toThrow(cause);
+    await expect(all(lent.scan(range))).rejects.toThrow(cause);
+    await expect(lent.count(range)).rejects.toThrow(TypeError);
+    await expect(db.transaction((tx) => tx.in(loans).by("lent").count(range))).rejects.toThrow(cause);
+  },
+);
+
+test("a field with values of several types takes a bound of each", async () => {
+  const db = await openHere(":memory:");
+  const shirts = await db.collection("shirts", { indexes: { size: { fields: ["size"] } } });
+  await shirts.batch([38, "XL"].map((size) => ({ key: `${size}`, value: { size } })));
+
+  expect(keysOf(await all(shirts.by("size").scan({ after: 38n })))).toBe("XL");
+  expect(keysOf(await all(shirts.by("size").scan({ before: "XL" })))).toBe("38");
+});
+
 test("a foreign or edited cursor never leaves the range", async () => {
   const users = await league();
   const rank = users.by("rank");

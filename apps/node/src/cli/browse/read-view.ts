@@ -1,4 +1,5 @@
 /* Reads one page. Nothing here counts or skips items, so the size of a dataset does not matter. */
+import { BoundTypeError } from "@holdfast/collection/internal";
 import { isUtf8 } from "node:buffer";
 import type { Collection } from "@holdfast/database";
 import { isLedgerName, readVolume } from "@holdfast/database/internal";
@@ -151,7 +152,14 @@ async function readRecords(
   const sorted = records.by(index.name);
   const { range, notes } = await searchOf(
     index.fields.map((field, at) => ({ field, text: query[`field${at}`]?.trim() ?? "" })),
-    async (probe) => (await sorted.count({ ...probe, limit: 1, signal })) > 0,
+    async (probe) => {
+      try {
+        return (await sorted.count({ ...probe, limit: 1, signal })) > 0;
+      } catch (error) {
+        if (error instanceof BoundTypeError) return false;
+        throw error;
+      }
+    },
   );
   return { ...(await foundOf(await sorted.page({ ...range, ...paging }))), notes };
 }

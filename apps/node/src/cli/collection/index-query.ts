@@ -1,6 +1,6 @@
 /* `get`, `scan` and `count` with `--index`. */
 import type { CollectionIndex, IndexRange, IndexValue, KeyedRecord, RecordPage } from "@holdfast/collection";
-import { RecordReader } from "@holdfast/collection/internal";
+import { BoundTypeError, RecordReader } from "@holdfast/collection/internal";
 import { STRUCTURED } from "@holdfast/database/light";
 import type { Entry } from "@holdfast/item-store";
 import { NotFoundError, parseLimit, UsageError } from "@holdfast/text";
@@ -91,6 +91,8 @@ function withIndex(
     );
     const mayChange = (): boolean => !dataset.includes("@") && access.via !== "volume at rest";
     await use(new RecordReader(store, []).by(flags.index), mayChange).catch((cause: unknown) => {
+      if (cause instanceof BoundTypeError)
+        throw new UsageError(`${cause.message}, as in 7, '"7"' or date:2027-01-31`, { cause });
       // The values do not fit the fields of the index.
       throw cause instanceof TypeError
         ? new UsageError(cause.message.replace(/page\(\).*/, "scan takes fewer with --equals"), { cause })
@@ -122,8 +124,8 @@ function parseValue(word: string): IndexValue {
   }
 }
 
-function warnOfTypes({ equals = [], from = "", to = "", json = false }: Query): void {
-  for (const hint of typeHints([...equals, from, to])) printWarning(json, hint);
+function warnOfTypes({ equals = [], json = false }: Query): void {
+  for (const hint of typeHints(equals)) printWarning(json, hint);
 }
 
 /** The cells of an imported table are text, also those with digits. */
