@@ -130,7 +130,11 @@ export class Growth implements Growing {
   /** Like {@link open}, but by default the member keeps its timers running while idle, and does not wait for a permit to open. */
   async join(path: string, options: OpenVolumeOptions, plan: OpeningPlan = {}): Promise<Volume> {
     let volume: Volume | undefined;
-    this.#room = () => growthRoomOf(path, this.maxSizeBytes);
+    this.#room = () => {
+      // A process that only looks, such as a health check, must count with the limit that the writers have recorded.
+      const onlyLooks = this.maxSizeBytes === Infinity && this.#lookedAtMs === -Infinity;
+      return growthRoomOf(path, onlyLooks ? undefined : this.maxSizeBytes);
+    };
     return (volume = await openByPlan(path, options, {
       ...plan,
       remedies: [...(plan.remedies ?? []), ...(this.isAllowed() ? [this.#remedy()] : [])],

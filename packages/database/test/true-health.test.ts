@@ -53,6 +53,33 @@ test("a folder without free blocks is full only if it cannot grow", async () => 
   expect((await db.status()).isHealthy).toBe(false);
 });
 
+test("a health check in another process does not call a database healthy that has reached its writer's limit", async () => {
+  const folder = await newFolder();
+  const db = await openHere(folder, { maxSizeBytes: 16 << 20, encoding: "bytes" });
+  const fill = async (): Promise<never> => {
+    for (let key = 0; ; key += 1) await db.put(`${key}`, crypto.getRandomValues(new Uint8Array(60_000)));
+  };
+  const checks = [true, false].map(
+    (readOnly) =>
+      new Program(
+        folder,
+        `const db = await open(folder, { readOnly: ${readOnly} });
+         setInterval(() => {}, 1000);
+         process.once("SIGUSR2", async () => {
+           console.log(JSON.stringify((await db.status()).problems));
+         });
+         console.log("open");`,
+      ),
+  );
+  for (const check of checks) await check.line();
+  await expect(fill()).rejects.toMatchObject({ code: "ERR_HOLDFAST_NO_SPACE" });
+
+  for (const check of checks) {
+    check.child.kill("SIGUSR2");
+    expect(await check.line()).toMatch(/is full|left for new data/);
+  }
+});
+
 test("an opening that lacks votes says so, in the log or else as a warning of the process", async () => {
   keepDefaultTimes();
   const folder = await newFolder();

@@ -12,6 +12,6 @@ export function fullnessWarnings(
   const grow = suggestedCommand(["holdfast", "grow", pathOperand(shown), "--size", "SIZE"]);
   const remedy = isQuarantineAlarming
     ? `Dead members may still write to much of it: ${fenceRemedy(shown)}.`
-    : `Delete data, destroy snapshots, or make room on its storage and run "${grow}".`;
+    : `Delete data, destroy snapshots, or make room on its storage and run "${grow}". If your program sets maxSizeBytes, raise that.`;
   return [`The volume is full: it has no room for new data. ${remedy}`];
 }
