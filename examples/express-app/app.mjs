@@ -38,7 +38,11 @@ app.post("/users/:name", async (request, response) => {
 const server = app.listen(Number(PORT), "127.0.0.1", () => console.log(`port ${server.address().port}`));
 
 // pm2 sends SIGINT at a reload. Requests and jobs under way are finished first.
-process.once("SIGINT", () => server.close(() => void db.close().then(() => process.exit(0))));
+process.once("SIGINT", () => {
+  // A busy connection would otherwise stay open for further requests.
+  server.prependListener("request", (_, response) => response.setHeader("connection", "close"));
+  server.close(() => void db.close().then(() => process.exit(0)));
+});
 
 async function countUsers() {
   const count = await db.count({ prefix: "user/" });
