@@ -2,8 +2,9 @@
  * Records a built release as `released/VERSION.txt` and `released/VERSION.d.ts`. A further release of one version is VERSION+COMMIT.
  * It then removes from the older records what the new ones imply.
  *
- *     npm run surface -- FOLDER COMMIT
+ *     npm run surface -- FOLDER COMMIT [COMMAND]
  *
+ * COMMAND is the release's bundled command, which starts much sooner than its modules.
  * With `--stable` instead, it adds the new names of this build's entries `/stable` to their record.
  */
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
@@ -15,10 +16,10 @@ import { publishedEntries, STABLE_RECORD, stableEntries } from "./published.ts";
 import { recordSurface } from "./record.ts";
 import { retireRecords } from "./retire.ts";
 
-const [first, second] = process.argv.slice(2);
+const [first, second, command] = process.argv.slice(2);
 if (first === "--stable") recordStable(fileURLToPath(new URL("../../../", import.meta.url)));
 else if (first !== undefined && second !== undefined) await recordRelease(resolve(first), second);
-else throw new TypeError("usage: npm run surface -- FOLDER COMMIT, or npm run surface -- --stable");
+else throw new TypeError("usage: npm run surface -- FOLDER COMMIT [COMMAND], or npm run surface -- --stable");
 
 async function recordRelease(root: string, commit: string): Promise<void> {
   const manifest = readFileSync(join(root, "apps", "node", "package.json"), "utf8");
@@ -28,7 +29,7 @@ async function recordRelease(root: string, commit: string): Promise<void> {
     `Holdfast ${version}, commit ${commit}: ${subject}. Made by \`npm run surface\`.`;
   keep(`${name}.txt`, [
     `# ${title("what programs and scripts may rely on")}`,
-    ...(await recordSurface(root)),
+    ...(await recordSurface(root, command && resolve(command))),
   ]);
   keep(`${name}.d.ts`, [`// ${title("the types of documented names")}`, recordTypes(root)]);
   for (const line of retireRecords(fileURLToPath(recordOf("")), name, publishedEntries(root)))
