@@ -199,9 +199,6 @@ importers:
       abstract-level:
         specifier: 3.1.1
         version: 3.1.1
-      commander:
-        specifier: 14.0.3
-        version: 14.0.3
       croner:
         specifier: 11.2.0
         version: 11.2.0
@@ -220,9 +217,6 @@ importers:
       pino:
         specifier: 10.4.0
         version: 10.4.0
-      yaml:
-        specifier: 2.9.1
-        version: 2.9.1
     devDependencies:
       '@msgpack/msgpack':
         specifier: 3.1.3
@@ -236,6 +230,9 @@ importers:
       '@types/node':
         specifier: 20.19.43
         version: 20.19.43
+      commander:
+        specifier: 14.0.3
+        version: 14.0.3
       https-proxy-agent:
         specifier: 7.0.6
         version: 7.0.6
@@ -251,6 +248,9 @@ importers:
       typescript:
         specifier: 7.0.2
         version: 7.0.2
+      yaml:
+        specifier: 2.9.1
+        version: 2.9.1
 
   apps/bench:
     dependencies:

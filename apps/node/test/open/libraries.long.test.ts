@@ -50,14 +50,8 @@ const PROGRAMS = [
 const IMPORT = "import data people.csv --key id --dry-run";
 const COMMANDS = [
   { name: "@exodus/bytes", exports: ["TextDecoder"], line: `${IMPORT} --encoding windows-1252` },
-  { name: "commander", exports: ["Command", "Option", "Argument"], line: "--version" },
   { name: "csv-parse", exports: ["parse"], line: IMPORT },
   { name: "pino", exports: ["pino"], line: "run data" },
-  {
-    name: "yaml",
-    exports: ["parseDocument", "LineCounter"],
-    line: "client add clients.yaml shop --write main",
-  },
 ];
 
 /** A project that has the package with its dependencies and nothing else. One of them is changed. */
@@ -122,7 +116,7 @@ test.each(PROGRAMS.flatMap((library) => library.ways.map((way) => ({ ...library,
 );
 
 test("the command loads a library that is an ES module, although Node.js cannot require one", async () => {
-  const project = await projectWith({ name: "yaml", exports: [] });
+  const project = await projectWith({ name: "pino", exports: [] });
   await writeFile(join(project, "people.csv"), "id,price\nada,\u0080\n", "latin1");
   const words = `${IMPORT} --encoding windows-1252`.split(" ");
 
