@@ -1,4 +1,5 @@
 /* What each key may hold: the value that was acknowledged last, or one whose write was cut off since. `undefined` is no item. */
+import { hasCode } from "@holdfast/environment/internal";
 import type { Access, Volume } from "holdfast";
 
 type Value = string | undefined;
@@ -47,12 +48,21 @@ export class Written {
   }
 }
 
-/** Scans all items through a member. */
+/** Scans all items through a member, while nobody writes. A scan may expire on a full volume, and then goes on if it has made progress. */
 export async function readAll(access: Access): Promise<Found> {
   const found = new Map<string, string>();
-  for await (const page of access.pages("main", {}))
-    for (const { key, value } of page) found.set(Buffer.from(key).toString(), Buffer.from(value).toString());
-  return found;
+  for (;;) {
+    const [from, countBefore] = [[...found.keys()].at(-1), found.size];
+    try {
+      for await (const page of access.pages("main", from === undefined ? {} : { from }))
+        for (const { key, value } of page)
+          found.set(Buffer.from(key).toString(), Buffer.from(value).toString());
+      return found;
+    } catch (error) {
+      if (!hasCode(error, "ERR_HOLDFAST_SCAN_EXPIRED") || found.size === countBefore) throw error;
+      console.log(`the scan has expired after ${found.size} keys, and goes on`);
+    }
+  }
 }
 
 function brief(value: Value): string {
