@@ -50,7 +50,7 @@ export function unlinkUnpacked(folder: string, files: readonly string[]): void {
       const target = targetOf(page, link);
       if (places.has(target)) return undefined;
       const [, name] = /^`([^`]+?)\/?`$/.exec(link.text) ?? [];
-      const isOwnName = name !== undefined && `/${target}`.endsWith(`/${name}`);
+      const isOwnName = link.text === target || (name !== undefined && `/${target}`.endsWith(`/${name}`));
       return isOwnName ? `\`${target}\`` : `${link.text} (\`${target}\`)`;
     });
     writeFileSync(join(folder, page), text);
