@@ -1,5 +1,5 @@
 /* The chart of the README. It has its own background, so it reads the same in a light and in a dark theme. */
-import { figureOf, productOf, resultOf } from "./results.ts";
+import { figureOf, headlineOf, productOf } from "./results.ts";
 
 /** The title of each panel, and its mix. */
 const PANELS = [
@@ -33,18 +33,12 @@ export function chart(): string {
 
 /** The peers are shown warm. */
 function barsOf(mix: string): readonly Bar[] {
-  const young = resultOf("young").rows.filter(({ row }) => row === `rate, young: ${mix}`);
-  // As in the tables, the run with more rounds takes precedence.
-  const ages = young.length > 0 ? "warm" : "(young|warm)";
-  const rows = [...young, ...resultOf("mixes", new RegExp(`^rate, ${ages}: ${mix}$`)).rows];
-  return rows.flatMap(({ row, ours, peers }): Bar[] =>
-    row.startsWith("rate, young")
-      ? [["Holdfast, young", ours, "#54aeff"]]
-      : [
-          ["Holdfast, warm", ours, "#0969da"],
-          ...Object.entries(peers).map(([peer, rate]): Bar => [productOf(peer), rate, "#8c959f"]),
-        ],
-  );
+  const { ours, peers } = headlineOf("usual", `rate, warm: ${mix}`);
+  return [
+    ["Holdfast, young", headlineOf("usual", `rate, young: ${mix}`).ours, "#54aeff"],
+    ["Holdfast, warm", ours, "#0969da"],
+    ...Object.entries(peers).map(([peer, rate]): Bar => [productOf(peer), rate, "#8c959f"]),
+  ];
 }
 
 function drawn(bars: readonly Bar[]): readonly string[] {

@@ -6,7 +6,7 @@ import type { Machine, SuiteReport } from "../report.ts";
 /** The arguments of each run, by its name. */
 export const RUNS: ReadonlyMap<string, string> = new Map([
   ["shop", "shop --quick"],
-  ["young", "mixes --age young --mix 95-5 --mix 50-50 --mix puts --mix single-puts"],
+  ["usual", "mixes --mix 95-5 --mix puts --mix single-puts --mix transactions"],
   ["mixes", "mixes --rounds 1"],
   ["light", "light --quick"],
   ["open", "open --quick"],
@@ -51,6 +51,17 @@ export function resultOf(run: string, names: RegExp = /^/): Result {
   const rows = report.suites.flatMap((suite) => suite.rows).filter(({ row }) => names.test(row));
   if (rows.length === 0) throw new RangeError(`the run "${run}" has no row that matches ${String(names)}`);
   return { ...report, rows };
+}
+
+/** The fewest rounds behind a figure of the README. */
+export const HEADLINE_ROUNDS_MIN = 3;
+
+/** The row of a run for the README. @throws RangeError if there is none, or if it has too few rounds. */
+export function headlineOf(run: string, name: string): Row {
+  const found = resultOf(run).rows.find(({ row }) => row === name);
+  if (found === undefined || found.runs < HEADLINE_ROUNDS_MIN)
+    throw new RangeError(`the run "${run}" has no row "${name}" of ${HEADLINE_ROUNDS_MIN} rounds or more`);
+  return found;
 }
 
 /** Two digits, because timings vary by a third. */

@@ -1,29 +1,29 @@
 /* The tables of the pages, in Markdown. */
 import type { Row } from "../contest.ts";
-import { figureOf, productOf, resultOf, RUNS } from "./results.ts";
+import { figureOf, HEADLINE_ROUNDS_MIN, headlineOf, productOf, resultOf, RUNS } from "./results.ts";
 
-/** The rows of the README: the best and the worst, in a newcomer's words. */
-const HEADLINES: readonly (readonly [title: string, run: string, row: RegExp])[] = [
-  ["full load, warm: the slowest transaction", "mixes", /^worst call, warm: transactions over two keys$/],
-  ["800 calls a second: the median get", "light", /median get$/],
-  ["the median put", "light", /median put$/],
-  ["the 99th percentile of a put", "light", /p99 of a put$/],
-  ["processor time", "light", /^seconds.*processor time$/],
-  ["memory of all processes", "light", /memory$/],
-  ["20 calls a second: processor time", "light", /^20 calls.*processor time$/],
-  ["how often a thread wakes", "light", /^20 calls.*wakes$/],
-  ["one worker, one job at a time", "queue", /^300 waiting, 1 × concurrency 1$/],
-  ["four workers, 16 jobs each", "queue", /^300 waiting, 4 × concurrency 16$/],
-  ["from the start of Node.js to the first write", "open", /^existing folder/],
-  ["200 keys on disk", "open", /^200 keys/],
+/** The rows of the README: those by which a newcomer chooses a store. */
+const HEADLINES: readonly (readonly [title: string, run: string, row: string])[] = [
+  ["shop: the median request", "shop", "median wait of a request"],
+  ["shop: the 90th percentile", "shop", "90th percentile"],
+  ["shop: processor time of a request", "shop", "processor time of a request"],
+  ["shop: memory of all processes", "shop", "memory of all processes"],
+  ["the slowest transaction under full load", "usual", "worst call, warm: transactions over two keys"],
+  ["one worker, one job at a time", "queue", "300 waiting, 1 × concurrency 1"],
+  ["four workers, 16 jobs each", "queue", "300 waiting, 4 × concurrency 16"],
+  ["from the start of Node.js to the first write", "open", "existing folder: start to first put"],
 ];
 
-/** The table of the README. */
+/** The table of the README, above its command and its machines. */
 export function headlines(): string {
-  const lines = HEADLINES.flatMap(([title, run, names]) =>
-    resultOf(run, names).rows.map((row) => cellsOf(title, row)),
+  const lines = HEADLINES.map(([title, run, name]) => cellsOf(title, headlineOf(run, name)));
+  const runs = [...new Set(HEADLINES.map(([, run]) => run))];
+  const machines = new Set(
+    runs.map((run) => resultOf(run)).map(({ cpu, node }) => `${cpu}, Node.js ${node}`),
   );
-  return markdownOf(["", "Holdfast", "beside"], lines);
+  const origin = `\`npm run figures -- ${runs.join(" ")}\` on ${[...machines].join(" and ")}`;
+  const table = markdownOf(["", "Holdfast", "beside"], lines);
+  return `${table}\n\nEach figure here and in the chart is the median of at least ${HEADLINE_ROUNDS_MIN} rounds of ${origin}.`;
 }
 
 /** The rows of a run whose names match, below its command and its machine. */
