@@ -3,6 +3,7 @@
  * all records or none. An index declares no types, so its entries have to tell.
  */
 import { Buffer } from "node:buffer";
+import { isError } from "@holdfast/environment/internal";
 import { USER_KEY_BYTES_MAX } from "@holdfast/item-store/internal";
 import type { Index } from "./definitions.ts";
 import type { Item, Reads } from "./ports.ts";
@@ -10,8 +11,12 @@ import { beginningOf } from "./ranges.ts";
 import { typeNameOf } from "./sortable.ts";
 import type { IndexRange } from "./types.ts";
 
-/** A field has values, and none has the type of its bound. */
-export class BoundTypeError extends TypeError {}
+const REFUSAL = /\bthe bound "\w+" is /;
+
+/** True for the refusal of {@link checkBoundTypes}, which is a plain `TypeError` like all misuse. */
+export function isBoundTypeError(error: unknown): error is TypeError {
+  return isError(error) && REFUSAL.test(error.message);
+}
 
 interface Query {
   readonly index: Index;
@@ -20,7 +25,7 @@ interface Query {
   readonly found?: readonly Item[];
 }
 
-/** @throws {@link BoundTypeError} */
+/** @throws TypeError if a field has values, and none has the type of its bound. */
 export async function checkBoundTypes(items: Reads, { index, range, found = [] }: Query): Promise<void> {
   const { prefix = [], signal } = range;
   const seen = [...found];
@@ -41,7 +46,7 @@ export async function checkBoundTypes(items: Reads, { index, range, found = [] }
       const entry = await firstWith(head);
       if (entry === undefined || (await firstWith(typed)) !== undefined) continue;
       const [given, held] = [typed, entry].map((key) => typeNameOf(key.slice(head.length)));
-      throw new BoundTypeError(
+      throw new TypeError(
         `the bound "${name}" is ${given}, but the field ${index.fields[at]} holds ${held}: convert the bound`,
       );
     }

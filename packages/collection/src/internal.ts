@@ -9,4 +9,4 @@ export { type Declaration, RecordWriter } from "./record-writer.ts";
 export { Records } from "./records.ts";
 export { checkIndexes } from "./check.ts";
 export { applyChanges } from "./upkeep.ts";
-export { BoundTypeError } from "./bound-types.ts";
+export { isBoundTypeError } from "./bound-types.ts";

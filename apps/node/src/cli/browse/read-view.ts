@@ -1,5 +1,5 @@
 /* Reads one page. Nothing here counts or skips items, so the size of a dataset does not matter. */
-import { BoundTypeError } from "@holdfast/collection/internal";
+import { isBoundTypeError } from "@holdfast/collection/internal";
 import { isUtf8 } from "node:buffer";
 import type { Collection } from "@holdfast/database";
 import { isLedgerName, readVolume } from "@holdfast/database/internal";
@@ -156,7 +156,7 @@ async function readRecords(
       try {
         return (await sorted.count({ ...probe, limit: 1, signal })) > 0;
       } catch (error) {
-        if (error instanceof BoundTypeError) return false;
+        if (isBoundTypeError(error)) return false;
         throw error;
       }
     },

@@ -1,6 +1,6 @@
 /* `get`, `scan` and `count` with `--index`. */
 import type { CollectionIndex, IndexRange, IndexValue, KeyedRecord, RecordPage } from "@holdfast/collection";
-import { BoundTypeError, RecordReader } from "@holdfast/collection/internal";
+import { isBoundTypeError, RecordReader } from "@holdfast/collection/internal";
 import { STRUCTURED } from "@holdfast/database/light";
 import type { Entry } from "@holdfast/item-store";
 import { NotFoundError, parseLimit, UsageError } from "@holdfast/text";
@@ -91,7 +91,7 @@ function withIndex(
     );
     const mayChange = (): boolean => !dataset.includes("@") && access.via !== "volume at rest";
     await use(new RecordReader(store, []).by(flags.index), mayChange).catch((cause: unknown) => {
-      if (cause instanceof BoundTypeError)
+      if (isBoundTypeError(cause))
         throw new UsageError(`${cause.message}, as in 7, '"7"' or date:2027-01-31`, { cause });
       // The values do not fit the fields of the index.
       throw cause instanceof TypeError
