@@ -1,4 +1,4 @@
-/* The continuous backups of a release are restored and continued. `make-bucket.mjs` and `make-histories.mjs` say what they hold. */
+/* The continuous backups of a release are restored and continued. `make-bucket.mjs`, `make-histories.mjs` and `make-claims.mjs` say what they hold. */
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { text } from "node:stream/consumers";
@@ -10,7 +10,7 @@ import { describe, expect, test } from "vitest";
 import { runHere } from "../run-here.ts";
 
 function fixture(name: string): Buffer {
-  return brotliDecompressSync(readFileSync(new URL(`../fixtures/0.3.0/${name}.br`, import.meta.url)));
+  return brotliDecompressSync(readFileSync(new URL(`../fixtures/${name}.br`, import.meta.url)));
 }
 
 function write(path: string, bytes: Buffer): void {
@@ -18,7 +18,7 @@ function write(path: string, bytes: Buffer): void {
   writeFileSync(path, bytes);
 }
 
-async function bucketWithout(pattern: RegExp, name = "bucket.json"): Promise<string> {
+async function bucketWithout(pattern: RegExp, name = "0.3.0/bucket.json"): Promise<string> {
   const folder = await newFolder();
   for (const [key, bytes] of Object.entries<string>(JSON.parse(fixture(name).toString())))
     if (!pattern.test(key)) write(join(folder, key), Buffer.from(bytes, "base64"));
@@ -32,11 +32,15 @@ async function folderOf(name: string): Promise<string> {
 }
 
 test.each([
-  ["all files", /^$/, 34],
-  ["the first history", /follows/, 33],
-  ["its steps without the merged one", /follows|\/1\//, 33],
-])("a backup of format 6 is restored from %s", async (_, leftOut, count) => {
-  const db = await openHere(await newFolder(), { backup: await bucketWithout(leftOut) });
+  ["0.3.0", "all files", /^$/, 34],
+  ["0.3.0", "the first history", /follows/, 33],
+  ["0.3.0", "its steps without the merged one", /follows|\/1\//, 33],
+  ["0.4.0", "all files", /^$/, 34],
+  ["0.4.0", "its steps without the merged one", /\/1\//, 34],
+])("a backup of release %s is restored from %s", async (release, _, leftOut, count) => {
+  const db = await openHere(await newFolder(), {
+    backup: await bucketWithout(leftOut, `${release}/bucket.json`),
+  });
 
   expect(await db.getMany(["count", "deleted", "expiring"])).toEqual([count, undefined, 1]);
   expect(await db.datasets()).not.toContain("destroyed");
@@ -44,8 +48,9 @@ test.each([
   expect(await text((await db.objects("files")).stream("log"))).toBe(`${"x".repeat(100_000)}end`);
 });
 
-test("a database of format 6 goes on with its backup", async () => {
-  const [folder, backup] = [await folderOf("backed-up.hf"), await bucketWithout(/^$/)];
+test.each(["0.3.0", "0.4.0"])("a database of release %s goes on with its backup", async (release) => {
+  const folder = await folderOf(`${release}/backed-up.hf`);
+  const backup = await bucketWithout(/^$/, `${release}/bucket.json`);
   const db = await openHere(folder, { backup });
 
   await db.increment("count");
@@ -86,19 +91,21 @@ describe("in a backup of format 6 with a history of each kind", () => {
     ["its copy", "539dceb55325", { writer: "copy", log: `${LOG} restored copy` }],
     ["the copy that took over", "63d86809de8f", HEIR],
   ])("--history restores %s", async (_, id, contents) => {
-    expect(await restore(await bucketWithout(/^$/, "histories.json"), "--history", id)).toEqual(contents);
+    expect(await restore(await bucketWithout(/^$/, "0.3.0/histories.json"), "--history", id)).toEqual(
+      contents,
+    );
   });
 
   test.each([
     ["the database that took over", /^$/, HEIR],
     ["the restored database and not its copy, before the take-over", /63d86809de8f/, RESTORED],
   ])("a restore chooses %s", async (_, leftOut, contents) => {
-    expect(await restore(await bucketWithout(leftOut, "histories.json"))).toEqual(contents);
+    expect(await restore(await bucketWithout(leftOut, "0.3.0/histories.json"))).toEqual(contents);
   });
 
   test("the last sender goes on, and also sends what the release had left unsent", async () => {
-    const backup = await bucketWithout(/^$/, "histories.json");
-    const db = await openHere(await folderOf("heir.hf"), { backup });
+    const backup = await bucketWithout(/^$/, "0.3.0/histories.json");
+    const db = await openHere(await folderOf("0.3.0/heir.hf"), { backup });
 
     await (await db.objects("files")).append("log", " today");
     await db.flushBackup();
@@ -108,10 +115,66 @@ describe("in a backup of format 6 with a history of each kind", () => {
   });
 
   test("the replaced database does not get the address back", async () => {
-    const backup = await bucketWithout(/^$/, "histories.json");
-    const db = await openHere(await folderOf("replaced.hf"), { backup, volume: { log: SILENT_LOGGER } });
+    const backup = await bucketWithout(/^$/, "0.3.0/histories.json");
+    const db = await openHere(await folderOf("0.3.0/replaced.hf"), {
+      backup,
+      volume: { log: SILENT_LOGGER },
+    });
 
     await db.put("writer", "replaced");
+
+    await expect(db.flushBackup()).rejects.toMatchObject({ code: "ERR_HOLDFAST_BACKUP_CONFLICT" });
+  });
+});
+
+describe("in a backup of release 0.4.0 with claims", () => {
+  const LOG = `${"x".repeat(100_000)} original restored`;
+  const HEIR = { writer: "heir", log: `${LOG} heir` };
+  const OWNER = { writer: "owner", log: "by original superseded owner" };
+  const bucketOf = (name: string) => bucketWithout(/^$/, `0.4.0/${name}.json`);
+
+  test.each([
+    ["the owner, although a higher claim has no step", "claims", OWNER],
+    ["the database that took over", "histories", HEIR],
+  ])("a restore chooses %s", async (_, bucket, contents) => {
+    expect(await restore(await bucketOf(bucket))).toEqual(contents);
+  });
+
+  test.each([
+    [
+      "a branch",
+      "claims",
+      "498bb0926ce0_2",
+      { writer: "superseded", late: true, log: "by original superseded" },
+    ],
+    ["a replaced history", "histories", "0e2ab381de2c", { writer: "restored", late: true, log: LOG }],
+    ["a copy", "histories", "3087f827a520", { writer: "copy", log: `${LOG} copy` }],
+  ])("--history restores %s", async (_, bucket, id, contents) => {
+    expect(await restore(await bucketOf(bucket), "--history", id)).toEqual(contents);
+  });
+
+  test.each([
+    ["owner", "claims", OWNER],
+    ["heir", "histories", { ...HEIR, unsent: true }],
+  ])("the %s claims the address again, and goes on", async (name, bucket, contents) => {
+    const backup = await bucketOf(bucket);
+    const db = await openHere(await folderOf(`0.4.0/${name}.hf`), { backup });
+
+    await (await db.objects("files")).append("log", " today");
+    await db.flushBackup();
+    await db.close();
+
+    expect(await restore(backup)).toEqual({ ...contents, log: `${contents.log} today` });
+  });
+
+  test.each([
+    ["superseded", "claims"],
+    ["replaced", "histories"],
+  ])("the %s database does not get the address back", async (name, bucket) => {
+    const backup = await bucketOf(bucket);
+    const db = await openHere(await folderOf(`0.4.0/${name}.hf`), { backup, volume: { log: SILENT_LOGGER } });
+
+    await db.put("writer", "stale");
 
     await expect(db.flushBackup()).rejects.toMatchObject({ code: "ERR_HOLDFAST_BACKUP_CONFLICT" });
   });

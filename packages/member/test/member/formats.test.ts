@@ -33,6 +33,7 @@ const RELEASED = [
   { formatVersion: 4, release: "0.3.0-dev" },
   { formatVersion: 5, release: "0.3.0-dev" },
   { formatVersion: 6, release: "0.3.0" },
+  { formatVersion: 7, release: "0.4.0" },
 ].map((made) => {
   const packed = readFileSync(new URL(`../fixtures/format-${made.formatVersion}.br`, import.meta.url));
   return { ...made, image: new DeviceImage(brotliDecompressSync(packed)) };

@@ -45,6 +45,7 @@ const RELEASES = [
   { release: "0.3.0-dev+6fe6724d", upgradedFrom: "4", bookmarkPrefix: "holdfast:nightly.to-cd249a4b:" },
   { release: "0.3.0-dev+311e78c2", upgradedFrom: "5", bookmarkPrefix: "holdfast:nightly.to-f2a1fd66:" },
   { release: "0.3.0", upgradedFrom: "6", bookmarkPrefix: "holdfast:nightly.to-f4bb851c:" },
+  { release: "0.4.0", upgradedFrom: undefined, bookmarkPrefix: "holdfast:nightly.to-a5dab8ba:" },
 ];
 
 describe.each(RELEASES)("what release $release wrote", async ({ release, upgradedFrom, bookmarkPrefix }) => {

@@ -1,4 +1,4 @@
-// Holdfast 0.3.0, commit 395fbe33: the types of documented names. Made by `npm run surface`.
+// Holdfast 0.4.0, commit a5d27d6b: the types of documented names. Made by `npm run surface`.
 import { RequestListener as RequestListener } from "node:http";
 // @boundaries-ignore A dependency of the recorded package.
 import { Adapter as Adapter } from "socket.io-adapter";
@@ -107,6 +107,7 @@ declare class Database<T = unknown> extends Items<T> implements AsyncDisposable 
         readonly encoding: "text";
     }): Promise<Items<string>>;
     dataset<Value = unknown>(name: string, options?: ItemsOptions<Value>): Promise<Items<Value>>;
+    collection<Value = Record<string, unknown>, const Indexes extends IndexDeclarations<Value> = IndexDeclarations<Value>, Input = Value>(name: string, options?: CollectionOptions<Value, Indexes, Input>): Promise<Collection<Value, Indexes, Input>>;
     queue<Data = unknown, Result = unknown>(name: string, options?: QueueOptions): Promise<Queue<Data, Result>>;
     datasets(options?: SignalOptions): Promise<readonly string[]>;
     destroyDataset(name: string, options?: SignalOptions): Promise<void>;
@@ -157,6 +158,10 @@ type ErrorCode = CodeOf<({
     FreeSpaceCorruptError: typeof FreeSpaceCorruptError;
     GrantExhaustedError: typeof GrantExhaustedError;
     TreeCorruptError: typeof TreeCorruptError;
+    IndexError: typeof IndexError;
+    InvalidRecordError: typeof InvalidRecordError;
+    NotIndexableError: typeof NotIndexableError;
+    NotUniqueError: typeof NotUniqueError;
     CompactionJobError: typeof CompactionJobError;
     CompactionRefusedError: typeof CompactionRefusedError;
     CompactionSpaceError: typeof CompactionSpaceError;
@@ -262,6 +267,10 @@ type ErrorCode = CodeOf<({
     FreeSpaceCorruptError: typeof FreeSpaceCorruptError;
     GrantExhaustedError: typeof GrantExhaustedError;
     TreeCorruptError: typeof TreeCorruptError;
+    IndexError: typeof IndexError;
+    InvalidRecordError: typeof InvalidRecordError;
+    NotIndexableError: typeof NotIndexableError;
+    NotUniqueError: typeof NotUniqueError;
     CompactionJobError: typeof CompactionJobError;
     CompactionRefusedError: typeof CompactionRefusedError;
     CompactionSpaceError: typeof CompactionSpaceError;
@@ -377,11 +386,25 @@ interface FailedJob<Data = unknown> {
 interface CleanJobsOptions extends SignalOptions {
     readonly olderThanMs?: number | undefined;
 }
+interface Collection<T = Record<string, unknown>, Indexes extends KnownIndexes = IndexDeclarations<T>, Input = T> extends Records<T, Indexes, Input>, Joinable<RecordWriter<T, Indexes, Input>> {
+    watch(options?: KeyWatchOptions): Watcher<WatchEvent<string, T>>;
+    snapshot(name: string, options?: SignalOptions): Promise<SnapshotInfo>;
+    snapshots(options?: SignalOptions): Promise<readonly SnapshotInfo[]>;
+    at(snapshot: string): RecordReader<T, Indexes>;
+    rollback(snapshot: string, options?: SignalOptions): Promise<void>;
+    destroySnapshot(name: string, options?: SignalOptions): Promise<void>;
+}
+interface CollectionOptions<T = unknown, Indexes = IndexDeclarations<T>, Input = T> extends CollectionWorkOptions, DurabilityOptions {
+    readonly schema?: RecordSchema<Input, T> | undefined;
+    readonly indexes?: Indexes | undefined;
+    readonly create?: boolean | undefined;
+}
 interface ContinuousBackupOptions {
     readonly address: string | URL;
     readonly everyMs?: number | undefined;
     readonly keepMs?: number | undefined;
     readonly closeTimeoutMs?: number | undefined;
+    readonly restoreOnly?: boolean | undefined;
 }
 interface FailedJobsOptions extends SignalOptions {
     readonly after?: string | undefined;
@@ -420,6 +443,7 @@ declare class Items<T = unknown> {
     scan<_ extends T = T>(options?: KeyRangeOptions): AsyncGenerator<EncodedEntry<T>, void, void>;
     page<Value extends T = T>(options: PageOptions): NoInfer<Promise<EncodedEntry<Value>[]>>;
     page<_ extends T = T>(options: PageOptions): Promise<EncodedEntry<T>[]>;
+    keys(options?: KeyRangeOptions): AsyncGenerator<string, void, void>;
     count(options?: KeyRangeOptions): Promise<number>;
     deleteRange(options: KeyRangeOptions): Promise<number>;
     transaction<R>(run: (transaction: Transaction<T>) => R | Promise<R>, options?: SignalOptions): Promise<R>;
@@ -433,6 +457,10 @@ declare class Items<T = unknown> {
     destroySnapshot(name: string, options?: SignalOptions): Promise<void>;
 }
 interface Items<T = unknown> extends Joinable<Transaction<T>> {
+}
+interface ItemsHandle<T = unknown> extends Omit<Transaction<T>, "put" | "delete" | "in"> {
+    put(key: string, value: T, options?: SetOptions): void | Promise<void>;
+    delete(key: string, options?: SignalOptions): void | Promise<void>;
 }
 interface ItemsOptions<T = unknown> extends DurabilityOptions, SignalOptions {
     readonly encoding?: ValueEncoding<T> | undefined;
@@ -527,6 +555,7 @@ declare function openLastingDataset(location: string, openDataset: (volume: Volu
 interface OpenOptions<T = unknown> extends ItemsOptions<T> {
     readonly maxSizeBytes?: number | undefined;
     readonly readOnly?: boolean | undefined;
+    readonly strict?: boolean | undefined;
     readonly clock?: (() => number) | undefined;
     readonly backup?: string | URL | ContinuousBackupOptions | undefined;
     readonly volume?: MemberOptions | undefined;
@@ -543,6 +572,7 @@ declare class PastItems<T = unknown> {
     scan<_ extends T = T>(options?: KeyRangeOptions): AsyncGenerator<EncodedEntry<T>, void, void>;
     page<Value extends T = T>(options: PageOptions): NoInfer<Promise<EncodedEntry<Value>[]>>;
     page<_ extends T = T>(options: PageOptions): Promise<EncodedEntry<T>[]>;
+    keys(options?: KeyRangeOptions): AsyncGenerator<string, void, void>;
     count(options?: KeyRangeOptions): Promise<number>;
 }
 declare class Queue<Data = unknown, Result = unknown> {
@@ -635,12 +665,14 @@ interface Transaction<T = unknown> {
     scan<_ extends T = T>(options?: KeyRangeOptions): AsyncGenerator<EncodedEntry<T>, void, void>;
     page<Value extends T = T>(options: PageOptions): NoInfer<Promise<EncodedEntry<Value>[]>>;
     page<_ extends T = T>(options: PageOptions): Promise<EncodedEntry<T>[]>;
+    keys(options?: KeyRangeOptions): AsyncGenerator<string, void, void>;
     count(options?: KeyRangeOptions): Promise<number>;
     put(key: string, value: T, options?: SetOptions): void;
     delete(key: string, options?: SignalOptions): void;
     increment(key: string, by?: number, options?: CountOptions): Promise<number>;
     deleteRange(options: KeyRangeOptions): Promise<number>;
     in<Calls>(other: Joinable<Calls>): Calls;
+    transaction<R>(run: (transaction: Transaction<T>) => R | Promise<R>, options?: SignalOptions): Promise<R>;
 }
 type ValueEncoding<T> = "json" | "structured" | "text" | "bytes" | Codec<T>;
 type WhenFull = "refuse" | "drop-oldest";
@@ -1723,6 +1755,115 @@ interface ServeClientsOptions {
     readonly log?: Logger;
     readonly signal?: AbortSignal | undefined;
 }
+interface CollectionCheck {
+    readonly recordsCount: number;
+    readonly entriesCount: number;
+    readonly problemsCount: number;
+    readonly problems: readonly IndexProblem[];
+}
+declare class CollectionIndex<T = unknown, Values extends readonly unknown[] = readonly IndexValue[]> {
+    get(values: Values | (1 extends Values["length"] ? Values[0] : never), options?: SignalOptions): Promise<KeyedRecord<T> | undefined>;
+    page(options: IndexRange<Values> & CursorOptions): Promise<RecordPage<T>>;
+    scan(options?: IndexRange<Values>): AsyncGenerator<KeyedRecord<T>, void, void>;
+    count(options?: IndexRange<Values>): Promise<number>;
+}
+interface CollectionProgress {
+    readonly task: "build" | "migration";
+    readonly names: readonly string[];
+    readonly doneCount: number;
+}
+interface CollectionWorkOptions extends SignalOptions {
+    readonly onProgress?: ((progress: CollectionProgress) => void) | undefined;
+}
+interface CursorOptions {
+    readonly limit: number;
+    readonly cursor?: string | null | undefined;
+}
+interface IndexDeclaration<T = unknown> {
+    readonly fields: readonly FieldOf<T>[];
+    readonly unique?: boolean | undefined;
+}
+type IndexDeclarations<T = unknown, Name extends string = string> = Readonly<Record<Name, IndexDeclaration<T>>>;
+interface IndexInfo {
+    readonly name: string;
+    readonly fields: readonly string[];
+    readonly unique: boolean;
+    readonly state: "building" | "ready";
+}
+interface IndexProblem {
+    readonly index: string;
+    readonly key: string;
+    readonly kind: "missing" | "stray" | "invalid";
+}
+interface IndexRange<Values extends readonly unknown[] = readonly IndexValue[]> extends Bounds<Values[number] | Beginnings<Values>> {
+    readonly prefix?: Beginnings<Values> | undefined;
+    readonly startsWith?: string | undefined;
+}
+type IndexValue = string | number | bigint | boolean | Date;
+interface KeyedRecord<T = unknown> {
+    readonly key: string;
+    readonly value: T;
+}
+interface PutRecordOptions extends RecordLifetime, SignalOptions {
+    readonly keepLifetime?: boolean | undefined;
+}
+interface RecordChange<T> extends RecordLifetime {
+    readonly key: string;
+    readonly value?: T;
+}
+interface RecordLifetime {
+    readonly expiresMs?: number | undefined;
+    readonly expiresAtMs?: number | Date | undefined;
+}
+interface RecordPage<T = unknown> {
+    readonly items: KeyedRecord<T>[];
+    readonly cursor: string | undefined;
+}
+interface RecordRange extends Bounds<string> {
+    readonly prefix?: string | undefined;
+}
+declare class RecordReader<T = unknown, Indexes extends KnownIndexes = IndexDeclarations<T>> {
+    readonly name: string;
+    protected constructor();
+    by<Name extends keyof Indexes & string>(index: Name): CollectionIndex<T, ValuesOf<T, Indexes[Name]["fields"]>>;
+    get(key: string, options?: SignalOptions): Promise<T | undefined>;
+    getMany(keys: readonly string[], options?: SignalOptions): Promise<(T | undefined)[]>;
+    has(key: string, options?: SignalOptions): Promise<boolean>;
+    lifetime(key: string, options?: SignalOptions): Promise<ItemLifetime | undefined>;
+    scan(options?: RecordRange): AsyncGenerator<KeyedRecord<T>, void, void>;
+    page(options: RecordRange & CursorOptions): Promise<RecordPage<T>>;
+    count(options?: RecordRange): Promise<number>;
+    indexes(options?: SignalOptions): Promise<IndexInfo[]>;
+}
+declare class Records<T = unknown, Indexes extends KnownIndexes = IndexDeclarations<T>, Input = T> extends RecordWriter<T, Indexes, Input> {
+    protected constructor();
+    migrate<Old = T>(name: string, change: (record: Old, key: string) => Input | Promise<Input>, options?: CollectionWorkOptions): Promise<number>;
+    dropIndex(name: string, options?: SignalOptions): Promise<boolean>;
+    rebuild(options?: CollectionWorkOptions): Promise<void>;
+    check(options?: SignalOptions): Promise<CollectionCheck>;
+}
+interface RecordSchema<Input = unknown, Output = Input> {
+    readonly "~standard": {
+        readonly version: 1;
+        readonly validate: (value: unknown) => SchemaResult | Promise<SchemaResult>;
+        readonly types?: {
+            readonly input: Input;
+            readonly output: Output;
+        } | undefined;
+    };
+}
+declare class RecordWriter<T = unknown, Indexes extends KnownIndexes = IndexDeclarations<T>, Input = T> extends RecordReader<T, Indexes> {
+    protected constructor();
+    put(key: string, value: Input, options?: PutRecordOptions): Promise<void>;
+    add(value: Input, options?: RecordLifetime & SignalOptions): Promise<string>;
+    delete(key: string, options?: SignalOptions): Promise<void>;
+    batch(changes: readonly RecordChange<Input>[], options?: SignalOptions): Promise<void>;
+    update(key: string, change: (record: T) => Input | Promise<Input>, options?: UpdateRecordOptions<T>): Promise<T | undefined>;
+    setLifetime(key: string, options: RecordLifetime & SignalOptions): Promise<boolean>;
+}
+interface UpdateRecordOptions<T> extends PutRecordOptions {
+    readonly initial?: T | undefined;
+}
 type Durability = "strict" | "relaxed";
 interface JobCounts {
     readonly waiting: number;
@@ -1823,6 +1964,23 @@ declare class GrantExhaustedError extends HoldfastError<"ERR_HOLDFAST_GRANT_EXHA
     protected constructor();
 }
 declare class TreeCorruptError extends HoldfastError<"ERR_HOLDFAST_TREE_CORRUPT", TreeCorruptFacts> {
+    static readonly name: string;
+    protected constructor();
+}
+declare class IndexError extends HoldfastError<IndexCode, IndexFacts> {
+    static readonly name: string;
+    protected constructor();
+}
+declare class InvalidRecordError extends HoldfastError<"ERR_HOLDFAST_RECORD_INVALID", RecordFacts> {
+    static readonly name: string;
+    readonly issues: readonly SchemaIssue[];
+    protected constructor();
+}
+declare class NotIndexableError extends HoldfastError<"ERR_HOLDFAST_NOT_INDEXABLE", RecordFacts & IndexFacts> {
+    static readonly name: string;
+    protected constructor();
+}
+declare class NotUniqueError extends HoldfastError<"ERR_HOLDFAST_NOT_UNIQUE", DuplicateFacts> {
     static readonly name: string;
     protected constructor();
 }
@@ -1932,7 +2090,7 @@ declare class DatasetError extends HoldfastError<"ERR_HOLDFAST_DATASET_UNKNOWN" 
 }
 declare class DatasetReadOnlyError extends HoldfastError<"ERR_HOLDFAST_DATASET_READ_ONLY", {
     readonly dataset: string;
-    readonly reason: WriteBan;
+    readonly reason: WriteBan | "collection";
 }> {
     static readonly name: string;
     protected constructor();
@@ -2305,6 +2463,7 @@ declare class SessionRefusedError extends HoldfastError<"ERR_HOLDFAST_SESSION_RE
     readonly refusal: number;
 }> {
     static readonly name: string;
+    readonly serverRelease: string | undefined;
     protected constructor();
 }
 declare class TooFewVotersError extends HoldfastError<"ERR_HOLDFAST_TOO_FEW_VOTERS", {
@@ -2604,6 +2763,7 @@ interface MessageCodec<V> extends Kind<V> {
     encode(value: V): Uint8Array;
     decode(bytes: Uint8Array): V;
 }
+declare function openMessage<V>(name: string, shape: Shape<V>): MessageCodec<V>;
 declare function struct<V>(name: string, layout: {
     readonly [K in keyof V]-?: Field<V[K]>;
 }): StructCodec<V>;
@@ -2964,6 +3124,7 @@ declare class Member {
     report(): MemberReport;
     appoint(deputy: bigint | undefined): Promise<boolean>;
     handOver(successor: bigint): Promise<boolean>;
+    handOverToHeir(): Promise<void>;
     space(options?: SpaceOptions | AbortSignal): Promise<VolumeSpace>;
     status(options?: Cancellation): Promise<StatusReply>;
     tune(change: TuneChange, options?: Cancellation): Promise<void>;
@@ -3162,6 +3323,7 @@ declare class ItemStore implements LiveStore {
     copyOf(operations: readonly Operation[]): readonly Operation[];
     settled(): Promise<void>;
     transaction<T>(run: (tx: LivingTransaction) => Promise<T>, signal?: AbortSignal): Promise<T>;
+    holdCaches(): Cancel;
     spare(manifest: {
         readonly view: StoreManifestView;
     }, range: KeyRange): Promise<Cancel>;
@@ -3456,6 +3618,8 @@ declare class FreeSpace {
     awaitSpared(isAwaiting: boolean): void;
     aimCursor(): Promise<void>;
     get sparedBlocks(): number;
+    isSpared(extent: Extent): boolean;
+    hasUnsparedRun(blocks: number): Promise<boolean>;
     get freeBlocks(): number;
     get unsettledBlocks(): number;
     wholeBlocks(): Promise<number>;
@@ -3530,6 +3694,9 @@ type CodeOf<Class> = Class extends {
         readonly code: infer Code extends string;
     };
 } ? string extends Code ? never : Code : never;
+type KnownIndexes = Readonly<Record<string, {
+    readonly fields: readonly unknown[];
+}>>;
 declare const JOIN: unique symbol;
 interface Joining {
     in<T>(parts: ItemsParts<T>, handle: object): Transaction<T>;
@@ -3665,6 +3832,7 @@ interface CacheTrouble {
 }
 type CacheWaitReason = "no-fetcher" | "origin" | "space" | "poison" | "busy";
 interface ContinuousBackupStatus {
+    readonly address?: string | undefined;
     readonly everyMs: number;
     readonly lagMs: number;
     readonly isLate: boolean;
@@ -3682,7 +3850,7 @@ interface HostOptions {
     readonly oneContainer?: boolean;
 }
 type FenceScope = "host" | "process";
-interface BackupOverview extends Omit<ContinuousBackupStatus, "problem"> {
+interface BackupOverview extends Omit<ContinuousBackupStatus, "address" | "problem"> {
     readonly problem?: {
         readonly code: string;
     } | undefined;
@@ -3857,6 +4025,34 @@ type NewDatasetOptions = WaitOptions & {
     readonly parents?: boolean | undefined;
     readonly properties?: DatasetProperties;
 };
+type FieldOf<T, Above extends readonly unknown[] = [
+]> = unknown extends T ? string : T extends Opaque | null | undefined ? never : Above["length"] extends 5 ? never : {
+    [Name in keyof T & string]: (unknown extends T[Name] ? Name : NonNullable<T[Name]> extends IndexValue ? Name : never) | `${Name}.${FieldOf<T[Name], [
+        ...Above,
+        Name
+    ]>}`;
+}[keyof T & string];
+interface Bounds<Bound> extends SignalOptions {
+    readonly from?: Bound | undefined;
+    readonly to?: Bound | undefined;
+    readonly after?: Bound | undefined;
+    readonly before?: Bound | undefined;
+    readonly limit?: number | undefined;
+    readonly reverse?: boolean | undefined;
+}
+type Beginnings<Values extends readonly unknown[]> = Values extends readonly [
+    ...infer First,
+    unknown
+] ? Values | Beginnings<Readonly<First>> : Values;
+type ValuesOf<T, Fields extends readonly unknown[]> = {
+    readonly [At in keyof Fields]: ValueAt<T, Fields[At]>;
+};
+type SchemaResult = {
+    readonly value: unknown;
+    readonly issues?: undefined;
+} | {
+    readonly issues: readonly SchemaIssue[];
+};
 interface Reason {
     readonly error: string;
     readonly errorName?: string;
@@ -3886,6 +4082,16 @@ interface TreeCorruptFacts {
     readonly block: bigint;
     readonly rule: string;
 }
+type IndexCode = `ERR_HOLDFAST_INDEX_${"UNKNOWN" | "DIFFERS" | "DAMAGED"}`;
+type IndexFacts = Readonly<Record<"collection" | "index", string>>;
+type RecordFacts = Readonly<Record<"collection" | "key" | "field", string>>;
+interface SchemaIssue {
+    readonly message: string;
+    readonly path?: readonly (PropertyKey | {
+        readonly key: PropertyKey;
+    })[] | undefined;
+}
+type DuplicateFacts = RecordFacts & Readonly<Record<"index" | "otherKey", string>>;
 type DeviceErrorCode = "ERR_HOLDFAST_DEVICE_READ" | "ERR_HOLDFAST_DEVICE_WRITE" | "ERR_HOLDFAST_DEVICE_FLUSH" | "ERR_HOLDFAST_DEVICE_OPEN" | "ERR_HOLDFAST_DEVICE_RANGE" | "ERR_HOLDFAST_DEVICE_CLOSED" | "ERR_HOLDFAST_DEVICE_REPLACED" | "ERR_HOLDFAST_DEVICE_FENCED";
 type Facts = Readonly<Record<string, string | number | bigint | boolean>>;
 type ErrorCategory = "corruption" | "io" | "protocol" | "conflict" | "usage" | "retry" | "fenced";
@@ -4029,6 +4235,9 @@ interface Lanes {
     readonly buffer: ArrayBuffer;
     readonly mix: (space: FrameSpace, start: number, end: number) => void;
 }
+type Shape<V> = {
+    readonly [K in keyof V]-?: Kind<V[K]>;
+};
 interface SuperReading {
     readonly superBlock: SuperBlock;
     readonly damagedCopies: readonly bigint[];
@@ -4071,9 +4280,11 @@ interface CoreContext {
     readonly locks: LockServerDriver;
     readonly timing: MemberTiming;
     readonly operationHost?: OperationHost | undefined;
+    readonly servesDatasets?: boolean | undefined;
     readonly onCompany?: ((hasCompany: boolean) => void) | undefined;
     readonly onLeases?: ((hasLeases: boolean) => void) | undefined;
     readonly knock?: ((rid: bigint) => Promise<boolean>) | undefined;
+    readonly enlarge?: Enlarge | undefined;
     readonly sessions: ServerSessions;
     readonly process: ProcessRecord;
     readonly processes: Processes | undefined;
@@ -4655,6 +4866,8 @@ type Connect = (address: string, signal?: AbortSignal) => Promise<ByteStream>;
 interface Listener {
     readonly address: string;
     readonly isHostOnly?: boolean;
+    readonly ip?: string | undefined;
+    watchAddress?(onChange: () => void): void;
     close(): Promise<void>;
 }
 interface NodeTransportOptions {
@@ -5050,12 +5263,15 @@ interface OpenMemberOptions extends Required<SessionPorts>, RetiredOptions, Fill
     readonly clockCheckMs?: number | undefined;
     readonly sharedFiles?: SharedFiles | undefined;
     readonly rests?: boolean;
+    readonly servesDatasets?: boolean;
     readonly watchWrites?: WatchWrites | undefined;
     readonly listenAddress?: string;
     readonly rid?: bigint | undefined;
     readonly deputy?: bigint | undefined;
     readonly onStanding?: ((standing: Standing) => void) | undefined;
+    readonly onHeir?: (() => Promise<void>) | undefined;
     readonly onLeases?: ((hasLeases: boolean) => void) | undefined;
+    readonly keepsFormat?: boolean | undefined;
     readonly expectedFsid?: bigint;
     readonly name?: string;
     readonly timing?: MemberTiming;
@@ -5065,8 +5281,10 @@ interface OpenMemberOptions extends Required<SessionPorts>, RetiredOptions, Fill
     readonly growsToBlocks?: bigint | undefined;
     readonly grower?: Grower | undefined;
     readonly growthRoom?: GrowthRoom | undefined;
+    readonly enlarge?: Enlarge | undefined;
     readonly onAwaiting?: ((awaited: () => Awaited$2) => void) | undefined;
     readonly fencesFirst?: FirstFences | undefined;
+    readonly checkAdopted?: ServerRoleOptions["checkAdopted"];
     readonly givesUpJournals?: readonly JournalRequest[] | undefined;
     readonly knownDamage?: JournalDamagedError | DeviceError | undefined;
     readonly longValues?: boolean | undefined;
@@ -5520,6 +5738,7 @@ interface StoreServer {
     operate(request: OperateRequest): Promise<OperateReply>;
     awaitWake?(request: WakeRequest): Promise<WakeReply>;
     readonly slowdown?: number;
+    readonly servesDatasets?: boolean | undefined;
     isServedHere(range: LockRange): boolean;
     offer(executor: OperationExecutor): void;
     onResolved?(facts: {
@@ -5614,6 +5833,7 @@ interface ReplayedJournal {
         readonly block: bigint;
         readonly keys: readonly Key[];
     } | undefined;
+    readonly nextEntries?: readonly NextEntry[] | undefined;
 }
 declare class ItemTable {
     protected constructor();
@@ -5995,10 +6215,15 @@ interface MetadataGrantSnapshot {
 interface ItemsParts<T> extends DatasetParts {
     readonly encoding: Encoding<T>;
     readonly limit?: Limit | undefined;
+    readonly checks?: CallChecks | undefined;
     readonly onDecodedUse?: (() => void) | undefined;
 }
 declare class LaterWork {
+    get count(): number;
     add<R>(begin: () => Promise<R>, end: (result: R) => Promise<void>): Promise<R>;
+    addBegun(write: Promise<unknown>): void;
+    checkOpen(): void;
+    extendBody(work: Promise<void>): void;
     behind<R>(body: () => R | Promise<R>): Promise<R>;
 }
 interface ItemTypes {
@@ -6202,6 +6427,8 @@ interface Welcome extends Grants {
     readonly fsid: bigint;
     readonly label: string;
 }
+type Opaque = IndexValue | readonly unknown[] | ReadonlySet<unknown> | ReadonlyMap<unknown, unknown> | ArrayBufferView;
+type ValueAt<T, Field> = unknown extends T ? IndexValue : T extends unknown ? Field extends keyof T ? unknown extends T[Field] ? IndexValue : Extract<T[Field], IndexValue> : Field extends `${infer Name extends keyof T & string}.${infer Rest}` ? ValueAt<T[Name], Rest> : never : never;
 interface ProcessRecord extends ProcessIdentity {
     readonly isDeviceLocal: boolean;
 }
@@ -6264,6 +6491,7 @@ interface VolumeSizes {
     readonly pool: PoolMarks;
 }
 declare class Committer {
+    growForScans: ((dataBlocks: number) => Promise<boolean>) | undefined;
     protected constructor();
     get committed(): VolumeState;
     isBanned(dataset: bigint): boolean;
@@ -6271,6 +6499,8 @@ declare class Committer {
     get isStopped(): boolean;
     get commits(): number;
     mutate<T>(change: (trees: VolumeTrees) => Promise<T>): Promise<T>;
+    stage<T>(change: (trees: VolumeTrees) => Promise<T>): Promise<T>;
+    commitStaged(): Promise<void>;
     settleFreed(): Promise<boolean>;
     read<T>(look: (trees: VolumeTrees) => Promise<T>): Promise<T>;
     readCommitted<T>(look: (trees: VolumeTrees) => Promise<T>): Promise<T>;
@@ -6323,6 +6553,8 @@ declare class Roster {
     isBarred(rid: bigint): boolean;
     workers(): readonly bigint[];
     get isAlone(): boolean;
+    get hasCompany(): boolean;
+    get youngestVoter(): bigint | undefined;
     get slowdown(): number;
     connectedMembers(): readonly bigint[];
     standBy(rid: bigint, { isVoter }: {
@@ -6338,6 +6570,7 @@ declare class Roster {
     forgetRecord(rid: bigint): void;
     isExcused(rid: bigint, overdueMs: number): boolean;
     isHeldUp(rid: bigint): boolean;
+    endPatience(rid: bigint): void;
     runs(rid: bigint, untilMs: number): void;
     noteHung(rid: bigint, untilMs: number): void;
     get hung(): readonly bigint[];
@@ -6346,6 +6579,7 @@ declare class Roster {
     hasDeputy(rid: bigint): boolean;
     expect(members: readonly bigint[]): void;
     get unreported(): ReadonlySet<bigint>;
+    knock(rid: bigint, awaitTurn: (rid: bigint, signal: AbortSignal) => Promise<void>): Promise<void>;
     reporting(rid: bigint): void;
     requestWaits(): void;
     isAwaited(rid: bigint): boolean;
@@ -6382,6 +6616,7 @@ declare class Patience {
     extensionMs(suspect: Suspect$2, overdueMs: number, exchangesCount?: number): number;
     isHeldUp(suspect: Suspect$2): boolean;
     runs(rid: bigint, untilMs: number): void;
+    ended(rid: bigint): void;
     stretcher(): Stretcher;
     heard(rid: bigint): void;
 }
@@ -6410,6 +6645,7 @@ interface OperationHost {
     attach(server: NearServer): void;
     detach(server: NearServer): void;
 }
+type Enlarge = (enlargement: Enlargement) => Promise<void>;
 declare class Pins {
     get isComplete(): boolean;
     has(object: number): boolean;
@@ -6905,6 +7141,43 @@ interface FirstFences {
     readonly fenced: ReadonlySet<bigint>;
     readonly ask: (request: (command: number, body: Uint8Array) => Promise<Uint8Array>) => Promise<void>;
 }
+interface ServerRoleOptions extends Required<SessionPorts> {
+    readonly device: BlockDevice;
+    readonly superBlock: SuperBlock;
+    readonly layout: VolumeLayout;
+    readonly rid: bigint;
+    readonly listenAddress: string;
+    readonly checkAddress: (signal: AbortSignal) => Promise<void>;
+    readonly timing: MemberTiming;
+    readonly compactorLimits: CompactorLimits;
+    readonly name: string;
+    readonly process: ProcessRecord;
+    readonly processes: Processes | undefined;
+    readonly fenceAgent: FenceAgent | undefined;
+    readonly sockets: MemberSockets | undefined;
+    readonly operationHost?: OperationHost | undefined;
+    readonly rescue?: Rescue | undefined;
+    readonly isBehindOutage: boolean;
+    readonly devicePace?: DevicePace | undefined;
+    readonly patience?: Patience | undefined;
+    readonly stillness?: Pick<Clock, "at"> | undefined;
+    readonly onWake?: RestingConnectionsOptions["onWake"] | undefined;
+    readonly onLeases?: ((hasLeases: boolean) => void) | undefined;
+    readonly knock?: ((rid: bigint) => Promise<boolean>) | undefined;
+    readonly awaitTurn?: ((rid: bigint, signal: AbortSignal) => Promise<void>) | undefined;
+    readonly probeEnd?: ProbeEnd | undefined;
+    readonly recentErrors?: () => readonly RecentError[];
+    readonly inTurn?: EvictionsOptions["inTurn"];
+    readonly onShortage?: (() => void) | undefined;
+    readonly enlarge?: Enlarge | undefined;
+    readonly onPeerDown?: () => void;
+    readonly servesDatasets?: boolean | undefined;
+    readonly onCompany?: ((hasCompany: boolean) => void) | undefined;
+    readonly onlyHost?: string | undefined;
+    readonly checkAdopted?: ((adopted: Leadership["adopted"]) => Promise<void>) | undefined;
+    readonly formerQuiet: () => Promise<void>;
+    readonly onEnded: (error: unknown) => void;
+}
 interface ObjectLimits {
     readonly extentBytesMax: number;
     readonly writeBytes: number;
@@ -6962,6 +7235,8 @@ declare class BackupLink {
     answer(body: Uint8Array, respond: Respond$3): void;
     flush(whose: "own" | "all", signal: AbortSignal | undefined): Promise<BackupOutcome>;
     record(signal: AbortSignal | undefined): Promise<BackupRecord | undefined>;
+    reserve({ counters, entries }: ReserveIdsRequest, signal: AbortSignal | undefined): Promise<void>;
+    resume(request: ResumeBackupRequest, signal: AbortSignal | undefined): Promise<void>;
     reset(state: string | undefined, signal: AbortSignal | undefined): Promise<void>;
 }
 interface LeaseStore {
@@ -7233,6 +7508,7 @@ interface OperateRequest extends Shipment {
 declare const OperateRequest: MessageCodec<OperateRequest>;
 interface OperateReply extends ShipmentResult {
     readonly served: readonly Key[];
+    readonly isWhole?: boolean | undefined;
     readonly parts: readonly RangePart[];
 }
 declare const OperateReply: MessageCodec<OperateReply>;
@@ -7301,6 +7577,7 @@ interface FollowRequest {
     readonly feed: bigint | undefined;
     readonly wanted: readonly Key[];
     readonly read: readonly KeyRange[];
+    readonly isWhole?: boolean | undefined;
 }
 declare const FollowRequest: MessageCodec<FollowRequest>;
 interface FollowReply {
@@ -7322,6 +7599,11 @@ interface StoreSpace$2 {
     takeRun?(blocks: number): Promise<StoreExtent>;
     put(extent: StoreExtent): void;
     abandon?(extent: StoreExtent): void;
+}
+interface NextEntry {
+    readonly epoch: bigint;
+    readonly index: number;
+    readonly offsetBlocks: number;
 }
 interface Layer {
     readonly rows: number[];
@@ -7454,10 +7736,18 @@ interface Limit {
     recount(signal: AbortSignal | undefined): Promise<void>;
     usage(signal: AbortSignal | undefined): Promise<DatasetUsage | undefined>;
 }
+declare class CallChecks {
+    readonly bodies: WatchedBodies;
+    protected constructor();
+    plain(methods: object, call: CheckedCall, options?: Options): void;
+    given(methods: object, call: CheckedCall, options?: Options): void;
+    defaultEncoding(methods: object): void;
+}
 interface EndpointTraits {
     readonly baseIsNewest: boolean;
     readonly bookmarks: boolean;
     readonly ranges: boolean;
+    readonly isRootFixed?: boolean;
     readonly remedies: {
         readonly setAside?: string;
         readonly rollBack?: string;
@@ -7620,6 +7910,7 @@ declare class VolumeTrees {
     readonly free: FreeSpace;
     readonly objects: ObjectTree;
     readonly datasets: DatasetTree;
+    protectsScans: boolean;
     protected constructor();
     get dataBlocks(): number;
     get server(): bigint;
@@ -7634,6 +7925,7 @@ declare class VolumeTrees {
     grow({ former, grown }: Readonly<Record<"former" | "grown", VolumeLayout>>, loans?: readonly Extent[]): Promise<void>;
     take(blocks: number, what: string, runBlocks?: number): Promise<Extent>;
     takeRun(blocks: number, what: string): Promise<Extent>;
+    besideScans(taken: Extent): Extent | Promise<Extent>;
     takeFor(use: BlockUse, blocks: number, what: string, runBlocks?: number): Promise<Extent>;
     takeForRecovery(blocks: number, what: string): Promise<Extent>;
     takeMoreForRecovery(blocks: number, what: string): Promise<Extent>;
@@ -7726,6 +8018,11 @@ interface NearServer {
     servedRanges(): readonly ServedRangeStatus[];
     execute(rid: bigint, shipment: Shipment): Promise<OperateReply>;
 }
+interface Enlargement {
+    readonly fromBytes: number;
+    readonly commit: (blockCount: bigint) => Promise<void>;
+    readonly isOver: () => boolean;
+}
 interface ObjectPin {
     readonly pin: number;
     readonly object: number;
@@ -7779,6 +8076,7 @@ declare class Ledger {
     protected constructor();
     totals(): Promise<ObjectTotals>;
     nextId(): Promise<number>;
+    skipIds(lastId: number): Promise<void>;
     count(extent: Extent, sign: 1 | -1): Promise<void>;
     sharedChunks(): AsyncGenerator<SharedChunk, void, void>;
 }
@@ -7955,6 +8253,42 @@ interface EndedMember {
 }
 type Fetch = (claim: Claim$3) => Promise<boolean>;
 type WithRoom = <T>(sizeBytes: number, attempt: () => Promise<T>, signal?: AbortSignal) => Promise<T>;
+interface Rescue {
+    readonly fenced: ReadonlySet<bigint>;
+    readonly growsToBlocks?: bigint | undefined;
+    readonly isOnlyWhileSmall?: boolean;
+}
+type DevicePace = Pick<Voter, "slackMs" | "stallMs"> & Partial<Pick<Voter, "slowMs" | "isResting">>;
+interface RestingConnectionsOptions {
+    readonly clock: Clock;
+    readonly timing: Pick<MemberTiming, "memberTimeoutMs">;
+    readonly isResting: () => boolean;
+    readonly onWake: (listener: () => void) => Cancel;
+    readonly isWanted: (rid: bigint) => boolean;
+    readonly membersCount: () => number;
+}
+type ProbeEnd = (member: {
+    readonly rid: bigint;
+    readonly address: string;
+}, signal: AbortSignal) => Promise<boolean>;
+interface EvictionsOptions {
+    readonly device: BlockDevice;
+    readonly fsid: bigint;
+    readonly rid: bigint;
+    readonly term: bigint;
+    readonly clock: Clock;
+    readonly committer: Committer;
+    readonly processes?: Processes | undefined;
+    readonly ownMember: Promise<void>;
+    readonly onDone: (rid: bigint) => void;
+    readonly onStalled?: (rid: bigint) => void;
+    readonly isQuarantineOfLiving?: () => boolean;
+    readonly inTurn?: (<T>(replay: () => Promise<T>) => Promise<T>) | undefined;
+    readonly onShortage?: (() => void) | undefined;
+    readonly onReplaced?: (dataset: bigint) => void;
+    readonly onFatal: (error: unknown) => void;
+    readonly log: Logger;
+}
 interface EndpointMember {
     readonly fsid: bigint;
     readonly namedLocks: Pick<NamedLocks, "lock" | "tryLock">;
@@ -7974,9 +8308,7 @@ declare class PlainStore implements ObjectStore {
     readonly name: string;
     readonly state: StoreState;
     protected constructor();
-    put(name: string, source: ObjectSource, options?: PutOptions$2 & {
-        readonly attributes?: ObjectAttributes;
-    }): Promise<ObjectInfo>;
+    put(name: string, source: ObjectSource, options?: PutOptions$2 & Pick<Upload, "attributes" | "reservedDraft">): Promise<ObjectInfo>;
     append(name: string, source: ObjectSource, options?: AppendOptions & {
         readonly attributes?: ObjectAttributes;
     }): Promise<ObjectInfo>;
@@ -8051,6 +8383,7 @@ declare class ServerLink {
     expectServer(): void;
     termAfter(term: bigint): Promise<void>;
     confirm(): Promise<void>;
+    restateAddress(address: string): Promise<void>;
     goneError(): Error;
     farewell(state: Pick<FarewellRequest, "mayBeWritten" | "isServing">): Promise<void>;
     close(error: Error): void;
@@ -8062,6 +8395,7 @@ interface BackupSender {
 }
 interface BackupOutcome {
     readonly problem?: BackupProblem | undefined;
+    readonly warning?: BackupProblem | undefined;
 }
 declare const BackupOutcome: MessageCodec<BackupOutcome>;
 interface BackupRecord {
@@ -8072,6 +8406,16 @@ interface BackupRecord {
     readonly state: string;
 }
 declare const BackupRecord: MessageCodec<BackupRecord>;
+interface ReserveIdsRequest {
+    readonly counters: IdCounters;
+    readonly entries: readonly ReservedId[];
+}
+declare const ReserveIdsRequest: MessageCodec<ReserveIdsRequest>;
+interface ResumeBackupRequest extends Pick<BackupRecord, "target" | "state"> {
+    readonly address?: string | undefined;
+    readonly createdMs: number;
+}
+declare const ResumeBackupRequest: MessageCodec<ResumeBackupRequest>;
 interface RecordedLease {
     readonly rid: bigint;
     readonly member: string;
@@ -8332,6 +8676,7 @@ type Child = BlockRef | TreeNode;
 declare class Scope implements Caller$2 {
     readonly shared: SharedVolume;
     readonly isReadOnly: boolean;
+    readonly isStrict: boolean;
     protected constructor();
     get isClosing(): boolean;
     get isClosed(): boolean;
@@ -8363,6 +8708,13 @@ interface DatasetIdentity {
     readonly name: string;
 }
 type Within = <T>(parts: ItemsParts<T>) => Transaction<T>;
+declare class WatchedBodies {
+    get calling(): WatchedRun | undefined;
+    run<A, R>(body: (argument: A) => R | Promise<R>, argument: A): R | Promise<R>;
+    confine<R>(work: () => R | Promise<R>): R | Promise<R>;
+}
+type CheckedCall = "get" | "getMany" | "has" | "lifetime" | "scan" | "page" | "keys" | "count" | "put" | "delete" | "batch" | "compareAndSet" | "increment" | "setLifetime" | "deleteRange" | "transaction" | "add" | "remove";
+type Options = (KeyRangeOptions & ItemLifetimeOptions) | undefined;
 type CallKind$2 = "read" | "write" | "watch" | "lock";
 interface Execution {
     readonly client: ServedClient;
@@ -8414,6 +8766,8 @@ declare class MemberRecords {
     machineId(rid: bigint): Promise<string>;
     putFenceTag(rid: bigint, tag: string): Promise<void>;
     fenceTag(rid: bigint): Promise<string>;
+    putFormatVersion(rid: bigint, formatVersion: number): Promise<void>;
+    olderThan(formatVersion: number): Promise<readonly bigint[]>;
     noteAway(rid: bigint): Promise<void>;
     clearAway(rid: bigint): Promise<void>;
     away(): Promise<readonly bigint[]>;
@@ -8633,6 +8987,13 @@ interface Claim$3 {
     readonly questions: () => readonly Question[];
     readonly released: () => Promise<unknown>;
 }
+interface Upload extends PutOptions$2 {
+    readonly store: number;
+    readonly place: Required<ObjectPlace>;
+    readonly isAppend: boolean;
+    readonly attributes?: ObjectAttributes;
+    readonly reservedDraft?: number | undefined;
+}
 type RangeOutcome = "recorded" | "exists" | "gone";
 interface InnerOpenOptions extends OpenObjectOptions {
     readonly gaps?: ((head: ObjectHead) => Gaps | undefined) | undefined;
@@ -8674,6 +9035,7 @@ interface FarewellRequest {
 }
 declare const FarewellRequest: MessageCodec<FarewellRequest>;
 interface BackupOffer extends Pick<BackupRecord, "target" | "everyMs"> {
+    readonly address?: string | undefined;
     readonly keepMs?: number | undefined;
 }
 declare const BackupOffer: MessageCodec<BackupOffer>;
@@ -8683,6 +9045,16 @@ interface SendOrder extends StoredBackup {
     readonly mustList: boolean;
 }
 declare const SendOrder: MessageCodec<SendOrder>;
+interface IdCounters {
+    readonly nextDataset: bigint;
+    readonly lastObject: number;
+}
+declare const IdCounters: MessageCodec<IdCounters>;
+interface ReservedId {
+    readonly dataset?: DatasetRecord | undefined;
+    readonly store?: Omit<StoreState, "counts"> | undefined;
+    readonly object?: Pick<ObjectHead, "id" | "store"> | undefined;
+}
 interface NewJob {
     readonly id: string;
     readonly rules: Rules;
@@ -8873,8 +9245,8 @@ declare class Follower {
     known(following: Following, key: Key, range: CachedRange): Lookup;
     get(key: Key, range: CachedRange, signal: AbortSignal | undefined): Promise<Lookup> | typeof UNKNOWN;
     scanned(range: CachedRange, keys: KeyRange): void;
-    shipped(served: readonly Key[]): void;
-    start(served: readonly Key[], signal: AbortSignal | undefined): Promise<void>;
+    shipped(served: readonly Key[], { isWhole }?: Extent$2): void;
+    start(served: readonly Key[], signal: AbortSignal | undefined, { isWhole }?: Extent$2): Promise<void>;
     stop(): void;
     close(): void;
 }
@@ -8968,6 +9340,13 @@ interface BoundHandle<T> {
     readonly membership: Membership;
 }
 type Work<T, R> = (value: T, membership: Membership) => R;
+interface WatchedRun {
+    readonly bodies: WatchedBodies;
+    readonly outer: WatchedRun | undefined;
+    readonly isConfined?: boolean;
+    isOver: boolean;
+    refusal?: TypeError;
+}
 declare class ServedClient {
     readonly volume: ServedVolume;
     readonly clock: Clock;
@@ -9074,6 +9453,8 @@ declare class BackupTable {
     protected constructor();
     read(): Promise<BackupRecord | undefined>;
     write(record: BackupRecord | undefined): Promise<void>;
+    addressOf(target: string): Promise<string | undefined>;
+    setAddress(target: string, address: string): Promise<void>;
     note(change: MetadataChange): Promise<void>;
     hasChanges(): Promise<boolean>;
     clearChanges(): Promise<void>;
@@ -9190,6 +9571,7 @@ interface CachedRange {
     validFrom: number;
     completeFrom: number;
     texts?: Map<string, number> | undefined;
+    isReadLocked?: boolean;
 }
 declare class KeptDeletions$2 {
     protected constructor();
@@ -9263,6 +9645,7 @@ declare class Following {
     caughtUp(): Promise<void>;
     close(): void;
 }
+type Extent$2 = Pick<OperateReply, "isWhole">;
 interface Instruments {
     readonly meter: CallMeter | undefined;
     readonly telemetry: CallTelemetry | undefined;
@@ -9304,6 +9687,7 @@ declare class ContinuousBackup {
     readonly bucket: Bucket;
     protected constructor();
     checkAddress(volume: Volume, signal: AbortSignal | undefined): Promise<void>;
+    checkOwner(volume: Volume, signal: AbortSignal | undefined): Promise<void>;
     takeOver(volume: Volume, signal: AbortSignal): Promise<void>;
     start(volume: Volume): Promise<void>;
     sendOnce(volume: Volume, signal: AbortSignal): Promise<void>;
@@ -9460,9 +9844,12 @@ declare class Overlay implements FeedSink {
     dueMs: number;
     hasOwnedRows: boolean;
     itemCount: number;
+    readonly quietReads: Map<CachedRange, number>;
     protected constructor();
     get isBehind(): boolean;
     followed({ range }: CachedRange): CachedRange | undefined;
+    wholeOf(key: Key): CachedRange | undefined;
+    covers(range: CachedRange): boolean;
     find(key: Key, hash: number): Lookup;
     enter({ epoch, recordedEpoch, version, dueMs }: FeedState): void;
     take(kind: number, key: Key, value: Uint8Array): void;
@@ -9509,8 +9896,9 @@ interface Growing {
         readonly writeBytes: number;
     }): ((volume: Volume, signal: AbortSignal | undefined) => Promise<void>) | undefined;
 }
-interface OpeningPlan extends Pick<OpenMemberOptions, "fencesFirst" | "givesUpJournals" | "grower" | "growthRoom"> {
+interface OpeningPlan extends Pick<OpenMemberOptions, "fencesFirst" | "givesUpJournals" | "grower" | "growthRoom" | "keepsFormat"> {
     readonly growsToBlocks?: bigint | undefined;
+    readonly endedMembers?: ReadonlySet<bigint> | undefined;
     readonly read?: typeof openReadOnly;
     readonly beganMs?: number;
     readonly rest?: {
@@ -9575,7 +9963,7 @@ interface Remedy {
 }
 declare class ServerThread {
     protected constructor();
-    prepare(): Pick<OpenMemberOptions, "deputy" | "onStanding">;
+    prepare(): Pick<OpenMemberOptions, "deputy" | "onStanding" | "onHeir">;
     attach(principal: Principal, named: bigint | undefined): void;
     detach(): void;
     close(signal: AbortSignal | undefined, leave?: () => Promise<void>): Promise<void>;
@@ -9584,7 +9972,7 @@ interface Witness {
     readonly open: () => ItemCursor | Promise<ItemCursor>;
     readonly replaces: (position: ItemPosition) => boolean;
 }
-interface RestingPorts extends Pick<WatchPorts$2, "wakeVoters"> {
+interface RestingPorts extends Pick<WatchPorts$2, "wakeVoters" | "lifeOf"> {
     readonly device: BlockDevice;
     readonly clock: Clock;
     readonly growthRoom?: GrowthRoom | undefined;
@@ -9616,6 +10004,7 @@ interface WatchPorts$2 {
     readonly device: BlockDevice;
     readonly clock: Clock;
     readonly wakeVoters?: (rids: readonly bigint[]) => Promise<void>;
+    readonly lifeOf?: (member: MemberProcess) => Promise<MemberLife>;
 }
 interface MemberProcess {
     readonly rid: bigint;
@@ -9635,8 +10024,10 @@ interface DeputySettings {
     } | undefined;
     readonly member: MemberSettings;
 }
+type MemberLife = "alive" | "ended" | "unknown";
 interface MemberSettings extends HostOptions {
     readonly listen?: string | false;
+    readonly isListenAuto?: boolean;
     readonly isCopy?: boolean;
     readonly name?: string;
     readonly timing?: SomeTiming;
@@ -9721,6 +10112,12 @@ export { CloseOptions as "holdfast CloseOptions" };
 export { CloseTimeoutError as "holdfast CloseTimeoutError" };
 export { ClosedError as "holdfast ClosedError" };
 export { Codec as "holdfast Codec" };
+export { Collection as "holdfast Collection" };
+export { CollectionCheck as "holdfast CollectionCheck" };
+export { CollectionIndex as "holdfast CollectionIndex" };
+export { CollectionOptions as "holdfast CollectionOptions" };
+export { CollectionProgress as "holdfast CollectionProgress" };
+export { CollectionWorkOptions as "holdfast CollectionWorkOptions" };
 export { Commit as "@holdfast/quorum Commit" };
 export { CommitQueueFullError as "holdfast CommitQueueFullError" };
 export { CompactionJobError as "holdfast CompactionJobError" };
@@ -9735,6 +10132,7 @@ export { CounterError as "holdfast CounterError" };
 export { CreateDatasetOptions as "holdfast CreateDatasetOptions" };
 export { CreateKeyvOptions as "holdfast/keyv CreateKeyvOptions" };
 export { Cryptography as "@holdfast/environment Cryptography" };
+export { CursorOptions as "holdfast CursorOptions" };
 export { DATA_BLOCK_BYTES as "@holdfast/segment DATA_BLOCK_BYTES" };
 export { DEFAULT_COMPACTION_LIMITS as "@holdfast/compaction DEFAULT_COMPACTION_LIMITS" };
 export { DEFAULT_COMPACTOR_LIMITS as "@holdfast/member DEFAULT_COMPACTOR_LIMITS" };
@@ -9843,6 +10241,14 @@ export { IdentityOptions as "holdfast IdentityOptions" };
 export { ImportOptions as "@holdfast/level ImportOptions" };
 export { ImportProgress as "@holdfast/level ImportProgress" };
 export { ImportSource as "@holdfast/level ImportSource" };
+export { IndexDeclaration as "holdfast IndexDeclaration" };
+export { IndexDeclarations as "holdfast IndexDeclarations" };
+export { IndexError as "holdfast IndexError" };
+export { IndexInfo as "holdfast IndexInfo" };
+export { IndexProblem as "holdfast IndexProblem" };
+export { IndexRange as "holdfast IndexRange" };
+export { IndexValue as "holdfast IndexValue" };
+export { InvalidRecordError as "holdfast InvalidRecordError" };
 export { Invalidate as "@holdfast/lock-protocol Invalidate" };
 export { InvalidateDone as "@holdfast/lock-protocol InvalidateDone" };
 export { InvariantError as "@holdfast/environment InvariantError" };
@@ -9854,6 +10260,7 @@ export { ItemOwner as "holdfast ItemOwner" };
 export { ItemRangeOptions as "holdfast ItemRangeOptions" };
 export { ItemStore as "@holdfast/item-store ItemStore" };
 export { Items as "holdfast Items" };
+export { ItemsHandle as "holdfast ItemsHandle" };
 export { ItemsOptions as "holdfast ItemsOptions" };
 export { JOB_INPUTS_MAX as "@holdfast/compaction JOB_INPUTS_MAX" };
 export { JOB_OUTPUTS_MAX as "@holdfast/compaction JOB_OUTPUTS_MAX" };
@@ -9881,6 +10288,7 @@ export { KeyProbe as "@holdfast/segment KeyProbe" };
 export { KeyRangeOptions as "holdfast KeyRangeOptions" };
 export { KeyTooLongError as "holdfast KeyTooLongError" };
 export { KeyWatchOptions as "holdfast KeyWatchOptions" };
+export { KeyedRecord as "holdfast KeyedRecord" };
 export { KeyvHoldfast as "holdfast/keyv KeyvHoldfast" };
 export { KeyvHoldfast as "holdfast/keyv default" };
 export { KeyvHoldfastEntry as "holdfast/keyv KeyvHoldfastEntry" };
@@ -9950,6 +10358,8 @@ export { NodeMemberSockets as "@holdfast/platform-node NodeMemberSockets" };
 export { NodeReader as "@holdfast/btree NodeReader" };
 export { NodeWriter as "@holdfast/btree NodeWriter" };
 export { NotGrantedError as "holdfast NotGrantedError" };
+export { NotIndexableError as "holdfast NotIndexableError" };
+export { NotUniqueError as "holdfast NotUniqueError" };
 export { OPEN_SEGMENTS_MAX as "@holdfast/item-store OPEN_SEGMENTS_MAX" };
 export { OUTBOX_BUSY_BYTES as "@holdfast/net-reliable OUTBOX_BUSY_BYTES" };
 export { OUTBOX_BYTES_MAX as "@holdfast/net-reliable OUTBOX_BYTES_MAX" };
@@ -9992,6 +10402,7 @@ export { ProcessStatus as "holdfast ProcessStatus" };
 export { PromoteOptions as "holdfast PromoteOptions" };
 export { PutOptions as "holdfast ItemPutOptions" };
 export { PutOptions$2 as "holdfast PutOptions" };
+export { PutRecordOptions as "holdfast PutRecordOptions" };
 export { QUARANTINE_ALARM_PERCENT as "@holdfast/alloc-extent QUARANTINE_ALARM_PERCENT" };
 export { Queue as "holdfast Queue" };
 export { QueueLimits as "holdfast QueueLimits" };
@@ -10015,7 +10426,15 @@ export { ReadTurn as "holdfast ReadTurn" };
 export { ReceiveError as "holdfast ReceiveError" };
 export { RecentError as "holdfast RecentError" };
 export { ReclaimRequest as "@holdfast/lock-protocol ReclaimRequest" };
+export { RecordChange as "holdfast RecordChange" };
+export { RecordLifetime as "holdfast RecordLifetime" };
+export { RecordPage as "holdfast RecordPage" };
+export { RecordRange as "holdfast RecordRange" };
+export { RecordReader as "holdfast RecordReader" };
+export { RecordSchema as "holdfast RecordSchema" };
 export { RecordWriteError as "holdfast RecordWriteError" };
+export { RecordWriter as "holdfast RecordWriter" };
+export { Records as "holdfast Records" };
 export { RemoteChange as "holdfast RemoteChange" };
 export { RemoteDataset as "holdfast RemoteDataset" };
 export { RemoteError as "@holdfast/remote RemoteError" };
@@ -10118,6 +10537,7 @@ export { TryLockOptions as "holdfast TryLockOptions" };
 export { TuneChange as "holdfast TuneChange" };
 export { TuneRequest as "holdfast TuneRequest" };
 export { UnrecoverableError as "holdfast UnrecoverableError" };
+export { UpdateRecordOptions as "holdfast UpdateRecordOptions" };
 export { Upkeep as "@holdfast/compaction Upkeep" };
 export { VALUE_BYTES_MAX as "@holdfast/segment VALUE_BYTES_MAX" };
 export { VOLUME_FORMAT_HASH as "@holdfast/volume VOLUME_FORMAT_HASH" };
@@ -10224,6 +10644,7 @@ export { openBlock as "@holdfast/wire-format openBlock" };
 export { openBlockDevice as "@holdfast/block-device openBlockDevice" };
 export { openLastingDataset as "holdfast openLastingDataset" };
 export { openMember as "@holdfast/member openMember" };
+export { openMessage as "@holdfast/wire-format openMessage" };
 export { openNbdDevice as "@holdfast/block-device openNbdDevice" };
 export { openOrigin as "holdfast openOrigin" };
 export { openVolume as "holdfast openVolume" };

@@ -1,0 +1,104 @@
+/* The collections of a release answer queries, and work goes on with them. `make-collections.mjs` says what they hold. */
+import { mkdir } from "node:fs/promises";
+import { join } from "node:path";
+import { all, openHere } from "@holdfast/database/test/stage";
+import { newFolder, unpackFixture } from "@holdfast/workplace";
+import { describe, expect, test } from "vitest";
+import type { Database } from "../../src/index.ts";
+import { FAR_END_MS } from "../fixtures/contents.mjs";
+import { ORDERS_COUNT, SORTED, USER_INDEXES } from "../fixtures/folder-contents.mjs";
+import { runHere } from "../run-here.ts";
+import { withFixture } from "./released-fixture.ts";
+
+interface User {
+  readonly email: string | null;
+  readonly team?: { readonly name: string };
+  readonly points?: number;
+}
+
+interface Order {
+  readonly cents: number;
+  readonly passes: number;
+}
+
+const keysOf = (records: readonly { key: string }[]): string[] => records.map(({ key }) => key);
+
+describe.each(["0.4.0"])("the collections of release %s", (release) => {
+  test("are whole in a folder whose process was killed during a build", () =>
+    withFixture(`${release}/collections`, async (db) => {
+      const monday = (await db.collection("users")).at("monday");
+      expect(keysOf(await all(monday.by("rank").scan()))).toEqual(["alan", "ada"]);
+      expect(await (await db.collection("orders")).indexes()).toMatchObject([{ state: "building" }]);
+
+      await expectUsers(db);
+      await expectValues(db);
+      await expectPassesToEnd(db);
+    }));
+
+  test("are whole after a restore", async () => {
+    const folder = await newFolder();
+    const [backup, data] = [join(folder, "backup"), join(folder, "data/")];
+    await mkdir(folder);
+    await unpackFixture(new URL(`../fixtures/${release}/collections.backup.br`, import.meta.url), backup);
+
+    expect(await runHere(["restore", backup, data])).toMatchObject({ code: 0 });
+
+    const db = await openHere(data);
+    await expectUsers(db);
+    await expectValues(db);
+    await expectPassesToEnd(db);
+  });
+});
+
+async function expectUsers(db: Database): Promise<void> {
+  const users = await db.collection<User, typeof USER_INDEXES>("users", {
+    indexes: USER_INDEXES,
+    onProgress: () => expect.unreachable("a stored index is built again"),
+  });
+  const rank = users.by("rank");
+  const cursor = String(await (await db.dataset("told")).get("cursor"));
+  expect(await users.indexes()).toMatchObject([{ name: "email" }, { name: "rank" }]);
+  expect(await users.by("email").get("ada@example.org")).toEqual({
+    key: "ada",
+    value: { email: "ada@example.org", team: { name: "red" }, points: 9, level: 1 },
+  });
+  expect(keysOf(await all(rank.scan()))).toEqual(["grace", "ada", "alan"]);
+  expect(keysOf((await rank.page({ prefix: ["red"], cursor, limit: 9 })).items)).toEqual(["ada", "alan"]);
+  expect(await users.lifetime("grace")).toMatchObject({ expiresAtMs: FAR_END_MS });
+
+  await users.migrate("add-level", () => expect.unreachable("a finished migration runs again"));
+  await expect(users.put("twin", { email: "ada@example.org" })).rejects.toMatchObject({
+    code: "ERR_HOLDFAST_NOT_UNIQUE",
+  });
+  await users.put("heir", { email: "ended@example.org" });
+  await users.update("alan", (user) => ({ ...user, points: 1 }));
+  await users.delete("ada");
+
+  expect(keysOf(await all(rank.scan()))).toEqual(["alan", "grace"]);
+  expect(await users.check()).toMatchObject({ recordsCount: 4, problems: [] });
+}
+
+async function expectValues(db: Database): Promise<void> {
+  const values = await db.collection("values");
+  const records = await all(values.by("value").scan());
+  expect(records.map(({ value }) => value)).toEqual(SORTED.map((value) => ({ value })));
+  expect(await Promise.all(SORTED.map((value) => values.by("value").get(value)))).toEqual(records);
+
+  const key = await values.add({ value: 8 });
+
+  expect(keysOf(await all(values.scan())).at(-1)).toBe(key);
+}
+
+/** The migration must not pass a record again that the release has passed. */
+async function expectPassesToEnd(db: Database): Promise<void> {
+  const orders = await db.collection<Order>("orders", { indexes: { cents: { fields: ["cents"] } } });
+  expect(new Set((await all(orders.scan())).map(({ value }) => value.passes))).toEqual(new Set([0, 1]));
+
+  expect(await orders.migrate("pass", (order) => ({ ...order, passes: order.passes + 1 }))).toBe(
+    ORDERS_COUNT,
+  );
+
+  expect((await all(orders.by("cents").scan())).map(({ value }) => value)).toEqual(
+    Array.from({ length: ORDERS_COUNT }, (_, cents) => ({ cents, passes: 1 })),
+  );
+}
