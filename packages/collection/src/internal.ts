@@ -1,6 +1,6 @@
 export { declareIndexes, rebuildIndexes } from "./builds.ts";
 export { checkDeclared, readIndexes } from "./definitions.ts";
-export { decodeRecord, recordKeyOf, RECORDS, itemKeyOf } from "./layout.ts";
+export { decodeRecord, DEFINITIONS, MIGRATIONS, recordKeyOf, RECORDS, itemKeyOf } from "./layout.ts";
 export { checkSchema, declaredOf, WORK_OPTIONS } from "./options.ts";
 export { packerOf } from "./packer.ts";
 export type * from "./ports.ts";
@@ -10,3 +10,13 @@ export { Records } from "./records.ts";
 export { checkIndexes } from "./check.ts";
 export { applyChanges } from "./upkeep.ts";
 export { isBoundTypeError } from "./bound-types.ts";
+export {
+  adoptMigrations,
+  compareMigrations,
+  describeIndexes,
+  describeMigrations,
+  type Description,
+  descriptionOf,
+  isNameTaken,
+  type MigrationsMismatch,
+} from "./description.ts";

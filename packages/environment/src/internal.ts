@@ -1,5 +1,6 @@
 /* For the packages of this repository: the documented names and all others. Any release may change the others. */
 export * from "./arguments/arguments.ts";
+export { isMisspelling } from "./arguments/option-names.ts";
 export * from "./arguments/options.ts";
 export * from "./arguments/retired-options.ts";
 export * from "./arrays/concat-bytes.ts";

@@ -25,7 +25,8 @@ export function changedNumberIn({ value, stringForm }: ImportedChange): string |
   return undefined;
 }
 
-function isRounded(word: string): boolean {
+/** True if a double cannot hold this number of JSON. */
+export function isRounded(word: string): boolean {
   const [number, digits] = [Number(word), significantDigits(word)];
   if (digits === significantDigits(String(number))) return false;
   return number === 0 || Math.abs(number) > Number.MAX_SAFE_INTEGER || digits.length > DOUBLE_DIGITS;

@@ -1,4 +1,6 @@
 export { changedNumberIn } from "./changed-numbers.ts";
+export { ColumnTypes, type TypeOptions } from "./column-types.ts";
+export { IndexFit } from "./index-fit.ts";
 export { KeyTally } from "./key-tally.ts";
 export {
   type KeyRule,
@@ -9,4 +11,11 @@ export {
 } from "./source-record.ts";
 export { recordsOf } from "./source-records.ts";
 export { Tallies } from "./tallies.ts";
-export { type ImportedChange, type ItemRule, toChange } from "./to-change.ts";
+export {
+  descriptionIn,
+  type ImportedChange,
+  isExportedItem,
+  isPlaceholder,
+  type ItemRule,
+  toChange,
+} from "./to-change.ts";

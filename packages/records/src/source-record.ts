@@ -25,6 +25,8 @@ export interface SourceOptions {
   readonly headerLine?: number | undefined;
   /** Names the columns of a table without a header, or replaces the names in `headerLine`. */
   readonly columns?: readonly string[] | undefined;
+  /** Further columns that a table must have. */
+  readonly typedColumns?: readonly string[] | undefined;
 }
 
 /** The decisions of a reader, for the user to check. */
@@ -47,6 +49,8 @@ export interface SourceRecord {
   /** For a row: the row as it is written, and its cells by the names that the user calls them. */
   readonly row?: string;
   readonly fields?: readonly JsonField[];
+  /** For a row: the names in the header. */
+  readonly columns?: readonly string[];
   /** Why it cannot be read. Later records can still be read. */
   readonly problem?: string | undefined;
 }

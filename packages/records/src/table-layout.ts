@@ -67,9 +67,11 @@ export function layoutOf(sample: TableSample, options: SourceOptions): TableLayo
 }
 
 /** The columns that the import needs. */
-export function wantedColumns({ rule }: SourceOptions): readonly string[] {
+export function wantedColumns({ rule, typedColumns = [] }: SourceOptions): readonly string[] {
   if (rule.type === "exported") return ["key", "value"];
-  return [rule.type === "field" ? rule.field : undefined, rule.value].filter((name) => name !== undefined);
+  return [rule.type === "field" ? rule.field : undefined, rule.value, ...typedColumns].filter(
+    (name) => name !== undefined,
+  );
 }
 
 /** The column of this name, or the only one that differs from it in case or in the encoding of accents; else −1. */

@@ -1,4 +1,4 @@
-/* The rows of a CSV or TSV table as JSON objects. Each cell stays text: `007`, `1.10` and `01/02/2024` are not interpreted. */
+/* The rows of a CSV or TSV table as JSON objects. Each cell is text here: `007`, `1.10` and `01/02/2024` are not interpreted. */
 import { UsageError } from "@holdfast/text";
 import { dashCells, hasBar, isHeaderRule } from "./drawn-table.ts";
 import {
@@ -145,7 +145,7 @@ function recordMaker(layout: TableLayout, options: SourceOptions): (row: Row, li
       return { text: "", row: row.text, line, where, problem: `${where} ${problem}` };
     const text = `{${columns.map(({ label, index }) => label + JSON.stringify(row.cells[index])).join()}}`;
     const fields = wanted.map(({ name, index }) => ({ name, text: JSON.stringify(row.cells[index]) }));
-    return { text, row: row.text, fields, line, where };
+    return { text, row: row.text, fields, columns: names, line, where };
   };
 }
 

@@ -2,6 +2,8 @@
 import { HoldfastError } from "@holdfast/environment";
 import { checkItem } from "@holdfast/remote/internal";
 import { isEncoded, UsageError } from "@holdfast/text";
+import type { ColumnTypes, Typed } from "./column-types.ts";
+import { DESCRIPTION_FIELD, PLACEHOLDER } from "./export-form.ts";
 import { fieldsOf, type JsonField, textOfString, withoutSpace } from "./json-text.ts";
 import type { KeyRule, SourceRecord } from "./source-record.ts";
 
@@ -12,6 +14,7 @@ const EXPORTED_FIELDS: ReadonlySet<string> = new Set([
   "expiresAtMs",
   "nextId",
   "readable",
+  DESCRIPTION_FIELD,
 ]);
 
 /** The next id of a dataset that has used all its ids. */
@@ -33,6 +36,8 @@ export interface ImportedChange {
   readonly nextId?: bigint;
   /** The value was a string or a cell: it is stored as a JSON string, or as its bare text. */
   readonly stringForm?: "quoted" | "bare";
+  /** The value to store in place of the JSON, which cannot hold its dates and bigints. */
+  readonly exact?: unknown;
 }
 
 /** How records become items. */
@@ -41,9 +46,10 @@ export type ItemRule = KeyRule & {
   readonly keyPrefix?: Buffer | undefined;
   /** A string of JSON keeps its quotes. A cell has no type, and the "value" of an export is the stored text, so both stay bare. */
   readonly keepsStrings?: boolean;
+  readonly types?: ColumnTypes | undefined;
 };
 
-type Value = Pick<ImportedChange, "value" | "stringForm">;
+type Value = Pick<ImportedChange, "value" | "stringForm" | "exact">;
 
 /** The change that a record asks for. @throws {@link UsageError} naming the record. */
 export function toChange(
@@ -64,6 +70,25 @@ export function toChange(
     throw new UsageError(`${record.where}: ${error.message}${hint}`, { cause: error });
   }
   return change;
+}
+
+/** True for a record in the form that an export has. */
+export function isExportedItem({ row, name, problem }: SourceRecord, { type }: KeyRule): boolean {
+  return type === "exported" && (row ?? name ?? problem) === undefined;
+}
+
+/** The description of a collection in such a record, as JSON. @throws {@link UsageError} */
+export function descriptionIn(record: SourceRecord): string | undefined {
+  if (!record.text.includes(DESCRIPTION_FIELD)) return undefined;
+  return textOfField(fieldsIn(record), DESCRIPTION_FIELD, record.where);
+}
+
+/** True for the line that stands for no record in the export of an empty collection. */
+export function isPlaceholder(record: SourceRecord): boolean {
+  const fields = fieldsIn(record);
+  return Object.entries(PLACEHOLDER).every(([name, value]) =>
+    fields.some((field) => field.name === name && field.text === JSON.stringify(value)),
+  );
 }
 
 /** For a user who may have meant the elements of a field. */
@@ -87,11 +112,18 @@ function changeOf(record: SourceRecord, index: number, rule: ItemRule): Imported
   }
 }
 
-function valueOf(record: SourceRecord, field: string | undefined, { keepsStrings }: ItemRule): Value {
-  if (field === undefined) return { value: Buffer.from(record.text) };
+function valueOf(record: SourceRecord, field: string | undefined, { keepsStrings, types }: ItemRule): Value {
+  if (field === undefined) return typedValue(types?.convert(record, record.text) ?? { json: record.text });
   const value = textOfField(fieldsIn(record), field, record.where);
   if (value === undefined) throw new UsageError(`${record.where} has no field "${field}"`);
-  return storedValue(value, record.where, record.row === undefined && keepsStrings);
+  const typed = types?.convert(record, value, field) ?? { json: value };
+  if (typed.exact !== undefined) return typedValue(typed);
+  const isCell = record.row !== undefined && types?.has(record, field) !== true;
+  return storedValue(typed.json, record.where, !isCell && keepsStrings);
+}
+
+function typedValue({ json, exact }: Typed): Value {
+  return { value: Buffer.from(json), ...(exact !== undefined && { exact }) };
 }
 
 function storedValue(json: string, where: string, keepsStrings = false): Value {

@@ -7,9 +7,6 @@ import { type Bytes, type ChangedEntry, kindOf } from "@holdfast/item-store/inte
 import { UsageError } from "@holdfast/text";
 import { structuredValueOf } from "../output/structured-text.ts";
 
-/** JSON is longer than the stored record. Up to this length, every volume can import it. */
-const EXPORTED_JSON_BYTES_MAX = 16 * 1024;
-
 /** The key in the dataset for a record's key, or for its beginning. */
 export function innerKey(key: Bytes = ""): Buffer {
   return Buffer.concat([Buffer.from(RECORDS), Buffer.from(key)]);
@@ -31,14 +28,6 @@ export function outerValue(stored: Uint8Array, jsonBytesMax: number = Infinity):
   const json = JSON.stringify(record, (_name, value: unknown) => (typeof value === "bigint" ? "" : value));
   const isFit = Buffer.byteLength(json) <= jsonBytesMax && isDeepStrictEqual(JSON.parse(json), record);
   return isFit ? Buffer.from(json) : stored;
-}
-
-/** The records of a collection, for an export. */
-export async function* exportedRecords(
-  pages: (range: { readonly prefix: Uint8Array }) => AsyncIterable<readonly ChangedEntry[]>,
-): AsyncGenerator<readonly ChangedEntry[], void, void> {
-  for await (const page of pages({ prefix: innerKey() }))
-    yield page.map((item) => outerItem(item, EXPORTED_JSON_BYTES_MAX));
 }
 
 /** @throws {@link UsageError}, {@link KeyTooLongError} */

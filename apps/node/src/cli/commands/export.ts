@@ -1,8 +1,9 @@
 /* `holdfast export`: a dataset as the JSON lines that `import` reads. */
+import { isDeepStrictEqual } from "node:util";
 import { devicePath } from "@holdfast/block-device/internal";
 import { visibleJson } from "@holdfast/environment/internal";
 import {
-  type ChangedEntry,
+  type Dataset,
   type DatasetInfo,
   type Entry,
   isCollection,
@@ -10,6 +11,7 @@ import {
   temporarySnapshotName,
 } from "@holdfast/item-store/internal";
 import { type JournalLoss, PRESENT } from "@holdfast/member/internal";
+import { DESCRIPTION_FIELD, PLACEHOLDER } from "@holdfast/records/export-form";
 import { isMemberAddress, needsDisk } from "@holdfast/remote/internal";
 import {
   type CommandAccess,
@@ -17,6 +19,7 @@ import {
   modeOfCopy,
   writeWholeFile,
 } from "@holdfast/volume-node/light";
+import type { ExportedPage, Pages } from "../collection/exported-collection.ts";
 import { ExitCode } from "../exit-codes.ts";
 import { nextIdOf } from "../import/next-id.ts";
 import { pinnedSource } from "../options/find-moments.ts";
@@ -77,7 +80,9 @@ async function writeWhole(access: CommandAccess, target: ItemsTarget, write: Wri
   const { dataset, isJson } = target;
   const nextId = (): Promise<bigint> => nextIdOf(access, dataset.replace(/@.*/, ""));
   const source = await pinnedSource(access, dataset);
-  const pages = exportedPages(await findCollection(access, target), (range) => access.pages(source, range));
+  const pages = exportedPages(await findCollection(access, target), ({ after, ...range }) =>
+    access.pages(source, { ...range, ...(after && { from: after }) }),
+  );
   const count = await writePages(pages, write, nextId);
   if (count > 0) return count;
   await hintAtOthers(access, dataset, isJson);
@@ -104,17 +109,38 @@ async function writeSound(
   { write, journals, onDamage }: SoundOutput,
 ): Promise<number> {
   const [name, given] = source.split("@");
-  const alone = (): Promise<number> =>
-    withSalvage(url, async ({ volume }, signal) => {
-      const dataset = await volume.dataset(name, signal);
-      return await writePages(
-        exportedPages(await dataset.info(), (range) =>
-          dataset.changePages({ ...range, to: given ?? PRESENT, onDamage, signal }),
-        ),
-        write,
-        async () => (await dataset.info()).nextId,
+  const writeFrom = async (
+    dataset: Pick<Dataset, "info" | "changePages">,
+    to: string,
+    signal: AbortSignal,
+  ): Promise<number> => {
+    const info = await dataset.info();
+    const losses: LostItems[] = [];
+    const note = (lost: LostItems): void => {
+      // The scans of a collection may meet the same damage.
+      if (isDeepStrictEqual(losses[0], lost)) return;
+      losses.push(lost);
+      onDamage(lost);
+    };
+    const count = await writePages(
+      exportedPages(info, (range) => dataset.changePages({ ...range, to, onDamage: note, signal })),
+      write,
+      async () => (await dataset.info()).nextId,
+    );
+    if (
+      isCollection(info) &&
+      losses.some((await import("../collection/exported-collection.ts")).mayHitDescription)
+    )
+      printWarning(
+        reach.isJson,
+        "the export may lack indexes or migrations: a lost migration runs again on the imported records",
       );
-    });
+    return count;
+  };
+  const alone = (): Promise<number> =>
+    withSalvage(url, async ({ volume }, signal) =>
+      writeFrom(await volume.dataset(name, signal), given ?? PRESENT, signal),
+    );
   if (journals.length > 0 || (await hasEarlierFormat(url))) return await alone();
   const begun = { hasOutput: false };
   try {
@@ -123,13 +149,7 @@ async function writeSound(
       const to = given ?? temporarySnapshotName("export", volume.rid, 1);
       if (given === undefined) await dataset.snapshot(to, { ephemeral: true });
       begun.hasOutput = true;
-      return await writePages(
-        exportedPages(await dataset.info(), (range) =>
-          dataset.changePages({ ...range, to, onDamage, signal }),
-        ),
-        write,
-        async () => (await dataset.info()).nextId,
-      );
+      return await writeFrom(dataset, to, signal);
     });
   } catch (error) {
     if (begun.hasOutput || !isWithoutRoom(error)) throw error;
@@ -141,32 +161,40 @@ async function writeSound(
 /** All items of a plain dataset, or the records of a collection. */
 async function* exportedPages(
   info: DatasetInfo | undefined,
-  pages: (range: { readonly prefix?: Uint8Array }) => AsyncIterable<readonly ChangedEntry[]>,
-): AsyncGenerator<readonly ChangedEntry[], void, void> {
-  if (info === undefined || !isCollection(info)) yield* pages({});
-  else yield* (await import("../collection/record-items.ts")).exportedRecords(pages);
+  pages: Pages,
+): AsyncGenerator<ExportedPage, void, void> {
+  if (info !== undefined && isCollection(info))
+    yield* (await import("../collection/exported-collection.ts")).exportedCollection(pages);
+  else for await (const items of pages({})) yield { items };
 }
 
-/** Returns the number of lines. The next id is a field of the first record, because scripts take every line for an item. */
+/** Returns the number of records. The facts about the dataset are fields of the first one, because scripts take every line for an item. */
 async function writePages(
-  pages: AsyncIterable<readonly ChangedEntry[]>,
+  pages: AsyncIterable<ExportedPage>,
   write: Write,
   readNextId: () => Promise<bigint>,
 ): Promise<number> {
   let count = 0;
+  let description: ExportedPage["description"];
   for await (const page of pages) {
+    ({ description } = page);
     // It is read after the scan has begun, so it is greater than every id in the items.
     const nextId = count === 0 ? await readNextId() : 1n;
-    const ids = nextId > 1n ? { nextId: String(nextId) } : undefined;
-    const lines = page
+    const facts = count === 0 && {
+      nextId: nextId > 1n ? String(nextId) : undefined,
+      [DESCRIPTION_FIELD]: description,
+    };
+    const lines = page.items
       // An ephemeral item would outlive its member if it were imported.
       .filter((entry): entry is Entry => entry.value !== undefined && entry.ephemeral !== true)
       .map(
         (entry, index) =>
-          `${JSON.stringify({ ...toExported(entry), expiresAtMs: entry.expiresAtMs, ...(index === 0 && ids) })}\n`,
+          `${JSON.stringify({ ...toExported(entry), expiresAtMs: entry.expiresAtMs, ...(index === 0 && facts) })}\n`,
       );
     count += lines.length;
     if (!(await write(lines.join("")))) break;
   }
+  if (count === 0 && Object.values(description ?? {}).some((part) => Object.keys(part).length > 0))
+    await write(`${JSON.stringify({ ...PLACEHOLDER, [DESCRIPTION_FIELD]: description })}\n`);
   return count;
 }

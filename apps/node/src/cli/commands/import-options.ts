@@ -1,11 +1,12 @@
 /* The options of `holdfast import`. */
-import type { KeyRule, SourceOptions } from "@holdfast/records";
+import type { KeyRule, SourceOptions, TypeOptions } from "@holdfast/records";
 import { bytesOf, parseCount, UsageError } from "@holdfast/text";
 import { type Command, Option } from "commander";
 import { type CommonOptions, reachOf } from "../options/common-options.ts";
 import { formOf, type FormOptions, onItems, withValueForm } from "../options/item-flags.ts";
 
-interface ImportFlags extends CommonOptions, FormOptions, Pick<SourceOptions, "format" | "at"> {
+interface ImportFlags
+  extends CommonOptions, FormOptions, Pick<SourceOptions, "format" | "at">, Omit<TypeOptions, "lists"> {
   readonly dataset: string;
   readonly collection?: string;
   readonly key?: string;
@@ -18,6 +19,8 @@ interface ImportFlags extends CommonOptions, FormOptions, Pick<SourceOptions, "f
   readonly escape?: string;
   readonly headerLine?: string;
   readonly columns?: string;
+  readonly types?: readonly string[];
+  readonly recordsOnly?: boolean;
   readonly skipInvalid?: boolean;
   readonly skipped?: string;
   readonly dryRun?: boolean;
@@ -31,6 +34,7 @@ const BATCH_COUNT_MAX = 8192;
 const AFTER_HELP = `
 Examples:
   holdfast import ./data people.csv --key id --prefix user/ --dry-run
+  holdfast import ./data orders.csv --key id --collection orders --types total=number,at=date
   holdfast import ./data world.json.gz --at cities --key name --skip-invalid`;
 
 /** Adds `import` to the program. */
@@ -69,6 +73,25 @@ export function addImportCommand(program: Command): void {
     )
     .option("--header-line <number>", "tables: the line with the names of the columns; detected by default")
     .option("--columns <names>", "tables: comma-separated names, for a table without a header")
+    .option(
+      "--types <list>",
+      "NAME=TYPE,… for columns or fields: text, number, integer, bigint, boolean, date or json",
+      (list, earlier: readonly string[] | undefined) => [...(earlier ?? []), list],
+    )
+    .addOption(
+      new Option(
+        "--decimal <mark>",
+        "with --types: the decimal mark; allows separators of thousands",
+      ).choices([".", ","]),
+    )
+    .addOption(
+      new Option("--date-order <order>", "with --types: how to read dates such as 01/02/2027").choices([
+        "dmy",
+        "mdy",
+      ]),
+    )
+    .option("--time-zone <zone>", "with --types: for times without one, e.g. UTC, +01:00 or Europe/Berlin")
+    .option("--records-only", "leave out the indexes and migrations in the export of a collection")
     .option("--skip-invalid", "continue after invalid records, and list them in SOURCE.skipped.jsonl")
     .option("--skipped <file>", "list them in this new file; implies --skip-invalid")
     .option("--dry-run", "read and check the whole source, show the first items, store nothing")
@@ -94,6 +117,8 @@ export function addImportCommand(program: Command): void {
         isCollection: flags.collection !== undefined,
         keyPrefix: flags.prefix === undefined ? undefined : bytesOf(flags.prefix),
         form: formOf(flags),
+        types: typeOptions(flags),
+        isRecordsOnly: flags.recordsOnly === true,
         batchCount: parseCount("--batch", flags.batch, { least: 1, most: BATCH_COUNT_MAX }),
         skipsInvalid: skipInvalid || skipped !== undefined,
         skippedPath: skipped,
@@ -125,6 +150,17 @@ function sourceOptions(flags: ImportFlags): SourceOptions {
     );
   if (table.separator === (table.quote ?? '"')) throw new UsageError("the separator cannot be the quote");
   return { ...table, format, at, rule: keyRule(flags) };
+}
+
+function typeOptions(flags: ImportFlags): TypeOptions | undefined {
+  const { types: lists, decimal, dateOrder, timeZone } = flags;
+  if (lists === undefined) {
+    if ((decimal ?? dateOrder ?? timeZone) === undefined) return undefined;
+    throw new UsageError("--decimal, --date-order and --time-zone need --types");
+  }
+  if ((flags.key ?? flags.number) === undefined) throw new UsageError("--types needs --key or --number");
+  if (formOf(flags) === "string") throw new UsageError("--types and --string exclude each other");
+  return { lists, decimal, dateOrder, timeZone };
 }
 
 function character(option: string, word: string | undefined): string | undefined {

@@ -1,8 +1,12 @@
 /* `holdfast import`. */
 import { HoldfastError } from "@holdfast/environment";
-import { ValueTooLongError } from "@holdfast/item-store";
+import { COLLECTION_PROPERTIES, ValueTooLongError } from "@holdfast/item-store/internal";
 import {
+  ColumnTypes,
+  descriptionIn,
   type ImportedChange,
+  isExportedItem,
+  isPlaceholder,
   type ItemRule,
   recordsOf,
   shortened,
@@ -11,11 +15,13 @@ import {
   type SourceRecord,
   Tallies,
   toChange,
+  type TypeOptions,
 } from "@holdfast/records";
 import { decodeSource } from "@holdfast/records/source-text";
 import { tableLines, UsageError } from "@holdfast/text";
 import { type CommandAccess, writtenDataset } from "@holdfast/volume-node/light";
 import { sizesFor } from "@holdfast/volume/internal";
+import type { ImportedCollection } from "../collection/imported-collection.ts";
 import { Importer, type PendingChange } from "../import/importer.ts";
 import { skipIdsBelow } from "../import/next-id.ts";
 import { ProgramValues } from "../import/program-values.ts";
@@ -29,7 +35,7 @@ import { withByteProgress } from "../output/byte-progress.ts";
 import { print, printWarning, standardError } from "../output/output.ts";
 import { firstItems } from "../reach/present-items.ts";
 import type { ReachOptions } from "../reach/reach.ts";
-import { type ItemsPlace, withItems } from "../reach/with-items.ts";
+import { type FoundCollection, type ItemsPlace, withItems } from "../reach/with-items.ts";
 
 /** What to import, and how. */
 export interface ImportCommand extends SourceOptions, ItemsPlace {
@@ -38,6 +44,9 @@ export interface ImportCommand extends SourceOptions, ItemsPlace {
   readonly encoding: string | undefined;
   readonly keyPrefix: Buffer | undefined;
   readonly form: ValueForm;
+  readonly types: TypeOptions | undefined;
+  /** Leaves out the indexes and migrations of an export. */
+  readonly isRecordsOnly: boolean;
   /** Records in one transaction. */
   readonly batchCount: number;
   readonly skipsInvalid: boolean;
@@ -53,7 +62,7 @@ interface Target {
   readonly replaced: ReplacedItems;
   /** True if no key has the import's prefix. */
   readonly isEmpty: boolean;
-  readonly hasRecords: boolean;
+  readonly collection: ImportedCollection | undefined;
 }
 
 /** Items that are read to see whether programs write structured values. */
@@ -96,6 +105,7 @@ class RefusedRecordError extends HoldfastError<string, { readonly line: number }
 export async function runImport(command: ImportCommand, given: ReachOptions): Promise<void> {
   // A member that `holdfast run` has started would neither grow the volume nor take a long value.
   const reach = { ...given, worksAlone: given.isFolder === true };
+  const types = command.types && new ColumnTypes(command.types);
   const input = await openFileInput(command.path, CHUNK_BYTES);
   // A program that feeds a pipe knows its own progress, and may parse standard error.
   const isQuiet = command.isQuiet || !(input.isRepeatable || standardError().isTTY);
@@ -106,21 +116,23 @@ export async function runImport(command: ImportCommand, given: ReachOptions): Pr
   });
   await withItems(
     command,
-    { ...reach, use: isDryRun ? "reading" : "adding" },
-    async (access, { signal, hasRecords }) => {
-      const run = new ImportRun(
-        command,
-        reach,
-        await targetOf(access, command, { ...reach, hasRecords }),
-        skipped,
-      );
+    { ...reach, use: isDryRun ? "rehearsing" : "adding" },
+    async (access, { signal, collection }) => {
+      const target = await targetOf(access, command, { ...reach, collection });
+      const run = new ImportRun(command, reach, { target, skipped, types });
       const [, { seconds }] = await withByteProgress("import", { ...command, isQuiet }, (report) => {
         const text = decodeSource(input.chunks(signal, report), command.encoding);
-        return command.isDryRun ? run.rehearse(text, access) : run.store(text, access, signal);
+        return command.isDryRun ? run.rehearse(text, access, signal) : run.store(text, access, signal);
       }).finally(() => run.end());
       await run.report(access, seconds);
     },
   );
+}
+
+interface RunParts {
+  readonly target: Target;
+  readonly skipped: SkippedRecords;
+  readonly types: ColumnTypes | undefined;
 }
 
 class ImportRun {
@@ -132,14 +144,16 @@ class ImportRun {
   readonly #tallies = new Tallies();
   readonly #sample: ShownRecord[] = [];
   #count = 0;
+  /** The source has lines in the form of an export, and one of them has described a collection. */
+  readonly #seen = { isExport: false, isCollection: false };
   readonly #longestBytes: number;
   /** The limit of this volume, once it is known. */
   #valueBytesMax: number | undefined;
 
-  constructor(command: ImportCommand, reach: ReachOptions, target: Target, skipped: SkippedRecords) {
+  constructor(command: ImportCommand, reach: ReachOptions, { target, skipped, types }: RunParts) {
     this.#target = target;
-    this.#rule = { ...command.rule, keyPrefix: command.keyPrefix, keepsStrings: target.values.isJson };
-    this.#command = command;
+    this.#rule = { ...command.rule, keyPrefix: command.keyPrefix, keepsStrings: target.values.isJson, types };
+    this.#command = { ...command, typedColumns: types?.names };
     this.#longestBytes = valueBytesMaxOf(reach);
     if (reach.isFolder === true) this.#valueBytesMax = this.#longestBytes;
     this.#skipped = skipped;
@@ -149,11 +163,17 @@ class ImportRun {
     const importer = new Importer(access, {
       ...this.#command,
       replaced: this.#target.replaced,
-      onRefused: this.#target.hasRecords ? (record, error) => this.#refuse(record, error) : undefined,
+      onRefused: this.#target.collection && ((record, error) => this.#refuse(record, error)),
     });
     try {
       for await (const record of recordsOf(text, this.#command, this.#notes, this.#longestBytes)) {
         if (record.text.length > SHORT_LENGTH) this.#valueBytesMax ??= await valueLimitOf(access);
+        const description = this.#descriptionIn(record);
+        if (description !== undefined) {
+          // In joined exports, the earlier records count as those of the collection.
+          await importer.finish();
+          if (!(await this.#restore(description, record, signal))) continue;
+        }
         const change = this.#changeOf(record);
         // Before the items, so that an interrupted import leaves none that a new id would overwrite.
         if (change?.nextId !== undefined) await skipIdsBelow(access, this.#command.dataset, change.nextId);
@@ -170,27 +190,27 @@ class ImportRun {
     }
   }
 
-  async rehearse(text: AsyncIterable<string>, access: CommandAccess): Promise<void> {
-    const { replaced } = this.#target;
+  async rehearse(text: AsyncIterable<string>, access: CommandAccess, signal: AbortSignal): Promise<void> {
+    const { replaced, collection } = this.#target;
     // Fails if there is no such dataset.
-    await access.get(this.#command.dataset, Uint8Array.of(0));
+    if (collection === undefined) await access.get(this.#command.dataset, Uint8Array.of(0));
     for await (const record of recordsOf(text, this.#command, this.#notes, this.#longestBytes)) {
       if (record.text.length > SHORT_LENGTH) this.#valueBytesMax ??= await valueLimitOf(access);
+      const description = this.#descriptionIn(record);
+      if (description !== undefined && !(await this.#restore(description, record, signal))) continue;
       const change = this.#changeOf(record);
       if (change !== undefined && this.#sample.length < SAMPLE_COUNT) this.#sample.push(toShown(change));
       if (change?.mayReplace === true) replaced.rehearse(change.key);
     }
-    if (this.#target.hasRecords)
-      this.#notes.warnings.push(
-        "a dry run does not check whether the records fit the collection and its indexes",
-      );
     await replaced.endRehearsal(this.#command.keyPrefix);
   }
 
   /** Reports the skipped records, even if the import has failed. */
   end(): void {
     this.#skipped.close();
-    for (const warning of [...this.#notes.warnings, ...this.#target.values.warnings])
+    const { values, collection } = this.#target;
+    const ofIndexes = collection?.warnings(this.#rule.types?.names ?? []) ?? [];
+    for (const warning of [...this.#notes.warnings, ...values.warnings, ...ofIndexes, ...this.#leftOut()])
       printWarning(this.#command.isJson, warning);
     if (this.#skipped.count > 0) printWarning(this.#command.isJson, this.#skipped.text);
   }
@@ -199,8 +219,9 @@ class ImportRun {
     const { dataset, isJson, isDryRun } = this.#command;
     const [records, skipped, { readAs }] = [this.#count, this.#skipped, this.#notes];
     if (records === 0 && skipped.count > 0) throw new UsageError("the source has no valid record");
-    if (records === 0) printWarning(isJson, "the source has no records");
-    for (const warning of this.#tallies.warnings) printWarning(isJson, warning);
+    const warnings = [...this.#tallies.warnings, ...(this.#rule.types?.warnings ?? [])];
+    for (const warning of records === 0 ? ["the source has no records"] : warnings)
+      printWarning(isJson, warning);
     const rate = Math.round(records / Math.max(seconds, 0.001));
     const way = via === "local member" || via === "remote member" ? `a ${via}` : "its own membership";
     const outcome = isDryRun
@@ -226,6 +247,7 @@ class ImportRun {
         ...(readAs === undefined ? [] : [`read as ${readAs}`]),
         ...replacedLines(this.#target.replaced.count, isDryRun),
         ...this.#target.values.notes,
+        ...(this.#target.collection?.notes ?? []),
         ...tableLines(
           this.#sample
             .map((item) => item.readable ?? item)
@@ -233,6 +255,33 @@ class ImportRun {
         ),
       ],
     );
+  }
+
+  #descriptionIn(record: SourceRecord): string | undefined {
+    if (!isExportedItem(record, this.#rule)) return undefined;
+    this.#seen.isExport = true;
+    return descriptionIn(record);
+  }
+
+  /** Resolves false if the line has no record. An invalid description is never skipped, because the migrations would be lost. */
+  async #restore(description: string, record: SourceRecord, signal: AbortSignal): Promise<boolean> {
+    this.#seen.isCollection = true;
+    if (!this.#command.isRecordsOnly) await this.#target.collection?.restore(description, record, signal);
+    return !isPlaceholder(record);
+  }
+
+  /** The warning if only one of source and target is a collection. */
+  #leftOut(): readonly string[] {
+    const [{ isExport, isCollection }, { dataset, isRecordsOnly }] = [this.#seen, this.#command];
+    if (isRecordsOnly || !isExport || isCollection === (this.#target.collection !== undefined)) return [];
+    if (isCollection)
+      return [
+        `the source is a collection, but "${dataset}" is a plain dataset, which has no indexes or migrations: --collection NAME restores them`,
+      ];
+    if (this.#count === 0) return [];
+    return [
+      `the source lists no indexes or migrations, like all exports of 0.4: each migration that "${dataset}" has not finished will run on these records, also if they have passed it before`,
+    ];
   }
 
   #refuse(record: SourceRecord, cause: HoldfastError): void {
@@ -256,6 +305,7 @@ class ImportRun {
         throw new UsageError(
           `${record.where}: ${new ValueTooLongError(change.value.length, bytesMax).message}`,
         );
+      this.#target.collection?.lookAt(change, record);
     } catch (error) {
       if (!skipsInvalid || !(error instanceof UsageError)) throw error;
       this.#skipped.add(record, error.message);
@@ -272,22 +322,29 @@ class ImportRun {
 async function targetOf(
   access: CommandAccess,
   command: ImportCommand,
-  { isFolder = false, hasRecords }: ReachOptions & { readonly hasRecords: boolean },
+  { isFolder = false, collection }: ReachOptions & { readonly collection: FoundCollection | undefined },
 ): Promise<Target> {
   const { form, keyPrefix: prefix } = command;
   const { name: dataset } = writtenDataset(command.dataset);
-  const properties = await propertiesIn(access, command);
-  const first = await firstItems(access, dataset, { limit: FIRST_ITEMS });
-  const inRange = prefix === undefined ? first : await firstItems(access, dataset, { prefix, limit: 1 });
+  const isMissing = collection !== undefined && collection.info === undefined;
+  const properties = isMissing ? COLLECTION_PROPERTIES : await propertiesIn(access, command);
+  const first = isMissing ? [] : await firstItems(access, dataset, { limit: FIRST_ITEMS });
+  const inRange =
+    prefix === undefined || isMissing ? first : await firstItems(access, dataset, { prefix, limit: 1 });
   return {
     values: new ProgramValues({
       dataset,
       form,
       properties,
-      isFolder: isFolder || hasRecords,
+      isFolder,
+      isCollection: collection !== undefined,
       sample: first ?? [],
     }),
-    hasRecords,
+    collection:
+      collection &&
+      (await (
+        await import("../collection/imported-collection.ts")
+      ).ImportedCollection.open(collection, command)),
     replaced: new ReplacedItems(access, dataset),
     isEmpty: inRange?.length === 0,
   };

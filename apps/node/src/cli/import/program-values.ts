@@ -1,4 +1,5 @@
 /* Sees to it that the programs of a dataset read an imported value as the source has it, or that the user hears why not. */
+import { STRUCTURED } from "@holdfast/database/light";
 import { changedNumberIn, type ImportedChange, shortened, type SourceRecord } from "@holdfast/records";
 import { UsageError } from "@holdfast/text";
 import { ENCODING_PROPERTY, problemOfItem } from "@holdfast/volume-node/light";
@@ -11,6 +12,7 @@ export interface ImportTarget {
   readonly form: ValueForm;
   readonly properties: Properties;
   readonly isFolder: boolean;
+  readonly isCollection: boolean;
   /** Its first items. The recorded encoding does not tell "structured" from "json", but they may. */
   readonly sample: readonly { readonly value: Uint8Array }[];
 }
@@ -32,11 +34,11 @@ export class ProgramValues {
   readonly #doubts: Map<keyof typeof DOUBTS, { count: number; readonly first: string }> = new Map();
   #hasQuoted = false;
 
-  constructor({ dataset, form, properties, isFolder, sample }: ImportTarget) {
+  constructor({ dataset, form, properties, isFolder, isCollection, sample }: ImportTarget) {
     const encoding = properties[ENCODING_PROPERTY];
     this.#isRecorded = encoding !== undefined;
-    this.isJson = form === "checked" && (this.#isRecorded ? encoding === "json" : isFolder);
-    this.#isStructured = sample.some(({ value }) => structuredValueOf(value) !== undefined);
+    this.isJson = form === "checked" && (this.#isRecorded ? encoding === "json" : isFolder || isCollection);
+    this.#isStructured = isCollection || sample.some(({ value }) => structuredValueOf(value) !== undefined);
     this.#form = form;
     this.#check = itemCheckFor(dataset, properties);
   }
@@ -63,10 +65,23 @@ export class ProgramValues {
         this.#form === "string" ? { ...given, value: valueInForm(given.value, "string") } : given;
       if (this.isJson) this.#checkJson(change, record);
       else this.#check(change);
-      return change;
+      return change.exact === undefined ? change : this.#structured(change, record);
     } catch (error) {
       throw error instanceof UsageError ? new UsageError(`${record.where}: ${error.message}`) : error;
     }
+  }
+
+  #structured(change: ImportedChange, { where }: SourceRecord): ImportedChange {
+    let value: Buffer;
+    try {
+      value = Buffer.from(STRUCTURED.encode(change.exact));
+    } catch (cause) {
+      if (!(cause instanceof TypeError || cause instanceof RangeError)) throw cause;
+      throw new UsageError(cause.message, { cause });
+    }
+    if (!this.isJson) this.#check({ key: change.key, value });
+    if (!this.#isStructured) this.#doubt("structured", where);
+    return { ...change, value };
   }
 
   #checkJson(change: ImportedChange, { where, row }: SourceRecord): void {

@@ -1,5 +1,6 @@
 /* Reaches the items of a dataset, or the records of a collection. The code of collections is loaded only for one. */
 import {
+  checkDatasetName,
   COLLECTION_PROPERTIES,
   type DatasetInfo,
   isCollection,
@@ -19,12 +20,24 @@ export interface ItemsPlace {
   readonly isCollection?: boolean;
 }
 
-/** What a command does with items. "adding" creates a missing collection. */
-export type ItemsUse = "reading" | "changing" | "adding";
+/** What a command does with items. "adding" creates a missing collection, and "rehearsing" only reads, but accepts one. */
+export type ItemsUse = "reading" | "changing" | "adding" | "rehearsing";
+
+/** The collection of a command. */
+export interface FoundCollection {
+  /** Undefined if it does not exist yet. */
+  readonly info: DatasetInfo | undefined;
+  /** The access to all its items. */
+  readonly access: CommandAccess;
+}
 
 type Work<T> = (
   access: CommandAccess,
-  facts: { readonly signal: AbortSignal; readonly hasRecords: boolean },
+  facts: {
+    readonly signal: AbortSignal;
+    readonly hasRecords: boolean;
+    readonly collection?: FoundCollection;
+  },
 ) => Promise<T>;
 
 /** Like {@link withAccess}, for the calls on one dataset. */
@@ -34,13 +47,22 @@ export function withItems<T>(
   work: Work<T>,
 ): Promise<T> {
   const run = async (access: CommandAccess, signal: AbortSignal): Promise<T> => {
-    if (use === "adding" && place.isCollection === true) await createIfMissing(access, place);
+    // It looks first, because a client may have the right to write, but not to create.
+    if ((use === "adding" || use === "rehearsing") && (await isMissing(access, place))) {
+      if (use === "rehearsing")
+        return await work(access, { signal, hasRecords: true, collection: { info: undefined, access } });
+      await create(access, place.dataset);
+    }
     const info = await findCollection(access, place);
     if (info === undefined) return await work(access, { signal, hasRecords: false });
     const { RecordAccess } = await import("../collection/record-access.ts");
-    return await work(new RecordAccess(access, info), { signal, hasRecords: true });
+    return await work(new RecordAccess(access, info), {
+      signal,
+      hasRecords: true,
+      collection: { info, access },
+    });
   };
-  return withAccess(place.url, reach, run, use === "reading" ? use : "any");
+  return withAccess(place.url, reach, run, use === "reading" || use === "rehearsing" ? "reading" : "any");
 }
 
 /** Undefined for a plain dataset, and for a wrong name, which the command's own call reports. */
@@ -65,10 +87,15 @@ export async function collectionNamed(access: CommandAccess, source: string): Pr
   throw new UsageError(`"${nameIn(source)}" is a plain dataset, not a collection`);
 }
 
-/** It looks first, because a client may have the right to write, but not to create. */
-async function createIfMissing(access: CommandAccess, { dataset }: ItemsPlace): Promise<void> {
-  const { name } = writtenDataset(dataset);
-  if ((await unlessCode(describe(access, name), "ERR_HOLDFAST_DATASET_UNKNOWN")) !== undefined) return;
+/** True for a collection that can be created. */
+async function isMissing(access: CommandAccess, place: ItemsPlace): Promise<boolean> {
+  if (place.isCollection !== true) return false;
+  const { name } = writtenDataset(place.dataset);
+  checkDatasetName("name", name);
+  return (await unlessCode(describe(access, name), "ERR_HOLDFAST_DATASET_UNKNOWN")) === undefined;
+}
+
+async function create(access: CommandAccess, name: string): Promise<void> {
   const changes = { isReadOnly: undefined, isPlaceholder: undefined, user: COLLECTION_PROPERTIES };
   await unlessCode(
     access.call(createDataset, { name, parents: name.includes("/"), changes }),

@@ -108,6 +108,25 @@ test("commands keep the indexes through a local and a remote member", async () =
   expect(await checked(url)).toMatchObject(ONLY_ADA);
 });
 
+test("a client that may write a collection exports and restores its indexes", LONG, async () => {
+  const { folder, url } = await made("remote-export");
+  await using volume = await openPatientVolume(url);
+  const { address } = await serve(volume);
+  await output(address, `export ${folder}.jsonl --collection users`);
+  const exported = (await readFile(`${folder}.jsonl`, "utf8"))
+    .replace('"rank":', '"again":')
+    .replace('"migrations":{}', '"migrations":{"first":{"doneCount":1,"isDone":true}}');
+  await writeFile(`${folder}.jsonl`, exported);
+  await output(address, "del ada --collection users");
+
+  await output(address, `import ${folder}.jsonl --collection users`);
+
+  expect(await output(address, "count --collection users --index again")).toBe("1");
+  expect(await output(address, "export - --collection users")).toContain(
+    '"first":{"doneCount":1,"isDone":true}',
+  );
+});
+
 test("watch, diff and snapshots show only records", LONG, async () => {
   const { folder } = await made("past");
   const users = await (await openHere(folder)).collection("users");

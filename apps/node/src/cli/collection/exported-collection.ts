@@ -1,0 +1,77 @@
+/*
+ * The records of a collection for an export, with the indexes and migrations of the same moment.
+ *
+ * One scan passes the migrations and the records. The entries lie between them and the definitions, which are therefore read before the
+ * scan and again after it has begun.
+ */
+import {
+  DEFINITIONS,
+  describeIndexes,
+  describeMigrations,
+  MIGRATIONS,
+  RECORDS,
+} from "@holdfast/collection/internal";
+import type { ChangedEntry, LostItems } from "@holdfast/item-store/internal";
+import { outerItem } from "./record-items.ts";
+
+/** Scans a range at one moment. */
+export type Pages = (range: {
+  readonly prefix?: Uint8Array;
+  readonly after?: Uint8Array;
+}) => AsyncIterable<readonly ChangedEntry[]>;
+
+/** The indexes and the migrations, as JSON shows them. */
+export type ExportedDescription = Readonly<Record<"indexes" | "migrations", object>>;
+
+/** Some items of an export. */
+export interface ExportedPage {
+  readonly items: readonly ChangedEntry[];
+  /** Each page of a collection has it. */
+  readonly description?: ExportedDescription;
+}
+
+/** JSON is longer than the stored record. Up to this length, every volume can import it. */
+const JSON_BYTES_MAX = 16 * 1024;
+
+/** Yields at least one page. */
+export async function* exportedCollection(pages: Pages): AsyncGenerator<ExportedPage, void, void> {
+  for (;;) {
+    const indexes = await indexesIn(pages);
+    const migrations: { readonly key: string; readonly value: Uint8Array }[] = [];
+    let [isChecked, isStale] = [false, false];
+    let description: ExportedDescription | undefined;
+    const describe = (): ExportedDescription =>
+      (description ??= { indexes, migrations: describeMigrations(migrations) });
+    const hasChanged = async (): Promise<boolean> =>
+      JSON.stringify(await indexesIn(pages)) !== JSON.stringify(indexes);
+    for await (const page of pages({ after: Buffer.from(MIGRATIONS) })) {
+      for (const { key, value } of page)
+        if (value !== undefined && isOf(MIGRATIONS, key))
+          migrations.push({ key: Buffer.from(key).toString(), value: Buffer.from(value) });
+      const records = page.filter(({ key }) => isOf(RECORDS, key));
+      if (records.length === 0) continue;
+      isStale = !isChecked && (await hasChanged());
+      if (isStale) break;
+      isChecked = true;
+      yield { items: records.map((item) => outerItem(item, JSON_BYTES_MAX)), description: describe() };
+    }
+    if (isChecked || (!isStale && !(await hasChanged()))) return yield { items: [], description: describe() };
+  }
+}
+
+/** True if a loss may include definitions or migrations. */
+export function mayHitDescription({ keys, unknownCount, isWholeRange, from }: LostItems): boolean {
+  if (keys.some((key) => isOf(DEFINITIONS, key) || isOf(MIGRATIONS, key))) return true;
+  return (unknownCount > 0 || isWholeRange === true) && (from === undefined || !isOf(RECORDS, from));
+}
+
+async function indexesIn(pages: Pages): Promise<object> {
+  let definitions: Uint8Array | undefined;
+  for await (const [item] of pages({ prefix: Buffer.from(DEFINITIONS) }))
+    definitions ??= item?.value && Buffer.from(item.value);
+  return describeIndexes(definitions);
+}
+
+function isOf(kind: string, key: Uint8Array): boolean {
+  return key[0] === kind.charCodeAt(0);
+}

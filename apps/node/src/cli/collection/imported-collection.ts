@@ -1,0 +1,180 @@
+/*
+ * The collection that an import fills. It gets the indexes and migrations of an export before the records, so an import that was
+ * interrupted finds them equal when it is repeated.
+ */
+import {
+  adoptMigrations,
+  compareMigrations,
+  declareIndexes,
+  type Description,
+  descriptionOf,
+  isNameTaken,
+  type MigrationsMismatch,
+  readIndexes,
+  RecordReader,
+} from "@holdfast/collection/internal";
+import { hasCode, HoldfastError } from "@holdfast/environment/internal";
+import { type ImportedChange, IndexFit, type SourceRecord } from "@holdfast/records";
+import { DESCRIPTION_FIELD } from "@holdfast/records/export-form";
+import { UsageError } from "@holdfast/text";
+import { counted } from "@holdfast/volume-node/light";
+import { isUnreadable } from "../reach/present-items.ts";
+import type { FoundCollection } from "../reach/with-items.ts";
+import { type CommandStore, commandStore } from "./command-store.ts";
+import { parseRecord, parseRecordKey } from "./record-items.ts";
+
+/** The facts about an import that concern its collection. */
+export interface CollectionImport {
+  readonly dataset: string;
+  readonly keyPrefix: Buffer | undefined;
+  readonly isDryRun: boolean;
+}
+
+/** The records at each end of an index that tell its types, by which it sorts first. */
+const SAMPLE_COUNT = 2;
+
+const WAYS_OUT =
+  "import into a new collection, or add --records-only to leave out the indexes and migrations";
+
+/** The indexes and migrations in one import. */
+export class ImportedCollection {
+  /** Lines for the result. */
+  readonly notes: string[] = [];
+  readonly #warnings: Set<string> = new Set();
+  /** Undefined if a dry run has not created the collection. */
+  readonly #store: CommandStore | undefined;
+  readonly #command: CollectionImport;
+  #fit: IndexFit | undefined;
+  #hasIndexes = false;
+
+  private constructor(store: CommandStore | undefined, command: CollectionImport) {
+    this.#store = store;
+    this.#command = command;
+  }
+
+  static async open(
+    { access, info }: FoundCollection,
+    command: CollectionImport,
+  ): Promise<ImportedCollection> {
+    const collection = new ImportedCollection(info && commandStore(access, info), command);
+    await collection.#sampleIndexes();
+    return collection;
+  }
+
+  /** @param typed - The fields whose types the user has chosen. */
+  warnings(typed: readonly string[]): readonly string[] {
+    const isUnchecked = this.#command.isDryRun && this.#hasIndexes;
+    return [
+      ...this.#warnings,
+      ...(this.#fit?.warnings(typed) ?? []),
+      ...(isUnchecked
+        ? ["a dry run does not check whether the records fit the collection and its indexes"]
+        : []),
+    ];
+  }
+
+  /** @throws {@link UsageError} naming the record. */
+  lookAt({ key, value }: ImportedChange, record: SourceRecord): void {
+    if (this.#fit === undefined && !this.#command.isDryRun) return;
+    try {
+      const [name, parsed] = [parseRecordKey(key), parseRecord(value)];
+      this.#fit?.lookAt(name, parsed.value, record);
+    } catch (error) {
+      if (!(error instanceof HoldfastError)) throw error;
+      // A real import reports this when it writes the record.
+      if (this.#command.isDryRun) throw new UsageError(`${record.where}: ${error.message}`, { cause: error });
+    }
+  }
+
+  /** Takes the description in a record of an export. A dry run only checks it. @throws {@link UsageError} */
+  async restore(json: string, { where }: SourceRecord, signal: AbortSignal): Promise<void> {
+    const [store, { dataset, isDryRun }] = [this.#store, this.#command];
+    const description = this.#parse(json, where);
+    const { migrations } = description;
+    let { indexes } = description;
+    this.#fit?.trust(indexes.flatMap(({ fields }) => fields));
+    if (store !== undefined) {
+      this.#judge(
+        await (isDryRun
+          ? store.read((items) => compareMigrations(items, migrations))
+          : store.transact((items) => adoptMigrations(items, migrations))),
+        where,
+      );
+      const own = await store.read(readIndexes);
+      const taken = indexes.filter((index) => isNameTaken(store, own, index));
+      for (const { name } of taken)
+        this.#warnings.add(`"${dataset}" keeps its index "${name}", which differs from that of the export`);
+      indexes = indexes.filter((index) => !taken.includes(index));
+      if (!isDryRun) await this.#build(store, indexes, signal);
+    }
+    if (indexes.length + migrations.size === 0) return;
+    const count = `${indexes.length} ${indexes.length === 1 ? "index" : "indexes"}`;
+    this.notes.push(
+      `${isDryRun ? "would restore" : "restored"} ${count} and ${counted(migrations.size, "migration")}`,
+    );
+  }
+
+  #parse(json: string, where: string): Description {
+    const { keyPrefix } = this.#command;
+    try {
+      // The check refuses other values.
+      return descriptionOf(JSON.parse(json) as object, keyPrefix?.length ? parseRecordKey(keyPrefix) : "");
+    } catch (cause) {
+      if (!(cause instanceof TypeError || cause instanceof RangeError || cause instanceof HoldfastError))
+        throw cause;
+      throw new UsageError(
+        `${where} has a "${DESCRIPTION_FIELD}" that this release cannot restore: ${cause.message}; --records-only leaves it out`,
+        { cause },
+      );
+    }
+  }
+
+  #judge({ hasRecords, differing, surplus }: MigrationsMismatch, where: string): void {
+    const { dataset } = this.#command;
+    const [name] = differing;
+    if (hasRecords && name !== undefined)
+      throw new UsageError(
+        `${where}: "${dataset}" has records, and the migration "${name}" has not come equally far there and in the export, so some records would pass it twice or never: let it finish in both, ${WAYS_OUT}`,
+      );
+    for (const other of surplus)
+      this.#warnings.add(
+        hasRecords
+          ? `the imported records have not passed the migration "${other}", and it does not return to them, because it has run in "${dataset}"`
+          : `the imported records have not passed the migration "${other}", so it runs again: restart the programs that use "${dataset}"`,
+      );
+  }
+
+  async #build(store: CommandStore, indexes: Description["indexes"], signal: AbortSignal): Promise<void> {
+    try {
+      if (indexes.length > 0) await declareIndexes(store, indexes, { signal });
+    } catch (cause) {
+      const isMisfit = hasCode(cause, "ERR_HOLDFAST_NOT_UNIQUE", "ERR_HOLDFAST_NOT_INDEXABLE");
+      if (!(cause instanceof RangeError || (cause instanceof HoldfastError && isMisfit))) throw cause;
+      throw new UsageError(`the indexes of the export cannot be added: ${cause.message}; ${WAYS_OUT}`, {
+        cause,
+      });
+    }
+  }
+
+  async #sampleIndexes(): Promise<void> {
+    const store = this.#store;
+    if (store === undefined) return;
+    const reader = new RecordReader(store, []);
+    const sampleOf = async (name: string): Promise<ReadonlyMap<string, unknown>> => {
+      try {
+        const ends = [false, true].map((reverse) => reader.by(name).page({ limit: SAMPLE_COUNT, reverse }));
+        const records = (await Promise.all(ends)).flatMap(({ items }) => items);
+        return new Map(records.map(({ key, value }) => [key, value]));
+      } catch (error) {
+        // An import may be what mends the damage, and an index that is being built has no answer yet.
+        if (isUnreadable(error) || hasCode(error, "ERR_HOLDFAST_INDEX_UNKNOWN")) return new Map();
+        throw error;
+      }
+    };
+    const indexes = [];
+    for (const { name, fields } of await store.read(readIndexes))
+      indexes.push({ name, fields, sample: await sampleOf(name) });
+    this.#hasIndexes = indexes.length > 0;
+    if (this.#hasIndexes) this.#fit = new IndexFit(indexes);
+  }
+}

@@ -1,0 +1,293 @@
+/* Export and import of collections: indexes, migrations, and the types of columns. */
+import { readFile, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { all, openHere } from "@holdfast/database/test/stage";
+import { type Result, useWorkplace } from "@holdfast/workplace";
+import { expect, test } from "vitest";
+import { exportedCollection } from "../../../src/cli/collection/exported-collection.ts";
+import type { Collection, Database } from "../../../src/index.ts";
+import { runHere } from "../../run-here.ts";
+
+interface Product {
+  readonly sku?: string;
+  readonly price: number;
+  readonly at?: Date;
+}
+
+interface Shop extends AsyncDisposable {
+  readonly db: Database;
+  readonly folder: string;
+  readonly products: Collection<Product>;
+  /** Runs a command whose words have no spaces. FILE stands for a path. */
+  run(line: string): Promise<Result>;
+  /** Imports a text. */
+  load(text: string, flags: string): Promise<Result>;
+  /** Calls the migration on a collection, and resolves with its prices. */
+  prices(name: string): Promise<number[]>;
+}
+
+const place = useWorkplace();
+const LONG = { tags: "long" };
+const INDEXES = { sku: { fields: ["sku"], unique: true }, price: { fields: ["price", "at"] } } as const;
+const toCents = (product: Product): Product => ({ ...product, price: product.price * 100 });
+
+async function shopNamed(name: string): Promise<Shop> {
+  const folder = join(place.directory, name);
+  const db = await openHere(folder);
+  const products = await db.collection<Product>("products", { indexes: INDEXES });
+  await products.put("lamp", { sku: "L", price: 7, at: new Date(5) });
+  await products.put("rug", { sku: "R", price: 9 });
+  const run = (line: string): Promise<Result> => {
+    const [command = "", ...rest] = line.split(" ").map((word) => word.replace("FILE", `${folder}.file`));
+    return runHere([command, folder, ...rest]);
+  };
+  return {
+    db,
+    folder,
+    products,
+    run,
+    async load(text, flags) {
+      await writeFile(`${folder}.file-source`, text);
+      return await run(`import FILE-source ${flags}`);
+    },
+    async prices(collection) {
+      const records = await db.collection<Product>(collection);
+      await records.migrate("cents", toCents);
+      return (await all(records.scan())).map(({ value }) => value.price);
+    },
+    [Symbol.asyncDispose]: () => db.close(),
+  };
+}
+
+function lineWith(description: unknown): string {
+  return `${JSON.stringify({ key: "a", value: '{"price":1}', "holdfast:collection": description })}\n`;
+}
+
+test("export and import give the same records, indexes and finished migrations", async () => {
+  await using shop = await shopNamed("same");
+  await shop.prices("products");
+  await shop.run("export FILE --collection products");
+
+  const [first, again] = [
+    await shop.run("import FILE --collection copy"),
+    await shop.run("import FILE --collection copy"),
+  ];
+
+  expect([first, again]).toMatchObject([
+    { code: 0, stderr: "", stdout: expect.stringContaining("restored 2 indexes and 1 migration") },
+    { code: 0, stderr: "" },
+  ]);
+  const copy = await shop.db.collection<Product>("copy");
+  expect(await copy.indexes()).toEqual(await shop.products.indexes());
+  expect(await shop.prices("copy")).toEqual([700, 900]);
+  expect(await all(copy.scan())).toStrictEqual(await all(shop.products.scan()));
+  expect(await copy.check()).toMatchObject({ entriesCount: 3, problemsCount: 0 });
+  const lines = (await readFile(`${shop.folder}.file`, "utf8")).trim().split("\n");
+  expect(lines.map((line) => Object.keys(JSON.parse(line)))).toEqual([
+    ["key", "value", "encoding", "holdfast:collection"],
+    ["key", "value"],
+  ]);
+});
+
+test("the export of a snapshot has its indexes and migrations, also if it skips damage", LONG, async () => {
+  await using shop = await shopNamed("past");
+  await shop.products.migrate("early", (product) => product);
+  await shop.products.snapshot("one");
+  await shop.prices("products");
+  await shop.products.dropIndex("price");
+
+  for (const flag of ["", " --skip-damage"]) {
+    const { stdout } = await shop.run(`export - --collection products --at one${flag}`);
+    expect(JSON.parse(stdout.split("\n")[0] ?? "")["holdfast:collection"]).toEqual({
+      indexes: { sku: INDEXES.sku, price: { ...INDEXES.price, unique: false } },
+      migrations: { early: { doneCount: 2, isDone: true } },
+    });
+  }
+});
+
+test("an export does not have an index that was added after its moment, nor lack an earlier one", async () => {
+  const item = (key: string, value: object): { key: Buffer; value: Buffer } => ({
+    key: Buffer.from(key),
+    value: Buffer.from(JSON.stringify(value)),
+  });
+  let scanCount = 0;
+  async function* pages({
+    prefix,
+  }: {
+    readonly prefix?: Uint8Array;
+  }): AsyncGenerator<ReturnType<typeof item>[]> {
+    scanCount += 1;
+    const indexes = scanCount === 1 ? [] : [{ name: "n", id: "1", fields: ["n"], later: true }];
+    yield [
+      prefix === undefined ? item("ra", {}) : item("d", { indexes: [...indexes, { name: "b", build: "2" }] }),
+    ];
+  }
+
+  const found = await all(exportedCollection(pages));
+
+  expect(found.flatMap(({ items }) => items)).toHaveLength(1);
+  expect(found[0]?.description).toEqual({ indexes: { n: { fields: ["n"], later: true } }, migrations: {} });
+});
+
+test("an empty collection keeps its indexes and migrations", LONG, async () => {
+  await using shop = await shopNamed("empty");
+  await shop.products.batch([{ key: "lamp" }, { key: "rug" }]);
+  await shop.prices("products");
+  const { stdout } = await shop.run("export - --collection products");
+
+  expect(JSON.parse((await shop.load(stdout, "--collection copy --json")).stdout)).toMatchObject({
+    records: 0,
+  });
+  const copy = await shop.db.collection<Product>("copy");
+  await copy.put("new", { price: 100 });
+  expect([await shop.prices("copy"), await copy.indexes()]).toEqual([[100], await shop.products.indexes()]);
+});
+
+test("an unfinished migration goes on where it was, also behind a prefix", LONG, async () => {
+  await using shop = await shopNamed("unfinished");
+  await shop.products.batch(Array.from({ length: 300 }, (_, at) => ({ key: `k${at}`, value: { price: 1 } })));
+  const failing = (product: Product, key: string): Product | Promise<Product> =>
+    key === "rug" ? Promise.reject(new Error("stopped")) : toCents(product);
+  await expect(shop.products.migrate("cents", failing)).rejects.toThrow("stopped");
+  await shop.run("export FILE --collection products");
+  expect(await readFile(`${shop.folder}.file`, "utf8")).toContain('"after":"k');
+
+  await shop.run("import FILE --collection copy --prefix z/");
+
+  expect((await shop.run("import FILE --collection copy --prefix a/")).code).toBe(2);
+  expect(await shop.prices("copy")).toEqual([...Array.from({ length: 300 }, () => 100), 700, 900]);
+});
+
+test(
+  "an import does not mix records that have passed a migration with those that have not",
+  LONG,
+  async () => {
+    await using shop = await shopNamed("mixed");
+    const migrated = lineWith({ migrations: { cents: { isDone: true } } });
+
+    for (const flags of ["--dry-run", "--skip-invalid"])
+      expect(await shop.load(migrated, `--collection products ${flags}`)).toMatchObject({
+        code: 2,
+        stderr: expect.stringMatching(/"cents" has not come equally far.*--records-only/),
+      });
+    expect(await shop.prices("products")).toEqual([700, 900]);
+    expect((await shop.load(lineWith({}), "--collection products")).stderr).toMatch(
+      /not passed.*does not return/,
+    );
+
+    await shop.prices("fresh");
+    expect((await shop.load(lineWith({}), "--collection fresh")).stderr).toMatch(/"cents", so it runs again/);
+    expect(await shop.prices("fresh")).toEqual([100]);
+    expect(await shop.load(migrated, "--collection bare --records-only")).toMatchObject({
+      code: 0,
+      stderr: "",
+    });
+    expect(await shop.prices("bare")).toEqual([100]);
+  },
+);
+
+test("an import adds missing indexes, and keeps those of the collection", LONG, async () => {
+  await using shop = await shopNamed("indexes");
+  await shop.products.put("twin", { price: 9 });
+  const load = (indexes: object): Promise<Result> =>
+    shop.load(lineWith({ indexes }), "--collection products");
+
+  expect(await load({ one: { fields: ["price"], unique: true } })).toMatchObject({
+    code: 2,
+    stderr: expect.stringMatching(/cannot be added.*same price.*before it: 0/),
+  });
+  expect((await load({ sku: { fields: ["at"] }, cost: { fields: ["price"] } })).stderr).toContain(
+    'keeps its index "sku"',
+  );
+  expect(await shop.products.indexes()).toMatchObject([INDEXES.sku, INDEXES.price, { name: "cost" }]);
+});
+
+test("a description is checked like a declaration", LONG, async () => {
+  await using shop = await shopNamed("edited");
+  const many = (count: number, value: object): object =>
+    Object.fromEntries(Array.from({ length: count }, (_, at) => [`n${at}`, value]));
+
+  for (const [description, cause] of [
+    [null, "must be an object"],
+    [{ views: {} }, '"views"'],
+    [{ indexes: { a: { fields: ["a"], sparkle: true } } }, '"sparkle"'],
+    [{ indexes: { a: { fields: ["a"], id: "AAAAAA" } } }, '"id"'],
+    [{ indexes: { "a b": { fields: ["a"] } } }, "the name of an index"],
+    [{ indexes: many(33, { fields: ["a"] }) }, "the number of indexes"],
+    [{ migrations: many(4097, { isDone: true }) }, "the number of migrations"],
+    [{ migrations: { a: {} } }, "needs either"],
+    [{ migrations: { a: { after: 5 } } }, "migrations.a.after"],
+  ] as const)
+    expect(await shop.load(lineWith(description), "--collection copy --skip-invalid")).toMatchObject({
+      code: 2,
+      stderr: expect.stringContaining(cause),
+    });
+  expect((await shop.run("export - --collection copy")).stdout).toBe("");
+});
+
+test("an import says once if indexes and migrations are not restored", LONG, async () => {
+  await using shop = await shopNamed("lacking");
+
+  const [plain, old] = [
+    await shop.load(lineWith({}), "--quiet"),
+    await shop.load('{"key":"a","value":"{}"}\n{"key":"b","value":"{}"}\n', "--collection copy"),
+  ];
+
+  expect(plain).toMatchObject({
+    code: 0,
+    stderr: expect.stringMatching(/^.*--collection NAME restores them\n$/),
+  });
+  expect(old).toMatchObject({ code: 0, stderr: expect.stringMatching(/^.*no indexes or migrations.*\n$/) });
+});
+
+test("a dry run accepts a collection that the import would create, and creates nothing", LONG, async () => {
+  await using shop = await shopNamed("dry");
+  const codesOf = async (text: string, flags: string): Promise<unknown[]> => [
+    (await shop.load(text, `${flags} --dry-run`)).code,
+    (await runHere(["dataset", "list", shop.folder])).stdout.includes("new"),
+    (await shop.load(text, flags)).code,
+  ];
+
+  expect(await codesOf("id\n1\n", "--key id --dataset new")).toEqual([3, false, 3]);
+  expect(await codesOf("id\n1\n", "--key id --collection ?")).toEqual([2, false, 2]);
+  expect(await codesOf("5\n", "--number n --collection products")).toEqual([2, false, 2]);
+  expect(await codesOf("id\n1\n", "--key id --prefix p --collection new/one")).toEqual([0, false, 0]);
+});
+
+test('after an import of CSV, "at least 200" does not return 9', async () => {
+  await using shop = await shopNamed("typed");
+  const table = "id;sku;price;at\na;007;9;01.02.2026\nb;008;1.200,50;02.02.2026\nc;009;n/a;\n";
+  const flags = "--key id --collection products --types price=number,at=date --decimal , --date-order dmy";
+
+  expect(await shop.load(table, `${flags} --dry-run`)).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining('line 4, column "price": "n/a" is not a number'),
+  });
+  expect((await shop.load(table, `${flags} --skipped FILE-left`)).stderr).toMatch(
+    /^.*skipped 1 invalid.*\n$/,
+  );
+  expect(await all(shop.products.by("price").scan({ from: 200 }))).toEqual([
+    { key: "b", value: { id: "b", sku: "008", price: 1200.5, at: new Date("2026-02-02") } },
+  ]);
+});
+
+test("an import warns of columns that an index misses or sorts as text", LONG, async () => {
+  await using shop = await shopNamed("warned");
+  const warnings = async (text: string, flags = ""): Promise<string[]> =>
+    (await shop.load(text, `--key id --collection products${flags}`)).stderr.split("\n").slice(0, -1);
+
+  expect(await warnings("id,SKU,price\na,A,9\n")).toEqual([
+    expect.stringMatching(/header has no column "sku".*rename "SKU"/),
+    expect.stringMatching(/"price" has text in the source, but numbers in the index.*price=number/),
+    expect.stringContaining('header has no column "at"'),
+  ]);
+  expect(await warnings('{"id":"b","sku":"B","price":1,"at":null}\n{"id":"c","Price":1}\n')).toEqual([
+    expect.stringMatching(/1 of 2 records have no field "price".*rename "Price"/),
+  ]);
+  const table = "id,sku,price,at\nlamp,12,7,2026-03-02\n";
+  expect(await warnings(table, " --types price=number")).toEqual([
+    expect.stringMatching(/"sku" looks like numbers.*sku=text/),
+    expect.stringMatching(/"at" looks like dates/),
+  ]);
+  expect(await warnings(table, " --types price=number,at=date,sku=text")).toEqual([]);
+});

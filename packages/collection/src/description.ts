@@ -1,0 +1,134 @@
+/*
+ * What an export carries beside the records: the indexes as a program declares them, and how far each migration has come.
+ *
+ * A migration's position says which records it has passed, so it must hold for all records of a collection. A collection takes the
+ * positions of an import only while it has no record of its own.
+ */
+import {
+  checkBoolean,
+  hasCode,
+  integerIn,
+  objectWith,
+  strictOptionsOf,
+} from "@holdfast/environment/internal";
+import { parseJson } from "@holdfast/item-store/internal";
+import { checkDeclared, type Declared, type Index, named } from "./definitions.ts";
+import { itemKeyOf, MIGRATIONS, recordKeyOf, RECORDS } from "./layout.ts";
+import { checkName, declaredOf, INDEXES_MAX } from "./options.ts";
+import type { Position } from "./pass.ts";
+import type { Item, Reads, Subject, Writes } from "./ports.ts";
+
+/** Positions by the names of their migrations. */
+export type Migrations = ReadonlyMap<string, Position>;
+
+/** A checked description. */
+export interface Description {
+  readonly indexes: readonly Declared[];
+  readonly migrations: Migrations;
+}
+
+/** How the migrations of a collection differ from those of an import. */
+export interface MigrationsMismatch {
+  readonly hasRecords: boolean;
+  /** The migrations of the import that have not come equally far in the collection. */
+  readonly differing: readonly string[];
+  /** The migrations that only the collection has. */
+  readonly surplus: readonly string[];
+}
+
+/** One transaction writes them all. */
+const MIGRATIONS_MAX = 4096;
+
+/** The ready indexes in the item of the definitions, with whatever options they have. A build may still fail. */
+export function describeIndexes(definitions: Uint8Array | undefined): object {
+  // Only this package writes the item.
+  const indexes = definitions === undefined ? [] : (parseJson(definitions) as { indexes: Index[] }).indexes;
+  return Object.fromEntries(
+    indexes
+      .filter(({ build }) => build === undefined)
+      .map(({ name, id: _id, ...declaration }) => [name, declaration]),
+  );
+}
+
+/** The migrations in their items. A position names the key of a record. */
+export function describeMigrations(items: readonly Item[]): object {
+  return Object.fromEntries(
+    Array.from(migrationsIn(items), ([name, { after, ...rest }]) => [
+      name,
+      { ...rest, after: after && recordKeyOf(after) },
+    ]),
+  );
+}
+
+/** Checks a description as strictly as a declaration. `keyPrefix` will stand before each key. @throws TypeError, RangeError, {@link KeyTooLongError} */
+export function descriptionOf(given: object, keyPrefix: string): Description {
+  const { indexes, migrations = {} } = strictOptionsOf<{ indexes?: object; migrations?: object }>(
+    given,
+    { indexes: objectWith(), migrations: objectWith() },
+    "it",
+  );
+  const [declared, positions] = [declaredOf(indexes), Object.entries(migrations)];
+  integerIn(0, INDEXES_MAX)("the number of indexes", declared.length);
+  integerIn(0, MIGRATIONS_MAX)("the number of migrations", positions.length);
+  return {
+    indexes: declared,
+    migrations: new Map(positions.map(([name, position]) => [name, positionOf(name, position, keyPrefix)])),
+  };
+}
+
+/** True if the collection has an index of this name that is another one. */
+export function isNameTaken(subject: Subject, indexes: readonly Index[], declared: Declared): boolean {
+  const index = named(indexes, declared.name);
+  try {
+    if (index !== undefined) checkDeclared(subject, index, [declared]);
+    return false;
+  } catch (error) {
+    if (hasCode(error, "ERR_HOLDFAST_INDEX_DIFFERS")) return true;
+    throw error;
+  }
+}
+
+export async function compareMigrations(items: Reads, wanted: Migrations): Promise<MigrationsMismatch> {
+  const stored: Item[] = [];
+  for await (const item of items.scan({ prefix: MIGRATIONS })) stored.push(item);
+  const own = migrationsIn(stored);
+  return {
+    hasRecords: (await items.count({ prefix: RECORDS, limit: 1 })) > 0,
+    differing: [...wanted.keys()].filter((name) => reachOf(own.get(name)) !== reachOf(wanted.get(name))),
+    surplus: [...own.keys()].filter((name) => !wanted.has(name)),
+  };
+}
+
+/** Gives a collection without records exactly these migrations, and leaves any other as it is. Resolves with the earlier mismatch. */
+export async function adoptMigrations(items: Writes, wanted: Migrations): Promise<MigrationsMismatch> {
+  const mismatch = await compareMigrations(items, wanted);
+  if (mismatch.hasRecords) return mismatch;
+  for (const name of mismatch.surplus) items.delete(MIGRATIONS + name);
+  for (const [name, position] of wanted) items.put(MIGRATIONS + name, JSON.stringify(position));
+  return mismatch;
+}
+
+function migrationsIn(items: readonly Item[]): Migrations {
+  // Only this package writes these items.
+  return new Map(items.map(({ key, value }) => [key.slice(MIGRATIONS.length), parseJson(value) as Position]));
+}
+
+/** The last item that a migration has passed; true for all. */
+function reachOf(position: Position | undefined): string | true | undefined {
+  return position?.isDone === true || position?.after;
+}
+
+function positionOf(name: string, given: Position, keyPrefix: string): Position {
+  checkName("the name of a migration", name);
+  const place = `migrations.${name}`;
+  const checks = { doneCount: integerIn(0, Number.MAX_SAFE_INTEGER), isDone: checkBoolean, after: checkKey };
+  const { doneCount = 0, isDone = false, after } = strictOptionsOf<Partial<Position>>(given, checks, place);
+  if (isDone === (after !== undefined))
+    throw new TypeError(`${place} needs either "isDone": true, or the last migrated key as "after"`);
+  return after === undefined ? { doneCount, isDone } : { after: itemKeyOf(keyPrefix + after), doneCount };
+}
+
+function checkKey(name: string, key: unknown): void {
+  // The call checks the type too.
+  itemKeyOf(key as string, name);
+}

@@ -1,0 +1,162 @@
+/* Gives columns and fields the types that the user has named. All others stay as they are written. */
+import { UsageError } from "@holdfast/text";
+import { DateCells, type DateOptions } from "./cell-dates.ts";
+import { type DecimalMark, NumberCells, wholeNumberOf } from "./cell-numbers.ts";
+import { isRounded } from "./changed-numbers.ts";
+import { jsonProblem } from "./json-problem.ts";
+import { fieldsOf, textOfString, withoutSpace } from "./json-text.ts";
+import { shortened, type SourceRecord } from "./source-record.ts";
+import { columnOf } from "./table-layout.ts";
+
+const TYPES = ["text", "number", "integer", "bigint", "boolean", "date", "json"] as const;
+
+type ColumnType = (typeof TYPES)[number];
+
+/** The user's words on types. */
+export interface TypeOptions extends DateOptions {
+  /** Each is `NAME=TYPE,…`. A name is a column, a field, or a path with dots. */
+  readonly lists: readonly string[];
+  readonly decimal?: DecimalMark | undefined;
+}
+
+/** A value with its types. */
+export interface Typed {
+  /** Dates and bigints are empty strings here. */
+  readonly json: string;
+  /** The value itself, if it has a date or a bigint. */
+  readonly exact?: unknown;
+}
+
+interface Column {
+  readonly type: ColumnType;
+  readonly numbers: NumberCells;
+  isSeen: boolean;
+}
+
+/** Spreadsheets save these in their own language. */
+const TRUE = /^(?:true|t|yes|y|on|1|wahr|vrai|verdadero|verdadeiro|vero|waar)$/i;
+const FALSE = /^(?:false|f|no|n|off|0|falsch|faux|falso|onwaar)$/i;
+
+/** Digits and signs as Chinese and Japanese keyboards type them. */
+const FULL_WIDTH = /[！-～]/g;
+
+/** Reading a longer bigint would take more than linear time, and no other number or date is this long. */
+const WORD_LENGTH_MAX = 1000;
+
+/** The types of one import. */
+export class ColumnTypes {
+  #columns: Map<string, Column> = new Map();
+  readonly #dates: DateCells;
+  #hasHeader = false;
+
+  /** @throws {@link UsageError} */
+  constructor(options: TypeOptions) {
+    this.#dates = new DateCells(options);
+    for (const part of options.lists.flatMap((list) => list.split(/(?<==\s*\w+\s*),/))) {
+      const [, name = "", word] = /^(.*)=(.*)$/s.exec(part)?.map((each) => each.trim()) ?? [];
+      const type = TYPES.find((each) => each === word?.toLowerCase());
+      if (name === "" || type === undefined)
+        throw new UsageError(
+          `--types takes NAME=TYPE,… with the types ${TYPES.join(", ")}, not ${JSON.stringify(part)}`,
+        );
+      if (this.#columns.has(name)) throw new UsageError(`--types names "${name}" twice`);
+      this.#columns.set(name, { type, numbers: new NumberCells(options.decimal), isSeen: false });
+    }
+  }
+
+  /** The columns that have a type. After the first row they are spelled as in the header. */
+  get names(): readonly string[] {
+    return [...this.#columns.keys()];
+  }
+
+  get warnings(): readonly string[] {
+    const unseen = [...this.#columns].filter(([, { isSeen }]) => !isSeen);
+    return [
+      ...unseen.map(([name]) => `no record has the field "${name}" that --types names`),
+      ...(this.#dates.hasCut ? ["times are cut to milliseconds, because a date holds no more"] : []),
+    ];
+  }
+
+  /** Converts a record, or the value of one of its fields. @throws {@link UsageError} naming the record and the column. */
+  convert(record: SourceRecord, json: string, field?: string): Typed {
+    if (record.columns !== undefined && !this.#hasHeader) {
+      const renamed = new Map(Array.from(this.#columns, ([name, column]) => [spelled(record, name), column]));
+      if (renamed.size < this.#columns.size)
+        throw new RangeError("--types names one column in two spellings");
+      [this.#columns, this.#hasHeader] = [renamed, true];
+    }
+    return field === undefined
+      ? this.#object(record, json, "")
+      : this.#value(record, json, spelled(record, field));
+  }
+
+  /** True if this field of a converted record has a type. */
+  has(record: SourceRecord, field: string): boolean {
+    return this.#columns.has(spelled(record, field));
+  }
+
+  #object(record: SourceRecord, given: string, prefix: string): Typed {
+    const fields = fieldsOf(given).map(({ name, text }) => ({
+      name,
+      ...this.#value(record, text, prefix + name),
+    }));
+    if (fields.length === 0) return { json: given };
+    const json = `{${fields.map((field) => `${JSON.stringify(field.name)}:${field.json}`).join()}}`;
+    if (fields.every(({ exact }) => exact === undefined)) return { json };
+    const entries = fields.map((field): [string, unknown] => [
+      field.name,
+      field.exact ?? JSON.parse(field.json),
+    ]);
+    return { json, exact: Object.fromEntries(entries) };
+  }
+
+  #value(record: SourceRecord, json: string, path: string): Typed {
+    const column = this.#columns.get(path);
+    if (column === undefined)
+      return json.startsWith("{") && this.names.some((name) => name.startsWith(`${path}.`))
+        ? this.#object(record, json, `${path}.`)
+        : { json };
+    column.isSeen = true;
+    try {
+      return json === "null" ? { json } : this.#cell(json, column);
+    } catch (error) {
+      if (!(error instanceof UsageError)) throw error;
+      const place = `${record.where}, ${record.row === undefined ? "field" : "column"} ${JSON.stringify(path)}`;
+      throw new UsageError(`${place}: ${shortened(json, 60)} ${error.message}`);
+    }
+  }
+
+  #cell(json: string, { type, numbers }: Column): Typed {
+    const isString = json.startsWith('"');
+    if (type === "text") return { json: isString ? json : JSON.stringify(json) };
+    const text = isString ? textOfString(json).trim() : json;
+    if (text === "") return { json: "null" };
+    if (type === "json") return { json: checkedJson(text) };
+    const word = text.replaceAll(FULL_WIDTH, (letter) => letter.normalize("NFKC"));
+    if (word.length > WORD_LENGTH_MAX) throw new UsageError(`has more than ${WORD_LENGTH_MAX} characters`);
+    if (type === "boolean") return { json: String(booleanOf(word)) };
+    if (type === "date") return { json: '""', exact: this.#dates.read(word) };
+    // The decimal mark of JSON's own numbers is certain.
+    const number = !isString && /^[-\d]/.test(word) ? word : numbers.read(word);
+    if (type === "bigint") return { json: '""', exact: wholeNumberOf(number) };
+    const result = type === "integer" ? String(wholeNumberOf(number)) : number;
+    if (type === "integer" ? Number.isSafeInteger(Number(result)) : !isRounded(result))
+      return { json: result };
+    throw new UsageError("has more digits than a number holds: give it the type bigint or text");
+  }
+}
+
+function spelled({ columns }: SourceRecord, name: string): string {
+  return columns?.[columnOf(columns, name)] ?? name;
+}
+
+function booleanOf(word: string): boolean {
+  if (TRUE.test(word) || FALSE.test(word)) return TRUE.test(word);
+  throw new UsageError("is not a boolean such as true, false, yes, no, 1 or 0");
+}
+
+function checkedJson(text: string): string {
+  const problem = jsonProblem({ text, line: 1, where: "" });
+  if (problem !== undefined) throw new UsageError(problem.trim());
+  return withoutSpace(text);
+}

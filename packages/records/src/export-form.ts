@@ -1,0 +1,11 @@
+/* The names that `export` and `import` share. It is an entry of its own, which loads no parser. */
+
+/** The field that has the indexes and migrations of a collection. No other source has a field of this name. */
+export const DESCRIPTION_FIELD = "holdfast:collection";
+
+/** The line that carries this field if there is no record. To a reader that does not know it, it is an item that expired long ago. */
+export const PLACEHOLDER: { readonly key: string; readonly value: string; readonly expiresAtMs: number } = {
+  key: DESCRIPTION_FIELD,
+  value: "{}",
+  expiresAtMs: 1,
+};
