@@ -140,14 +140,13 @@ function placeOf(
 }
 
 function nearName(path: string, { parent, step }: Lack): string | undefined {
-  // The spelling check knows only ASCII.
-  const isNear = (name: string, wanted: string): boolean =>
-    plain(name) === plain(wanted) || (/^[ -~]+$/.test(wanted) && isMisspelling(name, wanted));
   return Object.keys(parent).find((name) => isNear(name, step) || isNear(name, path));
 }
 
-function plain(name: string): string {
-  return name.normalize().toLowerCase().trim();
+function isNear(name: string, wanted: string): boolean {
+  const [given, meant] = [name, wanted].map((each) => each.normalize().toLowerCase().trim());
+  // The spelling check knows only ASCII.
+  return given === meant || (/^[ -~]+$/.test(wanted) && isMisspelling(name, wanted));
 }
 
 function kindOf(value: unknown): Kind | undefined {
