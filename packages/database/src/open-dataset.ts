@@ -5,6 +5,7 @@
 import { cancellable } from "@holdfast/environment/internal";
 import {
   COLLECTION_PROPERTIES,
+  collectionRefusal,
   type Dataset,
   type DatasetProperties,
   isCollection,
@@ -60,11 +61,10 @@ export async function openCollectionParts(
   name: string,
   options: Omit<ItemsOptions, "encoding">,
 ): Promise<DatasetParts> {
-  const { create = true, signal } = options;
+  const { create = true } = options;
   const properties = { user: COLLECTION_PROPERTIES };
   const parts = await openParts(scope, name, { ...options, create: create && !scope.isReadOnly, properties });
-  if (isCollection(await parts.dataset.repeat((dataset) => dataset.info({ signal }), signal, scope)))
-    return parts;
+  if (parts.identity.kind === "records") return parts;
   throw new TypeError(
     `"${name}" is a plain dataset: give the collection another name, and copy the items to it`,
   );
@@ -83,9 +83,11 @@ async function openParts(
   const { shared } = scope;
   const find = async (volume: Volume): Promise<DatasetIdentity> => {
     const found = await (create ? openOrCreate(volume, name, properties) : volume.dataset(name));
-    if (holdsCollection(found) && !isCollection({ user: properties.user ?? {} }))
-      throw new TypeError(`"${name}" is a collection: open it with db.collection("${name}")`);
-    return identityOf(found);
+    if (!holdsCollection(found)) return identityOf(found);
+    if (isCollection({ user: properties.user ?? {} })) return { ...identityOf(found), kind: "records" };
+    // The database itself is a handle of "main", and must open whatever that holds.
+    if (name !== MAIN) throw collectionRefusal(name);
+    return { ...identityOf(found), kind: "sealed" };
   };
   const identity = await scope.call(() =>
     cancellable(shared.change(shared.lasting, find, signal), signal, "opening the dataset"),

@@ -132,5 +132,12 @@ export type { Counted } from "./transactions/counter-steps.ts";
 export type { PartOptions, TransactionPart } from "./types/transaction-part.ts";
 export type { DatasetStore } from "./datasets/dataset-store.ts";
 export { isAtRest, takeMoment } from "./datasets/dataset-moment.ts";
-export { COLLECTION_DEFINITIONS, COLLECTION_PROPERTIES, isCollection } from "./keys/collection-mark.ts";
+export {
+  COLLECTION_DEFINITIONS,
+  COLLECTION_PROPERTIES,
+  collectionRefusal,
+  isCollection,
+  namesMark,
+  PLAIN_PROPERTIES,
+} from "./keys/collection-mark.ts";
 export { DecodedWatcher } from "./watch/decoded-watcher.ts";

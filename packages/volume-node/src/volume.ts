@@ -17,6 +17,7 @@ import type {
   VolumeChange,
   VolumeTransaction,
 } from "@holdfast/item-store";
+import { holdsCollection, isCollection, MAIN_DATASET_NAME, sealed } from "@holdfast/item-store/internal";
 import type {
   LeaderOptions,
   ListLocksOptions,
@@ -77,6 +78,8 @@ export class Volume implements AsyncDisposable {
   readonly #device: OpenedBlockDevice;
   readonly #stopTelemetry: (() => void) | undefined;
   readonly #leave: (options: CloseOptions) => Promise<void>;
+  /** Release 0.4.0 let "main" receive a collection. A plain "main" stays plain, so it is looked up only once. */
+  #isMainPlain = false;
   #monitor: Monitor | undefined;
   #closing: Promise<void> | undefined;
 
@@ -125,14 +128,22 @@ export class Volume implements AsyncDisposable {
     return this.#member.ending.aborted;
   }
 
-  /** A dataset; "main" always exists. @throws {@link DatasetError} `ERR_HOLDFAST_DATASET_UNKNOWN` */
-  dataset(name?: string, options?: Cancellation): Promise<Dataset> {
-    return this.#member.dataset(name, options);
+  /**
+   * A dataset; "main" always exists. The dataset of a collection refuses the calls on items.
+   *
+   * @throws {@link DatasetError} `ERR_HOLDFAST_DATASET_UNKNOWN`
+   */
+  async dataset(name?: string, options?: Cancellation): Promise<Dataset> {
+    const dataset = await this.#member.dataset(name, options);
+    if (dataset.name !== MAIN_DATASET_NAME) return holdsCollection(dataset) ? sealed(dataset) : dataset;
+    this.#isMainPlain ||= !isCollection(await dataset.info(options));
+    return this.#isMainPlain ? dataset : sealed(dataset);
   }
 
   /** Creates a dataset. @throws {@link DatasetError} `ERR_HOLDFAST_DATASET_EXISTS` */
-  createDataset(name: string, options?: CreateDatasetOptions | AbortSignal): Promise<Dataset> {
-    return this.#member.createDataset(name, options);
+  async createDataset(name: string, options?: CreateDatasetOptions | AbortSignal): Promise<Dataset> {
+    const dataset = await this.#member.createDataset(name, options);
+    return holdsCollection(dataset) ? sealed(dataset) : dataset;
   }
 
   /** The datasets with their properties, each directly before those below it. @throws {@link DatasetError} when `under` is unknown. */

@@ -156,7 +156,8 @@ export class Catalog {
     { id, user = {} }: { readonly id: bigint; readonly user: DatasetProperties["user"] },
   ): Dataset {
     const kind = isCollection({ user }) ? "collection" : "plain";
-    return new Dataset(this.#store, name, id, this.#log, existenceOf(this.#store, name, id), "strict", kind);
+    const life = existenceOf(this.#store, name, id, kind !== "plain");
+    return new Dataset(this.#store, name, id, this.#log, life, "strict", kind);
   }
 
   async #find(name: string, signal: AbortSignal | undefined): Promise<DatasetInfo> {

@@ -47,7 +47,7 @@ import {
   wrongType,
 } from "@holdfast/environment/internal";
 import { hasLifetime, readLifetime } from "@holdfast/segment/internal";
-import { type Binding, BINDINGS } from "../handles/binding.ts";
+import { type Binding, type HandleKind, BINDINGS } from "../handles/binding.ts";
 import { bytesOf, operationOf, writeDuring } from "./changes.ts";
 import { checkIdCount, IDS_OPTIONS, propertiesOf } from "./dataset-arguments.ts";
 import type {
@@ -123,7 +123,7 @@ export class Dataset implements ItemCalls<ByteTypes> {
     log: Logger = SILENT_LOGGER,
     life?: DatasetExistence,
     durability: Durability = "strict",
-    kind: "plain" | "collection" = "plain",
+    kind: HandleKind = "plain",
   ) {
     this.#store = store;
     this.name = name;
@@ -137,7 +137,8 @@ export class Dataset implements ItemCalls<ByteTypes> {
       keys: this.#keys,
       life,
       durability,
-      collection: kind === "collection" ? name : undefined,
+      kind,
+      collection: kind === "collection" || kind === "sealed" ? name : undefined,
       log,
       lifetimes: store.lifetimes ?? Lifetimes.NONE,
       pages: (plan) => this.#reads.pages(plan),
@@ -328,8 +329,9 @@ export class Dataset implements ItemCalls<ByteTypes> {
   }
 
   /** Deletes the items that a scan with these options returns, and resolves with their count. The call is not atomic: repeat it after a failure. */
-  deleteRange(options: ItemRangeOptions): Promise<number> {
-    return deleteRange(this, options);
+  async deleteRange(options: ItemRangeOptions): Promise<number> {
+    checkPlain(this.#binding);
+    return await deleteRange(this, options);
   }
 
   /** Deletes one key. A missing key is not an error. */
@@ -386,7 +388,7 @@ export class Dataset implements ItemCalls<ByteTypes> {
    * for await (const { key, value } of settings.watch({ prefix: "mail/" })) apply(key, value);
    */
   watch(options?: WatchOptions | AbortSignal): Watcher {
-    return watchDataset(this.#store.logReader, { id: this.#id, name: this.name }, options);
+    return watchDataset(this.#store.logReader, { ...this.#binding, name: this.name }, options);
   }
 
   /**
@@ -439,7 +441,7 @@ export class Dataset implements ItemCalls<ByteTypes> {
 
   /** Returns a handle for reading a snapshot. Reuse the handle, because its first read needs a request to the server. */
   at(snapshot: string, options?: IdentityOptions | AbortSignal): Snapshot {
-    return this.#past.at(snapshot, options);
+    return this.#past.at(snapshot, options, this.#binding.kind);
   }
 
   /**
@@ -473,13 +475,13 @@ export class Dataset implements ItemCalls<ByteTypes> {
   /** Copies a snapshot into a new, independent dataset. The new dataset becomes visible only when the copy is complete. */
   async clone(snapshot: string, newName: string, options?: CloneOptions | AbortSignal): Promise<Dataset> {
     const id = await this.#past.clone(snapshot, newName, options);
-    const kind = this.#binding.collection === undefined ? "plain" : "collection";
+    const { kind = "plain" } = this.#binding;
     return new Dataset(
       this.#store,
       newName,
       id,
       this.#log,
-      existenceOf(this.#store, newName, id),
+      existenceOf(this.#store, newName, id, kind !== "plain"),
       "strict",
       kind,
     );

@@ -1,7 +1,7 @@
 /* Access to the internals of a dataset handle, for layers that keep working after a rejoin. */
 import { type Cancel, invariant } from "@holdfast/environment";
 import type { Durability } from "../types/operation.ts";
-import { type Binding, findBinding } from "../handles/binding.ts";
+import { type Binding, findBinding, type HandleKind } from "../handles/binding.ts";
 import { Dataset } from "./dataset.ts";
 import { MAIN_DATASET } from "../keys/dataset-names.ts";
 import { existenceOf } from "../handles/existence.ts";
@@ -11,6 +11,8 @@ export interface DatasetIdentity {
   readonly id: bigint;
   /** The name under which it was opened. */
   readonly name: string;
+  /** The kind of the handles that are made from it. Plain by default. */
+  readonly kind?: HandleKind;
 }
 
 /** The dataset that a handle stands for. */
@@ -25,25 +27,29 @@ export function storeOf(dataset: Dataset): object {
 
 /**
  * Creates a handle for a dataset on the member that `other` belongs to. No request is sent: its first call finds out
- * whether the dataset still exists. It takes plain writes, so the caller must have asked {@link holdsCollection}.
+ * whether the dataset still exists.
  */
-export function datasetBeside(other: Dataset, { id, name }: DatasetIdentity): Dataset {
+export function datasetBeside(other: Dataset, { id, name, kind = "plain" }: DatasetIdentity): Dataset {
   const { store, log } = bindingOf(other);
-  return new Dataset(store, name, id, log, id === MAIN_DATASET ? undefined : existenceOf(store, name, id));
+  const life = id === MAIN_DATASET ? undefined : existenceOf(store, name, id, kind !== "plain");
+  return new Dataset(store, name, id, log, life, "strict", kind);
+}
+
+/** The handle of a collection that a program gets. It has all calls but those on items. */
+export function sealed(collection: Dataset): Dataset {
+  return datasetBeside(collection, { ...identityOf(collection), kind: "sealed" });
+}
+
+/** A handle that reads the items as they are stored, also those of a collection. */
+export function unsealed(dataset: Dataset): Dataset {
+  if (findBinding(dataset)?.kind !== "sealed") return dataset;
+  return datasetBeside(dataset, { ...identityOf(dataset), kind: "collection" });
 }
 
 /** Another handle of the same dataset, whose writes have this durability. */
 export function withDurability(dataset: Dataset, durability: Durability): Dataset {
-  const { store, id, log, life } = bindingOf(dataset);
-  return new Dataset(
-    store,
-    dataset.name,
-    id,
-    log,
-    life,
-    durability,
-    holdsCollection(dataset) ? "collection" : "plain",
-  );
+  const { store, id, log, life, kind } = bindingOf(dataset);
+  return new Dataset(store, dataset.name, id, log, life, durability, kind);
 }
 
 /** True if the dataset held a collection when this handle was opened by its name. */

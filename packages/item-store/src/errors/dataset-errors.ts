@@ -84,11 +84,11 @@ export class DatasetDestroyedError extends HoldfastError<
 > {
   static override readonly name: string = "DatasetDestroyedError";
 
-  constructor(dataset: string) {
+  constructor(dataset: string, fate: string = "destroyed") {
     super(
       "ERR_HOLDFAST_DATASET_DESTROYED",
       "usage",
-      `the dataset that was opened as "${dataset}" has been destroyed, so this call had no effect; if the name is in use again, open it again`,
+      `the dataset that was opened as "${dataset}" has been ${fate}, so this call had no effect; if the name is in use again, open it again`,
       { dataset },
     );
   }

@@ -4,12 +4,22 @@
 import { type Logger, wrongType } from "@holdfast/environment/internal";
 import type { Lifetimes } from "../lifetimes/lifetimes.ts";
 import { isWaiting, type ScanAttempt } from "../scans/short-scan.ts";
+import { collectionRefusal } from "../keys/collection-mark.ts";
 import type { DatasetKeys } from "../keys/user-key.ts";
 import type { Durability } from "../types/operation.ts";
 import type { Entry } from "../types/items.ts";
 import type { DatasetExistence } from "./existence.ts";
 import { hasRange, type ScanPlan } from "./scan-options.ts";
 import type { LiveStore, RestingStore } from "./stores.ts";
+
+/**
+ * What a handle may do with the items. A collection has three kinds of handles:
+ *
+ *   records     everything. It belongs to the code that keeps the indexes
+ *   collection  reads, and transactions that have read the definitions. It serves clients, commands and copies
+ *   sealed      nothing, since a program would mistake the stored items for its records
+ */
+export type HandleKind = "plain" | "records" | "collection" | "sealed";
 
 /** The dataset and the store behind a handle. */
 export interface Binding {
@@ -24,6 +34,8 @@ export interface Binding {
   readonly log?: Logger;
   /** The name of the dataset, if it holds a collection and so refuses plain writes. */
   readonly collection?: string | undefined;
+  /** Plain by default. */
+  readonly kind?: HandleKind;
   /** Undefined if the dataset cannot be destroyed. */
   readonly life: DatasetExistence | undefined;
   /** Starts a scan. `plan` is called lazily, at the first `next`. */
@@ -32,6 +44,11 @@ export interface Binding {
 
 /** The binding of each handle. */
 export const BINDINGS: WeakMap<object, Binding> = new WeakMap();
+
+/** @throws TypeError for a sealed handle. */
+export function checkReadable({ kind, collection }: Pick<Binding, "kind" | "collection">): void {
+  if (kind === "sealed") throw collectionRefusal(String(collection));
+}
 
 /** The binding of a value; undefined if it is no handle. */
 export function findBinding(value: unknown): Binding | undefined {

@@ -1,33 +1,39 @@
 /*
- * Keeps a handle from using a dataset that was destroyed.
+ * Keeps a handle from using a dataset that was destroyed, or that a first receive has turned into a collection or out of one.
  *
  * A write runs inside the dataset's gate. A read takes no gate: its result is valid if the dataset is known to exist afterwards. Dataset
  * ids are never reused, so the dataset then existed during the whole read.
  */
-import type { DatasetDirectory } from "../ports/directory.ts";
+import type { DatasetDirectory, OpenedDataset } from "../ports/directory.ts";
 import type { DatasetGates, Gate } from "./gates.ts";
 import { DatasetDestroyedError } from "../errors/dataset-errors.ts";
+import { isCollection } from "../keys/collection-mark.ts";
 
-/** Rejects with {@link DatasetDestroyedError} unless the catalog has the dataset. */
-type Verify = (signal: AbortSignal | undefined) => Promise<void>;
+/** A dataset as a handle knows it. */
+interface Expected extends OpenedDataset {
+  /** Undefined if the holder treats both kinds alike. */
+  readonly holdsCollection: boolean | undefined;
+}
 
 /** Tracks for one handle whether its dataset still exists. */
 export class DatasetExistence {
   readonly id: bigint;
   readonly #gates: DatasetGates;
-  readonly #verify: Verify;
+  readonly #directory: DatasetDirectory;
+  readonly #expected: Expected;
   #gate: Gate | undefined;
 
-  constructor(id: bigint, gates: DatasetGates, verify: Verify) {
-    this.id = id;
+  constructor(expected: Expected, gates: DatasetGates, directory: DatasetDirectory) {
+    this.id = expected.id;
     this.#gates = gates;
-    this.#verify = verify;
+    this.#directory = directory;
+    this.#expected = expected;
   }
 
   /** True if the dataset is known to exist now. */
   get isCertain(): boolean {
     if (this.#gate?.isOpen !== true) this.#gate = this.#gates.find(this.id);
-    return this.#gate?.isOpen === true;
+    return this.#gate?.isOpen === true && this.#fits(this.#gate);
   }
 
   /** Resolves if the dataset exists. @throws {@link DatasetDestroyedError} */
@@ -42,7 +48,28 @@ export class DatasetExistence {
 
   /** Runs `work` while the dataset cannot be destroyed. @throws {@link DatasetDestroyedError} */
   during<T>(work: () => Promise<T>, signal: AbortSignal | undefined): Promise<T> {
-    return this.tryDuring(work) ?? this.#gates.of(this.id).inside(work, signal, () => this.#verify(signal));
+    const begun = this.tryDuring(work);
+    if (begun !== undefined) return begun;
+    const gate = this.#gates.of(this.id);
+    return gate.inside(
+      work,
+      signal,
+      () => this.#verify(gate, signal),
+      () => this.#fits(gate),
+    );
+  }
+
+  #fits({ holdsCollection }: Gate): boolean {
+    return (this.#expected.holdsCollection ?? holdsCollection) === holdsCollection;
+  }
+
+  async #verify(gate: Gate, signal: AbortSignal | undefined): Promise<void> {
+    const info = await this.#directory.find(this.id, signal);
+    if (info === undefined) throw new DatasetDestroyedError(this.#expected.name);
+    gate.holdsCollection = isCollection(info);
+    if (this.#fits(gate)) return;
+    const successor = gate.holdsCollection ? "a collection" : "a plain dataset";
+    throw new DatasetDestroyedError(this.#expected.name, `replaced by ${successor}`);
   }
 }
 
@@ -71,9 +98,8 @@ export function existenceOf(
   { directory, gates }: { readonly directory?: DatasetDirectory | undefined; readonly gates?: DatasetGates },
   name: string,
   id: bigint,
+  holdsCollection?: boolean,
 ): DatasetExistence | undefined {
   if (directory === undefined || gates === undefined) return undefined;
-  return new DatasetExistence(id, gates, async (signal) => {
-    if ((await directory.find(id, signal)) === undefined) throw new DatasetDestroyedError(name);
-  });
+  return new DatasetExistence({ id, name, holdsCollection }, gates, directory);
 }

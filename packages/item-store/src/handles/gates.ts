@@ -56,6 +56,8 @@ export class DatasetGates {
 export class Gate {
   /** True while the dataset is known to exist. */
   isOpen = false;
+  /** What the dataset held when it was last looked up. The server shuts the gate to change that. */
+  holdsCollection = false;
   readonly #range: KeyRange;
   readonly #ports: GatePorts;
   readonly #queue: Mutex = new Mutex();
@@ -82,17 +84,19 @@ export class Gate {
    * Runs `work` inside the gate. Calls start in the order in which they were made.
    *
    * @param verify - Rejects if the dataset does not exist.
+   * @param isKnown - True if the caller needs no `verify` while the gate is open.
    */
   inside<T>(
     work: () => Promise<T>,
     signal: AbortSignal | undefined,
     verify: () => Promise<void>,
+    isKnown: () => boolean = () => true,
   ): Promise<T> {
     const entered = this.#serialized(async () => {
       checkLive(signal, WAIT);
       const hold = await this.#ports.locks.acquire(this.#range, "read", signal);
       try {
-        if (!this.isOpen) await verify();
+        if (!this.isOpen || !isKnown()) await verify();
       } catch (error) {
         hold.release();
         throw error;

@@ -17,7 +17,7 @@ import {
   signalOf,
 } from "@holdfast/environment/internal";
 import type { Key } from "@holdfast/wire-format";
-import { type Binding, tryScan } from "./binding.ts";
+import { type Binding, checkReadable, tryScan } from "./binding.ts";
 import { getMany } from "./get-many.ts";
 import { type ScanPlan, scanPlanOf } from "./scan-options.ts";
 import type { Bytes, Entry, ScanOptions } from "../types/items.ts";
@@ -53,6 +53,7 @@ export class ItemReads {
     signal: AbortSignal | undefined,
     own?: Key,
   ): T | Promise<T> {
+    checkReadable(this.#binding);
     const { live } = this.#binding;
     const stored =
       typeof key === "string" && live !== undefined && signal?.aborted !== true
@@ -67,6 +68,7 @@ export class ItemReads {
 
   /** A copy of a row that is in memory, if the dataset is known to exist. */
   tryRow(key: Bytes): ReturnType<Binding["store"]["tryGet"]> {
+    checkReadable(this.#binding);
     const { life, live, store } = this.#binding;
     const stored =
       typeof key === "string" && live !== undefined ? live.findText(this.#keys, key, false) : UNKNOWN;
@@ -80,6 +82,7 @@ export class ItemReads {
     stored: Uint8Array | undefined,
     signal: AbortSignal | undefined,
   ): Promise<Uint8Array | undefined> {
+    checkReadable(this.#binding);
     const { life, lifetimes, store } = this.#binding;
     const row = await lifetimes.living(stored, { readAgain: () => store.get(key, signal), signal });
     await life?.confirm(signal);
@@ -90,12 +93,16 @@ export class ItemReads {
     options: ScanOptions | AbortSignal | undefined,
     values: ScanPlan["values"],
   ): AsyncGenerator<readonly Entry[], void, void> {
-    const plan = keepOutcome(() => scanPlanOf(this.#binding, options, values));
+    const plan = keepOutcome(() => {
+      checkReadable(this.#binding);
+      return scanPlanOf(this.#binding, options, values);
+    });
     return pagesOf({ tryAll: () => tryScan(this.#binding, plan()), pages: () => this.pages(plan) });
   }
 
   async *pages(plan: () => ScanPlan): AsyncGenerator<readonly Entry[], void, void> {
     const { range, limit, expectedItems, isReverse, signal, moment, onMoment, onPage, values } = plan();
+    checkReadable(this.#binding);
     const { life, live } = this.#binding;
     const scan = range && {
       range,

@@ -1,4 +1,5 @@
-/* The mark of a dataset that holds a collection. It is set when the dataset is created. */
+/* The mark of a dataset that holds a collection. It is set when the dataset is created, or when it receives its first stream. */
+import { MAIN_DATASET_NAME } from "./dataset-names.ts";
 
 const KIND = "holdfast:kind";
 
@@ -16,6 +17,19 @@ export function isCollection({
 
 /** The item that defines a collection's indexes. A writer that has not read it cannot keep them. */
 export const COLLECTION_DEFINITIONS = "d";
+
+/** The changes of user properties that make a dataset plain. */
+export const PLAIN_PROPERTIES: Readonly<Record<string, undefined>> = { [KIND]: undefined };
+
+/** The refusal to treat a collection as a plain dataset. */
+export function collectionRefusal(name: string): TypeError {
+  // Release 0.4.0 let a collection be received into "main".
+  const wayOut =
+    name === MAIN_DATASET_NAME
+      ? ', or give it another name with "holdfast replicate set-aside URL#main"'
+      : "";
+  return new TypeError(`"${name}" is a collection: open it with db.collection("${name}")${wayOut}`);
+}
 
 /** True if these changes of user properties name the mark. */
 export function namesMark(user: object): boolean {

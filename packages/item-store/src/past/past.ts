@@ -4,6 +4,7 @@
 import { invariant, type Logger } from "@holdfast/environment/internal";
 import { findBinding } from "../handles/binding.ts";
 import { clone, rollback } from "./restore.ts";
+import type { HandleKind } from "../handles/binding.ts";
 import type { CloneOptions, RollbackOptions } from "../types/restoring.ts";
 import { ScanPace } from "../scans/scan-pace.ts";
 import {
@@ -148,12 +149,13 @@ export class DatasetPast {
     });
   }
 
-  at(text: string, options?: IdentityOptions | AbortSignal): Snapshot {
+  at(text: string, options?: IdentityOptions | AbortSignal, kind?: HandleKind): Snapshot {
     const { guid } = ownOptions(options, IDENTITY_OPTIONS, "the read");
     return new Snapshot(
       this.#sources,
       wantedSnapshot(this.#dataset, { argument: "snapshot", text, guid }),
       this.#log,
+      kind,
     );
   }
 

@@ -2,6 +2,7 @@
  * The handle for reading a snapshot. It shares `ItemReads` with `Dataset`, so keys, options and results are exactly those of live reads.
  */
 import { type Cancellation, type Logger, signalOf } from "@holdfast/environment/internal";
+import type { HandleKind } from "../handles/binding.ts";
 import type { Key } from "@holdfast/wire-format";
 import type { Bytes, Entry, ItemRangeOptions, ScanOptions } from "../types/items.ts";
 import type { Codec, Encoding } from "../values/codecs.ts";
@@ -30,7 +31,7 @@ export class Snapshot {
   readonly #reading: Reading;
   readonly #reads: ItemReads;
 
-  constructor(sources: PastSources, wanted: WantedBase, log: Logger) {
+  constructor(sources: PastSources, wanted: WantedBase, log: Logger, kind: HandleKind = "plain") {
     this.name = wanted.name;
     this.#wanted = wanted;
     this.#reading = new Reading(sources, { to: wanted });
@@ -41,6 +42,7 @@ export class Snapshot {
       keys: new DatasetKeys(id),
       lifetimes: sources.lifetimes,
       life: undefined,
+      ...(kind === "sealed" && { kind, collection: name }),
       log,
     });
   }

@@ -37,3 +37,11 @@ export class VolumeEndpointError extends HoldfastError<VolumeEndpointErrorCode> 
 export function foreignStream(problem: string): VolumeEndpointError {
   return new VolumeEndpointError("ERR_HOLDFAST_REPLICA_FOREIGN", `the stream ${problem}`);
 }
+
+/** Handles of "main" pass no gate, so they could not learn that it has become a collection. */
+export function collectionInMain(): VolumeEndpointError {
+  return new VolumeEndpointError(
+    "ERR_HOLDFAST_REPLICA_CONFLICT",
+    'a collection cannot be received into "main", which programs open as a plain dataset: name another target, as in URL#users. If the source is a "main" too, first move it with `holdfast replicate set-aside URL#main`',
+  );
+}

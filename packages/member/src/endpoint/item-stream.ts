@@ -12,6 +12,9 @@ import {
   LONG_VALUE_BYTES_MAX,
   USER_KEY_BYTES_MAX,
   USER_PROPERTIES_MAX,
+  isCollection,
+  MAIN_DATASET_NAME,
+  PLAIN_PROPERTIES,
 } from "@holdfast/item-store/internal";
 import {
   array,
@@ -23,7 +26,7 @@ import {
   string,
   uint64,
 } from "@holdfast/wire-format/internal";
-import { foreignStream, VolumeEndpointError } from "./endpoint-error.ts";
+import { collectionInMain, foreignStream, VolumeEndpointError } from "./endpoint-error.ts";
 import { keyBefore, positionAfter } from "./key-position.ts";
 import { type Property, splitEpoch } from "./sent-epoch.ts";
 import {
@@ -186,6 +189,8 @@ export interface ItemsTarget {
   readonly step: TransferStep;
   /** Throws if the snapshot must not be accepted. */
   readonly checkReady: () => void;
+  /** True if no program can have the volume open. Only then may "main" get a collection, which volumes of release 0.4.0 can have there. */
+  readonly isNewVolume?: boolean;
   readonly signal: AbortSignal | undefined;
 }
 
@@ -193,7 +198,7 @@ export interface ItemsTarget {
 export async function receiveItems(
   member: EndpointMember,
   frames: FrameReader,
-  { dataset, step, checkReady, signal }: ItemsTarget,
+  { dataset, step, checkReady, isNewVolume = false, signal }: ItemsTarget,
 ): Promise<void> {
   const { fromGuid, toGuid, after, nextId, properties } = ItemsBegin.decode(
     await frames.expect(FrameType.itemsBegin),
@@ -202,6 +207,9 @@ export async function receiveItems(
   const { name, guid, createdMs } = step.to;
   if (toGuid !== guid || fromGuid !== step.from?.guid)
     throw foreignStream(`is not the one for the snapshot "${name}"`);
+  const { tokenEpoch, user } = splitEpoch(properties);
+  if (dataset === MAIN_DATASET_NAME && fromGuid === undefined && !isNewVolume && marksCollection(user))
+    throw collectionInMain();
   const receive = await member.receiving.begin(dataset, { fromGuid, to: { name, guid, createdMs }, signal });
   try {
     if (start > positionAfter(receive.after))
@@ -214,7 +222,6 @@ export async function receiveItems(
       if (items === undefined) break;
       await receive.write(items);
     }
-    const { tokenEpoch, user } = splitEpoch(properties);
     await copyProperties(await member.dataset(dataset, signal), user, signal);
     checkReady();
     await receive.accept({ nextId, tokenEpoch });
@@ -223,13 +230,16 @@ export async function receiveItems(
   }
 }
 
-/** Copies the source's current properties, since snapshots have none. Properties that only the replica has are kept. */
+/** Copies the source's current properties, since snapshots have none. Properties that only the replica has are kept, but for its kind. */
 async function copyProperties(
   dataset: Dataset,
   properties: readonly Property[],
   signal: AbortSignal | undefined,
 ): Promise<void> {
-  const { user } = await dataset.info({ signal });
+  const { user, isPlaceholder } = await dataset.info({ signal });
+  // The placeholder may be an empty collection, or have the mark from a first receive that was given up.
+  if (isPlaceholder && isCollection({ user }) && !marksCollection(properties))
+    await dataset.setProperties({ user: PLAIN_PROPERTIES }, { signal });
   // An earlier release also sends its own copy mark, which must not overwrite the one here.
   const changed = properties.filter(
     ({ name, value }) => user[name] !== value && !(name === COPY_MARK && name in user),
@@ -242,6 +252,10 @@ async function copyProperties(
       { user: Object.fromEntries(changed.map(({ name, value }) => [name, value])) },
       { signal },
     );
+}
+
+function marksCollection(properties: readonly Property[]): boolean {
+  return properties.some(({ name, value }) => isCollection({ user: { [name]: value } }));
 }
 
 /** The items of a frame, as views of its body. */

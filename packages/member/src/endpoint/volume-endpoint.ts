@@ -25,10 +25,16 @@ import {
   type TransferStream,
   type VolumeCalls,
 } from "@holdfast/environment/internal";
-import { checkDatasetName, type Dataset, type DatasetInfo } from "@holdfast/item-store/internal";
+import {
+  checkDatasetName,
+  type Dataset,
+  type DatasetInfo,
+  isCollection,
+  MAIN_DATASET,
+} from "@holdfast/item-store/internal";
 import { NoSpaceError } from "@holdfast/volume";
 import { partialsOf, stateOf } from "./dataset-states.ts";
-import { VolumeEndpointError } from "./endpoint-error.ts";
+import { collectionInMain, VolumeEndpointError } from "./endpoint-error.ts";
 import { type EndpointOptions, VOLUME_TRAITS, type VolumeEndpoint } from "./endpoint-options.ts";
 import { type EndpointParts, GONE, tolerating } from "./endpoint-parts.ts";
 import { checkGiven, checkStoreNames } from "./given-stores.ts";
@@ -317,6 +323,7 @@ class Endpoint implements VolumeEndpoint {
     const dataset = await this.#open(path, signal);
     const info = await dataset.info({ signal });
     await this.#checkReceivable(path, info, signal);
+    if (info.id === MAIN_DATASET && isCollection({ user }) && !isCollection(info)) throw collectionInMain();
     // An empty `main` that waits for its first stream must not be mistaken for an empty database.
     const isAwaited = COPY_MARK in user && !info.isReceiving && !info.isPlaceholder;
     // A missing copy mark means that the dataset was promoted. Objects that were received earlier now belong to its users.

@@ -95,6 +95,7 @@ async function restoreDataset(
     dataset: name,
     step: wholeStep({ name: SNAPSHOT, guid }),
     checkReady: () => {},
+    isNewVolume: true,
     signal,
   });
   const dataset = await member.dataset(name, signal);

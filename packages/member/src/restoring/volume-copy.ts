@@ -149,6 +149,7 @@ export class VolumeCopy {
           dataset: info.name,
           step,
           checkReady: () => {},
+          isNewVolume: true,
           signal,
         }).finally(() => frames.close());
       });

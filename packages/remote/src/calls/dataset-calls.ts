@@ -106,8 +106,12 @@ export const describeDatasets: Call<
   request: openMessage("DescribeDatasets", { name: optional(Word), recursive: bool }),
   reply: openMessage("DatasetInfos", { infos: listOf(Info) }),
   needs: ({ name }) => (name === undefined ? [] : [toRead("dataset", name)]),
-  async run({ name, recursive }, { client: { volume, rights } }) {
-    if (name !== undefined && !recursive) return { infos: [await (await volume.dataset(name)).info()] };
+  async run({ name, recursive }, { client: { volume, rights, openings } }) {
+    if (name !== undefined && !recursive) {
+      const info = await (await volume.dataset(name)).info();
+      await openings.forgetOtherKind(info);
+      return { infos: [info] };
+    }
     const infos = await volume.datasetInfos({ under: name });
     return { infos: infos.filter((info) => rights.allows(toRead("dataset", info.name))) };
   },

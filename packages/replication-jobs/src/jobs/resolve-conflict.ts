@@ -10,6 +10,9 @@ import {
   SNAPSHOTS_MAX,
   temporarySnapshotName,
   USER_PROPERTIES_MAX,
+  isCollection,
+  PLAIN_PROPERTIES,
+  unsealed,
 } from "@holdfast/item-store/internal";
 import { nodeClock } from "@holdfast/platform-node";
 import { COPY_MARK, copyMarkOf, type DatasetVersion } from "@holdfast/environment/internal";
@@ -81,11 +84,15 @@ async function moveMain(volume: Volume, newName: string, signal: AbortSignal): P
     await copy.setProperties({ user: { [COPY_MARK]: mark } }, { signal });
   }
   if (isReadOnly) await copy.setProperties({ isReadOnly }, { signal });
-  await main.setProperties({ isReadOnly: false }, { signal });
+  await main.setProperties(
+    { isReadOnly: false, user: isCollection({ user }) ? PLAIN_PROPERTIES : {} },
+    { signal },
+  );
+  const plain = await volume.dataset(MAIN_DATASET_NAME, signal);
   await endpoint.destroySnapshots(MAIN_DATASET_NAME, copied, signal);
-  for await (const page of copy.at(last.name).pages({ signal }))
+  for await (const page of unsealed(copy).at(last.name).pages({ signal }))
     for (let at = 0; at < page.length; at += DELETED_AT_ONCE)
-      await deleteUnchanged(main, page.slice(at, at + DELETED_AT_ONCE), signal);
+      await deleteUnchanged(plain, page.slice(at, at + DELETED_AT_ONCE), signal);
   // In a replica, it would count as a moment that the other datasets lack.
   if (!hasRoom || (isReceiving && snapshots.length > 0)) await copy.destroySnapshot(name, { signal });
 }

@@ -16,11 +16,16 @@ const PROPERTIES_MAX = 32;
 /** Marks that are written side by side, so that they share commits. */
 const WRITTEN_AT_ONCE = 16;
 
+/** The property that tells a collection from a plain dataset. */
+const KIND = "holdfast:kind";
+
 /** A replica of the run. */
 export interface MarkedReplica {
   readonly path: string;
   readonly isReadOnly: boolean;
   readonly mark: CopyMark;
+  /** The source's kind. It goes along with the mark, so that a target which cannot take that kind stays unmarked. */
+  readonly kind?: string | undefined;
 }
 
 /** Marks the replicas that the run will bring up to date, and those that the source no longer has. Resolves with the former. */
@@ -47,6 +52,7 @@ export async function beginMarks(context: CopyContext): Promise<readonly MarkedR
       path: pair.targetPath,
       isReadOnly: pair.source.settings?.isReadOnly === true,
       mark: { ...historyOf(context, pair, dueMs), ...run },
+      kind: pair.source.settings?.user[KIND],
     }));
   if (plans.some(({ plan }) => plan.state === "steps")) {
     await writeMarks(context, replicas.filter(isMain));
@@ -125,7 +131,10 @@ async function writeMarks(context: CopyContext, replicas: readonly MarkedReplica
     await Promise.all(replicas.slice(at, at + WRITTEN_AT_ONCE).map((replica) => writeMark(context, replica)));
 }
 
-async function writeMark(context: CopyContext, { path, isReadOnly, mark }: MarkedReplica): Promise<void> {
+async function writeMark(
+  context: CopyContext,
+  { path, isReadOnly, mark, kind }: MarkedReplica,
+): Promise<void> {
   const { options, survey, volumes, findings } = context;
   const { copying } = volumes.target.calls;
   if (copying === undefined) return;
@@ -134,7 +143,8 @@ async function writeMark(context: CopyContext, { path, isReadOnly, mark }: Marke
   try {
     await ask(context, `marking ${name}`, async (end) => {
       if (!survey.targets.has(path)) await options.target.createPlaceholder(path, end);
-      await copying.putSettings(path, { isReadOnly, user: { [COPY_MARK]: text } }, end);
+      const user = { [COPY_MARK]: text, ...(kind !== undefined && { [KIND]: kind }) };
+      await copying.putSettings(path, { isReadOnly, user }, end);
     });
   } catch (error) {
     // A replica that was promoted meanwhile must not stop the others.

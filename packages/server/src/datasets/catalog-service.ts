@@ -2,7 +2,7 @@
  * Answers the members' questions about datasets, and commits their changes (docs/internals/protocols/datasets.md).
  */
 import { BLOCK_BYTES } from "@holdfast/environment";
-import { gateLockOf } from "@holdfast/item-store/internal";
+import { gateLockOf, namesMark } from "@holdfast/item-store/internal";
 import {
   AllocateIdsRequest,
   CarryOverRequest,
@@ -140,8 +140,8 @@ export class CatalogService implements Service {
   }
 
   async #setProperties(rid: bigint, request: SetPropertiesRequest): Promise<Uint8Array> {
-    const { datasets } = this.#context;
-    const { id, isReadOnly, isPlaceholder, isRehearsal } = request;
+    const { datasets, locks } = this.#context;
+    const { id, isReadOnly, isPlaceholder, isRehearsal, user } = request;
     const commit = async (): Promise<Uint8Array> => {
       if (isRehearsal) return done(0n);
       const hasItems = isPlaceholder === true && (await occupiedRanges(this.#context, id, 1)).length > 0;
@@ -153,9 +153,11 @@ export class CatalogService implements Service {
         await setProperties(trees, dataset, request);
       });
     };
-    const outcome = await (isReadOnly === true || isPlaceholder === true
-      ? datasets.bar(id, commit)
-      : commit());
+    const change = (): Promise<Uint8Array> =>
+      isReadOnly === true || isPlaceholder === true ? datasets.bar(id, commit) : commit();
+    // Members learn at the gate whether a dataset holds a collection.
+    const mayChangeKind = namesMark(Object.fromEntries(user.map(({ name, value }) => [name, value])));
+    const outcome = await (mayChangeKind ? locks.seize([gateLockOf(id)], change) : change());
     if (isPlaceholder === false) this.#context.hooks().datasetPromoted();
     return outcome;
   }
