@@ -1,6 +1,5 @@
 /* Finds the numbers that are stored as written, but that a program gets differently from `JSON.parse`. */
 import { endOfValue } from "./json-text.ts";
-import type { ImportedChange } from "./to-change.ts";
 
 const NUMBER = /^-?(?:0|[1-9]\d*)(?:\.\d+)?(?:e[+-]?\d+)?$/i;
 
@@ -11,7 +10,13 @@ const MAY_ROUND = /[\d.]{16}|\de[+-]?\d{3}/i;
 const DOUBLE_DIGITS = 17;
 
 /** The first such number of a value. In a string or a cell the spelling counts too: the version `1.10` is not 1.1. */
-export function changedNumberIn({ value, stringForm }: ImportedChange): string | undefined {
+export function changedNumberIn({
+  value,
+  stringForm,
+}: {
+  readonly value: Buffer;
+  readonly stringForm?: "quoted" | "bare";
+}): string | undefined {
   const json = value.toString();
   if (stringForm === "bare" && NUMBER.test(json.trim()))
     return String(Number(json)) === json.trim() ? undefined : json.trim();

@@ -1,8 +1,7 @@
 import { expect, test } from "vitest";
 import { changedNumberIn } from "../src/index.ts";
 
-const changedIn = (json: string): string | undefined =>
-  changedNumberIn({ key: Buffer.from("k"), value: Buffer.from(json) });
+const changedIn = (json: string): string | undefined => changedNumberIn({ value: Buffer.from(json) });
 
 test.each([
   "9007199254740993",
