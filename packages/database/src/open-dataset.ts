@@ -49,7 +49,7 @@ export async function openItems<T>(
       ...parts,
       encoding: encodingOf(options.encoding),
       limit,
-      checks: new CallChecks(scope, parts.identity.id, options.encoding),
+      checks: new CallChecks(scope, parts.identity.id, options),
       onDecodedUse: encodingRecorder(parts, options.encoding),
     };
   });

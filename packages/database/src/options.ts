@@ -43,8 +43,17 @@ export interface DurabilityOptions {
   readonly durability?: Durability | undefined;
 }
 
+/** Whether a handle may be used from within transactions that it takes no part in. */
+export interface IndependenceOptions {
+  /**
+   * If true, the function of a transaction may call this handle, as it calls a store of sessions or a log. Such a call is not reported as a
+   * mistake. It takes effect at once, is repeated with the function, and stays if the transaction fails. Other handles do not inherit it.
+   */
+  readonly independent?: boolean | undefined;
+}
+
 /** How to open a dataset. */
-export interface ItemsOptions<T = unknown> extends DurabilityOptions, SignalOptions {
+export interface ItemsOptions<T = unknown> extends DurabilityOptions, IndependenceOptions, SignalOptions {
   /** "json" by default. "structured" also keeps `Date`, `Map`, `Set`, `bigint` and bytes. */
   readonly encoding?: ValueEncoding<T> | undefined;
   /** If false, a missing database or dataset is not created. Default true. */
@@ -156,6 +165,7 @@ export const DURABILITY_OPTIONS: OptionChecks<DurabilityOptions> = { durability:
 export const ITEMS_OPTIONS: OptionChecks<ItemsOptions> = {
   encoding: (_name, value) => void encodingOf(value as ValueEncoding<unknown>),
   create: checkBoolean,
+  independent: checkBoolean,
   limitBytes: checkLimit,
   whenFull: oneOf("refuse", "drop-oldest"),
   ...DURABILITY_OPTIONS,

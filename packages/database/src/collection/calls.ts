@@ -1,11 +1,13 @@
 /* Checks the calls of a collection for mistakes, and reports them. A collection is always strict, because no program has older habits with it. */
 import { settling } from "@holdfast/environment/internal";
-import { noteArrivesTwice } from "../calls/call-errors.ts";
 import { CallReporter } from "../calls/call-reporter.ts";
+import { bypassOf, OR_INDEPENDENT, refusalIn } from "../mistakes/bypasses.ts";
+import { bodiesOf } from "../mistakes/call-checks.ts";
 import { mistakeInLifetime } from "../mistakes/lifetimes.ts";
 import { refusalOf } from "../mistakes/mistake.ts";
 import { mistakeInRange } from "../mistakes/ranges.ts";
-import type { WatchedBodies } from "../mistakes/watched-bodies.ts";
+import { outsideBodies, type WatchedBodies } from "../mistakes/watched-bodies.ts";
+import type { IndependenceOptions } from "../options.ts";
 import type { SharedVolume } from "../shared-volume.ts";
 
 /** The calls that change records. */
@@ -18,20 +20,19 @@ export const WRITES: ReadonlySet<string> = new Set([
   "setLifetime",
 ]);
 
-const BYPASS =
-  "is called in the function of a transaction, but is not part of that transaction: use the function's argument, as in tx.in(collection)";
-
-const CONFINED =
-  "is called in a schema or in the function of update(), and could wait for that write forever: read first and then write, both in one db.transaction()";
+/** The calls that run transactions of their own. No transaction can make them, and a program that opens a collection at its first use may be in one. */
+const UPKEEP: ReadonlySet<string> = new Set(["migrate", "rebuild", "dropIndex", "check"]);
 
 /** The boundary between a program and one collection. */
 export class CollectionCalls {
   readonly bodies: WatchedBodies;
   readonly #shared: SharedVolume;
   readonly #reporter: CallReporter;
+  readonly #isIndependent: boolean;
 
-  constructor(name: string, shared: SharedVolume, bodies: WatchedBodies) {
-    this.bodies = bodies;
+  constructor(name: string, shared: SharedVolume, { independent = false }: IndependenceOptions) {
+    this.bodies = bodiesOf(shared);
+    this.#isIndependent = independent;
     this.#shared = shared;
     this.#reporter = new CallReporter(shared, { collection: name });
   }
@@ -40,7 +41,8 @@ export class CollectionCalls {
   plain<R>(call: string, options: object | undefined, work: () => Promise<R>): Promise<R> {
     return this.#reporter.run(call, WRITES.has(call) ? "transaction" : "other", () =>
       this.checked(call, options, () => {
-        this.#refuseWithin(call, BYPASS);
+        if (UPKEEP.has(call)) return outsideBodies(work);
+        if (!this.#isIndependent) this.#refuseWithin(call);
         return work();
       }),
     );
@@ -49,7 +51,7 @@ export class CollectionCalls {
   /** Runs any call. `options` is an array for the changes of a batch. */
   checked<R>(call: string, options: object | undefined, work: () => Promise<R>): Promise<R> {
     return settling(() => {
-      if (this.bodies.calling?.isConfined === true) this.#refuseWithin(call, CONFINED);
+      if (this.bodies.calling?.isConfined === true) this.#refuseWithin(call);
       for (const given of options === undefined ? [] : [options].flat()) {
         const mistake =
           mistakeInLifetime(Object(given), this.#shared) ?? mistakeInRange(Object(given), "read");
@@ -59,11 +61,8 @@ export class CollectionCalls {
     });
   }
 
-  #refuseWithin(call: string, text: string): void {
+  #refuseWithin(call: string): void {
     const run = this.bodies.calling;
-    if (run === undefined) return;
-    const refusal = noteArrivesTwice(refusalOf({ code: "mistake.transaction", text }, call));
-    run.refusal ??= refusal;
-    throw refusal;
+    if (run !== undefined) throw refusalIn(run, bypassOf(run, `tx.in(collection)${OR_INDEPENDENT}`), call);
   }
 }

@@ -19,7 +19,6 @@ import { checkBoolean, checkText, type OptionChecks, strictOptionsOf } from "@ho
 import { type Codec, DecodedWatcher, type Durability } from "@holdfast/item-store/internal";
 import { CallReporter } from "../calls/call-reporter.ts";
 import { Items, WATCH_OPTIONS } from "../items.ts";
-import { bodiesOf } from "../mistakes/call-checks.ts";
 import { openCollectionParts } from "../open-dataset.ts";
 import { checkedLater, DURABILITY_OPTIONS, onlySignal } from "../options.ts";
 import type { Scope } from "../scope.ts";
@@ -33,6 +32,7 @@ const COLLECTION_OPTIONS: OptionChecks<CollectionOptions> = {
   schema: checkSchema,
   indexes: checkedLater,
   create: checkBoolean,
+  independent: checkBoolean,
   ...DURABILITY_OPTIONS,
   ...WORK_OPTIONS,
 };
@@ -51,7 +51,7 @@ export async function openCollection(
   const indexes = declaredOf(own.indexes);
   const parts = { ...(await openCollectionParts(scope, name, { durability, ...own })), encoding: AS_ENCODED };
   const subject = { name, codec: STRUCTURED, wallMs: () => shared.wallMs() };
-  const calls = new CollectionCalls(name, shared, bodiesOf(shared));
+  const calls = new CollectionCalls(name, shared, own);
   const collection = { subject, parts, items: new Items(name, parts), calls };
   const store = handleAccess(collection);
   if (scope.isReadOnly)

@@ -11,12 +11,12 @@ import type {
 import type { SignalOptions } from "@holdfast/environment";
 import type { SnapshotInfo, Watcher, WatchEvent } from "@holdfast/item-store/internal";
 import type { KeyWatchOptions } from "../items.ts";
-import type { DurabilityOptions } from "../options.ts";
+import type { DurabilityOptions, IndependenceOptions } from "../options.ts";
 import type { Joinable } from "../transaction-types.ts";
 
 /** How to open a collection. */
 export interface CollectionOptions<T = unknown, Indexes = IndexDeclarations<T>, Input = T>
-  extends CollectionWorkOptions, DurabilityOptions {
+  extends CollectionWorkOptions, DurabilityOptions, IndependenceOptions {
   /** Gives the type of the records, and checks each write of this handle. Its result is what is stored. */
   readonly schema?: RecordSchema<Input, T> | undefined;
   /** The indexes that this program needs. Missing ones are built, and others stay. */

@@ -2,8 +2,8 @@
  * Checks the calls of a program's handle for mistakes, before they have any effect. A strict handle throws, and any other warns.
  * The handles that Holdfast and its adapters use themselves have no checks.
  */
-import { noteArrivesTwice } from "../calls/call-errors.ts";
-import type { ItemLifetimeOptions, KeyRangeOptions, ValueEncoding } from "../options.ts";
+import type { ItemLifetimeOptions, ItemsOptions, KeyRangeOptions, ValueEncoding } from "../options.ts";
+import { bypassOf, OR_INDEPENDENT, refusalIn } from "./bypasses.ts";
 import { mistakeInCounting, mistakeInDefault, OTHER_ENCODING } from "./encodings.ts";
 import { mistakeInLifetime } from "./lifetimes.ts";
 import { type Mistake, refusalOf, warnOf } from "./mistake.ts";
@@ -28,6 +28,7 @@ interface Traits {
   readonly range?: "read" | "delete";
   /** How to do it in a transaction, unless by the call of the same name. */
   readonly instead?: string;
+  readonly isOfQueue?: boolean;
 }
 
 /** The calls that a transaction can make itself. */
@@ -70,8 +71,8 @@ const CALLS: Readonly<Record<CheckedCall, Traits>> = {
   setLifetime: { instead: "tx.get() and tx.put()" },
   deleteRange: { range: "delete" },
   transaction: {},
-  add: { instead: "tx.in(queue).add()" },
-  remove: { instead: "tx.in(queue).remove()" },
+  add: { instead: "tx.in(queue).add()", isOfQueue: true },
+  remove: { instead: "tx.in(queue).remove()", isOfQueue: true },
 };
 
 const ofLocations: WeakMap<object, Common> = new WeakMap();
@@ -83,12 +84,15 @@ export class CallChecks {
   readonly #scope: CheckedScope;
   readonly #datasetId: bigint;
   readonly #encoding: ValueEncoding<unknown> | undefined;
+  readonly #isIndependent: boolean;
   #counting: { readonly mistake: Mistake | undefined } | undefined;
 
-  /** @param encoding - As the program has given it. */
-  constructor(scope: CheckedScope, datasetId: bigint, encoding?: ValueEncoding<unknown>) {
+  /** @param options - As the program has given them. */
+  constructor(scope: CheckedScope, datasetId: bigint, { encoding, independent = false }: ItemsOptions = {}) {
     const common = commonOf(scope.shared);
     this.bodies = common.bodies;
+    this.bodies.isStrict ||= scope.isStrict;
+    this.#isIndependent = independent;
     this.#encoded = common.encoded;
     this.#scope = scope;
     this.#datasetId = datasetId;
@@ -98,13 +102,11 @@ export class CallChecks {
   /** Checks a call that is not made through a transaction. */
   plain(methods: object, call: CheckedCall, options?: Options): void {
     const run = this.bodies.calling;
-    if (run !== undefined) {
-      if (this.#scope.isStrict) {
-        const refusal = noteArrivesTwice(refusalOf(bypassBy(call), call));
-        run.refusal ??= refusal;
-        throw refusal;
-      }
-      warnOf(bypassBy(call), methods, call);
+    if (run !== undefined && (run.isConfined === true || !this.#isIndependent)) {
+      const { instead = `tx.${call}() or tx.in(dataset).${call}()`, isOfQueue = false } = CALLS[call];
+      const bypass = bypassOf(run, isOfQueue ? instead : instead + OR_INDEPENDENT);
+      if (this.#scope.isStrict) throw refusalIn(run, bypass, call);
+      warnOf(bypass, methods, call);
     }
     this.given(methods, call, options);
   }
@@ -148,12 +150,4 @@ function commonOf(location: object): Common {
   const common = ofLocations.get(location) ?? { bodies: new WatchedBodies(), encoded: new Set() };
   ofLocations.set(location, common);
   return common;
-}
-
-function bypassBy(call: CheckedCall): Mistake {
-  const { instead = `tx.${call}() or tx.in(dataset).${call}()` } = CALLS[call];
-  return {
-    code: "mistake.transaction",
-    text: `is called in the function of a transaction, but is not part of that transaction: use the function's argument, as in ${instead}`,
-  };
 }

@@ -2,8 +2,9 @@
  * Tells whether a call comes from the running body of a transaction.
  *
  * A body is followed through its promises only. `AsyncLocalStorage` would also follow it into the timers, sockets and servers that it
- * happens to start, whose calls are not the body's. Promise hooks slow the whole thread, so they are installed only while one of the first
- * runs of a body lasts. A body is known by its source text, because each request makes a new closure of it.
+ * happens to start, whose calls are not the body's. Promise hooks slow every promise of the thread a little, so they are installed only
+ * while a run lasts. A refusal must be reliable, so all runs are watched once a handle is strict. For a warning the first runs of a body
+ * are enough. A body is known by its source text then, because each request makes a new closure of it.
  */
 import { types } from "node:util";
 
@@ -19,7 +20,7 @@ export interface WatchedRun {
   refusal?: TypeError;
 }
 
-/** A body is trusted after this many runs. They are enough to take its usual branches. */
+/** Without a strict handle, a body is trusted after this many runs. They are enough to take its usual branches. */
 export const WATCHED_RUNS_MAX = 32;
 
 /** Further bodies are not watched. Only generated code has so many. */
@@ -28,13 +29,31 @@ export const WATCHED_BODIES_MAX = 1024;
 /** These runtimes do not implement the hooks. There a body is followed up to its first `await`. */
 const HAS_HOOKS = !("bun" in process.versions || "deno" in process.versions);
 
-const runsOfPromises: WeakMap<Promise<unknown>, WatchedRun> = new WeakMap();
 let current: WatchedRun | undefined;
 let runningCount = 0;
 let removeHooks: (() => void) | undefined;
 
+/** Its constructor returns its argument, so a subclass adds its private fields to that object. */
+// oxlint-disable-next-line typescript/no-extraneous-class
+class Extension {
+  constructor(target: object) {
+    return target;
+  }
+}
+
+/** Notes the current run in a promise. A private field is as invisible as an entry of a `WeakMap`, and costs a fifth of it. */
+class PromiseOfRun extends Extension {
+  readonly #run: WatchedRun | undefined = current;
+
+  static runOf(promise: object): WatchedRun | undefined {
+    return #run in promise ? promise.#run : undefined;
+  }
+}
+
 /** The bodies of one location's transactions. */
 export class WatchedBodies {
+  /** True once a strict handle was opened. No body is trusted then. */
+  isStrict = false;
   /** By source text. A run counts at its end, so all runs of a first burst are watched. */
   readonly #runsLeft: Map<string, number> = new Map();
 
@@ -47,6 +66,7 @@ export class WatchedBodies {
 
   /** Calls a body, and watches it unless it is trusted. */
   run<A, R>(body: (argument: A) => R | Promise<R>, argument: A): R | Promise<R> {
+    if (this.isStrict) return this.#watch(undefined, () => body(argument));
     const source = Function.prototype.toString.call(body);
     const left = this.#runsLeft.get(source);
     if (left === undefined ? this.#runsLeft.size >= WATCHED_BODIES_MAX : left <= 0) return body(argument);
@@ -73,7 +93,7 @@ export class WatchedBodies {
     }
   }
 
-  async #watch<R>(source: string, body: () => R | Promise<R>): Promise<R> {
+  async #watch<R>(source: string | undefined, body: () => R | Promise<R>): Promise<R> {
     const run: WatchedRun = {
       bodies: this,
       outer: current?.isOver === false ? current : undefined,
@@ -86,10 +106,11 @@ export class WatchedBodies {
       return result;
     } finally {
       // A body that was refused must not succeed by being repeated.
-      this.#runsLeft.set(
-        source,
-        run.refusal === undefined ? (this.#runsLeft.get(source) ?? 0) - 1 : Infinity,
-      );
+      if (source !== undefined)
+        this.#runsLeft.set(
+          source,
+          run.refusal === undefined ? (this.#runsLeft.get(source) ?? 0) - 1 : Infinity,
+        );
       end(run);
     }
   }
@@ -122,9 +143,9 @@ function within<R>(run: WatchedRun | undefined, work: () => R): R {
 function installHooks(): () => void {
   const stop = process.getBuiltinModule("node:v8").promiseHooks.createHook({
     init(promise) {
-      if (current !== undefined) runsOfPromises.set(promise, current);
+      if (current !== undefined) void new PromiseOfRun(promise);
     },
-    before: (promise) => void (current = runsOfPromises.get(promise)),
+    before: (promise) => void (current = PromiseOfRun.runOf(promise)),
     after: () => void (current = undefined),
   });
   return () => {

@@ -64,6 +64,31 @@ test("a refused body does not succeed in a crowd, or by being repeated", async (
   expect(await db.get("a")).toBeUndefined();
 });
 
+test("a branch that a body first takes after many runs is refused too, and leaves nothing behind", async () => {
+  const db = await strict();
+  const run = (isRare: boolean) =>
+    db.transaction(async () => {
+      await nextTurn();
+      if (isRare) await db.put("a", 1);
+    });
+  for (let count = 0; count <= WATCHED_RUNS_MAX; count += 1) await run(false);
+
+  await expect(run(true)).rejects.toMatchObject(REFUSED);
+  expect(await db.get("a")).toBeUndefined();
+});
+
+test("a timer or a tick that a body starts is not taken for it after an await", async () => {
+  const db = await strict();
+  const later = (start: (callback: () => void) => unknown) =>
+    new Promise((resolve) => start(() => resolve(nextTurn().then(() => db.increment("calls")))));
+
+  await db.transaction(() =>
+    Promise.all([later(setImmediate), later((call) => process.nextTick(call)), later(setTimeout)]),
+  );
+
+  expect(await db.get("calls")).toBe(3);
+});
+
 test("requests, timers, workers, leaders, adapters and other databases are not taken for the body", async () => {
   const [db, other] = [await strict(), await strict()];
   const [mail, cache] = [await db.queue("mail"), new KeyvHoldfast(db)];

@@ -1,0 +1,23 @@
+/* The mistake of a call that a transaction's function, a schema or the function of `update` makes past the write that runs it. */
+import { noteArrivesTwice } from "../calls/call-errors.ts";
+import { type Mistake, refusalOf } from "./mistake.ts";
+import type { WatchedRun } from "./watched-bodies.ts";
+
+const CONFINED =
+  "is called in a schema or in the function of update(), and could wait for that write forever: read first and then write, both in one db.transaction()";
+
+/** Ends the advice for a call on a dataset or a collection. */
+export const OR_INDEPENDENT = "; if that is intended, use a handle with the option independent: true";
+
+/** @param instead - How the transaction makes the call. */
+export function bypassOf(run: WatchedRun, instead: string): Mistake {
+  const text = `is called in the function of a transaction, but is not part of that transaction: use the function's argument, as in ${instead}`;
+  return { code: "mistake.transaction", text: run.isConfined === true ? CONFINED : text };
+}
+
+/** The error for such a call. It also fails the run, even if the program catches it. */
+export function refusalIn(run: WatchedRun, bypass: Mistake, call: string): TypeError {
+  const refusal = noteArrivesTwice(refusalOf(bypass, call));
+  run.refusal ??= refusal;
+  return refusal;
+}
