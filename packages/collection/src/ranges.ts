@@ -5,7 +5,7 @@
  */
 import { Buffer } from "node:buffer";
 import { createHash } from "node:crypto";
-import { outOfRange, wrongType } from "@holdfast/environment/internal";
+import { invalidCursor, outOfRange, wrongType } from "@holdfast/environment/internal";
 import { USER_KEY_BYTES_MAX } from "@holdfast/item-store/internal";
 import type { Index } from "./definitions.ts";
 import { ABOVE, ENTRIES, RECORDS } from "./layout.ts";
@@ -101,7 +101,7 @@ function behind({ base, range }: Span, cursor: unknown): RecordRange {
       : "";
   const key = base + rest;
   if (cursorOf(rest) !== cursor || Buffer.byteLength(key) > USER_KEY_BYTES_MAX)
-    throw outOfRange("cursor", "the cursor of an earlier page", cursor);
+    throw invalidCursor("cursor", outOfRange("cursor", "the cursor of an earlier page", cursor));
   if (range.reverse === true) return isBelow(range.before, key) ? range : { ...range, before: key };
   return isBelow(key, range.after) ? range : { ...range, after: key };
 }

@@ -44,12 +44,15 @@ export type FieldOf<T, Above extends readonly unknown[] = []> = unknown extends 
             | `${Name}.${FieldOf<T[Name], [...Above, Name]>}`;
         }[keyof T & string];
 
+/** The compiler compares two handles by the field `any`. Its value stays `any`, so a handle with indexes fits the type of one without. */
+type UnknownValue<Field> = unknown extends Field ? Field : IndexValue;
+
 type ValueAt<T, Field> = unknown extends T
   ? IndexValue
   : T extends unknown
     ? Field extends keyof T
       ? unknown extends T[Field]
-        ? IndexValue
+        ? UnknownValue<Field>
         : Extract<T[Field], IndexValue>
       : Field extends `${infer Name extends keyof T & string}.${infer Rest}`
         ? ValueAt<T[Name], Rest>
@@ -64,6 +67,9 @@ export type ValuesOf<T, Fields extends readonly unknown[]> = {
 type Beginnings<Values extends readonly unknown[]> = Values extends readonly [...infer First, unknown]
   ? Values | Beginnings<Readonly<First>>
   : Values;
+
+/** An array whose length the compiler does not know, such as that of a variable. A literal does not fit, so its order is still checked. */
+type AnyCountOf<Value> = readonly Value[] & { readonly 0?: never };
 
 /** An index, as a program declares it. */
 export interface IndexDeclaration<T = unknown> {
@@ -129,10 +135,10 @@ export interface RecordRange extends Bounds<string> {
 
 /** A range of an index. A bound is a value of the field after the prefix, or an array of values from the first field on. */
 export interface IndexRange<Values extends readonly unknown[] = readonly IndexValue[]> extends Bounds<
-  Values[number] | Beginnings<Values>
+  Values[number] | Beginnings<Values> | AnyCountOf<Values[number]>
 > {
   /** The exact values of the first fields. */
-  readonly prefix?: Beginnings<Values> | undefined;
+  readonly prefix?: Beginnings<Values> | AnyCountOf<Values[number]> | undefined;
   /** Selects only the records whose field after the prefix begins with this text. */
   readonly startsWith?: string | undefined;
 }

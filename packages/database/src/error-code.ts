@@ -1,17 +1,23 @@
-/* The codes of all errors that the package exports, as one type. */
+/* All errors that the package exports, as one type. */
 import { HoldfastError } from "@holdfast/environment";
+import type { InvalidCursorError } from "@holdfast/environment/internal";
 import type * as Exported from "./error-classes.ts";
 
-type CodeOf<Class> = Class extends { readonly prototype: { readonly code: infer Code extends string } }
-  ? string extends Code
+type InstanceWithCode<Class> = Class extends { readonly prototype: infer Instance extends HoldfastError }
+  ? string extends Instance["code"]
     ? never
-    : Code
+    : Instance
   : never;
 
-/** The `code` of an operating error. */
-export type ErrorCode = CodeOf<(typeof Exported)[keyof typeof Exported]>;
+type CodedError = InstanceWithCode<(typeof Exported)[keyof typeof Exported]> | InvalidCursorError;
 
-/** Returns true for an operating error, and false for a programming error such as a TypeError. It narrows the type of `error.code`. */
-export function isHoldfastError(error: unknown): error is HoldfastError<ErrorCode> {
+/** The `code` of an operating error. */
+export type ErrorCode = CodedError["code"];
+
+/** Any operating error. A comparison of its `code` narrows it to the class with that code, and so types its `facts`. */
+export type OperatingError = HoldfastError<ErrorCode> & CodedError;
+
+/** Returns true for an operating error, and false for a programming error such as a misspelt option. */
+export function isHoldfastError(error: unknown): error is OperatingError {
   return error instanceof HoldfastError;
 }

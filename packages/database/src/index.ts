@@ -3,7 +3,7 @@ export type { SavedBackup, SaveOptions } from "./backup.ts";
 export type { Collection, CollectionOptions } from "./collection/types.ts";
 export type { DatabaseLock, Lead } from "./database-lock.ts";
 export type { Database, DatabaseListener } from "./database.ts";
-export { type ErrorCode, isHoldfastError } from "./error-code.ts";
+export { type ErrorCode, isHoldfastError, type OperatingError } from "./error-code.ts";
 export { LocationError } from "./errors.ts";
 export type { Items, KeyWatchOptions } from "./items.ts";
 export { type LastingDataset, type LastingDatasetOptions, openLastingDataset } from "./lasting-dataset.ts";
@@ -14,6 +14,8 @@ export { open } from "./open.ts";
 export type {
   CountOptions,
   DurabilityOptions,
+  ExpiringCountOptions,
+  IndependenceOptions,
   ItemLifetimeOptions,
   ItemsOptions,
   KeyRangeOptions,
@@ -53,5 +55,5 @@ export type { FailedJob, Queue, QueueTransaction } from "./queue/queue.ts";
 export type { QueueWorker } from "./queue/worker.ts";
 export type { DatabaseEvents } from "./shared-volume.ts";
 export type { DatasetUsage, ItemsHandle, Joinable, Transaction } from "./transaction-types.ts";
-export type { TimedCount } from "./writes.ts";
+export type { ExpiringCount, TimedCount } from "./writes.ts";
 export type { ContinuousBackupOptions } from "./backup-option.ts";

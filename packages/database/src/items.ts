@@ -5,6 +5,7 @@
  * without generics, as a test's fake does. The fake's parameters get their types only if both overloads have equal type parameters.
  */
 import {
+  asCursor,
   checkSignal,
   checkText,
   objectWith,
@@ -14,6 +15,8 @@ import {
   strictOptionsOf,
 } from "@holdfast/environment/internal";
 import {
+  ABORT_OPTIONS,
+  type AbortOptions,
   type AllocateIdsOptions,
   checkIdCount,
   type Bytes,
@@ -44,6 +47,7 @@ import { streamOfCall } from "./calls/call-errors.ts";
 import { type CallReporter, reportCalls } from "./calls/call-reporter.ts";
 import {
   type CountOptions,
+  type ExpiringCountOptions,
   type KeyRangeOptions,
   onlySignal,
   type PageOptions,
@@ -64,10 +68,10 @@ import {
   type Joining,
   type Transaction,
 } from "./transaction-types.ts";
-import { type TimedCount, type Updating, Writes } from "./writes.ts";
+import { type ExpiringCount, type TimedCount, type Updating, Writes } from "./writes.ts";
 
 /** Which changes to watch. */
-export interface KeyWatchOptions extends ReplacingOptions, SignalOptions {
+export interface KeyWatchOptions extends AbortOptions, ReplacingOptions, SignalOptions {
   /** Selects only the keys that begin with this prefix. */
   readonly prefix?: string | undefined;
   /** The watch resumes after this position, which may come from any process. By default the watch begins when `ready` resolves. */
@@ -77,9 +81,10 @@ export interface KeyWatchOptions extends ReplacingOptions, SignalOptions {
 /** The checks of {@link KeyWatchOptions}. */
 export const WATCH_OPTIONS: OptionChecks<KeyWatchOptions> = {
   prefix: checkText,
-  from: checkText,
+  from: asCursor(checkText),
   replaces: checkReplaces,
   signal: checkSignal,
+  ...ABORT_OPTIONS,
 };
 
 /**
@@ -226,7 +231,12 @@ export class Items<T = unknown> {
     by?: number,
     options?: CountOptions & { readonly withLifetime?: false },
   ): Promise<number>;
-  /** Adds an integer to a counter, and resolves with the new value and the remaining lifetime, for example for a rate limiter. */
+  /**
+   * Adds an integer to an expiring counter, and resolves with the new value and the remaining lifetime, for example for a rate limiter.
+   * The type relies on the key having a lifetime: if another call has made it permanent, the result has none.
+   */
+  increment(key: string, by: number | undefined, options: ExpiringCountOptions): Promise<ExpiringCount>;
+  /** Adds an integer to a counter, and resolves with the new value and the remaining lifetime, if it has one. */
   increment(key: string, by: number | undefined, options: TimedCountOptions): Promise<TimedCount>;
   increment(key: string, by?: number, options?: CountOptions): Promise<number | TimedCount> {
     return settling<number | TimedCount>(() => {

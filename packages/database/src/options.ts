@@ -115,6 +115,10 @@ export interface TimedCountOptions extends CountOptions {
   readonly withLifetime: true;
 }
 
+/** Options of an `increment` that gives a new counter a lifetime, and returns what remains of it. */
+export type ExpiringCountOptions = TimedCountOptions &
+  ({ readonly expiresMs: number } | { readonly expiresAtMs: number | Date });
+
 /** Options of `put` and `compareAndSet`. */
 export interface SetOptions extends CountOptions {
   /** If true, an existing item keeps its lifetime, and the other lifetime options apply only to a new key. */
@@ -214,7 +218,7 @@ const RANGE_OPTIONS: OptionChecks<KeyRangeOptions> = {
 };
 
 /** Rejects an empty bound. As a cursor with `reverse`, it would silently give an empty page instead of the first one. */
-function checkBound(name: string, key: unknown): void {
+export function checkBound(name: string, key: unknown): void {
   checkText(name, key);
   if (key === "") throw new RangeError(`${name} is empty: leave it out to get the first page`);
 }

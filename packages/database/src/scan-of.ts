@@ -1,7 +1,13 @@
 /* Starts a scan without wrapping it in a generator, which would cost time for each item. */
+import { asCursor } from "@holdfast/environment/internal";
 import type { Codec, EncodedDataset, EncodedEntry } from "@holdfast/item-store";
 import { errorOfCall } from "./calls/call-errors.ts";
-import { type KeyRangeOptions, type PageOptions, rangeOf } from "./options.ts";
+import { checkBound, type KeyRangeOptions, type PageOptions, rangeOf } from "./options.ts";
+
+/** The options of `page` that take the last key of the page before. */
+const CURSORS = ["after", "before"] as const;
+
+const checkCursor = asCursor(checkBound);
 
 /** The encoding of a scan that needs only the keys. It neither copies nor decodes a value. */
 export const UNREAD: Codec<unknown> = {
@@ -31,6 +37,7 @@ export async function pageOf<T>(
   items: { scan(options: KeyRangeOptions): AsyncIterable<EncodedEntry<T>> },
   options: PageOptions,
 ): Promise<EncodedEntry<T>[]> {
+  for (const name of CURSORS) if (options?.[name] !== undefined) checkCursor(name, options[name]);
   if (rangeOf(options).limit === undefined)
     throw new TypeError("options needs a limit, such as { limit: 20 }");
   const entries: EncodedEntry<T>[] = [];

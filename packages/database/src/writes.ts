@@ -62,6 +62,14 @@ export interface TimedCount extends ItemLifetime {
   readonly value: number;
 }
 
+/** A counter that has a lifetime. */
+export interface ExpiringCount extends TimedCount {
+  /** The remaining milliseconds. */
+  readonly expiresMs: number;
+  /** When it expires, in milliseconds since 1970. */
+  readonly expiresAtMs: number;
+}
+
 /** One write that is queued for a shared commit. */
 interface Step {
   readonly parts: DatasetParts;

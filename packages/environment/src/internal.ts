@@ -16,6 +16,7 @@ export * from "./concurrency/signal-within.ts";
 export * from "./concurrency/waiting.ts";
 export * from "./errors/device-fenced.ts";
 export * from "./errors/holdfast-error.ts";
+export * from "./errors/invalid-cursor.ts";
 export * from "./errors/invariant.ts";
 export * from "./errors/out-of-space.ts";
 export * from "./errors/plain-error.ts";

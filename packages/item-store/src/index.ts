@@ -155,7 +155,7 @@ export type { PlacedRow } from "./types/watch.ts";
 export type { LogSpan } from "./types/watch.ts";
 export type { LogAnswer, LogProblem, WatchPorts } from "./ports/watch-ports.ts";
 export type { LogPosition } from "./types/watch.ts";
-export type { Watcher, WatchEvent, WatchOptions } from "./types/watch.ts";
+export type { AbortOptions, Watcher, WatchEvent, WatchOptions } from "./types/watch.ts";
 export { type SegmentTarget, TABLE_SEGMENTS_MAX, writeSegments } from "./flushing/write-segments.ts";
 export type { PartOptions, TransactionPart } from "./types/transaction-part.ts";
 export type { VolumeChange } from "./datasets/catalog.ts";

@@ -69,6 +69,7 @@ export { isPlaceIn, LOG_ZONE, logKey, LogRow } from "./watch/log-format.ts";
 export * from "./watch/paged-watcher.ts";
 export * from "./ports/watch-ports.ts";
 export { parsePosition } from "./watch/position.ts";
+export * from "./watch/when-aborted.ts";
 export type * from "./types/watch.ts";
 export * from "./datasets/catalog.ts";
 export { checkPromotion } from "./datasets/check-promotion.ts";

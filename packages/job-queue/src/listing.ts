@@ -2,7 +2,8 @@
  * Finds and lists jobs. These calls only read, so they also work on a volume that no process has open. A job that
  * changes meanwhile may be left out of a list.
  */
-import type { TextReads } from "@holdfast/item-store/internal";
+import { invalidCursor, utf8 } from "@holdfast/environment/internal";
+import { type TextReads, USER_KEY_BYTES_MAX } from "@holdfast/item-store/internal";
 import { prioritiesOf } from "./lines.ts";
 import { type JobState, type Located, locate, stateByHead, stateByKey } from "./locate.ts";
 import {
@@ -317,11 +318,14 @@ function infoOf<Data, Result>(
 
 function placeOf(cursor: string, state: JobState): readonly [rank: number, key: string] {
   const [, of, rank, key = ""] = /^([a-z]+):(-?\d+(?:\.5)?):(q%2F.*)$/.exec(cursor) ?? [];
-  const refusal = `cursor must come from a list of ${state} jobs`;
-  if (of !== state) throw new RangeError(refusal);
+  const refusal = (options?: ErrorOptions): Error =>
+    invalidCursor("cursor", new RangeError(`cursor must come from a list of ${state} jobs`, options));
+  let from: string;
   try {
-    return [Number(rank), decodeURIComponent(key)];
+    from = decodeURIComponent(key);
   } catch (cause) {
-    throw new RangeError(refusal, { cause });
+    throw refusal({ cause });
   }
+  if (of !== state || utf8.encode(from).length > USER_KEY_BYTES_MAX) throw refusal();
+  return [Number(rank), from];
 }

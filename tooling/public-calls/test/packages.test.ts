@@ -427,7 +427,7 @@ describe("item-store", async () => {
     itemStore,
     calls,
     `
-    PagedWatcher logKey parsePosition CallMeter addTallies byCallKind callsIn tallyBetween
+    PagedWatcher hasEndedAtSignal logKey parsePosition CallMeter addTallies byCallKind callsIn tallyBetween
     Catalog Dataset refuseForeignBounds refuseMisnamedValue EntryBuilder ItemTable ItemsAtRest Journal LockRanges ReadCache TableCursor datasetOf
     entryItemsBytesMax entrySizeBlocks halfOfEpoch hasUserKey lostItemsOf lostItemsText shownKey spareMoment itemSizeBytes lockRangeOf partHas partLockName partOfLock
     keysOfSpan leadingKeys placeOfLock

@@ -57,6 +57,7 @@ const ELSEWHERE: ReadonlyMap<string, string> = new Map([
   ["MemberOptions", "../../apps/node/README.md"],
   ["ErrorCode", "errors.md"],
   ["HoldfastError", "errors.md"],
+  ["OperatingError", "errors.md"],
 ]);
 
 const HEAD = `# Reference of \`open\`

@@ -1,8 +1,10 @@
 /* The streams of a queue's events, as programs get them. */
+import { hasEndedAtSignal } from "@holdfast/item-store/internal";
 import type { JobEvent } from "@holdfast/job-queue/internal";
 import { replacePredecessor } from "../replacing.ts";
 import type { DatasetParts } from "../transaction-types.ts";
 import type { Follower } from "./follower.ts";
+import type { JobEventsOptions } from "./options.ts";
 import type { QueueFollower } from "./queue-follower.ts";
 
 /** Events of jobs, in the order in which they have happened. The stream keeps the process alive until it ends. */
@@ -21,8 +23,9 @@ export interface JobEvents<Result = unknown>
 export function streamOf<Result>(
   { scope, identity }: DatasetParts,
   follower: Follower | QueueFollower,
-  replaces: string | undefined,
+  options: JobEventsOptions,
 ): JobEvents<Result> {
+  const { replaces } = options;
   const { inbox, begun } = follower;
   const events = follower.events<Result>();
   const close = (): void => inbox.close();
@@ -32,14 +35,31 @@ export function streamOf<Result>(
     return events.return();
   };
   const stream: JobEvents<Result> = {
-    ready: begun.then(() => {}),
+    ready: begun.then(
+      () => {},
+      (error: unknown) => (hasEndedAtSignal(options) ? undefined : Promise.reject(error)),
+    ),
     close,
-    next: () => events.next(),
+    next: () =>
+      events.next().catch((error: unknown) => (hasEndedAtSignal(options) ? end() : Promise.reject(error))),
     return: end,
     [Symbol.asyncIterator]: () => stream,
     [Symbol.asyncDispose]: async () => void (await end()),
   };
   // Prevents an unhandled rejection. The loop gets the same error, so the program need not await `ready`.
   void Promise.allSettled([stream.ready]);
+  return stream;
+}
+
+/** A stream that has ended before it began. */
+export function endedStream<Result>(): JobEvents<Result> {
+  const stream: JobEvents<Result> = {
+    ready: Promise.resolve(),
+    close() {},
+    next: async () => ({ done: true, value: undefined }),
+    return: () => stream.next(),
+    [Symbol.asyncIterator]: () => stream,
+    [Symbol.asyncDispose]: async () => {},
+  };
   return stream;
 }

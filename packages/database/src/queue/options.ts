@@ -1,5 +1,6 @@
 /* The options of a queue's calls. Unknown ones are refused. */
 import {
+  asCursor,
   type Check,
   checkBoolean,
   checkFunction,
@@ -15,6 +16,7 @@ import {
   textUpTo,
   wrongType,
 } from "@holdfast/environment/internal";
+import { ABORT_OPTIONS, type AbortOptions } from "@holdfast/item-store/internal";
 import {
   ID_LENGTH_MAX,
   JOB_STATES,
@@ -84,7 +86,7 @@ export interface WorkOptions extends ReplacingOptions, SignalOptions {
 }
 
 /** Which events to follow. */
-export interface JobEventsOptions extends SignalOptions, ReplacingOptions {
+export interface JobEventsOptions extends AbortOptions, SignalOptions, ReplacingOptions {
   /** Only this job, from its present progress or outcome until its end. */
   readonly id?: string | undefined;
 }
@@ -264,11 +266,12 @@ export const EVENTS_OPTIONS: OptionChecks<JobEventsOptions> = {
   id: checkJobId,
   replaces: checkReplaces,
   signal: checkSignal,
+  ...ABORT_OPTIONS,
 };
 
 /** The checks of {@link FailedJobsOptions}. */
 export const FAILED_OPTIONS: OptionChecks<FailedJobsOptions> = {
-  after: checkJobId,
+  after: asCursor(checkJobId),
   limit: integerIn(0, Infinity),
   signal: checkSignal,
 };
@@ -278,7 +281,7 @@ export const CLEAN_OPTIONS: OptionChecks<CleanJobsOptions> = { olderThanMs: chec
 
 /** The checks of {@link ListJobsOptions}. */
 export const LIST_OPTIONS: OptionChecks<ListJobsOptions> = {
-  cursor: checkText,
+  cursor: asCursor(checkText),
   limit: integerIn(1, PAGE_JOBS_MAX),
   signal: checkSignal,
 };

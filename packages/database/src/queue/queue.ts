@@ -11,7 +11,12 @@ import {
   type SignalOptions,
   strictOptionsOf,
 } from "@holdfast/environment/internal";
-import { type Durability, type TextReads, textReadsOf } from "@holdfast/item-store/internal";
+import {
+  type Durability,
+  hasEndedAtSignal,
+  type TextReads,
+  textReadsOf,
+} from "@holdfast/item-store/internal";
 import {
   type Ask,
   cleanQueue,
@@ -56,7 +61,7 @@ import { onlySignal } from "../options.ts";
 import type { CallKeys } from "../order/call-line.ts";
 import type { Scope } from "../scope.ts";
 import { type ItemsParts, JOIN, type Joinable, type Joining } from "../transaction-types.ts";
-import { type JobEvents, streamOf } from "./event-streams.ts";
+import { endedStream, type JobEvents, streamOf } from "./event-streams.ts";
 import { Feed } from "./feed.ts";
 import { Follower } from "./follower.ts";
 import type { ActiveJobHandler } from "./job.ts";
@@ -218,10 +223,12 @@ export class Queue<Data = unknown, Result = unknown> {
 
   /** Reports what happens to the jobs of this queue in all processes, from this call on. */
   events(options?: JobEventsOptions): JobEvents<Result> {
-    const { id, signal, replaces } = strictOptionsOf<JobEventsOptions>(options, EVENTS_OPTIONS);
+    const own = strictOptionsOf<JobEventsOptions>(options, EVENTS_OPTIONS);
+    if (hasEndedAtSignal(own)) return endedStream();
+    const { id, signal } = own;
     const follower =
       id === undefined ? new QueueFollower(this.#parts, this.#feed, signal) : this.#follow(id, signal);
-    return streamOfCall("events", streamOf<Result>(this.#parts, follower, replaces));
+    return streamOfCall("events", streamOf<Result>(this.#parts, follower, own));
   }
 
   /** Counts the jobs. Its cost does not depend on their number. */

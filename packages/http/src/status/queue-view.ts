@@ -1,5 +1,5 @@
 /* Reads what the page of one queue shows. The cost does not grow with the number of jobs, or with the size of their data. */
-import { hasCode, isRangeError } from "@holdfast/environment/internal";
+import { hasCode } from "@holdfast/environment/internal";
 import { wallClockMs } from "@holdfast/environment/real-time";
 import type { TextReads } from "@holdfast/item-store/internal";
 import {
@@ -61,7 +61,7 @@ export async function viewQueue(readsOf: QueueSource["readsOf"], query: QueueQue
     return await viewOf(await readsOf(`${QUEUES_DATASET}/${query.name}`), query);
   } catch (error) {
     if (hasCode(error, "ERR_HOLDFAST_DATASET_UNKNOWN", "ERR_HOLDFAST_DATASET_DESTROYED")) throw unknown;
-    if (query.cursor !== undefined && (isRangeError(error) || hasCode(error, "ERR_HOLDFAST_KEY_TOO_LONG")))
+    if (hasCode(error, "ERR_HOLDFAST_CURSOR_INVALID"))
       throw new HttpRefusal(400, `The cursor must come from a list of ${query.state} jobs.`);
     throw error;
   }

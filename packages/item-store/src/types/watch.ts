@@ -1,13 +1,19 @@
 /* The public types of watches. */
 /// <reference lib="esnext.disposable" preserve="true" />
 
+/** How a watch or a stream of events ends at its signal. */
+export interface AbortOptions {
+  /** "throw" (default): the loop and a pending `ready` fail with `ERR_HOLDFAST_CANCELLED`. "end": the loop ends, and `ready` resolves. */
+  readonly whenAborted?: "throw" | "end" | undefined;
+}
+
 /** Options of watching a dataset. */
-export interface WatchOptions {
+export interface WatchOptions extends AbortOptions {
   /** Selects only the keys that begin with this prefix. */
   readonly prefix?: Uint8Array | string | undefined;
   /** The watch resumes after this position, which may come from any process. By default the watch starts when `ready` resolves. */
   readonly from?: string | undefined;
-  /** Ends the watch with `ERR_HOLDFAST_CANCELLED`. */
+  /** Ends the watch, as `whenAborted` says. */
   readonly signal?: AbortSignal | undefined;
 }
 

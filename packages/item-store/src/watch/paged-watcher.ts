@@ -1,5 +1,6 @@
 /* The loop of a watch, over any source of pages: a log, or a member behind a socket. */
 import {
+  asCursor,
   cancellable,
   checkLive,
   checkSignal,
@@ -11,6 +12,7 @@ import {
 import { KeyTooLongError } from "../errors/store-errors.ts";
 import { USER_KEY_BYTES_MAX } from "../keys/user-key.ts";
 import { parsePosition } from "./position.ts";
+import { ABORT_OPTIONS, hasEndedAtSignal } from "./when-aborted.ts";
 import type { Watcher, WatchEvent, WatchOptions } from "../types/watch.ts";
 
 /** The next changes, perhaps none, and the position after them. */
@@ -47,8 +49,9 @@ const FOREIGN_OPTIONS = ["key", "keys", "to", "gt", "gte", "lt", "lte", "start",
 
 const WATCH_OPTIONS: OptionChecks<WatchOptions> = {
   prefix: (name, value) => void ownBytes(name, value),
-  from: (name, value) => void parsePosition(name, value),
+  from: asCursor((name, value) => void parsePosition(name, value)),
   signal: checkSignal,
+  ...ABORT_OPTIONS,
 };
 
 const WHAT = "the watch";
@@ -60,7 +63,8 @@ export class PagedWatcher implements Watcher {
   readonly #loop: AsyncGenerator<WatchEvent, void, void> = this.#events();
   readonly #onClose: () => void;
   #begun: WatchSource | undefined;
-  #signal: AbortSignal | undefined;
+  /** Empty until the options have passed their checks, so that no signal hides a wrong one. */
+  #options: WatchOptions = {};
   #position: string | undefined;
   #hasLoop = false;
   #isClosed = false;
@@ -74,10 +78,17 @@ export class PagedWatcher implements Watcher {
   ) {
     this.#onClose = onClose;
     this.#source = this.#begin(options, begin);
-    this.ready = this.#source.then((source) => {
-      this.#begun = source;
-      return (this.#position = source.start);
-    });
+    this.ready = this.#source.then(
+      (source) => {
+        this.#begun = source;
+        return (this.#position = source.start);
+      },
+      (error: unknown) => {
+        if (!hasEndedAtSignal(this.#options)) throw error;
+        this.close();
+        return this.#options.from ?? "";
+      },
+    );
     // Prevents an unhandled rejection. The loop gets the same error, so the caller need not await `ready`.
     this.ready.catch(() => {});
   }
@@ -138,16 +149,16 @@ export class PagedWatcher implements Watcher {
     const options = optionsOf(given, WATCH_OPTIONS);
     const prefix = ownBytes("prefix", options.prefix ?? "");
     if (prefix.length > USER_KEY_BYTES_MAX) throw new KeyTooLongError(prefix.length, USER_KEY_BYTES_MAX);
-    this.#signal = options.signal;
-    checkLive(this.#signal, WHAT);
+    this.#options = options;
+    checkLive(options.signal, WHAT);
     return await this.#unlessCancelled(begin({ prefix, from: options.from, signal: options.signal }));
   }
 
   async *#events(): AsyncGenerator<WatchEvent, void, void> {
     for await (const { events } of this.#pages("own")) {
       for (const event of events) {
-        if (this.#isClosed) return;
-        checkLive(this.#signal, WHAT);
+        if (this.#isClosed || hasEndedAtSignal(this.#options)) return;
+        checkLive(this.#options.signal, WHAT);
         this.#position = event.position;
         yield event;
       }
@@ -180,10 +191,14 @@ export class PagedWatcher implements Watcher {
       (result) => done.resolve(result),
       (error: unknown) => done.reject(error),
     );
-    return this.#unlessCancelled(done.promise);
+    const outcome = this.#unlessCancelled(done.promise);
+    if (this.#options.whenAborted !== "end") return outcome;
+    return outcome.catch((error: unknown) =>
+      hasEndedAtSignal(this.#options) ? undefined : Promise.reject(error),
+    );
   }
 
   #unlessCancelled<T>(work: Promise<T>): Promise<T> {
-    return cancellable(work, this.#signal, WHAT);
+    return cancellable(work, this.#options.signal, WHAT);
   }
 }

@@ -1,5 +1,6 @@
 /* The checks of the options of object stores. */
 import {
+  asCursor,
   type Check,
   checkBoolean,
   checkFunction,
@@ -59,7 +60,7 @@ export const FILL: OptionChecks<FillOptions> = { ...WAIT, onFetched: checkFuncti
 export const DELETE: OptionChecks<DeleteOptions> = { ...WAIT, ifVersion: checkLabel };
 export const FOLDER: OptionChecks<ListFolderOptions> = {
   ...FETCH,
-  after: checkNamePrefix,
+  after: asCursor(checkNamePrefix),
   limit: integerIn(0, Infinity),
   cached: checkBoolean,
   onPartial: checkFunction,

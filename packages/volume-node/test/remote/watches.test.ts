@@ -124,3 +124,37 @@ test("watches that a program has forgotten do not count for ever", async () => {
     )
     .toBe("done");
 });
+
+test.each(["a client", "a member"])(
+  "a watch in %s can simply end at its signal, whenever that aborts",
+  async (place) => {
+    const items = place === "a client" ? await fresh() : (await volume.dataset()).as("text");
+    const [early, late] = [new AbortController(), new AbortController()];
+    const watchers = [AbortSignal.abort(), early.signal, late.signal].map((signal) =>
+      items.watch({ signal, whenAborted: "end" }),
+    );
+    const ends = Promise.all(watchers.map((watcher) => watcher.next()));
+
+    early.abort();
+    await Promise.all(watchers.map((watcher) => watcher.ready));
+    late.abort();
+
+    expect((await ends).map(({ done }) => done)).toEqual([true, true, true]);
+  },
+);
+
+test("a mangled token has the same code in a client as in a member", async () => {
+  const client = await clientOf([await serve(volume)]);
+  await volume.objects("files");
+  const mangled = { code: "ERR_HOLDFAST_CURSOR_INVALID", name: "RangeError" };
+
+  for (const place of [client, volume]) {
+    await expect((await place.dataset()).watch({ from: "abc" }).ready).rejects.toMatchObject(mangled);
+    const files = await place.objects("files");
+    const list = async (): Promise<void> => {
+      for await (const { name } of files.list({ after: "a".repeat(5000) }))
+        throw new Error(`${name} is listed`);
+    };
+    await expect(list()).rejects.toMatchObject(mangled);
+  }
+});

@@ -99,7 +99,9 @@ until curl -fs http://127.0.0.1:3000/; do kill -0 $!; sleep 0.05; done
 until grep -q 'mail to ada' said; do kill -0 $!; sleep 0.05; done
 kill $!; wait $!`,
   },
-  "guide/watching.md": { prints: ["mail/host smtp.example.org mail/host deleted", "'mail/port' => 587"] },
+  "guide/watching.md": {
+    prints: ["mail/host smtp.example.org mail/host deleted", "'mail/port' => 587", "bad request"],
+  },
   "guide/web-apps.md": {
     // One worker without pm2, which npm run soak -- pm2 tries. It ends on the signal of a reload.
     standIns: {

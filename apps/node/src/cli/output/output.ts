@@ -132,8 +132,9 @@ function isReaderGone(error: Error): boolean {
 }
 
 function describe(error: unknown): { readonly code: string; readonly message: string } {
-  if (error instanceof HoldfastError) return error;
+  // A mangled cursor is both. In a command it is a wrong argument like any other.
   if (error instanceof RangeError) return { code: "ERR_HOLDFAST_USAGE", message: error.message };
+  if (error instanceof HoldfastError) return error;
   if (!(error instanceof Error)) return { code: "ERR_HOLDFAST_INTERNAL", message: String(error) };
   const isSystems = "syscall" in error;
   return {
