@@ -64,7 +64,7 @@ export async function runPut(
   const change = { key, value, expiresMs: item.expiresMs };
   const check: CheckedReach["check"] = async (access, { hasRecords }) => {
     if (!hasRecords) return (await itemCheckOf(access, { dataset, form }))(change);
-    const number = (await import("@holdfast/records")).changedNumberIn({ key, value });
+    const number = (await import("@holdfast/records")).changedNumberIn({ value });
     if (number !== undefined)
       printWarning(isJson, `the record gets ${Number(number)} for ${number}: quotes would keep it as text`);
   };
