@@ -1,6 +1,7 @@
 /* A quick check without look-ups: the hashes of the entries that the records need must add up to those of the stored ones. */
 import { createHash } from "node:crypto";
 import type { SignalOptions } from "@holdfast/environment";
+import { checkArrays } from "./array-paths.ts";
 import { readIndexes } from "./definitions.ts";
 import { entryOf } from "./entries.ts";
 import { decodeRecord, ENTRIES, ownerOf, recordKeyOf, RECORDS } from "./layout.ts";
@@ -21,6 +22,7 @@ export async function countIfBalanced(
     const needed = await sumOver(read, RECORDS, ({ key: itemKey, value, expiresAtMs }) => {
       const key = recordKeyOf(itemKey);
       const record = { key, value: decodeRecord(store, key, value) };
+      for (const index of indexes) checkArrays(store, index, record, record);
       return indexes
         .flatMap((index) => entryOf(index, record) ?? [])
         .map((entry) => [entry, key, expiresAtMs]);

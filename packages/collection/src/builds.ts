@@ -4,6 +4,7 @@
  * The indexes that one call adds form one *build*. They become ready together, or are removed together if a record does not fit.
  */
 import type { SignalOptions } from "@holdfast/environment";
+import { checkArrays } from "./array-paths.ts";
 import {
   checkDeclared,
   type Declared,
@@ -14,7 +15,7 @@ import {
   writeIndexes,
 } from "./definitions.ts";
 import { IndexWriter } from "./entries.ts";
-import { NotIndexableError, NotUniqueError } from "./errors.ts";
+import { IndexError, NotIndexableError, NotUniqueError } from "./errors.ts";
 import { BUILDS, GARBAGE, newId } from "./layout.ts";
 import { INDEXES_MAX } from "./options.ts";
 import { runPass, type Step } from "./pass.ts";
@@ -46,6 +47,29 @@ export async function declareIndexes(
       if (!isMisfit(error) || named(declared, error.facts.index) !== undefined) throw error;
     });
   }
+}
+
+/** Declares a handle's indexes again, once for all the writes that miss them at a time. A write need not await the result. */
+export function redeclarer(store: Store): (declared: readonly Declared[]) => Promise<void> {
+  let building: Promise<void> | undefined;
+  const build = async (declared: readonly Declared[]): Promise<void> => {
+    try {
+      await declareIndexes(store, declared, {});
+    } catch (cause) {
+      if (!isMisfit(cause)) throw cause;
+      // The program must not take this for a refusal of the record that it writes.
+      const { collection, index } = cause.facts;
+      const reason = `was removed, and cannot be built again: ${cause.message}; correct that record through a handle without the index`;
+      throw new IndexError("ERR_HOLDFAST_INDEX_UNKNOWN", { collection, index }, reason, { cause });
+    } finally {
+      building = undefined;
+    }
+  };
+  return (declared) => {
+    building ??= build(declared);
+    void Promise.allSettled([building]);
+    return building;
+  };
 }
 
 /** Builds a successor for each index, which answers queries until it is replaced. */
@@ -122,6 +146,7 @@ async function runBuild(
     const writers = own.map((index) => new IndexWriter(store, items, index));
     return {
       async visit(record) {
+        for (const index of own) checkArrays(store, index, record, record);
         for (const writer of writers) await writer.add(record);
       },
       async finish() {

@@ -4,6 +4,7 @@ import { described } from "@holdfast/environment/internal";
 import { USER_KEY_BYTES_MAX } from "@holdfast/item-store/internal";
 import type { Index } from "./definitions.ts";
 import { NotIndexableError, NotUniqueError } from "./errors.ts";
+import { valueAt } from "./field-paths.ts";
 import { ENTRIES, ownerOf, VALUES_END } from "./layout.ts";
 import type { Reads, Subject, Writes } from "./ports.ts";
 import { INDEXABLE, isIndexable, sortable } from "./sortable.ts";
@@ -80,14 +81,4 @@ export class IndexWriter {
     const owner = this.#index.unique ? await readOwner(this.#items, entry) : undefined;
     return owner === key ? undefined : owner;
   }
-}
-
-/** Only own fields count, so that a field named "constructor" can be missing too. */
-function valueAt(record: unknown, path: string): unknown {
-  let value = record;
-  for (const name of path.split(".")) {
-    if (typeof value !== "object" || value === null || !Object.hasOwn(value, name)) return undefined;
-    value = Reflect.get(value, name);
-  }
-  return value ?? undefined;
 }

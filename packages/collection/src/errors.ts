@@ -48,12 +48,19 @@ type IndexCode = `ERR_HOLDFAST_INDEX_${"UNKNOWN" | "DIFFERS" | "DAMAGED"}`;
 export class IndexError extends HoldfastError<IndexCode, IndexFacts> {
   static override readonly name: string = "IndexError";
 
-  constructor(code: IndexCode, facts: IndexFacts, reason: string) {
+  constructor(code: IndexCode, facts: IndexFacts, reason: string, options?: ErrorOptions) {
     const message = `the index ${described(facts.index)} of "${facts.collection}" ${reason}`;
-    super(code, code === "ERR_HOLDFAST_INDEX_DAMAGED" ? "corruption" : "usage", visible(message), facts);
+    super(
+      code,
+      code === "ERR_HOLDFAST_INDEX_DAMAGED" ? "corruption" : "usage",
+      visible(message),
+      facts,
+      options,
+    );
   }
 }
 
-function recordOf({ collection, key }: RecordFacts): string {
+/** The words for a record in a message. */
+export function recordOf({ collection, key }: Omit<RecordFacts, "field">): string {
   return `the record ${described(key)} of "${collection}"`;
 }

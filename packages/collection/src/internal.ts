@@ -1,15 +1,16 @@
-export { declareIndexes, rebuildIndexes } from "./builds.ts";
+export { warnOfStoredArrays } from "./array-paths.ts";
+export { declareIndexes, rebuildIndexes, redeclarer } from "./builds.ts";
+export type { Declaration } from "./declaration.ts";
 export { checkDeclared, readIndexes } from "./definitions.ts";
 export { decodeRecord, DEFINITIONS, MIGRATIONS, recordKeyOf, RECORDS, itemKeyOf } from "./layout.ts";
 export { checkSchema, declaredOf, WORK_OPTIONS } from "./options.ts";
 export { packerOf } from "./packer.ts";
 export type * from "./ports.ts";
 export { RecordReader } from "./record-reader.ts";
-export { type Declaration, RecordWriter } from "./record-writer.ts";
+export { RecordWriter } from "./record-writer.ts";
 export { Records } from "./records.ts";
 export { checkIndexes } from "./check.ts";
 export { applyChanges } from "./upkeep.ts";
-export { isBoundTypeError } from "./bound-types.ts";
 export {
   adoptMigrations,
   compareMigrations,
@@ -20,3 +21,4 @@ export {
   isNameTaken,
   type MigrationsMismatch,
 } from "./description.ts";
+export { isBoundTypeError } from "./value-types.ts";

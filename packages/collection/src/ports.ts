@@ -29,6 +29,9 @@ export interface Moment {
   release(): void;
 }
 
+/** A query with a value of another type than the index holds; a path through an array; a schema that changes its own result. */
+export type WarningCode = `mistake.${"type" | "index" | "schema"}`;
+
 /** The facts about a collection that do not depend on the way to its items. */
 export interface Subject {
   readonly name: string;
@@ -36,6 +39,10 @@ export interface Subject {
   readonly codec: Codec<unknown>;
   /** The clock by which items expire. */
   wallMs(): number;
+  /** Tells the programmer; by default in a warning of the process. Each function is told of each cause once. */
+  readonly warn?: ((code: WarningCode, text: string) => void) | undefined;
+  /** Stands for the run of a program's transaction, if the items are reached through one. */
+  readonly attempt?: object | undefined;
 }
 
 /** A way to read a collection. */
@@ -47,7 +54,7 @@ export interface ReadAccess extends Subject {
   /** Runs reads that see all earlier writes, but need no common moment. */
   loosely<R>(body: (items: Reads) => Promise<R>, options?: SignalOptions): Promise<R>;
   readonly read: Runner<Reads>;
-  /** Absent in a transaction, which is one moment itself. */
+  /** Absent in a transaction, which is one moment itself. Its scans do not see its later writes. */
   readonly takeMoment?: ((options: SignalOptions) => Promise<Moment>) | undefined;
 }
 

@@ -13,23 +13,33 @@ import type { Item, Reads } from "./ports.ts";
 import { INDEXABLE, isIndexable, sortable, textBeginning } from "./sortable.ts";
 import type { CursorOptions, IndexRange, RecordRange } from "./types.ts";
 
-/** A range of items. Their keys all begin with `base`, which cursors leave out, so that they outlast a rebuild. */
-export interface Span {
+/** Ranges of items, the lowest first. Their keys all begin with `base`, which cursors leave out, so that they outlast a rebuild. */
+export interface Span extends Pick<RecordRange, "limit" | "reverse"> {
   readonly base: string;
-  readonly range: RecordRange;
+  readonly ranges: readonly RecordRange[];
 }
 
 type BoundName = "from" | "to" | "after" | "before";
 
+/** The keys from the first one on, without the second. */
+type Stretch = readonly [from: string, before: string];
+
+export const BOUNDS: readonly BoundName[] = ["from", "to", "after", "before"];
+
 const CURSOR_LENGTH_MAX = 1400;
 const CHECK_LENGTH = 4;
 
-export function spanOfRecords(given: RecordRange): Span {
+/** The items of a range of records. */
+export function rangeOfRecords(given: RecordRange): RecordRange {
   const { prefix = "", limit, reverse, signal } = given;
-  const bound = (name: BoundName): string | undefined =>
-    given[name] === undefined ? undefined : RECORDS + given[name];
-  const bounds = { from: bound("from"), to: bound("to"), after: bound("after"), before: bound("before") };
-  return { base: RECORDS, range: { prefix: RECORDS + prefix, ...bounds, limit, reverse, signal } };
+  const [from, to, after, before] = BOUNDS.map((name) =>
+    given[name] === undefined ? undefined : RECORDS + given[name],
+  );
+  return { prefix: RECORDS + prefix, from, to, after, before, limit, reverse, signal };
+}
+
+export function spanOfRecords(given: RecordRange): Span {
+  return { base: RECORDS, ranges: [rangeOfRecords(given)], reverse: given.reverse };
 }
 
 /** @throws TypeError or RangeError for a range that does not fit the index. */
@@ -38,16 +48,14 @@ export function spanOfIndex(index: Index, given: IndexRange<readonly unknown[]>)
   if (!Array.isArray(values))
     throw wrongType("prefix", "an array of whole values (startsWith finds the beginning of a text)", values);
   const fixed = beginningOf(index, "prefix", values);
-  const bound = (name: BoundName): string | undefined => {
-    const value: unknown = given[name];
-    if (value === undefined) return undefined;
-    const key = beginningOf(index, name, Array.isArray(value) ? value : [...values, value]);
-    if (key.startsWith(fixed)) return key;
+  const [from, to, after, before] = BOUNDS.map((name) => {
+    const bound = valuesOfBound(given, name);
+    const key = bound && beginningOf(index, name, bound);
+    if (key?.startsWith(fixed) !== false) return key;
     throw new TypeError(
       `${name} lies outside the prefix: repeat the prefix in the array, or pass only the next field's value`,
     );
-  };
-  const [from, to, after, before] = [bound("from"), bound("to"), bound("after"), bound("before")];
+  });
   if (isBelow(to && to + ABOVE, from) || isBelow(before && before + ABOVE, after))
     throw new TypeError("the bounds are swapped: from and after are the low end, also with reverse");
   if (startsWith !== undefined) beginningOf(index, "startsWith", [...values, startsWith]);
@@ -56,21 +64,39 @@ export function spanOfIndex(index: Index, given: IndexRange<readonly unknown[]>)
     fixed + (startsWith === undefined ? "" : textBeginning(startsWith)),
   ];
   // Searches come from people, and no record has a value that is too long for an entry.
-  if (Buffer.byteLength(prefix) >= USER_KEY_BYTES_MAX)
-    return { base, range: { prefix: base + ABOVE, signal } };
-  return {
-    base,
-    range: {
-      prefix,
-      from,
-      to: to && to + ABOVE,
-      after: after && after + ABOVE,
-      before,
-      limit,
-      reverse,
-      signal,
-    },
-  };
+  if (Buffer.byteLength(prefix) >= USER_KEY_BYTES_MAX) return { base, ranges: [] };
+  if ((from ?? to ?? after ?? before) === undefined)
+    return { base, ranges: [{ prefix, reverse, signal }], limit, reverse };
+  const whole: Stretch = [
+    higher(higher(fixed, from), after && after + ABOVE),
+    lower(lower(fixed + ABOVE, before), to && to + ABOVE),
+  ];
+  const ranges = otherTypes(index, given)
+    .reduce((stretches, gap) => stretches.flatMap((stretch) => without(stretch, gap)), [whole])
+    .map(([low, high]) => ({ prefix, from: low, before: high, reverse, signal }));
+  return { base, ranges, limit, reverse };
+}
+
+/** The values of a bound, from the first field on. */
+export function valuesOfBound(
+  range: IndexRange<readonly unknown[]>,
+  name: BoundName,
+): readonly unknown[] | undefined {
+  const bound: unknown = range[name];
+  return bound === undefined || Array.isArray(bound) ? bound : [...(range.prefix ?? []), bound];
+}
+
+/** The items of a span, in its direction. */
+export function scanSpan(items: Reads, { ranges, limit, reverse }: Span): AsyncGenerator<Item, void, void> {
+  const scans = ranges.map((range) => items.scan({ ...range, limit }));
+  if (reverse === true) scans.reverse();
+  return scans.length === 1 && scans[0] !== undefined ? scans[0] : joined(scans, limit ?? Infinity);
+}
+
+export async function countSpan(items: Reads, { ranges, limit = Infinity }: Span): Promise<number> {
+  let count = 0;
+  for (const range of ranges) count += await items.count({ ...range, limit: limit - count });
+  return count;
 }
 
 /** Reads the items after a cursor. One more item than the limit tells whether another page follows. */
@@ -80,9 +106,60 @@ export async function readPage(
   { limit, cursor }: CursorOptions,
 ): Promise<{ readonly found: Item[]; readonly cursor: string | undefined }> {
   const found: Item[] = [];
-  for await (const item of items.scan({ ...behind(span, cursor ?? ""), limit: limit + 1 })) found.push(item);
+  for await (const item of scanSpan(items, { ...behind(span, cursor ?? ""), limit: limit + 1 }))
+    found.push(item);
   const last = found.splice(limit).length > 0 ? found.at(-1) : undefined;
   return { found, cursor: last && cursorOf(last.key.slice(span.base.length)) };
+}
+
+/** All scans begin at once, so that none sees a later write of its transaction. */
+async function* joined(
+  scans: readonly AsyncGenerator<Item, void, void>[],
+  limit: number,
+): AsyncGenerator<Item, void, void> {
+  try {
+    const begun = await Promise.all(scans.map(async (scan) => ({ scan, first: await scan.next() })));
+    let count = 0;
+    for (const { scan, first } of begun)
+      for (let step = first; step.done !== true; step = await scan.next()) {
+        yield step.value;
+        if ((count += 1) === limit) return;
+      }
+  } finally {
+    await Promise.all(scans.map((scan) => scan.return()));
+  }
+}
+
+/**
+ * The entries that a bound would compare with a value of another type. An index sorts its values by type first, so text would count
+ * as later than every date. Bounds of two types for one field select all that lies between them.
+ */
+function otherTypes(index: Index, range: IndexRange<readonly unknown[]>): Stretch[] {
+  const typesOfHeads = new Map<string, Set<string>>();
+  for (const name of BOUNDS) {
+    const values = valuesOfBound(range, name) ?? [];
+    for (let at = range.prefix?.length ?? 0; at < values.length; at += 1) {
+      const head = beginningOf(index, name, values.slice(0, at));
+      const type = beginningOf(index, name, values).charAt(head.length);
+      typesOfHeads.set(head, (typesOfHeads.get(head) ?? new Set<string>()).add(type));
+    }
+  }
+  return [...typesOfHeads].flatMap(([head, [type, other]]): Stretch[] =>
+    type === undefined || other !== undefined
+      ? []
+      : [
+          [head, head + type],
+          [head + String.fromCharCode(type.charCodeAt(0) + 1), head + ABOVE],
+        ],
+  );
+}
+
+function without([low, high]: Stretch, [gapLow, gapHigh]: Stretch): Stretch[] {
+  const sides: Stretch[] = [
+    [low, lower(high, gapLow)],
+    [higher(low, gapHigh), high],
+  ];
+  return sides.filter(([from, before]) => isBelow(from, before));
 }
 
 /** The checksum tells a cursor from "undefined", a page number or a cut link, which would silently give another page. */
@@ -93,17 +170,20 @@ function cursorOf(rest: string): string {
   );
 }
 
-function behind({ base, range }: Span, cursor: unknown): RecordRange {
-  if (cursor === "") return range;
+function behind(span: Span, cursor: unknown): Span {
+  if (cursor === "") return span;
   const rest =
     typeof cursor === "string" && cursor.length <= CURSOR_LENGTH_MAX
       ? Buffer.from(cursor.slice(CHECK_LENGTH), "base64url").toString()
       : "";
-  const key = base + rest;
+  const key = span.base + rest;
   if (cursorOf(rest) !== cursor || Buffer.byteLength(key) > USER_KEY_BYTES_MAX)
     throw invalidCursor("cursor", outOfRange("cursor", "the cursor of an earlier page", cursor));
-  if (range.reverse === true) return isBelow(range.before, key) ? range : { ...range, before: key };
-  return isBelow(key, range.after) ? range : { ...range, after: key };
+  const narrowed = (range: RecordRange): RecordRange =>
+    span.reverse === true
+      ? { ...range, before: lower(key, range.before) }
+      : { ...range, after: higher(key, range.after) };
+  return { ...span, ranges: span.ranges.map(narrowed) };
 }
 
 /** What the keys of all entries with these first values begin with. */
@@ -118,6 +198,14 @@ export function beginningOf({ id, name, fields }: Index, option: string, values:
     key += sortable(value);
   }
   return key;
+}
+
+function lower(one: string, other: string | undefined): string {
+  return other !== undefined && isBelow(other, one) ? other : one;
+}
+
+function higher(one: string, other: string | undefined): string {
+  return other !== undefined && isBelow(one, other) ? other : one;
 }
 
 /** False if a key is missing. */

@@ -12,7 +12,7 @@ import { CollectionIndex } from "./index-reader.ts";
 import { decodeRecord, itemKeyOf, recordKeyOf } from "./layout.ts";
 import { pageOptionsOf, RECORD_RANGE } from "./options.ts";
 import type { Item, ReadAccess, Reads } from "./ports.ts";
-import { readPage, spanOfRecords } from "./ranges.ts";
+import { rangeOfRecords, readPage, spanOfRecords } from "./ranges.ts";
 import type {
   CursorOptions,
   IndexDeclarations,
@@ -76,7 +76,7 @@ export class RecordReader<T = unknown, Indexes extends KnownIndexes = IndexDecla
   /** Iterates over the records in key order, as they were when the iteration began. */
   async *scan(options?: RecordRange): AsyncGenerator<KeyedRecord<T>, void, void> {
     const { first, rest } = await this.#read("scan", options, async (items) => {
-      const scan = items.scan(spanOfRecords(strictOptionsOf(options, RECORD_RANGE)).range);
+      const scan = items.scan(rangeOfRecords(strictOptionsOf(options, RECORD_RANGE)));
       return { first: await scan.next(), rest: scan };
     });
     try {
@@ -98,7 +98,7 @@ export class RecordReader<T = unknown, Indexes extends KnownIndexes = IndexDecla
   /** The number of records that a scan would find. It takes as long as that scan. */
   count(options?: RecordRange): Promise<number> {
     return this.#read("count", options, (items) =>
-      items.count(spanOfRecords(strictOptionsOf(options, RECORD_RANGE)).range),
+      items.count(rangeOfRecords(strictOptionsOf(options, RECORD_RANGE))),
     );
   }
 

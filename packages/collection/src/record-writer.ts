@@ -6,7 +6,7 @@ import {
   type SignalOptions,
   strictOptionsOf,
 } from "@holdfast/environment/internal";
-import type { Declared } from "./definitions.ts";
+import type { Declaration } from "./declaration.ts";
 import { itemKeyOf } from "./layout.ts";
 import { newKey } from "./new-key.ts";
 import { changesOf, LIFETIME_OPTIONS, PUT_OPTIONS, timedOptionsOf, UPDATE_OPTIONS } from "./options.ts";
@@ -22,16 +22,10 @@ import type {
   UpdateRecordOptions,
 } from "./types.ts";
 import { withUnknownFields } from "./unknown-fields.ts";
-import { applyChanges, type Packed, readRecord } from "./upkeep.ts";
+import { applyChanges, type Change, type Packed, readRecord } from "./upkeep.ts";
 
 /** The assumed size of a record's entries, and of a record that is not known yet. */
 const ASSUMED_BYTES = 512;
-
-/** What a program has said about a collection. */
-export interface Declaration {
-  readonly indexes: readonly Declared[];
-  readonly pack: Packer;
-}
 
 /** The reads and writes of a collection. `Input` is what the schema takes, and `T` what it gives and readers get. */
 export class RecordWriter<
@@ -40,13 +34,13 @@ export class RecordWriter<
   Input = T,
 > extends RecordReader<T, Indexes> {
   readonly #access: WriteAccess;
-  readonly #pack: Packer;
+  readonly #declaration: Declaration;
 
   /** @hidden Only other packages of Holdfast call it. */
-  constructor(access: WriteAccess, { indexes, pack }: Declaration) {
-    super(access, indexes);
+  constructor(access: WriteAccess, declaration: Declaration) {
+    super(access, declaration.indexes);
     this.#access = access;
-    this.#pack = pack;
+    this.#declaration = declaration;
   }
 
   /**
@@ -102,11 +96,11 @@ export class RecordWriter<
         const value = (await readRecord(access, items, key))?.value ?? initial;
         if (value === undefined) return undefined;
         const run = (): Promise<Packed> =>
-          rewrite(access, this.#pack, { key, value, change, amend: withUnknownFields });
+          rewrite(access, this.#declaration.pack, { key, value, change, amend: withUnknownFields });
         // The program's error must not fail the other updates that share this transaction.
         const [result] = await Promise.allSettled([access.confine(run)]);
         if (result.status === "fulfilled")
-          await applyChanges(access, items, [{ ...own, keepLifetime, key, record: result.value }]);
+          await this.#apply(items, [{ ...own, keepLifetime, key, record: result.value }]);
         return result;
       });
       if (outcome?.status === "rejected") throw outcome.reason;
@@ -123,10 +117,14 @@ export class RecordWriter<
       const own = timedOptionsOf(options, LIFETIME_OPTIONS);
       return this.#rewrite(key, own, async (items) => {
         const record = await readRecord(access, items, key);
-        if (record !== undefined) await applyChanges(access, items, [{ ...own, key, record }]);
+        if (record !== undefined) await this.#apply(items, [{ ...own, key, record }]);
         return record !== undefined;
       });
     });
+  }
+
+  #apply(items: Writes, changes: readonly Change[]): Promise<void> {
+    return applyChanges(this.#access, items, changes, this.#declaration);
   }
 
   #rewrite<R>(key: string, { signal }: SignalOptions, body: (items: Writes) => Promise<R>): Promise<R> {
@@ -146,14 +144,14 @@ export class RecordWriter<
     const access = this.#access;
     const keys = given.map(({ key }) => itemKeyOf(key));
     const records = given.map((change) =>
-      "value" in change ? this.#pack(change.key, change.value) : undefined,
+      "value" in change ? this.#declaration.pack(change.key, change.value) : undefined,
     );
     const changes = Promise.all(given.map(async (change, at) => ({ ...change, record: await records[at] })));
     // As in `update`, an error of the schema fails only this write.
     const checked = Promise.allSettled([changes]);
     const body = async (items: Writes): Promise<void> => {
       const [result] = await checked;
-      if (result.status === "fulfilled") await applyChanges(access, items, result.value);
+      if (result.status === "fulfilled") await this.#apply(items, result.value);
     };
     await access.write(body, { keys, signal, ...weightOf(records) });
     await changes;

@@ -8,13 +8,14 @@ import {
 } from "@holdfast/environment/internal";
 import { dropIndexes, rebuildIndexes } from "./builds.ts";
 import { checkIndexes } from "./check.ts";
+import type { Declaration } from "./declaration.ts";
 import type { StoredRecord } from "./entries.ts";
 import { MIGRATIONS } from "./layout.ts";
 import { checkName, WORK_OPTIONS } from "./options.ts";
-import { type Packer, rewrite } from "./packer.ts";
+import { rewrite } from "./packer.ts";
 import { runPass } from "./pass.ts";
 import type { Store, WriteAccess, Writes } from "./ports.ts";
-import { type Declaration, RecordWriter } from "./record-writer.ts";
+import { RecordWriter } from "./record-writer.ts";
 import type { CollectionCheck, CollectionWorkOptions, IndexDeclarations, KnownIndexes } from "./types.ts";
 import { withAddedFields } from "./unknown-fields.ts";
 import { applyChanges } from "./upkeep.ts";
@@ -26,13 +27,13 @@ export class Records<
   Input = T,
 > extends RecordWriter<T, Indexes, Input> {
   readonly #store: Store & WriteAccess;
-  readonly #pack: Packer;
+  readonly #declaration: Declaration;
 
   /** @hidden Only other packages of Holdfast call it. */
   constructor(store: Store & WriteAccess, declaration: Declaration) {
     super(store, declaration);
     this.#store = store;
-    this.#pack = declaration.pack;
+    this.#declaration = declaration;
   }
 
   /**
@@ -46,13 +47,13 @@ export class Records<
   ): Promise<number> {
     const store = this.#store;
     const visit = async (items: Writes, { key, value, expiresAtMs }: StoredRecord): Promise<void> => {
-      const record = await rewrite(store, this.#pack, {
+      const record = await rewrite(store, this.#declaration.pack, {
         key,
         value,
         change: (old) => change(old, key),
         amend: withAddedFields,
       });
-      await applyChanges(store, items, [{ key, record, expiresAtMs }]);
+      await applyChanges(store, items, [{ key, record, expiresAtMs }], this.#declaration);
     };
     return store.call("migrate", undefined, () => {
       checkName("name", name);
@@ -67,15 +68,13 @@ export class Records<
     });
   }
 
-  /** Removes an index for all processes; false if there is none. A process that opens the collection with its declaration builds it again. */
+  /** Removes an index for all processes; false if there is none. Another handle that has declared it builds it again at its next write. */
   dropIndex(name: string, options?: SignalOptions): Promise<boolean> {
     return this.#store.call("dropIndex", undefined, () => {
       checkText("name", name);
-      return dropIndexes(
-        this.#store,
-        (index) => index.name === name,
-        strictOptionsOf(options, SIGNAL_OPTIONS),
-      );
+      const own = strictOptionsOf(options, SIGNAL_OPTIONS);
+      this.#declaration.dropped.add(name);
+      return dropIndexes(this.#store, (index) => index.name === name, own);
     });
   }
 

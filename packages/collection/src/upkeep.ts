@@ -1,8 +1,11 @@
 /* Writes records together with their entries. Every change of a record passes through here. */
 import type { Bytes } from "@holdfast/item-store";
+import { checkArrays } from "./array-paths.ts";
+import { checkKept, type Declaration } from "./declaration.ts";
 import { type Index, readIndexes } from "./definitions.ts";
 import { entryOf, IndexWriter, type StoredRecord } from "./entries.ts";
 import { decodeRecord, RECORDS } from "./layout.ts";
+import { noteReplaced } from "./open-scans.ts";
 import type { Reads, Subject, Writes } from "./ports.ts";
 import type { PutRecordOptions } from "./types.ts";
 
@@ -26,20 +29,24 @@ interface Transition {
 /**
  * Applies changes, of which the last one for each key counts. After an error the transaction must not commit.
  *
- * @throws {@link NotIndexableError}, {@link NotUniqueError}
+ * @throws {@link NotIndexableError}, {@link NotUniqueError}, {@link IndexError}
  */
 export async function applyChanges(
   subject: Subject,
   items: Writes,
   changes: readonly Change[],
+  declaration?: Declaration,
 ): Promise<void> {
   const indexes = await readIndexes(items);
+  if (declaration !== undefined) checkKept(subject, indexes, declaration);
   const latest = new Map(changes.map((change) => [change.key, change]));
   const transitions = await Promise.all(
     Array.from(latest.values(), (change) => writeRecord(subject, items, change)),
   );
   for (const index of indexes) {
     const writer = new IndexWriter(subject, items, index);
+    for (const { before, after } of transitions)
+      if (after !== undefined) checkArrays(subject, index, after, before);
     const moved = transitions.filter((transition) => !keepsEntry(index, transition));
     // All old entries go first, so that the records of one batch can swap unique values.
     for (const { before } of moved) if (before !== undefined) await writer.remove(before);
@@ -52,7 +59,7 @@ export async function readRecord(
   subject: Subject,
   items: Reads,
   key: string,
-): Promise<(StoredRecord & Packed) | undefined> {
+): Promise<(StoredRecord & { readonly bytes: Uint8Array }) | undefined> {
   const bytes = await items.get(RECORDS + key);
   const lifetime = bytes && (await items.lifetime(RECORDS + key));
   if (bytes === undefined || lifetime === undefined) return undefined;
@@ -62,6 +69,7 @@ export async function readRecord(
 async function writeRecord(subject: Subject, items: Writes, change: Change): Promise<Transition> {
   const { key, record, keepLifetime } = change;
   const before = await readRecord(subject, items, key);
+  if (before !== undefined) noteReplaced(subject, key, before.bytes);
   if (record === undefined) {
     items.delete(RECORDS + key);
     return { before, after: undefined };

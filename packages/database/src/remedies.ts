@@ -2,9 +2,9 @@
  * The only retry loop for the writes of `open`.
  *
  * `remedyFor` alone decides that a failed attempt has written nothing, and what lets the next one succeed: another membership, a larger
- * volume, or room within the limit of a dataset. The caller keeps its place in the call order meanwhile.
+ * volume, room within the limit of a dataset, or an index that is built again. The caller keeps its place in the call order meanwhile.
  */
-import type { Cancel } from "@holdfast/environment";
+import { type Cancel, cancellable, isError } from "@holdfast/environment/internal";
 import type { Volume } from "@holdfast/volume-node";
 import { Membership, type Lasting, type BoundHandle, type Work } from "@holdfast/volume-node/light";
 
@@ -50,10 +50,21 @@ export class NoRoomSignal extends Error {
 /** The maximum number of growths for one change. A refusal that persists after them has another cause. */
 const GROWTHS_MAX = 10;
 
+/** The maximum number of repairs for one change. More would mean that another process keeps undoing them. */
+const REPAIRS_MAX = 3;
+
+const repairs: WeakMap<Error, Promise<void>> = new WeakMap();
+
+/** Lets the transaction that fails with this error wait for a repair, and run again. If the repair fails, so does the transaction. */
+export function repeatAfter(error: Error, repair: Promise<void>): void {
+  repairs.set(error, repair);
+}
+
 /** The attempts of one change so far. */
 interface Attempts {
   growthsCount: number;
   shortagesCount: number;
+  repairsCount: number;
 }
 
 interface Failure {
@@ -73,7 +84,7 @@ export async function change<T, R>(
   changing: Changing,
 ): Promise<R> {
   const { growth, sizeBytes = 0, signal } = changing;
-  const attempts: Attempts = { growthsCount: 0, shortagesCount: 0 };
+  const attempts: Attempts = { growthsCount: 0, shortagesCount: 0, repairsCount: 0 };
   const release = handle.hold();
   try {
     for (;;) {
@@ -111,6 +122,9 @@ async function remedyFor(
   attempts: Attempts,
 ): Promise<(() => Promise<void>) | undefined> {
   if (error instanceof NoRoomSignal) return () => error.makeRoom((attempts.shortagesCount += 1), signal);
+  const repair = isError(error) ? repairs.get(error) : undefined;
+  if (repair !== undefined && (attempts.repairsCount += 1) <= REPAIRS_MAX)
+    return () => cancellable(repair, signal, "the write");
   const mayGrow = attempts.growthsCount < GROWTHS_MAX && isForeign?.(error) !== true;
   const grow = mayGrow ? growth?.remedyFor(error, { fromBytes, writeBytes: sizeBytes }) : undefined;
   if (grow !== undefined) {

@@ -1,4 +1,4 @@
-/* The three ways to the items of a collection: by its handle, within a program's transaction, and in a snapshot. */
+/* The ways to the items of a collection: by its handle, within a program's transaction, and in a snapshot. */
 import type { ReadAccess, Reads, Runner, Store, Subject, WriteAccess } from "@holdfast/collection/internal";
 import { Mutex } from "@holdfast/environment";
 import {
@@ -13,6 +13,7 @@ import { optionalToAwait } from "../calls/call-errors.ts";
 import type { Items } from "../items.ts";
 import type { LaterWork } from "../later-work.ts";
 import { rangeOf } from "../options.ts";
+import { transactWithin } from "../transaction.ts";
 import type { ItemsParts, Joining } from "../transaction-types.ts";
 import { Writes } from "../writes.ts";
 import { type CollectionCalls, WRITES } from "./calls.ts";
@@ -69,6 +70,13 @@ export function handleAccess({ subject, parts, items, calls }: CollectionParts):
   };
 }
 
+/** A way for the work that writes wait for. It takes no place in the call order, where it would wait for them. */
+export function unorderedStore({ subject, parts }: CollectionParts): Store {
+  const transact: Store["transact"] = (body, { signal } = {}) =>
+    parts.scope.call(() => transactWithin(parts, (within) => body(within(parts)), { signal }));
+  return { ...subject, read: transact, transact };
+}
+
 /** A write that fails ends the transaction, also if the program catches its error, because it may be half done. */
 export function transactionAccess(
   { subject, parts, calls }: CollectionParts,
@@ -84,6 +92,7 @@ export function transactionAccess(
     turns.run(() => body(items));
   return {
     ...subject,
+    attempt: later,
     call(name, options, work) {
       if (!WRITES.has(name)) return calls.checked(name, options, work);
       later.checkOpen();

@@ -13,18 +13,34 @@ import {
   Records,
   RECORDS,
   RecordWriter,
+  redeclarer,
+  type Subject,
+  warnOfStoredArrays,
   WORK_OPTIONS,
 } from "@holdfast/collection/internal";
-import { checkBoolean, checkText, type OptionChecks, strictOptionsOf } from "@holdfast/environment/internal";
+import {
+  checkBoolean,
+  checkText,
+  type OptionChecks,
+  strictOptionsOf,
+  warnProgrammer,
+} from "@holdfast/environment/internal";
 import { type Codec, DecodedWatcher, type Durability } from "@holdfast/item-store/internal";
 import { CallReporter } from "../calls/call-reporter.ts";
 import { Items, WATCH_OPTIONS } from "../items.ts";
 import { openCollectionParts } from "../open-dataset.ts";
 import { checkedLater, DURABILITY_OPTIONS, onlySignal } from "../options.ts";
+import { repeatAfter } from "../remedies.ts";
 import type { Scope } from "../scope.ts";
 import { STRUCTURED } from "../structured/codec.ts";
 import { JOIN } from "../transaction-types.ts";
-import { type CollectionParts, handleAccess, snapshotAccess, transactionAccess } from "./access.ts";
+import {
+  type CollectionParts,
+  handleAccess,
+  snapshotAccess,
+  transactionAccess,
+  unorderedStore,
+} from "./access.ts";
 import { CollectionCalls } from "./calls.ts";
 import type { Collection, CollectionOptions } from "./types.ts";
 
@@ -40,6 +56,9 @@ const COLLECTION_OPTIONS: OptionChecks<CollectionOptions> = {
 /** The collection encodes its items itself. */
 const AS_ENCODED: Codec<Uint8Array> = { encode: (value) => value, decode: (bytes) => bytes };
 
+/** All handles of a location share one, so that a program which opens a collection for each request is still warned once. */
+const warnersOfLocations: WeakMap<object, Subject["warn"]> = new WeakMap();
+
 export async function openCollection(
   { scope, durability }: { readonly scope: Scope; readonly durability: Durability },
   name: string,
@@ -50,14 +69,24 @@ export async function openCollection(
   const own = strictOptionsOf(options, COLLECTION_OPTIONS);
   const indexes = declaredOf(own.indexes);
   const parts = { ...(await openCollectionParts(scope, name, { durability, ...own })), encoding: AS_ENCODED };
-  const subject = { name, codec: STRUCTURED, wallMs: () => shared.wallMs() };
+  const warn: Subject["warn"] =
+    warnersOfLocations.get(shared) ?? ((code, text) => warnProgrammer(code, text));
+  warnersOfLocations.set(shared, warn);
+  const subject = { name, codec: STRUCTURED, wallMs: () => shared.wallMs(), warn };
   const calls = new CollectionCalls(name, shared, own);
   const collection = { subject, parts, items: new Items(name, parts), calls };
   const store = handleAccess(collection);
   if (scope.isReadOnly)
     for (const index of await store.read(readIndexes, own)) checkDeclared(store, index, indexes);
   else await declareIndexes(store, indexes, own);
-  return handleOf(collection, { indexes, pack: packerOf(store, own.schema) });
+  await warnOfStoredArrays(store, indexes, own);
+  const redeclare = redeclarer(unorderedStore(collection));
+  return handleOf(collection, {
+    indexes,
+    pack: packerOf(store, own.schema),
+    dropped: new Set(),
+    onMissing: (refusal, needed) => repeatAfter(refusal, redeclare(needed)),
+  });
 }
 
 function handleOf(collection: CollectionParts, declaration: Declaration): Collection<unknown> {

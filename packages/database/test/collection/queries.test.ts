@@ -71,8 +71,9 @@ test("a field with values of several types takes a bound of each", async () => {
   const shirts = await db.collection("shirts", { indexes: { size: { fields: ["size"] } } });
   await shirts.batch([38, "XL"].map((size) => ({ key: `${size}`, value: { size } })));
 
-  expect(keysOf(await all(shirts.by("size").scan({ after: 38n })))).toBe("XL");
-  expect(keysOf(await all(shirts.by("size").scan({ before: "XL" })))).toBe("38");
+  expect(keysOf(await all(shirts.by("size").scan({ from: 38n })))).toBe("38");
+  expect(keysOf(await all(shirts.by("size").scan({ to: "XL" })))).toBe("XL");
+  expect(keysOf(await all(shirts.by("size").scan({ from: 38, to: "XL" })))).toBe("38 XL");
 });
 
 test("a foreign or edited cursor never leaves the range", async () => {

@@ -1,0 +1,36 @@
+/* What a program has said about a collection. A handle never writes without an index that it has declared. */
+import { checkDeclared, type Declared, type Index, named } from "./definitions.ts";
+import { IndexError } from "./errors.ts";
+import type { Packer } from "./packer.ts";
+import type { Subject } from "./ports.ts";
+
+/** The indexes and the schema of one handle, which its transactions share. */
+export interface Declaration {
+  readonly indexes: readonly Declared[];
+  readonly pack: Packer;
+  /** The names of the indexes that this handle has dropped itself. */
+  readonly dropped: Set<string>;
+  /** Told of a write that lacks some of these indexes. The database may build them, and then repeat that write instead of failing it. */
+  readonly onMissing?: ((refusal: IndexError, needed: readonly Declared[]) => void) | undefined;
+}
+
+/**
+ * An index that is still being built counts as missing, because it does not know the duplicates among the records that it has not passed.
+ *
+ * @throws {@link IndexError} if a rollback or another handle has removed or replaced a declared index.
+ */
+export function checkKept(subject: Subject, indexes: readonly Index[], declaration: Declaration): void {
+  const needed = declaration.indexes.filter(({ name }) => !declaration.dropped.has(name));
+  for (const { name } of needed) {
+    const index = named(indexes, name);
+    if (index !== undefined) checkDeclared(subject, index, needed);
+    if (index !== undefined && index.build === undefined) continue;
+    const refusal = new IndexError(
+      "ERR_HOLDFAST_INDEX_UNKNOWN",
+      { collection: subject.name, index: name },
+      "was removed by a rollback or by dropIndex(), and this handle has declared it: open the collection again, which builds the index",
+    );
+    declaration.onMissing?.(refusal, needed);
+    throw refusal;
+  }
+}

@@ -1,0 +1,34 @@
+/* Follows the path of an index's field through a record. Only own fields count, so that a field named "constructor" can be missing too. */
+import { types } from "node:util";
+
+const POSITION = /^\d+$/;
+
+/** The value at a path; undefined if it is missing or null. */
+export function valueAt(record: unknown, path: string): unknown {
+  let value = record;
+  for (const name of path.split(".")) {
+    if (!hasField(value, name)) return undefined;
+    value = Reflect.get(value, name);
+  }
+  return value ?? undefined;
+}
+
+/** The beginning of a path up to an array, a set or a map whose elements it cannot reach. "tags.0" and "tags.length" have none. */
+export function arrayOn(record: unknown, path: string): string | undefined {
+  const names = path.split(".");
+  let value = record;
+  for (const [at, name] of names.entries()) {
+    if (!hasField(value, name)) return hasElements(value, name) ? names.slice(0, at).join(".") : undefined;
+    value = Reflect.get(value, name);
+  }
+  return undefined;
+}
+
+function hasField(value: unknown, name: string): value is object {
+  return typeof value === "object" && value !== null && Object.hasOwn(value, name);
+}
+
+function hasElements(value: unknown, name: string): boolean {
+  if (Array.isArray(value)) return value.length > 0 && !POSITION.test(name);
+  return (types.isSet(value) || types.isMap(value)) && value.size > 0;
+}

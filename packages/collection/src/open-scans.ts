@@ -1,0 +1,29 @@
+/*
+ * The scans by an index that are open in a transaction.
+ *
+ * Such a scan shows the records as they were when it began, but reads each one only when the loop comes near it. So a write of the same
+ * transaction leaves the record that it replaces with each open scan.
+ */
+import type { Subject } from "./ports.ts";
+
+/** What one scan must not read from its transaction any more. */
+export interface OpenScan {
+  readonly collection: string;
+  /** The bytes of the replaced records, by key. */
+  readonly replaced: Map<string, Uint8Array>;
+  close(): void;
+}
+
+const scansOfAttempts: WeakMap<object, Set<OpenScan>> = new WeakMap();
+
+export function openScan({ name: collection, attempt = {} }: Subject): OpenScan {
+  const scans = scansOfAttempts.get(attempt) ?? new Set();
+  const scan: OpenScan = { collection, replaced: new Map(), close: () => void scans.delete(scan) };
+  scansOfAttempts.set(attempt, scans.add(scan));
+  return scan;
+}
+
+export function noteReplaced({ name, attempt }: Subject, key: string, bytes: Uint8Array): void {
+  for (const { collection, replaced } of (attempt && scansOfAttempts.get(attempt)) ?? [])
+    if (collection === name && !replaced.has(key)) replaced.set(key, bytes);
+}

@@ -1,0 +1,37 @@
+/* Tells a programmer, once, of what a collection cannot refuse because released programs may mean it. Like errors, warnings name no values. */
+import { visible, warnProgrammer } from "@holdfast/environment/internal";
+import type { Subject, WarningCode } from "./ports.ts";
+
+/** A topic may name a field, and records may have any number of those. */
+const TOPICS_MAX = 1000;
+
+const settledOf: WeakMap<object, Set<string>> = new WeakMap();
+
+/** A warning about one collection. Another one with the same topic is not given. */
+export interface Warning {
+  readonly code: WarningCode;
+  readonly topic: string;
+  readonly text: string;
+}
+
+export function warnOnce(subject: Subject, { code, topic, text }: Warning): void {
+  if (isSettled(subject, topic)) return;
+  settle(subject, topic);
+  (subject.warn ?? warnProgrammer)(code, visible(text));
+}
+
+/** True if a topic needs no warning any more, and so no search for its cause. */
+export function isSettled(subject: Subject, topic: string): boolean {
+  const settled = topicsOf(subject);
+  return settled.size >= TOPICS_MAX || settled.has(`${subject.name} ${topic}`);
+}
+
+export function settle(subject: Subject, topic: string): void {
+  topicsOf(subject).add(`${subject.name} ${topic}`);
+}
+
+function topicsOf({ warn = warnProgrammer }: Subject): Set<string> {
+  const settled = settledOf.get(warn) ?? new Set();
+  settledOf.set(warn, settled);
+  return settled;
+}
