@@ -1,13 +1,13 @@
 /* What a program has said about a collection. A handle never writes without an index that it has declared. */
 import { checkDeclared, type Declared, type Index, named } from "./definitions.ts";
 import { IndexError } from "./errors.ts";
-import type { Packer } from "./packer.ts";
 import type { Subject } from "./ports.ts";
+import type { Packer } from "./schema/packer.ts";
 
 /** The indexes and the schema of one handle, which its transactions share. */
 export interface Declaration {
   readonly indexes: readonly Declared[];
-  readonly pack: Packer;
+  readonly packer: Packer;
   /** The names of the indexes that this handle has dropped itself. */
   readonly dropped: Set<string>;
   /** Told of a write that lacks some of these indexes. The database may build them, and then repeat that write instead of failing it. */

@@ -24,9 +24,9 @@ export class InvalidRecordError extends HoldfastError<"ERR_HOLDFAST_RECORD_INVAL
   /** All complaints of the schema. The message and `facts.field` tell the first one. */
   readonly issues: readonly SchemaIssue[];
 
-  constructor(facts: RecordFacts, issues: readonly SchemaIssue[]) {
+  constructor(facts: RecordFacts, issues: readonly SchemaIssue[], advice?: string) {
     const place = facts.field === "" ? "" : ` at ${facts.field}`;
-    const message = `${recordOf(facts)} is invalid${place}: ${issues[0]?.message ?? "the schema gives no reason"}`;
+    const message = `${recordOf(facts)} is invalid${place}: ${issues[0]?.message ?? "the schema gives no reason"}${advice === undefined ? "" : `; ${advice}`}`;
     super("ERR_HOLDFAST_RECORD_INVALID", "usage", visible(message), facts);
     this.issues = issues;
   }

@@ -4,7 +4,7 @@ export type { Declaration } from "./declaration.ts";
 export { checkDeclared, readIndexes } from "./definitions.ts";
 export { decodeRecord, DEFINITIONS, MIGRATIONS, recordKeyOf, RECORDS, itemKeyOf } from "./layout.ts";
 export { checkSchema, declaredOf, WORK_OPTIONS } from "./options.ts";
-export { packerOf } from "./packer.ts";
+export { Packer } from "./schema/packer.ts";
 export type * from "./ports.ts";
 export { RecordReader } from "./record-reader.ts";
 export { RecordWriter } from "./record-writer.ts";

@@ -24,9 +24,14 @@ export interface Position {
   readonly isDone?: boolean;
 }
 
+/** A record that a step has reached. */
+export interface PassedRecord extends StoredRecord {
+  readonly bytes: Uint8Array;
+}
+
 /** What one step does, in its transaction. */
 export interface Step {
-  visit(record: StoredRecord): Promise<void>;
+  visit(record: PassedRecord): Promise<void>;
   /** Called after the last record of the collection. */
   finish?(): Promise<void>;
 }
@@ -84,7 +89,8 @@ async function advance(
   let [count, sizeBytes] = [0, 0];
   for await (const item of items.scan({ prefix: RECORDS, after: position.after, limit })) {
     const key = recordKeyOf(item.key);
-    await step.visit({ key, value: decodeRecord(store, key, item.value), expiresAtMs: item.expiresAtMs });
+    const { value: bytes, expiresAtMs } = item;
+    await step.visit({ key, bytes, value: decodeRecord(store, key, bytes), expiresAtMs });
     count += 1;
     sizeBytes += item.value.length;
     if (count === limit || sizeBytes >= STEP.bytes || monotonicMs() >= untilMs)

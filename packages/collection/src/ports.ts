@@ -29,8 +29,8 @@ export interface Moment {
   release(): void;
 }
 
-/** A query with a value of another type than the index holds; a path through an array; a schema that changes its own result. */
-export type WarningCode = `mistake.${"type" | "index" | "schema"}`;
+/** A query with a value of another type than the index holds; a path through an array; a schema that changes its own result; a thrown value that is no error. */
+export type WarningCode = `mistake.${"type" | "index" | "schema"}` | "migration.failed";
 
 /** The facts about a collection that do not depend on the way to its items. */
 export interface Subject {

@@ -10,9 +10,10 @@ import type { Declaration } from "./declaration.ts";
 import { itemKeyOf } from "./layout.ts";
 import { newKey } from "./new-key.ts";
 import { changesOf, LIFETIME_OPTIONS, PUT_OPTIONS, timedOptionsOf, UPDATE_OPTIONS } from "./options.ts";
-import { type Packer, rewrite } from "./packer.ts";
 import type { WriteAccess, WritePlan, Writes } from "./ports.ts";
 import { RecordReader } from "./record-reader.ts";
+import type { Packed, Packer } from "./schema/packer.ts";
+import { returnedBy, rewrite } from "./schema/rewrite.ts";
 import type {
   IndexDeclarations,
   KnownIndexes,
@@ -21,8 +22,7 @@ import type {
   RecordLifetime,
   UpdateRecordOptions,
 } from "./types.ts";
-import { withUnknownFields } from "./unknown-fields.ts";
-import { applyChanges, type Change, type Packed, readRecord } from "./upkeep.ts";
+import { applyChanges, type Change, readRecord } from "./upkeep.ts";
 
 /** The assumed size of a record's entries, and of a record that is not known yet. */
 const ASSUMED_BYTES = 512;
@@ -93,10 +93,14 @@ export class RecordWriter<
       const { initial, ...own } = timedOptionsOf<UpdateRecordOptions<unknown>>(options, UPDATE_OPTIONS);
       const { keepLifetime = (own.expiresMs ?? own.expiresAtMs) === undefined } = own;
       const outcome = await this.#rewrite(key, own, async (items) => {
-        const value = (await readRecord(access, items, key))?.value ?? initial;
-        if (value === undefined) return undefined;
-        const run = (): Promise<Packed> =>
-          rewrite(access, this.#declaration.pack, { key, value, change, amend: withUnknownFields });
+        const stored = await readRecord(access, items, key);
+        if (stored === undefined && initial === undefined) return undefined;
+        const { packer } = this.#declaration;
+        // The schema has not seen `initial` yet, so all of it is input.
+        const run = async (): Promise<Packed> =>
+          stored === undefined
+            ? await packer.pack(key, await returnedBy(change, packer.encode(initial).value))
+            : await rewrite(packer, { key, bytes: stored.bytes, change, isMigration: false });
         // The program's error must not fail the other updates that share this transaction.
         const [result] = await Promise.allSettled([access.confine(run)]);
         if (result.status === "fulfilled")
@@ -144,7 +148,7 @@ export class RecordWriter<
     const access = this.#access;
     const keys = given.map(({ key }) => itemKeyOf(key));
     const records = given.map((change) =>
-      "value" in change ? this.#declaration.pack(change.key, change.value) : undefined,
+      "value" in change ? this.#declaration.packer.pack(change.key, change.value) : undefined,
     );
     const changes = Promise.all(given.map(async (change, at) => ({ ...change, record: await records[at] })));
     // As in `update`, an error of the schema fails only this write.
@@ -159,7 +163,7 @@ export class RecordWriter<
 }
 
 function weightOf(
-  records: readonly (ReturnType<Packer> | undefined)[],
+  records: readonly (ReturnType<Packer["pack"]> | undefined)[],
 ): Pick<WritePlan, "kind" | "sizeBytes"> {
   let sizeBytes = ASSUMED_BYTES * records.length;
   for (const record of records) {

@@ -9,15 +9,14 @@ import {
 import { dropIndexes, rebuildIndexes } from "./builds.ts";
 import { checkIndexes } from "./check.ts";
 import type { Declaration } from "./declaration.ts";
-import type { StoredRecord } from "./entries.ts";
 import { MIGRATIONS } from "./layout.ts";
+import { nameRecord } from "./migration-errors.ts";
 import { checkName, WORK_OPTIONS } from "./options.ts";
-import { rewrite } from "./packer.ts";
-import { runPass } from "./pass.ts";
+import { type PassedRecord, runPass } from "./pass.ts";
 import type { Store, WriteAccess, Writes } from "./ports.ts";
 import { RecordWriter } from "./record-writer.ts";
+import { rewrite } from "./schema/rewrite.ts";
 import type { CollectionCheck, CollectionWorkOptions, IndexDeclarations, KnownIndexes } from "./types.ts";
-import { withAddedFields } from "./unknown-fields.ts";
 import { applyChanges } from "./upkeep.ts";
 
 /** The records of a collection, with the calls that pass them all. */
@@ -46,12 +45,11 @@ export class Records<
     options?: CollectionWorkOptions,
   ): Promise<number> {
     const store = this.#store;
-    const visit = async (items: Writes, { key, value, expiresAtMs }: StoredRecord): Promise<void> => {
-      const record = await rewrite(store, this.#declaration.pack, {
-        key,
-        value,
-        change: (old) => change(old, key),
-        amend: withAddedFields,
+    const visit = async (items: Writes, { key, bytes, expiresAtMs }: PassedRecord): Promise<void> => {
+      const task = { key, bytes, change: (old: never): unknown => change(old, key), isMigration: true };
+      const record = await rewrite(this.#declaration.packer, task).catch((error: unknown) => {
+        nameRecord(store, error, { name, key });
+        throw error;
       });
       await applyChanges(store, items, [{ key, record, expiresAtMs }], this.#declaration);
     };

@@ -7,18 +7,13 @@ import { entryOf, IndexWriter, type StoredRecord } from "./entries.ts";
 import { decodeRecord, RECORDS } from "./layout.ts";
 import { noteReplaced } from "./open-scans.ts";
 import type { Reads, Subject, Writes } from "./ports.ts";
+import type { Packed } from "./schema/packer.ts";
 import type { PutRecordOptions } from "./types.ts";
-
-/** A record in both forms. The value was decoded from the bytes, so the indexes see exactly what readers will. */
-export interface Packed {
-  readonly bytes: Bytes;
-  readonly value: unknown;
-}
 
 /** A checked change. Without a record it is a deletion. */
 export interface Change extends PutRecordOptions {
   readonly key: string;
-  readonly record?: Packed | undefined;
+  readonly record?: { readonly bytes: Bytes; readonly value: unknown } | undefined;
 }
 
 interface Transition {
@@ -59,7 +54,7 @@ export async function readRecord(
   subject: Subject,
   items: Reads,
   key: string,
-): Promise<(StoredRecord & { readonly bytes: Uint8Array }) | undefined> {
+): Promise<(StoredRecord & Packed) | undefined> {
   const bytes = await items.get(RECORDS + key);
   const lifetime = bytes && (await items.lifetime(RECORDS + key));
   if (bytes === undefined || lifetime === undefined) return undefined;

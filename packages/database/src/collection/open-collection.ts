@@ -6,7 +6,7 @@ import {
   declaredOf,
   declareIndexes,
   decodeRecord,
-  packerOf,
+  Packer,
   readIndexes,
   recordKeyOf,
   RecordReader,
@@ -83,7 +83,7 @@ export async function openCollection(
   const redeclare = redeclarer(unorderedStore(collection));
   return handleOf(collection, {
     indexes,
-    pack: packerOf(store, own.schema),
+    packer: new Packer(store, own.schema),
     dropped: new Set(),
     onMissing: (refusal, needed) => repeatAfter(refusal, redeclare(needed)),
   });

@@ -3,6 +3,7 @@ import * as v from "valibot";
 import { expect, expectTypeOf, test } from "vitest";
 import * as z from "zod";
 import { openHere } from "../stage.ts";
+import { collectWarnings } from "./warnings.ts";
 
 const ZOD = z.object({
   email: z.string().toLowerCase(),
@@ -61,16 +62,14 @@ test("an update by an older program does not erase the fields that its schema la
   expect(await newer.get("ada")).toEqual({ ...ada, points: 7 });
 });
 
-test("a migration whose new field the schema drops fails, instead of using up its name", async () => {
-  const db = await openHere(":memory:");
+test("a migration whose new field the schema drops stores it and warns, instead of using up its name in vain", async () => {
+  const [db, warnings] = [await openHere(":memory:"), collectWarnings()];
   const [older, newer] = [await db.collection("users", { schema: ZOD }), await db.collection("users")];
   await older.put("ada", { email: "a" });
 
-  await expect(older.migrate("level", (user) => Object.assign(user, { level: 1 }))).rejects.toThrow(
-    'adds the field "level"',
-  );
+  await older.migrate("level", (user) => Object.assign(user, { level: 1 }));
 
-  await newer.migrate("level", (user) => ({ ...user, level: 1 }));
+  expect(warnings).toEqual([expect.stringContaining('adds the field "level"')]);
   expect(await newer.get("ada")).toMatchObject({ level: 1 });
 });
 

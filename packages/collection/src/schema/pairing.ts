@@ -1,0 +1,100 @@
+/* Finds out which element of an array has become which element of its next version. Positions do not tell that after an insertion. */
+import type { Part } from "./parts.ts";
+
+/** For each new element, the position of the old one; undefined if it has been added. */
+export type Origins = readonly (number | undefined)[];
+
+/** An element is compared with so many others for each of so many of its rarest values, so the work grows in proportion to the array. */
+const CANDIDATES_MAX = 4;
+
+/** Pairs the same objects first, then equal values, and then the elements that have most fields in common. */
+export function originsOf(old: readonly Part[], now: readonly Part[]): Origins {
+  const origins = likeOrigins(old, now);
+  const taken = new Set(origins);
+  const left = [...old.keys()].filter((at) => !taken.has(at));
+  if (left.length !== origins.filter((origin) => origin === undefined).length) return origins;
+  left.reverse();
+  return origins.map((origin) => origin ?? left.pop());
+}
+
+/** The same for a schema's input and result. A schema may change every value, but rarely the order, so chance matches do not count. */
+export function inputsOf(input: readonly Part[], result: readonly Part[]): Origins {
+  if (input.length !== result.length) return originsOf(input, result);
+  const origins = likeOrigins(input, result);
+  return origins.includes(undefined) ? [...result.keys()] : origins;
+}
+
+function likeOrigins(old: readonly Part[], now: readonly Part[]): Origins {
+  const objects = new Map(old.flatMap(({ value, parts }, at) => (parts === undefined ? [] : [[value, at]])));
+  const origins = now.map(({ value }) => objects.get(value));
+  const taken = new Set(origins);
+  if (old.length === now.length)
+    for (const [at, { id }] of now.entries())
+      if (origins[at] === undefined && !taken.has(at) && old[at]?.id === id) taken.add((origins[at] = at));
+  for (const marksOf of [wholeOf, fieldsOf]) {
+    const waiting = new Waiting(old, taken, marksOf);
+    const ranked = now.flatMap((part, at) =>
+      origins[at] === undefined ? [{ part, at, likeness: waiting.closestTo(part)?.likeness ?? 0 }] : [],
+    );
+    for (const { part, at } of ranked.sort((one, other) => other.likeness - one.likeness)) {
+      origins[at] = waiting.closestTo(part)?.at;
+      taken.add(origins[at]);
+    }
+  }
+  return origins;
+}
+
+/** The old elements that have no pair yet, by what they hold. */
+class Waiting {
+  readonly #taken: ReadonlySet<number | undefined>;
+  readonly #marksOf: (part: Part) => readonly string[];
+  readonly #marks: Map<number, ReadonlySet<string>> = new Map();
+  /** The positions that have each mark, the last first. */
+  readonly #holders: Map<string, number[]> = new Map();
+
+  constructor(old: readonly Part[], taken: ReadonlySet<number | undefined>, marksOf: typeof fieldsOf) {
+    this.#taken = taken;
+    this.#marksOf = marksOf;
+    for (const [at, part] of [...old.entries()].reverse()) {
+      if (taken.has(at)) continue;
+      const marks = marksOf(part);
+      this.#marks.set(at, new Set(marks));
+      for (const mark of marks) {
+        const holders = this.#holders.get(mark) ?? [];
+        holders.push(at);
+        this.#holders.set(mark, holders);
+      }
+    }
+  }
+
+  /** The first of the elements that are most like this one. Each common mark counts 1, and a rare one a little more. */
+  closestTo(part: Part): { readonly at: number; readonly likeness: number } | undefined {
+    const marks = this.#marksOf(part)
+      .map((mark) => ({ mark, holders: this.#freeHolders(mark) }))
+      .filter(({ holders }) => holders.length > 0)
+      .sort((one, other) => one.holders.length - other.holders.length);
+    const likenessOf = (at: number): number =>
+      marks
+        .filter(({ mark }) => this.#marks.get(at)?.has(mark))
+        .reduce((sum, { holders }) => sum + 1 + 1 / (marks.length * holders.length), 0);
+    return marks
+      .slice(0, CANDIDATES_MAX)
+      .flatMap(({ holders }) => holders.slice(-CANDIDATES_MAX).filter((at) => !this.#taken.has(at)))
+      .map((at) => ({ at, likeness: likenessOf(at) }))
+      .sort((one, other) => other.likeness - one.likeness || one.at - other.at)[0];
+  }
+
+  #freeHolders(mark: string): readonly number[] {
+    const holders = this.#holders.get(mark) ?? [];
+    while (holders.length > 0 && this.#taken.has(holders.at(-1))) holders.pop();
+    return holders;
+  }
+}
+
+function wholeOf({ id }: Part): readonly string[] {
+  return [String(id)];
+}
+
+function fieldsOf({ parts = new Map() }: Part): readonly string[] {
+  return Array.from(parts, ([name, { id }]) => `${id} ${name}`);
+}

@@ -1,0 +1,107 @@
+/*
+ * The versions of a record as trees that later changes cannot reach. A program's function and a schema may both change their argument.
+ *
+ * Equal parts of all versions get the same number, so a comparison takes constant time.
+ */
+import { Buffer } from "node:buffer";
+import { createHash } from "node:crypto";
+import { types } from "node:util";
+import { kindOf } from "@holdfast/item-store/internal";
+
+/** A record, or a value within it. */
+export interface Part {
+  readonly id: number;
+  /** Such as "string", "Date" or "Object". */
+  readonly kind: string;
+  readonly value: unknown;
+  /** The fields of an object; or the elements of an array, a set or a map, by their positions. Those of a map have `key` and `value`. */
+  readonly parts?: ReadonlyMap<string, Part>;
+}
+
+/** Makes the parts of versions that are compared with each other. */
+export class Parts {
+  readonly #ids: Map<unknown, number> = new Map();
+
+  of(record: unknown): Part {
+    return this.#partOf(record, new Map());
+  }
+
+  #partOf(value: unknown, visited: Map<object, Part>): Part {
+    if (typeof value !== "object" || value === null) {
+      const kind = value === null ? "null" : typeof value;
+      return { id: this.#idOf(typeof value === "string" ? `text ${value}` : value), kind, value };
+    }
+    const known = visited.get(value);
+    if (known !== undefined) return known;
+    const kind = kindOf(value);
+    const whole = { id: this.#idOf(contentOf(value, kind)), kind, value: ownLeaf(value) };
+    // A function may return a cycle in a field that the schema drops.
+    visited.set(value, whole);
+    const children = childrenOf(value, kind);
+    if (children === undefined) return whole;
+    const parts = new Map(children.map(([name, child]) => [name, this.#partOf(child, visited)]));
+    const fields = Array.from(parts, ([name, { id }]) => `${this.#idOf(`text ${name}`)}:${id}`);
+    const part = { id: this.#idOf(`${kind} ${fields.sort().join()}`), kind, value, parts };
+    visited.set(value, part);
+    return part;
+  }
+
+  #idOf(content: unknown): number {
+    const id = this.#ids.get(content) ?? this.#ids.size;
+    this.#ids.set(content, id);
+    return id;
+  }
+}
+
+/** A field of a part. One that is undefined counts as missing. */
+export function fieldOf(part: Part | undefined, name: string): Part | undefined {
+  const field = part?.parts?.get(name);
+  return field?.value === undefined ? undefined : field;
+}
+
+/** A new copy of the value as it was. */
+export function valueOf(part: Part): unknown {
+  return part.parts === undefined
+    ? ownLeaf(part.value)
+    : containerOf(
+        part.kind,
+        Array.from(part.parts, ([name, child]) => [name, valueOf(child)]),
+      );
+}
+
+/** The object, array, set or map that has these parts. */
+export function containerOf(kind: string, children: readonly (readonly [string, unknown])[]): unknown {
+  if (kind === "Object") return Object.fromEntries(children);
+  const elements = children.map(([, element]) => element);
+  if (kind === "Map") return new Map(elements.map((entry) => [Object(entry).key, Object(entry).value]));
+  return kind === "Set" ? new Set(elements) : elements;
+}
+
+/** True for an object that is no array, date, map or the like. */
+export function hasFields(value: unknown): value is object {
+  return typeof value === "object" && value !== null && kindOf(value) === "Object";
+}
+
+/** Dates are often changed in place. */
+function ownLeaf(value: unknown): unknown {
+  return types.isDate(value) ? new Date(value.getTime()) : value;
+}
+
+function childrenOf(value: object, kind: string): [string, unknown][] | undefined {
+  if (types.isMap(value)) return Object.entries(Array.from(value, ([key, own]) => ({ key, value: own })));
+  if (types.isSet(value) || Array.isArray(value)) return Object.entries([...value]);
+  // An instance without fields is stored as its `toJSON` says.
+  return kind === "Object" && !("toJSON" in value && Object.keys(value).length === 0)
+    ? Object.entries(value)
+    : undefined;
+}
+
+/** What equal objects have in common. Any other object equals only itself. */
+function contentOf(value: object, kind: string): unknown {
+  if (types.isDate(value)) return `${kind} ${value.getTime()}`;
+  if (types.isRegExp(value)) return `${kind} ${String(value)}`;
+  const bytes = ArrayBuffer.isView(value)
+    ? Buffer.from(value.buffer, value.byteOffset, value.byteLength)
+    : types.isArrayBuffer(value) && Buffer.from(value);
+  return bytes === false ? value : `${kind} ${createHash("sha256").update(bytes).digest("base64")}`;
+}

@@ -1,0 +1,163 @@
+/* Seeded schemas of Zod and Valibot, each with a source of inputs. The model keeps a record's input, and so knows what must be stored. */
+import { randomUUID } from "node:crypto";
+import * as v from "valibot";
+import * as z from "zod";
+import type { Choices } from "./choices.ts";
+
+/** A record or a part of it, before or after the schema. */
+// oxlint-disable-next-line typescript/no-explicit-any -- the shapes are drawn at run time
+export type Value = any;
+
+/** One schema in both libraries. */
+export interface Drawn {
+  readonly zod: z.ZodType;
+  readonly valibot: v.GenericSchema;
+  /** No input equals an earlier one, or a result. */
+  input(): Value;
+  /** Draws a change, as a function that fits both an input and the record that was stored for it. */
+  edit(input: Value): (value: Value) => Value;
+}
+
+const SALT = /\$[\da-f-]{36}/g;
+
+/** The same for two hashes of one password. */
+export function unsalted(record: unknown): unknown {
+  return JSON.parse(JSON.stringify(record).replaceAll(SALT, "$"));
+}
+
+const hash = (password: string) => `hash(${password})$${randomUUID()}`;
+const toCents = (euros: number) => Math.round(euros * 100);
+const toSeconds = (ms: number) => Math.round(ms / 1000);
+const escape = (text: string) => text.replaceAll("&", "&amp;");
+const isTicked = (box: unknown) => box === "on";
+const withTotal = (line: Value) => ({ ...line, total: 3 * line.count });
+
+export class Schemas {
+  readonly #choices: Choices;
+  #count = 0;
+
+  constructor(choices: Choices) {
+    this.#choices = choices;
+  }
+
+  record(depth: number = 0): Drawn {
+    const names = ["a", "b", "c", "d"].slice(0, 2 + this.#choices.below(3));
+    const fields = {
+      count: this.#plainNumber(),
+      ...Object.fromEntries(names.map((name) => [name, this.#field(depth)])),
+    };
+    const plain = this.#object(fields);
+    if (this.#choices.below(2) === 0) return plain;
+    return {
+      ...plain,
+      zod: plain.zod.transform(withTotal),
+      valibot: v.pipe(plain.valibot, v.transform(withTotal)),
+    };
+  }
+
+  #field(depth: number): Drawn {
+    const nested = [() => this.record(depth + 1), () => this.#array(depth + 1), () => this.#union()];
+    return depth < 2 && this.#choices.below(2) === 0 ? this.#choices.one(nested)() : this.#leaf();
+  }
+
+  #plainNumber(): Drawn {
+    return this.#of(z.number(), v.number(), (next) => next);
+  }
+
+  #leaf(): Drawn {
+    const [text, number] = [z.string(), z.number()];
+    const converted = <T>(zod: z.ZodType<T>, valibot: v.GenericSchema<T>, convert: (input: T) => unknown) =>
+      [zod.transform(convert), v.pipe(valibot, v.transform(convert))] as const;
+    return this.#choices.one([
+      () => this.#of(...converted(number, v.number(), toCents), (next) => next + 0.25),
+      () => this.#of(...converted(number, v.number(), toSeconds), (next) => 1000 * next + 0.5),
+      () => this.#of(...converted(text, v.string(), hash), (next) => `secret ${next}`),
+      () => this.#of(...converted(text, v.string(), escape), (next) => `R&D ${next}`),
+      () => this.#of(text.toLowerCase(), v.pipe(v.string(), v.toLowerCase()), (next) => `Ada ${next}`),
+      () => this.#of(...converted(z.unknown(), v.unknown(), isTicked), (next) => (next % 2 ? "on" : "off")),
+      () =>
+        this.#of(text.default("new"), v.optional(v.string(), "new"), (next) =>
+          next % 2 ? `${next}` : undefined,
+        ),
+      () =>
+        this.#of(...converted(text.default("none"), v.optional(v.string(), "none") as never, hash), (next) =>
+          next % 2 ? `secret ${next}` : undefined,
+        ),
+      () =>
+        this.#of(
+          z.coerce.date(),
+          v.pipe(
+            v.unknown(),
+            v.transform((at) => new Date(at as string)),
+          ),
+          (next) => new Date(1e9 * next).toISOString(),
+        ),
+    ])();
+  }
+
+  #of(zod: z.ZodType, valibot: v.GenericSchema, inputOf: (next: number) => unknown): Drawn {
+    const input = () => inputOf((this.#count += 1));
+    return { zod, valibot, input, edit: () => replacement(input()) };
+  }
+
+  #object(fields: Record<string, Drawn>): Drawn {
+    const each = <T>(of: (field: Drawn) => T) =>
+      Object.fromEntries(Object.entries(fields).map(([name, field]) => [name, of(field)]));
+    return {
+      zod: z.object(each(({ zod }) => zod)),
+      valibot: v.object(each(({ valibot }) => valibot)),
+      input: () => each((field) => field.input()),
+      edit: (input) => {
+        const [name, field] = this.#choices.one(Object.entries(fields));
+        const [edit, isInPlace] = [field.edit(input[name]), this.#choices.below(2) === 0];
+        return (value) => Object.assign(isInPlace ? value : { ...value }, { [name]: edit(value[name]) });
+      },
+    };
+  }
+
+  #union(): Drawn {
+    const members = ["card", "cash"].map((kind) =>
+      this.#object({
+        kind: this.#of(z.literal(kind), v.literal(kind), () => kind),
+        x: this.#leaf(),
+        [kind]: this.#leaf(),
+      }),
+    );
+    const input = () => this.#choices.one(members).input();
+    return {
+      zod: z.union(members.map(({ zod }) => zod)),
+      valibot: v.union(members.map(({ valibot }) => valibot)),
+      input,
+      edit: (old) =>
+        this.#choices.below(3) === 0
+          ? replacement(input())
+          : (members[Number(old.kind === "cash")] as Drawn).edit(old),
+    };
+  }
+
+  #array(depth: number): Drawn {
+    const element = this.#choices.below(3) === 0 ? this.#leaf() : this.record(depth);
+    return {
+      zod: z.array(element.zod),
+      valibot: v.array(element.valibot),
+      input: () => Array.from({ length: this.#choices.below(4) }, () => element.input()),
+      edit: (old) => {
+        const [added, at] = [replacement(element.input()), this.#choices.below(old.length || 1)];
+        const edit = old.length === 0 ? undefined : element.edit(old[at]);
+        const edited = (list: Value[]) => list.map((value, own) => (own === at ? edit?.(value) : value));
+        // The choice is made now, so both versions get the same change.
+        return this.#choices.one<(list: Value[]) => Value[]>([
+          (list) => [added(), ...list],
+          (list) => [added(), ...structuredClone(edited(list))],
+          (list) => list.toSpliced(at, 1),
+          (list) => list.toReversed(),
+          edited,
+        ]);
+      },
+    };
+  }
+}
+
+function replacement(input: Value): () => Value {
+  return () => structuredClone(input);
+}
