@@ -19,7 +19,7 @@ interface ImportFlags
   readonly escape?: string;
   readonly headerLine?: string;
   readonly columns?: string;
-  readonly types?: readonly string[];
+  readonly types: readonly string[];
   readonly recordsOnly?: boolean;
   readonly skipInvalid?: boolean;
   readonly skipped?: string;
@@ -76,7 +76,8 @@ export function addImportCommand(program: Command): void {
     .option(
       "--types <list>",
       "NAME=TYPE,… for columns or fields: text, number, integer, bigint, boolean, date or json",
-      (list, earlier: readonly string[] | undefined) => [...(earlier ?? []), list],
+      (list, earlier: readonly string[]) => [...earlier, list],
+      [],
     )
     .addOption(
       new Option(
@@ -154,7 +155,7 @@ function sourceOptions(flags: ImportFlags): SourceOptions {
 
 function typeOptions(flags: ImportFlags): TypeOptions | undefined {
   const { types: lists, decimal, dateOrder, timeZone } = flags;
-  if (lists === undefined) {
+  if (lists.length === 0) {
     if ((decimal ?? dateOrder ?? timeZone) === undefined) return undefined;
     throw new UsageError("--decimal, --date-order and --time-zone need --types");
   }

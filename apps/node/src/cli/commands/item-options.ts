@@ -159,7 +159,8 @@ async function deleteItems(url: string, words: string[], flags: WriteFlags): Pro
 }
 
 function hasIndex(flags: QueryOptions): flags is QueryOptions & { readonly index: string } {
-  if (flags.index === undefined && flags.equals !== undefined) throw new UsageError("--equals needs --index");
+  if (flags.index === undefined && (flags.equals?.length ?? 0) > 0)
+    throw new UsageError("--equals needs --index");
   return flags.index !== undefined;
 }
 

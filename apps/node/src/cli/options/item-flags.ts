@@ -84,7 +84,8 @@ export function byIndex(command: Command): Command {
     .option(
       "--equals <value>",
       "the value of the index's first field; repeat it for the next",
-      (word, earlier: readonly string[] | undefined) => [...(earlier ?? []), word],
+      (word, earlier: readonly string[]) => [...earlier, word],
+      [],
     );
 }
 

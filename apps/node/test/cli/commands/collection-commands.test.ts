@@ -128,6 +128,12 @@ test("a client that may write a collection exports and restores its indexes", LO
   );
 });
 
+test("--equals can be repeated for the next field", LONG, async () => {
+  const { folder } = await made("repeated", { bob: { team: "red", points: 9 } });
+  const line = "scan --dataset users --keys-only --index rank --equals red --equals 9";
+  expect(await output(folder, line)).toBe("bob");
+});
+
 test("watch, diff and snapshots show only records", LONG, async () => {
   const { folder } = await made("past");
   const users = await (await openHere(folder)).collection("users");

@@ -257,7 +257,8 @@ test("a dry run accepts a collection that the import would create, and creates n
 test('after an import of CSV, "at least 200" does not return 9', async () => {
   await using shop = await shopNamed("typed");
   const table = "id;sku;price;at\na;007;9;01.02.2026\nb;008;1.200,50;02.02.2026\nc;009;n/a;\n";
-  const flags = "--key id --collection products --types price=number,at=date --decimal , --date-order dmy";
+  const flags =
+    "--key id --collection products --types price=number --types at=date --decimal , --date-order dmy";
 
   expect(await shop.load(table, `${flags} --dry-run`)).toMatchObject({
     code: 2,
