@@ -13,6 +13,7 @@ import { Progress } from "../output/progress.ts";
 import { openVolume } from "../reach/joining.ts";
 import { openBesideMembers, type ReachOptions, withReadAccess } from "../reach/reach.ts";
 import { commandStore, restingStore } from "./command-store.ts";
+import { withPrintedWarnings } from "./printed-warnings.ts";
 
 /** The result for one collection. */
 export type CheckedCollection = CollectionCheck & { readonly name: string };
@@ -108,7 +109,8 @@ async function checkEach(
         );
       return store.read(body);
     };
-    results.push({ name, ...(await checkIndexes({ ...store, read }, {}).finally(() => progress.end())) });
+    const watched = withPrintedWarnings({ ...store, read }, isJson);
+    results.push({ name, ...(await checkIndexes(watched, {}).finally(() => progress.end())) });
   }
   return results;
 }

@@ -21,6 +21,7 @@ import { counted } from "@holdfast/volume-node/light";
 import { isUnreadable } from "../reach/present-items.ts";
 import type { FoundCollection } from "../reach/with-items.ts";
 import { type CommandStore, commandStore } from "./command-store.ts";
+import { withPrintedWarnings } from "./printed-warnings.ts";
 import { parseRecord, parseRecordKey } from "./record-items.ts";
 
 /** The facts about an import that concern its collection. */
@@ -28,6 +29,7 @@ export interface CollectionImport {
   readonly dataset: string;
   readonly keyPrefix: Buffer | undefined;
   readonly isDryRun: boolean;
+  readonly isJson: boolean;
 }
 
 /** The records at each end of an index that tell its types, by which it sorts first. */
@@ -56,7 +58,10 @@ export class ImportedCollection {
     { access, info }: FoundCollection,
     command: CollectionImport,
   ): Promise<ImportedCollection> {
-    const collection = new ImportedCollection(info && commandStore(access, info), command);
+    const collection = new ImportedCollection(
+      info && withPrintedWarnings(commandStore(access, info), command.isJson),
+      command,
+    );
     await collection.#sampleIndexes();
     return collection;
   }

@@ -14,6 +14,7 @@ import { structuredText } from "../output/structured-text.ts";
 import { withReadAccess } from "../reach/reach.ts";
 import { collectionNamed } from "../reach/with-items.ts";
 import { commandStore } from "./command-store.ts";
+import { withPrintedWarnings, withTypedForm } from "./printed-warnings.ts";
 import { outerValue } from "./record-items.ts";
 
 type Query = QueryOptions & { readonly index: string };
@@ -30,10 +31,8 @@ export function getByIndex(url: string, words: readonly string[], flags: Query):
   const values = words.map(parseValue);
   return withIndex(url, flags, async (index) => {
     const [record, where] = [await index.get(values), target(url, flags)];
-    if (record === undefined) {
-      const message = `the index "${flags.index}" of "${where.dataset}" has no such record`;
-      throw new NotFoundError([message, ...typeHints(words)].join("; "));
-    }
+    if (record === undefined)
+      throw new NotFoundError(`the index "${flags.index}" of "${where.dataset}" has no such record`);
     await writeOut(shownValue(itemOf(record), { ...where, hasRecords: true }, structuredText));
   });
 }
@@ -55,7 +54,6 @@ export function scanByIndex(url: string, flags: Query): Promise<void> {
         cursor,
         limit: Math.min(leftCount, PAGE_COUNT),
       });
-      if (cursor === "" && page.items.length === 0) warnOfTypes(flags);
       if (cursor !== "" && !hasWarned && mayChange()) {
         printWarning(style.isJson, SEVERAL_MOMENTS);
         hasWarned = true;
@@ -72,7 +70,6 @@ export function countByIndex(url: string, flags: Query): Promise<void> {
   const [range, { dataset, isJson }] = [rangeOf(flags), target(url, flags)];
   return withIndex(url, flags, async (index) => {
     const count = await index.count(range);
-    if (count === 0) warnOfTypes(flags);
     await print(isJson, { count, dataset }, [String(count)]);
   });
 }
@@ -82,7 +79,7 @@ function withIndex(
   flags: Query,
   use: (index: CollectionIndex, mayChange: () => boolean) => Promise<void>,
 ): Promise<void> {
-  const { dataset } = target(url, flags);
+  const { dataset, isJson } = target(url, flags);
   return withReadAccess(url, reachOf(flags), async (access) => {
     const store = commandStore(
       access,
@@ -90,14 +87,15 @@ function withIndex(
       await pinnedSource(access, dataset),
     );
     const mayChange = (): boolean => !dataset.includes("@") && access.via !== "volume at rest";
-    await use(new RecordReader(store, []).by(flags.index), mayChange).catch((cause: unknown) => {
-      if (isBoundTypeError(cause))
-        throw new UsageError(`${cause.message}, as in 7, '"7"' or date:2027-01-31`, { cause });
-      // The values do not fit the fields of the index.
-      throw cause instanceof TypeError
-        ? new UsageError(cause.message.replace(/page\(\).*/, "scan takes fewer with --equals"), { cause })
-        : cause;
-    });
+    await use(new RecordReader(withPrintedWarnings(store, isJson), []).by(flags.index), mayChange).catch(
+      (cause: unknown) => {
+        if (isBoundTypeError(cause)) throw new UsageError(withTypedForm(cause.message), { cause });
+        // The values do not fit the fields of the index.
+        throw cause instanceof TypeError
+          ? new UsageError(cause.message.replace(/page\(\).*/, "scan takes fewer with --equals"), { cause })
+          : cause;
+      },
+    );
   });
 }
 
@@ -113,7 +111,10 @@ function parseValue(word: string): IndexValue {
   if (/^-?[1-9]\d*$/.test(word)) return BigInt(word);
   if (word.startsWith("date:")) {
     const date = new Date(word.slice("date:".length));
-    if (/^date:\d{4}-\d\d-\d\d/.test(word) && !Number.isNaN(date.getTime())) return date;
+    const day = /^date:(\d{4}-\d\d-\d\d)/.exec(word)?.[1];
+    // A day that its month lacks runs over into the next month.
+    if (day !== undefined && !Number.isNaN(date.getTime()) && new Date(day).toJSON()?.startsWith(day))
+      return date;
     throw new UsageError(`"${word}" is not a date such as date:2027-01-31 or date:2027-01-31T12:00Z`);
   }
   try {
@@ -122,16 +123,6 @@ function parseValue(word: string): IndexValue {
   } catch (cause) {
     throw new UsageError(`${word} is in quotes, but is not a JSON string`, { cause });
   }
-}
-
-function warnOfTypes({ equals = [], json = false }: Query): void {
-  for (const hint of typeHints(equals)) printWarning(json, hint);
-}
-
-/** The cells of an imported table are text, also those with digits. */
-function typeHints(words: readonly string[]): readonly string[] {
-  const word = words.find((each) => JSON_WORD.test(each) && !each.startsWith('"'));
-  return word === undefined ? [] : [`if the field holds text, write ${word} as '"${word}"'`];
 }
 
 function itemOf({ key, value }: KeyedRecord): Entry {

@@ -21,6 +21,7 @@ import {
 import type { AccessScan } from "@holdfast/volume-node";
 import { CommandAccess } from "@holdfast/volume-node/light";
 import { type CommandStore, commandStore } from "./command-store.ts";
+import { withPrintedWarnings } from "./printed-warnings.ts";
 import { innerKey, outerItem, outerValue, parseRecord, parseRecordKey } from "./record-items.ts";
 
 /** One transaction of a range's deletion ends at the first of these limits. */
@@ -31,9 +32,9 @@ export class RecordAccess extends CommandAccess {
   readonly #store: CommandStore;
   readonly #answers: Map<object, unknown> = new Map();
 
-  constructor(inner: CommandAccess, info: DatasetInfo) {
+  constructor(inner: CommandAccess, info: DatasetInfo, isJson: boolean) {
     super(inner);
-    this.#store = commandStore(inner, info);
+    this.#store = withPrintedWarnings(commandStore(inner, info), isJson);
     this.#answerReads(inner);
     this.#answerWrites();
   }

@@ -11,6 +11,7 @@ import { Progress } from "../output/progress.ts";
 import { type ReachOptions, withAccess } from "../reach/reach.ts";
 import { collectionNamed } from "../reach/with-items.ts";
 import { commandStore } from "./command-store.ts";
+import { withPrintedWarnings } from "./printed-warnings.ts";
 
 /** What to index. */
 export interface ReindexCommand extends ReachOptions {
@@ -75,7 +76,10 @@ async function build(
   info: DatasetInfo,
   { added, isJson, isQuiet }: ReindexCommand & { readonly added: ReturnType<typeof addedBy> },
 ): Promise<Built> {
-  const [store, progress] = [commandStore(access, info), new Progress({ mayRedraw: !isJson })];
+  const [store, progress] = [
+    withPrintedWarnings(commandStore(access, info), isJson),
+    new Progress({ mayRedraw: !isJson }),
+  ];
   const onProgress = ({ doneCount: records }: CollectionProgress): void => {
     if (isQuiet) return;
     progress.show(

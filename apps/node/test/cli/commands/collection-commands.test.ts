@@ -134,6 +134,18 @@ test("--equals can be repeated for the next field", LONG, async () => {
   expect(await output(folder, line)).toBe("bob");
 });
 
+test("a query with a value of another type than the index holds says how to write it", LONG, async () => {
+  const { folder } = await made("types", { bob: { at: new Date("2026-03-02") } });
+  await output(folder, "reindex users --add at");
+  const told = async (line: string): Promise<string> => (await run(folder, `${line} --dataset users`)).stderr;
+
+  for (const line of ["get", "scan --equals", "scan --prefix", "count --equals", "count --from"])
+    expect(await told(`${line} 2026-03-02 --index at`)).toContain("holds a Date: write a date as in date:");
+  expect(JSON.parse(await told("count --index email --equals 7 --json")).warning.message).toContain(`'"7"'`);
+  expect(await told("count --index rank --equals red --equals 7")).toBe("");
+  expect(await told("get date:2026-02-30 --index at")).toContain("is not a date");
+});
+
 test("watch, diff and snapshots show only records", LONG, async () => {
   const { folder } = await made("past");
   const users = await (await openHere(folder)).collection("users");
