@@ -67,7 +67,15 @@ async function runSteps(store: Store, pass: Pass): Promise<number> {
   };
   for (;;) {
     const outcome = await store.transact(attempt, { signal }).catch((error: unknown) => {
-      if (limit > 1 && hasCode(error, "ERR_HOLDFAST_CONFLICT", "ERR_HOLDFAST_TRANSACTION_TOO_LARGE"))
+      if (
+        limit > 1 &&
+        hasCode(
+          error,
+          "ERR_HOLDFAST_CONFLICT",
+          "ERR_HOLDFAST_TRANSACTION_TOO_LARGE",
+          "ERR_HOLDFAST_CLIENT_LIMIT",
+        )
+      )
         return undefined;
       throw error;
     });

@@ -13,11 +13,13 @@ import {
 } from "@holdfast/environment/internal";
 import {
   type Change,
+  collectionRefusal,
   type Dataset,
   type DatasetIdentity,
   type DatasetScanOptions as ScanOptions,
   type Durability,
   type Entry,
+  holdsCollection,
   identityOf,
   pagesOf,
   withDurability,
@@ -95,12 +97,17 @@ export async function openLastingDataset(
   if (signal !== undefined) checkSignal("volume.signal", signal);
   if (onLost !== undefined) checkFunction("volume.onLost", onLost);
   const listener = (error: Error): void => onLost?.(error);
+  const openPlain = async (joined: Volume): Promise<Dataset> => {
+    const dataset = await openDataset(joined);
+    if (holdsCollection(dataset)) throw collectionRefusal(dataset.name);
+    return dataset;
+  };
   const open = async (found: FoundVolume): Promise<LastingDataset> => {
     onFound?.(found.isNew);
     const handle = new Handle(() => {
       const shared = SharedVolume.takeEqual(found, member);
       shared.events.on("lost", listener);
-      return { shared, listener, dataset: shared.lasting.derive(openDataset) };
+      return { shared, listener, dataset: shared.lasting.derive(openPlain) };
     });
     try {
       await handle.open(signal);

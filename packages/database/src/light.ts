@@ -2,3 +2,4 @@
 export { findVolume, isPlainPath } from "./location.ts";
 export { MARK, STRUCTURED } from "./structured/codec.ts";
 export { includedBounds } from "./key-bounds.ts";
+export { type ByteReads, readsOver, storeOver, subjectOf } from "./collection/called-store.ts";

@@ -65,7 +65,12 @@ export async function openCollectionParts(
   const properties = { user: COLLECTION_PROPERTIES };
   const parts = await openParts(scope, name, { ...options, create: create && !scope.isReadOnly, properties });
   if (parts.identity.kind === "records") return parts;
-  throw new TypeError(
+  throw plainRefusal(name);
+}
+
+/** The refusal to open a plain dataset as a collection. */
+export function plainRefusal(name: string): TypeError {
+  return new TypeError(
     `"${name}" is a plain dataset: give the collection another name, and copy the items to it`,
   );
 }

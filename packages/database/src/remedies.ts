@@ -60,6 +60,22 @@ export function repeatAfter(error: Error, repair: Promise<void>): void {
   repairs.set(error, repair);
 }
 
+/** Runs a client's transaction, for which the only remedy is a repair. */
+export async function withRepairs<R>(
+  transact: () => Promise<R>,
+  signal: AbortSignal | undefined,
+): Promise<R> {
+  for (let repairsCount = 0; ; repairsCount += 1) {
+    try {
+      return await transact();
+    } catch (error) {
+      const repair = isError(error) ? repairs.get(error) : undefined;
+      if (repair === undefined || repairsCount === REPAIRS_MAX) throw error;
+      await cancellable(repair, signal, "the write");
+    }
+  }
+}
+
 /** The attempts of one change so far. */
 interface Attempts {
   growthsCount: number;

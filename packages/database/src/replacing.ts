@@ -16,6 +16,13 @@ export interface ReplacingOptions {
 /** The kind of a call, and the name of the queue, dataset, event or lock that it concerns. */
 export type Role = readonly [kind: "worker" | "watch" | "events" | "listener" | "leader", subject: string];
 
+/** A call that may have a name. */
+interface Replaceable {
+  readonly role: Role;
+  readonly name: string | undefined;
+  readonly stop: () => void;
+}
+
 const REGISTER: unique symbol = Symbol.for("holdfast.replaceable");
 
 const shared: typeof globalThis & { [REGISTER]?: Map<string, () => void> } = globalThis;
@@ -27,13 +34,15 @@ export const checkReplaces: Check = (name, value) => {
 };
 
 /** Stops the earlier call with this name, and registers `stop` for a later one. Returns a function that unregisters it. */
-export function replacePredecessor(
-  scope: Scope,
-  { role, name, stop }: { readonly role: Role; readonly name: string | undefined; readonly stop: () => void },
-): Cancel {
-  if (name === undefined || scope.isClosed) return () => {};
+export function replacePredecessor(scope: Scope, call: Replaceable): Cancel {
+  return scope.isClosed ? () => {} : replaceAt(scope.shared.found.url, call);
+}
+
+/** The same for any handle. `place` names its database. */
+export function replaceAt(place: string, { role, name, stop }: Replaceable): Cancel {
+  if (name === undefined) return () => {};
   const register = (shared[REGISTER] ??= new Map<string, () => void>());
-  const key = JSON.stringify([scope.shared.found.url, ...role, name]);
+  const key = JSON.stringify([place, ...role, name]);
   const stopPredecessor = register.get(key);
   register.set(key, stop);
   stopPredecessor?.();

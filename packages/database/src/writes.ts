@@ -521,7 +521,7 @@ async function settled({ dataset: { now } }: DatasetParts): Promise<void> {
   if (now !== undefined) await writesSettled(now.value);
 }
 
-function maySplit(error: unknown, steps: readonly Pick<Step, "isDeletion">[]): boolean {
+export function maySplit(error: unknown, steps: readonly Pick<Step, "isDeletion">[]): boolean {
   if (!(error instanceof HoldfastError)) return isTypeError(error) || isRangeError(error);
   // An out-of-space error is slow, so the batch is split only if it mixes deletions, which could succeed alone, with
   // other writes.

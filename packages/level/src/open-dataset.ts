@@ -1,4 +1,4 @@
-import { collectionRefusal, type Dataset, holdsCollection } from "@holdfast/item-store/internal";
+import type { Dataset } from "@holdfast/item-store";
 import type { Volume } from "@holdfast/volume-node";
 import { hasCode, LevelLocationError } from "./errors.ts";
 import type { HoldfastLevelOptions } from "./options.ts";
@@ -11,7 +11,6 @@ export async function openDataset(volume: Volume, options: HoldfastLevelOptions)
   const { dataset: name = MAIN, createIfMissing, errorIfExists } = options;
   try {
     const dataset = await volume.dataset(name);
-    if (holdsCollection(dataset)) throw collectionRefusal(name);
     if (errorIfExists === true) throw new LevelLocationError(name, "exists");
     return dataset;
   } catch (error) {

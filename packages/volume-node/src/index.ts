@@ -1,7 +1,6 @@
 export type { Access, AccessFence, AccessScan } from "./access/access.ts";
 export { makeClientKey } from "./access/client-key.ts";
 export { connectToMember } from "./access/connect-to-member.ts";
-export { connect } from "./access/connect.ts";
 export { checkVolume } from "./checking/check-volume.ts";
 export { renewTerms, type RenewTermsOptions } from "./fencing/renew-terms.ts";
 export type { GrowOptions, GrowReport } from "./growing/grow-options.ts";

@@ -1,5 +1,13 @@
 /* The ways to the items of a collection: by its handle, within a program's transaction, and in a snapshot. */
-import type { ReadAccess, Reads, Runner, Store, Subject, WriteAccess } from "@holdfast/collection/internal";
+import type {
+  ReadAccess,
+  Reads,
+  Runner,
+  Store,
+  Subject,
+  WriteAccess,
+  Writes as ItemWrites,
+} from "@holdfast/collection/internal";
 import { Mutex } from "@holdfast/environment";
 import {
   type Dataset,
@@ -77,17 +85,24 @@ export function unorderedStore({ subject, parts }: CollectionParts): Store {
   return { ...subject, read: transact, transact };
 }
 
-/** A write that fails ends the transaction, also if the program catches its error, because it may be half done. */
 export function transactionAccess(
-  { subject, parts, calls }: CollectionParts,
+  collection: CollectionParts,
   joining: Joining,
   handle: object,
 ): WriteAccess {
-  const { later } = joining;
-  const items = joining.in(parts, handle);
+  const items = joining.in(collection.parts, handle);
+  joining.afterWrites(collection.parts);
+  return joinedAccess(collection, items, joining.later);
+}
+
+/** A write that fails ends the transaction, also if the program catches its error, because it may be half done. */
+export function joinedAccess(
+  { subject, calls }: Pick<CollectionParts, "subject" | "calls">,
+  items: ItemWrites,
+  later: LaterWork,
+): WriteAccess {
   const turns = turnsOfRuns.get(later) ?? new Mutex();
   turnsOfRuns.set(later, turns);
-  joining.afterWrites(parts);
   const inTurn = <R>(body: (transaction: typeof items) => Promise<R>): Promise<R> =>
     turns.run(() => body(items));
   return {
@@ -121,6 +136,14 @@ export function snapshotAccess({ subject, items, calls }: CollectionParts, snaps
       return { expiresMs: Math.max(0, expiresAtMs - subject.wallMs()), expiresAtMs, ephemeral: false };
     },
   };
+  return fixedAccess({ subject, calls }, reads);
+}
+
+/** A way to items that do not change. */
+export function fixedAccess(
+  { subject, calls }: Pick<CollectionParts, "subject" | "calls">,
+  reads: Reads,
+): ReadAccess {
   const read: Runner<Reads> = (body) => body(reads);
   return {
     ...subject,

@@ -1,14 +1,12 @@
 /* Checks the calls of a collection for mistakes, and reports them. A collection is always strict, because no program has older habits with it. */
 import { settling } from "@holdfast/environment/internal";
-import { CallReporter } from "../calls/call-reporter.ts";
+import type { CallReporter } from "../calls/call-reporter.ts";
 import { bypassOf, OR_INDEPENDENT, refusalIn } from "../mistakes/bypasses.ts";
-import { bodiesOf } from "../mistakes/call-checks.ts";
 import { mistakeInLifetime } from "../mistakes/lifetimes.ts";
 import { refusalOf } from "../mistakes/mistake.ts";
 import { mistakeInRange } from "../mistakes/ranges.ts";
 import { outsideBodies, type WatchedBodies } from "../mistakes/watched-bodies.ts";
 import type { IndependenceOptions } from "../options.ts";
-import type { SharedVolume } from "../shared-volume.ts";
 
 /** The calls that change records. */
 export const WRITES: ReadonlySet<string> = new Set([
@@ -23,18 +21,25 @@ export const WRITES: ReadonlySet<string> = new Set([
 /** The calls that run transactions of their own. No transaction can make them, and a program that opens a collection at its first use may be in one. */
 const UPKEEP: ReadonlySet<string> = new Set(["migrate", "rebuild", "dropIndex", "check"]);
 
+/** What the calls use of a database or a client. */
+export interface Surroundings {
+  readonly clock: { wallMs(): number };
+  readonly bodies: WatchedBodies;
+  readonly reporter: Pick<CallReporter, "run">;
+}
+
 /** The boundary between a program and one collection. */
 export class CollectionCalls {
   readonly bodies: WatchedBodies;
-  readonly #shared: SharedVolume;
-  readonly #reporter: CallReporter;
+  readonly #clock: Surroundings["clock"];
+  readonly #reporter: Surroundings["reporter"];
   readonly #isIndependent: boolean;
 
-  constructor(name: string, shared: SharedVolume, { independent = false }: IndependenceOptions) {
-    this.bodies = bodiesOf(shared);
+  constructor({ clock, bodies, reporter }: Surroundings, { independent = false }: IndependenceOptions) {
+    this.bodies = bodies;
     this.#isIndependent = independent;
-    this.#shared = shared;
-    this.#reporter = new CallReporter(shared, { collection: name });
+    this.#clock = clock;
+    this.#reporter = reporter;
   }
 
   /** Runs a call that is not made through a transaction. */
@@ -54,7 +59,7 @@ export class CollectionCalls {
       if (this.bodies.calling?.isConfined === true) this.#refuseWithin(call);
       for (const given of options === undefined ? [] : [options].flat()) {
         const mistake =
-          mistakeInLifetime(Object(given), this.#shared) ?? mistakeInRange(Object(given), "read");
+          mistakeInLifetime(Object(given), this.#clock) ?? mistakeInRange(Object(given), "read");
         if (mistake !== undefined) throw refusalOf(mistake, call);
       }
       return work();

@@ -22,13 +22,13 @@ export const COLLECTION_DEFINITIONS = "d";
 export const PLAIN_PROPERTIES: Readonly<Record<string, undefined>> = { [KIND]: undefined };
 
 /** The refusal to treat a collection as a plain dataset. */
-export function collectionRefusal(name: string): TypeError {
+export function collectionRefusal(name: string, opener: "db" | "volume" = "db"): TypeError {
   // Release 0.4.0 let a collection be received into "main".
   const wayOut =
     name === MAIN_DATASET_NAME
       ? ', or give it another name with "holdfast replicate set-aside URL#main"'
       : "";
-  return new TypeError(`"${name}" is a collection: open it with db.collection("${name}")${wayOut}`);
+  return new TypeError(`"${name}" is a collection: open it with ${opener}.collection("${name}")${wayOut}`);
 }
 
 /** True if these changes of user properties name the mark. */

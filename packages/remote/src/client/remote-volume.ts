@@ -24,6 +24,7 @@ import {
   checkDatasetName,
   checkSnapshotDatasets,
   checkSnapshotName,
+  collectionRefusal,
   createOptionsOf,
   DatasetError,
   type DatasetInfo,
@@ -32,6 +33,7 @@ import {
   type DestroyDatasetOptions,
   EncodedDataset,
   type EncodedTransaction,
+  isCollection,
   isDatasetName,
   partOfView,
   type RenameDatasetOptions,
@@ -118,10 +120,10 @@ export class RemoteVolume implements AsyncDisposable {
     return this.#connection.rights.grants;
   }
 
+  /** @throws TypeError for a collection, whose stored items are not its records. */
   async dataset(name: string = "main", options?: Cancellation): Promise<RemoteDataset> {
-    const signal = signalOf(options);
-    const [info] = isDatasetName(name) ? await this.#describe({ name, recursive: false }, signal) : [];
-    if (info === undefined) throw new DatasetError("ERR_HOLDFAST_DATASET_UNKNOWN", name);
+    const info = await findDataset(this.#connection, name, signalOf(options));
+    if (isCollection(info)) throw collectionRefusal(name, "volume");
     return new RemoteDataset(this.#connection, { name, id: info.id });
   }
 
@@ -130,7 +132,8 @@ export class RemoteVolume implements AsyncDisposable {
     const { parents = false, properties = {}, signal } = createOptionsOf(options);
     const changes = sentProperties(properties);
     await this.#connection.calls.ask(createDataset, { name, parents, changes }, { signal });
-    return await this.dataset(name, signal);
+    const { id } = await findDataset(this.#connection, name, signal);
+    return new RemoteDataset(this.#connection, { name, id });
   }
 
   async renameDataset(
@@ -179,7 +182,8 @@ export class RemoteVolume implements AsyncDisposable {
       under: checkText,
       signal: checkSignal,
     });
-    return await this.#describe({ name: under, recursive: true }, signal);
+    return (await this.#connection.calls.ask(describeDatasets, { name: under, recursive: true }, { signal }))
+      .infos;
   }
 
   async transaction<T>(
@@ -302,19 +306,24 @@ export class RemoteVolume implements AsyncDisposable {
     return this.close();
   }
 
-  async #describe(
-    request: { name: string | undefined; recursive: boolean },
-    signal: AbortSignal | undefined,
-  ): Promise<readonly DatasetInfo[]> {
-    return (await this.#connection.calls.ask(describeDatasets, request, { signal })).infos;
-  }
-
   /** The member would refuse too, but the protocol of locks carries only a number. */
   #locksFor(name: string): RelayedLocks["client"] {
     checkLockName(name);
     this.#connection.rights.check([toWrite("lock", name)]);
     return this.#connection.locks.client;
   }
+}
+
+/** The dataset that has this name now. @throws {@link DatasetError} `ERR_HOLDFAST_DATASET_UNKNOWN` */
+export async function findDataset(
+  { calls }: Connection,
+  name: string,
+  signal: AbortSignal | undefined,
+): Promise<DatasetInfo> {
+  const request = { name, recursive: false };
+  const [info] = isDatasetName(name) ? (await calls.ask(describeDatasets, request, { signal })).infos : [];
+  if (info === undefined) throw new DatasetError("ERR_HOLDFAST_DATASET_UNKNOWN", name);
+  return info;
 }
 
 function transactionOf(partOf: (dataset: unknown) => TransactionPart): RemoteTransaction {

@@ -1,8 +1,8 @@
 import { NameClaim, NAMED_LOCK_COMMANDS } from "@holdfast/lock-protocol/internal";
 import { CALLS, destroyDataset, getValue, relayLock } from "@holdfast/remote/internal";
 import { expect, test } from "vitest";
-import { connect, makeClientKey } from "../../src/index.ts";
-import { all, clientOf, codeOf, EVERYTHING, KEY, linkTo, serve, volumeOfFile } from "./stage.ts";
+import { makeClientKey } from "../../src/index.ts";
+import { all, clientOf, codeOf, EVERYTHING, KEY, linkTo, serve, volumeOfFile, connect } from "./stage.ts";
 
 const { volume } = await volumeOfFile("remote-rights");
 const secret = await volume.createDataset("shopping");

@@ -4,10 +4,16 @@ import { type AddressInfo, connect as dial, createServer, type Socket } from "no
 import { removeMemoryDevice } from "@holdfast/block-device";
 import { SILENT_LOGGER } from "@holdfast/environment";
 import type { AllowedClient, ClientService, ConnectOptions, RemoteVolume } from "@holdfast/remote";
-import { introduce, keyedRoute, Link, parseClientKey } from "@holdfast/remote/internal";
+import {
+  connect as connectWith,
+  introduce,
+  keyedRoute,
+  Link,
+  parseClientKey,
+} from "@holdfast/remote/internal";
 import { afterAll, onTestFinished } from "vitest";
 import { clientPorts } from "../../src/access/client-ports.ts";
-import { connect, makeClientKey, makeVolume, type Volume } from "../../src/index.ts";
+import { makeClientKey, makeVolume, type Volume } from "../../src/index.ts";
 import { openPatientVolume } from "../patient-volume.ts";
 
 export const KEY: string = makeClientKey("app");
@@ -37,6 +43,10 @@ export async function serve(
     await service.close();
   });
   return service;
+}
+
+export function connect(address: string | readonly string[], options: ConnectOptions): Promise<RemoteVolume> {
+  return connectWith(address, options, clientPorts);
 }
 
 export async function clientOf(

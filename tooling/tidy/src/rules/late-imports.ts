@@ -15,6 +15,7 @@ const EXCEPTIONS: ReadonlySet<string> = new Set([
   "packages/database/src/backup-option.ts",
   // The same holds for the code of collections.
   "packages/database/src/database.ts",
+  "packages/database/src/client/remote-volume.ts",
   // Only the command reads text in other encodings.
   "packages/records/src/source-text.ts",
   // It imports at its start, by a call because of a circle.

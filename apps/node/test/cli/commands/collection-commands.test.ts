@@ -50,7 +50,7 @@ async function serve(volume: Volume): Promise<{ address: string; key: string }> 
   const key = makeClientKey("writer");
   const service = await volume.serveClients({
     listen: "tls://127.0.0.1:0",
-    clients: [{ key, write: ["users"] }],
+    clients: [{ key, write: ["users", "users/*"] }],
   });
   vi.stubEnv("HOLDFAST_KEY", key);
   onTestFinished(() => service.close().finally(() => void vi.unstubAllEnvs()));
@@ -250,6 +250,11 @@ test("a collection refuses plain writes of members and clients, and keeps its ma
   await dataset.rollback("one");
   const clone = await dataset.clone("one", "clone");
   await volume.renameDataset("clone", "renamed");
+  // A client of release 0.4.0 has such a handle from `dataset`.
+  const remote = await client.createDataset("users/more", {
+    properties: { user: (await dataset.info()).user },
+  });
+  await (await client.collection("users/more")).put("ada", ADA);
 
   for (const items of [
     dataset,
@@ -257,7 +262,7 @@ test("a collection refuses plain writes of members and clients, and keeps its ma
     await volume.dataset("renamed"),
     await volume.dataset("users"),
     unsealed(dataset),
-    await client.dataset("users"),
+    remote,
   ]) {
     const outcomes = await Promise.allSettled([
       items.put("a", "1"),

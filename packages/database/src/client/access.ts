@@ -1,0 +1,145 @@
+/*
+ * A client's ways to the items of a collection: by its handle, within a program's transaction, and in a snapshot.
+ *
+ * A write is a transaction of several round trips, so a later call could overtake it. The calls therefore enter a call order, as those of
+ * `open` do, and the writes that wait together share a transaction.
+ */
+import type {
+  ReadAccess,
+  Reads,
+  Runner,
+  Store,
+  Subject,
+  WriteAccess,
+  WritePlan,
+  Writes,
+} from "@holdfast/collection/internal";
+import { type Gathering, hasCode, KIB } from "@holdfast/environment/internal";
+import type { TransactionPart } from "@holdfast/item-store";
+import type { RemoteDataset } from "@holdfast/remote";
+import { fixedAccess, joinedAccess } from "../collection/access.ts";
+import { readsOver, storeOver, writesOver } from "../collection/called-store.ts";
+import type { CollectionCalls } from "../collection/calls.ts";
+import type { LaterWork } from "../later-work.ts";
+import { onlySignal } from "../options.ts";
+import { type CallLine, WriteLanes } from "../order/call-line.ts";
+import { withRepairs } from "../remedies.ts";
+import { maySplit } from "../writes.ts";
+import { readAhead } from "./read-ahead.ts";
+
+/** An open collection of a client. */
+export interface ClientParts {
+  readonly subject: Subject;
+  readonly dataset: RemoteDataset;
+  readonly line: CallLine;
+  readonly calls: CollectionCalls;
+}
+
+interface Step extends WritePlan {
+  readonly body: (items: Writes) => Promise<unknown>;
+}
+
+/** Writes share a transaction up to this size. A larger one would conflict more often with other writers. */
+const SHARED_BYTES_MAX = 128 * KIB;
+
+export function handleAccess(parts: ClientParts): Store & WriteAccess {
+  const { dataset, line, calls } = parts;
+  const store = unorderedStore(parts);
+  const gathering = gatheringOf(store);
+  const [quick, slow] = [new WriteLanes(gathering, "one"), new WriteLanes(gathering, "by-key")];
+  const reads = readsOver(dataset);
+  const ordered = checked(inOrder(reads, line));
+  const read: Runner<Reads> = (body, { signal } = {}) =>
+    line.afterWrites(() => store.read(body, { signal }), signal);
+  return {
+    ...store,
+    call: (name, options, work) => calls.plain(name, options, work),
+    confine: (work) => calls.bodies.confine(work),
+    direct: (body) => body(ordered),
+    loosely: (body, { signal } = {}) => line.afterWrites(() => body(reads), signal),
+    read,
+    // A member keeps a moment only for one scan of keys. So each page of an index is a moment of its own.
+    takeMoment: async () => ({ read, release: () => {} }),
+    transact: (body, { signal } = {}) => line.afterWrites(() => store.transact(body, { signal }), signal),
+    write<R>(body: (items: Writes) => Promise<R>, plan: WritePlan) {
+      const { keys, kind, sizeBytes, signal } = plan;
+      const step = { ...plan, body };
+      // The result of a step is that of its body.
+      return line.write(keys, kind === "slow" ? slow : quick, { step, sizeBytes, signal }) as Promise<R>;
+    },
+  };
+}
+
+/** A way that takes no place in the call order. */
+export function unorderedStore({ subject, dataset }: ClientParts): Store {
+  return storeOver(subject, (body, { signal } = {}) =>
+    withRepairs(() => dataset.transaction(body, { signal }), signal),
+  );
+}
+
+export function transactionAccess(parts: ClientParts, part: TransactionPart, later: LaterWork): WriteAccess {
+  const items = writesOver(part);
+  return joinedAccess(parts, { ...items, ...checked(items) }, later);
+}
+
+export function snapshotAccess(parts: ClientParts, snapshot: string): ReadAccess {
+  return fixedAccess(parts, checked(readsOver(parts.dataset.at(snapshot))));
+}
+
+function gatheringOf(store: Store): Gathering<Step> {
+  return {
+    bytesMax: SHARED_BYTES_MAX,
+    maySplit: (error) => hasCode(error, "ERR_HOLDFAST_CLIENT_LIMIT") || maySplit(error, []),
+    commit(waiting, signal) {
+      const steps = beforeRepetition(waiting);
+      const quickBodies = steps.filter(({ kind }) => kind !== "slow").map(({ body }) => body);
+      const run = async (given: Writes): Promise<unknown[]> => {
+        const items = await readAhead(given, quickBodies);
+        const results: unknown[] = [];
+        for (const { body } of steps) results.push(await body(items));
+        return results;
+      };
+      return store.transact(run, { signal });
+    },
+  };
+}
+
+/** A commit has only the last write of each key, and a watch must see them all. */
+function beforeRepetition(steps: readonly Step[]): readonly Step[] {
+  const written = new Set<string>();
+  for (const [at, { keys }] of steps.entries()) {
+    if (keys.some((key) => written.has(key))) return steps.slice(0, at);
+    for (const key of keys) written.add(key);
+  }
+  return steps;
+}
+
+/** Each read comes after the earlier writes of its keys, and before the later ones. */
+function inOrder(reads: Reads, line: CallLine): Reads {
+  return {
+    get: (key, options) => line.read([key], () => reads.get(key, options), options),
+    lifetime: (key, options) => line.read([key], () => reads.lifetime(key, options), options),
+    count: (range) => line.read({ prefix: range.prefix }, () => reads.count(range), range),
+    async *scan(range) {
+      const scan = reads.scan(range);
+      try {
+        // The member fixes the moment of a scan with its first page.
+        const first = await line.read({ prefix: range.prefix }, () => scan.next(), range);
+        if (first.done === true) return;
+        yield first.value;
+        yield* scan;
+      } finally {
+        await scan.return();
+      }
+    },
+  };
+}
+
+/** The options of these calls come from the program as they are. */
+function checked(reads: Reads): Reads {
+  return {
+    ...reads,
+    get: (key, options) => reads.get(key, { signal: onlySignal(options) }),
+    lifetime: (key, options) => reads.lifetime(key, { signal: onlySignal(options) }),
+  };
+}

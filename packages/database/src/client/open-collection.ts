@@ -1,0 +1,122 @@
+/* Opens a collection of a client, and builds the indexes that it lacks. */
+import { declaredOf, RecordWriter } from "@holdfast/collection/internal";
+import { checkText, hasCode, strictOptionsOf } from "@holdfast/environment/internal";
+import { COLLECTION_PROPERTIES, type DatasetInfo, isCollection } from "@holdfast/item-store/internal";
+import { unlessCode } from "@holdfast/platform-node/internal";
+import {
+  type Connection,
+  findDataset,
+  RemoteDataset,
+  type RemoteVolume,
+  toWrite,
+} from "@holdfast/remote/internal";
+import { streamOfCall } from "../calls/call-errors.ts";
+import { subjectOf } from "../collection/called-store.ts";
+import { CollectionCalls, type Surroundings } from "../collection/calls.ts";
+import {
+  AS_ENCODED,
+  COLLECTION_OPTIONS,
+  type DatasetCalls,
+  openOver,
+  warnerOf,
+} from "../collection/handle.ts";
+import type { CollectionOptions } from "../collection/types.ts";
+import { plainRefusal } from "../open-dataset.ts";
+import { onlySignal } from "../options.ts";
+import { CallLine } from "../order/call-line.ts";
+import { replaceAt } from "../replacing.ts";
+import {
+  type ClientParts,
+  handleAccess,
+  snapshotAccess,
+  transactionAccess,
+  unorderedStore,
+} from "./access.ts";
+import { type ClientJoinable, JOIN_CLIENT, type RemoteCollection } from "./types.ts";
+
+/** What all collections of one client share. */
+export interface Client extends Surroundings {
+  readonly volume: RemoteVolume;
+  readonly connection: Connection;
+  readonly line: CallLine;
+}
+
+export async function openCollection(
+  client: Client,
+  name: string,
+  options: CollectionOptions | undefined,
+): Promise<RemoteCollection<unknown>> {
+  checkText("name", name);
+  const own = strictOptionsOf(options, COLLECTION_OPTIONS);
+  const indexes = declaredOf(own.indexes);
+  const isReadOnly = !client.connection.rights.allows(toWrite("dataset", name));
+  const info = await openDataset(client, name, {
+    create: (own.create ?? true) && !isReadOnly,
+    signal: own.signal,
+  });
+  if (!isCollection(info)) throw plainRefusal(name);
+  const dataset = new RemoteDataset(client.connection, { name, id: info.id });
+  const parts = {
+    subject: { ...subjectOf(name), warn: warnerOf(client) },
+    dataset,
+    line: new CallLine(client.line, info.id),
+    calls: new CollectionCalls(client, own),
+  };
+  const ways = {
+    store: handleAccess(parts),
+    unordered: unorderedStore(parts),
+    items: datasetCallsOf(client, parts),
+    at: (snapshot: string) => snapshotAccess(parts, snapshot),
+  };
+  const { handle, declaration } = await openOver(ways, { ...own, indexes, isReadOnly });
+  const joinable: ClientJoinable<RecordWriter> = {
+    [JOIN_CLIENT]: (transaction, later) =>
+      new RecordWriter(transactionAccess(parts, transaction.in(dataset), later), declaration),
+  };
+  return Object.assign(handle, joinable);
+}
+
+/** It looks first, and tries without the parents, because a key may have the right to write but not to create. */
+async function openDataset(
+  { volume, connection }: Client,
+  name: string,
+  { create, signal }: { readonly create: boolean; readonly signal: AbortSignal | undefined },
+): Promise<DatasetInfo> {
+  const find = (): Promise<DatasetInfo> => findDataset(connection, name, signal);
+  const found = await (create ? unlessCode(find(), "ERR_HOLDFAST_DATASET_UNKNOWN") : find());
+  if (found !== undefined) return found;
+  const make = (parents: boolean): Promise<unknown> =>
+    unlessCode(
+      volume.createDataset(name, { parents, properties: { user: COLLECTION_PROPERTIES }, signal }),
+      "ERR_HOLDFAST_DATASET_EXISTS",
+    );
+  await make(false).catch((error: unknown) => {
+    if (!hasCode(error, "ERR_HOLDFAST_DATASET_UNKNOWN")) throw error;
+    return make(true);
+  });
+  return await find();
+}
+
+function datasetCallsOf({ volume }: Client, { dataset, line, calls }: ClientParts): DatasetCalls {
+  const alone = <R>(
+    call: string,
+    options: object | undefined,
+    work: (signal?: AbortSignal) => Promise<R>,
+  ): Promise<R> =>
+    calls.plain(call, undefined, () => {
+      const signal = onlySignal(options);
+      return line.alone({}, () => work(signal), { signal });
+    });
+  return {
+    watch({ replaces, ...options }) {
+      const watcher = dataset.as(AS_ENCODED).watch(options);
+      const stop = (): void => void watcher.return();
+      replaceAt(`client of ${volume.fsid}`, { role: ["watch", dataset.name], name: replaces, stop });
+      return streamOfCall("watch", watcher);
+    },
+    snapshot: (name, options) => alone("snapshot", options, (signal) => dataset.snapshot(name, signal)),
+    rollback: (name, options) => alone("rollback", options, (signal) => dataset.rollback(name, signal)),
+    snapshots: async (options) => await dataset.snapshots(onlySignal(options)),
+    destroySnapshot: async (name, options) => await dataset.destroySnapshot(name, onlySignal(options)),
+  };
+}

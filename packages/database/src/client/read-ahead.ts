@@ -1,0 +1,60 @@
+/*
+ * Saves the round trips of writes, which read their records and unique entries one after the other.
+ *
+ * The writes are rehearsed without effect, and get a guess for each item that is not known yet. Those items are then fetched together. A
+ * wrong guess costs only time, because the real run reads whatever is still missing.
+ */
+import type { Writes } from "@holdfast/collection/internal";
+import { COLLECTION_DEFINITIONS, type ItemLifetime } from "@holdfast/item-store/internal";
+
+/** The first finds the records and their new entries, and the second the lifetimes and the old entries. */
+const REHEARSALS_MAX = 2;
+
+/** @param bodies - They must not call code of the program. */
+export async function readAhead(
+  items: Writes,
+  bodies: readonly ((items: Writes) => Promise<unknown>)[],
+): Promise<Writes> {
+  const values = new Map([[COLLECTION_DEFINITIONS, await items.get(COLLECTION_DEFINITIONS)]]);
+  const lifetimes = new Map<string, ItemLifetime | undefined>();
+  for (let count = 0, isGuessed = true; isGuessed && count < REHEARSALS_MAX; count += 1) {
+    const wanted = { values: new Set<string>(), lifetimes: new Set<string>() };
+    const rehearsal: Writes = {
+      ...items,
+      async get(key) {
+        if (!values.has(key)) wanted.values.add(key);
+        return values.get(key);
+      },
+      async lifetime(key) {
+        wanted.lifetimes.add(key);
+        return { ephemeral: false };
+      },
+      put: () => {},
+      delete: () => {},
+    };
+    // The real run reports the errors.
+    await Promise.allSettled(bodies.map((body) => body(rehearsal)));
+    await Promise.all([
+      ...Array.from(wanted.values, async (key) => values.set(key, await items.get(key))),
+      ...Array.from(wanted.lifetimes, async (key) => lifetimes.set(key, await items.lifetime(key))),
+    ]);
+    isGuessed = [...wanted.values].some((key) => values.get(key) !== undefined);
+  }
+  const forget = (key: string): void => {
+    values.delete(key);
+    lifetimes.delete(key);
+  };
+  return {
+    ...items,
+    get: async (key) => (values.has(key) ? values.get(key) : await items.get(key)),
+    lifetime: async (key) => (lifetimes.has(key) ? lifetimes.get(key) : await items.lifetime(key)),
+    put(key, value, options) {
+      forget(key);
+      items.put(key, value, options);
+    },
+    delete(key) {
+      forget(key);
+      items.delete(key);
+    },
+  };
+}

@@ -1,0 +1,138 @@
+/* The client that programs get. It adds collections to that of the package `remote`, which runs without Node.js. */
+import type { IndexDeclarations } from "@holdfast/collection";
+import { type Cancellation, checkFunction, signalOf } from "@holdfast/environment/internal";
+import { nodeClock } from "@holdfast/platform-node";
+import {
+  Connection,
+  type ConnectOptions,
+  endsWithin,
+  type RemoteTransaction as DatasetsTransaction,
+  RemoteVolume as DatasetsVolume,
+  settingsOf,
+} from "@holdfast/remote/internal";
+import { clientPorts } from "@holdfast/volume-node/light";
+import { outcomeOfCall } from "../calls/call-errors.ts";
+import type { CollectionOptions } from "../collection/types.ts";
+import { LaterWork } from "../later-work.ts";
+import { bypassOf, refusalIn } from "../mistakes/bypasses.ts";
+import { WatchedBodies } from "../mistakes/watched-bodies.ts";
+import { CallLine } from "../order/call-line.ts";
+import { withRepairs } from "../remedies.ts";
+import type { Client } from "./open-collection.ts";
+import { type ClientJoinable, JOIN_CLIENT, type RemoteCollection, type RemoteTransaction } from "./types.ts";
+
+/**
+ * Connects to a volume through one of its members, for a program that cannot reach the disk.
+ * When that member fails, the client continues with the next address.
+ *
+ * @param address - `tls://HOST:PORT`; several as an array, or with commas between them.
+ * @example
+ * await using volume = await connect("tls://db-1:7720,tls://db-2:7720", { key: await readFile("shop.key") });
+ * const visits = await (await volume.dataset()).increment("visits");
+ * @throws {@link ClientError} `ERR_HOLDFAST_CLIENT_REFUSED`, `ERR_HOLDFAST_CLIENT_LIMIT`, `ERR_HOLDFAST_CLIENT_UNREACHABLE`.
+ */
+export async function connect(
+  address: string | readonly string[],
+  options: ConnectOptions,
+): Promise<RemoteVolume> {
+  const settings = settingsOf(address, options, clientPorts);
+  const connection = new Connection(settings, clientPorts);
+  return new RemoteVolume(connection, (await connection.open()).fsid, settings.connectTimeoutMs);
+}
+
+/** The `Volume` methods that a client without the disk has, and collections. Lists omit entries that its key may not read. */
+export class RemoteVolume extends DatasetsVolume {
+  readonly #connection: Connection;
+  readonly #connectTimeoutMs: number;
+  /** Undefined until a collection is opened, so that other clients do not pay for the call order. */
+  #client: Client | undefined;
+
+  /** @internal */
+  constructor(connection: Connection, fsid: bigint, connectTimeoutMs: number) {
+    super(connection, fsid);
+    this.#connection = connection;
+    this.#connectTimeoutMs = connectTimeoutMs;
+  }
+
+  /** Opens a collection as `Database.collection` does. A key that may only read creates nothing, and builds no index. */
+  collection<
+    Value = Record<string, unknown>,
+    const Indexes extends IndexDeclarations<Value> = IndexDeclarations<Value>,
+    Input = Value,
+  >(
+    name: string,
+    options?: CollectionOptions<Value, Indexes, Input>,
+  ): Promise<RemoteCollection<Value, Indexes, Input>>;
+  async collection(name: string, options?: CollectionOptions): Promise<unknown> {
+    const { openCollection } = await import("./open-collection.ts");
+    this.#client ??= clientOf(this, this.#connection);
+    return await outcomeOfCall("collection", openCollection(this.#client, name, options));
+  }
+
+  /** Runs a transaction, after the earlier writes to collections. `run` may be called several times. */
+  override async transaction<T>(
+    run: (transaction: RemoteTransaction) => Promise<T>,
+    options?: Cancellation,
+  ): Promise<T> {
+    checkFunction("run", run);
+    const body = (inner: DatasetsTransaction): Promise<T> => {
+      const later = new LaterWork();
+      const transaction = transactionOf(inner, later);
+      return later.behind(() =>
+        this.#client === undefined ? run(transaction) : this.#client.bodies.run(run, transaction),
+      );
+    };
+    const signal = signalOf(options);
+    const transact = (): Promise<T> => super.transaction(body, { signal });
+    return await this.#afterWrites("transaction", () => withRepairs(transact, signal), signal);
+  }
+
+  override async snapshot(
+    ...call: Parameters<DatasetsVolume["snapshot"]>
+  ): ReturnType<DatasetsVolume["snapshot"]> {
+    return await this.#afterWrites("snapshot", () => super.snapshot(...call));
+  }
+
+  /** Also finishes the writes to collections that were begun. */
+  override async close(options?: Cancellation): Promise<void> {
+    const signal = signalOf(options);
+    const written = this.#client?.line.afterWrites(async () => {}, undefined);
+    if (written !== undefined)
+      await endsWithin(written, { clock: nodeClock, ms: this.#connectTimeoutMs, signal });
+    await super.close(options);
+  }
+
+  /** A transaction waits before it begins, because those writes may need its place among the client's open transactions. */
+  #afterWrites<R>(call: string, work: () => Promise<R>, signal?: AbortSignal): Promise<R> {
+    if (this.#client === undefined) return work();
+    const { line, bodies } = this.#client;
+    const run = bodies.calling;
+    // The write that waits for this code is among the earlier ones.
+    if (run?.isConfined === true) throw refusalIn(run, bypassOf(run, "tx.in(collection)"), call);
+    return line.afterWrites(work, signal);
+  }
+}
+
+function clientOf(volume: RemoteVolume, connection: Connection): Client {
+  const bodies = new WatchedBodies();
+  bodies.isStrict = true;
+  const reporter: Client["reporter"] = { run: (call, _counting, work) => outcomeOfCall(call, work()) };
+  return { volume, connection, line: new CallLine(), clock: nodeClock, bodies, reporter };
+}
+
+function transactionOf(inner: DatasetsTransaction, later: LaterWork): RemoteTransaction {
+  // A collection joins once, so that the run reads its definitions once.
+  const joined = new Map<object, unknown>();
+  const join = (collection: ClientJoinable<unknown>): unknown => {
+    if (!joined.has(collection)) joined.set(collection, collection[JOIN_CLIENT](inner, later));
+    return joined.get(collection);
+  };
+  const within = (items: Parameters<DatasetsTransaction["in"]>[0] | ClientJoinable<unknown>): unknown =>
+    isCollection(items) ? join(items) : inner.in(items);
+  // Each overload passes its argument to a function of the same type.
+  return { in: within as RemoteTransaction["in"] };
+}
+
+function isCollection(items: unknown): items is ClientJoinable<unknown> {
+  return JOIN_CLIENT in Object(items);
+}

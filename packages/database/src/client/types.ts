@@ -1,0 +1,27 @@
+/* The handles that a client has beyond those of the package `remote`. */
+import type { IndexDeclarations, KnownIndexes, RecordWriter } from "@holdfast/collection";
+import type { RemoteTransaction as DatasetsTransaction } from "@holdfast/remote";
+import type { Collection } from "../collection/types.ts";
+import type { LaterWork } from "../later-work.ts";
+import type { JOIN } from "../transaction-types.ts";
+
+/** The method that `in` of a client's transaction calls. */
+export const JOIN_CLIENT: unique symbol = Symbol("join a client's transaction");
+
+/** A collection of a client. `Calls` is the type that `in` returns for it. */
+export interface ClientJoinable<Calls> {
+  [JOIN_CLIENT](transaction: DatasetsTransaction, later: LaterWork): Calls;
+}
+
+/** A collection through a member. It has the calls of `Collection`. */
+export interface RemoteCollection<
+  T = Record<string, unknown>,
+  Indexes extends KnownIndexes = IndexDeclarations<T>,
+  Input = T,
+>
+  extends Omit<Collection<T, Indexes, Input>, typeof JOIN>, ClientJoinable<RecordWriter<T, Indexes, Input>> {}
+
+/** A transaction over any datasets and collections of one client. */
+export interface RemoteTransaction {
+  readonly in: (<Calls>(collection: ClientJoinable<Calls>) => Calls) & DatasetsTransaction["in"];
+}

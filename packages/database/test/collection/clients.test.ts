@@ -1,0 +1,225 @@
+/* Collections through a member. */
+import { makeClientKey } from "@holdfast/volume-node";
+import { KEY, serve, volumeOfFile, wireTo } from "@holdfast/volume-node/test/remote/stage";
+import { expect, onTestFinished, test } from "vitest";
+import * as z from "zod";
+import { connect, type RemoteCollection, type RemoteVolume } from "../../src/index.ts";
+import { all, openHere } from "../stage.ts";
+import { INDEXES, keysOf, manyUsers, type User } from "./users.ts";
+
+const LONG = { tags: "long" };
+const ADA = { email: "ada@x", team: "red", points: 9 };
+const READER = makeClientKey("reader");
+const WRITER = makeClientKey("writer");
+const NOT_UNIQUE = { code: "ERR_HOLDFAST_NOT_UNIQUE" };
+
+const { url, volume } = await volumeOfFile("collections-of-clients");
+
+async function clientOf(addresses: readonly { address: string }[], key: string = KEY): Promise<RemoteVolume> {
+  const client = await connect(
+    addresses.map(({ address }) => address),
+    { key },
+  );
+  onTestFinished(() => client.close());
+  return client;
+}
+
+function usersOf(client: RemoteVolume, name: string): Promise<RemoteCollection<User, typeof INDEXES>> {
+  return client.collection<User, typeof INDEXES>(name, { indexes: INDEXES });
+}
+
+async function opened(name: string) {
+  const service = await serve(volume, [
+    { key: KEY, manage: ["*"] },
+    { key: READER, read: ["*"] },
+    { key: WRITER, write: [name] },
+  ]);
+  const client = await clientOf([service]);
+  return { service, client, users: await usersOf(client, name) };
+}
+
+test("a client and a member read each other's records", async () => {
+  const { users } = await opened("both");
+  const local = await (await openHere(url)).collection<User, typeof INDEXES>("both", { indexes: INDEXES });
+  await local.put("ada", ADA);
+
+  await users.put("alan", { email: "alan@x", team: "red", points: 7 }, { expiresMs: 3_600_000 });
+  await users.update("alan", (user) => ({ ...user, points: 10 }));
+
+  const range = { prefix: ["red"], reverse: true, limit: 1 } as const;
+  const { items, cursor } = await users.by("rank").page(range);
+  expect([await users.get("ada"), await users.count(), await users.has("bob")]).toEqual([ADA, 2, false]);
+  expect(await users.by("email").get("ada@x")).toEqual({ key: "ada", value: ADA });
+  expect(keysOf([...items, ...(await local.by("rank").page({ ...range, cursor })).items])).toBe("alan ada");
+  expect((await users.lifetime("alan"))?.expiresAtMs).toBe((await local.lifetime("alan"))?.expiresAtMs);
+  expect(await local.check()).toMatchObject({ recordsCount: 2, entriesCount: 4, problemsCount: 0 });
+});
+
+test("dataset refuses a collection, and collection a plain dataset", async () => {
+  const { client } = await opened("kinds");
+
+  await expect(client.dataset("kinds")).rejects.toThrow('open it with volume.collection("kinds")');
+  await expect(client.collection("main")).rejects.toThrow("is a plain dataset");
+  await expect(client.collection("none", { create: false })).rejects.toThrow("there is no dataset");
+  expect((await client.collection("new/below")).name).toBe("new/below");
+});
+
+test("a key has a collection as far as its rights go", async () => {
+  const { service, users } = await opened("shop/users");
+  const [reader, writer] = [await clientOf([service], READER), await clientOf([service], WRITER)];
+  await (await usersOf(writer, "shop/users")).put("ada", ADA);
+
+  const read = await usersOf(reader, "shop/users");
+
+  expect(keysOf(await all(read.by("rank").scan()))).toBe("ada");
+  expect(await reader.transaction((tx) => tx.in(read).get("ada"))).toEqual(ADA);
+  await expect(read.delete("ada")).rejects.toMatchObject({ code: "ERR_HOLDFAST_CLIENT_DENIED" });
+  await expect(reader.collection("missing")).rejects.toMatchObject({ code: "ERR_HOLDFAST_DATASET_UNKNOWN" });
+  await expect(reader.collection("shop/users", { indexes: { email: { fields: ["team"] } } })).rejects.toThrow(
+    "is declared as",
+  );
+  expect(await users.count()).toBe(1);
+});
+
+test("calls that are not awaited keep their order, and only the refused one fails", async () => {
+  const { client, users } = await opened("order");
+  const watcher = users.watch();
+  await watcher.ready;
+
+  const outcomes = await Promise.allSettled([
+    users.put("ada", ADA),
+    users.put("copy", ADA),
+    users.get("ada"),
+    users.update("ada", (user) => ({ ...user, points: 1 })),
+    users.get("ada"),
+    users.delete("ada"),
+    users.put("ada", { points: 2 }),
+    users.put("bob", { email: "bob@x" }),
+    users.count(),
+    users.by("email").get("bob@x"),
+    client.transaction((tx) => tx.in(users).has("bob")),
+  ]);
+
+  const changed = { ...ADA, points: 1 };
+  expect(
+    outcomes.map((outcome) => (outcome.status === "fulfilled" ? outcome.value : outcome.reason.code)),
+  ).toEqual([
+    undefined,
+    NOT_UNIQUE.code,
+    ADA,
+    changed,
+    changed,
+    undefined,
+    undefined,
+    undefined,
+    2,
+    { key: "bob", value: { email: "bob@x" } },
+    true,
+  ]);
+  const seen: unknown[] = [];
+  for await (const { key, value } of watcher) if (key === "ada" && seen.push(value?.points) === 4) break;
+  expect(seen).toEqual([9, 1, undefined, 2]);
+});
+
+test("a collection commits together with the datasets of a transaction, or not at all", async () => {
+  const { client, users } = await opened("joined");
+  const log = (await client.createDataset("log")).as("text");
+  const signUp = (key: string): Promise<void> =>
+    client.transaction(async (tx) => {
+      tx.in(log).put(key, "signed up");
+      void tx.in(users).put(key, ADA);
+      expect(await tx.in(users).by("email").get("ada@x")).toBeDefined();
+    });
+
+  await signUp("ada");
+  await expect(signUp("copy")).rejects.toMatchObject(NOT_UNIQUE);
+
+  expect([await log.count(), await users.count()]).toEqual([1, 1]);
+  await expect(client.transaction(() => users.get("ada"))).rejects.toThrow("tx.in(collection)");
+  await expect(users.update("ada", () => client.transaction(async () => ADA))).rejects.toThrow("forever");
+  const other = await clientOf([await serve(volume)]);
+  await expect(other.transaction((tx) => tx.in(users).get("ada"))).rejects.toThrow("of this client");
+});
+
+test("a client has schemas, migrations and snapshots", async () => {
+  const { client, users } = await opened("past");
+  await users.put("ada", ADA);
+  void users.put("bob", { email: "bob@x" });
+  await users.snapshot("one");
+  const schema = z.object({ email: z.string().toUpperCase() });
+  const checked = await client.collection("past", { schema });
+
+  await expect(checked.put("eve", { email: 1 as never })).rejects.toMatchObject({
+    code: "ERR_HOLDFAST_RECORD_INVALID",
+  });
+  expect(await users.migrate("teams", (user) => ({ ...user, team: "blue", points: 0 }))).toBe(2);
+
+  expect(await users.by("rank").count({ prefix: ["blue"] })).toBe(2);
+  expect(keysOf(await all(users.at("one").by("rank").scan()))).toBe("ada");
+  expect(await users.at("one").has("bob")).toBe(true);
+  await users.rollback("one");
+  expect(await users.get("ada")).toEqual(ADA);
+});
+
+test("a client builds a declared index again that a rollback has removed", async () => {
+  const { client } = await opened("unused");
+  const bare = await client.collection("rolled");
+  await bare.put("ada", ADA);
+  await bare.snapshot("bare");
+  const users = await usersOf(client, "rolled");
+
+  await bare.rollback("bare");
+  await expect(users.put("copy", ADA)).rejects.toMatchObject(NOT_UNIQUE);
+  await bare.rollback("bare");
+  await client.transaction((tx) => tx.in(users).put("bob", { email: "bob@x" }));
+
+  expect(await users.by("email").count()).toBe(2);
+});
+
+test("close finishes the writes that were begun", async () => {
+  const { client, users } = await opened("closing");
+  const writes = manyUsers(20).map(({ key, value }) => users.put(key, value));
+
+  await client.close();
+
+  await Promise.all(writes);
+  expect(await (await (await openHere(url)).collection("closing")).count()).toBe(20);
+});
+
+test("an update runs again at the next member when its session ends", async () => {
+  const { service } = await opened("moving");
+  const wire = await wireTo(service);
+  const users = await usersOf(await clientOf([wire, await serve(volume)]), "moving");
+  await users.put("ada", ADA);
+  let runsCount = 0;
+
+  await users.update("ada", (user) => {
+    if ((runsCount += 1) === 1) wire.end();
+    return { ...user, email: "lovelace@x" };
+  });
+
+  expect([runsCount, (await users.by("email").get("lovelace@x"))?.key]).toEqual([2, "ada"]);
+});
+
+test(
+  "thousands of calls at once, and a batch with more changes than a message has, all succeed",
+  LONG,
+  async () => {
+    const { client, users } = await opened("crowd");
+    const records = manyUsers(5000);
+    const addPoint = (user: User): User => ({ ...user, points: (user.points ?? 0) + 1 });
+
+    await Promise.all([
+      users.batch(records.slice(0, 3000)),
+      ...records.slice(3000).map(({ key, value }) => users.put(key, value)),
+      ...records.slice(0, 50).map(() => users.update("00000", addPoint)),
+      ...records
+        .slice(1, 100)
+        .map(({ key }) => client.transaction((tx) => tx.in(users).update(key, addPoint))),
+    ]);
+
+    expect(await users.get("00000")).toMatchObject({ points: 50 });
+    expect(await all(users.by("rank").scan())).toHaveLength(5000);
+    expect(await users.check()).toMatchObject({ entriesCount: 10_000, problemsCount: 0 });
+  },
+);
