@@ -1,16 +1,24 @@
 /* The continuous backup of one volume in one thread. It outlasts memberships. */
-import { cancellable, hasCode, type Logger, signalWithin, utf8 } from "@holdfast/environment/internal";
+import {
+  cancellable,
+  hasCode,
+  type Logger,
+  onAbort,
+  signalWithin,
+  utf8,
+} from "@holdfast/environment/internal";
 import { Readable } from "node:stream";
 import { BackupError, type BackupParts, type Member } from "@holdfast/member/internal";
 import type { Volume } from "@holdfast/volume-node";
 import { backupPartsOf, flushBackup } from "@holdfast/volume-node/internal";
 import type { BackupOffer } from "@holdfast/volume/internal";
 import type { Bucket } from "./buckets/bucket.ts";
-import { claimOf, newOwner } from "./format/claim-names.ts";
+import { claimOf, newOwner, parseClaim } from "./format/claim-names.ts";
 import type { BucketAccess } from "./format/piece-file.ts";
 import { targetOf } from "./format/target.ts";
 import { takeClaim } from "./history/claims.ts";
 import { parseState, type SenderState } from "./history/sender-state.ts";
+import { showLife } from "./history/signs.ts";
 import { surveyAddress } from "./history/survey.ts";
 import { Ownership } from "./sending/ownership.ts";
 import { Sender } from "./sending/sender.ts";
@@ -135,6 +143,7 @@ export class ContinuousBackup {
     if (this.#active?.volume === volume) return;
     this.stop();
     const [{ url, log, onBytes }, stop] = [this.#settings, new AbortController()];
+    const access = { bucket: this.bucket, signal: stop.signal, onBytes };
     const sender = new Sender({
       parts,
       url,
@@ -142,10 +151,16 @@ export class ContinuousBackup {
       flush: () => flushBackup(volume, "all", stop.signal),
       log,
       offer: this.#offer,
-      access: { bucket: this.bucket, signal: stop.signal, onBytes },
+      access,
     });
     this.#active = { volume, parts, sender, stop };
     parts.continuous.setSender(sender);
+    const owner = async (): Promise<string | undefined> => {
+      const { hasNoData, claim } = parseState((await parts.continuous.record(stop.signal))?.state);
+      return hasNoData && parseClaim(claim)?.owner;
+    };
+    const claimedMs = parseClaim(this.#settings.claim)?.timeMs;
+    onAbort(stop.signal, showLife(access, { owner, claimedMs, log }));
   }
 
   /** Offers this membership until the bucket has the writes of all members, and merges and pruning are done. @throws {@link BackupError} */

@@ -38,8 +38,8 @@ test(
     for (let count = 0; count < 70; count += 1) await takeClaim(access, claimant());
 
     expect((await listClaims(access)).at(-1)?.number).toBe(7);
-    expect(await oldClaimKeys(access, 70)).toHaveLength(2 * 6);
-    expect(await oldClaimKeys(access, 3)).toHaveLength(2 * 2);
+    expect(await oldClaimKeys(access, 70)).toHaveLength(6);
+    expect(await oldClaimKeys(access, 3)).toHaveLength(2);
     await expect(takeClaim(access, claimant(9_000_000))).rejects.toThrow("new address");
   },
 );

@@ -1,4 +1,5 @@
 import { BackupError } from "@holdfast/member";
+import { conflictIn } from "@holdfast/volume/internal";
 import { backupPartsOf, type Volume } from "./volume.ts";
 
 /** The problems that need an operator. All others may be transient. */
@@ -10,7 +11,11 @@ export async function flushBackup(
   whose: "own" | "all",
   signal: AbortSignal | undefined,
 ): Promise<void> {
-  const { problem } = await (await backupPartsOf(volume)).continuous.flush(whose, signal);
+  const { continuous } = await backupPartsOf(volume);
+  const outcome = await continuous.flush(whose, signal);
+  // A server of release 0.4 reports no problem if the sender has ended before its answer.
+  const problem =
+    outcome.problem ?? (whose === "all" ? conflictIn(await continuous.record(signal)) : undefined);
   if (problem === undefined) return;
   throw new BackupError(
     LASTING_CODES.find((code) => code === problem.code) ?? "ERR_HOLDFAST_BACKUP_UNAVAILABLE",

@@ -43,6 +43,25 @@ export function parseClaim(name: string = ""): Claim | undefined {
     : { name, number: COUNTDOWN - Number(rank), timeMs: Number(timeMs), owner };
 }
 
+/** A database without data of its own has lived at this time of its clock. */
+export type Sign = Pick<Claim, "owner" | "timeMs">;
+
+/** The folder of all signs. */
+export const SIGNS = "signs/";
+
+/** The times in their names count down from here, so that the newest are listed first. */
+const TIME_MAX = 10 ** 15 - 1;
+
+export function signKey({ owner, timeMs }: Sign): string {
+  return `${SIGNS}${String(TIME_MAX - timeMs).padStart(15, "0")}-${owner}`;
+}
+
+/** Undefined for any other key. */
+export function parseSign(key: string): Sign | undefined {
+  const [, rank, owner] = /^signs\/(\d{15})-([\da-f]{8})$/.exec(key) ?? [];
+  return owner === undefined ? undefined : { owner, timeMs: TIME_MAX - Number(rank) };
+}
+
 /** The key that exists once a claim has a successor. */
 export function endKey(claim: number): string {
   return `ended/${claim}`;

@@ -60,10 +60,23 @@ const MOMENT = /^(?:(\d{12})-(\d{1,15})-|c(\d{16})-(\d{1,15})-([\da-f]{8})-)[\da
 const HISTORY =
   /^(\d{6,9})-(\d{1,15})-([\da-f]{12})(?:\.(follows|copies|replaces|leaves)\.([\da-f]{12})\.(\d{1,16}))?$/;
 
+/** In place of the random part, it marks a moment in which no program has stored data since the restore. */
+const PROVISIONAL_TAG = "00000000";
+
 /** A moment with a new name. It has an owner exactly if its number belongs to a claim. */
-export function newMoment({ number, timeMs, owner }: Omit<Moment, "name">): Moment {
-  const tag = (owner === undefined ? "" : `${owner}-`) + randomBytes(4).toString("hex");
-  return { number, timeMs, owner, name: `${padded(number)}-${timeMs}-${tag}` };
+export function newMoment({ number, timeMs, owner }: Omit<Moment, "name">, kind?: "provisional"): Moment {
+  const tag = kind === undefined ? randomBytes(4).toString("hex") : PROVISIONAL_TAG;
+  return {
+    number,
+    timeMs,
+    owner,
+    name: `${padded(number)}-${timeMs}-${owner === undefined ? "" : `${owner}-`}${tag}`,
+  };
+}
+
+/** Such a moment supersedes no database, and a restore passes it by if another database has sent data since. */
+export function isProvisional(moment: Moment | undefined): boolean {
+  return moment?.name.endsWith(`-${PROVISIONAL_TAG}`) === true;
 }
 
 /** Undefined for any other text. */

@@ -12,7 +12,7 @@ import { nodeClock } from "@holdfast/platform-node";
 import { type Claim, CLAIM_MAX, CLAIMS, endKey, newClaim, parseClaim } from "../format/claim-names.ts";
 import type { BucketAccess } from "../format/piece-file.ts";
 
-/** This many claims are read and kept. A sender lists them once a minute, so it learns of its end long before its files are deleted. */
+/** This many claims are read and kept. */
 const RECENT_COUNT = 64;
 
 /** Databases that claim at the same time try again after a random pause, which grows by this much with each attempt. */
@@ -82,16 +82,19 @@ export async function tryClaim(
   return hasRival ? undefined : claim;
 }
 
-/** False if no higher claim exists. It needs one GET, which costs a twelfth of a listing. */
-export async function mayHaveEnded({ bucket, signal }: BucketAccess, { number }: Claim): Promise<boolean> {
+/** False if no higher claim exists. With S3 it needs one GET, which costs a twelfth of a listing. */
+export async function mayHaveEnded(access: BucketAccess, { number }: Claim): Promise<boolean> {
+  const { bucket, signal } = access;
+  // A mounted folder may remember for a minute that a name was missing, but it lists anew.
+  if (!bucket.address.startsWith("s3:")) return ((await listClaims(access))[0]?.number ?? Infinity) > number;
   return (await bucket.read(endKey(number), { start: 0, length: 1 }, signal)) !== undefined;
 }
 
-/** The keys of the claims below a number, and of their ends, except those of the recent claims. */
+/** The keys of the claims below a number, except the recent ones. Their ends stay: a machine may resume after any time, with any clock. */
 export async function oldClaimKeys(access: BucketAccess, below: number): Promise<readonly string[]> {
   if (below <= 1) return [];
   const old = (await listClaims(access, 0)).slice(RECENT_COUNT).filter(({ number }) => number < below);
-  return old.flatMap(({ number, name }) => [endKey(number), CLAIMS + name]);
+  return old.map(({ name }) => CLAIMS + name);
 }
 
 /** Writes a file whose key is its whole meaning. */

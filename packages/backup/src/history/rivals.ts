@@ -1,4 +1,5 @@
 /* Judges the histories beside the main one. If one of them may belong to the database that people use, only a person can choose. */
+import { suggestedCommand } from "@holdfast/environment/internal";
 import { BackupError } from "@holdfast/member";
 import { claimOf } from "../format/claim-names.ts";
 import { type History, isoTime } from "../format/names.ts";
@@ -18,6 +19,9 @@ export interface Rivals {
 /** A copy that has written for longer than this after the original may be the database that is in use. */
 const SIDE_BY_SIDE_MS = 60_000;
 
+/** A rival that has been silent for this long, while the owner went on, is gone. */
+const GONE_MS = 7 * 86_400_000;
+
 /** @param atMs - Later writes do not count. */
 export async function findRivals(
   access: BucketAccess,
@@ -27,7 +31,7 @@ export async function findRivals(
   const leftOut: History[] = [];
   if (main === undefined) return { leftOut };
   const [lineage, mainMs] = [lineageOf(main.history, histories), main.newest?.timeMs ?? 0];
-  const isClaimed = claimOf(main.newest) > 0;
+  const isClaimed = claimOf(main.stored) > 0;
   // An owner begins a history only on a person's decision, which settles all earlier ones.
   const isOpen = (other: History): boolean =>
     !lineage.includes(other) && (!isClaimed || other.number >= main.history.number);
@@ -37,8 +41,10 @@ export async function findRivals(
     const mayBeHeir = !isClaimed && other.link?.kind !== "copies" && other.createdMs > mainMs;
     const isSuperseded = other.link?.kind === "leaves";
     const limitMs = isSuperseded ? other.createdMs + OVERLAP_MS : mainMs + (mayBeHeir ? 0 : SIDE_BY_SIDE_MS);
-    if (Math.min(otherMs, atMs) > limitMs) {
-      const message = `two copies of the database have sent to ${access.bucket.address}: choose one with "holdfast restore" and --history ${main.history.id} (the owner of the address, until ${isoTime(mainMs)}) or --history ${other.id} (${isSuperseded ? "an earlier owner" : "the copy"}, until ${isoTime(otherMs)})`;
+    if (Math.min(otherMs, atMs) > limitMs && mainMs - otherMs <= GONE_MS) {
+      const words = ["holdfast", "restore", access.bucket.address, "chosen/", "--history", main.history.id];
+      const command = suggestedCommand([...words, "--take-over"]);
+      const message = `two copies of the database have sent to ${access.bucket.address}: choose one with "holdfast restore" and --history ${main.history.id} (the owner of the address, until ${isoTime(mainMs)}) or --history ${other.id} (${isSuperseded ? "an earlier owner" : "the copy"}, until ${isoTime(otherMs)}). Stop the other database, and run this with the chosen id, after which a start on an empty disk works: ${command}`;
       return { leftOut, conflict: new BackupError("ERR_HOLDFAST_BACKUP_CONFLICT", message) };
     }
     if (isSuperseded || otherMs > mainMs - SIDE_BY_SIDE_MS) leftOut.push(other);

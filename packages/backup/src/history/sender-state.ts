@@ -1,4 +1,5 @@
 /* What a sender keeps in its volume, as JSON. A copy of the volume has it too, so it names the file that it was written in. */
+import type { BigIntStats } from "node:fs";
 import { stat } from "node:fs/promises";
 import { resolve } from "node:path";
 import { devicePath } from "@holdfast/block-device/internal";
@@ -26,11 +27,20 @@ export interface SenderState extends FileIdentity {
   readonly claim?: string | undefined;
   /** Present if it did not own the address at its last round: since when it has been running like that. */
   readonly supersededMs?: number | undefined;
+  /** What it has last heard of the successors that it waits for, and when by its own clock. */
+  readonly heard?: Heard | undefined;
+  /** True once it has written after a start without the address. Only the first such start counts as a mistake. */
+  readonly hasBooted?: true | undefined;
+  /** True from a restore until a program stores data. Its moments are provisional meanwhile. */
+  readonly hasNoData?: true | undefined;
   /** An opening with `isCopy` writes "declared". It becomes "separate" when the copy has a history of its own. */
   readonly copy?: "declared" | "separate" | undefined;
   /** The last `keepMs` that a sender was given. Senders without one use it, so that they do not shorten the history. */
   readonly keepMs?: number | undefined;
 }
+
+/** A hash of the successors' claims and signs, and since when it has been the same. */
+export type Heard = readonly [hash: string, sinceMs: number];
 
 /** A longer path would not fit the volume's record. */
 const PATH_BYTES_MAX = 400;
@@ -45,15 +55,22 @@ export async function identityOf(url: string): Promise<FileIdentity> {
   const given = devicePath(url);
   if (given === undefined) return {};
   const path = resolve(given);
-  const facts = await unlessCode(stat(path, { bigint: true }), "ENOENT", "ENOTDIR", "EACCES");
-  if (facts?.isFile() !== true) return {};
+  const facts = await factsOf(path);
+  if (facts === undefined) return {};
   return {
     inode: String(facts.ino),
     path: Buffer.byteLength(JSON.stringify(path)) > PATH_BYTES_MAX ? undefined : path,
   };
 }
 
-/** True if the file that a state was written in is still in its place. */
-export async function isInPlace({ inode, path }: FileIdentity): Promise<boolean> {
-  return path !== undefined && (await identityOf(path)).inode === inode;
+/** True if the file that a state was written in is still in its place, and is not this one. A mounted snapshot has its inode too. */
+export async function isBesideOriginal(file: FileIdentity, { inode, path }: FileIdentity): Promise<boolean> {
+  if (path === undefined || (file.inode === inode && (file.path ?? path) === path)) return false;
+  const [own, original] = await Promise.all([file.path, path].map(factsOf));
+  return String(original?.ino) === inode && (file.inode !== inode || own?.dev !== original?.dev);
+}
+
+async function factsOf(path: string | undefined): Promise<BigIntStats | undefined> {
+  const facts = path && (await unlessCode(stat(path, { bigint: true }), "ENOENT", "ENOTDIR", "EACCES"));
+  return facts && facts.isFile() ? facts : undefined;
 }

@@ -1,9 +1,10 @@
-/* Finds the history that a restore takes: the one with a moment under the highest claim. A claim without a moment counts for nothing. */
+/* Finds the history that a restore takes: the one with a moment under the highest claim. A claim without data counts for nothing. */
 import { BackupError } from "@holdfast/member";
 import { claimOf } from "../format/claim-names.ts";
 import {
   HISTORIES,
   type History,
+  isProvisional,
   type Moment,
   parseHistory,
   parseMark,
@@ -18,6 +19,9 @@ export interface HistoryEnd {
   readonly history: History;
   /** See {@link listTail}. */
   readonly tail: readonly Piece[];
+  /** The last moment with data of a program. Ownership depends on it alone. */
+  readonly stored: Moment | undefined;
+  /** The moment that a restore gives: that one, or the last provisional moment that builds on it. */
   readonly newest: Moment | undefined;
 }
 
@@ -42,8 +46,8 @@ export async function surveyAddress(access: BucketAccess): Promise<Survey> {
   const ends = await Promise.all(
     histories.filter(({ id }) => claimed.has(id)).map((history) => endOf(access, history)),
   );
-  const [highest] = ends.sort((a, b) => claimOf(b.newest) - claimOf(a.newest));
-  if (claimOf(highest?.newest) > 0) return { histories, claimed, main: highest };
+  const [highest] = ends.sort((a, b) => claimOf(b.stored) - claimOf(a.stored));
+  if (claimOf(highest?.stored) > 0) return { histories, claimed, main: highest };
   const main = await unclaimedMain(access, histories);
   return { histories, claimed, main: main && (await endOf(access, main)) };
 }
@@ -51,12 +55,16 @@ export async function surveyAddress(access: BucketAccess): Promise<Survey> {
 /** Lists the end of a history. */
 export async function endOf(access: BucketAccess, history: History): Promise<HistoryEnd> {
   const tail = await listTail(access, history);
-  return { history, tail, newest: momentsOf(tail).at(-1) };
+  const stored = momentsOf(tail).findLast((moment) => !isProvisional(moment));
+  const heirs = new Map(stored && [[stored.name, stored]]);
+  for (const { from, to } of tail)
+    if (isProvisional(to) && heirs.has(from?.name ?? "")) heirs.set(to.name, to);
+  return { history, tail, stored, newest: [...heirs.values()].at(-1) };
 }
 
 /** The levels are listed one after another. So an end lacks the steps that were merged into a base, and pruned, in between. */
-export async function hasLaterBase(access: BucketAccess, { history, newest }: HistoryEnd): Promise<boolean> {
-  const bases = listLevel(access, history, { level: "base", after: newest?.number ?? 0 });
+export async function hasLaterBase(access: BucketAccess, { history, stored }: HistoryEnd): Promise<boolean> {
+  const bases = listLevel(access, history, { level: "base", after: stored?.number ?? 0 });
   return (await bases.next().finally(() => bases.return())).done !== true;
 }
 

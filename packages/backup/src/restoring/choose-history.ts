@@ -4,7 +4,7 @@ import { BackupError } from "@holdfast/member";
 import { type Claim, claimOf, newOwner } from "../format/claim-names.ts";
 import type { History } from "../format/names.ts";
 import type { BucketAccess } from "../format/piece-file.ts";
-import { branchAt, branchId, lastFork } from "../history/branches.ts";
+import { branchId, lastBranch, listBranches, noteBranch } from "../history/branches.ts";
 import { listClaims, takeClaim } from "../history/claims.ts";
 import { lineageOf } from "../history/lineage.ts";
 import { findRivals } from "../history/rivals.ts";
@@ -56,15 +56,11 @@ export async function chooseHistory(
       ? await takeClaim(access, { owner: newOwner(), above: claimOf(before.main.newest) })
       : undefined;
   const { main = before.main, histories } = claim === undefined ? before : await surveyAddress(access);
-  const passedOver = await branchAt(
-    access,
-    main.history,
-    await lastFork(access, main, await listClaims(access)),
-  );
-  for (const history of [
-    ...leftOut.map(({ id }) => id),
-    ...(passedOver ? [branchId(main.history, passedOver)] : []),
-  ])
+  const branches = new Set((await listBranches(access, main.history)).map(({ id }) => id));
+  const last = await lastBranch(access, main, await listClaims(access));
+  const lastId = last && branchId(main.history, last);
+  if (lastId !== undefined && claim !== undefined && !branches.has(lastId)) await noteBranch(access, lastId);
+  for (const history of new Set([...leftOut.map(({ id }) => id), ...branches, ...(lastId ? [lastId] : [])]))
     log.warn(
       { event: "backup.copy-left-out", history },
       'another copy of the database has sent writes that are not restored; "holdfast restore" with --history gives that copy',

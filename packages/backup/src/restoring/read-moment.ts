@@ -1,17 +1,18 @@
 /* Reads the moment that was asked for, or fails and names the newest earlier one that can be read. It never gives another moment. */
-import type { Logger } from "@holdfast/environment";
+import type { Cancel, Logger } from "@holdfast/environment";
 import { BackupError } from "@holdfast/member";
 import { nodeClock } from "@holdfast/platform-node";
 import { unlessCode } from "@holdfast/platform-node/internal";
 import type { MomentOutline } from "@holdfast/volume-node/internal";
 import { readVolumeFacts } from "../format/catalog.ts";
-import { claimOf } from "../format/claim-names.ts";
+import { type Claim, claimOf } from "../format/claim-names.ts";
 import { type History, isBlobKey, isoTime, type Moment, momentOfKey, type Piece } from "../format/names.ts";
 import { type BucketAccess, DamagedFileError } from "../format/piece-file.ts";
 import { targetOf } from "../format/target.ts";
 import { branchTest } from "../history/branches.ts";
 import { Chains, listAll, listLevel, listTail, momentsOf } from "../history/chains.ts";
 import type { SenderState } from "../history/sender-state.ts";
+import { showLife } from "../history/signs.ts";
 import { backupStream } from "./backup-stream.ts";
 import { chooseHistory, type MomentChoice } from "./choose-history.ts";
 import { findMoment } from "./find-moment.ts";
@@ -74,7 +75,7 @@ async function attemptMoment<T>(
   // A moment that a person has chosen begins a new history, which keeps the moments that it passes over.
   const isNewest = choice.atMs === undefined && choice.history === undefined;
   const start: SenderState = isNewest
-    ? { history: history.name, moment: moment.name, lastNumber: moment.number }
+    ? { history: history.name, moment: moment.name, lastNumber: moment.number, hasNoData: true }
     : { link: { kind: "follows", parent: main.history.id, after } };
   const senderState = JSON.stringify({ ...start, claim, restoredMs, keepMs } satisfies SenderState);
   const damage: DamagedFileError[] = [];
@@ -96,7 +97,7 @@ async function attemptMoment<T>(
         read: (onOutline) => backupStream(access, chain, (catalog) => onOutline?.(outlineOf(catalog, heir))),
         senderState,
         claim,
-      });
+      }).finally(chosen.claim && showLifeOf(access, chosen.claim));
       for (const err of damage)
         access.log.warn(
           { event: "backup.file-bypassed", err },
@@ -131,6 +132,11 @@ async function attemptMoment<T>(
         : `"holdfast restore" gives the newest intact moment before it with ${way}`),
     cause && { cause },
   );
+}
+
+/** A restore may take longer than the former owner waits. */
+function showLifeOf(access: BucketAccess & { readonly log: Logger }, { owner, timeMs }: Claim): Cancel {
+  return showLife(access, { owner: () => Promise.resolve(owner), claimedMs: timeMs, log: access.log });
 }
 
 /** The setting in the newest readable piece. The restore reports a damaged piece only if it needs that piece. */

@@ -2,20 +2,25 @@
  * One thread's hold on an address. It confirms steps only under a claim that it has written itself. The claim in the volume is not enough,
  * because a clone of the disk has that one too.
  */
-import { cancellable, hasCode, signalWithin } from "@holdfast/environment/internal";
+import { cancellable, hasCode, signalWithin, sleep } from "@holdfast/environment/internal";
 import type { BackupError } from "@holdfast/member";
+import { nodeClock } from "@holdfast/platform-node";
 import { type Claim, claimOf, MOMENTS_PER_CLAIM, newOwner, parseClaim } from "../format/claim-names.ts";
 import { markKey } from "../format/names.ts";
 import type { BucketAccess } from "../format/piece-file.ts";
-import { branchId } from "../history/branches.ts";
+import { branchId, noteBranch } from "../history/branches.ts";
 import { listClaims, mayHaveEnded, putNote, tryClaim } from "../history/claims.ts";
 import { identityOf, type SenderState } from "../history/sender-state.ts";
+import { WAKE_MS } from "../history/signs.ts";
 import { hasLaterBase } from "../history/survey.ts";
 import { conflictError, findPosition, type Position } from "./position.ts";
-import { RECLAIM_MS } from "./standing.ts";
+import { RECLAIM_MS, successorsOf } from "./standing.ts";
 
 /** An outage delays a start by at most this time. */
 const LOOK_MS = 1000;
+
+/** A wall clock that has gained this much on the monotonic one shows a suspend. */
+const JUMP_MS = 60_000;
 
 /** Ends a round. The next round finds out whose claim it is. */
 class NewClaimError extends Error {
@@ -29,7 +34,12 @@ export class Ownership {
   /** The name of the last claim that this thread has written. */
   held: string | undefined;
   readonly #url: string;
+  readonly #startedMs: number = Math.floor(nodeClock.wallMs());
   #wasOwner = false;
+  /** The wall clock less the monotonic one, when it last took an address back or began. */
+  #offsetMs: number = offsetMs();
+  /** The last branch that it has noted. */
+  #branch: string | undefined;
 
   constructor(url: string, held: string | undefined) {
     this.#url = url;
@@ -38,7 +48,16 @@ export class Ownership {
 
   /** See {@link findPosition}. */
   async locate(access: BucketAccess, state: SenderState): Promise<Position> {
-    const position = await findPosition(access, state, { url: this.#url, wasOwner: this.#wasOwner });
+    const seeker = { url: this.#url, wasOwner: this.#wasOwner, startedMs: this.#startedMs };
+    let position = await findPosition(access, state, seeker);
+    const takesBack =
+      position.standing === "owner" && successorsOf({ state, claims: position.claims }).length > 0;
+    if (takesBack && Math.abs(offsetMs() - this.#offsetMs) > JUMP_MS) {
+      // The successor may have slept as long as this machine. It gets the time for a sign of life.
+      await sleep(nodeClock, 2.5 * WAKE_MS, access.signal);
+      this.#offsetMs = offsetMs();
+      position = await findPosition(access, state, seeker);
+    }
     this.#wasOwner ||= position.standing === "owner";
     return position;
   }
@@ -79,6 +98,11 @@ export class Ownership {
       !isUsedUp;
     const position = found.standing !== "owner" || isHeld ? found : await this.#claim(access, state, found);
     const { history, survey, claim } = position;
+    const branch = claim && branchId(history, { number: claim.number * MOMENTS_PER_CLAIM });
+    if (position.standing === "superseded" && branch !== undefined && branch !== this.#branch) {
+      await noteBranch(access, branch);
+      this.#branch = branch;
+    }
     if (claim === undefined || survey.claimed.has(history.id)) return position;
     await putNote(access, markKey(history));
     return { ...position, survey: { ...survey, claimed: new Set([...survey.claimed, history.id]) } };
@@ -87,7 +111,7 @@ export class Ownership {
   /**
    * The look after a piece. It throws if the owner's successor may lack that piece.
    *
-   * @param listing - After a long pause, the end of the claim may be pruned already.
+   * @param listing - Release 0.4 prunes the ends of old claims, so one may be gone after a long pause.
    */
   async confirm(
     access: BucketAccess,
@@ -109,7 +133,7 @@ export class Ownership {
         : `gives this one only with --history ${claim === undefined ? history.id : branchId(history, last)}`;
     const finding =
       standing === "contested"
-        ? `another copy of this database has started with ${address}. If it writes nothing for ${RECLAIM_MS / 60_000} minutes, this one gets the address back. Otherwise`
+        ? `another copy of this database has started with ${address}. If that one stores nothing and ends, this one gets the address back after ${RECLAIM_MS / 60_000} minutes. Otherwise`
         : `another copy of this database owns ${address}, so a restore ${way}`;
     return conflictError(finding, access, this.#url);
   }
@@ -127,6 +151,10 @@ export class Ownership {
     this.held = claim.name;
     return { ...position, claim };
   }
+}
+
+function offsetMs(): number {
+  return nodeClock.wallMs() - nodeClock.now();
 }
 
 function isBelow({ number }: Claim, [highest]: readonly Claim[]): boolean {

@@ -9,9 +9,24 @@ import type { BucketAccess } from "../format/piece-file.ts";
 import { lastFork, OVERLAP_MS } from "../history/branches.ts";
 import { Chains, listAll, listTail } from "../history/chains.ts";
 import { listClaims } from "../history/claims.ts";
-import { type FileIdentity, identityOf, isInPlace, type SenderState } from "../history/sender-state.ts";
+import {
+  type FileIdentity,
+  identityOf,
+  isBesideOriginal,
+  type SenderState,
+} from "../history/sender-state.ts";
+import { listSigns } from "../history/signs.ts";
 import { endOf, type HistoryEnd, type Survey, surveyAddress } from "../history/survey.ts";
-import { ownClaim, type Situation, type Standing, standingOf, succeededMs } from "./standing.ts";
+import {
+  absenceOf,
+  heardOf,
+  ownClaim,
+  type Run,
+  type Situation,
+  type Standing,
+  standingOf,
+  successorsOf,
+} from "./standing.ts";
 
 /** Where the next piece goes. */
 interface Place {
@@ -25,20 +40,16 @@ interface Place {
 }
 
 /** The place of a volume in its bucket. */
-export interface Position extends Place {
+export interface Position extends Place, Pick<SenderState, "supersededMs" | "heard" | "hasBooted"> {
   readonly survey: Survey;
   readonly claims: readonly Claim[];
   readonly file: FileIdentity;
   readonly standing: Standing;
-  /** Since when the database has been running without the address; undefined for the owner. */
-  readonly supersededMs: number | undefined;
 }
 
 /** The volume that sends. */
-export interface Seeker {
+export interface Seeker extends Run {
   readonly url: string;
-  /** True if it has owned the address since its process started. A stale disk has not been running beside its successor. */
-  readonly wasOwner?: boolean;
 }
 
 type Findings = Situation & Survey;
@@ -47,21 +58,33 @@ type Findings = Situation & Survey;
 export async function findPosition(
   access: BucketAccess,
   state: SenderState,
-  { url, wasOwner = false }: Seeker,
+  seeker: Seeker,
 ): Promise<Position> {
+  const { url } = seeker;
   const claims = await listClaims(access, parseClaim(state.claim)?.number);
   const [survey, file] = [await surveyAddress(access), await identityOf(url)];
-  const isKnownCopy = state.copy === "declared" || (file.inode !== state.inode && (await isInPlace(state)));
-  const found: Findings = { ...survey, state, claims, isKnownCopy, nowMs: Math.floor(nodeClock.wallMs()) };
+  const isKnownCopy = state.copy === "declared" || (await isBesideOriginal(file, state));
+  const signs = successorsOf({ state, claims }).length === 0 ? [] : await listSigns(access);
+  const found: Findings = {
+    ...survey,
+    state,
+    claims,
+    signs,
+    isKnownCopy,
+    nowMs: Math.floor(nodeClock.wallMs()),
+  };
   if (isForeign(found)) throw foreignError(access, url);
   const [standing, { main }] = [standingOf(found), survey];
-  const sinceMs = state.supersededMs ?? (wasOwner ? succeededMs(found) : found.nowMs);
-  const common = { survey, claims, file, standing, supersededMs: standing === "owner" ? undefined : sinceMs };
+  const absence = absenceOf(found, seeker);
+  const heard = standing === "contested" ? heardOf(found) : undefined;
+  const common = { survey, claims, file, standing, heard, ...(standing !== "owner" && absence) };
+  const sinceMs = absence.supersededMs;
   if (main === undefined || standing === "owner" || standing === "contested")
     return { ...common, ...(await mainPlace(access, found)) };
   const isOverlap = standing === "superseded" && Math.abs(found.nowMs - sinceMs) <= OVERLAP_MS;
   const place =
-    (isOverlap ? await branchPlace(access, found, main) : undefined) ?? (await sidePlace(access, found));
+    (isOverlap ? await branchPlace(access, found, main) : undefined) ??
+    (await sidePlace(access, found, sinceMs));
   if (place !== undefined) return { ...common, ...place };
   const parent = listedOwn(found) ?? main.history;
   const link = {
@@ -141,12 +164,12 @@ async function branchPlace(
     claim === undefined ||
     moment === undefined ||
     history !== listedOwn(found) ||
-    claim.owner === main.newest?.owner
+    claim.owner === main.stored?.owner
   )
     return undefined;
   const from = (await lastFork(access, main, found.claims))?.from;
   const isAtFork = from !== undefined && from.number <= Math.max(moment.number, found.state.lastNumber ?? 0);
-  if (!isAtFork || claim.number >= claimOf(main.newest)) return undefined;
+  if (!isAtFork || claim.number >= claimOf(main.stored)) return undefined;
   const chain = new Chains(await listTail(access, history, moment.number)).to(moment);
   const base = main.tail.findLast(({ level }) => level === "base");
   return base !== undefined && chain[0]?.key === base.key ? { history, claim, chain, bases: [] } : undefined;
@@ -156,9 +179,12 @@ async function branchPlace(
 async function sidePlace(
   access: BucketAccess,
   { state, claimed, isKnownCopy }: Findings,
+  sinceMs: number,
 ): Promise<Place | undefined> {
   const own = parseHistory(state.history);
   if (own === undefined || !isSide(own.link) || claimed.has(own.id) || isKnownCopy) return undefined;
+  // Its name tells a restore since when the database has been writing.
+  if (own.link?.kind === "leaves" && own.createdMs < sinceMs) return undefined;
   const end = await endOf(access, own);
   return (end.newest?.number ?? 0) > (state.lastNumber ?? 0)
     ? undefined

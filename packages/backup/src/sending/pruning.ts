@@ -1,13 +1,14 @@
 /* Deletes old moments. They go only behind a base that was read back whole, and whose blobs are all there. */
 import type { BucketEntry } from "../buckets/bucket.ts";
-import { claimOf, endKey } from "../format/claim-names.ts";
+import { claimOf, endKey, signKey } from "../format/claim-names.ts";
 import { type History, markKey, momentOfKey, type Piece } from "../format/names.ts";
 import { type BucketAccess, DamagedFileError } from "../format/piece-file.ts";
 import { blobsOf, listBlobs } from "../history/blobs.ts";
-import { firstStepOf, OVERLAP_MS } from "../history/branches.ts";
+import { firstNeededByBranches, firstStepOf, listBranches, OVERLAP_MS } from "../history/branches.ts";
 import { listAll } from "../history/chains.ts";
 import { oldClaimKeys } from "../history/claims.ts";
 import { lineageOf } from "../history/lineage.ts";
+import { listSigns } from "../history/signs.ts";
 import { endOf, surveyAddress } from "../history/survey.ts";
 import type { Position } from "./position.ts";
 
@@ -36,13 +37,15 @@ export function floorOf(
 }
 
 /** Deletes the moments before a base, and the rest of an interrupted pruning. @throws {@link DamagedFileError} */
-export async function pruneBefore(
-  access: BucketAccess,
-  { history, chain }: Position,
-  floor: Piece,
-): Promise<void> {
+export async function pruneBefore(access: BucketAccess, position: Position, floor: Piece): Promise<void> {
+  const { history, chain } = position;
   const pieces = (await listAll(access, history, floor.to.number)).filter(({ key }) => key !== floor.key);
   if (pieces.length === 0) return;
+  const needed = firstNeededByBranches(pieces, chain.at(-1)?.to.timeMs ?? 0);
+  if (needed < floor.to.number) {
+    const earlier = pieces.findLast(({ level, to }) => level === "base" && to.number <= needed);
+    return earlier && (await pruneBefore(access, position, earlier));
+  }
   const [newest = floor] = chain;
   // The base of a superseded sender may lie on a branch. The owner's moments then still need the files before it.
   const mayBeOnBranch = claimOf(floor.to) < claimOf(newest.to);
@@ -51,7 +54,19 @@ export async function pruneBefore(
   await checkMayDelete(access);
   const blobs = new Set((await verifyBase(access, history, floor)).map(({ key }) => key));
   if (mayBeOnBranch && blobs.size > 0) for await (const { key } of blobsOf(access, newest)) blobs.delete(key);
-  await deleteMoments(access, pieces, [...blobs, ...(await oldClaimKeys(access, claimOf(floor.to)))]);
+  await deleteMoments(access, pieces, [...blobs, ...(await oldNoteKeys(access, history, claimOf(floor.to)))]);
+}
+
+/** The notes of the claims below a number, and of their branches. Only an owner with data prunes, so it needs no earlier signs. */
+async function oldNoteKeys(
+  access: BucketAccess,
+  history: History,
+  below: number,
+): Promise<readonly string[]> {
+  if (below <= 1) return [];
+  const branches = (await listBranches(access, history)).filter(({ claim }) => claim < below);
+  const signs = (await listSigns(access)).map(signKey);
+  return [...branches.map(({ key }) => key), ...signs, ...(await oldClaimKeys(access, below))];
 }
 
 /** Deletes the histories that the owner has succeeded long ago, and those of short overlaps. Copies, rivals and replaced databases stay. */

@@ -31,6 +31,7 @@ import type { BackupEntry } from "../format/entries.ts";
 import {
   blobKey,
   type History,
+  isProvisional,
   type Moment,
   newMoment,
   parseMoment,
@@ -44,6 +45,7 @@ import { identityOf, parseState, type SenderState } from "../history/sender-stat
 import { dueMerge } from "./merging.ts";
 import type { Ownership } from "./ownership.ts";
 import { conflictError, type Position } from "./position.ts";
+import { hasProgramData } from "./program-data.ts";
 import { type OrderContext, SourceMoment } from "./source-moment.ts";
 import { type PutBlob, StepEntries } from "./step-entries.ts";
 import { Upkeep } from "./upkeep.ts";
@@ -74,6 +76,9 @@ const CHECK_EVERY_MS = 60_000;
 /** A sender whose address is contested looks this often whether it may claim again, even without writes. */
 const CONTESTED_CHECK_MS = 10_000;
 
+/** Provisional steps are not merged, so a restore reads them all. A database that has sent so many counts as having data. */
+const PROVISIONAL_MAX = 1000;
+
 /** An eviction, a new claim or a destroyed dataset spoils a round. The backup counts as failing only after so many in a row. */
 const DISTURBANCES_MAX = 5;
 
@@ -88,6 +93,7 @@ export class Sender implements BackupSender {
   /** The order in which the position was found. */
   #locatedIn: bigint | undefined;
   #checkAtMs = -Infinity;
+  #listedWallMs = -Infinity;
   #cancelCheck: Cancel | undefined;
   /** True if the last complete round has found the address contested. */
   #wasContested = false;
@@ -108,10 +114,12 @@ export class Sender implements BackupSender {
     this.#upkeep = new Upkeep({
       ...parts,
       clock: nodeClock,
-      position: () =>
-        this.#position?.standing === "owner" || this.#position?.claim === undefined
-          ? this.#position
-          : undefined,
+      position: () => {
+        const position = this.#position;
+        const mayChange = position?.standing === "owner" || position?.claim === undefined;
+        // A merged piece would hide the steps of a former owner from a listing.
+        return mayChange && !isProvisional(position?.chain.at(-1)?.to) ? position : undefined;
+      },
       onError: (error) => this.#upkeepFailed(error),
     });
   }
@@ -252,10 +260,8 @@ export class Sender implements BackupSender {
     if (when === "if changed" && stored === undefined && (await entries.isEmpty())) {
       // A restored volume names its file before its first piece, so that a copy of it is known as one.
       const file = round.state.inode === undefined ? await identityOf(this.#parts.url) : {};
-      await source.save(
-        { ...round.state, ...file, supersededMs: round.state.supersededMs ?? this.#position?.supersededMs },
-        "sent",
-      );
+      const { supersededMs = round.state.supersededMs, heard = round.state.heard } = this.#position ?? {};
+      await source.save({ ...round.state, ...file, supersededMs, heard }, "sent");
       return true;
     }
     if ((await this.#locate(round)).chain.length === 0) return false;
@@ -279,18 +285,24 @@ export class Sender implements BackupSender {
     },
   ): Promise<void> {
     const [{ history, claim }, { keepMs = KEEP_MS }] = [position, round.state];
-    const [from, state] = [position.chain.at(-1)?.to, sendingState(round.state, position)];
-    const to = newMoment({ number: state.lastNumber, timeMs: source.facts.createdMs, owner: claim?.owner });
+    const from = position.chain.at(-1)?.to;
+    const hasNoData =
+      round.state.hasNoData === true &&
+      from !== undefined &&
+      claim !== undefined &&
+      position.chain.length < PROVISIONAL_MAX &&
+      !(await hasProgramData(round, source, entries));
+    const state = sendingState({ ...round.state, hasNoData: hasNoData || undefined }, position);
+    const to = newMoment(
+      { number: state.lastNumber, timeMs: source.facts.createdMs, owner: claim?.owner },
+      state.hasNoData && "provisional",
+    );
     if (!isDeepStrictEqual(state, stored)) await source.save(state, "sending");
     if (from === undefined) this.#needsBase = false;
     const place = { level: from === undefined ? "base" : "0", from, to } as const;
     const pages = entries.pages(this.#blobPutter(round, history, place));
     const piece = { ...place, ...(await writeEntries(round, pieceKey(history, place), pages)) };
-    await this.#parts.ownership.confirm(
-      round,
-      position,
-      nodeClock.now() < this.#checkAtMs ? "recent" : "old",
-    );
+    await this.#parts.ownership.confirm(round, position, this.#hasListedLately() ? "recent" : "old");
     // A merge needs a moment that all later steps build on.
     const mayBeLost =
       from !== undefined &&
@@ -331,8 +343,15 @@ export class Sender implements BackupSender {
       round.state.moment !== undefined &&
       known?.chain.at(-1)?.to.name === round.state.moment &&
       known.claim?.name === round.state.claim &&
-      nodeClock.now() < this.#checkAtMs;
+      this.#hasListedLately();
     return isCurrent ? known : undefined;
+  }
+
+  /** The monotonic clock stands still in a suspend, so the wall clock must agree. */
+  #hasListedLately(): boolean {
+    return (
+      nodeClock.now() < this.#checkAtMs && Math.abs(nodeClock.wallMs() - this.#listedWallMs) < CHECK_EVERY_MS
+    );
   }
 
   async #locate(round: Round): Promise<Position> {
@@ -344,6 +363,7 @@ export class Sender implements BackupSender {
     this.#hasRival = (await findRivals(round, { ...position.survey, histories })).conflict !== undefined;
     const pauseMs = position.standing === "contested" ? CONTESTED_CHECK_MS : CHECK_EVERY_MS;
     [this.#locatedIn, this.#checkAtMs] = [round.order, nodeClock.now() + pauseMs];
+    this.#listedWallMs = nodeClock.wallMs();
     return (this.#position = position);
   }
 
@@ -378,6 +398,9 @@ function sendingState(state: SenderState, position: Position): SenderState & { r
     lastNumber: nextNumber(state, position),
     claim: position.claim?.name,
     supersededMs: position.supersededMs,
+    heard: position.heard,
+    hasBooted: position.hasBooted,
+    hasNoData: state.hasNoData,
     copy: state.copy && "separate",
     keepMs: state.keepMs,
   };

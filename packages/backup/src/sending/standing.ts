@@ -1,18 +1,18 @@
 /*
  * Decides whether a database owns its address (docs/internals/protocols/continuous-backup.md#claims).
  *
- * A database may claim only while it has every write that a sender may have confirmed. That depends on numbers alone. Times decide only
- * how long it waits for a successor that has sent nothing.
+ * A database may claim only while it has all data that a sender may have confirmed. That depends on numbers alone. Times decide only
+ * how long it waits for a successor without data, and whether it is a rival that makes a restore refuse.
  */
-import { type Claim, claimOf, parseClaim } from "../format/claim-names.ts";
-import { isSide, parseHistory, parseMoment } from "../format/names.ts";
+import { type Claim, claimOf, parseClaim, type Sign } from "../format/claim-names.ts";
+import { isProvisional, isSide, parseHistory, parseMoment, shortHash } from "../format/names.ts";
 import { OVERLAP_MS } from "../history/branches.ts";
-import type { SenderState } from "../history/sender-state.ts";
+import type { Heard, SenderState } from "../history/sender-state.ts";
 import type { HistoryEnd } from "../history/survey.ts";
 
 /**
- * "owner": it has the highest claim, or may take it. "contested": another database has claimed, but has sent nothing. "superseded": another
- * database has sent. "copy": it is known to be a copy.
+ * "owner": it has the highest claim, or may take it. "contested": another database has claimed and lives, but has sent no data.
+ * "superseded": another database has sent data. "copy": it is known to be a copy.
  */
 export type Standing = "owner" | "contested" | "superseded" | "copy";
 
@@ -22,11 +22,13 @@ export interface Situation {
   readonly main: HistoryEnd | undefined;
   /** Highest first. */
   readonly claims: readonly Claim[];
+  /** Needed only if it has successors. */
+  readonly signs: readonly Sign[];
   readonly isKnownCopy: boolean;
   readonly nowMs: number;
 }
 
-/** A successor that has sent nothing for this long counts as a failed deploy. */
+/** A successor without data that has been silent for this long counts as a failed deploy. */
 export const RECLAIM_MS: number = 5 * 60_000;
 
 export function standingOf(situation: Situation): Standing {
@@ -34,15 +36,24 @@ export function standingOf(situation: Situation): Standing {
   if (main !== undefined && isKnownCopy) return "copy";
   if (main !== undefined && !isCurrent(situation, main)) {
     const hasNeverOwned = state.restoredMs !== undefined && state.claim === undefined;
-    return hasNeverOwned || claimOf(main.newest) === 0 ? "copy" : "superseded";
+    return hasNeverOwned || claimOf(main.stored) === 0 ? "copy" : "superseded";
   }
-  const [latest] = successorsOf(situation);
-  if (latest === undefined) return "owner";
-  // A deploy that fails again and again keeps claiming, so the whole wait has a limit too.
-  const isOver =
-    nowMs - claimedMs(latest, state) > RECLAIM_MS ||
-    Math.abs(nowMs - (state.supersededMs ?? nowMs)) > OVERLAP_MS;
-  return isOver ? "owner" : "contested";
+  const [, silentSinceMs] = heardOf(situation) ?? [];
+  return silentSinceMs === undefined || Math.abs(nowMs - silentSinceMs) > RECLAIM_MS ? "owner" : "contested";
+}
+
+/** Undefined without a successor. Only a first look believes the clocks of others; from then on, a change is a sign of life. */
+export function heardOf(situation: Situation): Heard | undefined {
+  const { state, signs, nowMs } = situation;
+  const successors = successorsOf(situation);
+  const times = [
+    ...successors.slice(0, 1),
+    ...signs.filter((sign) => successors.some(({ owner }) => owner === sign.owner)),
+  ].map(({ timeMs }) => timeMs);
+  if (times.length === 0) return undefined;
+  const hash = shortHash(times.join(), 8);
+  if (state.heard !== undefined) return state.heard[0] === hash ? state.heard : [hash, nowMs];
+  return [hash, Math.min(nowMs, Math.max(...times, lastSentMs(state)))];
 }
 
 /** The database's claim, if this address has it. */
@@ -50,20 +61,57 @@ export function ownClaim({ state, claims }: Pick<Situation, "state" | "claims">)
   return claims.find(({ name }) => name === state.claim);
 }
 
+/** The thread that looks. */
+export interface Run {
+  /** True if it has seen the database own the address. */
+  readonly wasOwner: boolean;
+  readonly startedMs: number;
+}
+
+/**
+ * Since when a database has been running without the address. It becomes a rival if it still writes {@link OVERLAP_MS} later.
+ *
+ * The time for which an old disk was switched off does not count, once.
+ */
+export function absenceOf(
+  situation: Situation,
+  { wasOwner, startedMs }: Run,
+): { readonly supersededMs: number } & Pick<SenderState, "hasBooted"> {
+  const { state, main, nowMs } = situation;
+  const [{ supersededMs }, sentMs] = [state, lastSentMs(state)];
+  const isBoot = !wasOwner && startedMs - sentMs > OVERLAP_MS;
+  const hasBooted = state.hasBooted ?? (isBoot || undefined);
+  if (supersededMs !== undefined) {
+    const wasBrief = sentMs < supersededMs || (!state.hasBooted && sentMs - supersededMs <= OVERLAP_MS);
+    const beginsAnew = isBoot && wasBrief && startedMs - supersededMs > OVERLAP_MS;
+    return { supersededMs: beginsAnew ? startedMs : supersededMs, hasBooted };
+  }
+  if (!wasOwner) return { supersededMs: nowMs, hasBooted };
+  // A moved disk leaves no running original. So the one that has sent is a clone, and only a person knows which of the two counts.
+  const hasTwin =
+    main?.stored?.owner === parseClaim(state.claim)?.owner &&
+    main !== undefined &&
+    !isCurrent(situation, main);
+  return { supersededMs: hasTwin ? nowMs - 2 * OVERLAP_MS : succeededMs(situation) };
+}
+
 /** When the successor claimed the address: the one that has sent, or else the latest. Earlier deploys may have failed long ago. */
-export function succeededMs(situation: Situation): number {
+function succeededMs(situation: Situation): number {
   const successors = successorsOf(situation);
-  const claim = successors.findLast(({ owner }) => owner === situation.main?.newest?.owner) ?? successors[0];
-  return Math.min(situation.nowMs, claim === undefined ? Infinity : claimedMs(claim, situation.state));
+  const claim = successors.findLast(({ owner }) => owner === situation.main?.stored?.owner) ?? successors[0];
+  // The claimant's clock may be far behind.
+  return Math.min(situation.nowMs, Math.max(claim?.timeMs ?? Infinity, lastSentMs(situation.state)));
 }
 
 /** True if no other database has sent a moment that this one lacks, and that may have been confirmed. */
-function isCurrent(situation: Situation, { history, newest }: HistoryEnd): boolean {
+function isCurrent(situation: Situation, { history, stored: newest }: HistoryEnd): boolean {
   const { state } = situation;
   // Later steps under lower claims are never confirmed.
   if ((ownClaim(situation)?.number ?? 0) > claimOf(newest)) return true;
   if (state.history === history.name) {
     if (newest === undefined || newest.name === state.moment) return true;
+    const own = parseMoment(state.moment);
+    if (isProvisional(own) && claimOf(own) > claimOf(newest)) return true;
     const isOwn = newest.owner === undefined || newest.owner === parseClaim(state.claim)?.owner;
     return isOwn && newest.number <= (state.lastNumber ?? 0);
   }
@@ -71,14 +119,13 @@ function isCurrent(situation: Situation, { history, newest }: HistoryEnd): boole
   return link?.parent === history.id && !isSide(link) && (newest?.number ?? 0) <= link.after;
 }
 
-function successorsOf(situation: Situation): readonly Claim[] {
+export function successorsOf(situation: Pick<Situation, "state" | "claims">): readonly Claim[] {
   const own = ownClaim(situation);
   return own === undefined
     ? []
     : situation.claims.filter(({ number, owner }) => number > own.number && owner !== own.owner);
 }
 
-/** The claimant's clock may be far behind. It has claimed after the last moment that this database sent as the owner. */
-function claimedMs({ timeMs }: Claim, state: SenderState): number {
-  return Math.max(timeMs, state.supersededMs ?? parseMoment(state.moment)?.timeMs ?? 0);
+function lastSentMs(state: SenderState): number {
+  return parseMoment(state.moment)?.timeMs ?? 0;
 }

@@ -1,5 +1,5 @@
 /* The status of a continuous backup. */
-import type { ContinuousBackupStatus } from "@holdfast/volume/internal";
+import { conflictIn, type ContinuousBackupStatus } from "@holdfast/volume/internal";
 import type { VolumeTrees } from "../commits/volume-trees.ts";
 
 /** A backup is late when its lag exceeds its interval by this much. A restart of all processes takes less. */
@@ -19,11 +19,13 @@ export async function backupStatusAtRest(
   { datasets }: VolumeTrees,
   nowMs: number,
 ): Promise<ContinuousBackupStatus | undefined> {
-  const { target = "", everyMs = 0, unsentSinceMs: sinceMs } = (await datasets.backup.read()) ?? {};
+  const record = await datasets.backup.read();
+  const [{ target = "", everyMs = 0, unsentSinceMs: sinceMs } = {}, problem] = [record, conflictIn(record)];
   if (target === "") return undefined;
   return {
     address: await datasets.backup.addressOf(target),
     ...lagOf({ everyMs, sinceMs }, nowMs),
     hasSender: false,
+    ...(problem && { problem }),
   };
 }

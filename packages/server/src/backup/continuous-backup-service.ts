@@ -10,6 +10,7 @@ import {
   CHANGES_PER_PAGE,
   ChangesPage,
   ChangesRequest,
+  conflictIn,
   type ContinuousBackupStatus,
   EMPTY_BODY,
   FlushBackupRequest,
@@ -122,7 +123,7 @@ export class ContinuousBackupService implements Service {
       ...lag,
       address: sender?.offer.address ?? this.#address,
       hasSender: sender !== undefined,
-      problem: this.#schedule.problem,
+      problem: this.#schedule.problem ?? conflictIn(this.#record),
     };
   }
 
@@ -253,7 +254,10 @@ export class ContinuousBackupService implements Service {
         await this.#recordLag();
       }),
     );
-    return { ...outcome, isSent };
+    // A sender that has ended without an answer has confirmed nothing. One that was stopped answers without its problem.
+    const problem =
+      outcome?.problem ?? (isSent && outcome !== undefined ? conflictIn(this.#record) : undefined);
+    return { ...outcome, problem, isSent: isSent && outcome !== undefined };
   }
 
   #begin({ order, ...wish }: BeginMomentRequest): Promise<Uint8Array> {

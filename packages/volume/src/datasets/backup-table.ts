@@ -29,7 +29,7 @@ export interface BackupRecord {
   readonly cut: number;
   /** After a failure, or without a sender: the time of the oldest write that was not sent. */
   readonly unsentSinceMs?: number | undefined;
-  /** Only senders interpret it. */
+  /** Only senders interpret it, apart from {@link conflictIn}. */
   readonly state: string;
 }
 
@@ -40,6 +40,18 @@ export const BackupRecord: MessageCodec<BackupRecord> = message<BackupRecord>("B
   unsentSinceMs: optional(uint53),
   state: utf8Text(BACKUP_STATE_BYTES_MAX),
 });
+
+/** The conflict that a sender has recorded, which outlasts its process. Undefined if the database owned its address at its last round. */
+export function conflictIn(
+  record: BackupRecord | undefined,
+): { readonly code: string; readonly message: string } | undefined {
+  if (!record?.state || JSON.parse(record.state).supersededMs === undefined) return undefined;
+  return {
+    code: "ERR_HOLDFAST_BACKUP_CONFLICT",
+    message:
+      'another copy of this database has taken the address of its backup, so a restore may not give this one: if it is out of date, move it away and restore the backup. Otherwise give it another address, or run "holdfast backup" with --take-over',
+  };
+}
 
 /** A change that is not a write of items. */
 export type MetadataChange =

@@ -1,0 +1,48 @@
+/*
+ * Tells whether a moment has data that a program has stored. A start alone also changes a database: it creates datasets and queues, builds
+ * indexes, takes ranges of ids and announces itself by ephemeral items. A deploy that fails after those must supersede nobody.
+ */
+import { isCollection } from "@holdfast/item-store/internal";
+import type { WrittenDataset } from "@holdfast/volume/internal";
+import type { OrderContext, SourceMoment } from "./source-moment.ts";
+import type { StepEntries } from "./step-entries.ts";
+
+/** The records of a collection; all items of a queue but its states, its events and its workers; none of the ledger of a limit. */
+const DATA_KEYS = {
+  collection: /^r/,
+  queue: /^(?!q\/(?:state\/|events$|claim\/))/,
+  ledger: /(?!)/,
+  plain: /^/,
+} as const;
+
+/** Enough to tell the keys above apart. */
+const KEY_BYTES = 16;
+
+/** @param entries - They know which datasets, stores and objects differ from the last moment. */
+export async function hasProgramData(
+  context: OrderContext,
+  source: SourceMoment,
+  entries: StepEntries,
+): Promise<boolean> {
+  if (entries.changesContent) return true;
+  for (const dataset of source.changes.flatMap(({ items }) => items ?? [])) {
+    let dataKeys: RegExp | undefined;
+    for await (const page of source.items(dataset))
+      for (const { key, ephemeral } of page) {
+        if (ephemeral === true) continue;
+        dataKeys ??= DATA_KEYS[await kindOf(context, dataset)];
+        if (dataKeys.test(Buffer.from(key.subarray(0, KEY_BYTES)).toString("latin1"))) return true;
+      }
+  }
+  return false;
+}
+
+async function kindOf(
+  { parts, signal }: OrderContext,
+  { id, name }: WrittenDataset,
+): Promise<keyof typeof DATA_KEYS> {
+  if (name.startsWith("queues/")) return "queue";
+  if (name.endsWith("/holdfast.limit")) return "ledger";
+  const info = (await parts.member.datasetInfos({ signal })).find((each) => each.id === id);
+  return info !== undefined && isCollection(info) ? "collection" : "plain";
+}
