@@ -22,6 +22,7 @@ interface SendFlags extends BackupFlags, CommonOptions {
 interface RestoreFlags extends BackupFlags {
   readonly at?: string;
   readonly history?: string;
+  readonly takeOver?: boolean;
   readonly size?: string;
   readonly votes?: string;
   readonly dryRun?: boolean;
@@ -70,6 +71,11 @@ export function addBackupCommands(program: Command, exit: (code: number) => void
     .argument("[url]", `${URL_TEXT}; it must be missing, blank or an empty volume`)
     .option("--at <time>", "the last moment up to this time: 2027-03-01T14:30:00Z, or an age such as 10m")
     .option("--history <id>", 'one of the histories that "holdfast moments" lists')
+    .addOption(
+      new Option("--take-over", "then make the new database the one that the address restores").conflicts(
+        "dryRun",
+      ),
+    )
     .option(
       "--size <size>",
       "size of a new file, e.g. 4G; default that of the original, or more if it was nearly full",
@@ -85,8 +91,8 @@ export function addBackupCommands(program: Command, exit: (code: number) => void
     .addHelpText("after", AFTER_HELP)
     .action(async (path: string, url: string | undefined, flags: RestoreFlags) => {
       const { size, votes, force = false, dryRun = false, quiet = false, json = false } = flags;
-      const { at, history } = flags;
-      const moment = (await isAddress(path, { "--at": at, "--history": history }))
+      const { at, history, takeOver } = flags;
+      const moment = (await isAddress(path, { "--at": at, "--history": history, "--take-over": takeOver }))
         ? { atMs: at === undefined ? undefined : parseTime(at, Date.now()), history }
         : undefined;
       const source = { path, moment, isQuiet: quiet, isJson: json };
@@ -96,6 +102,7 @@ export function addBackupCommands(program: Command, exit: (code: number) => void
         throw new UsageError("name the volume to make, or add --dry-run to verify the backup");
       await runRestore(source, url, {
         isForced: force,
+        takesOver: takeOver === true,
         ...(size !== undefined && { sizeBytes: parseSize(size) }),
         ...(votes !== undefined && { votes: parseCount("--votes", votes, { least: 1, most: 64 }) }),
       });

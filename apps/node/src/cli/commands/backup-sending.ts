@@ -9,7 +9,7 @@ import type { Volume } from "@holdfast/volume-node";
 import { backupPartsOf, flushBackup } from "@holdfast/volume-node/internal";
 import { isUnfinishedCopy, LastingVolume, locationOf } from "@holdfast/volume-node/light";
 import { withEnding } from "../ending.ts";
-import { byteCounter, transferText, withByteProgress } from "../output/byte-progress.ts";
+import { byteCounter, type Transfer, transferText, withByteProgress } from "../output/byte-progress.ts";
 import { makeLog } from "../output/make-log.ts";
 import { print, printWarning } from "../output/output.ts";
 import { joinWith, type ReachOptions, superForCommand, useAndLeave, withOwnVolume } from "../reach/reach.ts";
@@ -25,7 +25,16 @@ export interface SendCommand extends ReachOptions {
 }
 
 /** Sends the changes since the last moment, and then merges and prunes. */
-export function runSendOnce(command: SendCommand): Promise<void> {
+export async function runSendOnce(command: SendCommand): Promise<void> {
+  const { url, isJson } = command;
+  const { address, transfer } = await sendOnce(command);
+  await print(isJson, { url, address, ...transfer }, [
+    `${address} has all writes of ${locationOf(url)}; this command transferred ${transferText(transfer)}`,
+  ]);
+}
+
+/** The work of {@link runSendOnce}, without its output. */
+export function sendOnce(command: SendCommand): Promise<{ address: string; transfer: Transfer }> {
   const { url, keepMs, isJson } = command;
   return withBucket(command, async (bucket) => {
     const [, transfer] = await withGrowingVolume(url, command, (volume, signal) =>
@@ -41,9 +50,7 @@ export function runSendOnce(command: SendCommand): Promise<void> {
         await backup.sendOnce(volume, signal);
       }),
     );
-    await print(isJson, { url, address: bucket.address, ...transfer }, [
-      `${bucket.address} has all writes of ${locationOf(url)}; this command transferred ${transferText(transfer)}`,
-    ]);
+    return { address: bucket.address, transfer };
   });
 }
 

@@ -23,10 +23,10 @@ import {
 import { DEFAULT_LISTEN_ADDRESS, factsOfPath } from "@holdfast/volume-node/locations";
 import { FOLDER_LABEL, FORMAT_VERSION, VolumeError } from "@holdfast/volume/internal";
 import { type ProgressStyle, type Transfer, withByteProgress } from "../output/byte-progress.ts";
-import { interruptible } from "../ending.ts";
+import { interruptible, withEnding } from "../ending.ts";
 import { type BackupBytes, type BackupSource, openBackupInput } from "../input/backup-input.ts";
 import { print, printWarning } from "../output/output.ts";
-import { joinVolume, useAndLeave } from "../reach/reach.ts";
+import { joinVolume, type ReachOptions, useAndLeave } from "../reach/reach.ts";
 import { backupText, checkDistinct } from "./backup.ts";
 
 /** As long as other commands wait for a server by default. */
@@ -45,12 +45,35 @@ export async function runVerify(source: BackupSource): Promise<void> {
   ]);
 }
 
-/** Makes the volume. */
+/** Makes the volume. With `takesOver`, it then becomes the owner of the backup's address. */
 export async function runRestore(
   source: BackupSource,
   url: string,
-  given: RestoreVolumeOptions,
+  { takesOver, ...given }: RestoreVolumeOptions & { readonly takesOver: boolean },
 ): Promise<void> {
+  const { path, isJson } = source;
+  const takeOver = takesOver
+    ? await (await import("./take-over.ts")).prepareTakeOver(source, url, reachOf(isJson))
+    : undefined;
+  // One listener spans both steps, so that a signal between them is reported too.
+  const [info, transfer] = await withEnding(async (ending) => {
+    const restored = await restore(source, url, given);
+    await takeOver?.(ending);
+    return restored;
+  });
+  const document = { url, path, ...info, ...transfer, leftBehind: LEFT_BEHIND };
+  await print(isJson, { ...document, ...(takesOver && { isTakenOver: true }) }, [
+    `restored ${url}: ${backupText(info, transfer)}`,
+    LEFT_BEHIND_NOTE,
+    ...(takesOver ? [`later restores from ${path} give this database; the other histories stay`] : []),
+  ]);
+}
+
+async function restore(
+  source: BackupSource,
+  url: string,
+  given: RestoreVolumeOptions,
+): Promise<readonly [BackupInfo, Transfer]> {
   const { path, isJson } = source;
   const input = await openBackupInput(source);
   if (source.moment === undefined) checkDistinct({ path, url });
@@ -90,10 +113,7 @@ export async function runRestore(
     );
   }
   if (formerMode === undefined && !isJson) warnIfMeantAsFolder(url, info.label === FOLDER_LABEL);
-  await print(isJson, { url, path, ...info, ...transfer, leftBehind: LEFT_BEHIND }, [
-    `restored ${url}: ${backupText(info, transfer)}`,
-    LEFT_BEHIND_NOTE,
-  ]);
+  return [info, transfer];
 }
 
 /** Only the volume of a folder grows. `open` also accepts another file, so the user would notice its fixed size only when it is full. */
@@ -106,6 +126,10 @@ function warnIfMeantAsFolder(url: string, isOfFolder: boolean): void {
       ? `${url} is a single file, which works and grows; to get a folder, end its name with "/"`
       : `${url} is a file, and keeps its size; for a database that grows, end its name with "/"`,
   );
+}
+
+function reachOf(isJson: boolean): ReachOptions {
+  return { waitMs: WAIT_MS, listen: DEFAULT_LISTEN_ADDRESS, isJson };
 }
 
 function modeAt(url: string): number | undefined {
@@ -160,11 +184,10 @@ async function emptyVolumeAt(
     throw error;
   });
   if (found === undefined) return undefined;
-  const reach = { waitMs: WAIT_MS, listen: DEFAULT_LISTEN_ADDRESS, isJson };
   // Joining would upgrade the volume of an earlier release, perhaps only to refuse it.
   const volume =
     found.superBlock.formatVersion === FORMAT_VERSION
-      ? await joinVolume(url, found, { ...reach, purpose: "any" }, signal)
+      ? await joinVolume(url, found, { ...reachOf(isJson), purpose: "any" }, signal)
       : await readUnlessServed(url, signal);
   const use =
     volume === undefined ? "has members" : await useAndLeave(volume, isJson, () => useOf(volume, signal));

@@ -37,7 +37,7 @@ export function toJson(document: unknown): string {
 
 /** Prints an error as one line of text, or as a JSON document. A bug in this program is printed with its stack. */
 export function printError(isJson: boolean, error: unknown): void {
-  const { code, message: told } = describe(error);
+  const { code, message: told } = describeError(error);
   const message = concealed(told);
   const text = `holdfast: ${message} (${code})`;
   // Keep the line breaks of a stack, and the CRLF line breaks of a message from another host.
@@ -131,7 +131,8 @@ function isReaderGone(error: Error): boolean {
   return hasCode(error, "EPIPE", "ERR_STREAM_DESTROYED");
 }
 
-function describe(error: unknown): { readonly code: string; readonly message: string } {
+/** The code and the message that the command prints for an error. */
+export function describeError(error: unknown): { readonly code: string; readonly message: string } {
   // A mangled cursor is both. In a command it is a wrong argument like any other.
   if (error instanceof RangeError) return { code: "ERR_HOLDFAST_USAGE", message: error.message };
   if (error instanceof HoldfastError) return error;

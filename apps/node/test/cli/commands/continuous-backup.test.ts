@@ -119,6 +119,44 @@ test("another database gets the address only by the command that the refusal pri
   expect(await restored(address, "--history", (await json("moments", address)).histories[0].id)).toBe(3);
 });
 
+test("restore --take-over makes a moment or a history the one that the next start gets", async () => {
+  const { db, address, reopen } = await threeSteps();
+  await db.close();
+  const [{ id, ranges }] = (await json("moments", address)).histories;
+  const justBefore = new Date(ranges.at(-1).lastMs - 1).toISOString();
+
+  for (const [flags, n] of [
+    [["--at", justBefore], 2],
+    [[], 2],
+    [["--history", id], 3],
+  ] as const) {
+    const report = await json("restore", address, `${await newFolder()}/`, ...flags, "--take-over");
+    expect([flags, report.isTakenOver, await restored(address)]).toEqual([flags, true, n]);
+  }
+
+  const next = await reopen(await newFolder());
+  expect(await next.increment("n")).toBe(4);
+  await next.flushBackup();
+});
+
+test("restore --take-over that is interrupted after the restore names the command that finishes it", async () => {
+  const { db, address } = await threeSteps();
+  await db.close();
+  const [folder, { newestMs }] = [await newFolder(), await json("moments", address)];
+  const env = {
+    NODE_OPTIONS: `--require ${JSON.stringify(join(import.meta.dirname, "../../fixtures/end-once-restored.cjs"))}`,
+    RESTORED_FILE: join(folder, "volume.hf"),
+  };
+  const flags = ["--at", new Date(newestMs - 1).toISOString(), "--take-over", "--json"];
+
+  const result = await place.run(["restore", address, `${folder}/`, ...flags], { isNewProcess: true, env });
+
+  const { code, message } = errorOf(result);
+  expect([result.code, code]).toEqual([143, "ERR_HOLDFAST_INTERRUPTED"]);
+  await json(...message.slice(message.lastIndexOf("holdfast backup ")).split(" ").slice(1));
+  expect(await restored(address)).toBe(2);
+});
+
 test(
   "both choices between an original and its later copy work, and a running copy can take over",
   { tags: "long" },
@@ -294,10 +332,15 @@ test("mistakes are refused before anything is written", async () => {
     ["restore", folder, address],
     ["restore", address, address],
     ["restore", file, "--dry-run", "--at", "10m"],
+    ["restore", file, `${file}-restored/`, "--take-over"],
+    ["restore", address, "--dry-run", "--take-over"],
     ["verify", file],
   ])
     expect([args, (await failure(...args)).exit]).toEqual([args, 2]);
   expect((await failure("backup", folder, `${folder}/copies/`)).message).toContain("would be lost with");
+  expect((await failure("restore", `${folder}/copies/`, folder, "--take-over")).message).toContain(
+    "would be lost with",
+  );
   expect(existsSync(address)).toBe(false);
   expect(await failure("moments", address)).toMatchObject({ exit: 4 });
   expect(await failure("verify", dirname(folder))).toMatchObject({ exit: 3 });
