@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { openBucket } from "../src/buckets/open-bucket.ts";
-import { type Claim, CLAIMS, MOMENTS_PER_CLAIM, newClaim, newOwner } from "../src/format/claim-names.ts";
+import { type Claim, CLAIMS, MOMENTS_PER_CLAIM, newClaim, newOwner, signKey } from "../src/format/claim-names.ts";
 import { markKey, type Moment, newHistory, newMoment, pieceKey } from "../src/format/names.ts";
 import { putNote } from "../src/history/claims.ts";
 import { findRivals } from "../src/history/rivals.ts";
@@ -81,4 +81,29 @@ test("a claimant does not displace a confirmed step that is merged and pruned be
   await expect(ownership.secure(access, state, found)).rejects.toThrow("another sender has claimed");
 
   expect(await ownership.locate(access, state)).toMatchObject({ standing: "superseded" });
+});
+
+test("a successor whose clock is far behind keeps the address while its signs change", async () => {
+  const { access, ownership, state, claim } = await idleOwner();
+  const { owner } = await claim(3, 0);
+  const { heard: [hash = ""] = [] } = await ownership.locate(access, state);
+  const waiting = { ...state, heard: [hash, Date.now() - HOUR_MS] as const };
+  expect(await ownership.locate(access, waiting)).toMatchObject({ standing: "owner" });
+
+  await putNote(access, signKey({ owner, timeMs: 1 }));
+
+  expect(await ownership.locate(access, waiting)).toMatchObject({ standing: "contested" });
+});
+
+test("a clone that supersedes its running original makes a restore refuse at once", async () => {
+  const { access, ownership, state, moment, send } = await idleOwner();
+  const twin = newClaim({ number: 3, timeMs: Date.now(), owner: moment.owner ?? "" });
+  await putNote(access, CLAIMS + twin.name);
+  await send(momentOf(twin), moment);
+
+  const { history } = await ownership.locate(access, state);
+  await send(newMoment({ number: 1, timeMs: Date.now() }), undefined, history);
+
+  const { conflict } = await findRivals(access, await surveyAddress(access));
+  expect(conflict?.message).toContain(`--history ${history.id}`);
 });

@@ -4,39 +4,11 @@ import { readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { listMoments, openBucket } from "@holdfast/backup/internal";
 import { SILENT_LOGGER } from "@holdfast/environment";
-import { newFolder, Program } from "@holdfast/workplace";
+import { newFolder } from "@holdfast/workplace";
 import { describe, expect, test } from "vitest";
-import type { Database } from "../../src/index.ts";
 import { openHere } from "../stage.ts";
+import { CONFLICT, DAY_MINUTES, send, sendLater } from "./later.ts";
 import { backedUp, contentOf } from "./stage.ts";
-
-const CONFLICT = { code: "ERR_HOLDFAST_BACKUP_CONFLICT", message: expect.stringContaining("--take-over") };
-
-const DAY_MINUTES = 24 * 60;
-
-async function send(db: Database, key: string): Promise<void> {
-  await db.put(key, true);
-  await db.flushBackup();
-}
-
-/** Sends one key from a process whose clock is ahead. Resolves with the outcome of its flush. */
-async function sendLater(
-  { folder, address }: { folder: string; address: string },
-  minutes: number,
-  key: string,
-) {
-  const program = new Program(
-    folder,
-    `process.removeAllListeners("warning");
-    const db = await open(folder, { backup: { address: ${JSON.stringify(address)}, closeTimeoutMs: Infinity } });
-    await db.put("${key}", true);
-    const outcome = await db.flushBackup().then(() => "sent", (error) => error.code);
-    await db.close();
-    console.log(outcome);`,
-    { before: `const { now } = Date; Date.now = () => now() + ${minutes} * 60_000;` },
-  );
-  return await program.line();
-}
 
 test.each(["before", "after"])(
   "an old container that writes %s the new one does not displace it, and its writes need no full copy",
