@@ -4,7 +4,14 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { openBucket } from "../src/buckets/open-bucket.ts";
-import { type Claim, CLAIMS, MOMENTS_PER_CLAIM, newClaim, newOwner, signKey } from "../src/format/claim-names.ts";
+import {
+  type Claim,
+  CLAIMS,
+  MOMENTS_PER_CLAIM,
+  newClaim,
+  newOwner,
+  signKey,
+} from "../src/format/claim-names.ts";
 import { markKey, type Moment, newHistory, newMoment, pieceKey } from "../src/format/names.ts";
 import { putNote } from "../src/history/claims.ts";
 import { findRivals } from "../src/history/rivals.ts";

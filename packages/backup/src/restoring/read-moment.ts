@@ -11,6 +11,7 @@ import { type BucketAccess, DamagedFileError } from "../format/piece-file.ts";
 import { targetOf } from "../format/target.ts";
 import { branchTest } from "../history/branches.ts";
 import { Chains, listAll, listLevel, listTail, momentsOf } from "../history/chains.ts";
+import { noteEnd } from "../history/ending-items.ts";
 import type { SenderState } from "../history/sender-state.ts";
 import { showLife } from "../history/signs.ts";
 import { backupStream } from "./backup-stream.ts";
@@ -94,7 +95,12 @@ async function attemptMoment<T>(
     try {
       const result = await use({
         timeMs: moment.timeMs,
-        read: (onOutline) => backupStream(access, chain, (catalog) => onOutline?.(outlineOf(catalog, heir))),
+        read: (onOutline) =>
+          backupStream(access, chain, {
+            onCatalog: (catalog) => onOutline?.(outlineOf(catalog, heir)),
+            onEnding:
+              chosen.claim && ((item, endMs) => noteEnd(access.bucket, item, { endMs, nowMs: restoredMs })),
+          }),
         senderState,
         claim,
       }).finally(chosen.claim && showLifeOf(access, chosen.claim));

@@ -1,9 +1,11 @@
 /*
  * Tells whether a moment has data that a program has stored. A start alone also changes a database: it creates datasets and queues, builds
- * indexes, takes ranges of ids and announces itself by ephemeral items. A deploy that fails after those must supersede nobody.
+ * indexes, takes ranges of ids, announces itself by ephemeral items and deletes expired ones. A deploy that fails after those must supersede nobody.
  */
 import { isCollection } from "@holdfast/item-store/internal";
 import type { WrittenDataset } from "@holdfast/volume/internal";
+import type { BucketAccess } from "../format/piece-file.ts";
+import { hasEnded, noteEnd } from "../history/ending-items.ts";
 import type { OrderContext, SourceMoment } from "./source-moment.ts";
 import type { StepEntries } from "./step-entries.ts";
 
@@ -20,16 +22,19 @@ const KEY_BYTES = 16;
 
 /** @param entries - They know which datasets, stores and objects differ from the last moment. */
 export async function hasProgramData(
-  context: OrderContext,
+  context: OrderContext & BucketAccess,
   source: SourceMoment,
   entries: StepEntries,
 ): Promise<boolean> {
   if (entries.changesContent) return true;
+  const [{ bucket }, nowMs] = [context, source.facts.createdMs];
   for (const dataset of source.changes.flatMap(({ items }) => items ?? [])) {
     let dataKeys: RegExp | undefined;
     for await (const page of source.items(dataset))
-      for (const { key, ephemeral } of page) {
-        if (ephemeral === true) continue;
+      for (const { key, value, ephemeral } of page) {
+        const item = { dataset: dataset.id, key };
+        if (ephemeral === true) noteEnd(bucket, item, { endMs: 0, nowMs });
+        if (ephemeral === true || (value === undefined && hasEnded(bucket, item, nowMs))) continue;
         dataKeys ??= DATA_KEYS[await kindOf(context, dataset)];
         if (dataKeys.test(Buffer.from(key.subarray(0, KEY_BYTES)).toString("latin1"))) return true;
       }

@@ -40,6 +40,7 @@ import {
 } from "../format/names.ts";
 import { type BucketAccess, DamagedFileError, writeEntries } from "../format/piece-file.ts";
 import { checkBlobs } from "../history/blobs.ts";
+import { forgetEnds } from "../history/ending-items.ts";
 import { findRivals } from "../history/rivals.ts";
 import { identityOf, parseState, type SenderState } from "../history/sender-state.ts";
 import { dueMerge } from "./merging.ts";
@@ -292,6 +293,7 @@ export class Sender implements BackupSender {
       claim !== undefined &&
       position.chain.length < PROVISIONAL_MAX &&
       !(await hasProgramData(round, source, entries));
+    if (!hasNoData) forgetEnds(round.bucket);
     const state = sendingState({ ...round.state, hasNoData: hasNoData || undefined }, position);
     const to = newMoment(
       { number: state.lastNumber, timeMs: source.facts.createdMs, owner: claim?.owner },

@@ -3,7 +3,10 @@ import { Program } from "@holdfast/workplace";
 import { expect } from "vitest";
 import type { Database } from "../../src/index.ts";
 
-export const CONFLICT: { code: string; message: unknown } = { code: "ERR_HOLDFAST_BACKUP_CONFLICT", message: expect.stringContaining("--take-over") };
+export const CONFLICT: { code: string; message: unknown } = {
+  code: "ERR_HOLDFAST_BACKUP_CONFLICT",
+  message: expect.stringContaining("--take-over"),
+};
 
 export const DAY_MINUTES: number = 24 * 60;
 
@@ -17,7 +20,7 @@ export async function sendLater(
   { folder, address }: { folder: string; address: string },
   minutes: number,
   key: string,
-): Promise<string> {
+): Promise<string | undefined> {
   const program = new Program(
     folder,
     `process.removeAllListeners("warning");

@@ -19,7 +19,7 @@ function suspend(minutes: number): void {
 /** What a start does before it serves a request. */
 async function prepare(db: Database): Promise<void> {
   const worker = (await db.queue("reminders")).work(() => {});
-  await db.dataset("drafts", { maxItems: 10 });
+  await db.dataset("drafts", { limitBytes: 1_000_000 });
   await db.collection("users", { indexes: { name: { fields: ["name"] } } });
   await db.allocateIds(5);
   await db.put("present", true, { ephemeral: true });
@@ -38,11 +38,39 @@ test("a failed deploy that has opened queues and built indexes does not cost the
 
   await expect(send(db, "order")).rejects.toMatchObject(CONFLICT);
 
-  for (const choice of [{}, { atMs: Date.now() }]) expect(await (await restored(choice)).get("order")).toBe(true);
+  for (const choice of [{}, { atMs: Date.now() }])
+    expect(await (await restored(choice)).get("order")).toBe(true);
   expect(warnings).not.toContain("backup.copy-left-out");
-  const histories = await listMoments({ bucket: await openBucket(address), signal: new AbortController().signal });
+  const histories = await listMoments({
+    bucket: await openBucket(address),
+    signal: new AbortController().signal,
+  });
   expect(histories.flatMap(({ problems }) => problems)).toEqual([]);
 });
+
+test(
+  "items that end in a failed deploy do not supersede the service that runs on",
+  { tags: "long" },
+  async () => {
+    const { db, reopen, restored } = await backedUp();
+    await db.put("session", true, { expiresMs: 120_000 });
+    await db.flushBackup();
+    const failed = await reopen(await newFolder());
+    await failed.put("present", true, { ephemeral: true });
+    await failed.flushBackup();
+    const watcher = failed.watch({ prefix: "session" });
+    await watcher.ready;
+
+    suspend(3);
+    // A write makes the reaper look at the clock.
+    await failed.put("present", true, { ephemeral: true, expiresMs: 1 });
+    expect((await watcher.next()).value).toMatchObject({ key: "session", value: undefined });
+    await failed.close();
+
+    await expect(send(db, "order")).rejects.toMatchObject(CONFLICT);
+    expect(await (await restored()).get("order")).toBe(true);
+  },
+);
 
 test.each<[string, (db: Database) => Promise<unknown>]>([
   ["a record", async (db) => await (await db.collection("users")).put("bob", {})],
@@ -83,8 +111,13 @@ test("a restore names the branches of all deploys, also if old moments are not k
 
   await openHere(await newFolder(), { backup: { address, restoreOnly: true }, volume: { log } });
 
-  const histories = await listMoments({ bucket: await openBucket(address), signal: new AbortController().signal });
-  const branches = histories.filter(({ role, ranges }) => role === "other" && ranges.every(({ isRestorable }) => isRestorable));
+  const histories = await listMoments({
+    bucket: await openBucket(address),
+    signal: new AbortController().signal,
+  });
+  const branches = histories.filter(
+    ({ role, ranges }) => role === "other" && ranges.every(({ isRestorable }) => isRestorable),
+  );
   expect(branches).toHaveLength(3);
   expect(named.filter(Boolean).toSorted()).toEqual(branches.map(({ id }) => id).toSorted());
 });

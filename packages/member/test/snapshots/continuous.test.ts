@@ -93,6 +93,34 @@ test("the write of a member that dies before it can report it is in the next mom
   expect((await crowd.finish(flush()))?.items).toEqual({ "main/x": "unreported" });
 });
 
+test("a flush does not resolve with the moment of a sender that dies before its answer", async () => {
+  const { crowd, server, one } = await gather(3, 32 * MIB);
+  const { continuous } = await crowd.finish(one.member.backupParts());
+  continuous.setSender({
+    offer: { target: "map", everyMs: 0 },
+    async send({ order }) {
+      await continuous.server.request(
+        BackupCommand.begin,
+        BeginMomentRequest.encode({ order, isWhole: true }),
+      );
+      await continuous.server.request(
+        BackupCommand.save,
+        SaveBackupRequest.encode({ order, state: "", isSent: true }),
+      );
+      one.host.kill();
+      return {};
+    },
+  });
+  await crowd.finish(crowd.sleep(100));
+  const parts = await crowd.finish(server.member.backupParts());
+  const problem = { code: "ERR_HOLDFAST_BACKUP_CONFLICT", message: "another database owns the address" };
+  parts.continuous.setSender({ offer: { target: "map", everyMs: 0 }, send: async () => ({ problem }) });
+
+  const outcome = await crowd.finish(parts.continuous.flush("all", undefined));
+
+  expect([one.host.isDead, outcome.problem]).toEqual([true, problem]);
+});
+
 test("no moment has a write without the one before it in another dataset, also when the server dies", async () => {
   const { crowd, server, one, other } = await gather(3, 32 * MIB);
   const names = ["a", "b", "c", "d", "e", "f", "g"];
