@@ -14,3 +14,4 @@ export { isCachedFolder } from "./node-member.ts";
 export { type MomentOutline, restoreVolumeBy } from "./restore-volume.ts";
 export { flushBackup } from "./flush-backup.ts";
 export { InUseError } from "./files/in-use-error.ts";
+export { findUnseenUser } from "./files/volume-users.ts";

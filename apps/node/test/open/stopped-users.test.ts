@@ -1,5 +1,6 @@
 /* A process that is only stopped, as by Ctrl-Z or a debugger, is not taken for dead. */
 import { spawnSync } from "node:child_process";
+import { once } from "node:events";
 import {
   copyFileSync,
   readFileSync,
@@ -146,7 +147,8 @@ test("fence --absent does not give away the blocks of a stopped process", { tags
   expect(JSON.parse(stdout)).toMatchObject({ fenced: [], living: [{ pid }] });
 });
 
-test("repair does not discard writes that a stopped process still has", { tags: "long" }, async () => {
+/** A stopped process whose journal is damaged. `close` lets it go on and close the folder. */
+async function stoppedWithDamage() {
   const folder = await newFolder();
   const file = join(folder, "volume.hf");
   const service = new Program(
@@ -159,14 +161,77 @@ test("repair does not discard writes that a stopped process still has", { tags: 
   const descriptor = openSync(file, "r+");
   writeSync(descriptor, "garbage!", readFileSync(file).indexOf("precious"));
   closeSync(descriptor);
+  const close = async (): Promise<void> => {
+    service.child.kill("SIGCONT");
+    service.child.stdin?.write("\n");
+    await service.line();
+  };
+  return { folder, child: service.child, close };
+}
 
-  expect((await runHere(["repair", folder])).stderr).toContain(`in use by process ${service.child.pid},`);
+function runInContainer(...args: string[]) {
+  const command = fileURLToPath(new URL("../command/holdfast.cjs", HOLDFAST));
+  return spawnSync("unshare", [...CONTAINER, process.execPath, command, ...args], { encoding: "utf8" });
+}
 
-  service.child.kill("SIGCONT");
-  service.child.stdin?.write("\n");
-  await service.line();
+test("repair does not discard writes that a stopped process still has", { tags: "long" }, async () => {
+  const { folder, child, close } = await stoppedWithDamage();
+
+  for (const flags of [[], ["--force"]])
+    expect((await runHere(["repair", folder, ...flags])).stderr).toContain(`in use by process ${child.pid},`);
+
+  await close();
   expect((await runHere(["get", folder, "a"])).stdout).toContain("precious");
 });
+
+test.skipIf(!MAY_UNSHARE)(
+  "repair in a container does not discard the writes of a stopped process of the host",
+  { tags: "long" },
+  async () => {
+    const { folder, child, close } = await stoppedWithDamage();
+
+    expect(runInContainer("repair", folder).stderr).toContain(`in use by process ${child.pid}`);
+
+    await close();
+    expect((await runHere(["get", folder, "a"])).stdout).toContain("precious");
+  },
+);
+
+test.skipIf(!MAY_UNSHARE || currentHost().sockets.place() === "folder")(
+  "the command that a refused repair names gives up the journal of a killed process",
+  { tags: "long" },
+  async () => {
+    const { folder, child } = await stoppedWithDamage();
+    child.kill("SIGKILL");
+    await once(child, "exit");
+
+    const [, words = ""] = /run holdfast (.*) \(ERR/.exec(runInContainer("repair", folder).stderr) ?? [];
+
+    expect(runInContainer(...words.split(" "))).toMatchObject({ status: 0 });
+    expect((await runHere(["get", folder, "b"])).stdout).toContain("1");
+  },
+);
+
+test.skipIf(!MAY_UNSHARE)(
+  "restore does not take a volume for unused while a process that it cannot see has it open",
+  { tags: "long" },
+  async () => {
+    const [folder, other] = [await newFolder(), await newFolder()];
+    const [backup, link] = [join(other, "backup"), join(other, "link.hf")];
+    const db = await open(other);
+    await db.backup(backup);
+    await db.close();
+    const service = new Program(folder, `await open(folder); console.log("open"); process.stdin.resume();`);
+    await service.line();
+    service.child.kill("SIGSTOP");
+    linkSync(join(folder, "volume.hf"), link);
+
+    expect(runInContainer("restore", backup, link)).toMatchObject({
+      status: 1,
+      stderr: expect.stringContaining("may only be paused"),
+    });
+  },
+);
 
 test.skipIf(!MAY_UNSHARE)(
   "mkfs --force does not format in silence under a process that it cannot see",
@@ -176,10 +241,8 @@ test.skipIf(!MAY_UNSHARE)(
     const link = join(other, "link.hf");
     mkdirSync(other);
     linkSync(file, link);
-    const command = fileURLToPath(new URL("../command/holdfast.cjs", HOLDFAST));
-    const words = [...CONTAINER, process.execPath, command, "mkfs", link, "--force"];
 
-    expect(spawnSync("unshare", words, { encoding: "utf8" })).toMatchObject({
+    expect(runInContainer("mkfs", link, "--force")).toMatchObject({
       status: 0,
       stderr: expect.stringContaining("If one is only paused"),
     });

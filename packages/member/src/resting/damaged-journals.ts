@@ -52,6 +52,8 @@ export interface JournalLoss {
   readonly uncertain: readonly string[];
   /** Identifies exactly this loss when a server is asked to accept it. */
   readonly mark: number;
+  /** True if the member can no longer save the lost entries, even if its process lives. */
+  readonly isEvicted: boolean;
   /** The member's process, if it is silent but lives on this host. It still has the lost entries in its memory. */
   readonly livingPid?: number;
 }
@@ -123,6 +125,7 @@ export async function journalLosses(
       items: holders.flatMap((holder) => itemsLostIn(holder, gaps, isLive)),
       uncertain: holders.flatMap((holder) => uncertainIn(holder, gaps)),
       mark,
+      isEvicted,
       ...(isAlive && { livingPid: process.pid }),
     });
   }

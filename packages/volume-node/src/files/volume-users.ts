@@ -43,11 +43,32 @@ export async function findUser(device: OpenedBlockDevice, ownRid?: bigint): Prom
   return undefined;
 }
 
+/**
+ * Describes one recorded process that may have the volume open, although this host cannot see that: it may be paused on another host, or
+ * outside this container. Undefined if there is none.
+ *
+ * @param rids - The members in question; by default all.
+ */
+export async function findUnseenUser(
+  device: OpenedBlockDevice,
+  rids?: ReadonlySet<bigint>,
+): Promise<string | undefined> {
+  const isAsked = ({ rid }: Suspect): boolean => rids?.has(rid) ?? true;
+  const unseen = (await unseenWriters(device)).find(isAsked);
+  if (unseen !== undefined) return nameOf(unseen);
+  const evidence = await hostEvidence(device, { transport: createNodeTransport(), log: SILENT_LOGGER });
+  for (const writer of (await readableWriters(device)).filter(isAsked))
+    if (await mayUseExport(writer.process, device.url, evidence)) return nameOf(writer);
+  return undefined;
+}
+
+function nameOf({ process: { pid, hostName } }: Suspect): string {
+  return pid === 0 ? "a former server" : `process ${pid} on ${JSON.stringify(hostName)}`;
+}
+
 /** A forced format is the usual step after a host has crashed, so it goes on. Only a person can know that the host is not just paused. */
 export async function warnOfUnseenWriters(device: OpenedBlockDevice): Promise<void> {
-  const names = (await unseenWriters(device)).map(({ process: { pid, hostName } }) =>
-    pid === 0 ? "a former server" : `${pid} on ${JSON.stringify(hostName)}`,
-  );
+  const names = (await unseenWriters(device)).map(nameOf);
   if (names.length === 0) return;
   processWarnings.warn(
     { event: "volume.unseen-writers", processes: names.join(", ") },

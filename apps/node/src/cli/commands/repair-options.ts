@@ -8,10 +8,13 @@ export function addRepairCommand(program: Command, exit: (code: number) => void)
     program.command("repair").description("discard the data that was lost in damaged blocks, and list it"),
   )
     .option("--dry-run", "only list it")
+    .option("--force", "also give up the damaged journal of a process that this host cannot see")
     .option("--quiet", "show no progress")
-    .action(async (url: string, flags: CommonOptions & { dryRun?: boolean; quiet?: boolean }) => {
-      const { dryRun = false, quiet = false } = flags;
-      const { runRepair } = await import("./repair.ts");
-      exit(await runRepair({ ...reachOf(flags), url, isDry: dryRun, isQuiet: quiet }));
-    });
+    .action(
+      async (url: string, flags: CommonOptions & { dryRun?: boolean; force?: boolean; quiet?: boolean }) => {
+        const { dryRun = false, force = false, quiet = false } = flags;
+        const { runRepair } = await import("./repair.ts");
+        exit(await runRepair({ ...reachOf(flags), url, isDry: dryRun, isForced: force, isQuiet: quiet }));
+      },
+    );
 }

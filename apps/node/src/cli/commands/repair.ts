@@ -6,7 +6,7 @@ import type { JournalLoss } from "@holdfast/member/internal";
 import { isMemberAddress, needsDisk } from "@holdfast/remote/internal";
 import type { DatasetLoss } from "@holdfast/volume";
 import type { RepairReport, Volume } from "@holdfast/volume-node";
-import { InUseError, repairVolume } from "@holdfast/volume-node/internal";
+import { findUnseenUser, InUseError, repairVolume } from "@holdfast/volume-node/internal";
 import { counted, hasEarlierFormat } from "@holdfast/volume-node/light";
 import { ExitCode } from "../exit-codes.ts";
 import { withByteProgress } from "../output/byte-progress.ts";
@@ -24,12 +24,15 @@ import { withJournalsGivenUp } from "../reach/give-up-journals.ts";
 import { type ReachOptions, withOwnVolume } from "../reach/reach.ts";
 import { isWithoutRoom, readsAloneText } from "../reach/read-alone.ts";
 import { journalsToGiveUp, withSalvage } from "../reach/salvage.ts";
+import { withDevice } from "../reach/with-device.ts";
 import { findingDocument, findingLines } from "./check.ts";
 
 /** What to repair. */
 export interface RepairCommand extends ReachOptions {
   readonly url: string;
   readonly isDry: boolean;
+  /** The operator says that the processes which this host cannot see have ended. */
+  readonly isForced: boolean;
   readonly isQuiet: boolean;
 }
 
@@ -43,13 +46,7 @@ export async function runRepair(command: RepairCommand): Promise<number> {
   const { url, isDry, isJson } = command;
   if (isMemberAddress(url)) throw needsDisk("a repair");
   const journals = await journalsToGiveUp(url);
-  const pid = journals.find(({ livingPid }) => livingPid !== undefined)?.livingPid;
-  if (pid !== undefined && !isDry)
-    throw new InUseError(url, {
-      user: `process ${pid}`,
-      remedy:
-        "its journal is damaged, but it still has those writes; let it go on and close the volume, or kill it to give them up, and repair again",
-    });
+  if (!isDry) await checkWritersEnded(command, journals);
   if (journals.length > 0)
     return await (isDry ? listAlone(command, journals) : repairJournals(command, journals));
   if (isDry && (await hasEarlierFormat(url))) return await listAlone(command, journals);
@@ -65,6 +62,28 @@ export async function runRepair(command: RepairCommand): Promise<number> {
     printWarning(isJson, readsAloneText(error));
     return await listAlone(command, journals);
   }
+}
+
+/** A member that is only paused still has the writes of its damaged journal, and saves them when it goes on. */
+async function checkWritersEnded(
+  { url, isForced }: RepairCommand,
+  journals: readonly JournalLoss[],
+): Promise<void> {
+  const pid = journals.find(({ livingPid }) => livingPid !== undefined)?.livingPid;
+  if (pid !== undefined)
+    throw new InUseError(url, {
+      user: `process ${pid}`,
+      remedy:
+        "its journal is damaged, but it still has those writes; let it go on and close the volume, or kill it to give them up, and repair again",
+    });
+  const rids = new Set(journals.filter(({ isEvicted }) => !isEvicted).map(({ rid }) => rid));
+  if (isForced || rids.size === 0) return;
+  const user = await withDevice(url, { isReadOnly: true }, (device) => findUnseenUser(device, rids));
+  if (user !== undefined)
+    throw new InUseError(url, {
+      user,
+      remedy: `its journal is damaged, and this command cannot see whether it has ended. If it is only paused, it still has those writes: let it go on and close the volume. If it has ended, run ${suggestedCommand(["holdfast", "repair", pathOperand(url), "--force"])}`,
+    });
 }
 
 async function repairOpen(

@@ -12,7 +12,7 @@ import {
 import { type BackupInfo, NoRestError } from "@holdfast/member";
 import { FileError, UsageError } from "@holdfast/text";
 import { openVolume, type RestoreVolumeOptions, verifyBackup, type Volume } from "@holdfast/volume-node";
-import { restoreVolumeBy } from "@holdfast/volume-node/internal";
+import { findUnseenUser, restoreVolumeBy } from "@holdfast/volume-node/internal";
 import {
   ENCODING_PROPERTY,
   LEFT_BEHIND,
@@ -27,6 +27,7 @@ import { interruptible, withEnding } from "../ending.ts";
 import { type BackupBytes, type BackupSource, openBackupInput } from "../input/backup-input.ts";
 import { print, printWarning } from "../output/output.ts";
 import { joinVolume, type ReachOptions, useAndLeave } from "../reach/reach.ts";
+import { withDevice } from "../reach/with-device.ts";
 import { backupText, checkDistinct } from "./backup.ts";
 
 /** As long as other commands wait for a server by default. */
@@ -189,8 +190,9 @@ async function emptyVolumeAt(
     found.superBlock.formatVersion === FORMAT_VERSION
       ? await joinVolume(url, found, { ...reachOf(isJson), purpose: "any" }, signal)
       : await readUnlessServed(url, signal);
-  const use =
+  const seenUse =
     volume === undefined ? "has members" : await useAndLeave(volume, isJson, () => useOf(volume, signal));
+  const use = seenUse ?? (await unseenUseOf(url));
   if (use !== undefined)
     throw new VolumeError(
       "ERR_HOLDFAST_VOLUME_EXISTS",
@@ -200,6 +202,12 @@ async function emptyVolumeAt(
   const { label, votes } = found.superBlock;
   const file = statSync(devicePath(url) ?? "", { bigint: true, throwIfNoEntry: false });
   return { votes, ...(label !== "" && { label }), ...(file?.isFile() === true && { sizeBytes: file.size }) };
+}
+
+/** A paused process would write into the restored volume when it goes on. */
+async function unseenUseOf(url: string): Promise<string | undefined> {
+  const user = await withDevice(url, { isReadOnly: true }, (device) => findUnseenUser(device));
+  return user === undefined ? undefined : `was not closed by ${user}, which may only be paused`;
 }
 
 async function readUnlessServed(url: string, signal: AbortSignal): Promise<Volume | undefined> {
