@@ -37,3 +37,4 @@ export * from "./text/hex-id.ts";
 export * from "./text/shell-words.ts";
 export * from "./text/visible-text.ts";
 export * from "./units.ts";
+export { elapsedOn } from "./ports/elapsed-on.ts";

@@ -1,5 +1,11 @@
 /* The state that all handles of one cache share within a member. */
-import type { Clock, Cryptography, Logger, Origin } from "@holdfast/environment";
+import {
+  type Clock,
+  type Cryptography,
+  elapsedOn,
+  type Logger,
+  type Origin,
+} from "@holdfast/environment/internal";
 import {
   type FetchOptions,
   ObjectRefusal,
@@ -74,7 +80,7 @@ export class MemberCache {
 
   learn(settings: StoreSettings): void {
     this.#maxAgeMs = cacheNoteOf(settings).maxAgeMs;
-    this.#learnedMs = this.ports.clock.now();
+    this.#learnedMs = elapsedOn(this.ports.clock);
   }
 
   /** The store as the server has it now. */
@@ -87,7 +93,7 @@ export class MemberCache {
   }
 
   async maxAgeMs(options: WaitOptions): Promise<number | undefined> {
-    if (this.ports.clock.now() - this.#learnedMs >= SETTINGS_MS) await this.state(options);
+    if (elapsedOn(this.ports.clock) - this.#learnedMs >= SETTINGS_MS) await this.state(options);
     return this.#maxAgeMs;
   }
 

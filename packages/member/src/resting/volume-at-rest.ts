@@ -16,6 +16,7 @@ import {
   blockOffset,
   checkLive,
   type Clock,
+  elapsedOn,
   HoldfastError,
 } from "@holdfast/environment/internal";
 import {
@@ -424,7 +425,7 @@ export class VolumeAtRest {
   /** Checks that the file still holds the same volume. A new volume may leave the old one's blocks intact. */
   async #checkIdentity(): Promise<void> {
     const { device, clock } = this.#ports;
-    const nowMs = clock.now();
+    const nowMs = elapsedOn(clock);
     if (nowMs - this.#identifiedMs < IDENTITY_MS) return;
     if ((await foreignVolume(device, this.#superBlock)) !== undefined) throw new NoRestError();
     this.#identifiedMs = nowMs;

@@ -96,6 +96,29 @@ test("a missing name is remembered for a moment", () =>
     expect(await cache.stat("a")).toMatchObject({ size: 3, filledBytes: 0 });
   }));
 
+test("a name is not missing any longer after its server was suspended", () =>
+  withCache({ maxAgeMs: 60_000 }, async ({ origin, cache, first }) => {
+    expect(await cache.stat("a")).toBeUndefined();
+    origin.set("a", 3);
+
+    first.host.suspendedMs += 3_600_000;
+
+    expect(await cache.stat("a")).toMatchObject({ size: 3 });
+  }));
+
+test("a member that was suspended does not go by the maximum age that it knew before", () =>
+  withCache({ maxAgeMs: 86_400_000 }, async ({ origin, cache, first, join, sleep }) => {
+    origin.set("a", 3);
+    await cache.stat("a");
+    origin.set("a", 4);
+    await join({ origin, maxAgeMs: 100 }, { listenAddress: undefined });
+    await sleep(100);
+
+    first.host.suspendedMs += 3_600_000;
+
+    expect(await cache.stat("a")).toMatchObject({ size: 4 });
+  }));
+
 test("versions never mix: an open object fails, and a read by name begins again", () =>
   withCache({}, async ({ origin, cache }) => {
     origin.set("a", MIB);

@@ -30,6 +30,8 @@ export interface LogLine {
 
 /** A process. */
 export class Host {
+  /** The time that has passed outside while this host's timers stood still. */
+  suspendedMs = 0;
   readonly device: BlockDevice;
   readonly clock: Clock;
   readonly transport: Transport;
@@ -51,6 +53,7 @@ export class Host {
     });
     this.clock = {
       now: () => clock.now(),
+      elapsed: () => clock.now() + this.suspendedMs,
       wallMs: () => clock.wallMs(),
       at: (deadlineMs, action): Cancel =>
         clock.at(deadlineMs, () => {

@@ -5,7 +5,7 @@
  * in the tree already, or reaches the machine after the request, and no reader misses its answer. That answer needs no check of the
  * reign: it only tells the reader to retry.
  */
-import { BLOCK_BYTES, MIB } from "@holdfast/environment/internal";
+import { BLOCK_BYTES, elapsedOn, MIB } from "@holdfast/environment/internal";
 import {
   LOCATED_EXTENTS_MAX,
   type ObjectExtent,
@@ -133,7 +133,9 @@ export class ServedCache {
       return { answer: {} };
     const missingMs = Math.min(maxAgeMs ?? Infinity, wantedAgeMs ?? Infinity);
     const failure =
-      head === undefined ? this.#missing.find(name, { now: clock.now(), maxAgeMs: missingMs }) : undefined;
+      head === undefined
+        ? this.#missing.find(name, { now: elapsedOn(clock), maxAgeMs: missingMs })
+        : undefined;
     if (failure !== undefined) return { answer: { failure } };
     if (note === undefined && !refusesStale) {
       const hasFallback = (await this.#lastNotFound(tree, name)) !== undefined;
@@ -168,7 +170,7 @@ export class ServedCache {
       };
     }
     if (failure?.kind === "not-found" && isAboutName(claim))
-      this.#missing.add(claim.name, failure, clock.now());
+      this.#missing.add(claim.name, failure, elapsedOn(clock));
     if (description !== undefined) this.#missing.remove(claim.name);
     if (page !== undefined) this.#missing.addPage({ folder: claim.name, after: claim.after ?? "" }, page);
     if (page !== undefined) await this.#forgetListed(page);

@@ -4,7 +4,7 @@
  * If the device stalls for all members, no successor would do better, so the server stays. It cannot check its reign then, so the answers
  * of all voters confirm the leases of named locks instead (K12).
  */
-import { type Clock, type Deferred, deferred } from "@holdfast/environment";
+import { type Clock, type Deferred, deferred, elapsedOn } from "@holdfast/environment/internal";
 import type { ServerSessions } from "@holdfast/net-reliable";
 import type { Leadership } from "@holdfast/quorum";
 import { Command, EMPTY_BODY, RollCallReply } from "@holdfast/volume/internal";
@@ -97,7 +97,7 @@ export class RollCall {
   /** Resolves if every later server will wait for a lease of this length that was asked for before now. */
   confirm(leaseMs: number): Promise<void> {
     const { clock, leadership } = this.#options;
-    const moment = { nowMs: clock.now(), elapsedMs: clock.elapsed?.() ?? clock.now() };
+    const moment = { nowMs: clock.now(), elapsedMs: elapsedOn(clock) };
     const confirmed = deferred<void>();
     const renewal = { callsCount: this.#callsCount, endMs: moment.elapsedMs + leaseMs, confirmed };
     this.#renewals.add(renewal);
