@@ -29,6 +29,8 @@ export async function prepareTakeOver(
 
 /** A failure after the restore. It keeps the code of its cause, and so the exit code. */
 class UnfinishedTakeOverError extends HoldfastError {
+  static override readonly name: string = "UnfinishedTakeOverError";
+
   constructor(cause: unknown, command: string) {
     const { code, message } = describeError(cause);
     const { category, facts } =

@@ -157,24 +157,46 @@ test("restore --take-over that is interrupted after the restore names the comman
   expect(await restored(address)).toBe(2);
 });
 
+/** The owner has n = 4, and a later copy n = 9. `refusal` is that of the copy's flush, and `message` that of a restore. */
+async function diverged() {
+  const { db, folder: original, address } = await withoutOption(3);
+  await db.close();
+  const folder = await newFolder();
+  await place.succeed(["backup", original, address], AN_HOUR_AGO);
+  await place.succeed(["restore", address, `${folder}/`], AN_HOUR_AGO);
+  await json("put", original, "n", "4");
+  await place.succeed(["backup", original, address], AN_HOUR_AGO);
+  const copy = await openHere(folder, { backup: address, volume: { log: SILENT_LOGGER } });
+  await copy.put("n", 9);
+  const refusal = await copy.flushBackup().then(String, String);
+
+  const { message } = await failure("restore", address, "--dry-run");
+  return { address, copy, refusal, message };
+}
+
+test(
+  "the command in the refusal of diverged histories lets an empty disk start",
+  { tags: "long" },
+  async () => {
+    const { address, copy, message } = await diverged();
+    await copy.close();
+    const [, command = ""] = /holdfast (restore \S+ chosen\/ .*--take-over)/.exec(message) ?? [];
+
+    await json(...command.replace("chosen/", `${await newFolder()}/`).split(" "));
+
+    const next = await openHere(await newFolder(), { backup: address });
+    expect(await next.increment("n")).toBe(5);
+    await next.flushBackup();
+  },
+);
+
 test(
   "both choices between an original and its later copy work, and a running copy can take over",
   { tags: "long" },
   async () => {
-    const { db, folder: original, address } = await withoutOption(3);
-    await db.close();
-    const folder = await newFolder();
-    await place.succeed(["backup", original, address], AN_HOUR_AGO);
-    await place.succeed(["restore", address, `${folder}/`], AN_HOUR_AGO);
-    await json("put", original, "n", "4");
-    await place.succeed(["backup", original, address], AN_HOUR_AGO);
-    const copy = await openHere(folder, { backup: address, volume: { log: SILENT_LOGGER } });
-    await copy.put("n", 9);
-    const refusal = await copy.flushBackup().then(String, String);
-
-    const { message } = await failure("restore", address, "--dry-run");
+    const { address, copy, refusal, message } = await diverged();
     const values = [];
-    for (const [choice] of message.matchAll(/--history \w+/g))
+    for (const choice of new Set(message.match(/--history \w+/g)))
       values.push(await restored(address, ...choice.split(" ")));
     expect(values).toEqual([4, 9]);
 
