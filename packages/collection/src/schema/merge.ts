@@ -8,8 +8,9 @@
  *
  * A migration is a step between shapes that the schema need not know. So it also keeps the values that it gives to unknown fields.
  */
-import { inputsOf, type Origins, originsOf } from "./pairing.ts";
-import { containerOf, fieldOf, type Part, valueOf } from "./parts.ts";
+import { inputsOf, originsOf, resultsOf } from "./pairing.ts";
+import { containerOf, elementsOf, fieldOf, type Part, valueOf } from "./parts.ts";
+import { changesAgain, isEmptied, isNumeric, reshapesAgain } from "./repeats.ts";
 
 /** One place in all versions of a record. A version lacks it if it has no such field, or if the schema has refused its input. */
 export interface Versions {
@@ -25,178 +26,214 @@ export interface Versions {
 }
 
 /** A decision that the program may not have meant. */
-export type Doubt = "rescaled" | "stale" | "emptied" | "unchecked" | "unknown" | "untraced";
+export type Doubt =
+  | "rescaled"
+  | "moved"
+  | "stale"
+  | "emptied"
+  | "unchecked"
+  | "unknown"
+  | "untraced"
+  | "coupled";
 
 /** What holds for a whole record. */
 export interface Merging {
   readonly isMigration: boolean;
+  /** False if the function has returned its argument. */
+  readonly hasChanged: boolean;
   /** False while a migration has not reached the schema's shape. A default would then take the place of what a later migration sets. */
   readonly takesDefaults: boolean;
-  /** The places in `after` whose values the schema refuses as input, or all of them. */
-  isRefusedAgain(after: Part): boolean;
-  /** True for a value that the stored record has anywhere. */
-  isStored(part: Part): boolean;
   /** How far the clock has moved during the runs of the schema. */
   readonly elapsedMs: number;
+  /** True for a place in `after` whose value the schema refuses as input. */
+  isRefusedAgain(after: Part): boolean;
+  /** False for a place in `after` that the schema does not read, and so makes of other fields or of nothing. */
+  isInput(after: Part): boolean;
+  /** True for a value that the stored record has anywhere. */
+  isStored(part: Part): boolean;
+  /** The place from which the function has moved a value. */
+  originOf(returned: Part): Pick<Versions, "stored" | "before"> | undefined;
+  /** Told of an input that keeps its stored value, because each run changes it. */
+  onKept(after: Part, path: string): void;
   onDoubt(doubt: Doubt, path: string): void;
-}
-
-/** Smaller numbers are no times, neither in seconds nor in milliseconds. */
-const TIME_MIN = 1e9;
-const TIME_TEXT = /^\d{4}-\d\d-\d\d[T ]\d\d:\d\d/;
-
-/** The value to store; undefined for none. The path has no positions, so that the elements of an array share their warnings. */
-export function merge(versions: Versions, merging: Merging, path: string = ""): unknown {
-  const { stored, returned, before, after } = versions;
-  if (after === undefined) return returned && droppedValue({ ...versions, returned }, merging, path);
-  const isKept = stored !== undefined && stored.id === returned?.id;
-  if (after.id === returned?.id) return valueOf(after);
-  if (isKept && isEmptied(stored, after) && (before ?? after).id === after.id) {
-    merging.onDoubt("emptied", path);
-    return valueOf(stored);
-  }
-  if (after.parts !== undefined && after.kind === returned?.kind) {
-    if (isKept && reshapesEachTime(after, versions.again)) return valueOf(stored);
-    return after.kind === "Object"
-      ? mergeFields({ ...versions, returned, after }, merging, path)
-      : mergeElements({ ...versions, returned, after }, merging, path);
-  }
-  if (returned === undefined) {
-    const isDefault = stored === undefined && (before ?? after).id === after.id;
-    return isDefault && !merging.takesDefaults ? undefined : valueOf(after);
-  }
-  if (!changesEachTime({ ...versions, returned, after }, merging)) return valueOf(after);
-  if (!isKept) {
-    if (merging.isStored(returned) || (returned.kind === stored?.kind && isNumeric(returned)))
-      merging.onDoubt("rescaled", path);
-    return valueOf(after);
-  }
-  // The schema leaves the stored value as it is, so its change follows from another field.
-  if (before?.id === stored.id) return valueOf(after);
-  if (isNumeric(after) && before !== undefined && before.id !== after.id) merging.onDoubt("stale", path);
-  return valueOf(stored);
 }
 
 type Present<Name extends keyof Versions> = Versions & Readonly<Record<Name, Part>>;
 
-/** An update may hold the body of a request, so it stores no value that the schema has not checked. */
-function droppedValue(
-  { stored, returned, before }: Present<"returned">,
-  merging: Merging,
-  path: string,
-): unknown {
-  if (before !== undefined) return undefined;
-  if (merging.isMigration) {
-    if (stored === undefined) merging.onDoubt("unknown", path);
-    return valueOf(returned);
+/** The inputs within an object that each run converts: whether some keep their stored values, and some are new. */
+interface Conversions {
+  hasKept: boolean;
+  hasNew: boolean;
+  /** True if a new one is a field of the object itself. */
+  hasNewField: boolean;
+}
+
+/** The record to store. */
+export function merge(versions: Versions, merging: Merging): unknown {
+  const merger = new Merger(merging);
+  const merged = merger.valueAt(versions, []);
+  // What becomes of a salt depends on its password, which may come later in the record.
+  return merger.hasMadeFields ? merger.valueAt(versions, []) : merged;
+}
+
+/** The objects around a place, the outermost first, each with the name of the field that leads on. */
+type Way = readonly { readonly conversions: Conversions; readonly name: string }[];
+
+class Merger {
+  /** True once it has met a field that the schema makes anew at each run. */
+  hasMadeFields = false;
+  readonly #merging: Merging;
+  readonly #conversions: Map<Part, Conversions> = new Map();
+  readonly #madeFields: Set<Part> = new Set();
+
+  constructor(merging: Merging) {
+    this.#merging = merging;
   }
-  if (stored !== undefined && stored.id !== returned.id) merging.onDoubt("unchecked", path);
-  return stored && valueOf(stored);
-}
 
-function mergeFields(versions: Present<"returned" | "after">, merging: Merging, path: string): unknown {
-  const { stored, returned, before, after, again } = versions;
-  const names = new Set([...(after.parts?.keys() ?? []), ...(returned.parts?.keys() ?? [])]);
-  const fields = Array.from(names, (name): [string, unknown] => {
-    const field = {
-      stored: fieldOf(stored, name),
-      returned: fieldOf(returned, name),
-      before: fieldOf(before, name),
-      after: fieldOf(after, name),
-      again: fieldOf(again, name),
-    };
-    return [name, merge(field, merging, path === "" ? name : `${path}.${name}`)];
-  });
-  const isThere = ([name, value]: [string, unknown]): boolean =>
-    value !== undefined || after.parts?.get(name)?.kind === "undefined";
-  return containerOf(after.kind, fields.filter(isThere));
-}
-
-/** The schema decides which elements there are, and their order. Each is traced back to the stored one that the function has kept. */
-function mergeElements(versions: Present<"returned" | "after">, merging: Merging, path: string): unknown {
-  const [stored = [], returned = [], before = [], after = [], again = []] = [
-    versions.stored,
-    versions.returned,
-    versions.before,
-    versions.after,
-    versions.again,
-  ].map((part) => (part?.kind === versions.after.kind ? [...(part.parts?.values() ?? [])] : []));
-  const [befores, agains] = [resultsOf(stored, before), resultsOf(after, again)];
-  const inputs = originsOf(stored, returned).map((origin, at) => ({
-    stored: stored[origin ?? -1],
-    returned: returned[at],
-    before: befores.get(origin),
-  }));
-  // A kept element is known by the result that it has given before.
-  const isKept = (input: (typeof inputs)[number]): boolean => input.stored?.id === input.returned?.id;
-  const expected = inputs.flatMap((input) => (isKept(input) && input.before) || input.returned || []);
-  const origins: Origins = (before.length > 0 ? originsOf : inputsOf)(expected, after);
-  const traced = new Set(origins);
-  const hasLostKept = inputs.some((input, at) => isKept(input) && !traced.has(at));
-  const elements = after.map((element, at): [string, unknown] => {
-    const input = inputs[origins[at] ?? -1];
-    if (input === undefined && hasLostKept && (agains.get(at) ?? element).id !== element.id)
-      merging.onDoubt("untraced", path);
-    const merged = input && merge({ ...input, after: element, again: agains.get(at) }, merging, path);
-    return [String(at), merged ?? valueOf(element)];
-  });
-  return containerOf(versions.after.kind, elements);
-}
-
-/** The schema's result for each position of its input. */
-function resultsOf(
-  input: readonly Part[],
-  result: readonly Part[],
-): ReadonlyMap<number | undefined, Part | undefined> {
-  return new Map(
-    inputsOf(input, result).flatMap((origin, at) => (origin === undefined ? [] : [[origin, result[at]]])),
-  );
-}
-
-function changesEachTime(
-  { returned, after, again }: Present<"returned" | "after">,
-  merging: Merging,
-): boolean {
-  // A value of another kind than the result, such as the text of a date, can only be input.
-  if (merging.isRefusedAgain(after)) return returned.kind === after.kind;
-  if (again === undefined || again.id === after.id) return false;
-  // Two readings of the clock are no change: a field such as `updatedAt` follows it.
-  return !(Math.abs(timeOf(again) - timeOf(after)) <= merging.elapsedMs);
-}
-
-/** True if a further run adds fields, or adds, removes or moves elements. */
-function reshapesEachTime({ kind, parts = new Map() }: Part, again: Part | undefined): boolean {
-  if (again?.parts === undefined) return false;
-  if (kind === "Object")
-    return [...again.parts].some(([name, part]) => !parts.has(name) && part.value !== undefined);
-  const origins = inputsOf([...parts.values()], [...again.parts.values()]);
-  return origins.length !== parts.size || origins.some((origin, at) => origin !== at);
-}
-
-/**
- * A schema that does not expect its own result often turns it into nothing, and further runs leave that as it is: `true` is not "on",
- * and 90 seconds are 0 thousand. Raising a negative number to 0 is no such loss.
- */
-function isEmptied(stored: Part, after: Part): boolean {
-  if (stored.kind === "boolean" && after.kind === "boolean") return true;
-  if (isNumeric(stored) && isNumeric(after)) {
-    const [from, to] = [Number(stored.value), Number(after.value)];
-    if (from < 0 && Object.is(after.value, 0)) return false;
-    return Number.isNaN(to) || (Math.abs(to) <= 1 && Math.abs(to) < Math.abs(from));
+  /** Undefined for no value. */
+  valueAt(given: Versions, way: Way): unknown {
+    const { returned, after } = given;
+    if (after === undefined) return returned && this.#dropped({ ...given, returned }, way);
+    if (after.id === returned?.id) return valueOf(after);
+    if (returned === undefined) {
+      const isDefault = given.stored === undefined && (given.before ?? after).id === after.id;
+      return isDefault && !this.#merging.takesDefaults ? undefined : valueOf(after);
+    }
+    const mayBeMoved =
+      given.stored === undefined || (returned.kind === "Object" && given.stored.id !== returned.id);
+    const origin = mayBeMoved ? this.#merging.originOf(returned) : undefined;
+    const versions = { ...given, ...origin, returned, after };
+    const { stored, before, again } = versions;
+    const isKept = stored?.id === returned.id;
+    const isSchemasAlone = isKept && (before ?? after).id === after.id;
+    if (isSchemasAlone && isEmptied(returned, after)) return this.#kept(returned, "emptied", way);
+    if (isSchemasAlone && this.#awaitsMigration(returned, after)) return valueOf(returned);
+    if (after.parts !== undefined && after.kind === returned.kind) {
+      if (isKept && reshapesAgain(after, again)) return this.#repeated(versions, way);
+      return after.kind === "Object" ? this.#fields(versions, way) : this.#elements(versions, way);
+    }
+    // A value of another kind than the result, such as the text of a date, can only be input.
+    const changesEachTime = this.#merging.isRefusedAgain(after)
+      ? returned.kind === after.kind
+      : changesAgain(after, again, this.#merging.elapsedMs);
+    // If the schema leaves the stored value as it is, its change follows from another field.
+    if (!changesEachTime || (isKept && before?.id === stored.id)) return valueOf(after);
+    if (!isKept) return this.#converted(versions, way);
+    if (origin !== undefined && before === undefined) this.#doubt("moved", way);
+    return this.#repeated(versions, way);
   }
-  return isEmpty(after) && !isEmpty(stored);
+
+  /** A later migration may convert a value of another kind in its own way: a number of seconds is no date in 1970. Text is only parsed. */
+  #awaitsMigration(stored: Part, after: Part): boolean {
+    const isParsed = stored.kind === "string" && (after.kind === "Date" || isNumeric(after));
+    return this.#merging.isMigration && this.#merging.hasChanged && stored.kind !== after.kind && !isParsed;
+  }
+
+  /** A field that the function has changed, and that each run converts. */
+  #converted({ stored, returned, after }: Present<"returned" | "after">, way: Way): unknown {
+    if (!this.#merging.isInput(after)) return valueOf(after);
+    for (const { conversions } of way) conversions.hasNew = true;
+    const own = way.at(-1)?.conversions;
+    if (own !== undefined) own.hasNewField = true;
+    if (this.#merging.isStored(returned) || (returned.kind === stored?.kind && isNumeric(returned)))
+      this.#doubt("rescaled", way);
+    return valueOf(after);
+  }
+
+  /** A field that the function has left alone, and that each run changes. */
+  #repeated({ returned, before, after }: Present<"returned" | "after">, way: Way): unknown {
+    const merging = this.#merging;
+    if (merging.isInput(after)) {
+      for (const { conversions } of way) conversions.hasKept = true;
+      if (isNumeric(after) && (before ?? after).id !== after.id) return this.#kept(returned, "stale", way);
+      merging.onKept(after, pathOf(way));
+      return valueOf(returned);
+    }
+    this.hasMadeFields = true;
+    const isFirstVisit = this.#madeFields.size < this.#madeFields.add(after).size;
+    if (isFirstVisit || !merging.hasChanged || before?.id === after.id) return valueOf(returned);
+    const around = way.findLast(({ conversions: { hasKept, hasNew } }) => hasKept || hasNew)?.conversions;
+    // A new hash needs its new salt, and a stored hash its stored one.
+    if (around?.hasNew === true && !around.hasKept) return valueOf(after);
+    return this.#kept(returned, around?.hasNewField === true && !isNumeric(after) ? "coupled" : "stale", way);
+  }
+
+  /** An update may hold the body of a request, so it stores no value that the schema has not checked. */
+  #dropped({ stored, returned, before }: Present<"returned">, way: Way): unknown {
+    if (before !== undefined) return undefined;
+    if (this.#merging.isMigration)
+      return stored === undefined ? this.#kept(returned, "unknown", way) : valueOf(returned);
+    return stored && (stored.id === returned.id ? valueOf(stored) : this.#kept(stored, "unchecked", way));
+  }
+
+  #fields({ stored, returned, before, after, again }: Present<"returned" | "after">, way: Way): unknown {
+    const conversions = this.#conversions.get(after) ?? { hasKept: false, hasNew: false, hasNewField: false };
+    this.#conversions.set(after, conversions);
+    const names = new Set([...(after.parts?.keys() ?? []), ...(returned.parts?.keys() ?? [])]);
+    const fields = Array.from(names, (name): [string, unknown] => {
+      const field = {
+        stored: fieldOf(stored, name),
+        returned: fieldOf(returned, name),
+        before: fieldOf(before, name),
+        after: fieldOf(after, name),
+        again: fieldOf(again, name),
+      };
+      return [name, this.valueAt(field, [...way, { conversions, name }])];
+    });
+    const isThere = ([name, value]: [string, unknown]): boolean =>
+      value !== undefined || after.parts?.get(name)?.kind === "undefined";
+    return containerOf(after.kind, fields.filter(isThere));
+  }
+
+  /** The schema decides which elements there are, and their order. Each is traced back to the stored one that the function has kept. */
+  #elements(versions: Present<"returned" | "after">, way: Way): unknown {
+    const [stored, returned, after] = [
+      elementsOf(versions.stored),
+      elementsOf(versions.returned),
+      elementsOf(versions.after),
+    ];
+    const [befores, agains] = [
+      resultsOf(stored, elementsOf(versions.before)),
+      resultsOf(after, elementsOf(versions.again)),
+    ];
+    // A hash tells more about its element than a position that the function has renumbered.
+    const converted = stored.flatMap(({ parts = new Map<string, Part>() }, at) =>
+      [...parts].flatMap(([name, part]) =>
+        (fieldOf(befores.get(at), name) ?? part).id === part.id ? [] : [name],
+      ),
+    );
+    const inputs = originsOf(stored, returned, new Set(converted)).map((origin, at) => ({
+      stored: stored[origin ?? -1],
+      returned: returned[at],
+      before: befores.get(origin),
+    }));
+    // A kept element is known by the result that it has given before.
+    const isKept = (input: (typeof inputs)[number]): boolean => input.stored?.id === input.returned?.id;
+    const expected = inputs.flatMap((input) => (isKept(input) && input.before) || input.returned || []);
+    const origins = befores.size > 0 ? originsOf(expected, after) : inputsOf(expected, after);
+    const traced = new Set(origins);
+    const hasLostKept = inputs.some((input, at) => isKept(input) && !traced.has(at));
+    const elements = after.map((element, at): [string, unknown] => {
+      const input = inputs[origins[at] ?? -1];
+      if (input === undefined && hasLostKept && (agains.get(at) ?? element).id !== element.id)
+        this.#doubt("untraced", way);
+      const merged = input && this.valueAt({ ...input, after: element, again: agains.get(at) }, way);
+      return [String(at), merged ?? valueOf(element)];
+    });
+    return containerOf(versions.after.kind, elements);
+  }
+
+  #kept(part: Part, doubt: Doubt, way: Way): unknown {
+    this.#doubt(doubt, way);
+    return valueOf(part);
+  }
+
+  #doubt(doubt: Doubt, way: Way): void {
+    this.#merging.onDoubt(doubt, pathOf(way));
+  }
 }
 
-function isEmpty({ kind, value, parts }: Part): boolean {
-  return kind !== "Object" && (parts === undefined ? !value : parts.size === 0);
-}
-
-function isNumeric({ kind }: Part): boolean {
-  return kind === "number" || kind === "bigint";
-}
-
-/** NaN for a value that is no time. */
-function timeOf({ kind, value }: Part): number {
-  if (typeof value === "string") return TIME_TEXT.test(value) ? Date.parse(value) : Number.NaN;
-  return kind === "Date" || (typeof value === "number" && value >= TIME_MIN) ? Number(value) : Number.NaN;
+/** It has no positions, so the elements of an array share their warnings. */
+function pathOf(way: Way): string {
+  return way.map(({ name }) => name).join(".");
 }

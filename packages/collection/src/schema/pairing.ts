@@ -7,9 +7,17 @@ export type Origins = readonly (number | undefined)[];
 /** An element is compared with so many others for each of so many of its rarest values, so the work grows in proportion to the array. */
 const CANDIDATES_MAX = 4;
 
-/** Pairs the same objects first, then equal values, and then the elements that have most fields in common. */
-export function originsOf(old: readonly Part[], now: readonly Part[]): Origins {
-  const origins = likeOrigins(old, now);
+/**
+ * Pairs the same objects first, then equal values, and then the elements that have most fields in common.
+ *
+ * @param telling - The names of the fields that count twice.
+ */
+export function originsOf(
+  old: readonly Part[],
+  now: readonly Part[],
+  telling?: ReadonlySet<string>,
+): Origins {
+  const origins = likeOrigins(old, now, telling);
   const taken = new Set(origins);
   const left = [...old.keys()].filter((at) => !taken.has(at));
   if (left.length !== origins.filter((origin) => origin === undefined).length) return origins;
@@ -24,14 +32,14 @@ export function inputsOf(input: readonly Part[], result: readonly Part[]): Origi
   return origins.includes(undefined) ? [...result.keys()] : origins;
 }
 
-function likeOrigins(old: readonly Part[], now: readonly Part[]): Origins {
+function likeOrigins(old: readonly Part[], now: readonly Part[], telling?: ReadonlySet<string>): Origins {
   const objects = new Map(old.flatMap(({ value, parts }, at) => (parts === undefined ? [] : [[value, at]])));
   const origins = now.map(({ value }) => objects.get(value));
   const taken = new Set(origins);
   if (old.length === now.length)
     for (const [at, { id }] of now.entries())
       if (origins[at] === undefined && !taken.has(at) && old[at]?.id === id) taken.add((origins[at] = at));
-  for (const marksOf of [wholeOf, fieldsOf]) {
+  for (const marksOf of [wholeOf, (part: Part) => fieldsOf(part, telling)]) {
     const waiting = new Waiting(old, taken, marksOf);
     const ranked = now.flatMap((part, at) =>
       origins[at] === undefined ? [{ part, at, likeness: waiting.closestTo(part)?.likeness ?? 0 }] : [],
@@ -52,7 +60,7 @@ class Waiting {
   /** The positions that have each mark, the last first. */
   readonly #holders: Map<string, number[]> = new Map();
 
-  constructor(old: readonly Part[], taken: ReadonlySet<number | undefined>, marksOf: typeof fieldsOf) {
+  constructor(old: readonly Part[], taken: ReadonlySet<number | undefined>, marksOf: typeof wholeOf) {
     this.#taken = taken;
     this.#marksOf = marksOf;
     for (const [at, part] of [...old.entries()].reverse()) {
@@ -95,6 +103,19 @@ function wholeOf({ id }: Part): readonly string[] {
   return [String(id)];
 }
 
-function fieldsOf({ parts = new Map() }: Part): readonly string[] {
-  return Array.from(parts, ([name, { id }]) => `${id} ${name}`);
+function fieldsOf({ parts = new Map() }: Part, telling: ReadonlySet<string> | undefined): readonly string[] {
+  return [...parts].flatMap(([name, { id }]) => [
+    `${id} ${name}`,
+    ...(telling?.has(name) ? [`${id}+${name}`] : []),
+  ]);
+}
+
+/** The schema's result for each position of its input. */
+export function resultsOf(
+  input: readonly Part[],
+  result: readonly Part[],
+): ReadonlyMap<number | undefined, Part | undefined> {
+  return new Map(
+    inputsOf(input, result).flatMap((origin, at) => (origin === undefined ? [] : [[origin, result[at]]])),
+  );
 }

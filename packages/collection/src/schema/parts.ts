@@ -69,8 +69,36 @@ export function valueOf(part: Part): unknown {
       );
 }
 
+/** Such a copy, which notes each field that is read from it. */
+export function watchedValueOf(part: Part, read: Set<Part>): unknown {
+  if (part.parts === undefined) return valueOf(part);
+  const children = Array.from(
+    part.parts,
+    ([name, child]) => [name, watchedValueOf(child, read), child] as const,
+  );
+  const container = containerOf(part.kind, children);
+  for (const [name, first, child] of children) {
+    let value = first;
+    const get = (): unknown => read.add(child) && value;
+    const set = (next: unknown): void => {
+      value = next;
+    };
+    if (part.kind === "Object") Object.defineProperty(container, name, { get, set });
+    else read.add(child);
+  }
+  return container;
+}
+
+/** The elements of an array, a set or a map. */
+export function elementsOf(part: Part | undefined): Part[] {
+  return part?.kind === "Object" ? [] : [...(part?.parts?.values() ?? [])];
+}
+
 /** The object, array, set or map that has these parts. */
-export function containerOf(kind: string, children: readonly (readonly [string, unknown])[]): unknown {
+export function containerOf(
+  kind: string,
+  children: readonly (readonly [string, unknown, ...unknown[]])[],
+): unknown {
   if (kind === "Object") return Object.fromEntries(children);
   const elements = children.map(([, element]) => element);
   if (kind === "Map") return new Map(elements.map((entry) => [Object(entry).key, Object(entry).value]));

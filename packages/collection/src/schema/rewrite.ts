@@ -1,12 +1,13 @@
 /* An update or a migration of one record: it calls the program's function, and runs the schema on the versions that the merge needs. */
 import { checkAwaited } from "@holdfast/item-store/internal";
-import { recordOf } from "../errors.ts";
 import type { SchemaIssue } from "../types.ts";
-import { warnOnce } from "../warnings.ts";
+import { isSettled, settle } from "../warnings.ts";
 import { partAt, pathOf, sortComplaints } from "./complaints.ts";
-import { type Doubt, merge, type Merging } from "./merge.ts";
+import { tell } from "./doubts.ts";
+import { merge, type Merging } from "./merge.ts";
+import { originsIn } from "./moves.ts";
 import { ACCEPT_BOTH, type Packed, type Packer } from "./packer.ts";
-import { containerOf, fieldOf, type Part, Parts, valueOf } from "./parts.ts";
+import { containerOf, fieldOf, type Part, Parts, valueOf, watchedValueOf } from "./parts.ts";
 
 export interface Rewrite {
   readonly key: string;
@@ -16,26 +17,7 @@ export interface Rewrite {
   readonly isMigration: boolean;
 }
 
-const OWN_RESULT = `the stored record has that value too. If the schema does not accept its own result, ${ACCEPT_BOTH}; otherwise migrate the record`;
-
-const TRANSFORM_FIRST = "convert the value before the write, and let the schema only check it";
-
-const DOUBTS: Readonly<Record<Doubt | "invalid", (field: string) => string>> = {
-  rescaled: (field) =>
-    `the function has changed ${field}, and the schema has converted it like new input. If it was converted already, ${TRANSFORM_FIRST}`,
-  stale: (field) =>
-    `${field} keeps its stored value, because the schema derives it from a value that each run converts again: ${TRANSFORM_FIRST}`,
-  emptied: (field) =>
-    `${field} keeps its stored value, which the schema would empty or invert although nothing has changed it: let the schema accept its own result, or set the field in the function`,
-  unchecked: (field) =>
-    `${field} keeps its stored value, because the function has changed it and the schema does not know it: add it to the schema`,
-  unknown: (field) =>
-    `a migration adds the field ${field}, which the schema drops at each put: add it to the schema, unless a later migration removes it`,
-  invalid: (field) =>
-    `a migration stores a value for ${field} that the schema refuses: correct it in a further migration, unless one follows`,
-  untraced: (field) =>
-    `the schema removes some elements of ${field} and converts the others at each run, so the stored ones cannot be told from new input: remove them in the function`,
-};
+const OWN_RESULT = `the stored record has that value too. If the schema does not accept its own result, ${ACCEPT_BOTH}. If a newer release has stored it, let the schema allow it, and otherwise migrate the record`;
 
 /** Calls the program's function with a copy of a record, which it may change. */
 export async function returnedBy(change: Rewrite["change"], copy: unknown): Promise<unknown> {
@@ -62,17 +44,40 @@ export async function rewrite(packer: Packer, task: Rewrite): Promise<Packed> {
   if (after.id === returned.id) return verdict.packed;
   const { packed } = stored.id === returned.id ? verdict : await packer.probe(packer.copyOf(task));
   const before = packed && parts.of(packed.value);
-  const { again, isRefusedAgain } = await runAgain(packer, parts, { returned, after, ...verdict });
+  const { again, ...repetition } = await runAgain(packer, parts, { returned, after });
+  const [hasChanged, kept] = [stored.id !== returned.id, new Map<string, Part>()];
   let storedIds: Set<number> | undefined;
+  let origins: ReturnType<typeof originsIn> | undefined;
   const merging: Merging = {
+    ...repetition,
     isMigration,
+    hasChanged,
     takesDefaults: !isMigration || !dropsField(returned, after),
-    isRefusedAgain,
-    isStored: ({ id }) => (storedIds ??= idsIn(stored, new Set())).has(id),
     elapsedMs: Date.now() - begunMs,
-    onDoubt: (doubt, path) => tell(packer, key, { doubt, path }),
+    isStored: ({ id }) => (storedIds ??= idsIn(stored, new Set())).has(id),
+    originOf: ({ id }) => (origins ??= originsIn({ stored, returned, before })).get(id),
+    onKept: (part, path) => void kept.set(path, part),
+    onDoubt: (doubt, path) => tell(packer.subject, key, { doubt, path }),
   };
-  return packer.encode(merge({ stored, returned, before, after, again }, merging));
+  const merged = packer.encode(merge({ stored, returned, before, after, again }, merging));
+  if (hasChanged) await warnOfStamps(packer, key, { after, kept });
+  return merged;
+}
+
+/** A kept field that the schema can make without input may be meant to change with each write, as a revision is. Each is tried once. */
+async function warnOfStamps(
+  packer: Packer,
+  key: string,
+  { after, kept }: { readonly after: Part; readonly kept: ReadonlyMap<string, Part> },
+): Promise<void> {
+  for (const [path, part] of kept) {
+    if (isSettled(packer.subject, `stamp ${path}`) || fieldOf(after, path) !== part) continue;
+    settle(packer.subject, `stamp ${path}`);
+    const { [path]: _own, ...others } = Object(valueOf(after));
+    const { packed } = await packer.probe(others);
+    if (Reflect.get(Object(packed?.value), path) !== undefined)
+      tell(packer.subject, key, { doubt: "stale", path });
+  }
 }
 
 /** A migration may leave the complaints that the stored record had, for a later one to settle. An update needs a result. */
@@ -94,7 +99,8 @@ async function refused(
   );
   if (!isMigration) throw packer.refusalOf(key, issues, old[0] === issues[0] ? OWN_RESULT : undefined);
   if (fresh.length > 0) throw packer.refusalOf(key, [...fresh, ...changed, ...old]);
-  for (const path of changed.map(pathOf)) if (path !== "") tell(packer, key, { doubt: "invalid", path });
+  for (const path of changed.map(pathOf))
+    if (path !== "") tell(packer.subject, key, { doubt: "invalid", path });
   return packer.encode(valueOf(returned));
 }
 
@@ -102,16 +108,25 @@ async function refused(
 async function runAgain(
   packer: Packer,
   parts: Parts,
-  { returned, after, packed }: Readonly<Record<"returned" | "after", Part>> & { readonly packed: Packed },
-): Promise<Pick<Merging, "isRefusedAgain"> & { readonly again: Part | undefined }> {
-  const first = await packer.probe(packer.copyOf(packed));
-  if (first.issues === undefined) return { again: parts.of(first.packed.value), isRefusedAgain: () => false };
+  { returned, after }: Readonly<Record<"returned" | "after", Part>>,
+): Promise<Pick<Merging, "isRefusedAgain" | "isInput"> & { readonly again: Part | undefined }> {
+  const read = new Set([after]);
+  const first = await packer.probe(watchedValueOf(after, read));
+  if (first.issues === undefined)
+    return {
+      again: parts.of(first.packed.value),
+      isRefusedAgain: () => false,
+      isInput: (part) => read.has(part),
+    };
   const replaced = new Set(first.issues.flatMap((issue) => partAt(after, issue) ?? []));
-  const second = await packer.probe(withInputs(after, returned, replaced));
-  if (second.issues !== undefined) return { again: undefined, isRefusedAgain: () => true };
+  const { packed } = await packer.probe(withInputs(after, returned, replaced));
   const within = new Set<number>();
   for (const part of replaced) idsIn(part, within);
-  return { again: parts.of(second.packed.value), isRefusedAgain: ({ id }) => within.has(id) };
+  return {
+    again: packed && parts.of(packed.value),
+    isRefusedAgain: ({ id }) => packed === undefined || within.has(id),
+    isInput: () => true,
+  };
 }
 
 /** A result with the input for some of its places, and with the fields that only the input has. */
@@ -137,16 +152,4 @@ function idsIn(part: Part, ids: Set<number>): Set<number> {
   ids.add(part.id);
   for (const child of part.parts?.values() ?? []) idsIn(child, ids);
   return ids;
-}
-
-/** @throws TypeError if no value is known to be right. */
-function tell(
-  { subject }: Packer,
-  key: string,
-  { doubt, path }: { readonly doubt: keyof typeof DOUBTS; readonly path: string },
-): void {
-  const text = `in ${recordOf({ collection: subject.name, key })}, ${DOUBTS[doubt](JSON.stringify(path))}`;
-  if (doubt === "untraced") throw new TypeError(text);
-  // The names within a field may be data, such as the articles of a cart.
-  warnOnce(subject, { code: "mistake.schema", topic: `${doubt} ${path.split(".", 1).join()}`, text });
 }

@@ -90,7 +90,7 @@ test.for([zodOf, valibotOf])(
           await users.migrate(migration, change);
       }
 
-      expect(await all(stored.scan()), name).toEqual(LAST_RECORDS);
+      expect({ name, records: await all(stored.scan()) }).toEqual({ name, records: LAST_RECORDS });
     }
   },
 );

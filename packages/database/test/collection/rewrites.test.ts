@@ -20,7 +20,34 @@ async function storedAs(record: object, schema: RecordSchema<Value>) {
 
 type Scene = [name: string, schema: RecordSchema<Value>, stored: object, change: typeof same, result: object];
 
+const salted = z.object({ password: z.string(), pin: hashed.optional() }).transform((user) => {
+  const salt = `${Math.random()}`;
+  return { ...user, salt, password: `${user.password} ${salt}` };
+});
+const tasks = z.array(z.object({ price: cents }));
+
 const SCENES: Scene[] = [
+  [
+    "neither converts nor strips an element that moves to another array",
+    z.object({ todo: tasks, done: tasks }),
+    { todo: [{ price: 950, note: "a" }], done: [] },
+    ({ todo }) => ({ todo: [], done: todo }),
+    { todo: [], done: [{ price: 950, note: "a" }] },
+  ],
+  [
+    "does not hash a value again whose key it renames",
+    z.object({ codes: z.record(z.string(), hashed) }),
+    { codes: { a: "hash(a)" } },
+    ({ codes }) => ({ codes: { b: codes.a } }),
+    { codes: { b: "hash(a)" } },
+  ],
+  [
+    "does not hash the elements again that it renumbers",
+    z.object({ codes: z.array(z.object({ at: z.number(), code: hashed })) }),
+    { codes: ["hash(a)", "hash(b)", "hash(c)"].map((code, at) => ({ at, code })) },
+    ({ codes }) => ({ codes: codes.slice(1).map((code: Value, at: number) => ({ ...code, at })) }),
+    { codes: ["hash(b)", "hash(c)"].map((code, at) => ({ at, code })) },
+  ],
   [
     "does not bring back a token that it has cleared",
     z.object({ token: z.string().optional() }).transform(({ token }) => (token ? { token } : {})),
@@ -135,6 +162,28 @@ test.each(SCENES)("an update %s", async (_, schema, stored, change, result) => {
 
 const DOUBTS: [...Scene, warning: string][] = [
   [
+    "a revision that the schema would raise",
+    z.object({
+      name: z.string(),
+      revision: z
+        .number()
+        .default(0)
+        .transform((count) => count + 1),
+    }),
+    { name: "a", revision: 1 },
+    (record) => ({ ...record, name: "b" }),
+    { name: "b", revision: 1 },
+    '"revision" keeps its stored value',
+  ],
+  [
+    "a random value that the schema would make anew",
+    z.object({ title: z.string() }).transform(({ title }) => ({ title, slug: `${title} ${Math.random()}` })),
+    { title: "a", slug: "a 1" },
+    (post) => ({ ...post, title: "b" }),
+    { title: "b", slug: "a 1" },
+    '"slug" keeps its stored value',
+  ],
+  [
     "a changed number that the schema rescales",
     z.object({ price: cents }),
     { price: 950 },
@@ -191,16 +240,65 @@ test.each(DOUBTS)("an update warns once of %s", async (_, schema, stored, change
 });
 
 test("an update is refused if the stored hashes of an array cannot be told from new input", async () => {
-  const salted = z
+  const codes = z
     .array(z.string())
-    .transform((codes) => codes.filter(Boolean).map((code) => `${code} ${Math.random()}`));
-  const { plain, things } = await storedAs({ codes: ["a 1"] }, z.object({ codes: salted }));
+    .transform((all) => all.filter(Boolean).map((code) => `${code} ${Math.random()}`));
+  const { plain, things } = await storedAs({ codes: ["a 1"] }, z.object({ codes }));
 
-  await expect(things.update("key", ({ codes }) => ({ codes: ["", ...codes] }))).rejects.toThrow(
+  await expect(things.update("key", (user) => ({ codes: ["", ...user.codes] }))).rejects.toThrow(
     "cannot be told",
   );
 
   expect(await plain.get("key")).toEqual({ codes: ["a 1"] });
+});
+
+test("a new password is stored with its new salt, and a stored one keeps its own", async () => {
+  const { things } = await storedAs({ password: "old 1", salt: "1" }, salted);
+
+  expect(await things.update("key", (user) => ({ ...user, unknown: 1 }))).toEqual({
+    password: "old 1",
+    salt: "1",
+  });
+  const { password, salt } = await things.update("key", (user) => ({ ...user, password: "new" }));
+
+  expect(password).toBe(`new ${salt}`);
+});
+
+test("an update is refused if a salt may belong to a new hash or to a stored one", async () => {
+  const { things } = await storedAs({ password: "old 1", salt: "1", pin: "hash(1)" }, salted);
+
+  await expect(things.update("key", (user) => ({ ...user, password: "new" }))).rejects.toMatchObject({
+    code: "mistake.schema",
+  });
+});
+
+test("a migration does not hash the password that it renames", async () => {
+  const { plain, things, warnings } = await storedAs({ pw: "hash(a)" }, z.object({ password: hashed }));
+
+  await things.migrate("rename", ({ pw }) => ({ password: pw }));
+
+  expect([await plain.get("key"), warnings]).toEqual([
+    { password: "hash(a)" },
+    [expect.stringContaining("has moved")],
+  ]);
+});
+
+test("a migration leaves a value of an older kind to the migration that converts it", async () => {
+  const schema = z.object({
+    level: z.number(),
+    at: z.coerce.date(),
+    state: z.enum(["open", "done"]).catch("open"),
+  });
+  const { plain, things } = await storedAs({ at: 1_700_000_000, state: 1 }, schema);
+
+  await things.migrate("level", (task) => ({ ...task, level: 1 }));
+  await things.migrate("kinds", (task) => ({
+    ...task,
+    at: new Date(1000 * task.at),
+    state: ["open", "done"][task.state],
+  }));
+
+  expect(await plain.get("key")).toEqual({ level: 1, at: new Date(1.7e12), state: "done" });
 });
 
 test("a time that the schema sets follows the clock, also if the schema is slow", async () => {

@@ -1,0 +1,44 @@
+/* Tells the programmer of a field whose value may not be what was meant. */
+import { visible } from "@holdfast/environment/internal";
+import { recordOf } from "../errors.ts";
+import type { Subject } from "../ports.ts";
+import { warnOnce } from "../warnings.ts";
+import type { Doubt } from "./merge.ts";
+
+const CODE = "mistake.schema";
+
+const CONVERT_FIRST = "convert the value before the write, and let the schema only check it";
+
+const TEXTS: Readonly<Record<Doubt | "invalid", (field: string) => string>> = {
+  rescaled: (field) =>
+    `the function has changed ${field}, and the schema has converted it like new input. If it was converted already, ${CONVERT_FIRST}`,
+  moved: (field) =>
+    `the function has moved a stored value to ${field}, and the schema has not converted it again. If it still needs that, convert it in a migration without the schema`,
+  stale: (field) =>
+    `${field} keeps its stored value, although each run of the schema gives it another one. If it must change with the record, compute it before the write, and let the schema only check it`,
+  emptied: (field) =>
+    `${field} keeps its stored value, which the schema would empty or invert although nothing has changed it: let the schema accept its own result`,
+  unchecked: (field) =>
+    `${field} keeps its stored value, because the function has changed it and the schema does not know it: add it to the schema`,
+  unknown: (field) =>
+    `a migration adds the field ${field}, which the schema drops at each put: add it to the schema, unless a later migration removes it`,
+  invalid: (field) =>
+    `a migration stores a value for ${field} that the schema refuses: correct it in a further migration, unless one follows`,
+  untraced: (field) =>
+    `the schema removes some elements of ${field} and converts the others at each run, so the stored ones cannot be told from new input: remove them in the function`,
+  coupled: (field) =>
+    `the schema makes ${field} anew, and it may belong to the field that the function has changed or to one that stays: give each such field an object of its own, or ${CONVERT_FIRST}`,
+};
+
+/** @throws TypeError if either choice could destroy data. */
+export function tell(
+  subject: Subject,
+  key: string,
+  { doubt, path }: { readonly doubt: keyof typeof TEXTS; readonly path: string },
+): void {
+  const text = `in ${recordOf({ collection: subject.name, key })}, ${TEXTS[doubt](JSON.stringify(path))}`;
+  if (doubt === "untraced" || doubt === "coupled")
+    throw Object.assign(new TypeError(visible(text)), { code: CODE });
+  // The names within a field may be data, such as the articles of a cart.
+  warnOnce(subject, { code: CODE, topic: `${doubt} ${path.split(".", 1).join()}`, text });
+}

@@ -1,0 +1,37 @@
+/* Finds the stored values that a function has put in another place: an element in another array, or a field under a new name. */
+import type { Versions } from "./merge.ts";
+import { resultsOf } from "./pairing.ts";
+import { elementsOf, fieldOf, type Part } from "./parts.ts";
+
+type Origin = Pick<Versions, "stored" | "before">;
+
+/** The places of all stored objects, by their content. A single value may be equal by chance, so it counts only if its field is gone. */
+export function originsIn({
+  stored,
+  returned,
+  before,
+}: Omit<Versions, "after" | "again">): ReadonlyMap<number, Origin> {
+  const origins = new Map<number, Origin>();
+  const visit = (own: Part, result: Part | undefined, kept: Part | undefined): void => {
+    const { kind, parts = new Map<string, Part>() } = own;
+    if (kind !== "Object") {
+      const [elements, keptElements] = [elementsOf(own), elementsOf(kept)];
+      const results = resultsOf(elements, elementsOf(result));
+      for (const [at, element] of elements.entries())
+        visit(
+          element,
+          results.get(at),
+          keptElements.length === elements.length ? keptElements[at] : undefined,
+        );
+      return;
+    }
+    origins.set(own.id, { stored: own, before: result });
+    for (const [name, field] of parts) {
+      if (kept?.kind === "Object" && fieldOf(kept, name) === undefined)
+        origins.set(field.id, { stored: field, before: fieldOf(result, name) });
+      visit(field, fieldOf(result, name), fieldOf(kept, name));
+    }
+  };
+  if (stored !== undefined) visit(stored, before, returned);
+  return origins;
+}

@@ -1,0 +1,50 @@
+/* Tells from a schema's results whether it changes a value that it has made itself. */
+import { inputsOf } from "./pairing.ts";
+import type { Part } from "./parts.ts";
+
+/** Smaller numbers are no times, neither in seconds nor in milliseconds. */
+const TIME_MIN = 1e9;
+const TIME_TEXT = /^\d{4}-\d\d-\d\d[T ]\d\d:\d\d/;
+
+/** Two readings of the clock are no change, so a field such as `updatedAt` follows it. */
+export function changesAgain(after: Part, again: Part | undefined, elapsedMs: number): boolean {
+  if (again === undefined || again.id === after.id) return false;
+  return !(Math.abs(timeOf(again) - timeOf(after)) <= elapsedMs);
+}
+
+/** True if a further run adds fields, or adds, removes or moves elements. */
+export function reshapesAgain({ kind, parts = new Map() }: Part, again: Part | undefined): boolean {
+  if (again?.parts === undefined) return false;
+  if (kind === "Object")
+    return [...again.parts].some(([name, part]) => !parts.has(name) && part.value !== undefined);
+  const origins = inputsOf([...parts.values()], [...again.parts.values()]);
+  return origins.length !== parts.size || origins.some((origin, at) => origin !== at);
+}
+
+/**
+ * A schema that does not expect its own result often turns it into nothing, and further runs leave that as it is: `true` is not "on",
+ * and 90 seconds are 0 thousand. Raising a negative number to 0 is no such loss.
+ */
+export function isEmptied(stored: Part, after: Part): boolean {
+  if (stored.kind === "boolean" && after.kind === "boolean") return true;
+  if (isNumeric(stored) && isNumeric(after)) {
+    const [from, to] = [Number(stored.value), Number(after.value)];
+    if (from < 0 && Object.is(after.value, 0)) return false;
+    return Number.isNaN(to) || (Math.abs(to) <= 1 && Math.abs(to) < Math.abs(from));
+  }
+  return isEmpty(after) && !isEmpty(stored);
+}
+
+function isEmpty({ kind, value, parts }: Part): boolean {
+  return kind !== "Object" && (parts === undefined ? !value : parts.size === 0);
+}
+
+export function isNumeric({ kind }: Part): boolean {
+  return kind === "number" || kind === "bigint";
+}
+
+/** NaN for a value that is no time. */
+function timeOf({ kind, value }: Part): number {
+  if (typeof value === "string") return TIME_TEXT.test(value) ? Date.parse(value) : Number.NaN;
+  return kind === "Date" || (typeof value === "number" && value >= TIME_MIN) ? Number(value) : Number.NaN;
+}
