@@ -37,8 +37,10 @@ export interface Signer {
 
 /** Writes signs until it is cancelled. The last one stays, so the silence counts from there. */
 export function showLife(access: BucketAccess, { owner: ownerOf, claimedMs, log }: Signer): Cancel {
-  let [signedMs, isOver] = [claimedMs ?? -Infinity, false];
-  let [lastKey, cancelTimer]: [string | undefined, Cancel | undefined] = [undefined, undefined];
+  let signedMs = claimedMs ?? -Infinity;
+  let isOver = false;
+  let lastKey: string | undefined;
+  let cancelTimer: Cancel | undefined;
   const sign = async (timeMs: number): Promise<void> => {
     const [owner, former] = [await ownerOf(), lastKey];
     isOver ||= owner === undefined;

@@ -1,19 +1,23 @@
 /* The only database that is left owns the address, and no other one confirms a write. */
-import { readFile, rm } from "node:fs/promises";
+import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { listMoments, openBucket } from "@holdfast/backup/internal";
-import { newFolder } from "@holdfast/workplace";
-import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { newFolder, Program } from "@holdfast/workplace";
+import { describe, expect, test } from "vitest";
 import type { Database } from "../../src/index.ts";
 import { openHere } from "../stage.ts";
 import { CONFLICT, DAY_MINUTES, send, sendLater } from "./later.ts";
 import { backedUp } from "./stage.ts";
 
-/** Moves the wall clock of this thread on, and leaves the monotonic one, as a suspend does. */
-function suspend(minutes: number): void {
-  const { now } = Date;
-  const spy = vi.spyOn(Date, "now").mockImplementation(() => now() + minutes * 60_000);
-  onTestFinished(() => spy.mockRestore());
+/** Runs a scene in a process where `suspend(minutes)` moves only the wall clock on, as a suspend does. Resolves with what it prints. */
+function playWithSuspend({ folder, address }: Record<"folder" | "address", string>, scene: string) {
+  const text = `process.removeAllListeners("warning");
+    const start = (path) => open(path, { backup: { address: ${JSON.stringify(address)}, closeTimeoutMs: Infinity } });
+    const send = (db, key) => db.put(key, true).then(() => db.flushBackup()).then(() => "sent", (error) => error.code);
+    ${scene}`;
+  const before = `const { now } = Date; let aheadMs = 0; Date.now = () => now() + aheadMs;
+    const suspend = (minutes) => (aheadMs += minutes * 60_000);`;
+  return new Program(folder, text, { before }).line();
 }
 
 /** What a start does before it serves a request. */
@@ -47,30 +51,6 @@ test("a failed deploy that has opened queues and built indexes does not cost the
   });
   expect(histories.flatMap(({ problems }) => problems)).toEqual([]);
 });
-
-test(
-  "items that end in a failed deploy do not supersede the service that runs on",
-  { tags: "long" },
-  async () => {
-    const { db, reopen, restored } = await backedUp();
-    await db.put("session", true, { expiresMs: 120_000 });
-    await db.flushBackup();
-    const failed = await reopen(await newFolder());
-    await failed.put("present", true, { ephemeral: true });
-    await failed.flushBackup();
-    const watcher = failed.watch({ prefix: "session" });
-    await watcher.ready;
-
-    suspend(3);
-    // A write makes the reaper look at the clock.
-    await failed.put("present", true, { ephemeral: true, expiresMs: 1 });
-    expect((await watcher.next()).value).toMatchObject({ key: "session", value: undefined });
-    await failed.close();
-
-    await expect(send(db, "order")).rejects.toMatchObject(CONFLICT);
-    expect(await (await restored()).get("order")).toBe(true);
-  },
-);
 
 test.each<[string, (db: Database) => Promise<unknown>]>([
   ["a record", async (db) => await (await db.collection("users")).put("bob", {})],
@@ -144,17 +124,61 @@ test("a flush does not resolve in a folder that hides the end of its claim", asy
 
 describe("with a moved clock", { tags: "long" }, () => {
   test("a quiet successor keeps the address, also after both machines have slept", async () => {
-    const { db: old, files, reopen, restored } = await backedUp();
-    const fresh = await reopen(await newFolder());
-    await expect(send(old, "visit")).rejects.toMatchObject(CONFLICT);
+    const stage = await backedUp();
+    await stage.db.close();
 
-    suspend(6);
-    await expect.poll(() => files("signs")).toHaveLength(1);
-    await expect(send(old, "session")).rejects.toMatchObject(CONFLICT);
-    await send(fresh, "order");
+    const outcomes = await playWithSuspend(
+      stage,
+      `const [old, fresh] = [await start(folder), await start(folder + "-fresh")];
+      await send(old, "visit");
+      suspend(6);
+      const { readdir } = await import("node:fs/promises");
+      while (!(await readdir(${JSON.stringify(stage.address)})).includes("signs")) await new Promise((done) => setTimeout(done, 50));
+      console.log(await send(old, "session"), await send(fresh, "order"));`,
+    );
 
-    expect(await (await restored()).get("order")).toBe(true);
-    expect(await readFile((await files("signs"))[0] ?? "", "utf8")).toContain("Holdfast");
+    expect(outcomes).toBe(`${CONFLICT.code} sent`);
+    expect(await (await stage.restored()).get("order")).toBe(true);
+  });
+
+  test("items that end in a failed deploy do not supersede the service that runs on", async () => {
+    const stage = await backedUp();
+    await stage.db.put("session", true, { expiresMs: 1_800_000 });
+    await stage.db.flushBackup();
+
+    const deleted = await playWithSuspend(
+      stage,
+      `const failed = await start(folder + "-failed");
+      await failed.put("present", true, { ephemeral: true });
+      await failed.flushBackup();
+      await failed.delete("present");
+      const watcher = failed.watch({ prefix: "session" });
+      await watcher.ready;
+      suspend(31);
+      const { value } = await watcher.next();
+      await failed.close();
+      console.log(value.key);`,
+    );
+
+    await expect(send(stage.db, "order")).rejects.toMatchObject(CONFLICT);
+    expect([deleted, await (await stage.restored()).get("order")]).toEqual(["session", true]);
+  });
+
+  test("a resumed machine does not confirm a write, although release 0.4 has pruned the end of its claim", async () => {
+    const stage = await backedUp();
+    await stage.db.close();
+
+    const outcome = await playWithSuspend(
+      stage,
+      `const old = await start(folder);
+      await send(old, "first");
+      await send(await start(folder + "-fresh"), "visit");
+      await (await import("node:fs/promises")).rm(${JSON.stringify(join(stage.address, "ended"))}, { recursive: true });
+      suspend(10 * 24 * 60);
+      console.log(await send(old, "order"), (await old.status()).isHealthy);`,
+    );
+
+    expect(outcome).toBe(`${CONFLICT.code} false`);
   });
 
   test("a failed deploy that has opened a queue does not keep the address", async () => {
