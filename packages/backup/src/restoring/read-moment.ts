@@ -33,11 +33,11 @@ export interface FoundMoment {
 /** A sender with a very short `keepMs` may prune each moment before it is read. */
 const ATTEMPTS_MAX = 8;
 
-const PRUNED = Symbol("pruned");
+const OUTDATED = Symbol("outdated");
 
 /**
  * Runs `use` with a moment. If a file turns out to be damaged and other pieces lead to the same moment, `use` runs again. It also does if
- * the newest moment is pruned meanwhile.
+ * the newest moment is pruned meanwhile. A restore that finds a step under a claim above its own claims again.
  *
  * @returns Undefined if the bucket holds no backup.
  * @throws {@link BackupError} `ERR_HOLDFAST_BACKUP_DAMAGED`, or `ERR_HOLDFAST_BACKUP_MISSING` if no moment is that old.
@@ -49,7 +49,7 @@ export async function withMoment<T>(
 ): Promise<T | undefined> {
   for (let attempt = 1; attempt <= ATTEMPTS_MAX; attempt += 1) {
     const result = await attemptMoment(access, choice, use);
-    if (result !== PRUNED) return result;
+    if (result !== OUTDATED) return result;
   }
   throw new BackupError(
     "ERR_HOLDFAST_BACKUP_UNAVAILABLE",
@@ -61,12 +61,14 @@ async function attemptMoment<T>(
   access: BucketAccess & { readonly log: Logger },
   choice: MomentChoice,
   use: (moment: FoundMoment) => Promise<T>,
-): Promise<T | undefined | typeof PRUNED> {
+): Promise<T | undefined | typeof OUTDATED> {
   const restoredMs = Math.floor(nodeClock.wallMs());
   const chosen = await chooseHistory(access, choice, access.log);
   if (chosen === undefined) return undefined;
   const [{ lineage, main }, claim] = [chosen, chosen.claim?.name];
   const { history, moment, pieces } = await findMoment(access, chosen, choice);
+  // The steps that follow this moment would get the numbers of the later claim, and displace the confirmed ones of its owner.
+  if (claimOf(moment) > (chosen.claim?.number ?? Infinity)) return OUTDATED;
   const keepMs = await lastKeepMs(
     access,
     history === lineage[0] ? pieces : await listTail(access, lineage[0] ?? history),
@@ -121,7 +123,7 @@ async function attemptMoment<T>(
       atMs: chosen.branch === undefined ? (choice.atMs ?? Infinity) : 0,
     })
   )
-    return PRUNED;
+    return OUTDATED;
   const [cause] = damage;
   const earlier = await newestReadable(access, lineage.slice(lineage.indexOf(history)), {
     before: moment.number,
