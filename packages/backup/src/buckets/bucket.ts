@@ -6,6 +6,17 @@ export interface BucketEntry {
   readonly sizeBytes: number;
 }
 
+/** The part of a folder that is listed. */
+export interface ListOptions {
+  readonly after?: string | undefined;
+  /**
+   * True if the caller stops after the first files, and must not wait for all others. A server that promises no order is then believed if
+   * the start of its listing is in order. So no deletion may depend on the result.
+   */
+  readonly isPeek?: boolean | undefined;
+  readonly signal: AbortSignal;
+}
+
 /**
  * Files under keys, below one address. It needs no conditional write, because a key never gets other content.
  *
@@ -29,10 +40,7 @@ export interface Bucket {
     signal: AbortSignal,
   ): Promise<Uint8Array | undefined>;
   /** The files below `folder`, which ends with a slash, in the order of their keys. With `after`, only greater keys. */
-  list(
-    folder: string,
-    options: { readonly after?: string | undefined; readonly signal: AbortSignal },
-  ): AsyncIterable<BucketEntry>;
+  list(folder: string, options: ListOptions): AsyncIterable<BucketEntry>;
   /** The names of the folders directly below `folder` that have a file at any depth, in order. */
   folders(folder: string, signal: AbortSignal): Promise<readonly string[]>;
   /** Deletes a file, if it exists. */

@@ -7,6 +7,7 @@ import {
   Failures,
   type Folder,
   ForeignDocumentError,
+  isDirectoryBucket,
   isPartial,
   isWebPage,
   listsInOrder,
@@ -17,7 +18,7 @@ import {
   type SdkError,
   withTransfer,
 } from "@holdfast/origins/internal";
-import type { Bucket, BucketEntry } from "./bucket.ts";
+import type { Bucket, BucketEntry, ListOptions } from "./bucket.ts";
 import { Patience } from "./patience.ts";
 import { backupErrorOf, request, type S3Call } from "./s3-requests.ts";
 import { upload } from "./s3-upload.ts";
@@ -26,7 +27,7 @@ type Range = Parameters<Bucket["read"]>[1];
 
 const SILENCE_MS = 10_000;
 
-/** The size of the pages that are searched for any one file. */
+/** The size of the pages that are searched for one file. So many keys are in order by chance once in 40,320 times. */
 const PROBE_KEYS_COUNT = 8;
 
 const RIGHTS = {
@@ -41,6 +42,7 @@ export class S3Bucket implements Bucket {
   readonly address: string;
   readonly #client: S3Client;
   readonly #settings: S3Settings;
+  readonly #isDirectory: boolean;
   readonly #uploads: Set<Promise<number>> = new Set();
   readonly #patience: WeakMap<AbortSignal, Patience> = new WeakMap();
 
@@ -48,6 +50,7 @@ export class S3Bucket implements Bucket {
     this.address = settings.address;
     this.#client = client;
     this.#settings = settings;
+    this.#isDirectory = isDirectoryBucket(settings.bucket);
   }
 
   /** A prefix needs no creation, and a missing bucket may be a typing error. */
@@ -59,36 +62,44 @@ export class S3Bucket implements Bucket {
     return running.finally(() => this.#uploads.delete(running));
   }
 
-  read(key: string, range: Range, signal: AbortSignal): Promise<Uint8Array | undefined> {
+  async read(key: string, range: Range, signal: AbortSignal): Promise<Uint8Array | undefined> {
     const call = this.#call("read", signal);
     // It counts in advance: the length of a long range comes from a listing, so the server has just answered.
     call.patience.add(range.length);
     const input = { ...this.#place(key), Range: `bytes=${range.start}-${range.start + range.length - 1}` };
-    return request(call, (sending) =>
-      this.#client.getObject(input, sending).then(
-        ({ Body }) => {
-          if (Body === undefined) throw new ForeignDocumentError();
-          return bytesIn(Body, range, { ...call, ...sending }).finally(() => discard(Body));
-        },
-        (error: SdkError) => {
-          // A missing bucket and a wrong endpoint give 404 too.
-          if (error.name === "NoSuchKey") return undefined;
-          if (error.$response?.statusCode === 416) return new Uint8Array(0);
-          throw error;
-        },
-      ),
-    );
+    let isDenied = false;
+    try {
+      return await request(call, (sending) =>
+        this.#client.getObject(input, sending).then(
+          ({ Body }) => {
+            if (Body === undefined) throw new ForeignDocumentError();
+            return bytesIn(Body, range, { ...call, ...sending }).finally(() => discard(Body));
+          },
+          (error: SdkError) => {
+            // A missing bucket and a wrong endpoint give 404 too.
+            if (error.name === "NoSuchKey") return undefined;
+            if (error.$response?.statusCode === 416) return new Uint8Array(0);
+            isDenied = error.name === "AccessDenied";
+            throw error;
+          },
+        ),
+      );
+    } catch (error) {
+      // Ceph denies the read of a missing key if the right to list is limited to a prefix.
+      if (isDenied && !(await this.#isListed(key, signal))) return undefined;
+      throw error;
+    }
   }
 
-  async *list(
-    folder: string,
-    { after = "", signal }: Parameters<Bucket["list"]>[1],
-  ): AsyncGenerator<BucketEntry> {
+  async *list(folder: string, { after = "", isPeek, signal }: ListOptions): AsyncGenerator<BucketEntry> {
     const call = this.#call("list", signal);
-    const query = after.startsWith(folder) ? { StartAfter: this.#place(after).Key } : {};
     try {
-      for await (const entry of entriesOf(this.#listing(call, folder, query)))
-        if (entry.type === "object" && entry.name > after) yield { key: entry.name, sizeBytes: entry.size };
+      const peeked =
+        isPeek === true && !this.#isDirectory ? await this.#peek(call, folder, after) : undefined;
+      if (peeked === undefined) return yield* this.#files(call, folder, { after });
+      yield* peeked;
+      if (peeked.length >= PROBE_KEYS_COUNT)
+        yield* this.#files(call, folder, { after: peeked.at(-1)?.key ?? after, isOrdered: true });
     } catch (error) {
       throw backupErrorOf(error);
     }
@@ -119,6 +130,53 @@ export class S3Bucket implements Bucket {
     void Promise.allSettled(this.#uploads).then(() => this.#client.destroy());
   }
 
+  async *#files(
+    call: S3Call,
+    folder: string,
+    { after, ...trust }: { readonly after: string; readonly isOrdered?: boolean },
+  ): AsyncGenerator<BucketEntry> {
+    // A directory bucket cannot start after a key, so its folders are listed one by one, without the earlier ones.
+    const walks = this.#isDirectory && after.startsWith(folder);
+    const query = walks ? { Delimiter: "/" } : this.#start(folder, after);
+    for await (const entry of entriesOf({ ...this.#listing(call, folder, query), ...trust })) {
+      const { type, name } = entry;
+      if (type === "object" && name > after) yield { key: name, sizeBytes: entry.size };
+      if (walks && type === "folder" && (name > after || after.startsWith(name)))
+        yield* this.#files(call, name, { after });
+    }
+  }
+
+  /** The first few files that the server lists; undefined if they are out of order. */
+  async #peek(call: S3Call, folder: string, after: string): Promise<readonly BucketEntry[] | undefined> {
+    const query = { ...this.#start(folder, after), MaxKeys: PROBE_KEYS_COUNT };
+    const files: BucketEntry[] = [];
+    for await (const page of pagesOf(this.#listing(call, folder, query))) {
+      for (const { name, size } of page.filter((entry) => entry.type === "object")) {
+        if (name <= (files.at(-1)?.key ?? after)) return undefined;
+        files.push({ key: name, sizeBytes: size });
+      }
+      if (files.length >= PROBE_KEYS_COUNT) break;
+    }
+    return files;
+  }
+
+  async #isListed(key: string, signal: AbortSignal): Promise<boolean> {
+    const folder = key.slice(0, key.lastIndexOf("/") + 1);
+    // The prefixes of a directory bucket must end with a slash.
+    const query = this.#isDirectory ? {} : { Prefix: this.#place(key).Key };
+    try {
+      for await (const page of pagesOf(this.#listing(this.#call("list", signal), folder, query)))
+        if (page.some(({ name }) => name === key)) return true;
+    } catch (error) {
+      throw backupErrorOf(error);
+    }
+    return false;
+  }
+
+  #start(folder: string, after: string): object {
+    return after.startsWith(folder) ? { StartAfter: this.#place(after).Key } : {};
+  }
+
   /** A server that has real folders also lists the empty ones. */
   async #hasFile(call: S3Call, folder: string): Promise<boolean> {
     for await (const page of pagesOf(this.#listing(call, folder, { MaxKeys: PROBE_KEYS_COUNT })))
@@ -128,7 +186,7 @@ export class S3Bucket implements Bucket {
 
   #listing(call: S3Call, folder: string, query: object): Folder {
     const { bucket, prefix } = this.#settings;
-    const input = { ...query, Bucket: bucket, Prefix: prefix + folder, EncodingType: "url" };
+    const input = { Bucket: bucket, Prefix: prefix + folder, EncodingType: "url", ...query };
     return {
       prefix,
       folder,

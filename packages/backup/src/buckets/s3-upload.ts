@@ -1,6 +1,6 @@
 /* Stores a file in S3: with one request if it has one part, and otherwise as a multipart upload. Only an entity tag confirms a write. */
 import { signalWithin } from "@holdfast/environment/internal";
-import { ForeignDocumentError, withTransfer } from "@holdfast/origins/internal";
+import { ForeignDocumentError, isDirectoryBucket, withTransfer } from "@holdfast/origins/internal";
 import { LONG_BYTES } from "./patience.ts";
 import { type Part, PARTS_MAX, partsOf } from "./s3-parts.ts";
 import { backupErrorOf, request, type S3Call } from "./s3-requests.ts";
@@ -57,7 +57,11 @@ function begin(call: S3Call, place: Target): Promise<Target> {
 function sendPart(call: S3Call, target: Target, part: Part): Promise<string> {
   return request(call, async (sending) => {
     const input = withTransfer(
-      { ...target, ContentLength: part.sizeBytes, ContentMD5: part.md5 },
+      {
+        ...target,
+        ContentLength: part.sizeBytes,
+        ContentMD5: isDirectoryBucket(target.Bucket) ? undefined : part.md5,
+      },
       { ...sending, payload: part },
     );
     const { ETag } = await (target.UploadId === undefined

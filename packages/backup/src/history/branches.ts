@@ -84,7 +84,7 @@ export function firstStepOf(
   history: History,
   claim: number,
 ): Promise<Piece | undefined> {
-  return stepAfter(access, history, claim * MOMENTS_PER_CLAIM);
+  return stepAfter(access, history, { after: claim * MOMENTS_PER_CLAIM });
 }
 
 /** The step with which the line of the last data has left an earlier owner. @param claims - Highest first. */
@@ -94,10 +94,12 @@ export async function lastFork(
   claims: readonly Claim[],
 ): Promise<Piece | undefined> {
   const foreign = claims.find(({ number, owner }) => number < claimOf(stored) && owner !== stored?.owner);
-  let fork = await firstStepOf(access, history, (foreign?.number ?? 0) + 1);
+  const peek = (claim: number): Promise<Piece | undefined> =>
+    stepAfter(access, history, { after: claim * MOMENTS_PER_CLAIM, isPeek: true });
+  let fork = await peek((foreign?.number ?? 0) + 1);
   // Quiet deploys in a row have all left the same owner.
   for (let left = claims.length; left > 0 && isProvisional(fork?.from); left -= 1)
-    fork = await firstStepOf(access, history, claimOf(fork?.from));
+    fork = await peek(claimOf(fork?.from));
   return fork;
 }
 
@@ -109,7 +111,7 @@ export async function lastBranch(
 ): Promise<Moment | undefined> {
   const from = (await lastFork(access, end, claims))?.from;
   if (from === undefined) return undefined;
-  for await (const { to } of listLevel(access, end.history, { level: "0", after: from.number }))
+  for await (const { to } of listLevel(access, end.history, { level: "0", after: from.number, isPeek: true }))
     if (!isProvisional(to)) return to.owner === end.stored?.owner ? undefined : to;
   return undefined;
 }
@@ -127,7 +129,11 @@ function rootsOf(steps: readonly Piece[]): ReadonlyMap<string, number> {
   return roots;
 }
 
-async function stepAfter(access: BucketAccess, history: History, after: number): Promise<Piece | undefined> {
-  for await (const step of listLevel(access, history, { level: "0", after })) return step;
+async function stepAfter(
+  access: BucketAccess,
+  history: History,
+  part: { readonly after: number; readonly isPeek?: boolean },
+): Promise<Piece | undefined> {
+  for await (const step of listLevel(access, history, { level: "0", ...part })) return step;
   return undefined;
 }

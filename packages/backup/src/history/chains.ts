@@ -21,10 +21,11 @@ const LEVELS: readonly Level[] = ["base", ...STEP_LEVELS.toReversed()];
 export async function* listLevel(
   { bucket, signal }: BucketAccess,
   history: History,
-  { level, after = 0 }: { readonly level: Level; readonly after?: number },
+  { level, after = 0, isPeek }: { readonly level: Level; readonly after?: number; readonly isPeek?: boolean },
 ): AsyncGenerator<Piece, void, void> {
   for await (const entry of bucket.list(levelFolder(history, level), {
     after: keyAfter(history, level, after),
+    isPeek,
     signal,
   })) {
     const piece = parsePiece(entry, level);

@@ -18,6 +18,7 @@ import {
   MIB,
   put,
   refused,
+  signal,
   textOf,
   unavailable,
   useOwnAwsSettings,
@@ -93,10 +94,66 @@ test.each<[string, Behaviour, string]>([
 
   await expectAllToFail(bucket, refused(text));
 
-  expect(server.requests).toHaveLength(5);
+  // A listing follows a read that is denied.
+  expect(server.requests).toHaveLength(text === "needs s3:" ? 6 : 5);
   expect(inspect(await put(bucket, "a/1").catch((error: unknown) => error), { depth: 9 })).not.toContain(
     "made-up",
   );
+});
+
+test.each([
+  ["missing if a listing lacks it", ["a/10"], { value: undefined }],
+  ["refused if a listing has it", ["a/1", "a/10"], { reason: refused("needs s3:GetObject") }],
+])("a file whose read is denied, as by Ceph under a policy with a prefix, is %s", async (_, keys, result) => {
+  const { bucket } = await served(({ target }) =>
+    target.includes("prefix=app%2Fa%2F1") ? listing(keys) : failure(403, "AccessDenied"),
+  );
+
+  expect(await Promise.allSettled([textOf(bucket, "a/1")])).toMatchObject([result]);
+});
+
+test.each([
+  ["needs one page of a server that keeps the order", "12345678", 1],
+  ["reads all pages of a server without an order", "23456798", 3],
+])("a look at the first file %s", async (_, start, requestsCount) => {
+  const { bucket, server } = await served(({ target }) =>
+    target.includes("continuation-token")
+      ? listing(["a/1"])
+      : listing(
+          Array.from(start, (digit) => `a/${digit}`),
+          "<NextContinuationToken>t</NextContinuationToken>",
+        ),
+  );
+
+  const first = await bucket.list("a/", { isPeek: true, signal })[Symbol.asyncIterator]().next();
+
+  expect([first.value, server.requests.length]).toEqual([{ key: "a/1", sizeBytes: 1 }, requestsCount]);
+});
+
+test("a directory bucket gets neither StartAfter nor Content-MD5, and its earlier folders are not listed", async () => {
+  const folders = ["3", "1", "2"].map(
+    (name) => `<CommonPrefixes><Prefix>app/a/${name}/</Prefix></CommonPrefixes>`,
+  );
+  const session = `<AccessKeyId>a</AccessKeyId><SecretAccessKey>b</SecretAccessKey><SessionToken>c</SessionToken><Expiration>2999-01-01T00:00:00Z</Expiration>`;
+  const listed: string[] = [];
+  const { server } = await served(({ method, target, headers }) => {
+    const query = new URLSearchParams(target.split("?")[1]);
+    if (query.has("session"))
+      return {
+        status: 200,
+        body: `<CreateSessionResult><Credentials>${session}</Credentials></CreateSessionResult>`,
+      };
+    if (query.has("start-after") || "content-md5" in headers) return failure(501, "NotImplemented");
+    if (method === "PUT") return STORED;
+    const folder = query.get("prefix")?.slice("app/".length) ?? "";
+    listed.push(folder);
+    return folder === "a/" ? listing([], folders.join("")) : listing([`${folder}y`, `${folder}x`]);
+  });
+  const bucket = await bucketAt(`s3://copies--usw2-az1--x-s3/app?endpoint=${server.url}&region=us-west-2`);
+
+  expect(await put(bucket, "a/1")).toBe(4);
+  expect(await keysOf(bucket, "a/", "a/2/x")).toEqual(["a/2/y", "a/3/x", "a/3/y"]);
+  expect(listed).toEqual(["a/", "a/2/", "a/3/"]);
 });
 
 test("a bare 200 confirms no write", async () => {

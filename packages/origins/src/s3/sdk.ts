@@ -57,9 +57,14 @@ export interface S3Client {
   destroy(): void;
 }
 
+/** True for a bucket of S3 Express One Zone. Amazon reserves the suffix for those. */
+export function isDirectoryBucket(bucket: string): boolean {
+  return bucket.endsWith("--x-s3");
+}
+
 /** True for Amazon's general buckets. No others promise the order of a listing. */
 export function listsInOrder(options: S3OriginOptions & { readonly bucket: string }): boolean {
-  return ownEndpoint(options) === undefined && !options.bucket.endsWith("--x-s3");
+  return ownEndpoint(options) === undefined && !isDirectoryBucket(options.bucket);
 }
 
 /** Makes a client that repeats a request only if its {@link Route} has changed. */
