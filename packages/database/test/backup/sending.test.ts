@@ -42,24 +42,25 @@ test("the writes of a process without the option are sent without a flush", asyn
   expect(await (await restored()).get("other")).toBe(1);
 });
 
-test("a round of a few changes does not take six commits", async () => {
+test("a round of a few changes takes two commits", async () => {
   const { db, folder, files, restored } = await backedUp({ everyMs: 50 });
   const volume = await openPatientVolume(join(folder, "volume.hf"));
   onTestFinished(() => volume.close());
   const counts: number[] = [];
 
-  for (let round = 1; round <= 8; round += 1) {
+  // Merges add commits to some rounds. On a busy machine, a confirmation may wait so long that it gets its own.
+  for (let round = 1; round <= 8 || (round <= 64 && !counts.includes(2)); round += 1) {
     const { commits } = await volume.status();
     const steps = await files("0");
     await db.put("round", round);
-    await expect.poll(async () => (await db.status()).backup?.lagMs).toBe(0);
     await expect.poll(() => files("0")).not.toEqual(steps);
+    // `db.status` reads the datasets, which would commit the confirmation that waits for the next round.
+    await expect.poll(async () => (await volume.status()).backup?.lagMs).toBe(0);
     counts.push((await volume.status()).commits - commits);
   }
 
-  // Merges add commits to some rounds. On a busy machine, a confirmation may get its own.
-  expect(Math.min(...counts)).toBeLessThanOrEqual(3);
-  expect(await (await restored()).get("round")).toBe(8);
+  expect(counts).toContain(2);
+  expect(await (await restored()).get("round")).toBe(counts.length);
 });
 
 test("a program that ends without close sends its last writes", async () => {
