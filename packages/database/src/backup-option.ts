@@ -1,4 +1,5 @@
 /* The option `backup` of `open`. The code of the backup is loaded only for a program that passes it. */
+import { dirname, join, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 import type * as backupCode from "@holdfast/backup";
 import type { Bucket, ContinuousBackup } from "@holdfast/backup";
@@ -13,6 +14,7 @@ import {
   withoutSecrets,
   wrongType,
 } from "@holdfast/environment/internal";
+import { BackupError } from "@holdfast/member";
 import { processWarnings } from "@holdfast/platform-node/internal";
 import { restoreVolumeBy } from "@holdfast/volume-node/internal";
 import { FOLDER_LABEL, VolumeError } from "@holdfast/volume/internal";
@@ -99,19 +101,36 @@ export class BackupOption {
   async restoreInto(draft: string, signal: AbortSignal = new AbortController().signal): Promise<boolean> {
     const [{ bucket }, sends] = [this, this.#options.restoreOnly !== true];
     if (sends) await bucket.prepare();
-    this.#restoredMs = await this.#code.withMoment(
-      { bucket, signal, log: this.#options.log },
-      { claims: sends },
-      async ({ read, senderState, claim, timeMs }) => {
-        this.#claim = claim;
-        await restoreVolumeBy({ read, ...(sends && { senderState }), isDraft: true }, draft, {
-          label: FOLDER_LABEL,
-          signal,
-        });
-        return timeMs;
-      },
-    );
+    this.#restoredMs = await this.#code
+      .withMoment(
+        { bucket, signal, log: this.#options.log },
+        { claims: sends },
+        async ({ read, senderState, claim, timeMs }) => {
+          this.#claim = claim;
+          await restoreVolumeBy({ read, ...(sends && { senderState }), isDraft: true }, draft, {
+            label: FOLDER_LABEL,
+            signal,
+          });
+          return timeMs;
+        },
+      )
+      .catch((error: unknown) => {
+        throw error instanceof this.#code.ClaimFailedError
+          ? this.#unclaimedError(dirname(draft), error)
+          : error;
+      });
     return this.#restoredMs !== undefined;
+  }
+
+  /** Without a claim, the former owner would keep the address, and each such start would give the same ids. So a person must decide. */
+  #unclaimedError(folder: string, cause: BackupError): BackupError {
+    const target = pathOperand(join(folder, sep));
+    const command = suggestedCommand(["holdfast", "restore", this.bucket.address, target]);
+    return new BackupError(
+      cause.code,
+      `${cause.message}. A restored database must write there to become the owner. To start before that is possible, stop the former owner, run \`${command}\`, and start again: the database then deletes old moments, and is backed up once the address takes writes. A test copy needs the option restoreOnly`,
+      { cause: cause.cause },
+    );
   }
 
   /** Warns if the volume that this call has created was restored. */

@@ -9,6 +9,7 @@ import { listClaims, takeClaim } from "../history/claims.ts";
 import { lineageOf } from "../history/lineage.ts";
 import { findRivals } from "../history/rivals.ts";
 import { type HistoryEnd, surveyAddress } from "../history/survey.ts";
+import { claimFailed } from "./claim-failed.ts";
 
 /** The moment that a restore asks for. */
 export interface MomentChoice {
@@ -53,7 +54,7 @@ export async function chooseHistory(
   if (conflict !== undefined) throw conflict;
   const claim =
     choice.claims === true
-      ? await takeClaim(access, { owner: newOwner(), above: claimOf(before.main.newest) })
+      ? await takeClaim(access, { owner: newOwner(), above: claimOf(before.main.newest) }).catch(claimFailed)
       : undefined;
   const { main = before.main, histories } = claim === undefined ? before : await surveyAddress(access);
   const branches = new Set((await listBranches(access, main.history)).map(({ id }) => id));
