@@ -45,6 +45,7 @@ import { findRivals } from "../history/rivals.ts";
 import { identityOf, parseState, type SenderState } from "../history/sender-state.ts";
 import { dueMerge } from "./merging.ts";
 import type { Ownership } from "./ownership.ts";
+import { Pace } from "./pace.ts";
 import { conflictError, type Position } from "./position.ts";
 import { hasProgramData } from "./program-data.ts";
 import { type OrderContext, SourceMoment } from "./source-moment.ts";
@@ -87,6 +88,7 @@ const DISTURBANCES_MAX = 5;
 export class Sender implements BackupSender {
   readonly offer: BackupOffer;
   readonly #upkeep: Upkeep;
+  readonly #pace: Pace;
   readonly #parts: SenderParts;
   /** The blobs of unconfirmed steps, which the next attempt need not send again. */
   #blobs: { readonly builtOn: string; readonly sent: Map<string, BucketEntry> } | undefined;
@@ -112,6 +114,7 @@ export class Sender implements BackupSender {
   constructor(parts: SenderParts) {
     this.#parts = parts;
     this.offer = parts.offer;
+    this.#pace = new Pace({ ...parts, everyMs: parts.offer.everyMs, clock: backgroundClock });
     this.#upkeep = new Upkeep({
       ...parts,
       clock: nodeClock,
@@ -140,7 +143,9 @@ export class Sender implements BackupSender {
     const [earlier, stop] = [this.#running, new AbortController()];
     earlier?.stop.abort();
     const outcome = Promise.resolve(earlier?.outcome).then(() =>
-      withAnySignal([stop.signal, this.#parts.access.signal], (signal) => this.#execute(order, signal)),
+      withAnySignal([stop.signal, this.#parts.access.signal], (signal) =>
+        this.#pace.watch(this.#execute(order, signal)),
+      ),
     );
     this.#running = { stop, outcome };
     return outcome;

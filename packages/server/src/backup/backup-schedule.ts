@@ -60,6 +60,11 @@ export class BackupSchedule {
     return this.#waiters.length > 0;
   }
 
+  /** For how long the present round has been running; 0 between rounds. */
+  get roundMs(): number {
+    return this.#state === "sending" ? this.#context.clock.now() - this.#beganMs : 0;
+  }
+
   /** Resolves with the outcome of a round that begins after this call. */
   flush(target: string | undefined): Promise<BackupOutcome> {
     return new Promise((answer) => {

@@ -1,17 +1,19 @@
 /* The status of a continuous backup. */
-import { conflictIn, type ContinuousBackupStatus } from "@holdfast/volume/internal";
+import { conflictIn, type ContinuousBackupStatus, SLOW_ROUND_MS } from "@holdfast/volume/internal";
 import type { VolumeTrees } from "../commits/volume-trees.ts";
 
 /** A backup is late when its lag exceeds its interval by this much. A restart of all processes takes less. */
 const LATE_MS = 30_000;
 
-/** The lag of a backup whose oldest unsent write has the time `sinceMs`. */
+/** The lag of a backup whose oldest unsent write has the time `sinceMs`, and whose round has been running for `roundMs`. */
 export function lagOf(
   { everyMs, sinceMs = Infinity }: { readonly everyMs: number; readonly sinceMs: number | undefined },
   nowMs: number,
+  roundMs: number = 0,
 ): Pick<ContinuousBackupStatus, "everyMs" | "lagMs" | "isLate"> {
   const lagMs = Math.max(0, Math.floor(nowMs - sinceMs));
-  return { everyMs, lagMs, isLate: everyMs > 0 && lagMs > everyMs + LATE_MS };
+  const isHeldBack = Math.min(lagMs, roundMs) > everyMs + SLOW_ROUND_MS;
+  return { everyMs, lagMs, isLate: everyMs > 0 && (isHeldBack || lagMs > everyMs + LATE_MS) };
 }
 
 /** The status that a volume without a server has recorded; undefined if it has no continuous backup. */

@@ -118,7 +118,7 @@ export class ContinuousBackupService implements Service {
     const [sender] = this.#senders.candidates(this.#record);
     const { target = "", everyMs = 0 } = sender?.offer ?? this.#record ?? {};
     if (target === "") return undefined;
-    const lag = lagOf({ everyMs, sinceMs: this.#unsent.sinceMs }, this.#wallMs());
+    const lag = lagOf({ everyMs, sinceMs: this.#unsent.sinceMs }, this.#wallMs(), this.#schedule.roundMs);
     return {
       ...lag,
       address: sender?.offer.address ?? this.#address,

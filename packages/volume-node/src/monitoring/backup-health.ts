@@ -47,7 +47,7 @@ export function backupWarnings({ backup, server }: StatusReply, url?: string): r
     ];
   return isLate
     ? [
-        "The continuous backup is late: check the connection to its address, and the load of the process that sends.",
+        "The continuous backup is late: a large object may hold back later writes. Otherwise check the connection to its address, and the load of the process that sends.",
       ]
     : [];
 }
