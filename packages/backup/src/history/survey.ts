@@ -1,5 +1,6 @@
 /* Finds the history that a restore takes: the one with a moment under the highest claim. A claim without data counts for nothing. */
 import { BackupError } from "@holdfast/member";
+import { isBarrier } from "../format/barrier.ts";
 import { claimOf } from "../format/claim-names.ts";
 import {
   HISTORIES,
@@ -42,6 +43,7 @@ export async function surveyAddress(access: BucketAccess): Promise<Survey> {
   const histories = names
     .filter((name) => parseMark(name) === undefined)
     .map((name) => parseHistory(name) ?? refuseFolder(access, name))
+    .filter((history) => !isBarrier(history))
     .sort((a, b) => a.number - b.number);
   const ends = await Promise.all(
     histories.filter(({ id }) => claimed.has(id)).map((history) => endOf(access, history)),

@@ -1,5 +1,6 @@
 /* Deletes old moments. They go only behind a base that was read back whole, and whose blobs are all there. */
 import type { BucketEntry } from "../buckets/bucket.ts";
+import { barrierKey } from "../format/barrier.ts";
 import { claimOf, endKey, signKey } from "../format/claim-names.ts";
 import { type History, markKey, momentOfKey, type Piece } from "../format/names.ts";
 import { type BucketAccess, DamagedFileError } from "../format/piece-file.ts";
@@ -98,6 +99,7 @@ export async function pruneHistories(
     await deleteMoments(access, await listAll(access, other), [
       ...(await listBlobs(access, other)).keys(),
       markKey(other),
+      barrierKey(other),
     ]);
 }
 

@@ -43,6 +43,7 @@ import { checkBlobs } from "../history/blobs.ts";
 import { forgetEnds } from "../history/ending-items.ts";
 import { findRivals } from "../history/rivals.ts";
 import { identityOf, parseState, type SenderState } from "../history/sender-state.ts";
+import { Barriers } from "./barriers.ts";
 import { dueMerge } from "./merging.ts";
 import type { Ownership } from "./ownership.ts";
 import { Pace } from "./pace.ts";
@@ -89,6 +90,7 @@ export class Sender implements BackupSender {
   readonly offer: BackupOffer;
   readonly #upkeep: Upkeep;
   readonly #pace: Pace;
+  readonly #barriers: Barriers = new Barriers();
   readonly #parts: SenderParts;
   /** The blobs of unconfirmed steps, which the next attempt need not send again. */
   #blobs: { readonly builtOn: string; readonly sent: Map<string, BucketEntry> } | undefined;
@@ -309,6 +311,7 @@ export class Sender implements BackupSender {
     const place = { level: from === undefined ? "base" : "0", from, to } as const;
     const pages = entries.pages(this.#blobPutter(round, history, place));
     const piece = { ...place, ...(await writeEntries(round, pieceKey(history, place), pages)) };
+    await this.#barriers.raise(round, position);
     await this.#parts.ownership.confirm(round, position, this.#hasListedLately() ? "recent" : "old");
     // A merge needs a moment that all later steps build on.
     const mayBeLost =

@@ -1,0 +1,18 @@
+/* Writes the barrier of a history that release 0.3 has begun, for as long as that release could restore one of its moments. */
+import { barrierKey } from "../format/barrier.ts";
+import { claimOf } from "../format/claim-names.ts";
+import type { BucketAccess } from "../format/piece-file.ts";
+import { putNote } from "../history/claims.ts";
+import type { Position } from "./position.ts";
+
+/** The barriers of one sender. */
+export class Barriers {
+  #historyId: string | undefined;
+
+  /** Call it between a piece and its confirmation. Before the first piece under a claim, release 0.4 would stop at the barrier too. */
+  async raise(access: BucketAccess, { history, claim, bases }: Position): Promise<void> {
+    if (claim === undefined || this.#historyId === history.id) return;
+    if (bases.some(({ to }) => claimOf(to) === 0)) await putNote(access, barrierKey(history));
+    this.#historyId = history.id;
+  }
+}
