@@ -70,7 +70,7 @@ test("a key that may not delete downloads no base, tries ever more rarely, and r
   const seen = { nowMs: 0, bytes: 0, errors: 0 };
   const upkeep = new Upkeep({
     access: { ...access, onBytes: (bytes) => (seen.bytes += bytes) },
-    clock: { now: () => seen.nowMs },
+    clock: { now: () => seen.nowMs, wallMs: () => seen.nowMs },
     position: () => position,
     onError: () => (seen.errors += 1),
   });

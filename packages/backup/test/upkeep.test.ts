@@ -33,7 +33,7 @@ test.each([
     let nowMs = 0;
     const upkeep = new Upkeep({
       access,
-      clock: { now: () => nowMs },
+      clock: { now: () => nowMs, wallMs: () => nowMs },
       position: () => ({
         history,
         survey: { histories: [history], claimed: new Set(), main: undefined },

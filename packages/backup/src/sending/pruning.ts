@@ -38,14 +38,19 @@ export function floorOf(
 }
 
 /** Deletes the moments before a base, and the rest of an interrupted pruning. @throws {@link DamagedFileError} */
-export async function pruneBefore(access: BucketAccess, position: Position, floor: Piece): Promise<void> {
+export async function pruneBefore(
+  access: BucketAccess,
+  position: Position,
+  floor: Piece,
+  nowMs: number = position.chain.at(-1)?.to.timeMs ?? 0,
+): Promise<void> {
   const { history, chain } = position;
   const pieces = (await listAll(access, history, floor.to.number)).filter(({ key }) => key !== floor.key);
   if (pieces.length === 0) return;
-  const needed = firstNeededByBranches(pieces, chain.at(-1)?.to.timeMs ?? 0);
+  const needed = firstNeededByBranches(pieces, nowMs);
   if (needed < floor.to.number) {
     const earlier = pieces.findLast(({ level, to }) => level === "base" && to.number <= needed);
-    return earlier && (await pruneBefore(access, position, earlier));
+    return earlier && (await pruneBefore(access, position, earlier, nowMs));
   }
   const [newest = floor] = chain;
   // The base of a superseded sender may lie on a branch. The owner's moments then still need the files before it.
@@ -58,7 +63,7 @@ export async function pruneBefore(access: BucketAccess, position: Position, floo
   await deleteMoments(access, pieces, [...blobs, ...(await oldNoteKeys(access, history, claimOf(floor.to)))]);
 }
 
-/** The notes of the claims below a number, and of their branches. Only an owner with data prunes, so it needs no earlier signs. */
+/** The notes of the claims below a number, and of their branches. A successor that lives writes its sign again within a minute. */
 async function oldNoteKeys(
   access: BucketAccess,
   history: History,
@@ -70,13 +75,16 @@ async function oldNoteKeys(
   return [...branches.map(({ key }) => key), ...signs, ...(await oldClaimKeys(access, below))];
 }
 
-/** Deletes the histories that the owner has succeeded long ago, and those of short overlaps. Copies, rivals and replaced databases stay. */
+/**
+ * Deletes the histories that the owner has succeeded long ago, and those of short overlaps. Copies, rivals and replaced databases stay.
+ * False if none is due.
+ */
 export async function pruneHistories(
   access: BucketAccess,
   { history, survey: { histories }, chain: [base], standing }: Position,
   { nowMs, keepMs }: Retention,
-): Promise<void> {
-  if (standing !== "owner" || base === undefined) return;
+): Promise<boolean> {
+  if (standing !== "owner" || base === undefined) return false;
   const isOld = (timeMs: number): boolean => nowMs - timeMs > Math.max(keepMs, HISTORY_KEEP_MS);
   const heirs = lineageOf(history, histories).filter(
     ({ link, createdMs }) => link?.kind === "follows" && isOld(createdMs),
@@ -92,7 +100,7 @@ export async function pruneHistories(
     const lastMs = (await endOf(access, other)).newest?.timeMs ?? 0;
     if (isOld(lastMs) && (isAncestor || lastMs <= other.createdMs + OVERLAP_MS)) expired.push(other);
   }
-  if (expired.length === 0 || (await surveyAddress(access)).main?.history.id !== history.id) return;
+  if (expired.length === 0 || (await surveyAddress(access)).main?.history.id !== history.id) return false;
   await checkMayDelete(access);
   await verifyBase(access, history, base);
   for (const other of expired)
@@ -101,6 +109,7 @@ export async function pruneHistories(
       markKey(other),
       barrierKey(other),
     ]);
+  return true;
 }
 
 /** Resolves with the blobs that neither this base nor a later moment uses. @throws {@link DamagedFileError} */

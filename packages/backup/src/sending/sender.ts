@@ -172,6 +172,7 @@ export class Sender implements BackupSender {
       const state = { ...stored, keepMs: keepMs ?? stored.keepMs };
       await this.#sendMoment({ ...access, parts, order, signal, state }, given);
     } catch (error) {
+      const position = this.#position;
       this.#position = undefined;
       if (
         signal.aborted ||
@@ -183,9 +184,13 @@ export class Sender implements BackupSender {
       if (this.#wasContested) this.#checkAt(nodeClock.now() + CONTESTED_CHECK_MS);
       this.#needsBase ||= error instanceof DamagedFileError;
       const isOfBucket = error instanceof BackupError && !(error instanceof DamagedFileError);
+      // The bucket may be full. After a pruning, the server's next order tries again.
+      if (isOfBucket && (await this.#makeRoom(given, position))) return {};
       return isOfBucket || this.#failuresCount >= DISTURBANCES_MAX ? this.#report(error) : {};
     }
     this.#failuresCount = 0;
+    // A single run of the command prunes even if it has nothing to send.
+    if (given.mustList) await this.#makeRoom(given, this.#position);
     const conflict = this.#position && ownership.conflictOf(access, this.#position);
     this.#wasContested = this.#position?.standing === "contested";
     if (this.#wasContested) this.#checkAt(this.#checkAtMs);
@@ -194,6 +199,12 @@ export class Sender implements BackupSender {
       this.#parts.log.info({ event: "backup.resumed" }, "the backup works again");
     this.#warnedOf = undefined;
     return { warning: this.#warning() };
+  }
+
+  /** Only a listing of this order shows that the database may still own the address. */
+  async #makeRoom({ order, record, keepMs }: SendOrder, position: Position | undefined): Promise<boolean> {
+    if (position === undefined || this.#locatedIn !== order) return false;
+    return await this.#upkeep.makeRoom(position, keepMs ?? parseState(record?.state).keepMs ?? KEEP_MS);
   }
 
   #checkAt(timeMs: number): void {

@@ -1,4 +1,8 @@
-/* Merges and prunes in the background, after steps. An idle database causes no upkeep. */
+/*
+ * Merges and prunes in the background, after steps. An idle database causes no upkeep.
+ *
+ * Pruning depends on no write, because it is the only cure for a full bucket.
+ */
 import { type Clock, doublingPause } from "@holdfast/environment/internal";
 import { BackupError } from "@holdfast/member";
 import { type BucketAccess, DamagedFileError } from "../format/piece-file.ts";
@@ -11,7 +15,7 @@ import { floorOf, pruneBefore, pruneHistories, type Retention, verifyBase } from
 /** What upkeep needs of its sender. */
 export interface UpkeepParts {
   readonly access: BucketAccess;
-  readonly clock: Pick<Clock, "now">;
+  readonly clock: Pick<Clock, "now" | "wallMs">;
   /** Undefined after a failed step, and while the history belongs to another database. */
   readonly position: () => Position | undefined;
   /** A {@link DamagedFileError} means that the newest moment needs a new base. */
@@ -25,61 +29,113 @@ const RETRY_MS_MAX = 3_600_000;
 /** The interval of the looks at other histories and at the blobs. */
 const REVIEW_EVERY_MS = 6 * 3_600_000;
 
+/** The last failures of one kind of work. */
+interface Attempts {
+  /** The error of the last attempt, unless a new base mends it. */
+  failure?: unknown;
+  failuresCount: number;
+  notBeforeMs: number;
+}
+
 /** The upkeep of one sender. */
 export class Upkeep {
   /** Undefined while nothing runs. It never rejects. */
-  running: Promise<void> | undefined;
-  /** The error of the last run, unless a new base mends it. */
-  failure: unknown;
+  running: Promise<unknown> | undefined;
   readonly #parts: UpkeepParts;
-  #notBeforeMs = -Infinity;
-  #failuresCount = 0;
+  readonly #merges: Attempts = { failuresCount: 0, notBeforeMs: -Infinity };
+  readonly #prunings: Attempts = { failuresCount: 0, notBeforeMs: -Infinity };
   #reviewAtMs = -Infinity;
   /** The key of the last base that pruning is done with. */
   #floorKey: string | undefined;
+  #floorMs = -Infinity;
+  /** Since the last step. A history with a foreign file never goes, and must not count as new room again and again. */
+  #hasPrunedHistories = false;
 
   constructor(parts: UpkeepParts) {
     this.#parts = parts;
   }
 
+  /** Undefined if merges and pruning work. */
+  get failure(): unknown {
+    return this.#prunings.failure ?? this.#merges.failure;
+  }
+
   /** Starts the work that is due, unless some is running. */
   start(keepMs: number): void {
-    if (this.#parts.clock.now() < this.#notBeforeMs) return;
-    this.running ??= this.#run(keepMs)
-      .then(() => void ([this.failure, this.#failuresCount] = [undefined, 0]))
-      .catch((error: unknown) => {
-        this.failure = error instanceof DamagedFileError ? undefined : error;
-        this.#failuresCount += 1;
-        this.#notBeforeMs =
-          this.#parts.clock.now() + doublingPause(this.#failuresCount, RETRY_MS_MIN, RETRY_MS_MAX);
-        if (!this.#parts.access.signal.aborted) this.#parts.onError(error);
-      })
-      .finally(() => (this.running = undefined));
+    this.#hasPrunedHistories = false;
+    this.running ??= this.#run(keepMs).finally(() => (this.running = undefined));
+  }
+
+  /**
+   * Prunes after a round that has sent no step. Resolves with true if the bucket may have more room now.
+   *
+   * @param found - The listing of that round. It shows whether the database may own the address.
+   */
+  async makeRoom(found: Position, keepMs: number): Promise<boolean> {
+    if (found.standing !== "owner" || this.running !== undefined) return false;
+    const { access, clock } = this.#parts;
+    const [position, retention] = [withChain(found), { nowMs: clock.wallMs(), keepMs }];
+    // A full bucket gets no later base, but a branch that has held the last pruning back grows old.
+    if (retention.nowMs - this.#floorMs > REVIEW_EVERY_MS) this.#floorKey = undefined;
+    let hasPruned = false;
+    await (this.running = this.#attempt(this.#prunings, async () => {
+      hasPruned = await this.#prune(position, retention);
+      if (!this.#hasPrunedHistories && (await pruneHistories(access, position, retention)))
+        hasPruned = this.#hasPrunedHistories = true;
+    }).finally(() => (this.running = undefined)));
+    // The merge that has found no room need not wait for its turn.
+    if (hasPruned) this.#merges.notBeforeMs = -Infinity;
+    return hasPruned;
   }
 
   async #run(keepMs: number): Promise<void> {
     const { access, clock } = this.#parts;
     const hasSteps = (this.#parts.position()?.chain.length ?? 0) > 1;
-    // Under a heavy load, a further base would always be due before the pruning.
-    for (let level: string | undefined = "0"; level !== undefined && level !== "base";)
-      level = await this.#merge(keepMs);
+    const error = await this.#attempt(this.#merges, async () => {
+      // Under a heavy load, a further base would always be due before the pruning.
+      for (let level: string | undefined = "0"; level !== undefined && level !== "base";)
+        level = await this.#merge(keepMs);
+    });
     const position = this.#parts.position();
     const nowMs = position?.chain.at(-1)?.to.timeMs;
-    if (position === undefined || nowMs === undefined) return;
-    const isReviewDue = clock.now() >= this.#reviewAtMs;
-    if (isReviewDue) this.#reviewAtMs = clock.now() + REVIEW_EVERY_MS;
-    // A base without steps has just been written. A refused pruning must not keep this check from running.
-    if (isReviewDue && hasSteps) await checkBlobs(access, position.history, position.chain);
-    await this.#prune(position, { nowMs, keepMs });
-    if (isReviewDue) await pruneHistories(access, position, { nowMs, keepMs });
+    // Until a new base has arrived, the old files may be the only way past the damage.
+    if (position === undefined || nowMs === undefined || error instanceof DamagedFileError) return;
+    await this.#attempt(this.#prunings, async () => {
+      const isReviewDue = clock.now() >= this.#reviewAtMs;
+      if (isReviewDue) this.#reviewAtMs = clock.now() + REVIEW_EVERY_MS;
+      // A base without steps has just been written. A refused pruning must not keep this check from running.
+      if (isReviewDue && hasSteps) await checkBlobs(access, position.history, position.chain);
+      await this.#prune(position, { nowMs, keepMs });
+      if (isReviewDue) await pruneHistories(access, position, { nowMs, keepMs });
+    });
   }
 
-  async #prune(position: Position, retention: Retention): Promise<void> {
-    const floor = floorOf(position, retention);
-    if (floor === undefined || floor.key === this.#floorKey) return;
+  /** Runs `work`, unless it has failed lately. Resolves with its error, which it has reported. */
+  async #attempt(attempts: Attempts, work: () => Promise<void>): Promise<unknown> {
+    const { access, clock, onError } = this.#parts;
+    if (clock.now() < attempts.notBeforeMs) return undefined;
     try {
-      await pruneBefore(this.#parts.access, position, floor);
+      await work();
+      [attempts.failure, attempts.failuresCount] = [undefined, 0];
+      return undefined;
+    } catch (error) {
+      attempts.failure = error instanceof DamagedFileError ? undefined : error;
+      attempts.failuresCount += 1;
+      attempts.notBeforeMs = clock.now() + doublingPause(attempts.failuresCount, RETRY_MS_MIN, RETRY_MS_MAX);
+      if (!access.signal.aborted) onError(error);
+      return error;
+    }
+  }
+
+  /** False if no base has become old enough since the last time. */
+  async #prune(position: Position, retention: Retention): Promise<boolean> {
+    const floor = floorOf(position, retention);
+    if (floor === undefined || floor.key === this.#floorKey) return false;
+    this.#floorMs = retention.nowMs;
+    try {
+      await pruneBefore(this.#parts.access, position, floor, retention.nowMs);
       this.#floorKey = floor.key;
+      return true;
     } catch (error) {
       if (!(error instanceof DamagedFileError)) throw error;
       // Each finding of damage may cost a whole new base, which becomes the floor only after `keepMs`.
@@ -109,4 +165,11 @@ export class Upkeep {
       now.bases = [...now.bases, piece];
     return piece.level;
   }
+}
+
+/** A database that must send a base builds on no piece. Pruning then keeps the chain that a restore would read. */
+function withChain(position: Position): Position {
+  const { main } = position.survey;
+  if (position.chain.length > 0 || main?.history.id !== position.history.id) return position;
+  return { ...position, chain: new Chains(main.tail).to(main.newest) };
 }

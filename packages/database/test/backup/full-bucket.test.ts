@@ -1,0 +1,95 @@
+/* A bucket that can be read, but takes no writes. */
+// Without patient times: the sender needs the built class of a volume, so its opening passes them itself.
+import { randomBytes } from "node:crypto";
+import { rm, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { type BackupSettings, type Bucket, ContinuousBackup, openBucket } from "@holdfast/backup";
+import { SILENT_LOGGER } from "@holdfast/environment";
+import { BackupError } from "@holdfast/member";
+import { openVolume } from "@holdfast/volume-node";
+import { newFolder } from "@holdfast/workplace";
+import { timeOptions } from "@holdfast/workplace/times";
+import { expect, onTestFinished, test } from "vitest";
+import { openHere } from "../stage.ts";
+import { backedUp } from "./stage.ts";
+
+const FULL = new BackupError("ERR_HOLDFAST_BACKUP_REFUSED", "QuotaExceeded");
+
+/** A closed database whose backup has two bases. */
+async function withOldBase() {
+  const stage = await backedUp();
+  await stage.db.put("large", randomBytes(1_200_000).toString("base64"));
+  await stage.db.flushBackup();
+  await expect.poll(() => stage.files("base")).toHaveLength(2);
+  await stage.db.close();
+  return stage;
+}
+
+/** Does what `holdfast backup` does, with a bucket that refuses the keys for which `isFull` holds. */
+async function sendOnce(
+  { folder, address }: Readonly<Record<"folder" | "address", string>>,
+  isFull: (key: string) => Promise<boolean> | boolean,
+  settings: Partial<BackupSettings> = { keepMs: 1 },
+): Promise<void> {
+  const [bucket, url] = [await openBucket(address), join(folder, "volume.hf")];
+  const put: Bucket["put"] = bucket.put.bind(bucket);
+  bucket.put = async (key, ...rest) => ((await isFull(key)) ? Promise.reject(FULL) : put(key, ...rest));
+  const volume = await openVolume(url, timeOptions());
+  onTestFinished(() => volume.close());
+  const backup = new ContinuousBackup(bucket, { url, everyMs: 0, log: SILENT_LOGGER, ...settings });
+  await backup.sendOnce(volume, new AbortController().signal);
+}
+
+test("a full bucket is pruned without a successful step, and the backup goes on", async () => {
+  const stage = await withOldBase();
+  const [oldest = ""] = await stage.files("base");
+  await (await openHere(stage.folder)).put("order", 1);
+
+  await sendOnce(stage, async () => (await stage.files("base")).includes(oldest));
+
+  expect(await (await stage.restored()).get("order")).toBe(1);
+});
+
+test(
+  "a bucket that stays full keeps its newest moment, and the failure is reported",
+  { tags: "long" },
+  async () => {
+    const stage = await withOldBase();
+
+    await expect(sendOnce(stage, () => true)).rejects.toThrow("QuotaExceeded");
+
+    expect(await stage.files("base")).toHaveLength(1);
+    expect(await (await stage.restored()).count()).toBe(1);
+  },
+);
+
+test("a merge that finds no room does not keep the sender from pruning", { tags: "long" }, async () => {
+  const stage = await withOldBase();
+  await (await openHere(stage.folder)).put("order", 1);
+
+  await sendOnce(stage, (key) => key.includes("/base/"));
+
+  expect(await stage.files("base")).toHaveLength(1);
+});
+
+test("a superseded database deletes nothing from a full bucket", { tags: "long" }, async () => {
+  const stage = await withOldBase();
+  const heir = await stage.reopen(await newFolder());
+  await heir.put("order", 1);
+  await heir.close();
+  const before = await stage.files();
+
+  await expect(sendOnce(stage, () => true)).rejects.toThrow("QuotaExceeded");
+
+  expect(await stage.files()).toEqual(before);
+});
+
+test("a start on an empty disk names the way to the data while the address takes no writes", async () => {
+  const { db, address, reopen } = await backedUp();
+  await db.close();
+  await rm(join(address, "ended"), { recursive: true, force: true });
+  await writeFile(join(address, "ended"), "no folder");
+  const folder = await newFolder();
+
+  await expect(reopen(folder)).rejects.toThrow(`\`holdfast restore ${address}/ ${folder}/\``);
+});
