@@ -2,14 +2,14 @@ import { cancellable } from "@holdfast/environment/internal";
 import { type Child, startModule } from "@holdfast/processes";
 import { PATIENCE_MS } from "../../../until.ts";
 import { Calls, type Message } from "./calls.ts";
-import type { BucketCalls } from "./faulty-bucket.ts";
+import type { DrillCalls } from "./faulty-bucket.ts";
 import type { ServiceCalls } from "./service-process.ts";
 
 /** A process as the drill sees it. It serves one seed after the other, because a start costs more than most faults. */
 export class Actor {
   isKilled = false;
   readonly #child: Child<Message>;
-  readonly #bucket: Partial<BucketCalls> = {};
+  readonly #bucket: Partial<DrillCalls> = {};
   readonly #calls: Calls<ServiceCalls> = new Calls(this.#bucket, (message) => this.#child.tell(message));
   readonly #ended: AbortController = new AbortController();
 
@@ -21,7 +21,7 @@ export class Actor {
     );
   }
 
-  connect(bucket: BucketCalls): void {
+  connect(bucket: DrillCalls): void {
     Object.assign(this.#bucket, bucket);
   }
 
@@ -36,6 +36,10 @@ export class Actor {
     } finally {
       clearTimeout(timer);
     }
+  }
+
+  signal(name: "SIGSTOP" | "SIGCONT"): void {
+    this.#child.signal(name);
   }
 
   async kill(): Promise<void> {

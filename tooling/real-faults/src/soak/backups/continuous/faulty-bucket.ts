@@ -11,6 +11,12 @@ export interface BucketCalls {
   delete(key: string): Promise<void>;
 }
 
+/** What a process asks of the drill. */
+export interface DrillCalls extends BucketCalls {
+  /** Resolves when a sender may answer its order. */
+  answer(): Promise<void>;
+}
+
 /** Where the requests are executed. */
 export type Files = Pick<Bucket, keyof BucketCalls>;
 
@@ -23,6 +29,8 @@ export class FaultyBucket {
   outage: RegExp | undefined;
   /** The next request that matches meets the fault, which clears the trap. */
   trap: { readonly pattern: RegExp; readonly fault: Fault } | undefined;
+  /** Runs between a sender's last save and its answer. */
+  onAnswer: ((caller: string) => Promise<void>) | undefined;
   /** The callers that have written or deleted files, by the id of the history. */
   readonly authors: Map<string, Set<string>> = new Map();
   lastAuthor = "";
@@ -37,7 +45,7 @@ export class FaultyBucket {
     this.#note = note;
   }
 
-  callsOf(caller: string): BucketCalls {
+  callsOf(caller: string): DrillCalls {
     const [folder, { signal }] = [this.#folder, new AbortController()];
     const run = <T>(call: string, execute: () => Promise<T>): Promise<T> => {
       const result = this.#run({ caller, call }, execute).finally(() => this.#running.delete(result));
@@ -51,6 +59,7 @@ export class FaultyBucket {
         run(`list ${key}`, () => Readable.from(folder.list(key, { after, signal })).toArray()),
       folders: (key) => run(`folders ${key}`, () => folder.folders(key, signal)),
       delete: (key) => run(`delete ${key}`, () => folder.delete(key, signal)),
+      answer: async () => await this.onAnswer?.(caller),
     };
   }
 

@@ -4,7 +4,7 @@ import { rm } from "node:fs/promises";
 import { buffer } from "node:stream/consumers";
 import { type Bucket, ContinuousBackup, openBucket, withMoment } from "@holdfast/backup";
 import { cancellable, messageOf, SILENT_LOGGER } from "@holdfast/environment/internal";
-import { restoreVolumeBy } from "@holdfast/volume-node/internal";
+import { backupPartsOf, restoreVolumeBy } from "@holdfast/volume-node/internal";
 import {
   BackupError,
   type ContinuousBackupOptions,
@@ -14,7 +14,8 @@ import {
   restoreVolume,
 } from "holdfast";
 import { Calls, type Message } from "./calls.ts";
-import type { BucketCalls } from "./faulty-bucket.ts";
+import type { BucketCalls, DrillCalls } from "./faulty-bucket.ts";
+import { type Chore, doChore } from "./chores.ts";
 import { execute, type Facts, factsOf, type Write } from "./writes.ts";
 
 /** The result of a restore. */
@@ -27,13 +28,18 @@ export interface Restored {
 
 /** What the drill asks of a process. */
 export interface ServiceCalls {
-  open(folder: string, backup: ContinuousBackupOptions, more?: { isCopy: boolean }): Promise<void>;
+  open(
+    folder: string,
+    backup: ContinuousBackupOptions | undefined,
+    more?: { isCopy: boolean },
+  ): Promise<void>;
   moveClocks(move: ClockMove): Promise<void>;
   problems(): Promise<readonly string[]>;
   /** As `holdfast backup --take-over`. */
   takeOver(file: string, address: string): Promise<void>;
   /** As `holdfast restore`. */
-  restoreToKeep(folder: string): Promise<void>;
+  restoreToKeep(folder: string, history?: string): Promise<void>;
+  chore(chore: Chore, release: string): Promise<void>;
   write(write: Write): Promise<void>;
   flush(): Promise<void>;
   isServer(): Promise<boolean>;
@@ -58,20 +64,25 @@ let db: Database;
 const service: ServiceCalls = {
   async open(folder, backup, more) {
     await divertBuckets();
-    db = await open(folder, { backup, volume: { ...volume, ...more } });
+    db = await open(folder, { ...(backup && { backup }), volume: { ...volume, ...more } });
   },
   moveClocks: async (move) => moveClocks(move),
   problems: async () => (await db.status()).problems,
   async takeOver(url, address) {
     await divertBuckets();
-    const backup = new ContinuousBackup(await openBucket(address), { url, log: SILENT_LOGGER });
+    const bucket = await openBucket(address, { database: url });
+    const backup = new ContinuousBackup(bucket, { url, log: SILENT_LOGGER });
     const opened = await openVolume(url, volume);
-    await backup.takeOver(opened, NEVER).finally(() => opened.close());
+    await backup
+      .takeOver(opened, NEVER)
+      .then(() => backup.sendOnce(opened, NEVER))
+      .finally(() => opened.close());
   },
-  async restoreToKeep(folder) {
+  async restoreToKeep(folder, history) {
     const access = { bucket: await divertBuckets(), signal: NEVER, log: SILENT_LOGGER };
-    await withMoment(access, {}, (found) => restoreVolumeBy(found, `${folder}/`, {}));
+    await withMoment(access, { history }, (found) => restoreVolumeBy(found, `${folder}/`, {}));
   },
+  chore: async (chore, release) => void (await doChore(db, chore, release)),
   write: async (write) => void (await execute(db, write)),
   flush: () => db.flushBackup(),
   isServer: async () =>
@@ -93,7 +104,7 @@ const service: ServiceCalls = {
   },
 };
 
-const drill = new Calls<BucketCalls>(service, (message) => process.send?.(message));
+const drill = new Calls<DrillCalls>(service, (message) => process.send?.(message));
 process.on("message", (message: Message) => void drill.hear(message));
 process.on("disconnect", () => process.exit());
 
@@ -110,9 +121,31 @@ const diverted: Pick<Bucket, keyof BucketCalls> = {
 /** `open` takes an address and no bucket, so this changes the class of all buckets in folders. */
 async function divertBuckets(): Promise<Bucket> {
   const bucket = await openBucket("bucket");
-  Object.assign(Object.getPrototypeOf(bucket), diverted);
+  Object.assign(Object.getPrototypeOf(bucket), diverted, { liesWithin, prepare: async () => {} });
   return bucket;
 }
+
+/** A sender tells S3 by its address alone. So a folder that is named `s3` gets such an address when it is opened, and needs no SDK. */
+async function liesWithin(this: { address: string }): Promise<boolean> {
+  if (this.address.endsWith("/s3/")) this.address = "s3://drill/";
+  return false;
+}
+
+/** No request to the bucket lies between a sender's last save and its answer. So each sender asks the drill there. */
+const start = Reflect.get(ContinuousBackup.prototype, "start");
+ContinuousBackup.prototype.start = async function (opened) {
+  const { continuous } = await backupPartsOf(opened);
+  continuous.setSender = (sender) =>
+    Object.getPrototypeOf(continuous).setSender.call(
+      continuous,
+      sender &&
+        ({
+          offer: sender.offer,
+          send: (order) => sender.send(order).finally(() => drill.call("answer")),
+        } satisfies Pick<typeof sender, "offer" | "send">),
+    );
+  await start.call(this, opened);
+};
 
 function answerOf<T>(request: Promise<T>, signal: AbortSignal): Promise<T> {
   const answer = request.catch((cause: unknown) => {

@@ -64,7 +64,7 @@ export function factsAfter(before: Facts, write: Write): Facts {
 /** All that a program finds in a database. */
 export async function factsOf(db: Database): Promise<Facts> {
   const facts = new Map<string, string>();
-  for (const name of (await db.datasets()).filter((each) => !each.startsWith("queues"))) {
+  for (const name of (await db.datasets()).filter((each) => !/^(?:queues|chores)/.test(each))) {
     if (name !== "main") facts.set(`dataset ${name}`, "");
     // A scan that decodes may record the encoding, which is a write.
     for await (const { key, value } of (await db.dataset(name, { encoding: "bytes" })).scan())

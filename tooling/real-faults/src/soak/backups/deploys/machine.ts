@@ -1,8 +1,9 @@
-/* A machine with its own disk and clock. While it runs, it borrows a process of the site. */
+/* A machine with its own disk and clock. While it runs, it borrows processes of the site. */
 import { copyFile, mkdir, rename } from "node:fs/promises";
 import { join } from "node:path";
 import { hasCode, messageOf } from "@holdfast/environment/internal";
 import type { Actor } from "../continuous/actor.ts";
+import type { Chore } from "../continuous/chores.ts";
 import type { FaultyBucket } from "../continuous/faulty-bucket.ts";
 import type { SeedOptions } from "../continuous/run-seeds.ts";
 import { Writer } from "../continuous/writer.ts";
@@ -11,7 +12,7 @@ import type { Dice } from "../dice.ts";
 import type { Ledger } from "./ledger.ts";
 
 export const CONFLICT = "ERR_HOLDFAST_BACKUP_CONFLICT";
-const UNAVAILABLE = "ERR_HOLDFAST_BACKUP_UNAVAILABLE";
+export const UNAVAILABLE = "ERR_HOLDFAST_BACKUP_UNAVAILABLE";
 
 /** What a machine shares with the others. */
 export interface MachineSite {
@@ -23,8 +24,8 @@ export interface MachineSite {
   readonly disturbed: Set<Machine>;
   readonly passedMs: number;
   newMachine(): Machine;
-  actorOf(machine: Machine): Actor;
-  release(machine: Machine): void;
+  borrow(machine: Machine): Actor;
+  release(actor: Actor): void;
 }
 
 export class Machine {
@@ -38,6 +39,8 @@ export class Machine {
   readonly receipts: string[] = [];
   /** The message of the conflict with which its last flush was rejected. */
   conflict: string | undefined;
+  /** The processes on its disk. The first one makes the calls. */
+  readonly processes: Actor[] = [];
   readonly #site: MachineSite;
 
   constructor(site: MachineSite, name: string) {
@@ -50,8 +53,12 @@ export class Machine {
     return join(this.folder, "volume.hf");
   }
 
-  get #actor(): Actor {
-    return this.#site.actorOf(this);
+  get wallMs(): number {
+    return Date.now() + this.#site.passedMs + this.skewMs;
+  }
+
+  get actor(): Actor {
+    return (this.processes[0] ??= this.#site.borrow(this));
   }
 
   /** A start on an empty disk is a restore, and is judged as one. */
@@ -60,14 +67,36 @@ export class Machine {
     const due = [...ledger.confirmed];
     options.note(`${this.name} starts with a clock error of ${this.skewMs} ms`);
     await this.setClocks(0);
-    await this.#despiteFault(() => this.#actor.call("open", this.folder, { ...backup, ...more }, { isCopy }));
+    await this.#despiteFault(() => this.actor.call("open", this.folder, { ...backup, ...more }, { isCopy }));
     if (this.facts !== undefined) return;
-    this.facts = await this.#actor.call("facts");
+    this.facts = await this.actor.call("facts");
     ledger.check(this.facts, due);
   }
 
-  setClocks(passedMs: number): Promise<void> {
-    return this.#actor.call("moveClocks", { aheadMs: this.#site.passedMs + this.skewMs, passedMs });
+  /** Starts a further process on a disk with data. */
+  async join(role: "sender" | "no sender"): Promise<Actor> {
+    const actor = this.#site.borrow(this);
+    this.processes.push(actor);
+    await this.setClocks(0);
+    await actor.call("open", this.folder, role === "sender" ? this.#site.backup : undefined);
+    return actor;
+  }
+
+  /** Gives back a process that has ended. */
+  drop(actor: Actor): void {
+    this.processes.splice(this.processes.indexOf(actor), 1);
+    this.#site.release(actor);
+  }
+
+  /** With 0, only the wall clock moves, as in a suspend. */
+  async setClocks(passedMs: number): Promise<void> {
+    const move = { aheadMs: this.#site.passedMs + this.skewMs, passedMs };
+    await Promise.all([this.actor, ...this.processes.slice(1)].map((each) => each.call("moveClocks", move)));
+  }
+
+  async doChore(chore: Chore): Promise<void> {
+    this.#site.options.count(`chores: ${chore}`);
+    await this.actor.call("chore", chore, this.name);
   }
 
   /** A random write, and its receipt. */
@@ -84,7 +113,7 @@ export class Machine {
   async flush(): Promise<boolean> {
     const { ledger, options } = this.#site;
     try {
-      await this.#despiteFault(() => this.#actor.call("flush"));
+      await this.#despiteFault(() => this.actor.call("flush"));
     } catch (error) {
       if (!hasCode(error, CONFLICT)) throw error;
       this.conflict = messageOf(error);
@@ -107,13 +136,12 @@ export class Machine {
   }
 
   async isHealthy(): Promise<boolean> {
-    return !(await this.#actor.call("problems")).some((problem) => problem.includes("ERR_HOLDFAST_BACKUP"));
+    return !(await this.actor.call("problems")).some((problem) => problem.includes("ERR_HOLDFAST_BACKUP"));
   }
 
   async stop(): Promise<void> {
     this.#site.options.note(`${this.name} stops`);
-    await this.#actor.call("close");
-    this.#site.release(this);
+    for (const actor of this.processes.toReversed()) await actor.call("close").then(() => this.drop(actor));
   }
 
   /** For the bucket this is a kill, and it costs no new process. */
@@ -123,11 +151,12 @@ export class Machine {
     this.#site.bucket.outage = undefined;
   }
 
-  async takeOver(): Promise<void> {
-    await this.stop();
+  /** As `holdfast backup --take-over` on this stopped machine, or with a history as `holdfast restore --take-over` on its empty disk. */
+  async takeOver(history?: string): Promise<void> {
     await this.setClocks(0);
-    await this.#actor.call("takeOver", this.file, this.#site.backup.address);
-    await this.start();
+    if (history !== undefined) await this.actor.call("restoreToKeep", this.folder, history);
+    await this.actor.call("takeOver", this.file, this.#site.backup.address);
+    this.drop(this.actor);
   }
 
   /** Copies the disk of this stopped machine. */
@@ -147,7 +176,7 @@ export class Machine {
   async #execute(write: Write): Promise<void> {
     this.facts = factsAfter(this.facts ?? new Map(), write);
     this.#site.ledger.states.push(this.facts);
-    await this.#actor.call("write", write);
+    await this.actor.call("write", write);
   }
 
   /** Each request that the drill has made fail excuses one failed call. */

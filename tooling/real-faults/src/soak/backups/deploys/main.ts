@@ -3,16 +3,21 @@ import { parseArgs } from "node:util";
 import { runSeeds } from "../continuous/run-seeds.ts";
 import type { Machine } from "./machine.ts";
 import { type Scene, SCENES } from "./scenes.ts";
-import { Site } from "./site.ts";
-import { checkLeftOut, checkRestore, mustOwn } from "./verdicts.ts";
+import { DAY_MS, Site } from "./site.ts";
+import { checkLeftOut, checkRestore, mustOwn, settle } from "./verdicts.ts";
 
 const { values } = parseArgs({
   options: {
     seed: { type: "string", default: "1" },
     count: { type: "string", default: "200" },
     checkout: { type: "string" },
+    scene: { type: "string" },
   },
 });
+
+const [first, ...others] = SCENES.filter(([name]) => name.includes(values.scene ?? ""));
+if (first === undefined) throw new Error(`no scene has "${values.scene}" in its name`);
+const openings = [first, ...others];
 
 await runSeeds(values, async (options) => {
   const site = new Site(options);
@@ -22,14 +27,18 @@ await runSeeds(values, async (options) => {
   await owner.start();
   await mustOwn(owner);
   // Consecutive seeds meet all scenes.
-  for (const scene of [SCENES[options.seed % SCENES.length] ?? SCENES[0], site.dice.pick(SCENES)])
+  for (const scene of [openings[options.seed % openings.length] ?? first, site.dice.pick(SCENES)])
     owner = await play(site, scene, owner);
   await owner.stop();
+  // Each error's advice has been followed, so the next deploy starts.
+  await (await site.started()).stop();
 });
 
 async function play(site: Site, [name, scene]: Scene, former: Machine): Promise<Machine> {
   site.options.count(name);
-  const { owner, loser, mustRefuse = false } = await scene(site, former);
+  const outcome = await scene(site, former);
+  const { loser, mustRefuse = false } = outcome;
+  let { owner } = outcome;
   if (site.hasWrongClocks) {
     site.options.count("jumps of a running clock");
     owner.skewMs = site.anySkewMs();
@@ -40,12 +49,9 @@ async function play(site: Site, [name, scene]: Scene, former: Machine): Promise<
   const verdict = await checkRestore(site);
   if (loser !== undefined) await checkLeftOut(site, verdict, loser);
   site.mayHaveRival = false;
-  if (verdict.restored === undefined) {
-    await owner.takeOver();
-    await mustOwn(owner);
-    site.hasCopy = false;
-    await checkRestore(site);
-  } else if (mustRefuse)
+  if (verdict.refusal !== undefined) owner = await settle(site, owner, verdict.refusal);
+  // A rival counts as gone once the owner's clock is a week ahead of it.
+  else if (mustRefuse && owner.skewMs - (loser?.skewMs ?? 0) < 7 * DAY_MS)
     throw new Error("the restore has chosen between two databases that were both in use");
   if (!(await owner.isHealthy())) throw new Error(`${owner.name} owns the address, but is unhealthy`);
   return owner;

@@ -1,18 +1,33 @@
 import { buffer } from "node:stream/consumers";
 import type { Files } from "../continuous/faulty-bucket.ts";
 
-/** The files of a bucket in memory, where a listing costs next to nothing. */
-export function memoryFiles(): Files {
-  const files = new Map<string, Uint8Array>();
+/** What a bucket in memory holds. A listing costs next to nothing there. */
+export class Store {
+  readonly files: Map<string, Uint8Array> = new Map();
+  quotaBytes: number = Infinity;
+  /** If present, the keys that a read has missed. They stay missing for reads, as on a mount that remembers such names. */
+  missed: Set<string> | undefined;
+
+  get usedBytes(): number {
+    return [...this.files.values()].reduce((sum, { length }) => sum + length, 0);
+  }
+}
+
+export function memoryFiles(store: Store): Files {
+  const { files } = store;
   const below = (folder: string): [string, Uint8Array][] =>
     [...files].filter(([key]) => key.startsWith(folder)).sort(([a], [b]) => (a < b ? -1 : 1));
   return {
     async put(key, bytes) {
       const content = await buffer(bytes);
+      if (store.usedBytes + content.length > store.quotaBytes) throw new Error("the bucket is full");
       files.set(key, content);
       return content.length;
     },
-    read: async (key, { start, length }) => files.get(key)?.subarray(start, start + length),
+    async read(key, { start, length }) {
+      if (!files.has(key)) store.missed?.add(key);
+      return store.missed?.has(key) === true ? undefined : files.get(key)?.subarray(start, start + length);
+    },
     async *list(folder, { after = "" }) {
       for (const [key, { length }] of below(folder)) if (key > after) yield { key, sizeBytes: length };
     },

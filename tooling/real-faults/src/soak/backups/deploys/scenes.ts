@@ -1,8 +1,13 @@
 /* What happens to a service. Each scene begins and ends with one running machine, which owns the address. */
 import { readFile, writeFile } from "node:fs/promises";
-import type { Machine } from "./machine.ts";
+import { unlessCode } from "@holdfast/platform-node/internal";
+import { until } from "../../../until.ts";
+import { CHORES } from "../continuous/chores.ts";
+import type { Fault } from "../continuous/faulty-bucket.ts";
+import { type Machine, UNAVAILABLE } from "./machine.ts";
+import { interruptSender } from "./sender-faults.ts";
 import { DAY_MS, MINUTE_MS, type Racer, type Site } from "./site.ts";
-import { mustNotOwn, mustOwn } from "./verdicts.ts";
+import { checkRestore, mustNotOwn, mustOwn } from "./verdicts.ts";
 
 /** The end of a scene. */
 export interface Outcome {
@@ -21,6 +26,7 @@ export const SCENES: readonly [Scene, ...Scene[]] = [
   ["deploys long after a failed one", secondAttempt],
   ["slow deploys", slowDeploy],
   ["double deploys", doubleDeploy],
+  ["overtaken restores", overtakenRestore],
   ["long overlaps", longOverlap],
   ["stale disks", staleDisk],
   ["known copies", knownCopy],
@@ -28,6 +34,15 @@ export const SCENES: readonly [Scene, ...Scene[]] = [
   ["clones with the same inode and path", cloneInPlace],
   ["starts with restoreOnly", staging],
   ["restarts and moves", restart],
+  ["senders that end or pause", (site, owner) => senderFault(site, owner, false)],
+  ["superseded senders that end or pause", (site, old) => senderFault(site, old, true)],
+  ["suspends", suspend],
+  ["suspends of both machines", suspendBoth],
+  ["quiet deploys", quietDeploy],
+  ["failed deploys that have run for a while", busyFailedDeploy],
+  ["old disks that stay in use", staleDiskInUse],
+  ["rehearsals on a clone", rehearsal],
+  ["full buckets", fullBucket],
 ];
 
 /** The manual's limits are 5 minutes for a successor that sends nothing, and 10 for an overlap. */
@@ -35,6 +50,7 @@ const PAST_RECLAIM_MS = 6 * MINUTE_MS;
 const PAST_OVERLAP_MS = 11 * MINUTE_MS;
 
 const STEP = "put histories/.*/(0|base)/";
+const LOOK = "(read ended|list claims)/";
 const CLAIMING = ["put ended/", "put claims/", "put claims/", "list claims/", "list .*/0/"] as const;
 
 function starting(machine: Machine): Racer {
@@ -42,13 +58,7 @@ function starting(machine: Machine): Racer {
 }
 
 function working(machine: Machine, requests: readonly string[]): Racer {
-  return { machine, run: () => machine.work(), requests: [STEP, STEP, "read ended/", ...requests] };
-}
-
-async function started(site: Site): Promise<Machine> {
-  const machine = site.newMachine();
-  await machine.start();
-  return machine;
+  return { machine, run: () => machine.work(), requests: [STEP, STEP, LOOK, ...requests] };
 }
 
 async function startDuringStep(site: Site, old: Machine): Promise<Outcome> {
@@ -81,18 +91,37 @@ async function overlap(site: Site, { owner, loser }: Record<"owner" | "loser", M
 async function failedDeploy(site: Site, owner: Machine): Promise<Outcome> {
   const failed = site.newMachine();
   await site.race(starting(failed), () => owner.work());
+  return await outlive(site, owner, failed);
+}
+
+/** The new release prepares the database, and stores nothing. Its steps may come between those of the owner. */
+async function busyFailedDeploy(site: Site, owner: Machine): Promise<Outcome> {
+  await owner.doChore("records");
+  await mustOwn(owner);
+  const failed = await site.started();
+  for (const chore of CHORES.filter(() => !site.dice.oneIn(3))) {
+    await failed.doChore(chore);
+    await site.race({ machine: failed, run: () => failed.flush(), requests: [STEP, LOOK] }, async () => {
+      if (site.dice.oneIn(3)) await owner.work();
+    });
+  }
+  return await outlive(site, owner, failed);
+}
+
+async function outlive(site: Site, owner: Machine, failed: Machine): Promise<Outcome> {
   await (site.dice.oneIn(2) ? failed.stop() : failed.die());
-  await site.landLate();
+  const isLate = site.dice.oneIn(2);
+  if (!isLate) await site.landLate();
   await owner.work();
   if (site.dice.oneIn(3)) await restart(site, owner);
-  await site.pass(site.hasWrongClocks ? PAST_OVERLAP_MS : PAST_RECLAIM_MS);
+  await site.pass(PAST_RECLAIM_MS);
   if (!(await owner.flush())) throw new Error(`${owner.name} has not got the address back`);
   return { owner };
 }
 
 /** The service is idle between the two deploys, so it learns of both at once. */
 async function secondAttempt(site: Site, old: Machine): Promise<Outcome> {
-  await (await started(site)).die();
+  await (await site.started()).die();
   await site.pass(60 * MINUTE_MS);
   const owner = site.newMachine();
   // An idle database can tell the age of a claim only from the claimant's clock.
@@ -103,11 +132,106 @@ async function secondAttempt(site: Site, old: Machine): Promise<Outcome> {
   return await overlap(site, { owner, loser: old });
 }
 
+/** The successor stores nothing for eight minutes, and the former owner writes just before it is removed. */
+async function quietDeploy(site: Site, loser: Machine): Promise<Outcome> {
+  // Only a first look believes the successor's clock.
+  const isWatched = site.dice.oneIn(2);
+  const owner = await site.started(loser.skewMs);
+  if (site.dice.oneIn(2)) await owner.doChore(site.dice.pick(CHORES)).then(() => owner.flush());
+  if (isWatched) await mustNotOwn(loser);
+  if (site.dice.oneIn(2)) {
+    // Only the process that has restored the disk knows of the claim.
+    await owner.join("sender");
+    await owner.actor.call("close").then(() => owner.drop(owner.actor));
+  }
+  for (let left = 2; left > 0; left -= 1) {
+    await site.pass(4 * MINUTE_MS);
+    await site.awaitSign(owner);
+  }
+  await mustNotOwn(loser);
+  await loser.stop();
+  return { owner, loser };
+}
+
+/** A machine sleeps at rest or during a request, and a deploy replaces it meanwhile. */
+async function suspend(site: Site, loser: Machine): Promise<Outcome> {
+  const owner = site.newMachine();
+  const sleep = async (): Promise<void> => {
+    await site.pass(10 * DAY_MS, [loser]);
+    await owner.start();
+    await mustOwn(owner);
+    // Release 0.4 prunes the ends of old claims.
+    for (const key of site.store.files.keys()) if (key.startsWith("ended/")) site.store.files.delete(key);
+    await loser.setClocks(0);
+  };
+  await (site.dice.oneIn(3) ? sleep() : site.race(working(loser, [LOOK]), sleep));
+  await mustNotOwn(loser);
+  await loser.stop();
+  // A wrong clock makes the overlap look long.
+  site.mayHaveRival ||= site.hasWrongClocks;
+  return { owner, loser };
+}
+
+/** The host of both containers sleeps during a deploy. The former owner wakes first. */
+async function suspendBoth(site: Site, loser: Machine): Promise<Outcome> {
+  const owner = await site.started(loser.skewMs);
+  await mustNotOwn(loser);
+  await site.pass(PAST_RECLAIM_MS, [owner, loser]);
+  await loser.setClocks(0);
+  const wake = (): Promise<void> => owner.setClocks(0).then(() => site.awaitSign(owner));
+  // The answer to its first listing is from before the successor's sign.
+  site.bucket.trap = {
+    pattern: new RegExp(`^${loser.name} list signs/`),
+    fault: (execute) => execute().finally(wake),
+  };
+  await mustNotOwn(loser);
+  site.bucket.trap = undefined;
+  await loser.stop();
+  return { owner, loser };
+}
+
+/** The flush of another process must not take a missing answer for a confirmation. */
+async function senderFault(site: Site, old: Machine, isSuperseded: boolean): Promise<Outcome> {
+  const owner = await interruptSender(site, old, async () => {
+    if (!isSuperseded) return old;
+    const next = await site.started();
+    await mustOwn(next);
+    return next;
+  });
+  if (!isSuperseded) return { owner };
+  await mustNotOwn(old);
+  await old.stop();
+  return { owner, loser: old };
+}
+
+/** The bucket fills up while it keeps old moments. Once those have expired, the backup must go on without help. */
+async function fullBucket(site: Site, owner: Machine): Promise<Outcome> {
+  const { store, backup } = site;
+  const grow = (): Promise<void> => owner.doChore("ballast");
+  for (let left = 6; left > 0; left -= 1) await grow().then(() => owner.flush());
+  store.quotaBytes = store.usedBytes;
+  await grow();
+  await owner.write();
+  const flushes = (): Promise<boolean | undefined> => unlessCode(owner.flush(), UNAVAILABLE);
+  if ((await flushes()) === undefined && (await owner.isHealthy()))
+    throw new Error(`${owner.name} is healthy, although its bucket is full`);
+  if (backup.keepMs === MINUTE_MS) {
+    site.options.count("full buckets with expired moments");
+    await site.pass(PAST_OVERLAP_MS);
+    await until("the full bucket is pruned", async () => (await flushes()) === true);
+  }
+  await checkRestore(site);
+  store.quotaBytes = Infinity;
+  await site.pass(PAST_OVERLAP_MS);
+  await until("a failed merge is repeated", async () => (await owner.work()) && (await owner.isHealthy()));
+  return { owner };
+}
+
 /** The successor's first write comes just when the former owner claims again. */
 async function slowDeploy(site: Site, old: Machine): Promise<Outcome> {
-  const next = await started(site);
+  const next = await site.started();
   await old.work();
-  await site.pass(PAST_RECLAIM_MS);
+  await site.pass(PAST_RECLAIM_MS, [next]);
   return await duel(site, [old, next]);
 }
 
@@ -115,8 +239,31 @@ async function doubleDeploy(site: Site, old: Machine): Promise<Outcome> {
   await old.write();
   await old.die();
   const [one, other] = [site.newMachine(), site.newMachine()];
-  await site.race(starting(one), () => other.start());
+  await site.race(starting(one), async () => {
+    await other.start();
+    if (site.dice.oneIn(2)) await other.work();
+  });
   return await duel(site, [one, other]);
+}
+
+/** A restore has claimed the address. Before it reads, a second deploy starts and sends. Then both go on. */
+async function overtakenRestore(site: Site, old: Machine): Promise<Outcome> {
+  await old.stop();
+  const [slow, quick] = [site.newMachine(), site.newMachine()];
+  const overtake = (): Promise<void> => quick.start().then(() => mustOwn(quick));
+  const beforeReading: Fault = (execute) => {
+    site.bucket.trap = {
+      pattern: new RegExp(`^${slow.name} folders `),
+      fault: (list) => overtake().then(list),
+    };
+    return execute();
+  };
+  site.bucket.trap = { pattern: new RegExp(`^${slow.name} put claims/`), fault: beforeReading };
+  await slow.start();
+  site.mayHaveRival ||= site.hasWrongClocks;
+  for (const machine of [slow, quick, slow]) await machine.work();
+  await checkRestore(site);
+  return await duel(site, [slow, quick]);
 }
 
 /** Both have all confirmed writes, so either may win. Exactly one must. */
@@ -126,6 +273,7 @@ async function duel(site: Site, [one, other]: readonly [Machine, Machine]): Prom
   await site.landLate();
   // A wrong clock makes the overlap look long.
   site.mayHaveRival ||= site.hasWrongClocks;
+  await Promise.all([one.setClocks(0), other.setClocks(0)]);
   for (let round = 0; round < 2; round += 1) {
     for (const [owner, loser] of [
       [first, second],
@@ -145,7 +293,7 @@ async function duel(site: Site, [one, other]: readonly [Machine, Machine]): Prom
 
 /** Staging has started with the address of production. */
 async function longOverlap(site: Site, loser: Machine): Promise<Outcome> {
-  const owner = await started(site);
+  const owner = await site.started();
   await mustOwn(owner);
   await mustNotOwn(loser);
   await site.pass(PAST_OVERLAP_MS);
@@ -158,11 +306,36 @@ async function longOverlap(site: Site, loser: Machine): Promise<Outcome> {
 async function staleDisk(site: Site, loser: Machine): Promise<Outcome> {
   if (site.dice.oneIn(2)) await loser.write();
   await loser.die();
-  const owner = await started(site);
+  const owner = await site.started();
   await mustOwn(owner);
   await site.pass(10 * DAY_MS);
   await bootStale(loser);
   return { owner, loser };
+}
+
+/** The first boot was no mistake: people use that machine. */
+async function staleDiskInUse(site: Site, loser: Machine): Promise<Outcome> {
+  const { owner } = await staleDisk(site, loser);
+  await loser.start();
+  await site.pass(PAST_OVERLAP_MS);
+  site.mayHaveRival = true;
+  await mustNotOwn(loser);
+  await loser.stop();
+  return { owner, loser, mustRefuse: true };
+}
+
+/** A clone of the disk runs on another host, and stores data. Production goes on, so no restore may choose the clone in silence. */
+async function rehearsal(site: Site, loser: Machine): Promise<Outcome> {
+  await loser.stop();
+  const owner = await loser.clone();
+  await loser.move();
+  await loser.start();
+  await owner.start();
+  await mustOwn(owner);
+  site.mayHaveRival = true;
+  await mustNotOwn(loser);
+  await loser.stop();
+  return { owner, loser, mustRefuse: true };
 }
 
 async function bootStale(machine: Machine): Promise<void> {
@@ -175,7 +348,7 @@ async function bootStale(machine: Machine): Promise<void> {
 /** The copy is declared, or lies beside its original. That one may have been restored, and not have written since. */
 async function knownCopy(site: Site, old: Machine): Promise<Outcome> {
   await old.stop();
-  const owner = site.dice.oneIn(2) ? old : await started(site);
+  const owner = site.dice.oneIn(2) ? old : await site.started();
   if (owner !== old) await owner.flush().then(() => owner.stop());
   const [copy, isCopy] = [await owner.clone(), site.dice.oneIn(2)];
   if (isCopy) await owner.move();
@@ -196,6 +369,7 @@ async function twins(site: Site, original: Machine): Promise<Outcome> {
   await original.move();
   await original.start();
   await clone.start();
+  site.mayHaveRival = true;
   return await duel(site, [original, clone]);
 }
 

@@ -1,5 +1,6 @@
 /* The machines of one seed, with their bucket and their time. */
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { Actor } from "../continuous/actor.ts";
 import { FaultyBucket } from "../continuous/faulty-bucket.ts";
 import type { SeedOptions } from "../continuous/run-seeds.ts";
@@ -7,13 +8,16 @@ import { all } from "../continuous/service.ts";
 import { Dice } from "../dice.ts";
 import { Ledger } from "./ledger.ts";
 import { Machine, type MachineSite } from "./machine.ts";
-import { memoryFiles } from "./memory-files.ts";
+import { memoryFiles, Store } from "./memory-files.ts";
 
 export const MINUTE_MS = 60_000;
 export const DAY_MS = 86_400_000;
 
 /** No clock of the drill jumps this far. */
 export const FOREVER_MS: number = 10_000 * DAY_MS;
+
+/** The names of signs count down from here. */
+const SIGN_TIME_MAX = 10 ** 15 - 1;
 
 /** A call of one machine, and the patterns of the requests at which it may be overtaken. */
 export interface Racer {
@@ -25,10 +29,12 @@ export interface Racer {
 export class Site implements MachineSite {
   readonly options: SeedOptions;
   readonly dice: Dice;
+  readonly store: Store = new Store();
   readonly bucket: FaultyBucket;
   readonly backup: MachineSite["backup"];
   readonly ledger: Ledger = new Ledger();
   readonly hasWrongClocks: boolean;
+  readonly isS3: boolean;
   /** The machines of which a request has failed. */
   readonly disturbed: Set<Machine> = new Set();
   passedMs = 0;
@@ -36,17 +42,20 @@ export class Site implements MachineSite {
   hasCopy = false;
   /** True if a database may have written long after it lost the address. */
   mayHaveRival = false;
-  readonly #running: Map<Machine, Actor> = new Map();
+  readonly #running: Map<Actor, Machine> = new Map();
   readonly #late: (() => Promise<unknown>)[] = [];
   #machinesCount = 0;
 
   constructor(options: SeedOptions) {
     this.options = options;
     this.dice = new Dice(options.seed);
-    this.bucket = new FaultyBucket(memoryFiles(), options.note);
+    this.bucket = new FaultyBucket(memoryFiles(this.store), options.note);
     this.hasWrongClocks = this.dice.oneIn(3);
     const keepMs = this.dice.pick([0, MINUTE_MS, FOREVER_MS, FOREVER_MS]);
-    this.backup = { address: join(options.directory, "bucket"), everyMs: DAY_MS, keepMs };
+    this.isS3 = this.dice.oneIn(2);
+    if (!this.isS3 && this.dice.oneIn(2)) this.store.missed = new Set();
+    options.count(this.isS3 ? "addresses of S3" : "addresses of folders");
+    this.backup = { address: join(options.directory, this.isS3 ? "s3" : "bucket"), everyMs: DAY_MS, keepMs };
   }
 
   newMachine(): Machine {
@@ -55,30 +64,45 @@ export class Site implements MachineSite {
     return machine;
   }
 
+  /** A deploy on an empty disk. */
+  async started(skewMs?: number): Promise<Machine> {
+    const machine = this.newMachine();
+    machine.skewMs = skewMs ?? machine.skewMs;
+    await machine.start();
+    return machine;
+  }
+
   anySkewMs(): number {
     return this.dice.pick([-1, 1]) * this.dice.pick([7 * MINUTE_MS, DAY_MS, 400 * DAY_MS]);
   }
 
-  /** The process of a machine, until {@link release}. */
-  actorOf(machine: Machine): Actor {
-    const [{ actors, program }, busy] = [this.options, [...this.#running.values()]];
-    let actor =
-      this.#running.get(machine) ??
-      [...actors.values()].find((each) => !each.isKilled && !busy.includes(each));
+  /** A process for a machine, until {@link release}. */
+  borrow(machine: Machine): Actor {
+    const { actors, program } = this.options;
+    let actor = [...actors.values()].find((each) => !each.isKilled && !this.#running.has(each));
     if (actor === undefined) actors.set(String(actors.size), (actor = new Actor(program)));
     actor.connect(this.bucket.callsOf(machine.name));
-    this.#running.set(machine, actor);
+    this.#running.set(actor, machine);
     return actor;
   }
 
-  release(machine: Machine): void {
-    this.#running.delete(machine);
+  release(actor: Actor): void {
+    this.#running.delete(actor);
   }
 
-  async pass(ms: number): Promise<void> {
+  /** The machines that are `suspended` notice nothing until their clocks are set. */
+  async pass(ms: number, suspended: readonly Machine[] = []): Promise<void> {
     this.options.note(`${ms / MINUTE_MS} minutes pass`);
     this.passedMs += ms;
-    for (const machine of this.#running.keys()) await machine.setClocks(ms);
+    for (const machine of new Set(this.#running.values()))
+      if (!suspended.includes(machine)) await machine.setClocks(ms);
+  }
+
+  /** Waits until a successor has had the time to show that it lives. The scene judges the result, because release 0.4 writes no sign. */
+  async awaitSign(machine: Machine): Promise<void> {
+    const isFresh = (key: string): boolean =>
+      Math.abs(SIGN_TIME_MAX - Number(/^signs\/(\d+)/.exec(key)?.[1]) - machine.wallMs) < MINUTE_MS;
+    for (let left = 400; left > 0 && ![...this.store.files.keys()].some(isFresh); left -= 1) await sleep(50);
   }
 
   /** Runs `other` during one request of the racer, which may then fail. Without such a request, `other` runs afterwards. */

@@ -11,6 +11,8 @@ export interface Verdict {
   readonly restored?: Restored;
   /** The histories in its refusal or its warnings. */
   readonly named: readonly string[];
+  /** The message of its refusal. */
+  readonly refusal?: string;
 }
 
 export async function checkRestore(site: Site): Promise<Verdict> {
@@ -25,7 +27,7 @@ export async function checkRestore(site: Site): Promise<Verdict> {
     site.options.count("refused restores");
     const named = historiesIn(messageOf(error));
     await followAdvice(site, named, due);
-    return { named };
+    return { named, refusal: messageOf(error) };
   }
 }
 
@@ -41,6 +43,24 @@ export async function checkLeftOut(site: Site, { restored, named }: Verdict, los
     throw new Error(`${loser.name} has named ${own.join()}, but the restore names [${named.join()}]`);
   if (own.length > 0) await followAdvice(site, own, loser.receipts);
   else if (!isHidden) await followAdvice(site, named.toReversed(), loser.receipts);
+}
+
+/** Stops the owner, and does what its status or the refusal advises. Then a start on an empty disk must work. */
+export async function settle(site: Site, owner: Machine, refusal: string): Promise<Machine> {
+  await owner.stop();
+  if (site.dice.oneIn(2)) {
+    site.options.count("take-overs by the owner");
+    await owner.takeOver();
+  } else {
+    site.options.count("take-overs by a restore");
+    const [, history] = /holdfast restore .* --history (\w+) --take-over$/.exec(refusal) ?? [];
+    if (history === undefined) throw new Error(`the refusal has no command that allows a start: ${refusal}`);
+    await site.newMachine().takeOver(history);
+  }
+  site.hasCopy = false;
+  const next = await site.started();
+  await mustOwn(next);
+  return next;
 }
 
 export async function mustOwn(machine: Machine): Promise<void> {
@@ -66,15 +86,12 @@ async function followAdvice(
 }
 
 function historiesIn(message: string): readonly string[] {
-  return message.match(/(?<=--history )\w+/g) ?? [];
+  return [...new Set(message.match(/(?<=--history )\w+/g))];
 }
 
 async function restore(site: Site, history?: string): Promise<Restored> {
   const guest = site.newMachine();
   site.options.count("restores");
   await guest.setClocks(0);
-  return await site
-    .actorOf(guest)
-    .call("restore", guest.folder, { history })
-    .finally(() => site.release(guest));
+  return await guest.actor.call("restore", guest.folder, { history }).finally(() => guest.drop(guest.actor));
 }

@@ -1,0 +1,73 @@
+/* Several processes share a disk. One flushes, and the sender is killed, closed or paused at some point of that round. */
+import { unlessCode } from "@holdfast/platform-node/internal";
+import type { Actor } from "../continuous/actor.ts";
+import { type Machine, UNAVAILABLE } from "./machine.ts";
+import type { Site } from "./site.ts";
+import { checkRestore } from "./verdicts.ts";
+
+/** A round that lists the bucket and claims it has about this many requests. */
+const REQUESTS_COUNT = 24;
+
+/** Leaves the machine running with one process. Resolves with the result of `before`, which runs once all processes have started. */
+export async function interruptSender<T>(site: Site, machine: Machine, before: () => Promise<T>): Promise<T> {
+  const { dice, options } = site;
+  const fate = dice.pick(["killed", "closed", "paused"] as const);
+  const isServer = dice.oneIn(3);
+  if (!isServer) await machine.stop().then(() => machine.join("no sender"));
+  const sender = isServer ? machine.actor : await machine.join("sender");
+  // Without a further sender, a flush would wait for the paused one.
+  if (isServer || fate === "paused" || dice.oneIn(2)) await machine.join("sender");
+  if (isServer) machine.processes.reverse();
+  if (dice.oneIn(2)) await machine.work();
+  const result = await before();
+
+  let struck: Promise<void> | undefined;
+  await machine.write();
+  arm(site, machine, () => {
+    options.count(`senders ${fate}`);
+    return (struck = strike(sender, fate));
+  });
+  await unlessCode(machine.flush(), UNAVAILABLE);
+  [site.bucket.trap, site.bucket.onAnswer] = [undefined, undefined];
+  await struck;
+  if (struck !== undefined && fate !== "paused") machine.drop(sender);
+  await checkRestore(site);
+  if (struck !== undefined && fate === "paused") {
+    sender.signal("SIGCONT");
+    await machine.work();
+  }
+  await machine.stop();
+  await machine.start();
+  return result;
+}
+
+async function strike(sender: Actor, fate: "killed" | "closed" | "paused"): Promise<void> {
+  if (fate === "paused") sender.signal("SIGSTOP");
+  else await (fate === "killed" ? sender.kill() : sender.call("close"));
+}
+
+/** Runs `fault` before or after one of the machine's next requests, or else before its sender's answer. */
+function arm({ bucket, dice, options }: Site, { name }: Machine, fault: () => Promise<void>): void {
+  const [isAfter, pattern] = [dice.oneIn(2), new RegExp(`^${name} `)];
+  const strikeOnce = (): Promise<void> => {
+    [bucket.trap, bucket.onAnswer] = [undefined, undefined];
+    return fault();
+  };
+  const skip = (count: number): void => {
+    bucket.trap = {
+      pattern,
+      async fault(execute) {
+        if (count > 0) skip(count - 1);
+        else if (isAfter) return await execute().finally(strikeOnce);
+        else await strikeOnce();
+        return await execute();
+      },
+    };
+  };
+  if (!dice.oneIn(3)) skip(dice.below(dice.pick([3, REQUESTS_COUNT])));
+  bucket.onAnswer = async (caller) => {
+    if (caller !== name) return;
+    options.count("faults between a save and its answer");
+    await strikeOnce();
+  };
+}
