@@ -111,15 +111,15 @@ export class Ownership {
   /**
    * The look after a piece. It throws if the owner's successor may lack that piece.
    *
-   * @param listing - Release 0.4 prunes the ends of old claims, so one may be gone after a long pause.
+   * @param hasListedLately - Release 0.4 prunes the ends of old claims, so one may be gone after a long pause, also during the look.
    */
   async confirm(
     access: BucketAccess,
     { standing, claim }: Position,
-    listing: "recent" | "old",
+    hasListedLately: () => boolean,
   ): Promise<void> {
     if (standing !== "owner" || claim === undefined) return;
-    if (listing === "recent" && !(await mayHaveEnded(access, claim))) return;
+    if (hasListedLately() && !(await mayHaveEnded(access, claim)) && hasListedLately()) return;
     if (isBelow(claim, await listClaims(access))) throw new NewClaimError(access);
   }
 

@@ -323,7 +323,7 @@ export class Sender implements BackupSender {
     const pages = entries.pages(this.#blobPutter(round, history, place));
     const piece = { ...place, ...(await writeEntries(round, pieceKey(history, place), pages)) };
     await this.#barriers.raise(round, position);
-    await this.#parts.ownership.confirm(round, position, this.#hasListedLately() ? "recent" : "old");
+    await this.#parts.ownership.confirm(round, position, () => this.#hasListedLately());
     // A merge needs a moment that all later steps build on.
     const mayBeLost =
       from !== undefined &&
