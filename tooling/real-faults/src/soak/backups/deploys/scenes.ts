@@ -37,7 +37,7 @@ export const SCENES: readonly [Scene, ...Scene[]] = [
   ["senders that end or pause", (site, owner) => senderFault(site, owner, false)],
   ["superseded senders that end or pause", (site, old) => senderFault(site, old, true)],
   ["suspends", suspend],
-  ["suspends of both machines", suspendBoth],
+  ["hosts that sleep during a deploy", suspendBoth],
   ["quiet deploys", quietDeploy],
   ["failed deploys that have run for a while", busyFailedDeploy],
   ["old disks that stay in use", staleDiskInUse],
@@ -114,6 +114,8 @@ async function outlive(site: Site, owner: Machine, failed: Machine): Promise<Out
   if (!isLate) await site.landLate();
   await owner.work();
   if (site.dice.oneIn(3)) await restart(site, owner);
+  // The drill moves no timers, so this stands for the look that a contested database takes every ten seconds.
+  await site.pass(MINUTE_MS / 4).then(() => owner.flush());
   await site.pass(PAST_RECLAIM_MS);
   if (!(await owner.flush())) throw new Error(`${owner.name} has not got the address back`);
   return { owner };
@@ -164,7 +166,12 @@ async function suspend(site: Site, loser: Machine): Promise<Outcome> {
     for (const key of site.store.files.keys()) if (key.startsWith("ended/")) site.store.files.delete(key);
     await loser.setClocks(0);
   };
-  await (site.dice.oneIn(3) ? sleep() : site.race(working(loser, [LOOK]), sleep));
+  if (site.dice.oneIn(3)) await sleep();
+  else {
+    const pattern = new RegExp(`^${loser.name} ${site.dice.pick([STEP, LOOK, LOOK])}`);
+    site.bucket.trap = { pattern, fault: (execute) => sleep().then(execute) };
+    await mustNotOwn(loser);
+  }
   await mustNotOwn(loser);
   await loser.stop();
   // A wrong clock makes the overlap look long.

@@ -1,12 +1,13 @@
 /* Several processes share a disk. One flushes, and the sender is killed, closed or paused at some point of that round. */
 import { unlessCode } from "@holdfast/platform-node/internal";
+import { until } from "../../../until.ts";
 import type { Actor } from "../continuous/actor.ts";
 import { type Machine, UNAVAILABLE } from "./machine.ts";
 import type { Site } from "./site.ts";
 import { checkRestore } from "./verdicts.ts";
 
 /** A round that lists the bucket and claims it has about this many requests. */
-const REQUESTS_COUNT = 24;
+const REQUESTS_COUNT = 20;
 
 /** Leaves the machine running with one process. Resolves with the result of `before`, which runs once all processes have started. */
 export async function interruptSender<T>(site: Site, machine: Machine, before: () => Promise<T>): Promise<T> {
@@ -22,17 +23,28 @@ export async function interruptSender<T>(site: Site, machine: Machine, before: (
   const result = await before();
 
   let struck: Promise<void> | undefined;
-  await machine.write();
-  arm(site, machine, () => {
-    options.count(`senders ${fate}`);
-    return (struck = strike(sender, fate));
+  // Only the flush may fail, so the fault waits for it.
+  let isFlushing = false;
+  arm(
+    site,
+    machine,
+    () => isFlushing,
+    () => {
+      options.count(`senders ${fate}`);
+      return (struck = strike(sender, fate));
+    },
+  );
+  await until("the fault meets the sender", async () => {
+    await machine.write();
+    isFlushing = true;
+    await unlessCode(machine.flush(), UNAVAILABLE);
+    isFlushing = false;
+    return struck !== undefined;
   });
-  await unlessCode(machine.flush(), UNAVAILABLE);
-  [site.bucket.trap, site.bucket.onAnswer] = [undefined, undefined];
   await struck;
-  if (struck !== undefined && fate !== "paused") machine.drop(sender);
+  if (fate !== "paused") machine.drop(sender);
   await checkRestore(site);
-  if (struck !== undefined && fate === "paused") {
+  if (fate === "paused") {
     sender.signal("SIGCONT");
     await machine.work();
   }
@@ -46,8 +58,13 @@ async function strike(sender: Actor, fate: "killed" | "closed" | "paused"): Prom
   else await (fate === "killed" ? sender.kill() : sender.call("close"));
 }
 
-/** Runs `fault` before or after one of the machine's next requests, or else before its sender's answer. */
-function arm({ bucket, dice, options }: Site, { name }: Machine, fault: () => Promise<void>): void {
+/** Runs `fault` before or after one of the machine's next requests, or before its sender's answer. */
+function arm(
+  { bucket, dice, options }: Site,
+  { name }: Machine,
+  isArmed: () => boolean,
+  fault: () => Promise<void>,
+): void {
   const [isAfter, pattern] = [dice.oneIn(2), new RegExp(`^${name} `)];
   const strikeOnce = (): Promise<void> => {
     [bucket.trap, bucket.onAnswer] = [undefined, undefined];
@@ -57,16 +74,16 @@ function arm({ bucket, dice, options }: Site, { name }: Machine, fault: () => Pr
     bucket.trap = {
       pattern,
       async fault(execute) {
-        if (count > 0) skip(count - 1);
+        if (count > 0 || !isArmed()) skip(count - 1);
         else if (isAfter) return await execute().finally(strikeOnce);
         else await strikeOnce();
         return await execute();
       },
     };
   };
-  if (!dice.oneIn(3)) skip(dice.below(dice.pick([3, REQUESTS_COUNT])));
+  if (dice.oneIn(2)) return skip(dice.below(REQUESTS_COUNT));
   bucket.onAnswer = async (caller) => {
-    if (caller !== name) return;
+    if (caller !== name || !isArmed()) return;
     options.count("faults between a save and its answer");
     await strikeOnce();
   };
