@@ -29,7 +29,7 @@ export async function listSigns({ bucket, signal }: BucketAccess): Promise<reado
 /** Who shows that it lives. */
 export interface Signer {
   /** Resolves with the id of the database, or with undefined once it needs no more signs. */
-  owner(): Promise<string | undefined>;
+  readonly owner: () => Promise<string | undefined>;
   /** The time of a claim that it has just written, which is its first sign. */
   readonly claimedMs?: number | undefined;
   readonly log: Logger;
