@@ -201,10 +201,13 @@ export class Sender implements BackupSender {
     return { warning: this.#warning() };
   }
 
-  /** Only a listing of this order shows that the database may still own the address. */
+  /** True if the next order may find room. Only a listing of the same order allows a pruning, and the order after a failure lists. */
   async #makeRoom({ order, record, keepMs }: SendOrder, position: Position | undefined): Promise<boolean> {
-    if (position === undefined || this.#locatedIn !== order) return false;
-    return await this.#upkeep.makeRoom(position, keepMs ?? parseState(record?.state).keepMs ?? KEEP_MS);
+    if (position === undefined) return false;
+    const kept = keepMs ?? parseState(record?.state).keepMs ?? KEEP_MS;
+    return this.#locatedIn === order
+      ? await this.#upkeep.makeRoom(position, kept)
+      : this.#upkeep.isPruningDue(position, kept);
   }
 
   #checkAt(timeMs: number): void {

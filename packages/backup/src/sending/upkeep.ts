@@ -66,6 +66,12 @@ export class Upkeep {
     this.running ??= this.#run(keepMs).finally(() => (this.running = undefined));
   }
 
+  /** True if a base has become old enough since the last pruning. */
+  isPruningDue(position: Position, keepMs: number): boolean {
+    const floor = floorOf(position, { nowMs: this.#parts.clock.wallMs(), keepMs });
+    return floor !== undefined && floor.key !== this.#floorKey;
+  }
+
   /**
    * Prunes after a round that has sent no step. Resolves with true if the bucket may have more room now.
    *

@@ -3,13 +3,14 @@
 import { randomBytes } from "node:crypto";
 import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { type BackupSettings, type Bucket, ContinuousBackup, openBucket } from "@holdfast/backup";
+import { type BackupSettings, type Bucket, ContinuousBackup, openBucket, withMoment } from "@holdfast/backup";
 import { SILENT_LOGGER } from "@holdfast/environment";
 import { BackupError } from "@holdfast/member";
 import { openVolume } from "@holdfast/volume-node";
+import { restoreVolumeBy } from "@holdfast/volume-node/internal";
 import { newFolder } from "@holdfast/workplace";
 import { timeOptions } from "@holdfast/workplace/times";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { openHere } from "../stage.ts";
 import { backedUp } from "./stage.ts";
 
@@ -93,3 +94,30 @@ test("a start on an empty disk names the way to the data while the address takes
 
   await expect(reopen(folder)).rejects.toThrow(`\`holdfast restore ${address}/ ${folder}/\``);
 });
+
+test(
+  "a database that a person has restored from a full bucket makes room for its first flush",
+  { tags: "long" },
+  async () => {
+    const [{ address, files, restored }, folder] = [await withOldBase(), await newFolder()];
+    const [[oldest = ""], bucket] = [await files("base"), await openBucket(address)];
+    await withMoment(
+      { bucket, signal: new AbortController().signal, log: SILENT_LOGGER },
+      {},
+      ({ read, senderState }) => restoreVolumeBy({ read, senderState }, `${folder}/`, {}),
+    );
+    const put: Bucket["put"] = bucket.put.bind(bucket);
+    const quota = vi.spyOn<Bucket, "put">(Object.getPrototypeOf(bucket), "put");
+    onTestFinished(() => quota.mockRestore());
+    quota.mockImplementation(async (...call) =>
+      (await files("base")).includes(oldest) ? Promise.reject(FULL) : put(...call),
+    );
+    const db = await openHere(folder, { backup: { address, keepMs: 1, everyMs: 86_400_000 } });
+    await db.flushBackup();
+
+    await db.put("order", 1);
+    await db.flushBackup();
+
+    expect(await (await restored()).get("order")).toBe(1);
+  },
+);
