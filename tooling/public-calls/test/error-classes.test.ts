@@ -12,6 +12,7 @@ const ELSEWHERE =
 
 /** Classes that reach no caller, with the reason. */
 const NOT_THROWN: Readonly<Record<string, string>> = {
+  ClaimFailedError: "it becomes a BackupError that names the way to the data",
   DamagedFileError: "it becomes a BackupError that names the newest intact moment",
   ForeignDocumentError: "it becomes an OriginError",
   InUseError: "only the command shrinks a folder, or repairs a journal",
