@@ -9,10 +9,10 @@ import { hasEnded, noteEnd } from "../history/ending-items.ts";
 import type { OrderContext, SourceMoment } from "./source-moment.ts";
 import type { StepEntries } from "./step-entries.ts";
 
-/** The records of a collection; all items of a queue but its states, its events and its workers; none of the ledger of a limit. */
+/** The records of a collection; all items of a queue but its states, schedules, events and workers; none of the ledger of a limit. */
 const DATA_KEYS = {
   collection: /^r/,
-  queue: /^(?!q\/(?:state\/|events$|claim\/))/,
+  queue: /^(?!q\/(?:state\/|schedule\/|tick\/|events$|claim\/))/,
   ledger: /(?!)/,
   plain: /^/,
 } as const;

@@ -192,6 +192,17 @@ describe("with a moved clock", { tags: "long" }, () => {
     expect(await (await stage.restored()).get("order")).toBe(true);
   });
 
+  test("a failed deploy that has declared a schedule does not keep the address", async () => {
+    const stage = await backedUp();
+    const failed = await stage.reopen(await newFolder());
+    await (await failed.queue("reports")).schedule("daily", { everyMs: 86_400_000, data: {} });
+    await failed.flushBackup();
+    await failed.close();
+    await stage.db.close();
+
+    expect(await sendLater(stage, 6, "order")).toBe("sent");
+  });
+
   test("one boot of an old disk does not stop later deploys, and a rival stops them for a week", async () => {
     const stage = await backedUp();
     const folder = await newFolder();
