@@ -3,7 +3,7 @@ import { randomBytes } from "node:crypto";
 import type { Database } from "holdfast";
 
 /** What the start of a new release does to a database. None of it is data. */
-export const CHORES = ["queue", "worker", "dataset", "index", "ids", "ephemeral"] as const;
+export const CHORES = ["queue", "schedule", "worker", "dataset", "index", "ids", "ephemeral"] as const;
 
 /** "records" gives an index something to hold. "ballast" replaces a large value. */
 export type Chore = (typeof CHORES)[number] | "records" | "ballast";
@@ -13,6 +13,8 @@ export async function doChore(db: Database, chore: Chore, release: string): Prom
   switch (chore) {
     case "queue":
       return await db.queue(`chores-${release}`);
+    case "schedule":
+      return await (await db.queue(`chores-${release}`)).schedule("daily", { everyMs: 86_400_000, data: {} });
     case "worker":
       return (await db.queue("chores")).work(async () => {});
     case "dataset":

@@ -48,11 +48,12 @@ async function play(site: Site, [name, scene]: Scene, former: Machine): Promise<
   await site.landLate();
   const verdict = await checkRestore(site);
   if (loser !== undefined) await checkLeftOut(site, verdict, loser);
+  // A rival counts as gone while the owner's clock is a week ahead of it.
+  const mayLookGone =
+    site.mayHaveRival && site.hasWrongClocks && owner.skewMs > 7 * DAY_MS + (loser?.skewMs ?? -Infinity);
   site.mayHaveRival = false;
-  if (verdict.refusal !== undefined) owner = await settle(site, owner, verdict.refusal);
-  // A rival counts as gone once the owner's clock is a week ahead of it.
-  else if (mustRefuse && owner.skewMs - (loser?.skewMs ?? 0) < 7 * DAY_MS)
-    throw new Error("the restore has chosen between two databases that were both in use");
+  if (verdict.refusal !== undefined || mayLookGone) owner = await settle(site, owner, verdict.refusal);
+  else if (mustRefuse) throw new Error("the restore has chosen between two databases that were both in use");
   if (!(await owner.isHealthy())) throw new Error(`${owner.name} owns the address, but is unhealthy`);
   return owner;
 }

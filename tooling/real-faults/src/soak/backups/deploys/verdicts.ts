@@ -46,9 +46,9 @@ export async function checkLeftOut(site: Site, { restored, named }: Verdict, los
 }
 
 /** Stops the owner, and does what its status or the refusal advises. Then a start on an empty disk must work. */
-export async function settle(site: Site, owner: Machine, refusal: string): Promise<Machine> {
+export async function settle(site: Site, owner: Machine, refusal: string | undefined): Promise<Machine> {
   await owner.stop();
-  if (site.dice.oneIn(2)) {
+  if (refusal === undefined || site.dice.oneIn(2)) {
     site.options.count("take-overs by the owner");
     await owner.takeOver();
   } else {
