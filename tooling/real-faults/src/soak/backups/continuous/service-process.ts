@@ -121,13 +121,13 @@ const diverted: Pick<Bucket, keyof BucketCalls> = {
 /** `open` takes an address and no bucket, so this changes the class of all buckets in folders. */
 async function divertBuckets(): Promise<Bucket> {
   const bucket = await openBucket("bucket");
-  Object.assign(Object.getPrototypeOf(bucket), diverted, { liesWithin, prepare: async () => {} });
+  Object.assign(Object.getPrototypeOf(bucket), diverted, { liesWithin });
   return bucket;
 }
 
 /** A sender tells S3 by its address alone. So a folder that is named `s3` gets such an address when it is opened, and needs no SDK. */
-async function liesWithin(this: { address: string }): Promise<boolean> {
-  if (this.address.endsWith("/s3/")) this.address = "s3://drill/";
+async function liesWithin(this: Bucket): Promise<boolean> {
+  if (this.address.endsWith("/s3/")) Object.assign(this, { address: "s3://drill/", prepare: async () => {} });
   return false;
 }
 
