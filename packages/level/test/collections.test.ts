@@ -1,12 +1,10 @@
-import { COLLECTION_PROPERTIES, unsealed } from "@holdfast/item-store/internal";
+import { COLLECTION_PROPERTIES } from "@holdfast/item-store/internal";
 import { expect, test } from "vitest";
 import { closing, newVolume, patientLevel } from "./rig.ts";
 
 test("Level refuses to open the dataset of a collection", async () => {
   const { url, volume } = await newVolume();
-  const users = unsealed(
-    await volume.createDataset("users", { properties: { user: COLLECTION_PROPERTIES } }),
-  );
+  const users = await volume.createDataset("users", { properties: { user: COLLECTION_PROPERTIES } });
   await users.transaction(async (items) => {
     await items.get("d");
     items.put("rada", "{}");

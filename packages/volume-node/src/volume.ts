@@ -17,7 +17,7 @@ import type {
   VolumeChange,
   VolumeTransaction,
 } from "@holdfast/item-store";
-import { holdsCollection, isCollection, MAIN_DATASET_NAME, sealed } from "@holdfast/item-store/internal";
+import { asCollection, isCollection, MAIN_DATASET_NAME } from "@holdfast/item-store/internal";
 import type {
   LeaderOptions,
   ListLocksOptions,
@@ -129,21 +129,20 @@ export class Volume implements AsyncDisposable {
   }
 
   /**
-   * A dataset; "main" always exists. The dataset of a collection refuses the calls on items.
+   * A dataset; "main" always exists. The dataset of a collection refuses plain writes.
    *
    * @throws {@link DatasetError} `ERR_HOLDFAST_DATASET_UNKNOWN`
    */
   async dataset(name?: string, options?: Cancellation): Promise<Dataset> {
     const dataset = await this.#member.dataset(name, options);
-    if (dataset.name !== MAIN_DATASET_NAME) return holdsCollection(dataset) ? sealed(dataset) : dataset;
+    if (dataset.name !== MAIN_DATASET_NAME) return dataset;
     this.#isMainPlain ||= !isCollection(await dataset.info(options));
-    return this.#isMainPlain ? dataset : sealed(dataset);
+    return this.#isMainPlain ? dataset : asCollection(dataset);
   }
 
   /** Creates a dataset. @throws {@link DatasetError} `ERR_HOLDFAST_DATASET_EXISTS` */
-  async createDataset(name: string, options?: CreateDatasetOptions | AbortSignal): Promise<Dataset> {
-    const dataset = await this.#member.createDataset(name, options);
-    return holdsCollection(dataset) ? sealed(dataset) : dataset;
+  createDataset(name: string, options?: CreateDatasetOptions | AbortSignal): Promise<Dataset> {
+    return this.#member.createDataset(name, options);
   }
 
   /** The datasets with their properties, each directly before those below it. @throws {@link DatasetError} when `under` is unknown. */

@@ -446,7 +446,7 @@ describe("item-store", async () => {
     plausibleKeysOf openEntry cutsOfEntry keysOfRun runOf familyNameOf familyOf isDeletionType isPermanent shippedBytes isShippable isFolderBatch
     Shortage hullOf hasUserKeyAt userKeyAt userKeyLength
     isCopySnapshot isUnreadableJournal DecodedWatcher holdCaches holdsCollection isAtRest isCollection takeMoment
-    collectionRefusal namesMark sealed unsealed
+    asCollection collectionRefusal namesMark
   `,
   );
 });

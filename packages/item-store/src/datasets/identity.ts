@@ -35,15 +35,9 @@ export function datasetBeside(other: Dataset, { id, name, kind = "plain" }: Data
   return new Dataset(store, name, id, log, life, "strict", kind);
 }
 
-/** The handle of a collection that a program gets. It has all calls but those on items. */
-export function sealed(collection: Dataset): Dataset {
-  return datasetBeside(collection, { ...identityOf(collection), kind: "sealed" });
-}
-
-/** A handle that reads the items as they are stored, also those of a collection. */
-export function unsealed(dataset: Dataset): Dataset {
-  if (findBinding(dataset)?.kind !== "sealed") return dataset;
-  return datasetBeside(dataset, { ...identityOf(dataset), kind: "collection" });
+/** A handle of "main" that refuses plain writes, for a volume in which release 0.4.0 has let it receive a collection. */
+export function asCollection(main: Dataset): Dataset {
+  return datasetBeside(main, { ...identityOf(main), kind: "collection" });
 }
 
 /** Another handle of the same dataset, whose writes have this durability. */

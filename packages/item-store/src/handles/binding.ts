@@ -16,8 +16,8 @@ import type { LiveStore, RestingStore } from "./stores.ts";
  * What a handle may do with the items. A collection has three kinds of handles:
  *
  *   records     everything. It belongs to the code that keeps the indexes
- *   collection  reads, and transactions that have read the definitions. It serves clients, commands and copies
- *   sealed      nothing, since a program would mistake the stored items for its records
+ *   collection  reads, and transactions that have read the definitions. It serves `openVolume`, clients and commands
+ *   sealed      nothing. It is the handle that `open` returns if "main" holds a collection
  */
 export type HandleKind = "plain" | "records" | "collection" | "sealed";
 

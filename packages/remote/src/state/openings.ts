@@ -10,7 +10,6 @@ import {
   holdsCollection,
   isCollection,
   type Snapshot,
-  unsealed,
 } from "@holdfast/item-store/internal";
 import type { ObjectStore } from "@holdfast/object-store";
 import type { DatasetName, Source } from "../messages/item-messages.ts";
@@ -45,7 +44,7 @@ export class Openings {
   dataset({ name, id }: DatasetName): Promise<Dataset> {
     if (id === undefined) return this.#lookUp(name);
     return kept(this.#datasets, `${id} ${name}`, async () => {
-      const dataset = await this.#open(name);
+      const dataset = await this.#volume.dataset(name);
       if ((await dataset.info()).id !== id) throw new ReplacedError(name);
       return dataset;
     });
@@ -53,8 +52,8 @@ export class Openings {
 
   /** The dataset that has this name now, for a call that must not follow it out of the key's rights. It is not kept. */
   async present(name: string, id: bigint | undefined): Promise<Dataset> {
-    if (id === undefined) return await this.#open(name);
-    const dataset = await this.#open(name).catch((error: unknown) => {
+    if (id === undefined) return await this.#volume.dataset(name);
+    const dataset = await this.#volume.dataset(name).catch((error: unknown) => {
       throw error instanceof DatasetError ? new ReplacedError(name) : error;
     });
     if ((await dataset.info()).id !== id) throw new ReplacedError(name);
@@ -88,16 +87,11 @@ export class Openings {
       this.#datasets.delete(name);
   }
 
-  /** Clients and commands keep the indexes of a collection themselves. */
-  async #open(name: string): Promise<Dataset> {
-    return unsealed(await this.#volume.dataset(name));
-  }
-
   /** Calls share a look-up that is under way. Later ones look again: the name may then lead to another dataset, or to none. */
   #lookUp(name: string): Promise<Dataset> {
     const known = this.#lookUps.get(name);
     if (known !== undefined) return known;
-    const opening = this.#open(name);
+    const opening = this.#volume.dataset(name);
     const forget = (): void => void this.#lookUps.delete(name);
     this.#lookUps.set(name, opening);
     opening.then(forget, forget);

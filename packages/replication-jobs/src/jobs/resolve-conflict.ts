@@ -12,7 +12,6 @@ import {
   USER_PROPERTIES_MAX,
   isCollection,
   PLAIN_PROPERTIES,
-  unsealed,
 } from "@holdfast/item-store/internal";
 import { nodeClock } from "@holdfast/platform-node";
 import { COPY_MARK, copyMarkOf, type DatasetVersion } from "@holdfast/environment/internal";
@@ -90,7 +89,7 @@ async function moveMain(volume: Volume, newName: string, signal: AbortSignal): P
   );
   const plain = await volume.dataset(MAIN_DATASET_NAME, signal);
   await endpoint.destroySnapshots(MAIN_DATASET_NAME, copied, signal);
-  for await (const page of unsealed(copy).at(last.name).pages({ signal }))
+  for await (const page of copy.at(last.name).pages({ signal }))
     for (let at = 0; at < page.length; at += DELETED_AT_ONCE)
       await deleteUnchanged(plain, page.slice(at, at + DELETED_AT_ONCE), signal);
   // In a replica, it would count as a moment that the other datasets lack.

@@ -11,8 +11,7 @@ import {
   type Entry,
   ScanExpiredError,
   type Snapshot,
-  unsealed,
-} from "@holdfast/item-store/internal";
+} from "@holdfast/item-store";
 import { NoRestError, type VolumeAtRest } from "@holdfast/member/internal";
 import { nodeClock } from "@holdfast/platform-node";
 import {
@@ -133,13 +132,13 @@ export class RestingCaller implements VolumeCaller {
       if (!(cause instanceof NoRestError)) throw cause;
     }
     // The scan can continue as a member: either it has returned nothing yet, or it reads a snapshot.
-    const items = itemsOf(unsealed(await (await this.#join()).volume.dataset(source.dataset.name)), source);
+    const items = itemsOf(await (await this.#join()).volume.dataset(source.dataset.name), source);
     yield* pagesIn((scan) => items.pages({ ...scan, signal }), rest);
   }
 
   async #scannerAtRest(source: Source): Promise<(scan: ScanOptions) => AsyncIterable<readonly Entry[]>> {
     const { volume } = this.#options;
-    const dataset = unsealed(await volume.dataset(source.dataset.name));
+    const dataset = await volume.dataset(source.dataset.name);
     if (source.snapshot !== undefined) return (scan) => itemsOf(dataset, source).pages(scan);
     return (scan) =>
       restingPages({

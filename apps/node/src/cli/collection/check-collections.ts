@@ -2,7 +2,7 @@
 import type { CollectionCheck, IndexProblem } from "@holdfast/collection";
 import { checkIndexes, type Store } from "@holdfast/collection/internal";
 import { SILENT_LOGGER } from "@holdfast/environment/internal";
-import { type DatasetInfo, isCollection, unsealed } from "@holdfast/item-store/internal";
+import { type DatasetInfo, isCollection } from "@holdfast/item-store/internal";
 import { NoRestError } from "@holdfast/member/internal";
 import { describeDatasets } from "@holdfast/remote/internal";
 import { counted, superOf } from "@holdfast/volume-node/light";
@@ -86,7 +86,7 @@ async function checkAtRest(
 ): Promise<readonly CheckedCollection[]> {
   const volume = await openVolume(url, { isReadOnly: true, signal: options.signal });
   try {
-    const stores = infos.map(async ({ name }) => restingStore(name, unsealed(await volume.dataset(name))));
+    const stores = infos.map(async ({ name }) => restingStore(name, await volume.dataset(name)));
     return await checkEach(await Promise.all(stores), options);
   } finally {
     await volume.close();

@@ -2,7 +2,6 @@
 import { open, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { all, openHere } from "@holdfast/database/test/stage";
-import { unsealed } from "@holdfast/item-store/internal";
 import { hostingOf } from "@holdfast/remote/internal";
 import { serveCommands } from "@holdfast/volume-node/test/local-stage";
 import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
@@ -261,7 +260,6 @@ test("a collection refuses plain writes of members and clients, and keeps its ma
     clone,
     await volume.dataset("renamed"),
     await volume.dataset("users"),
-    unsealed(dataset),
     remote,
   ]) {
     const outcomes = await Promise.allSettled([
@@ -272,15 +270,12 @@ test("a collection refuses plain writes of members and clients, and keeps its ma
       items.increment("n"),
       items.compareAndSet("d", undefined, "1"),
       items.deleteRange({ prefix: "" }),
-      items.transaction(async (part) => part.put("a", "1")),
+      items.transaction(async (part) => part.put("a", (await part.get("a")) ?? "1")),
       items.transaction((part) => part.increment("n")),
       items.transaction((part) => part.deleteRange({ prefix: "" })),
     ]);
     expect(outcomes).toMatchObject(outcomes.map(() => ({ reason: REFUSED })));
   }
-  await expect(
-    unsealed(dataset).transaction(async (part) => part.put("a", (await part.get("a")) ?? "1")),
-  ).rejects.toMatchObject(REFUSED);
   await expect(volume.batch([{ dataset, key: "d" }])).rejects.toMatchObject(REFUSED);
   await expect(dataset.setProperties({ user: { "holdfast:kind": undefined } })).rejects.toThrow(
     "is a collection",

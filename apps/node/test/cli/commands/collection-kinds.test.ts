@@ -28,31 +28,12 @@ async function succeed(...words: string[]): Promise<string> {
   return stdout;
 }
 
-test("the dataset of a collection does not show its stored items as data", async () => {
+test("a program that reads all datasets of a volume also gets the stored items of a collection", async () => {
   await using volume = await openPatientVolume(join(await made("reads"), "volume.hf"));
-  const users = await volume.dataset("users");
-  await users.snapshot("one");
-  const [past, clone] = [users.at("one"), await users.clone("one", "clone")];
 
-  const outcomes = await Promise.allSettled([
-    ...[users, past, clone].flatMap((items) => [
-      items.get("ada"),
-      items.getMany(["ada"]),
-      items.count(),
-      all(items.scan()),
-      all(items.pages()),
-      items.as("text").get("ada"),
-    ]),
-    users.lifetime("ada"),
-    users.watch().ready,
-    users.transaction((part) => part.get("d")),
-    users.transaction((part) => part.count()),
-    users.transaction((part) => all(part.scan())),
-  ]);
+  const items = await all((await volume.dataset("users")).as("bytes").scan());
 
-  const refusal = { reason: { name: "TypeError", message: expect.stringContaining("is a collection") } };
-  expect(outcomes).toMatchObject(outcomes.map(() => refusal));
-  expect(await past.info()).toMatchObject({ name: "one" });
+  expect(items.map(({ key }) => key)).toContain("rada");
 });
 
 test("a handle from before the first receive does not damage the collection that arrives", async () => {
