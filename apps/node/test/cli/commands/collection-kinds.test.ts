@@ -31,9 +31,9 @@ async function succeed(...words: string[]): Promise<string> {
 test("a program that reads all datasets of a volume also gets the stored items of a collection", async () => {
   await using volume = await openPatientVolume(join(await made("reads"), "volume.hf"));
 
-  const items = await all((await volume.dataset("users")).as("bytes").scan());
+  const items = await all((await volume.dataset("users")).scan());
 
-  expect(items.map(({ key }) => key)).toContain("rada");
+  expect(items.map(({ key }) => Buffer.from(key).toString())).toContain("rada");
 });
 
 test("a handle from before the first receive does not damage the collection that arrives", async () => {
