@@ -8,7 +8,7 @@ const CLONES: Bounds = { ...DEPLOYS, third: "clone" };
 /** The first owner can take the address back from two successors. */
 const RECLAIMS: Bounds = { ...DEPLOYS, claimsCount: 4, stepsCount: 3 };
 
-/** `MODEL=4,4,1` sets the numbers of claims, steps and restarts. */
+/** `MODEL=4,3,0` sets the numbers of claims, steps and restarts. */
 function givenBounds(text: string): readonly Bounds[] {
   const [claimsCount = 0, stepsCount = 0, restartsCount = 0] = text.split(",").map(Number);
   return (["restore", "clone"] as const).map((third) => ({ claimsCount, stepsCount, restartsCount, third }));
