@@ -52,6 +52,7 @@ const ITEMS: Rows = {
 };
 
 const VOLUME: Rows = {
+  collection: after("records"),
   ...rows(
     "backup check datasetInfos datasets endpoint grow locks objectStores overview repair space statfs status",
     after(),
