@@ -38,7 +38,7 @@ const REQUEST_TURNS = 3;
 
 /** The policy of one device. It looks at the event loop only when a request begins or ends. */
 export class BlockingCalls {
-  readonly #thread: CallingThread;
+  readonly thread: CallingThread;
   readonly #isDedicated: () => boolean;
   /** A device counts as slow until it is measured. */
   #slowCount = SLOW_WRITES_MAX;
@@ -63,7 +63,7 @@ export class BlockingCalls {
 
   /** @param isDedicated - True while the thread has no other work. Asked before each request. */
   constructor(thread: CallingThread, isDedicated: () => boolean) {
-    this.#thread = thread;
+    this.thread = thread;
     this.#isDedicated = isDedicated;
     this.#wallMs = thread.nowMs();
     this.#queuedMs = thread.queuedMs?.() ?? 0;
@@ -72,11 +72,11 @@ export class BlockingCalls {
 
   /** The time in which requests are measured. It stands still while the thread waits for a processor. */
   nowMs(): number {
-    const wallMs = this.#thread.nowMs();
+    const wallMs = this.thread.nowMs();
     const passedMs = wallMs - this.#wallMs;
     this.#wallMs = wallMs;
     if (passedMs > QUICK_MS) {
-      const queuedMs = this.#thread.queuedMs?.() ?? 0;
+      const queuedMs = this.thread.queuedMs?.() ?? 0;
       this.#skippedMs += Math.min(queuedMs - this.#queuedMs, passedMs);
       this.#queuedMs = queuedMs;
     }
@@ -127,11 +127,11 @@ export class BlockingCalls {
 
   /** Releases the thread. */
   close(): void {
-    this.#thread.close?.();
+    this.thread.close?.();
   }
 
   #stallMs(): number {
-    return this.#thread.nowMs() < this.#stall.untilMs ? this.#stall.ms : 0;
+    return this.thread.nowMs() < this.#stall.untilMs ? this.#stall.ms : 0;
   }
 
   /** 0 unless the turns are slow. */
@@ -145,7 +145,7 @@ export class BlockingCalls {
 
   /** Returns the time. */
   #look(): number {
-    const [turn, nowMs] = [this.#thread.turn(), this.nowMs()];
+    const [turn, nowMs] = [this.thread.turn(), this.nowMs()];
     if (turn !== this.#seen.turn) this.#beginTurn(turn, nowMs);
     else if (this.#slowTurnMs() > 0 && nowMs - this.#lookedMs >= this.#budgetMs()) {
       // Calls that were made before a slice reach the device after it, so it renews the budget. But blocking must not string slices together.
@@ -159,7 +159,7 @@ export class BlockingCalls {
 
   #beginTurn(turn: number, nowMs: number): void {
     const before = this.#seen;
-    const idleMs = this.#thread.idleMs();
+    const idleMs = this.thread.idleMs();
     const ms = (this.#wallMs - before.wallMs - (idleMs - before.idleMs)) / (turn - before.turn);
     if (ms >= SLOW_TURN_MS) this.#slowTurn = { ms, untilTurn: turn + REQUEST_TURNS };
     this.#seen = { turn, nowMs, wallMs: this.#wallMs, idleMs };

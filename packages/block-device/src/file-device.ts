@@ -41,11 +41,12 @@ import {
   writeSome,
 } from "./file-calls.ts";
 import { type Transfer, transferNow, transferWhole } from "./file-handle.ts";
-import { FilePageCache } from "./file-page-cache.ts";
+import { type CachedFile, FilePageCache } from "./file-page-cache.ts";
 import { usableMemoryBytes } from "./system-facts.ts";
 import { FileSyncs } from "./file-syncs.ts";
 import type { NamedFile } from "./named-file.ts";
 import type { OpenedBlockDevice } from "./opened-block-device.ts";
+import { ReadGuard } from "./read-guard.ts";
 import { threadPool } from "./thread-pool.ts";
 
 /** The longest request of a round that may block: a longer one is worth a thread, unless turns are slow. */
@@ -161,17 +162,17 @@ export class FileDevice implements OpenedBlockDevice {
   }
 
   #newPageCache(): PageCache {
-    const descriptor = (): number => this.#cachedDescriptor ?? this.#descriptor;
     let memoryBytes: number | undefined;
-    return new FilePageCache({
-      descriptor,
-      isClosed: () => this.#closing !== undefined,
+    const file: CachedFile = {
+      descriptor: () =>
+        this.#closing === undefined ? (this.#cachedDescriptor ?? this.#descriptor) : undefined,
       fitsInMemory: () => this.sizeBytes <= (memoryBytes ??= usableMemoryBytes()) / 2,
       read: async (offsetBytes, into) => {
         if (endsBeyond(this, offsetBytes, into.length)) await this.remeasure();
-        await this.#read(offsetBytes, into, descriptor());
+        await this.#read(offsetBytes, into, this.#cachedDescriptor ?? this.#descriptor);
       },
-    });
+    };
+    return new FilePageCache(file, new ReadGuard(this.#blocking?.thread.queuedMs));
   }
 
   get isBlocking(): boolean {
@@ -199,10 +200,10 @@ export class FileDevice implements OpenedBlockDevice {
 
   #read(offsetBytes: bigint, into: Uint8Array, descriptor: number): Promise<void> {
     checkRequest(this, this.#closing !== undefined, "read", offsetBytes, into.length);
-    const kind = into.length <= ROUND_BYTES_MAX ? "round" : "other";
-    if (this.#tryNow({ verb: "read", offsetBytes, bytes: into, descriptor }, kind)) return DONE;
     const isShort = into.length <= SHORT_READ_BYTES_MAX;
     if (this.isCached && isShort && this.pageCache?.tryRead(offsetBytes, into) === true) return DONE;
+    const kind = into.length <= ROUND_BYTES_MAX ? "round" : "other";
+    if (this.#tryNow({ verb: "read", offsetBytes, bytes: into, descriptor }, kind)) return DONE;
     return this.#track(this.#inPieces(offsetBytes, into, "read", descriptor));
   }
 

@@ -7,7 +7,7 @@
 import { readSync } from "node:fs";
 import { isError, type PageCache } from "@holdfast/environment";
 import { monotonicMs } from "@holdfast/environment/real-time";
-import { ReadGuard } from "./read-guard.ts";
+import type { ReadGuard } from "./read-guard.ts";
 
 /** Longer reads are worth a thread. */
 const COPY_BYTES_MAX = 65_536;
@@ -21,9 +21,8 @@ const SPARE_BUFFERS: Uint8Array[] = [];
 
 /** What the page cache needs of its device. */
 export interface CachedFile {
-  /** Opened without O_DIRECT. */
-  descriptor(): number;
-  isClosed(): boolean;
+  /** Opened without O_DIRECT. Undefined once the device closes. */
+  descriptor(): number | undefined;
   /** In a file that does not fit, the pages around a read would only displace others. */
   fitsInMemory(): boolean;
   /** Reads from that descriptor on another thread. */
@@ -35,7 +34,7 @@ export class FilePageCache implements PageCache {
   readonly #file: CachedFile;
   readonly #guard: ReadGuard;
 
-  constructor(file: CachedFile, guard: ReadGuard = new ReadGuard()) {
+  constructor(file: CachedFile, guard: ReadGuard) {
     this.#file = file;
     this.#guard = guard;
   }
@@ -52,12 +51,13 @@ export class FilePageCache implements PageCache {
   }
 
   tryRead(offsetBytes: bigint, into: Uint8Array): boolean {
+    const descriptor = this.#file.descriptor();
     // To Node.js, -1 means the present position.
-    if (offsetBytes < 0n || into.length > COPY_BYTES_MAX || this.#file.isClosed()) return false;
+    if (offsetBytes < 0n || into.length > COPY_BYTES_MAX || descriptor === undefined) return false;
     const beganMs = monotonicMs();
     if (!this.#guard.allows(beganMs)) return false;
     try {
-      return readSync(this.#file.descriptor(), into, 0, into.length, Number(offsetBytes)) === into.length;
+      return readSync(descriptor, into, 0, into.length, Number(offsetBytes)) === into.length;
     } catch (error) {
       // The caller goes on with `read`, which reports a failure of the system.
       if (isError(error) && "syscall" in error) return false;

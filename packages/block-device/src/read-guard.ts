@@ -3,13 +3,19 @@
  *
  * Node.js has neither mincore(2) nor RWF_NOWAIT, so only the time that a read took shows whether it has waited for the disk. After slow
  * reads, all go to other threads for a while. Quick ones get a part of each turn of the event loop.
+ *
+ * On a busy host many reads are slow because their thread was preempted. Other threads would only add to that load, so the time that the
+ * kernel reports as waiting for a processor does not count.
  */
 import { nextTurn } from "@holdfast/environment/real-time";
 
 /** Copying a page takes less. A longer read adds its excess to the delay, and a shorter one lowers the delay. */
 const QUICK_MS = 0.05;
 
-/** One read adds at most so much, because the thread may only have been preempted. */
+/** After a read that took longer, the kernel is asked whether the thread was preempted. Asking costs as much as several reads. */
+const SUSPECT_MS = 0.5;
+
+/** One read adds at most so much, because not every kernel tells of preemptions. */
 const READ_DELAY_MS_MAX = 5;
 
 /** So much delay shows that the data is not in memory. */
@@ -29,6 +35,14 @@ export class ReadGuard {
   #pausedUntilMs = Number.NEGATIVE_INFINITY;
   #spentMs = 0;
   #renewal: Promise<void> | undefined;
+  readonly #queuedMs: () => number;
+  #seenQueuedMs: number;
+
+  /** @param queuedMs - How long the thread has waited for a processor so far. */
+  constructor(queuedMs: () => number = () => 0) {
+    this.#queuedMs = queuedMs;
+    this.#seenQueuedMs = queuedMs();
+  }
 
   /** Resolves when the time of a turn is granted anew. Undefined while most of it is left. */
   get renewal(): Promise<void> | undefined {
@@ -47,7 +61,12 @@ export class ReadGuard {
 
   /** A read has blocked between these times. */
   note(beganMs: number, endedMs: number): void {
-    const tookMs = endedMs - beganMs;
+    let tookMs = endedMs - beganMs;
+    if (tookMs > SUSPECT_MS) {
+      const queuedMs = this.#queuedMs();
+      tookMs = Math.max(0, tookMs - (queuedMs - this.#seenQueuedMs));
+      this.#seenQueuedMs = queuedMs;
+    }
     this.#delayMs = Math.max(0, this.#delayMs + Math.min(tookMs - QUICK_MS, READ_DELAY_MS_MAX));
     if (this.#delayMs >= DELAY_MS_MAX) {
       this.#pausedUntilMs = endedMs + PAUSE_MS;

@@ -41,3 +41,15 @@ test("a quick disk that every fourth read waits for causes a pause", async () =>
 test("a thread that is preempted now and then causes no pause, however long it waits", async () => {
   expect(await countReads(new ReadGuard(), (count) => (count % 150 === 0 ? 500 : 0.003))).toBe(2000);
 });
+
+test("reads that often wait for a processor stay on the calling thread, and those that wait for the disk do not", async () => {
+  let queuedMs = 0;
+  const guard = new ReadGuard(() => queuedMs);
+  const preempted = (): number => {
+    queuedMs += 10;
+    return 10.003;
+  };
+
+  expect(await countReads(guard, preempted)).toBe(2000);
+  expect(await countReads(guard, () => 10)).toBe(5);
+});

@@ -41,20 +41,18 @@ type Tree = Node | undefined;
 /** An immutable list of segments. Access by position, searches and changes take O(log n). */
 export class Level {
   static readonly EMPTY: Level = new Level(undefined);
+  /** The number of segments on the level. */
+  readonly length: number;
   readonly #root: Tree;
 
   private constructor(root: Tree) {
+    this.length = countOf(root);
     this.#root = root;
   }
 
   /** The level of these segments, in this order. */
   static of(refs: readonly SegmentRef[]): Level {
     return new Level(build(refs, 0, refs.length));
-  }
-
-  /** The number of segments on the level. */
-  get length(): number {
-    return countOf(this.#root);
   }
 
   /** The total number of blocks in the level's segments. */
@@ -66,7 +64,7 @@ export class Level {
   get(index: number): SegmentRef | undefined {
     let rest = index;
     for (let node = this.#root; node !== undefined;) {
-      const before = countOf(node.left);
+      const before = node.left?.count ?? 0;
       if (rest === before) return node.ref;
       node = rest < before ? node.left : node.right;
       if (rest > before) rest -= before + 1;
@@ -86,7 +84,7 @@ export class Level {
     let count = 0;
     for (let node = this.#root; node !== undefined;) {
       if (isBefore(node.ref)) {
-        count += countOf(node.left) + 1;
+        count += (node.left?.count ?? 0) + 1;
         node = node.right;
       } else node = node.left;
     }

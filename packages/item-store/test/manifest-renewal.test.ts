@@ -12,11 +12,11 @@ test("a scan over many deletions looks for a newer manifest, once a second at mo
       lookCount += 1;
     },
   });
-  const refs = (tombstoneCount: number): SegmentRef[] => [{ tombstoneCount } as SegmentRef];
+  const ref = (tombstoneCount: number): SegmentRef => ({ tombstoneCount }) as SegmentRef;
 
-  renewal.walked(refs(999));
+  renewal.walked(ref(999));
   expect(lookCount).toBe(0);
-  for (now = 0; now <= 2000; now += 100) renewal.walked(refs(1000));
+  for (now = 0; now <= 2000; now += 100) renewal.walked(ref(1000));
 
   expect(lookCount).toBe(3);
 });

@@ -61,7 +61,7 @@ export type CommitOutcome =
 /** The effects of a term's commits. */
 export type CommitEffect = IoEffect | CommitOutcome;
 
-type Step =
+type CommitStep =
   | { readonly type: "idle" }
   | {
       readonly type: "write";
@@ -94,7 +94,7 @@ export class Commit {
   #mayHaveSecondCopy = false;
   #terms: TermLimits | undefined;
   readonly #use: QuorumRegion;
-  #step: Step = { type: "idle" };
+  #step: CommitStep = { type: "idle" };
 
   constructor(config: CommitConfig) {
     checkRetiredOptions(config);

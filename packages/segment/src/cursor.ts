@@ -98,7 +98,7 @@ export class HeldKey {
 
   /** Copies a key and a seq. */
   set(key: Key, seq: bigint): ItemPosition {
-    this.#makeRoom(key.length - KEY_BYTES);
+    if (key.length - KEY_BYTES > this.#tailBytesMax) this.#grow();
     const [{ bytes, view }, { rowOffset }] = [this.#memory, this.position];
     bytes.set(key, rowOffset);
     if (key.length > KEY_BYTES)
@@ -111,15 +111,14 @@ export class HeldKey {
   /** Copies the key at another position. */
   copy({ row, rowOffset, tails = EMPTY, tailOffset = 0, tailLength = 0 }: ItemPosition): void {
     const { position } = this;
-    this.#makeRoom(tailLength);
+    if (tailLength > this.#tailBytesMax) this.#grow();
     copyWords(row, rowOffset, position.row, position.rowOffset, KEY_BYTES);
     if (tailLength > 0)
       copyWords(tails, tailOffset, position.row, position.rowOffset + HELD_TAIL, tailLength);
     position.tailLength = tailLength;
   }
 
-  #makeRoom(tailBytes: number): void {
-    if (tailBytes <= this.#tailBytesMax) return;
+  #grow(): void {
     this.#tailBytesMax = KEY_BYTES_MAX - KEY_BYTES;
     this.#memory = memoryOf(HELD_TAIL + this.#tailBytesMax);
     this.#pointAt(0);
@@ -148,7 +147,8 @@ export function valueAt(position: ItemPosition): Uint8Array | undefined {
 
 /** The cursor itself if it has a fast path, else one around it. */
 export function positioned(cursor: ItemCursor): PositionedCursor {
-  return hasPosition(cursor) ? cursor : new CopyingCursor(cursor);
+  const hasFastPath = cursor.position !== undefined && cursor.nextSync !== undefined;
+  return hasFastPath ? (cursor as PositionedCursor) : new CopyingCursor(cursor);
 }
 
 /** A held tail stands behind head and seq. */
@@ -171,10 +171,6 @@ let slabLeftBytes = 0;
 function memoryOf(sizeBytes: number): Memory {
   const bytes = new Uint8Array(sizeBytes);
   return { bytes, view: new DataView(bytes.buffer) };
-}
-
-function hasPosition(cursor: ItemCursor): cursor is PositionedCursor {
-  return cursor.position !== undefined && cursor.nextSync !== undefined;
 }
 
 /** Gives any cursor a position by copying key and seq of each item. */

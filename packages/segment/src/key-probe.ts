@@ -20,16 +20,12 @@ export class KeyProbe {
   hash = 0;
   /** The number of bytes of the key after the first 32. */
   tailLength = 0;
-  #bytes: Uint8Array = new Uint8Array(KEY_BYTES);
-  #view: DataView = new DataView(this.#bytes.buffer);
+  /** A view that starts with the key's bytes. */
+  view: DataView = new DataView(new ArrayBuffer(KEY_BYTES));
+  #bytes: Uint8Array = new Uint8Array(this.view.buffer);
 
   constructor(key?: Key) {
     if (key !== undefined) this.set(key);
-  }
-
-  /** A view that starts with the key's bytes. */
-  get view(): DataView {
-    return this.#view;
   }
 
   /** The key as bytes; the next {@link set} overwrites them. */
@@ -40,12 +36,19 @@ export class KeyProbe {
   /** Replaces the key with a copy of `key`. */
   set(key: Key): this {
     checkKey("key", key);
-    return this.setBound(key).#hashed(key.length - KEY_BYTES);
+    return this.setChecked(key);
+  }
+
+  /** Like {@link set}, for a key that is known to be valid. */
+  setChecked(key: Key): this {
+    const { view, tailLength } = this.setBound(key);
+    this.hash = hashKey(view, 0, view, KEY_BYTES, tailLength);
+    return this;
   }
 
   /** Like {@link set}, for a validated key that is only compared. {@link hash} is not updated. */
   setBound(key: Key): this {
-    this.#makeRoom(key.length);
+    if (key.length > this.#bytes.length) this.#grow();
     this.#bytes.set(key);
     this.tailLength = key.length - KEY_BYTES;
     return this;
@@ -53,22 +56,18 @@ export class KeyProbe {
 
   /** Replaces the key with the key at the position of a cursor. */
   setAt({ row, rowOffset, tails = row, tailOffset = 0, tailLength = 0 }: KeyPlace): this {
-    this.#makeRoom(KEY_BYTES + tailLength);
-    copyWords(row, rowOffset, this.#view, 0, KEY_BYTES);
-    copyWords(tails, tailOffset, this.#view, KEY_BYTES, tailLength);
-    return this.#hashed(tailLength);
-  }
-
-  #makeRoom(keyBytes: number): void {
-    if (keyBytes <= this.#bytes.length) return;
-    this.#bytes = new Uint8Array(KEY_BYTES_MAX);
-    this.#view = new DataView(this.#bytes.buffer);
-  }
-
-  #hashed(tailLength: number): this {
+    if (KEY_BYTES + tailLength > this.#bytes.length) this.#grow();
+    const { view } = this;
+    copyWords(row, rowOffset, view, 0, KEY_BYTES);
+    copyWords(tails, tailOffset, view, KEY_BYTES, tailLength);
     this.tailLength = tailLength;
-    this.hash = hashKey(this.#view, 0, this.#view, KEY_BYTES, tailLength);
+    this.hash = hashKey(view, 0, view, KEY_BYTES, tailLength);
     return this;
+  }
+
+  #grow(): void {
+    this.#bytes = new Uint8Array(KEY_BYTES_MAX);
+    this.view = new DataView(this.#bytes.buffer);
   }
 }
 

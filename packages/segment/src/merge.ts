@@ -49,16 +49,19 @@ export type OpenCursor = () => ItemCursor | Promise<ItemCursor>;
 
 /** Walks one cursor after another; each is opened when its turn comes. Their ranges rise (or fall) and are disjoint. */
 export function concatenateCursors(open: Iterable<OpenCursor>): PositionedCursor {
-  return new ConcatenatedCursor(open);
+  return new ConcatenatedCursor(open, (next) => next());
 }
 
 interface Source {
   readonly cursor: PositionedCursor;
   /** Place in the caller's order; smaller is newer. */
   readonly age: number;
+  /** That of the cursor after its last step. */
+  position: ItemPosition;
 }
 
 class MergeCursor implements MergedCursor {
+  position: ItemPosition = NOWHERE;
   readonly #isByAge: boolean;
   readonly #dropTombstones: boolean;
   readonly #sign: number;
@@ -67,32 +70,27 @@ class MergeCursor implements MergedCursor {
   /** Sources with a current item, the one to show first at the front. */
   readonly #sources: Source[] = [];
   #mustStep = false;
-  /** Made with the first item: most lock ranges of a scan are empty. */
+  /** The key that was at the front last. Made with the first item: most lock ranges of a scan are empty. */
   #shown: HeldKey | undefined;
-  #position: ItemPosition = NOWHERE;
 
   constructor(cursors: readonly ItemCursor[], options: MergeOptions) {
     this.#dropTombstones = options.dropTombstones;
     this.#isByAge = options.isByAge === true;
     this.#sign = options.isReverse === true ? -1 : 1;
     for (const cursor of cursors)
-      this.#unstarted.push({ cursor: positioned(cursor), age: this.#unstarted.length });
-  }
-
-  get position(): ItemPosition {
-    return this.#position;
+      this.#unstarted.push({ cursor: positioned(cursor), age: this.#unstarted.length, position: NOWHERE });
   }
 
   get key(): Key {
-    return keyAt(this.#position);
+    return keyAt(this.position);
   }
 
   get seq(): bigint {
-    return seqAt(this.#position);
+    return seqAt(this.position);
   }
 
   get value(): Uint8Array | undefined {
-    return valueAt(this.#position);
+    return valueAt(this.position);
   }
 
   nextSync(): boolean | undefined {
@@ -107,11 +105,11 @@ class MergeCursor implements MergedCursor {
       if (front === undefined) return false;
       // Whatever stands at the front now is used up when the next step begins.
       this.#mustStep = true;
-      const { position } = front.cursor;
-      if (this.#isShown(position)) continue;
-      this.#remember(position);
+      const { position } = front;
+      if (this.#shown !== undefined && comparePositions(this.#shown.position, position) === 0) continue;
+      (this.#shown ??= new HeldKey()).copy(position);
       if (this.#dropTombstones && position.valueLength < 0) continue;
-      this.#position = position;
+      this.position = position;
       return true;
     }
   }
@@ -126,8 +124,10 @@ class MergeCursor implements MergedCursor {
   }
 
   hiddenAt(depth: number): ItemPosition | undefined {
-    const position = this.#sources[depth]?.cursor.position;
-    return position !== undefined && this.#isShown(position) ? position : undefined;
+    const position = this.#sources[depth]?.position;
+    return position && this.#shown && comparePositions(this.#shown.position, position) === 0
+      ? position
+      : undefined;
   }
 
   /** Starts the sources that need no I/O for it. True if none is left. */
@@ -151,64 +151,46 @@ class MergeCursor implements MergedCursor {
 
   #add(source: Source): void {
     this.#sources.unshift(source);
-    this.#settleFront();
+    this.#stepped(true);
   }
 
-  /** The front source made a step. */
+  /** The front source made a step. It leaves, or moves behind those that come before it. */
   #stepped(hasItem: boolean): void {
-    this.#mustStep = false;
-    if (hasItem) this.#settleFront();
-    else this.#sources.shift();
-  }
-
-  /** Moves the front source behind those that come before it. */
-  #settleFront(): void {
     const sources = this.#sources;
+    this.#mustStep = false;
+    if (!hasItem) return void sources.shift();
     const moved = sources[0] as Source;
+    moved.position = moved.cursor.position;
     let place = 0;
     for (; place + 1 < sources.length; place += 1) {
       const other = sources[place + 1] as Source;
-      if (this.#isBefore(moved, other)) break;
+      const order = this.#sign * comparePositions(moved.position, other.position);
+      if (order < 0 || (order === 0 && this.#isNewer(moved, other))) break;
       sources[place] = other;
     }
     sources[place] = moved;
   }
 
-  #isBefore(a: Source, b: Source): boolean {
-    const left = a.cursor.position;
-    const right = b.cursor.position;
-    const order = comparePositions(left, right);
-    if (order !== 0) return order * this.#sign < 0;
-    if (this.#isByAge) return a.age < b.age;
-    const leftSeq = seqAt(left);
-    const rightSeq = seqAt(right);
-    return leftSeq === rightSeq ? a.age < b.age : leftSeq > rightSeq;
-  }
-
-  #isShown(position: ItemPosition): boolean {
-    return this.#shown !== undefined && comparePositions(this.#shown.position, position) === 0;
-  }
-
-  #remember(position: ItemPosition): void {
-    this.#shown ??= new HeldKey();
-    this.#shown.copy(position);
+  #isNewer(a: Source, b: Source): boolean {
+    const order = this.#isByAge ? 0n : seqAt(a.position) - seqAt(b.position);
+    return order === 0n ? a.age < b.age : order > 0n;
   }
 }
 
-class ConcatenatedCursor implements PositionedCursor {
-  readonly #open: Iterator<OpenCursor>;
-  #upcoming: IteratorResult<OpenCursor>;
+/** {@link concatenateCursors} over any parts, with one function that opens them. */
+export class ConcatenatedCursor<Part> implements PositionedCursor {
+  position: ItemPosition = NOWHERE;
+  readonly #parts: Iterator<Part>;
+  readonly #open: (part: Part) => ReturnType<OpenCursor>;
+  #upcoming: IteratorResult<Part>;
   #current: PositionedCursor | undefined;
   /** The upcoming cursor, while it is being opened. */
   #opening: Promise<ItemCursor> | undefined;
 
-  constructor(open: Iterable<OpenCursor>) {
-    this.#open = open[Symbol.iterator]();
-    this.#upcoming = this.#open.next();
-  }
-
-  get position(): ItemPosition {
-    return this.#current?.position ?? NOWHERE;
+  constructor(parts: Iterable<Part>, open: (part: Part) => ReturnType<OpenCursor>) {
+    this.#parts = parts[Symbol.iterator]();
+    this.#open = open;
+    this.#upcoming = this.#parts.next();
   }
 
   get key(): Key {
@@ -227,12 +209,13 @@ class ConcatenatedCursor implements PositionedCursor {
     for (;;) {
       if (this.#current !== undefined) {
         const hasItem = this.#current.nextSync();
+        this.position = hasItem === false ? NOWHERE : this.#current.position;
         if (hasItem !== false) return hasItem;
         this.#current = undefined;
       }
       if (this.#opening !== undefined) return undefined;
       if (this.#upcoming.done === true) return false;
-      const opened = this.#upcoming.value();
+      const opened = this.#open(this.#upcoming.value);
       if ("next" in opened) this.#enter(opened);
       else {
         this.#opening = opened;
@@ -249,14 +232,16 @@ class ConcatenatedCursor implements PositionedCursor {
       const opening = this.#opening;
       this.#opening = undefined;
       if (opening !== undefined) this.#enter(await opening);
-      else if ((await this.#current?.next()) === true) return true;
-      else this.#current = undefined;
+      else if (this.#current !== undefined && (await this.#current.next())) {
+        this.position = this.#current.position;
+        return true;
+      } else this.#current = undefined;
     }
   }
 
   #enter(cursor: ItemCursor): void {
     this.#current = positioned(cursor);
-    this.#upcoming = this.#open.next();
+    this.#upcoming = this.#parts.next();
   }
 }
 

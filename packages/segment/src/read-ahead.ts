@@ -44,7 +44,7 @@ export class CachedBlocks implements BlockSource {
   }
 
   peek(number: number): DataBlock | undefined {
-    const block = this.#blocks.cached(number) ?? this.#fromRun(number);
+    const block = this.#blocks.cached(number) ?? (this.#run && this.#fromRun(number));
     return block ?? (this.#next === undefined ? this.#blocks.tryRead(number, this.#scratch) : undefined);
   }
 

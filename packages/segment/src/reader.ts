@@ -8,7 +8,7 @@
 import type { BlockDevice } from "@holdfast/environment";
 import { bigintIn, copyBytes, objectWith, U64_MAX } from "@holdfast/environment/stable";
 import type { Key, KeyRange } from "@holdfast/wire-format";
-import { checkKey, checkRange } from "@holdfast/wire-format/stable";
+import { checkKey, checkRange, copyRange } from "@holdfast/wire-format/stable";
 import { BlockCache } from "./block-cache.ts";
 import { ChangedBlocks } from "./changed-blocks.ts";
 import { type PositionedCursor, noPosition, seqAt, valueAt } from "./cursor.ts";
@@ -18,7 +18,7 @@ import type { DataBlock } from "./data-block.ts";
 import type { SegmentRef } from "./format.ts";
 import { KeyProbe } from "./key-probe.ts";
 import { CachedBlocks, StreamedBlocks } from "./read-ahead.ts";
-import { type PassBlock, SegmentCursor } from "./segment-cursor.ts";
+import { type BlockWalk, type PassBlock, SegmentCursor } from "./segment-cursor.ts";
 import { type SegmentIndex, readSegmentIndex } from "./segment-index.ts";
 import { Scratch, StoredBlocks } from "./stored-blocks.ts";
 import { ValueCopies } from "./value-copies.ts";
@@ -134,20 +134,25 @@ export class SegmentReader {
 
   /** Iterates over the items in a range, both ends included. It reads through the cache. */
   cursor(range: KeyRange, isReverse = false, pass?: PassBlock): PositionedCursor {
-    checkRange("range", range);
-    return new SegmentCursor(this.#index, range, isReverse, new CachedBlocks(this.#blocks)).passing(pass);
+    return this.walk({ range: copyRange("range", range), isReverse, pass });
+  }
+
+  /** Like {@link cursor}, for a range that is known to be valid and is not modified during the walk. */
+  walk(walk: BlockWalk): PositionedCursor {
+    return new SegmentCursor(this.#index, new CachedBlocks(this.#blocks), walk);
   }
 
   /** Iterates forward over the items in a range, with large reads that bypass the cache. Use it to merge whole segments. */
   stream(range: KeyRange): PositionedCursor {
-    checkRange("range", range);
-    return new SegmentCursor(this.#index, range, false, new StreamedBlocks(this.#blocks));
+    return new SegmentCursor(this.#index, new StreamedBlocks(this.#blocks), {
+      range: copyRange("range", range),
+    });
   }
 
   /** Iterates forward over the items of a range that are in the blocks listed by {@link blocksIn}. No other block is read. */
   changed(range: KeyRange, { from, to }: CutWindow, pass?: PassBlock): PositionedCursor {
     const source = new ChangedBlocks(this.#blocks, this.blocksIn(range, from, to));
-    return new SegmentCursor(this.#index, range, false, source).passing(pass);
+    return new SegmentCursor(this.#index, source, { range: copyRange("range", range), pass });
   }
 
   /** The data blocks of a range that hold an item with `from` ≤ cut < `to`. No data block is read. */
@@ -165,10 +170,10 @@ export class SegmentReader {
 
   /** Like {@link stream}, but each row holds its cuts, also where the segment has seqs or a fixed cut. */
   streamWithCuts(range: KeyRange): PositionedCursor {
-    checkRange("range", range);
+    const walk = { range: copyRange("range", range) };
     const { cuts } = this.ref;
     const fixedCut = cuts?.isFixed === false ? undefined : (cuts?.max ?? 0);
-    return new SegmentCursor(this.#index, range, false, new StreamedBlocks(this.#blocks, fixedCut));
+    return new SegmentCursor(this.#index, new StreamedBlocks(this.#blocks, fixedCut), walk);
   }
 
   /** Data blocks of the segment. */

@@ -3,7 +3,6 @@
  *
  * The range is turned into rows once per data block, so a step inside a block compares nothing.
  */
-import { copyBytes } from "@holdfast/environment/stable";
 import type { Key, KeyRange } from "@holdfast/wire-format";
 import { type PositionedCursor, keyAt, noPosition, seqAt, valueAt } from "./cursor.ts";
 import type { ItemPosition } from "./item-position.ts";
@@ -18,6 +17,14 @@ const PROBE = new KeyProbe();
 /** Called when a data block cannot be read. It resolves with that block from another source, or with undefined to skip the block. */
 export type PassBlock = (number: number, error: unknown) => Promise<DataBlock | undefined>;
 
+/** The keys and the direction of a walk. The range is valid, and nobody changes it. */
+export interface BlockWalk {
+  readonly range: KeyRange;
+  readonly isReverse?: boolean;
+  /** Lets the walk pass blocks that cannot be read. */
+  readonly pass?: PassBlock | undefined;
+}
+
 /** The walk. */
 export class SegmentCursor implements PositionedCursor {
   readonly position: ItemPosition = noPosition();
@@ -27,26 +34,21 @@ export class SegmentCursor implements PositionedCursor {
   /** Data blocks that hold the range's ends; `#lowest` > `#highest` when the range is empty. */
   readonly #lowest: number;
   readonly #highest: number;
-  #pass: PassBlock | undefined;
+  readonly #pass: PassBlock | undefined;
   #block: DataBlock | undefined;
   #nextBlock: number;
   /** Rows of the block that are left: from #row on, #left of them. */
   #row = 0;
   #left = 0;
 
-  constructor(index: SegmentIndex, range: KeyRange, isReverse: boolean, source: BlockSource) {
+  constructor(index: SegmentIndex, source: BlockSource, { range, isReverse = false, pass }: BlockWalk) {
     this.#source = source;
     this.#isReverse = isReverse;
-    this.#range = { start: copyBytes(range.start), end: copyBytes(range.end) };
+    this.#range = range;
+    this.#pass = pass;
     this.#lowest = Math.max(0, index.blockOf(PROBE.setBound(range.start)));
     this.#highest = index.blockOf(PROBE.setBound(range.end));
     this.#nextBlock = isReverse ? this.#highest : this.#lowest;
-  }
-
-  /** Lets the walk pass blocks that cannot be read. */
-  passing(pass: PassBlock | undefined): this {
-    this.#pass = pass;
-    return this;
   }
 
   get key(): Key {

@@ -78,18 +78,35 @@ export class SegmentIndex {
 
   /** Number of the data block that may hold the key; −1 when the segment certainly does not. */
   candidateFor(probe: KeyProbe): number {
-    const mayHold =
-      filterMayHold(this.#view, this.#filterOffset, this.#firstOffset - this.#filterOffset, probe.hash) &&
-      this.#compare(probe, 0, this.#firstOffset, this.#lastOffset) >= 0 &&
-      this.#compare(probe, 0, this.#lastOffset, this.#endOffset) <= 0;
-    return mayHold ? this.#search(probe) : -1;
+    const filterBytes = this.#firstOffset - this.#filterOffset;
+    return filterMayHold(this.#view, this.#filterOffset, filterBytes, probe.hash)
+      ? this.blockOf(probe, -1)
+      : -1;
   }
 
-  /** Number of the data block that holds the key if any does; −1 when the key lies before the segment. */
-  blockOf(probe: KeyProbe): number {
-    if (this.#compare(probe, 0, this.#firstOffset, this.#lastOffset) < 0) return -1;
-    if (this.#compare(probe, 0, this.#lastOffset, this.#endOffset) >= 0) return this.count - 1;
-    return this.#search(probe);
+  /**
+   * Number of the data block that holds the key if any does; −1 when the key lies before the segment.
+   *
+   * @param behind - The result for a key that lies behind it.
+   */
+  blockOf({ view: key, tailLength }: KeyProbe, behind: number = this.count - 1): number {
+    const view = this.#view;
+    const first = this.#firstOffset;
+    const last = this.#lastOffset;
+    const keyBytes = KEY_BYTES + tailLength;
+    if (compareTailsAt(key, 0, keyBytes, view, first, last - first) < 0) return -1;
+    if (compareTailsAt(key, 0, keyBytes, view, last, this.#endOffset - last) > 0) return behind;
+    // The key lies between the bounds, so it has the bytes that they share.
+    const shared = this.#sharedBytes;
+    let low = 0;
+    for (let high = this.count; high - low > 1;) {
+      const middle = (low + high) >>> 1;
+      const start = view.getUint32((middle - 1) * INDEX_ENTRY_BYTES + ENTRY_SEPARATOR_END, true);
+      const end = view.getUint32(middle * INDEX_ENTRY_BYTES + ENTRY_SEPARATOR_END, true);
+      if (compareTailsAt(key, shared, keyBytes - shared, view, start, end - start) < 0) high = middle;
+      else low = middle;
+    }
+    return low;
   }
 
   /** Where data block `number` starts, in bytes from the start of the extent; for {@link count}, where the last one ends. */
@@ -112,32 +129,6 @@ export class SegmentIndex {
     for (let number = 0; number < this.count; number += 1)
       if (lists.nextHas(this.#field(number, ENTRY_CUT_MAX), window)) numbers.push(number);
     return numbers;
-  }
-
-  /** The key lies between the bounds, so it has the bytes that they share. */
-  #search(probe: KeyProbe): number {
-    let low = 0;
-    let high = this.count;
-    while (high - low > 1) {
-      const middle = (low + high) >>> 1;
-      const start = this.#field(middle - 1, ENTRY_SEPARATOR_END);
-      if (this.#compare(probe, this.#sharedBytes, start, this.#field(middle, ENTRY_SEPARATOR_END)) < 0)
-        high = middle;
-      else low = middle;
-    }
-    return low;
-  }
-
-  /** Order of the key from byte `from` on, and the bytes `start` … `end` here. */
-  #compare(probe: KeyProbe, from: number, start: number, end: number): number {
-    return compareTailsAt(
-      probe.view,
-      from,
-      KEY_BYTES + probe.tailLength - from,
-      this.#view,
-      start,
-      end - start,
-    );
   }
 
   #field(number: number, offset: number): number {

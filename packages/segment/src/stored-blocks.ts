@@ -75,20 +75,22 @@ export class StoredBlocks {
     return entry.block;
   }
 
-  /** A block if the page cache gives it at once; valid until `scratch` is used again. */
+  /** A block if the page cache gives it at once; valid until `scratch` is used again. One that the block cache admits has memory of its own. */
   tryRead(number: number, scratch: Scratch): DataBlock | undefined {
-    const block = this.tryReadOnce(number, scratch);
-    if (block !== undefined) this.offer(number, block);
+    const isKept = this.#cache.admits(this.sizeOf(number));
+    const block = this.tryReadOnce(number, isKept ? new Scratch() : scratch);
+    if (block !== undefined && isKept) this.keep(number, block);
     return block;
   }
 
   /** The same, without an offer to the block cache. */
   tryReadOnce(number: number, scratch: Scratch): DataBlock | undefined {
     const { pageCache } = this.#device;
-    const sizeBytes = this.sizeOf(number);
+    const start = this.#index.startOf(number);
+    const sizeBytes = this.#index.startOf(number + 1) - start;
     if (pageCache === undefined || sizeBytes > SCRATCH_BYTES_MAX) return undefined;
     const space = scratch.take(sizeBytes);
-    if (!pageCache.tryRead(this.#offsetOf(number), space.bytes)) return undefined;
+    if (!pageCache.tryRead(this.#offsetBytes + BigInt(start), space.bytes)) return undefined;
     return this.#verified(number, space);
   }
 

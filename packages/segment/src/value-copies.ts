@@ -4,7 +4,6 @@
 import { copyBytes } from "@holdfast/environment/stable";
 import { valueAt } from "./cursor.ts";
 import type { ItemPosition } from "./item-position.ts";
-import { copyWords } from "./key-probe.ts";
 
 const BUFFER_BYTES = 8192;
 
@@ -12,25 +11,20 @@ const PACKED_BYTES_MAX = 512;
 
 /** Makes copies that are never overwritten. */
 export class ValueCopies {
-  #buffer: ArrayBuffer = new ArrayBuffer(BUFFER_BYTES);
-  #view: DataView = new DataView(this.#buffer);
+  #buffer: Uint8Array = new Uint8Array(BUFFER_BYTES);
   #end = 0;
 
   /** A copy of the value at a position; undefined for a tombstone. */
   of(position: ItemPosition): Uint8Array | undefined {
-    const { values, valueOffset, valueLength } = position;
-    if (valueLength < 0 || valueLength > PACKED_BYTES_MAX) {
-      const value = valueAt(position);
-      return value && copyBytes(value);
-    }
-    if (this.#end + valueLength > BUFFER_BYTES) {
-      this.#buffer = new ArrayBuffer(BUFFER_BYTES);
-      this.#view = new DataView(this.#buffer);
+    const value = valueAt(position);
+    if (value === undefined || value.length > PACKED_BYTES_MAX) return value && copyBytes(value);
+    if (this.#end + value.length > BUFFER_BYTES) {
+      this.#buffer = new Uint8Array(BUFFER_BYTES);
       this.#end = 0;
     }
     const start = this.#end;
-    this.#end += valueLength;
-    copyWords(values, valueOffset, this.#view, start, valueLength);
-    return new Uint8Array(this.#buffer, start, valueLength);
+    this.#buffer.set(value, start);
+    this.#end += value.length;
+    return this.#buffer.subarray(start, this.#end);
   }
 }

@@ -64,6 +64,13 @@ export const FIRST_KEY: Key = new Uint8Array(KEY_BYTES);
 /** The greatest key. */
 export const LAST_KEY: Key = new Uint8Array(KEY_BYTES).fill(0xff);
 
+/** V8 keeps shorter arrays in its heap, and would have to move them out for a native call. */
+const NATIVE_BYTES_MIN = 65;
+
+/** The comparison of Node.js, Bun and Deno. Other hosts have none. */
+const nativeCompare = (globalThis as { readonly Buffer?: { readonly compare: typeof compareBytes } }).Buffer
+  ?.compare;
+
 const byte = integerIn(0, 0xff);
 const word = bigintIn(0n, U64_MAX);
 const shortWord = integerIn(0, 2 ** 48 - 1);
@@ -77,7 +84,7 @@ export function isKey(bytes: Uint8Array): boolean {
 /** Refuses what is no key. @throws TypeError for what is no bytes, RangeError for another length; both name the argument. */
 export function checkKey(name: string, key: unknown): asserts key is Key {
   checkBytes(name, key);
-  if (!isKey(key))
+  if (key.length !== KEY_BYTES && !isKey(key))
     throw outOfRange(
       name,
       `${KEY_BYTES} bytes, or up to ${KEY_BYTES_MAX} with the mark of a long key`,
@@ -153,7 +160,8 @@ export function compareBytes(a: Uint8Array, b: Uint8Array): number {
 
 /** True when the two hold the same bytes. */
 export function equalBytes(a: Uint8Array, b: Uint8Array): boolean {
-  return a.length === b.length && compareBytes(a, b) === 0;
+  if (a.length !== b.length) return false;
+  return (a.length < NATIVE_BYTES_MIN ? compareBytes : (nativeCompare ?? compareBytes))(a, b) === 0;
 }
 
 /** True when `key` lies in `range`. */

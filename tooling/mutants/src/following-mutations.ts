@@ -58,7 +58,9 @@ export const FOLLOWING_MUTATIONS: readonly Mutation[] = [
   {
     rule: "text-after-look",
     omission: "a follower answers the value that it had cached before its look",
-    edits: [{ file: `${FOLLOWING}/following.ts`, text: "this.position === position", replacement: "true" }],
+    edits: [
+      { file: `${FOLLOWING}/following.ts`, text: "this.#reader.position === position", replacement: "true" },
+    ],
   },
   {
     rule: "followed-read-needs-lease",

@@ -15,8 +15,8 @@ export const READ_CHECK_MUTATIONS: readonly Mutation[] = [
     edits: [
       {
         file: READ_CHECK,
-        text: "if (this.#isWaiting || !this.isCheap) return false;",
-        replacement: "if (this.#isWaiting || !this.isCheap) return this.#isWaiting;",
+        text: "if (this.#isWaiting || !this.#volume.isCheap()) return false;",
+        replacement: "if (this.#isWaiting || !this.#volume.isCheap()) return this.#isWaiting;",
       },
     ],
   },

@@ -69,7 +69,7 @@ export function checkBytes(
   expected: string = "a Uint8Array",
 ): asserts value is Uint8Array {
   if (!isBytes(value)) throw wrongType(name, expected, value);
-  checkAttached(name, value);
+  if (value.length === 0) checkAttached(name, value);
 }
 
 /** The same check for an argument that holds a secret and is no string. Its error does not quote a string, which is probably the secret. */
@@ -98,7 +98,9 @@ export function ownBytes(name: string, value: unknown): Uint8Array {
 /** Accepts a string without lone surrogates. These have no UTF-8 form, so two different strings would get the same bytes. */
 export function checkText(name: string, value: unknown): asserts value is string {
   if (typeof value !== "string") throw wrongType(name, "a string", value);
-  if (!isWellFormed(value)) throw outOfRange(name, "text without unpaired surrogates", value);
+  // ES2024, and in every Node.js of our range; only the type is missing here.
+  if (!(value as unknown as { isWellFormed(): boolean }).isWellFormed())
+    throw outOfRange(name, "text without unpaired surrogates", value);
 }
 
 /** Accepts a string of at most `lengthMax` UTF-16 units. */
@@ -123,7 +125,7 @@ export function checkFunction(name: string, value: unknown): void {
 export function checkSignal(name: string, value: unknown): asserts value is AbortSignal | undefined {
   if (value === undefined) return;
   const isSignal =
-    isObject(value) &&
+    isRecord(value) &&
     typeof value["aborted"] === "boolean" &&
     typeof value["addEventListener"] === "function" &&
     typeof value["removeEventListener"] === "function";
@@ -269,7 +271,6 @@ function describedObject(value: object): string {
 
 /** Refuses a detached array, which would otherwise look like an empty one. */
 function checkAttached(name: string, bytes: Uint8Array): void {
-  if (bytes.length > 0) return;
   try {
     // `at` throws if the array is detached.
     bytes.at(0);
@@ -285,16 +286,12 @@ function memberName(name: string, member: string): string {
 
 /** True for an object with named members: arrays have none. */
 function isRecord(value: unknown): value is Record<string, unknown> {
-  return isObject(value) && !Array.isArray(value) && typedArrayKind.call(value) === undefined;
-}
-
-function isObject(value: unknown): value is Record<string, unknown> {
-  return typeof value === "object" && value !== null;
-}
-
-/** ES2024, and in every Node.js of our range; only the type is missing here. */
-function isWellFormed(text: string): boolean {
-  return (text as unknown as { isWellFormed(): boolean }).isWellFormed();
+  return (
+    typeof value === "object" &&
+    value !== null &&
+    !Array.isArray(value) &&
+    typedArrayKind.call(value) === undefined
+  );
 }
 
 function rangeText(min: number | bigint, max: number | bigint): string {

@@ -263,8 +263,9 @@ export class ReadCache {
 
   /** True if the cache has every item of the lock range. */
   isComplete(range: CachedRange): boolean {
-    const oldest = this.#generations.at(-1);
-    return oldest !== undefined && range.completeFrom >= oldest.number && range.completeFrom !== Infinity;
+    return (
+      range.completeFrom !== Infinity && range.completeFrom >= (this.#generations.at(-1)?.number ?? Infinity)
+    );
   }
 
   /** Caches all items of a lock range, read as of `stamp`. Other keys of the range are then known to be absent. */
@@ -444,7 +445,7 @@ export class ReadCache {
 
   #grown(): void {
     if (sizeOf(this.#newest()) * CACHE_GENERATIONS_MAX > this.#bytesMax) this.#begin();
-    else this.#trim();
+    else if (this.#generations.length > 1) this.#trim();
   }
 
   #newest(): Generation {

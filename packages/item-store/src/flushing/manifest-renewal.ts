@@ -31,11 +31,9 @@ export class ManifestRenewal {
     this.#ports = ports;
   }
 
-  /** Called with the segments of a scan. If they have many deletions, refreshes the manifest for later scans. */
-  walked(refs: readonly SegmentRef[]): void {
-    const { clock } = this.#ports;
-    if (refs.some(({ tombstoneCount }) => tombstoneCount >= DELETIONS_MIN) && clock.now() >= this.#nextAt)
-      this.#look(RENEWAL_MS);
+  /** Called with each segment of a scan. If it has many deletions, refreshes the manifest for later scans. */
+  walked({ tombstoneCount }: SegmentRef): void {
+    if (tombstoneCount >= DELETIONS_MIN && this.#ports.clock.now() >= this.#nextAt) this.#look(RENEWAL_MS);
   }
 
   /** Called after a flush, which may have added segments with many deletions. */

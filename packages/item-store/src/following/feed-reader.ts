@@ -27,12 +27,13 @@ export type ToldEnd = Pick<FeedPiece, "end" | "nowMs">;
 
 /** The reader of one feed. */
 export class FeedReader {
+  /** The position of the next entry. */
+  position: number;
   readonly #start: FeedStart;
   readonly #ports: FollowPorts;
   readonly #clock: Pick<Clock, "now">;
   readonly #sink: FeedSink;
   readonly #buffer: EntryBytes = new EntryBytes(new Uint8Array(BUFFER_BYTES));
-  #position: number;
   #file: SharedFileReader | undefined;
   #unopened = { count: 0, untilMs: -Infinity };
   #isClosed = false;
@@ -42,12 +43,7 @@ export class FeedReader {
     this.#start = start;
     this.#ports = ports;
     this.#sink = sink;
-    this.#position = start.position;
-  }
-
-  /** The position of the next entry. */
-  get position(): number {
-    return this.#position;
+    this.position = start.position;
   }
 
   get hasFile(): boolean {
@@ -77,7 +73,7 @@ export class FeedReader {
    * this reader can no longer follow the feed.
    */
   async ask(): Promise<ToldEnd | undefined> {
-    const from = this.#position;
+    const from = this.position;
     const pieces: Uint8Array[] = [];
     for (let position = from; ;) {
       const wantsFile = this.#wantsFile;
@@ -86,9 +82,9 @@ export class FeedReader {
       pieces.push(piece.bytes);
       position += piece.bytes.length;
       if (position < piece.end) continue;
-      this.#take(new EntryBytes(concatBytes(pieces)), this.#position - from, position - from);
+      this.#take(new EntryBytes(concatBytes(pieces)), this.position - from, position - from);
       if (wantsFile) this.#openFile(piece.file);
-      return this.#position >= piece.end ? piece : undefined;
+      return this.position >= piece.end ? piece : undefined;
     }
   }
 
@@ -111,13 +107,13 @@ export class FeedReader {
    */
   #take(entries: EntryBytes, from: number, end: number): "mark" | "torn" | number {
     for (let at = from; at + MARK_BYTES <= end;) {
-      const sizeBytes = entries.sizeAt(at, this.#position);
+      const sizeBytes = entries.sizeAt(at, this.position);
       if (sizeBytes === undefined || 2 * sizeBytes > this.#start.sizeBytes) return "torn";
       if (at + sizeBytes > end) return sizeBytes;
       if (!entries.isWhole(at, sizeBytes, this.#start.secret)) return "torn";
       if (sizeBytes === MARK_BYTES) return "mark";
       entries.readEntry(at, sizeBytes, this.#sink);
-      this.#position += sizeBytes;
+      this.position += sizeBytes;
       at += sizeBytes;
     }
     return 0;
@@ -125,7 +121,7 @@ export class FeedReader {
 
   /** False if the file has been emptied. */
   #fill(file: SharedFileReader, into: Uint8Array, length: number): boolean {
-    const offset = this.#position % this.#start.sizeBytes;
+    const offset = this.position % this.#start.sizeBytes;
     const fitBytes = Math.min(length, this.#start.sizeBytes - offset);
     return (
       file.read(offset, into, fitBytes) &&

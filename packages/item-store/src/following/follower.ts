@@ -36,7 +36,7 @@ const QUIET_READS_MIN = 8192;
 const COUNTED_MAX = 4096;
 
 /** What the answer to a read says about its served ranges. */
-type Extent = Pick<OperateReply, "isWhole">;
+type ServedScope = Pick<OperateReply, "isWhole">;
 
 /** The interval at which reads trigger a review of whether following is still worthwhile. */
 const REVIEW_MS = 250;
@@ -81,8 +81,9 @@ interface Use {
 
 /** The follower of one store. */
 export class Follower {
+  /** The present feed. */
+  following: Following | undefined;
   readonly #sources: FollowerSources;
-  #following: Following | undefined;
   /** Counts the stops. An answer to a request from before a stop is dropped. */
   #stopCount = 0;
   #asking: Promise<void> | undefined;
@@ -99,14 +100,9 @@ export class Follower {
     this.#sources = sources;
   }
 
-  /** The present feed. */
-  get following(): Following | undefined {
-    return this.#following;
-  }
-
   /** The present feed, if it has this range and is read from a file. */
   near(range: CachedRange): Following | undefined {
-    const following = this.#following;
+    const { following } = this;
     return following?.hasFile === true && following.has(range) ? following : undefined;
   }
 
@@ -118,7 +114,7 @@ export class Follower {
 
   /** {@link Following.findText}, counted as a read. */
   findText(keys: DatasetKeys, text: string, range: CachedRange): Lookup {
-    const following = this.#following;
+    const { following } = this;
     const value = following?.hasFile === true ? following.findText(text, range) : UNKNOWN;
     if (value !== UNKNOWN && this.#countRead()) this.#noteKey(keys.key(text), range);
     return value;
@@ -127,15 +123,15 @@ export class Follower {
   /** {@link Following.known}, counted as a read. */
   known(following: Following, key: Key, range: CachedRange): Lookup {
     const value = following.known(key, range);
-    if (value !== UNKNOWN) this.#got(key, range);
+    if (value !== UNKNOWN && this.#countRead()) this.#noteKey(copyBytes(key), range);
     return value;
   }
 
   /** The value of a key; {@link UNKNOWN} if the server must be asked, at once if the range is not followed. */
   get(key: Key, range: CachedRange, signal: AbortSignal | undefined): Promise<Lookup> | typeof UNKNOWN {
-    const following = this.#following;
+    const { following } = this;
     if (following?.has(range) !== true) return UNKNOWN;
-    this.#got(key, range);
+    if (this.#countRead()) this.#noteKey(copyBytes(key), range);
     return following.get(key, range, signal);
   }
 
@@ -145,10 +141,10 @@ export class Follower {
   }
 
   /** Counts a read that the server has executed in the served ranges that start at these keys. Frequent reads start following. */
-  shipped(served: readonly Key[], { isWhole = false }: Extent = {}): void {
+  shipped(served: readonly Key[], { isWhole = false }: ServedScope = {}): void {
     if (served.length > 0) this.#isWhole = isWhole;
     // Catches up first, because the range may have been added to the feed since the last poll.
-    this.#following?.readFile();
+    this.following?.readFile();
     const lacking = this.#lacking(served);
     if (lacking.length === 0) return;
     if (isWhole) return this.#shippedWhole(lacking);
@@ -167,7 +163,7 @@ export class Follower {
   async start(
     served: readonly Key[],
     signal: AbortSignal | undefined,
-    { isWhole = false }: Extent = {},
+    { isWhole = false }: ServedScope = {},
   ): Promise<void> {
     this.#isWhole = isWhole;
     const askWhenIdle = async (): Promise<void> => {
@@ -201,8 +197,8 @@ export class Follower {
       .map((key) => ranges.of(key))
       .filter((range) =>
         this.#isWhole
-          ? this.#following?.overlay.wholeOf(range.range.start) === undefined
-          : this.#following?.has(range) !== true,
+          ? this.following?.overlay.wholeOf(range.range.start) === undefined
+          : this.following?.has(range) !== true,
       );
   }
 
@@ -219,7 +215,7 @@ export class Follower {
 
   /** D50: a followed get costs a system call. So a range that is read very often and not written goes under a cached lock. */
   #lockIfQuiet(range: CachedRange): void {
-    const quiet = this.#following?.overlay.quietReads;
+    const quiet = this.following?.overlay.quietReads;
     if (quiet === undefined) return;
     if (quiet.size >= COUNTED_MAX) quiet.clear();
     const count = (quiet.get(range) ?? 0) + (this.#use.readCount > NOTED_READS ? NOTED_READS : 1);
@@ -233,10 +229,6 @@ export class Follower {
       // The reads go on from the feed. If the membership has ended, they report that.
       () => {},
     );
-  }
-
-  #got(key: Key, range: CachedRange): void {
-    if (this.#countRead()) this.#noteKey(copyBytes(key), range);
   }
 
   #noteKey(own: Key, range: CachedRange): void {
@@ -254,7 +246,7 @@ export class Follower {
     const { read, reviewDueMs } = this.#use;
     if (!this.#isWhole && read.size < ASKED_RANGES_MAX)
       read.set(range, hullOf(read.get(range) ?? keys, keys));
-    const following = this.#following;
+    const { following } = this;
     if (following === undefined || this.#sources.ports.clock.now() < reviewDueMs) return;
     this.#use.reviewDueMs = Infinity;
     // The review is deferred, because it may close the feed that the current read still uses.
@@ -277,7 +269,7 @@ export class Follower {
   ): Promise<void> {
     const stopCount = this.#stopCount;
     const { start } = await link.follow({
-      feed: this.#following?.feed,
+      feed: this.following?.feed,
       wanted,
       read,
       isWhole: this.#isWhole,
@@ -285,7 +277,7 @@ export class Follower {
     // Refreshes the manifest, because under a write load compaction soon reuses the blocks of old segments.
     if (start !== undefined || read.length > 0) await this.#sources.ports.refreshManifest();
     if (stopCount !== this.#stopCount || wanted.length === 0) return;
-    const following = start === undefined ? this.#following : this.#begin(link, start);
+    const following = start === undefined ? this.following : this.#begin(link, start);
     await following?.look();
     await following?.caughtUp();
   }
@@ -296,7 +288,7 @@ export class Follower {
     const onEnd = (error?: unknown): void =>
       this.#leave(link, error === undefined ? "over" : "failed", error);
     const following = new Following(start, { ports, link, ranges, segments, cache: budget.lend(), onEnd });
-    this.#following = following;
+    this.following = following;
     this.#use = noUse();
     this.#review(following);
     link.log.debug({ event: "follow.began", feed: start.feed }, "this member follows its server");
@@ -305,7 +297,7 @@ export class Follower {
 
   #review(following: Following): void {
     const { clock, following: link } = this.#sources.ports;
-    if (following !== this.#following || link === undefined) return;
+    if (following !== this.following || link === undefined) return;
     const [use, { itemCount }, nowMs] = [this.#use, following.overlay, clock.now()];
     const leave = (): void => this.#leave(link, "few-reads");
     const paidItems = ITEMS_PER_READ_MAX * use.readCount;
@@ -345,9 +337,9 @@ export class Follower {
   }
 
   #drop(): void {
-    if (this.#following === undefined) return;
-    this.#following.close();
-    this.#following = undefined;
+    if (this.following === undefined) return;
+    this.following.close();
+    this.following = undefined;
     this.#cancelIdleEnd?.();
     this.#sources.budget.takeBack();
   }

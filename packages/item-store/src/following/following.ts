@@ -7,7 +7,6 @@
 import { cancellable } from "@holdfast/environment/internal";
 import { type SegmentRef, StaleSegmentError } from "@holdfast/segment";
 import type { Key, KeyRange } from "@holdfast/wire-format";
-import type { CommitDeadlines } from "../lifetimes/deadlines.ts";
 import { type CachedRange, LOCK_PREFIX_BYTES, type LockRanges } from "../keys/lock-ranges.ts";
 import type { StorePorts } from "../ports/store-ports.ts";
 import { type Lookup, type ReadCache, UNKNOWN } from "../caching/read-cache.ts";
@@ -22,9 +21,6 @@ import type { FollowPorts } from "../ports/follow-ports.ts";
 
 /** The number of attempts to read the feed within one tick of the wall clock. After that, the server is asked for the time. */
 const TIMED_LOOKS_MAX = 3;
-
-/** A follower has no commit deadlines of its own, because only the server commits in a followed range. */
-const NO_DEADLINES: Pick<CommitDeadlines, "overdueAt"> = { overdueAt: () => undefined };
 
 /** The dependencies of {@link Following}. */
 export interface FollowingSources {
@@ -73,15 +69,9 @@ export class Following {
       memtables: this.overlay,
       cache,
       segments,
-      deadlines: NO_DEADLINES,
       isMerged: (ref, error) => this.#isMerged(ref, error),
     });
     this.#catchUp();
-  }
-
-  /** The position up to which the feed has been read. It grows with each entry. */
-  get position(): number {
-    return this.#reader.position;
   }
 
   /** True if the range was readable from the feed when the feed was last read. */
@@ -107,14 +97,15 @@ export class Following {
 
   /** Looks up a value cached by its text, and validates a hit by reading the feed's file. A miss does not read the file. */
   findText(text: string, range: CachedRange): Lookup {
-    const { overlay, position } = this;
+    const { overlay } = this;
+    const { position } = this.#reader;
     const { cache } = this.#sources;
     const followed = overlay.followed(range);
     if (followed === undefined) return UNKNOWN;
     const before = cache.findText(text, followed);
     if (before === UNKNOWN || !this.readFile() || this.#isOverdue()) return UNKNOWN;
     // If the feed has advanced, the lookup is repeated: a write of the key, or the end of its range, removes the entry.
-    const value = this.position === position ? before : cache.findText(text, followed);
+    const value = this.#reader.position === position ? before : cache.findText(text, followed);
     return this.#counts() ? value : UNKNOWN;
   }
 
@@ -145,16 +136,19 @@ export class Following {
   }
 
   /**
-   * D33: reads the feed's file once, and lets all synchronous `reads` share that. Undefined if the feed needs a request
-   * instead.
+   * D33, D34: lets all synchronous `reads` share one reading of the feed's file before them, and one check of the lease after them.
+   * Undefined if either needs a wait.
    */
   withOneLook<T>(reads: () => T): T | undefined {
     this.#isLookShared = this.readFile();
+    if (!this.#isLookShared) return undefined;
+    let result: T;
     try {
-      return this.#isLookShared ? reads() : undefined;
+      result = reads();
     } finally {
       this.#isLookShared = false;
     }
+    return result !== undefined && this.#counts() ? result : undefined;
   }
 
   /** Reads the feed's file to its end, and returns the position with the time. Undefined if {@link askForSight} is needed. */
@@ -164,7 +158,7 @@ export class Following {
       const nowMs = ports.clock.wallMs();
       if (!this.readFile()) return undefined;
       if (ports.clock.wallMs() === nowMs)
-        return { position: this.position, nowMs, version: ports.manifest().version };
+        return { position: this.#reader.position, nowMs, version: ports.manifest().version };
     }
     return undefined;
   }
@@ -180,28 +174,26 @@ export class Following {
 
   /** True if neither the overlay nor the manifest has changed since this sight was taken. */
   shows({ position, version }: Sight): boolean {
-    return position === this.position && version === this.#sources.ports.manifest().version;
+    return position === this.#reader.position && version === this.#sources.ports.manifest().version;
   }
 
   /**
    * Takes snapshots of the overlay's tables for `ranges`, directly after the feed was read at `nowMs`. Undefined if
-   * they are not valid.
+   * they are not valid. That includes the check of the lease (D34).
    */
   capture(ranges: readonly CachedRange[], nowMs: number): readonly MomentTable[] | undefined {
-    if (
-      !this.#counts() ||
-      this.overlay.dueMs <= nowMs ||
-      !ranges.every((range) => this.overlay.covers(range))
-    )
-      return undefined;
-    const runs = runsOf(ranges);
+    const { overlay } = this;
+    if (overlay.dueMs <= nowMs) return undefined;
+    for (const range of ranges) if (!overlay.covers(range)) return undefined;
+    const runs = ranges.length === 1 ? ranges : runsOf(ranges);
     const tables: MomentTable[] = [];
-    for (const table of this.overlay.tables) {
+    for (const table of overlay.tables) {
       const cursorOf = table.snapshot();
       // Cursors are clipped to `ranges`, because a table may have stale rows of other ranges.
-      for (const run of runs) tables.push((range, isReverse) => cursorOf(overlapOf(range, run), isReverse));
+      for (const run of runs)
+        tables.push((range, isReverse) => cursorOf(overlapOf(range, run.range), isReverse));
     }
-    return tables;
+    return this.#counts() ? tables : undefined;
   }
 
   /** Resolves when the manifest is new enough to read all ranges that the feed has announced. */
@@ -220,6 +212,7 @@ export class Following {
   };
 
   #counts(): boolean {
+    if (this.#isLookShared) return true;
     return !this.#isOver && this.#sources.ports.lease.isValid;
   }
 
@@ -280,14 +273,13 @@ export class Following {
 }
 
 /** The keys of lock ranges, with neighbours joined. */
-function runsOf(ranges: readonly CachedRange[]): readonly KeyRange[] {
-  if (ranges.length === 1) return ranges.map(({ range }) => range);
-  const runs: KeyRange[] = [];
+function runsOf(ranges: readonly CachedRange[]): readonly { readonly range: KeyRange }[] {
+  const runs: { range: KeyRange }[] = [];
   for (const { range } of ranges.toSorted((a, b) => (a.range.id < b.range.id ? -1 : 1))) {
     const last = runs.at(-1);
-    if (last !== undefined && areNeighbours(last.end, range.start))
-      runs[runs.length - 1] = { start: last.start, end: range.end };
-    else runs.push(range);
+    if (last !== undefined && areNeighbours(last.range.end, range.start))
+      last.range = { start: last.range.start, end: range.end };
+    else runs.push({ range });
   }
   return runs;
 }

@@ -72,7 +72,9 @@ export class Overlay implements FeedSink {
 
   /** True if a lock range, or a result of {@link wholeOf}, may be read. */
   covers(range: CachedRange): boolean {
-    return "used" in range ? this.wholeOf(range.range.start) === range : this.followed(range) !== undefined;
+    return "used" in range
+      ? this.#whole.get(familyOf(range.range)) === range
+      : this.followed(range) !== undefined;
   }
 
   /** The newest row of `key`, whose hash is `hash`. */

@@ -125,7 +125,8 @@ export class LockRanges {
 
   /** The lock range in the family of `key` whose prefix ends with `byte`. */
   at(key: Key, byte: number): CachedRange {
-    const family = this.#family(key);
+    const family =
+      this.#last !== undefined && hasPrefix(key, this.#lastPrefix) ? this.#last : this.#family(key);
     return family[byte] ?? this.#make(family, key, byte);
   }
 
@@ -161,7 +162,6 @@ export class LockRanges {
   }
 
   #family(key: Key): Family {
-    if (this.#last !== undefined && hasPrefix(key, this.#lastPrefix)) return this.#last;
     const name = familyNameOf(key);
     let family = this.#ready.get(name);
     if (family === undefined) {

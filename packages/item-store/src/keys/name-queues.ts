@@ -4,7 +4,7 @@
 import { type Deferred, deferred } from "@holdfast/environment";
 
 /** An entry of the queues. */
-export interface Place<T> {
+export interface QueuePlace<T> {
   readonly item: T;
   readonly names: string[];
   /** Resolves when the entry is first in all its queues. Undefined if it never had to wait. */
@@ -12,12 +12,12 @@ export interface Place<T> {
   /** The number of queues in which the entry is not yet first. */
   blockedCount: number;
   /** The entries directly behind it, one for each queue that has one. */
-  readonly next: Place<T>[];
+  readonly next: QueuePlace<T>[];
 }
 
 /** Queues by name. Each call takes time in proportion to the names of its entries. */
 export class NameQueues<T> {
-  readonly #last: Map<string, Place<T>> = new Map();
+  readonly #last: Map<string, QueuePlace<T>> = new Map();
 
   get isEmpty(): boolean {
     return this.#last.size === 0;
@@ -29,8 +29,8 @@ export class NameQueues<T> {
   }
 
   /** Appends an entry to the queues of `names`, which are distinct. */
-  enter(names: readonly string[], item: T): Place<T> {
-    const place: Place<T> = { item, names: [...names], ready: undefined, blockedCount: 0, next: [] };
+  enter(names: readonly string[], item: T): QueuePlace<T> {
+    const place: QueuePlace<T> = { item, names: [...names], ready: undefined, blockedCount: 0, next: [] };
     for (const name of names) {
       const before = this.#last.get(name);
       this.#last.set(name, place);
@@ -43,7 +43,7 @@ export class NameQueues<T> {
   }
 
   /** Removes an entry that is first in all its queues. Idempotent. */
-  leave(place: Place<T>): void {
+  leave(place: QueuePlace<T>): void {
     for (const name of place.names) if (this.#last.get(name) === place) this.#last.delete(name);
     for (const next of place.next.splice(0)) {
       next.blockedCount -= 1;
@@ -52,12 +52,12 @@ export class NameQueues<T> {
   }
 
   /** The last entry in the queue of this name. */
-  lastOf(name: string): Place<T> | undefined {
+  lastOf(name: string): QueuePlace<T> | undefined {
     return this.#last.get(name);
   }
 
   /** Makes an entry the last one in the queues of `names`. False if another entry waits for it, or is the last one in any of them. */
-  widen(place: Place<T>, names: readonly string[]): boolean {
+  widen(place: QueuePlace<T>, names: readonly string[]): boolean {
     if (place.next.length > 0) return false;
     for (const name of names) if ((this.#last.get(name) ?? place) !== place) return false;
     for (const name of names) {

@@ -97,7 +97,7 @@ export class DatasetKeys {
     if (lengthBytes === 0 || lengthBytes > USER_KEY_BYTES_MAX)
       throw new KeyTooLongError(lengthBytes, USER_KEY_BYTES_MAX);
     const isLong = lengthBytes > HEAD_BYTES;
-    const key = new Uint8Array(isLong ? placeOf(lengthBytes) : KEY_BYTES);
+    const key = new Uint8Array(KEY_BYTES + (isLong ? lengthBytes - HEAD_BYTES : 0));
     const prefix = this.#prefix;
     for (let index = 0; index < USER_KEY_OFFSET; index += 1) key[index] = prefix[index] as number;
     key[LENGTH_OFFSET] = isLong ? LONG_KEY_MARK : lengthBytes;

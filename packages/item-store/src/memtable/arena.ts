@@ -13,24 +13,20 @@ export function offsetOf(place: number): number {
 
 /** Hands out pieces of memory, each named by one number, its place. */
 export class Arena {
+  /** Bytes of all chunks. */
+  sizeBytes = 0;
   readonly #chunks: Uint8Array[] = [];
   readonly #views: DataView[] = [];
   #nextPlace = 0;
   /** The free bytes in the current chunk. It starts at −1, so that even an empty piece allocates the first chunk. */
   #leftBytes = -1;
-  #sizeBytes = 0;
-
-  /** Bytes of all chunks. */
-  get sizeBytes(): number {
-    return this.#sizeBytes;
-  }
 
   /** Allocates a piece, and returns its place. */
   reserve(lengthBytes: number): number {
     if (lengthBytes > this.#leftBytes) {
       if (lengthBytes > ARENA_CHUNK_BYTES / 4) return this.#addChunk(lengthBytes);
       // Small tables get small chunks, so that a thousand of them do not take 256 MiB.
-      this.#leftBytes = Math.min(ARENA_CHUNK_BYTES, Math.max(1024, lengthBytes, this.#sizeBytes));
+      this.#leftBytes = Math.min(ARENA_CHUNK_BYTES, Math.max(1024, lengthBytes, this.sizeBytes));
       this.#nextPlace = this.#addChunk(this.#leftBytes);
     }
     const place = this.#nextPlace;
@@ -53,7 +49,7 @@ export class Arena {
     const chunk = new Uint8Array(lengthBytes);
     this.#chunks.push(chunk);
     this.#views.push(new DataView(chunk.buffer));
-    this.#sizeBytes += lengthBytes;
+    this.sizeBytes += lengthBytes;
     return (this.#chunks.length - 1) * PLACES_PER_CHUNK;
   }
 }

@@ -33,7 +33,8 @@ export interface ReadSources {
   readonly memtables: Pick<Memtables, "find" | "tables">;
   readonly cache: ReadCache;
   readonly segments: SegmentLookup;
-  readonly deadlines: Pick<CommitDeadlines, "overdueAt">;
+  /** A follower has none, because only the server commits in a followed range. */
+  readonly deadlines?: Pick<CommitDeadlines, "overdueAt">;
   readonly isMerged?: IsMerged;
 }
 
@@ -59,7 +60,7 @@ export class Reads {
 
   /** Looks `key` up in memory, including the blocks of segments that the page cache gives at once. */
   tryGet(key: Key, range: CachedRange): Lookup {
-    return this.#deadlines.overdueAt(key) === undefined ? this.#inMemory(key, range) : UNKNOWN;
+    return this.#deadlines?.overdueAt(key) === undefined ? this.#inMemory(key, range) : UNKNOWN;
   }
 
   /**
@@ -68,7 +69,7 @@ export class Reads {
    * @throws {@link ManifestDamagedError} `ERR_HOLDFAST_MANIFEST_DAMAGED`; {@link DeviceError}.
    */
   async get(key: Key, range: CachedRange): Promise<Uint8Array | undefined> {
-    const overdue = this.#deadlines.overdueAt(key);
+    const overdue = this.#deadlines?.overdueAt(key);
     if (overdue !== undefined) await overdue;
     const retry = new StaleRetry(this.#ports, this.#segments);
     for (;;) {

@@ -4,6 +4,7 @@
  * The newest source that has a key answers. Sequence numbers are not compared, because replicated rows have none.
  */
 import {
+  ConcatenatedCursor,
   type ItemCursor,
   KeyProbe,
   type OpenCursor,
@@ -11,10 +12,11 @@ import {
   type SegmentRef,
   type TakeRows,
   concatenateCursors,
-} from "@holdfast/segment";
+} from "@holdfast/segment/internal";
 import type { Key, KeyRange } from "@holdfast/wire-format";
 import type { DamagedSegments, Witness } from "../damage/damaged-segments.ts";
 import { type IsMerged, OpenSegments, type OpenSegmentsOptions } from "./open-segments.ts";
+import type { ManifestRenewal } from "../flushing/manifest-renewal.ts";
 import type { StoreManifestView } from "../ports/store-ports.ts";
 import { type Lookup, UNKNOWN } from "../caching/read-cache.ts";
 
@@ -26,8 +28,8 @@ export interface SegmentWalk {
   readonly range: KeyRange;
   readonly isReverse: boolean;
   readonly memory?: MemoryRows | undefined;
-  /** Called for each segment when the walk reaches it. */
-  readonly reached?: (ref: SegmentRef) => void;
+  /** Told of each segment when the walk reaches it. */
+  readonly renewal?: Pick<ManifestRenewal, "walked">;
 }
 
 /**
@@ -47,7 +49,7 @@ export class SegmentLookup {
 
   /** Looks `key` up in `sources`, newest first, in the memory of this host; {@link UNKNOWN} if that takes a wait. */
   tryGet(key: Key, sources: readonly SegmentRef[], take: TakeRows = WITHOUT_BLOCK): Lookup {
-    this.#probe.set(key);
+    this.#probe.setChecked(key);
     for (const ref of sources) {
       const item = this.#readers.find(ref)?.tryRead(this.#probe, take) ?? "unread";
       if (item === "unread") return UNKNOWN;
@@ -95,7 +97,7 @@ export class SegmentLookup {
   cursors(view: StoreManifestView, walk: SegmentWalk, cursors: ItemCursor[] = []): readonly ItemCursor[] {
     const runs = view.walksIn?.(walk.range, walk.isReverse) ?? runsOf(view, walk);
     const open = (ref: SegmentRef): ReturnType<OpenCursor> => this.#cursorOf(ref, view, walk);
-    for (const run of runs) cursors.push(concatenateCursors(new Openers(run, open)));
+    for (const run of runs) cursors.push(new ConcatenatedCursor(run, open));
     return cursors;
   }
 
@@ -111,15 +113,15 @@ export class SegmentLookup {
   }
 
   #cursorOf(ref: SegmentRef, view: StoreManifestView, walk: SegmentWalk): ReturnType<OpenCursor> {
-    const { range, isReverse, reached } = walk;
-    reached?.(ref);
+    const { range, isReverse, renewal } = walk;
+    renewal?.walked(ref);
     let made: ReturnType<DamagedSegments["passFor"]> | undefined;
     const pass: NonNullable<typeof made> = (number, error) =>
       (made ??= this.#passFor(ref, view, walk))(number, error);
     return (
-      this.#readers.find(ref)?.cursor(range, isReverse, pass) ??
+      this.#readers.find(ref)?.walk({ range, isReverse, pass }) ??
       this.#readers.open(ref).then(
-        (reader) => reader.cursor(range, isReverse, pass),
+        (reader) => reader.walk({ range, isReverse, pass }),
         (error: unknown) => pass(undefined, error).then(() => concatenateCursors([])),
       )
     );
@@ -153,26 +155,6 @@ export class SegmentLookup {
       ].map((open) => ({ open, replaces: () => !isLookup }));
     };
     return this.#readers.damage.passFor({ ref, range, witnessesIn });
-  }
-}
-
-/** Opens the segments of a run one by one. A generator would cost a short scan more than its search. */
-class Openers implements IterableIterator<OpenCursor> {
-  readonly #refs: Iterator<SegmentRef>;
-  readonly #open: (ref: SegmentRef) => ReturnType<OpenCursor>;
-
-  constructor(run: Iterable<SegmentRef>, open: (ref: SegmentRef) => ReturnType<OpenCursor>) {
-    this.#refs = run[Symbol.iterator]();
-    this.#open = open;
-  }
-
-  next(): IteratorResult<OpenCursor> {
-    const step = this.#refs.next();
-    return step.done === true ? step : { value: () => this.#open(step.value), done: false };
-  }
-
-  [Symbol.iterator](): this {
-    return this;
   }
 }
 

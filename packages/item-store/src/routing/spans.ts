@@ -59,7 +59,7 @@ interface Course {
   readonly isReverse: boolean;
 }
 
-interface Span extends LockRun {
+interface LockSpan extends LockRun {
   /** The span's key in a call's map of held locks. No items are cached under it. */
   readonly lock: CachedRange;
   readonly dataset: Known;
@@ -68,7 +68,7 @@ interface Span extends LockRun {
 /** The spans and holes that a member knows in one dataset. */
 interface Known {
   /** Its cached spans. None lies within another. */
-  spans: readonly Span[];
+  spans: readonly LockSpan[];
   readonly holes: Set<number>;
   /** The number of calls that needed more than {@link HANDFUL} locks. */
   crowdedCount: number;
@@ -82,7 +82,7 @@ interface Gap extends LockRun {
 interface Plan {
   /** The locks that the call asked for, plus single locks for scanned ranges that no span covers. */
   readonly wanted: Map<CachedRange, LockMode>;
-  readonly spans: Span[];
+  readonly spans: LockSpan[];
   /** The runs of lock ranges for which a span must still be fetched. */
   readonly gaps: Gap[];
   /** The ranges that need more than a handful of locks. */
@@ -308,7 +308,7 @@ function runsOf(range: KeyRange, except: Locking["except"]): readonly Gap[] {
   }));
 }
 
-function spanAt({ spans }: Known, byte: number): Span | undefined {
+function spanAt({ spans }: Known, byte: number): LockSpan | undefined {
   return spans.find(({ first, last }) => first <= byte && byte <= last);
 }
 

@@ -12,7 +12,7 @@ import type { Operation } from "../types/operation.ts";
 import { familyOf } from "../keys/lock-ranges.ts";
 import type { HeldLocks } from "../ports/store-ports.ts";
 import { isShippable, type Shipment, SHIPPED_BYTES_MAX, shippedBytes } from "../ports/served-messages.ts";
-import { NameQueues, type Place } from "../keys/name-queues.ts";
+import { NameQueues, type QueuePlace } from "../keys/name-queues.ts";
 import type { Call, Router } from "./router.ts";
 
 /** A call that only writes. */
@@ -98,7 +98,7 @@ export class WriteOrder {
   }
 
   /** Commits or ships all writes of a buffer. It never rejects: each write gets its own outcome. */
-  async #empty(place: Place<WriteBuffer>): Promise<void> {
+  async #empty(place: QueuePlace<WriteBuffer>): Promise<void> {
     const buffer = place.item;
     if (place.ready !== undefined) await place.ready.promise;
     // The loop also visits the writes that are appended while it waits.

@@ -62,7 +62,7 @@ export function followedMoment(
   return new Capture(sources, { following, followed: [...followed], hasOthers, read }).take(rest);
 }
 
-/** A moment of `keys`, which lie in one followed lock range or dataset, if the feed can be read synchronously. */
+/** A moment of `keys`, which lie in one followed lock range or dataset, if the feed can be read synchronously. It has passed the check of the lease. */
 export function tryFollowedMoment(
   sources: MomentSources,
   lock: CachedRange,
@@ -73,7 +73,23 @@ export function tryFollowedMoment(
   if (following === undefined || sight === undefined) return undefined;
   sources.follower.scanned(lock, keys);
   const read = { ranges: [keys], needsCensus: false, signal: undefined };
-  return new Capture(sources, { following, followed: [lock], hasOthers: false, read }).at(sight, undefined);
+  return momentAt(sources, { following, followed: [lock], hasOthers: false, read }, sight, undefined);
+}
+
+/** Captures the moment directly after the feed was read to its end. */
+function momentAt(
+  sources: MomentSources,
+  { following, followed, hasOthers, read }: Subject,
+  { nowMs }: Sight,
+  census: Census | undefined,
+): Moment | undefined {
+  const theirs = following.capture(followed, nowMs);
+  if (theirs === undefined || sources.deadlines.overdueIn(read.ranges, nowMs) !== undefined) return undefined;
+  const tables = hasOthers
+    ? [...sources.memtables.tables.map((table) => table.snapshot()), ...theirs]
+    : theirs;
+  const overlay = { tables, hasOwnedRows: following.overlay.hasOwnedRows };
+  return new Moment(sources, { nowMs, census, overlay }, read.signal);
 }
 
 interface Subject {
@@ -110,20 +126,6 @@ class Capture {
     }
   }
 
-  /** Captures the moment directly after the feed was read to its end. */
-  at({ nowMs }: Sight, census: Census | undefined): Moment | undefined {
-    const sources = this.#sources;
-    const { following, followed, hasOthers, read } = this.#subject;
-    const theirs = following.capture(followed, nowMs);
-    if (theirs === undefined || sources.deadlines.overdueIn(read.ranges, nowMs) !== undefined)
-      return undefined;
-    const tables = hasOthers
-      ? [...sources.memtables.tables.map((table) => table.snapshot()), ...theirs]
-      : theirs;
-    const overlay = { tables, hasOwnedRows: following.overlay.hasOwnedRows };
-    return new Moment(sources, { nowMs, census, overlay }, read.signal);
-  }
-
   /**
    * The server may commit at any time. So the set of live owners is valid only if it is the same before and after
    * reading the feed.
@@ -139,7 +141,9 @@ class Capture {
 
   #look(census: Census | undefined): Moment | undefined | Promise<Moment | "spoiled" | undefined> {
     const sight = this.#subject.following.trySight();
-    return sight === undefined ? this.#lookByRequest(census) : this.at(sight, census);
+    return sight === undefined
+      ? this.#lookByRequest(census)
+      : momentAt(this.#sources, this.#subject, sight, census);
   }
 
   async #lookByRequest(census: Census | undefined): Promise<Moment | "spoiled" | undefined> {
@@ -148,6 +152,8 @@ class Capture {
     const sight = await following.askForSight(read.signal);
     if (sight === undefined) return undefined;
     const hasWritten = hasOthers && (memtables.active !== table || table.rowCount !== rowCount);
-    return hasWritten || !following.shows(sight) ? "spoiled" : this.at(sight, census);
+    return hasWritten || !following.shows(sight)
+      ? "spoiled"
+      : momentAt(this.#sources, this.#subject, sight, census);
   }
 }

@@ -22,7 +22,7 @@ import type { Memtables } from "../flushing/memtables.ts";
 import type { HeldLocks, StoreManifestView, StorePorts } from "../ports/store-ports.ts";
 import type { ReadCache } from "../caching/read-cache.ts";
 import type { ScanPace } from "./scan-pace.ts";
-import type { SegmentLookup, SegmentWalk } from "../reading/segment-lookup.ts";
+import type { SegmentLookup } from "../reading/segment-lookup.ts";
 import type { Locking } from "../routing/spans.ts";
 import type { SparedSegments } from "./spared-segments.ts";
 
@@ -91,13 +91,7 @@ export class Moment {
     const { segments, renewal } = this.sources;
     const cursors: ItemCursor[] = [];
     for (const cursorOf of this.#tables) cursors.push(cursorOf(range, isReverse));
-    const walk: SegmentWalk = {
-      range,
-      isReverse,
-      memory: (gap) => this.#inMemory(gap),
-      reached: (ref) => renewal.walked([ref]),
-    };
-    segments.cursors(this.view, walk, cursors);
+    segments.cursors(this.view, { range, isReverse, memory: (gap) => this.#inMemory(gap), renewal }, cursors);
     return mergeCursors(cursors, { dropTombstones: true, isReverse, isByAge: true });
   }
 

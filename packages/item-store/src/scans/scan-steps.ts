@@ -51,10 +51,13 @@ class ScanSteps<T> implements AsyncGenerator<T, void, void> {
   next(): Promise<IteratorResult<T, void>> {
     if (this.#generator !== undefined) return this.#generator.next();
     try {
-      const known = this.#known ?? this.ways.tryAll();
-      if (known === undefined) return this.#goOnWith(this.ways.pages());
-      if (isWaiting(known)) return this.#goOnWith(pagesAfter(known, this.ways));
-      this.#known = known;
+      if (this.#known === undefined) {
+        const attempt = this.ways.tryAll();
+        if (attempt === undefined) return this.#goOnWith(this.ways.pages());
+        if (isWaiting(attempt)) return this.#goOnWith(pagesAfter(attempt, this.ways));
+        this.#known = attempt;
+      }
+      const known = this.#known;
       const entry = known[this.#place];
       if (entry === undefined) return this.return();
       this.#place += 1;

@@ -20,7 +20,6 @@ import { leadingKeys, runOf } from "../keys/lock-ranges.ts";
 import { Page, SCAN_PAGE_BYTES_MAX, SCAN_PAGE_ITEMS_MAX } from "../reading/page.ts";
 import { releaseAll } from "../writing/submit.ts";
 import { hasUserKeyAt, userKeyAt } from "../keys/user-key.ts";
-import { overlapOf } from "../keys/key-ranges.ts";
 import { Moment } from "./moment.ts";
 import { callOf, type Scan, type ScanSources } from "./scan.ts";
 
@@ -50,17 +49,17 @@ export function tryShortScan(sources: ScanSources, scan: ShortScan): ScanAttempt
     isFollowed && last > first ? sources.follower.following?.overlay.wholeOf(range.start) : undefined;
   const followedCount = whole === undefined ? 1 : last - first + 1;
   const lockCount = isFollowed || last === first ? followedCount : sources.spans.widened(scan, 0, 1);
-  const reach = lockCount === 1 ? overlapOf(range, lock.range) : leadingKeys(scan, lockCount);
+  const hasAllKeys = lockCount > last - first;
+  const reach = hasAllKeys ? range : leadingKeys(scan, lockCount);
   const moment = isFollowed
     ? tryFollowedMoment(sources, whole ?? lock, reach)
     : tryLockedMoment(sources, { scan, reach, lockCount });
-  // W5: the lease is checked after the moment was captured.
-  if (moment === undefined || !sources.ports.lease.isValid) return undefined;
+  if (moment === undefined) return undefined;
   const pass = new Pass(moment, moment.cursor(reach, isReverse), {
     limit,
     rowsMax: isLimited ? limit + TRIAL_ROWS_MAX : Math.min(expectedItems, TRIAL_ROWS_MAX),
     isLent: scan.values === "lent",
-    hasAllKeys: lockCount > last - first,
+    hasAllKeys,
   });
   return pass.run();
 }
@@ -84,7 +83,9 @@ function tryLockedMoment(
   try {
     const nowMs = sources.ports.clock.wallMs();
     if (sources.deadlines.overdueIn([reach], nowMs) !== undefined) return undefined;
-    return new Moment(sources, { nowMs, census: undefined }, undefined);
+    const moment = new Moment(sources, { nowMs, census: undefined }, undefined);
+    // W5: the lease is checked after the moment was captured.
+    return sources.ports.lease.isValid ? moment : undefined;
   } finally {
     hold?.release();
     if (held !== undefined) releaseAll(held);

@@ -2,7 +2,7 @@
  * Reads the status of a term after each journal write.
  *
  * The blocks rarely change between two readings. So they are read into reused buffers and compared, and checksums and hashes are
- * computed only after a change. That halves the cost of a reading and spares the garbage collector.
+ * computed only after a change.
  *
  * Only a term's server writes its records. So that server's own member reads them only after a commit, or during one. A later term is
  * announced by others, so its marks are read each time.
@@ -17,6 +17,7 @@ import {
   type TermStatus,
   useOf,
 } from "@holdfast/quorum/internal";
+import { equalBytes } from "@holdfast/wire-format/internal";
 
 /** The most device reads that one status needs if there is no damage and no candidate for a later term. */
 const SOUND_READS_MAX = 3;
@@ -24,11 +25,9 @@ const SOUND_READS_MAX = 3;
 /** One device read of the last reading. */
 interface CachedRead {
   readonly offsetBytes: bigint;
-  /** The data that was read. Words are compared four times as fast as bytes. */
-  readonly words: Int32Array;
-  /** The buffer for the next read of the same blocks, as bytes and as words. */
+  readonly bytes: Uint8Array;
+  /** The buffer for the next read of the same blocks. */
   readonly next: Uint8Array;
-  readonly nextWords: Int32Array;
 }
 
 interface Reading {
@@ -79,8 +78,8 @@ export class TermStatusReader {
   }
 
   #compare(last: Reading, reads: readonly CachedRead[]): TermStatus | Promise<TermStatus> {
-    for (const { words, nextWords } of reads)
-      if (!isSame(words, nextWords)) return this.#takeRecord(last) ?? this.#readUncached(last.term);
+    for (const { bytes, next } of reads)
+      if (!equalBytes(bytes, next)) return this.#takeRecord(last) ?? this.#readUncached(last.term);
     this.#last = last;
     return last.status;
   }
@@ -89,7 +88,7 @@ export class TermStatusReader {
   #takeRecord(last: Reading): TermStatus | undefined {
     const { term, reads, markReads } = last;
     const copies = reads.filter((read) => !markReads.includes(read));
-    if (copies.length !== 2 || !markReads.every(({ words, nextWords }) => isSame(words, nextWords)))
+    if (copies.length !== 2 || !markReads.every(({ bytes, next }) => equalBytes(bytes, next)))
       return undefined;
     const status = statusWithRecords(
       this.#region,
@@ -97,7 +96,7 @@ export class TermStatusReader {
       copies.map(({ next }) => next),
     );
     if (status === undefined) return undefined;
-    for (const { words, nextWords } of copies) words.set(nextWords);
+    for (const { bytes, next } of copies) bytes.set(next);
     this.#last = { ...last, status };
     return status;
   }
@@ -109,12 +108,7 @@ export class TermStatusReader {
       async read(offsetBytes, into) {
         const [bytes, next] = [new Uint8Array(into.length), new Uint8Array(into.length)];
         // Noted before the read, so that a failed read counts too.
-        reads.push({
-          offsetBytes,
-          words: new Int32Array(bytes.buffer),
-          next,
-          nextWords: new Int32Array(next.buffer),
-        });
+        reads.push({ offsetBytes, bytes, next });
         await device.read(offsetBytes, into);
         bytes.set(into);
       },
@@ -134,9 +128,4 @@ export class TermStatusReader {
     const copies = new Set([recordBlock(use, term, 0), recordBlock(use, term, 1)].map(blockOffset));
     return reads.filter(({ offsetBytes }) => !copies.has(offsetBytes));
   }
-}
-
-function isSame(first: Int32Array, second: Int32Array): boolean {
-  for (let index = 0; index < first.length; index += 1) if (first[index] !== second[index]) return false;
-  return true;
 }

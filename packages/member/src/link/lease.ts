@@ -201,9 +201,14 @@ export class Lease {
   }
 
   #isNeededAt(now: number): boolean {
-    const { leaseMs, stretchMsMin } = this.#options;
+    const { leaseMs, stretchMsMin, volumeCheck } = this.#options;
     // Checks can replace the lease only while there is no stretch, because only renewals begin and end one.
-    if (this.#check?.isCheap === true && this.#stretchMs === 0 && (stretchMsMin?.() ?? 0) === 0)
+    if (
+      this.#check !== undefined &&
+      volumeCheck?.isCheap() === true &&
+      this.#stretchMs === 0 &&
+      (stretchMsMin?.() ?? 0) === 0
+    )
       return now - this.#check.leaseWantedMs <= leaseMs;
     return now - this.#usedMs <= (this.#isShort ? leaseMs : UNUSED_MS_MAX);
   }

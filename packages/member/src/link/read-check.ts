@@ -40,10 +40,6 @@ export class ReadCheck {
     this.#onWaited = onWaited;
   }
 
-  get isCheap(): boolean {
-    return this.#volume.isCheap();
-  }
-
   /** True if the last two checks had to wait. */
   get keepsWaiting(): boolean {
     return this.#waitsCount > 1;
@@ -60,7 +56,7 @@ export class ReadCheck {
 
   /** True if no server had taken this member's locks when the call began. */
   passes(nowMs: number): boolean {
-    if (this.#isWaiting || !this.isCheap) return false;
+    if (this.#isWaiting || !this.#volume.isCheap()) return false;
     const checked = this.#volume.run();
     this.#waitsCount = checked === DONE ? 0 : this.#waitsCount + 1;
     if (checked === DONE) return true;

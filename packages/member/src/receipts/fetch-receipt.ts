@@ -4,7 +4,7 @@
 import type { ItemStore, JournalEnd, Receipt } from "@holdfast/item-store";
 import { Command, ReceiptReply, ReceiptRequest } from "@holdfast/volume/internal";
 import type { ServerLink } from "../link/server-link.ts";
-import type { Claim, Question } from "./receipts.ts";
+import type { ReceiptClaim, Question } from "./receipts.ts";
 
 const NO_RECEIPT = "the volume keeps no receipt of the member";
 
@@ -15,7 +15,7 @@ export interface Fetcher {
 }
 
 /** Fetches the receipt for a claim; implements `Fetch`. */
-export async function fetchReceipt(fetcher: Fetcher, claim: Claim): Promise<boolean> {
+export async function fetchReceipt(fetcher: Fetcher, claim: ReceiptClaim): Promise<boolean> {
   const { link } = fetcher;
   try {
     const receipt = await read(fetcher, claim);
@@ -41,7 +41,7 @@ async function answer({ link }: Fetcher, question: Question): Promise<void> {
   else question.result.resolve(result);
 }
 
-async function read({ link, store }: Fetcher, { rid, slots }: Claim): Promise<Receipt | undefined> {
+async function read({ link, store }: Fetcher, { rid, slots }: ReceiptClaim): Promise<Receipt | undefined> {
   const ask = async (): Promise<JournalEnd | undefined> =>
     ReceiptReply.decode(await link.request(Command.readReceipt, ReceiptRequest.encode({ rid }))).replayed;
   const replayed = await ask();

@@ -13,7 +13,7 @@ export interface Question {
 }
 
 /** A former member's pending request for its receipt. */
-export interface Claim {
+export interface ReceiptClaim {
   readonly rid: bigint;
   /** The slots of the member's unanswered writes. */
   readonly slots: readonly number[];
@@ -25,11 +25,11 @@ export interface Claim {
 }
 
 /** Settles a claim. Resolves with false if a later member must try again, and never rejects. */
-export type Fetch = (claim: Claim) => Promise<boolean>;
+export type Fetch = (claim: ReceiptClaim) => Promise<boolean>;
 
 /** Passes the outcome of an evicted member's unanswered writes from the next opening of the same volume back to that member. */
 export class Receipts {
-  readonly #claims: Set<Claim> = new Set();
+  readonly #claims: Set<ReceiptClaim> = new Set();
   readonly #holds: Set<{ readonly rid: bigint; readonly end: Promise<void> }> = new Set();
   readonly #questions: Set<Question> = new Set();
   #newest: bigint | undefined;
