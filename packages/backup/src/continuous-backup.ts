@@ -1,17 +1,20 @@
 /* The continuous backup of one volume in one thread. It outlasts memberships. */
 import {
+  type Cancel,
   cancellable,
   hasCode,
   type Logger,
   onAbort,
   signalWithin,
   utf8,
+  withAnySignal,
 } from "@holdfast/environment/internal";
 import { Readable } from "node:stream";
 import { BackupError, type BackupParts, type Member } from "@holdfast/member/internal";
+import { nodeClock } from "@holdfast/platform-node";
 import type { Volume } from "@holdfast/volume-node";
 import { backupPartsOf, flushBackup } from "@holdfast/volume-node/internal";
-import type { BackupOffer } from "@holdfast/volume/internal";
+import { BACKUP_CLOSE_MS, type BackupOffer } from "@holdfast/volume/internal";
 import type { Bucket } from "./buckets/bucket.ts";
 import { claimOf, newOwner, parseClaim } from "./format/claim-names.ts";
 import type { BucketAccess } from "./format/piece-file.ts";
@@ -31,7 +34,7 @@ export interface BackupSettings extends Pick<BucketAccess, "onBytes"> {
   readonly everyMs?: number | undefined;
   /** Each moment of this past time can be restored. */
   readonly keepMs?: number | undefined;
-  /** The limit for sending the rest before a member leaves. */
+  /** The limit for sending the rest before a member leaves. By default, a large transfer may exceed it. */
   readonly closeTimeoutMs?: number | undefined;
   /** The name of the claim with which this thread has restored the volume. */
   readonly claim?: string | undefined;
@@ -39,9 +42,6 @@ export interface BackupSettings extends Pick<BucketAccess, "onBytes"> {
 }
 
 const EVERY_MS = 1000;
-
-/** Docker kills a process 10 s after asking it to stop. */
-const CLOSE_TIMEOUT_MS = 5000;
 
 /** An outage delays the first start with an address by at most this time. */
 const CHECK_TIMEOUT_MS = 5000;
@@ -180,10 +180,14 @@ export class ContinuousBackup {
    */
   async sendRest(member: "stays" | "leaves", signal: AbortSignal | undefined): Promise<void> {
     if (this.#active === undefined || this.#active.volume.hasEnded) return;
-    const [{ volume, sender }, { closeTimeoutMs = CLOSE_TIMEOUT_MS, log }] = [this.#active, this.#settings];
-    const limit = signalWithin(closeTimeoutMs, signal);
+    const [{ volume, sender }, { closeTimeoutMs = BACKUP_CLOSE_MS, log }] = [this.#active, this.#settings];
+    const [limit, patient] = [signalWithin(closeTimeoutMs, signal), new AbortController()];
+    const isPatient = member === "leaves" && this.#settings.closeTimeoutMs === undefined;
+    const cancel = isPatient ? afterTransfers(sender, log, () => patient.abort()) : undefined;
     try {
-      await flushBackup(volume, "own", limit);
+      await withAnySignal([patient.signal, isPatient ? signal : limit], (rest) =>
+        flushBackup(volume, "own", rest),
+      );
     } catch (error) {
       // The writes of a superseded database have arrived, and the sender has warned that a restore leaves them out.
       if (hasCode(error, "ERR_HOLDFAST_BACKUP_CONFLICT") && sender.hasReportedConflict) return;
@@ -192,6 +196,8 @@ export class ContinuousBackup {
         { event: "backup.rest-unsent", ...facts },
         "the last writes could not be sent before closing, so the backup lacks them until another process sends them",
       );
+    } finally {
+      cancel?.();
     }
     // The next sender repeats a merge that is cut short.
     if (member === "leaves") await Promise.allSettled([cancellable(sender.settled(), limit, "merging")]);
@@ -203,4 +209,23 @@ export class ContinuousBackup {
     this.#active?.stop.abort();
     this.#active = undefined;
   }
+}
+
+/** Calls `onEnd` after the time for closing, which a large transfer begins anew. No later write can pass that transfer, and the disk may be given up. */
+function afterTransfers(sender: Sender, log: Logger, onEnd: () => void): Cancel {
+  const beganMs = nodeClock.now();
+  let cancel: Cancel;
+  const waitFrom = (sinceMs: number): void => {
+    cancel = nodeClock.at(sinceMs + BACKUP_CLOSE_MS, () => {
+      if (sender.transferEndMs <= sinceMs) return onEnd();
+      if (sinceMs === beganMs)
+        log.warn(
+          { event: "backup.slow" },
+          "closing waits for a large transfer to the backup; if this process is killed meanwhile, a restore lacks the writes behind that transfer",
+        );
+      waitFrom(Math.min(sender.transferEndMs, nodeClock.now()));
+    });
+  };
+  waitFrom(beganMs);
+  return () => cancel();
 }

@@ -1,5 +1,6 @@
 /* For the packages of this repository: the documented names and all others. Any release may change the others. */
 export * from "./index.ts";
+export { NoRoomError } from "./buckets/bucket.ts";
 export type { MomentChoice } from "./restoring/choose-history.ts";
 export { type HistoryMoments, listMoments, newestRestorableMs } from "./restoring/list-moments.ts";
 export { verifyMoments } from "./restoring/verify-moments.ts";

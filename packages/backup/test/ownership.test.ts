@@ -2,6 +2,7 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { SILENT_LOGGER } from "@holdfast/environment";
 import { expect, onTestFinished, test } from "vitest";
 import { openBucket } from "../src/buckets/open-bucket.ts";
 import {
@@ -16,6 +17,7 @@ import { markKey, type Moment, newHistory, newMoment, pieceKey } from "../src/fo
 import { putNote } from "../src/history/claims.ts";
 import { findRivals } from "../src/history/rivals.ts";
 import { surveyAddress } from "../src/history/survey.ts";
+import { chooseHistory } from "../src/restoring/choose-history.ts";
 import { Ownership } from "../src/sending/ownership.ts";
 
 const HOUR_MS = 3_600_000;
@@ -100,6 +102,23 @@ test("a successor whose clock is far behind keeps the address while its signs ch
   await putNote(access, signKey({ owner, timeMs: 1 }));
 
   expect(await ownership.locate(access, waiting)).toMatchObject({ standing: "contested" });
+});
+
+test("many restarts after a deploy do not make a restore name the former owner's steps as a branch", async () => {
+  const { access, moment, claim, send, earlier } = await idleOwner();
+  const last = newMoment({ ...moment, number: moment.number + 1 });
+  await send(last, moment);
+  const next = momentOf(earlier);
+  await send(next, last);
+  let newest = await claim(3, 0);
+  for (let number = 4; number < 70; number += 1)
+    await putNote(access, CLAIMS + (newest = newClaim({ ...newest, number })).name);
+  await send(momentOf(newest), next);
+  const named: object[] = [];
+
+  await chooseHistory(access, {}, { ...SILENT_LOGGER, warn: (facts: object) => void named.push(facts) });
+
+  expect(named).toEqual([]);
 });
 
 test("a clone that supersedes its running original makes a restore refuse at once", async () => {

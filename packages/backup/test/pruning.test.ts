@@ -2,6 +2,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Readable } from "node:stream";
+import { SILENT_LOGGER } from "@holdfast/environment";
 import { expect, onTestFinished, test } from "vitest";
 import { type Moment, newHistory, newMoment, type Piece, pieceKey } from "../src/format/names.ts";
 import { writeEntries } from "../src/format/piece-file.ts";
@@ -10,6 +11,8 @@ import { openBucket } from "../src/index.ts";
 import type { Position } from "../src/sending/position.ts";
 import { floorOf, pruneBefore } from "../src/sending/pruning.ts";
 import { Upkeep } from "../src/sending/upkeep.ts";
+
+const DAY_MS = 86_400_000;
 
 function moment(claim: number, index: number, timeMs = index): Moment {
   return newMoment({ number: claim * 1e9 + index, timeMs, owner: String(claim).repeat(8) });
@@ -56,10 +59,40 @@ test("pruning crosses owners, but not behind the base of a superseded one", asyn
   const { access, position, count } = await historyOf([first], [late], [next, first], [next]);
   const [, onBranch, newest] = position.bases as [Piece, Piece, Piece];
 
-  await pruneBefore(access, position, onBranch);
+  await pruneBefore(access, position, onBranch, { nowMs: 10 * DAY_MS });
   expect(await count()).toBe(4);
 
-  await pruneBefore(access, position, newest);
+  await pruneBefore(access, position, newest, { nowMs: 10 * DAY_MS });
+  expect(await count()).toBe(1);
+});
+
+test("an old branch is kept from the time at which its successor has passed it over", async () => {
+  const [first, visit, next] = [moment(1, 1), moment(1, 2), moment(2, 2, 10 * DAY_MS)];
+  const { access, position, count } = await historyOf([first], [visit, first], [next, first], [next]);
+  const [floor] = position.chain as [Piece];
+
+  expect(await pruneBefore(access, position, floor, { nowMs: 12 * DAY_MS })).toEqual([
+    `${position.history.id}_1`,
+  ]);
+  expect(await count()).toBe(4);
+
+  await pruneBefore(access, position, floor, { nowMs: 14 * DAY_MS });
+  expect(await count()).toBe(1);
+});
+
+test("a late step whose base is gone does not hold pruning back", async () => {
+  const [second, third] = [moment(2, 2), moment(3, 2)];
+  const late = [moment(1, 2), moment(1, 1)] as const;
+  const { access, position, count } = await historyOf(
+    late,
+    [second, late[1]],
+    [second],
+    [third, second],
+    [third],
+  );
+
+  await pruneBefore(access, position, position.chain[0] as Piece, { nowMs: 2 });
+
   expect(await count()).toBe(1);
 });
 
@@ -72,6 +105,7 @@ test("a key that may not delete downloads no base, tries ever more rarely, and r
     access: { ...access, onBytes: (bytes) => (seen.bytes += bytes) },
     clock: { now: () => seen.nowMs, wallMs: () => seen.nowMs },
     position: () => position,
+    log: SILENT_LOGGER,
     onError: () => (seen.errors += 1),
   });
   const runUntil = async (endMs: number): Promise<void> => {

@@ -16,10 +16,8 @@ test("a machine that sleeps during its look does not confirm a step, although re
   const ownership = new Ownership(join(folder, "volume.hf"), claim.name);
   const position = await ownership.locate(access, { claim: claim.name });
   let hasSlept = false;
-  // Only the look at an address of S3 is a read.
   const bucket = Object.assign(await openBucket(folder), {
-    address: "s3://backups/",
-    list: access.bucket.list.bind(access.bucket),
+    remembersMissing: false,
     async read(...values: Parameters<typeof access.bucket.read>) {
       await takeClaim(access, { owner: newOwner(), above: 0 });
       await access.bucket.delete(endKey(claim.number), signal);

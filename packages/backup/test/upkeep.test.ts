@@ -2,6 +2,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Readable } from "node:stream";
+import { SILENT_LOGGER } from "@holdfast/environment";
 import { expect, onTestFinished, test } from "vitest";
 import { newHistory, newMoment, pieceKey } from "../src/format/names.ts";
 import { DamagedFileError, writeEntries } from "../src/format/piece-file.ts";
@@ -45,6 +46,7 @@ test.each([
         chain: bases.slice(-1),
         bases,
       }),
+      log: SILENT_LOGGER,
       onError: (error) => void errors.push(error),
     });
 

@@ -27,7 +27,7 @@ export interface ContinuousBackupOptions {
   readonly everyMs?: number | undefined;
   /** Each moment of this many past milliseconds can be restored. The default is the last value given, at first 3 days. */
   readonly keepMs?: number | undefined;
-  /** `close` spends at most this many milliseconds on sending the last writes. Default 5,000. */
+  /** `close` spends at most this many milliseconds on sending the last writes. By default it spends 5,000, and also waits for a large transfer. */
   readonly closeTimeoutMs?: number | undefined;
   /** True: a missing folder is restored, but nothing is ever written to the address. It is for staging and laptops. Default false. */
   readonly restoreOnly?: boolean | undefined;

@@ -55,8 +55,8 @@ export const BackupCommand = {
 /** Entries in one {@link ChangesPage}. A dataset with its properties may take 40 KiB. */
 export const CHANGES_PER_PAGE = 24;
 
-/** A round that outlasts the interval by this many milliseconds is slow. It is the default time for sending the rest at a close. */
-export const SLOW_ROUND_MS = 5000;
+/** The time that a closing process can count on for sending the rest. Docker kills a process 10 s after asking it to stop. */
+export const BACKUP_CLOSE_MS = 5000;
 
 /** The longest message of a {@link BackupProblem}, in characters. */
 export const BACKUP_PROBLEM_LENGTH_MAX = 1000;

@@ -1,4 +1,6 @@
 /* The storage of a continuous backup. */
+import { hasCode } from "@holdfast/environment/internal";
+import { BackupError } from "@holdfast/member";
 
 /** A stored file. Its key has ASCII letters, digits and `/._-`. */
 export interface BucketEntry {
@@ -29,6 +31,8 @@ export interface ListOptions {
 export interface Bucket {
   /** The same for all spellings of one place. It has no secret. */
   readonly address: string;
+  /** True if `read` may miss a new file that `list` shows. A mounted folder may remember for a minute that a name was missing. */
+  readonly remembersMissing: boolean;
   /** Creates the place of a new backup, if that is a folder whose parent exists. No other call creates it. */
   prepare(): Promise<void>;
   /** Stores a file, whole and durably or not at all, with bounded memory. Resolves with its size. An error of `bytes` passes unchanged. */
@@ -46,4 +50,14 @@ export interface Bucket {
   /** Deletes a file, if it exists. */
   delete(key: string, signal: AbortSignal): Promise<void>;
   close(): void;
+}
+
+/** An outage whose cause is known to be a lack of space. */
+export class NoRoomError extends BackupError {
+  static override readonly name: string = "NoRoomError";
+}
+
+/** True if the failure of a write may be due to a full bucket. Servers refuse a write beyond a quota with codes of their own. */
+export function mayBeFull(error: unknown): boolean {
+  return error instanceof NoRoomError || hasCode(error, "ERR_HOLDFAST_BACKUP_REFUSED");
 }

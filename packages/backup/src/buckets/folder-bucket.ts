@@ -22,6 +22,7 @@ const LINKS_MS = 2000;
 /** The files below one folder. */
 export class FolderBucket implements Bucket {
   readonly address: string;
+  readonly remembersMissing: boolean = true;
   readonly #silenceMs: number;
   #sweepAtMs = -Infinity;
 

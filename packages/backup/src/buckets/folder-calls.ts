@@ -13,6 +13,7 @@ import {
 } from "@holdfast/environment/internal";
 import { clearTimeout, setTimeout } from "@holdfast/environment/real-time";
 import { BackupError } from "@holdfast/member";
+import { NoRoomError } from "./bucket.ts";
 
 /** One call of a bucket. */
 export interface FolderCall {
@@ -65,7 +66,8 @@ export async function onDisk<T>(
       ? "ERR_HOLDFAST_BACKUP_REFUSED"
       : "ERR_HOLDFAST_BACKUP_UNAVAILABLE";
     const reason = hasCode(cause, "ENOENT") ? "it does not exist; is its disk mounted?" : messageOf(cause);
-    throw new BackupError(code, `${lead}: ${reason}`, { cause });
+    const Failure = hasCode(cause, "ENOSPC", "EDQUOT") ? NoRoomError : BackupError;
+    throw new Failure(code, `${lead}: ${reason}`, { cause });
   } finally {
     queued.delete(timer);
     clearTimeout(timer);

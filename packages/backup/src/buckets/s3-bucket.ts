@@ -40,6 +40,7 @@ const RIGHTS = {
 /** The keys below one prefix. */
 export class S3Bucket implements Bucket {
   readonly address: string;
+  readonly remembersMissing: boolean = false;
   readonly #client: S3Client;
   readonly #settings: S3Settings;
   readonly #isDirectory: boolean;

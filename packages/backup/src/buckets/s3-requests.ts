@@ -3,6 +3,7 @@ import { checkLive, hasCode, OriginError } from "@holdfast/environment/internal"
 import { monotonicMs } from "@holdfast/environment/real-time";
 import { BackupError } from "@holdfast/member";
 import { ask, type Call, pause, type S3Client, type Sending } from "@holdfast/origins/internal";
+import { NoRoomError } from "./bucket.ts";
 import type { Patience } from "./patience.ts";
 
 /** One call of a bucket. */
@@ -14,6 +15,8 @@ export interface S3Call extends Call {
 }
 
 const WORK = "the request to the bucket";
+
+const INSUFFICIENT_STORAGE = 507;
 
 /** Runs `send` until it succeeds, is refused, or has used up its patience. */
 export async function request<T>(call: S3Call, send: (sending: Sending) => Promise<T>): Promise<T> {
@@ -49,7 +52,8 @@ export async function request<T>(call: S3Call, send: (sending: Sending) => Promi
 /** Gives an error of the S3 client the code of a backup. Other errors pass unchanged. */
 export function backupErrorOf(error: unknown): unknown {
   if (!(error instanceof OriginError)) return error;
-  return new BackupError(
+  const Failure = error.facts.status === INSUFFICIENT_STORAGE ? NoRoomError : BackupError;
+  return new Failure(
     isOutage(error) ? "ERR_HOLDFAST_BACKUP_UNAVAILABLE" : "ERR_HOLDFAST_BACKUP_REFUSED",
     error.message,
   );

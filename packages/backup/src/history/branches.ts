@@ -5,15 +5,15 @@
 import { type Claim, claimOf, MOMENTS_PER_CLAIM } from "../format/claim-names.ts";
 import { type History, isProvisional, type Moment, type Piece } from "../format/names.ts";
 import type { BucketAccess } from "../format/piece-file.ts";
-import { listLevel } from "./chains.ts";
-import { putNote } from "./claims.ts";
+import { firstKeptNumber, listLevel } from "./chains.ts";
+import { listClaims, putNote } from "./claims.ts";
 import type { HistoryEnd } from "./survey.ts";
 
 /** No deploy overlaps for longer. A superseded database that still writes by then may be the one that people use. */
 export const OVERLAP_MS: number = 10 * 60_000;
 
-/** Pruning keeps a branch this long, whatever `keepMs` is: a deploy of Friday evening is looked at on Monday. */
-const BRANCH_KEEP_MS = 3 * 86_400_000;
+/** A mistake of Friday evening is looked at on Monday. For this long, a branch is kept and a silent rival counts, whatever `keepMs` is. */
+export const GRACE_MS: number = 3 * 86_400_000;
 
 /** The folder with a note for each branch. The listing of a history would show them only with all its steps. */
 const BRANCHES = "branches/";
@@ -65,17 +65,21 @@ export function branchTest(pieces: readonly Piece[]): (moment: Moment) => boolea
   return isOnBranch;
 }
 
-/** The number of the earliest moment that a recent branch with data builds on; Infinity if there is no such branch. */
-export function firstNeededByBranches(pieces: readonly Piece[], nowMs: number): number {
+/** The steps of the branches with data that were written or passed over lately. The second time is on the successor's clock. */
+export function recentBranchSteps(pieces: readonly Piece[], nowMs: number): readonly Piece[] {
   const [isOnBranch, needed] = [branchTest(pieces), new Set<string | undefined>()];
-  let first = Infinity;
-  for (const { from, to } of pieces.filter(({ level }) => level === "0").reverse()) {
-    const isRecent = !isProvisional(to) && Math.abs(nowMs - to.timeMs) < BRANCH_KEEP_MS;
-    if (!isOnBranch(to) || !(isRecent || needed.has(to.name))) continue;
-    needed.add(from?.name);
-    first = Math.min(first, from?.number ?? 0);
+  const isRecent = ({ timeMs }: Moment): boolean => Math.abs(nowMs - timeMs) < GRACE_MS;
+  const steps: Piece[] = [];
+  let isPassedLately = false;
+  for (const step of pieces.filter(({ level }) => level === "0").reverse()) {
+    const { from, to } = step;
+    if (!isOnBranch(to)) isPassedLately = isProvisional(to) ? isPassedLately : isRecent(to);
+    else if (needed.has(to.name) || (!isProvisional(to) && (isPassedLately || isRecent(to)))) {
+      needed.add(from?.name);
+      steps.push(step);
+    }
   }
-  return first;
+  return steps;
 }
 
 /** The first step under a claim, or under a later one. */
@@ -93,27 +97,38 @@ export async function lastFork(
   { history, stored }: HistoryEnd,
   claims: readonly Claim[],
 ): Promise<Piece | undefined> {
-  const foreign = claims.find(({ number, owner }) => number < claimOf(stored) && owner !== stored?.owner);
   const peek = (claim: number): Promise<Piece | undefined> =>
     stepAfter(access, history, { after: claim * MOMENTS_PER_CLAIM, isPeek: true });
-  let fork = await peek((foreign?.number ?? 0) + 1);
+  let fork = await peek(lastForeignClaim(stored, claims) + 1);
   // Quiet deploys in a row have all left the same owner.
   for (let left = claims.length; left > 0 && isProvisional(fork?.from); left -= 1)
     fork = await peek(claimOf(fork?.from));
   return fork;
 }
 
-/** The first moment of the branch that the last fork has left behind, if there is one. Its sender may have ended before it knew. */
-export async function lastBranch(
-  access: BucketAccess,
-  end: HistoryEnd,
-  claims: readonly Claim[],
-): Promise<Moment | undefined> {
-  const from = (await lastFork(access, end, claims))?.from;
-  if (from === undefined) return undefined;
-  for await (const { to } of listLevel(access, end.history, { level: "0", after: from.number, isPeek: true }))
-    if (!isProvisional(to)) return to.owner === end.stored?.owner ? undefined : to;
-  return undefined;
+/** The ids of the branches that the last change of the owner has left behind. Their senders may have ended before they knew. */
+export async function lastBranches(access: BucketAccess, end: HistoryEnd): Promise<readonly string[]> {
+  const { history, stored, tail } = end;
+  const claims = await listClaims(access, claimOf({ number: firstKeptNumber(tail) }));
+  const [from, lastClaim] = [(await lastFork(access, end, claims))?.from, lastForeignClaim(stored, claims)];
+  const ids: string[] = [];
+  for (let after = from?.number; after !== undefined;) {
+    const steps = listLevel(access, history, { level: "0", after, isPeek: true });
+    after = undefined;
+    for await (const { to } of steps) {
+      if (claimOf(to) > lastClaim) break;
+      if (isProvisional(to) || to.owner === stored?.owner) continue;
+      ids.push(branchId(history, to));
+      if (claimOf(to) < lastClaim) after = (claimOf(to) + 1) * MOMENTS_PER_CLAIM;
+      break;
+    }
+  }
+  return ids;
+}
+
+/** The highest claim of another database below a moment; 0 if there is none. */
+function lastForeignClaim(moment: Moment | undefined, claims: readonly Claim[]): number {
+  return claims.find(({ number, owner }) => number < claimOf(moment) && owner !== moment?.owner)?.number ?? 0;
 }
 
 /** A database also passes over its own unconfirmed steps, but it sends their writes again. */

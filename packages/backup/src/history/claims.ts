@@ -85,8 +85,7 @@ export async function tryClaim(
 /** False if no higher claim exists. With S3 it needs one GET, which costs a twelfth of a listing. */
 export async function mayHaveEnded(access: BucketAccess, { number }: Claim): Promise<boolean> {
   const { bucket, signal } = access;
-  // A mounted folder may remember for a minute that a name was missing, but it lists anew.
-  if (!bucket.address.startsWith("s3:")) return ((await listClaims(access))[0]?.number ?? Infinity) > number;
+  if (bucket.remembersMissing) return ((await listClaims(access))[0]?.number ?? Infinity) > number;
   return (await bucket.read(endKey(number), { start: 0, length: 1 }, signal)) !== undefined;
 }
 

@@ -1,10 +1,11 @@
 /* Judges the histories beside the main one. If one of them may belong to the database that people use, only a person can choose. */
 import { suggestedCommand } from "@holdfast/environment/internal";
 import { BackupError } from "@holdfast/member";
+import { nodeClock } from "@holdfast/platform-node";
 import { claimOf } from "../format/claim-names.ts";
 import { type History, isoTime } from "../format/names.ts";
 import type { BucketAccess } from "../format/piece-file.ts";
-import { OVERLAP_MS } from "./branches.ts";
+import { GRACE_MS, OVERLAP_MS } from "./branches.ts";
 import { lineageOf } from "./lineage.ts";
 import { endOf, type Survey } from "./survey.ts";
 
@@ -12,15 +13,14 @@ import { endOf, type Survey } from "./survey.ts";
 export interface Rivals {
   /** Present if the restore must refuse. */
   readonly conflict?: BackupError;
+  /** With a conflict: a later moment of the owner ends it, if the others stay silent. */
+  readonly untilMs?: number;
   /** The histories with recent writes, which the restore leaves out. */
   readonly leftOut: readonly History[];
 }
 
 /** A copy that has written for longer than this after the original may be the database that is in use. */
 const SIDE_BY_SIDE_MS = 60_000;
-
-/** A rival that has been silent for this long, while the owner went on, is gone. */
-const GONE_MS = 7 * 86_400_000;
 
 /** @param atMs - Later writes do not count. */
 export async function findRivals(
@@ -35,19 +35,21 @@ export async function findRivals(
   // An owner begins a history only on a person's decision, which settles all earlier ones.
   const isOpen = (other: History): boolean =>
     !lineage.includes(other) && (!isClaimed || other.number >= main.history.number);
+  let [rival, rivalMs]: [History | undefined, number] = [undefined, -Infinity];
   for (const other of histories.filter(isOpen)) {
     const otherMs = (await endOf(access, other)).newest?.timeMs ?? 0;
     // In format 6, the late first base of a lost machine may have taken the place of a history that began after it.
     const mayBeHeir = !isClaimed && other.link?.kind !== "copies" && other.createdMs > mainMs;
     const isSuperseded = other.link?.kind === "leaves";
     const limitMs = isSuperseded ? other.createdMs + OVERLAP_MS : mainMs + (mayBeHeir ? 0 : SIDE_BY_SIDE_MS);
-    if (Math.min(otherMs, atMs) > limitMs && mainMs - otherMs <= GONE_MS) {
-      const words = ["holdfast", "restore", access.bucket.address, "chosen/", "--history", main.history.id];
-      const command = suggestedCommand([...words, "--take-over"]);
-      const message = `two copies of the database have sent to ${access.bucket.address}: choose one with "holdfast restore" and --history ${main.history.id} (the owner of the address, until ${isoTime(mainMs)}) or --history ${other.id} (${isSuperseded ? "an earlier owner" : "the copy"}, until ${isoTime(otherMs)}). Stop the other database, and run this with the chosen id, after which a start on an empty disk works: ${command}`;
-      return { leftOut, conflict: new BackupError("ERR_HOLDFAST_BACKUP_CONFLICT", message) };
-    }
+    if (Math.min(otherMs, atMs) > limitMs && otherMs > rivalMs) [rival, rivalMs] = [other, otherMs];
     if (isSuperseded || otherMs > mainMs - SIDE_BY_SIDE_MS) leftOut.push(other);
   }
-  return { leftOut };
+  const untilMs = rivalMs + GRACE_MS;
+  // The owner's clock may be ahead, so the reader's must agree.
+  if (rival === undefined || Math.min(mainMs, nodeClock.wallMs()) > untilMs) return { leftOut };
+  const words = ["holdfast", "restore", access.bucket.address, "chosen/", "--history", main.history.id];
+  const command = suggestedCommand([...words, "--take-over"]);
+  const message = `two copies of the database have sent to ${access.bucket.address}: choose one with "holdfast restore" and --history ${main.history.id} (the owner of the address, until ${isoTime(mainMs)}) or --history ${rival.id} (${rival.link?.kind === "leaves" ? "an earlier owner" : "the copy"}, until ${isoTime(rivalMs)}). Stop the other database, and run this with the chosen id, after which a start on an empty disk works: ${command}`;
+  return { leftOut, untilMs, conflict: new BackupError("ERR_HOLDFAST_BACKUP_CONFLICT", message) };
 }

@@ -4,8 +4,8 @@ import { BackupError } from "@holdfast/member";
 import { type Claim, claimOf, newOwner } from "../format/claim-names.ts";
 import type { History } from "../format/names.ts";
 import type { BucketAccess } from "../format/piece-file.ts";
-import { branchId, lastBranch, listBranches, noteBranch } from "../history/branches.ts";
-import { listClaims, takeClaim } from "../history/claims.ts";
+import { lastBranches, listBranches, noteBranch } from "../history/branches.ts";
+import { takeClaim } from "../history/claims.ts";
 import { lineageOf } from "../history/lineage.ts";
 import { findRivals } from "../history/rivals.ts";
 import { type HistoryEnd, surveyAddress } from "../history/survey.ts";
@@ -57,11 +57,10 @@ export async function chooseHistory(
       ? await takeClaim(access, { owner: newOwner(), above: claimOf(before.main.newest) }).catch(claimFailed)
       : undefined;
   const { main = before.main, histories } = claim === undefined ? before : await surveyAddress(access);
-  const branches = new Set((await listBranches(access, main.history)).map(({ id }) => id));
-  const last = await lastBranch(access, main, await listClaims(access));
-  const lastId = last && branchId(main.history, last);
-  if (lastId !== undefined && claim !== undefined && !branches.has(lastId)) await noteBranch(access, lastId);
-  for (const history of new Set([...leftOut.map(({ id }) => id), ...branches, ...(lastId ? [lastId] : [])]))
+  const noted = (await listBranches(access, main.history)).map(({ id }) => id);
+  const unnoted = (await lastBranches(access, main)).filter((id) => !noted.includes(id));
+  if (claim !== undefined) for (const id of unnoted) await noteBranch(access, id);
+  for (const history of [...leftOut.map(({ id }) => id), ...noted, ...unnoted])
     log.warn(
       { event: "backup.copy-left-out", history },
       'another copy of the database has sent writes that are not restored; "holdfast restore" with --history gives that copy',

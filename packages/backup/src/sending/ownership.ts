@@ -8,7 +8,7 @@ import { nodeClock } from "@holdfast/platform-node";
 import { type Claim, claimOf, MOMENTS_PER_CLAIM, newOwner, parseClaim } from "../format/claim-names.ts";
 import { markKey } from "../format/names.ts";
 import type { BucketAccess } from "../format/piece-file.ts";
-import { branchId, noteBranch } from "../history/branches.ts";
+import { branchId, lastBranches, noteBranch } from "../history/branches.ts";
 import { listClaims, mayHaveEnded, putNote, tryClaim } from "../history/claims.ts";
 import { identityOf, type SenderState } from "../history/sender-state.ts";
 import { WAKE_MS } from "../history/signs.ts";
@@ -148,6 +148,9 @@ export class Ownership {
     if (position.standing !== "owner") return position;
     const { main } = position.survey;
     if (main !== undefined && (await hasLaterBase(access, main))) throw new NewClaimError(access);
+    // A restore by the command has written nothing, and this claim hides the last change of the owner.
+    if (main !== undefined && state.claim === undefined)
+      for (const id of await lastBranches(access, main)) await noteBranch(access, id);
     this.held = claim.name;
     return { ...position, claim };
   }

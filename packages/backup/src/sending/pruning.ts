@@ -5,8 +5,8 @@ import { claimOf, endKey, signKey } from "../format/claim-names.ts";
 import { type History, markKey, momentOfKey, type Piece } from "../format/names.ts";
 import { type BucketAccess, DamagedFileError } from "../format/piece-file.ts";
 import { blobsOf, listBlobs } from "../history/blobs.ts";
-import { firstNeededByBranches, firstStepOf, listBranches, OVERLAP_MS } from "../history/branches.ts";
-import { listAll } from "../history/chains.ts";
+import { branchId, firstStepOf, listBranches, OVERLAP_MS, recentBranchSteps } from "../history/branches.ts";
+import { Chains, listAll } from "../history/chains.ts";
 import { oldClaimKeys } from "../history/claims.ts";
 import { lineageOf } from "../history/lineage.ts";
 import { listSigns } from "../history/signs.ts";
@@ -37,21 +37,39 @@ export function floorOf(
   return floor;
 }
 
-/** Deletes the moments before a base, and the rest of an interrupted pruning. @throws {@link DamagedFileError} */
+/**
+ * Deletes the moments before a base, and the rest of an interrupted pruning. It stops at an earlier base if recent branches need that one,
+ * and resolves with their ids.
+ *
+ * @throws {@link DamagedFileError}
+ */
 export async function pruneBefore(
   access: BucketAccess,
   position: Position,
   floor: Piece,
-  nowMs: number = position.chain.at(-1)?.to.timeMs ?? 0,
+  { nowMs, givenUp = [] }: { readonly nowMs: number; readonly givenUp?: readonly string[] },
+): Promise<readonly string[]> {
+  const { history } = position;
+  const pieces = await listAll(access, history, floor.to.number);
+  // A late step may have landed behind a base that was pruned already.
+  const chains = new Chains(pieces);
+  const kept = recentBranchSteps(pieces, nowMs).filter(
+    ({ to }) => chains.reaches(to) && !givenUp.includes(branchId(history, to)),
+  );
+  const needed = kept.reduce((first, { from }) => Math.min(first, from?.number ?? 0), floor.to.number);
+  const base = pieces.findLast(({ level, to }) => level === "base" && to.number <= needed);
+  if (base !== undefined) await deleteBefore(access, position, kept.length === 0 ? floor : base, pieces);
+  return [...new Set(kept.map(({ to }) => branchId(history, to)))];
+}
+
+async function deleteBefore(
+  access: BucketAccess,
+  { history, chain }: Position,
+  floor: Piece,
+  listed: readonly Piece[],
 ): Promise<void> {
-  const { history, chain } = position;
-  const pieces = (await listAll(access, history, floor.to.number)).filter(({ key }) => key !== floor.key);
+  const pieces = listed.filter(({ key, to }) => key !== floor.key && to.number <= floor.to.number);
   if (pieces.length === 0) return;
-  const needed = firstNeededByBranches(pieces, nowMs);
-  if (needed < floor.to.number) {
-    const earlier = pieces.findLast(({ level, to }) => level === "base" && to.number <= needed);
-    return earlier && (await pruneBefore(access, position, earlier, nowMs));
-  }
   const [newest = floor] = chain;
   // The base of a superseded sender may lie on a branch. The owner's moments then still need the files before it.
   const mayBeOnBranch = claimOf(floor.to) < claimOf(newest.to);

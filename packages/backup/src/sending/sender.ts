@@ -23,7 +23,8 @@ import {
   Refusal,
   type SendOrder,
 } from "@holdfast/volume/internal";
-import type { BucketEntry } from "../buckets/bucket.ts";
+import { type BucketEntry, mayBeFull } from "../buckets/bucket.ts";
+import { LONG_BYTES } from "../buckets/patience.ts";
 import { readCatalogEntries } from "../format/catalog.ts";
 import { ChainCursor } from "../format/chain-cursor.ts";
 import { MOMENTS_PER_CLAIM } from "../format/claim-names.ts";
@@ -40,13 +41,13 @@ import {
 } from "../format/names.ts";
 import { type BucketAccess, DamagedFileError, writeEntries } from "../format/piece-file.ts";
 import { checkBlobs } from "../history/blobs.ts";
+import { GRACE_MS } from "../history/branches.ts";
 import { forgetEnds } from "../history/ending-items.ts";
 import { findRivals } from "../history/rivals.ts";
 import { identityOf, parseState, type SenderState } from "../history/sender-state.ts";
 import { Barriers } from "./barriers.ts";
 import { dueMerge } from "./merging.ts";
 import type { Ownership } from "./ownership.ts";
-import { Pace } from "./pace.ts";
 import { conflictError, type Position } from "./position.ts";
 import { hasProgramData } from "./program-data.ts";
 import { type OrderContext, SourceMoment } from "./source-moment.ts";
@@ -70,9 +71,6 @@ export interface SenderParts {
 /** One order. */
 type Round = OrderContext & BucketAccess;
 
-/** A mistake of Friday evening can be undone on Monday. */
-const KEEP_MS = 3 * 86_400_000;
-
 /** While it sends, a sender lists the bucket this often, to notice lost files and other writers. */
 const CHECK_EVERY_MS = 60_000;
 
@@ -89,7 +87,6 @@ const DISTURBANCES_MAX = 5;
 export class Sender implements BackupSender {
   readonly offer: BackupOffer;
   readonly #upkeep: Upkeep;
-  readonly #pace: Pace;
   readonly #barriers: Barriers = new Barriers();
   readonly #parts: SenderParts;
   /** The blobs of unconfirmed steps, which the next attempt need not send again. */
@@ -103,8 +100,10 @@ export class Sender implements BackupSender {
   /** True if the last complete round has found the address contested. */
   #wasContested = false;
   #hasLooked = false;
-  /** True if the last listing has shown a history because of which a restore would refuse. */
-  #hasRival = false;
+  /** Present if the last listing has shown a history because of which a restore would refuse: the time at which that one expires. */
+  #rivalUntilMs: number | undefined;
+  /** The last round that has moved much data. */
+  #transfer: { readonly endMs: number } = { endMs: -Infinity };
   /** True if a piece of the chain is damaged. */
   #needsBase = false;
   /** The round that replaces a chain in which upkeep has found damage. */
@@ -116,7 +115,6 @@ export class Sender implements BackupSender {
   constructor(parts: SenderParts) {
     this.#parts = parts;
     this.offer = parts.offer;
-    this.#pace = new Pace({ ...parts, everyMs: parts.offer.everyMs, clock: backgroundClock });
     this.#upkeep = new Upkeep({
       ...parts,
       clock: nodeClock,
@@ -134,6 +132,11 @@ export class Sender implements BackupSender {
     return this.#warnedOf === "ERR_HOLDFAST_BACKUP_CONFLICT";
   }
 
+  /** When the last large transfer of a round has ended; Infinity while it runs. The bucket ends one that makes no progress. */
+  get transferEndMs(): number {
+    return this.#transfer.endMs;
+  }
+
   /** Waits for running merges and pruning. @throws {@link BackupError} if they have found damage, and no new base could be sent. */
   async settled(): Promise<void> {
     await this.#upkeep.running;
@@ -145,9 +148,7 @@ export class Sender implements BackupSender {
     const [earlier, stop] = [this.#running, new AbortController()];
     earlier?.stop.abort();
     const outcome = Promise.resolve(earlier?.outcome).then(() =>
-      withAnySignal([stop.signal, this.#parts.access.signal], (signal) =>
-        this.#pace.watch(this.#execute(order, signal)),
-      ),
+      withAnySignal([stop.signal, this.#parts.access.signal], (signal) => this.#execute(order, signal)),
     );
     this.#running = { stop, outcome };
     return outcome;
@@ -167,10 +168,16 @@ export class Sender implements BackupSender {
   async #execute(given: SendOrder, signal: AbortSignal): Promise<BackupOutcome> {
     const [{ order, record, keepMs }, { parts, access, ownership }] = [given, this.#parts];
     this.#cancelCheck?.();
+    const transfer = { sizeBytes: 0, endMs: Infinity };
+    const onBytes = (sizeBytes: number): void => {
+      access.onBytes?.(sizeBytes);
+      transfer.sizeBytes += sizeBytes;
+      if (transfer.sizeBytes >= LONG_BYTES) this.#transfer = transfer;
+    };
     try {
       const stored = parseState(record?.state);
       const state = { ...stored, keepMs: keepMs ?? stored.keepMs };
-      await this.#sendMoment({ ...access, parts, order, signal, state }, given);
+      await this.#sendMoment({ ...access, onBytes, parts, order, signal, state }, given);
     } catch (error) {
       const position = this.#position;
       this.#position = undefined;
@@ -185,8 +192,10 @@ export class Sender implements BackupSender {
       this.#needsBase ||= error instanceof DamagedFileError;
       const isOfBucket = error instanceof BackupError && !(error instanceof DamagedFileError);
       // The bucket may be full. After a pruning, the server's next order tries again.
-      if (isOfBucket && (await this.#makeRoom(given, position))) return {};
+      if (isOfBucket && (await this.#makeRoom(given, position, error))) return {};
       return isOfBucket || this.#failuresCount >= DISTURBANCES_MAX ? this.#report(error) : {};
+    } finally {
+      transfer.endMs = nodeClock.now();
     }
     this.#failuresCount = 0;
     // A single run of the command prunes even if it has nothing to send.
@@ -202,12 +211,16 @@ export class Sender implements BackupSender {
   }
 
   /** True if the next order may find room. Only a listing of the same order allows a pruning, and the order after a failure lists. */
-  async #makeRoom({ order, record, keepMs }: SendOrder, position: Position | undefined): Promise<boolean> {
+  async #makeRoom(
+    { order, record, keepMs }: SendOrder,
+    position: Position | undefined,
+    error?: unknown,
+  ): Promise<boolean> {
     if (position === undefined) return false;
-    const kept = keepMs ?? parseState(record?.state).keepMs ?? KEEP_MS;
+    const room = { keepMs: keepMs ?? parseState(record?.state).keepMs ?? GRACE_MS, isFull: mayBeFull(error) };
     return this.#locatedIn === order
-      ? await this.#upkeep.makeRoom(position, kept)
-      : this.#upkeep.isPruningDue(position, kept);
+      ? await this.#upkeep.makeRoom(position, room)
+      : this.#upkeep.isPruningDue(position, room);
   }
 
   #checkAt(timeMs: number): void {
@@ -219,7 +232,7 @@ export class Sender implements BackupSender {
   #warning(): BackupProblem | undefined {
     const [{ access, url }, { failure }] = [this.#parts, this.#upkeep];
     const rivalry = `a restore would refuse, because an earlier owner has kept sending to ${access.bucket.address}. Stop one of the two databases, and then`;
-    if (this.#hasRival) return problemOf(conflictError(rivalry, access, url));
+    if (this.#rivalUntilMs !== undefined) return problemOf(conflictError(rivalry, access, url));
     return failure === undefined
       ? undefined
       : problemOf(failure, "new writes arrive, but old files cannot be merged or deleted: ");
@@ -306,7 +319,7 @@ export class Sender implements BackupSender {
       readonly stored?: SenderState | undefined;
     },
   ): Promise<void> {
-    const [{ history, claim }, { keepMs = KEEP_MS }] = [position, round.state];
+    const [{ history, claim }, { keepMs = GRACE_MS }] = [position, round.state];
     const from = position.chain.at(-1)?.to;
     const hasNoData =
       round.state.hasNoData === true &&
@@ -334,8 +347,9 @@ export class Sender implements BackupSender {
       dueMerge([...position.chain, piece], keepMs) === undefined;
     await source.save({ ...state, moment: to.name }, mayBeLost ? "sent for now" : "sent");
     this.#blobs = undefined;
-    // A new history settles the rivalry.
-    this.#hasRival &&= history.name === round.state.history;
+    // A new history settles the rivalry too.
+    if (to.timeMs > (this.#rivalUntilMs ?? 0) || history.name !== round.state.history)
+      this.#rivalUntilMs = undefined;
     position.chain = [...position.chain, piece];
     if (from === undefined) position.bases = [...position.bases, piece];
     this.#upkeep.start(keepMs);
@@ -384,7 +398,7 @@ export class Sender implements BackupSender {
     const position = await this.#parts.ownership.locate(round, round.state);
     // A copy is a rival only while the owner is silent.
     const histories = position.survey.histories.filter(({ link }) => link?.kind === "leaves");
-    this.#hasRival = (await findRivals(round, { ...position.survey, histories })).conflict !== undefined;
+    this.#rivalUntilMs = (await findRivals(round, { ...position.survey, histories })).untilMs;
     const pauseMs = position.standing === "contested" ? CONTESTED_CHECK_MS : CHECK_EVERY_MS;
     [this.#locatedIn, this.#checkAtMs] = [round.order, nodeClock.now() + pauseMs];
     this.#listedWallMs = nodeClock.wallMs();
@@ -413,7 +427,10 @@ export class Sender implements BackupSender {
 }
 
 /** The state that is stored before the next piece is sent. */
-function sendingState(state: SenderState, position: Position): SenderState & { readonly lastNumber: number } {
+export function sendingState(
+  state: SenderState,
+  position: Position,
+): SenderState & { readonly lastNumber: number } {
   return {
     ...position.file,
     history: position.history.name,

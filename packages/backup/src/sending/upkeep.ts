@@ -3,8 +3,9 @@
  *
  * Pruning depends on no write, because it is the only cure for a full bucket.
  */
-import { type Clock, doublingPause } from "@holdfast/environment/internal";
+import { type Clock, doublingPause, type Logger } from "@holdfast/environment/internal";
 import { BackupError } from "@holdfast/member";
+import type { Piece } from "../format/names.ts";
 import { type BucketAccess, DamagedFileError } from "../format/piece-file.ts";
 import { checkBlobs } from "../history/blobs.ts";
 import { Chains } from "../history/chains.ts";
@@ -20,6 +21,14 @@ export interface UpkeepParts {
   readonly position: () => Position | undefined;
   /** A {@link DamagedFileError} means that the newest moment needs a new base. */
   readonly onError: (error: unknown) => void;
+  readonly log: Logger;
+}
+
+/** What a round without a step asks for. */
+export interface Room {
+  readonly keepMs: number;
+  /** True if the round has found no room. Then the branches go too: no flush has confirmed their writes, and they would stop all others. */
+  readonly isFull?: boolean;
 }
 
 /** A failed merge may have transferred much, so the pause before the next one doubles between these limits. */
@@ -48,6 +57,8 @@ export class Upkeep {
   /** The key of the last base that pruning is done with. */
   #floorKey: string | undefined;
   #floorMs = -Infinity;
+  /** The ids of the branches that have held that pruning back. */
+  #branches: readonly string[] = [];
   /** Since the last step. A history with a foreign file never goes, and must not count as new room again and again. */
   #hasPrunedHistories = false;
 
@@ -66,10 +77,9 @@ export class Upkeep {
     this.running ??= this.#run(keepMs).finally(() => (this.running = undefined));
   }
 
-  /** True if a base has become old enough since the last pruning. */
-  isPruningDue(position: Position, keepMs: number): boolean {
-    const floor = floorOf(position, { nowMs: this.#parts.clock.wallMs(), keepMs });
-    return floor !== undefined && floor.key !== this.#floorKey;
+  /** True if a pruning could delete more than the last one. */
+  isPruningDue(position: Position, room: Room): boolean {
+    return this.#dueFloor(position, { ...room, nowMs: this.#parts.clock.wallMs() }) !== undefined;
   }
 
   /**
@@ -77,10 +87,10 @@ export class Upkeep {
    *
    * @param found - The listing of that round. It shows whether the database may own the address.
    */
-  async makeRoom(found: Position, keepMs: number): Promise<boolean> {
+  async makeRoom(found: Position, room: Room): Promise<boolean> {
     if (found.standing !== "owner" || this.running !== undefined) return false;
     const { access, clock } = this.#parts;
-    const [position, retention] = [withChain(found), { nowMs: clock.wallMs(), keepMs }];
+    const [position, retention] = [withChain(found), { ...room, nowMs: clock.wallMs() }];
     // A full bucket gets no later base, but a branch that has held the last pruning back grows old.
     if (retention.nowMs - this.#floorMs > REVIEW_EVERY_MS) this.#floorKey = undefined;
     let hasPruned = false;
@@ -133,19 +143,32 @@ export class Upkeep {
     }
   }
 
-  /** False if no base has become old enough since the last time. */
-  async #prune(position: Position, retention: Retention): Promise<boolean> {
+  #dueFloor(position: Position, retention: Retention & Room): Piece | undefined {
     const floor = floorOf(position, retention);
-    if (floor === undefined || floor.key === this.#floorKey) return false;
-    this.#floorMs = retention.nowMs;
+    const givesUp = retention.isFull === true && this.#branches.length > 0;
+    return floor?.key !== this.#floorKey || givesUp ? floor : undefined;
+  }
+
+  /** False if it could delete no more than the last time. */
+  async #prune(position: Position, retention: Retention & Room): Promise<boolean> {
+    const [floor, { nowMs }] = [this.#dueFloor(position, retention), retention];
+    if (floor === undefined) return false;
+    // The pruning that spares the branches comes first, because it may be enough.
+    const givenUp = floor.key === this.#floorKey ? this.#branches : [];
+    for (const history of givenUp)
+      this.#parts.log.warn(
+        { event: "backup.branch-given-up", history },
+        "the backup has no room, so it deletes the writes of a superseded database that are older than keepMs",
+      );
+    this.#floorMs = nowMs;
     try {
-      await pruneBefore(this.#parts.access, position, floor, retention.nowMs);
+      this.#branches = await pruneBefore(this.#parts.access, position, floor, { nowMs, givenUp });
       this.#floorKey = floor.key;
       return true;
     } catch (error) {
       if (!(error instanceof DamagedFileError)) throw error;
       // Each finding of damage may cost a whole new base, which becomes the floor only after `keepMs`.
-      this.#floorKey = floor.key;
+      [this.#floorKey, this.#branches] = [floor.key, []];
       const [base] = position.chain;
       if (base === undefined || base.key === floor.key) throw error;
       await verifyBase(this.#parts.access, position.history, base);

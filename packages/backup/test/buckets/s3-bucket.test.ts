@@ -8,6 +8,7 @@ import { Readable } from "node:stream";
 import { inspect } from "node:util";
 import { AWS_SETTINGS, type Behaviour, startTestOrigin, type TestOrigin } from "@holdfast/test-origin";
 import { expect, onTestFinished, test, vi } from "vitest";
+import { mayBeFull } from "../../src/buckets/bucket.ts";
 import { Patience } from "../../src/buckets/patience.ts";
 import { partBytesOf, PARTS_MAX } from "../../src/buckets/s3-parts.ts";
 import { openBucket } from "../../src/index.ts";
@@ -274,6 +275,16 @@ test.each([
 
   await expectAllToFail(bucket, refused(`${status} (${code})`));
   await expect(put(bucket, "a/1")).rejects.not.toThrow(/credentials|needs s3:/);
+});
+
+test.for([
+  [403, "QuotaExceeded", true],
+  [507, "XMinioStorageFull", true],
+  [503, "SlowDown", false],
+] as const)("%i %s may mean a full bucket: %s", { tags: "long" }, async ([status, code, expected]) => {
+  const { bucket } = await served(() => failure(status, code));
+
+  expect(await put(bucket, "a/1").catch(mayBeFull)).toBe(expected);
 });
 
 test("a code that is not one word is left out", async () => {

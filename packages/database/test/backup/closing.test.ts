@@ -1,6 +1,8 @@
-/* Handles that close while the backup merges its files. */
+/* Handles that close while the backup sends or merges its files. */
+import { randomBytes } from "node:crypto";
 import { promises } from "node:fs";
 import { syncBuiltinESMExports } from "node:module";
+import { type Bucket, openBucket } from "@holdfast/backup";
 import { deferred } from "@holdfast/environment";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { backedUp } from "./stage.ts";
@@ -41,4 +43,50 @@ test("closing one of several handles does not wait for a merge of the backup, an
   await db.close();
   expect(await files("base")).not.toContain(bases[0]);
   expect(await (await restored()).get("count")).toBe(2);
+});
+
+/** An order follows a large object, whose upload ends only when `resume` is called. */
+async function behindUpload(settings: Parameters<typeof backedUp>[0] = {}) {
+  const [stage, resumed] = [await backedUp({ everyMs: 10, ...settings }), deferred<void>()];
+  const bucket = await openBucket(stage.address);
+  const put: Bucket["put"] = bucket.put.bind(bucket);
+  const slowPut = vi.spyOn<Bucket, "put">(Object.getPrototypeOf(bucket), "put");
+  const uploading = deferred<void>();
+  slowPut.mockImplementation(async (key, ...rest) => {
+    const sizeBytes = await put(key, ...rest);
+    if (!key.startsWith("objects/")) return sizeBytes;
+    uploading.resolve();
+    return await resumed.promise.then(() => sizeBytes);
+  });
+  onTestFinished(() => {
+    resumed.resolve();
+    slowPut.mockRestore();
+  });
+  await (await stage.db.objects("files")).put("video", randomBytes(1_100_000));
+  await uploading.promise;
+  await stage.db.put("order", 1);
+  return { ...stage, resume: () => resumed.resolve() };
+}
+
+test(
+  "a deploy does not lose the orders behind a large object: closing waits for it, and says why",
+  { tags: "long" },
+  async () => {
+    const { db, restored, resume, warnings } = await behindUpload();
+
+    const closed = db.close();
+    await expect.poll(() => warnings).toContain("backup.slow");
+    resume();
+    await closed;
+
+    expect(await (await restored()).get("order")).toBe(1);
+  },
+);
+
+test("closing does not wait for a large object beyond a given closeTimeoutMs", async () => {
+  const { db, warnings } = await behindUpload({ closeTimeoutMs: 10 });
+
+  await db.close();
+
+  expect(warnings).toEqual(["backup.rest-unsent"]);
 });

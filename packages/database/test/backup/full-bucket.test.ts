@@ -12,6 +12,7 @@ import { newFolder } from "@holdfast/workplace";
 import { timeOptions } from "@holdfast/workplace/times";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { openHere } from "../stage.ts";
+import { CONFLICT, send } from "./later.ts";
 import { backedUp } from "./stage.ts";
 
 const FULL = new BackupError("ERR_HOLDFAST_BACKUP_REFUSED", "QuotaExceeded");
@@ -30,11 +31,11 @@ async function withOldBase() {
 async function sendOnce(
   { folder, address }: Readonly<Record<"folder" | "address", string>>,
   isFull: (key: string) => Promise<boolean> | boolean,
-  settings: Partial<BackupSettings> = { keepMs: 1 },
+  { failure = FULL, ...settings }: Partial<BackupSettings & { failure: Error }> = { keepMs: 1 },
 ): Promise<void> {
   const [bucket, url] = [await openBucket(address), join(folder, "volume.hf")];
   const put: Bucket["put"] = bucket.put.bind(bucket);
-  bucket.put = async (key, ...rest) => ((await isFull(key)) ? Promise.reject(FULL) : put(key, ...rest));
+  bucket.put = async (key, ...rest) => ((await isFull(key)) ? Promise.reject(failure) : put(key, ...rest));
   const volume = await openVolume(url, timeOptions());
   onTestFinished(() => volume.close());
   const backup = new ContinuousBackup(bucket, { url, everyMs: 0, log: SILENT_LOGGER, ...settings });
@@ -83,6 +84,31 @@ test("a superseded database deletes nothing from a full bucket", { tags: "long" 
   await expect(sendOnce(stage, () => true)).rejects.toThrow("QuotaExceeded");
 
   expect(await stage.files()).toEqual(before);
+});
+
+test.for([
+  ["goes from a full bucket, with a warning", FULL, ["backup.branch-given-up"]],
+  ["stays during another failure of writes", new BackupError("ERR_HOLDFAST_BACKUP_UNAVAILABLE", "down"), []],
+] as const)("a branch that is older than keepMs %s", { tags: "long" }, async ([, failure, warnings]) => {
+  const { db, address, files, reopen, restored } = await backedUp();
+  const [[oldest = ""], folder] = [await files("base"), await newFolder()];
+  const heir = await reopen(folder);
+  await expect(send(db, "visit")).rejects.toMatchObject(CONFLICT);
+  await heir.put("large", randomBytes(1_200_000).toString("base64"));
+  await heir.flushBackup();
+  await expect.poll(() => files("base")).toHaveLength(2);
+  await Promise.all([db.close(), heir.close()]);
+  await (await openHere(folder)).put("order", 1);
+  const events: string[] = [];
+  const log = { ...SILENT_LOGGER, warn: (facts: object) => void events.push(Reflect.get(facts, "event")) };
+  const hasBranch = async (): Promise<boolean> => (await files("base")).includes(oldest);
+
+  await Promise.allSettled([sendOnce({ folder, address }, hasBranch, { keepMs: 1, log, failure })]);
+
+  expect(events.filter((event) => event !== "backup.failed")).toEqual(warnings);
+  expect([await hasBranch(), await (await restored()).get("order")]).toEqual(
+    failure === FULL ? [false, 1] : [true, undefined],
+  );
 });
 
 test("a start on an empty disk names the way to the data while the address takes no writes", async () => {

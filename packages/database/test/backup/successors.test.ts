@@ -1,9 +1,14 @@
 /* The only database that is left owns the address, and no other one confirms a write. */
+// Without patient times: a sender needs the built class of a volume, so its opening passes them itself.
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
-import { listMoments, openBucket } from "@holdfast/backup/internal";
+import { ContinuousBackup, listMoments, openBucket } from "@holdfast/backup/internal";
+import { SILENT_LOGGER } from "@holdfast/environment";
+import { nodeClock } from "@holdfast/platform-node";
+import { openVolume } from "@holdfast/volume-node";
 import { newFolder, Program } from "@holdfast/workplace";
-import { describe, expect, test } from "vitest";
+import { timeOptions } from "@holdfast/workplace/times";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
 import type { Database } from "../../src/index.ts";
 import { openHere } from "../stage.ts";
 import { CONFLICT, DAY_MINUTES, send, sendLater } from "./later.ts";
@@ -18,6 +23,12 @@ function playWithSuspend({ folder, address }: Record<"folder" | "address", strin
   const before = `const { now } = Date; let aheadMs = 0; Date.now = () => now() + aheadMs;
     const suspend = (minutes) => (aheadMs += minutes * 60_000);`;
   return new Program(folder, text, { before }).line();
+}
+
+/** Sets the wall clock of this process ahead, until the end of the test. */
+function moveClock(minutes: number): void {
+  const clock = vi.spyOn(nodeClock, "wallMs").mockImplementation(() => Date.now() + minutes * 60_000);
+  onTestFinished(() => clock.mockRestore());
 }
 
 /** What a start does before it serves a request. */
@@ -165,20 +176,22 @@ describe("with a moved clock", { tags: "long" }, () => {
   });
 
   test("a resumed machine does not confirm a write, although release 0.4 has pruned the end of its claim", async () => {
-    const stage = await backedUp();
-    await stage.db.close();
+    const { db, folder, address, reopen } = await backedUp();
+    await db.close();
+    // In a folder, each look is a listing anyway.
+    const bucket = Object.assign(await openBucket(address), { remembersMissing: false });
+    const [old, url] = [await openHere(folder), join(folder, "volume.hf")];
+    const volume = await openVolume(url, timeOptions());
+    onTestFinished(() => volume.close());
+    await new ContinuousBackup(bucket, { url, everyMs: 86_400_000, log: SILENT_LOGGER }).start(volume);
+    await send(old, "first");
+    await send(await reopen(await newFolder()), "visit");
+    await rm(join(address, "ended"), { recursive: true });
 
-    const outcome = await playWithSuspend(
-      stage,
-      `const old = await start(folder);
-      await send(old, "first");
-      await send(await start(folder + "-fresh"), "visit");
-      await (await import("node:fs/promises")).rm(${JSON.stringify(join(stage.address, "ended"))}, { recursive: true });
-      suspend(10 * 24 * 60);
-      console.log(await send(old, "order"), (await old.status()).isHealthy);`,
-    );
+    moveClock(2);
 
-    expect(outcome).toBe(`${CONFLICT.code} false`);
+    await expect(send(old, "order")).rejects.toMatchObject(CONFLICT);
+    expect((await old.status()).isHealthy).toBe(false);
   });
 
   test("a failed deploy that has opened a queue does not keep the address", async () => {
@@ -203,7 +216,7 @@ describe("with a moved clock", { tags: "long" }, () => {
     expect(await sendLater(stage, 6, "order")).toBe("sent");
   });
 
-  test("one boot of an old disk does not stop later deploys, and a rival stops them for a week", async () => {
+  test("one boot of an old disk does not stop later deploys, and a rival stops them for three days", async () => {
     const stage = await backedUp();
     const folder = await newFolder();
     await sendLater({ ...stage, folder }, 0, "order");
@@ -216,6 +229,29 @@ describe("with a moved clock", { tags: "long" }, () => {
     await sendLater(stage, 4 * DAY_MINUTES, "again");
     await expect(stage.restored()).rejects.toThrow(/holdfast restore .* --history \w+ --take-over/);
     await sendLater({ ...stage, folder }, 12 * DAY_MINUTES, "later");
+    // To this process, the owner's clock is far ahead.
+    await expect(stage.restored()).rejects.toMatchObject(CONFLICT);
+    moveClock(12 * DAY_MINUTES);
     expect(await (await stage.restored()).get("later")).toBe(true);
+  });
+
+  test("an owner is healthy again with the write that makes its rival expire", async () => {
+    const stage = await backedUp();
+    await stage.db.close();
+
+    const problems = await playWithSuspend(
+      stage,
+      `const [old, owner] = [await start(folder), await start(folder + "-owner")];
+      const problemAfter = (key) => send(owner, key).then(() => owner.status()).then(({ backup }) => backup.problem?.code);
+      await send(owner, "first");
+      suspend(11);
+      await send(old, "session");
+      await old.close();
+      const beside = await problemAfter("second");
+      suspend(${4 * DAY_MINUTES});
+      console.log(beside, await problemAfter("third"));`,
+    );
+
+    expect(problems).toBe(`${CONFLICT.code} undefined`);
   });
 });

@@ -1,5 +1,5 @@
 /* The status of a continuous backup. */
-import { conflictIn, type ContinuousBackupStatus, SLOW_ROUND_MS } from "@holdfast/volume/internal";
+import { BACKUP_CLOSE_MS, conflictIn, type ContinuousBackupStatus } from "@holdfast/volume/internal";
 import type { VolumeTrees } from "../commits/volume-trees.ts";
 
 /** A backup is late when its lag exceeds its interval by this much. A restart of all processes takes less. */
@@ -12,7 +12,8 @@ export function lagOf(
   roundMs: number = 0,
 ): Pick<ContinuousBackupStatus, "everyMs" | "lagMs" | "isLate"> {
   const lagMs = Math.max(0, Math.floor(nowMs - sinceMs));
-  const isHeldBack = Math.min(lagMs, roundMs) > everyMs + SLOW_ROUND_MS;
+  // A deploy might not wait for such a round.
+  const isHeldBack = Math.min(lagMs, roundMs) > everyMs + BACKUP_CLOSE_MS;
   return { everyMs, lagMs, isLate: everyMs > 0 && (isHeldBack || lagMs > everyMs + LATE_MS) };
 }
 

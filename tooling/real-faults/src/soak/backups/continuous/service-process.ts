@@ -3,6 +3,7 @@ import { type ClockMove, moveClocks } from "./machine-clock.ts";
 import { rm } from "node:fs/promises";
 import { buffer } from "node:stream/consumers";
 import { type Bucket, ContinuousBackup, openBucket, withMoment } from "@holdfast/backup";
+import { NoRoomError } from "@holdfast/backup/internal";
 import { cancellable, messageOf, SILENT_LOGGER } from "@holdfast/environment/internal";
 import { backupPartsOf, restoreVolumeBy } from "@holdfast/volume-node/internal";
 import {
@@ -125,9 +126,10 @@ async function divertBuckets(): Promise<Bucket> {
   return bucket;
 }
 
-/** A sender tells S3 by its address alone. So a folder that is named `s3` gets such an address when it is opened, and needs no SDK. */
+/** A folder that is named `s3` answers like S3, and needs no SDK. */
 async function liesWithin(this: Bucket): Promise<boolean> {
-  if (this.address.endsWith("/s3/")) Object.assign(this, { address: "s3://drill/", prepare: async () => {} });
+  if (this.address.endsWith("/s3/"))
+    Object.assign(this, { address: "s3://drill/", remembersMissing: false, prepare: async () => {} });
   return false;
 }
 
@@ -149,7 +151,8 @@ ContinuousBackup.prototype.start = async function (opened) {
 
 function answerOf<T>(request: Promise<T>, signal: AbortSignal): Promise<T> {
   const answer = request.catch((cause: unknown) => {
-    throw new BackupError("ERR_HOLDFAST_BACKUP_UNAVAILABLE", messageOf(cause), { cause });
+    const Failure = messageOf(cause).includes("is full") ? NoRoomError : BackupError;
+    throw new Failure("ERR_HOLDFAST_BACKUP_UNAVAILABLE", messageOf(cause), { cause });
   });
   return cancellable(answer, signal, "a request to the bucket");
 }

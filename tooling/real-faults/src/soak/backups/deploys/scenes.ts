@@ -224,8 +224,7 @@ async function fullBucket(site: Site, owner: Machine): Promise<Outcome> {
     throw new Error(`${owner.name} is healthy, although its bucket is full`);
   if (backup.keepMs === MINUTE_MS) {
     site.options.count("full buckets with expired moments");
-    // A branch holds pruning back for three days, and its sender's clock may be a day ahead.
-    await site.pass(6 * DAY_MS);
+    await site.pass(PAST_OVERLAP_MS);
     await until("the full bucket is pruned", async () => (await flushes()) === true);
   }
   await checkRestore(site);
