@@ -39,14 +39,20 @@ const WRITE_OPTIONS: OptionChecks<WriteOptions> = {
   cause: checkText,
 };
 
+const OPTION_TYPES: Readonly<Record<string, string>> = {
+  isDurable: "boolean",
+  isExpendable: "boolean",
+  cause: "string",
+};
+
 /** Refuses what does not say how a write must be completed. */
 export function checkWriteOptions(options: WriteOptions): void {
   // The full check costs as much as a write to the page cache, so it only finds the words for a mistake.
   let isPlain = typeof options?.isDurable === "boolean";
   for (const name in isPlain ? options : {}) {
     const value: unknown = Reflect.get(options, name);
-    const type = name === "isDurable" || name === "isExpendable" ? "boolean" : "function";
-    isPlain &&= name in WRITE_OPTIONS && (value === undefined || typeof value === type);
+    isPlain &&=
+      name in WRITE_OPTIONS && (value === undefined || typeof value === (OPTION_TYPES[name] ?? "function"));
   }
   if (!isPlain) checkOptions<WriteOptions>("options", options, WRITE_OPTIONS);
 }

@@ -12,13 +12,7 @@
  *
  * Requests go to another thread (thread-pool.ts), unless blocking-calls.ts or read-guard.ts lets a short one block.
  */
-import {
-  BLOCK_BYTES,
-  DeviceError,
-  invariant,
-  type PageCache,
-  type WriteOptions,
-} from "@holdfast/environment";
+import { BLOCK_BYTES, DeviceError, invariant, type WriteOptions } from "@holdfast/environment";
 import { after, checkBytes, DONE, messageOf } from "@holdfast/environment/stable";
 import { isPageAligned } from "@holdfast/wire-format/stable";
 import type { AlignedPool, Slot } from "./aligned-pool.ts";
@@ -52,7 +46,7 @@ import { threadPool } from "./thread-pool.ts";
 /** The longest request of a round that may block: a longer one is worth a thread, unless turns are slow. */
 const ROUND_BYTES_MAX = 65_536;
 
-/** A cached device copies reads up to this length from its page cache. Those of the check after each write are among them. */
+/** A cached device copies reads up to this length from its page cache. Those of the voter are among them. */
 const SHORT_READ_BYTES_MAX = 8192;
 
 type Verb = "read" | "write";
@@ -102,7 +96,7 @@ export class FileDevice implements OpenedBlockDevice {
   isCached: boolean;
   readonly isReadOnly: boolean;
   readonly identity: string;
-  pageCache: PageCache | undefined;
+  pageCache: FilePageCache | undefined;
   readonly #facts: FileDeviceFacts;
   #cachedDescriptor: number | undefined;
   #descriptor: number;
@@ -137,6 +131,7 @@ export class FileDevice implements OpenedBlockDevice {
     this.#blocking = facts.blocking;
     this.#cachedDescriptor = facts.cachedDescriptor;
     if (facts.cachedDescriptor !== undefined) this.pageCache = this.#newPageCache();
+    if (this.pageCache !== undefined) this.pageCache.isExact = this.isCached;
   }
 
   async useCache(): Promise<void> {
@@ -159,9 +154,10 @@ export class FileDevice implements OpenedBlockDevice {
     this.isDirect = false;
     this.isCached = true;
     if (this.#facts.usesPageCache === true) this.pageCache ??= this.#newPageCache();
+    if (this.pageCache !== undefined) this.pageCache.isExact = true;
   }
 
-  #newPageCache(): PageCache {
+  #newPageCache(): FilePageCache {
     let memoryBytes: number | undefined;
     const file: CachedFile = {
       descriptor: () =>

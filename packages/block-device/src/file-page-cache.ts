@@ -31,6 +31,7 @@ export interface CachedFile {
 
 /** The port over a file. */
 export class FilePageCache implements PageCache {
+  isExact = false;
   readonly #file: CachedFile;
   readonly #guard: ReadGuard;
 

@@ -41,6 +41,15 @@ describe.runIf(await allowsCachedReads(tmpdir()))("a local file", () => {
     expect(into[4095]).toBe(7);
   });
 
+  test("has an exact page cache only once it is written through that", async () => {
+    const { device, cache } = await opened();
+    expect(cache.isExact).toBe(false);
+
+    await device.useCache?.();
+
+    expect(cache.isExact).toBe(true);
+  });
+
   test("does not let a loop of reads keep the event loop", async () => {
     const { cache } = await opened();
 

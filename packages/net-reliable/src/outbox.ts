@@ -59,45 +59,24 @@ const SPARE_MAX = 16;
 
 /** The frames of one direction of a session. */
 export class Outbox {
+  /** Seq of the newest frame. */
+  lastSeq = 0;
+  /** Greatest seq the peer has acknowledged. */
+  acknowledgedSeq = 0;
+  /** Bytes kept for resending, rounded up to chunks. */
+  keptBytes = 0;
+  /** Bytes of the frames that {@link drain} would write. */
+  unsentBytes = 0;
   readonly #chunks: Chunk[] = [];
   readonly #pinned: Set<Chunk> = new Set();
   readonly #spares: Chunk[] = [];
   readonly #keptOf: (id: number) => KeptBody | undefined;
   readonly #batchHeader: FrameSpace = frameSpace(new Uint8Array(BATCH_HEADER_BYTES));
   #sendingIndex = 0;
-  #lastSeq = 0;
-  #acknowledgedSeq = 0;
-  #bytes = 0;
-  #unsentBytes = 0;
 
   /** @param keptOf - Finds the unanswered request of an id. */
   constructor(keptOf: (id: number) => KeptBody | undefined) {
     this.#keptOf = keptOf;
-  }
-
-  /** Seq of the newest frame. */
-  get lastSeq(): number {
-    return this.#lastSeq;
-  }
-
-  /** Greatest seq the peer has acknowledged. */
-  get acknowledgedSeq(): number {
-    return this.#acknowledgedSeq;
-  }
-
-  /** Bytes kept for resending, rounded up to chunks. */
-  get keptBytes(): number {
-    return this.#bytes;
-  }
-
-  /** True if there is something that {@link drain} would write. */
-  get hasUnsent(): boolean {
-    return this.#unsentBytes > 0;
-  }
-
-  /** Bytes of the frames that {@link drain} would write. */
-  get unsentBytes(): number {
-    return this.#unsentBytes;
   }
 
   /** Adds a frame whose seq is {@link lastSeq} + 1, and returns the chunk that holds it as its last frame. */
@@ -108,16 +87,16 @@ export class Outbox {
       tail = this.#newChunk(length, tail);
       this.#chunks.push(tail);
     }
-    const seq = this.#lastSeq + 1;
+    const seq = this.lastSeq + 1;
     if (tail.end === 0) {
       tail.firstSeq = seq;
       tail.unsentSeq = seq;
     }
     tail.end = writeFrame(tail.space, tail.end, header, body);
     tail.lastSeq = seq;
-    this.#bytes += length;
-    this.#unsentBytes += length;
-    this.#lastSeq = seq;
+    this.keptBytes += length;
+    this.unsentBytes += length;
+    this.lastSeq = seq;
     return tail;
   }
 
@@ -155,9 +134,9 @@ export class Outbox {
    * @throws SessionError `ERR_HOLDFAST_SESSION_SEQUENCE` when that is more than {@link lastSeq}.
    */
   acknowledge(seq: number): void {
-    if (seq <= this.#acknowledgedSeq) return;
-    if (seq > this.#lastSeq) throw outOfRange("acknowledged", seq, this.#lastSeq);
-    this.#acknowledgedSeq = seq;
+    if (seq <= this.acknowledgedSeq) return;
+    if (seq > this.lastSeq) throw outOfRange("acknowledged", seq, this.lastSeq);
+    this.acknowledgedSeq = seq;
     let head = this.#chunks[0];
     while (head !== undefined && head.lastSeq <= seq && this.#chunks.length > 1) {
       this.#chunks.shift();
@@ -179,12 +158,12 @@ export class Outbox {
       chunk.sent = 0;
       chunk.unsentSeq = chunk.firstSeq;
     }
-    this.#unsentBytes = this.#bytes;
+    this.unsentBytes = this.keptBytes;
     const head = this.#chunks[0];
     if (head === undefined) return;
-    for (; head.sent < head.end && head.unsentSeq <= this.#acknowledgedSeq; head.unsentSeq += 1)
+    for (; head.sent < head.end && head.unsentSeq <= this.acknowledgedSeq; head.unsentSeq += 1)
       head.sent += frameBytesAt(head.space, head.sent);
-    this.#unsentBytes -= head.sent;
+    this.unsentBytes -= head.sent;
   }
 
   /** Passes unsent batches to `write` until it returns false. Each batch acknowledges `recvSeq`. */
@@ -210,10 +189,10 @@ export class Outbox {
     );
     this.#chunks.length = 0;
     this.#sendingIndex = 0;
-    this.#lastSeq = 0;
-    this.#acknowledgedSeq = 0;
-    this.#bytes = 0;
-    this.#unsentBytes = 0;
+    this.lastSeq = 0;
+    this.acknowledgedSeq = 0;
+    this.keptBytes = 0;
+    this.unsentBytes = 0;
   }
 
   /** Gives back memory that only a busy session needs. */
@@ -221,7 +200,7 @@ export class Outbox {
     this.#spares.length = 0;
     const head = this.#chunks[0];
     if (head === undefined || this.#chunks.length > 1) return;
-    if (head.lastSeq > this.#acknowledgedSeq || head.wantedCount > 0) return;
+    if (head.lastSeq > this.acknowledgedSeq || head.wantedCount > 0) return;
     // The chunk may still hold a body: an answer's acknowledgement is processed before the answer settles its request.
     this.#forget(head);
     this.#chunks.length = 0;
@@ -233,15 +212,15 @@ export class Outbox {
     const { space, sent: start, end } = chunk;
     writeBatchHeader(this.#batchHeader, 0, { seq: chunk.unsentSeq, recvSeq }, { frames: space, start, end });
     chunk.sent = end;
-    this.#unsentBytes -= end - start;
+    this.unsentBytes -= end - start;
     chunk.unsentSeq = chunk.lastSeq + 1;
     return space.bytes.subarray(start, end);
   }
 
   /** A peer may acknowledge frames that were not sent to it yet. They are then skipped. */
   #forget({ sent, end }: Chunk): void {
-    this.#bytes -= end;
-    this.#unsentBytes -= end - sent;
+    this.keptBytes -= end;
+    this.unsentBytes -= end - sent;
   }
 
   #newChunk(length: number, tail: Chunk | undefined): Chunk {

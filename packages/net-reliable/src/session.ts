@@ -132,7 +132,7 @@ export class Session {
 
   /** True if {@link drain} would write something. */
   get hasOutput(): boolean {
-    return this.#outbox.hasUnsent || this.#isAcknowledgementDue();
+    return this.#outbox.unsentBytes > 0 || this.#isAcknowledgementDue();
   }
 
   /** Bytes of frames that {@link drain} would write. */
@@ -169,7 +169,7 @@ export class Session {
    */
   receive(frame: Frame): void {
     this.#outbox.acknowledge(frame.recvSeq);
-    if (!this.#inbox.isEmpty) this.#takeWaiting();
+    if (this.#inbox.bytes > 0) this.#takeWaiting();
     if (frame.seq === 0) return this.#takeHeartbeat(frame);
     if (frame.seq !== this.#receivedSeq + 1) throw outOfRange("sent", frame.seq, this.#receivedSeq);
     while (this.#inbox.bytes > this.#limits.inboxBytesMax) this.#takeOverdue();
@@ -177,9 +177,9 @@ export class Session {
     this.#check(frame);
     this.#receivedSeq = frame.seq;
     this.#unacknowledgedBytes += FRAME_HEADER_BYTES + frame.body.length;
-    if (!this.#inbox.isEmpty || (frame.flags === 0 && this.#isBusy())) this.#inbox.add(frame);
+    if (this.#inbox.bytes > 0 || (frame.flags === 0 && this.#isBusy())) this.#inbox.add(frame);
     else this.#take(frame);
-    if (!this.#outbox.hasUnsent && this.#isAcknowledgementDue()) this.#events.output();
+    if (this.#outbox.unsentBytes === 0 && this.#isAcknowledgementDue()) this.#events.output();
   }
 
   /**
@@ -266,11 +266,11 @@ export class Session {
 
   /** Gives unsent frames to `write` until that returns false; a due acknowledgement goes alone if nothing else does. */
   drain(write: (bytes: Uint8Array) => boolean): void {
-    if (this.#outbox.hasUnsent) {
+    if (this.#outbox.unsentBytes > 0) {
       this.#outbox.drain(this.#receivedSeq, write);
       this.#acknowledged();
     }
-    if (!this.#outbox.hasUnsent && this.#isAcknowledgementDue()) write(this.#acknowledgement());
+    if (this.#outbox.unsentBytes === 0 && this.#isAcknowledgementDue()) write(this.#acknowledgement());
   }
 
   /**
@@ -284,7 +284,7 @@ export class Session {
     const isPing = maySleep && this.isSleepAgreed;
     this.#offersSleep = maySleep;
     this.#trim();
-    const isIdle = idleMs > 0 && !isPing && !this.#outbox.hasUnsent;
+    const isIdle = idleMs > 0 && !isPing && this.#outbox.unsentBytes === 0;
     return this.#acknowledgement(isIdle ? Math.min(Math.ceil(idleMs), IDLE_MS_MAX) : 0, isPing);
   }
 
@@ -303,7 +303,7 @@ export class Session {
     if (this.isSleepAgreed) this.#trim();
     if ((bits & HEARTBEAT_BITS.ping) === 0) return;
     this.#isPinged = true;
-    if (!this.#outbox.hasUnsent) this.#events.output();
+    if (this.#outbox.unsentBytes === 0) this.#events.output();
   }
 
   #trim(): void {
@@ -429,7 +429,7 @@ export class Session {
   }
 
   #append(id: number, command: number, error: number, flags: number, body: Uint8Array): Chunk {
-    const wasQuiet = !this.#outbox.hasUnsent;
+    const wasQuiet = this.#outbox.unsentBytes === 0;
     const header = this.#header;
     header.id = id;
     header.command = command;

@@ -40,7 +40,7 @@ export function clockOf(time: ProcessTime): Clock {
   const elapsedTime = new ElapsedTime({ ...time, bootMs: () => uptime() * 1000 });
   return {
     now: time.monotonicMs,
-    elapsed: () => elapsedTime.nowMs(),
+    elapsed: elapsedTime.nowMs.bind(elapsedTime),
     wallMs: time.wallMs,
     at: (deadlineMs, action) => new DeadlineTimer(time, { deadlineMs, action, keepsAlive: true }).cancel,
     yield: nextTurn,

@@ -31,7 +31,7 @@ const [END, RID, SCOPE] = [12, 20, 28];
 export function hasLifetime(
   value: Uint8Array | undefined,
 ): value is Uint8Array & { readonly 0: typeof FIRST_BYTE } {
-  return value !== undefined && hasLifetimeAt(value, 0, value.length);
+  return value?.[0] === FIRST_BYTE && hasLifetimeAt(value, 0, value.length);
 }
 
 /** The same for a value within other bytes. */

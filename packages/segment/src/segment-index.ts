@@ -111,7 +111,9 @@ export class SegmentIndex {
 
   /** Where data block `number` starts, in bytes from the start of the extent; for {@link count}, where the last one ends. */
   startOf(number: number): number {
-    return number === 0 ? 0 : this.#field(number - 1, ENTRY_END_BLOCK) * BLOCK_BYTES;
+    return number === 0
+      ? 0
+      : this.#view.getUint32((number - 1) * INDEX_ENTRY_BYTES + ENTRY_END_BLOCK, true) * BLOCK_BYTES;
   }
 
   /** True if these are the bytes of data block `number`. */
@@ -119,7 +121,7 @@ export class SegmentIndex {
     const { length } = block.bytes;
     const checksum =
       this.#version > 1 ? framesChecksum(block, 0, length) : crc32cOfView(block.view, 0, length);
-    return checksum === this.#field(number, ENTRY_CHECKSUM);
+    return checksum === this.#view.getUint32(number * INDEX_ENTRY_BYTES + ENTRY_CHECKSUM, true);
   }
 
   /** The data blocks that have a row with a cut in the window. */
@@ -127,12 +129,9 @@ export class SegmentIndex {
     const lists = new CutListsReader(new Uint8Array(this.#view.buffer, this.#endOffset));
     const numbers: number[] = [];
     for (let number = 0; number < this.count; number += 1)
-      if (lists.nextHas(this.#field(number, ENTRY_CUT_MAX), window)) numbers.push(number);
+      if (lists.nextHas(this.#view.getUint32(number * INDEX_ENTRY_BYTES + ENTRY_CUT_MAX, true), window))
+        numbers.push(number);
     return numbers;
-  }
-
-  #field(number: number, offset: number): number {
-    return this.#view.getUint32(number * INDEX_ENTRY_BYTES + offset, true);
   }
 }
 

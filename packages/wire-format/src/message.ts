@@ -135,55 +135,35 @@ function decodeData(name: string, bytes: Uint8Array): unknown {
  * malformed otherwise may pass, the decoder judges that.
  */
 function refuseBombs(name: string, bytes: Uint8Array): void {
-  const remaining: number[] = [];
+  // For each open container, what is still owed when it ends.
+  const owedAfter: number[] = [];
   let offset = 0;
   // Items that are announced and have not begun; each takes a byte at least.
   let owed = 1;
   while (offset < bytes.length && owed > 0) {
-    const children = childrenAt(bytes, offset);
-    offset = endOfHeadAt(bytes, offset);
+    const tag = bytes[offset] ?? 0;
+    let children = 0;
+    offset += 1;
+    if (tag >= 0x80 && tag <= 0x9f) children = (tag <= 0x8f ? 2 : 1) * (tag & 0x0f);
+    else if (tag >= 0xa0 && tag <= 0xbf) offset += tag & 0x1f;
+    else if (tag >= 0xc0 && tag <= 0xdf) {
+      const { 0: sizeBytes, 1: kind } = TAGS[tag - 0xc0] as Tagged;
+      const length = kind === "fixed" ? 0 : lengthAt(bytes, offset, sizeBytes);
+      offset += sizeBytes + (kind === "sized" ? length : 0);
+      if (kind !== "sized") children = (kind === "map" ? 2 : 1) * length;
+    }
     owed += children - 1;
     if (owed > Math.max(bytes.length - offset, 0)) {
       const reason = `${name} announces ${owed} more entries, ${Math.max(bytes.length - offset, 0)} bytes are left`;
       throw new MessageError("ERR_HOLDFAST_MESSAGE_MALFORMED", reason, name);
     }
-    if (children > 0) remaining.push(children);
-    else finishOne(remaining);
-    if (remaining.length > MESSAGE_DEPTH_MAX) {
+    if (children > 0) owedAfter.push(owed - children);
+    else while (owedAfter.at(-1) === owed) owedAfter.pop();
+    if (owedAfter.length > MESSAGE_DEPTH_MAX) {
       const reason = `${name} nests deeper than ${MESSAGE_DEPTH_MAX}`;
       throw new MessageError("ERR_HOLDFAST_MESSAGE_LIMIT", reason, name);
     }
   }
-}
-
-/** Counts one finished item, and each container that it completes. */
-function finishOne(remaining: number[]): void {
-  for (let left = remaining.pop(); left !== undefined; left = remaining.pop()) {
-    if (left > 1) {
-      remaining.push(left - 1);
-      return;
-    }
-  }
-}
-
-/** How many children the item at `offset` has. */
-function childrenAt(bytes: Uint8Array, offset: number): number {
-  const tag = bytes[offset] ?? 0;
-  if (tag <= 0x7f) return 0;
-  if (tag <= 0x8f) return 2 * (tag & 0x0f);
-  if (tag <= 0x9f) return tag & 0x0f;
-  if (tag < 0xdc || tag > 0xdf) return 0;
-  const tagged = TAGS[tag - 0xc0] as Tagged;
-  return (tagged[1] === "map" ? 2 : 1) * lengthAt(bytes, offset + 1, tagged[0]);
-}
-
-/** Where the first child of the item at `offset` starts, or else the item behind it. */
-function endOfHeadAt(bytes: Uint8Array, offset: number): number {
-  const tag = bytes[offset] ?? 0;
-  if (tag <= 0x9f || tag >= 0xe0) return offset + 1;
-  if (tag <= 0xbf) return offset + 1 + (tag & 0x1f);
-  const tagged = TAGS[tag - 0xc0] as Tagged;
-  return offset + 1 + tagged[0] + (tagged[1] === "sized" ? lengthAt(bytes, offset + 1, tagged[0]) : 0);
 }
 
 function lengthAt(bytes: Uint8Array, offset: number, sizeBytes: number): number {

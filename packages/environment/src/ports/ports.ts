@@ -122,8 +122,10 @@ export interface BlockDevice {
   close(): Promise<void>;
 }
 
-/** Reads of a device through the memory of this host. The bytes may be out of date or torn. */
+/** Reads of a device through the memory of this host. Unless it is exact, the bytes may be out of date or torn. */
 export interface PageCache {
+  /** True while all writers use this cache too. It then gives the same bytes as {@link BlockDevice.read}. */
+  readonly isExact?: boolean;
   /** As {@link BlockDevice.read}. */
   read(offsetBytes: bigint, into: Uint8Array): Promise<void>;
   /** Fills `into` synchronously if that is likely to be quick. After false, the content of `into` is undefined; use {@link read}. */

@@ -28,8 +28,8 @@ export function heapBytesOf(text: string): number {
 
 /** Append-only storage for values, so that views of them stay valid. */
 export class TextTable {
-  /** The estimated heap bytes of all entries ever added, including invalidated ones. */
-  #heapBytes = 0;
+  /** The arena, and the estimated heap bytes of all entries ever added, including invalidated ones. */
+  sizeBytes = 0;
   readonly #slot: number;
   readonly #arena: Arena = new Arena();
   readonly #indexes: Set<TextIndex> = new Set();
@@ -42,19 +42,18 @@ export class TextTable {
     this.#slot = slot;
   }
 
-  get sizeBytes(): number {
-    return this.#heapBytes + this.#arena.sizeBytes;
-  }
-
   /** Copies a value, and enters it in `index`. */
   put(index: TextIndex, text: string, value: Uint8Array | undefined): void {
+    const arenaBytes = this.#arena.sizeBytes;
     const place = this.#arena.reserve(LENGTH_BYTES + (value?.length ?? 0));
     const offset = offsetOf(place);
-    this.#arena.viewOf(place).setUint16(offset, value?.length ?? ABSENT);
-    if (value !== undefined) this.#arena.chunkOf(place).set(value, offset + LENGTH_BYTES);
+    const chunk = this.#arena.chunkOf(place);
+    chunk[offset] = (value?.length ?? ABSENT) >>> 8;
+    chunk[offset + 1] = value?.length ?? ABSENT;
+    if (value !== undefined) chunk.set(value, offset + LENGTH_BYTES);
     index.set(text, place * TEXT_TABLE_SLOTS + this.#slot);
     this.#indexes.add(index);
-    this.#heapBytes += heapBytesOf(text);
+    this.sizeBytes += heapBytesOf(text) + this.#arena.sizeBytes - arenaBytes;
   }
 
   valueAt(entry: number): Uint8Array | undefined {

@@ -14,7 +14,7 @@
  * A reader that has fallen behind finds other bytes at its position, and users choose some of these. Users cannot forge an entry,
  * because they do not know the secret.
  */
-import { crc32c, type Key } from "@holdfast/wire-format/internal";
+import { crc32cOfView, type Key } from "@holdfast/wire-format/internal";
 
 /** The size of an entry's header. The end mark is a header without content. */
 export const MARK_BYTES = 16;
@@ -110,7 +110,7 @@ export class EntryBytes {
 
   /** True if these bytes are an entry or a mark as the server has written it. */
   isWhole(at: number, sizeBytes: number, secret: number): boolean {
-    return this.#view.getUint32(at, true) === crc32c(this.bytes, at + 4, at + sizeBytes, secret);
+    return this.#view.getUint32(at, true) === crc32cOfView(this.#view, at + 4, at + sizeBytes, secret);
   }
 
   /** Passes a whole entry to `sink`. */
@@ -134,6 +134,6 @@ export class EntryBytes {
   #seal(at: number, sizeBytes: number, { position, secret }: FeedPlace): void {
     this.#view.setUint32(at + 4, sizeBytes - MARK_BYTES, true);
     this.#view.setFloat64(at + 8, position, true);
-    this.#view.setUint32(at, crc32c(this.bytes, at + 4, at + sizeBytes, secret), true);
+    this.#view.setUint32(at, crc32cOfView(this.#view, at + 4, at + sizeBytes, secret), true);
   }
 }

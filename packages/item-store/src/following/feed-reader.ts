@@ -29,12 +29,13 @@ export type ToldEnd = Pick<FeedPiece, "end" | "nowMs">;
 export class FeedReader {
   /** The position of the next entry. */
   position: number;
+  /** The server's file, while it can be read. */
+  file: SharedFileReader | undefined;
   readonly #start: FeedStart;
   readonly #ports: FollowPorts;
   readonly #clock: Pick<Clock, "now">;
   readonly #sink: FeedSink;
   readonly #buffer: EntryBytes = new EntryBytes(new Uint8Array(BUFFER_BYTES));
-  #file: SharedFileReader | undefined;
   #unopened = { count: 0, untilMs: -Infinity };
   #isClosed = false;
 
@@ -46,17 +47,13 @@ export class FeedReader {
     this.position = start.position;
   }
 
-  get hasFile(): boolean {
-    return this.#file !== undefined;
-  }
-
   /** Passes the new entries of the file to the sink. False if that did not reach the end. */
   readFile(): boolean {
     let wantedBytes = FIRST_READ_BYTES;
-    for (let tornCount = 0; this.#file !== undefined && tornCount < TORN_READS_MAX;) {
+    for (let tornCount = 0; this.file !== undefined && tornCount < TORN_READS_MAX;) {
       const entries = wantedBytes > BUFFER_BYTES ? new EntryBytes(new Uint8Array(wantedBytes)) : this.#buffer;
       const length = Math.min(wantedBytes, this.#start.sizeBytes);
-      if (!this.#fill(this.#file, entries.bytes, length)) {
+      if (!this.#fill(this.file, entries.bytes, length)) {
         this.#closeFile();
         break;
       }
@@ -95,7 +92,7 @@ export class FeedReader {
 
   get #wantsFile(): boolean {
     return (
-      this.#file === undefined &&
+      this.file === undefined &&
       this.#ports.files !== undefined &&
       this.#clock.now() >= this.#unopened.untilMs
     );
@@ -131,16 +128,16 @@ export class FeedReader {
 
   #openFile(name: string | undefined): void {
     this.#closeFile();
-    this.#file = name === undefined ? undefined : this.#ports.files?.open(name);
+    this.file = name === undefined ? undefined : this.#ports.files?.open(name);
     const { count } = this.#unopened;
     this.#unopened =
-      this.#file === undefined
+      this.file === undefined
         ? { count: count + 1, untilMs: this.#clock.now() + UNOPENED_PAUSE_MS * 2 ** count }
         : { count: 0, untilMs: -Infinity };
   }
 
   #closeFile(): void {
-    this.#file?.close();
-    this.#file = undefined;
+    this.file?.close();
+    this.file = undefined;
   }
 }

@@ -81,7 +81,7 @@ export class Following {
 
   /** True while the feed is read from a shared file, which usually needs no request. */
   get hasFile(): boolean {
-    return this.#reader.hasFile;
+    return this.#reader.file !== undefined;
   }
 
   /**

@@ -34,7 +34,16 @@ const ROW_HASH = ROW_LENGTHS + 4;
 
 /** An in-memory table of items. It finds the newest version of a key by hash, and sorts the items on demand. */
 export class ItemTable {
-  #count = 0;
+  /** Rows written, older versions of a key included. */
+  rowCount = 0;
+  /** Rows without a value. */
+  tombstoneCount = 0;
+  /** The bytes of values in all rows, not counting unused space in the arena. */
+  valueBytes = 0;
+  /** Bytes of the longest value. */
+  longestValueBytes = 0;
+  /** Bytes of the tails of long keys in all rows. */
+  tailBytes = 0;
   #rows: Uint8Array = new Uint8Array(ROWS_FIRST * ROW_STRIDE_BYTES);
   #rowsView: DataView = new DataView(this.#rows.buffer);
   /**
@@ -44,10 +53,6 @@ export class ItemTable {
   #slots: Int32Array = new Int32Array(2 * ROWS_FIRST);
   #marks: Uint8Array = new Uint8Array(ROWS_FIRST);
   readonly #arena: Arena = new Arena();
-  #tailBytes = 0;
-  #longestValueBytes = 0;
-  #valueBytes = 0;
-  #tombstoneCount = 0;
   readonly #order: RowOrder = new RowOrder();
   readonly #layers: TableLayers = new TableLayers();
   #firstCut = 0;
@@ -74,50 +79,25 @@ export class ItemTable {
 
   /** True if a row was written under a lower cut. */
   hasRowsBefore(cut: number): boolean {
-    return this.#count > 0 && this.#firstCut < cut;
+    return this.rowCount > 0 && this.#firstCut < cut;
   }
 
   /** Gives later rows this cut. @throws RangeError when it is lower than the present one. */
   enterCut(cut: number): void {
     if (cut === this.#cut) return;
     integerIn(this.#cut, 0xffff_ffff)("cut", cut);
-    if (this.#count === 0) this.#firstCut = cut;
+    if (this.rowCount === 0) this.#firstCut = cut;
     if (this.#cut === 0)
-      for (let row = 0; row < this.#count; row += 1)
+      for (let row = 0; row < this.rowCount; row += 1)
         this.#rowsView.setBigUint64(row * ROW_STRIDE_BYTES + KEY_BYTES, 0n);
     this.#cut = cut;
     this.#cutSeq = seqOfCuts({ cut, since: cut });
-    this.#layers.beginCut(this.#count);
-  }
-
-  /** Rows written, older versions of a key included. */
-  get rowCount(): number {
-    return this.#count;
+    this.#layers.beginCut(this.rowCount);
   }
 
   /** Bytes that rows and values take. */
   get sizeBytes(): number {
-    return this.#count * ROW_BYTES + this.#arena.sizeBytes;
-  }
-
-  /** The bytes of values in all rows, not counting unused space in the arena. */
-  get valueBytes(): number {
-    return this.#valueBytes;
-  }
-
-  /** Bytes of the tails of long keys in all rows. */
-  get tailBytes(): number {
-    return this.#tailBytes;
-  }
-
-  /** Bytes of the longest value. */
-  get longestValueBytes(): number {
-    return this.#longestValueBytes;
-  }
-
-  /** Rows without a value. */
-  get tombstoneCount(): number {
-    return this.#tombstoneCount;
+    return this.rowCount * ROW_BYTES + this.#arena.sizeBytes;
   }
 
   /**
@@ -131,8 +111,8 @@ export class ItemTable {
     if (value !== undefined && value.length > this.#valueBytesMax)
       throw new RangeError(`a value has at most ${this.#valueBytesMax} bytes, not ${value.length}`);
     if (key.length !== KEY_BYTES) checkKey("key", key);
-    if (2 * this.#count === this.#slots.length) this.#grow();
-    const row = this.#count;
+    if (2 * this.rowCount === this.#slots.length) this.#grow();
+    const row = this.rowCount;
     const rows = this.#rows;
     const offset = row * ROW_STRIDE_BYTES;
     if (key.length === KEY_BYTES) rows.set(key, offset);
@@ -142,11 +122,11 @@ export class ItemTable {
     const lengths = packLengths(key, value);
     this.#rowsView.setUint32(offset + ROW_LENGTHS, lengths, true);
     if (lengths !== NO_VALUE) this.#rowsView.setFloat64(offset + ROW_PLACE, this.#store(key, value), true);
-    if (value === undefined) this.#tombstoneCount += 1;
+    if (value === undefined) this.tombstoneCount += 1;
     const slot = this.#slotOf(key, hash);
     if (this.#cut > this.#firstCut) this.#keepReplaced(this.#rowIn(slot), row);
     this.#slots[slot] = (hash & -this.#slots.length) | (row + 1);
-    this.#count = row + 1;
+    this.rowCount = row + 1;
   }
 
   /**
@@ -155,7 +135,7 @@ export class ItemTable {
    * @param hash - Its {@link hashKey}, so that a lookup in several tables computes it once.
    */
   find(key: Key, hash: number = hashKey(key)): number {
-    return this.#rowIn(this.#slotOf(key, hash));
+    return this.rowCount === 0 ? -1 : this.#rowIn(this.#slotOf(key, hash));
   }
 
   /** False if no key has this hash. It is much cheaper than making a key for {@link find}. */
@@ -178,7 +158,7 @@ export class ItemTable {
   }
 
   /** Gives a row a {@link RowMark}; by default the newest row. */
-  mark(mark: number, row: number = this.#count - 1): void {
+  mark(mark: number, row: number = this.rowCount - 1): void {
     this.#marks[row] = mark;
   }
 
@@ -280,18 +260,18 @@ export class ItemTable {
    * rows that were written since the last cursor.
    */
   cursor(range: KeyRange, isReverse: boolean): TableCursor {
-    return new TableCursor(this, this.#order.runs(this, this.#count), this.#rowsView, range, isReverse);
+    return new TableCursor(this, this.#order.runs(this, this.rowCount), this.#rowsView, range, isReverse);
   }
 
   /** Returns a function that creates cursors over the items as they are now, even when it is called later. */
   snapshot(): (range: KeyRange, isReverse: boolean) => TableCursor {
-    const [runs, rows] = [this.#order.runs(this, this.#count), this.#rowsView];
+    const [runs, rows] = [this.#order.runs(this, this.rowCount), this.#rowsView];
     return (range, isReverse) => new TableCursor(this, runs, rows, range, isReverse);
   }
 
   /** The same as {@link cursor} for the whole table, or for one of its {@link layers}, in one run, for writing it out. */
   wholeCursor(range: KeyRange, layer?: Layer): TableCursor {
-    const run = this.#order.settle(this, this.#count);
+    const run = this.#order.settle(this, this.rowCount);
     return new TableCursor(
       this,
       [layer === undefined ? run : inOrderOf(run, layer)],
@@ -303,7 +283,7 @@ export class ItemTable {
 
   /** Sorts the rows in short steps with `pause` between them. A cursor that is made afterwards costs no sorting. */
   sort(pause: () => Promise<void>): Promise<void> {
-    return this.#order.prepare(this, this.#count, pause);
+    return this.#order.prepare(this, this.rowCount, pause);
   }
 
   #keepReplaced(older: number, newer: number): void {
@@ -349,10 +329,14 @@ export class ItemTable {
   }
 
   #isKeyOf(row: number, key: Key): boolean {
-    if (this.lengthAt(row) !== key.length) return false;
-    if (key.length === KEY_BYTES) return standsAt(this.#rows, row * ROW_STRIDE_BYTES, key);
-    const place = this.#placeAt(row);
-    return standsAt(this.#arena.chunkOf(place), offsetOf(place) - key.length, key);
+    const { length } = key;
+    if (this.lengthAt(row) !== length) return false;
+    const place = length === KEY_BYTES ? undefined : this.#placeAt(row);
+    const bytes = place === undefined ? this.#rows : this.#arena.chunkOf(place);
+    const start = place === undefined ? row * ROW_STRIDE_BYTES : offsetOf(place) - length;
+    for (let index = length - 1; index >= 0; index -= 1)
+      if (bytes[start + index] !== key[index]) return false;
+    return true;
   }
 
   /** Copies a long key and the value into the arena, and returns the place of the value. */
@@ -363,9 +347,9 @@ export class ItemTable {
     const chunk = this.#arena.chunkOf(place);
     if (keyBytes > 0) chunk.set(key, offsetOf(place));
     if (value !== undefined) chunk.set(value, offsetOf(place) + keyBytes);
-    this.#tailBytes += key.length - KEY_BYTES;
-    this.#valueBytes += valueBytes;
-    if (valueBytes > this.#longestValueBytes) this.#longestValueBytes = valueBytes;
+    this.tailBytes += key.length - KEY_BYTES;
+    this.valueBytes += valueBytes;
+    if (valueBytes > this.longestValueBytes) this.longestValueBytes = valueBytes;
     return place + keyBytes;
   }
 
@@ -390,12 +374,6 @@ export class ItemTable {
     }
     this.#slots = slots;
   }
-}
-
-function standsAt(bytes: Uint8Array, offset: number, key: Key): boolean {
-  for (let index = key.length - 1; index >= 0; index -= 1)
-    if (bytes[offset + index] !== key[index]) return false;
-  return true;
 }
 
 /** Hash of a key in every table: four bytes a step, mixed as MurmurHash3 (Appleby, public domain) does. */

@@ -7,7 +7,7 @@
  * Only a term's server writes its records. So that server's own member reads them only after a commit, or during one. A later term is
  * announced by others, so its marks are read each time.
  */
-import { blockOffset, DONE } from "@holdfast/environment/internal";
+import { type BlockDevice, blockOffset, DONE } from "@holdfast/environment/internal";
 import {
   type QuorumRegion,
   type ReadPorts,
@@ -30,6 +30,8 @@ interface CachedRead {
   readonly next: Uint8Array;
 }
 
+type StatusPorts = ReadPorts & { readonly device: Pick<BlockDevice, "pageCache"> };
+
 interface Reading {
   readonly term: bigint;
   readonly status: TermStatus;
@@ -42,11 +44,11 @@ interface Reading {
 export class TermStatusReader {
   /** Updated with the extents that the term slots have moved to, so that each extent is searched for only once. */
   #region: QuorumRegion;
-  readonly #ports: ReadPorts;
+  readonly #ports: StatusPorts;
   /** The cached last reading. Undefined while a reading uses its buffers, so a concurrent reading bypasses the cache. */
   #last: Reading | undefined;
 
-  constructor(region: QuorumRegion, ports: ReadPorts) {
+  constructor(region: QuorumRegion, ports: StatusPorts) {
     this.#region = region;
     this.#ports = ports;
   }
@@ -64,8 +66,10 @@ export class TermStatusReader {
     const knowsRecords = settledSeq !== undefined && settledSeq === last.status.record?.seq;
     const reads = knowsRecords ? last.markReads : last.reads;
     const requests: Promise<void>[] = [];
+    const { device } = this.#ports;
     for (const { offsetBytes, next } of reads) {
-      const request = this.#ports.device.read(offsetBytes, next);
+      if (device.pageCache?.isExact === true && device.pageCache.tryRead(offsetBytes, next)) continue;
+      const request = device.read(offsetBytes, next);
       if (request !== DONE) requests.push(request);
     }
     if (requests.length === 0) return this.#compare(last, reads);

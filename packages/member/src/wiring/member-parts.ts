@@ -228,7 +228,7 @@ export class MemberParts {
     this.listener = listener;
     this.superBlock = superBlock;
     this.geometry = new VolumeGeometry(layout);
-    this.termStatus = new TermStatusReader(this.region, { device: watched, clock });
+    this.termStatus = new TermStatusReader(this.region, { device, clock });
     this.standby = new Standby({
       clock,
       lapseMs: timing.quorum.electionTimeoutMs,

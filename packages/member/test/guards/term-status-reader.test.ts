@@ -90,3 +90,29 @@ test("W1: the server's own member reads the records only if its server has begun
   await world.serve(2n);
   expect(await check()).toMatchObject({ isSuperseded: true });
 });
+
+test.each([
+  { isExact: true, cachedCount: 3 },
+  { isExact: false, cachedCount: 0 },
+])(
+  "a look reads $cachedCount times from a page cache with isExact: $isExact",
+  async ({ isExact, cachedCount }) => {
+    const { world, server } = await fixture();
+    const { term } = server.leadership;
+    let count = 0;
+    const tryRead = (offsetBytes: bigint, into: Uint8Array): boolean => {
+      count += 1;
+      into.set(world.device.bytes.subarray(Number(offsetBytes), Number(offsetBytes) + into.length));
+      return true;
+    };
+    const read = world.device.read.bind(world.device);
+    const device = { read, pageCache: { isExact, tryRead, read, forget: () => {} } };
+    const look = new TermStatusReader(world.region, { device, clock: world.clock });
+    await look.read(term);
+
+    await world.serve(2n);
+
+    expect(await look.read(term)).toMatchObject({ isSuperseded: true });
+    expect(count).toBe(cachedCount);
+  },
+);

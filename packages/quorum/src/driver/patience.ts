@@ -87,10 +87,10 @@ export class Patience {
     const { clock, heartbeatMs } = options;
     this.#options = options;
     this.clock = {
-      now: () => clock.now(),
-      elapsed: () => clock.elapsed?.() ?? clock.now(),
-      wallMs: () => clock.wallMs(),
-      yield: () => clock.yield(),
+      now: clock.now.bind(clock),
+      elapsed: clock.elapsed?.bind(clock) ?? clock.now.bind(clock),
+      wallMs: clock.wallMs.bind(clock),
+      yield: clock.yield.bind(clock),
       at: (deadlineMs, action) => {
         const dueMs = Math.max(deadlineMs, clock.now());
         return clock.at(deadlineMs, () => {
