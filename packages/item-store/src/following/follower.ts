@@ -214,8 +214,9 @@ export class Follower {
   }
 
   /** D50: a followed get costs a system call. So a range that is read very often and not written goes under a cached lock. */
-  #lockIfQuiet(range: CachedRange): void {
-    const quiet = this.following?.overlay.quietReads;
+  #noteKey(own: Key, range: CachedRange): void {
+    this.#note(range, { start: own, end: own });
+    const quiet = this.#isWhole ? this.following?.overlay.quietReads : undefined;
     if (quiet === undefined) return;
     if (quiet.size >= COUNTED_MAX) quiet.clear();
     const count = (quiet.get(range) ?? 0) + (this.#use.readCount > NOTED_READS ? NOTED_READS : 1);
@@ -229,11 +230,6 @@ export class Follower {
       // The reads go on from the feed. If the membership has ended, they report that.
       () => {},
     );
-  }
-
-  #noteKey(own: Key, range: CachedRange): void {
-    if (this.#isWhole) this.#lockIfQuiet(range);
-    this.#note(range, { start: own, end: own });
   }
 
   /** Counts a read. Returns true if it belongs to the sample that is reported to the server. */

@@ -131,7 +131,7 @@ export class Following {
   readFile(): boolean {
     if (this.#isLookShared) return true;
     const hasReachedEnd = this.#reader.readFile();
-    this.#catchUp();
+    if (this.overlay.isBehind) this.#catchUp();
     return hasReachedEnd;
   }
 

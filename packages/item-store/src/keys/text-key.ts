@@ -14,16 +14,12 @@ const LENGTH_OFFSET = KEY_BYTES - 1;
 /** Scratch arrays for character codes, one per key length. Their content is not kept between calls. */
 const CODES: number[][] = [];
 
-/** The text by which the item of `key`, which lies in `range`, may be cached. */
-export function textIn({ texts }: CachedRange, key: Key): string | undefined {
-  return texts && asciiOf(key);
-}
-
 /**
- * Decodes an internal key to the user's key as a string; undefined unless that is short ASCII text. The string is new, whereas a user's
- * string may be a slice that keeps a much longer one alive.
+ * The text by which the item of `key`, which lies in `range`, may be cached; undefined unless the user's key is short ASCII text. The string is
+ * new, whereas a user's string may be a slice that keeps a much longer one alive.
  */
-function asciiOf(key: Key): string | undefined {
+export function textIn({ texts }: CachedRange, key: Key): string | undefined {
+  if (texts === undefined) return undefined;
   const length = userKeyLength(key);
   if (length > TEXT_LENGTH_MAX || (key.length === KEY_BYTES && USER_KEY_OFFSET + length > LENGTH_OFFSET))
     return undefined;

@@ -124,6 +124,12 @@ const UNSTRETCHED_SLOWDOWN = 3;
 
 /** The link between a member and its successive servers. */
 export class ServerLink {
+  /** The newest term in which a server counted this member in; 0 before the first. */
+  term = 0n;
+  /** The newest cut that a server has named. */
+  cut = 0;
+  /** The error that ended the membership. */
+  failure: Error | undefined;
   /** How long cached locks may be trusted. */
   readonly lease: Lease;
   /** The extra time between heartbeats that the present server has ordered (Y14), in milliseconds. */
@@ -136,10 +142,7 @@ export class ServerLink {
   #hasJoined = false;
   #isLeaving = false;
   #isVerifyingRefusal = false;
-  #term = 0n;
   #evictGeneration = 0n;
-  #cut = 0;
-  #failure: Error | undefined;
   #waiters: { readonly after: bigint; readonly done: Deferred<void> }[] = [];
   #lastOperation = 0n;
   readonly #unseen: Set<bigint> = new Set();
@@ -162,7 +165,7 @@ export class ServerLink {
         const renew = (): void => this.#renew(EMPTY_BODY, answered);
         const ready = options.beforeRenewal?.() ?? DONE;
         if (ready === DONE) renew();
-        else void Promise.allSettled([ready]).then(() => this.#failure ?? renew());
+        else void Promise.allSettled([ready]).then(() => this.failure ?? renew());
       },
       askStretch: (stretchMs, answered) => {
         const times = memberTimesOf(options.timing, stretchMs);
@@ -181,7 +184,7 @@ export class ServerLink {
         rid: options.rid,
         isVoter: options.join.isVoter,
         timing: options.timing.session,
-        findServer: () => options.findServer(this.#term),
+        findServer: () => options.findServer(this.term),
         findBeacon: options.findBeacon,
         isServerExcused: (overdueMs, isGreeting) => options.isServerExcused?.(overdueMs, isGreeting) === true,
         idleMs: () => this.idleMs,
@@ -218,11 +221,6 @@ export class ServerLink {
     return this.#hasJoined;
   }
 
-  /** The newest term in which a server counted this member in; 0 before the first. */
-  get term(): bigint {
-    return this.#term;
-  }
-
   /** True while a server is connected. */
   get isConnected(): boolean {
     return this.#session.isConnected;
@@ -230,7 +228,7 @@ export class ServerLink {
 
   /** True while a server is connected that has counted this member in. */
   get isCountedIn(): boolean {
-    return this.#session.isConnected && this.#session.term === this.#term;
+    return this.#session.isConnected && this.#session.term === this.term;
   }
 
   /** The number of evictions that are known not to concern this member. */
@@ -238,19 +236,9 @@ export class ServerLink {
     return this.#evictGeneration;
   }
 
-  /** The newest cut that a server has named. */
-  get cut(): number {
-    return this.#cut;
-  }
-
   /** Takes a cut from a server's message, never from the device: a record in flight may vanish (U5). */
   learnCut(cut: number): void {
-    this.#cut = Math.max(this.#cut, cut);
-  }
-
-  /** The error that ended the membership. */
-  get failure(): Error | undefined {
-    return this.#failure;
+    this.cut = Math.max(this.cut, cut);
   }
 
   /** Calls the server; see the session. */
@@ -262,7 +250,7 @@ export class ServerLink {
    * @throws {@link OperationRefusedError}, or the error that ended the membership.
    */
   async request(command: number, body: Uint8Array, signal?: AbortSignal): Promise<Uint8Array> {
-    if (this.#failure !== undefined) throw this.#failure;
+    if (this.failure !== undefined) throw this.failure;
     try {
       return await this.#session.request(command, body, signal);
     } catch (error) {
@@ -328,8 +316,8 @@ export class ServerLink {
 
   /** Resolves when a server of a later term than `term` has counted this member in. */
   termAfter(term: bigint): Promise<void> {
-    if (this.#failure !== undefined) return Promise.reject(this.#failure);
-    if (this.#term > term) return Promise.resolve();
+    if (this.failure !== undefined) return Promise.reject(this.failure);
+    if (this.term > term) return Promise.resolve();
     // Send a request to wake an idle connection, which would otherwise detect the superseded server's silence late or never.
     const mayBeIdle = this.lease.isStandingBy || (this.#options.sleep !== undefined && this.isCountedIn);
     if (mayBeIdle && this.#waiters.length === 0) this.#renew(EMPTY_BODY, () => {});
@@ -362,12 +350,12 @@ export class ServerLink {
    * @throws the error that ended the membership earlier.
    */
   async farewell(state: Pick<FarewellRequest, "mayBeWritten" | "isServing">): Promise<void> {
-    if (this.#failure !== undefined) throw this.#failure;
+    if (this.failure !== undefined) throw this.failure;
     this.#isLeaving = true;
     this.lease.end(new ClosedError());
     const body = FarewellRequest.encode({
       ...state,
-      saidTerm: this.#term,
+      saidTerm: this.term,
       patienceMs: this.#options.timing.farewellMs,
     });
     const answered = this.#asked(COMMAND_FAREWELL, this.#session.farewell(body));
@@ -411,7 +399,7 @@ export class ServerLink {
 
   async #isForgotten(): Promise<boolean> {
     try {
-      return await this.#options.isForgotten(this.#term);
+      return await this.#options.isForgotten(this.term);
     } catch (error) {
       // An unreadable device proves nothing. The caller of `close` limits the wait.
       if (error instanceof DeviceError) return false;
@@ -428,7 +416,7 @@ export class ServerLink {
     this.#options.onServer?.(term);
     this.#options.onContact?.(ask);
     const askedMs = this.#hasJoined ? await this.#report(ask) : await this.#join(ask);
-    this.#term = term;
+    this.term = term;
     this.lease.countedIn(term, askedMs);
     const woken = this.#waiters.filter(({ after }) => after < term);
     this.#waiters = this.#waiters.filter(({ after }) => after >= term);
@@ -491,7 +479,7 @@ export class ServerLink {
   }
 
   #translate(command: number, error: unknown): unknown {
-    if (this.#failure !== undefined) return this.#failure;
+    if (this.failure !== undefined) return this.failure;
     if (!(error instanceof RequestError)) return error;
     const refusal = error.facts.error;
     if (refusal === Refusal.noSpace || refusal === Refusal.quarantined) this.#options.onShortage?.();
@@ -503,7 +491,7 @@ export class ServerLink {
     if (isOver && this.#isLeaving && command !== COMMAND_FAREWELL) return new ClosedError();
     if (refusal !== Refusal.evicted) return new OperationRefusedError(command, refusal, { cause: error });
     this.fail(new EvictedError(this.#options.rid, { cause: error }));
-    return this.#failure;
+    return this.failure;
   }
 
   /** Accepts a refusal only from a server of this device. On a copy it may come from the original's server, of another release. */
@@ -534,8 +522,8 @@ export class ServerLink {
 
   /** Ends the membership: nothing is acknowledged, and no cached lock used, from now on. Idempotent. */
   fail(error: Error): void {
-    if (this.#failure !== undefined) return;
-    this.#failure = error;
+    if (this.failure !== undefined) return;
+    this.failure = error;
     this.lease.end(error);
     this.#joined.reject(error);
     for (const { done } of this.#waiters.splice(0)) done.reject(error);

@@ -12,15 +12,16 @@ import type { ServerLink } from "../link/server-link.ts";
 
 /** Follows the manifest. */
 export class ManifestFollower {
+  /** The newest manifest seen. */
+  current: { readonly version: bigint; readonly view: ManifestView } = {
+    version: 0n,
+    view: ManifestView.EMPTY,
+  };
   /** The datasets whose writes are logged, as of {@link current} or later. */
   watched: ReadonlySet<bigint> = new Set();
   readonly #link: Pick<ServerLink, "request" | "learnCut">;
   readonly #mirror: ManifestMirror;
   readonly #mutex: Mutex = new Mutex();
-  #current: { readonly version: bigint; readonly view: ManifestView } = {
-    version: 0n,
-    view: ManifestView.EMPTY,
-  };
 
   constructor(
     { device, clock }: { readonly device: BlockDevice; readonly clock: Clock },
@@ -31,15 +32,10 @@ export class ManifestFollower {
     this.#link = link;
   }
 
-  /** The newest manifest seen. */
-  get current(): { readonly version: bigint; readonly view: ManifestView } {
-    return this.#current;
-  }
-
   /** Resolves when {@link current} has at least this version. Callers that wait for the same version share one read. */
   async reach(version: bigint): Promise<void> {
     await this.#mutex.run(async () => {
-      if (this.#current.version < version) await this.#follow();
+      if (this.current.version < version) await this.#follow();
     });
   }
 
@@ -61,9 +57,9 @@ export class ManifestFollower {
       // U8: a grant waits for its manifest, so no lock is used under a cut older than the grant.
       this.#link.learnCut(cut);
       this.watched = new Set(watched);
-      if (version === this.#current.version) return;
+      if (version === this.current.version) return;
       try {
-        this.#current = { version, view: await this.#mirror.follow(BlockRef.decode(root)) };
+        this.current = { version, view: await this.#mirror.follow(BlockRef.decode(root)) };
         return;
       } catch (error) {
         if (!(error instanceof BlockError) || failed === version) throw error;

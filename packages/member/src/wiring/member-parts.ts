@@ -251,7 +251,7 @@ export class MemberParts {
         this.voting.close();
       },
     });
-    const link = this.#makeLink();
+    const link = this.#makeLink(given.device);
     this.link = link;
     const { name = hexId(rid), lockLeaseMs: leaseMs } = options;
     this.namedLocks = createNamedLocks(link, rid, {
@@ -424,7 +424,7 @@ export class MemberParts {
     );
   }
 
-  #makeLink(): ServerLink {
+  #makeLink(given: BlockDevice): ServerLink {
     const { options, superBlock, rid, timing, listener, region, search } = this;
     const { name = "", machineId, fenceAgent, clock, device } = options;
     return new ServerLink(
@@ -452,7 +452,7 @@ export class MemberParts {
         beforeRenewal: device.isLocal ? () => this.ownDevice.checkName?.() ?? DONE : undefined,
         volumeCheck:
           options.rests === true && device.isLocal
-            ? { isCheap: () => device.isCached === true, run: this.storePorts.makeCheck("reads") }
+            ? { isCheap: () => given.isCached === true, run: this.storePorts.makeCheck("reads") }
             : undefined,
         findServer: (term) => search.findServer(term),
         isForgotten: (term) => isForgotten({ device, clock, region, rid }, term),
