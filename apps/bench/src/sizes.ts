@@ -309,7 +309,7 @@ export const QUICK_SIZES: Sizes = {
     warmUpMs: 2000,
     durationMs: 1000,
   },
-  functions: { ...FULL_SIZES.functions, writes: ["put"] },
+  functions: { ...FULL_SIZES.functions, calls: ["put"] },
   shop: { ...FULL_SIZES.shop, requestsCount: 300 },
   light: {
     rounds: 1,

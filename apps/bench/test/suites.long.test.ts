@@ -87,7 +87,13 @@ const TINY: Sizes = {
     processesCount: 2,
     command: inject("command"),
   },
-  functions: { shortTurns: 1, longTurns: 5, keysCount: 100, settleMs: 0, writes: ["put", "job"] },
+  functions: {
+    shortTurns: 1,
+    longTurns: 5,
+    keysCount: 100,
+    settleMs: 0,
+    calls: ["put", "job", "index page"],
+  },
   shop: {
     rounds: 1,
     customersCount: 20,

@@ -5,7 +5,7 @@ import { checkArrays } from "./array-paths.ts";
 import { readIndexes } from "./definitions.ts";
 import { entryOf } from "./entries.ts";
 import { decodeRecord, ENTRIES, ownerOf, recordKeyOf, RECORDS } from "./layout.ts";
-import type { Item, ReadAccess, Reads, Runner, Subject } from "./ports.ts";
+import type { Item, ReadAccess, Reads, BodyRunner, Subject } from "./ports.ts";
 import type { CollectionCheck } from "./types.ts";
 
 const STEP_COUNT = 1000;
@@ -16,7 +16,7 @@ export async function countIfBalanced(
   options: SignalOptions,
 ): Promise<Pick<CollectionCheck, "recordsCount" | "entriesCount"> | undefined> {
   const moment = await store.takeMoment?.(options);
-  const read: Runner<Reads> = (body) => (moment ?? store).read(body, options);
+  const read: BodyRunner<Reads> = (body) => (moment ?? store).read(body, options);
   try {
     const indexes = await read(readIndexes);
     const needed = await sumOver(read, RECORDS, ({ key: itemKey, value, expiresAtMs }) => {
@@ -37,7 +37,7 @@ export async function countIfBalanced(
 }
 
 async function sumOver(
-  read: Runner<Reads>,
+  read: BodyRunner<Reads>,
   prefix: string,
   entriesOf: (item: Item) => unknown[],
 ): Promise<{ sum: bigint; count: number }> {
@@ -45,7 +45,7 @@ async function sumOver(
     const before = total;
     total = await read(async (items) => {
       let { sum, count, after } = before;
-      for await (const item of items.scan({ prefix, after, limit: STEP_COUNT })) {
+      for (const item of await items.page({ prefix, after, limit: STEP_COUNT })) {
         for (const entry of entriesOf(item))
           sum += createHash("sha256").update(JSON.stringify(entry)).digest().readBigUInt64LE();
         [count, after] = [count + 1, item.key];

@@ -18,7 +18,7 @@ import { IndexWriter } from "./entries.ts";
 import { IndexError, NotIndexableError, NotUniqueError } from "./errors.ts";
 import { BUILDS, GARBAGE, newId } from "./layout.ts";
 import { INDEXES_MAX } from "./options.ts";
-import { runPass, type Step } from "./pass.ts";
+import { runPass, type PassStep } from "./pass.ts";
 import type { Store, Writes } from "./ports.ts";
 import { sweep } from "./sweep.ts";
 import type { CollectionWorkOptions } from "./types.ts";
@@ -138,7 +138,7 @@ async function runBuild(
 ): Promise<void> {
   const isOwn = (index: Index): boolean => index.build === build;
   let names: readonly string[] = [];
-  const stepIn = async (items: Writes): Promise<Step | undefined> => {
+  const stepIn = async (items: Writes): Promise<PassStep | undefined> => {
     const indexes = await readIndexes(items);
     const own = indexes.filter(isOwn);
     if (own.length === 0) return undefined;

@@ -32,8 +32,7 @@ export async function checkIndexes(
       const after = position;
       const step = await store.read(async (items) => {
         const view = { subject: store, items, indexes: await readIndexes(items) };
-        const page: Item[] = [];
-        for await (const item of items.scan({ prefix, after, limit: STEP_COUNT })) page.push(item);
+        const page = await items.page({ prefix, after, limit: STEP_COUNT });
         const examined = page.map(async (item) => {
           const found = await examine(view, item);
           // A record and its entries may have expired between two reads.

@@ -4,9 +4,10 @@
  * Each write reads them in its transaction, and never from a cache. So it keeps all indexes, also those that its process has not declared,
  * and it runs again if an index is added before its commit.
  */
+import { andThen, type Soon, utf8 } from "@holdfast/environment/internal";
 import { IndexError } from "./errors.ts";
-import { DEFINITIONS, GARBAGE, newId, readJson } from "./layout.ts";
-import type { Reads, Subject, Writes } from "./ports.ts";
+import { DEFINITIONS, GARBAGE, newId } from "./layout.ts";
+import type { QueryReads, Subject, Writes } from "./ports.ts";
 import type { IndexInfo } from "./types.ts";
 
 /** A checked declaration. */
@@ -19,8 +20,17 @@ export interface Index extends Declared {
   readonly build?: string | undefined;
 }
 
-export async function readIndexes(items: Reads): Promise<readonly Index[]> {
-  return (await readJson<{ indexes: Index[] }>(items, DEFINITIONS))?.indexes ?? [];
+/** The most text of definitions that is kept parsed. */
+const PARSED_LENGTH_MAX = 1_000_000;
+
+/** Each version of the definitions is parsed once. The results are shared, and must not be changed. */
+const parsed: Map<string, readonly Index[]> = new Map();
+let parsedLength = 0;
+
+export function readIndexes(items: QueryReads): Soon<readonly Index[]> {
+  return andThen(items.get(DEFINITIONS), (bytes) =>
+    bytes === undefined ? [] : indexesIn(utf8.decode(bytes)),
+  );
 }
 
 /** Replaces the definitions, and notes if that leaves entries behind. */
@@ -40,7 +50,7 @@ export function infosOf(indexes: readonly Index[]): IndexInfo[] {
     .filter((index) => named(indexes, index.name) === index)
     .map(({ name, fields, unique, build }) => ({
       name,
-      fields,
+      fields: [...fields],
       unique,
       state: build === undefined ? "ready" : "building",
     }));
@@ -64,11 +74,30 @@ export function readyIndex(subject: Subject, indexes: readonly Index[], name: st
 /** @throws {@link IndexError} if a declaration has the name of this index, but means another one. */
 export function checkDeclared(subject: Subject, index: Index, declared: readonly Declared[]): void {
   const wanted = named(declared, index.name);
-  if (wanted === undefined || shapeOf(wanted) === shapeOf(index)) return;
+  if (wanted === undefined || isSame(wanted, index)) return;
   throw new IndexError(
     "ERR_HOLDFAST_INDEX_DIFFERS",
     { collection: subject.name, index: index.name },
     `is ${shapeOf(index)}, but is declared as ${shapeOf(wanted)}: give the new index another name, and remove the old one with dropIndex()`,
+  );
+}
+
+function indexesIn(text: string): readonly Index[] {
+  const known = parsed.get(text);
+  if (known !== undefined) return known;
+  // Only this package writes the definitions.
+  const { indexes } = JSON.parse(text) as { readonly indexes: readonly Index[] };
+  if (parsedLength > PARSED_LENGTH_MAX) parsed.clear();
+  parsedLength = (parsed.size === 0 ? 0 : parsedLength) + text.length;
+  parsed.set(text, indexes);
+  return indexes;
+}
+
+function isSame({ fields, unique }: Declared, other: Declared): boolean {
+  return (
+    unique === other.unique &&
+    fields.length === other.fields.length &&
+    fields.every((field, at) => field === other.fields[at])
   );
 }
 

@@ -23,14 +23,17 @@ export interface Misfit {
 
 /** The key of a record's entry; undefined if the record is not in the index. */
 export function entryOf(index: Index, { key, value }: KeyedRecord): string | Misfit | undefined {
-  const parts: string[] = [];
+  let entry: string | undefined = ENTRIES + index.id;
   for (const field of index.fields) {
     const part = valueAt(value, field);
-    if (isIndexable(part)) parts.push(sortable(part));
-    else if (part !== undefined) return { field, reason: `must be ${INDEXABLE}, not ${described(part)}` };
+    if (part === undefined) entry = undefined;
+    else if (isIndexable(part)) entry &&= entry + sortable(part);
+    else return { field, reason: `must be ${INDEXABLE}, not ${described(part)}` };
   }
-  if (parts.length < index.fields.length) return undefined;
-  const entry = ENTRIES + index.id + parts.join("") + VALUES_END + (index.unique ? "" : key);
+  if (entry === undefined) return undefined;
+  entry += VALUES_END + (index.unique ? "" : key);
+  // A UTF-16 unit takes at most three bytes.
+  if (3 * entry.length <= USER_KEY_BYTES_MAX) return entry;
   const excessBytes = Buffer.byteLength(entry) - USER_KEY_BYTES_MAX;
   if (excessBytes <= 0) return entry;
   const reason = `${index.unique ? "" : "together with the key "}is ${excessBytes} bytes too long: index a hash or the beginning of a long text`;

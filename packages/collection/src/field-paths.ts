@@ -6,7 +6,8 @@ const POSITION = /^\d+$/;
 /** The value at a path; undefined if it is missing or null. */
 export function valueAt(record: unknown, path: string): unknown {
   let value = record;
-  for (const name of path.split(".")) {
+  // Splitting costs more than the rest of a short path.
+  for (const name of path.includes(".") ? path.split(".") : [path]) {
     if (!hasField(value, name)) return undefined;
     value = Reflect.get(value, name);
   }

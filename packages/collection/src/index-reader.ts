@@ -1,9 +1,11 @@
 /* Queries by an index. Each reads the definition, the entries and their records at one moment. */
 import { Buffer } from "node:buffer";
 import {
+  andThen,
   described,
   SIGNAL_OPTIONS,
   type SignalOptions,
+  type Soon,
   strictOptionsOf,
 } from "@holdfast/environment/internal";
 import { USER_KEY_BYTES_MAX } from "@holdfast/item-store/internal";
@@ -12,8 +14,8 @@ import { entryOf } from "./entries.ts";
 import { IndexError } from "./errors.ts";
 import { decodeRecord, ownerOf, RECORDS, VALUES_END } from "./layout.ts";
 import { type OpenScan, openScan } from "./open-scans.ts";
-import { INDEX_RANGE, pageOptionsOf } from "./options.ts";
-import type { Item, ReadAccess, Reads } from "./ports.ts";
+import { INDEX_PAGE, INDEX_RANGE, pageOptionsOf } from "./options.ts";
+import type { Item, QueryReads, ReadAccess, Reads } from "./ports.ts";
 import { beginningOf, countSpan, readPage, scanSpan, spanOfIndex } from "./ranges.ts";
 import type { CursorOptions, IndexRange, IndexValue, KeyedRecord, RecordPage } from "./types.ts";
 import { checkTypes } from "./value-types.ts";
@@ -40,43 +42,45 @@ export class CollectionIndex<T = unknown, Values extends readonly unknown[] = re
     options?: SignalOptions,
   ): Promise<KeyedRecord<T> | undefined> {
     const prefix = Array.isArray(values) ? [...values] : [values];
-    const find = async (items: Reads): Promise<KeyedRecord<T> | undefined> => {
-      const index = await this.#index(items);
+    const find = (items: QueryReads, index: Index): Soon<readonly KeyedRecord<T>[]> => {
       if (prefix.length !== index.fields.length)
         throw new TypeError(
           `get needs a value for each of ${index.fields.join(", ")}: page() takes fewer as its prefix`,
         );
-      if (!index.unique) return (await this.#page(items, { prefix, limit: 1 })).items[0];
+      if (!index.unique) return andThen(this.#page(items, index, { prefix, limit: 1 }), (page) => page.items);
       const key = beginningOf(index, "prefix", prefix) + VALUES_END;
-      const value = Buffer.byteLength(key) > USER_KEY_BYTES_MAX ? undefined : await items.get(key);
-      if (value !== undefined) return await this.#recordOf(items, index, { key, value });
-      await checkTypes(this.#access, items, { index, range: { prefix }, isEmpty: true });
-      return undefined;
+      return andThen(Buffer.byteLength(key) > USER_KEY_BYTES_MAX ? undefined : items.get(key), (value) =>
+        value === undefined
+          ? andThen(checkTypes(this.#access, items, { index, range: { prefix }, isEmpty: true }), () => [])
+          : this.#recordsOf(items, index, [{ key, value }]),
+      );
     };
-    return this.#call("get", () => this.#access.read(find, strictOptionsOf(options, SIGNAL_OPTIONS)));
+    return this.#call("get", () =>
+      andThen(this.#query(find, strictOptionsOf(options, SIGNAL_OPTIONS)), ([first]) => first),
+    );
   }
 
   /** Reads some records of a range. */
   page(options: IndexRange<Values> & CursorOptions): Promise<RecordPage<T>>;
   page(options: IndexRange<readonly unknown[]> & CursorOptions): Promise<RecordPage<T>> {
     return this.#call("page", () => {
-      const own = pageOptionsOf(options, INDEX_RANGE);
-      return this.#access.read((items) => this.#page(items, own), { signal: own.signal });
+      const own = pageOptionsOf(options, INDEX_PAGE);
+      return this.#query((items, index) => this.#page(items, index, own), { signal: own.signal });
     });
   }
 
   /** Iterates over a range as it was when the iteration began. It does not block writers. */
   scan(options?: IndexRange<Values>): AsyncGenerator<KeyedRecord<T>, void, void>;
   async *scan(options?: IndexRange<readonly unknown[]>): AsyncGenerator<KeyedRecord<T>, void, void> {
-    const { read, takeMoment } = this.#access;
+    const { takeMoment } = this.#access;
     if (takeMoment === undefined)
       return yield* this.#scanInTransaction(strictOptionsOf(options, INDEX_RANGE));
     const { limit = Infinity, ...range } = strictOptionsOf(options, INDEX_RANGE);
     const { signal } = range;
-    // Most scans are short, and a transaction is cheaper than a lasting moment.
+    // Most scans are short, and one query is cheaper than a lasting moment.
     const firstCount = Math.min(limit, SCAN_PAGE_COUNT);
     const first = await this.#call("scan", () =>
-      read((items) => this.#page(items, { ...range, limit: firstCount }), { signal }),
+      this.#query((items, index) => this.#page(items, index, { ...range, limit: firstCount }), { signal }),
     );
     if (first.cursor === undefined || firstCount === limit) return yield* first.items;
     const moment = await takeMoment({ signal });
@@ -84,7 +88,10 @@ export class CollectionIndex<T = unknown, Values extends readonly unknown[] = re
       let cursor: string | undefined = "";
       for (let leftCount = limit; leftCount > 0 && cursor !== undefined;) {
         const next = { ...range, cursor, limit: Math.min(leftCount, SCAN_PAGE_COUNT) };
-        const page: RecordPage<T> = await moment.read((items) => this.#page(items, next), { signal });
+        const page: RecordPage<T> = await moment.read(
+          async (items) => this.#page(items, await this.#index(items), next),
+          { signal },
+        );
         ({ cursor } = page);
         leftCount -= page.items.length;
         yield* page.items;
@@ -118,7 +125,10 @@ export class CollectionIndex<T = unknown, Values extends readonly unknown[] = re
   ): AsyncGenerator<KeyedRecord<T>, void, void> {
     const access = this.#access;
     let open: { index: Index; entries: AsyncGenerator<Item, void, void>; scan: OpenScan } | undefined;
-    const readSome = async (items: Reads, count: number): Promise<(KeyedRecord<T> | undefined)[]> => {
+    const readSome = async (
+      items: Reads,
+      count: number,
+    ): Promise<{ records: KeyedRecord<T>[]; isLast: boolean }> => {
       if (open === undefined) {
         const index = await this.#index(items);
         open = { index, entries: scanSpan(items, spanOfIndex(index, range)), scan: openScan(access) };
@@ -128,13 +138,15 @@ export class CollectionIndex<T = unknown, Values extends readonly unknown[] = re
       for (let step; found.length < count && (step = await entries.next()).done !== true;)
         found.push(step.value);
       if (count === 1) await checkTypes(access, items, { index, range, found, isEmpty: found.length === 0 });
-      return await Promise.all(found.map((entry) => this.#recordOf(items, index, entry, scan)));
+      return { records: await this.#recordsOf(items, index, found, scan), isLast: found.length < count };
     };
     try {
       for (let count = 1; ; count = Math.min(2 * count, SCAN_PAGE_COUNT)) {
-        const records = await this.#call("scan", () => access.read((items) => readSome(items, count)));
-        yield* records.filter((record) => record !== undefined);
-        if (records.length < count) return;
+        const { records, isLast } = await this.#call("scan", () =>
+          access.read((items) => readSome(items, count)),
+        );
+        yield* records;
+        if (isLast) return;
       }
     } finally {
       open?.scan.close();
@@ -142,42 +154,70 @@ export class CollectionIndex<T = unknown, Values extends readonly unknown[] = re
     }
   }
 
-  #call<R>(name: string, work: () => Promise<R>): Promise<R> {
+  #call<R>(name: string, work: () => Soon<R>): Promise<R> {
     return this.#access.call(name, undefined, work);
   }
 
-  async #index(items: Reads): Promise<Index> {
-    const index = readyIndex(this.#access, await readIndexes(items), this.#name);
-    checkDeclared(this.#access, index, this.#declared);
-    return index;
+  /** Runs reads of one moment, with the index as it is then. */
+  #query<R>(body: (items: QueryReads, index: Index) => Soon<R>, options: SignalOptions): Soon<R> {
+    const { read, query = read } = this.#access;
+    return query((items) => andThen(this.#index(items), (index) => body(items, index)), options);
   }
 
-  async #page(items: Reads, options: IndexRange<readonly unknown[]> & CursorOptions): Promise<RecordPage<T>> {
-    const index = await this.#index(items);
-    const { found, cursor } = await readPage(items, spanOfIndex(index, options), options);
-    await checkTypes(this.#access, items, { index, range: options, found, isEmpty: found.length === 0 });
-    const records = await Promise.all(found.map((entry) => this.#recordOf(items, index, entry)));
-    return { items: records.filter((record) => record !== undefined), cursor };
+  #index(items: QueryReads): Soon<Index> {
+    return andThen(readIndexes(items), (indexes) => {
+      const index = readyIndex(this.#access, indexes, this.#name);
+      checkDeclared(this.#access, index, this.#declared);
+      return index;
+    });
   }
 
-  /** A damaged index must not answer with the wrong record, so the record has to confirm its entry. */
-  async #recordOf(
-    items: Reads,
+  #page(
+    items: QueryReads,
     index: Index,
-    entry: Item,
+    range: IndexRange<readonly unknown[]> & CursorOptions,
+  ): Soon<RecordPage<T>> {
+    return andThen(readPage(items, spanOfIndex(index, range), range), ({ found, cursor }) => {
+      const checked = checkTypes(this.#access, items, { index, range, found, isEmpty: found.length === 0 });
+      return andThen(checked, () =>
+        andThen(this.#recordsOf(items, index, found), (records) => ({ items: records, cursor })),
+      );
+    });
+  }
+
+  /** A damaged index must not answer with the wrong record, so each record has to confirm its entry. */
+  #recordsOf(
+    items: QueryReads,
+    index: Index,
+    entries: readonly Item[],
     scan?: OpenScan,
-  ): Promise<KeyedRecord<T> | undefined> {
-    const key = ownerOf(entry.value);
-    const bytes = scan?.replaced.get(key) ?? (await items.get(RECORDS + key));
-    // The program declares the type of its records.
-    const record = bytes && { key, value: decodeRecord(this.#access, key, bytes) as T };
-    if (record !== undefined && entryOf(index, record) === entry.key) return record;
-    // Both may have expired between the two reads.
-    if ((await items.get(entry.key)) === undefined) return undefined;
-    throw new IndexError(
-      "ERR_HOLDFAST_INDEX_DAMAGED",
-      { collection: this.#access.name, index: index.name },
-      `does not agree with the record ${described(key)}: call rebuild(), or run "holdfast reindex"`,
-    );
+  ): Soon<KeyedRecord<T>[]> {
+    const keys = entries.map(({ value }) => ownerOf(value));
+    return andThen(items.getMany(keys.map((key) => RECORDS + key)), (values) => {
+      const records: KeyedRecord<T>[] = [];
+      const doubted: Item[] = [];
+      entries.forEach((entry, at) => {
+        const key = keys[at] ?? "";
+        const bytes = scan?.replaced.get(key) ?? values[at];
+        // The program declares the type of its records.
+        const record = bytes && { key, value: decodeRecord(this.#access, key, bytes) as T };
+        if (record !== undefined && entryOf(index, record) === entry.key) records.push(record);
+        else doubted.push(entry);
+      });
+      return doubted.length === 0 ? records : andThen(this.#checkEnded(items, index, doubted), () => records);
+    });
+  }
+
+  /** An entry and its record may both have expired between the two reads. Any other disagreement is damage. */
+  #checkEnded(items: QueryReads, index: Index, entries: readonly Item[]): Soon<void> {
+    return andThen(items.getMany(entries.map(({ key }) => key)), (values) => {
+      const owner = values.find((value) => value !== undefined);
+      if (owner === undefined) return;
+      throw new IndexError(
+        "ERR_HOLDFAST_INDEX_DAMAGED",
+        { collection: this.#access.name, index: index.name },
+        `does not agree with the record ${described(ownerOf(owner))}: call rebuild(), or run "holdfast reindex"`,
+      );
+    });
   }
 }

@@ -11,7 +11,7 @@
  */
 import { Buffer } from "node:buffer";
 import { randomBytes } from "node:crypto";
-import { checkText } from "@holdfast/environment/internal";
+import { checkText, utf8 } from "@holdfast/environment/internal";
 import {
   COLLECTION_DEFINITIONS,
   DecodingError,
@@ -57,7 +57,7 @@ export function recordKeyOf(itemKey: string): string {
 
 /** The key of the record that an entry's value names. */
 export function ownerOf(value: Uint8Array): string {
-  return Buffer.from(value).toString();
+  return utf8.decode(value);
 }
 
 /** @throws {@link DecodingError} */

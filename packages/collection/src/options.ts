@@ -71,16 +71,17 @@ export const WORK_OPTIONS: OptionChecks<CollectionWorkOptions> = {
   signal: checkSignal,
 };
 
+const PAGE = { limit: integerIn(1, RECORDS_MAX), cursor: checkedLater };
+
+export const RECORD_PAGE: OptionChecks<RecordRange & CursorOptions> = { ...RECORD_RANGE, ...PAGE };
+export const INDEX_PAGE: OptionChecks<IndexRange<readonly unknown[]> & CursorOptions> = {
+  ...INDEX_RANGE,
+  ...PAGE,
+};
+
 /** A page needs a limit, because a default would leave records out in silence. */
-export function pageOptionsOf<T extends object>(
-  given: T & CursorOptions,
-  checks: OptionChecks<T>,
-): T & CursorOptions {
-  // The checks of both parts are those of the whole.
-  const all = { ...checks, limit: integerIn(1, RECORDS_MAX), cursor: checkedLater } as OptionChecks<
-    T & CursorOptions
-  >;
-  const own = strictOptionsOf(given, all);
+export function pageOptionsOf<T extends CursorOptions>(given: T, checks: OptionChecks<T>): T {
+  const own = strictOptionsOf(given, checks);
   if (own.limit === undefined) throw new TypeError("options needs a limit, such as { limit: 20 }");
   return own;
 }

@@ -30,7 +30,7 @@ export interface PassedRecord extends StoredRecord {
 }
 
 /** What one step does, in its transaction. */
-export interface Step {
+export interface PassStep {
   visit(record: PassedRecord): Promise<void>;
   /** Called after the last record of the collection. */
   finish?(): Promise<void>;
@@ -39,7 +39,7 @@ export interface Step {
 export interface Pass extends SignalOptions {
   readonly positionKey: string;
   /** Undefined if the pass is no longer needed. */
-  stepIn(items: Writes): Promise<Step | undefined>;
+  stepIn(items: Writes): Promise<PassStep | undefined>;
   report(doneCount: number): void;
 }
 
@@ -91,7 +91,7 @@ async function runSteps(store: Store, pass: Pass): Promise<number> {
 async function advance(
   store: Store,
   items: Writes,
-  { step, position, limit }: { readonly step: Step; readonly position: Position; readonly limit: number },
+  { step, position, limit }: { readonly step: PassStep; readonly position: Position; readonly limit: number },
 ): Promise<Position> {
   const untilMs = monotonicMs() + STEP.ms;
   let [count, sizeBytes] = [0, 0];

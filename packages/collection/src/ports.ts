@@ -1,14 +1,22 @@
 /* What a collection needs from a database: reads and transactions on one dataset, with text keys and values in bytes. */
-import type { Cancel, SignalOptions } from "@holdfast/environment";
+import type { Cancel, SignalOptions, Soon } from "@holdfast/environment/internal";
 import type { Bytes, Codec, EncodedEntry, ItemLifetime } from "@holdfast/item-store/internal";
 import type { RecordRange } from "./types.ts";
 
 /** An item of the dataset: a record, an entry of an index, or the definitions. */
 export type Item = EncodedEntry<Uint8Array>;
 
+/** The reads of a query. They need no promise if the items are in memory. */
+export interface QueryReads {
+  get(key: string): Soon<Uint8Array | undefined>;
+  getMany(keys: readonly string[]): Soon<(Uint8Array | undefined)[]>;
+  page(range: RecordRange & { readonly limit: number }): Soon<Item[]>;
+}
+
 /** The reads of a dataset, a snapshot or a transaction. */
-export interface Reads {
+export interface Reads extends QueryReads {
   get(key: string, options?: SignalOptions): Promise<Uint8Array | undefined>;
+  getMany(keys: readonly string[], options?: SignalOptions): Promise<(Uint8Array | undefined)[]>;
   lifetime(key: string, options?: SignalOptions): Promise<ItemLifetime | undefined>;
   scan(range: RecordRange): AsyncGenerator<Item, void, void>;
   count(range: RecordRange): Promise<number>;
@@ -21,11 +29,11 @@ export interface Writes extends Reads {
 }
 
 /** Runs a body, perhaps several times. Its result or its error counts only if all its reads were of one moment. */
-export type Runner<Calls> = <R>(body: (items: Calls) => Promise<R>, options?: SignalOptions) => Promise<R>;
+export type BodyRunner<Calls> = <R>(body: (items: Calls) => Soon<R>, options?: SignalOptions) => Promise<R>;
 
 /** One moment that can be read for any length of time. */
-export interface Moment {
-  readonly read: Runner<Reads>;
+export interface LastingReads {
+  readonly read: BodyRunner<Reads>;
   release(): void;
 }
 
@@ -35,7 +43,7 @@ export type WarningCode = `mistake.${"type" | "index" | "schema"}` | "migration.
 /** The facts about a collection that do not depend on the way to its items. */
 export interface Subject {
   readonly name: string;
-  /** The encoding of records. */
+  /** The encoding of records. It must not keep the bytes that it decodes. */
   readonly codec: Codec<unknown>;
   /** The clock by which items expire. */
   wallMs(): number;
@@ -48,14 +56,16 @@ export interface Subject {
 /** A way to read a collection. */
 export interface ReadAccess extends Subject {
   /** Surrounds each call of a program, so that the database can check and trace it. `work` must begin before this returns. */
-  call<R>(name: string, options: object | undefined, work: () => Promise<R>): Promise<R>;
+  call<R>(name: string, options: object | undefined, work: () => Soon<R>): Promise<R>;
   /** Runs reads of records. Each sees the earlier writes of its keys. */
   direct<R>(body: (items: Reads) => Promise<R>): Promise<R>;
   /** Runs reads that see all earlier writes, but need no common moment. */
   loosely<R>(body: (items: Reads) => Promise<R>, options?: SignalOptions): Promise<R>;
-  readonly read: Runner<Reads>;
+  readonly read: BodyRunner<Reads>;
+  /** Like `read`, without a transaction if all items are in memory. `body` must call no code of the program. */
+  readonly query?: <R>(body: (items: QueryReads) => Soon<R>, options: SignalOptions) => Soon<R>;
   /** Absent in a transaction, which is one moment itself. Its scans do not see its later writes. */
-  readonly takeMoment?: ((options: SignalOptions) => Promise<Moment>) | undefined;
+  readonly takeMoment?: ((options: SignalOptions) => Promise<LastingReads>) | undefined;
 }
 
 /** What the database needs to know to order a write, and to let it share a commit. */
@@ -77,9 +87,9 @@ export interface WriteAccess extends ReadAccess {
 
 /** A way to do long work on a collection. */
 export interface Store extends Subject {
-  readonly read: Runner<Reads>;
+  readonly read: BodyRunner<Reads>;
   /** Each body gets a transaction of its own. */
-  readonly transact: Runner<Writes>;
+  readonly transact: BodyRunner<Writes>;
   /** Keeps the caches from growing until it is cancelled. A pass reads each record once, and would fill them in vain. */
   holdCaches?(): Cancel | undefined;
 }

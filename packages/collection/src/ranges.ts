@@ -5,16 +5,16 @@
  */
 import { Buffer } from "node:buffer";
 import { createHash } from "node:crypto";
-import { invalidCursor, outOfRange, wrongType } from "@holdfast/environment/internal";
+import { andThen, invalidCursor, outOfRange, type Soon, wrongType } from "@holdfast/environment/internal";
 import { USER_KEY_BYTES_MAX } from "@holdfast/item-store/internal";
 import type { Index } from "./definitions.ts";
 import { ABOVE, ENTRIES, RECORDS } from "./layout.ts";
-import type { Item, Reads } from "./ports.ts";
+import type { Item, QueryReads, Reads } from "./ports.ts";
 import { INDEXABLE, isIndexable, sortable, textBeginning } from "./sortable.ts";
 import type { CursorOptions, IndexRange, RecordRange } from "./types.ts";
 
 /** Ranges of items, the lowest first. Their keys all begin with `base`, which cursors leave out, so that they outlast a rebuild. */
-export interface Span extends Pick<RecordRange, "limit" | "reverse"> {
+export interface ItemRanges extends Pick<RecordRange, "limit" | "reverse"> {
   readonly base: string;
   readonly ranges: readonly RecordRange[];
 }
@@ -38,12 +38,12 @@ export function rangeOfRecords(given: RecordRange): RecordRange {
   return { prefix: RECORDS + prefix, from, to, after, before, limit, reverse, signal };
 }
 
-export function spanOfRecords(given: RecordRange): Span {
+export function spanOfRecords(given: RecordRange): ItemRanges {
   return { base: RECORDS, ranges: [rangeOfRecords(given)], reverse: given.reverse };
 }
 
 /** @throws TypeError or RangeError for a range that does not fit the index. */
-export function spanOfIndex(index: Index, given: IndexRange<readonly unknown[]>): Span {
+export function spanOfIndex(index: Index, given: IndexRange<readonly unknown[]>): ItemRanges {
   const { prefix: values = [], startsWith, limit, reverse, signal } = given;
   if (!Array.isArray(values))
     throw wrongType("prefix", "an array of whole values (startsWith finds the beginning of a text)", values);
@@ -87,29 +87,45 @@ export function valuesOfBound(
 }
 
 /** The items of a span, in its direction. */
-export function scanSpan(items: Reads, { ranges, limit, reverse }: Span): AsyncGenerator<Item, void, void> {
+export function scanSpan(
+  items: Reads,
+  { ranges, limit, reverse }: ItemRanges,
+): AsyncGenerator<Item, void, void> {
   const scans = ranges.map((range) => items.scan({ ...range, limit }));
   if (reverse === true) scans.reverse();
   return scans.length === 1 && scans[0] !== undefined ? scans[0] : joined(scans, limit ?? Infinity);
 }
 
-export async function countSpan(items: Reads, { ranges, limit = Infinity }: Span): Promise<number> {
+export async function countSpan(items: Reads, { ranges, limit = Infinity }: ItemRanges): Promise<number> {
   let count = 0;
   for (const range of ranges) count += await items.count({ ...range, limit: limit - count });
   return count;
 }
 
 /** Reads the items after a cursor. One more item than the limit tells whether another page follows. */
-export async function readPage(
-  items: Reads,
-  span: Span,
+export function readPage(
+  items: QueryReads,
+  span: ItemRanges,
   { limit, cursor }: CursorOptions,
-): Promise<{ readonly found: Item[]; readonly cursor: string | undefined }> {
-  const found: Item[] = [];
-  for await (const item of scanSpan(items, { ...behind(span, cursor ?? ""), limit: limit + 1 }))
-    found.push(item);
-  const last = found.splice(limit).length > 0 ? found.at(-1) : undefined;
-  return { found, cursor: last && cursorOf(last.key.slice(span.base.length)) };
+): Soon<{ readonly found: Item[]; readonly cursor: string | undefined }> {
+  const { ranges, reverse } = behind(span, cursor ?? "");
+  return andThen(readRanges(items, reverse === true ? ranges.toReversed() : ranges, limit + 1), (found) => {
+    const last = found.splice(limit).length > 0 ? found.at(-1) : undefined;
+    return { found, cursor: last && cursorOf(last.key.slice(span.base.length)) };
+  });
+}
+
+function readRanges(
+  items: QueryReads,
+  [range, ...later]: readonly RecordRange[],
+  limit: number,
+): Soon<Item[]> {
+  if (range === undefined || limit === 0) return [];
+  return andThen(items.page({ ...range, limit }), (found) =>
+    later.length === 0
+      ? found
+      : andThen(readRanges(items, later, limit - found.length), (more) => [...found, ...more]),
+  );
 }
 
 /** All scans begin at once, so that none sees a later write of its transaction. */
@@ -170,7 +186,7 @@ function cursorOf(rest: string): string {
   );
 }
 
-function behind(span: Span, cursor: unknown): Span {
+function behind(span: ItemRanges, cursor: unknown): ItemRanges {
   if (cursor === "") return span;
   const rest =
     typeof cursor === "string" && cursor.length <= CURSOR_LENGTH_MAX

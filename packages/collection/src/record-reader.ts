@@ -10,7 +10,7 @@ import type { ItemLifetime } from "@holdfast/item-store";
 import { type Declared, infosOf, readIndexes } from "./definitions.ts";
 import { CollectionIndex } from "./index-reader.ts";
 import { decodeRecord, itemKeyOf, recordKeyOf } from "./layout.ts";
-import { pageOptionsOf, RECORD_RANGE } from "./options.ts";
+import { pageOptionsOf, RECORD_PAGE, RECORD_RANGE } from "./options.ts";
 import type { Item, ReadAccess, Reads } from "./ports.ts";
 import { rangeOfRecords, readPage, spanOfRecords } from "./ranges.ts";
 import type {
@@ -48,14 +48,20 @@ export class RecordReader<T = unknown, Indexes extends KnownIndexes = IndexDecla
 
   /** The record of a key, or undefined if there is none. */
   get(key: string, options?: SignalOptions): Promise<T | undefined> {
-    return this.#read("get", options, (items) => this.#get(items, key, options));
+    return this.#read("get", options, async (items) => {
+      const itemKey = itemKeyOf(key);
+      const value = await items.get(itemKey, signalOptionsOf(options));
+      return value && this.#recordOf({ key: itemKey, value }).value;
+    });
   }
 
   /** The records of several keys, in the order of `keys`. To read them at one moment, use a transaction. */
   getMany(keys: readonly string[], options?: SignalOptions): Promise<(T | undefined)[]> {
-    return this.#read("getMany", options, (items) => {
+    return this.#read("getMany", options, async (items) => {
       if (!Array.isArray(keys)) throw wrongType("keys", "an array", keys);
-      return Promise.all(Array.from(keys, (key: string) => this.#get(items, key, options)));
+      const itemKeys = Array.from(keys, (key: string) => itemKeyOf(key));
+      const values = await items.getMany(itemKeys, signalOptionsOf(options));
+      return values.map((value, at) => value && this.#recordOf({ key: itemKeys[at] ?? "", value }).value);
     });
   }
 
@@ -64,13 +70,15 @@ export class RecordReader<T = unknown, Indexes extends KnownIndexes = IndexDecla
     return this.#read(
       "has",
       options,
-      async (items) => (await items.lifetime(itemKeyOf(key), options)) !== undefined,
+      async (items) => (await items.lifetime(itemKeyOf(key), signalOptionsOf(options))) !== undefined,
     );
   }
 
   /** The remaining lifetime of a record, or undefined if there is no such record. */
   lifetime(key: string, options?: SignalOptions): Promise<ItemLifetime | undefined> {
-    return this.#read("lifetime", options, (items) => items.lifetime(itemKeyOf(key), options));
+    return this.#read("lifetime", options, (items) =>
+      items.lifetime(itemKeyOf(key), signalOptionsOf(options)),
+    );
   }
 
   /** Iterates over the records in key order, as they were when the iteration began. */
@@ -89,7 +97,7 @@ export class RecordReader<T = unknown, Indexes extends KnownIndexes = IndexDecla
   /** Reads some records in key order. */
   page(options: RecordRange & CursorOptions): Promise<RecordPage<T>> {
     return this.#read("page", options, async (items) => {
-      const own = pageOptionsOf(options, RECORD_RANGE);
+      const own = pageOptionsOf(options, RECORD_PAGE);
       const { found, cursor } = await readPage(items, spanOfRecords(own), own);
       return { items: found.map((item) => this.#recordOf(item)), cursor };
     });
@@ -114,15 +122,13 @@ export class RecordReader<T = unknown, Indexes extends KnownIndexes = IndexDecla
     return this.#access.call(call, options, () => this.#access.direct(body));
   }
 
-  async #get(items: Reads, key: string, options: SignalOptions | undefined): Promise<T | undefined> {
-    const itemKey = itemKeyOf(key);
-    const value = await items.get(itemKey, options);
-    return value && this.#recordOf({ key: itemKey, value }).value;
-  }
-
   #recordOf(item: Item): KeyedRecord<T> {
     const key = recordKeyOf(item.key);
     // The program declares the type of its records.
     return { key, value: decodeRecord(this.#access, key, item.value) as T };
   }
+}
+
+function signalOptionsOf(given: SignalOptions | undefined): SignalOptions | undefined {
+  return given === undefined ? undefined : strictOptionsOf(given, SIGNAL_OPTIONS);
 }

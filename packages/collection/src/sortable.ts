@@ -3,6 +3,7 @@
  *
  * No encoded value is the beginning of another one. So the values of several fields can simply be joined.
  */
+import { Buffer } from "node:buffer";
 import { types } from "node:util";
 import type { IndexValue } from "./types.ts";
 
@@ -12,9 +13,11 @@ export const INDEXABLE = "a string, a number, a bigint, a boolean or a valid Dat
 /** The end mark and its escape; and surrogates, which UTF-8 lacks, with the character below them as their escape. */
 // oxlint-disable-next-line no-control-regex -- these two are the ones to escape
 const ESCAPED = /[\u0000\u0001\u{D7FF}-\u{DFFF}]/gu;
+// oxlint-disable-next-line no-control-regex -- the same, in a form that is several times as quick
+const MAY_NEED_ESCAPES = /[\u0000\u0001\uD7FF-\uDFFF]/;
 
-const SIGN = 1n << 63n;
-const BITS = new DataView(new ArrayBuffer(8));
+const SIGN = 0x80;
+const BITS = Buffer.alloc(8);
 
 /** True for a value that has a place in the order. */
 export function isIndexable(value: unknown): value is IndexValue {
@@ -39,14 +42,16 @@ export function typeNameOf(encoded: string): string {
 
 /** What the encodings of all strings that begin with `text` begin with. */
 export function textBeginning(text: string): string {
+  if (!MAY_NEED_ESCAPES.test(text)) return `t${text}`;
   return `t${text.replaceAll(ESCAPED, (unit) => `${unit < " " ? "\u0001" : "\uD7FF"}${unit.charCodeAt(0).toString(16)}`)}`;
 }
 
 /** The bits of positive doubles already sort as their values. Those of negative ones sort backwards. */
 function double(value: number): string {
-  BITS.setFloat64(0, value === 0 ? 0 : value);
-  const bits = BITS.getBigUint64(0);
-  return hex(bits < SIGN ? bits + SIGN : ~bits, 16);
+  BITS.writeDoubleBE(value === 0 ? 0 : value);
+  if (value >= 0) BITS[0] = (BITS[0] ?? 0) | SIGN;
+  else BITS.forEach((byte, at) => (BITS[at] = ~byte));
+  return BITS.toString("hex");
 }
 
 /** The distance of a bigint from the nearest double: a sign, the number of digits, and the digits. */

@@ -3,10 +3,10 @@
  * An index declares no types, so its entries have to tell.
  */
 import { Buffer } from "node:buffer";
-import { isError } from "@holdfast/environment/internal";
+import { andThen, isError, type Soon } from "@holdfast/environment/internal";
 import { USER_KEY_BYTES_MAX } from "@holdfast/item-store/internal";
 import type { Index } from "./definitions.ts";
-import type { Item, Reads, Subject } from "./ports.ts";
+import type { Item, QueryReads, Subject } from "./ports.ts";
 import { beginningOf, BOUNDS, valuesOfBound } from "./ranges.ts";
 import { typeNameOf } from "./sortable.ts";
 import type { IndexRange } from "./types.ts";
@@ -28,64 +28,63 @@ interface Query {
   readonly isEmpty: boolean;
 }
 
-/** Reads the key of the first entry that has this beginning. */
-type Finder = (beginning: string) => Promise<string | undefined>;
+/** The type of a query's value; and the same type if the index has it after the values before it, or else one that it has. */
+type Types = Readonly<Record<"given" | "held", string>>;
 
 /**
  * Warns if an exact value has the wrong type. A program may look for such a value on purpose.
  *
  * @throws TypeError if a field has values, and none has the type of its bound.
  */
-export async function checkTypes(subject: Subject, items: Reads, query: Query): Promise<void> {
+export function checkTypes(subject: Subject, items: QueryReads, query: Query): Soon<void> {
   const { index, range, isEmpty } = query;
   const { prefix = [], startsWith } = range;
-  const find = finderOf(items, query);
+  let checked: Soon<void> = undefined;
+  const check = (values: readonly unknown[], judge: (types: Types) => void): void => {
+    checked = andThen(checked, () =>
+      andThen(typesAt(items, query, values), (types) => types && judge(types)),
+    );
+  };
   for (const name of BOUNDS) {
     const values = valuesOfBound(range, name) ?? [];
-    for (let at = prefix.length; at < values.length; at += 1) {
-      const types = await typesAt(find, index, values.slice(0, at + 1));
-      if (types !== undefined && types.given !== types.held)
+    for (let at = prefix.length; at < values.length; at += 1)
+      check(values.slice(0, at + 1), ({ given, held }) => {
+        if (given === held) return;
         throw new TypeError(
-          `the bound "${name}" is ${types.given}, but the field ${index.fields[at]} holds ${types.held}: convert the bound`,
+          `the bound "${name}" is ${given}, but the field ${index.fields[at]} holds ${held}: convert the bound`,
         );
-    }
+      });
   }
-  if (!isEmpty) return;
   const values = startsWith === undefined ? prefix : [...prefix, startsWith];
-  for (const [at, value] of values.entries()) {
+  for (const [at, value] of isEmpty ? values.entries() : []) {
     // Many look-ups find nothing. Only the first one with each type pays for the search.
     const topic = `type ${index.name} ${at} ${typeof value}`;
     if (isSettled(subject, topic)) continue;
-    const types = await typesAt(find, index, values.slice(0, at + 1));
-    if (types === undefined) return;
-    if (types.given === types.held) settle(subject, topic);
-    else {
-      const text = `the index "${index.name}" of "${subject.name}" was asked for ${types.given}, but its field ${index.fields[at]} holds ${types.held}: convert the value`;
+    check(values.slice(0, at + 1), ({ given, held }) => {
+      if (given === held) return settle(subject, topic);
+      const text = `the index "${index.name}" of "${subject.name}" was asked for ${given}, but its field ${index.fields[at]} holds ${held}: convert the value`;
       warnOnce(subject, { code: "mistake.type", topic, text });
-    }
+    });
   }
+  return checked;
 }
 
-/** The type of the last value; and the same type if the index has it after the other values, or else one that it has. */
-async function typesAt(
-  find: Finder,
-  index: Index,
+/** The types at the last of these values; undefined if no entry begins with the others. */
+function typesAt(
+  items: QueryReads,
+  { index, found = [] }: Query,
   values: readonly unknown[],
-): Promise<Readonly<Record<"given" | "held", string>> | undefined> {
+): Soon<Types | undefined> {
   const head = beginningOf(index, "prefix", values.slice(0, -1));
   const typed = beginningOf(index, "prefix", values).slice(0, head.length + 1);
-  const first = await find(head);
-  if (first === undefined) return undefined;
-  const held = (await find(typed)) ?? first;
-  return { given: typeNameOf(typed.slice(head.length)), held: typeNameOf(held.slice(head.length)) };
-}
-
-function finderOf(items: Reads, { range: { signal }, found = [] }: Query): Finder {
-  const seen = [...found];
-  return async (beginning) => {
-    const find = (): string | undefined => seen.find(({ key }) => key.startsWith(beginning))?.key;
-    if (find() === undefined && Buffer.byteLength(beginning) < USER_KEY_BYTES_MAX)
-      for await (const entry of items.scan({ prefix: beginning, limit: 1, signal })) seen.push(entry);
-    return find();
-  };
+  const find = (prefix: string): Soon<string | undefined> =>
+    found.find(({ key }) => key.startsWith(prefix))?.key ??
+    (Buffer.byteLength(prefix) < USER_KEY_BYTES_MAX
+      ? andThen(items.page({ prefix, limit: 1 }), ([first]) => first?.key)
+      : undefined);
+  const typeIn = (key: string): string => typeNameOf(key.slice(head.length));
+  return andThen(
+    andThen(find(typed), (key) => key ?? find(head)),
+    (held) => (held === undefined ? undefined : { given: typeIn(typed), held: typeIn(held) }),
+  );
 }

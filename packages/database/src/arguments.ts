@@ -6,15 +6,19 @@ import {
   strictOptionsOf,
   wrongType,
 } from "@holdfast/environment/internal";
-import type { EncodedChange, PutOptions } from "@holdfast/item-store";
+import {
+  checkLifetime,
+  type EncodedChange,
+  hasValidEnd,
+  isPermanent,
+  refuseMisnamedValue,
+} from "@holdfast/item-store/internal";
 import {
   checkedLater,
   COUNT_OPTIONS,
   type CountOptions,
   type ItemLifetimeOptions,
   ITEM_LIFETIME_OPTIONS,
-  SET_OPTIONS,
-  type SetOptions,
   timeMsOf,
 } from "./options.ts";
 
@@ -24,13 +28,16 @@ export interface ItemChange<T> extends ItemLifetimeOptions {
   readonly value?: T;
 }
 
+type Timed<T> = Omit<T, "expiresAtMs"> & { readonly expiresAtMs: number | undefined };
+
 const CHANGE_FIELDS: OptionChecks<ItemChange<unknown>> = {
   key: checkedLater,
   value: checkedLater,
   ...ITEM_LIFETIME_OPTIONS,
 };
 
-const INCREMENT_OPTIONS: OptionChecks<CountOptions & { readonly withLifetime?: boolean }> = {
+/** The checks of an increment outside of a transaction. */
+export const INCREMENT_OPTIONS: OptionChecks<CountOptions & { readonly withLifetime?: boolean }> = {
   ...COUNT_OPTIONS,
   withLifetime: checkBoolean,
 };
@@ -47,21 +54,12 @@ export function keysOf(keys: readonly string[]): readonly string[] {
   return Array.from(keys, (key: string, index) => keyOf(key, `keys[${index}]`));
 }
 
-/** The options of a put. */
-export function setOptionsOf(given: SetOptions | AbortSignal | undefined): PutOptions | undefined {
-  return given === undefined ? undefined : withTime(strictOptionsOf(given, SET_OPTIONS));
-}
-
-/** The options of an increment. */
-export function countOptionsOf(given: CountOptions | AbortSignal | undefined): PutOptions | undefined {
-  return given === undefined ? undefined : withTime(strictOptionsOf(given, COUNT_OPTIONS));
-}
-
-/** The options of an increment outside of a transaction. */
-export function incrementOptionsOf(
-  given: CountOptions | AbortSignal,
-): PutOptions & { readonly withLifetime?: boolean } {
-  return withTime(strictOptionsOf(given, INCREMENT_OPTIONS));
+/** The checked options of a write, with its end as a number. */
+export function timedOptionsOf<T extends CountOptions>(
+  given: T | undefined,
+  checks: OptionChecks<T>,
+): Timed<T> | undefined {
+  return given === undefined ? undefined : withTime(strictOptionsOf(given, checks));
 }
 
 /** A copy of the changes. A variable that is undefined by mistake must not delete a key. */
@@ -75,12 +73,16 @@ export function changesOf<T>(changes: readonly ItemChange<T>[]): readonly Encode
       throw new TypeError(
         `${name}.value is undefined, which cannot be stored: omit the field to delete the key`,
       );
-    return { ...withTime(own), key };
+    const checked = { ...withTime(own, name), key };
+    if (own.value === undefined && !isPermanent(checked))
+      refuseMisnamedValue(name, { ...checked, value: undefined });
+    return checked;
   });
 }
 
-function withTime<T extends ItemLifetimeOptions>(
-  options: T,
-): Omit<T, "expiresAtMs"> & { expiresAtMs: number | undefined } {
-  return { ...options, expiresAtMs: timeMsOf(options.expiresAtMs) };
+function withTime<T extends ItemLifetimeOptions>(options: T, name: string = "options"): Timed<T> {
+  const timed = { ...options, expiresAtMs: timeMsOf(options.expiresAtMs) };
+  if (!hasValidEnd(timed))
+    checkLifetime(name, { expiresMs: timed.expiresMs, expiresAtMs: timed.expiresAtMs });
+  return timed;
 }

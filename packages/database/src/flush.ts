@@ -2,7 +2,7 @@
  * Makes relaxed writes durable on demand. All processes write through one page cache, so one flush of the file covers them all.
  */
 import { cancellable, checkLive, hasCode } from "@holdfast/environment/internal";
-import { flushWrites } from "@holdfast/item-store/internal";
+import { portOf } from "@holdfast/item-store/internal";
 import type { Volume } from "@holdfast/volume-node";
 import type { Lasting, BoundHandle } from "@holdfast/volume-node/light";
 
@@ -41,7 +41,11 @@ export async function flushIfMember(
 ): Promise<boolean> {
   if (value.isReadOnly) return true;
   try {
-    await cancellable(value.dataset().then(flushWrites), signal, "the flush");
+    await cancellable(
+      value.dataset().then((main) => portOf(main).live?.flushWrites()),
+      signal,
+      "the flush",
+    );
     return true;
   } catch (error) {
     // The kernel reports a failed write-back once, so a second flush would succeed without writing anything.

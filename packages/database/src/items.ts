@@ -1,17 +1,18 @@
 /*
- * One dataset of a database, with text keys and decoded values.
+ * The facade of one dataset, with text keys and decoded values. It checks and encodes the arguments, once, and hands the call to its runner.
  *
  * Each read takes an optional type, as in `get<User>(key)`, and has a second, unreachable overload. That lets a program implement the read
  * without generics, as a test's fake does. The fake's parameters get their types only if both overloads have equal type parameters.
  */
 import {
+  andThen,
   asCursor,
   checkSignal,
   checkText,
   objectWith,
   type OptionChecks,
-  settling,
   type SignalOptions,
+  type Soon,
   strictOptionsOf,
 } from "@holdfast/environment/internal";
 import {
@@ -21,44 +22,43 @@ import {
   checkIdCount,
   type Bytes,
   type Codec,
-  codecOf,
+  decodeEntry,
+  decodeKey,
+  decodeLent,
+  decodeValues,
+  decodeWatcher,
   type Durability,
   type EncodedEntry,
-  type EncodedReads,
   encodeWith,
+  type Entry,
   expectationOf,
   IDS_OPTIONS,
   type ItemLifetime,
-  readingView,
   type SnapshotInfo,
   type Watcher,
   type WatchEvent,
 } from "@holdfast/item-store/internal";
+import { changesOf, INCREMENT_OPTIONS, type ItemChange, keyOf, keysOf, timedOptionsOf } from "./arguments.ts";
+import { scanOrRefusal, streamOfCall } from "./calls/call-errors.ts";
+import { type CallReporter, type Counting, reportCalls } from "./calls/call-reporter.ts";
+import { lastingWatch } from "./lasting-watch.ts";
+import type { CheckedCall } from "./mistakes/call-checks.ts";
 import {
-  changesOf,
-  countOptionsOf,
-  incrementOptionsOf,
-  type ItemChange,
-  keyOf,
-  keysOf,
-  setOptionsOf,
-} from "./arguments.ts";
-import { streamOfCall } from "./calls/call-errors.ts";
-import { type CallReporter, reportCalls } from "./calls/call-reporter.ts";
-import {
+  COUNT_OPTIONS,
+  SET_OPTIONS,
   type CountOptions,
   type ExpiringCountOptions,
   type KeyRangeOptions,
   onlySignal,
   type PageOptions,
+  pageRangeOf,
   rangeOf,
   type SetOptions,
   type TimedCountOptions,
 } from "./options.ts";
-import { keysOfScan, pageOf, scanOf, UNREAD } from "./scan-of.ts";
 import { destroySnapshot, PastItems, rollBack, takeSnapshot } from "./past.ts";
-import { ItemReads } from "./reads.ts";
 import { checkReplaces, type ReplacingOptions } from "./replacing.ts";
+import { Runner } from "./runner.ts";
 import { transact } from "./transaction.ts";
 import {
   type DatasetUsage,
@@ -95,28 +95,14 @@ export class Items<T = unknown> {
   /** The name of the dataset. */
   readonly name: string;
   readonly #parts: ItemsParts<T>;
-  readonly #view: EncodedReads<T>;
+  readonly #runner: Runner;
   readonly #writes: Writes<T>;
   readonly #codec: Codec<T>;
   readonly #reporter: CallReporter | undefined;
 
   static {
     reportCalls<Items>(this.prototype, (items) => items.#reporter, {
-      write: ["put", "delete", "batch", "deleteRange"],
-      transaction: ["transaction", "compareAndSet", "increment", "setLifetime", "update"],
-      other: [
-        "getMany",
-        "has",
-        "lifetime",
-        "page",
-        "count",
-        "allocateIds",
-        "usage",
-        "snapshot",
-        "snapshots",
-        "rollback",
-        "destroySnapshot",
-      ],
+      other: ["allocateIds", "usage", "snapshot", "snapshots", "rollback", "destroySnapshot"],
     });
   }
 
@@ -125,8 +111,8 @@ export class Items<T = unknown> {
     this.#reporter = reporter;
     this.name = name;
     this.#parts = parts;
-    this.#codec = codecOf(parts.encoding);
-    this.#view = readingView(new ItemReads(parts, reporter), this.#codec);
+    this.#codec = parts.encoding;
+    this.#runner = new Runner(parts, reporter);
     this.#writes = new Writes(parts);
   }
 
@@ -144,14 +130,18 @@ export class Items<T = unknown> {
   get<Value extends T = T>(key: string, options?: SignalOptions): NoInfer<Promise<Value | undefined>>;
   get<_ extends T = T>(key: string, options?: SignalOptions): Promise<T | undefined>;
   get(key: string, options?: SignalOptions): Promise<T | undefined> {
-    // Not an async function, which would slow a cached read by a tenth.
+    // Without `call` and its closures, which would slow a cached read by a tenth.
+    let value: Soon<T | undefined>;
     try {
       this.#parts.checks?.plain(Items.prototype, "get");
-      return this.#view.get(keyOf(key), onlySignal(options));
+      keyOf(key);
+      const signal = onlySignal(options);
+      const decode = (lent: Uint8Array | undefined): T | undefined => decodeLent(this.#codec, key, lent);
+      value = this.#runner.read(key, (port) => port.view(key, decode, signal), signal);
     } catch (error) {
-      const refusal = Promise.reject(error);
-      return this.#reporter?.run("get", "other", () => refusal) ?? refusal;
+      value = Promise.reject(error);
     }
+    return this.#runner.report("get", value);
   }
 
   /** Returns the values of several keys, in the order of `keys`. To read them at one point in time, use a {@link transaction}. */
@@ -160,44 +150,52 @@ export class Items<T = unknown> {
     options?: SignalOptions,
   ): NoInfer<Promise<(Value | undefined)[]>>;
   getMany<_ extends T = T>(keys: readonly string[], options?: SignalOptions): Promise<(T | undefined)[]>;
-  async getMany(keys: readonly string[], options?: SignalOptions): Promise<(T | undefined)[]> {
-    this.#parts.checks?.plain(Items.prototype, "getMany");
-    return await this.#view.getMany(keysOf(keys), onlySignal(options));
+  getMany(given: readonly string[], options?: SignalOptions): Promise<(T | undefined)[]> {
+    return this.#call("getMany", "other", undefined, () => {
+      const [keys, signal] = [keysOf(given), onlySignal(options)];
+      const values = this.#runner.read(keys, (port) => port.getMany(keys, signal), signal);
+      return andThen(values, (found) => decodeValues(this.#codec, keys, found));
+    });
   }
 
   /** True if the key has a value. */
-  async has(key: string, options?: SignalOptions): Promise<boolean> {
-    this.#parts.checks?.plain(Items.prototype, "has");
-    return (await this.#view.lifetime(keyOf(key), onlySignal(options))) !== undefined;
+  has(key: string, options?: SignalOptions): Promise<boolean> {
+    return this.#call("has", "other", undefined, () => {
+      const [own, signal] = [keyOf(key), onlySignal(options)];
+      return this.#runner.read(own, (port) => port.view(own, (lent) => lent !== undefined, signal), signal);
+    });
   }
 
   /** Returns the remaining lifetime of an item, or undefined if the key does not exist. */
-  async lifetime(key: string, options?: SignalOptions): Promise<ItemLifetime | undefined> {
-    this.#parts.checks?.plain(Items.prototype, "lifetime");
-    return await this.#view.lifetime(keyOf(key), onlySignal(options));
+  lifetime(key: string, options?: SignalOptions): Promise<ItemLifetime | undefined> {
+    return this.#call("lifetime", "other", undefined, () => {
+      const [own, signal] = [keyOf(key), onlySignal(options)];
+      return this.#runner.read(own, (port) => port.lifetime(own, signal), signal);
+    });
   }
 
   /** Stores a value. */
   put(key: string, value: T, options?: SetOptions): Promise<void> {
-    return settling(() => {
-      this.#parts.checks?.plain(Items.prototype, "put", options);
+    return this.#call("put", "write", options, () => {
       this.#parts.onDecodedUse?.();
-      return this.#writes.put(keyOf(key), encodeWith(this.#codec, value), setOptionsOf(options));
+      return this.#writes.put(
+        keyOf(key),
+        encodeWith(this.#codec, value),
+        timedOptionsOf(options, SET_OPTIONS),
+      );
     });
   }
 
   /** Deletes a key. It need not exist. */
   delete(key: string, options?: SignalOptions): Promise<void> {
-    return settling(() => {
-      this.#parts.checks?.plain(Items.prototype, "delete");
+    return this.#call("delete", "write", undefined, () => {
       return this.#writes.delete(keyOf(key), onlySignal(options));
     });
   }
 
   /** Applies all changes atomically. A change without the field `value` deletes its key. */
   batch(changes: readonly ItemChange<T>[], options?: SignalOptions): Promise<void> {
-    return settling(() => {
-      this.#parts.checks?.plain(Items.prototype, "batch");
+    return this.#call("batch", "write", undefined, () => {
       const own = changesOf(changes);
       for (const change of changes) this.#parts.checks?.given(Items.prototype, "batch", change);
       const encoded = own.map((change) => ({ ...change, value: this.#given(change.value) }));
@@ -215,10 +213,9 @@ export class Items<T = unknown> {
     value: T | undefined,
     options?: SetOptions,
   ): Promise<boolean> {
-    return settling(() => {
-      this.#parts.checks?.plain(Items.prototype, "compareAndSet", options);
+    return this.#call("compareAndSet", "transaction", options, () => {
       const values = { expected: expectationOf(this.#codec, expected), encoded: this.#given(value) };
-      return this.#writes.compareAndSet(keyOf(key), values, setOptionsOf(options));
+      return this.#writes.compareAndSet(keyOf(key), values, timedOptionsOf(options, SET_OPTIONS));
     });
   }
 
@@ -239,20 +236,22 @@ export class Items<T = unknown> {
   /** Adds an integer to a counter, and resolves with the new value and the remaining lifetime, if it has one. */
   increment(key: string, by: number | undefined, options: TimedCountOptions): Promise<TimedCount>;
   increment(key: string, by?: number, options?: CountOptions): Promise<number | TimedCount> {
-    return settling<number | TimedCount>(() => {
-      this.#parts.checks?.plain(Items.prototype, "increment", options);
-      if (options === undefined) return this.#writes.increment(keyOf(key), by);
-      const { withLifetime, ...own } = incrementOptionsOf(options);
+    return this.#call<number | TimedCount>("increment", "transaction", options, () => {
+      const timed = timedOptionsOf<CountOptions & { readonly withLifetime?: boolean }>(
+        options,
+        INCREMENT_OPTIONS,
+      );
+      if (timed === undefined) return this.#writes.increment(keyOf(key), by);
+      const { withLifetime, ...own } = timed;
       return this.#writes[withLifetime === true ? "incrementTimed" : "increment"](keyOf(key), by, own);
     });
   }
 
   /** Gives an item a new lifetime, and keeps its value; `{}` makes it permanent. False if there is no such item. */
   setLifetime(key: string, options: CountOptions): Promise<boolean> {
-    return settling(() => {
+    return this.#call("setLifetime", "transaction", options, () => {
       objectWith()("options", options);
-      this.#parts.checks?.plain(Items.prototype, "setLifetime", options);
-      return this.#writes.setLifetime(keyOf(key), countOptionsOf(options));
+      return this.#writes.setLifetime(keyOf(key), timedOptionsOf(options, COUNT_OPTIONS));
     });
   }
 
@@ -263,7 +262,7 @@ export class Items<T = unknown> {
 
   /** For adapters: reads and writes one key in one step, in the order of the calls. `update` may run several times. @internal */
   update<R>(key: string, update: (item: Transaction<T>) => Promise<R>, updating: Updating = {}): Promise<R> {
-    return this.#writes.update([key], update, updating);
+    return this.#runner.call("update", "transaction", () => this.#writes.update([key], update, updating));
   }
 
   /**
@@ -287,12 +286,7 @@ export class Items<T = unknown> {
   scan<_ extends T = T>(options?: KeyRangeOptions): AsyncGenerator<EncodedEntry<T>, void, void>;
   scan(options?: KeyRangeOptions): AsyncGenerator<EncodedEntry<T>, void, void> {
     this.#parts.onDecodedUse?.();
-    const scan = scanOf(this.#view, options, () =>
-      this.#parts.checks?.plain(Items.prototype, "scan", options),
-    );
-    // A wrapping generator costs time for each item, so it is used only for tracing. The scan annotates its errors
-    // itself.
-    return this.#reporter?.isTraced === true ? this.#reporter.steps("scan", scan) : scan;
+    return this.#scan("scan", options, (entry) => decodeEntry(this.#codec, entry));
   }
 
   /** The items of a scan as an array. For the next page, pass the last key as `after`, or as `before` with `reverse`. */
@@ -300,31 +294,24 @@ export class Items<T = unknown> {
   page<_ extends T = T>(options: PageOptions): Promise<EncodedEntry<T>[]>;
   page(options: PageOptions): Promise<EncodedEntry<T>[]> {
     this.#parts.onDecodedUse?.();
-    return settling(() => {
-      this.#parts.checks?.plain(Items.prototype, "page", options);
-      return pageOf({ scan: (range) => scanOf(this.#view, range) }, options);
-    });
+    return this.#call("page", "other", options, () =>
+      this.#runner.page(pageRangeOf(options), (entry) => decodeEntry(this.#codec, entry)),
+    );
   }
 
   /** Like {@link scan}, but yields only the keys, and decodes no value. */
   keys(options?: KeyRangeOptions): AsyncGenerator<string, void, void> {
-    const view = readingView(new ItemReads(this.#parts), UNREAD);
-    const keys = keysOfScan(
-      scanOf(view, options, () => this.#parts.checks?.plain(Items.prototype, "keys", options)),
-    );
-    return this.#reporter?.isTraced === true ? this.#reporter.steps("keys", keys) : keys;
+    return this.#scan("keys", options, ({ key }) => decodeKey(key));
   }
 
   /** The number of items that a scan would find. It takes as long as that scan. */
-  async count(options?: KeyRangeOptions): Promise<number> {
-    this.#parts.checks?.plain(Items.prototype, "count", options);
-    return await this.#view.count(rangeOf(options));
+  count(options?: KeyRangeOptions): Promise<number> {
+    return this.#call("count", "other", options, () => this.#runner.count(rangeOf(options)));
   }
 
   /** Deletes the items that a scan finds, and resolves with their number. It is atomic only within a {@link transaction}. */
   deleteRange(options: KeyRangeOptions): Promise<number> {
-    return settling(() => {
-      this.#parts.checks?.plain(Items.prototype, "deleteRange", options);
+    return this.#call("deleteRange", "write", options, () => {
       return this.#writes.deleteRange(rangeOf(options));
     });
   }
@@ -333,12 +320,10 @@ export class Items<T = unknown> {
    * Calls `run` in a transaction: all its reads and writes take effect at a single point in time.
    * `run` may be called several times, so it must have no side effects.
    */
-  async transaction<R>(
-    run: (transaction: Transaction<T>) => R | Promise<R>,
-    options?: SignalOptions,
-  ): Promise<R> {
-    this.#parts.checks?.plain(Items.prototype, "transaction");
-    return await transact(this.#parts, run, onlySignal(options));
+  transaction<R>(run: (transaction: Transaction<T>) => R | Promise<R>, options?: SignalOptions): Promise<R> {
+    return this.#call("transaction", "transaction", undefined, () =>
+      transact(this.#parts, run, onlySignal(options)),
+    );
   }
 
   /**
@@ -349,7 +334,10 @@ export class Items<T = unknown> {
   watch<_ extends T = T>(options?: KeyWatchOptions): Watcher<WatchEvent<string, T>>;
   watch(options?: KeyWatchOptions): Watcher<WatchEvent<string, T>> {
     this.#parts.onDecodedUse?.();
-    const watcher = this.#view.watch(strictOptionsOf(options, WATCH_OPTIONS));
+    const watcher = decodeWatcher(
+      this.#codec,
+      lastingWatch(this.#parts, strictOptionsOf(options, WATCH_OPTIONS)),
+    );
     return this.#reporter === undefined ? watcher : streamOfCall("watch", watcher);
   }
 
@@ -400,6 +388,30 @@ export class Items<T = unknown> {
   /** @internal */
   [JOIN](joining: Joining): Transaction<T> {
     return joining.in(this.#parts, this);
+  }
+
+  /** Surrounds a call on items, and first checks it for mistakes. */
+  #call<R>(
+    name: CheckedCall,
+    counting: Counting,
+    options: object | undefined,
+    work: () => Soon<R>,
+  ): Promise<R> {
+    return this.#runner.call(name, counting, () => {
+      this.#parts.checks?.plain(Items.prototype, name, options);
+      return work();
+    });
+  }
+
+  #scan<R>(
+    name: "scan" | "keys",
+    options: KeyRangeOptions | undefined,
+    itemOf: (entry: Entry) => R,
+  ): AsyncGenerator<R, void, void> {
+    return scanOrRefusal(() => {
+      this.#parts.checks?.plain(Items.prototype, name, options);
+      return this.#runner.scan(name, rangeOf(options), itemOf);
+    });
   }
 
   #given(value: T | undefined): Bytes | undefined {

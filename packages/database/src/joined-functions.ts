@@ -8,7 +8,7 @@
  */
 import { deferred, type Deferred } from "@holdfast/environment/internal";
 import { clearTimeout, setTimeout } from "@holdfast/environment/real-time";
-import { isCalledFrom } from "./call-stack.ts";
+import { isCalledFrom } from "./calls/caller.ts";
 
 /** How long one function may keep the others waiting. A part of a transaction usually takes milliseconds. */
 const TURN_MS_MAX = 30_000;

@@ -4,7 +4,12 @@
  */
 import { Buffer } from "node:buffer";
 import { ownBytes } from "@holdfast/environment/internal";
-import { type Bytes, KeyTooLongError, USER_KEY_BYTES_MAX } from "@holdfast/item-store/internal";
+import {
+  type Bytes,
+  type DatasetScanOptions,
+  KeyTooLongError,
+  USER_KEY_BYTES_MAX,
+} from "@holdfast/item-store/internal";
 
 /** The bounds of a range of keys. */
 export interface KeyLimits {
@@ -21,6 +26,16 @@ export interface IncludedBounds {
 }
 
 const NO_KEYS: IncludedBounds = { from: Uint8Array.of(1), to: Uint8Array.of(0) };
+
+/** A range in the terms of the store, which takes a field that is undefined as missing. */
+export type StoreRange = Pick<DatasetScanOptions, "from" | "to" | "prefix" | "limit" | "reverse" | "signal">;
+
+/** Converts a checked range. */
+export function storeRangeOf(range: KeyLimits): StoreRange {
+  if ((range.after ?? range.before) === undefined) return range as StoreRange;
+  const { from: _from, to: _to, after: _after, before: _before, ...rest } = range;
+  return { ...rest, ...includedBounds(range) };
+}
 
 /** The same range with only `from` and `to`. @throws {@link KeyTooLongError} */
 export function includedBounds({ from, to, after, before }: KeyLimits): IncludedBounds {

@@ -19,16 +19,17 @@ import {
   type DatasetScanOptions as ScanOptions,
   type Durability,
   type Entry,
-  holdsCollection,
-  identityOf,
   pagesOf,
+  portOf,
+  scanOptionsOf,
   withDurability,
   writeByLane,
 } from "@holdfast/item-store/internal";
 import type { OpenVolumeOptions, Volume } from "@holdfast/volume-node";
 import { FIRST_SIZE_BYTES, type Lasting, VOLUME_NAME } from "@holdfast/volume-node/light";
+import { scanOrRefusal } from "./calls/call-errors.ts";
 import { CallReporter } from "./calls/call-reporter.ts";
-import { lastingWays } from "./lasting-scan.ts";
+import { LastingScan } from "./lasting-scan.ts";
 import { openWithRoom } from "./opening-room.ts";
 import { type FoundVolume, MEMORY } from "./location.ts";
 import { checkedLater } from "./options.ts";
@@ -99,7 +100,7 @@ export async function openLastingDataset(
   const listener = (error: Error): void => onLost?.(error);
   const openPlain = async (joined: Volume): Promise<Dataset> => {
     const dataset = await openDataset(joined);
-    if (holdsCollection(dataset)) throw collectionRefusal(dataset.name);
+    if (portOf(dataset).holdsCollection) throw collectionRefusal(dataset.name);
     return dataset;
   };
   const open = async (found: FoundVolume): Promise<LastingDataset> => {
@@ -169,7 +170,7 @@ class Handle implements LastingDataset {
 
   async open(signal: AbortSignal | undefined): Promise<void> {
     this.#identity = await this.#share.dataset.repeat(
-      (dataset) => Promise.resolve(identityOf(dataset)),
+      async (dataset) => ({ id: portOf(dataset).id, name: dataset.name }),
       signal,
     );
   }
@@ -179,7 +180,9 @@ class Handle implements LastingDataset {
   }
 
   pages(options: ScanOptions): AsyncGenerator<readonly Entry[], void, void> {
-    const pages = pagesOf(lastingWays(undefined, this.#share.dataset, options));
+    const pages = scanOrRefusal(() =>
+      pagesOf(new LastingScan({ dataset: this.#share.dataset }, scanOptionsOf(options))),
+    );
     return this.#reporter.isTraced ? this.#reporter.steps("scan", pages) : pages;
   }
 
@@ -200,7 +203,7 @@ class Handle implements LastingDataset {
 
   batch(changes: readonly Change[], sizeBytes: number, durability?: Durability): Promise<void> {
     return this.write(
-      (dataset) => writeByLane(dataset, changes, () => dataset.batch(changes)),
+      (dataset) => writeByLane(portOf(dataset), changes, () => dataset.batch(changes)),
       sizeBytes,
       durability,
     );

@@ -11,7 +11,7 @@ import {
 } from "@holdfast/environment/internal";
 import { LockReleasedError } from "@holdfast/lock-protocol";
 import { backgroundClock } from "@holdfast/platform-node/internal";
-import { isCalledFrom } from "./call-stack.ts";
+import { isCalledFrom } from "./calls/caller.ts";
 import { noteThrownByProgram } from "./calls/call-errors.ts";
 import type { DatabaseLock, Lead } from "./database-lock.ts";
 

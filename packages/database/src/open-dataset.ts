@@ -11,9 +11,7 @@ import {
   isCollection,
   datasetBeside,
   type DatasetIdentity,
-  holdsCollection,
-  identityOf,
-  withDurability,
+  portOf,
 } from "@holdfast/item-store/internal";
 import { unlessCode } from "@holdfast/platform-node/internal";
 import type { Volume } from "@holdfast/volume-node";
@@ -88,17 +86,18 @@ async function openParts(
   const { shared } = scope;
   const find = async (volume: Volume): Promise<DatasetIdentity> => {
     const found = await (create ? openOrCreate(volume, name, properties) : volume.dataset(name));
-    if (!holdsCollection(found)) return identityOf(found);
-    if (isCollection({ user: properties.user ?? {} })) return { ...identityOf(found), kind: "records" };
+    const { id, holdsCollection } = portOf(found);
+    if (!holdsCollection) return { id, name };
+    if (isCollection({ user: properties.user ?? {} })) return { id, name, kind: "records" };
     // The database itself is a handle of "main", and must open whatever that holds.
     if (name !== MAIN) throw collectionRefusal(name);
-    return { ...identityOf(found), kind: "sealed" };
+    return { id, name, kind: "sealed" };
   };
   const identity = await scope.call(() =>
     cancellable(shared.change(shared.lasting, find, signal), signal, "opening the dataset"),
   );
   const dataset = shared.lasting.derive(async (volume) =>
-    withDurability(datasetBeside(await volume.dataset(), identity), durability),
+    datasetBeside(await volume.dataset(), identity, durability),
   );
   await dataset.current(signal).finally(dataset.hold());
   if (durability === "relaxed" && !scope.isReadOnly) shared.noteRelaxed();

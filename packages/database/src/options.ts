@@ -4,6 +4,7 @@
  */
 import { types } from "node:util";
 import {
+  asCursor,
   type Check,
   checkBoolean,
   checkFunction,
@@ -20,11 +21,11 @@ import {
   strictOptionsOf,
   wrongType,
 } from "@holdfast/environment/internal";
-import { type Codec, type Durability, type Encoding, parseJson } from "@holdfast/item-store/internal";
+import { type Codec, codecOf, type Durability, parseJson } from "@holdfast/item-store/internal";
 import type { OpenVolumeOptions } from "@holdfast/volume-node";
 import { FIRST_SIZE_BYTES } from "@holdfast/volume-node/light";
 import type { ContinuousBackupOptions } from "./backup-option.ts";
-import { type IncludedBounds, includedBounds } from "./key-bounds.ts";
+import { type StoreRange, storeRangeOf } from "./key-bounds.ts";
 import { jsonTextOf } from "./json-text.ts";
 import { MARK, STRUCTURED } from "./structured/codec.ts";
 
@@ -212,13 +213,20 @@ const RANGE_OPTIONS: OptionChecks<KeyRangeOptions> = {
   after: checkBound,
   before: checkBound,
   prefix: checkText,
-  limit: checkedLater,
+  limit: integerIn(0, Infinity),
   reverse: checkBoolean,
   signal: checkSignal,
 };
 
+/** A page takes the last key of the page before in these two. */
+const PAGE_OPTIONS: OptionChecks<KeyRangeOptions> = {
+  ...RANGE_OPTIONS,
+  after: asCursor(checkBound),
+  before: asCursor(checkBound),
+};
+
 /** Rejects an empty bound. As a cursor with `reverse`, it would silently give an empty page instead of the first one. */
-export function checkBound(name: string, key: unknown): void {
+function checkBound(name: string, key: unknown): void {
   checkText(name, key);
   if (key === "") throw new RangeError(`${name} is empty: leave it out to get the first page`);
 }
@@ -228,19 +236,20 @@ export function onlySignal(given: SignalOptions | AbortSignal | undefined): Abor
   return given === undefined ? undefined : strictOptionsOf(given, SIGNAL_OPTIONS).signal;
 }
 
-/** A checked range in the terms of the store, without the fields that are undefined. */
-export function rangeOf(given: KeyRangeOptions | AbortSignal | undefined): StoreRange {
-  // The checked copy has only the fields with a value.
-  const range = strictOptionsOf(given, RANGE_OPTIONS) as Defined<KeyRangeOptions>;
-  if (range.after === undefined && range.before === undefined) return range;
-  const { after: _after, before: _before, ...rest } = range;
-  return { ...rest, ...includedBounds(range) };
+/** A checked range in the terms of the store. */
+export function rangeOf(
+  given: KeyRangeOptions | AbortSignal | undefined,
+  checks: OptionChecks<KeyRangeOptions> = RANGE_OPTIONS,
+): StoreRange {
+  return storeRangeOf(strictOptionsOf(given, checks));
 }
 
-type StoreRange = Omit<Defined<KeyRangeOptions>, "from" | "to" | "after" | "before"> & IncludedBounds;
-
-/** Makes the fields of `T` optional, and excludes `undefined` from their values. */
-export type Defined<T> = { readonly [Name in keyof T]?: Exclude<T[Name], undefined> };
+/** The range of a page. It needs a limit, because a default would leave items out in silence. */
+export function pageRangeOf(given: KeyRangeOptions): StoreRange {
+  const range = rangeOf(given, PAGE_OPTIONS);
+  if (range.limit === undefined) throw new TypeError("options needs a limit, such as { limit: 20 }");
+  return range;
+}
 
 /** A time in milliseconds since 1970. */
 export function timeMsOf(time: number | Date | undefined): number | undefined {
@@ -264,13 +273,13 @@ const JSON_VALUES: Codec<unknown> = {
   isBorrowing: true,
 };
 
-/** The store's form of an encoding. */
-export function encodingOf<T>(encoding: ValueEncoding<T> = "json"): Encoding<T> {
+/** The codec of an encoding. */
+export function encodingOf<T>(encoding: ValueEncoding<T> = "json"): Codec<T> {
   // The caller declares the type of its items.
   if (encoding === "json") return JSON_VALUES as Codec<T>;
   if (encoding === "bytes") return BYTES as Codec<unknown> as Codec<T>;
   if (encoding === "structured") return STRUCTURED as Codec<T>;
-  if (encoding === "text") return encoding;
+  if (encoding === "text") return codecOf(encoding);
   if (typeof encoding === "string")
     throw outOfRange("encoding", '"json", "structured", "text", "bytes" or a codec', encoding);
   objectWith("encode", "decode")("encoding", encoding);

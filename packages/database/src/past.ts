@@ -1,20 +1,25 @@
 /* The snapshots of a database's dataset. A change that is retried after a rejoin may already have been made. */
-import { checkText, settling, type SignalOptions } from "@holdfast/environment/internal";
+import { checkText, type SignalOptions } from "@holdfast/environment/internal";
 import {
   type Dataset,
+  decodeEntry,
+  decodeKey,
+  decodeValue,
+  decodeValues,
   type EncodedEntry,
-  type EncodedSnapshot,
-  type DatasetScanOptions as ScanOptions,
+  type Entry,
+  itemsOf,
   type Snapshot,
   type SnapshotInfo,
-  snapshotView,
 } from "@holdfast/item-store/internal";
+import type { Lasting } from "@holdfast/volume-node/light";
 import { keyOf, keysOf } from "./arguments.ts";
+import { scanOrRefusal } from "./calls/call-errors.ts";
 import { type CallReporter, reportCalls } from "./calls/call-reporter.ts";
 import { lastingPastScan } from "./lasting-scan.ts";
-import { type KeyRangeOptions, onlySignal, type PageOptions, rangeOf } from "./options.ts";
+import { type KeyRangeOptions, onlySignal, type PageOptions, pageRangeOf, rangeOf } from "./options.ts";
 import { change } from "./remedies.ts";
-import { keysOfScan, pageOf, scanOf, UNREAD } from "./scan-of.ts";
+import { collect } from "./runner.ts";
 import type { DatasetParts, ItemsParts } from "./transaction-types.ts";
 
 /** Takes a snapshot, which is ordered as a read of all keys. */
@@ -64,9 +69,8 @@ export function destroySnapshot(
 
 /** The items of a snapshot. */
 export class PastItems<T = unknown> {
-  readonly #view: EncodedSnapshot<T>;
-  readonly #keys: EncodedSnapshot<unknown>;
-  readonly #checks: ItemsParts<T>["checks"];
+  readonly #parts: ItemsParts<T>;
+  readonly #past: Lasting<Snapshot>;
   readonly #reporter: CallReporter | undefined;
 
   static {
@@ -76,35 +80,25 @@ export class PastItems<T = unknown> {
   }
 
   /** @internal */
-  constructor({ scope, dataset, encoding, checks }: ItemsParts<T>, name: string, reporter?: CallReporter) {
+  constructor(parts: ItemsParts<T>, name: string, reporter?: CallReporter) {
     this.#reporter = reporter;
-    this.#checks = checks;
+    this.#parts = parts;
     checkText("snapshot", name);
     let guid: string | undefined;
     // Pins the snapshot by its GUID, because after a rejoin the name may refer to another snapshot.
-    const past = dataset.derive(async (current) => {
+    this.#past = parts.dataset.derive(async (current) => {
       const snapshot = current.at(name, guid === undefined ? {} : { guid });
       guid ??= (await snapshot.info()).guid;
       return snapshot;
     });
-    const read = <R>(work: (snapshot: Snapshot) => Promise<R>, signal: unknown): Promise<R> =>
-      // The calls of this class pass a bare signal, or options with one.
-      scope.call(() => past.repeat(work, signal as AbortSignal | undefined));
-    const reads: Parameters<typeof snapshotView>[0] = {
-      get: (key, signal) => read((snapshot) => snapshot.get(key, signal), signal),
-      getMany: (keys, signal) => read((snapshot) => snapshot.getMany(keys, signal), signal),
-      count: (options: ScanOptions = {}) => read((snapshot) => snapshot.count(options), options.signal),
-      scan: (options: ScanOptions = {}) => lastingPastScan(scope, past, options),
-    };
-    this.#view = snapshotView(reads, encoding);
-    this.#keys = snapshotView(reads, UNREAD);
   }
 
   /** The value that a key had. */
   get<Value extends T = T>(key: string, options?: SignalOptions): NoInfer<Promise<Value | undefined>>;
   get<_ extends T = T>(key: string, options?: SignalOptions): Promise<T | undefined>;
   async get(key: string, options?: SignalOptions): Promise<T | undefined> {
-    return await this.#view.get(keyOf(key), onlySignal(options));
+    const [own, signal] = [keyOf(key), onlySignal(options)];
+    return decodeValue(this.#parts.encoding, own, await this.#read((past) => past.get(own, signal), signal));
   }
 
   /** The values that several keys had, in their order. */
@@ -114,7 +108,12 @@ export class PastItems<T = unknown> {
   ): NoInfer<Promise<(Value | undefined)[]>>;
   getMany<_ extends T = T>(keys: readonly string[], options?: SignalOptions): Promise<(T | undefined)[]>;
   async getMany(keys: readonly string[], options?: SignalOptions): Promise<(T | undefined)[]> {
-    return await this.#view.getMany(keysOf(keys), onlySignal(options));
+    const [own, signal] = [keysOf(keys), onlySignal(options)];
+    return decodeValues(
+      this.#parts.encoding,
+      own,
+      await this.#read((past) => past.getMany(own, signal), signal),
+    );
   }
 
   /** The items in key order. */
@@ -123,31 +122,45 @@ export class PastItems<T = unknown> {
   ): NoInfer<AsyncGenerator<EncodedEntry<Value>, void, void>>;
   scan<_ extends T = T>(options?: KeyRangeOptions): AsyncGenerator<EncodedEntry<T>, void, void>;
   scan(options?: KeyRangeOptions): AsyncGenerator<EncodedEntry<T>, void, void> {
-    const scan = scanOf(this.#view, options, () => this.#checks?.given(PastItems.prototype, "scan", options));
-    return this.#reporter?.steps("scan", scan) ?? scan;
+    return this.#scan("scan", options, (entry) => decodeEntry(this.#parts.encoding, entry));
   }
 
   /** The items of a scan as an array. */
   page<Value extends T = T>(options: PageOptions): NoInfer<Promise<EncodedEntry<Value>[]>>;
   page<_ extends T = T>(options: PageOptions): Promise<EncodedEntry<T>[]>;
-  page(options: PageOptions): Promise<EncodedEntry<T>[]> {
-    return settling(() => {
-      this.#checks?.given(PastItems.prototype, "page", options);
-      return pageOf({ scan: (range) => scanOf(this.#view, range) }, options);
-    });
+  async page(options: PageOptions): Promise<EncodedEntry<T>[]> {
+    const { scope, encoding, checks } = this.#parts;
+    checks?.given(PastItems.prototype, "page", options);
+    return await collect(lastingPastScan(scope, this.#past, pageRangeOf(options)), (entry) =>
+      decodeEntry(encoding, entry),
+    );
   }
 
   /** Like {@link scan}, but yields only the keys, and decodes no value. */
   keys(options?: KeyRangeOptions): AsyncGenerator<string, void, void> {
-    const keys = keysOfScan(
-      scanOf(this.#keys, options, () => this.#checks?.given(PastItems.prototype, "keys", options)),
-    );
-    return this.#reporter?.steps("keys", keys) ?? keys;
+    return this.#scan("keys", options, ({ key }) => decodeKey(key));
   }
 
   /** The number of items that a scan would find. */
   async count(options?: KeyRangeOptions): Promise<number> {
-    this.#checks?.given(PastItems.prototype, "count", options);
-    return await this.#view.count(rangeOf(options));
+    this.#parts.checks?.given(PastItems.prototype, "count", options);
+    const range = rangeOf(options);
+    return await this.#read((past) => past.count(range), range.signal);
+  }
+
+  #read<R>(work: (snapshot: Snapshot) => Promise<R>, signal: AbortSignal | undefined): Promise<R> {
+    return this.#past.repeat(work, signal, this.#parts.scope);
+  }
+
+  #scan<R>(
+    name: "scan" | "keys",
+    options: KeyRangeOptions | undefined,
+    itemOf: (entry: Entry) => R,
+  ): AsyncGenerator<R, void, void> {
+    const items = scanOrRefusal(() => {
+      this.#parts.checks?.given(PastItems.prototype, name, options);
+      return itemsOf(lastingPastScan(this.#parts.scope, this.#past, rangeOf(options)), itemOf);
+    });
+    return this.#reporter?.steps(name, items) ?? items;
   }
 }

@@ -1,11 +1,11 @@
 /* The interfaces between a transaction and its participants: datasets, their limits, and queues. */
 import type { SignalOptions } from "@holdfast/environment";
 import type {
+  Codec,
   Dataset,
   DatasetIdentity,
   Durability,
   EncodedEntry,
-  Encoding,
   ItemLifetime,
 } from "@holdfast/item-store/internal";
 import type { Lasting } from "@holdfast/volume-node/light";
@@ -27,7 +27,7 @@ export interface Transaction<T = unknown> {
   has(key: string, options?: SignalOptions): Promise<boolean>;
   /** Returns the remaining lifetime of an item, or undefined if the key does not exist. */
   lifetime(key: string, options?: SignalOptions): Promise<ItemLifetime | undefined>;
-  /** Iterates over items in key order. Until the commit, no other writer can add an item to the part of the range that was read. */
+  /** Iterates over items in key order. If another writer adds an item to the part of the range that was read, the transaction runs again. */
   scan<Value extends T = T>(
     options?: KeyRangeOptions,
   ): NoInfer<AsyncGenerator<EncodedEntry<Value>, void, void>>;
@@ -65,7 +65,7 @@ export interface DatasetParts {
 
 /** The parts of a dataset's handle. */
 export interface ItemsParts<T> extends DatasetParts {
-  readonly encoding: Encoding<T>;
+  readonly encoding: Codec<T>;
   readonly limit?: Limit | undefined;
   /** Absent unless a program makes the calls. */
   readonly checks?: CallChecks | undefined;

@@ -1,4 +1,9 @@
-/* Transactions of a database. */
+/*
+ * Runs the transactions of a database, and repeats them after a rejoin, a growth or the making of room.
+ *
+ * A transaction takes no place in the call order, because its body is the user's code and may wait for any later call. Instead, each
+ * call of the body waits for the calls on the same keys that were made before the transaction.
+ */
 import {
   checkFunction,
   checkLive,
@@ -11,25 +16,26 @@ import {
   ConflictError,
   type Dataset,
   datasetBeside,
-  EncodedDataset,
   type LifetimeOptions,
+  portOf,
+  runAttempts,
   TRANSACTION_ATTEMPTS_MAX,
-  type VolumeTransaction,
-  withDurability,
+  type TransactionAttempt,
+  TransactionPort,
 } from "@holdfast/item-store/internal";
 import type { Membership, BoundHandle } from "@holdfast/volume-node/light";
 import { TallyLanes, Tally } from "./limits/tally.ts";
-import { countOptionsOf, keyOf, keysOf, setOptionsOf } from "./arguments.ts";
 import { noteThrownByProgram } from "./calls/call-errors.ts";
 import { SHORTAGES } from "./errors.ts";
 import { JoinedFunctions } from "./joined-functions.ts";
 import { LaterWork } from "./later-work.ts";
-import { onlySignal, rangeOf } from "./options.ts";
-import type { BodyTrace } from "./order/bodies.ts";
+import { onlySignal } from "./options.ts";
+import { BodyTrace } from "./order/bodies.ts";
+import type { CallKeys, CallLine } from "./order/call-line.ts";
+import { READING, type KeyUse } from "./order/places.ts";
 import { change } from "./remedies.ts";
-import { keysOfScan, pageOf, UNREAD } from "./scan-of.ts";
 import type { Scope } from "./scope.ts";
-import { TransactionOrder } from "./transaction-order.ts";
+import { type KeyAccess, TransactionCalls } from "./transaction-calls.ts";
 import {
   type DatasetParts,
   type ItemsParts,
@@ -45,7 +51,7 @@ export interface Transacting {
   readonly sizeBytes?: number;
   readonly signal: AbortSignal | undefined;
   /** Absent for an internal transaction, whose surrounding call is already ordered. */
-  readonly order?: TransactionOrder;
+  readonly trace?: BodyTrace;
   /** The enclosing transaction's body, which waits for this transaction and may hold a reservation of keys. */
   readonly outer?: BodyTrace | undefined;
   /** True if the transaction combines several calls, each of which a watch must report. */
@@ -56,18 +62,6 @@ export interface Transacting {
 const USUAL_BYTES = 4096;
 
 const OF_SAME_LOCATION = "a database or a dataset of the same location";
-
-/** The key of a hidden method of a transaction. A symbol keeps that method out of the interface that users see. */
-const USE_RESERVE: unique symbol = Symbol("use reserve");
-
-interface OwnTransaction<T> extends Transaction<T> {
-  readonly [USE_RESERVE]?: (() => void) | undefined;
-}
-
-/** Lets a transaction commit on a full database, as deletions do. Its writes must not make the data larger. */
-export function useReserve(transaction: OwnTransaction<unknown>): void {
-  transaction[USE_RESERVE]?.();
-}
 
 /** The same options, with the handle as the owner of an ephemeral item. */
 export function owned<T extends LifetimeOptions>(scope: Scope, membership: Membership, options: T): T {
@@ -83,14 +77,13 @@ export async function transact<T, R>(
   checkFunction("run", body);
   const { scope, line, checks } = home;
   scope.checkWritable();
-  const order = new TransactionOrder(line);
-  const { outer } = order.trace;
+  const trace = new BodyTrace(line.bodies);
   scope.begin();
   try {
     const run = (within: Within): R | Promise<R> =>
       checks === undefined ? body(within(home)) : checks.bodies.run(body, within(home));
-    const result = await transactWithin(home, run, { signal, order, outer });
-    order.trace.committed();
+    const result = await transactWithin(home, run, { signal, trace, outer: trace.outer });
+    trace.committed();
     return result;
   } finally {
     scope.end();
@@ -103,53 +96,58 @@ export async function transact<T, R>(
  */
 export function transactWithin<R>(
   home: DatasetParts,
-  body: (within: Within) => R | Promise<R>,
-  { sizeBytes = USUAL_BYTES, signal, order, outer, keepsEachWrite = false }: Transacting,
+  body: (within: Within, attempt: TransactionAttempt) => R | Promise<R>,
+  { sizeBytes = USUAL_BYTES, signal, trace, outer, keepsEachWrite = false }: Transacting,
 ): Promise<R> {
   let lanes: TallyLanes | undefined;
   let ofBody: unknown;
   const rids: bigint[] = [];
-  const attempt = (value: Dataset, membership: Membership): Promise<R> => {
+  const inMembership = (value: Dataset, membership: Membership): Promise<R> => {
     // Limits the rejoins: a body that blocks for long while others need its locks would be evicted in every attempt.
     const { rid } = membership.volume;
     if (rids.at(-1) !== rid && rids.push(rid) > TRANSACTION_ATTEMPTS_MAX)
       return Promise.reject(new ConflictError(TRANSACTION_ATTEMPTS_MAX));
-    return membership.volume.transaction(async (inner) => {
-      if (keepsEachWrite) inner.keepEachWrite?.();
-      if (outer !== undefined) inner.goAlone?.(outer.attempt?.reservations?.());
-      const run = new Run({ inner, bound: { value, membership }, home, order });
-      const runBody = (): Promise<R> => run.later.behind(() => body(run.within));
-      let result: R;
-      try {
-        result = await (order === undefined ? runBody() : order.trace.run(inner, runBody));
-      } catch (error) {
-        if (order !== undefined) noteThrownByProgram(error);
-        throw (ofBody = error);
-      }
-      if (run.tally !== undefined) {
-        // A transaction that only deletes must succeed on a full volume, although it also writes the ledger's counters.
-        if (!run.hasPut) inner.useReserve?.();
-        await run.tally.count((lanes ??= new TallyLanes(outer === undefined ? "same" : "other")));
-      }
-      return result;
-    }, signal);
+    return runAttempts(
+      portOf(value).store,
+      async (attempt) => {
+        const { inner } = attempt;
+        if (keepsEachWrite) inner.keepEachWrite?.();
+        if (outer !== undefined) inner.goAlone?.(outer.attempt?.reservations?.());
+        const run = new RunOfBody({ attempt, bound: { value, membership }, home, trace });
+        const runBody = (): Promise<R> => run.later.behind(() => body(run.within, attempt));
+        let result: R;
+        try {
+          result = await (trace === undefined ? runBody() : trace.run(inner, runBody));
+        } catch (error) {
+          if (trace !== undefined) noteThrownByProgram(error);
+          throw (ofBody = error);
+        }
+        if (run.tally !== undefined) {
+          // A transaction that only deletes must succeed on a full volume, although it also writes the ledger's counters.
+          if (!run.hasPut) inner.useReserve?.();
+          await run.tally.count((lanes ??= new TallyLanes(outer === undefined ? "same" : "other")));
+        }
+        return result;
+      },
+      signal,
+    );
   };
   // Only the commit needs space. If the body throws an out-of-space error, that comes from another call or database.
   const isForeign = (error: unknown): boolean => error === ofBody && hasCode(error, ...SHORTAGES);
   const { growth } = home.scope.shared;
-  return change(home.dataset, attempt, { kind: "write", growth, sizeBytes, signal, isForeign });
+  return change(home.dataset, inMembership, { kind: "write", growth, sizeBytes, signal, isForeign });
 }
 
 interface RunOptions {
-  readonly inner: VolumeTransaction;
+  readonly attempt: TransactionAttempt;
   /** The dataset `home` under the membership of this run. */
   readonly bound: BoundHandle<Dataset>;
   readonly home: DatasetParts;
-  readonly order: TransactionOrder | undefined;
+  readonly trace: BodyTrace | undefined;
 }
 
 /** One attempt of a transaction's body. */
-class Run {
+class RunOfBody {
   readonly within: Within = (parts) => this.in(parts);
   readonly later: LaterWork = new LaterWork();
   /** Undefined while the run has used no dataset with a limit. */
@@ -158,6 +156,7 @@ class Run {
   hasPut = false;
   readonly #options: RunOptions;
   #joined: JoinedFunctions | undefined;
+  #writesCount = 0;
 
   constructor(options: RunOptions) {
     this.#options = options;
@@ -165,59 +164,43 @@ class Run {
 
   /** @param joined - Given for the view of a function that has joined the transaction. */
   in<T>(parts: ItemsParts<T>, joined?: JoinedFunctions): Transaction<T> {
-    const { inner, bound, order } = this.#options;
-    const { dataset, identity, limit } = parts;
+    const { attempt, bound, trace } = this.#options;
+    const { scope, dataset, identity, line, limit, encoding } = parts;
     const { now } = dataset;
     parts.onDecodedUse?.();
     const present =
       now?.membership === bound.membership
         ? now.value
-        : withDurability(datasetBeside(bound.value, identity), parts.durability);
-    const calls = this.#callsOf(present, parts, joined);
-    const counted =
-      limit === undefined ? calls : (this.tally ??= new Tally(this.within)).noting(calls, limit);
-    return order?.keep(counted, parts, inner) ?? counted;
-  }
-
-  #callsOf<T>(
-    dataset: Dataset,
-    parts: ItemsParts<T>,
-    joined: JoinedFunctions | undefined,
-  ): OwnTransaction<T> {
-    const { inner, bound } = this.#options;
-    const { membership } = bound;
-    const { scope, encoding } = parts;
-    const part = inner.in(new EncodedDataset(dataset, encoding));
-    return {
-      get(key, options) {
-        try {
-          return part.get(keyOf(key), onlySignal(options));
-        } catch (error) {
-          return Promise.reject(error);
-        }
-      },
-      getMany: async (keys, options) => await part.getMany(keysOf(keys), onlySignal(options)),
-      has: async (key, options) => (await part.lifetime(keyOf(key), onlySignal(options))) !== undefined,
-      lifetime: async (key, options) => await part.lifetime(keyOf(key), onlySignal(options)),
-      scan: (options) => part.scan(rangeOf(options)),
-      keys: (options) => keysOfScan(inner.in(new EncodedDataset(dataset, UNREAD)).scan(rangeOf(options))),
-      page: (options) => pageOf({ scan: (range) => part.scan(rangeOf(range)) }, options),
-      count: async (options) => await part.count(rangeOf(options)),
-      put: (key, value, options) => {
+        : datasetBeside(bound.value, identity, parts.durability);
+    return new TransactionCalls(new TransactionPort(attempt, portOf(present)), encoding, {
+      checks: trace && parts.checks,
+      touch: (keys, access) => this.#touch(line, keys, access),
+      storing: (options = {}) => {
         this.hasPut = true;
-        const [own, given] = [keyOf(key), setOptionsOf(options)];
-        part.put(own, value, given && owned(scope, membership, given));
+        return owned(scope, bound.membership, options);
       },
-      delete: (key, options) => part.delete(keyOf(key), onlySignal(options)),
-      increment: async (key, by, options) => {
-        this.hasPut = true;
-        return await part.increment(keyOf(key), by, owned(scope, membership, countOptionsOf(options) ?? {}));
-      },
-      deleteRange: async (options) => await part.deleteRange(rangeOf(options)),
+      written: limit && (this.tally ??= new Tally(this.within)).noter(limit),
       in: (other) => this.#enter(other, joined),
       transaction: (run, options) => this.#join({ parts, joined }, run, options),
-      [USE_RESERVE]: () => inner.useReserve?.(),
-    };
+    });
+  }
+
+  #touch(line: CallLine, keys: CallKeys, access: KeyAccess): void {
+    const { trace } = this.#options;
+    // The ledger of a size limit has its own call order.
+    if (line.bodies !== trace?.bodies) return;
+    const extent = line.extentOf(keys);
+    if (access !== "write") trace.reads(extent);
+    const refusal = access === "read" ? undefined : trace.outer?.refusalOf(extent);
+    if (refusal !== undefined) throw refusal;
+    if (access !== "read") this.#writesCount += 1;
+    this.#waitForEarlier(line, { extent, kind: access === "read" ? READING : undefined });
+  }
+
+  #waitForEarlier(line: CallLine, { extent, kind }: KeyUse): void {
+    const { attempt, trace } = this.#options;
+    const earlier = trace && line.places.before(trace.stamp, { extent, kind, origin: trace.outer?.origin });
+    if (earlier !== undefined) attempt.waitFor(earlier);
   }
 
   async #join<T, R>(
@@ -229,7 +212,7 @@ class Run {
     const signal = onlySignal(options);
     const { later } = this;
     later.checkOpen();
-    const countWrites = (): number => (this.#options.order?.writesCount ?? 0) + later.count;
+    const countWrites = (): number => this.#writesCount + later.count;
     let isPartial = false;
     const outcome = (joined ?? (this.#joined ??= new JoinedFunctions())).run(async (inner) => {
       checkLive(signal, "the transaction");
@@ -263,7 +246,7 @@ class Run {
     if (!(JOIN in Object(other))) throw wrongType("dataset", OF_SAME_LOCATION, other);
     return other[JOIN]({
       in: (parts, handle) => this.in(this.#checked(parts, handle), joined),
-      afterWrites: ({ line }) => this.#options.order?.afterWrites(line, this.#options.inner),
+      afterWrites: ({ line }) => this.#waitForEarlier(line, { extent: line.extentOf({}), kind: READING }),
       later: this.later,
     });
   }

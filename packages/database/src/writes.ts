@@ -19,12 +19,12 @@ import {
   KIB,
   MIB,
   ownBytes,
+  settling,
   utf8,
 } from "@holdfast/environment/internal";
 import {
   type Bytes,
   type Change,
-  checkLifetime,
   checkStep,
   type Codec,
   CommitQueueFullError,
@@ -36,16 +36,15 @@ import {
   incrementTogether,
   type ItemLifetime,
   type ItemRangeOptions,
-  obstacleOf,
   pagesOf,
+  portOf,
   type PutOptions,
   writeByLane,
-  writesSettled,
 } from "@holdfast/item-store/internal";
 import { ReadOnlyError } from "@holdfast/member";
-import type { Membership, Work } from "@holdfast/volume-node/light";
+import type { Work } from "@holdfast/volume-node/light";
 import { SHORTAGES } from "./errors.ts";
-import { lastingWays } from "./lasting-scan.ts";
+import { LastingScan } from "./lasting-scan.ts";
 import type { SetOptions } from "./options.ts";
 import { type CallKeys, WriteLanes } from "./order/call-line.ts";
 import { change } from "./remedies.ts";
@@ -71,7 +70,7 @@ export interface ExpiringCount extends TimedCount {
 }
 
 /** One write that is queued for a shared commit. */
-interface Step {
+interface QueuedWrite {
   readonly parts: DatasetParts;
   readonly sizeBytes: number;
   /** True if the write only deletes, so that a full volume accepts it. */
@@ -83,14 +82,12 @@ interface Step {
 }
 
 /** A write that reads nothing. */
-interface BlindStep extends Step {
+interface BlindWrite extends QueuedWrite {
   readonly changes: readonly Change[];
-  /** Executes the write by its original call, such as `put`, so that an error names that call's arguments. */
-  readonly alone: Work<Dataset, Promise<void>>;
 }
 
 /** An increment. */
-interface CountingStep extends Pick<Step, "parts" | "sizeBytes" | "isDeletion"> {
+interface QueuedIncrement extends Pick<QueuedWrite, "parts" | "sizeBytes" | "isDeletion"> {
   readonly key: string;
   readonly by: number;
   readonly life: PutOptions;
@@ -114,15 +111,15 @@ const WAITING_BYTES_MAX = 1024 * MIB;
 /** The values are encoded and copied already. */
 const AS_ENCODED: Codec<Bytes> = { encode: (value) => value, decode: (bytes) => bytes };
 
-const BATCHES: Gathering<BlindStep> = gatheringOf(commitBatch);
-const INCREMENTS: Gathering<CountingStep> = gatheringOf(commitIncrements);
-const TRANSACTIONS: Gathering<Step> = gatheringOf(commitTransaction);
+const BATCHES: Gathering<BlindWrite> = gatheringOf(commitBatch);
+const INCREMENTS: Gathering<QueuedIncrement> = gatheringOf(commitIncrements);
+const TRANSACTIONS: Gathering<QueuedWrite> = gatheringOf(commitTransaction);
 
 /** The write queues that all handles of one membership share. */
 class SharedLanes {
-  readonly batches: WriteLanes<BlindStep> = new WriteLanes(BATCHES, "by-key");
-  readonly increments: WriteLanes<CountingStep> = new WriteLanes(INCREMENTS, "by-key");
-  readonly transactions: WriteLanes<Step> = new WriteLanes(TRANSACTIONS, "by-key");
+  readonly batches: WriteLanes<BlindWrite> = new WriteLanes(BATCHES, "by-key");
+  readonly increments: WriteLanes<QueuedIncrement> = new WriteLanes(INCREMENTS, "by-key");
+  readonly transactions: WriteLanes<QueuedWrite> = new WriteLanes(TRANSACTIONS, "by-key");
   waitingBytes = 0;
 }
 
@@ -137,10 +134,10 @@ export class Writes<T> {
   readonly #encoded: ItemsParts<Bytes>;
   readonly #shared: SharedLanes;
   /** In a dataset with a size limit, all writes go through this one queue. */
-  readonly #counted: WriteLanes<Step> | undefined;
+  readonly #counted: WriteLanes<QueuedWrite> | undefined;
   readonly #itemBytes: number;
   readonly #obstacle: () => string | undefined;
-  #quick: WriteLanes<Step> | undefined;
+  #quick: WriteLanes<QueuedWrite> | undefined;
 
   constructor(parts: ItemsParts<T>) {
     const { scope, dataset, limit } = parts;
@@ -150,36 +147,30 @@ export class Writes<T> {
     lanesOfVolumes.set(scope.shared, this.#shared);
     this.#counted = limit && new WriteLanes(TRANSACTIONS, "one");
     this.#itemBytes = limit === undefined ? ITEM_BYTES : COUNTED_ITEM_BYTES;
-    this.#obstacle = () => dataset.now && obstacleOf(dataset.now.value);
+    this.#obstacle = () => dataset.now && portOf(dataset.now.value).live?.obstacle();
   }
 
   put(key: string, encoded: Bytes, options: PutOptions | undefined): Promise<void> {
     const value = ownValueOf(encoded);
     // Destructuring options is slow, and most puts have none.
-    if (options === undefined)
-      return this.#blind([{ key, value }], undefined, (dataset) => dataset.put(key, value));
-    const { signal, ...life } = options;
-    if (life.keepLifetime === true)
-      return this.#conditional(key, { value, signal }, (items) => items.put(key, value, lifeOf(life)));
-    const { scope } = this.#parts;
-    const { keepLifetime: _kept, ...lifetime } = life;
-    return this.#blind([{ ...lifetime, key, value }], signal, (dataset, membership) =>
-      dataset.put(key, value, owned(scope, membership, options)),
-    );
+    if (options === undefined) return this.#blind([{ key, value }], undefined);
+    const { signal, keepLifetime, ...life } = options;
+    if (keepLifetime === true)
+      return this.#conditional(key, { value, signal }, (items) =>
+        items.put(key, value, lifeOf({ ...life, keepLifetime })),
+      );
+    return this.#blind([{ ...life, key, value }], signal);
   }
 
   delete(key: string, signal: AbortSignal | undefined): Promise<void> {
-    return this.#blind([{ key }], signal, (dataset) => dataset.delete(key, signal));
+    return this.#blind([{ key }], signal);
   }
 
   batch(given: readonly TextChange[], signal: AbortSignal | undefined): Promise<void> {
     const changes = given.map((change) =>
       change.value === undefined ? change : { ...change, value: ownValueOf(change.value) },
     );
-    const { scope } = this.#parts;
-    return this.#blind(changes, signal, (dataset, membership) =>
-      dataset.batch(allOwned(scope, membership, changes), signal),
-    );
+    return this.#blind(changes, signal);
   }
 
   compareAndSet(
@@ -221,7 +212,6 @@ export class Writes<T> {
 
   /** A row holds the value and the lifetime together, so the stored bytes are written again. */
   setLifetime(key: string, { signal, ...life }: PutOptions = {}): Promise<boolean> {
-    checkLifetime("options", life);
     return this.#conditional(key, { value: ASSUMED_VALUE, signal }, async (items) => {
       const found = await items.get(key);
       if (found !== undefined) items.put(key, found, lifeOf(life));
@@ -251,7 +241,7 @@ export class Writes<T> {
     const { dataset } = this.#parts;
     const pages: Dataset["pages"] = (scan) =>
       // `deleteRange` passes its own options on.
-      pagesOf(lastingWays(undefined, dataset, scan as ItemRangeOptions));
+      pagesOf(new LastingScan({ dataset }, scan as ItemRangeOptions));
     const batch = (changes: readonly Change[]): Promise<void> => this.#deletePage(changes, options.signal);
     return this.alone(options, () => deleteRange({ pages, batch }, options), options.signal);
   }
@@ -267,10 +257,10 @@ export class Writes<T> {
    * The queue to use if the current write must run as a transaction: in a dataset with a limit, or from a retried
    * transaction's body.
    */
-  get #forced(): WriteLanes<Step> | undefined {
+  get #forced(): WriteLanes<QueuedWrite> | undefined {
     const outer = this.#parts.line.bodies.calling;
     if (outer === undefined) return this.#counted;
-    const nested = gatheringOf<Step>((steps, signal) => commitTransaction(steps, signal, { outer }));
+    const nested = gatheringOf<QueuedWrite>((steps, signal) => commitTransaction(steps, signal, { outer }));
     return new WriteLanes(nested, "by-key");
   }
 
@@ -282,7 +272,7 @@ export class Writes<T> {
   }
 
   #count<R>(
-    { key, by, life, isTimed }: Pick<CountingStep, "key" | "by" | "life" | "isTimed">,
+    { key, by, life, isTimed }: Pick<QueuedIncrement, "key" | "by" | "life" | "isTimed">,
     signal: AbortSignal | undefined,
   ): Promise<R> {
     checkStep("by", by);
@@ -290,13 +280,9 @@ export class Writes<T> {
     return this.#enter([key], this.#shared.increments, step, signal);
   }
 
-  #blind(
-    changes: readonly TextChange[],
-    signal: AbortSignal | undefined,
-    alone: BlindStep["alone"],
-  ): Promise<void> {
+  #blind(changes: readonly TextChange[], signal: AbortSignal | undefined): Promise<void> {
     const keys = changes.map(({ key }) => key);
-    const step = this.#blindStepOf(changes, alone);
+    const step = this.#blindStepOf(changes);
     const forced = this.#forced;
     if (forced !== undefined) return this.#enter(keys, forced, step, signal);
     // A write that can be cancelled is not batched with writes to other keys, so that the store can still withdraw it.
@@ -333,11 +319,11 @@ export class Writes<T> {
       return await commitWrite(step, (dataset) => dataset.batch(page, signal), signal);
     }
     const changes = page.map(({ key }) => ({ key: utf8.decode(bytesOf(key)) }));
-    const step = this.#blindStepOf(changes, () => Promise.resolve());
+    const step = this.#blindStepOf(changes);
     await this.#parts.line.write([], lanes, { step, sizeBytes: step.sizeBytes, signal });
   }
 
-  #blindStepOf(changes: readonly TextChange[], alone: BlindStep["alone"]): BlindStep {
+  #blindStepOf(changes: readonly TextChange[]): BlindWrite {
     let [sizeBytes, isDeletion] = [0, true];
     for (const { value } of changes) {
       sizeBytes += this.#itemBytes + (value?.length ?? 0);
@@ -349,14 +335,14 @@ export class Writes<T> {
         if (value === undefined) items.delete(key);
         else items.put(key, value, lifeOf(life));
     };
-    return { parts: this.#parts, sizeBytes, isDeletion, apply, changes, alone };
+    return { parts: this.#parts, sizeBytes, isDeletion, apply, changes };
   }
 
-  #stepOf(sizeBytes: number, isDeletion: boolean, apply: Step["apply"]): Step {
+  #stepOf(sizeBytes: number, isDeletion: boolean, apply: QueuedWrite["apply"]): QueuedWrite {
     return { parts: this.#parts, sizeBytes, isDeletion, apply };
   }
 
-  #enter<S extends Pick<Step, "sizeBytes">, R>(
+  #enter<S extends Pick<QueuedWrite, "sizeBytes">, R>(
     keys: readonly string[],
     lanes: WriteLanes<S>,
     step: S,
@@ -406,22 +392,28 @@ export interface Updating {
  * Groups single-key writes by their first character, which determines their lock. Deletions are grouped separately, so
  * that they never wait for space with a put.
  */
-function affinityOf(keys: readonly string[], { isDeletion }: Step): number | undefined {
+function affinityOf(keys: readonly string[], { isDeletion }: QueuedWrite): number | undefined {
   const first = keys.length === 1 ? keys[0]?.codePointAt(0) : undefined;
   return first === undefined ? undefined : 2 * first + Number(isDeletion);
 }
 
-function commitBatch(steps: readonly BlindStep[], signal: AbortSignal | undefined): Promise<void> {
+function commitBatch(steps: readonly BlindWrite[], signal: AbortSignal | undefined): Promise<void> {
   const [first] = steps;
   if (first === undefined) return Promise.resolve();
-  const write: BlindStep["alone"] = (dataset, membership) => {
+  const write: Work<Dataset, Promise<void>> = (dataset, membership) => {
+    const port = portOf(dataset);
     const all: Change[] = [];
     for (const { parts, changes } of steps)
       for (const each of changes) all.push(owned(parts.scope, membership, each));
     const otherwise = (): Promise<void> =>
-      steps.length === 1 ? first.alone(dataset, membership) : dataset.batch(all, signal);
+      settling(() =>
+        port.write(
+          all.map((change) => port.operationOf(change)),
+          signal,
+        ),
+      );
     // A cancellable write avoids the fast path (lane), from which the store cannot withdraw it.
-    return signal === undefined ? writeByLane(dataset, all, otherwise) : otherwise();
+    return signal === undefined ? writeByLane(port, all, otherwise) : otherwise();
   };
   if (steps.length === 1) return commitWrite(first, write, signal);
   return commitWrite(
@@ -432,7 +424,7 @@ function commitBatch(steps: readonly BlindStep[], signal: AbortSignal | undefine
 }
 
 async function commitTransaction(
-  steps: readonly Step[],
+  steps: readonly QueuedWrite[],
   signal: AbortSignal | undefined,
   { outer }: Pick<Transacting, "outer"> = {},
 ): Promise<readonly unknown[]> {
@@ -454,7 +446,7 @@ async function commitTransaction(
 
 /** Commits several increments, which all have the same key. */
 async function commitIncrements(
-  steps: readonly CountingStep[],
+  steps: readonly QueuedIncrement[],
   signal: AbortSignal | undefined,
 ): Promise<readonly unknown[]> {
   const [first] = steps;
@@ -466,7 +458,7 @@ async function commitIncrements(
         by,
         options: owned(parts.scope, membership, life),
       }));
-      return incrementTogether(dataset, first.key, increments, signal);
+      return incrementTogether(portOf(dataset), first.key, increments, signal);
     },
     signal,
   );
@@ -487,12 +479,12 @@ function timedCountOf(value: number, lifetime: Counted["lifetime"], nowMs: numbe
 }
 
 /** W22: a shared commit goes through a strict handle if any of its writes came through one. */
-function isStrict({ parts }: Pick<Step, "parts">): boolean {
+function isStrict({ parts }: Pick<QueuedWrite, "parts">): boolean {
   return parts.durability === "strict";
 }
 
 function commitWrite<R>(
-  { parts, sizeBytes }: Pick<Step, "parts" | "sizeBytes">,
+  { parts, sizeBytes }: Pick<QueuedWrite, "parts" | "sizeBytes">,
   work: Work<Dataset, Promise<R>>,
   signal: AbortSignal | undefined,
 ): Promise<R> {
@@ -501,7 +493,7 @@ function commitWrite<R>(
 }
 
 /** The store may still commit a write that was cancelled, so the next batch starts only when the outcome is final. */
-function gatheringOf<S extends Pick<Step, "parts" | "isDeletion">>(
+function gatheringOf<S extends Pick<QueuedWrite, "parts" | "isDeletion">>(
   commit: Gathering<S>["commit"],
 ): Gathering<S> {
   const commitOrSettle: typeof commit = (steps, signal) =>
@@ -518,10 +510,10 @@ function gatheringOf<S extends Pick<Step, "parts" | "isDeletion">>(
 
 /** Waits until the writes in flight have settled. Between memberships there is no need: the next begins only after that. */
 async function settled({ dataset: { now } }: DatasetParts): Promise<void> {
-  if (now !== undefined) await writesSettled(now.value);
+  if (now !== undefined) await portOf(now.value).live?.settled();
 }
 
-export function maySplit(error: unknown, steps: readonly Pick<Step, "isDeletion">[]): boolean {
+export function maySplit(error: unknown, steps: readonly Pick<QueuedWrite, "isDeletion">[]): boolean {
   if (!(error instanceof HoldfastError)) return isTypeError(error) || isRangeError(error);
   // An out-of-space error is slow, so the batch is split only if it mixes deletions, which could succeed alone, with
   // other writes.
@@ -529,15 +521,7 @@ export function maySplit(error: unknown, steps: readonly Pick<Step, "isDeletion"
   return !(error instanceof CancelledError) && ["usage", "conflict"].includes(error.category);
 }
 
-function allOwned(
-  scope: DatasetParts["scope"],
-  membership: Membership,
-  changes: readonly Change[],
-): readonly Change[] {
-  return changes.map((change) => owned(scope, membership, change));
-}
-
-function sizeOf(steps: readonly Step[]): number {
+function sizeOf(steps: readonly QueuedWrite[]): number {
   return steps.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
 }
 

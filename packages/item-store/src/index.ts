@@ -146,9 +146,9 @@ export {
   type ByteItems,
   type EncodedChange,
   EncodedDataset,
-  type EncodedEntry,
   type EncodedTransaction,
 } from "./values/encoded-dataset.ts";
+export type { EncodedEntry } from "./values/decoding.ts";
 export type { EncodedSnapshot } from "./values/encoded-snapshot.ts";
 export { WatchExpiredError, type WatchExpiry } from "./errors/watch-errors.ts";
 export type { PlacedRow } from "./types/watch.ts";

@@ -19,8 +19,9 @@ export * from "./lifetimes/lifetime-arguments.ts";
 export { storedValueOf, userValueOf } from "./lifetimes/stored-value.ts";
 export type * from "./types/lifetimes.ts";
 export { type Codec, codecOf, DecodingError, type Encoding } from "./values/codecs.ts";
-export { checkStep, incrementTogether } from "./datasets/counters.ts";
+export { checkStep, incrementTogether } from "./handles/counters.ts";
 export { CounterError } from "./transactions/counter-steps.ts";
+export * from "./values/decoding.ts";
 export * from "./values/encoded-dataset.ts";
 export * from "./values/encoded-snapshot.ts";
 export * from "./handles/ranges.ts";
@@ -83,14 +84,16 @@ export * from "./datasets/identity.ts";
 export { deleteRemains } from "./store/remains.ts";
 export { itemsOf, ownEntryOf, pagesOf, type ScanWays } from "./scans/scan-steps.ts";
 export { isWaiting } from "./scans/short-scan.ts";
-export { ResumableScan } from "./datasets/resumable-scan.ts";
-export { spareMoment } from "./datasets/spare-moment.ts";
+export { runAttempts, takeMoment } from "./handles/attempts.ts";
+export { type DatasetIdentity, type DatasetPort, portOf } from "./handles/dataset-port.ts";
+export { type PresentItems, readPresent } from "./handles/present-items.ts";
+export { itemsOfCursor, type TransactionAttempt, TransactionPort } from "./handles/transaction-port.ts";
 export { partSignalOf, readWith } from "./datasets/part-options.ts";
-export { openCursor } from "./datasets/transaction-part.ts";
+export { openCursor, partOf } from "./datasets/transaction-part.ts";
 export type { VolumeTransaction } from "./datasets/volume-transaction.ts";
 export { refuseForeignBounds, refuseMisnamedValue } from "./datasets/misnamed-fields.ts";
-export { scanOptionsOf } from "./handles/scan-options.ts";
-export { begun, Dataset, skipIds, viewSoon } from "./datasets/dataset.ts";
+export { planOf, scanOptionsOf, type ScanPlan } from "./handles/scan-options.ts";
+export { begun, Dataset, skipIds } from "./datasets/dataset.ts";
 export type {
   Bytes,
   Change,
@@ -128,11 +131,10 @@ export * from "./datasets/call-procedure.ts";
 export type { ProcedureItems, ProcedureResult, TextItem, TextReads } from "./ports/procedure.ts";
 export type { Waker } from "./routing/wakes.ts";
 export * from "./ports/lane-frames.ts";
-export * from "./datasets/lane-writes.ts";
+export * from "./handles/lane-writes.ts";
 export type { Counted } from "./transactions/counter-steps.ts";
 export type { PartOptions, TransactionPart } from "./types/transaction-part.ts";
 export type { DatasetStore } from "./datasets/dataset-store.ts";
-export { isAtRest, takeMoment } from "./datasets/dataset-moment.ts";
 export {
   COLLECTION_DEFINITIONS,
   COLLECTION_PROPERTIES,

@@ -48,4 +48,26 @@ export const COLLECTION_MUTATIONS: readonly Mutation[] = [
       },
     ],
   },
+  {
+    rule: "query-one-pass",
+    omission: "a query goes on with the items that it has read before a wait",
+    edits: [
+      {
+        file: "packages/item-store/src/handles/present-items.ts",
+        text: "return this.#giveUp(result);",
+        replacement: "return result;",
+      },
+    ],
+  },
+  {
+    rule: "query-one-look",
+    omission: "each read of a query looks at the feed",
+    edits: [
+      {
+        file: "packages/item-store/src/store/item-store.ts",
+        text: "following.withOneLook(reads)",
+        replacement: "reads()",
+      },
+    ],
+  },
 ];

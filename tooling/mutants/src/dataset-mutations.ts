@@ -1,6 +1,6 @@
 import type { Mutation } from "./mutation.ts";
 
-const READS = "packages/item-store/src/handles/item-reads.ts";
+const READS = "packages/item-store/src/handles/dataset-port.ts";
 
 /** The rules of destroyed datasets (docs/internals/protocols/datasets.md). */
 export const DATASET_MUTATIONS: readonly Mutation[] = [
@@ -18,7 +18,7 @@ export const DATASET_MUTATIONS: readonly Mutation[] = [
   {
     rule: "read-confirms-dataset",
     omission: "a read does not check that its dataset still exists",
-    edits: [{ file: READS, text: "life?.isCertain !== false", replacement: "true" }],
+    edits: [{ file: READS, text: "life?.isCertain !== false && lifetimes", replacement: "lifetimes" }],
   },
   {
     rule: "destroy-leaves-mark",

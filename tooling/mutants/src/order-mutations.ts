@@ -1,6 +1,7 @@
 import type { Mutation } from "./mutation.ts";
 
-const READS = "packages/database/src/reads.ts";
+const READS = "packages/database/src/runner.ts";
+const SCANS = "packages/database/src/lasting-scan.ts";
 const WRITES = "packages/database/src/writes.ts";
 
 /** Mutations of the order of calls under `open` (W16, W21). The tests in packages/database/test/order catch them. */
@@ -15,7 +16,7 @@ export const ORDER_MUTATIONS: readonly Mutation[] = [
   {
     rule: "order-write-read",
     omission: "a get does not wait for the earlier writes to its key",
-    edits: [{ file: READS, text: "!line.isKeyReadable(key)", replacement: "false" }],
+    edits: [{ file: READS, text: "line.isKeyReadable(keys)", replacement: "true" }],
   },
   {
     rule: "order-read-write",
@@ -23,8 +24,8 @@ export const ORDER_MUTATIONS: readonly Mutation[] = [
     edits: [
       {
         file: READS,
-        text: "scope.call(() => line.read(keys,",
-        replacement: "scope.call(async () => (await Promise.resolve(line)).read(keys,",
+        text: "line.read(all, repeat, { signal })",
+        replacement: "(async () => (await undefined, line.read(all, repeat, { signal })))()",
       },
     ],
   },
@@ -36,21 +37,21 @@ export const ORDER_MUTATIONS: readonly Mutation[] = [
   {
     rule: "order-scan",
     omission: "a scan or count does not wait for the earlier writes to its range",
-    edits: [{ file: READS, text: "place ??= line.turn(options)", replacement: "place ??= line.turn([])" }],
+    edits: [{ file: SCANS, text: "?? line.turn(this.#range)", replacement: "?? line.turn([])" }],
   },
   {
     rule: "order-short-scan",
     omission: "a scan that ends in one pass counts although an earlier write lies among its keys",
-    edits: [{ file: READS, text: "attempt === undefined || !line.places.hasWrites", replacement: "true" }],
+    edits: [{ file: SCANS, text: "attempt === undefined || !line.places.hasWrites", replacement: "true" }],
   },
   {
     rule: "order-transaction",
     omission: "a transaction does not wait for the earlier calls on its keys",
     edits: [
       {
-        file: "packages/database/src/transaction-order.ts",
-        text: "if (earlier !== undefined) run.waitFor?.(earlier);\n      return calls;",
-        replacement: "return calls;",
+        file: "packages/database/src/transaction.ts",
+        text: 'this.#waitForEarlier(line, { extent, kind: access === "read" ? READING : undefined });',
+        replacement: "",
       },
     ],
   },
@@ -76,8 +77,8 @@ export const ORDER_MUTATIONS: readonly Mutation[] = [
     edits: [
       {
         file: "packages/database/src/items.ts",
-        text: "await transact(this.#parts, run, onlySignal(options))",
-        replacement: "await this.#writes.alone({}, () => transact(this.#parts, run, undefined), undefined)",
+        text: "transact(this.#parts, run, onlySignal(options))",
+        replacement: "this.#writes.alone({}, () => transact(this.#parts, run, undefined), undefined)",
       },
     ],
   },
@@ -96,8 +97,8 @@ export const ORDER_MUTATIONS: readonly Mutation[] = [
     rule: "order-other-keys",
     omission: "a read waits for the writes to other keys",
     edits: [
-      { file: READS, text: "!line.isKeyReadable(key)", replacement: "!line.isReadable({})" },
-      { file: READS, text: "line.read(keys,", replacement: "line.read({}," },
+      { file: READS, text: "line.isKeyReadable(keys)", replacement: "line.isReadable({})" },
+      { file: READS, text: "line.read(all,", replacement: "line.read({}," },
     ],
   },
   {
@@ -105,7 +106,7 @@ export const ORDER_MUTATIONS: readonly Mutation[] = [
     omission: "a write that the lane declines gives up its place before the general way has ended",
     edits: [
       {
-        file: "packages/item-store/src/datasets/lane-writes.ts",
+        file: "packages/item-store/src/handles/lane-writes.ts",
         text: "? otherwise() :",
         replacement: "? void otherwise() :",
       },

@@ -31,4 +31,15 @@ export const READ_CHECK_MUTATIONS: readonly Mutation[] = [
       },
     ],
   },
+  {
+    rule: "shared-check-follows",
+    omission: "reads that share one check count without it",
+    edits: [
+      {
+        file: "packages/member/src/link/lease.ts",
+        text: "result !== undefined && this.isValid",
+        replacement: "true",
+      },
+    ],
+  },
 ];

@@ -19,6 +19,7 @@ const NOT_THROWN: Readonly<Record<string, string>> = {
   NbdProtocolError: "it is the cause of a DeviceError",
   NbdServerError: "it is the cause of a DeviceError",
   NewClaimError: "it ends a round of the backup, which reports a BackupError",
+  NoRoomError: "it ends a round of the backup, which reports a BackupError",
   NotFoundError: "only commands look for what a user has named",
   NoRoomSignal: "the loop of a change catches it, and makes room",
   ObstructedError: "the request for a span answers with its obstacles",

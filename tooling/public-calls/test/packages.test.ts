@@ -371,7 +371,7 @@ describe("segment", async () => {
     segment,
     calls,
     `
-    BlockCache KeyProbe Salvage SegmentWriter isBadRead compareKeysAt concatenateCursors copyKeyAt keyAt mergeCursors
+    BlockCache KeyProbe Salvage SegmentWriter isBadRead compareKeysAt ConcatenatedCursor concatenateCursors copyKeyAt keyAt mergeCursors
     noPosition positioned seqAt valueAt comparePositions compareTailsAt hasLifetime lifetimeAt readLifetime withLifetime cutsOf leastSegmentBlocks seqOfCuts
     RowBuffer cutAt setCutsAt sinceAt HeldKey copyWords blocksFor hasLifetimeAt earliestEndMs
     isUnreadable readAroundBadBlocks
@@ -429,23 +429,24 @@ describe("item-store", async () => {
     `
     PagedWatcher hasEndedAtSignal logKey parsePosition CallMeter addTallies byCallKind callsIn tallyBetween
     Catalog Dataset refuseForeignBounds refuseMisnamedValue EntryBuilder ItemTable ItemsAtRest Journal LockRanges ReadCache TableCursor datasetOf
-    entryItemsBytesMax entrySizeBlocks halfOfEpoch hasUserKey lostItemsOf lostItemsText shownKey spareMoment itemSizeBytes lockRangeOf partHas partLockName partOfLock
+    entryItemsBytesMax entrySizeBlocks halfOfEpoch hasUserKey lostItemsOf lostItemsText shownKey itemSizeBytes lockRangeOf partHas partLockName partOfLock
     keysOfSpan leadingKeys placeOfLock
-    createOptionsOf deletedRangeOf itemRangeOf scanOptionsOf ResumableScan checkStoredLength isWaiting itemsOf ownEntryOf pagesOf
-    changeInBytes isPlaceIn openCursor partOfView partSignalOf putOptionsOf readWith snapshotView spareMoment viewSoon isEntryWritten skipIds
+    createOptionsOf deletedRangeOf itemRangeOf scanOptionsOf planOf checkStoredLength isWaiting itemsOf ownEntryOf pagesOf
+    changeInBytes isPlaceIn openCursor partOfView partSignalOf putOptionsOf readWith snapshotView isEntryWritten skipIds
     EncodedDataset checkDeletedRange checkItemRange checkLifetime refuseMisnamedLifetime storedValueOf userValueOf writeOptionsOf
     ItemCatalog checkDatasetName datasetOfItemLock deleteRemains gateLockOf isDatasetName itemLockOf writeBanOf
     isShortOfSpace parseJournalHalf replayJournal salvageJournal verifyJournal visitItems writeSegments CacheBudget CachePool PastItems unknownBase
     begun checkIdCount checkPromotion checkSnapshotDatasets ownOptions ownStrictOptions propertiesOf wantedBase wantedSnapshot
-    checkAwaited codecOf countRange datasetBeside deleteRange encodeWith identityOf obstacleOf readingView storeOf writesSettled
-    flushedCountAt flushWrites hasValidEnd mayRelax withDurability
+    checkAwaited codecOf countRange datasetBeside deleteRange encodeWith
+    portOf partOf scanPagesOf readPresent runAttempts itemsOfCursor TransactionPort decodeEntry decodeKey decodeLent decodeValue decodeValues decodeWatcher
+    flushedCountAt hasValidEnd withDurability
     FrameReader callBytes decodeRequest decodeVerdicts encodeAnswer encodeRequest encodeVerdicts verdictsFor writeByLane
     areSnapshotsAllowed isTemporarySnapshot temporarySnapshotName
     Expectation expectationOf hasHiddenFields isPlain isThenable jsonOf kindOf parseJson placeOf warnOfLoss
     checkStep incrementTogether callProcedure mayWrite procedureItemsOf slowdownOf textReadsOf
     plausibleKeysOf openEntry cutsOfEntry keysOfRun runOf familyNameOf familyOf isDeletionType isPermanent shippedBytes isShippable isFolderBatch
     Shortage hullOf hasUserKeyAt userKeyAt userKeyLength
-    isCopySnapshot isUnreadableJournal DecodedWatcher holdCaches holdsCollection isAtRest isCollection takeMoment
+    isCopySnapshot isUnreadableJournal DecodedWatcher isCollection takeMoment
     asCollection collectionRefusal namesMark
   `,
   );

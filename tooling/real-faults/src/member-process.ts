@@ -7,7 +7,7 @@
  */
 import { readSync } from "node:fs";
 import { setImmediate as turn, setTimeout as sleep } from "node:timers/promises";
-import { incrementTogether, mayRelax, withDurability, writeByLane } from "@holdfast/item-store/internal";
+import { incrementTogether, portOf, withDurability, writeByLane } from "@holdfast/item-store/internal";
 import { type Dataset, HoldfastError, type Logger, openVolume } from "holdfast";
 import { type Answer, COUNT_KEY, type MemberNews, type Order, OWN_KEYS } from "./member-protocol.ts";
 
@@ -48,7 +48,8 @@ const volume = await openVolume(url, {
   },
 });
 const main = withDurability(await volume.dataset(), durability === "relaxed" ? "relaxed" : "strict");
-if (isOfFolder && !mayRelax(main)) throw new Error(`${url} is not used through the page cache`);
+if (isOfFolder && portOf(main).live?.mayRelax() !== true)
+  throw new Error(`${url} is not used through the page cache`);
 
 process.on("message", (message) => {
   // The parent sends nothing but orders.
@@ -129,7 +130,12 @@ async function repeat(next: () => Promise<unknown>): Promise<void> {
 function countBothWays(dataset: Dataset): () => Promise<unknown> {
   const transact = count(dataset);
   const increment = async (): Promise<number> => {
-    const { outcomes } = await incrementTogether(dataset, COUNT_KEY, [{ by: 1, options: {} }], undefined);
+    const { outcomes } = await incrementTogether(
+      portOf(dataset),
+      COUNT_KEY,
+      [{ by: 1, options: {} }],
+      undefined,
+    );
     if (typeof outcomes[0] !== "number") throw new Error("the increment was refused", { cause: outcomes[0] });
     return outcomes[0];
   };
@@ -144,7 +150,7 @@ function writeOwn(dataset: Dataset): () => Promise<unknown> {
     const value = Math.ceil(writes / OWN_KEYS);
     return write(key, async () => {
       const put = (): Promise<void> => dataset.put(key, String(value));
-      await (isOfFolder ? writeByLane(dataset, [{ key, value: String(value) }], put) : put());
+      await (isOfFolder ? writeByLane(portOf(dataset), [{ key, value: String(value) }], put) : put());
       return value;
     });
   };

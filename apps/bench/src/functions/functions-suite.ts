@@ -9,11 +9,11 @@ import { type Row, rowOf } from "../contest.ts";
 import { measuredEnvironment, type Program, programPath, startProgram } from "../programs.ts";
 import { withDirectory } from "../scratch.ts";
 import { countRegular, type Coverage, readCoverage } from "./coverage.ts";
-import { type ReaderSetting, type Write, WRITES } from "./orders.ts";
+import { type ReaderSetting, type CountedCall, CALLS } from "./orders.ts";
 
 /** Work of the suite. */
 export interface FunctionsSizes {
-  /** The writes of each process in the two runs. */
+  /** The calls of each process in the two runs. */
   readonly shortTurns: number;
   readonly longTurns: number;
   /** The stored keys for the first gets. */
@@ -21,49 +21,49 @@ export interface FunctionsSizes {
   /** Until the server has moved to its thread, and merges have ended. */
   readonly settleMs: number;
   /** By default all. */
-  readonly writes?: readonly Write[];
+  readonly calls?: readonly CountedCall[];
 }
 
-const WRITERS_COUNT = 2;
+const CALLERS_COUNT = 2;
 
 /** Measures the rows. */
 export async function measureFunctions(sizes: FunctionsSizes): Promise<readonly Row[]> {
   const counts = new Map<string, number>();
-  for (const write of sizes.writes ?? WRITES) counts.set(write, await countWrite(write, sizes));
+  for (const call of sizes.calls ?? CALLS) counts.set(call, await countCall(call, sizes));
   counts.set("first get of a key", await countFirstGet(sizes));
   return Array.from(counts, ([row, count]) =>
     rowOf({ row, unit: "functions", isLowerBetter: true }, [count], {}),
   );
 }
 
-/** The functions of one write, in its process and in the server's thread. Opening and closing are in both runs, and cancel out. */
-export async function countWrite(write: Write, sizes: FunctionsSizes): Promise<number> {
-  const short = await coverWrites(write, sizes.shortTurns, sizes);
-  const long = await coverWrites(write, sizes.longTurns, sizes);
-  const count = countRegular({ short, long }, WRITERS_COUNT * (sizes.longTurns - sizes.shortTurns));
-  if (count === 0) throw new Error(`no function was counted for "${write}"`);
+/** The functions of one call, in its process and in the server's thread. Opening and closing are in both runs, and cancel out. */
+export async function countCall(call: CountedCall, sizes: FunctionsSizes): Promise<number> {
+  const short = await coverCalls(call, sizes.shortTurns, sizes);
+  const long = await coverCalls(call, sizes.longTurns, sizes);
+  const count = countRegular({ short, long }, CALLERS_COUNT * (sizes.longTurns - sizes.shortTurns));
+  if (count === 0) throw new Error(`no function was counted for "${call}"`);
   return count;
 }
 
-function coverWrites(write: Write, turns: number, { settleMs }: FunctionsSizes): Promise<Coverage> {
+function coverCalls(call: CountedCall, turns: number, { settleMs }: FunctionsSizes): Promise<Coverage> {
   return withDirectory(async (directory) => {
     const env = { ...measuredEnvironment(), NODE_V8_COVERAGE: join(directory, "coverage") };
-    const words = [join(directory, "data"), write];
-    const writers: Program[] = [];
+    const words = [join(directory, "data"), call];
+    const callers: Program[] = [];
     try {
-      while (writers.length < WRITERS_COUNT) {
-        const writer: Program = startModule(programPath("functions/writer-process.js"), words, { env });
-        writers.push(writer);
-        await writer.next();
+      while (callers.length < CALLERS_COUNT) {
+        const caller: Program = startModule(programPath("functions/caller-process.js"), words, { env });
+        callers.push(caller);
+        await caller.next();
       }
       await sleep(settleMs);
-      for (let turn = 0; turn < turns; turn += 1) for (const writer of writers) await writer.ask("write");
+      for (let turn = 0; turn < turns; turn += 1) for (const caller of callers) await caller.ask("call");
     } finally {
       // The server's process ends last, so that no fail-over is counted.
-      for (const writer of writers.toReversed()) await writer.stop("disconnect");
+      for (const caller of callers.toReversed()) await caller.stop("disconnect");
     }
-    const failed = writers.find(({ ending }) => ending !== 0);
-    if (failed !== undefined) throw new Error(`a writer has ended with ${failed.ending}`);
+    const failed = callers.find(({ ending }) => ending !== 0);
+    if (failed !== undefined) throw new Error(`a caller has ended with ${failed.ending}`);
     return await readCoverage(env.NODE_V8_COVERAGE);
   });
 }

@@ -2,9 +2,9 @@
  * What the suite and its processes tell each other.
  */
 
-/** The kinds of writes, in the order of their rows. */
-export const WRITES = ["put", "put with an expiry", "increment", "transaction", "job"] as const;
-export type Write = (typeof WRITES)[number];
+/** The kinds of calls, in the order of their rows. */
+export const CALLS = ["put", "put with an expiry", "increment", "transaction", "job", "index page"] as const;
+export type CountedCall = (typeof CALLS)[number];
 
 /** The argument of a process that stores keys or reads them, as JSON. */
 export interface ReaderSetting {

@@ -74,9 +74,9 @@ export class Packer {
     return { bytes, value: this.subject.codec.decode(bytes) };
   }
 
-  /** A copy that a schema or a function may change. Decoded bytes are views of their source. */
+  /** A copy that a schema or a function may change. */
   copyOf({ bytes }: Pick<Packed, "bytes">): unknown {
-    return this.subject.codec.decode(ownBytes("value", bytes));
+    return this.subject.codec.decode(bytes);
   }
 
   refusalOf(key: string, issues: readonly SchemaIssue[], advice?: string): InvalidRecordError {

@@ -55,6 +55,15 @@ export function outcomeOfCall<R>(call: string, inner: Promise<R>): Promise<R> {
   return outer;
 }
 
+/** Begins a scan. If that throws, as for a wrong option, the error comes at the first step. */
+export function scanOrRefusal<T>(begin: () => AsyncGenerator<T, void, void>): AsyncGenerator<T, void, void> {
+  try {
+    return begin();
+  } catch (error) {
+    return failing(errorOfCall("scan", error));
+  }
+}
+
 /** Annotates the errors of a watch or an event stream with this call, both in `next` and in `ready`. */
 export function streamOfCall<S extends AsyncIterator<unknown> & { readonly ready: Promise<unknown> }>(
   call: string,
@@ -99,4 +108,8 @@ function copyOf(error: Error): Error {
   const { stack: _stack, ...fields } = Object.getOwnPropertyDescriptors(error);
   const copy = Object.defineProperties(new Error(error.message), fields);
   return Object.setPrototypeOf(copy, Object.getPrototypeOf(error));
+}
+
+async function* failing(error: unknown): AsyncGenerator<never, void, void> {
+  yield await Promise.reject(error);
 }

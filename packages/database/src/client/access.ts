@@ -7,7 +7,7 @@
 import type {
   ReadAccess,
   Reads,
-  Runner,
+  BodyRunner,
   Store,
   Subject,
   WriteAccess,
@@ -21,7 +21,6 @@ import { fixedAccess, joinedAccess } from "../collection/access.ts";
 import { readsOver, storeOver, writesOver } from "../collection/called-store.ts";
 import type { CollectionCalls } from "../collection/calls.ts";
 import type { LaterWork } from "../later-work.ts";
-import { onlySignal } from "../options.ts";
 import { type CallLine, WriteLanes } from "../order/call-line.ts";
 import { withRepairs } from "../remedies.ts";
 import { maySplit } from "../writes.ts";
@@ -35,7 +34,7 @@ export interface ClientParts {
   readonly calls: CollectionCalls;
 }
 
-interface Step extends WritePlan {
+interface RecordWrite extends WritePlan {
   readonly body: (items: Writes) => Promise<unknown>;
 }
 
@@ -48,8 +47,8 @@ export function handleAccess(parts: ClientParts): Store & WriteAccess {
   const gathering = gatheringOf(store);
   const [quick, slow] = [new WriteLanes(gathering, "one"), new WriteLanes(gathering, "by-key")];
   const reads = readsOver(dataset);
-  const ordered = checked(inOrder(reads, line));
-  const read: Runner<Reads> = (body, { signal } = {}) =>
+  const ordered = inOrder(reads, line);
+  const read: BodyRunner<Reads> = (body, { signal } = {}) =>
     line.afterWrites(() => store.read(body, { signal }), signal);
   return {
     ...store,
@@ -78,15 +77,14 @@ export function unorderedStore({ subject, dataset }: ClientParts): Store {
 }
 
 export function transactionAccess(parts: ClientParts, part: TransactionPart, later: LaterWork): WriteAccess {
-  const items = writesOver(part);
-  return joinedAccess(parts, { ...items, ...checked(items) }, later);
+  return joinedAccess(parts, writesOver(part), later);
 }
 
 export function snapshotAccess(parts: ClientParts, snapshot: string): ReadAccess {
-  return fixedAccess(parts, checked(readsOver(parts.dataset.at(snapshot))));
+  return fixedAccess(parts, readsOver(parts.dataset.at(snapshot)));
 }
 
-function gatheringOf(store: Store): Gathering<Step> {
+function gatheringOf(store: Store): Gathering<RecordWrite> {
   return {
     bytesMax: SHARED_BYTES_MAX,
     maySplit: (error) => hasCode(error, "ERR_HOLDFAST_CLIENT_LIMIT") || maySplit(error, []),
@@ -105,7 +103,7 @@ function gatheringOf(store: Store): Gathering<Step> {
 }
 
 /** A commit has only the last write of each key, and a watch must see them all. */
-function beforeRepetition(steps: readonly Step[]): readonly Step[] {
+function beforeRepetition(steps: readonly RecordWrite[]): readonly RecordWrite[] {
   const written = new Set<string>();
   for (const [at, { keys }] of steps.entries()) {
     if (keys.some((key) => written.has(key))) return steps.slice(0, at);
@@ -119,6 +117,8 @@ function inOrder(reads: Reads, line: CallLine): Reads {
   return {
     get: (key, options) => line.read([key], () => reads.get(key, options), options),
     lifetime: (key, options) => line.read([key], () => reads.lifetime(key, options), options),
+    getMany: (keys, options) => line.read(keys, () => reads.getMany(keys, options), options),
+    page: (range) => line.read({ prefix: range.prefix }, async () => await reads.page(range), range),
     count: (range) => line.read({ prefix: range.prefix }, () => reads.count(range), range),
     async *scan(range) {
       const scan = reads.scan(range);
@@ -132,14 +132,5 @@ function inOrder(reads: Reads, line: CallLine): Reads {
         await scan.return();
       }
     },
-  };
-}
-
-/** The options of these calls come from the program as they are. */
-function checked(reads: Reads): Reads {
-  return {
-    ...reads,
-    get: (key, options) => reads.get(key, { signal: onlySignal(options) }),
-    lifetime: (key, options) => reads.lifetime(key, { signal: onlySignal(options) }),
   };
 }

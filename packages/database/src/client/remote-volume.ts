@@ -1,6 +1,6 @@
 /* The client that programs get. It adds collections to that of the package `remote`, which runs without Node.js. */
 import type { IndexDeclarations } from "@holdfast/collection";
-import { type Cancellation, checkFunction, signalOf } from "@holdfast/environment/internal";
+import { type Cancellation, checkFunction, settling, signalOf } from "@holdfast/environment/internal";
 import { nodeClock } from "@holdfast/platform-node";
 import {
   Connection,
@@ -116,7 +116,9 @@ export class RemoteVolume extends DatasetsVolume {
 function clientOf(volume: RemoteVolume, connection: Connection): Client {
   const bodies = new WatchedBodies();
   bodies.isStrict = true;
-  const reporter: Client["reporter"] = { run: (call, _counting, work) => outcomeOfCall(call, work()) };
+  const reporter: Client["reporter"] = {
+    run: (call, _counting, work) => outcomeOfCall(call, settling(work)),
+  };
   return { volume, connection, line: new CallLine(), clock: nodeClock, bodies, reporter };
 }
 

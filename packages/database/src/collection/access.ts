@@ -1,29 +1,32 @@
 /* The ways to the items of a collection: by its handle, within a program's transaction, and in a snapshot. */
 import type {
   ReadAccess,
+  QueryReads,
   Reads,
-  Runner,
+  BodyRunner,
   Store,
   Subject,
   WriteAccess,
   Writes as ItemWrites,
 } from "@holdfast/collection/internal";
-import { Mutex } from "@holdfast/environment";
+import { checkLive, Mutex, type Soon } from "@holdfast/environment/internal";
 import {
   type Dataset,
-  EncodedDataset,
-  type EncodedReads,
-  holdCaches,
-  isAtRest,
+  partOf,
+  portOf,
+  type PresentItems,
+  readPresent,
   takeMoment,
 } from "@holdfast/item-store/internal";
 import { optionalToAwait } from "../calls/call-errors.ts";
 import type { Items } from "../items.ts";
+import { storeRangeOf } from "../key-bounds.ts";
 import type { LaterWork } from "../later-work.ts";
-import { rangeOf } from "../options.ts";
+import { ANY_KEYS, Runner } from "../runner.ts";
 import { transactWithin } from "../transaction.ts";
 import type { ItemsParts, Joining } from "../transaction-types.ts";
 import { Writes } from "../writes.ts";
+import { itemOf, lifetimeByPage, readsOver } from "./called-store.ts";
 import { type CollectionCalls, WRITES } from "./calls.ts";
 
 /** An open collection. Its items are bytes, and their handle has no checks of its own. */
@@ -39,31 +42,42 @@ const turnsOfRuns: WeakMap<LaterWork, Mutex> = new WeakMap();
 
 /** The call order knows only the keys of records. So a query waits for all earlier writes of its thread, and delays no later one. */
 export function handleAccess({ subject, parts, items, calls }: CollectionParts): Store & WriteAccess {
-  const { scope, dataset, line, encoding } = parts;
-  const writes = new Writes(parts);
-  const afterWrites = <R>(
-    work: (present: Dataset) => Promise<R>,
-    signal: AbortSignal | undefined,
-  ): Promise<R> => scope.call(() => line.afterWrites(() => dataset.repeat(work, signal), signal));
+  const { scope, dataset } = parts;
+  const [runner, writes] = [new Runner(parts), new Writes(parts)];
   return {
     ...subject,
     call: (name, options, work) => calls.plain(name, options, work),
     confine: (work) => calls.bodies.confine(work),
     direct: (body) => body(items),
-    loosely: (body, { signal } = {}) =>
-      afterWrites((present) => body(readsOf(new EncodedDataset(present, encoding))), signal),
-    read: (body, { signal } = {}) =>
-      afterWrites((present) => {
-        const view = new EncodedDataset(present, encoding);
-        return isAtRest(present)
-          ? body(readsOf(view))
-          : view.transaction((part) => body(readsOf(part)), signal);
-      }, signal),
+    query: (body, { signal }) =>
+      runner.read(
+        ANY_KEYS,
+        (port, present) => {
+          checkLive(signal, "the query");
+          return readPresent(
+            port,
+            (now) => body(queryReadsOf(now)),
+            () => readTogether(present, body, signal),
+          );
+        },
+        signal,
+      ),
+    loosely: async (body, { signal } = {}) =>
+      await runner.read(ANY_KEYS, (_port, present) => body(readsOver(present)), signal),
+    read: async (body, { signal } = {}) =>
+      await runner.read(ANY_KEYS, (_port, present) => readTogether(present, body, signal), signal),
     async takeMoment({ signal }) {
-      const { read, release } = await afterWrites((present) => takeMoment(present, encoding, signal), signal);
+      const [moment, present] = await runner.read(
+        ANY_KEYS,
+        async (port, now) => [await takeMoment(port, signal), now] as const,
+        signal,
+      );
+      const read: BodyRunner<Reads> = async (body) =>
+        await (moment?.read(async (within) => await body(readsOver(partOf(within)))) ??
+          body(readsOver(present)));
       return {
-        read: (body) => scope.call(() => read((part) => body(readsOf(part))).finally(dataset.hold())),
-        release,
+        read: (body) => scope.call(() => read(body).finally(dataset.hold())),
+        release: () => moment?.release(),
       };
     },
     write: (body, { keys, kind, sizeBytes, signal }) =>
@@ -73,7 +87,7 @@ export function handleAccess({ subject, parts, items, calls }: CollectionParts):
         isDeletion: kind === "delete",
         isQuick: kind !== "slow",
       }),
-    holdCaches: () => dataset.now && holdCaches(dataset.now.value),
+    holdCaches: () => dataset.now && portOf(dataset.now.value).holdCaches(),
     transact: (body, options) => items.transaction(body, options),
   };
 }
@@ -103,8 +117,8 @@ export function joinedAccess(
 ): WriteAccess {
   const turns = turnsOfRuns.get(later) ?? new Mutex();
   turnsOfRuns.set(later, turns);
-  const inTurn = <R>(body: (transaction: typeof items) => Promise<R>): Promise<R> =>
-    turns.run(() => body(items));
+  const inTurn = <R>(body: (transaction: typeof items) => Soon<R>): Promise<R> =>
+    turns.run(async () => await body(items));
   return {
     ...subject,
     attempt: later,
@@ -127,14 +141,11 @@ export function snapshotAccess({ subject, items, calls }: CollectionParts, snaps
   const past = items.at(snapshot);
   const reads: Reads = {
     get: (key, options) => past.get(key, options),
+    getMany: (keys, options) => past.getMany(keys, options),
+    page: (range) => past.page(range),
     scan: (range) => past.scan(range),
     count: (range) => past.count(range),
-    async lifetime(key, options) {
-      const [item] = await past.page({ ...options, from: key, to: key, limit: 1 });
-      const expiresAtMs = item?.expiresAtMs;
-      if (expiresAtMs === undefined) return item && { ephemeral: false };
-      return { expiresMs: Math.max(0, expiresAtMs - subject.wallMs()), expiresAtMs, ephemeral: false };
-    },
+    lifetime: (key, options) => lifetimeByPage(past, subject, { ...options, key }),
   };
   return fixedAccess({ subject, calls }, reads);
 }
@@ -144,7 +155,7 @@ export function fixedAccess(
   { subject, calls }: Pick<CollectionParts, "subject" | "calls">,
   reads: Reads,
 ): ReadAccess {
-  const read: Runner<Reads> = (body) => body(reads);
+  const read: BodyRunner<Reads> = async (body) => await body(reads);
   return {
     ...subject,
     call: (name, options, work) => calls.checked(name, options, work),
@@ -155,11 +166,20 @@ export function fixedAccess(
   };
 }
 
-function readsOf(view: Pick<EncodedReads<Uint8Array>, keyof Reads>): Reads {
+function queryReadsOf(items: PresentItems): QueryReads {
   return {
-    get: (key) => view.get(key),
-    lifetime: (key) => view.lifetime(key),
-    scan: (range) => view.scan(rangeOf(range)),
-    count: (range) => view.count(rangeOf(range)),
+    get: (key) => items.get(key),
+    getMany: (keys) => items.getMany(keys),
+    page: (range) => items.page(storeRangeOf(range)).map(itemOf),
   };
+}
+
+/** Reads in a transaction. A volume at rest does not change, and has none. */
+async function readTogether<R>(
+  dataset: Dataset,
+  body: (items: Reads) => Soon<R>,
+  signal: AbortSignal | undefined,
+): Promise<R> {
+  if (portOf(dataset).live === undefined) return await body(readsOver(dataset));
+  return await dataset.transaction(async (part) => await body(readsOver(part)), signal);
 }

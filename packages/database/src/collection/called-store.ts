@@ -1,20 +1,19 @@
 /* The ports of a collection over the calls that clients and commands send to a member. It does not load the code of collections. */
-import type { RecordRange } from "@holdfast/collection";
-import type { Item, Reads, Runner, Store, Subject, Writes } from "@holdfast/collection/internal";
-import { cancellable, checkLive } from "@holdfast/environment/internal";
+import type { Item, Reads, Store, Subject, Writes } from "@holdfast/collection/internal";
+import { cancellable, checkLive, type SignalOptions } from "@holdfast/environment/internal";
 import {
   COLLECTION_DEFINITIONS,
-  type DatasetScanOptions,
+  decodeKey,
   type Entry,
   type ItemLifetime,
   type TransactionPart,
 } from "@holdfast/item-store/internal";
 import { nodeClock } from "@holdfast/platform-node";
-import { includedBounds } from "../key-bounds.ts";
-import { STRUCTURED } from "../structured/codec.ts";
+import { storeRangeOf } from "../key-bounds.ts";
+import { RECORD_CODEC } from "../structured/codec.ts";
 
 /** The reads of a dataset or a snapshot, with keys and values in bytes. */
-export interface ByteReads extends Pick<TransactionPart, "get" | "scan" | "count"> {
+export interface ByteReads extends Pick<TransactionPart, "get" | "getMany" | "scan" | "count"> {
   /** A snapshot lacks it. */
   readonly lifetime?: TransactionPart["lifetime"];
 }
@@ -23,13 +22,16 @@ export interface ByteReads extends Pick<TransactionPart, "get" | "scan" | "count
 const UNSENT_CHANGES_MAX = 4096;
 
 export function subjectOf(name: string): Subject {
-  return { name, codec: STRUCTURED, wallMs: () => nodeClock.wallMs() };
+  return { name, codec: RECORD_CODEC, wallMs: () => nodeClock.wallMs() };
 }
 
-export function storeOver(subject: Subject, inTransaction: Runner<TransactionPart>): Store {
+export function storeOver(
+  subject: Subject,
+  inTransaction: <R>(body: (part: TransactionPart) => Promise<R>, options?: SignalOptions) => Promise<R>,
+): Store {
   return {
     ...subject,
-    read: (body, options) => inTransaction((part) => body(writesOver(part)), options),
+    read: (body, options) => inTransaction(async (part) => body(writesOver(part)), options),
     transact: (body, options) =>
       inTransaction(async (part) => {
         const items = writesOver(part);
@@ -41,13 +43,20 @@ export function storeOver(subject: Subject, inTransaction: Runner<TransactionPar
 }
 
 export function readsOver(items: ByteReads): Reads {
-  return {
+  const reads: Reads = {
     get: (key, options) => items.get(key, options),
+    getMany: (keys, options) => items.getMany(keys, options),
     lifetime: (key, options) =>
-      items.lifetime?.(key, options) ?? lifetimeOf(items.scan(scanOf({ ...options, from: key, to: key }))),
-    count: (range) => items.count(scanOf(range)),
-    scan: (range) => withTextKeys(items.scan(scanOf(range))),
+      items.lifetime?.(key, options) ?? lifetimeByPage(reads, nodeClock, { ...options, key }),
+    count: (range) => items.count(storeRangeOf(range)),
+    scan: (range) => withTextKeys(items.scan(storeRangeOf(range))),
+    async page(range) {
+      const page: Item[] = [];
+      for await (const entry of items.scan(storeRangeOf(range))) page.push(itemOf(entry));
+      return page;
+    },
   };
+  return reads;
 }
 
 /** The items in one run of a transaction. The gets that begin together, such as those of a page, share one call. */
@@ -94,24 +103,24 @@ export function writesOver(part: TransactionPart): Writes {
   };
 }
 
-function scanOf({
-  prefix = "",
-  limit = Infinity,
-  reverse = false,
-  signal,
-  ...bounds
-}: RecordRange): DatasetScanOptions {
-  return { prefix, limit, isReverse: reverse, ...(signal && { signal }), ...includedBounds(bounds) };
-}
-
-async function lifetimeOf(found: AsyncIterable<Entry>): Promise<ItemLifetime | undefined> {
-  for await (const { expiresAtMs } of found)
-    return expiresAtMs === undefined
-      ? { ephemeral: false }
-      : { expiresMs: Math.max(0, expiresAtMs - nodeClock.wallMs()), expiresAtMs, ephemeral: false };
-  return undefined;
+/** The lifetime of an item, for a snapshot, which has no such call. */
+export async function lifetimeByPage(
+  items: Pick<Reads, "page">,
+  clock: Pick<Subject, "wallMs">,
+  { key, signal }: SignalOptions & { readonly key: string },
+): Promise<ItemLifetime | undefined> {
+  const [item] = await items.page({ from: key, to: key, limit: 1, signal });
+  const expiresAtMs = item?.expiresAtMs;
+  if (expiresAtMs === undefined) return item && { ephemeral: false };
+  return { expiresMs: Math.max(0, expiresAtMs - clock.wallMs()), expiresAtMs, ephemeral: false };
 }
 
 async function* withTextKeys(entries: AsyncIterable<Entry>): AsyncGenerator<Item, void, void> {
-  for await (const entry of entries) yield { ...entry, key: Buffer.from(entry.key).toString() };
+  for await (const entry of entries) yield itemOf(entry);
+}
+
+/** An entry with its key as text. */
+export function itemOf(entry: Entry): Item {
+  const { key, value, expiresAtMs } = entry;
+  return expiresAtMs === undefined ? { key: decodeKey(key), value } : { ...entry, key: decodeKey(key) };
 }

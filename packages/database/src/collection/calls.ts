@@ -1,5 +1,5 @@
 /* Checks the calls of a collection for mistakes, and reports them. A collection is always strict, because no program has older habits with it. */
-import { settling } from "@holdfast/environment/internal";
+import { settling, type Soon } from "@holdfast/environment/internal";
 import type { CallReporter } from "../calls/call-reporter.ts";
 import { bypassOf, OR_INDEPENDENT, refusalIn } from "../mistakes/bypasses.ts";
 import { mistakeInLifetime } from "../mistakes/lifetimes.ts";
@@ -43,27 +43,32 @@ export class CollectionCalls {
   }
 
   /** Runs a call that is not made through a transaction. */
-  plain<R>(call: string, options: object | undefined, work: () => Promise<R>): Promise<R> {
-    return this.#reporter.run(call, WRITES.has(call) ? "transaction" : "other", () =>
-      this.checked(call, options, () => {
-        if (UPKEEP.has(call)) return outsideBodies(work);
-        if (!this.#isIndependent) this.#refuseWithin(call);
-        return work();
-      }),
-    );
+  plain<R>(call: string, options: object | undefined, work: () => Soon<R>): Promise<R> {
+    const checked = (): Soon<R> => {
+      this.#check(call, options);
+      if (UPKEEP.has(call)) return outsideBodies(work);
+      if (!this.#isIndependent) this.#refuseWithin(call);
+      return work();
+    };
+    return this.#reporter.run(call, WRITES.has(call) ? "transaction" : "other", () => settling(checked));
   }
 
-  /** Runs any call. `options` is an array for the changes of a batch. */
-  checked<R>(call: string, options: object | undefined, work: () => Promise<R>): Promise<R> {
+  /** Runs a call of a transaction or a snapshot. */
+  checked<R>(call: string, options: object | undefined, work: () => Soon<R>): Promise<R> {
     return settling(() => {
-      if (this.bodies.calling?.isConfined === true) this.#refuseWithin(call);
-      for (const given of options === undefined ? [] : [options].flat()) {
-        const mistake =
-          mistakeInLifetime(Object(given), this.#clock) ?? mistakeInRange(Object(given), "read");
-        if (mistake !== undefined) throw refusalOf(mistake, call);
-      }
+      this.#check(call, options);
       return work();
     });
+  }
+
+  /** `options` is an array for the changes of a batch. */
+  #check(call: string, options: object | undefined): void {
+    if (this.bodies.calling?.isConfined === true) this.#refuseWithin(call);
+    if (options === undefined) return;
+    for (const given of Array.isArray(options) ? options : [options]) {
+      const mistake = mistakeInLifetime(Object(given), this.#clock) ?? mistakeInRange(Object(given), "read");
+      if (mistake !== undefined) throw refusalOf(mistake, call);
+    }
   }
 
   #refuseWithin(call: string): void {

@@ -7,7 +7,7 @@ import { Items } from "../items.ts";
 import { bodiesOf } from "../mistakes/call-checks.ts";
 import { openCollectionParts } from "../open-dataset.ts";
 import type { Scope } from "../scope.ts";
-import { STRUCTURED } from "../structured/codec.ts";
+import { RECORD_CODEC } from "../structured/codec.ts";
 import { JOIN, type Joinable } from "../transaction-types.ts";
 import { handleAccess, snapshotAccess, transactionAccess, unorderedStore } from "./access.ts";
 import { CollectionCalls } from "./calls.ts";
@@ -24,7 +24,7 @@ export async function openCollection(
   const own = strictOptionsOf(options, COLLECTION_OPTIONS);
   const indexes = declaredOf(own.indexes);
   const parts = { ...(await openCollectionParts(scope, name, { durability, ...own })), encoding: AS_ENCODED };
-  const subject = { name, codec: STRUCTURED, wallMs: () => shared.wallMs(), warn: warnerOf(shared) };
+  const subject = { name, codec: RECORD_CODEC, wallMs: () => shared.wallMs(), warn: warnerOf(shared) };
   const reporter = new CallReporter(shared, { collection: name });
   const calls = new CollectionCalls({ clock: shared, bodies: bodiesOf(shared), reporter }, own);
   const collection = { subject, parts, items: new Items(name, parts), calls };

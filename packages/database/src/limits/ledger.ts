@@ -5,8 +5,9 @@
  * `CallLine`, and a scope that never closes.
  */
 import { hasCode } from "@holdfast/environment/internal";
+import type { TransactionAttempt } from "@holdfast/item-store/internal";
 import { nodeClock } from "@holdfast/platform-node";
-import { transactWithin, useReserve } from "../transaction.ts";
+import { transactWithin } from "../transaction.ts";
 import type { ItemsParts, Transaction, Within } from "../transaction-types.ts";
 import { ageRowOf, agree, Entries, type Entry, type Measure, measure } from "./entries.ts";
 import { freeBytesOf, Room, type Shortage } from "./room.ts";
@@ -156,11 +157,12 @@ export class ItemLedger {
 
   /** `work` returns the bytes by which the entries have grown. */
   #change(signal: AbortSignal | undefined, work: (view: LedgerView) => Promise<number>): Promise<number> {
-    const body = async (within: Within): Promise<number> => {
+    const body = async (within: Within, { inner }: TransactionAttempt): Promise<number> => {
       const view = this.#viewOf(within);
       const grownBytes = await work(view);
       await view.room.correct(grownBytes);
-      if (grownBytes < 0) useReserve(view.items);
+      // Like a deletion, a change that frees room may commit on a full database.
+      if (grownBytes < 0) inner.useReserve?.();
       return -grownBytes;
     };
     return transactWithin(this.parts.rows, body, { signal });

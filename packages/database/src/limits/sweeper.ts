@@ -4,8 +4,7 @@
  * Pages are read outside of transactions, so they conflict with no writer. They are only hints: the ledger's transactions read each key
  * again.
  */
-import { type EncodedReads, readingView } from "@holdfast/item-store/internal";
-import { ItemReads } from "../reads.ts";
+import { Items } from "../items.ts";
 import { agree, BY_AGE, BY_END, endRowAfter, entriesOf, type Measure, sizeBytesOf } from "./entries.ts";
 import type { IndexRow, ItemLedger, Need } from "./ledger.ts";
 
@@ -25,7 +24,7 @@ const PATROL_ITEMS = 32;
 const SEARCHES_FROM_HEAD = 64;
 
 /** The position at which a comparison of items and ledger continues. */
-interface Place {
+interface Comparison {
   itemKey: string | undefined;
   ageRow: string | undefined;
 }
@@ -33,9 +32,9 @@ interface Place {
 /** Scans the ledger for one handle, and remembers where each scan stopped. */
 export class Sweeper {
   readonly #ledger: ItemLedger;
-  readonly #rows: EncodedReads<unknown>;
-  readonly #items: EncodedReads<Uint8Array>;
-  readonly #patrol: Place = { itemKey: undefined, ageRow: undefined };
+  readonly #rows: Items;
+  readonly #items: Items<Uint8Array>;
+  readonly #patrol: Comparison = { itemKey: undefined, ageRow: undefined };
   #endRow: string | undefined;
   #oldestRow: string | undefined;
   #searchesCount = 0;
@@ -43,8 +42,8 @@ export class Sweeper {
   constructor(ledger: ItemLedger) {
     const { rows, items } = ledger.parts;
     this.#ledger = ledger;
-    this.#rows = readingView(new ItemReads(rows), rows.encoding);
-    this.#items = readingView(new ItemReads(items), items.encoding);
+    this.#rows = new Items(rows.identity.name, rows);
+    this.#items = new Items(items.identity.name, items);
   }
 
   /** Gives back the room of expired items until `wantedBytes` are free or none is left. Resolves with the bytes. */
@@ -91,7 +90,7 @@ export class Sweeper {
 
   /** Compares all items and entries. */
   async recount(signal: AbortSignal | undefined): Promise<void> {
-    const place: Place = { itemKey: undefined, ageRow: undefined };
+    const place: Comparison = { itemKey: undefined, ageRow: undefined };
     do await this.#compareEntries(place, { limit: PAGE_ITEMS, signal });
     while (place.ageRow !== undefined);
     do await this.#compareItems(place, { limit: PAGE_ITEMS, signal });
@@ -107,7 +106,7 @@ export class Sweeper {
     }
   }
 
-  async #compareEntries(place: Place, { limit, signal }: Step): Promise<number> {
+  async #compareEntries(place: Comparison, { limit, signal }: PageLimit): Promise<number> {
     const page = await this.#page({ prefix: BY_AGE, after: place.ageRow, limit, signal });
     place.ageRow = page.length < limit ? undefined : page.at(-1)?.row;
     const lifetimes = await Promise.all(page.map(({ key }) => this.#items.lifetime(key, { signal })));
@@ -115,7 +114,7 @@ export class Sweeper {
     return await this.#ledger.correct(gone, signal);
   }
 
-  async #compareItems(place: Place, { limit, signal }: Step): Promise<number> {
+  async #compareItems(place: Comparison, { limit, signal }: PageLimit): Promise<number> {
     const after = place.itemKey;
     const found: (Measure & { readonly key: string })[] = [];
     let pageBytes = 0;
@@ -137,15 +136,12 @@ export class Sweeper {
 
   async #page({ prefix, after, to = `${prefix}~`, limit = PAGE_ITEMS, signal }: Page): Promise<IndexRow[]> {
     const from = after === undefined ? prefix : `${after}\0`;
-    const page: IndexRow[] = [];
-    if (from > to) return page;
-    for await (const { key, value } of this.#rows.scan({ from, to, limit, signal }))
-      page.push({ row: key, key: String(value) });
-    return page;
+    const page = from > to ? [] : await this.#rows.page({ from, to, limit, signal });
+    return page.map(({ key, value }) => ({ row: key, key: String(value) }));
   }
 }
 
-interface Step {
+interface PageLimit {
   readonly limit: number;
   readonly signal: AbortSignal | undefined;
 }

@@ -3,8 +3,8 @@
  *
  * If they do not fit, the run is aborted with a `NoRoomSignal`. Room is made outside of the transaction, and the body runs again.
  */
-import type { KeyRangeOptions } from "../options.ts";
-import type { Limit, Transaction, Within } from "../transaction-types.ts";
+import { andThen, type Soon } from "@holdfast/environment/internal";
+import type { Limit, Within } from "../transaction-types.ts";
 
 /** Chooses the lane (counter shard) for each attempt of one transaction. */
 export class TallyLanes {
@@ -40,33 +40,14 @@ export class Tally {
     this.#within = within;
   }
 
-  /** Wraps a transaction so that the keys which it writes are recorded. */
-  noting<T>(calls: Transaction<T>, limit: Limit): Transaction<T> {
+  /** Returns a function that records the keys which a call writes under this limit. */
+  noter(limit: Limit): (written: Soon<readonly string[]>) => void {
     const keys = this.#written.get(limit) ?? new Set();
     this.#written.set(limit, keys);
-    const noteRange = async (range: KeyRangeOptions): Promise<void> => {
-      for await (const { key } of this.#within(limit.items).scan(range)) keys.add(key);
-    };
-    return {
-      ...calls,
-      put(key, value, options) {
-        calls.put(key, value, options);
-        keys.add(key);
-      },
-      delete(key, options) {
-        calls.delete(key, options);
-        keys.add(key);
-      },
-      increment: (key, by, options) =>
-        this.#track(
-          calls.increment(key, by, options).then((sum) => {
-            keys.add(key);
-            return sum;
-          }),
-        ),
-      // The scan begins first, so it sees the items that the deletion finds.
-      deleteRange: (range) =>
-        this.#track(Promise.all([noteRange(range), calls.deleteRange(range)]).then(([, count]) => count)),
+    return (written) => {
+      const noted = andThen(written, (some) => some.forEach((key) => keys.add(key)));
+      // The body gets the error of such a call.
+      if (noted !== undefined) this.#underWay.push(Promise.allSettled([noted]));
     };
   }
 
@@ -75,14 +56,8 @@ export class Tally {
    * @throws `NoRoomSignal` if they do not fit.
    */
   async count(lanes: TallyLanes): Promise<void> {
-    // The body gets the errors of these calls.
-    if (this.#underWay.length > 0) await Promise.allSettled(this.#underWay);
+    if (this.#underWay.length > 0) await Promise.all(this.#underWay);
     for (const [limit, keys] of this.#written)
       if (keys.size > 0) await limit.count(this.#within, [...keys], lanes.next(limit));
-  }
-
-  #track<R>(call: Promise<R>): Promise<R> {
-    this.#underWay.push(call);
-    return call;
   }
 }

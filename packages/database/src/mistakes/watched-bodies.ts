@@ -1,12 +1,12 @@
 /*
  * Tells whether a call comes from the running body of a transaction.
  *
- * A body is followed through its promises only. `AsyncLocalStorage` would also follow it into the timers, sockets and servers that it
- * happens to start, whose calls are not the body's. Promise hooks slow every promise of the thread a little, so they are installed only
- * while a run lasts. A refusal must be reliable, so all runs are watched once a handle is strict. For a warning the first runs of a body
+ * A body is followed through its promises only, because the calls of the timers, sockets and servers that it happens to start are not its own.
+ * A refusal must be reliable, so all runs are watched once a handle is strict. For a warning the first runs of a body
  * are enough. A body is known by its source text then, because each request makes a new closure of it.
  */
 import { types } from "node:util";
+import { PromiseContext } from "../calls/caller.ts";
 
 /** One run of a body. */
 export interface WatchedRun {
@@ -26,29 +26,7 @@ export const WATCHED_RUNS_MAX = 32;
 /** Further bodies are not watched. Only generated code has so many. */
 export const WATCHED_BODIES_MAX = 1024;
 
-/** These runtimes do not implement the hooks. There a body is followed up to its first `await`. */
-const HAS_HOOKS = !("bun" in process.versions || "deno" in process.versions);
-
-let current: WatchedRun | undefined;
-let runningCount = 0;
-let removeHooks: (() => void) | undefined;
-
-/** Its constructor returns its argument, so a subclass adds its private fields to that object. */
-// oxlint-disable-next-line typescript/no-extraneous-class
-class Extension {
-  constructor(target: object) {
-    return target;
-  }
-}
-
-/** Notes the current run in a promise. A private field is as invisible as an entry of a `WeakMap`, and costs a fifth of it. */
-class PromiseOfRun extends Extension {
-  readonly #run: WatchedRun | undefined = current;
-
-  static runOf(promise: object): WatchedRun | undefined {
-    return #run in promise ? promise.#run : undefined;
-  }
-}
+const runs: PromiseContext<WatchedRun> = new PromiseContext();
 
 /** The bodies of one location's transactions. */
 export class WatchedBodies {
@@ -59,7 +37,7 @@ export class WatchedBodies {
 
   /** The run that makes the present call. */
   get calling(): WatchedRun | undefined {
-    let run = current;
+    let run = runs.current;
     while (run !== undefined && (run.bodies !== this || run.isOver)) run = run.outer;
     return run;
   }
@@ -82,9 +60,9 @@ export class WatchedBodies {
       return result;
     };
     let isPending = false;
-    begin();
+    runs.begin();
     try {
-      const result = within(run, work);
+      const result = runs.within(run, work);
       if (!types.isPromise(result)) return accept(result);
       isPending = true;
       return result.then(accept).finally(() => end(run));
@@ -96,12 +74,12 @@ export class WatchedBodies {
   async #watch<R>(source: string | undefined, body: () => R | Promise<R>): Promise<R> {
     const run: WatchedRun = {
       bodies: this,
-      outer: current?.isOver === false ? current : undefined,
+      outer: runs.current?.isOver === false ? runs.current : undefined,
       isOver: false,
     };
-    begin();
+    runs.begin();
     try {
-      const result = await within(run, body);
+      const result = await runs.within(run, body);
       if (run.refusal !== undefined) throw run.refusal;
       return result;
     } finally {
@@ -118,38 +96,10 @@ export class WatchedBodies {
 
 /** Calls code that has a life of its own, such as a job's handler or a listener, whichever body has set it off. */
 export function outsideBodies<R>(work: () => R): R {
-  return within(undefined, work);
-}
-
-function begin(): void {
-  if ((runningCount += 1) === 1 && HAS_HOOKS) removeHooks = installHooks();
+  return runs.within(undefined, work);
 }
 
 function end(run: WatchedRun): void {
   run.isOver = true;
-  if ((runningCount -= 1) === 0) removeHooks?.();
-}
-
-function within<R>(run: WatchedRun | undefined, work: () => R): R {
-  const before = current;
-  current = run;
-  try {
-    return work();
-  } finally {
-    current = before;
-  }
-}
-
-function installHooks(): () => void {
-  const stop = process.getBuiltinModule("node:v8").promiseHooks.createHook({
-    init(promise) {
-      if (current !== undefined) void new PromiseOfRun(promise);
-    },
-    before: (promise) => void (current = PromiseOfRun.runOf(promise)),
-    after: () => void (current = undefined),
-  });
-  return () => {
-    Reflect.apply(stop, undefined, []);
-    current = undefined;
-  };
+  runs.end();
 }

@@ -4,20 +4,18 @@
  * That matters once the body is retried. The server may then hold other writes back until the transaction commits, so the body's calls
  * must not wait for those (W21 in docs/internals/protocols/order.md). And a write to a key that the body has read would make it retry forever.
  *
- * `AsyncLocalStorage` can tell where a call comes from, but on Node.js 20 it slows every promise of the process. So a first run is never
- * traced, and a later one only if this thread has made other calls meanwhile.
+ * Following a body is costly. So a first run is never traced, and a later one only if this thread has made other calls meanwhile.
  */
-import { AsyncLocalStorage } from "node:async_hooks";
-import type { VolumeTransaction } from "@holdfast/item-store";
-import { type Extent, isSpan, overlaps, type Span } from "./extents.ts";
+import type { TrustingTransaction } from "@holdfast/item-store/internal";
+import { AsyncContext } from "../calls/caller.ts";
+import { type TouchedKeys, isSpan, overlaps, type NameRange } from "./extents.ts";
 import { Origin, type Places } from "./places.ts";
 
 const WRONG_HANDLE =
   "the body of a transaction has written through the database to a key or a range that it has read, so the transaction would repeat that write " +
   "and never commit: write through the argument of the body, as in transaction.put(key, value)";
 
-const traced: AsyncLocalStorage<BodyTrace> = new AsyncLocalStorage();
-let tracedCount = 0;
+const traced: AsyncContext<BodyTrace> = new AsyncContext();
 
 /** The transactions of one location. */
 export class Bodies {
@@ -36,7 +34,7 @@ export class Bodies {
    * not count.
    */
   get calling(): BodyTrace | undefined {
-    const body = tracedCount === 0 ? undefined : traced.getStore();
+    const body = traced.current;
     return body?.bodies === this && body.isTraced ? body : undefined;
   }
 }
@@ -55,11 +53,11 @@ export class BodyTrace {
    * The store's transaction of the current attempt. Writes that the body makes through the database run within its key
    * reservations.
    */
-  attempt: VolumeTransaction | undefined;
+  attempt: TrustingTransaction | undefined;
   readonly #number: number;
   /** The keys that any attempt has read so far. They accumulate, because an attempt may write a key before it reads it. */
   readonly #names: Set<string> = new Set();
-  readonly #spans: Span[] = [];
+  readonly #spans: NameRange[] = [];
   /** The stamp of the first call after the last run that was not traced. */
   #knownFrom: number | undefined;
   /** True if another transaction began and committed during the last untraced attempt, so it may be nested in this one. */
@@ -74,7 +72,7 @@ export class BodyTrace {
     bodies.calledCount += 1;
   }
 
-  reads(extent: Extent): void {
+  reads(extent: TouchedKeys): void {
     if (isSpan(extent)) this.#spans.push(extent);
     else for (const name of extent) this.#names.add(name);
   }
@@ -83,7 +81,7 @@ export class BodyTrace {
    * Runs one attempt.
    * @throws TypeError if the body wrote through the database to a key that it has read, even if it caught that error.
    */
-  async run<R>(attempt: VolumeTransaction, body: () => Promise<R>): Promise<R> {
+  async run<R>(attempt: TrustingTransaction, body: () => Promise<R>): Promise<R> {
     this.attempt = attempt;
     const { places, calledCount } = this.bodies;
     if (this.#knownFrom !== undefined && (this.#mayNest || places.stamp !== this.stamp)) {
@@ -103,25 +101,23 @@ export class BodyTrace {
   }
 
   /** Returns an error if the body has read any of these keys, and so must not write them through the database. */
-  refusalOf(extent: Extent): TypeError | undefined {
+  refusalOf(extent: TouchedKeys): TypeError | undefined {
     if (!this.isTraced || !this.#hasRead(extent)) return undefined;
     return (this.#refusal ??= new TypeError(WRONG_HANDLE));
   }
 
   async #runTraced<R>(body: () => Promise<R>): Promise<R> {
     [this.#refusal, this.isTraced] = [undefined, true];
-    tracedCount += 1;
     try {
       const result = await traced.run(this, body);
       if (this.#refusal !== undefined) throw this.#refusal;
       return result;
     } finally {
       this.isTraced = false;
-      if ((tracedCount -= 1) === 0) traced.disable();
     }
   }
 
-  #hasRead(extent: Extent): boolean {
+  #hasRead(extent: TouchedKeys): boolean {
     if (this.#spans.some((span) => overlaps(span, extent))) return true;
     return isSpan(extent) ? overlaps([...this.#names], extent) : extent.some((name) => this.#names.has(name));
   }

@@ -9,11 +9,11 @@ import {
   Semaphore,
   unlessAborted,
 } from "@holdfast/environment/internal";
-import { type Bytes, type Dataset, identityOf, storeOf } from "@holdfast/item-store/internal";
+import { type Bytes, type Dataset, portOf } from "@holdfast/item-store/internal";
 import { optionalToAwait } from "../calls/call-errors.ts";
 import { Bodies } from "./bodies.ts";
-import { endingOf, type Extent, extentOf, type KeyBounds } from "./extents.ts";
-import { Places, READING, type Use } from "./places.ts";
+import { endingOf, type TouchedKeys, extentOf, type KeyBounds } from "./extents.ts";
+import { Places, READING, type KeyUse } from "./places.ts";
 
 /** The keys of a call: a list, or all within bounds. */
 export type CallKeys = readonly Bytes[] | KeyBounds;
@@ -112,19 +112,19 @@ export class CallLine {
 
   /** The line that all handles of this dataset share, on a volume that the program has opened. */
   static of(dataset: Dataset): CallLine {
-    const store = storeOf(dataset);
+    const { store, id } = portOf(dataset);
     const location = ofStores.get(store) ?? new CallLine();
     ofStores.set(store, location);
-    return new CallLine(location, identityOf(dataset).id);
+    return new CallLine(location, id);
   }
 
   /** @internal */
-  extentOf(keys: CallKeys): Extent {
+  extentOf(keys: CallKeys): TouchedKeys {
     return extentOf(this.#dataset, keys);
   }
 
   /** Describes how the current call accesses these keys. @internal */
-  useOf(keys: CallKeys, kind: Use["kind"]): Use {
+  useOf(keys: CallKeys, kind: KeyUse["kind"]): KeyUse {
     return { extent: this.extentOf(keys), kind, origin: this.bodies.calling?.origin };
   }
 
@@ -220,7 +220,7 @@ export class CallLine {
     });
   }
 
-  #takePlace({ extent, kind, origin }: Use): ReadTurn {
+  #takePlace({ extent, kind, origin }: KeyUse): ReadTurn {
     const { places } = this;
     let begin: (() => void) | undefined;
     const place = places.enter({ extent, kind, origin, begin: () => begin?.() });

@@ -4,19 +4,19 @@
  * Most calls end before anybody searches, so a new one only joins a set. A search that finds too many there moves them into an interval
  * tree: a treap in the order of names, whose nodes store the highest name and the range of stamps in their subtree.
  */
-import { type Extent, isSpan, overlaps, type Span } from "./extents.ts";
+import { type TouchedKeys, isSpan, overlaps, type NameRange } from "./extents.ts";
 
 /** A call with its keys and its unique sequence number (stamp). */
 export interface Stamped {
   readonly stamp: number;
-  readonly extent: Extent;
+  readonly extent: TouchedKeys;
 }
 
 /** Up to this many names and spans are searched linearly, which is faster than building the tree. */
 const UNSORTED_MAX = 32;
 
 /** One name or span of a call. */
-interface Node<T> extends Span {
+interface Node<T> extends NameRange {
   readonly call: T;
   readonly priority: number;
   left: Node<T> | undefined;
@@ -52,7 +52,7 @@ export class ExtentIndex<T extends Stamped> {
   }
 
   /** Of the calls that overlap `extent`, the last one before this stamp. */
-  latest(extent: Extent, beforeStamp: number): T | undefined {
+  latest(extent: TouchedKeys, beforeStamp: number): T | undefined {
     if (this.size === 0) return undefined;
     if (this.#unsortedCount > UNSORTED_MAX) this.#sort();
     const search: Search<T> = { beforeStamp, found: undefined };
@@ -72,14 +72,14 @@ export class ExtentIndex<T extends Stamped> {
   }
 }
 
-function spansOf(extent: Extent): readonly Span[] {
+function spansOf(extent: TouchedKeys): readonly NameRange[] {
   if (isSpan(extent)) return extent.low < extent.high ? [extent] : [];
   return extent.map((name) => ({ low: name, high: `${name}\0` }));
 }
 
 let lastPriority = 1;
 
-function nodeOf<T extends Stamped>({ low, high }: Span, call: T): Node<T> {
+function nodeOf<T extends Stamped>({ low, high }: NameRange, call: T): Node<T> {
   // Lehmer's generator. A program's tests may have replaced `Math.random` by a constant.
   lastPriority = (lastPriority * 48_271) % 0x7fff_ffff;
   const { stamp } = call;
@@ -87,7 +87,7 @@ function nodeOf<T extends Stamped>({ low, high }: Span, call: T): Node<T> {
   return { low, high, call, priority: lastPriority, ...below };
 }
 
-function find<T extends Stamped>(node: Node<T> | undefined, span: Span, search: Search<T>): void {
+function find<T extends Stamped>(node: Node<T> | undefined, span: NameRange, search: Search<T>): void {
   if (node === undefined || node.highest <= span.low || node.firstStamp >= search.beforeStamp) return;
   if (node.finalStamp <= (search.found?.stamp ?? -1)) return;
   if (node.low >= span.high) return find(node.left, span, search);

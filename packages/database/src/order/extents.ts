@@ -8,13 +8,13 @@ import { Buffer } from "node:buffer";
 import type { Bytes } from "@holdfast/item-store";
 
 /** The names from `low` (inclusive) to `high` (exclusive). */
-export interface Span {
+export interface NameRange {
   readonly low: string;
   readonly high: string;
 }
 
 /** Distinct names, or a span of them. */
-export type Extent = readonly string[] | Span;
+export type TouchedKeys = readonly string[] | NameRange;
 
 /** The keys between two bounds, and with a prefix. All three are optional. */
 export interface KeyBounds {
@@ -50,19 +50,19 @@ export function endingOf(text: string): number | undefined {
 }
 
 /** The extent of keys, which may repeat, or of bounds. */
-export function extentOf(dataset: string, keys: readonly Bytes[] | KeyBounds): Extent {
+export function extentOf(dataset: string, keys: readonly Bytes[] | KeyBounds): TouchedKeys {
   if (!isList(keys)) return spanOf(dataset, keys);
   const names = keys.map((key) => nameOf(dataset, key));
   return names.length > 1 ? [...new Set(names)] : names;
 }
 
 /** True for a span. */
-export function isSpan(extent: Extent): extent is Span {
+export function isSpan(extent: TouchedKeys): extent is NameRange {
   return !isList(extent);
 }
 
 /** True if the two extents have a name in common. */
-export function overlaps(one: Extent, other: Extent): boolean {
+export function overlaps(one: TouchedKeys, other: TouchedKeys): boolean {
   if (!isSpan(one)) {
     if (isSpan(other)) return one.some((name) => name >= other.low && name < other.high);
     const [few, many] = one.length < other.length ? [one, other] : [other, one];
@@ -74,7 +74,7 @@ export function overlaps(one: Extent, other: Extent): boolean {
   return greater(one.low, other.low) < lesser(one.high, other.high);
 }
 
-function spanOf(dataset: string, { from, to, below, prefix = "" }: KeyBounds): Span {
+function spanOf(dataset: string, { from, to, below, prefix = "" }: KeyBounds): NameRange {
   const start = nameOf(dataset, prefix);
   let high = start + BEYOND_BYTES;
   if (to !== undefined) high = lesser(high, `${nameOf(dataset, to)}\0`);

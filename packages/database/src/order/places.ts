@@ -9,7 +9,7 @@
  * ranges (spans), and the calls of a transaction's body, join no queue: their conflicts are found through interval indexes.
  */
 import { ExtentIndex } from "./extent-index.ts";
-import { endingOf, ENDINGS_COUNT, type Extent, isSpan } from "./extents.ts";
+import { endingOf, ENDINGS_COUNT, type TouchedKeys, isSpan } from "./extents.ts";
 
 /** The `kind` of every read. Any other object as `kind` identifies writes that may share a gatherer. */
 export const READING: object = {};
@@ -18,8 +18,8 @@ export const READING: object = {};
 const LISTED_WRITES_MAX = 64;
 
 /** The keys of a call, and how it uses them. */
-export interface Use {
-  readonly extent: Extent;
+export interface KeyUse {
+  readonly extent: TouchedKeys;
   /** {@link READING} for a read, an object for writes that may share a commit, or undefined for an exclusive write. */
   readonly kind: object | undefined;
   /** Present for a call from the body of a transaction that is being retried. */
@@ -27,7 +27,7 @@ export interface Use {
 }
 
 /** A call's request for a place in the order. */
-export interface Claim extends Use {
+export interface OrderRequest extends KeyUse {
   /**
    * Called when the call may begin, which may be before `enter` returns. It must not call the user's code.
    *
@@ -38,9 +38,9 @@ export interface Claim extends Use {
 }
 
 /** One call, from `enter` to `leave`. */
-export interface Place {
-  readonly claim: Claim;
-  readonly extent: Extent;
+export interface OrderedCall {
+  readonly claim: OrderRequest;
+  readonly extent: TouchedKeys;
   /** The number of calls that were made before it. */
   readonly stamp: number;
   state: "waiting" | "begun" | "left";
@@ -54,16 +54,16 @@ export interface Place {
 interface Queue {
   /** The calls that were admitted and have not left. They are reads, or writes of one gatherer. */
   admittedCount: number;
-  lastAdmitted: Place;
-  waiting: Set<Place> | undefined;
+  lastAdmitted: OrderedCall;
+  waiting: Set<OrderedCall> | undefined;
 }
 
 /** A set of calls, indexed by their keys. */
 export class Calls {
-  readonly reads: ExtentIndex<Place> = new ExtentIndex();
-  readonly writes: ExtentIndex<Place> = new ExtentIndex();
+  readonly reads: ExtentIndex<OrderedCall> = new ExtentIndex();
+  readonly writes: ExtentIndex<OrderedCall> = new ExtentIndex();
 
-  of({ kind }: Use): ExtentIndex<Place> {
+  of({ kind }: KeyUse): ExtentIndex<OrderedCall> {
     return kind === READING ? this.reads : this.writes;
   }
 
@@ -71,7 +71,7 @@ export class Calls {
    * Finds a conflicting call that was made before `stamp`. It prefers a recent call, since the others have usually
    * ended when that one does.
    */
-  conflicting({ extent, kind }: Use, stamp: number): Place | undefined {
+  conflicting({ extent, kind }: KeyUse, stamp: number): OrderedCall | undefined {
     return (
       this.writes.latest(extent, stamp) ?? (kind === READING ? undefined : this.reads.latest(extent, stamp))
     );
@@ -99,7 +99,7 @@ export class Places {
   /** The number of queues for each hash from `endingOf`. It serves as a counting filter. */
   readonly #endings: Uint32Array = new Uint32Array(ENDINGS_COUNT);
   /** The places that may begin. A loop works through them, because each may let further ones begin. */
-  readonly #due: Place[] = [];
+  readonly #due: OrderedCall[] = [];
   #stamp = 0;
   #writesCount = 0;
 
@@ -114,9 +114,9 @@ export class Places {
   }
 
   /** Appends a call to the order. The caller must call {@link leave} for it later. */
-  enter(claim: Claim): Place {
+  enter(claim: OrderRequest): OrderedCall {
     const { extent, origin } = claim;
-    const place: Place = {
+    const place: OrderedCall = {
       claim,
       extent,
       stamp: this.#stamp,
@@ -136,7 +136,7 @@ export class Places {
   }
 
   /** Removes a call that has ended or will have no effect. Idempotent. */
-  leave(place: Place): void {
+  leave(place: OrderedCall): void {
     if (place.state === "left") return;
     const { claim } = place;
     place.state = "left";
@@ -155,15 +155,15 @@ export class Places {
   }
 
   /** True if a read of this extent may begin at once. For a key on which reads wait, the answer is false too. */
-  isReadable(extent: Extent): boolean {
+  isReadable(extent: TouchedKeys): boolean {
     const use = { extent, kind: READING };
     if (!isSpan(extent) && extent.some((name) => this.#mayConflict(name, use))) return false;
     return this.#conflicting(use, this.#stamp) === undefined;
   }
 
   /** Extents that cover the writes which a read of `extent` would wait for. */
-  writesIn(extent: Extent): readonly Extent[] {
-    const extents: Extent[] = [];
+  writesIn(extent: TouchedKeys): readonly TouchedKeys[] {
+    const extents: TouchedKeys[] = [];
     for (const { writes } of [this.#queued, this.#unqueued])
       for (let last = writes.latest(extent, this.#stamp); last; last = writes.latest(extent, last.stamp))
         if (extents.push(last.extent) > LISTED_WRITES_MAX) return [extent];
@@ -174,13 +174,13 @@ export class Places {
    * Resolves when the calls before `stamp` that conflict with a use have left; undefined if there is none. It delays no
    * later call.
    */
-  before(stamp: number, use: Use): Promise<void> | undefined {
+  before(stamp: number, use: KeyUse): Promise<void> | undefined {
     const earlier = this.#conflicting(use, stamp);
     if (earlier === undefined) return undefined;
     return new Promise((resolve) => (earlier.onLeft ??= []).push(() => resolve(this.before(stamp, use))));
   }
 
-  #join(name: string, place: Place): void {
+  #join(name: string, place: OrderedCall): void {
     const queue = this.#queues.get(name);
     if (queue === undefined) {
       this.#queues.set(name, { admittedCount: 1, lastAdmitted: place, waiting: undefined });
@@ -192,7 +192,7 @@ export class Places {
     if (queue.waiting.size === 1) this.#admit(queue);
   }
 
-  #quit(name: string, place: Place): void {
+  #quit(name: string, place: OrderedCall): void {
     const queue = this.#queues.get(name);
     if (queue === undefined) return;
     if (queue.waiting?.delete(place) !== true) queue.admittedCount -= 1;
@@ -225,7 +225,7 @@ export class Places {
    * Waits for the conflicting calls that the key queues do not cover. It waits for one at a time and then searches
    * again, so memory does not grow quadratically.
    */
-  #passUnqueued(place: Place): void {
+  #passUnqueued(place: OrderedCall): void {
     if (place.state === "left") return;
     const { claim, stamp } = place;
     const earlier =
@@ -240,7 +240,7 @@ export class Places {
     this.#beginDue();
   }
 
-  #unblock(place: Place): void {
+  #unblock(place: OrderedCall): void {
     place.blockedCount -= 1;
     if (place.blockedCount === 0) this.#due.push(place);
   }
@@ -260,7 +260,7 @@ export class Places {
     this.#due.length = 0;
   }
 
-  #conflicting(use: Use, ownStamp: number): Place | undefined {
+  #conflicting(use: KeyUse, ownStamp: number): OrderedCall | undefined {
     const { extent, origin } = use;
     const stamp = Math.min(ownStamp, origin?.stamp ?? Infinity);
     const mayMeetKeys = isSpan(extent) || extent.some((name) => this.#mayConflict(name, use));
@@ -271,7 +271,7 @@ export class Places {
     );
   }
 
-  #mayConflict(name: string, { kind }: Use): boolean {
+  #mayConflict(name: string, { kind }: KeyUse): boolean {
     const queue = this.#queues.get(name);
     if (queue === undefined) return false;
     return kind !== READING || queue.lastAdmitted.claim.kind !== READING || (queue.waiting?.size ?? 0) > 0;
@@ -279,7 +279,7 @@ export class Places {
 }
 
 /** True if `place` may begin while `last` is still running: both are reads, or writes that can share a gatherer. */
-function mayFollow(place: Place, last: Place): boolean {
+function mayFollow(place: OrderedCall, last: OrderedCall): boolean {
   const { kind } = place.claim;
   if (kind === undefined || kind !== last.claim.kind) return false;
   if (kind === READING) return true;
@@ -291,6 +291,6 @@ function mayFollow(place: Place, last: Place): boolean {
 }
 
 /** The names of the key queues that a call joins. Undefined for a range, and for a call from a transaction's body. */
-function queuedNamesOf({ extent, origin }: Use): readonly string[] | undefined {
+function queuedNamesOf({ extent, origin }: KeyUse): readonly string[] | undefined {
   return origin !== undefined || isSpan(extent) ? undefined : extent;
 }

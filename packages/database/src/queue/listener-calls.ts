@@ -2,7 +2,7 @@
  * Tracks the pending calls of workers' listeners. `close` waits for them, except for listeners that have called `close`
  * themselves.
  */
-import { isCalledFrom } from "../call-stack.ts";
+import { isCalledFrom } from "../calls/caller.ts";
 import { outsideBodies } from "../mistakes/watched-bodies.ts";
 import { Alarm } from "./alarm.ts";
 

@@ -5,7 +5,8 @@
  * therefore change from "json" to this encoding, and counters and the values that commands write stay readable.
  */
 import { Buffer } from "node:buffer";
-import { type Codec, parseJson } from "@holdfast/item-store/internal";
+import { copyBytes, KIB } from "@holdfast/environment/internal";
+import { type Bytes, type Codec, parseJson } from "@holdfast/item-store/internal";
 import { encode, ExtData } from "@msgpack/msgpack";
 import { Type } from "./extensions.ts";
 import { Packing } from "./packing.ts";
@@ -14,15 +15,38 @@ import { unpack } from "./unpack.ts";
 /** The first byte of a value that is not JSON. */
 export const MARK = 0xc1;
 
+/** A longer record is not stored as JSON, whose escapes and digits could take it beyond the limit for values. */
+const JSON_LENGTH_MAX = 128 * KIB;
+
 /** The codec. `encode` throws a TypeError that names the field for what it cannot hold. An instance of a class comes back as a plain object. */
 export const STRUCTURED: Codec<unknown> = {
-  encode(value) {
-    const packable = new Packing().packable(value);
-    if (packable instanceof ExtData && packable.type === Type.undefined)
-      throw new TypeError("value must not be undefined: delete the key instead");
-    // `increment` counts in decimal text.
-    if (Number.isSafeInteger(packable)) return JSON.stringify(packable);
-    return Buffer.concat([Uint8Array.of(MARK), encode(packable)]);
-  },
+  encode: (value) => bytesOf(new Packing().packable(value)),
   decode: (bytes) => (bytes[0] === MARK ? unpack(bytes.subarray(1)) : parseJson(bytes)),
 };
+
+/** The same for the records of collections. A record is stored as JSON if that loses nothing, because V8 reads JSON several times as fast. */
+export const RECORD_CODEC: Codec<unknown> = {
+  decode: (bytes) => STRUCTURED.decode(bytes[0] === MARK ? copyBytes(bytes) : bytes),
+  isBorrowing: true,
+  encode(value) {
+    const packing = new Packing();
+    const packable = packing.packable(value);
+    const text = packing.leastBytes <= JSON_LENGTH_MAX && isJson(packable) ? JSON.stringify(packable) : "";
+    return text !== "" && text.length <= JSON_LENGTH_MAX ? text : bytesOf(packable);
+  },
+};
+
+function bytesOf(packable: unknown): Bytes {
+  if (packable instanceof ExtData && packable.type === Type.undefined)
+    throw new TypeError("value must not be undefined: delete the key instead");
+  // `increment` counts in decimal text.
+  if (Number.isSafeInteger(packable)) return JSON.stringify(packable);
+  return Buffer.concat([Uint8Array.of(MARK), encode(packable)]);
+}
+
+function isJson(packable: unknown): boolean {
+  if (typeof packable === "number") return Number.isFinite(packable);
+  if (typeof packable !== "object" || packable === null) return true;
+  const isPlain = Array.isArray(packable) || Object.getPrototypeOf(packable) === Object.prototype;
+  return isPlain && Object.values(packable).every(isJson);
+}

@@ -39,16 +39,16 @@ const NIL = Uint8Array.of(0xc0);
 
 /** The copying of one value. */
 export class Packing {
+  /** A lower bound for the encoded size so far. */
+  leastBytes = 0;
   readonly #path: (string | number)[] = ["value"];
   /** The copy of each visited object. It is undefined while the copy is being made, which reveals cycles. */
   readonly #copies: Map<object, Copy | undefined> = new Map();
-  /** A lower bound for the encoded size so far. */
-  #bytes = 0;
 
   /** @throws TypeError for an unsupported value; {@link ValueTooLongError} for a value that is too long for any volume. */
   packable(value: unknown): unknown {
     if (typeof value === "string") {
-      this.#bytes += value.length;
+      this.leastBytes += value.length;
       return LONE_SURROGATE.test(value) ? extension(Type.text, JSON.stringify(value)) : value;
     }
     if (typeof value === "object") return value && this.#once(value);
@@ -59,17 +59,17 @@ export class Packing {
   }
 
   #once(value: object): unknown {
-    const [copies, depth, bytesBefore] = [this.#copies, this.#path.length, this.#bytes];
+    const [copies, depth, bytesBefore] = [this.#copies, this.#path.length, this.leastBytes];
     const copy = copies.get(value);
     if (copy !== undefined && depth <= copy.depth) {
-      this.#bytes += copy.bytes;
+      this.leastBytes += copy.bytes;
       return copy.packable;
     }
     if (copy === undefined && copies.has(value)) throw this.#refusal("a cycle");
     if (depth > DEPTH_MAX) throw this.#refusal(`part of a cycle, or nested deeper than ${DEPTH_MAX}`);
     copies.set(value, undefined);
     const packable = this.#object(value);
-    copies.set(value, { packable, bytes: this.#bytes - bytesBefore, depth });
+    copies.set(value, { packable, bytes: this.leastBytes - bytesBefore, depth });
     return packable;
   }
 
@@ -124,7 +124,7 @@ export class Packing {
   }
 
   #binary(kind: string, bytes: Uint8Array): unknown {
-    this.#bytes += bytes.length;
+    this.leastBytes += bytes.length;
     return kind === "Uint8Array" ? bytes : extension(Type.binary, [kind, bytes]);
   }
 
@@ -137,7 +137,7 @@ export class Packing {
 
   #fields(fields: [string, unknown][]): unknown {
     for (const field of fields) {
-      this.#bytes += field[0].length;
+      this.leastBytes += field[0].length;
       field[1] = this.#part(...field);
     }
     // The decoder rejects the field name `__proto__` and corrupts lone surrogates, so such objects are stored as an
@@ -153,7 +153,7 @@ export class Packing {
 
   #part(step: string | number, part: unknown): unknown {
     this.#path.push(step);
-    this.#bytes += 1;
+    this.leastBytes += 1;
     const packable = this.packable(part);
     this.#checkLength(0);
     this.#path.pop();
@@ -161,7 +161,7 @@ export class Packing {
   }
 
   #checkLength(comingBytes: number): void {
-    const bytes = this.#bytes + comingBytes;
+    const bytes = this.leastBytes + comingBytes;
     if (bytes > LONG_VALUE_BYTES_MAX)
       throw new ValueTooLongError(bytes, LONG_VALUE_BYTES_MAX, placeOf(this.#path));
   }

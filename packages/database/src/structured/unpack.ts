@@ -1,7 +1,7 @@
 /* Reads the MessagePack of a structured value. */
 import { Buffer } from "node:buffer";
 import { isBytes, utf8 } from "@holdfast/environment/internal";
-import { decode, type DecoderOptions, ExtensionCodec } from "@msgpack/msgpack";
+import { decode, Decoder, type DecoderOptions, ExtensionCodec } from "@msgpack/msgpack";
 import { Type, VIEWS } from "./extensions.ts";
 
 /** The library drops a leading U+FEFF from strings that are longer than this. */
@@ -18,6 +18,7 @@ const WHOLE_NAMES: NonNullable<DecoderOptions["keyDecoder"]> = {
 const NO_EXTENSIONS = { tryToEncode: (): null => null, decode: (): null => null };
 
 let extensionCodec: ExtensionCodec | undefined;
+let decoder: Decoder | undefined;
 
 /** Decodes a value. The result may keep a reference to `bytes`. */
 export function unpack(bytes: Uint8Array): unknown {
@@ -25,7 +26,7 @@ export function unpack(bytes: Uint8Array): unknown {
   const mayLoseMark =
     bytes.length > INTACT_BYTES_MAX &&
     Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).includes(BYTE_ORDER_MARK);
-  if (!mayLoseMark) return decode(bytes, { extensionCodec });
+  if (!mayLoseMark) return (decoder ??= new Decoder({ extensionCodec })).decode(bytes);
   // Decodes twice. With `rawStrings` the strings are intact but look like binary values; the normal decoding shows
   // which are strings.
   return withWholeStrings(

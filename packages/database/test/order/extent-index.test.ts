@@ -1,13 +1,13 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { ExtentIndex, type Stamped } from "../../src/order/extent-index.ts";
-import { type Extent, overlaps } from "../../src/order/extents.ts";
+import { type TouchedKeys, overlaps } from "../../src/order/extents.ts";
 import { Places, READING } from "../../src/order/places.ts";
 
 const SEED = Number(process.env["SEED"] ?? 1);
 
 const name = fc.string({ unit: fc.constantFrom("\0", "a", "b", "c"), maxLength: 4 });
-const extent: fc.Arbitrary<Extent> = fc.oneof(
+const extent: fc.Arbitrary<TouchedKeys> = fc.oneof(
   fc.uniqueArray(name, { maxLength: 4 }),
   fc.record({ low: name, high: name }),
 );
@@ -34,7 +34,7 @@ test("many counts and puts at once are not compared pair by pair", () => {
   const [places, count] = [new Places(), 3000];
   let [lookCount, begunCount] = [0, 0];
   const begin = (): void => void (begunCount += 1);
-  const spanOf = (low: string): Extent => ({
+  const spanOf = (low: string): TouchedKeys => ({
     get low() {
       lookCount += 1;
       return low;

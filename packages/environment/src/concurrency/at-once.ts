@@ -17,16 +17,24 @@ export function after(
   return step === DONE ? (next() ?? DONE) : step.then(next, failed);
 }
 
+/** A result that needs a promise only if it has to wait. */
+export type Soon<T> = T | Promise<T>;
+
+/** Like `result.then(next)`. But after a result that is there already it runs `next` at once, and an error of that is thrown. */
+export function andThen<T, R>(result: Soon<T>, next: (value: T) => Soon<R>): Soon<R> {
+  return result instanceof Promise ? result.then(next) : next(result);
+}
+
 /** Succeeds when both steps have, and fails with the first error. */
 export function both(one: Promise<void>, other: Promise<void>): Promise<void> {
   if (one === DONE || other === DONE) return one === DONE ? other : one;
   return Promise.all([one, other]).then(() => {});
 }
 
-/** Turns what a call throws into a rejection, as an async function does. But it makes no promise of its own. */
-export function settling<R>(call: () => Promise<R>): Promise<R> {
+/** Turns what a call throws into a rejection, as an async function does. But it returns the promise of the call itself, if there is one. */
+export function settling<R>(call: () => Soon<R>): Promise<R> {
   try {
-    return call();
+    return Promise.resolve(call());
   } catch (error) {
     return Promise.reject(error);
   }

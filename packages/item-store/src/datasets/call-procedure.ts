@@ -2,8 +2,8 @@
  * Has the server run the procedure on a dataset. If the request is too long, or the server declines it, the caller runs the same
  * procedure as a transaction of its own (D5).
  */
-import { checkLive, invariant, utf8 } from "@holdfast/environment/internal";
-import { findBinding } from "../handles/binding.ts";
+import { checkLive, utf8 } from "@holdfast/environment/internal";
+import { portOf } from "../handles/dataset-port.ts";
 import type { Dataset } from "./dataset.ts";
 import { ConflictError } from "../errors/store-errors.ts";
 import { SHIPPED_BYTES_MAX } from "../ports/served-messages.ts";
@@ -50,15 +50,13 @@ export interface TextTransaction extends TextSource {
  * @throws as a transaction, but never for a conflict.
  */
 export async function callProcedure(dataset: Dataset, options: ProcedureOptions): Promise<ProcedureAnswer> {
-  const binding = findBinding(dataset);
-  invariant(binding !== undefined, "each dataset has a binding");
-  const { store, live, life, keys, id, lifetimes } = binding;
+  const { store, live, life, keys, id, lifetimes, durability } = portOf(dataset);
   const { procedure, waker, signal } = options;
   checkLive(signal, "the call");
   const call = {
     key: keys.key(options.key),
     request: utf8.encode(options.request),
-    isRelaxed: binding.durability === "relaxed" || undefined,
+    isRelaxed: durability === "relaxed" || undefined,
   };
   const ship = (): Promise<Uint8Array | undefined> => {
     // The waker is registered inside the dataset's gate, so that it is woken if the dataset is destroyed.
@@ -89,7 +87,7 @@ export async function callProcedure(dataset: Dataset, options: ProcedureOptions)
 
 /** The factor by which a lack of processor time currently slows the dataset's server down; 1 if it does not. */
 export function slowdownOf(dataset: Dataset): number {
-  return findBinding(dataset)?.live?.slowdown() ?? 1;
+  return portOf(dataset).live?.slowdown() ?? 1;
 }
 
 /** The reads of a procedure, from a dataset or a transaction. */

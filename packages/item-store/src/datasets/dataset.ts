@@ -8,8 +8,7 @@
  */
 import type { ByteTypes, ItemCalls } from "../values/item-calls.ts";
 import { checkPromotion } from "./check-promotion.ts";
-import { DatasetKeys } from "../keys/user-key.ts";
-import type { Durability, Operation } from "../types/operation.ts";
+import type { Durability } from "../types/operation.ts";
 import { putOptionsOf, writeOptionsOf } from "../lifetimes/lifetime-arguments.ts";
 import { Lifetimes } from "../lifetimes/lifetimes.ts";
 import { userValueOf } from "../lifetimes/stored-value.ts";
@@ -30,9 +29,9 @@ import type {
 import type { CloneOptions, RollbackOptions } from "../types/restoring.ts";
 import type { Codec, Encoding } from "../values/codecs.ts";
 import { itemsOf, ownEntryOf } from "../scans/scan-steps.ts";
-import { checkStep, increment } from "./counters.ts";
+import { checkStep, increment } from "../handles/counters.ts";
 import { EncodedDataset } from "../values/encoded-dataset.ts";
-import { countRange, deleteRange } from "../handles/ranges.ts";
+import { countRange, deleteRange, scanPagesOf } from "../handles/ranges.ts";
 import {
   type Cancellation,
   checkFunction,
@@ -47,8 +46,8 @@ import {
   wrongType,
 } from "@holdfast/environment/internal";
 import { hasLifetime, readLifetime } from "@holdfast/segment/internal";
-import { type Binding, type HandleKind, BINDINGS } from "../handles/binding.ts";
-import { bytesOf, operationOf, writeDuring } from "./changes.ts";
+import { bytesOf, copyOf, DatasetPort, type HandleKind, portOf, PORTS } from "../handles/dataset-port.ts";
+import { operationOf } from "./changes.ts";
 import { checkIdCount, IDS_OPTIONS, propertiesOf } from "./dataset-arguments.ts";
 import type {
   AllocateIdsOptions,
@@ -65,30 +64,19 @@ import { watchDataset } from "./watch-dataset.ts";
 import type { Bytes, Change, Entry, ItemRangeOptions, ScanOptions } from "../types/items.ts";
 import type { TransactionPart } from "../types/transaction-part.ts";
 import type { DatasetStore } from "./dataset-store.ts";
-import { copyOf, ItemReads } from "../handles/item-reads.ts";
-import { isLive } from "../handles/stores.ts";
 import { transactAcross } from "./transact-across.ts";
 import { namesMark } from "../keys/collection-mark.ts";
-import { checkMarkKept, checkPlain } from "./collection-guard.ts";
-
-/** Like {@link Dataset.view}, without a promise if the value is in memory. It may throw synchronously instead of rejecting. */
-export function viewSoon<T>(
-  dataset: Dataset,
-  key: Bytes,
-  read: (value: Uint8Array | undefined) => T,
-  signal: AbortSignal | undefined,
-): T | Promise<T> {
-  return viewIn(dataset, key, read, signal);
-}
+import { checkMarkKept } from "./kept-mark.ts";
 
 /** Like {@link Dataset.allocateIds}, for any count. An import must catch up with a dataset whose ids have jumped after a restore. */
-export function skipIds(dataset: Dataset, count: number, signal: AbortSignal | undefined): Promise<bigint> {
-  return skipIn(dataset, count, signal);
+export async function skipIds(
+  dataset: Dataset,
+  count: number,
+  signal: AbortSignal | undefined,
+): Promise<bigint> {
+  const { directory, opened } = directoryCallOf(portOf(dataset), signal);
+  return await directory.editor().allocateIds(opened, count, signal);
 }
-
-/** Assigned in the static block of `Dataset`, because only code within the class can reach its private fields. */
-let viewIn: typeof viewSoon;
-let skipIn: typeof skipIds;
 
 /**
  * A named, ordered map from keys to values.
@@ -101,20 +89,8 @@ let skipIn: typeof skipIds;
 export class Dataset implements ItemCalls<ByteTypes> {
   /** The name under which the dataset was opened. */
   readonly name: string;
-  readonly #binding: Binding;
-  readonly #id: bigint;
-  readonly #keys: DatasetKeys;
   readonly #store: DatasetStore;
-  readonly #log: Logger;
-  readonly #reads: ItemReads;
-
-  static {
-    skipIn = async (dataset, count, given) => {
-      const { directory, opened, signal } = dataset.#callWith(given);
-      return await directory.editor().allocateIds(opened, count, signal);
-    };
-    viewIn = (dataset, key, read, signal) => dataset.#reads.viewSoon(key, read, signal);
-  }
+  readonly #port: DatasetPort;
 
   constructor(
     store: DatasetStore,
@@ -127,30 +103,15 @@ export class Dataset implements ItemCalls<ByteTypes> {
   ) {
     this.#store = store;
     this.name = name;
-    this.#id = id;
-    this.#keys = new DatasetKeys(id);
-    this.#log = log;
-    this.#binding = {
-      store,
-      live: isLive(store) ? store : undefined,
-      id,
-      keys: this.#keys,
-      life,
-      durability,
-      kind,
-      collection: kind === "collection" || kind === "sealed" ? name : undefined,
-      log,
-      lifetimes: store.lifetimes ?? Lifetimes.NONE,
-      pages: (plan) => this.#reads.pages(plan),
-    };
-    this.#reads = new ItemReads(name, this.#binding);
-    BINDINGS.set(this, this.#binding);
+    const lifetimes = store.lifetimes ?? Lifetimes.NONE;
+    this.#port = new DatasetPort(store, { id, name, kind, life, lifetimes, durability, log });
+    PORTS.set(this, this.#port);
   }
 
   /** Returns the current name and properties of the dataset. */
   async info(options?: Cancellation): Promise<DatasetInfo> {
-    const { directory, signal } = this.#callWith(options);
-    const info = await directory.find(this.#id, signal);
+    const { directory, signal } = directoryCallOf(this.#port, options);
+    const info = await directory.find(this.#port.id, signal);
     if (info === undefined) throw new DatasetDestroyedError(this.name);
     return info;
   }
@@ -162,7 +123,7 @@ export class Dataset implements ItemCalls<ByteTypes> {
    */
   async setProperties(properties: DatasetProperties, options?: Cancellation): Promise<void> {
     const own = propertiesOf("properties", properties);
-    const { directory, opened, signal } = this.#callWith(options);
+    const { directory, opened, signal } = directoryCallOf(this.#port, options);
     if (own.user !== undefined && namesMark(own.user)) checkMarkKept(await this.info(signal), own.user);
     await directory.editor().setProperties(opened, own, signal);
   }
@@ -173,7 +134,7 @@ export class Dataset implements ItemCalls<ByteTypes> {
    * @throws {@link DatasetStateError} `ERR_HOLDFAST_REPLICATION_MIXED` if its restore is unfinished.
    */
   async promote(options?: PromoteOptions | AbortSignal): Promise<void> {
-    const { directory, opened, signal } = this.#callWith(await checkPromotion(this, options));
+    const { directory, opened, signal } = directoryCallOf(this.#port, await checkPromotion(this, options));
     await directory.editor().promote(opened, signal);
   }
 
@@ -187,11 +148,15 @@ export class Dataset implements ItemCalls<ByteTypes> {
   async allocateIds(count: number, options?: AllocateIdsOptions | AbortSignal): Promise<bigint> {
     checkIdCount(count);
     const { pooled = false, signal } = optionsOf(options, IDS_OPTIONS);
-    const { directory, opened } = this.#callWith(signal);
-    const [editor, idPools] = [directory.editor(), this.#binding.live?.idPools];
+    const { directory, opened } = directoryCallOf(this.#port, signal);
+    const [editor, idPools] = [directory.editor(), this.#port.live?.idPools];
     if (!pooled || idPools === undefined) return await editor.allocateIds(opened, count, signal);
-    await this.#binding.life?.confirm(signal);
-    return await idPools.take(this.#id, { count, signal, draw: editor.allocateIds.bind(editor, opened) });
+    await this.#port.life?.confirm(signal);
+    return await idPools.take(this.#port.id, {
+      count,
+      signal,
+      draw: editor.allocateIds.bind(editor, opened),
+    });
   }
 
   /**
@@ -208,8 +173,8 @@ export class Dataset implements ItemCalls<ByteTypes> {
    *
    * Each key is read separately, as by {@link get}, at some time during the call. For a consistent read, use `getMany` in a {@link transaction}.
    */
-  getMany(keys: readonly Bytes[], options?: Cancellation): Promise<(Uint8Array | undefined)[]> {
-    return this.#reads.getMany(keys, options);
+  async getMany(keys: readonly Bytes[], options?: Cancellation): Promise<(Uint8Array | undefined)[]> {
+    return await this.#port.getMany(keys, signalOf(options));
   }
 
   /**
@@ -224,7 +189,7 @@ export class Dataset implements ItemCalls<ByteTypes> {
     // Not an async function, which would slow a cached read by a fifth.
     try {
       checkFunction("read", read);
-      return Promise.resolve(this.#reads.viewSoon(key, read, signalOf(options)));
+      return Promise.resolve(this.#port.view(key, read, signalOf(options)));
     } catch (error) {
       return Promise.reject(error);
     }
@@ -232,11 +197,11 @@ export class Dataset implements ItemCalls<ByteTypes> {
 
   /** Like {@link get}, but synchronous. Returns `{ value }` if the cache can answer immediately, and undefined otherwise. */
   tryGet(key: Bytes): { readonly value: Uint8Array | undefined } | undefined {
-    const known = this.#reads.tryRow(key);
+    const known = this.#port.tryRow(key);
     if (!hasLifetime(known?.value)) return known;
     const { endMs, owner } = readLifetime(known.value);
     // Z12: an expired item is read again, to detect a renewal that is in flight.
-    if (endMs <= this.#binding.lifetimes.nowMs) return this.#reads.tryRow(key) && { value: undefined };
+    if (endMs <= this.#port.lifetimes.nowMs) return this.#port.tryRow(key) && { value: undefined };
     return owner === undefined ? { value: copyBytes(userValueOf(known.value)) } : undefined;
   }
 
@@ -246,26 +211,23 @@ export class Dataset implements ItemCalls<ByteTypes> {
    */
   tryGetMany(keys: readonly Bytes[]): (Uint8Array | undefined)[] | undefined {
     if (!Array.isArray(keys)) throw wrongType("keys", "an array", keys);
-    const answer = this.#binding.live?.tryAtOneMoment(() => {
+    const answer = this.#port.live?.tryAtOneMoment(() => {
       const values: (Uint8Array | undefined)[] = [];
       for (const key of keys) {
-        const known = this.#reads.tryRow(key);
+        const known = this.#port.tryRow(key);
         if (known === undefined || hasLifetime(known.value)) return undefined;
         values.push(known.value);
       }
       return values;
     });
     // Whether a bad key is refused must not depend on what the cache holds.
-    if (answer === undefined) for (const key of keys) this.#keys.key(key);
+    if (answer === undefined) for (const key of keys) this.#port.keys.key(key);
     return answer;
   }
 
   /** Returns the remaining lifetime of an item, or undefined if the key does not exist. */
   async lifetime(key: Bytes, options?: Cancellation): Promise<ItemLifetime | undefined> {
-    const signal = signalOf(options);
-    const own = this.#keys.key(key);
-    const stored = await this.#reads.living(own, await this.#store.get(own, signal), signal);
-    return stored && this.#binding.lifetimes.remaining(stored);
+    return await this.#port.lifetime(key, signalOf(options));
   }
 
   /** Returns a view of the same items with string keys, and with values in the given encoding. */
@@ -282,11 +244,9 @@ export class Dataset implements ItemCalls<ByteTypes> {
       const [ownKey, ownValue] = [ownBytes("key", key), ownBytes("value", value)];
       return await this.transaction(async (part) => part.put(ownKey, ownValue, given), given.signal);
     }
-    const operation = {
-      key: this.#keys.key(key),
-      value: this.#binding.lifetimes.wrap(bytesOf("value", value), given),
-    };
-    await this.#write([operation], given.signal);
+    const { expiresMs, expiresAtMs, ephemeral, signal } = given;
+    const change = { key, value: bytesOf("value", value), expiresMs, expiresAtMs, ephemeral };
+    await this.#port.write([this.#port.operationOf(change)], signal);
   }
 
   /** Atomically writes `value` if the key holds `expected`, and returns false otherwise. In both arguments, undefined means that the key is absent. */
@@ -296,7 +256,7 @@ export class Dataset implements ItemCalls<ByteTypes> {
     value: Bytes | undefined,
     options?: PutOptions | AbortSignal,
   ): Promise<boolean> {
-    checkPlain(this.#binding);
+    this.#port.checkPlain();
     const [own, given] = [ownBytes("key", key), putOptionsOf(options)];
     const before = expected === undefined ? undefined : ownBytes("expected", expected);
     const after = value === undefined ? undefined : ownBytes("value", value);
@@ -315,12 +275,12 @@ export class Dataset implements ItemCalls<ByteTypes> {
    * @throws {@link CounterError} `ERR_HOLDFAST_NOT_A_COUNTER`, `ERR_HOLDFAST_COUNTER_OVERFLOW`.
    */
   async increment(key: Bytes, by: number = 1, options?: WriteOptions | AbortSignal): Promise<number> {
-    const [own, given] = [this.#keys.key(key), writeOptionsOf(options)];
+    const [own, given] = [this.#port.keys.key(key), writeOptionsOf(options)];
     checkStep("by", by);
-    checkPlain(this.#binding);
+    this.#port.checkPlain();
     checkLive(given.signal, "the increment");
-    const lifetime = this.#binding.lifetimes.begin(given);
-    return await increment(this.#binding, own, { by, lifetime, signal: given.signal });
+    const lifetime = this.#port.lifetimes.begin(given);
+    return await increment(this.#port, own, { by, lifetime, signal: given.signal });
   }
 
   /** Counts the items that a scan with these options would return. Counting takes as long as that scan. */
@@ -330,13 +290,13 @@ export class Dataset implements ItemCalls<ByteTypes> {
 
   /** Deletes the items that a scan with these options returns, and resolves with their count. The call is not atomic: repeat it after a failure. */
   async deleteRange(options: ItemRangeOptions): Promise<number> {
-    checkPlain(this.#binding);
+    this.#port.checkPlain();
     return await deleteRange(this, options);
   }
 
   /** Deletes one key. A missing key is not an error. */
   async delete(key: Bytes, options?: Cancellation): Promise<void> {
-    await this.#write([{ key: this.#keys.key(key) }], signalOf(options));
+    await this.#port.write([this.#port.operationOf({ key })], signalOf(options));
   }
 
   /** Applies all changes atomically. */
@@ -344,9 +304,9 @@ export class Dataset implements ItemCalls<ByteTypes> {
     if (!Array.isArray(changes)) throw wrongType("changes", "an array", changes);
     // Not `map`, which skips the holes of a sparse array.
     const operations = Array.from(changes, (change: Change, index) =>
-      operationOf(this.#binding, `changes[${index}]`, change),
+      operationOf(this.#port, `changes[${index}]`, change),
     );
-    await this.#write(operations, signalOf(options));
+    await this.#port.write(operations, signalOf(options));
   }
 
   /**
@@ -368,7 +328,7 @@ export class Dataset implements ItemCalls<ByteTypes> {
    * caller, but those of one page share a few large buffers: do not transfer `value.buffer`, and copy any value that you keep for long.
    */
   pages(options?: ScanOptions | AbortSignal): AsyncGenerator<readonly Entry[], void, void> {
-    return this.#reads.scan(options, "copied");
+    return scanPagesOf(this.#port, options, "copied");
   }
 
   /**
@@ -377,7 +337,7 @@ export class Dataset implements ItemCalls<ByteTypes> {
    * @throws {@link ScanExpiredError} `ERR_HOLDFAST_SCAN_EXPIRED` when the volume needs the space of items replaced since the scan began.
    */
   scan(options?: ScanOptions | AbortSignal): AsyncGenerator<Entry, void, void> {
-    return itemsOf(this.#reads.scan(options, "lent"), ownEntryOf);
+    return itemsOf(scanPagesOf(this.#port, options, "lent"), ownEntryOf);
   }
 
   /**
@@ -388,7 +348,7 @@ export class Dataset implements ItemCalls<ByteTypes> {
    * for await (const { key, value } of settings.watch({ prefix: "mail/" })) apply(key, value);
    */
   watch(options?: WatchOptions | AbortSignal): Watcher {
-    return watchDataset(this.#store.logReader, { ...this.#binding, name: this.name }, options);
+    return watchDataset(this.#store.logReader, this.#port, options);
   }
 
   /**
@@ -441,7 +401,7 @@ export class Dataset implements ItemCalls<ByteTypes> {
 
   /** Returns a handle for reading a snapshot. Reuse the handle, because its first read needs a request to the server. */
   at(snapshot: string, options?: IdentityOptions | AbortSignal): Snapshot {
-    return this.#past.at(snapshot, options, this.#binding.kind);
+    return this.#past.at(snapshot, options, this.#port.kind);
   }
 
   /**
@@ -475,12 +435,12 @@ export class Dataset implements ItemCalls<ByteTypes> {
   /** Copies a snapshot into a new, independent dataset. The new dataset becomes visible only when the copy is complete. */
   async clone(snapshot: string, newName: string, options?: CloneOptions | AbortSignal): Promise<Dataset> {
     const id = await this.#past.clone(snapshot, newName, options);
-    const { kind = "plain" } = this.#binding;
+    const { kind, log } = this.#port;
     return new Dataset(
       this.#store,
       newName,
       id,
-      this.#log,
+      log,
       existenceOf(this.#store, newName, id, kind !== "plain"),
       "strict",
       kind,
@@ -490,30 +450,18 @@ export class Dataset implements ItemCalls<ByteTypes> {
   get #past(): DatasetPast {
     const { past } = this.#store;
     if (past === undefined) throw new TypeError("snapshots need the store of a volume");
-    return past.of({ id: this.#id, name: this.name }, this.#log);
+    return past.of({ id: this.#port.id, name: this.name }, this.#port.log);
   }
+}
 
-  #callWith(
-    options: Cancellation | undefined,
-  ): DatasetCallOptions & { directory: DatasetDirectory; opened: OpenedDataset } {
-    const signal = signalOf(options);
-    checkLive(signal, "the call on the dataset");
-    const { directory } = this.#store;
-    if (directory === undefined) throw new TypeError("this call needs a dataset of a volume");
-    return { directory, opened: { id: this.#id, name: this.name }, signal };
-  }
-
-  #write(given: readonly Operation[], signal: AbortSignal | undefined): Promise<void> {
-    checkPlain(this.#binding);
-    const { store, life, durability } = this.#binding;
-    const operations =
-      durability === "relaxed" ? given.map(({ key, value }) => ({ key, value, isRelaxed: true })) : given;
-    if (life === undefined) return store.transact(operations, signal);
-    return (
-      life.tryDuring(() => store.transact(operations, signal)) ??
-      writeDuring([life], { store, operations }, signal)
-    );
-  }
+function directoryCallOf(
+  { store: { directory }, id, name }: DatasetPort,
+  options: Cancellation | undefined,
+): DatasetCallOptions & { directory: DatasetDirectory; opened: OpenedDataset } {
+  const signal = signalOf(options);
+  checkLive(signal, "the call on the dataset");
+  if (directory === undefined) throw new TypeError("this call needs a dataset of a volume");
+  return { directory, opened: { id, name }, signal };
 }
 
 /** Defers `steps`, so that an invalid argument rejects the first `next` instead of throwing at the call. */

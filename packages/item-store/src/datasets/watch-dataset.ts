@@ -1,8 +1,7 @@
 /* One watch of a dataset: picks its changes from the pages that all watchers of the member share. */
 import { copyBytes, makeAborter } from "@holdfast/environment/internal";
 import { DatasetDestroyedError, DatasetStateError } from "../errors/dataset-errors.ts";
-import { type Binding, checkReadable } from "../handles/binding.ts";
-import type { OpenedDataset } from "../ports/directory.ts";
+import type { DatasetPort } from "../handles/dataset-port.ts";
 import { userValueOf } from "../lifetimes/stored-value.ts";
 import { WatchExpiredError } from "../errors/watch-errors.ts";
 import type { LogPage } from "../watch/log-page.ts";
@@ -15,12 +14,12 @@ import type { LogPosition, Watcher, WatchEvent, WatchOptions } from "../types/wa
 /** Begins a watch. */
 export function watchDataset(
   reader: LogReader | undefined,
-  dataset: OpenedDataset & Pick<Binding, "kind" | "collection">,
+  dataset: DatasetPort,
   options: WatchOptions | AbortSignal | undefined,
 ): Watcher {
   const { id, name } = dataset;
   return new PagedWatcher(options, async ({ prefix, from }) => {
-    checkReadable(dataset);
+    dataset.checkReadable();
     if (reader === undefined) throw new TypeError("a watch needs a volume that is open for writing");
     reader.check();
     const start = await reader.open(id, from === undefined ? undefined : parsePosition("from", from));

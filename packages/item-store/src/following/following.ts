@@ -46,6 +46,8 @@ export interface Sight {
 export class Following {
   readonly feed: bigint;
   readonly overlay: Overlay;
+  /** The look that the present synchronous reads share. Their scans judge lifetimes by its time. */
+  sharedSight: Sight | undefined;
   readonly #sources: FollowingSources;
   readonly #reader: FeedReader;
   readonly #reads: Reads;
@@ -55,7 +57,6 @@ export class Following {
   #lastRequest: Promise<unknown> = Promise.resolve();
   #refreshing: Promise<void> | undefined;
   #isOver = false;
-  #isLookShared = false;
 
   /** The member must have refreshed its manifest since it got `start`. */
   constructor(start: FeedStart, sources: FollowingSources) {
@@ -129,30 +130,25 @@ export class Following {
 
   /** Reads new entries from the feed's file, at no cost to the server. False if there is no file, or its end was not reached. */
   readFile(): boolean {
-    if (this.#isLookShared) return true;
+    if (this.sharedSight !== undefined) return true;
     const hasReachedEnd = this.#reader.readFile();
     if (this.overlay.isBehind) this.#catchUp();
     return hasReachedEnd;
   }
 
-  /**
-   * D33, D34: lets all synchronous `reads` share one reading of the feed's file before them, and one check of the lease after them.
-   * Undefined if either needs a wait.
-   */
+  /** D33: reads the feed's file once, and lets all synchronous `reads` share that. Undefined if the feed needs a request instead. */
   withOneLook<T>(reads: () => T): T | undefined {
-    this.#isLookShared = this.readFile();
-    if (!this.#isLookShared) return undefined;
-    let result: T;
+    this.sharedSight = this.trySight();
     try {
-      result = reads();
+      return this.sharedSight && reads();
     } finally {
-      this.#isLookShared = false;
+      this.sharedSight = undefined;
     }
-    return result !== undefined && this.#counts() ? result : undefined;
   }
 
   /** Reads the feed's file to its end, and returns the position with the time. Undefined if {@link askForSight} is needed. */
   trySight(): Sight | undefined {
+    if (this.sharedSight !== undefined) return this.sharedSight;
     const { ports } = this.#sources;
     for (let count = 0; count < TIMED_LOOKS_MAX; count += 1) {
       const nowMs = ports.clock.wallMs();
@@ -212,7 +208,6 @@ export class Following {
   };
 
   #counts(): boolean {
-    if (this.#isLookShared) return true;
     return !this.#isOver && this.#sources.ports.lease.isValid;
   }
 

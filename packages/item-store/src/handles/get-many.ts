@@ -1,10 +1,5 @@
-/*
- * Reads many keys, a bounded number at a time.
- */
-import { wrongType } from "@holdfast/environment/internal";
-import type { Key } from "@holdfast/wire-format";
-import type { DatasetKeys } from "../keys/user-key.ts";
-import type { Bytes } from "../types/items.ts";
+/* Reads many keys. Those in memory need no promise, and a bounded number of the others is under way at a time. */
+import type { Soon } from "@holdfast/environment/internal";
 
 /**
  * The maximum number of concurrent reads per call: enough to keep a disk busy, few enough that other calls do not queue
@@ -12,32 +7,31 @@ import type { Bytes } from "../types/items.ts";
  */
 export const READS_AT_ONCE_MAX = 32;
 
-/**
- * The values of `userKeys` in their order. All keys are checked and copied before the first read; no read starts after one has failed.
- *
- * @param get - Also receives the key as the user gave it, whose bytes may have changed since.
- */
-export async function getMany(
-  keys: DatasetKeys,
-  userKeys: readonly Bytes[],
-  get: (key: Key, given: Bytes) => Uint8Array | undefined | Promise<Uint8Array | undefined>,
-): Promise<(Uint8Array | undefined)[]> {
-  if (!Array.isArray(userKeys)) throw wrongType("keys", "an array", userKeys);
-  const given: readonly Bytes[] = Array.from(userKeys);
-  const own = given.map((key, index) => keys.key(key, `keys[${index}]`));
-  const values = own.map((): Uint8Array | undefined => undefined);
-  const unread = own.entries();
-  let isOver = false;
-  const worker = async (): Promise<void> => {
+/** The results of `read` in the order of the keys. No read starts after one has failed. */
+export function readEach<K, T>(keys: readonly K[], read: (key: K) => Soon<T>): Soon<T[]> {
+  const values: T[] = Array(keys.length);
+  const unread = keys.entries();
+  let hasFailed = false;
+  /** Reads up to the first key that has to wait. */
+  const readOn = (): Promise<void> | undefined => {
     for (const [index, key] of unread) {
-      if (isOver) return;
-      values[index] = await get(key, given[index] as Bytes);
+      if (hasFailed) return undefined;
+      const value = read(key);
+      if (value instanceof Promise) return value.then((found) => void (values[index] = found));
+      values[index] = value;
+    }
+    return undefined;
+  };
+  const first = readOn();
+  if (first === undefined) return values;
+  const work = async (begun?: Promise<void>): Promise<void> => {
+    try {
+      for (let waiting = begun ?? readOn(); waiting !== undefined; waiting = readOn()) await waiting;
+    } catch (error) {
+      hasFailed = true;
+      throw error;
     }
   };
-  try {
-    await Promise.all(Array.from({ length: Math.min(own.length, READS_AT_ONCE_MAX) }, worker));
-    return values;
-  } finally {
-    isOver = true;
-  }
+  const othersCount = Math.min(keys.length, READS_AT_ONCE_MAX) - 1;
+  return Promise.all([work(first), ...Array.from({ length: othersCount }, () => work())]).then(() => values);
 }

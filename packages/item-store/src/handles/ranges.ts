@@ -1,16 +1,19 @@
 /*
- * Counts and deletes the items of a range, a page at a time.
+ * Scans, counts and deletes the items of a range, a page at a time.
  */
 import {
   checkFunction,
   HoldfastError,
+  keepOutcome,
   type OptionChecks,
   optionsOf,
   strictOptionsOf,
 } from "@holdfast/environment/internal";
 import { KEY_BYTES } from "@holdfast/wire-format/internal";
-import type { Change, Entry, ItemRangeOptions } from "../types/items.ts";
-import { SCAN_OPTIONS } from "./scan-options.ts";
+import { pagesOf } from "../scans/scan-steps.ts";
+import type { Change, Entry, ItemRangeOptions, ScanOptions } from "../types/items.ts";
+import type { DatasetPort } from "./dataset-port.ts";
+import { planOf, SCAN_OPTIONS, scanOptionsOf, type ScanPlan } from "./scan-options.ts";
 import { ScanExpiredError } from "../errors/store-errors.ts";
 import { BATCH_KEY_BYTES } from "../types/operation.ts";
 import type { ByteCalls } from "../values/item-calls.ts";
@@ -38,6 +41,16 @@ export function checkItemRange(options: ItemRangeOptions): void {
 /** @deprecated Use {@link deletedRangeOf}. */
 export function checkDeletedRange(options: ItemRangeOptions): void {
   deletedRangeOf(options);
+}
+
+/** See `Dataset.pages`. The options are read at once, and a wrong one is reported at the first step. */
+export function scanPagesOf(
+  port: DatasetPort,
+  options: ScanOptions | AbortSignal | undefined,
+  values: ScanPlan["values"],
+): AsyncGenerator<readonly Entry[], void, void> {
+  const plan = keepOutcome(() => planOf(port.keys, scanOptionsOf(options), values));
+  return pagesOf({ tryAll: () => port.tryScan(plan()), pages: () => port.pages(plan()) });
 }
 
 /** See `Dataset.count`. */

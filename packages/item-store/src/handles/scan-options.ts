@@ -9,11 +9,11 @@ import {
   optionsOf,
   ownBytes,
 } from "@holdfast/environment/internal";
-import { compareBytes, type KeyRange } from "@holdfast/wire-format/internal";
+import { compareBytes, type Key, type KeyRange } from "@holdfast/wire-format/internal";
 import { KeyTooLongError } from "../errors/store-errors.ts";
-import type { Bytes, ScanItem, ScanOptions } from "../types/items.ts";
+import type { Bytes, ScanOptions } from "../types/items.ts";
 import type { Scan } from "../scans/scan.ts";
-import { type DatasetKeys, prefixRange, USER_KEY_BYTES_MAX } from "../keys/user-key.ts";
+import { type DatasetKeys, USER_KEY_BYTES_MAX } from "../keys/user-key.ts";
 
 /** A key of up to this length always fits, because a UTF-16 unit takes at most three bytes in UTF-8. */
 const SURELY_SHORT_LENGTH = Math.floor(USER_KEY_BYTES_MAX / 3);
@@ -50,16 +50,13 @@ export function scanOptionsOf(
   return optionsOf(given, SCAN_OPTIONS, name);
 }
 
-/** The request for a scan, in keys of the store. */
-export interface ScanPlan extends Pick<Scan, "moment" | "onMoment" | "values"> {
+/** What is left of a scan, in keys of the store. */
+export interface ScanPlan extends Pick<Scan, "values" | "expectedItems" | "isReverse" | "signal"> {
   /** Undefined if the bounds select no key. */
-  readonly range: KeyRange | undefined;
-  readonly limit: number;
-  readonly expectedItems: number | undefined;
-  readonly isReverse: boolean;
-  readonly signal: AbortSignal | undefined;
-  /** Called with each page just before the caller gets it. */
-  readonly onPage?: (page: readonly ScanItem[]) => void;
+  range: KeyRange | undefined;
+  limit: number;
+  /** Undefined until the first page was delivered. */
+  moment: Scan["moment"];
 }
 
 /** False if the scan's bounds select no key. */
@@ -67,32 +64,25 @@ export function hasRange(plan: ScanPlan): plan is ScanPlan & { readonly range: K
   return plan.range !== undefined;
 }
 
-/** The checked request for a scan of a dataset. */
-export function scanPlanOf(
-  { id, keys }: { readonly id: bigint; readonly keys: DatasetKeys },
-  given: ScanOptions | AbortSignal | undefined,
-  values: ScanPlan["values"] = "copied",
-): ScanPlan {
-  const {
-    from,
-    to,
-    prefix,
-    limit = Infinity,
-    expectedItems,
-    isReverse = false,
-    signal,
-  } = scanOptionsOf(given);
-  let { start, end } = prefix === undefined ? keys.all : prefixRange(id, ownBytes("prefix", prefix));
-  const first = from === undefined ? start : keys.key(from, "from");
-  const last = to === undefined ? end : keys.key(to, "to");
-  if (compareBytes(first, start) > 0) start = first;
-  if (compareBytes(last, end) < 0) end = last;
-  return {
-    range: compareBytes(start, end) <= 0 ? { start, end } : undefined,
-    limit,
-    expectedItems,
-    isReverse,
-    signal,
-    values,
-  };
+/**
+ * Encodes checked options.
+ *
+ * @param values - "lent": the values are views of caches. The caller copies what it changes or gives away.
+ * @throws {@link KeyTooLongError}
+ */
+export function planOf(keys: DatasetKeys, options: ScanOptions, values: ScanPlan["values"]): ScanPlan {
+  const { from, to, prefix = "", limit = Infinity, expectedItems, reverse = false, signal } = options;
+  const { isReverse = reverse } = options;
+  let { start, end } = prefix.length === 0 ? keys.all : keys.withPrefix(prefix);
+  const first = from === undefined ? start : boundOf(keys, "options.from", from);
+  const last = to === undefined ? end : boundOf(keys, "options.to", to);
+  if (first !== start && compareBytes(first, start) > 0) start = first;
+  if (last !== end && compareBytes(last, end) < 0) end = last;
+  const range = compareBytes(start, end) <= 0 ? { start, end } : undefined;
+  return { range, limit, expectedItems, isReverse, signal, values, moment: undefined };
+}
+
+function boundOf(keys: DatasetKeys, name: string, bound: Bytes): Key {
+  if (bound.length === 0 || bound.length > SURELY_SHORT_LENGTH) checkKey(name, bound);
+  return keys.key(bound);
 }

@@ -14,7 +14,7 @@ import type { Wakes } from "../routing/wakes.ts";
 import type { Scan, ScanOptions } from "../scans/scan.ts";
 import type { ScanAttempt, ShortScan } from "../scans/short-scan.ts";
 import type { MomentReader } from "../transactions/moment-reader.ts";
-import type { LivingTransaction } from "../transactions/transaction.ts";
+import type { LivingTransaction, TrustingTransaction } from "../transactions/transaction.ts";
 import type { ScanItem } from "../types/items.ts";
 import type { Operation } from "../types/operation.ts";
 import type { LogReader } from "../watch/log-reader.ts";
@@ -58,6 +58,11 @@ export interface LiveStore extends StoreCalls {
   tryAtOneMoment<T>(reads: () => T): T | undefined;
   scanLiving(scan: Omit<Scan, "isLiving">): AsyncGenerator<readonly ScanItem[]>;
   tryScanLiving(scan: ShortScan): ScanAttempt;
+  /** @internal */
+  trustingTransaction<T>(
+    run: (tx: TrustingTransaction) => Promise<T>,
+    signal: AbortSignal | undefined,
+  ): Promise<T>;
   /** @internal */
   takeMoment(range: KeyRange, signal: AbortSignal | undefined): Promise<MomentReader>;
   /** @internal */

@@ -69,6 +69,18 @@ export class DatasetKeys {
     return this.#ofBytes(userKey);
   }
 
+  /** All keys whose user keys begin with `prefix`, which is not empty. @throws {@link KeyTooLongError} */
+  withPrefix(prefix: Uint8Array | string): KeyRange {
+    // The range starts at the prefix as a full key, with its length byte. That excludes "a" from the prefix "a\0",
+    // although both are padded alike.
+    const start = this.key(prefix, "prefix");
+    const isLong = start.length > KEY_BYTES;
+    const end = new Uint8Array(isLong ? KEY_BYTES_MAX : KEY_BYTES).fill(0xff);
+    const sharedBytes = isLong ? start.length : USER_KEY_OFFSET + userKeyLength(start);
+    for (let index = 0; index < sharedBytes; index += 1) end[index] = start[index] as number;
+    return { start, end };
+  }
+
   #ofBytes(bytes: Uint8Array): Key {
     const { length } = bytes;
     const key = this.#begin(length);
@@ -173,15 +185,7 @@ export function datasetRange(dataset: bigint): KeyRange {
 /** All keys of a dataset whose user keys begin with `prefix` (0 … 1,024 bytes). @throws {@link KeyTooLongError} */
 export function prefixRange(dataset: bigint, prefix: Uint8Array): KeyRange {
   checkBytes("prefix", prefix);
-  if (prefix.length === 0) return datasetRange(dataset);
-  // The range starts at the prefix as a full key, with its length byte. That excludes "a" from the prefix "a\0",
-  // although both are padded alike.
-  const start = userKey(dataset, prefix);
-  const isLong = start.length > KEY_BYTES;
-  const end = new Uint8Array(isLong ? KEY_BYTES_MAX : KEY_BYTES).fill(0xff);
-  const sharedBytes = isLong ? start.length : USER_KEY_OFFSET + prefix.length;
-  for (let index = 0; index < sharedBytes; index += 1) end[index] = start[index] as number;
-  return { start, end };
+  return prefix.length === 0 ? datasetRange(dataset) : new DatasetKeys(dataset).withPrefix(prefix);
 }
 
 /** The offset of a user key's byte in the internal key. Bytes beyond the head skip the length byte. */

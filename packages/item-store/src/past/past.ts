@@ -1,10 +1,9 @@
 /*
  * The calls about snapshots, bookmarks and holds behind `Dataset`. Arguments are checked here; the server decides the rest.
  */
-import { invariant, type Logger } from "@holdfast/environment/internal";
-import { findBinding } from "../handles/binding.ts";
+import type { Logger } from "@holdfast/environment/internal";
+import { type HandleKind, portOf } from "../handles/dataset-port.ts";
 import { clone, rollback } from "./restore.ts";
-import type { HandleKind } from "../handles/binding.ts";
 import type { CloneOptions, RollbackOptions } from "../types/restoring.ts";
 import { ScanPace } from "../scans/scan-pace.ts";
 import {
@@ -67,11 +66,8 @@ export class Past {
     checkSnapshotName("name", name);
     const own = ownOptions(options, SNAPSHOT_OPTIONS, "taking the snapshot");
     const found: PastDataset[] = [];
-    for (const dataset of new Set<string>(datasets)) {
-      const binding = findBinding(await open(dataset, own.signal));
-      invariant(binding !== undefined, "each handle has a binding");
-      found.push({ name: dataset, id: binding.id });
-    }
+    for (const dataset of new Set<string>(datasets))
+      found.push({ name: dataset, id: portOf(await open(dataset, own.signal)).id });
     return await this.#sources.ports.take(found, name, own);
   }
 }

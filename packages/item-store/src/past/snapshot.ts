@@ -1,8 +1,8 @@
 /*
- * The handle for reading a snapshot. It shares `ItemReads` with `Dataset`, so keys, options and results are exactly those of live reads.
+ * The handle for reading a snapshot. It has the same port as `Dataset`, so keys, options and results are exactly those of live reads.
  */
 import { type Cancellation, type Logger, signalOf } from "@holdfast/environment/internal";
-import type { HandleKind } from "../handles/binding.ts";
+import { copyOf, DatasetPort, type HandleKind } from "../handles/dataset-port.ts";
 import type { Key } from "@holdfast/wire-format";
 import type { Bytes, Entry, ItemRangeOptions, ScanOptions } from "../types/items.ts";
 import type { Codec, Encoding } from "../values/codecs.ts";
@@ -14,9 +14,7 @@ import type { WantedBase } from "../ports/past-ports.ts";
 import { type PastSources, Reading } from "./reading.ts";
 import type { PastOptions, SnapshotInfo } from "../types/past.ts";
 import type { RestingStore } from "../handles/stores.ts";
-import { copyOf, ItemReads } from "../handles/item-reads.ts";
-import { countRange } from "../handles/ranges.ts";
-import { DatasetKeys } from "../keys/user-key.ts";
+import { countRange, scanPagesOf } from "../handles/ranges.ts";
 import { itemsOf, ownEntryOf } from "../scans/scan-steps.ts";
 
 /**
@@ -29,22 +27,16 @@ export class Snapshot {
   readonly name: string;
   readonly #wanted: WantedBase;
   readonly #reading: Reading;
-  readonly #reads: ItemReads;
+  readonly #port: DatasetPort;
 
   constructor(sources: PastSources, wanted: WantedBase, log: Logger, kind: HandleKind = "plain") {
     this.name = wanted.name;
     this.#wanted = wanted;
     this.#reading = new Reading(sources, { to: wanted });
     const { id, name } = wanted.dataset;
-    this.#reads = new ItemReads(name, {
-      store: storeOf(this.#reading),
-      id,
-      keys: new DatasetKeys(id),
-      lifetimes: sources.lifetimes,
-      life: undefined,
-      ...(kind === "sealed" && { kind, collection: name }),
-      log,
-    });
+    const { lifetimes } = sources;
+    const settings = { id, name, kind, lifetimes, log, life: undefined, durability: "strict" } as const;
+    this.#port = new DatasetPort(storeOf(this.#reading), settings);
   }
 
   /** Returns the snapshot's identity and its current holds. */
@@ -60,22 +52,22 @@ export class Snapshot {
 
   /** Returns the value of a key in the snapshot, or undefined if the key did not exist. */
   async get(key: Bytes, options?: Cancellation): Promise<Uint8Array | undefined> {
-    return await this.#reads.viewSoon(key, copyOf, signalOf(options));
+    return await this.#port.view(key, copyOf, signalOf(options));
   }
 
   /** Returns the values of `keys` in the same order. */
-  getMany(keys: readonly Bytes[], options?: Cancellation): Promise<(Uint8Array | undefined)[]> {
-    return this.#reads.getMany(keys, options);
+  async getMany(keys: readonly Bytes[], options?: Cancellation): Promise<(Uint8Array | undefined)[]> {
+    return await this.#port.getMany(keys, signalOf(options));
   }
 
   /** Like {@link Dataset.scan}. */
   scan(options?: ScanOptions | AbortSignal): AsyncGenerator<Entry, void, void> {
-    return itemsOf(this.#reads.scan(options, "lent"), ownEntryOf);
+    return itemsOf(scanPagesOf(this.#port, options, "lent"), ownEntryOf);
   }
 
   /** Like {@link Dataset.pages}. */
   pages(options?: ScanOptions | AbortSignal): AsyncGenerator<readonly Entry[], void, void> {
-    return this.#reads.scan(options, "copied");
+    return scanPagesOf(this.#port, options, "copied");
   }
 
   /** Like {@link Dataset.count}. */

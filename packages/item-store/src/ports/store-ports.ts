@@ -94,6 +94,8 @@ export interface StoreLease {
   readonly isValid: boolean;
   /** Resolves when the lease is valid. Rejects if the lease can never become valid again. */
   valid(signal?: AbortSignal): Promise<void>;
+  /** Runs synchronous reads that find the lease valid, and checks it once afterwards. Undefined if that check fails. */
+  withOneCheck?<T>(reads: () => T): T | undefined;
 }
 
 /** The member's own free blocks. */

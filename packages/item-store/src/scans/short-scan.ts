@@ -81,7 +81,7 @@ function tryLockedMoment(
   const held = hold === undefined ? sources.tryRoute(callOf(scan, reach, lockCount)) : undefined;
   if (hold === undefined && held === undefined) return undefined;
   try {
-    const nowMs = sources.ports.clock.wallMs();
+    const nowMs = sources.follower.following?.sharedSight?.nowMs ?? sources.ports.clock.wallMs();
     if (sources.deadlines.overdueIn([reach], nowMs) !== undefined) return undefined;
     const moment = new Moment(sources, { nowMs, census: undefined }, undefined);
     // W5: the lease is checked after the moment was captured.

@@ -13,11 +13,11 @@ import {
 import { LONG_VALUE_BYTES_MAX } from "@holdfast/segment/internal";
 import { checkKey, copyRange, type Key } from "@holdfast/wire-format/internal";
 import { CACHE_BYTES_MIN } from "../caching/cache-pool.ts";
+import { copyOf } from "../handles/dataset-port.ts";
 import type { ItemStoreOptions } from "./store-options.ts";
 import { JOURNAL_HALF_BLOCKS_MAX, JOURNAL_HALF_BLOCKS_MIN } from "../journal/journal.ts";
 import type { ScanOptions } from "../scans/scan.ts";
-import type { LivingTransaction } from "../transactions/transaction.ts";
-import { checkStoredLength } from "../keys/value-limit.ts";
+import type { LivingTransaction, TrustingTransaction } from "../transactions/transaction.ts";
 
 const SCAN_OPTIONS: OptionChecks<ScanOptions> = {
   isReverse: checkBoolean,
@@ -55,35 +55,27 @@ export function ownKey(name: string, key: unknown): Key {
   return copyBytes(key);
 }
 
-/**
- * A checked copy of a value.
- *
- * @throws {@link ValueTooLongError} `ERR_HOLDFAST_VALUE_TOO_LONG`.
- */
-export function ownValue(name: string, value: unknown, bytesLimit: number): Uint8Array {
-  checkBytes(name, value);
-  checkStoredLength(value, bytesLimit);
-  return copyBytes(value);
-}
-
 /** A checked copy of a scan's options. */
 export function ownScanOptions(options: unknown): ScanOptions {
   checkOptions<ScanOptions>("options", options, SCAN_OPTIONS);
   return { ...options };
 }
 
-/** Wraps a transaction for its body. Ranges and writes are checked and copied, so that the body cannot alter them afterwards. */
-export function guardedTransaction(inner: LivingTransaction, valueBytesMax: number): LivingTransaction {
+/** Wraps a transaction for its body. Keys, ranges and values are checked and copied, so that the body cannot alter a recorded read or write. */
+export function guardedTransaction(inner: TrustingTransaction): LivingTransaction {
   return {
-    get: (key) => inner.get(key),
-    getLiving: (key) => inner.getLiving(key),
+    get: async (key) => copyOf(await inner.get(ownKey("key", key))),
+    getLiving: async (key) => copyOf(await inner.getLiving(ownKey("key", key))),
     scanLiving: (scan) => inner.scanLiving({ ...scan, range: copyRange("range", scan.range) }),
     useReserve: () => inner.useReserve?.(),
     keepEachWrite: () => inner.keepEachWrite?.(),
     goAlone: (outerReservations) => inner.goAlone?.(outerReservations),
     reservations: () => inner.reservations?.() ?? [],
-    put: (key, value, durability) =>
-      inner.put(ownKey("key", key), ownValue("value", value, valueBytesMax), durability),
+    put(key, value, durability) {
+      const own = ownKey("key", key);
+      checkBytes("value", value);
+      inner.put(own, copyBytes(value), durability);
+    },
     del: (key, durability) => inner.del(ownKey("key", key), durability),
   };
 }

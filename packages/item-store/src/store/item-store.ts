@@ -24,6 +24,7 @@ import { checkKey, copyRange, type Key, type KeyRange } from "@holdfast/wire-for
 import type { LaneCall, LaneVerdict } from "../ports/lane-frames.ts";
 import { checkStoreOptions, guardedTransaction, ownScanOptions } from "./arguments.ts";
 import { datasetOfGate } from "../keys/dataset-locks.ts";
+import { copyOf } from "../handles/dataset-port.ts";
 import { DatasetGates } from "../handles/gates.ts";
 import { IdPools } from "../handles/id-pools.ts";
 import { OutcomeUnknownError, StoreClosedError } from "../errors/store-errors.ts";
@@ -46,7 +47,11 @@ import type { ProcedureCall } from "../ports/served-messages.ts";
 import { acquireAll, checkedSizeBytes, submit, want } from "../writing/submit.ts";
 import { type MomentReader, takeMomentReader } from "../transactions/moment-reader.ts";
 import { runTransaction } from "../transactions/run-transaction.ts";
-import type { LivingTransaction, TransactionSources } from "../transactions/transaction.ts";
+import type {
+  LivingTransaction,
+  TransactionSources,
+  TrustingTransaction,
+} from "../transactions/transaction.ts";
 import { LogReader } from "../watch/log-reader.ts";
 import type { ItemStoreOptions } from "./store-options.ts";
 import { isSmallVolume } from "../caching/cache-budget.ts";
@@ -211,10 +216,12 @@ export class ItemStore implements LiveStore {
     return value;
   }
 
-  /** Runs synchronous reads so that they see one moment (D33); for {@link Dataset}. Undefined if that needs a wait. */
+  /** Runs synchronous reads so that they see one moment (W29); for {@link Dataset}. Undefined if that needs a wait. */
   tryAtOneMoment<T>(reads: () => T): T | undefined {
     const { following } = this.#parts.follower;
-    return following?.hasFile === true ? following.withOneLook(reads) : reads();
+    const { lease } = this.#ports;
+    const look = following?.hasFile === true ? (): T | undefined => following.withOneLook(reads) : reads;
+    return lease.withOneCheck === undefined ? look() : lease.withOneCheck(look);
   }
 
   async #viewAfterYield<T>(
@@ -384,18 +391,21 @@ export class ItemStore implements LiveStore {
    */
   async transaction<T>(run: (tx: LivingTransaction) => Promise<T>, signal?: AbortSignal): Promise<T> {
     checkFunction("run", run);
+    return await this.trustingTransaction((transaction) => run(guardedTransaction(transaction)), signal);
+  }
+
+  /** The same without checks and copies; for the port of a dataset. @internal */
+  async trustingTransaction<T>(
+    run: (tx: TrustingTransaction) => Promise<T>,
+    signal: AbortSignal | undefined,
+  ): Promise<T> {
     checkLive(signal, "the transaction");
     if (this.#isOver) await this.#refuse();
     this.#warmReadCount += 1;
     if (this.#warmReadCount % WARM_READS_PER_ITERATION === 0) await this.#ports.clock.yield();
     const sources = this.#sourcesWith(signal, "the transaction");
     const beganMs = this.#parts.meter.beginCommit();
-    const running = runTransaction(
-      sources,
-      (transaction) => run(guardedTransaction(transaction, this.#parts.valueBytesMax)),
-      signal,
-    );
-    return await this.#parts.meter.time("transaction", beganMs, running);
+    return await this.#parts.meter.time("transaction", beganMs, runTransaction(sources, run, signal));
   }
 
   /** Keeps the caches from growing, until it is cancelled. */
@@ -442,30 +452,9 @@ export class ItemStore implements LiveStore {
   }
 
   /** Like {@link scan}, without the items that users do not see; for {@link Dataset}, which has checked the arguments. */
-  scanLiving({
-    range,
-    limit,
-    expectedItems,
-    isReverse,
-    signal,
-    onKeyless,
-    moment,
-    onMoment,
-    values,
-  }: Omit<Scan, "isLiving">): AsyncGenerator<readonly ScanItem[]> {
-    const scan = {
-      range,
-      limit,
-      expectedItems,
-      isReverse,
-      signal,
-      onKeyless,
-      moment,
-      onMoment,
-      values,
-      isLiving: true,
-    };
-    return this.#isOver || signal?.aborted === true ? this.#scan(() => scan) : this.#pages(scan);
+  scanLiving(given: Omit<Scan, "isLiving">): AsyncGenerator<readonly ScanItem[]> {
+    const scan = { ...given, isLiving: true };
+    return this.#isOver || scan.signal?.aborted === true ? this.#scan(() => scan) : this.#pages(scan);
   }
 
   /** Tries to find all entries of {@link scanLiving} in one pass. */
@@ -699,8 +688,4 @@ export class ItemStore implements LiveStore {
   #checkFailure(): void {
     if (this.#failure !== undefined) throw this.#failure;
   }
-}
-
-function copyOf(value: Uint8Array | undefined): Uint8Array | undefined {
-  return value && copyBytes(value);
 }

@@ -286,6 +286,7 @@ export class StoreParts {
       lockUnlessServed: (call) => this.router.lockUnlessServed(call),
       hasOwnedRows: () => this.#hasOwnedRows,
       itemsBytesMax: () => this.itemsBytesMax,
+      valueBytesMax: () => this.valueBytesMax,
       check,
     };
   }

@@ -2,9 +2,9 @@
  * One attempt of a transaction's body: it records what the body reads and writes. No lock is kept, and nothing is
  * validated here.
  */
-import { copyBytes } from "@holdfast/environment/internal";
+import { andThen, type Soon } from "@holdfast/environment/internal";
 import { hasLifetime, type Lifetime, LIFETIME_BYTES, readLifetime } from "@holdfast/segment/internal";
-import { checkKey, type Key, type KeyRange } from "@holdfast/wire-format/internal";
+import type { Key, KeyRange } from "@holdfast/wire-format";
 import { ScanExpiredError } from "../errors/store-errors.ts";
 import type { Following } from "../following/following.ts";
 import type { Durability, Operation, RangeRead } from "../types/operation.ts";
@@ -19,13 +19,14 @@ import { scanPages } from "../scans/scan.ts";
 import { inSameMoment, Walk } from "../scans/walk.ts";
 import type { Watcher } from "./conflicts.ts";
 import { keyName } from "../keys/key-names.ts";
+import { checkStoredLength } from "../keys/value-limit.ts";
 import type { LastingMoment } from "./lasting-moment.ts";
 import { RangeCursor, type TransactionCursor } from "./range-cursor.ts";
 import {
-  type LivingTransaction,
   TRANSACTION_READS_MAX,
   type TransactionScan,
   type TransactionSources,
+  type TrustingTransaction,
 } from "./transaction.ts";
 import { WriteSet } from "./write-set.ts";
 
@@ -42,7 +43,7 @@ export interface Given {
 }
 
 /** The transaction object that one attempt of a body gets. */
-export class Body implements LivingTransaction, Watcher {
+export class Body implements TrustingTransaction, Watcher {
   overtakenAt: string | undefined;
   readonly reads: Map<string, PastRead> = new Map();
   readonly writes: WriteSet = new WriteSet();
@@ -106,23 +107,20 @@ export class Body implements LivingTransaction, Watcher {
     return (this.outerReservations ?? []).concat(this.#given.reservation ?? []);
   }
 
-  /** The key is checked and the value copied, so that the body cannot alter a recorded read. */
-  async get(key: Key): Promise<Uint8Array | undefined> {
-    checkKey("key", key);
-    const { value } = await this.#find(key, keyName(key));
-    return value && copyBytes(value);
+  get(key: Key): Soon<Uint8Array | undefined> {
+    return andThen(this.#find(key, keyName(key)), ({ value }) => value);
   }
 
-  async getLiving(key: Key): Promise<Uint8Array | undefined> {
-    checkKey("key", key);
+  getLiving(key: Key): Soon<Uint8Array | undefined> {
     const name = keyName(key);
     const isOwn = this.writes.get(name) !== undefined;
-    const found = this.#find(key, name);
-    const item = found instanceof Promise ? await found : found;
-    const stored = item.value;
-    if (!hasLifetime(stored)) return stored && copyBytes(stored);
-    const isAlive = isOwn ? this.#ownWrite(item).value !== undefined : await this.#isAlive(stored);
-    return isAlive ? copyBytes(stored) : undefined;
+    return andThen(this.#find(key, name), (item) => {
+      const stored = item.value;
+      if (!hasLifetime(stored)) return stored;
+      return isOwn
+        ? this.#ownWrite(item).value
+        : this.#isAlive(stored).then((isAlive) => (isAlive ? stored : undefined));
+    });
   }
 
   scanLiving(scan: TransactionScan): TransactionCursor<ScanItem> {
@@ -145,6 +143,7 @@ export class Body implements LivingTransaction, Watcher {
   }
 
   put(key: Key, value: Uint8Array, durability?: Durability): void {
+    checkStoredLength(value, this.#sources.valueBytesMax());
     this.#checkOpen();
     this.writes.set({ key, value, isRelaxed: durability === "relaxed" || undefined });
   }
@@ -175,12 +174,11 @@ export class Body implements LivingTransaction, Watcher {
     this.readPosition = commits.position;
     const given = this.#given.values.get(name);
     if (given !== undefined) return this.#record(name, given);
-    const ownKey = copyBytes(key);
-    const range = ranges.of(ownKey);
-    const value = this.#given.lasting === undefined ? this.#inMemory(ownKey, range) : UNKNOWN;
-    if (value === UNKNOWN) return this.#load(name, ownKey, range);
+    const range = ranges.of(key);
+    const value = this.#given.lasting === undefined ? this.#inMemory(key, range) : UNKNOWN;
+    if (value === UNKNOWN) return this.#load(name, key, range);
     this.isOfOneMoment = false;
-    return this.#record(name, { key: ownKey, range, value });
+    return this.#record(name, { key, range, value });
   }
 
   /** Reads from a feed or under a cached lock, if that needs no wait. */

@@ -23,7 +23,7 @@ export class CounterError extends HoldfastError<
 }
 
 /** One increment. */
-export interface Step {
+export interface Increment {
   readonly by: number;
   /** The lifetime that the counter gets if this increment creates it. */
   readonly lifetime: Lifetime | undefined;
@@ -80,7 +80,7 @@ export function incremented(
 }
 
 /** Applies increments to the stored value of an unexpired counter. It may stop early, and leave the rest for the next write. */
-export function apply(key: Key, stored: Uint8Array | undefined, steps: readonly Step[]): Counted {
+export function apply(key: Key, stored: Uint8Array | undefined, steps: readonly Increment[]): Counted {
   const before = countOf(key, stored);
   let [count, lifetime] = [before, hasLifetime(stored) ? readLifetime(stored) : undefined];
   const outcomes: (number | Error)[] = [];
@@ -113,6 +113,6 @@ function numberOf(value: Uint8Array | undefined): number | undefined {
   return /^[+-]?\d+(\r?\n)?$/.test(text) ? Number(text) : Number.NaN;
 }
 
-export function cancelled({ signal }: Step, obstacle?: string): Error {
+export function cancelled({ signal }: Increment, obstacle?: string): Error {
   return new CancelledError("the increment", { cause: signal?.reason, obstacle });
 }

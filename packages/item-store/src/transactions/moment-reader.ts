@@ -5,11 +5,11 @@ import { Body } from "./body.ts";
 import { NOTHING_FOUND } from "./commit.ts";
 import { takeLastingMoment } from "./lasting-moment.ts";
 import { LockRangeSet } from "./lock-range-set.ts";
-import type { LivingTransaction, TransactionSources } from "./transaction.ts";
+import type { TrustingTransaction, TransactionSources } from "./transaction.ts";
 
 /** A moment of a range of keys. The bodies must read only there. */
 export interface MomentReader {
-  readonly read: <R>(run: (transaction: LivingTransaction) => Promise<R>) => Promise<R>;
+  readonly read: <R>(run: (transaction: TrustingTransaction) => Promise<R>) => Promise<R>;
   readonly release: Cancel;
 }
 

@@ -16,7 +16,7 @@ import { TransactionCommit, type Found, NOTHING_FOUND } from "./commit.ts";
 import { type LastingMoment, takeLastingMoment } from "./lasting-moment.ts";
 import { LockRangeSet } from "./lock-range-set.ts";
 import { LookAhead } from "./look-ahead.ts";
-import type { LivingTransaction, TransactionSources } from "./transaction.ts";
+import type { TrustingTransaction, TransactionSources } from "./transaction.ts";
 import { KEPT_MS_MAX } from "../ports/served-messages.ts";
 
 /** Attempts before a transaction gives up. */
@@ -45,7 +45,7 @@ const PAUSE_MS_MAX = 32;
  */
 export async function runTransaction<T>(
   sources: TransactionSources,
-  run: (transaction: LivingTransaction) => Promise<T>,
+  run: (transaction: TrustingTransaction) => Promise<T>,
   signal: AbortSignal | undefined,
 ): Promise<T> {
   const { ports, commits, reservations, router } = sources;

@@ -1,4 +1,5 @@
 /* The interfaces of a store's transaction, and its dependencies. */
+import type { Soon } from "@holdfast/environment/internal";
 import type { Key, KeyRange } from "@holdfast/wire-format";
 import type { Durability } from "../types/operation.ts";
 import type { GroupCommit } from "../writing/group-commit.ts";
@@ -43,6 +44,12 @@ export interface LivingTransaction extends Transaction {
   reservations?(): readonly bigint[];
 }
 
+/** The same for the port of a dataset: keys and values are neither checked nor copied, and a value in memory needs no promise. */
+export interface TrustingTransaction extends Omit<LivingTransaction, "get" | "getLiving"> {
+  get(key: Key): Soon<Uint8Array | undefined>;
+  getLiving(key: Key): Soon<Uint8Array | undefined>;
+}
+
 /** A scan within a transaction. */
 export interface TransactionScan extends Pick<Scan, "isReverse" | "signal"> {
   readonly range: KeyRange;
@@ -59,4 +66,5 @@ export interface TransactionSources extends ScanSources {
   readonly router: Router;
   /** The maximum size of the items in one journal entry. */
   readonly itemsBytesMax: () => number;
+  readonly valueBytesMax: () => number;
 }

@@ -4,41 +4,33 @@
 import {
   type Cancellation,
   checkFunction,
-  copyBytes,
   isBytes,
   objectWith,
   ownBytes,
-  utf8,
   wrongType,
 } from "@holdfast/environment/internal";
 import type { Bytes, Change, Entry, ItemRangeOptions, ScanOptions } from "../types/items.ts";
-import type {
-  EntryLifetime,
-  ItemLifetime,
-  LifetimeOptions,
-  PutOptions,
-  WriteOptions,
-} from "../types/lifetimes.ts";
+import type { ItemLifetime, LifetimeOptions, PutOptions, WriteOptions } from "../types/lifetimes.ts";
 import { itemsOf } from "../scans/scan-steps.ts";
-import { DecodedWatcher } from "../watch/decoded-watcher.ts";
 import type { Watcher, WatchEvent, WatchOptions } from "../types/watch.ts";
-import { type Codec, codecOf, DecodingError, type Encoding } from "./codecs.ts";
+import { type Codec, codecOf, type Encoding } from "./codecs.ts";
+import {
+  decodeEntry,
+  decodeLent,
+  decodeValue,
+  decodeValues,
+  decodeWatcher,
+  type EncodedEntry,
+} from "./decoding.ts";
 import { Expectation, type Expected, UnwritableExpectation } from "./expectation.ts";
 import { putOptionsOf } from "../lifetimes/lifetime-arguments.ts";
 import { checkAwaited } from "./slips.ts";
 import type { ByteCalls, ByteTypes, ItemCalls } from "./item-calls.ts";
-import { shownKey } from "../errors/shown-key.ts";
 import type { PartOptions, TransactionPart } from "../types/transaction-part.ts";
 
 /** The calls that a view wraps. The view only reads the values from `pages`, so they need not be copies. */
 export type ByteItems = Pick<ByteCalls, Exclude<keyof ItemCalls<ByteTypes>, "transaction" | "watch">> &
   Partial<Pick<ByteCalls, "transaction" | "watch" | "view" | "pages">>;
-
-/** One item of a view. */
-export interface EncodedEntry<T> extends EntryLifetime {
-  readonly key: string;
-  readonly value: T;
-}
 
 /** One change in a batch of a view: a put if it has a value, and a deletion otherwise. */
 export interface EncodedChange<T> extends LifetimeOptions {
@@ -143,13 +135,13 @@ export class EncodedDataset<T> implements ItemCalls<EncodedTypes<T>> {
 
   get(key: string, options?: Cancellation): Promise<T | undefined> {
     return (
-      this.#items.view?.(key, (lent) => lent && this.#decodeLent(key, lent), options) ??
+      this.#items.view?.(key, (lent) => decodeLent(this.#codec, key, lent), options) ??
       this.#get(key, options)
     );
   }
 
   async getMany(keys: readonly string[], options?: Cancellation): Promise<(T | undefined)[]> {
-    return this.#allFound(keys, await this.#items.getMany(keys, options));
+    return decodeValues(this.#codec, keys, await this.#items.getMany(keys, options));
   }
 
   async put(key: string, value: T, options?: PutOptions | AbortSignal): Promise<void> {
@@ -205,18 +197,12 @@ export class EncodedDataset<T> implements ItemCalls<EncodedTypes<T>> {
   scan(options?: ScanOptions | AbortSignal): AsyncGenerator<EncodedEntry<T>, void, void> {
     const pages = this.#items.pages?.(options);
     if (pages === undefined) return this.#entries(this.#items.scan(options));
-    return itemsOf(pages, (entry) =>
-      entryOf(decodeKey(entry.key), this.#decodeLent(entry.key, entry.value), entry),
-    );
+    return itemsOf(pages, (entry) => decodeEntry(this.#codec, entry));
   }
 
   watch(options?: WatchOptions | AbortSignal): Watcher<WatchEvent<string, T>> {
     if (this.#items.watch === undefined) throw new TypeError("these items do not support watches");
-    return new DecodedWatcher(this.#items.watch(options), ({ key, value, position }) => ({
-      key: decodeKey(key),
-      value: this.#found(key, value),
-      position,
-    }));
+    return decodeWatcher(this.#codec, this.#items.watch(options));
   }
 
   async transaction<R>(
@@ -229,13 +215,13 @@ export class EncodedDataset<T> implements ItemCalls<EncodedTypes<T>> {
   }
 
   async #get(key: string, options: Cancellation | undefined): Promise<T | undefined> {
-    return this.#found(key, await this.#items.get(key, options));
+    return decodeValue(this.#codec, key, await this.#items.get(key, options));
   }
 
   #within(inner: TransactionPart): EncodedTransaction<T> {
     return {
-      get: async (key, options) => this.#found(key, await inner.get(key, options)),
-      getMany: async (keys, options) => this.#allFound(keys, await inner.getMany(keys, options)),
+      get: async (key, options) => decodeValue(this.#codec, key, await inner.get(key, options)),
+      getMany: async (keys, options) => decodeValues(this.#codec, keys, await inner.getMany(keys, options)),
       put: (key, value, options) => inner.put(key, this.#encode(value), options),
       delete: (key, options) => inner.delete(key, options),
       scan: (options) => this.#entries(inner.scan(options)),
@@ -247,8 +233,7 @@ export class EncodedDataset<T> implements ItemCalls<EncodedTypes<T>> {
   }
 
   async *#entries(entries: AsyncIterable<Entry>): AsyncGenerator<EncodedEntry<T>, void, void> {
-    for await (const entry of entries)
-      yield entryOf(decodeKey(entry.key), this.#decode(entry.key, entry.value), entry);
+    for await (const entry of entries) yield decodeEntry(this.#codec, entry);
   }
 
   #given(value: T | undefined): Bytes | undefined {
@@ -257,45 +242,5 @@ export class EncodedDataset<T> implements ItemCalls<EncodedTypes<T>> {
 
   #encode(value: T): Bytes {
     return encodeWith(this.#codec, value);
-  }
-
-  #allFound(keys: readonly string[], values: readonly (Uint8Array | undefined)[]): (T | undefined)[] {
-    return values.map((value, index) => this.#found(keys[index] ?? "", value));
-  }
-
-  #found(key: Bytes, value: Uint8Array | undefined): T | undefined {
-    return value === undefined ? undefined : this.#decode(key, value);
-  }
-
-  #decodeLent(key: Bytes, value: Uint8Array): T {
-    return this.#decode(key, this.#codec.isBorrowing === true ? value : copyBytes(value));
-  }
-
-  #decode(key: Bytes, value: Uint8Array): T {
-    try {
-      return this.#codec.decode(value);
-    } catch (cause) {
-      throw new DecodingError("value", shownKey(key), { cause });
-    }
-  }
-}
-
-function entryOf<T>(key: string, value: T, entry: Entry): EncodedEntry<T> {
-  // A spread is several times as slow as a literal.
-  return entry.expiresAtMs === undefined && entry.ephemeral === undefined
-    ? { key, value }
-    : { ...entry, key, value };
-}
-
-function decodeKey(key: Uint8Array): string {
-  let bits = 0;
-  for (let index = 0; index < key.length; index += 1) bits |= key[index] as number;
-  // ASCII is decoded directly, because a decoder would first move a short key out of V8's heap. `apply` takes any
-  // array-like of numbers.
-  if (bits < 0x80) return String.fromCharCode.apply(undefined, key as unknown as number[]);
-  try {
-    return utf8.decode(key);
-  } catch (cause) {
-    throw new DecodingError("key", shownKey(key), { cause });
   }
 }

@@ -80,6 +80,7 @@ export class Lease {
   #countedTerm = 0n;
   #cancelTimer: Cancel = () => {};
   #isAsking = false;
+  #isCheckDeferred = false;
   #stretchMs = 0;
   #deputy: bigint | undefined;
   /** True while the volume may name a deputy of this member. */
@@ -119,6 +120,7 @@ export class Lease {
 
   /** True while cached locks may be trusted. */
   get isValid(): boolean {
+    if (this.#isCheckDeferred) return true;
     const now = this.time();
     this.#usedMs = now;
     this.#check?.count(now);
@@ -126,6 +128,18 @@ export class Lease {
     // A caller that polls instead of waiting finds the lease renewed at a later check.
     if (this.#isSuspended && this.#isNeededAt(now)) this.#renew();
     return isValid;
+  }
+
+  /** W29: synchronous reads share one check, after all their data was fetched. Undefined if it fails. */
+  withOneCheck<T>(reads: () => T): T | undefined {
+    let result: T;
+    this.#isCheckDeferred = true;
+    try {
+      result = reads();
+    } finally {
+      this.#isCheckDeferred = false;
+    }
+    return result !== undefined && this.isValid ? result : undefined;
   }
 
   /** Shortens the lease when this member has won a term: later servers assume the short lease. */

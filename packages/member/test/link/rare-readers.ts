@@ -1,5 +1,6 @@
 /* Resting members of a volume in the page cache, and stories in which one of them could read a stale value. */
 import { type BlockDevice, deviceWith, DONE, MIB } from "@holdfast/environment/internal";
+import { portOf, readPresent } from "@holdfast/item-store/internal";
 import { MemorySharedFiles } from "@holdfast/memory-ports";
 import type { Dataset } from "../../src/index.ts";
 import { EventLoop } from "../world/event-loop.ts";
@@ -61,9 +62,19 @@ function cached(device: BlockDevice, world: MemberWorld, file: CachedFile): Bloc
 
 /** The ways to read "key". */
 export const READS: Readonly<
-  Record<"get" | "scan" | "transaction", (items: Dataset) => Promise<Uint8Array | undefined>>
+  Record<
+    "get" | "getMany" | "query" | "scan" | "transaction",
+    (items: Dataset) => Promise<Uint8Array | undefined>
+  >
 > = {
   get: (items) => items.get("key"),
+  getMany: async (items) => (await items.getMany(["key", "key-2"]))[0],
+  query: async (items) =>
+    await readPresent(
+      portOf(items),
+      (now) => now.page({ prefix: "k", limit: 1 }) && now.get("key")?.slice(),
+      () => READS.transaction(items),
+    ),
   scan: async (items) => (await items.scan({ prefix: "k", limit: 1 }).next()).value?.value,
   transaction: (items) =>
     items.transaction(async (part) => (await part.get("key-2")) ?? (await part.get("key"))),

@@ -26,11 +26,15 @@ async function readEvery(gapMs: number, count: number, { world, one }: Stage): P
 
 test.each([
   ["member", "get"],
+  ["member", "getMany"],
+  ["member", "query"],
   ["member", "scan"],
   ["member", "transaction"],
   ["server", "get"],
   ["principal", "get"],
   ["follower", "get"],
+  ["follower", "getMany"],
+  ["follower", "query"],
   ["follower", "scan"],
   ["follower", "transaction"],
 ] as const)("a %s needs no message for a rare %s, and never finds a replaced value", async (role, read) => {
@@ -146,6 +150,8 @@ describe("a read is stale", { tags: "long" }, () => {
     ["rare-read-checks", "member", "get"],
     ["rare-read-checks", "member", "scan"],
     ["rare-read-checks", "member", "transaction"],
+    ["shared-check-follows", "member", "getMany"],
+    ["shared-check-follows", "follower", "query"],
     ["read-check-ends-first", "member", "get"],
     ["check-sees-evictions", "member", "get"],
     ["rare-read-checks", "server", "get"],

@@ -1,6 +1,6 @@
 /* A process is stopped at each step of its writes until it is evicted. Each write must then count once, with its own result. */
 import { sleep } from "@holdfast/environment";
-import { ResumableScan } from "@holdfast/item-store/internal";
+import { planOf, portOf } from "@holdfast/item-store/internal";
 import type { Dataset } from "../../src/index.ts";
 import { textOf } from "../world/member-world.ts";
 import { Stage } from "./stage.ts";
@@ -123,10 +123,10 @@ export async function scanThroughEviction(options: {
   // Half of the moment is in a segment, and half in the memory of the member.
   await world.finish(first.items.batch(changes("old", 0, 50)).then(() => first.member.store.flush()));
   await world.finish(first.items.batch(changes("old", 50, 50)));
-  const scan = new ResumableScan({ ...options, expectedItems: 10 });
+  const plan = planOf(portOf(first.items).keys, { ...options, expectedItems: 10 }, "copied");
   const shown: string[] = [];
   const take = async (items: Dataset, pagesMax: number): Promise<void> => {
-    const pages = scan.pages(items);
+    const pages = portOf(items).pages(plan);
     for (let count = 0; count < pagesMax; count += 1) {
       const page = await pages.next();
       if (page.done === true) return;

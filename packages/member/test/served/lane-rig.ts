@@ -5,6 +5,7 @@ import {
   encodeRequest,
   incrementTogether,
   LANE_SECRET_BYTES,
+  portOf,
   writeByLane,
 } from "@holdfast/item-store/internal";
 import type { Dataset } from "../../src/index.ts";
@@ -35,7 +36,7 @@ export interface LaneRig {
 /** Resolves with the way that the put has taken. */
 export async function put(items: Dataset, value: string, key = "counter"): Promise<string> {
   let way = "lane";
-  await writeByLane(items, [{ key, value }], () => {
+  await writeByLane(portOf(items), [{ key, value }], () => {
     way = "general";
     return items.put(key, value);
   });
@@ -44,7 +45,7 @@ export async function put(items: Dataset, value: string, key = "counter"): Promi
 
 /** Resolves with the sum. */
 export async function addOne({ items }: Contender, key = "counter"): Promise<unknown> {
-  return (await incrementTogether(items, key, [{ by: 1, options: {} }], undefined)).outcomes[0];
+  return (await incrementTogether(portOf(items), key, [{ by: 1, options: {} }], undefined)).outcomes[0];
 }
 
 /** `cold` holds "40", in a segment that nobody has read. */

@@ -7,7 +7,7 @@ import {
   type Dataset,
   DatasetError,
   type DatasetInfo,
-  holdsCollection,
+  portOf,
   isCollection,
   type Snapshot,
 } from "@holdfast/item-store/internal";
@@ -83,7 +83,11 @@ export class Openings {
   async forgetOtherKind(info: DatasetInfo): Promise<void> {
     const name = `${info.id} ${info.name}`;
     const [known] = await Promise.allSettled([this.#datasets.get(name)]);
-    if (known.status === "fulfilled" && known.value && holdsCollection(known.value) !== isCollection(info))
+    if (
+      known.status === "fulfilled" &&
+      known.value &&
+      portOf(known.value).holdsCollection !== isCollection(info)
+    )
       this.#datasets.delete(name);
   }
 

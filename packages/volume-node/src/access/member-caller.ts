@@ -1,6 +1,6 @@
 /* Calls on a volume that this process has opened. */
 import type { Cancel } from "@holdfast/environment";
-import { type Dataset, spareMoment } from "@holdfast/item-store/internal";
+import { type Dataset, portOf } from "@holdfast/item-store/internal";
 import { nodeClock } from "@holdfast/platform-node";
 import { type Call, type CallOptions, DirectCaller, hostingOf } from "@holdfast/remote/internal";
 import type { Volume } from "../volume.ts";
@@ -24,8 +24,8 @@ export class MemberCaller implements VolumeCaller {
   }
 
   /** Asks the server to keep the segments that a scan at rest still reads, until the returned function is called. */
-  async spare(resting: Dataset): Promise<Cancel> {
-    return await spareMoment({ resting, member: await this.volume.dataset() });
+  async spare(resting: Dataset): Promise<Cancel | undefined> {
+    return await portOf(await this.volume.dataset()).spareFor(portOf(resting));
   }
 
   close(): Promise<void> {

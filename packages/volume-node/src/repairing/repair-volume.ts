@@ -9,7 +9,7 @@ import {
   HoldfastError,
   strictOptionsOf,
 } from "@holdfast/environment/internal";
-import { COLLECTION_DEFINITIONS, holdsCollection } from "@holdfast/item-store/internal";
+import { COLLECTION_DEFINITIONS, portOf } from "@holdfast/item-store/internal";
 import type { DamageCalls, Member } from "@holdfast/member/internal";
 import type { DatasetLoss, SegmentLoss } from "@holdfast/volume";
 import { ObjectDamagedError } from "@holdfast/object-store";
@@ -122,7 +122,7 @@ class Repair {
     for (let from = 0; from < keys.length; from += DELETED_AT_ONCE)
       await dataset.transaction(async (transaction) => {
         // A collection takes only the writes of transactions that have read this.
-        if (holdsCollection(dataset)) await transaction.get(COLLECTION_DEFINITIONS);
+        if (portOf(dataset).holdsCollection) await transaction.get(COLLECTION_DEFINITIONS);
         for (const key of keys.slice(from, from + DELETED_AT_ONCE))
           if ((await transaction.get(key)) === undefined) transaction.delete(key);
       });

@@ -2,13 +2,7 @@
  * The calls on the dataset with relaxed writes. Each runs in the process of a member, and tells the judge what it has done and seen.
  */
 import { invariant, utf8 } from "@holdfast/environment";
-import {
-  type Dataset,
-  type Durability,
-  flushWrites,
-  mayRelax,
-  withDurability,
-} from "@holdfast/item-store/internal";
+import { type Dataset, type Durability, portOf, withDurability } from "@holdfast/item-store/internal";
 import type { ObjectStage } from "../objects/store-access.ts";
 import type { DatasetMember } from "../scenario/cluster.ts";
 import type { Host } from "../scenario/fleet.ts";
@@ -95,7 +89,7 @@ export class RelaxedCalls {
   flush(host: Host): Promise<boolean> {
     return this.#call(host, "relaxed flush", async (dataset) => {
       const beganAt = this.judge.now();
-      await flushWrites(dataset);
+      await portOf(dataset).live?.flushWrites();
       this.judge.flushed(beganAt);
     });
   }
@@ -150,7 +144,7 @@ export class RelaxedCalls {
       invariant(at !== undefined, "only a cluster with datasets gets relaxed writes");
       const dataset = this.#handles.get(at) ?? (await openOrCreate(at.member, DATASET));
       this.#handles.set(at, dataset);
-      invariant(mayRelax(dataset), "a member on a cached device honours the option");
+      invariant(portOf(dataset).live?.mayRelax() === true, "a member on a cached device honours the option");
       await action(dataset, at);
     });
     if (type === "value") this.#stage.counters.add(point);

@@ -9,6 +9,7 @@ import {
   incrementTogether,
   type ItemStore,
   type LifetimeOptions,
+  portOf,
   writeByLane,
 } from "@holdfast/item-store/internal";
 import type { Counters } from "./counters.ts";
@@ -20,7 +21,7 @@ export function batch(
   hasLane: boolean | undefined,
 ): Promise<void> {
   const general = (): Promise<void> => dataset.batch(changes);
-  return hasLane === true ? writeByLane(dataset, changes, general) : general();
+  return hasLane === true ? writeByLane(portOf(dataset), changes, general) : general();
 }
 
 /** Like `dataset.increment`. */
@@ -30,7 +31,7 @@ export async function incrementByLane(
   by: number,
   options: LifetimeOptions,
 ): Promise<number> {
-  const [outcome] = (await incrementTogether(dataset, key, [{ by, options }], undefined)).outcomes;
+  const [outcome] = (await incrementTogether(portOf(dataset), key, [{ by, options }], undefined)).outcomes;
   if (typeof outcome === "number") return outcome;
   throw outcome ?? new Error("an increment has no outcome");
 }

@@ -1,5 +1,5 @@
 /* The ports of a collection over the calls that commands make, so that they work on every way to a volume. */
-import type { ReadAccess, Reads, Runner, Store } from "@holdfast/collection/internal";
+import type { ReadAccess, Reads, BodyRunner, Store } from "@holdfast/collection/internal";
 import { type ByteReads, readsOver, storeOver, subjectOf } from "@holdfast/database/light";
 import type { DatasetInfo, DatasetScanOptions } from "@holdfast/item-store/internal";
 import { nodeClock } from "@holdfast/platform-node";
@@ -18,9 +18,9 @@ export function commandStore(
   const store = storeOver(subjectOf(name), (body) =>
     transactThrough(access, nodeClock, (partOf) => body(partOf({ name, id }))),
   );
-  const direct: Runner<Reads> = (body) => body(readsOver(singleReads(access, source)));
+  const direct: BodyRunner<Reads> = async (body) => await body(readsOver(singleReads(access, source)));
   const isFixed = (): boolean => source !== name || access.via === "volume at rest";
-  const read: Runner<Reads> = async (body) => {
+  const read: BodyRunner<Reads> = async (body) => {
     if (isFixed()) {
       const reading = direct(body);
       await Promise.allSettled([reading]);
@@ -29,17 +29,18 @@ export function commandStore(
     }
     return await store.read(body);
   };
-  return { ...store, call: (_name, _options, work) => work(), direct, loosely: direct, read };
+  return { ...store, call: async (_name, _options, work) => await work(), direct, loosely: direct, read };
 }
 
 /** A collection in a volume that does not change. */
 export function restingStore(name: string, dataset: ByteReads): Omit<Store, "transact"> {
-  return { ...subjectOf(name), read: (body) => body(readsOver(dataset)) };
+  return { ...subjectOf(name), read: async (body) => await body(readsOver(dataset)) };
 }
 
 function singleReads(access: CommandAccess, source: string): ByteReads {
   return {
     get: (key) => access.get(source, key),
+    getMany: (keys) => Promise.all(keys.map((key) => access.get(source, key))),
     count: (scan: DatasetScanOptions) => access.count(source, scan, () => {}),
     async *scan(scan: DatasetScanOptions) {
       for await (const page of access.pages(source, scan)) yield* page;

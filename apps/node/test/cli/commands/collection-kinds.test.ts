@@ -1,7 +1,7 @@
 /* A dataset is a collection or plain, and no copy and no earlier handle mixes the two. */
 import { join } from "node:path";
 import { all, openHere } from "@holdfast/database/test/stage";
-import { COLLECTION_PROPERTIES, type DatasetDirectory, storeOf } from "@holdfast/item-store/internal";
+import { COLLECTION_PROPERTIES, type DatasetDirectory, portOf } from "@holdfast/item-store/internal";
 import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { useWorkplace } from "@holdfast/workplace";
 import { expect, test } from "vitest";
@@ -103,7 +103,7 @@ test(
     {
       await using volume = await openPatientVolume(join(folder, "volume.hf"));
       const main = await volume.dataset();
-      const directory: DatasetDirectory = Reflect.get(storeOf(main), "directory");
+      const directory = portOf(main).store.directory as DatasetDirectory;
       await directory.editor().setProperties(await main.info(), { user: COLLECTION_PROPERTIES }, undefined);
     }
     {

@@ -4,36 +4,34 @@
  * A store has one write per counter in flight, and the increments that arrive meanwhile share the next one. In a served range the server
  * adds them up (D26). Elsewhere that write is a transaction.
  */
-import { type Check, Gatherer, integerIn, invariant, unlessAborted } from "@holdfast/environment/internal";
+import { type Check, Gatherer, integerIn, unlessAborted } from "@holdfast/environment/internal";
 import type { Key } from "@holdfast/wire-format";
-import { type Binding, BINDINGS } from "../handles/binding.ts";
-import { hasValidEnd, writeOptionsOf } from "../lifetimes/lifetime-arguments.ts";
 import { storedValueOf } from "../lifetimes/stored-value.ts";
 import type { LifetimeOptions } from "../types/lifetimes.ts";
 import { keyName } from "../keys/key-names.ts";
-import { type Step, type Counted, digitsOf, apply, cancelled } from "../transactions/counter-steps.ts";
-import type { LiveStore } from "../handles/stores.ts";
-import type { AnyDataset } from "./any-dataset.ts";
+import { type Increment, type Counted, digitsOf, apply, cancelled } from "../transactions/counter-steps.ts";
+import type { LiveStore } from "./stores.ts";
+import type { DatasetPort } from "./dataset-port.ts";
 
 /** The maximum number of increments in one write that is sent to the server. */
 const SHIPPED_STEPS_MAX = 1024;
 
 /** For each store, the queues of the counters that have a write in flight. */
-const BUSY = new WeakMap<Binding["store"], Map<string, Gatherer<Step>>>();
+const BUSY = new WeakMap<DatasetPort["store"], Map<string, Gatherer<Increment>>>();
 
 /** Validates the amount of an increment. */
 export const checkStep: Check = integerIn(Number.MIN_SAFE_INTEGER, Number.MAX_SAFE_INTEGER);
 
 /** Adds to a counter, and resolves with its new number. */
-export function increment(binding: Binding, key: Key, step: Step): Promise<number> {
-  const busy = BUSY.get(binding.store) ?? new Map<string, Gatherer<Step>>();
-  BUSY.set(binding.store, busy);
+export function increment(port: DatasetPort, key: Key, step: Increment): Promise<number> {
+  const busy = BUSY.get(port.store) ?? new Map<string, Gatherer<Increment>>();
+  BUSY.set(port.store, busy);
   const name = keyName(key);
   const gatherer =
     busy.get(name) ??
-    new Gatherer<Step>(
+    new Gatherer<Increment>(
       {
-        commit: async (steps) => (await commit(binding, key, { steps })).outcomes,
+        commit: async (steps) => (await commit(port, key, { steps })).outcomes,
         maySplit: () => false,
         bytesMax: Infinity,
       },
@@ -45,7 +43,7 @@ export function increment(binding: Binding, key: Key, step: Step): Promise<numbe
       typeof outcome === "number" ? resolve(outcome) : reject(outcome);
     gatherer.add({ step, sizeBytes: 0, signal: step.signal, resolve: settle, reject });
   });
-  return unlessAborted(sum, step.signal, () => cancelled(step, binding.live?.obstacle()));
+  return unlessAborted(sum, step.signal, () => cancelled(step, port.live?.obstacle()));
 }
 
 /**
@@ -53,30 +51,28 @@ export function increment(binding: Binding, key: Key, step: Step): Promise<numbe
  * (lane).
  */
 export function incrementTogether(
-  dataset: AnyDataset,
+  port: DatasetPort,
   key: string,
   increments: readonly { readonly by: number; readonly options: LifetimeOptions }[],
   signal: AbortSignal | undefined,
 ): Promise<Counted> {
-  const binding = BINDINGS.get(dataset);
-  invariant(binding !== undefined, "each dataset has a binding");
-  const steps: Step[] = [];
-  for (const { by, options } of increments) {
-    const lifetime = binding.lifetimes.begin(hasValidEnd(options) ? options : writeOptionsOf(options));
-    steps.push({ by, lifetime, signal: undefined });
-  }
-  return commit(binding, binding.keys.key(key), { steps, signal, mayTakeLane: signal === undefined });
+  const steps = increments.map(({ by, options }) => ({
+    by,
+    lifetime: port.lifetimes.begin(options),
+    signal: undefined,
+  }));
+  return commit(port, port.keys.key(key), { steps, signal, mayTakeLane: signal === undefined });
 }
 
 interface Counting {
-  readonly steps: readonly Step[];
+  readonly steps: readonly Increment[];
   readonly signal?: AbortSignal | undefined;
   readonly mayTakeLane?: boolean;
 }
 
 /** Resolves with the outcomes of the first steps. The others are left for the next write. */
-function commit(binding: Binding, key: Key, counting: Counting): Promise<Counted> {
-  const { store, live, life, durability } = binding;
+function commit(port: DatasetPort, key: Key, counting: Counting): Promise<Counted> {
+  const { store, live, life, durability } = port;
   const { steps, signal } = counting;
   const transact = (): Promise<Counted> =>
     store.transaction(async (transaction) => {
@@ -93,11 +89,11 @@ function commit(binding: Binding, key: Key, counting: Counting): Promise<Counted
 
 /** Sends increments to the server. Resolves with undefined if the server has written nothing. */
 async function ship(
-  { live, durability }: { readonly live: LiveStore; readonly durability: Binding["durability"] },
+  { live, durability }: { readonly live: LiveStore; readonly durability: DatasetPort["durability"] },
   key: Key,
   { steps: all, signal, mayTakeLane }: Counting,
 ): Promise<Counted | undefined> {
-  const steps: Step[] = [];
+  const steps: Increment[] = [];
   const bys: number[] = [];
   for (const { by, lifetime, signal: own } of all.slice(0, SHIPPED_STEPS_MAX)) {
     if (own?.aborted === true) return undefined;

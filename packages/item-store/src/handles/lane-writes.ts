@@ -7,24 +7,21 @@ import { hasValidEnd, isPermanent } from "../lifetimes/lifetime-arguments.ts";
 import { FRAME_BYTES_MAX, FRAME_CALLS_MAX } from "../ports/lane-frames.ts";
 import type { Change } from "../types/items.ts";
 import type { Operation } from "../types/operation.ts";
-import { type Binding, BINDINGS } from "../handles/binding.ts";
-import { bytesOf } from "./changes.ts";
-import type { Dataset } from "./dataset.ts";
+import type { DatasetPort } from "./dataset-port.ts";
 
 /**
  * Applies changes atomically through the lane, and calls `otherwise` if that has written nothing. No earlier write of these keys may be
  * in flight. The caller has checked the fields of the changes, and leaves their bytes unchanged.
  */
 export function writeByLane(
-  dataset: Dataset,
+  port: DatasetPort,
   changes: readonly Change[],
   otherwise: () => Promise<void>,
 ): Promise<void> {
-  const binding = BINDINGS.get(dataset);
-  if (binding?.live?.hasLane !== true || binding.collection !== undefined) return otherwise();
-  const writes = writesOf(binding, changes);
+  const { live, life } = port;
+  if (live?.hasLane !== true || port.holdsCollection) return otherwise();
+  const writes = writesOf(port, changes);
   if (writes === undefined) return otherwise();
-  const { live, life } = binding;
   const call = { writes, isIncrement: false };
   const offered =
     life === undefined
@@ -34,21 +31,17 @@ export function writeByLane(
 }
 
 /** Converts changes to operations. Returns undefined if they are invalid, or too large for the lane. */
-function writesOf(
-  { keys, lifetimes, durability }: Binding,
-  changes: readonly Change[],
-): readonly Operation[] | undefined {
+function writesOf(port: DatasetPort, changes: readonly Change[]): readonly Operation[] | undefined {
   if (changes.length > FRAME_CALLS_MAX) return undefined;
   const writes: Operation[] = [];
   let sizeBytes = 0;
   try {
     for (const change of changes) {
-      const { key, value } = change;
+      const { value } = change;
       sizeBytes += value?.length ?? 0;
       if (sizeBytes > FRAME_BYTES_MAX || !hasValidEnd(change)) return undefined;
       if (value === undefined && !isPermanent(change)) return undefined;
-      const stored = value === undefined ? undefined : lifetimes.wrap(bytesOf("value", value), change);
-      writes.push({ key: keys.key(key), value: stored, isRelaxed: durability === "relaxed" });
+      writes.push(port.operationOf(change));
     }
     return writes;
   } catch (error) {

@@ -1,0 +1,117 @@
+/*
+ * Takes the calls of one handle from their facade to the port of the store. It counts them for `close`, keeps their order, repeats them
+ * after a rejoin, and reports them. The arguments are checked already, and the caller cannot change them.
+ */
+import { andThen, settling, type Soon } from "@holdfast/environment/internal";
+import {
+  type Dataset,
+  type DatasetPort,
+  type DatasetScanOptions as ScanOptions,
+  type Entry,
+  itemsOf,
+  pagesOf,
+  portOf,
+  ScanExpiredError,
+} from "@holdfast/item-store/internal";
+import type { CallReporter, Counting } from "./calls/call-reporter.ts";
+import { LastingScan } from "./lasting-scan.ts";
+import type { CallKeys } from "./order/call-line.ts";
+import type { DatasetParts } from "./transaction-types.ts";
+
+/** A read that may be repeated. It may throw synchronously instead of rejecting. */
+type Read<R> = (port: DatasetPort, dataset: Dataset) => Soon<R>;
+
+/** For a read whose keys are not known. It waits for all earlier writes, and delays no later call. */
+export const ANY_KEYS: CallKeys = {};
+
+type Signal = AbortSignal | undefined;
+
+/** Runs the reads of one handle, and reports all its calls. `Writes` and `transact` take the others from here. */
+export class Runner {
+  readonly #parts: DatasetParts;
+  readonly #reporter: CallReporter | undefined;
+
+  /** @param reporter - Absent for the handles that Holdfast uses itself. */
+  constructor(parts: DatasetParts, reporter?: CallReporter) {
+    this.#parts = parts;
+    this.#reporter = reporter;
+  }
+
+  /** Surrounds a call of the program. What `work` throws becomes a rejection. */
+  call<R>(name: string, counting: Counting, work: () => Soon<R>): Promise<R> {
+    return this.#reporter?.run(name, counting, () => settling(work)) ?? settling(work);
+  }
+
+  /** Like {@link call} for a read that has begun. One that was answered from memory is only marked, which saves two promises. */
+  report<R>(name: string, outcome: Soon<R>): Promise<R> {
+    if (outcome instanceof Promise) return this.call(name, "other", () => outcome);
+    this.#reporter?.answered(name);
+    return Promise.resolve(outcome);
+  }
+
+  /** Runs a read after the earlier writes to its keys, and before the later ones. */
+  read<R>(keys: string | CallKeys, work: Read<R>, signal: Signal): Soon<R> {
+    const { scope, dataset, line } = this.#parts;
+    const isFree = typeof keys === "string" ? line.isKeyReadable(keys) : line.isReadable(keys);
+    const now = isFree && !scope.isClosed ? dataset.now?.value : undefined;
+    const begun = now && begin(work, now);
+    // Most reads end here. They need no place in the call order, and nothing needs to keep the process alive.
+    if (now !== undefined && !(begun instanceof Promise)) return begun as R;
+    const tries = [begun];
+    const repeat = (): Promise<R> =>
+      dataset.repeat(async (present) => await (tries.pop() ?? begin(work, present)), signal);
+    const all = typeof keys === "string" ? [keys] : keys;
+    return scope.call(() =>
+      keys === ANY_KEYS ? line.afterWrites(repeat, signal) : line.read(all, repeat, { signal }),
+    );
+  }
+
+  /** The items of a range. Their values are lent to `itemOf`. */
+  scan<T>(name: string, range: ScanOptions, itemOf: (entry: Entry) => T): AsyncGenerator<T, void, void> {
+    const items = itemsOf(pagesOf(new LastingScan(this.#parts, range)), itemOf);
+    // A wrapping generator costs time for each item, so it is used only for tracing. The scan annotates its errors itself.
+    return this.#reporter?.isTraced === true ? this.#reporter.steps(name, items) : items;
+  }
+
+  /** The same as an array. Usually one pass finds it, without a promise. */
+  page<T>(range: ScanOptions, itemOf: (entry: Entry) => T): Soon<T[]> {
+    const scan = new LastingScan(this.#parts, range);
+    return andThen(scan.tryAll(), (entries) => entries?.map(itemOf) ?? collect(scan.pages(), itemOf));
+  }
+
+  count(range: ScanOptions): Promise<number> {
+    const { scope, dataset, line } = this.#parts;
+    return scope.call(async () => {
+      for (;;) {
+        const membership = dataset.now?.membership;
+        try {
+          let count = 0;
+          for await (const page of pagesOf(new LastingScan({ dataset, line }, range))) count += page.length;
+          return count;
+        } catch (error) {
+          // The scan's snapshot was reclaimed while this process was paused. A count can simply restart on a newer one.
+          if (!(error instanceof ScanExpiredError) || membership?.isOver === false) throw error;
+        }
+      }
+    });
+  }
+}
+
+/** An error becomes a rejection, because it may mean that the membership has ended. */
+function begin<R>(work: Read<R>, dataset: Dataset): Soon<R> {
+  try {
+    return work(portOf(dataset), dataset);
+  } catch (error) {
+    return Promise.reject(error);
+  }
+}
+
+/** The items of all pages. */
+export async function collect<T>(
+  pages: AsyncIterable<readonly Entry[]>,
+  itemOf: (entry: Entry) => T,
+): Promise<T[]> {
+  const items: T[] = [];
+  for await (const page of pages) for (const entry of page) items.push(itemOf(entry));
+  return items;
+}

@@ -1,0 +1,300 @@
+/*
+ * The one way from a handle to the rows of a store: read keys, scan by a plan, write. `Dataset`, `Snapshot` and the handles of `open` are
+ * facades over it. They check the arguments, and the port trusts them. A method may throw synchronously instead of rejecting.
+ *
+ * A row is returned only if it has not expired, and if its dataset still exists after the row was fetched.
+ */
+import {
+  andThen,
+  type Cancel,
+  checkBytes,
+  checkLive,
+  copyBytes,
+  invariant,
+  type Logger,
+  ownBytes,
+  type Soon,
+  wrongType,
+} from "@holdfast/environment/internal";
+import type { Key } from "@holdfast/wire-format";
+import { UNKNOWN } from "../caching/read-cache.ts";
+import { DatasetReadOnlyError } from "../errors/dataset-errors.ts";
+import { ScanExpiredError } from "../errors/store-errors.ts";
+import { collectionRefusal } from "../keys/collection-mark.ts";
+import { rest } from "../keys/key-ranges.ts";
+import { DatasetKeys } from "../keys/user-key.ts";
+import type { Lifetimes } from "../lifetimes/lifetimes.ts";
+import { storedEntryOf, userValueOf } from "../lifetimes/stored-value.ts";
+import type { Moment } from "../scans/moment.ts";
+import { isWaiting, type ScanAttempt } from "../scans/short-scan.ts";
+import type { Bytes, Change, Entry } from "../types/items.ts";
+import type { ItemLifetime } from "../types/lifetimes.ts";
+import type { Durability, Operation } from "../types/operation.ts";
+import { type DatasetExistence, duringAll } from "./existence.ts";
+import { readEach } from "./get-many.ts";
+import { ownOperations } from "./own-operations.ts";
+import { hasRange, type ScanPlan } from "./scan-options.ts";
+import { isLive, type LiveStore, type RestingStore } from "./stores.ts";
+import { unchangingPages } from "./unchanging-scan.ts";
+
+/**
+ * What a handle may do with the items. A collection has three kinds of handles:
+ *
+ *   records     everything. It belongs to the code that keeps the indexes
+ *   collection  reads, and transactions that have read the definitions. It serves `openVolume`, clients and commands
+ *   sealed      nothing. It is the handle that `open` returns if "main" holds a collection
+ */
+export type HandleKind = "plain" | "records" | "collection" | "sealed";
+
+/** Identifies a dataset of a volume. Ids are never reused. */
+export interface DatasetIdentity {
+  readonly id: bigint;
+  /** The name under which it was opened. */
+  readonly name: string;
+  /** The kind of the handles that are made from it. Plain by default. */
+  readonly kind?: HandleKind;
+}
+
+type Store = (RestingStore & Partial<Pick<LiveStore, "copyOf">>) | LiveStore;
+type Signal = AbortSignal | undefined;
+type Value = Uint8Array | undefined;
+
+type PortSettings = Pick<DatasetPort, keyof DatasetIdentity | "lifetimes" | "durability" | "log" | "life">;
+
+/** The port of each `Dataset`. */
+export const PORTS: WeakMap<object, DatasetPort> = new WeakMap();
+
+/** The items of one dataset in one store. */
+export class DatasetPort {
+  readonly store: Store;
+  /** The same store if it is live, and undefined at rest. */
+  readonly live: LiveStore | undefined;
+  readonly id: bigint;
+  readonly name: string;
+  readonly kind: HandleKind;
+  /** True if the handle refuses plain writes, which would bypass the indexes. */
+  readonly holdsCollection: boolean;
+  readonly keys: DatasetKeys;
+  readonly lifetimes: Lifetimes;
+  readonly durability: Durability;
+  readonly log: Logger;
+  /** Undefined if the dataset cannot be destroyed. */
+  readonly life: DatasetExistence | undefined;
+  #hasWarned = false;
+
+  constructor(store: Store, settings: PortSettings) {
+    this.store = store;
+    this.live = isLive(store) ? store : undefined;
+    ({ id: this.id, name: this.name, kind: this.kind, life: this.life } = settings);
+    ({ lifetimes: this.lifetimes, durability: this.durability, log: this.log } = settings);
+    this.holdsCollection = this.kind === "collection" || this.kind === "sealed";
+    this.keys = new DatasetKeys(this.id);
+  }
+
+  /** @throws TypeError for a sealed handle. */
+  checkReadable(): void {
+    if (this.kind === "sealed") throw collectionRefusal(this.name);
+  }
+
+  /** @throws {@link DatasetReadOnlyError} for a collection. */
+  checkPlain(): void {
+    if (this.holdsCollection) throw new DatasetReadOnlyError(this.name, "collection");
+  }
+
+  /** Returns what was read, once the dataset is known to exist. */
+  confirmed<T>(read: T, signal: Signal): Soon<T> {
+    return this.life?.isCertain === false ? this.life.confirm(signal).then(() => read) : read;
+  }
+
+  /**
+   * Lends a key's value to `read`. A hit in the text cache avoids encoding the key.
+   * @param own - The key, if it is encoded already.
+   */
+  view<T>(key: Bytes, read: (value: Value) => T, signal: Signal, own?: Key): Soon<T> {
+    this.checkReadable();
+    const { store, live, keys } = this;
+    const stored =
+      typeof key === "string" && live !== undefined && signal?.aborted !== true
+        ? live.findText(keys, key, true)
+        : UNKNOWN;
+    if (stored !== UNKNOWN && this.#isPlain(stored)) return read(stored && userValueOf(stored));
+    const encoded = own ?? keys.key(key);
+    const checked = (row: Value): Soon<T> =>
+      this.#isPlain(row)
+        ? read(row && userValueOf(row))
+        : this.#living(encoded, copyOf(row), signal).then((alive) => read(alive && userValueOf(alive)));
+    if (stored !== UNKNOWN) return checked(stored);
+    // The cast is safe, because nested promises are flattened.
+    return (
+      live === undefined ? store.view(encoded, checked, signal) : live.viewSoon(encoded, checked, signal)
+    ) as Soon<T>;
+  }
+
+  /** Copies of the values of several keys. Those that are in memory share one look at the feed and one check of the lease. */
+  getMany(given: readonly Bytes[], signal: Signal): Soon<Value[]> {
+    checkLive(signal, "the read");
+    const keys = this.keysOf(given);
+    const read = (): Soon<Value[]> => readEach(keys, ([key, own]) => this.view(key, copyOf, signal, own));
+    let first: Soon<Value[]> | undefined;
+    const valid = this.live?.tryAtOneMoment(() => (first = read()));
+    // Without a lease all keys are read again, and report their errors then.
+    if (valid !== first) void Promise.allSettled([first]);
+    return andThen(valid ?? read(), (values) => this.confirmed(values, signal));
+  }
+
+  /** Each key as it was given, and encoded. All are encoded before the first read, because the caller may change its bytes. */
+  keysOf(keys: readonly Bytes[]): (readonly [given: Bytes, own: Key])[] {
+    if (!Array.isArray(keys)) throw wrongType("keys", "an array", keys);
+    return Array.from(keys, (key: Bytes, index) => [key, this.keys.key(key, `keys[${index}]`)]);
+  }
+
+  async lifetime(key: Bytes, signal: Signal): Promise<ItemLifetime | undefined> {
+    const own = this.keys.key(key);
+    const stored = await this.#living(own, await this.store.get(own, signal), signal);
+    return stored && this.lifetimes.remaining(stored);
+  }
+
+  /** A copy of a row that is in memory, if the dataset is known to exist. */
+  tryRow(key: Bytes): ReturnType<Store["tryGet"]> {
+    this.checkReadable();
+    const { life, live, store, keys } = this;
+    const stored = typeof key === "string" && live !== undefined ? live.findText(keys, key, false) : UNKNOWN;
+    const known = stored === UNKNOWN ? store.tryGet(keys.key(key)) : { value: copyOf(stored) };
+    return life?.isCertain === false ? undefined : known;
+  }
+
+  /** Tries to find all entries of a scan in one pass. A cancelled scan or a destroyed dataset is left to {@link pages}, which reports that. */
+  tryScan(plan: ScanPlan): ScanAttempt {
+    this.checkReadable();
+    const counts = (): boolean => plan.signal?.aborted !== true && this.life?.isCertain !== false;
+    const attempt = hasRange(plan) && counts() ? this.live?.tryScanLiving(plan) : undefined;
+    return isWaiting(attempt) ? attempt.then((entries) => (counts() ? entries : undefined)) : attempt;
+  }
+
+  /** W15: each page advances the plan. So the port of another member can continue the scan, at the same point in time. */
+  async *pages(plan: ScanPlan): AsyncGenerator<readonly Entry[], void, void> {
+    this.checkReadable();
+    const { life, live } = this;
+    const { range, isReverse, signal } = plan;
+    let moment: Moment | undefined;
+    const scan = range && {
+      ...plan,
+      range,
+      onMoment: (taken: Moment | undefined) => void (moment = taken),
+      onKeyless: (bytes: number) => this.#warn(bytes),
+    };
+    try {
+      for await (const page of (scan && (live?.scanLiving(scan) ?? unchangingPages(this, scan))) ?? []) {
+        if (life?.isCertain === false) await life.confirm(signal);
+        // A scan that has captured no lasting moment consists of a single page.
+        plan.range = moment && plan.range && rest(plan.range, page.at(-1)?.key, isReverse);
+        plan.limit -= page.length;
+        plan.moment = moment;
+        yield page.map(storedEntryOf);
+      }
+    } catch (error) {
+      // Destroying a dataset also expires its scans. In that case the destruction is the more useful error.
+      if (error instanceof ScanExpiredError) await life?.confirm(signal);
+      throw error;
+    }
+    // A scan that ended early because its dataset was destroyed must fail, not look complete.
+    if (life?.isCertain === false) await life.confirm(signal);
+  }
+
+  /**
+   * Asks the server to postpone reusing the blocks that a port at rest reads, until the result is called. So its scan can go on after writers
+   * have opened the volume. Blocks that were already reused stay lost. Undefined if this port is at rest too.
+   */
+  async spareFor({ store, keys }: DatasetPort): Promise<Cancel | undefined> {
+    const manifest = isLive(store) ? undefined : store.fixedManifest;
+    invariant(manifest !== undefined, "only a volume at rest has a fixed manifest");
+    return await this.live?.spare(manifest, keys.all);
+  }
+
+  /** Keeps the member's caches from growing, until it is cancelled. */
+  holdCaches(): Cancel | undefined {
+    return this.live?.holdCaches();
+  }
+
+  /** The operation of a change whose lifetime is checked. Bytes are not copied here, because the store does that. */
+  operationOf(change: Change): Operation {
+    const key = this.keys.key(change.key);
+    const value =
+      change.value === undefined ? undefined : this.lifetimes.wrap(bytesOf("value", change.value), change);
+    return { key, value, isRelaxed: this.durability === "relaxed" };
+  }
+
+  /** Applies operations atomically. */
+  write(operations: readonly Operation[], signal: Signal): Promise<void> {
+    this.checkPlain();
+    const { store, life } = this;
+    if (life === undefined) return store.transact(operations, signal);
+    return (
+      life.tryDuring(() => store.transact(operations, signal)) ??
+      writeDuring([life], { store, operations }, signal)
+    );
+  }
+
+  /** Returns a fetched row unless it has expired. Rejects if the dataset no longer exists. */
+  async #living(key: Key, stored: Value, signal: Signal): Promise<Value> {
+    this.checkReadable();
+    const row = await this.lifetimes.living(stored, { readAgain: () => this.store.get(key, signal), signal });
+    await this.life?.confirm(signal);
+    return row;
+  }
+
+  /** True if a row that was just fetched needs no check of its lifetime, and its dataset is known to exist. */
+  #isPlain(stored: Value): boolean {
+    const { life, lifetimes } = this;
+    return life?.isCertain !== false && lifetimes.isPlain(stored);
+  }
+
+  /** Release 0.1.0 accepted a number as a key and wrote an item that no user key names. It would make a whole scan fail. */
+  #warn(valueBytes: number): void {
+    if (this.#hasWarned) return;
+    this.#hasWarned = true;
+    this.log.warn(
+      { event: "item.without-key", dataset: this.name, valueBytes },
+      "an item has no key that anybody could name: scans leave it out",
+    );
+  }
+}
+
+/** The port of a `Dataset`. */
+export function portOf(dataset: object): DatasetPort {
+  const port = PORTS.get(dataset);
+  invariant(port !== undefined, "each dataset has a port");
+  return port;
+}
+
+/** The port of the argument `name`. @throws TypeError unless it is a dataset of this store. */
+export function portIn(store: Store, name: string, dataset: unknown): DatasetPort {
+  const port = PORTS.get(Object(dataset));
+  if (port === undefined) throw wrongType(name, "a dataset, as returned by volume.dataset()", dataset);
+  if (port.store !== store)
+    throw new TypeError(`${name} belongs to another volume, or to another opening of this one`);
+  return port;
+}
+
+/** Writes inside the gates of the datasets. The values are copied first, because entering may have to wait. */
+export function writeDuring(
+  lives: Iterable<DatasetExistence>,
+  { store, operations }: { readonly store: Store; readonly operations: readonly Operation[] },
+  signal: Signal,
+): Promise<void> {
+  const own = store.copyOf?.(operations) ?? ownOperations(operations);
+  checkLive(signal, "the commit");
+  return duringAll(lives, () => store.transact(own, signal), signal);
+}
+
+/** Encodes text as UTF-8, and returns bytes as they are. */
+export function bytesOf(name: string, value: Bytes): Uint8Array {
+  if (typeof value === "string") return ownBytes(name, value);
+  checkBytes(name, value, "a string or a Uint8Array");
+  return value;
+}
+
+/** Copies a borrowed value. */
+export function copyOf(value: Value): Value {
+  return value && copyBytes(value);
+}

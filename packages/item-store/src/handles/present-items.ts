@@ -1,0 +1,80 @@
+/*
+ * Reads several keys and ranges at one moment, without a transaction (W29 in docs/internals/protocols/scans.md).
+ *
+ * No write is applied and no lock is given away while synchronous code runs. So the reads of one pass that never waits see one moment,
+ * provided that they share one look at the feed, and that the lease holds afterwards. A pass that would have to wait is given up.
+ */
+import { keepOutcome, type Soon } from "@holdfast/environment/internal";
+import { isWaiting } from "../scans/short-scan.ts";
+import type { Entry, ScanOptions } from "../types/items.ts";
+import type { DatasetPort } from "./dataset-port.ts";
+import { readEach } from "./get-many.ts";
+import { planOf } from "./scan-options.ts";
+
+const GIVEN_UP = new Error("the pass would have to wait");
+
+/** The reads of one pass. Their values are lent until it ends. */
+export class PresentItems {
+  /** Set when the pass is given up, with the read that fetches what it lacked. */
+  lack: { readonly fetching: Promise<unknown> | undefined } | undefined;
+  doneCount = 0;
+  readonly #port: DatasetPort;
+
+  constructor(port: DatasetPort) {
+    this.#port = port;
+  }
+
+  get(key: string): Uint8Array | undefined {
+    return this.#now(this.#port.view(key, asItIs, undefined));
+  }
+
+  getMany(keys: readonly string[]): (Uint8Array | undefined)[] {
+    return this.#now(readEach(keys, (key) => this.#port.view(key, asItIs, undefined)));
+  }
+
+  page(range: ScanOptions): readonly Entry[] {
+    const plan = planOf(this.#port.keys, range, "lent");
+    const entries = plan.range === undefined ? [] : this.#port.tryScan(plan);
+    return entries === undefined || isWaiting(entries) ? this.#giveUp(entries) : this.#now(entries);
+  }
+
+  #now<T>(result: Soon<T>): T {
+    if (result instanceof Promise) return this.#giveUp(result);
+    this.doneCount += 1;
+    return result;
+  }
+
+  #giveUp(fetching: Promise<unknown> | undefined): never {
+    // The errors of this read come again in a later pass, or in the fallback.
+    this.lack = { fetching: fetching && Promise.allSettled([fetching]) };
+    throw GIVEN_UP;
+  }
+}
+
+/**
+ * Calls `body` until a pass needs no wait, and as long as each pass gets further than the one before. The result or the error of that pass
+ * counts. `body` must not call code of the program, whose reads would not be checked.
+ *
+ * @param otherwise - Reads the same in a transaction.
+ */
+export function readPresent<R>(
+  port: DatasetPort,
+  body: (items: PresentItems) => Soon<R>,
+  otherwise: () => Promise<R>,
+): Soon<R> {
+  const pass = (reachedCount: number): Soon<R> => {
+    const items = new PresentItems(port);
+    const outcome = port.live?.tryAtOneMoment(() => {
+      const kept = keepOutcome(() => body(items));
+      return items.lack === undefined ? kept : undefined;
+    });
+    if (outcome !== undefined) return outcome();
+    const fetching = items.doneCount > reachedCount ? items.lack?.fetching : undefined;
+    return fetching?.then(() => pass(items.doneCount)) ?? otherwise();
+  };
+  return pass(-1);
+}
+
+function asItIs(value: Uint8Array | undefined): Uint8Array | undefined {
+  return value;
+}

@@ -1,0 +1,258 @@
+/*
+ * The reads and writes of one attempt of a transaction in one dataset. As with the port of that dataset, the arguments are checked already,
+ * and a method may throw synchronously.
+ *
+ * A collection takes only the writes of attempts that have read its definitions. Others would bypass its indexes.
+ */
+import { andThen, cancellable, checkLive, copyBytes, type Soon, utf8 } from "@holdfast/environment/internal";
+import { hasLifetime, readLifetime } from "@holdfast/segment/internal";
+import { equalBytes, type Key } from "@holdfast/wire-format/internal";
+import { TransactionTooLargeError } from "../errors/store-errors.ts";
+import { itemSizeBytes, JOURNAL_ENTRY_BYTES_MAX } from "../journal/journal-format.ts";
+import { COLLECTION_DEFINITIONS } from "../keys/collection-mark.ts";
+import { storedEntryOf, storedValueOf, userValueOf } from "../lifetimes/stored-value.ts";
+import { countOf, sumOf } from "../transactions/counter-steps.ts";
+import type { TransactionCursor } from "../transactions/range-cursor.ts";
+import type { TrustingTransaction } from "../transactions/transaction.ts";
+import type { Bytes, Entry, ItemRangeOptions, ScanItem, ScanOptions } from "../types/items.ts";
+import type { ItemLifetime, PutOptions, WriteOptions } from "../types/lifetimes.ts";
+import { CallOrder } from "./call-order.ts";
+import { bytesOf, copyOf, type DatasetPort } from "./dataset-port.ts";
+import type { DatasetExistence } from "./existence.ts";
+import { readEach } from "./get-many.ts";
+import { planOf, type ScanPlan } from "./scan-options.ts";
+
+type Signal = AbortSignal | undefined;
+type Value = Uint8Array | undefined;
+
+/** The state of one attempt of a transaction, shared by all its datasets. */
+export class TransactionAttempt {
+  readonly inner: TrustingTransaction;
+  readonly signal: Signal;
+  readonly order: CallOrder = new CallOrder();
+  /** The datasets that it has used, and that could be destroyed. */
+  readonly lives: Set<DatasetExistence> = new Set();
+  /** The ids of the collections whose definitions it has read. */
+  informed: Set<bigint> | undefined;
+
+  constructor(inner: TrustingTransaction, signal: Signal) {
+    this.inner = inner;
+    this.signal = signal;
+  }
+
+  /** Makes the later calls, and the commit, wait for `earlier`. */
+  waitFor(earlier: Promise<void>): void {
+    this.order.writeAfterReading(() => earlier);
+  }
+}
+
+/** One dataset within one attempt. */
+export class TransactionPort {
+  readonly #attempt: TransactionAttempt;
+  readonly #port: DatasetPort;
+
+  constructor(attempt: TransactionAttempt, port: DatasetPort) {
+    this.#attempt = attempt;
+    this.#port = port;
+    if (port.life !== undefined) attempt.lives.add(port.life);
+  }
+
+  /** Lends a key's value to `read`. A read that is cancelled in flight may still count among the transaction's reads. */
+  view<T>(key: Bytes, read: (value: Value) => T, signal: Signal): Soon<T> {
+    this.#port.checkReadable();
+    checkLive(signal, "the read");
+    return unlessCancelled(this.#view(this.#port.keys.key(key), read), signal);
+  }
+
+  /** Copies of the values of several keys. */
+  getMany(keys: readonly Bytes[], signal: Signal): Soon<Value[]> {
+    this.#port.checkReadable();
+    checkLive(signal, "the read");
+    const values = readEach(this.#port.keysOf(keys), ([, own]) => this.#view(own, copyOf));
+    return unlessCancelled(values, signal);
+  }
+
+  lifetime(key: Bytes, signal: Signal): Soon<ItemLifetime | undefined> {
+    const port = this.#port;
+    port.checkReadable();
+    checkLive(signal, "the read");
+    const stored = unlessCancelled(this.#readInOrder(port.keys.key(key)), signal);
+    return andThen(stored, (row) => row && port.lifetimes.remaining(row));
+  }
+
+  put(key: Bytes, value: Bytes, options: PutOptions): void {
+    const own = this.#writable(key);
+    const { inner, order } = this.#attempt;
+    const { lifetimes, durability } = this.#port;
+    const wrapped = lifetimes.wrap(bytesOf("value", value), options);
+    const stored = wrapped === value ? copyBytes(value) : wrapped;
+    if (options.keepLifetime !== true) return order.write(() => inner.put(own, stored, durability));
+    order.writeAfterReading(async () => {
+      const before = await this.#read(own);
+      const kept = hasLifetime(before) ? readLifetime(before) : undefined;
+      inner.put(own, before === undefined ? stored : storedValueOf(userValueOf(stored), kept), durability);
+    });
+  }
+
+  delete(key: Bytes): void {
+    const own = this.#writable(key);
+    const { inner, order } = this.#attempt;
+    order.write(() => inner.del(own, this.#port.durability));
+  }
+
+  increment(key: Bytes, by: number, options: WriteOptions): Promise<number> {
+    const own = this.#writable(key);
+    const { inner, order } = this.#attempt;
+    const { lifetimes, durability } = this.#port;
+    return order.alone(async () => {
+      checkLive(options.signal, "the increment");
+      const stored = await this.#read(own);
+      const before = countOf(own, stored);
+      const sum = sumOf(own, before, by);
+      if (typeof sum !== "number") throw sum;
+      const kept = hasLifetime(stored) ? readLifetime(stored) : undefined;
+      const lifetime = stored === undefined ? lifetimes.begin(options) : kept;
+      if (sum !== before) inner.put(own, storedValueOf(utf8.encode(String(sum)), lifetime), durability);
+      return sum;
+    });
+  }
+
+  /** Resolves with the deleted keys, in the form of the store. */
+  deleteRange(range: ItemRangeOptions): Promise<readonly Key[]> {
+    this.#checkWritable();
+    const { inner, order } = this.#attempt;
+    const plan = this.#planOf(range);
+    return order.alone(async () => {
+      const keys: Key[] = [];
+      let sizeBytes = 0;
+      await this.#visit(plan, (page) => {
+        for (const { key } of page) {
+          keys.push(copyBytes(key));
+          sizeBytes += itemSizeBytes(undefined, key);
+        }
+        if (sizeBytes > JOURNAL_ENTRY_BYTES_MAX)
+          throw new TransactionTooLargeError(sizeBytes, JOURNAL_ENTRY_BYTES_MAX);
+        range.onProgress?.(keys.length);
+      });
+      // Deletes only after the scan has succeeded, so that a failed call has deleted nothing.
+      for (const key of keys) inner.del(key, this.#port.durability);
+      return keys;
+    });
+  }
+
+  async count(range: ItemRangeOptions): Promise<number> {
+    const plan = this.#planOf(range);
+    let count = 0;
+    const add = (page: readonly ScanItem[]): void => {
+      count += page.length;
+      range.onProgress?.(count);
+    };
+    await this.#attempt.order.after(() => this.#visit(plan, add));
+    return count;
+  }
+
+  /** All items of a range. Their values are lent to `itemOf`. */
+  async page<T>(range: ScanOptions, itemOf: (entry: Entry) => T): Promise<T[]> {
+    const plan = this.#planOf(range);
+    const items: T[] = [];
+    const add = (page: readonly ScanItem[]): unknown =>
+      items.push(...page.map((item) => itemOf(storedEntryOf(item))));
+    await this.#attempt.order.after(() => this.#visit(plan, add));
+    return items;
+  }
+
+  /** A cursor that begins at its first read. Its values are lent. */
+  cursor(range: ScanOptions): TransactionCursor<Entry> {
+    const plan = this.#planOf(range);
+    let cursor: TransactionCursor<ScanItem> | undefined;
+    const first = (): Promise<readonly ScanItem[]> => this.#next((cursor = this.#open(plan)), plan);
+    return {
+      read: async () =>
+        (await (cursor === undefined ? this.#attempt.order.after(first) : this.#next(cursor, plan))).map(
+          storedEntryOf,
+        ),
+      take: (count) => cursor?.take(count),
+      close: async () => await cursor?.close(),
+    };
+  }
+
+  #view<T>(key: Key, read: (value: Value) => T): Soon<T> {
+    const { holdsCollection, keys, id } = this.#port;
+    return andThen(this.#readInOrder(key), (stored) => {
+      if (holdsCollection && equalBytes(key, keys.key(COLLECTION_DEFINITIONS)))
+        (this.#attempt.informed ??= new Set()).add(id);
+      return read(stored && userValueOf(stored));
+    });
+  }
+
+  #readInOrder(key: Key): Soon<Value> {
+    const { order } = this.#attempt;
+    return order.isIdle ? this.#read(key) : order.after(async () => await this.#read(key));
+  }
+
+  /** The stored value of an item, or undefined if it is missing or has expired. */
+  #read(key: Key): Soon<Value> {
+    const { inner, signal } = this.#attempt;
+    return andThen(inner.getLiving(key), (stored) => this.#port.confirmed(stored, signal));
+  }
+
+  #writable(key: Bytes): Key {
+    this.#checkWritable();
+    return this.#port.keys.key(key);
+  }
+
+  #checkWritable(): void {
+    const port = this.#port;
+    if (this.#attempt.informed?.has(port.id) !== true || port.kind === "sealed") port.checkPlain();
+  }
+
+  #planOf(range: ScanOptions): ScanPlan {
+    this.#port.checkReadable();
+    return planOf(this.#port.keys, range, "copied");
+  }
+
+  async #visit(plan: ScanPlan, see: (page: readonly ScanItem[]) => unknown): Promise<void> {
+    const cursor = this.#open(plan);
+    try {
+      for (let page; (page = await this.#next(cursor, plan)).length > 0;) {
+        cursor?.take(page.length);
+        see(page);
+      }
+    } finally {
+      await cursor?.close();
+    }
+  }
+
+  #open({ range, ...rest }: ScanPlan): TransactionCursor<ScanItem> | undefined {
+    return range && this.#attempt.inner.scanLiving({ range, ...rest });
+  }
+
+  async #next(
+    cursor: TransactionCursor<ScanItem> | undefined,
+    { signal }: ScanPlan,
+  ): Promise<readonly ScanItem[]> {
+    checkLive(signal, "the scan");
+    return await this.#port.confirmed((await cursor?.read()) ?? [], signal ?? this.#attempt.signal);
+  }
+}
+
+/** The items of a cursor, which `open` makes at the first step. The transaction depends on each item that is yielded. */
+export async function* itemsOfCursor<T>(
+  open: () => TransactionCursor<Entry>,
+  itemOf: (entry: Entry) => T,
+): AsyncGenerator<T, void, void> {
+  const cursor = open();
+  try {
+    for (let page = await cursor.read(); page.length > 0; page = await cursor.read())
+      for (const [index, entry] of page.entries()) {
+        cursor.take(index + 1);
+        yield itemOf(entry);
+      }
+  } finally {
+    await cursor.close();
+  }
+}
+
+function unlessCancelled<T>(read: Soon<T>, signal: Signal): Soon<T> {
+  return read instanceof Promise ? cancellable(read, signal, "the read") : read;
+}

@@ -1,0 +1,69 @@
+/* Turns the bytes that a port returns into the keys and values of a program. Each function throws {@link DecodingError}. */
+import { copyBytes, utf8 } from "@holdfast/environment/internal";
+import { shownKey } from "../errors/shown-key.ts";
+import type { Bytes, Entry } from "../types/items.ts";
+import type { EntryLifetime } from "../types/lifetimes.ts";
+import type { Watcher, WatchEvent } from "../types/watch.ts";
+import { DecodedWatcher } from "../watch/decoded-watcher.ts";
+import { type Codec, DecodingError } from "./codecs.ts";
+
+type Value = Uint8Array | undefined;
+
+/** One item of a view. */
+export interface EncodedEntry<T> extends EntryLifetime {
+  readonly key: string;
+  readonly value: T;
+}
+
+/** Decodes a value that the codec may keep. */
+export function decodeValue<T>(codec: Codec<T>, key: Bytes, value: Value): T | undefined {
+  try {
+    return value && codec.decode(value);
+  } catch (cause) {
+    throw new DecodingError("value", shownKey(key), { cause });
+  }
+}
+
+export function decodeValues<T>(
+  codec: Codec<T>,
+  keys: readonly string[],
+  values: readonly Value[],
+): (T | undefined)[] {
+  return values.map((value, index) => decodeValue(codec, keys[index] ?? "", value));
+}
+
+/** Decodes a value that belongs to a cache. */
+export function decodeLent<T>(codec: Codec<T>, key: Bytes, value: Value): T | undefined {
+  return decodeValue(codec, key, codec.isBorrowing === true ? value : value && copyBytes(value));
+}
+
+/** Decodes an entry whose value belongs to a cache. */
+export function decodeEntry<T>(codec: Codec<T>, entry: Entry): EncodedEntry<T> {
+  // An entry always has a value.
+  const [key, value] = [decodeKey(entry.key), decodeLent(codec, entry.key, entry.value) as T];
+  // A spread is several times as slow as a literal.
+  return entry.expiresAtMs === undefined && entry.ephemeral === undefined
+    ? { key, value }
+    : { ...entry, key, value };
+}
+
+export function decodeWatcher<T>(codec: Codec<T>, watcher: Watcher): Watcher<WatchEvent<string, T>> {
+  return new DecodedWatcher(watcher, ({ key, value, position }) => ({
+    key: decodeKey(key),
+    value: decodeValue(codec, key, value),
+    position,
+  }));
+}
+
+export function decodeKey(key: Uint8Array): string {
+  let bits = 0;
+  for (let index = 0; index < key.length; index += 1) bits |= key[index] as number;
+  // ASCII is decoded directly, because a decoder would first move a short key out of V8's heap. `apply` takes any
+  // array-like of numbers.
+  if (bits < 0x80) return String.fromCharCode.apply(undefined, key as unknown as number[]);
+  try {
+    return utf8.decode(key);
+  } catch (cause) {
+    throw new DecodingError("key", shownKey(key), { cause });
+  }
+}
