@@ -1,7 +1,8 @@
 import { expect, test } from "vitest";
 import { type Level, newMoment, type Piece } from "../src/format/names.ts";
 import { Chains } from "../src/history/chains.ts";
-import { dueMerge } from "../src/sending/merging.ts";
+import type { Sent } from "../src/history/sender-state.ts";
+import { dueMerge, sentAfter } from "../src/sending/merging.ts";
 
 function piece(level: Level, from: Piece["from"], number: number, sizeBytes = 100): Piece {
   return {
@@ -45,3 +46,24 @@ test("steps that outweigh their base are merged into a new one", () => {
     [2e6, 2e6 + 1].map((bytes) => dueMerge([base, piece("0", base.to, 2, bytes)], Infinity)?.level),
   ).toEqual([undefined, "base"]);
 });
+
+test.each([
+  [1e5, 1e6, 1, 11],
+  [300, 1e4, 1, 65],
+  [300, 1e4, 7, 4097],
+])(
+  "steps of %i bytes on a base of %i, with %i bases kept, get a base after %i steps, however light their merged chain is",
+  (sizeBytes, baseBytes, basesCount, expected) => {
+    const base = piece("base", undefined, 1, baseBytes);
+    const [chain, bases] = [
+      [base, piece("1", base.to, 2, 300)],
+      Array.from({ length: basesCount }, () => base),
+    ];
+    let [sent, count]: [Sent | undefined, number] = [undefined, 0];
+
+    for (; count < 5000 && dueMerge(chain, Infinity, { bases, sent }) === undefined; count += 1)
+      sent = sentAfter(sent, chain, [{ key: "", sizeBytes }]);
+
+    expect(count).toBe(expected);
+  },
+);

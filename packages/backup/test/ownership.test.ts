@@ -13,7 +13,7 @@ import {
   newOwner,
   signKey,
 } from "../src/format/claim-names.ts";
-import { markKey, type Moment, newHistory, newMoment, pieceKey } from "../src/format/names.ts";
+import { markKey, type Moment, newHistory, newMoment, parseHistory, pieceKey } from "../src/format/names.ts";
 import { putNote } from "../src/history/claims.ts";
 import { findRivals } from "../src/history/rivals.ts";
 import { surveyAddress } from "../src/history/survey.ts";
@@ -131,5 +131,9 @@ test("a clone that supersedes its running original makes a restore refuse at onc
   await send(newMoment({ number: 1, timeMs: Date.now() }), undefined, history);
 
   const { conflict } = await findRivals(access, await surveyAddress(access));
-  expect(conflict?.message).toContain(`--history ${history.id}`);
+  // The clone may be the dead one, so each has its own command.
+  expect(conflict?.message.match(/(?<=`holdfast restore [^`]* --history )\w+(?= --take-over`)/g)).toEqual([
+    parseHistory(state.history)?.id,
+    history.id,
+  ]);
 });

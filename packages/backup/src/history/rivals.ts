@@ -48,8 +48,14 @@ export async function findRivals(
   const untilMs = rivalMs + GRACE_MS;
   // The owner's clock may be ahead, so the reader's must agree.
   if (rival === undefined || Math.min(mainMs, nodeClock.wallMs()) > untilMs) return { leftOut };
-  const words = ["holdfast", "restore", access.bucket.address, "chosen/", "--history", main.history.id];
-  const command = suggestedCommand([...words, "--take-over"]);
-  const message = `two copies of the database have sent to ${access.bucket.address}: choose one with "holdfast restore" and --history ${main.history.id} (the owner of the address, until ${isoTime(mainMs)}) or --history ${rival.id} (${rival.link?.kind === "leaves" ? "an earlier owner" : "the copy"}, until ${isoTime(rivalMs)}). Stop the other database, and run this with the chosen id, after which a start on an empty disk works: ${command}`;
+  const { address } = access.bucket;
+  const keep = (which: string, { id }: History, lastMs: number): string =>
+    `To keep ${which}, whose last write is from ${isoTime(lastMs)}, run \`${suggestedCommand(["holdfast", "restore", address, "chosen/", "--history", id, "--take-over"])}\`.`;
+  // Either may be the dead one, so neither command is a default.
+  const message = [
+    `two copies of the database have sent to ${address}. Choose the one that people use, and stop the other. Its command leaves out the writes of the other, and then a start on an empty disk works.`,
+    keep("the one that took the address last", main.history, mainMs),
+    keep(rival.link?.kind === "leaves" ? "an earlier owner that has gone on" : "the copy", rival, rivalMs),
+  ].join(" ");
   return { leftOut, untilMs, conflict: new BackupError("ERR_HOLDFAST_BACKUP_CONFLICT", message) };
 }

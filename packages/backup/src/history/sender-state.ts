@@ -33,6 +33,9 @@ export interface SenderState extends FileIdentity {
   readonly hasBooted?: true | undefined;
   /** True from a restore until a program stores data. Its moments are provisional meanwhile. */
   readonly hasNoData?: true | undefined;
+  /** True if its last listing has shown a rival, because of which a restore would refuse. */
+  readonly hasRival?: true | undefined;
+  readonly sent?: Sent | undefined;
   /** An opening with `isCopy` writes "declared". It becomes "separate" when the copy has a history of its own. */
   readonly copy?: "declared" | "separate" | undefined;
   /** The last `keepMs` that a sender was given. Senders without one use it, so that they do not shorten the history. */
@@ -41,6 +44,9 @@ export interface SenderState extends FileIdentity {
 
 /** A hash of the successors' claims and signs, and since when it has been the same. */
 export type Heard = readonly [hash: string, sinceMs: number];
+
+/** The number of a base, and the bytes of the steps and objects that were sent since. */
+export type Sent = readonly [base: number, sizeBytes: number];
 
 /** A longer path would not fit the volume's record. */
 const PATH_BYTES_MAX = 400;

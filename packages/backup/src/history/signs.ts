@@ -8,7 +8,11 @@ import { parseSign, type Sign, signKey, SIGNS } from "../format/claim-names.ts";
 import type { BucketAccess } from "../format/piece-file.ts";
 import { putNote } from "./claims.ts";
 
-const SIGN_EVERY_MS = 60_000;
+/** A successor without data that has been silent for this long counts as a failed deploy. */
+export const RECLAIM_MS: number = 5 * 60_000;
+
+/** A few signs in a row may fail. */
+export const SIGN_EVERY_MS: number = RECLAIM_MS / 5;
 
 /** The timers stand still in a suspend, so a successor looks at the wall clock this often. */
 export const WAKE_MS = 2000;

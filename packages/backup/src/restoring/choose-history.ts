@@ -39,10 +39,19 @@ export async function chooseHistory(
 ): Promise<ChosenHistory | undefined> {
   const before = await surveyAddress(access);
   if (before.main === undefined) return undefined;
+  const { conflict, leftOut } = await findRivals(access, before, choice.atMs);
+  const warnOf = (ids: readonly string[]): void => {
+    for (const history of ids)
+      log.warn(
+        { event: "backup.copy-left-out", history },
+        'another copy of the database has sent writes that are not restored; "holdfast restore" with --history gives that copy',
+      );
+  };
   if (choice.history !== undefined) {
     const [, id, branch] = /^(.*?)(?:_(\d{1,7}))?$/.exec(choice.history) ?? [];
     const chosen = before.histories.find((history) => history.id === id);
     if (chosen === undefined) throw noSuchHistory(access, choice.history, before.main.history);
+    warnOf(leftOut.map((other) => other.id).filter((other) => other !== id));
     return {
       main: before.main,
       lineage: lineageOf(chosen, before.histories),
@@ -50,7 +59,6 @@ export async function chooseHistory(
     };
   }
   // A start that is refused must not disturb the owner.
-  const { conflict, leftOut } = await findRivals(access, before, choice.atMs);
   if (conflict !== undefined) throw conflict;
   const claim =
     choice.claims === true
@@ -60,11 +68,7 @@ export async function chooseHistory(
   const noted = (await listBranches(access, main.history)).map(({ id }) => id);
   const unnoted = (await lastBranches(access, main)).filter((id) => !noted.includes(id));
   if (claim !== undefined) for (const id of unnoted) await noteBranch(access, id);
-  for (const history of [...leftOut.map(({ id }) => id), ...noted, ...unnoted])
-    log.warn(
-      { event: "backup.copy-left-out", history },
-      'another copy of the database has sent writes that are not restored; "holdfast restore" with --history gives that copy',
-    );
+  warnOf([...leftOut.map(({ id }) => id), ...noted, ...unnoted]);
   return { main, lineage: lineageOf(main.history, histories), claim };
 }
 

@@ -4,12 +4,14 @@
  */
 import { invariant, MIB } from "@holdfast/environment/internal";
 import { ObjectHead } from "@holdfast/object-store/internal";
+import type { BucketEntry } from "../buckets/bucket.ts";
 import { catalogOf, isLive, readCatalogEntries } from "../format/catalog.ts";
 import { ChainCursor } from "../format/chain-cursor.ts";
 import { type BackupEntry, keyOf, type Pages, Section, wordOf } from "../format/entries.ts";
 import { type History, type Level, type Piece, pieceKey, STEP_LEVELS } from "../format/names.ts";
 import { type BucketAccess, writeEntries } from "../format/piece-file.ts";
 import { bytesOf } from "../history/chains.ts";
+import type { Sent } from "../history/sender-state.ts";
 
 /** Consecutive pieces, and the level of the piece that replaces them in a chain. */
 export interface Merge {
@@ -23,8 +25,49 @@ export const MERGED_COUNT = 32;
 /** Fewer bytes of steps are not worth a new base. */
 const STEPS_BYTES_MIN = MIB;
 
+/** A small file takes a whole block of a disk. */
+const FILE_BYTES_MIN = 4096;
+
+/** Doubles with each base that is kept, because each listing has them all. */
+const SENT_BYTES_MIN = MIB / 4;
+
+/** What a history has besides its chain. */
+export interface Growth {
+  readonly bases: readonly Piece[];
+  readonly sent?: Sent | undefined;
+}
+
+/** Counts the files of the step that follows a chain. */
+export function sentAfter(
+  before: Sent | undefined,
+  [base]: readonly Piece[],
+  files: readonly BucketEntry[],
+): Sent | undefined {
+  if (base === undefined) return undefined;
+  const sentBytes = before?.[0] === base.to.number ? before[1] : 0;
+  return [
+    base.to.number,
+    files.reduce((sum, { sizeBytes }) => sum + Math.max(sizeBytes, FILE_BYTES_MIN), sentBytes),
+  ];
+}
+
+/**
+ * Merges keep the chain of a database that overwrites its data light, while their inputs and replaced objects fill the bucket. Pruning needs
+ * a later base, and a full bucket has no room for one. So it is written beforehand.
+ */
+function hasOutgrown(base: Piece, { bases, sent }: Growth): boolean {
+  return (
+    sent?.[0] === base.to.number &&
+    sent[1] > Math.max(base.sizeBytes, SENT_BYTES_MIN * 2 ** (bases.length - 1))
+  );
+}
+
 /** The merge that a chain needs, if any. Small merges go first, because a short process may never finish a base. */
-export function dueMerge(chain: readonly Piece[], keepMs: number): Merge | undefined {
+export function dueMerge(
+  chain: readonly Piece[],
+  keepMs: number,
+  growth: Growth = { bases: [] },
+): Merge | undefined {
   const [base, ...steps] = chain;
   const last = steps.at(-1);
   if (base === undefined || last === undefined) return undefined;
@@ -37,7 +80,8 @@ export function dueMerge(chain: readonly Piece[], keepMs: number): Merge | undef
       ? { inputs: chain, level: "base" }
       : { inputs: steps.slice(index + 1 - count, index + 1), level };
   }
-  const isOutweighed = bytesOf(steps) > Math.max(base.sizeBytes, STEPS_BYTES_MIN);
+  const isOutweighed =
+    hasOutgrown(base, growth) || bytesOf(steps) > Math.max(base.sizeBytes, STEPS_BYTES_MIN);
   // Old moments are pruned only behind a base, and not behind one with a time in the future.
   return isOutweighed || Math.abs(last.to.timeMs - base.to.timeMs) > keepMs
     ? { inputs: chain, level: "base" }

@@ -11,16 +11,13 @@ import type { BucketAccess } from "../format/piece-file.ts";
 import { branchId, lastBranches, noteBranch } from "../history/branches.ts";
 import { listClaims, mayHaveEnded, putNote, tryClaim } from "../history/claims.ts";
 import { identityOf, type SenderState } from "../history/sender-state.ts";
-import { WAKE_MS } from "../history/signs.ts";
+import { RECLAIM_MS, SIGN_EVERY_MS, WAKE_MS } from "../history/signs.ts";
 import { hasLaterBase } from "../history/survey.ts";
 import { conflictError, findPosition, type Position } from "./position.ts";
-import { RECLAIM_MS, successorsOf } from "./standing.ts";
+import { successorsOf } from "./standing.ts";
 
 /** An outage delays a start by at most this time. */
 const LOOK_MS = 1000;
-
-/** A wall clock that has gained this much on the monotonic one shows a suspend. */
-const JUMP_MS = 60_000;
 
 /** Ends a round. The next round finds out whose claim it is. */
 class NewClaimError extends Error {
@@ -52,8 +49,8 @@ export class Ownership {
     let position = await findPosition(access, state, seeker);
     const takesBack =
       position.standing === "owner" && successorsOf({ state, claims: position.claims }).length > 0;
-    if (takesBack && Math.abs(offsetMs() - this.#offsetMs) > JUMP_MS) {
-      // The successor may have slept as long as this machine. It gets the time for a sign of life.
+    if (takesBack && Math.abs(offsetMs() - this.#offsetMs) > SIGN_EVERY_MS) {
+      // This machine has slept, and the successor may have too. It gets the time for a sign of life.
       await sleep(nodeClock, 2.5 * WAKE_MS, access.signal);
       this.#offsetMs = offsetMs();
       position = await findPosition(access, state, seeker);
@@ -62,10 +59,10 @@ export class Ownership {
     return position;
   }
 
-  /** The look at a start: true if the database may have lost its address. It needs one GET. The next write reports a failure of that. */
+  /** The look at a start: true if the database may have lost its address, or has a rival. It needs one GET. The next write reports a failure of that. */
   async isInQuestion(access: BucketAccess, state: SenderState): Promise<boolean> {
     const claim = parseClaim(state.claim);
-    if (state.supersededMs !== undefined || state.copy === "declared") return true;
+    if (state.supersededMs !== undefined || state.hasRival || state.copy === "declared") return true;
     if (state.inode !== undefined && state.inode !== (await identityOf(this.#url)).inode) return true;
     if (state.history === undefined) return false;
     const limited = { ...access, signal: signalWithin(LOOK_MS, access.signal) };
@@ -120,7 +117,8 @@ export class Ownership {
   ): Promise<void> {
     if (standing !== "owner" || claim === undefined) return;
     if (hasListedLately() && !(await mayHaveEnded(access, claim)) && hasListedLately()) return;
-    if (isBelow(claim, await listClaims(access))) throw new NewClaimError(access);
+    // If the address was emptied, the next round sends a base.
+    if ((await listClaims(access))[0]?.number !== claim.number) throw new NewClaimError(access);
   }
 
   /** Why a restore may not take the writes of this position; undefined for the owner. */

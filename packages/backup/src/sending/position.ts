@@ -9,11 +9,13 @@ import type { BucketAccess } from "../format/piece-file.ts";
 import { lastFork, OVERLAP_MS } from "../history/branches.ts";
 import { Chains, listAll, listTail } from "../history/chains.ts";
 import { listClaims } from "../history/claims.ts";
+import { findRivals } from "../history/rivals.ts";
 import {
   type FileIdentity,
   identityOf,
   isBesideOriginal,
   type SenderState,
+  type Sent,
 } from "../history/sender-state.ts";
 import { listSigns } from "../history/signs.ts";
 import { endOf, type HistoryEnd, type Survey, surveyAddress } from "../history/survey.ts";
@@ -45,6 +47,10 @@ export interface Position extends Place, Pick<SenderState, "supersededMs" | "hea
   readonly claims: readonly Claim[];
   readonly file: FileIdentity;
   readonly standing: Standing;
+  /** Present if a restore would refuse because of an earlier owner: the time at which that rival expires. */
+  rivalUntilMs?: number | undefined;
+  /** Present once this sender has sent a step from here. */
+  sent?: Sent | undefined;
 }
 
 /** The volume that sends. */
@@ -79,8 +85,18 @@ export async function findPosition(
   const heard = standing === "contested" ? heardOf(found) : undefined;
   const common = { survey, claims, file, standing, heard, ...(standing !== "owner" && absence) };
   const sinceMs = absence.supersededMs;
-  if (main === undefined || standing === "owner" || standing === "contested")
-    return { ...common, ...(await mainPlace(access, found)) };
+  if (main === undefined || standing === "owner" || standing === "contested") {
+    const place = await mainPlace(access, found);
+    // A copy is a rival only while the owner is silent, and a new history settles any rivalry.
+    const histories = survey.histories.filter(
+      ({ link }) => link?.kind === "leaves" && place.history === main?.history,
+    );
+    return {
+      ...common,
+      ...place,
+      rivalUntilMs: (await findRivals(access, { ...survey, histories })).untilMs,
+    };
+  }
   const isOverlap = standing === "superseded" && Math.abs(found.nowMs - sinceMs) <= OVERLAP_MS;
   const place =
     (isOverlap ? await branchPlace(access, found, main) : undefined) ??
@@ -112,7 +128,7 @@ export function conflictError(finding: string, { bucket }: BucketAccess, url: st
   ]);
   return new BackupError(
     "ERR_HOLDFAST_BACKUP_CONFLICT",
-    `${finding}: if this database is out of date, move it away and restore the backup. Otherwise give it another address, or let it replace the other database in this backup with ${command}`,
+    `${finding}: if this database is out of date, move it away and restore the backup. If not, give it another address, or let it replace the other database in this backup with ${command}`,
   );
 }
 

@@ -43,10 +43,9 @@ import { type BucketAccess, DamagedFileError, writeEntries } from "../format/pie
 import { checkBlobs } from "../history/blobs.ts";
 import { GRACE_MS } from "../history/branches.ts";
 import { forgetEnds } from "../history/ending-items.ts";
-import { findRivals } from "../history/rivals.ts";
 import { identityOf, parseState, type SenderState } from "../history/sender-state.ts";
 import { Barriers } from "./barriers.ts";
-import { dueMerge } from "./merging.ts";
+import { dueMerge, sentAfter } from "./merging.ts";
 import type { Ownership } from "./ownership.ts";
 import { conflictError, type Position } from "./position.ts";
 import { hasProgramData } from "./program-data.ts";
@@ -70,6 +69,8 @@ export interface SenderParts {
 
 /** One order. */
 type Round = OrderContext & BucketAccess;
+
+const CONFLICT = "ERR_HOLDFAST_BACKUP_CONFLICT";
 
 /** While it sends, a sender lists the bucket this often, to notice lost files and other writers. */
 const CHECK_EVERY_MS = 60_000;
@@ -100,8 +101,6 @@ export class Sender implements BackupSender {
   /** True if the last complete round has found the address contested. */
   #wasContested = false;
   #hasLooked = false;
-  /** Present if the last listing has shown a history because of which a restore would refuse: the time at which that one expires. */
-  #rivalUntilMs: number | undefined;
   /** The last round that has moved much data. */
   #transfer: { readonly endMs: number } = { endMs: -Infinity };
   /** True if a piece of the chain is damaged. */
@@ -109,7 +108,7 @@ export class Sender implements BackupSender {
   /** The round that replaces a chain in which upkeep has found damage. */
   #mending: Promise<void> | undefined;
   #failuresCount = 0;
-  #warnedOf: string | undefined;
+  #warnedOf: BackupProblem | undefined;
   #running: { readonly stop: AbortController; readonly outcome: Promise<BackupOutcome> } | undefined;
 
   constructor(parts: SenderParts) {
@@ -129,7 +128,7 @@ export class Sender implements BackupSender {
   }
 
   get hasReportedConflict(): boolean {
-    return this.#warnedOf === "ERR_HOLDFAST_BACKUP_CONFLICT";
+    return this.#warnedOf?.code === CONFLICT;
   }
 
   /** When the last large transfer of a round has ended; Infinity while it runs. The bucket ends one that makes no progress. */
@@ -232,7 +231,7 @@ export class Sender implements BackupSender {
   #warning(): BackupProblem | undefined {
     const [{ access, url }, { failure }] = [this.#parts, this.#upkeep];
     const rivalry = `a restore would refuse, because an earlier owner has kept sending to ${access.bucket.address}. Stop one of the two databases, and then`;
-    if (this.#rivalUntilMs !== undefined) return problemOf(conflictError(rivalry, access, url));
+    if (this.#position?.rivalUntilMs !== undefined) return problemOf(conflictError(rivalry, access, url));
     return failure === undefined
       ? undefined
       : problemOf(failure, "new writes arrive, but old files cannot be merged or deleted: ");
@@ -271,6 +270,11 @@ export class Sender implements BackupSender {
       return;
     await this.#locate(round);
     const [source, position] = [await SourceMoment.take(round, "whole"), await this.#secure(round)];
+    if (hasSent && state.moment !== undefined && position.standing === "owner" && position.chain.length === 0)
+      this.#parts.log.warn(
+        { event: "backup.files-missing" },
+        "files of the last moment are missing from the backup, so a full copy is sent; check that nothing else deletes there",
+      );
     position.chain = [];
     await this.#put(round, position, { source, entries: new StepEntries(source, []) });
   }
@@ -296,7 +300,10 @@ export class Sender implements BackupSender {
       // A restored volume names its file before its first piece, so that a copy of it is known as one.
       const file = round.state.inode === undefined ? await identityOf(this.#parts.url) : {};
       const { supersededMs = round.state.supersededMs, heard = round.state.heard } = this.#position ?? {};
-      await source.save({ ...round.state, ...file, supersededMs, heard }, "sent");
+      // Another sender may have listed later than this one.
+      const rivalry = this.#locatedIn === round.order &&
+        this.#position && { hasRival: hasRival(this.#position) };
+      await source.save({ ...round.state, ...file, ...rivalry, supersededMs, heard }, "sent");
       return true;
     }
     if ((await this.#locate(round)).chain.length === 0) return false;
@@ -340,16 +347,19 @@ export class Sender implements BackupSender {
     const piece = { ...place, ...(await writeEntries(round, pieceKey(history, place), pages)) };
     await this.#barriers.raise(round, position);
     await this.#parts.ownership.confirm(round, position, () => this.#hasListedLately());
+    if (to.timeMs > (position.rivalUntilMs ?? 0)) position.rivalUntilMs = undefined;
+    const files = [piece, ...(this.#blobs?.sent.values() ?? [])];
+    const sent = (position.sent = sentAfter(state.sent, position.chain, files));
     // A merge needs a moment that all later steps build on.
     const mayBeLost =
       from !== undefined &&
       this.#upkeep.running === undefined &&
-      dueMerge([...position.chain, piece], keepMs) === undefined;
-    await source.save({ ...state, moment: to.name }, mayBeLost ? "sent for now" : "sent");
+      dueMerge([...position.chain, piece], keepMs, position) === undefined;
+    await source.save(
+      { ...state, moment: to.name, hasRival: hasRival(position), sent },
+      mayBeLost ? "sent for now" : "sent",
+    );
     this.#blobs = undefined;
-    // A new history settles the rivalry too.
-    if (to.timeMs > (this.#rivalUntilMs ?? 0) || history.name !== round.state.history)
-      this.#rivalUntilMs = undefined;
     position.chain = [...position.chain, piece];
     if (from === undefined) position.bases = [...position.bases, piece];
     this.#upkeep.start(keepMs);
@@ -396,9 +406,6 @@ export class Sender implements BackupSender {
     const known = this.#locatedIn === round.order ? this.#position : this.#current(round);
     if (known !== undefined) return known;
     const position = await this.#parts.ownership.locate(round, round.state);
-    // A copy is a rival only while the owner is silent.
-    const histories = position.survey.histories.filter(({ link }) => link?.kind === "leaves");
-    this.#rivalUntilMs = (await findRivals(round, { ...position.survey, histories })).untilMs;
     const pauseMs = position.standing === "contested" ? CONTESTED_CHECK_MS : CHECK_EVERY_MS;
     [this.#locatedIn, this.#checkAtMs] = [round.order, nodeClock.now() + pauseMs];
     this.#listedWallMs = nodeClock.wallMs();
@@ -413,15 +420,18 @@ export class Sender implements BackupSender {
     ));
   }
 
-  /** An outage causes one warning, however long it lasts. */
+  /** An outage causes one warning, however long it lasts. A conflict causes another one when the writes go to another history. */
   #report(error: unknown): BackupOutcome {
     const problem = problemOf(error);
-    if (problem.code !== this.#warnedOf)
+    if (
+      problem.code !== this.#warnedOf?.code ||
+      (problem.code === CONFLICT && problem.message !== this.#warnedOf.message)
+    )
       this.#parts.log.warn(
         { event: "backup.failed", err: error },
         "the backup fails, so a restore would lack the latest writes",
       );
-    this.#warnedOf = problem.code;
+    this.#warnedOf = problem;
     return { problem };
   }
 }
@@ -441,10 +451,16 @@ export function sendingState(
     supersededMs: position.supersededMs,
     heard: position.heard,
     hasBooted: position.hasBooted,
+    hasRival: hasRival(position),
     hasNoData: state.hasNoData,
+    sent: state.sent,
     copy: state.copy && "separate",
     keepMs: state.keepMs,
   };
+}
+
+function hasRival({ rivalUntilMs }: Position): true | undefined {
+  return rivalUntilMs !== undefined || undefined;
 }
 
 /** Only the first moment of a history is number 1 of its claim. That tells a restore whether earlier ones were pruned. */

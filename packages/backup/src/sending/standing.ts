@@ -8,6 +8,7 @@ import { type Claim, claimOf, parseClaim, type Sign } from "../format/claim-name
 import { isProvisional, isSide, parseHistory, parseMoment, shortHash } from "../format/names.ts";
 import { OVERLAP_MS } from "../history/branches.ts";
 import type { Heard, SenderState } from "../history/sender-state.ts";
+import { RECLAIM_MS } from "../history/signs.ts";
 import type { HistoryEnd } from "../history/survey.ts";
 
 /**
@@ -27,9 +28,6 @@ export interface Situation {
   readonly isKnownCopy: boolean;
   readonly nowMs: number;
 }
-
-/** A successor without data that has been silent for this long counts as a failed deploy. */
-export const RECLAIM_MS: number = 5 * 60_000;
 
 export function standingOf(situation: Situation): Standing {
   const { state, main, isKnownCopy, nowMs } = situation;

@@ -184,7 +184,7 @@ export class Upkeep {
   async #merge(keepMs: number): Promise<string | undefined> {
     const { access, position } = this.#parts;
     const before = position();
-    const merge = before && dueMerge(before.chain, keepMs);
+    const merge = before && dueMerge(before.chain, keepMs, before);
     if (before === undefined || merge === undefined) return undefined;
     const piece = await writeMerged(access, before.history, merge);
     const now = position();

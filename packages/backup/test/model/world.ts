@@ -4,7 +4,8 @@
  */
 import { claimOf, MOMENTS_PER_CLAIM, parseClaim } from "../../src/format/claim-names.ts";
 import { type History, type Moment, newMoment } from "../../src/format/names.ts";
-import { RECLAIM_MS, type Standing, standingOf } from "../../src/sending/standing.ts";
+import { RECLAIM_MS } from "../../src/history/signs.ts";
+import { type Standing, standingOf } from "../../src/sending/standing.ts";
 
 /** A rule that a mutant leaves out. */
 export type Rule =

@@ -120,7 +120,7 @@ describe("with a moved clock", { tags: "long" }, () => {
     expect(await (await stage.restored()).getMany(["order", "stale"])).toEqual([true, undefined]);
 
     await sendLater(stage, 10 * DAY_MINUTES + 11, "still");
-    await expect(stage.reopen(await newFolder())).rejects.toThrow(/--history \w+ .* or --history \w+/);
+    await expect(stage.reopen(await newFolder())).rejects.toThrow(/--history \w+ .* --history \w+/);
     const owner = await stage.reopen(folder);
     await send(owner, "next");
     expect((await owner.status()).problems).toContainEqual(expect.stringContaining("a restore would refuse"));

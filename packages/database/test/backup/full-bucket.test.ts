@@ -37,9 +37,8 @@ async function sendOnce(
   const put: Bucket["put"] = bucket.put.bind(bucket);
   bucket.put = async (key, ...rest) => ((await isFull(key)) ? Promise.reject(failure) : put(key, ...rest));
   const volume = await openVolume(url, timeOptions());
-  onTestFinished(() => volume.close());
   const backup = new ContinuousBackup(bucket, { url, everyMs: 0, log: SILENT_LOGGER, ...settings });
-  await backup.sendOnce(volume, new AbortController().signal);
+  await backup.sendOnce(volume, new AbortController().signal).finally(() => volume.close());
 }
 
 test("a full bucket is pruned without a successful step, and the backup goes on", async () => {
@@ -62,6 +61,33 @@ test(
 
     expect(await stage.files("base")).toHaveLength(1);
     expect(await (await stage.restored()).count()).toBe(1);
+  },
+);
+
+test(
+  "the status names a full bucket after its sender has ended, until a moment arrives",
+  { tags: "long" },
+  async () => {
+    const stage = await backedUp();
+    await stage.db.close();
+    const db = await openHere(stage.folder);
+    await db.put("order", 1);
+    await db.close();
+    const failure = new BackupError(FULL.code, "QuotaExceeded ".padEnd(1000, "ü"));
+    await expect(sendOnce(stage, () => true, { failure, everyMs: 1000 })).rejects.toThrow("QuotaExceeded");
+
+    for (const readOnly of [true, false]) {
+      const later = await openHere(stage.folder, { readOnly });
+      expect(await later.status()).toMatchObject({
+        isHealthy: false,
+        problems: [expect.stringContaining("fails: QuotaExceeded")],
+      });
+      await later.close();
+    }
+    await sendOnce(stage, () => false);
+    expect(await (await openHere(stage.folder, { readOnly: true })).status()).toMatchObject({
+      isHealthy: true,
+    });
   },
 );
 
@@ -110,6 +136,23 @@ test.for([
     failure === FULL ? [false, 1] : [true, undefined],
   );
 });
+
+test(
+  "a database that keeps replacing an object gets a later base, behind which a full bucket is pruned",
+  { tags: "long" },
+  async () => {
+    const stage = await backedUp({ closeTimeoutMs: Infinity });
+    const [store, bytes] = [await stage.db.objects("files"), randomBytes(3_000_000)];
+    for (let count = 0; count < 8; count += 1)
+      await store.put("report", bytes).then(() => stage.db.flushBackup());
+    await stage.db.close();
+    await (await openHere(stage.folder)).put("order", 1);
+
+    await sendOnce(stage, async () => (await stage.files("objects")).length >= 8);
+
+    expect(await (await stage.restored()).get("order")).toBe(1);
+  },
+);
 
 test("a start on an empty disk names the way to the data while the address takes no writes", async () => {
   const { db, address, reopen } = await backedUp();

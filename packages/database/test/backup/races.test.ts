@@ -59,7 +59,7 @@ test("the first base of a lost machine lands late, and a restore does not silent
 
   const history = await restored().then(
     () => undefined,
-    ({ message }) => /or --history (\w+)/.exec(message)?.[1],
+    ({ message }) => /.*--history (\w+)/.exec(message)?.[1],
   );
   expect(await (await restored({ history })).get("who")).toBe("next");
 });

@@ -25,6 +25,14 @@ function playWithSuspend({ folder, address }: Record<"folder" | "address", strin
   return new Program(folder, text, { before }).line();
 }
 
+/** A scene in which a superseded database goes on for long, and the owner writes after it. */
+const RIVALS = `const [old, owner] = [await start(folder), await start(folder + "-owner")];
+  await send(owner, "first");
+  suspend(11);
+  await send(old, "session");
+  await old.close();
+  await send(owner, "second");`;
+
 /** Sets the wall clock of this process ahead, until the end of the test. */
 function moveClock(minutes: number): void {
   const clock = vi.spyOn(nodeClock, "wallMs").mockImplementation(() => Date.now() + minutes * 60_000);
@@ -133,6 +141,17 @@ test("a flush does not resolve in a folder that hides the end of its claim", asy
   await expect(send(db, "order")).rejects.toMatchObject(CONFLICT);
 });
 
+test("a flush does not resolve on files that were deleted from a folder, and the sender warns of them", async () => {
+  const { db, address, restored, warnings } = await backedUp();
+  await send(db, "first");
+  for (const folder of ["claims", "histories"]) await rm(join(address, folder), { recursive: true });
+
+  await send(db, "order");
+
+  expect(await (await restored()).getMany(["first", "order"])).toEqual([true, true]);
+  expect(warnings).toEqual(["backup.files-missing"]);
+});
+
 describe("with a moved clock", { tags: "long" }, () => {
   test("a quiet successor keeps the address, also after both machines have slept", async () => {
     const stage = await backedUp();
@@ -235,21 +254,54 @@ describe("with a moved clock", { tags: "long" }, () => {
     expect(await (await stage.restored()).get("later")).toBe(true);
   });
 
+  test("an owner with a rival is not healthy between its runs", async () => {
+    const stage = await backedUp();
+    await stage.db.close();
+    await playWithSuspend(stage, `${RIVALS} await owner.close(); console.log("closed");`);
+
+    const status = await (await openHere(`${stage.folder}-owner`, { readOnly: true })).status();
+
+    expect(status).toMatchObject({ isHealthy: false, backup: { problem: CONFLICT } });
+  });
+
+  test("a database that leaves its branch warns again, and a restore of that branch names the later history", async () => {
+    const stage = await backedUp();
+    await stage.db.close();
+
+    const line = await playWithSuspend(
+      stage,
+      `const ids = [];
+      process.on("warning", ({ message }) => ids.push(.../(?<=--history )\\w+/.exec(message) ?? []));
+      const [old, owner] = [await start(folder), await start(folder + "-owner")];
+      await send(owner, "first");
+      await send(old, "early");
+      suspend(11);
+      await send(old, "late");
+      await old.close();
+      console.log(ids.join());`,
+    );
+
+    const [branch, later] = (line ?? "").split(",");
+    expect(await (await stage.restored({ history: branch })).getMany(["early", "late"])).toEqual([
+      true,
+      undefined,
+    ]);
+    expect(stage.warnings).toEqual(["backup.copy-left-out"]);
+    expect(await (await stage.restored({ history: later })).get("late")).toBe(true);
+  });
+
   test("an owner is healthy again with the write that makes its rival expire", async () => {
     const stage = await backedUp();
     await stage.db.close();
 
     const problems = await playWithSuspend(
       stage,
-      `const [old, owner] = [await start(folder), await start(folder + "-owner")];
-      const problemAfter = (key) => send(owner, key).then(() => owner.status()).then(({ backup }) => backup.problem?.code);
-      await send(owner, "first");
-      suspend(11);
-      await send(old, "session");
-      await old.close();
-      const beside = await problemAfter("second");
+      `${RIVALS}
+      const problem = async () => (await owner.status()).backup.problem?.code;
+      const beside = await problem();
       suspend(${4 * DAY_MINUTES});
-      console.log(beside, await problemAfter("third"));`,
+      await send(owner, "third");
+      console.log(beside, await problem());`,
     );
 
     expect(problems).toBe(`${CONFLICT.code} undefined`);

@@ -1,5 +1,5 @@
 /* The status of a continuous backup. */
-import { BACKUP_CLOSE_MS, conflictIn, type ContinuousBackupStatus } from "@holdfast/volume/internal";
+import { BACKUP_CLOSE_MS, type ContinuousBackupStatus, problemIn } from "@holdfast/volume/internal";
 import type { VolumeTrees } from "../commits/volume-trees.ts";
 
 /** A backup is late when its lag exceeds its interval by this much. A restart of all processes takes less. */
@@ -23,8 +23,9 @@ export async function backupStatusAtRest(
   nowMs: number,
 ): Promise<ContinuousBackupStatus | undefined> {
   const record = await datasets.backup.read();
-  const [{ target = "", everyMs = 0, unsentSinceMs: sinceMs } = {}, problem] = [record, conflictIn(record)];
-  if (target === "") return undefined;
+  if (!record?.target) return undefined;
+  const { target, everyMs, unsentSinceMs: sinceMs } = record;
+  const problem = (await datasets.backup.failureOf(record)) ?? problemIn(record);
   return {
     address: await datasets.backup.addressOf(target),
     ...lagOf({ everyMs, sinceMs }, nowMs),

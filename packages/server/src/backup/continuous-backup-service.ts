@@ -5,6 +5,7 @@ import {
   BackupMoment,
   BackupOffer,
   BackupOutcome,
+  type BackupProblem,
   type BackupRecord,
   BeginMomentRequest,
   CHANGES_PER_PAGE,
@@ -15,6 +16,7 @@ import {
   EMPTY_BODY,
   FlushBackupRequest,
   NoSpaceError,
+  problemIn,
   Refusal,
   ReserveIdsRequest,
   ResumeBackupRequest,
@@ -123,7 +125,7 @@ export class ContinuousBackupService implements Service {
       ...lag,
       address: sender?.offer.address ?? this.#address,
       hasSender: sender !== undefined,
-      problem: this.#schedule.problem ?? conflictIn(this.#record),
+      problem: this.#schedule.problem ?? problemIn(this.#record),
     };
   }
 
@@ -139,6 +141,7 @@ export class ContinuousBackupService implements Service {
     const [{ backup }, unsent] = [trees.datasets, this.#unsent];
     this.#record = await backup.read();
     this.#address = this.#record && (await backup.addressOf(this.#record.target));
+    this.#schedule.problem = this.#record && (await backup.failureOf(this.#record));
     unsent.noteUnknownWrites(trees.state.cut);
     unsent.earlier.isIncomplete = await backup.hasChanges();
     unsent.sinceMs = this.#record?.unsentSinceMs ?? this.#wallMs();
@@ -173,6 +176,14 @@ export class ContinuousBackupService implements Service {
     const change = { unsentSinceMs: this.#unsent.sinceMs };
     await this.#amend(change);
     this.#record = { ...this.#record, ...change };
+  }
+
+  /** The cause of a failure outlasts its sender. A lasting outage needs one commit, although its messages may differ. */
+  async #recordFailure(record: BackupRecord, problem: BackupProblem): Promise<void> {
+    const { committer } = this.#context;
+    const known = await committer.read(({ datasets }) => datasets.backup.failureOf(record));
+    if (known?.code !== problem.code)
+      await committer.mutate(({ datasets }) => datasets.backup.setFailure(record, problem));
   }
 
   #recordLagWithoutSender(): void {
@@ -252,6 +263,8 @@ export class ContinuousBackupService implements Service {
         this.#senders.demote(sender);
         this.#changed();
         await this.#recordLag();
+        if (record?.target === sender.offer.target && outcome?.problem)
+          await this.#recordFailure(record, outcome.problem);
       }),
     );
     // A sender that has ended without an answer has confirmed nothing. One that was stopped answers without its problem.

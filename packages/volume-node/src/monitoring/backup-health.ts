@@ -31,20 +31,23 @@ export function backupStateText({ everyMs, lagMs, hasSender, problem }: BackupOv
 export function backupWarnings({ backup, server }: StatusReply, url?: string): readonly string[] {
   if (backup === undefined) return [];
   const { everyMs, isLate, hasSender, problem } = backup;
+  const failure =
+    problem &&
+    `The continuous backup fails: ${url === undefined ? '"holdfast status" shows the cause' : problem.message} (${problem.code}).`;
   if (!hasSender && everyMs > 0 && (server !== 0n || isLate)) {
     const command = suggestedCommand([
       "holdfast",
       "backup",
       url === undefined ? "URL" : pathOperand(withoutSecrets(locationOf(url))),
     ]);
+    const remedy = `pass the option backup to open, or run "${command} ADDRESS --every 1s". To end it for good, run "${command} --forget".`;
     return [
-      `No process sends the continuous backup: pass the option backup to open, or run "${command} ADDRESS --every 1s". To end it for good, run "${command} --forget".`,
+      failure === undefined
+        ? `No process sends the continuous backup: ${remedy}`
+        : `${failure} No process sends it now. Once the cause is gone, ${remedy}`,
     ];
   }
-  if (problem !== undefined)
-    return [
-      `The continuous backup fails: ${url === undefined ? '"holdfast status" shows the cause' : problem.message} (${problem.code}).`,
-    ];
+  if (failure !== undefined) return [failure];
   return isLate
     ? [
         "The continuous backup is late: a large object may hold back later writes. Otherwise check the connection to its address, and the load of the process that sends.",

@@ -29,7 +29,7 @@ export interface BackupRecord {
   readonly cut: number;
   /** After a failure, or without a sender: the time of the oldest write that was not sent. */
   readonly unsentSinceMs?: number | undefined;
-  /** Only senders interpret it, apart from {@link conflictIn}. */
+  /** Only senders interpret it, apart from {@link problemIn}. */
   readonly state: string;
 }
 
@@ -41,16 +41,28 @@ export const BackupRecord: MessageCodec<BackupRecord> = message<BackupRecord>("B
   state: utf8Text(BACKUP_STATE_BYTES_MAX),
 });
 
+type Problem = Readonly<Record<"code" | "message", string>>;
+
 /** The conflict that a sender has recorded, which outlasts its process. Undefined if the database owned its address at its last round. */
-export function conflictIn(
-  record: BackupRecord | undefined,
-): { readonly code: string; readonly message: string } | undefined {
+export function conflictIn(record: BackupRecord | undefined): Problem | undefined {
   if (!record?.state || JSON.parse(record.state).supersededMs === undefined) return undefined;
   return {
     code: "ERR_HOLDFAST_BACKUP_CONFLICT",
     message:
-      'another copy of this database has taken the address of its backup, so a restore may not give this one: if it is out of date, move it away and restore the backup. Otherwise give it another address, or run "holdfast backup" with --take-over',
+      'another copy of this database has taken the address of its backup, so a restore may not give this one: if it is out of date, move it away and restore the backup. If not, give it another address, or run "holdfast backup" with --take-over',
   };
+}
+
+/** What a status shows without a sender's report: a conflict, or a rival, beside which the owner's flushes still resolve. */
+export function problemIn(record: BackupRecord | undefined): Problem | undefined {
+  if (!record?.state || JSON.parse(record.state).hasRival !== true) return conflictIn(record);
+  return (
+    conflictIn(record) ?? {
+      code: "ERR_HOLDFAST_BACKUP_CONFLICT",
+      message:
+        'a restore would refuse, because an earlier owner has kept sending to the address of the backup: stop one of the two databases, and run "holdfast backup" with --take-over for the other',
+    }
+  );
 }
 
 /** A change that is not a write of items. */
@@ -72,6 +84,9 @@ const CHANGED = [1];
 /** The hash of the target, followed by its address. Release 0.3.0 ignores this entry, and may change the target without it. */
 const ADDRESS = [2];
 
+/** Why the last round has failed, as JSON. Earlier releases ignore it, so it counts only while the record has its target and its cut. */
+const FAILURE = [3];
+
 /** The record of the backup, and the mark of unsent metadata. */
 export class BackupTable {
   /** Called within each change of metadata, which may still be undone. */
@@ -88,7 +103,7 @@ export class BackupTable {
   }
 
   async write(record: BackupRecord | undefined): Promise<void> {
-    if (!record?.target) await this.#section.delete(ADDRESS);
+    if (!record?.target) for (const key of [ADDRESS, FAILURE]) await this.#section.delete(key);
     await (record === undefined
       ? this.#section.delete(RECORD)
       : this.#section.put(RECORD, BackupRecord.encode(record)));
@@ -103,6 +118,22 @@ export class BackupTable {
 
   async setAddress(target: string, address: string): Promise<void> {
     await this.#section.put(ADDRESS, utf8.encode(target + address));
+  }
+
+  /** Why no moment has arrived since that of the record, if a sender has said so. */
+  async failureOf({ target, cut }: BackupRecord): Promise<Problem | undefined> {
+    const value = await this.#section.get(FAILURE);
+    const [failedTarget, failedCut, code, message] = value ? JSON.parse(utf8.decode(value)) : [];
+    return failedTarget === target && failedCut === cut ? { code, message } : undefined;
+  }
+
+  /** The message is cut to fit one value of the tree. */
+  async setFailure({ target, cut }: BackupRecord, { code, message }: Problem): Promise<void> {
+    const encode = (length: number): Uint8Array =>
+      utf8.encode(JSON.stringify([target, cut, code, message.slice(0, length)]));
+    let length = message.length;
+    while (encode(length).length > BACKUP_STATE_BYTES_MAX) length -= 1;
+    await this.#section.put(FAILURE, encode(length));
   }
 
   /** Does nothing on a volume without a continuous backup. */

@@ -6,6 +6,7 @@ import {
   newestRestorableMs,
   verifyMoments,
 } from "@holdfast/backup/internal";
+import { pathOperand, suggestedCommand } from "@holdfast/environment/internal";
 import { counted } from "@holdfast/volume-node/light";
 import { interruptible } from "../ending.ts";
 import { ExitCode } from "../exit-codes.ts";
@@ -55,11 +56,20 @@ export function runVerifyMoments(address: string, style: ProgressStyle): Promise
       { address: bucket.address, isWhole, ...documentOf(histories, style), ...transfer },
       [
         ...linesOf(histories, style),
+        ...(isWhole ? [] : [adviceOf(histories, bucket.address)]),
         `the backup is ${isWhole ? "whole" : "damaged"}: read ${transferText(transfer)}`,
       ],
     );
     return isWhole ? ExitCode.ok : ExitCode.damaged;
   });
+}
+
+/** This command reads only the address, so no database knows of the damage. */
+function adviceOf(histories: readonly HistoryMoments[], address: string): string {
+  const main = histories.find(({ role }) => role === "main");
+  return main?.problems.length === 0 && newestRestorableMs(histories) !== undefined
+    ? 'the history that is restored by default is whole; to give up a damaged one, delete the folder below "histories" that has its id'
+    : `to send a new full copy, run ${suggestedCommand(["holdfast", "backup", "DATABASE", pathOperand(address), "--take-over"])}`;
 }
 
 function documentOf(histories: readonly HistoryMoments[], { showsAll = false }: MomentsStyle): object {

@@ -93,6 +93,24 @@ test("a restore destroys data only when forced and the moment is whole, and its 
   expect(await restored(address)).toBe(1);
 });
 
+test("the advice of verify mends a damaged backup beside a running program", { tags: "long" }, async () => {
+  const { db, folder, address, files } = await threeSteps();
+  const [base = ""] = await files("base");
+  await truncate(base, 20);
+
+  expect((await runHere(["verify", address])).stdout).toContain(
+    `holdfast backup DATABASE ${address}/ --take-over`,
+  );
+  await json("backup", folder, address, "--take-over");
+  await db.put("n", 4);
+  await db.flushBackup();
+
+  expect(await restored(address)).toBe(4);
+  expect((await runHere(["verify", address])).stdout).toContain("delete the folder");
+  await rm(base.slice(0, base.lastIndexOf("/base/")), { recursive: true });
+  expect(await json("verify", address)).toMatchObject({ isWhole: true });
+});
+
 test("a restore that meets a damaged object leaves no folder", async () => {
   const { db, address, files } = await backedUp();
   await (await db.objects("files")).put("film", randomBytes(100_000));
@@ -180,7 +198,7 @@ test(
   async () => {
     const { address, copy, message } = await diverged();
     await copy.close();
-    const [, command = ""] = /holdfast (restore \S+ chosen\/ .*--take-over)/.exec(message) ?? [];
+    const [, command = ""] = /holdfast (restore \S+ chosen\/ .*?--take-over)/.exec(message) ?? [];
 
     await json(...command.replace("chosen/", `${await newFolder()}/`).split(" "));
 

@@ -48,9 +48,9 @@ async function play(site: Site, [name, scene]: Scene, former: Machine): Promise<
   await site.landLate();
   const verdict = await checkRestore(site);
   if (loser !== undefined) await checkLeftOut(site, verdict, loser);
-  // A rival counts as gone while the owner's clock is a week ahead of it.
+  // A rival counts as gone if the clocks of the owner and of the restore are three days ahead of it.
   const mayLookGone =
-    site.mayHaveRival && site.hasWrongClocks && owner.skewMs > 7 * DAY_MS + (loser?.skewMs ?? -Infinity);
+    site.mayHaveRival && site.hasWrongClocks && owner.skewMs > 3 * DAY_MS + (loser?.skewMs ?? -Infinity);
   site.mayHaveRival = false;
   if (verdict.refusal !== undefined || mayLookGone) owner = await settle(site, owner, verdict.refusal);
   else if (mustRefuse) throw new Error("the restore has chosen between two databases that were both in use");

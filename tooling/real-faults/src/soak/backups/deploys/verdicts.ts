@@ -53,7 +53,7 @@ export async function settle(site: Site, owner: Machine, refusal: string | undef
     await owner.takeOver();
   } else {
     site.options.count("take-overs by a restore");
-    const [, history] = /holdfast restore .* --history (\w+) --take-over$/.exec(refusal) ?? [];
+    const [, history] = /`holdfast restore [^`]* --history (\w+) --take-over`/.exec(refusal) ?? [];
     if (history === undefined) throw new Error(`the refusal has no command that allows a start: ${refusal}`);
     await site.newMachine().takeOver(history);
   }
