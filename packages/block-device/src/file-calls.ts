@@ -105,8 +105,7 @@ export function syncNow(descriptor: number): void {
 export function writeSome(descriptor: number, bytes: Uint8Array, position?: number): Promise<number> {
   return threadPool().once({
     inPool: () => counting((done) => fs.write(descriptor, bytes, 0, bytes.length, position, done)),
-    // A message would copy all the memory of which `bytes` is a part.
-    inThread: (thread) => thread.call("write", descriptor, new Uint8Array(bytes), position),
+    inThread: (thread) => thread.transfer("write", descriptor, bytes, position),
   });
 }
 
@@ -114,11 +113,7 @@ export function writeSome(descriptor: number, bytes: Uint8Array, position?: numb
 export function readSome(descriptor: number, into: Uint8Array, position: number): Promise<number> {
   return threadPool().once({
     inPool: () => readSomeInPool(descriptor, into, position),
-    inThread: async (thread) => {
-      const bytes = await thread.call<Uint8Array>("read", descriptor, into.length, position);
-      into.set(bytes);
-      return bytes.length;
-    },
+    inThread: (thread) => thread.transfer("read", descriptor, into, position),
   });
 }
 

@@ -36,7 +36,7 @@ import {
 } from "./file-calls.ts";
 import { type Transfer, transferNow, transferWhole } from "./file-handle.ts";
 import { type CachedFile, FilePageCache } from "./file-page-cache.ts";
-import { usableMemoryBytes } from "./system-facts.ts";
+import { usableMemoryBytes } from "./container-memory.ts";
 import { FileSyncs } from "./file-syncs.ts";
 import type { NamedFile } from "./named-file.ts";
 import type { OpenedBlockDevice } from "./opened-block-device.ts";

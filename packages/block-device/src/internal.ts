@@ -20,5 +20,6 @@ export { checkMayFlush } from "./permission-model.ts";
 export { isOnNetwork, keepsSockets, lastingIdentity } from "./file-place.ts";
 export { checkRoomForThread } from "./room-for-thread.ts";
 export { isThreadPoolFull } from "./thread-pool.ts";
-export { isOnLocalDisk, usableMemoryBytes } from "./system-facts.ts";
+export { type ContainerMemory, containerMemory, usableMemoryBytes } from "./container-memory.ts";
+export { isOnLocalDisk } from "./system-facts.ts";
 export type { OpenedBlockDevice, OpenOptions } from "./opened-block-device.ts";

@@ -12,21 +12,19 @@ import { checkRoomForThread } from "./room-for-thread.ts";
 /** After this long without work, the thread ends to free its memory. */
 const IDLE_MS = 10_000;
 
-/** A resizable buffer starts on a page, as O_DIRECT needs. A message would drop the `code` and `errno` of an error. */
+/** Node.js 20 has what the declarations of ES2023 lack. */
+const GrowableBuffer = SharedArrayBuffer as new (
+  sizeBytes: number,
+  options: { readonly maxByteLength: number },
+) => SharedArrayBuffer;
+
+/** A message would drop the `code` and `errno` of an error. */
 const PROGRAM = `
 const fs = process.getBuiltinModule("node:fs");
 const { parentPort } = process.getBuiltinModule("node:worker_threads");
-let memory = new Uint8Array(0);
-function aligned(length) {
-  if (memory.length < length) memory = new Uint8Array(new ArrayBuffer(length, { maxByteLength: length }), 0, length);
-  return memory;
-}
 const calls = {
-  read: (descriptor, length, position) => aligned(length).slice(0, fs.readSync(descriptor, memory, 0, length, position)),
-  write: (descriptor, bytes, position) => {
-    aligned(bytes.length).set(bytes);
-    return fs.writeSync(descriptor, memory, 0, bytes.length, position);
-  },
+  read: (descriptor, memory, length, position) => fs.readSync(descriptor, new Uint8Array(memory, 0, length), 0, length, position),
+  write: (descriptor, memory, length, position) => fs.writeSync(descriptor, new Uint8Array(memory, 0, length), 0, length, position),
   realpath: fs.realpathSync.native,
 };
 parentPort.on("message", ([name, words]) => {
@@ -53,6 +51,10 @@ export class SpareThread {
   #worker: Worker | undefined;
   #answer: Deferred<unknown> | undefined;
   #idleTimer: Timer | undefined;
+  /** Both threads see it, because a message would copy the bytes three times. A growable buffer starts on a page, as O_DIRECT needs. */
+  #memory: SharedArrayBuffer | undefined;
+  /** The target of the read that is under way. */
+  #into: Uint8Array | undefined;
 
   /** @param changed - Called when the thread has become free, or could not start. */
   constructor(changed: () => void) {
@@ -98,7 +100,26 @@ export class SpareThread {
     return this.#answer.promise as Promise<T>;
   }
 
+  /** Reads into `bytes` or writes them, like {@link call}. Resolves with the number of bytes. */
+  transfer(
+    name: "read" | "write",
+    descriptor: number,
+    bytes: Uint8Array,
+    position?: number,
+  ): Promise<number> {
+    const { length } = bytes;
+    if (this.#memory === undefined || this.#memory.byteLength < length)
+      this.#memory = new GrowableBuffer(length, { maxByteLength: length });
+    if (name === "read") this.#into = bytes;
+    else new Uint8Array(this.#memory, 0, length).set(bytes);
+    return this.call(name, descriptor, this.#memory, length, position);
+  }
+
   #answered({ value, failure }: Answer): void {
+    // At once, because the next call begins before the caller has its answer.
+    if (this.#memory !== undefined && typeof value === "number")
+      this.#into?.set(new Uint8Array(this.#memory, 0, value));
+    this.#into = undefined;
     if (failure === undefined) this.#answer?.resolve(value);
     else this.#answer?.reject(Object.assign(new Error(failure.message), failure));
     this.#answer = undefined;
@@ -122,6 +143,7 @@ export class SpareThread {
     if (this.descriptors.size > 0) return;
     void this.#worker?.terminate();
     this.#worker = undefined;
+    this.#memory = undefined;
     this.#state = "absent";
   }
 }

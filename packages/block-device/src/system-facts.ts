@@ -1,7 +1,6 @@
 /*
  * What Linux tells about a file or a block device: its size, its sector, and whether a network stands in between.
  */
-import { totalmem } from "node:os";
 import { dirname } from "node:path";
 import { codeOf, hasCode } from "@holdfast/environment/stable";
 import { readFolder, readTextFile, realPath, statFileSystem, statPath } from "./file-calls.ts";
@@ -27,12 +26,6 @@ const MIXING_FILE_SYSTEMS: ReadonlySet<number> = new Set([0xef53, 0x58465342, 0x
 export async function allowsCachedReads(path: string): Promise<boolean> {
   const { type } = await statFileSystem(path);
   return MIXING_FILE_SYSTEMS.has(type >>> 0);
-}
-
-/** Bytes of memory that this process may use: the machine's, or the limit of its container if that is less. */
-export function usableMemoryBytes(): number {
-  // Without a limit Node.js says undefined, 0 or 2^64, by its version.
-  return Math.min(totalmem(), process.constrainedMemory() || Infinity);
 }
 
 /**

@@ -25,7 +25,6 @@ import {
   decodeEntry,
   decodeKey,
   decodeLent,
-  decodeValues,
   decodeWatcher,
   type Durability,
   type EncodedEntry,
@@ -153,8 +152,10 @@ export class Items<T = unknown> {
   getMany(given: readonly string[], options?: SignalOptions): Promise<(T | undefined)[]> {
     return this.#call("getMany", "other", undefined, () => {
       const [keys, signal] = [keysOf(given), onlySignal(options)];
-      const values = this.#runner.read(keys, (port) => port.getMany(keys, signal), signal);
-      return andThen(values, (found) => decodeValues(this.#codec, keys, found));
+      const values = this.#runner.read(keys, (port) => port.getMany(keys, signal, true), signal);
+      return andThen(values, (found) =>
+        found.map((value, index) => decodeLent(this.#codec, keys[index] ?? "", value)),
+      );
     });
   }
 

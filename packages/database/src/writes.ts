@@ -17,8 +17,8 @@ import {
   isRangeError,
   isTypeError,
   KIB,
-  MIB,
   ownBytes,
+  sealedBytes,
   settling,
   utf8,
 } from "@holdfast/environment/internal";
@@ -42,7 +42,7 @@ import {
   writeByLane,
 } from "@holdfast/item-store/internal";
 import { ReadOnlyError } from "@holdfast/member";
-import type { Work } from "@holdfast/volume-node/light";
+import { memoryBudget, type Work } from "@holdfast/volume-node/light";
 import { SHORTAGES } from "./errors.ts";
 import { LastingScan } from "./lasting-scan.ts";
 import type { SetOptions } from "./options.ts";
@@ -105,9 +105,6 @@ const SHARED_BYTES_MAX = 128 * KIB;
 /** A placeholder for estimating the size of a stored value. It limits how many possibly long values share a commit. */
 const ASSUMED_VALUE: Bytes = " ".repeat(4 * KIB);
 
-/** The maximum size of pending writes. It equals the limit of the journal's queue. */
-const WAITING_BYTES_MAX = 1024 * MIB;
-
 /** The values are encoded and copied already. */
 const AS_ENCODED: Codec<Bytes> = { encode: (value) => value, decode: (bytes) => bytes };
 
@@ -120,6 +117,7 @@ class SharedLanes {
   readonly batches: WriteLanes<BlindWrite> = new WriteLanes(BATCHES, "by-key");
   readonly increments: WriteLanes<QueuedIncrement> = new WriteLanes(INCREMENTS, "by-key");
   readonly transactions: WriteLanes<QueuedWrite> = new WriteLanes(TRANSACTIONS, "by-key");
+  readonly budget: ReturnType<typeof memoryBudget> = memoryBudget();
   waitingBytes = 0;
 }
 
@@ -352,8 +350,9 @@ export class Writes<T> {
     const refusal = this.#refusal(keys);
     if (refusal !== undefined) return refusal;
     const [{ scope, line }, shared, { sizeBytes }] = [this.#parts, this.#shared, step];
-    if (shared.waitingBytes > 0 && shared.waitingBytes + sizeBytes > WAITING_BYTES_MAX)
-      return Promise.reject(new CommitQueueFullError(shared.waitingBytes, WAITING_BYTES_MAX));
+    const bytesMax = shared.budget.shares.waitingBytes;
+    if (shared.waitingBytes > 0 && shared.waitingBytes + sizeBytes > bytesMax)
+      return Promise.reject(new CommitQueueFullError(shared.waitingBytes, bytesMax));
     try {
       scope.begin();
     } catch (error) {
@@ -536,5 +535,5 @@ function bytesOf(value: Bytes): Uint8Array {
 
 /** Copies bytes, because the write begins later and a codec may reuse its array. */
 function ownValueOf(value: Bytes): Bytes {
-  return typeof value === "string" ? value : ownBytes("value", value);
+  return typeof value === "string" ? value : sealedBytes("value", value);
 }

@@ -104,7 +104,7 @@ export class StreamedBlocks implements BlockSource {
     const to = lastWithin(this.#blocks, { number, limit }, STREAM_READ_BYTES);
     const sizeBytes = this.#blocks.sizeOf(number, to);
     if (this.#buffer !== undefined && this.#buffer.length < sizeBytes) this.end();
-    const bytes = (this.#buffer ??= borrowBuffer(sizeBytes));
+    const bytes = (this.#buffer ??= borrowBuffer(2 ** Math.ceil(Math.log2(sizeBytes))));
     // The buffer is overwritten from here on, also when the read fails.
     this.#read = [];
     this.#read = await this.#blocks.readFromDevice(number, to, bytes);

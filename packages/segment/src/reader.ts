@@ -126,10 +126,14 @@ export class SegmentReader {
     checkKey("key", key);
     const item = this.tryRead(PROBE.set(key));
     if (item === "absent") return undefined;
-    if (item !== "unread") return ownItem(item);
-    const wanted = copyBytes(key);
-    const block = await this.#blocks.load(this.#index.blockOf(PROBE));
-    return locateIn(block, PROBE.set(wanted), FOUND) ? ownItem(itemAt(FOUND)) : undefined;
+    const found = item === "unread" ? await this.load(copyBytes(key)) : item;
+    return found && { seq: found.seq, value: found.value && copyBytes(found.value) };
+  }
+
+  /** Reads the item for which {@link tryRead} has said "unread". Its value is a view as in {@link tryGet}. `key` must not change meanwhile. */
+  async load(key: Key): Promise<SegmentItem | undefined> {
+    const block = await this.#blocks.load(this.#index.blockOf(PROBE.set(key)));
+    return locateIn(block, PROBE.set(key), FOUND) ? itemAt(FOUND) : undefined;
   }
 
   /** Iterates over the items in a range, both ends included. It reads through the cache. */
@@ -221,8 +225,4 @@ function locateIn(block: DataBlock, probe: KeyProbe, position: ItemPosition): bo
 
 function itemAt(position: ItemPosition): SegmentItem {
   return { seq: seqAt(position), value: valueAt(position) };
-}
-
-function ownItem({ seq, value }: SegmentItem): SegmentItem {
-  return { seq, value: value && copyBytes(value) };
 }

@@ -1,30 +1,56 @@
 /*
- * The large buffers of writers and streams, kept for the next segment.
+ * The large buffers of memtables, caches, feeds, writers and streams, kept for their next use.
  *
  * Such a buffer lives long enough to reach V8's old generation, and V8 lets tens of megabytes of dead ones gather before it collects
  * them. Spare buffers are held weakly, so a thread that has stopped writing does not keep them.
  */
 
-/** Of each length. The widest merges have fewer inputs. */
+/** Of each length. The widest merges have fewer inputs, and the largest memtable has fewer chunks. */
 const SPARES_MAX = 64;
 
-/** By their length, which is a power of two. */
+/** Shorter buffers are cheap to make, and are not kept. */
+const SPARE_BYTES_MIN = 32_768;
+
+/** Tests set this global to a byte, which then overwrites each returned buffer. It is a global so that it reaches every copy of this module. */
+const FILLING: unique symbol = Symbol.for("holdfast.fillsReturnedBuffers");
+const host = globalThis as { [FILLING]?: number };
+
+/** By their length. */
 const spares: Map<number, WeakRef<ArrayBufferLike>[]> = new Map();
 
-/** A buffer of at least `sizeBytes`, with any content. It need not be returned. */
+let borrowing: (() => void) | undefined;
+
+/** Sets the one function that is called whenever a large buffer is borrowed. */
+export function onBorrowing(listener: () => void): void {
+  borrowing = listener;
+}
+
+/** A buffer of `sizeBytes` with any content, at the start of its memory. It need not be returned. */
 export function borrowBuffer(sizeBytes: number): Uint8Array {
-  const length = 2 ** Math.ceil(Math.log2(sizeBytes));
-  const list = spares.get(length) ?? [];
-  while (list.length > 0) {
-    const buffer = list.pop()?.deref();
-    if (buffer !== undefined) return new Uint8Array(buffer);
+  if (sizeBytes < SPARE_BYTES_MIN) return new Uint8Array(sizeBytes);
+  borrowing?.();
+  for (let length = spareLengthFor(sizeBytes); length <= 2 * sizeBytes; length = spareLengthFor(length + 1)) {
+    const list = spares.get(length) ?? [];
+    while (list.length > 0) {
+      const buffer = list.pop()?.deref();
+      if (buffer !== undefined) return new Uint8Array(buffer, 0, sizeBytes);
+    }
   }
-  return new Uint8Array(length);
+  return new Uint8Array(new ArrayBuffer(spareLengthFor(sizeBytes)), 0, sizeBytes);
 }
 
 /** Takes a borrowed buffer back. No view of it may be in use, and no request of a device. */
-export function returnBuffer(buffer: Uint8Array): void {
-  const list = spares.get(buffer.length) ?? [];
-  if (list.length < SPARES_MAX) list.push(new WeakRef(buffer.buffer));
-  spares.set(buffer.length, list);
+export function returnBuffer(bytes: Uint8Array): void {
+  if (host[FILLING] !== undefined) bytes.fill(host[FILLING]);
+  if (bytes.length < SPARE_BYTES_MIN) return;
+  const { buffer } = bytes;
+  const list = spares.get(buffer.byteLength) ?? [];
+  if (list.length < SPARES_MAX) list.push(new WeakRef(buffer));
+  spares.set(buffer.byteLength, list);
+}
+
+/** There are four lengths from one power of two to the next. */
+function spareLengthFor(sizeBytes: number): number {
+  const stepBytes = 2 ** (29 - Math.clz32(sizeBytes));
+  return Math.ceil(sizeBytes / stepBytes) * stepBytes;
 }

@@ -58,7 +58,7 @@ test("twenty segments are written and streamed, two at a time, in the memory of 
     ]);
   }
 
-  expect([...buffers].reduce((sum, { byteLength }) => sum + byteLength, 0)).toBe(2 * SEGMENT_BYTES);
+  expect(buffers.size).toBe(2);
 });
 
 test("nothing that a buffer held before reaches the device", async () => {

@@ -100,3 +100,4 @@ export { restingPorts } from "./resting-ports.ts";
 export { withWaitNotices } from "./wait-notice.ts";
 export { watchPorts } from "./watch-ports.ts";
 export { isUnfinishedCopy } from "./monitoring/unfinished-copy.ts";
+export { memoryBudget } from "./memory/budget.ts";

@@ -29,7 +29,7 @@ import { folderEnlarger } from "./growing/folder-enlarger.ts";
 import { createLimiter } from "./limiter.ts";
 import { DEFAULT_LISTEN_ADDRESS } from "./listen-address.ts";
 import type { OpenedVolume } from "./opened-volume.ts";
-import { cacheLimitsFor } from "./shared-caches.ts";
+import { memoryBudget } from "./memory/budget.ts";
 import { sharedMerges } from "./threads/merges/shared-merges.ts";
 import { privateTransport, withoutNeedOfLoopback } from "./private-transport.ts";
 
@@ -151,7 +151,7 @@ async function join(volume: OpenedVolume, settings: MemberSettings, more: MoreOp
     ...(sockets === undefined ? {} : { sockets, sharedFiles: sockets.sharedFiles }),
     isCopyOf: settings.isCopy === true ? () => true : await proofOfCopy(device, processes.own),
     machineId: await readMachineId(),
-    storeLimits: cacheLimitsFor(settings.cacheBytes),
+    storeLimits: { ...memoryBudget().cacheLimits(settings.cacheBytes), writeBudget: memoryBudget().writes },
     name: settings.name ?? defaultName(),
     longValues: settings.longValues,
     lockLeaseMs: settings.lockLeaseMs,

@@ -70,7 +70,7 @@ describe("block-device", async () => {
     calls,
     `
     checkMayFlush readFolder readSome readSomeInPool syncInPool
-    InFlight Negotiation ReplyParser devicePath isOnLocalDisk keepsSockets lastingIdentity mountOf
+    InFlight Negotiation ReplyParser containerMemory devicePath isOnLocalDisk keepsSockets lastingIdentity mountOf
     isOnNetwork mountHazards parseNbdUrl warnOfMount
     deviceNumberOf
     checkRoomForThread closeDescriptor isThreadPoolFull openDescriptor readTextFile realPath statDescriptor statFileSystem statLink statPath syncDescriptor writeSome
@@ -374,7 +374,7 @@ describe("segment", async () => {
     BlockCache KeyProbe Salvage SegmentWriter isBadRead compareKeysAt ConcatenatedCursor concatenateCursors copyKeyAt keyAt mergeCursors
     noPosition positioned seqAt valueAt comparePositions compareTailsAt hasLifetime lifetimeAt readLifetime withLifetime cutsOf leastSegmentBlocks seqOfCuts
     RowBuffer cutAt setCutsAt sinceAt HeldKey copyWords blocksFor hasLifetimeAt earliestEndMs
-    isUnreadable readAroundBadBlocks
+    isUnreadable readAroundBadBlocks borrowBuffer onBorrowing returnBuffer
   `,
   );
 });
@@ -435,7 +435,7 @@ describe("item-store", async () => {
     changeInBytes isPlaceIn openCursor partOfView partSignalOf putOptionsOf readWith snapshotView isEntryWritten skipIds
     EncodedDataset checkDeletedRange checkItemRange checkLifetime refuseMisnamedLifetime storedValueOf userValueOf writeOptionsOf
     ItemCatalog checkDatasetName datasetOfItemLock deleteRemains gateLockOf isDatasetName itemLockOf writeBanOf
-    isShortOfSpace parseJournalHalf replayJournal salvageJournal verifyJournal visitItems writeSegments CacheBudget CachePool PastItems unknownBase
+    isShortOfSpace parseJournalHalf replayJournal salvageJournal verifyJournal visitItems writeSegments CacheBudget CachePool onBorrowing PastItems unknownBase
     begun checkIdCount checkPromotion checkSnapshotDatasets ownOptions ownStrictOptions propertiesOf wantedBase wantedSnapshot
     checkAwaited codecOf countRange datasetBeside deleteRange encodeWith
     portOf partOf scanPagesOf readPresent runAttempts itemsOfCursor TransactionPort decodeEntry decodeKey decodeLent decodeValue decodeValues decodeWatcher

@@ -21,3 +21,4 @@ export { canMountDisks, MountedDisk, type Requests } from "./power/mounted-disk.
 export { PowerJudge, type PowerNote, type Remains } from "./power/power-judge.ts";
 export { damageIn, remainsIn, volumeIn, Writers } from "./power/writers.ts";
 export { PATIENCE_MS, until } from "./until.ts";
+export { GROUPS, ownGroupOfVersion1 } from "./control-groups.ts";

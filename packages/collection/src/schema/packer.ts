@@ -1,5 +1,5 @@
 /* Checks a program's value by the schema, and encodes the result. */
-import { ownBytes, wrongType } from "@holdfast/environment/internal";
+import { sealedBytes, wrongType } from "@holdfast/environment/internal";
 import { checkAwaited, isThenable } from "@holdfast/item-store/internal";
 import { InvalidRecordError } from "../errors.ts";
 import type { Subject, WriteAccess } from "../ports.ts";
@@ -70,7 +70,7 @@ export class Packer {
   /** Packs a record without the schema. */
   encode(value: unknown): Packed {
     if (!hasFields(value)) throw wrongType("a record", "an object with fields", value);
-    const bytes = ownBytes("value", this.subject.codec.encode(value));
+    const bytes = sealedBytes("value", this.subject.codec.encode(value));
     return { bytes, value: this.subject.codec.decode(bytes) };
   }
 

@@ -4,7 +4,6 @@
  * A value is the byte 0xc1 and MessagePack. Neither MessagePack nor UTF-8 uses that byte, so anything else is read as JSON. A dataset can
  * therefore change from "json" to this encoding, and counters and the values that commands write stay readable.
  */
-import { Buffer } from "node:buffer";
 import { copyBytes, KIB } from "@holdfast/environment/internal";
 import { type Bytes, type Codec, parseJson } from "@holdfast/item-store/internal";
 import { encode, ExtData } from "@msgpack/msgpack";
@@ -20,7 +19,10 @@ const JSON_LENGTH_MAX = 128 * KIB;
 
 /** The codec. `encode` throws a TypeError that names the field for what it cannot hold. An instance of a class comes back as a plain object. */
 export const STRUCTURED: Codec<unknown> = {
-  encode: (value) => bytesOf(new Packing().packable(value)),
+  encode: (value) => {
+    const packing = new Packing();
+    return bytesOf(packing.packable(value), packing);
+  },
   decode: (bytes) => (bytes[0] === MARK ? unpack(bytes.subarray(1)) : parseJson(bytes)),
 };
 
@@ -32,16 +34,19 @@ export const RECORD_CODEC: Codec<unknown> = {
     const packing = new Packing();
     const packable = packing.packable(value);
     const text = packing.leastBytes <= JSON_LENGTH_MAX && isJson(packable) ? JSON.stringify(packable) : "";
-    return text !== "" && text.length <= JSON_LENGTH_MAX ? text : bytesOf(packable);
+    return text !== "" && text.length <= JSON_LENGTH_MAX ? text : bytesOf(packable, packing);
   },
 };
 
-function bytesOf(packable: unknown): Bytes {
+function bytesOf(packable: unknown, { leastBytes }: Packing): Bytes {
   if (packable instanceof ExtData && packable.type === Type.undefined)
     throw new TypeError("value must not be undefined: delete the key instead");
   // `increment` counts in decimal text.
   if (Number.isSafeInteger(packable)) return JSON.stringify(packable);
-  return Buffer.concat([Uint8Array.of(MARK), encode(packable)]);
+  // The header of an array with one element holds the place of the mark. Room for the whole value saves the copies of a growing buffer.
+  const bytes = encode([packable], { initialBufferSize: leastBytes + 2 * KIB });
+  bytes[0] = MARK;
+  return bytes;
 }
 
 function isJson(packable: unknown): boolean {

@@ -95,6 +95,29 @@ export function ownBytes(name: string, value: unknown): Uint8Array {
   return copyBytes(value);
 }
 
+/** Shorter values are copied sooner than they are looked up. */
+export const SEALED_BYTES_MIN = 4096;
+
+const sealed: WeakSet<Uint8Array> = new WeakSet();
+
+/**
+ * Like {@link ownBytes}, for a value on its way into a store. Nobody may change the result or show it to a program. So each later step
+ * can keep it, and a long value is copied only by the first.
+ */
+export function sealedBytes(name: string, value: unknown): Uint8Array {
+  let bytes: Uint8Array;
+  if (typeof value === "string") {
+    checkText(name, value);
+    bytes = utf8.encode(value);
+  } else {
+    checkBytes(name, value, "a string or a Uint8Array");
+    if (value.length >= SEALED_BYTES_MIN && sealed.has(value)) return value;
+    bytes = new Uint8Array(value);
+  }
+  if (bytes.length >= SEALED_BYTES_MIN) sealed.add(bytes);
+  return bytes;
+}
+
 /** Accepts a string without lone surrogates. These have no UTF-8 form, so two different strings would get the same bytes. */
 export function checkText(name: string, value: unknown): asserts value is string {
   if (typeof value !== "string") throw wrongType(name, "a string", value);

@@ -64,8 +64,8 @@ export class CacheBudget {
     const { cacheBytes, textHeapBytesMax } = cachePool?.total ?? limits;
     this.#textHeapBytesMax = textHeapBytesMax;
     this.#totalBytes = cacheBytes ?? Infinity;
-    this.#itemBytesMax = readCacheBytesMax ?? cacheBytes ?? READ_CACHE_BYTES_MAX;
-    this.#blockBytesMax = blockCacheBytesMax ?? cacheBytes ?? BLOCK_CACHE_BYTES;
+    this.#itemBytesMax = readCacheBytesMax ?? (cacheBytes === undefined ? READ_CACHE_BYTES_MAX : Infinity);
+    this.#blockBytesMax = blockCacheBytesMax ?? (cacheBytes === undefined ? BLOCK_CACHE_BYTES : Infinity);
     this.items = new ReadCache(this.#itemBytesMax, this.#textHeapBytesMax);
     this.blocks = new BlockCache(this.#blockBytesMax);
     this.addIndexBytes(0);

@@ -41,7 +41,7 @@ interface Use {
 /** One budget for several stores. A lone store has all of it. */
 export class CachePool {
   /** The combined limits of all stores. */
-  readonly total: CacheShare;
+  total: CacheShare;
   readonly #eachSecond: (review: () => void) => Cancel;
   readonly #uses: Map<PooledCaches, Use> = new Map();
   #cancelReviews: Cancel | undefined;
@@ -64,6 +64,12 @@ export class CachePool {
       this.#cancelReviews?.();
       this.#cancelReviews = undefined;
     };
+  }
+
+  /** Changes the combined limits, and evicts any excess. */
+  resize(total: CacheShare): void {
+    this.total = total;
+    this.#divide();
   }
 
   #review(): void {

@@ -295,7 +295,7 @@ export class ReadCache {
     this.#expectedFlushes = 2;
   }
 
-  /** Brings the cache up to date with a memtable that has just been committed to the manifest. */
+  /** Brings the cache up to date with a memtable that has just been committed to the manifest. The table then belongs to the cache. */
   adopt(table: ItemTable): void {
     const steps = this.adoptInSteps(table);
     while (steps.next().done !== true);
@@ -326,6 +326,7 @@ export class ReadCache {
     }
     if (hasLeftOut)
       for (const known of this.#completed) if (table.hasIn(known.range)) this.#endComplete(known);
+    table.release();
   }
 
   /** Drops a lock range from the cache. Any other range empties the whole cache. */
@@ -475,7 +476,8 @@ export class ReadCache {
   }
 
   #dropOldest(): void {
-    const { textTable } = this.#generations.pop() as Generation;
+    const { table, textTable } = this.#generations.pop() as Generation;
+    table.release();
     this.#textHeapBytes -= textTable.clear();
     for (const range of this.#completed) if (!this.isComplete(range)) this.#endComplete(range);
   }

@@ -4,7 +4,7 @@
  * An epoch is one memtable and one half of the journal. Freezing ends an epoch; the next one starts with an empty table in the other half.
  * A frozen table stays readable and dirty until its segments are recorded. Only then does the manifest have its items, and
  * only then may its journal half be reused. At most one table is frozen, so a transaction that needs room waits for the flush. This is the
- * store's back-pressure.
+ * store's back-pressure. It also waits while the memtables of all stores that share a budget have used it up.
  *
  * If the volume has no room for the frozen table, the flush is retried until it succeeds (shortage.ts). Meanwhile an eighth of the other
  * journal half is reserved for transactions that only delete, so that a full volume can be emptied.
@@ -29,11 +29,11 @@ import { FLUSH_FAILURES_MAX, isShortOfSpace, Shortage } from "./shortage.ts";
 import { blocksForLayers, blocksToWrite, endBlocksFor, itemsBytesOf } from "./write-segments.ts";
 import { writeWithRetries } from "./write-with-retries.ts";
 
-/**
- * The default size at which the active memtable is flushed. It is modest, because several flushed tables may await
- * garbage collection.
- */
+/** The default size at which the active memtable is flushed. */
 export const MEMTABLE_BYTES_MAX: number = 8 * 1024 * 1024;
+
+/** A smaller table is not flushed for the budget's sake, and makes no writer wait: its segments would be tiny. */
+const BUDGETED_BYTES_MIN = 512 * 1024;
 
 /** This many deletions trigger an early flush, because scans must skip them until compaction has dropped them. */
 const DELETIONS_MAX = 1000;
@@ -62,6 +62,12 @@ const RESTING_BLOCKS = 32;
  */
 const UNDER_MUTEX_MS_MAX = 100;
 
+/** The memory of the memtables of several stores. At half of it they are flushed, and at all of it writers wait for that. */
+export interface WriteBudget {
+  bytesMax: number;
+  usedBytes: number;
+}
+
 /** The dependencies and options of {@link Memtables}. */
 export interface MemtableOptions {
   readonly ports: StorePorts;
@@ -72,6 +78,7 @@ export interface MemtableOptions {
   /** The mutex that each group commit holds. */
   readonly commitMutex: Mutex;
   readonly bytesMax: number;
+  readonly budget: WriteBudget;
   /** Called once when a flush has failed. Nothing can be written afterwards. */
   failed(error: unknown): void;
   /** Throws if the store has ended. */
@@ -139,6 +146,8 @@ export class Memtables {
   /** An extent that was allocated to make the journal long enough for the first queued transaction. */
   #run: StoreExtent | undefined;
   #hasEnded = false;
+  /** The part of the budget that these tables use. */
+  #countedBytes = 0;
   #cancelDeletions: Cancel | undefined;
   #cancelRest: Cancel | undefined;
   /** The journal's count of written blocks at the last check. */
@@ -254,6 +263,7 @@ export class Memtables {
   /** Ends timers and waits for space, once the store has ended. */
   ended(): void {
     this.#hasEnded = true;
+    this.#count();
     this.#options.renewal.ended();
     this.#shortage.retryNow();
     this.#cancelDeletions?.();
@@ -287,9 +297,11 @@ export class Memtables {
   }
 
   #hasJournalRoom(itemsBytes: number, isDeletesOnly: boolean): boolean {
-    const { journal } = this.#options;
+    const { journal, budget } = this.#options;
     if (this.#active.layers.length >= LAYERS_MAX) return false;
     const isReserveKept = this.#frozen !== undefined && !isDeletesOnly;
+    if (isReserveKept && budget.usedBytes >= budget.bytesMax && this.#active.sizeBytes >= BUDGETED_BYTES_MIN)
+      return false;
     return journal.hasRoom(itemsBytes, isReserveKept ? journal.reserveBlocks : 0);
   }
 
@@ -400,12 +412,21 @@ export class Memtables {
   applied(): void {
     this.#options.size.wrote();
     this.#restSoon();
+    const [{ budget, bytesMax }, { sizeBytes }] = [this.#options, this.#active];
+    if (sizeBytes >= BUDGETED_BYTES_MIN) this.#count();
     const isDue =
-      this.#active.sizeBytes >= this.#options.bytesMax ||
+      sizeBytes >= bytesMax ||
+      (sizeBytes >= BUDGETED_BYTES_MIN && 2 * budget.usedBytes >= budget.bytesMax) ||
       this.#options.journal.isNearlyFull ||
       this.#active.layers.length >= LAYERS_DUE;
     if (isDue && this.#frozen === undefined) this.#freeze();
     this.#writeDeletionsSoon();
+  }
+
+  #count(): void {
+    const sizeBytes = this.#hasEnded || this.sizeBytes < BUDGETED_BYTES_MIN ? 0 : this.sizeBytes;
+    this.#options.budget.usedBytes += sizeBytes - this.#countedBytes;
+    this.#countedBytes = sizeBytes;
   }
 
   /**
@@ -513,6 +534,7 @@ export class Memtables {
     invariant(this.#frozen?.table === table, "a memtable stays readable until the manifest has its items");
     journal.recorded(epoch);
     this.#frozen = undefined;
+    this.#count();
     this.#options.renewal.flushed();
     this.#writeDeletionsSoon();
   }

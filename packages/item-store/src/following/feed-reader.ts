@@ -5,6 +5,7 @@
  * after the ring has wrapped around or an emptied file, and only the server can tell these apart.
  */
 import { type Clock, concatBytes, type SharedFileReader } from "@holdfast/environment/internal";
+import { borrowBuffer, returnBuffer } from "@holdfast/segment/internal";
 import { EntryBytes, type FeedSink, MARK_BYTES } from "./feed-format.ts";
 import type { FeedPiece, FeedStart } from "../ports/follow-messages.ts";
 import type { FollowPorts } from "../ports/follow-ports.ts";
@@ -51,13 +52,14 @@ export class FeedReader {
   readFile(): boolean {
     let wantedBytes = FIRST_READ_BYTES;
     for (let tornCount = 0; this.file !== undefined && tornCount < TORN_READS_MAX;) {
-      const entries = wantedBytes > BUFFER_BYTES ? new EntryBytes(new Uint8Array(wantedBytes)) : this.#buffer;
+      const entries = wantedBytes > BUFFER_BYTES ? new EntryBytes(borrowBuffer(wantedBytes)) : this.#buffer;
       const length = Math.min(wantedBytes, this.#start.sizeBytes);
       if (!this.#fill(this.file, entries.bytes, length)) {
         this.#closeFile();
         break;
       }
       const found = this.#take(entries, 0, length);
+      if (entries !== this.#buffer) returnBuffer(entries.bytes);
       if (found === "mark") return true;
       if (found === "torn") tornCount += 1;
       else wantedBytes = Math.max(BUFFER_BYTES, found + MARK_BYTES);

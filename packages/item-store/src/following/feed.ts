@@ -8,6 +8,7 @@
  * any time. A file is unlinked shortly after its creation, so readers must open it at once.
  */
 import type { Cancel, Clock, Logger, Random, SharedFile, SharedFiles } from "@holdfast/environment";
+import { borrowBuffer, returnBuffer } from "@holdfast/segment/internal";
 import { EntryBytes, entrySizeBytes, type FeedRecord, type FeedState, MARK_BYTES } from "./feed-format.ts";
 import { type FeedPiece, LOOK_BYTES_MAX, type LookRequest } from "../ports/follow-messages.ts";
 
@@ -59,11 +60,12 @@ export class Feed {
     const sizeBytes = entrySizeBytes(records);
     if (2 * sizeBytes > this.#ring.length) return false;
     const [position, { secret }, markedBytes] = [this.#end, this, sizeBytes + MARK_BYTES];
-    const scratch = markedBytes > SCRATCH_BYTES ? new EntryBytes(new Uint8Array(markedBytes)) : this.#scratch;
+    const scratch = markedBytes > SCRATCH_BYTES ? new EntryBytes(borrowBuffer(markedBytes)) : this.#scratch;
     this.#end += sizeBytes;
     scratch.writeEntry({ position, secret }, state, records);
     scratch.writeMark(sizeBytes, { position: this.#end, secret });
     this.#write(position, scratch.bytes.subarray(0, markedBytes));
+    if (scratch !== this.#scratch) returnBuffer(scratch.bytes);
     return true;
   }
 

@@ -12,7 +12,7 @@ import {
   copyBytes,
   invariant,
   type Logger,
-  ownBytes,
+  sealedBytes,
   type Soon,
   wrongType,
 } from "@holdfast/environment/internal";
@@ -130,11 +130,15 @@ export class DatasetPort {
     ) as Soon<T>;
   }
 
-  /** Copies of the values of several keys. Those that are in memory share one look at the feed and one check of the lease. */
-  getMany(given: readonly Bytes[], signal: Signal): Soon<Value[]> {
+  /**
+   * The values of several keys. Those that are in memory share one look at the feed and one check of the lease.
+   * @param isLent - True for views, which stay valid and must not be changed. Otherwise they are copies.
+   */
+  getMany(given: readonly Bytes[], signal: Signal, isLent: boolean = false): Soon<Value[]> {
+    const take = isLent ? (value: Value): Value => value : copyOf;
     checkLive(signal, "the read");
     const keys = this.keysOf(given);
-    const read = (): Soon<Value[]> => readEach(keys, ([key, own]) => this.view(key, copyOf, signal, own));
+    const read = (): Soon<Value[]> => readEach(keys, ([key, own]) => this.view(key, take, signal, own));
     let first: Soon<Value[]> | undefined;
     const valid = this.live?.tryAtOneMoment(() => (first = read()));
     // Without a lease all keys are read again, and report their errors then.
@@ -289,7 +293,7 @@ export function writeDuring(
 
 /** Encodes text as UTF-8, and returns bytes as they are. */
 export function bytesOf(name: string, value: Bytes): Uint8Array {
-  if (typeof value === "string") return ownBytes(name, value);
+  if (typeof value === "string") return sealedBytes(name, value);
   checkBytes(name, value, "a string or a Uint8Array");
   return value;
 }

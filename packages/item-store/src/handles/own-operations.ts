@@ -1,5 +1,12 @@
 /* Checks and copies the operations of a write, so that a store never keeps memory that its caller can change. */
-import { checkBytes, copyBytes, objectWith, wrongType } from "@holdfast/environment/internal";
+import {
+  checkBytes,
+  copyBytes,
+  objectWith,
+  SEALED_BYTES_MIN,
+  sealedBytes,
+  wrongType,
+} from "@holdfast/environment/internal";
 import { checkKey, type Key } from "@holdfast/wire-format/internal";
 import { TransactionTooLargeError } from "../errors/store-errors.ts";
 import { ITEM_VALUE_BYTES_MAX, type Operation } from "../types/operation.ts";
@@ -10,7 +17,7 @@ import { checkStoredLength } from "../keys/value-limit.ts";
 const checkObject = objectWith();
 
 /**
- * Checked copies of operations. The copies of one call share a buffer.
+ * Checked copies of operations. The short copies of one call share a buffer.
  *
  * @throws {@link TransactionTooLargeError} `ERR_HOLDFAST_TRANSACTION_TOO_LARGE`, before anything is copied.
  */
@@ -22,10 +29,13 @@ export function ownOperations(
   if (!Array.isArray(operations)) throw wrongType("operations", "an array", operations);
   const own: OwnOperation[] = [];
   let itemsBytes = 0;
+  let longBytes = 0;
   for (let index = 0; index < operations.length; index += 1) {
     const operation = operationAt(operations, index);
     if (operation.value !== undefined) checkStoredLength(operation.value, valueBytesMax);
     itemsBytes += itemSizeBytes(operation.value, operation.key);
+    if (operation.value !== undefined && operation.value.length >= SEALED_BYTES_MIN)
+      longBytes += operation.value.length;
     own.push(operation);
   }
   if (itemsBytes > itemsBytesMax) throw new TransactionTooLargeError(itemsBytes, itemsBytesMax);
@@ -33,7 +43,7 @@ export function ownOperations(
   let usedBytes = 0;
   const copy = (bytes: Uint8Array): Uint8Array => {
     if (bytes.length <= HEAP_ARRAY_BYTES_MAX) return copyBytes(bytes);
-    buffer ??= new ArrayBuffer(itemsBytes);
+    buffer ??= new ArrayBuffer(itemsBytes - longBytes);
     const view = new Uint8Array(buffer, usedBytes, bytes.length);
     view.set(bytes);
     usedBytes += bytes.length;
@@ -41,7 +51,10 @@ export function ownOperations(
   };
   for (const operation of own) {
     operation.key = copy(operation.key);
-    operation.value &&= copy(operation.value);
+    operation.value &&=
+      operation.value.length < SEALED_BYTES_MIN
+        ? copy(operation.value)
+        : sealedBytes("value", operation.value);
   }
   return own;
 }

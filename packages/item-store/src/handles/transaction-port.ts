@@ -4,7 +4,15 @@
  *
  * A collection takes only the writes of attempts that have read its definitions. Others would bypass its indexes.
  */
-import { andThen, cancellable, checkLive, copyBytes, type Soon, utf8 } from "@holdfast/environment/internal";
+import {
+  andThen,
+  cancellable,
+  checkLive,
+  copyBytes,
+  sealedBytes,
+  type Soon,
+  utf8,
+} from "@holdfast/environment/internal";
 import { hasLifetime, readLifetime } from "@holdfast/segment/internal";
 import { equalBytes, type Key } from "@holdfast/wire-format/internal";
 import { TransactionTooLargeError } from "../errors/store-errors.ts";
@@ -85,7 +93,7 @@ export class TransactionPort {
     const { inner, order } = this.#attempt;
     const { lifetimes, durability } = this.#port;
     const wrapped = lifetimes.wrap(bytesOf("value", value), options);
-    const stored = wrapped === value ? copyBytes(value) : wrapped;
+    const stored = wrapped === value ? sealedBytes("value", value) : wrapped;
     if (options.keepLifetime !== true) return order.write(() => inner.put(own, stored, durability));
     order.writeAfterReading(async () => {
       const before = await this.#read(own);

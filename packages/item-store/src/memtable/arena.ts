@@ -1,4 +1,10 @@
-/* The memory of a table's values and long keys: chunks that are only appended to, so a view of them stays valid. */
+/*
+ * The memory of a table's values and long keys: chunks that are only appended to.
+ *
+ * A view stays valid until the arena is released, and for ever if its chunk was lent. Nobody tracks the end of such a view, so a lent
+ * chunk is left to the garbage collector. The others are used again.
+ */
+import { borrowBuffer, returnBuffer } from "@holdfast/segment/internal";
 
 /** Bytes in a full chunk. A piece of more than a quarter of it gets a chunk of its own, so that little is lost at a chunk's end. */
 export const ARENA_CHUNK_BYTES = 262_144;
@@ -17,6 +23,7 @@ export class Arena {
   sizeBytes = 0;
   readonly #chunks: Uint8Array[] = [];
   readonly #views: DataView[] = [];
+  readonly #isLent: boolean[] = [];
   #nextPlace = 0;
   /** The free bytes in the current chunk. It starts at −1, so that even an empty piece allocates the first chunk. */
   #leftBytes = -1;
@@ -36,8 +43,10 @@ export class Arena {
   }
 
   /** The chunk that holds a place. */
-  chunkOf(place: number): Uint8Array {
-    return this.#chunks[(place / PLACES_PER_CHUNK) | 0] as Uint8Array;
+  chunkOf(place: number, isLent: boolean = false): Uint8Array {
+    const number = (place / PLACES_PER_CHUNK) | 0;
+    if (isLent) this.#isLent[number] = true;
+    return this.#chunks[number] as Uint8Array;
   }
 
   /** The chunk that holds a place, as a `DataView`. */
@@ -45,10 +54,18 @@ export class Arena {
     return this.#views[(place / PLACES_PER_CHUNK) | 0] as DataView;
   }
 
+  /** Gives the chunks back that were never lent. Any later use of a place throws. */
+  release(): void {
+    for (const [number, chunk] of this.#chunks.splice(0).entries())
+      if (this.#isLent[number] !== true) returnBuffer(chunk);
+    this.#views.length = 0;
+  }
+
   #addChunk(lengthBytes: number): number {
-    const chunk = new Uint8Array(lengthBytes);
+    const chunk = borrowBuffer(lengthBytes);
+    this.#isLent.push(false);
     this.#chunks.push(chunk);
-    this.#views.push(new DataView(chunk.buffer));
+    this.#views.push(new DataView(chunk.buffer, 0, lengthBytes));
     this.sizeBytes += lengthBytes;
     return (this.#chunks.length - 1) * PLACES_PER_CHUNK;
   }

@@ -2,8 +2,8 @@
  * A table of items in memory: the memtable, and each generation of the read cache.
  *
  * Rows are stored in typed arrays, values in an arena of chunks, both only ever appended to: writing a key again makes
- * a new row and the old one is unchanged. That makes a snapshot of the table one number (its row count) and keeps every
- * view that was handed out valid. An open-addressing hash (linear probing, at most half full) finds the newest row of a
+ * a new row and the old one is unchanged. That makes a snapshot of the table one number (its row count) and keeps
+ * views valid: those of `read`, `cursor` and `snapshot` for ever, and the others until `release`. An open-addressing hash (linear probing, at most half full) finds the newest row of a
  * key. About 60 bytes per row beside the value; nothing is allocated per item except when an array grows.
  *
  * A row holds the head of its key. A long key is also stored in full in the arena, directly before its value.
@@ -44,6 +44,10 @@ export class ItemTable {
   longestValueBytes = 0;
   /** Bytes of the tails of long keys in all rows. */
   tailBytes = 0;
+  /** True once {@link release} was called. */
+  isReleased = false;
+  /** True once a cursor may outlive the table's owner. */
+  #isShared = false;
   #rows: Uint8Array = new Uint8Array(ROWS_FIRST * ROW_STRIDE_BYTES);
   #rowsView: DataView = new DataView(this.#rows.buffer);
   /**
@@ -162,19 +166,19 @@ export class ItemTable {
     this.#marks[row] = mark;
   }
 
-  /** Like {@link valueAt}, and marks a row that has a value as read. */
+  /** The value of a row, as a view that stays valid for ever. A row that has a value is marked as read. */
   read(row: number): Uint8Array | undefined {
-    const value = this.valueAt(row);
+    const value = this.valueAt(row, true);
     if (value !== undefined) this.#marks[row] = RowMark.read;
     return value;
   }
 
-  /** The key of a row, as a view that stays valid. */
-  keyAt(row: number): Key {
+  /** The key of a row, as a view. @param isLent - True if it must stay valid after {@link release}. */
+  keyAt(row: number, isLent: boolean = false): Key {
     const length = this.lengthAt(row);
     if (length > KEY_BYTES) {
       const place = this.#placeAt(row);
-      return this.#arena.chunkOf(place).subarray(offsetOf(place) - length, offsetOf(place));
+      return this.#arena.chunkOf(place, isLent).subarray(offsetOf(place) - length, offsetOf(place));
     }
     return this.#rows.subarray(row * ROW_STRIDE_BYTES, row * ROW_STRIDE_BYTES + KEY_BYTES);
   }
@@ -190,12 +194,12 @@ export class ItemTable {
     return this.#rowsView.getUint32(offset, true) + this.#rowsView.getUint32(offset + 4, true) * 2 ** 32;
   }
 
-  /** The value of a row, as a view that stays valid; undefined for a tombstone. */
-  valueAt(row: number): Uint8Array | undefined {
+  /** The value of a row, as a view like that of {@link keyAt}; undefined for a tombstone. */
+  valueAt(row: number, isLent: boolean = false): Uint8Array | undefined {
     const length = this.#valueLengthAt(row);
     if (length < 0) return undefined;
     const place = this.#placeAt(row);
-    return this.#arena.chunkOf(place).subarray(offsetOf(place), offsetOf(place) + length);
+    return this.#arena.chunkOf(place, isLent).subarray(offsetOf(place), offsetOf(place) + length);
   }
 
   /** Points `position` at a row. */
@@ -252,7 +256,13 @@ export class ItemTable {
 
   /** True if a row's key lies in `range`. */
   hasIn(range: KeyRange): boolean {
-    return this.cursor(range, false).nextSync();
+    return new TableCursor(
+      this,
+      this.#order.runs(this, this.rowCount),
+      this.#rowsView,
+      range,
+      false,
+    ).nextSync();
   }
 
   /**
@@ -260,11 +270,12 @@ export class ItemTable {
    * rows that were written since the last cursor.
    */
   cursor(range: KeyRange, isReverse: boolean): TableCursor {
-    return new TableCursor(this, this.#order.runs(this, this.rowCount), this.#rowsView, range, isReverse);
+    return this.snapshot()(range, isReverse);
   }
 
   /** Returns a function that creates cursors over the items as they are now, even when it is called later. */
   snapshot(): (range: KeyRange, isReverse: boolean) => TableCursor {
+    this.#isShared = true;
     const [runs, rows] = [this.#order.runs(this, this.rowCount), this.#rowsView];
     return (range, isReverse) => new TableCursor(this, runs, rows, range, isReverse);
   }
@@ -284,6 +295,12 @@ export class ItemTable {
   /** Sorts the rows in short steps with `pause` between them. A cursor that is made afterwards costs no sorting. */
   sort(pause: () => Promise<void>): Promise<void> {
     return this.#order.prepare(this, this.rowCount, pause);
+  }
+
+  /** Ends the use of the table, so that others can use its memory. */
+  release(): void {
+    this.isReleased = true;
+    if (!this.#isShared) this.#arena.release();
   }
 
   #keepReplaced(older: number, newer: number): void {

@@ -74,9 +74,9 @@ export class SegmentLookup {
       let reader: SegmentReader | undefined;
       try {
         reader = this.#readers.find(ref) ?? (await this.#readers.open(ref, isMerged));
-        const known = reader.tryGet(this.#probe.set(key));
+        const known = reader.tryRead(this.#probe.set(key), WITHOUT_BLOCK);
         if (known === "absent") continue;
-        const item = known === "unread" ? await reader.get(key) : known;
+        const item = known === "unread" ? await reader.load(key) : known;
         if (item !== undefined) return item.value;
       } catch (error) {
         if (await isMerged?.(ref, error)) throw error;

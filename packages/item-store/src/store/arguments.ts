@@ -39,6 +39,7 @@ const STORE_OPTIONS: OptionChecks<ItemStoreOptions> = {
   blockCacheBytesMax: bytesMax,
   textHeapBytesMax: bytesMax,
   cachePool: objectWith("enter"),
+  writeBudget: objectWith(),
   queueBytesMax: bytesMax,
   feedBytes: integerIn(1024, 2 ** 30),
   onFailed: checkFunction,

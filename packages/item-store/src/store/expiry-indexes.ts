@@ -51,10 +51,12 @@ export class TableExpiryIndex {
 
   /** Removes the rows that have ended, and returns their keys. */
   take(ends: Ends): readonly Key[] {
+    // Its rows have moved to a segment meanwhile, and are found there.
+    if (this.#table.isReleased) return [];
     const ended = this.#waiting.filter((item) => hasEnded(item, ends));
     if (ended.length > 0) this.#waiting = this.#waiting.filter((item) => !hasEnded(item, ends));
     for (const owner of ends.owners) this.owners.delete(owner);
-    return ended.map(({ row }) => this.#table.keyAt(row));
+    return ended.map(({ row }) => this.#table.keyAt(row, true));
   }
 }
 

@@ -1,5 +1,6 @@
 /* The settings of an item store. */
 import type { CacheLimits } from "../caching/cache-budget.ts";
+import type { WriteBudget } from "../flushing/memtables.ts";
 import type { JournalRegion } from "../types/journal-region.ts";
 
 /** Settings of a store, each with its default. */
@@ -17,6 +18,8 @@ export interface ItemStoreOptions extends CacheLimits {
   readonly valueBytesMax?: number | undefined;
   /** Bytes of items gathered before they are written out; default {@link MEMTABLE_BYTES_MAX}. */
   readonly memtableBytesMax?: number | undefined;
+  /** A limit that the memtables of this store share with those of others. By default there is none. */
+  readonly writeBudget?: WriteBudget | undefined;
   /** Bytes of transactions that may wait for the journal; default {@link COMMIT_QUEUE_BYTES_MAX}. */
   readonly queueBytesMax?: number | undefined;
   /** Bytes of the feed while this member serves followers; default {@link FEED_BYTES}. */

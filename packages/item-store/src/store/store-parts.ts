@@ -141,6 +141,7 @@ export class StoreParts {
       cache,
       renewal: this.#renewal,
       commitMutex,
+      budget: options.writeBudget ?? { bytesMax: Infinity, usedBytes: 0 },
       get bytesMax() {
         return isServing() ? Math.min(memtableBytesMax, SERVING_MEMTABLE_BYTES_MAX) : memtableBytesMax;
       },

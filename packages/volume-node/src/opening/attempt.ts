@@ -22,7 +22,7 @@ import { findKnownDamage, openNodeMember } from "../node-member.ts";
 import { noticeLog } from "../notices.ts";
 import { originOpeners } from "../origins/origin-at.ts";
 import { restingPorts } from "../resting-ports.ts";
-import { cacheLimitsFor } from "../shared-caches.ts";
+import { memoryBudget } from "../memory/budget.ts";
 import { deputySettingsOf } from "../threads/server/deputy-settings.ts";
 import { type Principal, ServerThread } from "../threads/server/server-thread.ts";
 import { ThreadDeaths } from "../threads/thread-deaths.ts";
@@ -68,7 +68,10 @@ export async function attempt(
     const { superBlock } = await readSuper(device, VOLUME_FORMAT_HASH, fsid);
     if (options.isReadOnly === true) {
       const read = plan.read ?? openReadOnly;
-      const ports = { ...restingPorts(device, superBlock), cacheLimits: cacheLimitsFor(options.cacheBytes) };
+      const ports = {
+        ...restingPorts(device, superBlock),
+        cacheLimits: memoryBudget().cacheLimits(options.cacheBytes),
+      };
       return new Volume(await read(superBlock, ports), device);
     }
     const { growsToBlocks, fencesFirst, givesUpJournals, rest, threadKeeper } = plan;

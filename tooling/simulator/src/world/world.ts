@@ -36,6 +36,9 @@ export interface WorldOptions {
 
 const DRIFT_PPM_MAX = 200;
 
+// A buffer that is used after its return then breaks a check (packages/segment/src/spare-buffers.ts).
+Reflect.set(globalThis, Symbol.for("holdfast.fillsReturnedBuffers"), 0xdb);
+
 /** When {@link SimulatedWorld.run} comes back. */
 export interface RunOptions {
   /** At this virtual time, in milliseconds. */

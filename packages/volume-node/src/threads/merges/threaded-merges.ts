@@ -1,5 +1,5 @@
 /*
- * Decides where merges run: in a thread, or in the event loop if they are small or no thread is available.
+ * Decides where merges run: in a thread, or in the event loop if they are small, memory is tight or no thread is available.
  */
 import { isThreadPoolFull } from "@holdfast/block-device/internal";
 import {
@@ -12,6 +12,7 @@ import {
 import type { Logger } from "@holdfast/environment";
 import { clearTimeout, monotonicMs, setTimeout, type Timer } from "@holdfast/environment/real-time";
 import type { MergeRunner } from "@holdfast/member";
+import { memoryBudget } from "../../memory/budget.ts";
 import { failureFacts } from "../thread-deaths.ts";
 import { MergeThread, type StartWorker } from "./merge-thread.ts";
 import { startWorker } from "./start-worker.ts";
@@ -89,6 +90,7 @@ export class ThreadedMerges implements MergeRunner {
   #threadFor({ isMove, upper, lower, newer }: CompactionJob): MergeThread | undefined {
     const blocks = blocksOf([...upper, ...lower, ...newer]);
     if (isMove || blocks < this.#limits.jobBlocksMin) return undefined;
+    if (!memoryBudget().shares.hasMergeThread) return undefined;
     if (this.#thread !== undefined) return this.#thread;
     if (monotonicMs() < (this.#retryAtMs ?? 0) || isThreadPoolFull()) return undefined;
     this.#blocksWithoutThread += blocks;
