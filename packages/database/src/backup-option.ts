@@ -98,7 +98,11 @@ export class BackupOption {
   }
 
   /** Restores the newest moment into the empty draft of a folder's volume. False if the bucket holds no backup. */
-  async restoreInto(draft: string, signal: AbortSignal = new AbortController().signal): Promise<boolean> {
+  async restoreInto(
+    draft: string,
+    signal: AbortSignal = new AbortController().signal,
+    maxSizeBytes: number = Infinity,
+  ): Promise<boolean> {
     const [{ bucket }, sends] = [this, this.#options.restoreOnly !== true];
     if (sends) await bucket.prepare();
     this.#restoredMs = await this.#code
@@ -107,7 +111,7 @@ export class BackupOption {
         { claims: sends },
         async ({ read, senderState, claim, timeMs }) => {
           this.#claim = claim;
-          await restoreVolumeBy({ read, ...(sends && { senderState }), isDraft: true }, draft, {
+          await restoreVolumeBy({ read, ...(sends && { senderState }), isDraft: true, maxSizeBytes }, draft, {
             label: FOLDER_LABEL,
             signal,
           });

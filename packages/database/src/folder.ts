@@ -31,7 +31,7 @@ export interface Creation {
   readonly create: boolean;
   readonly readOnly?: boolean;
   readonly sizeBytes: number;
-  /** The size limit of an in-memory volume. */
+  /** The size limit of an in-memory volume, and of a restored one. */
   readonly maxSizeBytes?: number | undefined;
   /** The clock of an in-memory volume. */
   readonly clock?: (() => number) | undefined;
@@ -64,10 +64,10 @@ export async function prepareFolder(path: string, creation: Creation): Promise<b
 
 /** Creates the volume file. Returns false if another process created it first. */
 async function create(draft: string, file: string, creation: Creation): Promise<boolean> {
-  const { sizeBytes, backup, signal } = creation;
+  const { sizeBytes, maxSizeBytes = Infinity, backup, signal } = creation;
   await handOver(draft);
   await checkRoom(dirname(file), sizeBytes);
-  if ((await backup?.restoreInto(draft, signal)) !== true) {
+  if ((await backup?.restoreInto(draft, signal, maxSizeBytes)) !== true) {
     if (!creation.create) throw missingError(dirname(file), backup);
     await makeVolumeBy(
       draft,

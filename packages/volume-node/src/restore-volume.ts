@@ -5,6 +5,7 @@ import { basename, dirname, resolve } from "node:path";
 import { Readable } from "node:stream";
 import { devicePath } from "@holdfast/block-device/internal";
 import {
+  BLOCK_BYTES,
   type Cancellation,
   checkText,
   hasCode,
@@ -13,7 +14,10 @@ import {
   wrongType,
 } from "@holdfast/environment/internal";
 import { type BackupInfo, type Continuation, readBackup, restoreBackup } from "@holdfast/member/internal";
-import { inSteps } from "./growing/growth-room.ts";
+import { FileError, formatSize } from "@holdfast/text";
+import { FOLDER_LABEL, layoutFor } from "@holdfast/volume/internal";
+import { FIRST_SIZE_BYTES, inSteps } from "./growing/growth-room.ts";
+import { capPathOf, readCap } from "./growing/size-cap.ts";
 import { makerPorts } from "./maker-ports.ts";
 import { makeOptionsOf, type MakeVolumeOptions, makeVolumeBy } from "./make-volume.ts";
 import { makeFolder, statOf } from "./files/folders.ts";
@@ -62,6 +66,8 @@ export interface RestoreSource {
   readonly senderState?: string | undefined;
   /** True if `url` is the draft of a folder's volume, which no other process uses. It is emptied first. */
   readonly isDraft?: boolean | undefined;
+  /** The size limit of a new folder. By default it is the limit that is recorded in the folder. */
+  readonly maxSizeBytes?: number | undefined;
 }
 
 /** Like {@link restoreVolume}, with checked arguments. */
@@ -70,30 +76,51 @@ export async function restoreVolumeBy(
   url: string,
   options: RestoreVolumeOptions,
 ): Promise<BackupInfo> {
-  // A new folder grows later, so it needs only the size of its data. That is an estimate, which doubles if it was too low.
+  // The size of a new folder is an estimate, which doubles if it was too low.
   for (let factor = HEADROOM; ; factor *= 2) {
-    let isReduced = false;
-    const folderBytes = ({ usedBytes }: MomentOutline, { restoreBytes }: BackupInfo): number => {
-      const bytes = inSteps(factor * Math.max(1, usedBytes));
-      isReduced = bytes < restoreBytes;
-      return Math.min(bytes, restoreBytes);
-    };
+    const attempt: Attempt = { factor };
     try {
-      return await restoreOnce(source, url, { ...options, folderBytes });
+      return await restoreOnce(source, url, options, attempt);
     } catch (error) {
-      if (!isReduced || !hasCode(error, "ERR_HOLDFAST_NO_SPACE", "ERR_HOLDFAST_SPACE_FRAGMENTED"))
-        throw error;
+      if (!hasCode(error, "ERR_HOLDFAST_NO_SPACE", "ERR_HOLDFAST_SPACE_FRAGMENTED")) throw error;
+      if (attempt.capBytes !== undefined)
+        throw aboveCapError(source.isDraft === true ? dirname(url) : url, attempt.capBytes, error);
+      if (attempt.isEstimate !== true) throw error;
     }
   }
 }
 
+/** One attempt to restore. It notes what has kept the volume below the size that the backup asks for. */
+interface Attempt {
+  readonly factor: number;
+  isEstimate?: boolean;
+  capBytes?: number;
+}
+
+/** A new folder grows later, so it needs only the size of its data. The first attempt stays within the size of the original. */
+function folderBytes(
+  { restoreBytes, sizeBytes }: BackupInfo,
+  { outline, capBytes }: { readonly outline: MomentOutline | undefined; readonly capBytes: number },
+  attempt: Attempt,
+): number {
+  const mostBytes = attempt.factor === HEADROOM ? sizeBytes : restoreBytes;
+  const bytes =
+    outline === undefined ? restoreBytes : Math.min(inSteps(attempt.factor * outline.usedBytes), mostBytes);
+  attempt.isEstimate = bytes < restoreBytes;
+  if (bytes >= capBytes) attempt.capBytes = capBytes;
+  return Math.min(bytes, Math.floor(capBytes / BLOCK_BYTES) * BLOCK_BYTES);
+}
+
+function aboveCapError(url: string, capBytes: number, cause: unknown): FileError {
+  const reason = `the backup does not fit into maxSizeBytes, which is ${formatSize(capBytes)}: raise that, or give "holdfast restore" a larger --size`;
+  return new FileError("write", url, new Error(reason, { cause }));
+}
+
 async function restoreOnce(
-  { read, senderState, isDraft = false }: RestoreSource,
+  { read, senderState, isDraft = false, maxSizeBytes }: RestoreSource,
   url: string,
-  {
-    folderBytes,
-    ...options
-  }: RestoreVolumeOptions & { readonly folderBytes: (outline: MomentOutline, info: BackupInfo) => number },
+  options: RestoreVolumeOptions,
+  attempt: Attempt,
 ): Promise<BackupInfo> {
   if (isDraft) await truncate(url);
   let outline: MomentOutline | undefined;
@@ -105,18 +132,25 @@ async function restoreOnce(
     const target = await targetOf(url);
     const isNewFolder =
       isDraft || (devicePath(target) === target && basename(target) === VOLUME_NAME && !existsSync(target));
-    const sizeBytes =
-      options.sizeBytes ??
-      (await sizeFor(
-        target,
-        BigInt(isNewFolder && outline ? folderBytes(outline, backup.info) : backup.info.restoreBytes),
-      ));
+    const wantedBytes = async (): Promise<number> => {
+      if (!isNewFolder) return backup.info.restoreBytes;
+      const capBytes = maxSizeBytes ?? (await readCap(capPathOf(target)));
+      return folderBytes(backup.info, { outline, capBytes }, attempt);
+    };
+    const sizeBytes = options.sizeBytes ?? (await sizeFor(target, BigInt(await wantedBytes())));
+    // The term slots of a folder that has grown are those of its first size. More would take the room of the data.
+    const terms = isNewFolder &&
+      label === FOLDER_LABEL && { termsMax: layoutFor(BigInt(FIRST_SIZE_BYTES)).termsMax };
     await makeVolumeBy(
       target,
       { ...options, label, votes, ...(sizeBytes !== undefined && { sizeBytes }) },
       {
         format: (device, format) =>
-          restoreBackup({ ...backup, senderState, continuation }, format, makerPorts(device)),
+          restoreBackup(
+            { ...backup, senderState, continuation },
+            { ...format, ...terms },
+            makerPorts(device),
+          ),
         mode: OWNER_MODE,
         isDraft,
       },
