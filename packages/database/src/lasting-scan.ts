@@ -18,12 +18,16 @@ import { type Lasting, restingPages, type BoundHandle } from "@holdfast/volume-n
 import { equalBytes } from "@holdfast/wire-format/internal";
 import { errorOfCall } from "./calls/call-errors.ts";
 import { steps } from "./dropped.ts";
+import { callersOf } from "./mistakes/mistake.ts";
 import { type CallLine, type ReadTurn, readyUnlessAborted } from "./order/call-line.ts";
 import { type KeyBounds, overlaps } from "./order/extents.ts";
 import type { Scope } from "./scope.ts";
 
 type Pages = AsyncGenerator<readonly Entry[], void, void>;
 type SinglePass = ReturnType<ScanWays["tryAll"]>;
+
+/** A scan of so few items is rarely forgotten, and too short to pay for a capture of its caller. */
+const FEW_ITEMS = 100;
 
 /** Where a scan runs. A scan within another call has no scope and no line, because that call is counted and ordered. */
 interface Surroundings {
@@ -44,6 +48,7 @@ export class LastingScan implements ScanWays {
   readonly #range: ScanOptions;
   #plan: ScanPlan | undefined;
   #turn: ReadTurn | undefined;
+  #callers: (() => readonly string[]) | undefined;
 
   constructor(surroundings: Surroundings, range: ScanOptions) {
     this.#surroundings = surroundings;
@@ -61,6 +66,10 @@ export class LastingScan implements ScanWays {
     } catch (error) {
       throw errorOfCall("scan", error);
     }
+  }
+
+  noteCaller(next: () => unknown): void {
+    if ((this.#range.limit ?? Infinity) > FEW_ITEMS) this.#callers = callersOf(next);
   }
 
   pages(): Pages {
@@ -125,7 +134,13 @@ export class LastingScan implements ScanWays {
   }
 
   #pagesOfMember(scope: Scope | undefined): Pages {
-    const rest = (present: Dataset): Pages => portOf(present).pages(this.#planIn(present));
+    const callerLine = (): string | undefined => {
+      const lines = this.#callers?.() ?? [];
+      // A collection or an adapter may stand between the program and the scan.
+      return lines.find((line) => !line.includes("node_modules")) ?? lines[0];
+    };
+    const rest = (present: Dataset): Pages =>
+      portOf(present).pages(Object.assign(this.#planIn(present), { callerLine }));
     return this.#surroundings.dataset.resume(rest, this.#range.signal, scope);
   }
 

@@ -89,3 +89,20 @@ test("one forgotten scan does not make a folder grow with the writes", async () 
   expect(await mibOf(folder)).toBeLessThanOrEqual(128);
   expect(await finish(rests)).toEqual([COUNT]);
 });
+
+test("many forgotten scans neither grow a folder without end nor harm a new scan, and a warning names their line", async () => {
+  const warnings: string[] = [];
+  const note = (warning: Error & { code?: string }): unknown =>
+    warning.code === "scan.forgotten" && warnings.push(warning.message);
+  process.on("warning", note);
+  onTestFinished(() => void process.off("warning", note));
+  const folder = await newFolder();
+
+  const rests = await scanVersions(await openSmall(folder), 100);
+
+  expect(await mibOf(folder)).toBeLessThanOrEqual(512);
+  expect(warnings).toEqual([
+    expect.stringMatching(/the scan at .*long-scans\.long\.test\.ts:\d+ is still open/),
+  ]);
+  expect(await finish(rests.slice(-5))).toEqual([COUNT, COUNT, COUNT, COUNT, COUNT]);
+});

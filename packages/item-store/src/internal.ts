@@ -145,3 +145,4 @@ export {
   PLAIN_PROPERTIES,
 } from "./keys/collection-mark.ts";
 export { DecodedWatcher } from "./watch/decoded-watcher.ts";
+export { sparedBlocksMax } from "./scans/spared-segments.ts";

@@ -447,7 +447,7 @@ describe("item-store", async () => {
     plausibleKeysOf openEntry cutsOfEntry keysOfRun runOf familyNameOf familyOf isDeletionType isPermanent shippedBytes isShippable isFolderBatch
     Shortage hullOf hasUserKeyAt userKeyAt userKeyLength
     isCopySnapshot isUnreadableJournal DecodedWatcher isCollection takeMoment
-    asCollection collectionRefusal namesMark
+    asCollection collectionRefusal namesMark sparedBlocksMax
   `,
   );
 });

@@ -24,24 +24,31 @@ export function refusalOf({ code, text }: Mistake, call: string): TypeError {
 /** Warns once for each kind of mistake and line of the program. The method `call` of `methods` must be running. */
 export function warnOf({ code, text }: Mistake, methods: object, call: string): void {
   if (warned.size >= WARNINGS_MAX) return;
-  const line = lineThatCalls(Reflect.get(methods, call));
+  const line = callersOf(Reflect.get(methods, call))()[0];
   const name = `${code} ${line ?? call}`;
   if (warned.has(name)) return;
   warned.add(name);
   warnProgrammer(code, visible(`${call}() ${line === undefined ? "" : `at ${line} `}${text}`));
 }
 
-/** The stack is cut at the method and not by paths, because a bundler may put the library and the program in one file. */
-function lineThatCalls(method: () => unknown): string | undefined {
+/**
+ * Captures the callers of a running method. The result gives their lines, nearest first, which costs more than the capture. The stack is
+ * cut at the method and not by paths, because a bundler may put the library and the program in one file.
+ */
+export function callersOf(method: () => unknown): () => readonly string[] {
   const { stackTraceLimit } = Error;
   const here = { stack: "" };
   Reflect.set(Error, "stackTraceLimit", FRAMES_MAX);
   Error.captureStackTrace(here, method);
   Reflect.set(Error, "stackTraceLimit", stackTraceLimit);
+  return () => linesOf(here.stack);
+}
+
+function linesOf(stack: unknown): readonly string[] {
   // A program's `Error.prepareStackTrace` may return anything.
-  if (typeof here.stack !== "string") return undefined;
-  const frames = here.stack.matchAll(/^\s*at (?:async )?(?:.*? \((.+:\d+):\d+\)|(.+:\d+):\d+)$/gm);
-  return Array.from(frames, ([, named, bare = ""]) => named ?? bare).find(
+  if (typeof stack !== "string") return [];
+  const frames = stack.matchAll(/^\s*at (?:async )?(?:.*? \((.+:\d+):\d+\)|(.+:\d+):\d+)$/gm);
+  return Array.from(frames, ([, named, bare = ""]) => named ?? bare).filter(
     (line) => !line.startsWith("node:"),
   );
 }

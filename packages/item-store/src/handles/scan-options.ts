@@ -57,6 +57,7 @@ export interface ScanPlan extends Pick<Scan, "values" | "expectedItems" | "isRev
   limit: number;
   /** Undefined until the first page was delivered. */
   moment: Scan["moment"];
+  callerLine?: Scan["callerLine"];
 }
 
 /** False if the scan's bounds select no key. */

@@ -72,8 +72,8 @@ export class MomentTaker {
    * W8: asks the server to postpone reusing the segments of `range`, until the result is called. Undefined if one of
    * them is already gone.
    */
-  async spare(moment: Moment, range: KeyRange): Promise<Cancel | undefined> {
-    const { release, isWhole } = await this.#sources.spared.hold(moment, range, this.#signal);
+  async spare(moment: Moment, range: KeyRange, line?: string): Promise<Cancel | undefined> {
+    const { release, isWhole } = await this.#sources.spared.hold(moment, range, this.#signal, line);
     if (isWhole || this.#unsparedCount >= UNSPARED_MOMENTS_MAX) return release;
     this.#unsparedCount += 1;
     release();

@@ -12,6 +12,8 @@ type Pages = AsyncGenerator<readonly Entry[], void, void>;
 export interface ScanWays {
   tryAll(): ScanAttempt;
   pages(): Pages;
+  /** Called while the program's first call of `next` runs, if the scan may be long. */
+  noteCaller?(next: () => unknown): void;
 }
 
 /** The pages of a scan. */
@@ -53,6 +55,8 @@ class ScanSteps<T> implements AsyncGenerator<T, void, void> {
     try {
       if (this.#known === undefined) {
         const attempt = this.ways.tryAll();
+        // oxlint-disable-next-line typescript/unbound-method
+        if (attempt === undefined || isWaiting(attempt)) this.ways.noteCaller?.(this.next);
         if (attempt === undefined) return this.#goOnWith(this.ways.pages());
         if (isWaiting(attempt)) return this.#goOnWith(pagesAfter(attempt, this.ways));
         this.#known = attempt;

@@ -46,6 +46,8 @@ export interface Scan extends ScanOptions, WalkOptions {
   readonly expectedItems?: number | undefined;
   /** W15: the moment of a scan that has begun in another store of the volume. */
   readonly moment?: Moment | undefined;
+  /** The line of the program that has begun the scan, for a warning. */
+  readonly callerLine?: (() => string | undefined) | undefined;
   /** Called before the first page with the scan's moment, or with undefined if no further page follows. */
   readonly onMoment?: ((moment: Moment | undefined) => void) | undefined;
 }
@@ -161,7 +163,7 @@ export async function firstPage(
         singleCount *= 2;
       } else if (use === "single") return { items, walk };
       else if (!scan.isLiving || taker.knowsOwners(moment, range)) {
-        const release = await taker.spare(moment, range);
+        const release = await taker.spare(moment, range, scan.callerLine?.());
         if (release !== undefined) return { items, walk, release };
       }
     } catch (error) {
@@ -176,7 +178,7 @@ export async function firstPage(
  */
 async function adopted(sources: ScanSources, scan: Scan, former: Moment): Promise<FirstPage> {
   const moment = new Moment(sources, former, scan.signal);
-  const { release } = await sources.spared.hold(moment, scan.range, scan.signal);
+  const { release } = await sources.spared.hold(moment, scan.range, scan.signal, scan.callerLine?.());
   return { items: [], walk: new Walk(moment, scan.range, scan), release };
 }
 

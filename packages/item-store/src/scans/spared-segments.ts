@@ -2,7 +2,7 @@
  * Tracks the segments that a store's long scans read, so that the server reuses their blocks last (spares them). The
  * server is told all of them whenever they change (W8 in docs/internals/protocols/scans.md).
  */
-import { type Cancel, cancellable } from "@holdfast/environment/internal";
+import { type Cancel, cancellable, visible, warnProgrammer } from "@holdfast/environment/internal";
 import type { SegmentRef } from "@holdfast/segment";
 import { compareBytes, type KeyRange, rangesOverlap } from "@holdfast/wire-format/internal";
 import type { StoreManifestView, StorePorts } from "../ports/store-ports.ts";
@@ -10,6 +10,17 @@ import { hullOf } from "../keys/key-ranges.ts";
 
 /** Segments stay spared for this time after their last scan, so that a series of scans costs one message. */
 const LINGER_MS = 1000;
+
+/** Generated code may have any number of lines. */
+const WARNINGS_MAX = 100;
+
+/**
+ * The most blocks that all scans together may have spared: 128 MiB plus twice the most that items took. One scan holds at most what the
+ * items took at its start, but a program may forget any number of scans.
+ */
+export function sparedBlocksMax(itemBlocks: number): number {
+  return 32_768 + 2 * itemBlocks;
+}
 
 /** Segments that are spared until `release` is called. */
 export interface SparedHold {
@@ -23,7 +34,8 @@ interface Entry {
   readonly range: KeyRange;
   readonly refs: readonly SegmentRef[];
   isWhole: Promise<boolean>;
-  userCount: number;
+  /** The unfinished scans, each with the line of the program that has begun it. */
+  readonly users: Set<{ readonly line: string | undefined }>;
 }
 
 type Ports = Pick<StorePorts, "clock" | "manifest" | "spareBlocks">;
@@ -37,6 +49,7 @@ export class SparedSegments {
   readonly #entries: Set<Entry> = new Set();
   #cancelSweep: Cancel | undefined;
   #isClosed = false;
+  readonly #warnedLines: Set<string | undefined> = new Set();
 
   constructor(ports: Ports) {
     this.#ports = ports;
@@ -47,9 +60,10 @@ export class SparedSegments {
     reader: { readonly view: StoreManifestView },
     range: KeyRange,
     signal: AbortSignal | undefined,
+    line?: string,
   ): Promise<SparedHold> {
     const entry = this.#entryFor(reader.view, range);
-    const release = this.#use(entry);
+    const release = this.#use(entry, line);
     ABANDONED.register(reader, release);
     try {
       return { isWhole: await cancellable(entry.isWhole, signal, "the scan"), release };
@@ -74,10 +88,44 @@ export class SparedSegments {
       // The range is widened, so that scans with ever new start keys soon find an entry that covers them.
       range = hullOf(range, entry.range);
     }
-    const entry = { view, range, refs: view.sourcesIn(range), isWhole: Promise.resolve(true), userCount: 0 };
+    const refs = view.sourcesIn(range);
+    const entry: Entry = { view, range, refs, isWhole: Promise.resolve(true), users: new Set() };
     this.#entries.add(entry);
-    if (entry.refs.length > 0) entry.isWhole = this.#announce(entry);
+    if (refs.length === 0) return entry;
+    this.#dropExcess();
+    entry.isWhole = this.#announce(entry);
     return entry;
+  }
+
+  /** Stops sparing the oldest entries beyond the bound, so that forgotten scans do not take the protection of new ones. */
+  #dropExcess(): void {
+    const entries = [...this.#entries];
+    const itemBlocks = entries.reduce((most, { view }) => Math.max(most, view.blocks ?? Infinity), 0);
+    const ids = new Set<bigint>();
+    let blocks = 0;
+    for (const entry of entries.reverse()) {
+      const added = entry.refs.filter(({ id }) => !ids.has(id));
+      const addedBlocks = added.reduce((sum, { extent }) => sum + extent.lengthBlocks, 0);
+      if (blocks + addedBlocks <= sparedBlocksMax(itemBlocks)) {
+        blocks += addedBlocks;
+        for (const { id } of added) ids.add(id);
+      } else {
+        this.#entries.delete(entry);
+        for (const { line } of entry.users) this.#warn(line);
+      }
+    }
+  }
+
+  #warn(line: string | undefined): void {
+    if (this.#warnedLines.has(line) || this.#warnedLines.size === WARNINGS_MAX) return;
+    this.#warnedLines.add(line);
+    const scan = line === undefined ? "a scan" : `the scan at ${line}`;
+    warnProgrammer(
+      "scan.forgotten",
+      visible(
+        `${scan} is still open, and open scans hold too much space, so writes may now take its part and make it fail. Read each scan to its end, or call its return()`,
+      ),
+    );
   }
 
   async #announce(entry: Entry): Promise<boolean> {
@@ -99,14 +147,11 @@ export class SparedSegments {
   }
 
   /** Returns an idempotent release function. That function must not refer to the reader, which could then never be collected. */
-  #use(entry: Entry): Cancel {
-    let used: Entry | undefined = entry;
-    entry.userCount += 1;
+  #use({ users }: Entry, line: string | undefined): Cancel {
+    const user = { line };
+    users.add(user);
     return () => {
-      if (used === undefined) return;
-      used.userCount -= 1;
-      used = undefined;
-      this.#sweepSoon();
+      if (users.delete(user)) this.#sweepSoon();
     };
   }
 
@@ -117,7 +162,7 @@ export class SparedSegments {
 
   #sweep(): void {
     this.#cancelSweep = undefined;
-    const unused = [...this.#entries].filter(({ userCount }) => userCount === 0);
+    const unused = [...this.#entries].filter(({ users }) => users.size === 0);
     for (const entry of unused) this.#entries.delete(entry);
     if (unused.every(({ refs }) => refs.length === 0)) return;
     // The membership has ended, or the manifest cannot be read. The next call that needs either gets the error.

@@ -44,6 +44,7 @@ import {
   NoSpaceError,
   withoutBlocks,
 } from "@holdfast/volume/internal";
+import { sparedBlocksMax } from "@holdfast/item-store/internal";
 import { hasObjects, ObjectTree } from "../objects/tree/object-tree.ts";
 import type { FormerServerFacts } from "../reign/former-servers.ts";
 import { surplusGrant } from "./surplus-grants.ts";
@@ -104,10 +105,7 @@ const RESIGNING_BLOCKS = 24;
 /** Shortest run of unused blocks that is worth an entry in the free space. */
 const GIVEN_BACK_BLOCKS_MIN = 16;
 
-/**
- * Scans are protected only while the data area is below this multiple of the used blocks, plus 256 MiB. One scan holds at most what was
- * used at its start, but a program may forget any number of scans.
- */
+/** Scans are protected only while the data area is below this multiple of the used blocks, plus 256 MiB, however their blocks are spread. */
 const SCAN_ROOM = { factor: 4, extraBlocks: 65_536 } as const;
 
 /** True if the volume has a tree whose size its users decide. Its nodes can outgrow the grants of one server. */
@@ -154,6 +152,8 @@ export class VolumeTrees {
   #isResigning = false;
   /** The most blocks that were in use since no block was spared. A scan that deletes its items keeps its room that way. */
   #usedBlocksPeak: number;
+  /** The same for items alone, because journals and spares grow with the volume. 0 until the manifest is read. */
+  #itemBlocksPeak = 0;
   #droppedElsewhere = 0;
   #reachedElsewhereCount = 0;
   /** First blocks of the grants that were retired since {@link reachedElsewhere} ran. */
@@ -303,8 +303,11 @@ export class VolumeTrees {
 
   /** W28: returns blocks that were just taken, unless the volume should grow for a scan first. @throws {@link ScanInTheWaySignal} */
   besideScans(taken: Extent): Extent | Promise<Extent> {
-    const mayGrow = this.dataBlocks < SCAN_ROOM.factor * this.#usedBlocksPeak + SCAN_ROOM.extraBlocks;
-    return this.protectsScans && this.free.sparedBlocks > 0 && mayGrow ? this.#checkUnspared(taken) : taken;
+    const { sparedBlocks } = this.free;
+    const mayGrow =
+      sparedBlocks <= sparedBlocksMax(this.#itemBlocksPeak || Infinity) &&
+      this.dataBlocks < SCAN_ROOM.factor * this.#usedBlocksPeak + SCAN_ROOM.extraBlocks;
+    return this.protectsScans && sparedBlocks > 0 && mayGrow ? this.#checkUnspared(taken) : taken;
   }
 
   /**
@@ -619,7 +622,9 @@ export class VolumeTrees {
     this.#metadata.commitDone();
     this.free.commitDone();
     const usedBlocks = this.dataBlocks - this.free.freeBlocks;
-    this.#usedBlocksPeak = Math.max(usedBlocks, this.free.sparedBlocks > 0 ? this.#usedBlocksPeak : 0);
+    if (this.free.sparedBlocks === 0) [this.#usedBlocksPeak, this.#itemBlocksPeak] = [0, 0];
+    this.#usedBlocksPeak = Math.max(this.#usedBlocksPeak, usedBlocks);
+    this.#itemBlocksPeak = Math.max(this.#itemBlocksPeak, this.manifest.current?.blocks ?? 0);
     this.datasets.bans.commitDone();
     this.datasets.watched.commitDone();
   }
