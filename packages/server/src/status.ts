@@ -4,7 +4,6 @@
 import { isQuarantineAlarming } from "@holdfast/alloc-extent/internal";
 import type { ManifestView } from "@holdfast/compaction";
 import { type QuorumRegion, type TermLimits, termUsage } from "@holdfast/quorum";
-import { CHUNK_BLOCKS } from "@holdfast/segment/internal";
 import {
   type MemberProcess,
   type MemberStatus,
@@ -14,7 +13,7 @@ import {
   type VolumeState,
 } from "@holdfast/volume/internal";
 import type { Committer } from "./commits/committer.ts";
-import type { Compactor } from "./manifest/compactor.ts";
+import { type Compactor, WRITE_BLOCKS_MIN } from "./manifest/compactor.ts";
 import {
   ownerProcesses,
   quarantineStatus,
@@ -23,9 +22,6 @@ import {
 import type { Roster } from "./membership/roster.ts";
 import { spaceUse } from "./space/space-use.ts";
 import type { VolumeTrees } from "./commits/volume-trees.ts";
-
-/** A writer reserves blocks for its flush in whole chunks, and its server needs some for the commit. */
-const WRITE_BLOCKS_MIN = 2 * CHUNK_BLOCKS;
 
 /** The sources of a status. */
 export interface StatusSources {
@@ -60,8 +56,9 @@ export async function statusOf(sources: StatusSources): Promise<StatusReply> {
   const { livesHere = async () => false } = sources;
   const [stored, processes] = await committer.read(async (trees) => {
     const view = await compactor.viewOf(trees);
+    const status = await volumeStatusOf({ trees, view }, committer.committed, place);
     return [
-      await volumeStatusOf({ trees, view }, committer.committed, place),
+      { ...status, isFull: status.isFull === true && !compactor.isMakingRoom },
       await ownerProcesses(trees),
     ] as const;
   });

@@ -152,3 +152,20 @@ test("I3: one commit accepts a run that no commit could hold, and it sinks witho
   expect(await committer.read(({ manifest }) => manifest.runRecords())).toEqual([]);
   expect(trees.manifest.current?.levelLengths.at(-1)).toBe(RUN_SEGMENTS);
 });
+
+test("a wait for space behind a merge that never ends is logged, and ends", async () => {
+  const server = await rig();
+  await server.join(A);
+  server.workers = [A];
+  await fill(server.server, 1, 11);
+  server.compactor.lookForWork();
+  await server.world.clock.advance(1);
+  let outcome: boolean | undefined;
+
+  void server.compactor.reclaim(true).then((isGain) => (outcome = isGain));
+  await server.world.clock.advance(15_000);
+  expect([outcome, server.events.at(-1)]).toEqual([undefined, "space.awaited"]);
+  await server.world.clock.advance(16_000);
+
+  expect(outcome).toBe(false);
+});

@@ -1,8 +1,9 @@
 /*
- * Limits how long a transaction waits for space, above all while it blocks calls that need none.
+ * Limits how long a transaction waits for space while it blocks calls that need none.
  *
  * The transaction keeps its locks and its place in the commit order, so reads and writes under the same locks wait with it. It is refused
- * instead, but only if the server confirms that space is short: a slow server or a fail-over refuses nothing.
+ * instead, but only if the server confirms that space is short and that reclaiming makes no progress: a slow server or a fail-over refuses
+ * nothing.
  */
 import type { Clock } from "@holdfast/environment";
 import type { BlockWait } from "../flushing/block-wait.ts";
@@ -10,9 +11,6 @@ import type { StorePool } from "../ports/store-ports.ts";
 
 /** How long a shortage may hold up other calls, in milliseconds. Compaction frees what it can within this time, as a rule. */
 const HOLD_UP_MS_MAX = 2000;
-
-/** How long a transaction waits for space if it holds nobody up, in milliseconds: a whole round of reclaiming. */
-const WAIT_MS_MAX = 10_000;
 
 /** A shortage is over when no transaction has waited for so long, in milliseconds. */
 const SHORTAGE_MEMORY_MS = 3000;
@@ -38,7 +36,7 @@ export class HoldUp {
     this.#lastMs = Number.NEGATIVE_INFINITY;
   }
 
-  /** Called periodically during a wait. Fails the wait if it has lasted, or held others up, for too long. */
+  /** Called periodically during a wait. Fails the wait if it has held others up for too long. */
   look(
     { wait, sinceMs }: { readonly wait: BlockWait; readonly sinceMs: number },
     isHoldingUp: () => boolean,
@@ -46,11 +44,7 @@ export class HoldUp {
     const nowMs = this.#clock.now();
     if (nowMs - this.#lastMs > SHORTAGE_MEMORY_MS) this.#sinceMs = nowMs;
     this.#lastMs = nowMs;
-    if (this.#isAsking) return;
-    const isDue =
-      nowMs - sinceMs >= WAIT_MS_MAX ||
-      (nowMs - Math.min(sinceMs, this.#sinceMs) >= HOLD_UP_MS_MAX && isHoldingUp());
-    if (!isDue) return;
+    if (this.#isAsking || nowMs - Math.min(sinceMs, this.#sinceMs) < HOLD_UP_MS_MAX || !isHoldingUp()) return;
     this.#isAsking = true;
     void (this.#space.checkShortage?.() ?? Promise.resolve())
       .catch((error: unknown) => wait.fail(error))

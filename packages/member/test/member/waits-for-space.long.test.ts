@@ -1,7 +1,7 @@
 /*
  * A large write waits for space on a full volume, and the server's rounds of reclaiming are slow: the flush of one member never ends.
  */
-import { deviceWith, MIB } from "@holdfast/environment/internal";
+import { deviceWith, MIB, sleep } from "@holdfast/environment/internal";
 import type { Dataset } from "@holdfast/item-store";
 import { importMutant } from "@holdfast/mutants";
 import { expect, test } from "vitest";
@@ -138,4 +138,32 @@ test("a write that waits for a server, and not for space, is not refused", async
   await world.finish(writes);
 
   expect(textOf(await world.finish(items.get("x")))).toBe("2");
+});
+
+test("a write is not refused after 10 s while slow merges are freeing space for it", async () => {
+  const world = await MemberWorld.format({ sizeBytes: 32 * MIB });
+  let isSlow = false;
+  const device = deviceWith(world.device, {
+    write: async (offset, bytes, options) => {
+      if (isSlow && bytes.length > 100_000) await sleep(world.clock, 2000);
+      await world.device.write(offset, bytes, options);
+    },
+  });
+  const items = await (await world.open({ device })).member.dataset();
+  const keys: string[] = [];
+  for (let isFull = false; !isFull;) {
+    const batch = large(`b${keys.length}/`);
+    const write = follow(items.batch(batch));
+    await world.until(() => write.outcome !== "waits");
+    isFull = write.outcome === NO_SPACE;
+    keys.push(...batch.map(({ key }) => key));
+  }
+  isSlow = true;
+  await world.finish(items.batch(keys.filter((_, index) => index % 3 === 0).map((key) => ({ key }))));
+  const beganMs = world.clock.now();
+
+  const write = follow(items.batch(large()));
+  await world.until(() => write.outcome !== "waits");
+
+  expect([write.outcome, world.clock.now() - beganMs > 10_000]).toEqual(["done", true]);
 });

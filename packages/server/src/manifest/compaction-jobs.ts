@@ -67,8 +67,8 @@ export interface JobPlanner {
   readonly rewrites: () => Rewrites;
   readonly view: () => ManifestView | undefined;
   readonly lookForWork: () => void;
-  /** Called when a job has freed blocks. */
-  readonly onGain: () => void;
+  /** Called when a job is done, with true if it has freed blocks. */
+  readonly onDone: (isGain: boolean) => void;
 }
 
 /** The jobs of one server. */
@@ -190,8 +190,9 @@ export class CompactionJobs {
     const facts = { outputs: occupiedBlocksOf(result.outputs), isKept: result.isKept };
     this.#options.log.debug({ event: "compaction.done", ...factsOf(job), ...facts }, "a compaction is done");
     if (job.isRewrite && job.isUpkeep !== true) rewrites.done(job, result);
-    if (!result.isKept && occupiedBlocksOf(writtenBy(result)) < occupiedBlocksOf(replacedBy(job, result)))
-      this.#planner.onGain();
+    this.#planner.onDone(
+      !result.isKept && occupiedBlocksOf(writtenBy(result)) < occupiedBlocksOf(replacedBy(job, result)),
+    );
   }
 
   /** A member did not take a job, or its answer to it is lost. */

@@ -37,7 +37,7 @@ import { segmentsReadBy } from "./grant-job.ts";
 import { handDown } from "./hand-down.ts";
 import { type AssumedSnapshot, KnownBases } from "./known-bases.ts";
 import { LoadWatch } from "./load-watch.ts";
-import { Reclaiming } from "./reclaiming.ts";
+import { Reclaiming, type SpaceWait } from "./reclaiming.ts";
 
 /** When level 0 reaches this multiple of its limit, even small flushes wait for running merges. */
 const OVERFULL_FACTOR = 2.5;
@@ -62,6 +62,9 @@ const SCARCE_SHARE = 16;
 
 /** 64 MiB: early enough, even on a large volume. */
 const SCARCE_BLOCKS_MAX = 16_384;
+
+/** A writer reserves blocks for its flush in whole chunks, and its server needs some for the commit. */
+export const WRITE_BLOCKS_MIN: number = 2 * CHUNK_BLOCKS;
 
 /** Share of its inputs that a rewrite should free when no request waits for blocks. */
 const REWRITE_SHARE = 0.25;
@@ -106,7 +109,7 @@ export class Compactor {
       rewrites: () => this.#rewrites,
       view: () => this.#view,
       lookForWork,
-      onGain: () => this.#reclaiming.gained(),
+      onDone: (isGain) => (isGain ? this.#reclaiming.gained() : this.#reclaiming.progressed()),
     });
     this.#reclaiming = new Reclaiming(options, {
       lookForWork,
@@ -230,13 +233,23 @@ export class Compactor {
   }
 
   /** Waits for a round of reclaiming. Resolves with true if it has freed blocks. A round for a flush does not wait for flushes. */
-  reclaim(isForFlush: boolean): Promise<boolean> {
-    return this.#reclaiming.reclaim(isForFlush);
+  reclaim(isForFlush: boolean, wait?: SpaceWait): Promise<boolean> {
+    return this.#reclaiming.reclaim(isForFlush, wait);
+  }
+
+  /** True if a waiting request can expect blocks soon. */
+  isPromising(wait: SpaceWait): boolean {
+    return this.#reclaiming.isPromising(wait);
   }
 
   /** True if a recent round of reclaiming freed nothing, and no block has been freed since. */
   get isReclaimFutile(): boolean {
     return this.#reclaiming.isFutile;
+  }
+
+  /** True while jobs hold blocks, or may free some. The lack of free blocks then does not mean that the volume is full. */
+  get isMakingRoom(): boolean {
+    return this.#isAtWork && !this.#reclaiming.isFutile;
   }
 
   /** Ids of the segments that running jobs read. */
@@ -462,13 +475,16 @@ export class Compactor {
   /** Rewrites segments without the items that newer ones hide, when free space is short. */
   async #rewrite(view: ManifestView, worker: bigint): Promise<Start> {
     const { committer, sizes } = this.#options;
-    const { forData, forRewrite } = await committer.read(async (trees) => ({
-      // Spared blocks count as used, so that rewrites free space before a running scan loses its blocks.
-      forData: (await trees.roomFor("data")) - trees.free.sparedBlocks,
+    const { forData, sparedBlocks, forRewrite } = await committer.read(async (trees) => ({
+      forData: await trees.roomFor("data"),
+      sparedBlocks: trees.free.sparedBlocks,
       forRewrite: await trees.roomFor("rewrite"),
     }));
     const isWanted = this.#reclaiming.isWanted;
-    if (!isWanted && forData > this.scarceBlocks) return "no-worker";
+    // Spared blocks count as used, so that rewrites free space before a running scan loses its blocks.
+    if (!isWanted && forData - sparedBlocks > this.scarceBlocks) return "no-worker";
+    // A volume must not stay full, and report that, while a rewrite could make room.
+    const isFull = forData < WRITE_BLOCKS_MIN && this.#jobs.running.length === 0;
     const spans = this.#jobs.spans();
     // Volumes of earlier releases have longer segments than this release would choose for their size.
     const inputsMax = Math.max(REWRITE_SEGMENTS * sizes.segmentBlocks, SEGMENT_BLOCKS);
@@ -484,7 +500,7 @@ export class Compactor {
       for (const wish of wishes) {
         const plan = this.#rewrites.plan(view, new Set(this.#busy().keys()), spans, {
           ...wish,
-          leastShare: isWanted ? 0 : REWRITE_SHARE,
+          leastShare: isWanted || isFull ? 0 : REWRITE_SHARE,
           segmentBlocks: sizes.segmentBlocks,
         });
         if (plan === undefined) break;

@@ -1,6 +1,6 @@
 /*
  * A request that finds no blocks waits for one round of reclaiming: members flush the writes that hide older items and return unused
- * blocks, then rewrites free as much as they can.
+ * blocks, then rewrites free as much as they can. A round lasts as long as it makes progress, that is, as long as jobs end.
  */
 import { type Cancel, type Deferred, deferred } from "@holdfast/environment";
 import { Command, EMPTY_BODY } from "@holdfast/volume/internal";
@@ -9,8 +9,17 @@ import type { CompactorOptions } from "./compactor-options.ts";
 /** Interval at which members are asked to make room while free space is short. */
 const ASK_AGAIN_MS = 3000;
 
-/** Longest wait of a request for one round of reclaiming, regardless of the members. */
-const RECLAIM_MS = 10_000;
+/** A round ends after this time without progress. The longest job takes less, even on a slow disk. */
+const STALL_MS = 30_000;
+
+/** A round ends after this time in any case, because the deletions of other writers may cause jobs for ever. */
+const ROUND_MS_MAX = 300_000;
+
+/** Progress within this time also counts for a request that came after it, because one write may make several requests. */
+const RECENT_MS = 2000;
+
+/** A wait of this length is logged. */
+const NOTABLE_MS = 10_000;
 
 /** How long after a round without gain another round is assumed to be useless. */
 const FUTILE_MS = 3000;
@@ -28,12 +37,23 @@ export interface ReclaimingPlanner {
   readonly wake: () => void;
 }
 
+/** The wait of one request, over all its rounds. */
+export class SpaceWait {
+  sinceMs: number = Infinity;
+  /** The most blocks that were free during the wait. */
+  freeBlocksMax: number = 0;
+  /** The attempts since that maximum was reached. */
+  vainCount: number = 0;
+}
+
 /** The rounds of one server. */
 export class Reclaiming {
   readonly #options: CompactorOptions;
   readonly #planner: ReclaimingPlanner;
   /** Counts how often blocks were freed. */
   #gainCount = 0;
+  #progressMs = Number.NEGATIVE_INFINITY;
+  #toldMs = Number.NEGATIVE_INFINITY;
   /** The last round without gain: {@link #gainCount} at that time, and when this finding expires. */
   #futileRound: { readonly gainCount: number; readonly untilMs: number } | undefined;
   /** Requests that wait for blocks. */
@@ -55,6 +75,23 @@ export class Reclaiming {
   /** Blocks have come free. */
   gained(): void {
     this.#gainCount += 1;
+    this.progressed();
+  }
+
+  /** A job has ended. Even one that frees nothing brings the search closer to its end. */
+  progressed(): void {
+    this.#progressMs = this.#options.clock.now();
+  }
+
+  /** True if a waiting request can expect blocks soon. */
+  isPromising({ sinceMs }: SpaceWait): boolean {
+    const nowMs = this.#options.clock.now();
+    const isStalled = nowMs - Math.max(sinceMs, this.#progressMs) >= STALL_MS;
+    return !isStalled && (this.#isAtWork || this.#progressMs > Math.min(sinceMs, nowMs - RECENT_MS));
+  }
+
+  get #isAtWork(): boolean {
+    return this.#planner.mayGain() || this.#options.isSpaceComing();
   }
 
   /** Forgets that the last round freed nothing, because the next one may succeed. */
@@ -74,34 +111,47 @@ export class Reclaiming {
    *
    * @param isForFlush - True if a member needs the blocks for a flush. The round then must not wait for members to flush.
    */
-  async reclaim(isForFlush: boolean): Promise<boolean> {
-    const { clock, committer, isSpaceComing } = this.#options;
+  async reclaim(isForFlush: boolean, wait: SpaceWait = new SpaceWait()): Promise<boolean> {
+    const { clock, committer } = this.#options;
+    const { freeBlocks } = committer.committed.free;
+    wait.sinceMs = Math.min(wait.sinceMs, clock.now());
+    if (freeBlocks > wait.freeBlocksMax) wait.vainCount = 0;
+    wait.freeBlocksMax = Math.max(wait.freeBlocksMax, freeBlocks);
     const before = this.#gainCount;
     // Blocks that the latest changes freed become available with their commit.
     if (await committer.settleFreed()) return true;
     if ((await this.#options.shrinkCaches?.()) === true) return true;
-    const deadline = clock.now() + RECLAIM_MS;
-    const cancel = clock.at(deadline, () => this.#planner.wake());
+    const beganMs = clock.now();
     this.#wantedCount += 1;
     this.#options.onSpaceWanted?.();
     try {
       if (!isForFlush) await this.#makeRoom();
       this.#planner.lookForWork();
-      while (
-        this.#failure === undefined &&
-        this.#gainCount === before &&
-        clock.now() < deadline &&
-        (this.#planner.mayGain() || isSpaceComing())
-      )
+      while (this.#failure === undefined && this.#gainCount === before && this.#isAtWork) {
+        const endMs = Math.min(Math.max(beganMs, this.#progressMs) + STALL_MS, beganMs + ROUND_MS_MAX);
+        if (clock.now() >= endMs) break;
+        this.#tellIfLong(wait.sinceMs);
+        const cancel = clock.at(Math.min(endMs, clock.now() + NOTABLE_MS), this.#planner.wake);
         await this.#planner.change();
+        cancel();
+      }
     } finally {
       this.#wantedCount -= 1;
-      cancel();
     }
     if (this.#failure !== undefined) throw this.#failure.error;
     const isGain = this.#gainCount !== before;
     if (!isGain && !isForFlush) this.#futileRound = { gainCount: before, untilMs: clock.now() + FUTILE_MS };
     return isGain;
+  }
+
+  #tellIfLong(sinceMs: number): void {
+    const { clock, log } = this.#options;
+    const nowMs = clock.now();
+    if (nowMs - Math.max(sinceMs, this.#toldMs) < NOTABLE_MS) return;
+    this.#toldMs = nowMs;
+    const waitsFor = this.#planner.mayGain() ? "merges" : "the space of ended members or deleted objects";
+    const facts = { event: "space.awaited", waitedMs: Math.round(nowMs - sinceMs), waitsFor };
+    log.warn(facts, "the volume is full, and a write waits while space is reclaimed");
   }
 
   /** True if a recent round freed nothing, and no block has been freed since. */

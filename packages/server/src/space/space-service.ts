@@ -22,6 +22,7 @@ import {
 import type { Operations } from "../commits/operations.ts";
 import type { VolumeTrees } from "../commits/volume-trees.ts";
 import type { Compactor } from "../manifest/compactor.ts";
+import type { SpaceWait } from "../manifest/reclaiming.ts";
 import { RefusedError } from "../refusals.ts";
 import type { Handler, Service } from "../service.ts";
 import { withSpace } from "./with-space.ts";
@@ -52,7 +53,10 @@ export class SpaceService implements Service {
   readonly #options: SpaceServiceOptions;
   readonly #operations: Operations;
   /** The requests that wait for space, each with the refusal of its latest attempt. */
-  readonly #waiting: Map<object, { readonly rid: bigint; readonly shortage: NoSpaceError }> = new Map();
+  readonly #waiting: Map<
+    object,
+    { readonly rid: bigint; readonly shortage: NoSpaceError; readonly wait: SpaceWait }
+  > = new Map();
 
   constructor(options: SpaceServiceOptions) {
     this.#options = options;
@@ -84,9 +88,9 @@ export class SpaceService implements Service {
 
   /** {@link withSpace}, noting the wait for `#checkShortage`. */
   async #withSpace<T>(rid: bigint, isForFlush: boolean, change: () => Promise<T>): Promise<T> {
-    const attempt = (): Promise<T> =>
+    const attempt = (wait: SpaceWait): Promise<T> =>
       change().catch((error: unknown) => {
-        if (error instanceof NoSpaceError) this.#waiting.set(attempt, { rid, shortage: error });
+        if (error instanceof NoSpaceError) this.#waiting.set(attempt, { rid, shortage: error, wait });
         throw error;
       });
     try {
@@ -96,9 +100,10 @@ export class SpaceService implements Service {
     }
   }
 
-  /** Throws the `NoSpaceError` of a request of this member that is waiting for space, if there is one. That request keeps waiting. */
+  /** Throws the `NoSpaceError` of a request of this member that waits for space, unless blocks are likely to come soon. That request keeps waiting. */
   async #checkShortage(rid: bigint): Promise<Uint8Array> {
-    for (const waiting of this.#waiting.values()) if (waiting.rid === rid) throw waiting.shortage;
+    for (const waiting of this.#waiting.values())
+      if (waiting.rid === rid && !this.#options.compactor.isPromising(waiting.wait)) throw waiting.shortage;
     return EMPTY_BODY;
   }
 

@@ -1,24 +1,23 @@
 import { NoSpaceError } from "@holdfast/volume";
 import type { Compactor } from "../manifest/compactor.ts";
+import { SpaceWait } from "../manifest/reclaiming.ts";
 
-/** Most attempts of a request that keeps losing freed blocks to other requests. */
-const SPACE_ATTEMPTS_MAX = 32;
+/** A request gives up after this many attempts between which the free space has not risen, because others took what was freed. */
+const VAIN_ATTEMPTS_MAX = 32;
 
-/**
- * Makes a change that takes blocks. Without space it retries whenever blocks were freed, until a whole round of reclaiming frees none. The
- * attempts are limited, because other requests may take the blocks first each time.
- */
+/** Makes a change that takes blocks. Without space it retries whenever blocks were freed, as long as reclaiming makes progress. */
 export async function withSpace<T>(
   compactor: Pick<Compactor, "reclaim">,
   isForFlush: boolean,
-  change: () => Promise<T>,
+  change: (wait: SpaceWait) => Promise<T>,
 ): Promise<T> {
-  for (let attempt = 1; ; attempt += 1) {
+  for (const wait = new SpaceWait(); ;) {
     try {
-      return await change();
+      return await change(wait);
     } catch (error) {
-      const isWorthWaiting = error instanceof NoSpaceError && attempt < SPACE_ATTEMPTS_MAX;
-      if (!isWorthWaiting || !(await compactor.reclaim(isForFlush))) throw error;
+      wait.vainCount += 1;
+      const isWorthWaiting = error instanceof NoSpaceError && wait.vainCount < VAIN_ATTEMPTS_MAX;
+      if (!isWorthWaiting || !(await compactor.reclaim(isForFlush, wait))) throw error;
     }
   }
 }
