@@ -69,8 +69,11 @@ export const LONGEST_SHARE: number = 9;
  */
 const NO_SPARE = "ERR_HOLDFAST_NO_SPARE";
 
-/** From this size on, a volume has the maximum number of spare extents. */
-const ALL_SPARES_BYTES = 64 * MIB;
+/** From this size on, a volume has enough spare extents. */
+const ENOUGH_SPARES_BYTES = 64 * MIB;
+
+/** Below this `maxSizeBytes`, the usual journals of a few processes would take much of the volume. */
+const TIGHT_BYTES = 256 * MIB;
 
 /** The error codes for a write that is too long, each with the limit that applies even on a large volume. */
 const LENGTHS_MAX: ReadonlyMap<string, number> = new Map([
@@ -140,7 +143,8 @@ export class Growth implements Growing {
       remedies: [...(plan.remedies ?? []), ...(this.isAllowed() ? [this.#remedy()] : [])],
       grower: {
         onShortage: () => volume && this.#lookSoon(volume, "refusal"),
-        mayGainSpares: () => plan.rest !== undefined && this.maxSizeBytes >= ALL_SPARES_BYTES,
+        mayGainSpares: () => plan.rest !== undefined && this.maxSizeBytes >= ENOUGH_SPARES_BYTES,
+        isTight: this.maxSizeBytes < TIGHT_BYTES,
         withRoom: (sizeBytes, attempt, signal) =>
           volume === undefined || !this.isAllowed()
             ? attempt()
@@ -285,7 +289,7 @@ export class Growth implements Growing {
         ? {
             fromBytes,
             leastBytes,
-            extraSteps: Math.max(0, (ALL_SPARES_BYTES - leastBytes) / FIRST_SIZE_BYTES),
+            extraSteps: Math.max(0, (ENOUGH_SPARES_BYTES - leastBytes) / FIRST_SIZE_BYTES),
           }
         : { fromBytes, leastBytes, extraSteps: fromBytes > FIRST_SIZE_BYTES ? 1 : 0 };
     const obstacle = await this.#trySizes(need, (sizeBytes) =>

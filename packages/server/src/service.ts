@@ -83,6 +83,8 @@ export interface Service extends Partial<ServiceHooks> {
   relaxedOf?(rid: bigint): RelaxedNotice | undefined;
   /** Undefined if the volume has no continuous backup. */
   backupStatus?(): ContinuousBackupStatus | undefined;
+  /** The blocks of deleted and replaced values, for the status. */
+  replacedBlocks?(): Promise<number> | undefined;
   /** The reign is over. */
   close?(error: unknown): void;
 }
@@ -184,6 +186,10 @@ export class Services implements Service, ServiceHooks {
 
   backupStatus(): ContinuousBackupStatus | undefined {
     return this.#services.flatMap((service) => service.backupStatus?.() ?? [])[0];
+  }
+
+  replacedBlocks(): Promise<number> | undefined {
+    return this.#services.flatMap((service) => service.replacedBlocks?.() ?? [])[0];
   }
 
   tidied(): Promise<unknown> | undefined {

@@ -47,6 +47,7 @@ export * from "./segment-ids.ts";
 export * from "./monitoring-messages.ts";
 export * from "./served-status.ts";
 export * from "./session-identity.ts";
+export * from "./short-of-space.ts";
 export * from "./sizes.ts";
 export * from "./spares.ts";
 export * from "./stall-messages.ts";

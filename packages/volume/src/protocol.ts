@@ -142,7 +142,7 @@ export interface JoinRequest {
   readonly process: ProcessRecord;
   /** How long servers must wait for it. Without them each server applies its own. */
   readonly times?: MemberTimes | undefined;
-  /** True if its death may leave its journal in quarantine. */
+  /** True if its death may leave its journal in quarantine, or if the volume must stay small. */
   readonly wantsShortJournal?: boolean | undefined;
   /** The machine id of its host, for fence agents. */
   readonly machineId?: string | undefined;
@@ -510,6 +510,8 @@ export const LongWait: MessageCodec<LongWait> = openMessage("LongWait", {
 export interface StatusReply {
   /** True if no more blocks are granted for new data, and the volume cannot grow by itself. A member may still have a few of its own. */
   readonly isFull?: boolean | undefined;
+  /** About so many of `itemBlocks` belong to deleted and replaced values. Only the server of a small volume that is short of space tells. */
+  readonly replacedBlocks?: number | undefined;
   /** How much the volume of a folder can still grow by itself; absent if it cannot. */
   readonly growthBytes?: number | undefined;
   /** Absent unless locks wait for a silent member with long timeouts. */
@@ -611,6 +613,7 @@ export const StatusReply: MessageCodec<StatusReply> = openMessage("StatusReply",
   formatVersion: uint,
   release: string(RELEASE_BYTES_MAX),
   members: array(MemberStatus, MEMBERS_MAX),
+  replacedBlocks: optional(uint53),
 });
 
 /** The answer that says nothing but "done". */

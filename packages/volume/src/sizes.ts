@@ -21,7 +21,7 @@ export interface VolumeSizes {
   readonly journalHalfBlocks: number;
   /** Blocks of the longest transaction. Half a journal exceeds `journalHalfBlocks` only for such a transaction, and only until it is flushed. */
   readonly transactionBlocks: number;
-  /** Free blocks kept in one run, so that a resting journal half can grow for a transaction of up to 4 MiB; 0 if it need not grow. */
+  /** Free blocks kept in one run, so that a short journal half can grow for a transaction of up to 4 MiB. */
   readonly keptRunBlocks: number;
   /** Blocks of a full segment that compaction writes. */
   readonly segmentBlocks: number;
@@ -54,8 +54,11 @@ export interface KeptBlocks {
 /** The purpose for which blocks are taken. */
 export type BlockUse = keyof KeptBlocks;
 
-/** Sixteen servers may die before their second commit; on volumes below 64 MiB, whose spares would take half of them, fewer. */
-const SPARES: Bounds = { least: 4, most: SPARES_MAX, share: 1024n };
+/** Sixteen servers may die before their second commit. Below 128 MiB there are fewer spares, which take about a sixteenth of the volume. */
+const SPARES: Bounds = { least: 4, most: SPARES_MAX, share: 1800n };
+
+/** The spares of a volume of 64 MiB. A folder with fewer grows when they are used up, and need not save them. */
+export const SPARES_ENOUGH = 8;
 
 /** 128 blocks hold what the largest single change dirties several times over; 1,024 blocks are 4 MiB. */
 const GRANT_BLOCKS: Bounds = { least: 128, most: 1024, share: 512n };
@@ -81,9 +84,6 @@ export const LONG_HALF_ROOM = 4;
 /** 4 MiB: transactions up to this size also work on a volume that is nearly full. */
 const KEPT_RUN_BLOCKS_MAX = 1024;
 
-/** Smallest volume, in blocks, that has all spares: slightly less than 64 MiB. */
-const FULL_SPARES_BLOCKS = 14_000n;
-
 /** Short on small volumes, where what is kept for compaction would take much of the volume otherwise. */
 const SEGMENT_BLOCKS_OF: Bounds = { least: CHUNK_BLOCKS, most: SEGMENT_BLOCKS, share: 100n };
 
@@ -96,8 +96,11 @@ const POOL_REFILL_BLOCKS: Bounds = { least: 256, most: 16_384, share: 256n };
 /** Chunks kept for members that have no blocks of their own and must write deletions out. */
 const DELETION_CHUNKS = 4;
 
-/** The reserves for journals, deletions and merges together take at most 1/n of the volume. */
-const MERGE_SHARE = 6n;
+/** The reserves for journals, deletions and merges together take at most 1/n of the volume, and less of a small one. */
+const MERGE_SHARE = { usual: 6n, small: 16n } as const;
+
+/** A volume with fewer blocks is small: slightly less than 128 MiB. */
+const SMALL_BLOCKS = 28_000n;
 
 interface Bounds {
   readonly least: number;
@@ -117,11 +120,12 @@ export function sizesFor(dataCount: bigint): VolumeSizes {
   const joinBlocks = inChunks(2 * journalHalfBlocks) + DELETION_CHUNKS * CHUNK_BLOCKS;
   const merge = accepted + joinBlocks;
   // On the smallest volumes data would get little beside the room for merges; rewrites do without it.
-  const mostBlocks = Math.max(joinBlocks, inChunks(Number(dataCount / MERGE_SHARE)));
+  const share = MERGE_SHARE[dataCount < SMALL_BLOCKS ? "small" : "usual"];
+  const mostBlocks = Math.max(joinBlocks, inChunks(Number(dataCount / share)));
   const data = Math.min(merge + mergeBlocks(segmentBlocks, journalHalfBlocks), accepted + mostBlocks);
   return {
     grantBlocks,
-    sparesCount: dataCount < FULL_SPARES_BLOCKS ? within(SPARES, dataCount) : SPARES_MAX,
+    sparesCount: within(SPARES, dataCount),
     restingHalfBlocks: JOURNAL_HALF_BLOCKS.least,
     journalHalfBlocks,
     transactionBlocks: within(TRANSACTION_BLOCKS, dataCount),
@@ -147,7 +151,6 @@ export function sparseHalfBlocksFor(dataCount: bigint): number {
 }
 
 function keptRunBlocks(journalHalfBlocks: number): number {
-  if (journalHalfBlocks === JOURNAL_HALF_BLOCKS.least) return 0;
   const longest = Math.min(journalHalfBlocks, KEPT_RUN_BLOCKS_MAX);
   // One chunk more, since a run may begin within one.
   return inChunks(longest) + CHUNK_BLOCKS;

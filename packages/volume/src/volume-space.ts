@@ -8,6 +8,7 @@ import {
   bool,
   type MessageCodec,
   openMessage,
+  optional,
   string,
   uint,
   uint53,
@@ -32,6 +33,11 @@ export interface DatasetSpace {
   readonly usedBytes: number;
   /** Versions that no snapshot reads, including replaced ones that compaction has yet to drop. */
   readonly aloneBytes: number;
+  /**
+   * The part of `aloneBytes` that belongs to deleted and replaced versions. It is approximate unless the account is exact. It is absent
+   * if a segment is damaged, or if the server is of release 0.4 or earlier.
+   */
+  readonly replacedBytes?: number | undefined;
   /** Current versions that a snapshot reads too. */
   readonly sharedBytes: number;
   /** Versions that only snapshots read. Destroying all of them frees these. */
@@ -111,6 +117,7 @@ export const VolumeSpace: MessageCodec<VolumeSpace> = openMessage("VolumeSpace",
         }),
         ROWS_MAX,
       ),
+      replacedBytes: optional(uint53),
     }),
     ROWS_MAX,
   ),

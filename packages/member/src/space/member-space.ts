@@ -60,7 +60,7 @@ export class MemberSpace {
     this.#doubtful = doubtful;
   }
 
-  /** Makes the smallest request one chunk, for a member whose death would leave its pool in quarantine. */
+  /** Makes the smallest request one chunk, for a member whose death would leave its pool in quarantine, or whose volume must stay small. */
   askSparingly(): void {
     this.#leastAskedBlocks = CHUNK_BLOCKS;
   }

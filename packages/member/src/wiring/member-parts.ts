@@ -437,7 +437,7 @@ export class MemberParts {
           name,
           process: ownProcess(options.processes, device),
           times: { ...memberTimesOf(timing), deputy: options.deputy },
-          wantsShortJournal: !device.isLocal,
+          wantsShortJournal: !device.isLocal || options.grower?.isTight === true,
           machineId: machineId === "" ? undefined : machineId,
           fenceTag: fenceAgent?.tag,
           formatVersion: options.keepsFormat === true ? superBlock.formatVersion : FORMAT_VERSION,

@@ -11,7 +11,7 @@ import {
   ownProcess,
   readNewestHints,
   sizesFor,
-  SPARES_MAX,
+  SPARES_ENOUGH,
   truncationOf,
   VolumeState,
 } from "@holdfast/volume/internal";
@@ -150,7 +150,7 @@ export class ServerSearch {
     const limitMs = this.#parts.link.hasJoined ? Infinity : openTimeoutMs;
     // Elections need not be delayed to save spares if the volume is small and growing will add more.
     const { sparesCount } = sizesFor(grownLayout(geometry.layout, state.addedBlocks).dataCount);
-    const isSaving = sparesCount === SPARES_MAX || grower?.mayGainSpares() !== true;
+    const isSaving = sparesCount >= SPARES_ENOUGH || grower?.mayGainSpares() !== true;
     this.spareHoldMs = isSaving ? spareHoldMs(state, limitMs) : 0;
     if (record.address === "") {
       this.#foundVacant(record);

@@ -85,7 +85,7 @@ export class MemberStorePorts {
     const { link, rid, space, manifest, operations } = parts;
     const { device, clock, random, log, receipts, sharedFiles } = parts.options;
     const restingBlocks = device.isLocal ? 0 : parts.geometry.sizes.restingHalfBlocks;
-    if (!device.isLocal) space.askSparingly();
+    if (!device.isLocal || parts.options.grower?.isTight === true) space.askSparingly();
     const journal = new MemberJournal(journalOf(reply), { space, link, log, restingBlocks });
     this.#journal = journal;
     this.#lastSegmentId = segmentsOfMember(reply.number);

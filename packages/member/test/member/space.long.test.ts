@@ -247,3 +247,24 @@ test("an account of more than one message arrives whole, also if the server chan
   expect(await reader.read()).toEqual(space);
   expect(offsets).toEqual([0, SPACE_PART_BYTES, 0, SPACE_PART_BYTES]);
 });
+
+test.each([false, true])(
+  "deleted values do not pass for data, with a snapshot of others: %s",
+  async (hasSnapshot) => {
+    const { world, member, main } = await stage();
+    const replacedMib = async (): Promise<number> =>
+      Math.round(((await world.finish(account(member))).datasets[0]?.replacedBytes ?? NaN) / MIB);
+    const write = (key: string): Promise<unknown> => world.finish(main.put(key, new Uint8Array(100 * KIB)));
+    for (let index = 0; index < 10; index += 1) await write(`early/${index}`);
+    if (hasSnapshot) await world.finish(main.snapshot("a"));
+    for (let index = 0; index < 10; index += 1) await write(`late/${index}`);
+    expect(await replacedMib()).toBe(0);
+
+    const keys = ["early", "late"].flatMap((part) =>
+      Array.from({ length: 10 }, (_, index) => `${part}/${index}`),
+    );
+    await world.finish(main.batch(keys.map((key) => ({ key }))));
+
+    expect(await replacedMib()).toBe(hasSnapshot ? 1 : 2);
+  },
+);

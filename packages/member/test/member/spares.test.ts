@@ -1,4 +1,4 @@
-import { blockOffset } from "@holdfast/environment";
+import { blockOffset, MIB } from "@holdfast/environment/internal";
 import { formatQuorum, readNewestRecord } from "@holdfast/quorum";
 import {
   layoutFor,
@@ -16,7 +16,7 @@ const DEAD = 77n;
 
 let world: MemberWorld;
 beforeEach(async () => {
-  world = await MemberWorld.format();
+  world = await MemberWorld.format({ sizeBytes: 128 * MIB });
   await useUpSpares();
 });
 

@@ -74,7 +74,7 @@ describe.each(Object.keys(RUINS))("a volume that is used up by %s", (name) => {
     const world = await ruined();
     const before = (await world.finish(unconfirmedEnds(world))).processes;
 
-    const grown = await world.open({ growsToBlocks: enlarge(world, 64) });
+    const grown = await world.open({ growsToBlocks: enlarge(world, 128) });
     await world.finish(grown.member.dataset().then((main) => main.put("after", "1")));
     await world.close(grown);
 
@@ -135,6 +135,11 @@ test("a server never borrows the blocks of a process that is not confirmed dead"
 
 test("openings that are refused for lack of room use up neither spares nor blocks", async () => {
   const world = await ruinedBy("members that wrote and died");
+  // A refused server that is not killed tidies as it leaves. A further member takes that room, and dies.
+  for (let attempt = 0; attempt < 12; attempt += 1) {
+    const [opened] = await Promise.allSettled([world.open()]);
+    if (opened.status === "fulfilled") opened.value.host.kill();
+  }
   const before = await world.finish(unconfirmedEnds(world));
 
   for (let opening = 0; opening < 12; opening += 1)

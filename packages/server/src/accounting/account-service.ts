@@ -1,5 +1,5 @@
 /* Answers `volume.space()`. */
-import { DeviceError, Mutex } from "@holdfast/environment";
+import { BLOCK_BYTES, DeviceError, Mutex } from "@holdfast/environment";
 import {
   Command,
   EMPTY_BODY,
@@ -12,8 +12,12 @@ import {
 import { checkCarriedOver } from "../datasets/carry-over.ts";
 import { RefusedError } from "../refusals.ts";
 import type { Handler, Service, ServiceContext } from "../service.ts";
-import { accountFor } from "./account.ts";
+import { accountFor, isUnreadable } from "./account.ts";
+import { sumOf } from "./apportion.ts";
 import { writeOut } from "./write-out.ts";
+
+/** How long the status shows the same count of replaced values while the manifest changes. */
+const REPLACED_AGE_MS = 5000;
 
 interface Order {
   readonly isExact: boolean;
@@ -32,6 +36,9 @@ export class AccountService implements Service {
   readonly #orders: Map<bigint, Order> = new Map();
   /** Members of an earlier server whose locks are not known yet. */
   #unreported: Set<bigint> = new Set();
+  #replaced:
+    | { readonly version: bigint; readonly untilMs: number; readonly blocks: Promise<number> }
+    | undefined;
   #failure: { readonly error: unknown } | undefined;
 
   constructor(context: ServiceContext) {
@@ -56,6 +63,32 @@ export class AccountService implements Service {
 
   close(error: unknown): void {
     this.#failure = { error };
+  }
+
+  /** The blocks of deleted and replaced values, without waiting for writers. An account reads segments, so it is reused for a while. */
+  async replacedBlocks(): Promise<number> {
+    const { device, fsid, committer, clock } = this.#context;
+    const version = committer.committed.manifestVersion;
+    const last = this.#replaced;
+    if (last !== undefined && (last.version === version || clock.now() < last.untilMs))
+      return await last.blocks;
+    const pause = async (): Promise<void> => {
+      await clock.yield();
+      if (this.#failure !== undefined) throw this.#failure.error;
+    };
+    const blocks = accountFor(
+      { device, fsid, pause, read: (look) => committer.read(look) },
+      { isExact: false },
+    ).then(
+      ({ datasets }) => Math.floor(sumOf(datasets, ({ replacedBytes = 0 }) => replacedBytes) / BLOCK_BYTES),
+      (error: unknown) => {
+        // A damaged volume needs its status most.
+        if (isUnreadable(error)) return 0;
+        throw error;
+      },
+    );
+    this.#replaced = { version, untilMs: clock.now() + REPLACED_AGE_MS, blocks };
+    return await blocks;
   }
 
   #drop(rid: bigint): Promise<Uint8Array> {

@@ -3,7 +3,8 @@
  * counts as being freed, so the sum stays exact.
  */
 import type { ManifestView } from "@holdfast/compaction";
-import { BLOCK_BYTES } from "@holdfast/environment";
+import { BLOCK_BYTES, DeviceError } from "@holdfast/environment";
+import { StaleSegmentError } from "@holdfast/segment";
 import type { BaseRecord, DatasetSpace, DatasetTree, VolumeSpace } from "@holdfast/volume";
 import { addTo, sumOf } from "./apportion.ts";
 import { type AccountSources, type Census, takeCensus, viewAfter } from "./census.ts";
@@ -45,24 +46,29 @@ export async function accountFor(
   const { view, totals } = census;
   const holders: readonly Holder[] =
     unrecorded?.map((dataset) => ({ ...dataset, snapshots: [] })) ?? (await holdersOf(sources));
-  const totalBytes = sumOf(holders, ({ id, snapshots }) =>
-    snapshots.length === 0 ? 0 : bytesOf(id, census),
-  );
-  const divider = new Divider({
-    isExact,
-    view,
-    segments,
-    totalBytes,
-    pause: sources.pause,
-    viewAfter: (error) => viewAfter(sources, error),
-  });
+  const dividerOf = (some: readonly Holder[]): Divider =>
+    new Divider({
+      isExact,
+      view,
+      segments,
+      totalBytes: sumOf(some, ({ id }) => bytesOf(id, census)),
+      pause: sources.pause,
+      viewAfter: (error) => viewAfter(sources, error),
+    });
+  const divider = dividerOf(holders.filter(({ snapshots }) => snapshots.length > 0));
+  // The search for replaced rows has its own budget, so that it turns no other figure into an estimate.
+  const searcher = dividerOf(holders);
   const staged = stagedBytesOf(view);
   const datasets: DatasetSpace[] = [];
   for (const holder of holders) {
     const divisions: Division[] = [];
-    for (const stratum of strataOf(holder, census)) divisions.push(await divider.divide(stratum));
+    const strata = strataOf(holder, census);
+    for (const stratum of strata) divisions.push(await divider.divide(stratum));
+    const space = spaceOf(holder, divisions);
+    const replacedBytes = await replacedBytesOf(strata, searcher);
     datasets.push({
-      ...spaceOf(holder, divisions),
+      ...space,
+      ...(replacedBytes !== undefined && { replacedBytes: Math.min(replacedBytes, space.aloneBytes) }),
       isEstimate: isBehind?.(holder.id) === true || divisions.some(({ isEstimate }) => isEstimate),
       stagedBytes: staged.get(holder.id) ?? 0,
     });
@@ -76,6 +82,24 @@ export async function accountFor(
   const datasetBytes = sumOf(datasets, ({ usedBytes }) => usedBytes);
   const freeingBytes = sumOf(owners, (id) => bytesOf(id, census)) - datasetBytes - otherBytes;
   return { ...totals, datasetBytes, freeingBytes, otherBytes, datasets };
+}
+
+/** The bytes of the live segments that no moment can see. Undefined if a segment is damaged, which must not fail the other figures. */
+async function replacedBytesOf(strata: readonly Stratum[], searcher: Divider): Promise<number | undefined> {
+  const live = strata.find(({ group }) => group === Infinity);
+  if (live === undefined) return 0;
+  try {
+    const { shares } = await searcher.divide({ ...live, findsReplaced: true });
+    return sumOf(shares, ({ first, last, bytes }) => (first > last ? bytes : 0));
+  } catch (error) {
+    if (isUnreadable(error)) return undefined;
+    throw error;
+  }
+}
+
+/** True if an account has met a damaged segment or a bad sector. */
+export function isUnreadable(error: unknown): boolean {
+  return error instanceof StaleSegmentError || error instanceof DeviceError;
 }
 
 /** Lists all datasets in batches, so that commits can continue in between. */

@@ -26,6 +26,8 @@ export interface Stratum {
   /** The cut of the group; Infinity for live segments. */
   readonly group: number;
   readonly pieces: readonly Piece[];
+  /** See `Place`. */
+  readonly findsReplaced?: boolean;
 }
 
 /** The bytes that are visible to exactly one span of moments. */

@@ -23,29 +23,31 @@ export interface Place {
   readonly cuts: readonly number[];
   /** The cut of the segment's group; Infinity for a live one. */
   readonly group: number;
+  /** If true, a replaced row that is newer than all snapshots is visible to no moment. Otherwise it counts for the present. */
+  readonly findsReplaced?: boolean;
 }
 
 /** The span of all rows of a segment, if the manifest shows that they have the same. */
-export function commonSpan({ ref, view, cuts, group }: Place): Span | undefined {
+export function commonSpan({ ref, view, cuts, group, findsReplaced }: Place): Span | undefined {
   const last = lastMoment(cuts, group);
+  const mayBeHidden = (): boolean => group === Infinity && view.sourcesIn(rangeOf(ref))[0]?.id !== ref.id;
+  if (findsReplaced === true && mayBeHidden()) return undefined;
   if (last === 0) return { first: 0, last };
-  const isLive = group === Infinity;
   const first = countUpTo(cuts, ref.cuts?.max ?? 0);
   if (first !== countUpTo(cuts, ref.cuts?.min ?? ref.cuts?.max ?? 0)) return undefined;
   if (first === cuts.length) return { first, last };
-  return isLive && view.sourcesIn(rangeOf(ref))[0]?.id !== ref.id ? undefined : { first, last };
+  return mayBeHidden() ? undefined : { first, last };
 }
 
 /** The span of one row. @throws `StaleSegmentError` */
 export async function spanOf(
   { key, cut }: Row,
-  { ref, view, cuts, group }: Place,
+  { ref, view, cuts, group, findsReplaced }: Place,
   segments: SegmentRows,
 ): Promise<Span> {
   const first = countUpTo(cuts, cut);
   let until = group;
-  // A row that is newer than all snapshots counts for the present, replaced or not.
-  if (group === Infinity && first < cuts.length)
+  if (group === Infinity && (first < cuts.length || findsReplaced === true))
     for (const newer of view.sourcesFor(key)) {
       if (newer.id === ref.id) break;
       const item = await (await segments.open(newer)).get(key);

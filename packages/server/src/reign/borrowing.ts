@@ -18,7 +18,7 @@ import {
   recordedWriters,
   repayLoans,
   sizesFor,
-  SPARES_MAX,
+  SPARES_ENOUGH,
   truncationOf,
   unusedRuns,
   type VolumeLayout,
@@ -60,7 +60,7 @@ export async function loanFor(
   const found = VolumeState.decode(adopted.payload);
   if (found.spares.length > 0) return [];
   const { grantBlocks, sparesCount } = sizesFor(layout.dataCount);
-  if (isOnlyWhileSmall && sparesCount === SPARES_MAX) return [];
+  if (isOnlyWhileSmall && sparesCount >= SPARES_ENOUGH) return [];
   const nodes = new NodeStore(device, fsid);
   const state = { ...found, orphans: orphansAfter(found, adopted) };
   const dead = new Set([...fenced, ...(await recordedWriters(adopted, nodes)).confirmed]);

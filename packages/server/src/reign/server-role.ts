@@ -21,6 +21,7 @@ import {
   skippedHeartbeats,
 } from "@holdfast/quorum/internal";
 import {
+  isShortOfRoom,
   Command,
   EMPTY_BODY,
   FORMAT_VERSION,
@@ -44,6 +45,9 @@ import { statusOf } from "../status.ts";
 import { upgradeVolume } from "./upgrade.ts";
 import { upgradeWhenAlone } from "./upgrade-wait.ts";
 import type { ServerRoleOptions } from "./server-role-options.ts";
+
+/** 1 GiB. Replaced values can be much of a smaller volume. On a larger one they are a small share, and slow to count. */
+const COUNTED_BLOCKS_MAX = 262_144n;
 
 /** The server has stopped. Pending requests go to the next one. */
 export class ServerStoppedError extends HoldfastError<
@@ -415,20 +419,26 @@ export class ServerRole {
     // Asking the kernel costs a dozen system calls per member. With many members it is unnecessary, since they send heartbeats while in
     // use.
     const asksKernel = this.#mayMembersRest && skippedHeartbeats(roster.connectedMembers().length) === 0;
-    const status = await statusOf({
-      term: this.term,
-      terms: this.#leadership.terms,
-      server,
-      layout: this.#parts.geometry.layout,
-      region: this.#parts.region,
-      committer: this.#parts.committer,
-      compactor: this.#parts.compactor,
-      roster,
-      isStopped: (process) => asksKernel && processes?.activityOf?.(process)?.state === "stopped",
-      served: this.#options.operationHost?.server?.servedRanges() ?? [],
-      problemOf: (member) => this.#parts.membership.fencing.problemOf(member),
-      livesHere: (member) => livesHere(this.#options, member),
-    });
+    const look = (): Promise<StatusReply> =>
+      statusOf({
+        term: this.term,
+        terms: this.#leadership.terms,
+        server,
+        layout: this.#parts.geometry.layout,
+        region: this.#parts.region,
+        committer: this.#parts.committer,
+        compactor: this.#parts.compactor,
+        roster,
+        isStopped: (process) => asksKernel && processes?.activityOf?.(process)?.state === "stopped",
+        served: this.#options.operationHost?.server?.servedRanges() ?? [],
+        problemOf: (member) => this.#parts.membership.fencing.problemOf(member),
+        livesHere: (member) => livesHere(this.#options, member),
+      });
+    let status = await look();
+    const countsReplaced = status.totalBlocks <= COUNTED_BLOCKS_MAX && isShortOfRoom(status);
+    const replacedBlocks = countsReplaced ? await this.#parts.services.replacedBlocks() : undefined;
+    // The count misses what merges have freed meanwhile.
+    if (countsReplaced) status = await look();
     const longWait = await this.#parts.membership.longWaits.current();
     await this.#leadership.check();
     const { hung } = this.#parts.roster;
@@ -440,6 +450,7 @@ export class ServerRole {
         relaxed: this.#parts.services.relaxedOf(member.rid),
       })),
       longWait,
+      replacedBlocks,
       backup: this.#parts.services.backupStatus(),
       hungMembers: hung.length === 0 ? undefined : hung,
       slowDeviceMs: this.#options.devicePace?.slowMs,

@@ -1,7 +1,7 @@
 /* Warnings for an operator. They contain no figure that keeps changing, since a screen reader speaks each change. */
 import { describeCycle, type LockList } from "@holdfast/lock-protocol/internal";
 import { BLOCK_BYTES, pathOperand, suggestedCommand, withoutSecrets } from "@holdfast/environment/internal";
-import { type StatusReply, unconfirmedBlocks } from "@holdfast/volume/internal";
+import { isShortOfRoom, type StatusReply, unconfirmedBlocks } from "@holdfast/volume/internal";
 import { doThreadsKeepDying } from "../threads/thread-deaths.ts";
 import { backupWarnings } from "./backup-health.ts";
 import { fullnessWarnings } from "./fullness.ts";
@@ -28,7 +28,6 @@ export function problemsOf(status: StatusReply, url?: string): readonly string[]
     votes,
     freeBlocks,
     reservedBlocks,
-    totalBlocks,
     termsUsed,
     termsMax,
     growthBytes = 0,
@@ -49,11 +48,7 @@ export function problemsOf(status: StatusReply, url?: string): readonly string[]
       isServed && voters < votes,
       "Too few voters are connected to elect the next server: start more members.",
     ],
-    [
-      // Most of the free space may be reserved while a volume is small.
-      growthBytes === 0 && 10n * (freeBlocks - reservedBlocks) < totalBlocks && 4n * freeBlocks < totalBlocks,
-      "Less than a tenth of the volume is left for new data.",
-    ],
+    [growthBytes === 0 && isShortOfRoom(status), "Less than a tenth of the volume is left for new data."],
     [
       doThreadsKeepDying(status),
       "The threads of this process keep dying: its log or its warnings have the cause.",

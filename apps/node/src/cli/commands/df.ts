@@ -16,6 +16,9 @@ import type { DatasetCommand } from "./dataset.ts";
 
 const ESTIMATE_NOTE = '~ is an estimate; "holdfast df --exact" counts, as far as writers and merges allow';
 
+/** Fewer bytes of deleted values are not worth a remark. */
+const NOTABLE_BYTES = 1 << 20;
+
 /** Prints the totals, and the datasets from `under` down, or all. */
 export function runDf(
   { url, isJson, reach }: DatasetCommand,
@@ -57,13 +60,19 @@ export function holderLines({ datasets, stores }: VolumeSpace): readonly string[
 
 function rowsOf(dataset: DatasetSpace): readonly (readonly string[])[] {
   const { name, usedBytes, aloneBytes, sharedBytes, snapshotBytes, stagedBytes, snapshots } = dataset;
+  const { replacedBytes = 0 } = dataset;
   const share = (bytes: number): string => `${dataset.isEstimate ? "~" : ""}${formatSize(bytes)}`;
   return [
     [
       name,
       formatSize(usedBytes),
       ...[aloneBytes, sharedBytes, snapshotBytes].map(share),
-      stagedBytes === 0 ? "" : `and ${formatSize(stagedBytes)} staged`,
+      [
+        ...(replacedBytes < NOTABLE_BYTES
+          ? []
+          : [`about ${formatSize(replacedBytes)} of it deleted or replaced`]),
+        ...(stagedBytes === 0 ? [] : [`and ${formatSize(stagedBytes)} staged`]),
+      ].join(", "),
     ],
     ...snapshots.map((snapshot) => [
       `${name}@${snapshot.name}`,

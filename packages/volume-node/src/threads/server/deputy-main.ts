@@ -134,6 +134,7 @@ export class DeputyMain {
         onLeases: (hasLeases) => void (hasLeases ? leasing.add(this) : leasing.delete(this)),
         grower: grower && {
           mayGainSpares: () => grower.mayGainSpares,
+          isTight: grower.isTight,
           onShortage: () => this.#send({ type: "shortage" }),
         },
         onLost: () => this.#over.resolve(),

@@ -49,7 +49,10 @@ export function deputySettingsOf(
     fence,
     fenceAgent,
     fenceScope,
-    grower: options.grower && { mayGainSpares: options.grower.mayGainSpares() },
+    grower: options.grower && {
+      mayGainSpares: options.grower.mayGainSpares(),
+      isTight: options.grower.isTight,
+    },
     member: { ...Object.fromEntries(shared), listen, timing: completeTiming(timing) },
   };
 }

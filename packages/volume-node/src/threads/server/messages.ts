@@ -21,7 +21,7 @@ export interface DeputySettings {
   readonly fenceAgent: string | undefined;
   readonly fenceScope: FenceScope | undefined;
   /** Given if the principal grows the volume. */
-  readonly grower?: { readonly mayGainSpares: boolean } | undefined;
+  readonly grower?: { readonly mayGainSpares: boolean; readonly isTight?: boolean | undefined } | undefined;
   readonly member: MemberSettings;
 }
 

@@ -1,0 +1,17 @@
+import type { StatusReply } from "./protocol.ts";
+
+/** True if less than a tenth of the volume is left for new data. Blocks that members hold for their next writes are left for it too. */
+export function isShortOfRoom({
+  totalBlocks,
+  freeBlocks,
+  reservedBlocks,
+  grantedBlocks,
+  replacedBlocks = 0,
+}: Pick<
+  StatusReply,
+  "totalBlocks" | "freeBlocks" | "reservedBlocks" | "grantedBlocks" | "replacedBlocks"
+>): boolean {
+  const unusedBlocks = freeBlocks + grantedBlocks + BigInt(replacedBlocks);
+  // Most of the free space may be reserved while a volume is small.
+  return 10n * (unusedBlocks - reservedBlocks) < totalBlocks && 4n * unusedBlocks < totalBlocks;
+}
