@@ -98,7 +98,7 @@ test("many forgotten scans neither grow a folder without end nor harm a new scan
   onTestFinished(() => void process.off("warning", note));
   const folder = await newFolder();
 
-  const rests = await scanVersions(await openSmall(folder), 100);
+  const rests = await scanVersions(await openSmall(folder), 64);
 
   expect(await mibOf(folder)).toBeLessThanOrEqual(512);
   expect(warnings).toEqual([

@@ -12,8 +12,8 @@ const ASK_AGAIN_MS = 3000;
 /** A round ends after this time without progress. The longest job takes less, even on a slow disk. */
 const STALL_MS = 30_000;
 
-/** A round ends after this time in any case, because the deletions of other writers may cause jobs for ever. */
-const ROUND_MS_MAX = 300_000;
+/** A round that frees nothing ends after this time in any case, because other writers and backups may cause jobs for ever. */
+const ROUND_MS_MAX = 60_000;
 
 /** Progress within this time also counts for a request that came after it, because one write may make several requests. */
 const RECENT_MS = 2000;
