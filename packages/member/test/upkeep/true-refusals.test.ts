@@ -5,7 +5,7 @@ import { ABSENT, confirm, SMALL, withAda } from "./ruin-rig.ts";
 
 test("closing does not report a refusal after a deletion that has taken effect", async () => {
   // With some sizes, the room ends at an opening instead of a deletion.
-  const world = await withAda({ ...SMALL, sizeBytes: 17 * MIB });
+  const world = await withAda({ ...SMALL, sizeBytes: 18 * MIB });
   const device = { ...deviceWith(world.device, {}), isLocal: false };
 
   // Each death takes room, until a deletion can no longer leave the journal. An opening that is refused fails the test.
