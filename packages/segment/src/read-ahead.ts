@@ -2,7 +2,7 @@
  * How walks get their data blocks: several by one read.
  */
 import type { DataBlock } from "./data-block.ts";
-import { borrowBuffer, returnBuffer } from "./spare-buffers.ts";
+import { borrowBuffer, powerOfTwoFor, returnBuffer } from "./spare-buffers.ts";
 import { type BlockRun, Scratch, type StoredBlocks } from "./stored-blocks.ts";
 
 /** The first read of a walk: a hundred small items, wherever in a block they begin. */
@@ -104,7 +104,7 @@ export class StreamedBlocks implements BlockSource {
     const to = lastWithin(this.#blocks, { number, limit }, STREAM_READ_BYTES);
     const sizeBytes = this.#blocks.sizeOf(number, to);
     if (this.#buffer !== undefined && this.#buffer.length < sizeBytes) this.end();
-    const bytes = (this.#buffer ??= borrowBuffer(2 ** Math.ceil(Math.log2(sizeBytes))));
+    const bytes = (this.#buffer ??= borrowBuffer(powerOfTwoFor(sizeBytes)));
     // The buffer is overwritten from here on, also when the read fails.
     this.#read = [];
     this.#read = await this.#blocks.readFromDevice(number, to, bytes);

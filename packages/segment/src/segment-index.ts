@@ -26,6 +26,7 @@ import {
   SegmentFooter,
   type SegmentRef,
 } from "./format.ts";
+import { borrowBuffer, returnBuffer } from "./spare-buffers.ts";
 import { sharedBytesOf } from "./index-builder.ts";
 import { KEY_DIGEST_BYTES } from "./key-digest.ts";
 import { type KeyProbe, compareTailsAt } from "./key-probe.ts";
@@ -147,13 +148,14 @@ export async function readSegmentIndex(
 ): Promise<SegmentIndex> {
   const end = await readEnd(device, ref, Math.min(TAIL_GUESS_BLOCKS, ref.extent.lengthBlocks));
   const endStart = ref.extent.lengthBlocks - end.length / BLOCK_BYTES;
-  const { footer, version } = openFooterBlock(end.subarray(end.length - BLOCK_BYTES), fsid, ref);
+  const { footer, version } = openFooterBlock(end.slice(end.length - BLOCK_BYTES), fsid, ref);
   const tailBytes = (ref.extent.lengthBlocks - 1 - footer.dataBlocks) * BLOCK_BYTES;
   const tail = new Uint8Array(tailBytes);
   const missing = Math.max(0, endStart - footer.dataBlocks) * BLOCK_BYTES;
   const tailStart = ref.extent.start + BigInt(footer.dataBlocks);
   if (missing > 0) await device.read(blockOffset(tailStart), tail.subarray(0, missing));
   tail.set(end.subarray(end.length - BLOCK_BYTES - (tailBytes - missing), end.length - BLOCK_BYTES), missing);
+  returnBuffer(end);
   if (!equalBytes(hash128(tail), footer.tailHash)) {
     throw new StaleSegmentError(`index of segment ${ref.id} does not match its footer`, {
       segment: ref.id,
@@ -165,7 +167,7 @@ export async function readSegmentIndex(
 
 /** The last `count` blocks. If they cannot be read, only the footer: the bad sector may belong to a data block. */
 async function readEnd(device: BlockDevice, ref: SegmentRef, count: number): Promise<Uint8Array> {
-  const end = new Uint8Array(count * BLOCK_BYTES);
+  const end = borrowBuffer(count * BLOCK_BYTES);
   try {
     await device.read(blockOffset(ref.extent.start + BigInt(ref.extent.lengthBlocks - count)), end);
     return end;

@@ -49,6 +49,11 @@ export function returnBuffer(bytes: Uint8Array): void {
   spares.set(buffer.byteLength, list);
 }
 
+/** A length for borrowers whose needs vary, and who would otherwise leave spares of many lengths. */
+export function powerOfTwoFor(sizeBytes: number): number {
+  return 2 ** Math.ceil(Math.log2(sizeBytes));
+}
+
 /** There are four lengths from one power of two to the next. */
 function spareLengthFor(sizeBytes: number): number {
   const stepBytes = 2 ** (29 - Math.clz32(sizeBytes));

@@ -44,7 +44,7 @@ import { IndexBuilder, sharedBytesOf } from "./index-builder.ts";
 import { KeyDigest, summandOf } from "./key-digest.ts";
 import { copyWords, hashKey } from "./key-probe.ts";
 import { earliestEndMs, hasLifetimeAt, readLifetime } from "./lifetime-header.ts";
-import { borrowBuffer, returnBuffer } from "./spare-buffers.ts";
+import { borrowBuffer, powerOfTwoFor, returnBuffer } from "./spare-buffers.ts";
 
 /** Bytes that a write to the device carries at least, the last ones of a segment excepted. */
 export const WRITE_BYTES: number = MIB;
@@ -114,7 +114,7 @@ export class SegmentWriter {
   /** @throws RangeError when the extent or the buffer is too small. */
   constructor(options: SegmentWriterOptions) {
     const sizeBytes = options.extent.lengthBlocks * BLOCK_BYTES;
-    const buffer = options.buffer ?? borrowBuffer(sizeBytes);
+    const buffer = options.buffer ?? borrowBuffer(powerOfTwoFor(sizeBytes));
     if (buffer.length < sizeBytes)
       throw new RangeError(`a buffer of ${buffer.length} bytes cannot hold an extent of ${sizeBytes}`);
     this.#options = options;

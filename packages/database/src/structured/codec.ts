@@ -4,7 +4,7 @@
  * A value is the byte 0xc1 and MessagePack. Neither MessagePack nor UTF-8 uses that byte, so anything else is read as JSON. A dataset can
  * therefore change from "json" to this encoding, and counters and the values that commands write stay readable.
  */
-import { copyBytes, KIB } from "@holdfast/environment/internal";
+import { copyBytes, KIB, SEALED_BYTES_MIN, sealedBytes } from "@holdfast/environment/internal";
 import { type Bytes, type Codec, parseJson } from "@holdfast/item-store/internal";
 import { encode, ExtData } from "@msgpack/msgpack";
 import { Type } from "./extensions.ts";
@@ -17,6 +17,9 @@ export const MARK = 0xc1;
 /** A longer record is not stored as JSON, whose escapes and digits could take it beyond the limit for values. */
 const JSON_LENGTH_MAX = 128 * KIB;
 
+/** A collection decodes each record that it has just encoded. A long one is copied from here instead, and shares its strings. */
+const encodedRecords: WeakMap<Uint8Array, unknown> = new WeakMap();
+
 /** The codec. `encode` throws a TypeError that names the field for what it cannot hold. An instance of a class comes back as a plain object. */
 export const STRUCTURED: Codec<unknown> = {
   encode: (value) => {
@@ -28,13 +31,21 @@ export const STRUCTURED: Codec<unknown> = {
 
 /** The same for the records of collections. A record is stored as JSON if that loses nothing, because V8 reads JSON several times as fast. */
 export const RECORD_CODEC: Codec<unknown> = {
-  decode: (bytes) => STRUCTURED.decode(bytes[0] === MARK ? copyBytes(bytes) : bytes),
+  decode(bytes) {
+    const known = bytes.length < SEALED_BYTES_MIN ? undefined : encodedRecords.get(bytes);
+    if (known !== undefined) return copyOfJson(known);
+    return STRUCTURED.decode(bytes[0] === MARK ? copyBytes(bytes) : bytes);
+  },
   isBorrowing: true,
   encode(value) {
     const packing = new Packing();
     const packable = packing.packable(value);
     const text = packing.leastBytes <= JSON_LENGTH_MAX && isJson(packable) ? JSON.stringify(packable) : "";
-    return text !== "" && text.length <= JSON_LENGTH_MAX ? text : bytesOf(packable, packing);
+    if (text === "" || text.length > JSON_LENGTH_MAX) return bytesOf(packable, packing);
+    if (text.length < SEALED_BYTES_MIN) return text;
+    const bytes = sealedBytes("value", text);
+    encodedRecords.set(bytes, packable);
+    return bytes;
   },
 };
 
@@ -47,6 +58,12 @@ function bytesOf(packable: unknown, { leastBytes }: Packing): Bytes {
   const bytes = encode([packable], { initialBufferSize: leastBytes + 2 * KIB });
   bytes[0] = MARK;
   return bytes;
+}
+
+function copyOfJson(value: unknown): unknown {
+  if (typeof value !== "object" || value === null) return value;
+  if (Array.isArray(value)) return value.map(copyOfJson);
+  return Object.fromEntries(Object.entries(value).map(([name, part]) => [name, copyOfJson(part)]));
 }
 
 function isJson(packable: unknown): boolean {

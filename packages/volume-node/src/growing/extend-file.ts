@@ -21,6 +21,9 @@ import type { GrowOptions } from "./grow-options.ts";
 /** Zeros are appended in pieces of this size, each synced before the next. Otherwise a member's sync would wait for all pending zeros. */
 const PIECE_BYTES = 4 * MIB;
 
+/** A load grows its volume many times. */
+let lastZeros: WeakRef<Uint8Array> | undefined;
+
 /** The file to extend. */
 export interface ShortFile {
   readonly path: string;
@@ -55,7 +58,8 @@ async function appendZeros(
       throw new GrowRefusedError(
         `${path} needs ${formatSize(totalBytes)} more, and its file system has ${formatSize(bavail * bsize)} free; make room there`,
       );
-    const zeros = new Uint8Array(PIECE_BYTES);
+    const zeros = lastZeros?.deref() ?? new Uint8Array(PIECE_BYTES);
+    lastZeros = new WeakRef(zeros);
     for (let leftBytes = totalBytes; leftBytes > 0;) {
       checkLive(signal, "growing the volume");
       const appendedBytes = await writeSome(
