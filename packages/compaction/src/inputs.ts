@@ -10,6 +10,7 @@ import {
 } from "@holdfast/segment";
 import { comparePositions, sinceAt } from "@holdfast/segment/stable";
 import type { KeyRange } from "@holdfast/wire-format";
+import { rangesOverlap } from "@holdfast/wire-format/stable";
 import type { CompactionJob } from "./job.ts";
 import { compareAge, compareFirst, hullOf, rangeOf } from "./manifest-view.ts";
 import type { CompactionPorts } from "./ports.ts";
@@ -21,11 +22,22 @@ const BY_AGE = { dropTombstones: false, isByAge: true };
 export function mergeInputs(job: CompactionJob, ports: CompactionPorts): MergedCursor {
   if (ports.input !== undefined) return mergeCursors([ports.input], BY_AGE);
   const mayOverlap = job.upperLevel === 0 || job.upperLevel === ASIDE_LEVEL;
-  const runs = [...(mayOverlap ? job.upper.map((ref) => [ref]) : [job.upper]), job.lower];
+  const runs = [...(mayOverlap ? chainsOf(job.upper) : [job.upper]), job.lower];
   return mergeCursors(
     runs.map((refs) => chainSegments(refs, { job, ports })),
     BY_AGE,
   );
+}
+
+/** Joins neighbours in age that do not overlap, such as the segments of one flush. Each cursor holds a block, which may be a long value. */
+function chainsOf(refs: readonly SegmentRef[]): SegmentRef[][] {
+  const chains: SegmentRef[][] = [];
+  for (const ref of refs) {
+    const chain = chains.at(-1);
+    if (chain?.every((other) => !rangesOverlap(rangeOf(other), rangeOf(ref))) === true) chain.push(ref);
+    else chains.push([ref]);
+  }
+  return chains.map((chain) => chain.sort(compareFirst));
 }
 
 /** A cursor over the keys of `job.newer` within the range of a rewrite's inputs. It yields the oldest version of each key. */
@@ -34,7 +46,7 @@ export function newerKeys(job: CompactionJob, ports: CompactionPorts): Positione
   const levels = [...new Set(job.newer.map(({ level }) => level))].sort((a, b) => a - b);
   const runs = levels.flatMap((level) => {
     const refs = job.newer.filter((ref) => ref.level === level);
-    return level === 0 ? refs.sort(compareAge).map((ref) => [ref]) : [refs.sort(compareFirst)];
+    return level === 0 ? chainsOf(refs.sort(compareAge)) : [refs.sort(compareFirst)];
   });
   return mergeCursors(
     runs.reverse().map((refs) => chainSegments(refs, { job, ports }, range)),

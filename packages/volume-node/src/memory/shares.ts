@@ -18,7 +18,7 @@ export interface MemoryShares {
   readonly waitingBytes: number;
   /** Dead buffers. */
   readonly garbageBytes: number;
-  /** False if merges must do without a thread, which takes some 20 MiB. */
+  /** False if merges run one at a time and without a thread, which takes some 20 MiB. */
   readonly hasMergeThread: boolean;
 }
 
@@ -49,7 +49,7 @@ export function memorySharesOf(
     textHeapBytesMax: Math.min(TEXT_HEAP_BYTES_MAX, Math.floor(heapBytes / 128)),
     memtableBytes: partBytes,
     waitingBytes: Math.min(WAITING_BYTES_MAX, Math.floor(limitBytes / 2)),
-    garbageBytes: 2 * partBytes,
+    garbageBytes: Math.floor(1.5 * partBytes),
     hasMergeThread: shareBytes >= MERGE_THREAD_SHARE_BYTES,
   };
 }

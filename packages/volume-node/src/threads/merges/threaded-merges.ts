@@ -9,7 +9,7 @@ import {
   type CompactionResult,
   runCompaction,
 } from "@holdfast/compaction/internal";
-import type { Logger } from "@holdfast/environment";
+import { type Logger, Mutex } from "@holdfast/environment";
 import { clearTimeout, monotonicMs, setTimeout, type Timer } from "@holdfast/environment/real-time";
 import type { MergeRunner } from "@holdfast/member";
 import { memoryBudget } from "../../memory/budget.ts";
@@ -42,6 +42,8 @@ export class ThreadedMerges implements MergeRunner {
   readonly #log: Log;
   readonly #start: StartWorker;
   readonly #limits: ThreadLimits;
+  /** Where memory is tight, one merge at a time has buffers. */
+  readonly #inTurn: Mutex = new Mutex();
   #thread: MergeThread | undefined;
   #idleTimer: Timer | undefined;
   #blocksWithoutThread = 0;
@@ -56,6 +58,8 @@ export class ThreadedMerges implements MergeRunner {
   }
 
   async run(job: CompactionJob, ports: CompactionPorts): Promise<CompactionResult> {
+    if (!job.isMove && !memoryBudget().shares.hasMergeThread)
+      return await this.#inTurn.run(() => runCompaction(job, ports));
     const thread = this.#threadFor(job);
     const result = thread === undefined ? undefined : await this.#runIn(thread, job, ports);
     return result ?? (await runCompaction(job, ports));
@@ -90,7 +94,6 @@ export class ThreadedMerges implements MergeRunner {
   #threadFor({ isMove, upper, lower, newer }: CompactionJob): MergeThread | undefined {
     const blocks = blocksOf([...upper, ...lower, ...newer]);
     if (isMove || blocks < this.#limits.jobBlocksMin) return undefined;
-    if (!memoryBudget().shares.hasMergeThread) return undefined;
     if (this.#thread !== undefined) return this.#thread;
     if (monotonicMs() < (this.#retryAtMs ?? 0) || isThreadPoolFull()) return undefined;
     this.#blocksWithoutThread += blocks;
