@@ -2110,13 +2110,13 @@ importers:
       '@holdfast/environment':
         specifier: workspace:^
         version: link:../environment
-      '@msgpack/msgpack':
-        specifier: 'catalog:'
-        version: 3.1.3
     devDependencies:
       '@holdfast/tsconfig':
         specifier: workspace:*
         version: link:../../tooling/tsconfig
+      '@msgpack/msgpack':
+        specifier: 'catalog:'
+        version: 3.1.3
       '@types/node':
         specifier: 'catalog:'
         version: 20.19.43

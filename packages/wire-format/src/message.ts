@@ -3,15 +3,12 @@
  *
  * Nothing that arrives is trusted: extension types, maps, nesting beyond the declared shape, bytes behind the value
  * and lengths beyond the declared limits are refused. Maps never occur, so neither do prototype keys.
- * @msgpack/msgpack carries them because it is the field's best kept codec (decision 21); the limit of
- * nesting, and that nothing is allocated beyond what arrived, are ours: the library has neither (measured).
  */
 import { messageOf } from "@holdfast/environment/stable";
-import { Decoder, Encoder, ExtensionCodec } from "@msgpack/msgpack";
 import { MessageError } from "./errors.ts";
+import { packData, unpackData } from "./message-pack.ts";
 
-/** Deepest nesting of a body: a message, a list in it, an entry of the list, a list in the entry, a leaf. */
-export const MESSAGE_DEPTH_MAX = 8;
+export { MESSAGE_DEPTH_MAX } from "./message-pack.ts";
 
 /** One kind of value in a message. */
 export interface Kind<T> {
@@ -84,14 +81,14 @@ function codecOf<V>(name: string, shape: Shape<V>, end: "" | "+"): MessageCodec<
 
   function encode(value: V): Uint8Array {
     try {
-      return encoder.encode(pack(value));
+      return packData(pack(value));
     } catch (cause) {
       throw shapeError(name, cause);
     }
   }
 
   function decode(bytes: Uint8Array): V {
-    const data = decodeData(name, bytes);
+    const data = unpackData(name, bytes);
     try {
       return unpack(data);
     } catch (cause) {
@@ -99,119 +96,6 @@ function codecOf<V>(name: string, shape: Shape<V>, end: "" | "+"): MessageCodec<
     }
   }
 }
-
-// `useBigInt64`: 64-bit integers are bigint and nothing else is, so u64 fields and numbers never mix.
-// The encoder counts the leaves as a level of their own.
-const encoder = new Encoder({ useBigInt64: true, maxDepth: MESSAGE_DEPTH_MAX + 1 });
-
-const noExtensions = new ExtensionCodec();
-
-const decoder = new Decoder({
-  useBigInt64: true,
-  extensionCodec: noExtensions,
-  maxExtLength: 0,
-  maxMapLength: 0,
-  // No list of ours is longer; the kinds below set the real limit of each field.
-  maxArrayLength: 1 << 16,
-});
-
-function decodeData(name: string, bytes: Uint8Array): unknown {
-  refuseBombs(name, bytes);
-  try {
-    return decoder.decode(bytes);
-  } catch (cause) {
-    throw new MessageError(
-      "ERR_HOLDFAST_MESSAGE_MALFORMED",
-      `${name} is not well-formed MessagePack: ${messageOf(cause)}`,
-      name,
-      { cause },
-    );
-  }
-}
-
-/**
- * Refuses what would cost the decoder more than its bytes: nesting without end, and arrays that announce more entries
- * than bytes follow, for which it would take memory at once. Looks at the bytes alone and never recurses; what is
- * malformed otherwise may pass, the decoder judges that.
- */
-function refuseBombs(name: string, bytes: Uint8Array): void {
-  // For each open container, what is still owed when it ends.
-  const owedAfter: number[] = [];
-  let offset = 0;
-  // Items that are announced and have not begun; each takes a byte at least.
-  let owed = 1;
-  while (offset < bytes.length && owed > 0) {
-    const tag = bytes[offset] ?? 0;
-    let children = 0;
-    offset += 1;
-    if (tag >= 0x80 && tag <= 0x9f) children = (tag <= 0x8f ? 2 : 1) * (tag & 0x0f);
-    else if (tag >= 0xa0 && tag <= 0xbf) offset += tag & 0x1f;
-    else if (tag >= 0xc0 && tag <= 0xdf) {
-      const { 0: sizeBytes, 1: kind } = TAGS[tag - 0xc0] as Tagged;
-      const length = kind === "fixed" ? 0 : lengthAt(bytes, offset, sizeBytes);
-      offset += sizeBytes + (kind === "sized" ? length : 0);
-      if (kind !== "sized") children = (kind === "map" ? 2 : 1) * length;
-    }
-    owed += children - 1;
-    if (owed > Math.max(bytes.length - offset, 0)) {
-      const reason = `${name} announces ${owed} more entries, ${Math.max(bytes.length - offset, 0)} bytes are left`;
-      throw new MessageError("ERR_HOLDFAST_MESSAGE_MALFORMED", reason, name);
-    }
-    if (children > 0) owedAfter.push(owed - children);
-    else while (owedAfter.at(-1) === owed) owedAfter.pop();
-    if (owedAfter.length > MESSAGE_DEPTH_MAX) {
-      const reason = `${name} nests deeper than ${MESSAGE_DEPTH_MAX}`;
-      throw new MessageError("ERR_HOLDFAST_MESSAGE_LIMIT", reason, name);
-    }
-  }
-}
-
-function lengthAt(bytes: Uint8Array, offset: number, sizeBytes: number): number {
-  // A length cut off by the end of the input: the decoder will say so.
-  if (offset + sizeBytes > bytes.length) return 0;
-  let length = 0;
-  for (let index = offset; index < offset + sizeBytes; index += 1)
-    length = 256 * length + (bytes[index] ?? 0);
-  return length;
-}
-
-type Tagged = readonly [number, "fixed" | "array" | "map" | "sized"];
-
-/** For each tag from 0xc0 to 0xdf: bytes behind the tag that are fixed or that hold a length. Extensions are skipped roughly: the decoder refuses them. */
-const TAGS: readonly Tagged[] = [
-  [0, "fixed"],
-  [0, "fixed"],
-  [0, "fixed"],
-  [0, "fixed"],
-  [1, "sized"],
-  [2, "sized"],
-  [4, "sized"],
-  [1, "sized"],
-  [2, "sized"],
-  [4, "sized"],
-  [4, "fixed"],
-  [8, "fixed"],
-  [1, "fixed"],
-  [2, "fixed"],
-  [4, "fixed"],
-  [8, "fixed"],
-  [1, "fixed"],
-  [2, "fixed"],
-  [4, "fixed"],
-  [8, "fixed"],
-  [2, "fixed"],
-  [3, "fixed"],
-  [5, "fixed"],
-  [9, "fixed"],
-  [17, "fixed"],
-  [1, "sized"],
-  [2, "sized"],
-  [4, "sized"],
-  [2, "array"],
-  [4, "array"],
-  [2, "map"],
-  [4, "map"],
-];
 
 function fieldError(key: string | undefined, cause: unknown): RangeError {
   return new RangeError(`${key}: ${messageOf(cause)}`, { cause });

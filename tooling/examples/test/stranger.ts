@@ -56,7 +56,7 @@ const PACKAGES = [
 export type PackageName = (typeof PACKAGES)[number];
 
 /**
- * Packs the packages and installs them, with the one dependency that they have, beside TypeScript. `INSTALLED_PACKAGES` names
+ * Packs the packages and installs them beside TypeScript. `INSTALLED_PACKAGES` names
  * a `node_modules` where a package manager has done that.
  */
 export class Stranger {
@@ -90,8 +90,7 @@ export class Stranger {
         this.folder,
       );
     }
-    for (const folder of ["@msgpack", "@types"]) mkdirSync(join(modules, folder));
-    link("packages/wire-format/node_modules/@msgpack/msgpack", join(modules, "@msgpack/msgpack"));
+    mkdirSync(join(modules, "@types"));
     link("node_modules/@types/node", join(modules, "@types/node"));
   }
 
@@ -119,7 +118,6 @@ export class Stranger {
         dereference: true,
         filter: (path) => !/\.(map|ts|md)$/.test(path),
       });
-    copy("@msgpack", to);
     for (const name of PACKAGES) {
       copy(`@holdfast/${name}`, to);
       for (const base of ["environment", "wire-format"].filter((other) => other !== name))
