@@ -4,7 +4,8 @@
  */
 import type { SignalOptions } from "@holdfast/environment";
 import { KIB } from "@holdfast/environment/internal";
-import type { Declared } from "./definitions.ts";
+import type { Declared } from "./declared.ts";
+import { meetsConditions } from "./entries.ts";
 import { NotIndexableError, recordOf } from "./errors.ts";
 import { arrayOn } from "./field-paths.ts";
 import { decodeRecord, recordKeyOf, RECORDS } from "./layout.ts";
@@ -18,15 +19,17 @@ const SAMPLE = { count: 32, bytes: 256 * KIB } as const;
 /** @param stored - The version that the collection has already. @throws {@link NotIndexableError} */
 export function checkArrays(
   subject: Subject,
-  { name: index, fields, unique }: Declared,
+  declared: Declared,
   { key, value }: KeyedRecord,
   stored: KeyedRecord | undefined,
 ): void {
-  for (const field of fields) {
-    const array = field.includes(".") ? arrayOn(value, field) : undefined;
-    if (array === undefined) continue;
+  const { name: index, fields, fieldOptions, unique } = declared;
+  for (const [at, field] of fields.entries()) {
+    const array =
+      field.includes(".") && fieldOptions?.[at]?.each !== true ? arrayOn(value, field) : undefined;
+    if (array === undefined || !meetsConditions(declared, value)) continue;
     const facts = { collection: subject.name, index, key, field };
-    const reason = `leads through the elements of ${array}, which an index cannot hold: give them a collection of their own`;
+    const reason = `leads through the elements of ${array}: to index them, declare { path, each: true }`;
     if (unique && arrayOn(stored?.value, field) === undefined) throw new NotIndexableError(facts, reason);
     const text = `the index "${index}" leaves out ${recordOf(facts)}${unique ? ", and so allows its duplicates" : ""}: ${field} ${reason}`;
     warnOnce(subject, { code: "mistake.index", topic: `array ${index}`, text });

@@ -3,7 +3,7 @@ import { createHash } from "node:crypto";
 import type { SignalOptions } from "@holdfast/environment";
 import { checkArrays } from "./array-paths.ts";
 import { readIndexes } from "./definitions.ts";
-import { entryOf } from "./entries.ts";
+import { entriesOf } from "./entries.ts";
 import { decodeRecord, ENTRIES, ownerOf, recordKeyOf, RECORDS } from "./layout.ts";
 import type { Item, ReadAccess, Reads, BodyRunner, Subject } from "./ports.ts";
 import type { CollectionCheck } from "./types.ts";
@@ -24,7 +24,7 @@ export async function countIfBalanced(
       const record = { key, value: decodeRecord(store, key, value) };
       for (const index of indexes) checkArrays(store, index, record, record);
       return indexes
-        .flatMap((index) => entryOf(index, record) ?? [])
+        .flatMap<unknown>((index) => entriesOf(index, record))
         .map((entry) => [entry, key, expiresAtMs]);
     });
     const stored = await sumOver(read, ENTRIES, ({ key, value, expiresAtMs }) => [
@@ -39,14 +39,14 @@ export async function countIfBalanced(
 async function sumOver(
   read: BodyRunner<Reads>,
   prefix: string,
-  entriesOf: (item: Item) => unknown[],
+  summandsOf: (item: Item) => unknown[],
 ): Promise<{ sum: bigint; count: number }> {
   for (let total = { sum: 0n, count: 0, after: prefix }; ;) {
     const before = total;
     total = await read(async (items) => {
       let { sum, count, after } = before;
       for (const item of await items.page({ prefix, after, limit: STEP_COUNT })) {
-        for (const entry of entriesOf(item))
+        for (const entry of summandsOf(item))
           sum += createHash("sha256").update(JSON.stringify(entry)).digest().readBigUInt64LE();
         [count, after] = [count + 1, item.key];
       }

@@ -5,20 +5,13 @@
  */
 import type { SignalOptions } from "@holdfast/environment";
 import { checkArrays } from "./array-paths.ts";
-import {
-  checkDeclared,
-  type Declared,
-  type Index,
-  infosOf,
-  named,
-  readIndexes,
-  writeIndexes,
-} from "./definitions.ts";
-import { IndexWriter } from "./entries.ts";
+import { type Claim, claimsOf, moveEntries } from "./claims.ts";
+import { type Declared, warnOfForeignForms } from "./declared.ts";
+import { checkDeclared, type Index, infosOf, named, readIndexes, writeIndexes } from "./definitions.ts";
 import { IndexError, NotIndexableError, NotUniqueError } from "./errors.ts";
 import { BUILDS, GARBAGE, newId } from "./layout.ts";
 import { INDEXES_MAX } from "./options.ts";
-import { runPass, type PassStep } from "./pass.ts";
+import { runPass, type PassStep, shippedBytesOf } from "./pass.ts";
 import type { Store, Writes } from "./ports.ts";
 import { sweep } from "./sweep.ts";
 import type { CollectionWorkOptions } from "./types.ts";
@@ -30,6 +23,7 @@ export async function declareIndexes(
   options: CollectionWorkOptions,
 ): Promise<void> {
   const { signal } = options;
+  for (const index of declared) warnOfForeignForms(store, index);
   const addMissing = async (items: Writes): Promise<readonly Index[]> => {
     const indexes = await readIndexes(items);
     for (const index of indexes) checkDeclared(store, index, declared);
@@ -143,13 +137,24 @@ async function runBuild(
     const own = indexes.filter(isOwn);
     if (own.length === 0) return undefined;
     names = own.map(({ name }) => name);
-    const writers = own.map((index) => new IndexWriter(store, items, index));
+    const wanted: Claim[] = [];
     return {
-      async visit(record) {
-        for (const index of own) checkArrays(store, index, record, record);
-        for (const writer of writers) await writer.add(record);
+      visit(record) {
+        let sizeBytes = 0;
+        for (const index of own) {
+          checkArrays(store, index, record, record);
+          for (const claim of claimsOf(store, index, record)) {
+            wanted.push(claim);
+            sizeBytes += shippedBytesOf(claim);
+          }
+        }
+        return sizeBytes;
       },
-      async finish() {
+      async write(isLast) {
+        // In order, neighbours share the blocks that their check reads, and the locks.
+        wanted.sort((one, other) => (one.entry < other.entry ? -1 : Number(one.entry > other.entry)));
+        await moveEntries(store, items, { given: [], wanted });
+        if (!isLast) return;
         const others = indexes.filter(({ name }) => named(own, name) === undefined);
         await writeIndexes(items, [...others, ...own.map((index) => ({ ...index, build: undefined }))]);
         items.delete(BUILDS + build);

@@ -2,11 +2,11 @@
 import type { SignalOptions } from "@holdfast/environment";
 import { countIfBalanced } from "./balance.ts";
 import { type Index, readIndexes } from "./definitions.ts";
-import { entryOf, readOwner } from "./entries.ts";
+import { entriesOf, hasEntry } from "./entries.ts";
 import { decodeRecord, ENTRIES, GARBAGE, ownerOf, recordKeyOf, RECORDS } from "./layout.ts";
 import type { Item, Reads, Store, Subject } from "./ports.ts";
 import type { CollectionCheck, IndexProblem } from "./types.ts";
-import { readRecord } from "./upkeep.ts";
+import { readRecords } from "./upkeep.ts";
 
 const STEP_COUNT = 100;
 const PROBLEMS_MAX = 100;
@@ -58,10 +58,9 @@ async function examineRecord({ subject, items, indexes }: View, item: Item): Ret
   const record = { key, value: decodeRecord(subject, key, item.value) };
   const problems: IndexProblem[] = [];
   for (const index of indexes) {
-    const entry = index.build === undefined ? entryOf(index, record) : undefined;
-    if (entry === undefined) continue;
-    if (typeof entry !== "string") problems.push({ index: index.name, key, kind: "invalid" });
-    else if ((await readOwner(items, entry)) !== key)
+    const entries = index.build === undefined ? entriesOf(index, record) : [];
+    if (!Array.isArray(entries)) problems.push({ index: index.name, key, kind: "invalid" });
+    else if ((await items.getMany(entries)).some((value) => (value && ownerOf(value)) !== key))
       problems.push({ index: index.name, key, kind: "missing" });
   }
   return problems;
@@ -73,8 +72,8 @@ async function examineEntry({ subject, items, indexes }: View, item: Item): Retu
   // Unless the index was dropped and awaits its sweep, its definition is lost.
   if (index === undefined)
     return (await items.get(GARBAGE)) === undefined ? [{ index: "", key, kind: "stray" }] : [];
-  const record = await readRecord(subject, items, key);
+  const [record] = await readRecords(subject, items, [{ key }]);
   const isRight =
-    record !== undefined && entryOf(index, record) === item.key && record.expiresAtMs === item.expiresAtMs;
+    record !== undefined && hasEntry(index, record, item.key) && record.expiresAtMs === item.expiresAtMs;
   return isRight ? [] : [{ index: index.name, key, kind: "stray" }];
 }

@@ -1,5 +1,6 @@
 /* What a program has said about a collection. A handle never writes without an index that it has declared. */
-import { checkDeclared, type Declared, type Index, named } from "./definitions.ts";
+import type { Declared } from "./declared.ts";
+import { checkDeclared, type Index, named } from "./definitions.ts";
 import { IndexError } from "./errors.ts";
 import type { Subject } from "./ports.ts";
 import type { Packer } from "./schema/packer.ts";

@@ -5,13 +5,12 @@
  * and it runs again if an index is added before its commit.
  */
 import { andThen, type Soon, utf8 } from "@holdfast/environment/internal";
+import { USER_KEY_BYTES_MAX } from "@holdfast/item-store/internal";
+import { declarationOf, type Declared, type Field, shapeOf } from "./declared.ts";
 import { IndexError } from "./errors.ts";
 import { DEFINITIONS, GARBAGE, newId } from "./layout.ts";
 import type { QueryReads, Subject, Writes } from "./ports.ts";
 import type { IndexInfo } from "./types.ts";
-
-/** A checked declaration. */
-export type Declared = Omit<IndexInfo, "state">;
 
 /** A stored index. During a rebuild, a name has two: the one that answers, and its successor. */
 export interface Index extends Declared {
@@ -20,6 +19,22 @@ export interface Index extends Declared {
   readonly build?: string | undefined;
 }
 
+/** An index as the item of the definitions has it. */
+interface StoredIndex extends Omit<Index, "fields" | "fieldOptions"> {
+  readonly fields: readonly (string | Field)[];
+}
+
+/**
+ * Release 0.4 knows no options. It fails on each record at a field that is an object, so it never writes a wrong entry. This index comes
+ * first, and has an id that is too long for any entry, so that the error tells the cause.
+ */
+const BARRIER: StoredIndex = {
+  name: "(an index has options: upgrade Holdfast to write here)",
+  fields: [],
+  unique: false,
+  id: "-".repeat(USER_KEY_BYTES_MAX),
+};
+
 /** The most text of definitions that is kept parsed. */
 const PARSED_LENGTH_MAX = 1_000_000;
 
@@ -27,17 +42,41 @@ const PARSED_LENGTH_MAX = 1_000_000;
 const parsed: Map<string, readonly Index[]> = new Map();
 let parsedLength = 0;
 
+const texts: WeakMap<Declared, string> = new WeakMap();
+
 export function readIndexes(items: QueryReads): Soon<readonly Index[]> {
-  return andThen(items.get(DEFINITIONS), (bytes) =>
-    bytes === undefined ? [] : indexesIn(utf8.decode(bytes)),
-  );
+  return andThen(items.get(DEFINITIONS), indexesIn);
+}
+
+/** The indexes in the item of the definitions. */
+export function indexesIn(bytes: Uint8Array | undefined): readonly Index[] {
+  if (bytes === undefined) return [];
+  const text = utf8.decode(bytes);
+  const known = parsed.get(text);
+  if (known !== undefined) return known;
+  // Only this package writes the definitions.
+  const stored = (JSON.parse(text) as { readonly indexes: readonly StoredIndex[] }).indexes;
+  const indexes = stored
+    .filter(({ name }) => name !== BARRIER.name)
+    .map((index) => ({ ...index, ...shapeOf(index.fields, index.where) }));
+  if (parsedLength > PARSED_LENGTH_MAX) parsed.clear();
+  parsedLength = (parsed.size === 0 ? 0 : parsedLength) + text.length;
+  parsed.set(text, indexes);
+  return indexes;
 }
 
 /** Replaces the definitions, and notes if that leaves entries behind. */
 export async function writeIndexes(items: Writes, indexes: readonly Index[]): Promise<void> {
   const kept = new Set(indexes.map(({ id }) => id));
   if ((await readIndexes(items)).some(({ id }) => !kept.has(id))) items.put(GARBAGE, JSON.stringify(newId()));
-  items.put(DEFINITIONS, JSON.stringify({ indexes }));
+  const stored = indexes.map((index) => ({
+    name: index.name,
+    ...declarationOf(index),
+    id: index.id,
+    build: index.build,
+  }));
+  const hasOptions = indexes.some(({ fieldOptions }) => fieldOptions !== undefined);
+  items.put(DEFINITIONS, JSON.stringify({ indexes: hasOptions ? [BARRIER, ...stored] : stored }));
 }
 
 /** The index of this name. A successor stands later in the list, so this is the ready one if there is any. */
@@ -48,10 +87,8 @@ export function named<T extends Declared>(indexes: readonly T[], name: string): 
 export function infosOf(indexes: readonly Index[]): IndexInfo[] {
   return indexes
     .filter((index) => named(indexes, index.name) === index)
-    .map(({ name, fields, unique, build }) => ({
-      name,
-      fields: [...fields],
-      unique,
+    .map(({ id: _id, build, ...declared }) => ({
+      ...structuredClone(declared),
       state: build === undefined ? "ready" : "building",
     }));
 }
@@ -74,33 +111,20 @@ export function readyIndex(subject: Subject, indexes: readonly Index[], name: st
 /** @throws {@link IndexError} if a declaration has the name of this index, but means another one. */
 export function checkDeclared(subject: Subject, index: Index, declared: readonly Declared[]): void {
   const wanted = named(declared, index.name);
-  if (wanted === undefined || isSame(wanted, index)) return;
+  if (wanted === undefined || textOf(wanted) === textOf(index)) return;
   throw new IndexError(
     "ERR_HOLDFAST_INDEX_DIFFERS",
     { collection: subject.name, index: index.name },
-    `is ${shapeOf(index)}, but is declared as ${shapeOf(wanted)}: give the new index another name, and remove the old one with dropIndex()`,
+    `is ${textOf(index)}, but is declared as ${textOf(wanted)}: give the new index another name, and remove the old one with dropIndex()`,
   );
 }
 
-function indexesIn(text: string): readonly Index[] {
-  const known = parsed.get(text);
+/** The text of a declaration, which is made once. */
+function textOf(index: Declared): string {
+  const known = texts.get(index);
   if (known !== undefined) return known;
-  // Only this package writes the definitions.
-  const { indexes } = JSON.parse(text) as { readonly indexes: readonly Index[] };
-  if (parsedLength > PARSED_LENGTH_MAX) parsed.clear();
-  parsedLength = (parsed.size === 0 ? 0 : parsedLength) + text.length;
-  parsed.set(text, indexes);
-  return indexes;
-}
-
-function isSame({ fields, unique }: Declared, other: Declared): boolean {
-  return (
-    unique === other.unique &&
-    fields.length === other.fields.length &&
-    fields.every((field, at) => field === other.fields[at])
-  );
-}
-
-function shapeOf({ fields, unique }: Declared): string {
-  return `${unique ? "unique " : ""}${JSON.stringify(fields)}`;
+  const { fields, unique, where } = declarationOf(index);
+  const text = `${unique === true ? "unique " : ""}${JSON.stringify(fields)}${where === undefined ? "" : ` where ${JSON.stringify(where)}`}`;
+  texts.set(index, text);
+  return text;
 }

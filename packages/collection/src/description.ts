@@ -12,9 +12,10 @@ import {
   strictOptionsOf,
 } from "@holdfast/environment/internal";
 import { parseJson } from "@holdfast/item-store/internal";
-import { checkDeclared, type Declared, type Index, named } from "./definitions.ts";
+import { declarationOf, type Declared, declaredOf } from "./declared.ts";
+import { checkDeclared, type Index, indexesIn, named } from "./definitions.ts";
 import { itemKeyOf, MIGRATIONS, recordKeyOf, RECORDS } from "./layout.ts";
-import { checkName, declaredOf, INDEXES_MAX } from "./options.ts";
+import { checkName, INDEXES_MAX } from "./options.ts";
 import type { Position } from "./pass.ts";
 import type { Item, Reads, Subject, Writes } from "./ports.ts";
 
@@ -41,13 +42,8 @@ const MIGRATIONS_MAX = 4096;
 
 /** The ready indexes in the item of the definitions, with whatever options they have. A build may still fail. */
 export function describeIndexes(definitions: Uint8Array | undefined): object {
-  // Only this package writes the item.
-  const indexes = definitions === undefined ? [] : (parseJson(definitions) as { indexes: Index[] }).indexes;
-  return Object.fromEntries(
-    indexes
-      .filter(({ build }) => build === undefined)
-      .map(({ name, id: _id, ...declaration }) => [name, declaration]),
-  );
+  const ready = indexesIn(definitions).filter(({ build }) => build === undefined);
+  return Object.fromEntries(ready.map((index) => [index.name, declarationOf(index)]));
 }
 
 /** The migrations in their items. A position names the key of a record. */

@@ -1,87 +1,94 @@
-/* The entry that a record has in an index. */
+/* The entries that a record has in an index. */
 import { Buffer } from "node:buffer";
 import { described } from "@holdfast/environment/internal";
 import { USER_KEY_BYTES_MAX } from "@holdfast/item-store/internal";
+import type { Declared } from "./declared.ts";
 import type { Index } from "./definitions.ts";
-import { NotIndexableError, NotUniqueError } from "./errors.ts";
-import { valueAt } from "./field-paths.ts";
-import { ENTRIES, ownerOf, VALUES_END } from "./layout.ts";
-import type { Reads, Subject, Writes } from "./ports.ts";
-import { INDEXABLE, isIndexable, sortable } from "./sortable.ts";
-import type { KeyedRecord } from "./types.ts";
+import { elementsAt, valueAt } from "./field-paths.ts";
+import { ENTRIES, VALUES_END } from "./layout.ts";
+import { encoded, INDEXABLE } from "./sortable.ts";
+import type { FieldOptions, KeyedRecord } from "./types.ts";
 
 /** A record as it is stored. */
 export interface StoredRecord extends KeyedRecord {
   readonly expiresAtMs: number | undefined;
 }
 
-/** Why a record cannot have an entry. */
+/** Why a record cannot have its entries. */
 export interface Misfit {
   readonly field: string;
   readonly reason: string;
 }
 
-/** The key of a record's entry; undefined if the record is not in the index. */
-export function entryOf(index: Index, { key, value }: KeyedRecord): string | Misfit | undefined {
-  let entry: string | undefined = ENTRIES + index.id;
-  for (const field of index.fields) {
-    const part = valueAt(value, field);
-    if (part === undefined) entry = undefined;
-    else if (isIndexable(part)) entry &&= entry + sortable(part);
-    else return { field, reason: `must be ${INDEXABLE}, not ${described(part)}` };
+/** A write of the record changes up to twice as many items for this index. */
+const ELEMENTS_MAX = 1000;
+
+/** The keys of a record's entries; none if the record is not in the index. */
+export function entriesOf(index: Index, { key, value }: KeyedRecord): string[] | Misfit {
+  if (index.where !== undefined && !meetsConditions(index, value)) return [];
+  let entries = [ENTRIES + index.id];
+  for (const [at, field] of index.fields.entries()) {
+    const options = index.fieldOptions?.[at];
+    if (options?.each === true) {
+      const [[head], elements] = [entries, encodedElements(value, field, options)];
+      if (!Array.isArray(elements)) return elements;
+      entries = head === undefined ? [] : elements.map((element) => head + element);
+      continue;
+    }
+    const part = valueAt(value, field) ?? null;
+    const text = encoded(part, options);
+    if (text === undefined && part !== null) return misfitOf(field, part);
+    if (text === undefined) entries = [];
+    else for (let own = 0; own < entries.length; own += 1) entries[own] += text;
   }
-  if (entry === undefined) return undefined;
-  entry += VALUES_END + (index.unique ? "" : key);
-  // A UTF-16 unit takes at most three bytes.
-  if (3 * entry.length <= USER_KEY_BYTES_MAX) return entry;
-  const excessBytes = Buffer.byteLength(entry) - USER_KEY_BYTES_MAX;
-  if (excessBytes <= 0) return entry;
-  const reason = `${index.unique ? "" : "together with the key "}is ${excessBytes} bytes too long: index a hash or the beginning of a long text`;
-  return { field: index.fields.join(", "), reason };
+  for (const [at, values] of entries.entries()) {
+    const entry = (entries[at] = values + VALUES_END + (index.unique ? "" : key));
+    // A UTF-16 unit takes at most three bytes.
+    const excessBytes =
+      3 * entry.length > USER_KEY_BYTES_MAX ? Buffer.byteLength(entry) - USER_KEY_BYTES_MAX : 0;
+    if (excessBytes <= 0) continue;
+    const reason = `${index.unique ? "" : "together with the key "}is ${excessBytes} bytes too long: index a hash or the beginning of a long text`;
+    return { field: index.fields.join(", "), reason };
+  }
+  return entries;
 }
 
-/** The key of the record that has this entry, if any. */
-export async function readOwner(items: Reads, entry: string): Promise<string | undefined> {
-  const value = await items.get(entry);
-  return value && ownerOf(value);
+/** True if the record, as it is now, has this entry. */
+export function hasEntry(index: Index, record: KeyedRecord, entry: string): boolean {
+  const entries = entriesOf(index, record);
+  return Array.isArray(entries) && entries.includes(entry);
 }
 
-/** Adds and removes the entries of one index in one transaction. */
-export class IndexWriter {
-  readonly #subject: Subject;
-  readonly #items: Writes;
-  readonly #index: Index;
+/** False if the option `where` leaves the record out. As in an index, a bigint equals its number. */
+export function meetsConditions({ where = {} }: Declared, record: unknown): boolean {
+  return Object.entries(where).every(([path, wanted]) => {
+    const value = valueAt(record, path) ?? null;
+    return value === wanted || (typeof value === "bigint" && encoded(value, {}) === encoded(wanted, {}));
+  });
+}
 
-  constructor(subject: Subject, items: Writes, index: Index) {
-    this.#subject = subject;
-    this.#items = items;
-    this.#index = index;
+/** An empty array counts as missing. */
+function encodedElements(record: unknown, field: string, options: FieldOptions): string[] | Misfit {
+  const elements = elementsAt(record, field);
+  const texts = new Set<string>();
+  for (const element of elements.length === 0 ? [null] : elements) {
+    const text = encoded(element ?? null, options);
+    if (text !== undefined) texts.add(text);
+    else if (element !== undefined && element !== null) return misfitOf(field, element, true);
+    if (texts.size > ELEMENTS_MAX)
+      return {
+        field,
+        reason: `has more than ${ELEMENTS_MAX} distinct elements: give them a collection of their own`,
+      };
   }
+  return [...texts];
+}
 
-  /** @throws {@link NotIndexableError}, {@link NotUniqueError} */
-  async add(record: StoredRecord): Promise<void> {
-    const [index, { key, expiresAtMs }] = [this.#index, record];
-    const entry = entryOf(index, record);
-    if (entry === undefined) return;
-    const facts = { collection: this.#subject.name, index: index.name, key };
-    if (typeof entry !== "string")
-      throw new NotIndexableError({ ...facts, field: entry.field }, entry.reason);
-    const otherKey = await this.#otherOwner(entry, key);
-    if (otherKey !== undefined)
-      throw new NotUniqueError({ ...facts, field: index.fields.join(", "), otherKey });
-    // The entry ends at the same instant as its record, which frees a unique value.
-    this.#items.put(entry, key, expiresAtMs === undefined ? undefined : { expiresAtMs });
-  }
-
-  /** A record that a build has not reached may be a misfit, or a duplicate whose entry is that of another record. */
-  async remove(record: StoredRecord): Promise<void> {
-    const entry = entryOf(this.#index, record);
-    if (typeof entry === "string" && (await this.#otherOwner(entry, record.key)) === undefined)
-      this.#items.delete(entry);
-  }
-
-  async #otherOwner(entry: string, key: string): Promise<string | undefined> {
-    const owner = this.#index.unique ? await readOwner(this.#items, entry) : undefined;
-    return owner === key ? undefined : owner;
-  }
+function misfitOf(field: string, value: unknown, isElement: boolean = false): Misfit {
+  const advice =
+    Array.isArray(value) && !isElement ? ": to index its elements, declare { path, each: true }" : "";
+  return {
+    field,
+    reason: `must ${isElement ? "have only elements that are" : "be"} ${INDEXABLE}, not ${described(value)}${advice}`,
+  };
 }

@@ -6,13 +6,16 @@ type RecordFacts = Readonly<Record<"collection" | "key" | "field", string>>;
 type DuplicateFacts = RecordFacts & Readonly<Record<"index" | "otherKey", string>>;
 type IndexFacts = Readonly<Record<"collection" | "index", string>>;
 
-/** Two records would have the same values in a unique index. Nothing was written. */
+/** Two records would have the same values in a unique index, or `insert` has met a record. Nothing was written. */
 export class NotUniqueError extends HoldfastError<"ERR_HOLDFAST_NOT_UNIQUE", DuplicateFacts> {
   static override readonly name: string = "NotUniqueError";
 
   constructor(facts: DuplicateFacts) {
     const { index, field, otherKey } = facts;
-    const message = `${recordOf(facts)} has the same ${field} as ${described(otherKey)}, but the index "${index}" is unique`;
+    const message =
+      index === ""
+        ? `${recordOf(facts)} exists already: put() replaces a record`
+        : `${recordOf(facts)} has the same ${field} as ${described(otherKey)}, but the index "${index}" is unique`;
     super("ERR_HOLDFAST_NOT_UNIQUE", "conflict", visible(message), facts);
   }
 }

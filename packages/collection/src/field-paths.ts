@@ -14,6 +14,24 @@ export function valueAt(record: unknown, path: string): unknown {
   return value ?? undefined;
 }
 
+/** The values at a path that may lead through arrays, sets and maps. One of those at its end gives its elements. */
+export function elementsAt(record: unknown, path: string): unknown[] {
+  const follow = (value: unknown, name: string): unknown[] =>
+    hasField(value, name)
+      ? [Reflect.get(value, name)]
+      : hasElements(value, name)
+        ? Array.from(value.values()).flatMap((element) => follow(element, name))
+        : [];
+  let values = [record];
+  for (const name of path.split("."))
+    values = values.length === 1 ? follow(values[0], name) : values.flatMap((value) => follow(value, name));
+  const elements: unknown[] = [];
+  for (const value of values)
+    if (Array.isArray(value) || types.isSet(value)) for (const element of value) elements.push(element);
+    else elements.push(value);
+  return elements;
+}
+
 /** The beginning of a path up to an array, a set or a map whose elements it cannot reach. "tags.0" and "tags.length" have none. */
 export function arrayOn(record: unknown, path: string): string | undefined {
   const names = path.split(".");
@@ -29,7 +47,7 @@ function hasField(value: unknown, name: string): value is object {
   return typeof value === "object" && value !== null && Object.hasOwn(value, name);
 }
 
-function hasElements(value: unknown, name: string): boolean {
+function hasElements(value: unknown, name: string): value is { values(): Iterable<unknown> } {
   if (Array.isArray(value)) return value.length > 0 && !POSITION.test(name);
   return (types.isSet(value) || types.isMap(value)) && value.size > 0;
 }

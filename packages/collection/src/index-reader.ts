@@ -9,8 +9,9 @@ import {
   strictOptionsOf,
 } from "@holdfast/environment/internal";
 import { USER_KEY_BYTES_MAX } from "@holdfast/item-store/internal";
-import { checkDeclared, type Declared, type Index, readIndexes, readyIndex } from "./definitions.ts";
-import { entryOf } from "./entries.ts";
+import type { Declared } from "./declared.ts";
+import { checkDeclared, type Index, readIndexes, readyIndex } from "./definitions.ts";
+import { hasEntry } from "./entries.ts";
 import { IndexError } from "./errors.ts";
 import { decodeRecord, ownerOf, RECORDS, VALUES_END } from "./layout.ts";
 import { type OpenScan, openScan } from "./open-scans.ts";
@@ -24,7 +25,10 @@ import { checkTypes } from "./value-types.ts";
 const SCAN_PAGE_COUNT = 100;
 
 /** The records of a collection in the order of one index. */
-export class CollectionIndex<T = unknown, Values extends readonly unknown[] = readonly IndexValue[]> {
+export class CollectionIndex<
+  T = unknown,
+  Values extends readonly unknown[] = readonly (IndexValue | null)[],
+> {
   readonly #access: ReadAccess;
   readonly #name: string;
   readonly #declared: readonly Declared[];
@@ -88,10 +92,7 @@ export class CollectionIndex<T = unknown, Values extends readonly unknown[] = re
       let cursor: string | undefined = "";
       for (let leftCount = limit; leftCount > 0 && cursor !== undefined;) {
         const next = { ...range, cursor, limit: Math.min(leftCount, SCAN_PAGE_COUNT) };
-        const page: RecordPage<T> = await moment.read(
-          async (items) => this.#page(items, await this.#index(items), next),
-          { signal },
-        );
+        const page: RecordPage<T> = await moment.read((items) => this.pageIn(items, next), { signal });
         ({ cursor } = page);
         leftCount -= page.items.length;
         yield* page.items;
@@ -101,7 +102,7 @@ export class CollectionIndex<T = unknown, Values extends readonly unknown[] = re
     }
   }
 
-  /** The number of records in a range. It reads each of their entries, but no record. */
+  /** The number of records that a scan would give. It reads each of their entries, but no record. */
   count(options?: IndexRange<Values>): Promise<number>;
   count(options?: IndexRange<readonly unknown[]>): Promise<number> {
     const access = this.#access;
@@ -117,6 +118,14 @@ export class CollectionIndex<T = unknown, Values extends readonly unknown[] = re
         }
       }, range);
     });
+  }
+
+  /** @internal A page within a transaction. */
+  protected pageIn(
+    items: QueryReads,
+    range: IndexRange<readonly unknown[]> & CursorOptions,
+  ): Soon<RecordPage<T>> {
+    return andThen(this.#index(items), (index) => this.#page(items, index, range));
   }
 
   /** A transaction depends on all that it reads. So the scan begins with one record, and reads more at a time as the loop goes on. */
@@ -201,7 +210,7 @@ export class CollectionIndex<T = unknown, Values extends readonly unknown[] = re
         const bytes = scan?.replaced.get(key) ?? values[at];
         // The program declares the type of its records.
         const record = bytes && { key, value: decodeRecord(this.#access, key, bytes) as T };
-        if (record !== undefined && entryOf(index, record) === entry.key) records.push(record);
+        if (record !== undefined && hasEntry(index, record, entry.key)) records.push(record);
         else doubted.push(entry);
       });
       return doubted.length === 0 ? records : andThen(this.#checkEnded(items, index, doubted), () => records);

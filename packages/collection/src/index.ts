@@ -1,4 +1,5 @@
 export type { CollectionIndex } from "./index-reader.ts";
+export type { WritableIndex } from "./index-writer.ts";
 export type { RecordReader } from "./record-reader.ts";
 export type { RecordWriter } from "./record-writer.ts";
 export type { Records } from "./records.ts";
@@ -7,8 +8,11 @@ export type {
   CollectionProgress,
   CollectionWorkOptions,
   CursorOptions,
+  DeletionOptions,
+  FieldOptions,
   IndexDeclaration,
   IndexDeclarations,
+  IndexField,
   IndexInfo,
   IndexProblem,
   IndexRange,

@@ -1,9 +1,10 @@
 export { warnOfStoredArrays } from "./array-paths.ts";
-export { declareIndexes, rebuildIndexes, redeclarer } from "./builds.ts";
+export { declareIndexes, dropIndexes, rebuildIndexes, redeclarer } from "./builds.ts";
 export type { Declaration } from "./declaration.ts";
 export { checkDeclared, readIndexes } from "./definitions.ts";
 export { decodeRecord, DEFINITIONS, MIGRATIONS, recordKeyOf, RECORDS, itemKeyOf } from "./layout.ts";
-export { checkSchema, declaredOf, WORK_OPTIONS } from "./options.ts";
+export { declaredOf } from "./declared.ts";
+export { checkSchema, WORK_OPTIONS } from "./options.ts";
 export { Packer } from "./schema/packer.ts";
 export type * from "./ports.ts";
 export { RecordReader } from "./record-reader.ts";

@@ -16,14 +16,15 @@ export interface OpenScan {
 
 const scansOfAttempts: WeakMap<object, Set<OpenScan>> = new WeakMap();
 
-export function openScan({ name: collection, attempt = {} }: Subject): OpenScan {
-  const scans = scansOfAttempts.get(attempt) ?? new Set();
+export function openScan({ name: collection, attempt }: Subject): OpenScan {
+  const run = attempt?.run ?? {};
+  const scans = scansOfAttempts.get(run) ?? new Set();
   const scan: OpenScan = { collection, replaced: new Map(), close: () => void scans.delete(scan) };
-  scansOfAttempts.set(attempt, scans.add(scan));
+  scansOfAttempts.set(run, scans.add(scan));
   return scan;
 }
 
 export function noteReplaced({ name, attempt }: Subject, key: string, bytes: Uint8Array): void {
-  for (const { collection, replaced } of (attempt && scansOfAttempts.get(attempt)) ?? [])
+  for (const { collection, replaced } of (attempt && scansOfAttempts.get(attempt.run)) ?? [])
     if (collection === name && !replaced.has(key)) replaced.set(key, bytes);
 }

@@ -14,11 +14,10 @@ import {
   wrongType,
 } from "@holdfast/environment/internal";
 import { checkLifetime } from "@holdfast/item-store/internal";
-import type { Declared } from "./definitions.ts";
 import type {
   CollectionWorkOptions,
   CursorOptions,
-  IndexDeclaration,
+  DeletionOptions,
   IndexRange,
   PutRecordOptions,
   RecordChange,
@@ -29,15 +28,13 @@ import type {
 
 /** Each write reads all definitions, and may write two entries for each. */
 export const INDEXES_MAX = 32;
-const FIELDS_MAX = 16;
-const FIELD_LENGTH_MAX = 200;
 
 /** A page or a batch is one transaction, which can read 65,536 keys. */
 const RECORDS_MAX = 10_000;
 
 const NAME = /^[\w.-]{1,100}$/;
 
-const checkedLater: Check = () => {};
+export const checkedLater: Check = () => {};
 
 const ORDER = {
   limit: (name: string, limit: unknown): void =>
@@ -45,6 +42,8 @@ const ORDER = {
   reverse: checkBoolean,
   signal: checkSignal,
 };
+
+const SELECTING: ReadonlySet<string> = new Set(["prefix", "startsWith", "from", "to", "after", "before"]);
 
 const LIFETIME = { expiresMs: checkedLater, expiresAtMs: checkedLater };
 
@@ -83,6 +82,27 @@ export const INDEX_PAGE: OptionChecks<IndexRange<readonly unknown[]> & CursorOpt
 export function pageOptionsOf<T extends CursorOptions>(given: T, checks: OptionChecks<T>): T {
   const own = strictOptionsOf(given, checks);
   if (own.limit === undefined) throw new TypeError("options needs a limit, such as { limit: 20 }");
+  return own;
+}
+
+/** A variable that is undefined by mistake must not widen a deletion. */
+export function deletionOptionsOf<T extends IndexRange<readonly unknown[]> | RecordRange>(
+  given: (T & DeletionOptions) | undefined,
+  checks: OptionChecks<T>,
+): T {
+  // The checks of `T` and that of `all` cover their intersection.
+  const own = strictOptionsOf(given, { ...checks, all: checkBoolean } as OptionChecks<T & DeletionOptions>);
+  const named = Object.entries(given ?? {}).filter(([name]) => SELECTING.has(name));
+  const [missing] = named.find(([, value]) => value === undefined) ?? [];
+  if (missing !== undefined)
+    throw new TypeError(
+      `options.${missing} is undefined, which does not limit the deletion: pass a value, or leave the option out`,
+    );
+  if (
+    own.all !== true &&
+    named.every(([, value]) => value === "" || (Array.isArray(value) && value.length === 0))
+  )
+    throw new TypeError("options needs a range; { all: true } deletes all records");
   return own;
 }
 
@@ -126,39 +146,6 @@ export function checkSchema(name: string, schema: unknown): void {
   const standard: object = Object(Reflect.get(Object(schema), "~standard"));
   if (Reflect.get(standard, "version") !== 1 || typeof Reflect.get(standard, "validate") !== "function")
     throw wrongType(name, "a Standard Schema, such as one of Zod or Valibot", schema);
-}
-
-export function declaredOf(indexes: unknown = {}): readonly Declared[] {
-  if (typeof indexes !== "object" || indexes === null || Symbol.iterator in indexes)
-    throw wrongType("indexes", 'an object such as { email: { fields: ["email"] } }', indexes);
-  return Object.entries(indexes).map(([name, declaration]) => {
-    checkName("the name of an index", name);
-    const checks = { fields: checkedLater, unique: checkBoolean };
-    const { fields, unique = false } = strictOptionsOf<IndexDeclaration>(
-      declaration,
-      checks,
-      `indexes.${name}`,
-    );
-    return { name, fields: fieldsOf(`indexes.${name}.fields`, fields), unique };
-  });
-}
-
-function fieldsOf(name: string, fields: readonly string[]): readonly string[] {
-  if (!Array.isArray(fields)) throw wrongType(name, "an array", fields);
-  integerIn(1, FIELDS_MAX)(`${name}.length`, fields.length);
-  return Array.from(fields, (field: string, at) => {
-    checkText(`${name}[${at}]`, field);
-    if (field.startsWith("-"))
-      throw new RangeError(
-        `${name}[${at}] begins with a dash, but all fields sort upwards: query with reverse, or store the negative number`,
-      );
-    if (field.length <= FIELD_LENGTH_MAX && !field.split(".").includes("")) return field;
-    throw outOfRange(
-      `${name}[${at}]`,
-      `a name or a path such as "address.city", of up to ${FIELD_LENGTH_MAX} characters`,
-      field,
-    );
-  });
 }
 
 function boundsBy(check: Check): Record<"prefix" | "from" | "to" | "after" | "before", Check> {

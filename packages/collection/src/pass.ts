@@ -1,17 +1,25 @@
 /*
  * A pass over all records, for a build or a migration.
  *
- * Each step is one small transaction that also stores the position. So each record is passed once, writers wait only briefly, and any
+ * Each step is one short transaction that also stores the position. So each record is passed once, writers wait only briefly, and any
  * process resumes after a kill. A process that sees the position move leaves the work to the other one, until it stands still.
  */
-import { hasCode, KIB, type SignalOptions } from "@holdfast/environment/internal";
+import { hasCode, KIB, MIB, type SignalOptions, type Soon } from "@holdfast/environment/internal";
 import { monotonicMs, setTimeout } from "@holdfast/environment/real-time";
+import { SHIPPED_BYTES_MAX } from "@holdfast/item-store/internal";
+import type { Claim } from "./claims.ts";
 import type { StoredRecord } from "./entries.ts";
 import { decodeRecord, readJson, recordKeyOf, RECORDS } from "./layout.ts";
 import type { Store, Writes } from "./ports.ts";
 
 /** A step ends at the first of these limits. The server executes a transaction of this size without a hand-over of locks. */
-const STEP = { count: 250, bytes: 48 * KIB, ms: 100 } as const;
+const STEP = { count: 2000, readBytes: MIB, shippedBytes: SHIPPED_BYTES_MAX - 64 * KIB, ms: 100 } as const;
+
+/** Steps grow while they meet no writer. */
+const FIRST_COUNT = 16;
+
+/** What the check of a scan and an item of a commit cost beside their keys and values. */
+const ITEM_BYTES = 32;
 
 /** How long another process has for its next step. */
 const PATIENCE_MS = 300;
@@ -31,9 +39,10 @@ export interface PassedRecord extends StoredRecord {
 
 /** What one step does, in its transaction. */
 export interface PassStep {
-  visit(record: PassedRecord): Promise<void>;
-  /** Called after the last record of the collection. */
-  finish?(): Promise<void>;
+  /** Notes the work for a record. Returns about how many bytes of reads and writes that adds to the commit. */
+  visit(record: PassedRecord): Soon<number>;
+  /** Does the work of the step. `isLast` is true after the last record of the collection. */
+  write(isLast: boolean): Promise<void>;
 }
 
 export interface Pass extends SignalOptions {
@@ -41,6 +50,11 @@ export interface Pass extends SignalOptions {
   /** Undefined if the pass is no longer needed. */
   stepIn(items: Writes): Promise<PassStep | undefined>;
   report(doneCount: number): void;
+}
+
+/** The bytes of an entry in a commit. One of a unique index is also read. */
+export function shippedBytesOf({ index, entry, key }: Claim): number {
+  return (index.unique ? 2 : 1) * (2 * ITEM_BYTES + entry.length) + key.length;
 }
 
 /** Resolves with the number of records, once this process or another one has finished the pass. */
@@ -52,17 +66,19 @@ export function runPass(store: Store, pass: Pass): Promise<number> {
 async function runSteps(store: Store, pass: Pass): Promise<number> {
   const { positionKey, signal } = pass;
   let known: Position | undefined;
-  let limit: number = STEP.count;
+  let [limit, runsCount]: [number, number] = [FIRST_COUNT, 0];
   const attempt = async (
     items: Writes,
   ): Promise<{ readonly position: Position; readonly isOwn: boolean }> => {
+    // A step that is repeated may hold up the writers that it has met.
+    if ((runsCount += 1) > 1) limit = Math.ceil(limit / 4);
     const position = (await readJson<Position>(items, positionKey)) ?? { doneCount: 0 };
     const step = position.isDone === true ? undefined : await pass.stepIn(items);
     if (step === undefined) return { position: { ...position, isDone: true }, isOwn: false };
     if (known !== undefined && known.after !== position.after) return { position, isOwn: false };
     const next = await advance(store, items, { step, position, limit });
     items.put(positionKey, JSON.stringify(next));
-    if (next.isDone === true) await step.finish?.();
+    await step.write(next.isDone === true);
     return { position: next, isOwn: true };
   };
   for (;;) {
@@ -79,7 +95,9 @@ async function runSteps(store: Store, pass: Pass): Promise<number> {
         return undefined;
       throw error;
     });
-    limit = outcome === undefined ? Math.ceil(limit / 8) : Math.min(STEP.count, limit + 1);
+    if (outcome === undefined || runsCount === 1)
+      limit = Math.ceil(outcome === undefined ? limit / 8 : Math.min(STEP.count, 1.5 * limit));
+    runsCount = 0;
     if (outcome === undefined) continue;
     known = outcome.position;
     if (outcome.isOwn || known.isDone !== true) pass.report(known.doneCount);
@@ -94,14 +112,19 @@ async function advance(
   { step, position, limit }: { readonly step: PassStep; readonly position: Position; readonly limit: number },
 ): Promise<Position> {
   const untilMs = monotonicMs() + STEP.ms;
-  let [count, sizeBytes] = [0, 0];
+  let [count, readBytes, shippedBytes] = [0, 0, 0];
   for await (const item of items.scan({ prefix: RECORDS, after: position.after, limit })) {
     const key = recordKeyOf(item.key);
     const { value: bytes, expiresAtMs } = item;
-    await step.visit({ key, bytes, value: decodeRecord(store, key, bytes), expiresAtMs });
-    count += 1;
-    sizeBytes += item.value.length;
-    if (count === limit || sizeBytes >= STEP.bytes || monotonicMs() >= untilMs)
+    const added = step.visit({ key, bytes, value: decodeRecord(store, key, bytes), expiresAtMs });
+    shippedBytes += ITEM_BYTES + (typeof added === "number" ? added : await added);
+    [count, readBytes] = [count + 1, readBytes + bytes.length];
+    if (
+      count === limit ||
+      readBytes >= STEP.readBytes ||
+      shippedBytes >= STEP.shippedBytes ||
+      monotonicMs() >= untilMs
+    )
       return { after: item.key, doneCount: position.doneCount + count };
   }
   return { doneCount: position.doneCount + count, isDone: true };

@@ -49,8 +49,16 @@ export interface Subject {
   wallMs(): number;
   /** Tells the programmer; by default in a warning of the process. Each function is told of each cause once. */
   readonly warn?: ((code: WarningCode, text: string) => void) | undefined;
-  /** Stands for the run of a program's transaction, if the items are reached through one. */
-  readonly attempt?: object | undefined;
+  /** Present if the items are reached through a program's transaction. */
+  readonly attempt?: Attempt | undefined;
+}
+
+/** One run of a program's transaction. */
+export interface Attempt {
+  /** The same object for all ways into this run. */
+  readonly run: object;
+  /** Calls `check` after the body and all its writes. An error of that fails the transaction. */
+  atEnd(check: () => void): void;
 }
 
 /** A way to read a collection. */
@@ -81,6 +89,8 @@ export interface WritePlan extends SignalOptions {
 export interface WriteAccess extends ReadAccess {
   /** Runs a body in a transaction, after the earlier calls on its keys. An error of the body must fail that transaction. */
   write<R>(body: (items: Writes) => Promise<R>, plan: WritePlan): Promise<R>;
+  /** Runs work that writes a range of items in several transactions. It comes after the earlier calls on that range, and before the later ones. */
+  inSteps<R>(work: (transact: BodyRunner<Writes>) => Promise<R>, range: RecordRange): Promise<R>;
   /** Runs code of the program that a write waits for, and refuses its calls on collections, which could wait for that write. */
   confine<R>(work: () => R | Promise<R>): R | Promise<R>;
 }

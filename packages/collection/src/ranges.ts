@@ -10,7 +10,7 @@ import { USER_KEY_BYTES_MAX } from "@holdfast/item-store/internal";
 import type { Index } from "./definitions.ts";
 import { ABOVE, ENTRIES, RECORDS } from "./layout.ts";
 import type { Item, QueryReads, Reads } from "./ports.ts";
-import { INDEXABLE, isIndexable, sortable, textBeginning } from "./sortable.ts";
+import { encoded, encodedBeginning, INDEXABLE } from "./sortable.ts";
 import type { CursorOptions, IndexRange, RecordRange } from "./types.ts";
 
 /** Ranges of items, the lowest first. Their keys all begin with `base`, which cursors leave out, so that they outlast a rebuild. */
@@ -48,31 +48,22 @@ export function spanOfIndex(index: Index, given: IndexRange<readonly unknown[]>)
   if (!Array.isArray(values))
     throw wrongType("prefix", "an array of whole values (startsWith finds the beginning of a text)", values);
   const fixed = beginningOf(index, "prefix", values);
-  const [from, to, after, before] = BOUNDS.map((name) => {
-    const bound = valuesOfBound(given, name);
-    const key = bound && beginningOf(index, name, bound);
-    if (key?.startsWith(fixed) !== false) return key;
-    throw new TypeError(
-      `${name} lies outside the prefix: repeat the prefix in the array, or pass only the next field's value`,
-    );
-  });
-  if (isBelow(to && to + ABOVE, from) || isBelow(before && before + ABOVE, after))
-    throw new TypeError("the bounds are swapped: from and after are the low end, also with reverse");
+  const bounds = BOUNDS.filter((name) => given[name] !== undefined);
+  if (bounds.length > 0) checkBounds(index, given);
   if (startsWith !== undefined) beginningOf(index, "startsWith", [...values, startsWith]);
   const [base, prefix] = [
     ENTRIES + index.id,
-    fixed + (startsWith === undefined ? "" : textBeginning(startsWith)),
+    fixed +
+      (startsWith === undefined ? "" : encodedBeginning(startsWith, index.fieldOptions?.[values.length])),
   ];
   // Searches come from people, and no record has a value that is too long for an entry.
   if (Buffer.byteLength(prefix) >= USER_KEY_BYTES_MAX) return { base, ranges: [] };
-  if ((from ?? to ?? after ?? before) === undefined)
-    return { base, ranges: [{ prefix, reverse, signal }], limit, reverse };
-  const whole: Stretch = [
-    higher(higher(fixed, from), after && after + ABOVE),
-    lower(lower(fixed + ABOVE, before), to && to + ABOVE),
-  ];
-  const ranges = otherTypes(index, given)
-    .reduce((stretches, gap) => stretches.flatMap((stretch) => without(stretch, gap)), [whole])
+  if (bounds.length === 0) return { base, ranges: [{ prefix, reverse, signal }], limit, reverse };
+  const ranges = [...bounds.flatMap((name) => beyond(index, given, name)), ...otherTypes(index, given)]
+    .reduce<Stretch[]>(
+      (stretches, gap) => stretches.flatMap((stretch) => without(stretch, gap)),
+      [[fixed, fixed + ABOVE]],
+    )
     .map(([low, high]) => ({ prefix, from: low, before: high, reverse, signal }));
   return { base, ranges, limit, reverse };
 }
@@ -146,9 +137,41 @@ async function* joined(
   }
 }
 
+function checkBounds(index: Index, range: IndexRange<readonly unknown[]>): void {
+  const upwards = {
+    ...index,
+    fieldOptions: index.fields.map((_, at) => ({ ...index.fieldOptions?.[at], descending: false })),
+  };
+  const fixed = beginningOf(upwards, "prefix", range.prefix ?? []);
+  const [from, to, after, before] = BOUNDS.map((name) => {
+    const bound = valuesOfBound(range, name);
+    const key = bound && beginningOf(upwards, name, bound);
+    if (key?.startsWith(fixed) !== false) return key;
+    throw new TypeError(
+      `${name} lies outside the prefix: repeat the prefix in the array, or pass only the next field's value`,
+    );
+  });
+  if (isBelow(to && to + ABOVE, from) || isBelow(before && before + ABOVE, after))
+    throw new TypeError("the bounds are swapped: from and after are the low end, also with reverse");
+}
+
+/** The entries that a bound leaves out. They are found field by field, so a range has the same records however its fields sort. */
+function beyond(index: Index, range: IndexRange<readonly unknown[]>, name: BoundName): Stretch[] {
+  const values = valuesOfBound(range, name) ?? [];
+  const gaps: Stretch[] = [];
+  let head = beginningOf(index, name, range.prefix ?? []);
+  for (let at = range.prefix?.length ?? 0; at < values.length; at += 1) {
+    const key = beginningOf(index, name, values.slice(0, at + 1));
+    const isFirst = (name === "from" || name === "after") !== (index.fieldOptions?.[at]?.descending === true);
+    gaps.push(isFirst ? [head, key] : [key + ABOVE, head + ABOVE]);
+    head = key;
+  }
+  return name === "after" || name === "before" ? [...gaps, [head, head + ABOVE]] : gaps;
+}
+
 /**
  * The entries that a bound would compare with a value of another type. An index sorts its values by type first, so text would count
- * as later than every date. Bounds of two types for one field select all that lies between them.
+ * as later than every date. Bounds of two types for one field select all that lies between them, and null is below all types.
  */
 function otherTypes(index: Index, range: IndexRange<readonly unknown[]>): Stretch[] {
   const typesOfHeads = new Map<string, Set<string>>();
@@ -156,12 +179,12 @@ function otherTypes(index: Index, range: IndexRange<readonly unknown[]>): Stretc
     const values = valuesOfBound(range, name) ?? [];
     for (let at = range.prefix?.length ?? 0; at < values.length; at += 1) {
       const head = beginningOf(index, name, values.slice(0, at));
-      const type = beginningOf(index, name, values).charAt(head.length);
+      const type = values[at] === null ? "" : beginningOf(index, name, values).charAt(head.length);
       typesOfHeads.set(head, (typesOfHeads.get(head) ?? new Set<string>()).add(type));
     }
   }
   return [...typesOfHeads].flatMap(([head, [type, other]]): Stretch[] =>
-    type === undefined || other !== undefined
+    type === undefined || type === "" || other !== undefined
       ? []
       : [
           [head, head + type],
@@ -203,15 +226,25 @@ function behind(span: ItemRanges, cursor: unknown): ItemRanges {
 }
 
 /** What the keys of all entries with these first values begin with. */
-export function beginningOf({ id, name, fields }: Index, option: string, values: readonly unknown[]): string {
+export function beginningOf(
+  { id, name, fields, fieldOptions }: Index,
+  option: string,
+  values: readonly unknown[],
+): string {
   if (values.length > fields.length)
     throw new RangeError(
       `${option} reaches field ${values.length}, but the index "${name}" has only ${fields.join(", ")}`,
     );
   let key = ENTRIES + id;
   for (const [at, value] of values.entries()) {
-    if (!isIndexable(value)) throw wrongType(`the value for the field ${fields[at]}`, INDEXABLE, value);
-    key += sortable(value);
+    const text = encoded(value, fieldOptions?.[at]);
+    if (text === undefined)
+      throw wrongType(
+        `the value for the field ${fields[at]}`,
+        `${INDEXABLE}${value === null ? " (null needs { path, nulls: true })" : ""}`,
+        value,
+      );
+    key += text;
   }
   return key;
 }

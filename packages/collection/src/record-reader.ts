@@ -7,8 +7,10 @@ import {
   wrongType,
 } from "@holdfast/environment/internal";
 import type { ItemLifetime } from "@holdfast/item-store";
-import { type Declared, infosOf, readIndexes } from "./definitions.ts";
+import type { Declared } from "./declared.ts";
+import { infosOf, readIndexes } from "./definitions.ts";
 import { CollectionIndex } from "./index-reader.ts";
+import type { WritableIndex } from "./index-writer.ts";
 import { decodeRecord, itemKeyOf, recordKeyOf } from "./layout.ts";
 import { pageOptionsOf, RECORD_PAGE, RECORD_RANGE } from "./options.ts";
 import type { Item, ReadAccess, Reads } from "./ports.ts";
@@ -24,6 +26,11 @@ import type {
   ValuesOf,
 } from "./types.ts";
 
+/** `by` has one declaration for all handles. With an override, one that knows its indexes would not fit the type of one that does not. */
+type IndexOf<Handle, T, Values extends readonly unknown[]> = "deleteRange" extends keyof Handle
+  ? WritableIndex<T, Values>
+  : CollectionIndex<T, Values>;
+
 /** The reads of a collection. Keys are text of 1 to 1,023 bytes. */
 export class RecordReader<T = unknown, Indexes extends KnownIndexes = IndexDeclarations<T>> {
   /** The name of the collection, and of its dataset. */
@@ -38,12 +45,13 @@ export class RecordReader<T = unknown, Indexes extends KnownIndexes = IndexDecla
     this.#declared = declared;
   }
 
-  /** The queries of an index. */
+  /** The queries of an index. That of a handle which can write also has `deleteRange`. */
   by<Name extends keyof Indexes & string>(
     index: Name,
-  ): CollectionIndex<T, ValuesOf<T, Indexes[Name]["fields"]>> {
+  ): IndexOf<this, T, ValuesOf<T, Indexes[Name]["fields"]>>;
+  by(index: string): unknown {
     checkText("index", index);
-    return new CollectionIndex(this.#access, index, this.#declared);
+    return this.indexNamed(index);
   }
 
   /** The record of a key, or undefined if there is none. */
@@ -116,6 +124,11 @@ export class RecordReader<T = unknown, Indexes extends KnownIndexes = IndexDecla
     return access.call("indexes", undefined, async () =>
       infosOf(await access.read(readIndexes, strictOptionsOf(options, SIGNAL_OPTIONS))),
     );
+  }
+
+  /** @internal */
+  protected indexNamed(name: string): CollectionIndex {
+    return new CollectionIndex(this.#access, name, this.#declared);
   }
 
   #read<R>(call: string, options: object | undefined, body: (items: Reads) => Promise<R>): Promise<R> {

@@ -7,22 +7,36 @@ import {
   strictOptionsOf,
 } from "@holdfast/environment/internal";
 import type { Declaration } from "./declaration.ts";
-import { itemKeyOf } from "./layout.ts";
+import { deleteInSteps } from "./deletion.ts";
+import type { CollectionIndex } from "./index-reader.ts";
+import { WritableIndex } from "./index-writer.ts";
+import { itemKeyOf, recordKeyOf } from "./layout.ts";
 import { newKey } from "./new-key.ts";
-import { changesOf, LIFETIME_OPTIONS, PUT_OPTIONS, timedOptionsOf, UPDATE_OPTIONS } from "./options.ts";
+import {
+  changesOf,
+  deletionOptionsOf,
+  LIFETIME_OPTIONS,
+  PUT_OPTIONS,
+  RECORD_RANGE,
+  timedOptionsOf,
+  UPDATE_OPTIONS,
+} from "./options.ts";
 import type { WriteAccess, WritePlan, Writes } from "./ports.ts";
+import { rangeOfRecords, readPage, spanOfRecords } from "./ranges.ts";
 import { RecordReader } from "./record-reader.ts";
 import type { Packed, Packer } from "./schema/packer.ts";
 import { returnedBy, rewrite } from "./schema/rewrite.ts";
 import type {
+  DeletionOptions,
   IndexDeclarations,
   KnownIndexes,
   PutRecordOptions,
   RecordChange,
   RecordLifetime,
+  RecordRange,
   UpdateRecordOptions,
 } from "./types.ts";
-import { applyChanges, type Change, readRecord } from "./upkeep.ts";
+import { applyChanges, type Change, readRecords } from "./upkeep.ts";
 
 /** The assumed size of a record's entries, and of a record that is not known yet. */
 const ASSUMED_BYTES = 512;
@@ -55,6 +69,14 @@ export class RecordWriter<
     });
   }
 
+  /** Stores a record under a key that has none. @throws {@link NotUniqueError} with the field "key" otherwise. */
+  insert(key: string, value: Input, options?: RecordLifetime & SignalOptions): Promise<void> {
+    return this.#access.call("insert", options, () => {
+      const own = timedOptionsOf(options, LIFETIME_OPTIONS);
+      return this.#write([{ ...own, key, value, isNew: true }], own);
+    });
+  }
+
   /** Stores a record under a new key, and resolves with that key. Such keys sort by age. */
   add(value: Input, options?: RecordLifetime & SignalOptions): Promise<string> {
     return this.#access.call("add", options, async () => {
@@ -69,6 +91,17 @@ export class RecordWriter<
     return this.#access.call("delete", undefined, () =>
       this.#write([{ key }], strictOptionsOf(options, SIGNAL_OPTIONS)),
     );
+  }
+
+  /** Deletes the records of a range of keys, and resolves with their number. Outside a transaction it works in steps, and is not atomic. */
+  deleteRange(options: RecordRange & DeletionOptions): Promise<number> {
+    return this.#access.call("deleteRange", options, () => {
+      const range = deletionOptionsOf(options, RECORD_RANGE);
+      return deleteInSteps(this.#access, this.#declaration, rangeOfRecords(range), async (items, page) => {
+        const { found, cursor } = await readPage(items, spanOfRecords(range), page);
+        return { items: found.map(({ key }) => ({ key: recordKeyOf(key) })), cursor };
+      });
+    });
   }
 
   /** Applies up to 10,000 changes atomically. Values must be unique only after the last one. */
@@ -93,7 +126,7 @@ export class RecordWriter<
       const { initial, ...own } = timedOptionsOf<UpdateRecordOptions<unknown>>(options, UPDATE_OPTIONS);
       const { keepLifetime = (own.expiresMs ?? own.expiresAtMs) === undefined } = own;
       const outcome = await this.#rewrite(key, own, async (items) => {
-        const stored = await readRecord(access, items, key);
+        const [stored] = await readRecords(access, items, [{ key }]);
         if (stored === undefined && initial === undefined) return undefined;
         const { packer } = this.#declaration;
         // The schema has not seen `initial` yet, so all of it is input.
@@ -120,14 +153,19 @@ export class RecordWriter<
       objectWith()("options", options);
       const own = timedOptionsOf(options, LIFETIME_OPTIONS);
       return this.#rewrite(key, own, async (items) => {
-        const record = await readRecord(access, items, key);
+        const [record] = await readRecords(access, items, [{ key }]);
         if (record !== undefined) await this.#apply(items, [{ ...own, key, record }]);
         return record !== undefined;
       });
     });
   }
 
-  #apply(items: Writes, changes: readonly Change[]): Promise<void> {
+  /** @internal */
+  protected override indexNamed(name: string): CollectionIndex {
+    return new WritableIndex(this.#access, name, this.#declaration);
+  }
+
+  #apply(items: Writes, changes: readonly Change[]): Promise<unknown> {
     return applyChanges(this.#access, items, changes, this.#declaration);
   }
 
@@ -142,7 +180,7 @@ export class RecordWriter<
 
   /** The records are checked and copied at once, and the write takes its place in the order at once. */
   async #write(
-    given: readonly (RecordChange<unknown> & PutRecordOptions)[],
+    given: readonly (RecordChange<unknown> & Omit<Change, "record">)[],
     { signal }: SignalOptions,
   ): Promise<void> {
     const access = this.#access;

@@ -9,15 +9,19 @@ import {
 import { dropIndexes, rebuildIndexes } from "./builds.ts";
 import { checkIndexes } from "./check.ts";
 import type { Declaration } from "./declaration.ts";
+import { readIndexes } from "./definitions.ts";
 import { MIGRATIONS } from "./layout.ts";
 import { nameRecord } from "./migration-errors.ts";
 import { checkName, WORK_OPTIONS } from "./options.ts";
-import { type PassedRecord, runPass } from "./pass.ts";
+import { type PassStep, runPass } from "./pass.ts";
 import type { Store, WriteAccess, Writes } from "./ports.ts";
 import { RecordWriter } from "./record-writer.ts";
 import { rewrite } from "./schema/rewrite.ts";
 import type { CollectionCheck, CollectionWorkOptions, IndexDeclarations, KnownIndexes } from "./types.ts";
-import { applyChanges } from "./upkeep.ts";
+import { applyChanges, type Change } from "./upkeep.ts";
+
+/** What a migration assumes that a record adds to a commit for each index, and for its own key. */
+const ENTRY_BYTES = 160;
 
 /** The records of a collection, with the calls that pass them all. */
 export class Records<
@@ -45,13 +49,21 @@ export class Records<
     options?: CollectionWorkOptions,
   ): Promise<number> {
     const store = this.#store;
-    const visit = async (items: Writes, { key, bytes, expiresAtMs }: PassedRecord): Promise<void> => {
-      const task = { key, bytes, change: (old: never): unknown => change(old, key), isMigration: true };
-      const record = await rewrite(this.#declaration.packer, task).catch((error: unknown) => {
-        nameRecord(store, error, { name, key });
-        throw error;
-      });
-      await applyChanges(store, items, [{ key, record, expiresAtMs }], this.#declaration);
+    const stepIn = async (items: Writes): Promise<PassStep> => {
+      const changes: Change[] = [];
+      const entriesBytes = ENTRY_BYTES * (await readIndexes(items)).length;
+      return {
+        visit: async ({ key, bytes, expiresAtMs }) => {
+          const task = { key, bytes, change: (old: never): unknown => change(old, key), isMigration: true };
+          const record = await rewrite(this.#declaration.packer, task).catch((error: unknown) => {
+            nameRecord(store, error, { name, key });
+            throw error;
+          });
+          changes.push({ key, record, expiresAtMs });
+          return ENTRY_BYTES + bytes.length + record.bytes.length + entriesBytes;
+        },
+        write: async () => void (await applyChanges(store, items, changes, this.#declaration)),
+      };
     };
     return store.call("migrate", undefined, () => {
       checkName("name", name);
@@ -59,7 +71,7 @@ export class Records<
       const { onProgress, signal } = strictOptionsOf(options, WORK_OPTIONS);
       return runPass(store, {
         positionKey: MIGRATIONS + name,
-        stepIn: async (items) => ({ visit: (record) => visit(items, record) }),
+        stepIn,
         report: (doneCount) => onProgress?.({ task: "migration", names: [name], doneCount }),
         signal,
       });

@@ -5,7 +5,8 @@
  */
 import { Buffer } from "node:buffer";
 import { types } from "node:util";
-import type { IndexValue } from "./types.ts";
+import { folded } from "./folding.ts";
+import type { FieldOptions, IndexValue } from "./types.ts";
 
 /** The values that {@link sortable} takes, for messages. */
 export const INDEXABLE = "a string, a number, a bigint, a boolean or a valid Date";
@@ -16,11 +17,17 @@ const ESCAPED = /[\u0000\u0001\u{D7FF}-\u{DFFF}]/gu;
 // oxlint-disable-next-line no-control-regex -- the same, in a form that is several times as quick
 const MAY_NEED_ESCAPES = /[\u0000\u0001\uD7FF-\uDFFF]/;
 
+/** The encoding of null, which sorts below all types. */
+const NULL = "a";
+
+const TYPE_NAMES = { [NULL]: "null", b: "a boolean", d: "a Date", n: "a number", t: "text" };
+
+const MIRRORED_MAX = 4096;
 const SIGN = 0x80;
 const BITS = Buffer.alloc(8);
 
 /** True for a value that has a place in the order. */
-export function isIndexable(value: unknown): value is IndexValue {
+function isIndexable(value: unknown): value is IndexValue {
   if (typeof value === "number" || types.isDate(value)) return !Number.isNaN(Number(value));
   return typeof value === "string" || typeof value === "bigint" || typeof value === "boolean";
 }
@@ -35,13 +42,41 @@ export function sortable(value: IndexValue): string {
   return `n${double(nearest)}${remainder(value - BigInt(nearest))}`;
 }
 
-/** The type of an encoded value, for messages. */
-export function typeNameOf(encoded: string): string {
-  return { b: "a boolean", d: "a Date", n: "a number" }[encoded.charAt(0)] ?? "text";
+/** Encodes a value for a field with these options; undefined if the field cannot hold it. */
+export function encoded(value: unknown, options: FieldOptions | undefined): string | undefined {
+  if (options === undefined) return isIndexable(value) ? sortable(value) : undefined;
+  const own = options.ignoreCase === true && typeof value === "string" ? folded(value) : value;
+  const text = own === null && options.nulls === true ? NULL : isIndexable(own) ? sortable(own) : undefined;
+  return options.descending === true && text !== undefined ? mirrored(text) : text;
 }
 
-/** What the encodings of all strings that begin with `text` begin with. */
-export function textBeginning(text: string): string {
+/** What the encodings of all strings that begin with `text` begin with, in a field with these options. */
+export function encodedBeginning(text: string, { ignoreCase, descending }: FieldOptions = {}): string {
+  const beginning = textBeginning(ignoreCase === true ? folded(text) : text);
+  return descending === true ? mirrored(beginning) : beginning;
+}
+
+/** The type of an encoded value, for messages. */
+export function typeNameOf(text: string): string {
+  const isOwn = (letter: string): boolean => text.startsWith(letter) || text.startsWith(mirrored(letter));
+  return Object.entries(TYPE_NAMES).find(([letter]) => isOwn(letter))?.[1] ?? "text";
+}
+
+/** Reverses the order of all code points, and so that of texts of which none is the beginning of another. ASCII stays about as short. */
+function mirrored(text: string): string {
+  const codes: number[] = [];
+  for (let at = 0; at < text.length; at += 1) {
+    const code = text.codePointAt(at) ?? 0;
+    const rest = 0x10_ffff - code;
+    if (code < 0x80) codes.push(0x9f - code);
+    else codes.push(rest >> 16, (rest >> 12) & 0x0f, (rest >> 6) & 0x3f, rest & 0x3f);
+    if (code > 0xffff) at += 1;
+  }
+  // A value beyond this length fits no entry, and would overflow the stack.
+  return String.fromCharCode(...(codes.length > MIRRORED_MAX ? codes.slice(0, MIRRORED_MAX) : codes));
+}
+
+function textBeginning(text: string): string {
   if (!MAY_NEED_ESCAPES.test(text)) return `t${text}`;
   return `t${text.replaceAll(ESCAPED, (unit) => `${unit < " " ? "\u0001" : "\uD7FF"}${unit.charCodeAt(0).toString(16)}`)}`;
 }

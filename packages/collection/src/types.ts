@@ -31,8 +31,13 @@ type Opaque =
   | ReadonlyMap<unknown, unknown>
   | ArrayBufferView;
 
+type ElementOf<T> = T extends readonly (infer Element)[] | ReadonlySet<infer Element> ? Element : T;
+
+/** What a field's path reaches in `T`: with `each`, the elements. */
+type Reached<T, Each> = Each extends true ? ElementOf<T> : T;
+
 /** The fields of `T` that can be indexed. A field of an inner object is a path, such as "address.city", of up to five names. */
-export type FieldOf<T, Above extends readonly unknown[] = []> = unknown extends T
+export type FieldOf<T, Above extends readonly unknown[] = [], Each = false> = unknown extends T
   ? string
   : T extends Opaque | null | undefined
     ? never
@@ -40,9 +45,34 @@ export type FieldOf<T, Above extends readonly unknown[] = []> = unknown extends 
       ? never
       : {
           [Name in keyof T & string]:
-            | (unknown extends T[Name] ? Name : NonNullable<T[Name]> extends IndexValue ? Name : never)
-            | `${Name}.${FieldOf<T[Name], [...Above, Name]>}`;
+            | (unknown extends T[Name]
+                ? Name
+                : NonNullable<Reached<T[Name], Each>> extends IndexValue
+                  ? Name
+                  : never)
+            | `${Name}.${FieldOf<Reached<T[Name], Each>, [...Above, Name], Each>}`;
         }[keyof T & string];
+
+/** How an index treats one of its fields. */
+export interface FieldOptions {
+  /** If true, texts that differ only in case, or in how their accents are composed, are one value. */
+  readonly ignoreCase?: boolean | undefined;
+  /** If true, a record has an entry for each distinct element of the array, up to 1,000. One field of an index may have it. */
+  readonly each?: boolean | undefined;
+  /** If true, missing and `null` are one value, which is lower than all others and can be asked for. */
+  readonly nulls?: boolean | undefined;
+  /** If true, the field sorts from high to low. `from` stays the low bound. */
+  readonly descending?: boolean | undefined;
+}
+
+/** A field of an index: its path alone, or with options. */
+export type IndexField<T = unknown> =
+  | FieldOf<T>
+  | (FieldOptions & { readonly path: FieldOf<T> })
+  | (FieldOptions & { readonly path: FieldOf<T, [], true>; readonly each: true });
+
+/** A value that the option `where` can ask for. */
+export type ConditionValue = string | number | boolean | null;
 
 /** The compiler compares two handles by the field `any`. Its value stays `any`, so a handle with indexes fits the type of one without. */
 type UnknownValue<Field> = unknown extends Field ? Field : IndexValue;
@@ -53,15 +83,19 @@ type ValueAt<T, Field> = unknown extends T
     ? Field extends keyof T
       ? unknown extends T[Field]
         ? UnknownValue<Field>
-        : Extract<T[Field], IndexValue>
+        : Extract<ElementOf<T[Field]>, IndexValue>
       : Field extends `${infer Name extends keyof T & string}.${infer Rest}`
-        ? ValueAt<T[Name], Rest>
+        ? ValueAt<ElementOf<T[Name]>, Rest>
         : never
     : never;
 
+type ValueOf<T, Field> = Field extends { readonly path: infer Path }
+  ? ValueAt<T, Path> | ("nulls" extends keyof Field ? (true extends Field["nulls"] ? null : never) : never)
+  : ValueAt<T, Field>;
+
 /** The values of these fields, as a tuple. */
 export type ValuesOf<T, Fields extends readonly unknown[]> = {
-  readonly [At in keyof Fields]: ValueAt<T, Fields[At]>;
+  readonly [At in keyof Fields]: ValueOf<T, Fields[At]>;
 };
 
 type Beginnings<Values extends readonly unknown[]> = Values extends readonly [...infer First, unknown]
@@ -73,10 +107,14 @@ type AnyCountOf<Value> = readonly Value[] & { readonly 0?: never };
 
 /** An index, as a program declares it. */
 export interface IndexDeclaration<T = unknown> {
-  /** The records are sorted by these fields, and then by key. A record in which one is missing or null is not in the index. */
-  readonly fields: readonly FieldOf<T>[];
+  /** The records are sorted by these fields, and then by key. A record in which one is missing or null is not in the index, unless it has `nulls`. */
+  readonly fields: readonly IndexField<T>[];
   /** If true, no two records may have the same values in all fields. */
   readonly unique?: boolean | undefined;
+  /** Only the records whose fields have these values are in the index. `null` also matches a missing field. */
+  readonly where?:
+    | { readonly [Path in FieldOf<T>]?: Extract<ValueAt<T, Path>, ConditionValue> | null }
+    | undefined;
 }
 
 /** Indexes by their names. */
@@ -90,8 +128,12 @@ export type KnownIndexes = Readonly<Record<string, { readonly fields: readonly u
 /** An index that a collection has. */
 export interface IndexInfo {
   readonly name: string;
+  /** The paths of its fields. */
   readonly fields: readonly string[];
+  /** The options of each field, in the same order. Absent if the index has no options but `unique`. */
+  readonly fieldOptions?: readonly FieldOptions[];
   readonly unique: boolean;
+  readonly where?: Readonly<Record<string, ConditionValue>>;
   /** Writers keep an index that is being built, but it answers no query yet. */
   readonly state: "building" | "ready";
 }
@@ -141,6 +183,12 @@ export interface IndexRange<Values extends readonly unknown[] = readonly IndexVa
   readonly prefix?: Beginnings<Values> | AnyCountOf<Values[number]> | undefined;
   /** Selects only the records whose field after the prefix begins with this text. */
   readonly startsWith?: string | undefined;
+}
+
+/** What a deletion takes beside its range. */
+export interface DeletionOptions {
+  /** A deletion without a range needs it. */
+  readonly all?: boolean | undefined;
 }
 
 /** When a record expires. */

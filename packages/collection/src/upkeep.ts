@@ -1,9 +1,11 @@
 /* Writes records together with their entries. Every change of a record passes through here. */
 import type { Bytes } from "@holdfast/item-store";
 import { checkArrays } from "./array-paths.ts";
+import { type Claim, claimsOf, moveEntries } from "./claims.ts";
 import { checkKept, type Declaration } from "./declaration.ts";
 import { type Index, readIndexes } from "./definitions.ts";
-import { entryOf, IndexWriter, type StoredRecord } from "./entries.ts";
+import { entriesOf, type StoredRecord } from "./entries.ts";
+import { NotUniqueError } from "./errors.ts";
 import { decodeRecord, RECORDS } from "./layout.ts";
 import { noteReplaced } from "./open-scans.ts";
 import type { Reads, Subject, Writes } from "./ports.ts";
@@ -14,7 +16,11 @@ import type { PutRecordOptions } from "./types.ts";
 export interface Change extends PutRecordOptions {
   readonly key: string;
   readonly record?: { readonly bytes: Bytes; readonly value: unknown } | undefined;
+  /** If true, the key must not have a record. */
+  readonly isNew?: boolean;
 }
+
+type Moves = Readonly<Record<"given" | "wanted", Claim[]>>;
 
 interface Transition {
   readonly before: StoredRecord | undefined;
@@ -22,7 +28,8 @@ interface Transition {
 }
 
 /**
- * Applies changes, of which the last one for each key counts. After an error the transaction must not commit.
+ * Applies changes, of which the last one for each key counts. After an error the transaction must not commit. Resolves with the size of
+ * the records that were replaced or deleted.
  *
  * @throws {@link NotIndexableError}, {@link NotUniqueError}, {@link IndexError}
  */
@@ -31,48 +38,62 @@ export async function applyChanges(
   items: Writes,
   changes: readonly Change[],
   declaration?: Declaration,
-): Promise<void> {
+): Promise<number> {
   const indexes = await readIndexes(items);
   if (declaration !== undefined) checkKept(subject, indexes, declaration);
-  const latest = new Map(changes.map((change) => [change.key, change]));
-  const transitions = await Promise.all(
-    Array.from(latest.values(), (change) => writeRecord(subject, items, change)),
-  );
-  for (const index of indexes) {
-    const writer = new IndexWriter(subject, items, index);
-    for (const { before, after } of transitions)
-      if (after !== undefined) checkArrays(subject, index, after, before);
-    const moved = transitions.filter((transition) => !keepsEntry(index, transition));
-    // All old entries go first, so that the records of one batch can swap unique values.
-    for (const { before } of moved) if (before !== undefined) await writer.remove(before);
-    for (const { after } of moved) if (after !== undefined) await writer.add(after);
+  const latest =
+    changes.length === 1 ? changes : [...new Map(changes.map((change) => [change.key, change])).values()];
+  const stored = await readRecords(subject, items, latest);
+  const moves: Moves = { given: [], wanted: [] };
+  let replacedBytes = 0;
+  for (const [at, change] of latest.entries()) {
+    const before = stored[at];
+    const after = writeRecord(subject, items, change, before);
+    replacedBytes += before?.bytes.length ?? 0;
+    for (const index of indexes) addMoves(subject, index, { before, after }, moves);
   }
+  await moveEntries(subject, items, moves);
+  return replacedBytes;
 }
 
-/** A record with its bytes and its end. */
-export async function readRecord(
+/** Records with their bytes and their ends. */
+export async function readRecords(
   subject: Subject,
   items: Reads,
-  key: string,
-): Promise<(StoredRecord & Packed) | undefined> {
-  const bytes = await items.get(RECORDS + key);
-  const lifetime = bytes && (await items.lifetime(RECORDS + key));
-  if (bytes === undefined || lifetime === undefined) return undefined;
-  return { key, bytes, value: decodeRecord(subject, key, bytes), expiresAtMs: lifetime.expiresAtMs };
+  wanted: readonly { readonly key: string }[],
+): Promise<((StoredRecord & Packed) | undefined)[]> {
+  const itemKeys = wanted.map(({ key }) => RECORDS + key);
+  const values = await items.getMany(itemKeys);
+  const lifetimes = await Promise.all(
+    itemKeys.map(async (key, at) => values[at] && (await items.lifetime(key))),
+  );
+  return wanted.map(({ key }, at) => {
+    const [bytes, lifetime] = [values[at], lifetimes[at]];
+    return (
+      bytes &&
+      lifetime && { key, bytes, value: decodeRecord(subject, key, bytes), expiresAtMs: lifetime.expiresAtMs }
+    );
+  });
 }
 
-async function writeRecord(subject: Subject, items: Writes, change: Change): Promise<Transition> {
-  const { key, record, keepLifetime } = change;
-  const before = await readRecord(subject, items, key);
+function writeRecord(
+  subject: Subject,
+  items: Writes,
+  change: Change,
+  before: (StoredRecord & Packed) | undefined,
+): StoredRecord | undefined {
+  const { key, record, keepLifetime, isNew } = change;
+  if (before !== undefined && isNew === true)
+    throw new NotUniqueError({ collection: subject.name, index: "", key, field: "key", otherKey: key });
   if (before !== undefined) noteReplaced(subject, key, before.bytes);
   if (record === undefined) {
     items.delete(RECORDS + key);
-    return { before, after: undefined };
+    return undefined;
   }
   const expiresAtMs =
     keepLifetime === true && before !== undefined ? before.expiresAtMs : endOf(subject, change);
   items.put(RECORDS + key, record.bytes, expiresAtMs === undefined ? undefined : { expiresAtMs });
-  return { before, after: { key, value: record.value, expiresAtMs } };
+  return { key, value: record.value, expiresAtMs };
 }
 
 function endOf(subject: Subject, { expiresMs, expiresAtMs }: Change): number | undefined {
@@ -80,8 +101,13 @@ function endOf(subject: Subject, { expiresMs, expiresAtMs }: Change): number | u
   return expiresAtMs === undefined ? undefined : Math.ceil(Number(expiresAtMs));
 }
 
-/** An unchanged entry needs no write. If it does not exist yet, the build has still to reach its record. */
-function keepsEntry(index: Index, { before, after }: Transition): boolean {
-  if (before === undefined || after === undefined) return false;
-  return before.expiresAtMs === after.expiresAtMs && entryOf(index, before) === entryOf(index, after);
+/** An unchanged entry needs no write. If it does not exist yet, the build has still to reach its record, which may be a misfit. */
+function addMoves(subject: Subject, index: Index, { before, after }: Transition, moves: Moves): void {
+  if (after !== undefined) checkArrays(subject, index, after, before);
+  const had = before && entriesOf(index, before);
+  const old = new Set(Array.isArray(had) ? had : undefined);
+  for (const claim of after === undefined ? [] : claimsOf(subject, index, after))
+    if (before?.expiresAtMs !== claim.expiresAtMs || !old.delete(claim.entry)) moves.wanted.push(claim);
+  if (before !== undefined)
+    for (const entry of old) moves.given.push({ index, entry, key: before.key, expiresAtMs: undefined });
 }

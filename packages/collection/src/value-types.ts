@@ -41,6 +41,7 @@ export function checkTypes(subject: Subject, items: QueryReads, query: Query): S
   const { prefix = [], startsWith } = range;
   let checked: Soon<void> = undefined;
   const check = (values: readonly unknown[], judge: (types: Types) => void): void => {
+    if (values.at(-1) === null) return;
     checked = andThen(checked, () =>
       andThen(typesAt(items, query, values), (types) => types && judge(types)),
     );
@@ -77,14 +78,17 @@ function typesAt(
 ): Soon<Types | undefined> {
   const head = beginningOf(index, "prefix", values.slice(0, -1));
   const typed = beginningOf(index, "prefix", values).slice(0, head.length + 1);
+  if (Buffer.byteLength(typed) >= USER_KEY_BYTES_MAX) return undefined;
+  const { nulls, descending } = index.fieldOptions?.[values.length - 1] ?? {};
+  // Null tells nothing about the type, so the search begins at its other end.
+  const reverse = nulls === true && descending !== true;
   const find = (prefix: string): Soon<string | undefined> =>
-    found.find(({ key }) => key.startsWith(prefix))?.key ??
-    (Buffer.byteLength(prefix) < USER_KEY_BYTES_MAX
-      ? andThen(items.page({ prefix, limit: 1 }), ([first]) => first?.key)
-      : undefined);
+    andThen(items.page({ prefix, limit: 1, reverse }), ([first]) => first?.key);
   const typeIn = (key: string): string => typeNameOf(key.slice(head.length));
+  if (found.some(({ key }) => key.startsWith(typed))) return { given: typeIn(typed), held: typeIn(typed) };
   return andThen(
     andThen(find(typed), (key) => key ?? find(head)),
-    (held) => (held === undefined ? undefined : { given: typeIn(typed), held: typeIn(held) }),
+    (key) =>
+      key === undefined || typeIn(key) === "null" ? undefined : { given: typeIn(typed), held: typeIn(key) },
   );
 }

@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import { isIndexable, sortable, textBeginning } from "../src/sortable.ts";
+import { encoded, encodedBeginning, sortable } from "../src/sortable.ts";
 import type { IndexValue } from "../src/types.ts";
 
 const SEED = Number(process.env["SEED"] ?? 1);
@@ -84,12 +84,49 @@ test.each<[string, fc.Arbitrary<IndexValue[]>]>([
   );
 });
 
+test.each<[string, fc.Arbitrary<IndexValue | null>]>([
+  ["text, of which one often begins another", text],
+  ["any text", fc.string({ unit: "binary", maxLength: 2 })],
+  ["numbers", number],
+  ["all types and null", fc.option(value)],
+])(`each field sorts in its declared direction: %s (seed ${SEED})`, (_, field) => {
+  const columns = fc.array(fc.tuple(fc.boolean(), field, field, fc.boolean()), {
+    minLength: 1,
+    maxLength: 3,
+  });
+  fc.assert(
+    fc.property(columns, (drawn) => {
+      const fields = drawn.map(([descending, one, other, isEqual]) => ({
+        descending,
+        one,
+        other: isEqual ? one : other,
+      }));
+      const keyOf = (side: "one" | "other"): string =>
+        fields.map((each) => encoded(each[side], { descending: each.descending, nulls: true })).join("");
+      const orders = fields.map(
+        ({ descending, one, other }) =>
+          (descending ? -1 : 1) *
+          (one === null || other === null
+            ? Number(other === null) - Number(one === null)
+            : compare(one, other)),
+      );
+
+      expect(Buffer.compare(Buffer.from(keyOf("one")), Buffer.from(keyOf("other")))).toBe(
+        orders.find((order) => order !== 0) ?? 0,
+      );
+      expect(Buffer.from(keyOf("one")).toString()).toBe(keyOf("one"));
+    }),
+    RUNS,
+  );
+});
+
 test(`the beginning of a text finds exactly the texts with these first characters (seed ${SEED})`, () => {
   fc.assert(
     fc.property(text, text, (whole, first) => {
       const begins = codePoints(first).every((point, at) => codePoints(whole)[at] === point);
 
-      expect(sortable(whole).startsWith(textBeginning(first))).toBe(begins);
+      for (const options of [{}, { descending: true }])
+        expect(encoded(whole, options)?.startsWith(encodedBeginning(first, options))).toBe(begins);
     }),
     RUNS,
   );
@@ -104,8 +141,13 @@ test("the stored form of values never changes", () => {
     "nc3b0000000000000<ffff",
     "ta\u00010\uD7FFd800\0",
   ]);
+  expect(
+    [null, true, "Aé"].map((each) => encoded(each, { nulls: true, descending: true, ignoreCase: true })),
+  ).toEqual([">", "=n", "+>\u0010\u000F<\u0016\u009F"]);
 });
 
 test("values without an order cannot be indexed", () => {
-  expect([NaN, new Date(NaN), [], {}, null, Uint8Array.of(1)].filter(isIndexable)).toEqual([]);
+  expect(
+    [NaN, new Date(NaN), [], {}, null, Uint8Array.of(1)].filter((each) => encoded(each, undefined)),
+  ).toEqual([]);
 });

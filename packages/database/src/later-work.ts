@@ -22,7 +22,12 @@ export class LaterWork {
 
   /** Adds a write that orders itself. Its error fails the transaction. */
   addBegun(write: Promise<unknown>): void {
-    this.#endings.push(async () => void (await write));
+    this.addEnding(async () => void (await write));
+  }
+
+  /** Runs `end` after the body. Its error fails the transaction. */
+  addEnding(end: () => Promise<void>): void {
+    this.#endings.push(end);
   }
 
   /** @throws TypeError once the transaction has ended. */

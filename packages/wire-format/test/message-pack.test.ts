@@ -33,6 +33,7 @@ test("values have the bytes that @msgpack/msgpack gives them, and come back from
 });
 
 test("so do the numbers and the lengths at which a tag changes", () => {
+  expect(packData([127, 128])).toEqual(Uint8Array.of(0x92, 0x7f, 0xcc, 0x80));
   for (const edge of EDGES) expectAsLibrary([edge, -edge]);
   for (const length of LENGTHS)
     expectAsLibrary(["x".repeat(length), new Uint8Array(length), Array.from({ length }, () => 1)]);

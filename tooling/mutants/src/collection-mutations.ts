@@ -30,12 +30,12 @@ export const COLLECTION_MUTATIONS: readonly Mutation[] = [
   {
     rule: "collection-removes-entry",
     omission: "the old entry of a changed record stays",
-    edits: [{ file: `${SOURCES}/entries.ts`, text: "this.#items.delete(entry);", replacement: ";" }],
+    edits: [{ file: `${SOURCES}/claims.ts`, text: "items.delete(entry);", replacement: ";" }],
   },
   {
     rule: "collection-entry-expires",
     omission: "an entry outlives its record",
-    edits: [{ file: `${SOURCES}/entries.ts`, text: "expiresAtMs === undefined ?", replacement: "true ?" }],
+    edits: [{ file: `${SOURCES}/claims.ts`, text: "expiresAtMs === undefined ?", replacement: "true ?" }],
   },
   {
     rule: "collection-pass-resumes",
@@ -47,6 +47,54 @@ export const COLLECTION_MUTATIONS: readonly Mutation[] = [
         replacement: "known",
       },
     ],
+  },
+  {
+    rule: "index-ignores-case",
+    omission: "a letter whose upper case is two letters is not folded",
+    edits: [{ file: `${SOURCES}/folding.ts`, text: ".toUpperCase().toLowerCase()", replacement: "" }],
+  },
+  {
+    rule: "index-each-element",
+    omission: "only the first element of an array has an entry",
+    edits: [
+      {
+        file: `${SOURCES}/entries.ts`,
+        text: "return [...texts];",
+        replacement: "return texts.size > 1 ? [[...texts][0]] : [...texts];",
+      },
+    ],
+  },
+  {
+    rule: "index-nulls-first",
+    omission: "null sorts above the other values",
+    edits: [{ file: `${SOURCES}/sortable.ts`, text: "? NULL :", replacement: '? "~" :' }],
+  },
+  {
+    rule: "index-low-bound",
+    omission: "from is the high bound of a descending field",
+    edits: [
+      {
+        file: `${SOURCES}/ranges.ts`,
+        text: "index.fieldOptions?.[at]?.descending === true",
+        replacement: "false",
+      },
+    ],
+  },
+  {
+    rule: "index-where-missing",
+    omission: "null in a condition does not match a missing field",
+    edits: [
+      {
+        file: `${SOURCES}/entries.ts`,
+        text: "valueAt(record, path) ?? null",
+        replacement: "valueAt(record, path)",
+      },
+    ],
+  },
+  {
+    rule: "index-claim-waits",
+    omission: "a claim that still waits does not fail its transaction",
+    edits: [{ file: `${SOURCES}/claims.ts`, text: "hasRefused = true;", replacement: ";" }],
   },
   {
     rule: "query-one-pass",

@@ -14,6 +14,7 @@ const record = argument("record", {}, "object");
 const change = argument("change", () => ({}), "function");
 const options = argument("options", {}, "undefined", "object");
 const paging = argument("options", { limit: 1 }, "object");
+const deletion = argument("options", { all: true }, "object");
 const signal = argument("signal", undefined, "undefined", "signal");
 const flag = (option: string): Argument => argument(option, true, "boolean", "undefined");
 const text = (option: string): Argument => argument(option, "text", "text", "undefined");
@@ -45,6 +46,8 @@ testRefusals({
     count: [options],
     indexes: [options],
     put: [key, record, options],
+    insert: [key, record, options],
+    deleteRange: [deletion],
     add: [record, options],
     delete: [key, options],
     batch: [argument("changes", []), options],
@@ -56,7 +59,12 @@ testRefusals({
     check: [options],
     watch: [options],
   }),
-  ...methodsOf("CollectionIndex", byName, { scan: [options], page: [paging], count: [options] }),
+  ...methodsOf("CollectionIndex", byName, {
+    scan: [options],
+    page: [paging],
+    count: [options],
+    deleteRange: [deletion],
+  }),
   ...optionsOf("Database.collection", (given) => db.collection("users", given), [
     argument("schema", undefined, "undefined"),
     argument("indexes", {}, "undefined", "object"),
@@ -67,7 +75,12 @@ testRefusals({
   ...optionsOf(
     "an index",
     (given) => db.collection("users", { indexes: { name: { fields: ["name"], ...given } } }),
-    [argument("fields", ["name"]), flag("unique")],
+    [argument("fields", ["name"]), flag("unique"), argument("where", {}, "object", "undefined")],
+  ),
+  ...optionsOf(
+    "a field of an index",
+    (given) => db.collection("users", { indexes: { name: { fields: [{ path: "name", ...given }] } } }),
+    [argument("path", "name", "text"), ...["ignoreCase", "each", "nulls", "descending"].map(flag)],
   ),
   ...optionsOf("Collection.put", (given) => users.put("key", {}, given), [
     argument("expiresMs", 1, "count", "fraction", "undefined"),

@@ -60,6 +60,7 @@ export function handleAccess(parts: ClientParts): Store & WriteAccess {
     // A member keeps a moment only for one scan of keys. So each page of an index is a moment of its own.
     takeMoment: async () => ({ read, release: () => {} }),
     transact: (body, { signal } = {}) => line.afterWrites(() => store.transact(body, { signal }), signal),
+    inSteps: (work, { prefix, signal }) => line.alone({ prefix }, () => work(store.transact), { signal }),
     write<R>(body: (items: Writes) => Promise<R>, plan: WritePlan) {
       const { keys, kind, sizeBytes, signal } = plan;
       const step = { ...plan, body };

@@ -19,12 +19,14 @@ export async function readAhead(
   const lifetimes = new Map<string, ItemLifetime | undefined>();
   for (let count = 0, isGuessed = true; isGuessed && count < REHEARSALS_MAX; count += 1) {
     const wanted = { values: new Set<string>(), lifetimes: new Set<string>() };
+    const guess = (key: string): Uint8Array | undefined => {
+      if (!values.has(key)) wanted.values.add(key);
+      return values.get(key);
+    };
     const rehearsal: Writes = {
       ...items,
-      async get(key) {
-        if (!values.has(key)) wanted.values.add(key);
-        return values.get(key);
-      },
+      get: async (key) => guess(key),
+      getMany: async (keys) => keys.map(guess),
       async lifetime(key) {
         wanted.lifetimes.add(key);
         return { ephemeral: false };
@@ -40,13 +42,16 @@ export async function readAhead(
     ]);
     isGuessed = [...wanted.values].some((key) => values.get(key) !== undefined);
   }
+  const get = async (key: string): ReturnType<Writes["get"]> =>
+    values.has(key) ? values.get(key) : await items.get(key);
   const forget = (key: string): void => {
     values.delete(key);
     lifetimes.delete(key);
   };
   return {
     ...items,
-    get: async (key) => (values.has(key) ? values.get(key) : await items.get(key)),
+    get,
+    getMany: (keys) => Promise.all(keys.map(get)),
     lifetime: async (key) => (lifetimes.has(key) ? lifetimes.get(key) : await items.lifetime(key)),
     put(key, value, options) {
       forget(key);

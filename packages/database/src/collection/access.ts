@@ -41,7 +41,8 @@ export interface CollectionParts {
 const turnsOfRuns: WeakMap<LaterWork, Mutex> = new WeakMap();
 
 /** The call order knows only the keys of records. So a query waits for all earlier writes of its thread, and delays no later one. */
-export function handleAccess({ subject, parts, items, calls }: CollectionParts): Store & WriteAccess {
+export function handleAccess(collection: CollectionParts): Store & WriteAccess {
+  const { subject, parts, items, calls } = collection;
   const { scope, dataset } = parts;
   const [runner, writes] = [new Runner(parts), new Writes(parts)];
   return {
@@ -87,6 +88,8 @@ export function handleAccess({ subject, parts, items, calls }: CollectionParts):
         isDeletion: kind === "delete",
         isQuick: kind !== "slow",
       }),
+    inSteps: (work, { prefix, signal }) =>
+      writes.alone({ prefix }, () => work(unorderedStore(collection).transact), signal),
     holdCaches: () => dataset.now && portOf(dataset.now.value).holdCaches(),
     transact: (body, options) => items.transaction(body, options),
   };
@@ -121,7 +124,7 @@ export function joinedAccess(
     turns.run(async () => await body(items));
   return {
     ...subject,
-    attempt: later,
+    attempt: { run: later, atEnd: (check) => later.addEnding(() => inTurn(check)) },
     call(name, options, work) {
       if (!WRITES.has(name)) return calls.checked(name, options, work);
       later.checkOpen();
@@ -134,6 +137,7 @@ export function joinedAccess(
     loosely: inTurn,
     read: inTurn,
     write: inTurn,
+    inSteps: (work) => inTurn(() => work(async (body) => await body(items))),
   };
 }
 

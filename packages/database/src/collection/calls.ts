@@ -11,8 +11,10 @@ import type { IndependenceOptions } from "../options.ts";
 /** The calls that change records. */
 export const WRITES: ReadonlySet<string> = new Set([
   "put",
+  "insert",
   "add",
   "delete",
+  "deleteRange",
   "batch",
   "update",
   "setLifetime",
@@ -66,7 +68,9 @@ export class CollectionCalls {
     if (this.bodies.calling?.isConfined === true) this.#refuseWithin(call);
     if (options === undefined) return;
     for (const given of Array.isArray(options) ? options : [options]) {
-      const mistake = mistakeInLifetime(Object(given), this.#clock) ?? mistakeInRange(Object(given), "read");
+      const mistake =
+        mistakeInLifetime(Object(given), this.#clock) ??
+        mistakeInRange(Object(given), call === "deleteRange" ? "delete" : "read");
       if (mistake !== undefined) throw refusalOf(mistake, call);
     }
   }

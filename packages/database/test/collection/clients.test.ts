@@ -5,6 +5,7 @@ import { expect, onTestFinished, test } from "vitest";
 import * as z from "zod";
 import { connect, type RemoteCollection, type RemoteVolume } from "../../src/index.ts";
 import { all, openHere } from "../stage.ts";
+import { type Post, POST_INDEXES } from "./posts.ts";
 import { INDEXES, keysOf, manyUsers, type User } from "./users.ts";
 
 const LONG = { tags: "long" };
@@ -37,6 +38,25 @@ async function opened(name: string) {
   const client = await clientOf([service]);
   return { service, client, users: await usersOf(client, name) };
 }
+
+test("a client knows the options of indexes, swaps unique values, and deletes ranges", async () => {
+  const { client } = await opened("options");
+  const posts = await client.collection<Post, typeof POST_INDEXES>("posts", { indexes: POST_INDEXES });
+  await Promise.all(["a", "b", "c"].map((slug, at) => posts.insert(slug, { slug, tags: ["db", slug], at })));
+
+  await expect(posts.insert("a", { slug: "z" })).rejects.toMatchObject(NOT_UNIQUE);
+  await expect(client.transaction((tx) => tx.in(posts).put("d", { slug: "A" }))).rejects.toMatchObject(
+    NOT_UNIQUE,
+  );
+  await client.transaction(async (tx) => {
+    await tx.in(posts).update("a", (post) => ({ ...post, slug: "B" }));
+    await tx.in(posts).update("b", (post) => ({ ...post, slug: "A" }));
+  });
+
+  expect((await posts.by("slug").get("a"))?.key).toBe("b");
+  expect(await posts.by("tag").deleteRange({ prefix: ["db"], limit: 2 })).toBe(2);
+  expect([keysOf(await all(posts.scan())), await posts.deleteRange({ all: true })]).toEqual(["a", 1]);
+});
 
 test("a client and a member read each other's records", async () => {
   const { users } = await opened("both");

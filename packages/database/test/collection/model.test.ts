@@ -15,6 +15,12 @@ const RULES = [
   "collection-removes-entry",
   "collection-entry-expires",
   "collection-pass-resumes",
+  "index-ignores-case",
+  "index-each-element",
+  "index-nulls-first",
+  "index-low-bound",
+  "index-where-missing",
+  "index-claim-waits",
 ];
 
 describe.each(PROGRAM_PARTS)("$name", ({ tags, rangeOf }) => {

@@ -163,7 +163,7 @@ test("a collection refuses mistakes, also in a database that is not strict", asy
   await expect(users.batch(manyUsers(10_001))).rejects.toThrow("at most 10000");
   await expect(users.update("bob", () => undefined as never)).rejects.toThrow("must return the new record");
   await expect(db.collection("users", { indexes: { best: { fields: ["-points"] } } })).rejects.toThrow(
-    "sort upwards",
+    "descending: true",
   );
   await expect(db.collection("main")).rejects.toThrow("is a plain dataset");
   expect(keysOf(await all(users.scan()))).toBe("bob");

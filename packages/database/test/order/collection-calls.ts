@@ -92,6 +92,30 @@ function anyWrite(): fc.Arbitrary<Call> {
         (model) => model.has(name),
       ),
     ),
+    fc.tuple(key, score).map(([name, points]) =>
+      call(
+        "writes",
+        `insert(${name}, ${points})`,
+        (players, options) => players.insert(name, { name, points }, options),
+        (model) => (model.has(name) ? "ERR_HOLDFAST_NOT_UNIQUE" : write(model, name, points)),
+      ),
+    ),
+    key.map((from) =>
+      call(
+        "writes",
+        `deleteRange(from ${from})`,
+        (players, options) => players.deleteRange({ from, ...options }),
+        (model) => KEYS.filter((name) => name >= from && model.delete(name)).length,
+      ),
+    ),
+    score.map((to) =>
+      call(
+        "writes",
+        `by(points).deleteRange(to ${to})`,
+        (players, options) => players.by("points").deleteRange({ to, ...options }),
+        (model) => KEYS.filter((name) => Number(model.get(name)) <= to && model.delete(name)).length,
+      ),
+    ),
     fc.array(fc.tuple(key, fc.option(score, { nil: undefined })), { maxLength: 3 }).map((pairs) => {
       const changes = pairs.map(([name, points]) =>
         points === undefined ? { key: name } : { key: name, value: { name, points } },

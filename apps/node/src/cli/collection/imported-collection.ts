@@ -177,8 +177,13 @@ export class ImportedCollection {
       }
     };
     const indexes = [];
-    for (const { name, fields } of await store.read(readIndexes))
-      indexes.push({ name, fields, sample: await sampleOf(name) });
+    for (const { name, fields, fieldOptions } of await store.read(readIndexes)) {
+      // Such a field may be missing, or have several values, by design.
+      const single = fields.filter(
+        (_, at) => (fieldOptions?.[at]?.each ?? fieldOptions?.[at]?.nulls) !== true,
+      );
+      indexes.push({ name, fields: single, sample: await sampleOf(name) });
+    }
     this.#hasIndexes = indexes.length > 0;
     if (this.#hasIndexes) this.#fit = new IndexFit(indexes);
   }

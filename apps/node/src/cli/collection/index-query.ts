@@ -1,5 +1,12 @@
 /* `get`, `scan` and `count` with `--index`. */
-import type { CollectionIndex, IndexRange, IndexValue, KeyedRecord, RecordPage } from "@holdfast/collection";
+import type {
+  CollectionIndex,
+  IndexInfo,
+  IndexRange,
+  IndexValue,
+  KeyedRecord,
+  RecordPage,
+} from "@holdfast/collection";
 import { isBoundTypeError, RecordReader } from "@holdfast/collection/internal";
 import { STRUCTURED } from "@holdfast/database/light";
 import type { Entry } from "@holdfast/item-store";
@@ -19,6 +26,20 @@ import { outerValue } from "./record-items.ts";
 
 type Query = QueryOptions & { readonly index: string };
 
+interface OpenedIndex {
+  readonly index: CollectionIndex;
+  /** Undefined if there is no such index, which its queries report. */
+  readonly info: IndexInfo | undefined;
+  readonly mayChange: () => boolean;
+}
+
+/** A range as it was typed. */
+interface TypedRange extends Pick<IndexRange, "startsWith" | "reverse"> {
+  readonly prefix: readonly (IndexValue | null)[];
+  readonly from: IndexValue | null | undefined;
+  readonly to: IndexValue | null | undefined;
+}
+
 /** The records of one transaction, which the member keeps in memory. */
 const PAGE_COUNT = 100;
 
@@ -29,8 +50,11 @@ const JSON_WORD = /^(?:true|false|-?(?:0|[1-9]\d*)(?:\.\d+)?|".*")$/s;
 /** Prints the record that has these values. */
 export function getByIndex(url: string, words: readonly string[], flags: Query): Promise<void> {
   const values = words.map(parseValue);
-  return withIndex(url, flags, async (index) => {
-    const [record, where] = [await index.get(values), target(url, flags)];
+  return withIndex(url, flags, async ({ index, info }) => {
+    const [record, where] = [
+      await index.get(values.map((value, at) => valueIn(info, at, value))),
+      target(url, flags),
+    ];
     if (record === undefined)
       throw new NotFoundError(`the index "${flags.index}" of "${where.dataset}" has no such record`);
     await writeOut(shownValue(itemOf(record), { ...where, hasRecords: true }, structuredText));
@@ -46,11 +70,11 @@ export function scanByIndex(url: string, flags: Query): Promise<void> {
     keyEncoding: flags.keyEncoding,
   };
   let leftCount = parseLimit(flags.limit) ?? Infinity;
-  return withIndex(url, flags, async (index, mayChange) => {
+  return withIndex(url, flags, async ({ index, info, mayChange }) => {
     let hasWarned = false;
     for (let cursor: string | undefined = ""; cursor !== undefined && leftCount > 0;) {
       const page: RecordPage = await index.page({
-        ...range,
+        ...rangeIn(info, range),
         cursor,
         limit: Math.min(leftCount, PAGE_COUNT),
       });
@@ -68,17 +92,13 @@ export function scanByIndex(url: string, flags: Query): Promise<void> {
 /** Prints the number of records in a range of an index. */
 export function countByIndex(url: string, flags: Query): Promise<void> {
   const [range, { dataset, isJson }] = [rangeOf(flags), target(url, flags)];
-  return withIndex(url, flags, async (index) => {
-    const count = await index.count(range);
+  return withIndex(url, flags, async ({ index, info }) => {
+    const count = await index.count(rangeIn(info, range));
     await print(isJson, { count, dataset }, [String(count)]);
   });
 }
 
-function withIndex(
-  url: string,
-  flags: Query,
-  use: (index: CollectionIndex, mayChange: () => boolean) => Promise<void>,
-): Promise<void> {
+function withIndex(url: string, flags: Query, use: (opened: OpenedIndex) => Promise<void>): Promise<void> {
   const { dataset, isJson } = target(url, flags);
   return withReadAccess(url, reachOf(flags), async (access) => {
     const store = commandStore(
@@ -87,26 +107,42 @@ function withIndex(
       await pinnedSource(access, dataset),
     );
     const mayChange = (): boolean => !dataset.includes("@") && access.via !== "volume at rest";
-    await use(new RecordReader(withPrintedWarnings(store, isJson), []).by(flags.index), mayChange).catch(
-      (cause: unknown) => {
-        if (isBoundTypeError(cause)) throw new UsageError(withTypedForm(cause.message), { cause });
-        // The values do not fit the fields of the index.
-        throw cause instanceof TypeError
-          ? new UsageError(cause.message.replace(/page\(\).*/, "scan takes fewer with --equals"), { cause })
-          : cause;
-      },
-    );
+    const records = new RecordReader(withPrintedWarnings(store, isJson), []);
+    const info = (await records.indexes()).find(({ name }) => name === flags.index);
+    await use({ index: records.by(flags.index), info, mayChange }).catch((cause: unknown) => {
+      if (isBoundTypeError(cause)) throw new UsageError(withTypedForm(cause.message), { cause });
+      // The values do not fit the fields of the index.
+      throw cause instanceof TypeError
+        ? new UsageError(cause.message.replace(/page\(\).*/, "scan takes fewer with --equals"), { cause })
+        : cause;
+    });
   });
 }
 
-function rangeOf({ equals = [], prefix: startsWith, reverse, ...flags }: Query): IndexRange {
+function rangeOf({ equals = [], prefix: startsWith, reverse, ...flags }: Query): TypedRange {
   const [from, to] = [flags.from, flags.to].map((word) =>
     word === undefined ? undefined : parseValue(word),
   );
   return { prefix: equals.map(parseValue), startsWith, from, to, reverse };
 }
 
-function parseValue(word: string): IndexValue {
+function rangeIn(
+  info: IndexInfo | undefined,
+  { prefix, from, to, ...rest }: TypedRange,
+): IndexRange<readonly (IndexValue | null)[]> {
+  const [low, high] = [from, to].map((bound) =>
+    bound === undefined ? undefined : valueIn(info, prefix.length, bound),
+  );
+  return { ...rest, prefix: prefix.map((value, at) => valueIn(info, at, value)), from: low, to: high };
+}
+
+/** The word null is text, unless its field has the option `nulls`. */
+function valueIn(info: IndexInfo | undefined, at: number, value: IndexValue | null): IndexValue | null {
+  return value ?? (info?.fieldOptions?.[at]?.nulls === true ? null : "null");
+}
+
+function parseValue(word: string): IndexValue | null {
+  if (word === "null") return null;
   // An index sorts bigints and numbers together, and a bigint is never rounded.
   if (/^-?[1-9]\d*$/.test(word)) return BigInt(word);
   if (word.startsWith("date:")) {

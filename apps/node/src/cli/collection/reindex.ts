@@ -1,16 +1,23 @@
 /* `holdfast reindex`: makes indexes from the records, beside writers. */
 import type { CollectionProgress } from "@holdfast/collection";
-import { declaredOf, declareIndexes, readIndexes, rebuildIndexes } from "@holdfast/collection/internal";
-import { hasCode } from "@holdfast/environment/internal";
+import {
+  declaredOf,
+  declareIndexes,
+  dropIndexes,
+  readIndexes,
+  rebuildIndexes,
+  RecordReader,
+} from "@holdfast/collection/internal";
+import { hasCode, messageOf } from "@holdfast/environment/internal";
 import { type DatasetInfo, isCollection } from "@holdfast/item-store/internal";
 import { describeDatasets } from "@holdfast/remote/internal";
-import { UsageError } from "@holdfast/text";
+import { NotFoundError, UsageError } from "@holdfast/text";
 import { type CommandAccess, counted, writtenDataset } from "@holdfast/volume-node/light";
 import { print, printWarning, toJson } from "../output/output.ts";
 import { Progress } from "../output/progress.ts";
 import { type ReachOptions, withAccess } from "../reach/reach.ts";
 import { collectionNamed } from "../reach/with-items.ts";
-import { commandStore } from "./command-store.ts";
+import { type CommandStore, commandStore } from "./command-store.ts";
 import { withPrintedWarnings } from "./printed-warnings.ts";
 
 /** What to index. */
@@ -18,8 +25,10 @@ export interface ReindexCommand extends ReachOptions {
   readonly url: string;
   /** All collections by default. */
   readonly collection: string | undefined;
-  /** NAME=FIELD,… of the one index to add. Without it, the existing ones are rebuilt. */
+  /** NAME=FIELD,… or NAME={…} of the one index to add. Without it or `drop`, the existing ones are rebuilt. */
   readonly add: string | undefined;
+  /** The name of the one index to remove. */
+  readonly drop: string | undefined;
   readonly isUnique: boolean;
   readonly isQuiet: boolean;
 }
@@ -31,7 +40,7 @@ interface Built {
 
 /** A collection that cannot be rebuilt fails the command, but only after the others are done. */
 export function runReindex(command: ReindexCommand): Promise<void> {
-  const { url, collection, isJson, isFolder = false } = command;
+  const { url, collection, drop, isJson, isFolder = false } = command;
   const added = addedBy(command);
   // A member that `holdfast run` has started would not grow the volume.
   return withAccess(url, { ...command, worksAlone: isFolder }, async (access) => {
@@ -41,6 +50,8 @@ export function runReindex(command: ReindexCommand): Promise<void> {
             isCollection,
           )
         : [await collectionNamed(access, writtenDataset(collection).name)];
+    if (drop !== undefined && infos[0] !== undefined)
+      return await remove(commandStore(access, infos[0]), drop, isJson);
     const collections: Built[] = [];
     const failures: Error[] = [];
     for (const info of infos)
@@ -93,15 +104,52 @@ async function build(
       ? rebuildIndexes(store, { onProgress })
       : declareIndexes(store, added, { onProgress });
   await building.finally(() => progress.end());
+  for (const { name } of added ?? []) await warnIfEmpty(store, name, isJson);
   return { name: info.name, indexes: (added ?? (await store.read(readIndexes))).map(({ name }) => name) };
 }
 
-function addedBy({ add, isUnique, collection }: ReindexCommand): ReturnType<typeof declaredOf> | undefined {
+/** A misspelt field gives an index without entries. */
+async function warnIfEmpty(store: CommandStore, index: string, isJson: boolean): Promise<void> {
+  const records = new RecordReader(store, []);
+  if ((await records.by(index).count({ limit: 1 })) > 0 || (await records.count({ limit: 1 })) === 0) return;
+  printWarning(
+    isJson,
+    `the index "${index}" is empty, because no record of "${store.name}" has its fields and meets its conditions: if it has a mistake, remove it with --drop ${index}`,
+  );
+}
+
+async function remove(store: CommandStore, index: string, isJson: boolean): Promise<void> {
+  if (!(await dropIndexes(store, ({ name }) => name === index, {})))
+    throw new NotFoundError(`"${store.name}" has no index "${index}"`);
+  const indexes = [...new Set((await store.read(readIndexes)).map(({ name }) => name))];
+  await print(isJson, { collections: [{ name: store.name, indexes }], dropped: index }, [
+    `removed the index "${index}" of "${store.name}"; a program that declares it builds it again`,
+  ]);
+}
+
+function addedBy({
+  add,
+  drop,
+  isUnique,
+  collection,
+}: ReindexCommand): ReturnType<typeof declaredOf> | undefined {
   if (add === undefined && isUnique) throw new UsageError("--unique needs --add");
+  if (add !== undefined && drop !== undefined)
+    throw new UsageError("--add and --drop cannot be used together");
+  if ((add ?? drop) !== undefined && collection === undefined)
+    throw new UsageError(`${add === undefined ? "--drop" : "--add"} needs the name of a collection`);
   if (add === undefined) return undefined;
-  if (collection === undefined) throw new UsageError("--add needs the name of a collection");
-  const [name = "", fields = name] = add.split(/=(.*)/s);
-  return declaredOf({ [name]: { fields: fields.split(",").map((field) => field.trim()), unique: isUnique } });
+  const [name = "", text = name] = add.split(/=(.*)/s);
+  if (!/^\s*\{/.test(text))
+    return declaredOf({ [name]: { fields: text.split(",").map((field) => field.trim()), unique: isUnique } });
+  try {
+    return declaredOf({ [name]: { ...JSON.parse(text), ...(isUnique && { unique: true }) } });
+  } catch (cause) {
+    throw new UsageError(
+      `--add needs a declaration in JSON, such as '${name}={"fields":[{"path":"tags","each":true}]}': ${messageOf(cause)}`,
+      { cause },
+    );
+  }
 }
 
 function lineOf({ name, indexes }: Built): string {

@@ -4,6 +4,7 @@ import { common, type CommonOptions, reachOf } from "../options/common-options.t
 
 interface ReindexFlags extends CommonOptions {
   readonly add?: string;
+  readonly drop?: string;
   readonly unique?: boolean;
   readonly quiet?: boolean;
 }
@@ -12,12 +13,16 @@ interface ReindexFlags extends CommonOptions {
 export function addReindexCommand(program: Command): void {
   common(program.command("reindex").description("rebuild the indexes of collections from their records"))
     .argument("[collection]", "only this one")
-    .option("--add <name=fields>", "only add this index, such as place=country,name")
+    .option(
+      "--add <name=fields>",
+      "only add this index, such as place=country,name, or NAME={…} with a declaration in JSON",
+    )
     .option("--unique", "the added index refuses duplicates")
+    .option("--drop <name>", "only remove this index")
     .option("--quiet", "show no progress")
     .action(async (url: string, collection: string | undefined, flags: ReindexFlags) => {
-      const { add, unique = false, quiet = false } = flags;
+      const { add, drop, unique = false, quiet = false } = flags;
       const { runReindex } = await import("../collection/reindex.ts");
-      await runReindex({ ...reachOf(flags), url, collection, add, isUnique: unique, isQuiet: quiet });
+      await runReindex({ ...reachOf(flags), url, collection, add, drop, isUnique: unique, isQuiet: quiet });
     });
 }

@@ -1,18 +1,20 @@
 /* The calls that a peer makes when it is told to. */
 import type {
+  CollectionIndex,
   CollectionWorkOptions,
   IndexDeclarations,
-  IndexRange,
-  IndexValue,
   KeyedRecord,
   RecordChange,
 } from "@holdfast/collection";
 import type { Collection, Database } from "../../../src/index.ts";
 import type { Subject } from "../../order/world.ts";
-import type { User } from "./content.ts";
+import type { Definition, Range, User, Value } from "./content.ts";
 
 /** Work that passes all records. */
-export type Pass = { readonly indexes: IndexDeclarations<User> } | { readonly migration: string } | "rebuild";
+export type Pass =
+  | { readonly indexes: Record<string, Definition> }
+  | { readonly migration: string }
+  | "rebuild";
 
 export type Actor = ReturnType<typeof actorOf>;
 
@@ -23,7 +25,11 @@ export function actorOf({ open }: Subject, die: () => void) {
   const run = async (pass: Pass, options: CollectionWorkOptions): Promise<unknown> => {
     if (pass === "rebuild") return await users.rebuild(options);
     if ("indexes" in pass)
-      return (users = (await db?.collection<User>("users", { ...pass, ...options })) ?? users);
+      return (users =
+        (await db?.collection<User>("users", {
+          indexes: pass.indexes as IndexDeclarations<User>,
+          ...options,
+        })) ?? users);
     const change = (user: User): User => ({
       ...user,
       points: user.points + 3,
@@ -31,6 +37,7 @@ export function actorOf({ open }: Subject, die: () => void) {
     });
     return await users.migrate(pass.migration, change, options);
   };
+  const by = (index: string) => users.by(index) as CollectionIndex<User>;
   const write = (
     to: Pick<typeof users, "put" | "delete">,
     { key, value, ...lifetime }: RecordChange<User>,
@@ -45,23 +52,28 @@ export function actorOf({ open }: Subject, die: () => void) {
     snapshot: async () => void (await users.snapshot("earlier")),
     rollback: () => users.rollback("earlier"),
     write: (change: RecordChange<User>) => write(users, change),
-    transact: async (change: RecordChange<User>) =>
-      await db?.transaction((own) => write(own.in(users), change)),
+    insert: ({ key, value, ...lifetime }: RecordChange<User> & { value: User }) =>
+      users.insert(key, value, lifetime),
+    transact: async (changes: readonly RecordChange<User>[]) =>
+      await db?.transaction(async (own) => {
+        for (const change of changes) await write(own.in(users), change);
+      }),
+    deleteRange: (index: string, range: Range) =>
+      users.by(index).deleteRange({ ...(range as object), all: true }),
     batch: (changes: readonly RecordChange<User>[]) => users.batch(changes),
     score: async (key: string) =>
       (await users.update(key, (user) => ({ ...user, points: user.points + 1 }))) !== undefined,
     expire: (key: string, expiresMs: number) => users.setLifetime(key, { expiresMs }),
     has: (key: string) => users.has(key),
     dropIndex: (name: string) => users.dropIndex(name),
-    find: (index: string, values: readonly IndexValue[]) => users.by(index).get(values),
-    count: (index: string, range: IndexRange) => users.by(index).count(range),
-    async scan(index: string, range: IndexRange) {
+    find: (index: string, values: readonly Value[]) => by(index).get(values),
+    count: (index: string, range: Range) => by(index).count(range),
+    async scan(index: string, range: Range) {
       const records: KeyedRecord<User>[] = [];
-      for await (const record of users.by(index).scan(range)) records.push(record);
+      for await (const record of by(index).scan(range)) records.push(record);
       return records;
     },
-    page: (index: string, range: IndexRange & { limit: number; cursor: string }) =>
-      users.by(index).page(range),
+    page: (index: string, range: Range & { limit: number; cursor: string }) => by(index).page(range),
     async content() {
       const records = new Map<string, unknown>();
       for await (const { key, value } of users.scan())

@@ -8,7 +8,7 @@ import { newFolder } from "@holdfast/workplace";
 import { expect } from "vitest";
 import type { Pass } from "./actor.ts";
 import { KEYS_COUNT } from "./choices.ts";
-import { applyBatch, INDEXES, NOT_UNIQUE } from "./content.ts";
+import { applyBatch, NOT_UNIQUE, PLAIN_INDEXES } from "./content.ts";
 import type { Peer } from "./peers.ts";
 import { agree, DIFFERS, outcomeOf, World } from "./world.ts";
 
@@ -22,8 +22,8 @@ export async function runProgram(seed: number, newPeer: () => Peer): Promise<voi
   const { choices, content } = world;
   try {
     await world.open(await newFolder());
-    await world.declaring[0].call("finish", { indexes: { email: INDEXES.email } });
-    content.indexes.add("email");
+    content.indexes.set("email", PLAIN_INDEXES.email).set("alias", choices.uniqueIndex());
+    await world.declaring[0].call("finish", { indexes: Object.fromEntries(content.indexes) });
     const users = Array.from({ length: KEYS_COUNT }, (_, at) => choices.put(at, `${at}@example.org`));
     await agree("the first batch", world.old.call("batch", users), applyBatch(content, users));
     for (const episode of [
@@ -32,7 +32,8 @@ export async function runProgram(seed: number, newPeer: () => Peer): Promise<voi
     ]) {
       await episode(world);
       await repeat(() => world.write(world.anyPeer()));
-      for (const index of world.content.indexes) await world.query(index);
+      await world.deleteSome(...choices.one([...world.content.indexes]));
+      for (const [name, index] of world.content.indexes) await world.query(name, index);
     }
     await world.compareAll();
   } finally {
@@ -66,8 +67,9 @@ async function interrupt(world: World, pass: Pass, write: () => Promise<void>): 
 }
 
 async function build(world: World): Promise<void> {
-  await interrupt(world, { indexes: INDEXES }, () => world.write(world.old));
-  world.content.indexes.add("rank").add("joined").add("seat");
+  const indexes = { ...PLAIN_INDEXES, ...world.choices.indexes() };
+  await interrupt(world, { indexes }, () => world.write(world.old));
+  for (const [name, index] of Object.entries(indexes)) world.content.indexes.set(name, index);
   await world.compareAll();
 }
 
@@ -140,7 +142,7 @@ async function restore(world: World): Promise<void> {
 /** Changes records and indexes. The model then forgets that. */
 async function changeInVain(world: World): Promise<void> {
   const before = structuredClone(world.content);
-  const index = world.choices.one(["rank", "joined", "seat"]);
+  const index = world.choices.one(["rank", "joined", "seat", "tags", "city"]);
   await agree("dropIndex", world.anyPeer().call("dropIndex", index), true);
   await agree("a dropped index", world.anyPeer().call("count", index, {}), "ERR_HOLDFAST_INDEX_UNKNOWN");
   await repeat(() => world.write(world.anyPeer()));

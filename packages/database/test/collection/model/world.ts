@@ -1,9 +1,10 @@
 /* Three peers on one folder, and the comparisons of their results with the model. */
 import { isDeepStrictEqual } from "node:util";
+import type { RecordChange } from "@holdfast/collection";
 import { timeOptions } from "@holdfast/workplace/times";
 import { expect } from "vitest";
 import { Choices } from "./choices.ts";
-import { applyBatch, type Content, type IndexName, select, valuesIn } from "./content.ts";
+import { applyBatch, type Content, type Definition, NOT_UNIQUE, select, type User } from "./content.ts";
 import type { Peer } from "./peers.ts";
 
 export const DIFFERS = "differs from the model";
@@ -24,7 +25,7 @@ export class World {
   /** It declares no index, like an older release in a deploy. */
   readonly old: Peer;
   declaring: readonly [Peer, Peer];
-  content: Content = { records: new Map(), indexes: new Set() };
+  content: Content = { records: new Map(), indexes: new Map() };
   folder = "";
   readonly #newPeer: () => Peer;
 
@@ -58,12 +59,48 @@ export class World {
 
   async write(peer: Peer): Promise<void> {
     const { choices, content } = this;
-    const way = choices.one(["write", "write", "transact", "batch", "score"] as const);
+    const way = choices.one(["write", "write", "insert", "transact", "batch", "swap", "score"] as const);
     if (way === "score") return await this.score(peer);
+    if (way === "insert") {
+      const put = choices.put();
+      const expected = content.records.has(put.key) ? NOT_UNIQUE : applyBatch(content, [put]);
+      return await agree(`an insert of ${put.key}`, peer.call(way, put), expected);
+    }
     const change = choices.change();
-    const changes = way === "batch" ? [change, choices.change(), choices.change()] : [change];
-    const call = way === "batch" ? peer.call(way, changes) : peer.call(way, change);
-    await agree(`${way} of ${change.key}`, call, applyBatch(content, changes));
+    const changes =
+      way === "write"
+        ? [change]
+        : way === "swap"
+          ? this.#swap()
+          : [change, choices.change(), choices.change()];
+    const call =
+      way === "write" ? peer.call(way, change) : peer.call(way === "swap" ? "transact" : way, changes);
+    await agree(`${way} of ${changes[0]?.key}`, call, applyBatch(content, changes));
+  }
+
+  /** Records pass their unique values on in a ring. If the ring is left open, the last one is a duplicate. */
+  #swap(): RecordChange<User>[] {
+    const ring = this.choices.shuffled([...this.content.records]).slice(0, 3);
+    const changes = ring.map(([key, { value }], at) => {
+      const { email, aliases } = ring[(at + 1) % ring.length]?.[1].value ?? value;
+      return { key, value: { ...value, email, aliases } };
+    });
+    return this.choices.shuffled(changes).slice(this.choices.below(2));
+  }
+
+  /** Deletes the first few records of a range. */
+  async deleteSome(name: string, index: Definition): Promise<void> {
+    const [range, limit] = [this.choices.range(index), this.choices.below(4)];
+    const keys = [...new Set(select(this.content, index, range).map(({ key }) => key))].slice(0, limit);
+    applyBatch(
+      this.content,
+      keys.map((key) => ({ key })),
+    );
+    await agree(
+      `a deletion by ${name}`,
+      this.anyPeer().call("deleteRange", name, { ...range, limit }),
+      keys.length,
+    );
   }
 
   /** Its effect is the same before and after a migration. */
@@ -75,10 +112,10 @@ export class World {
     await agree(`an update of ${key}`, peer.call("score", key), record !== undefined);
   }
 
-  async query(index: IndexName): Promise<void> {
+  async query(index: string, definition: Definition): Promise<void> {
     const { choices, content } = this;
-    const range = choices.range(index);
-    const expected = select(content, index, range);
+    const range = choices.range(definition);
+    const expected = select(content, definition, range);
     await agree(`a count by ${index}`, this.anyPeer().call("count", index, range), expected.length);
     const limit = 1 + Math.floor(expected.length / (1 + choices.below(4)));
     const walk = async (cursor: string | undefined): Promise<unknown[]> => {
@@ -91,19 +128,18 @@ export class World {
       choices.below(3) === 0 ? this.anyPeer().call("scan", index, range) : walk(""),
       expected,
     );
-    const prefix = valuesIn(index, choices.put().value);
-    if (prefix.length > 0)
-      await agree(
-        `a look-up by ${index}`,
-        this.anyPeer().call("find", index, prefix),
-        select(content, index, { prefix })[0],
-      );
+    const prefix = choices.row(definition);
+    await agree(
+      `a look-up by ${index}`,
+      this.anyPeer().call("find", index, prefix),
+      select(content, definition, { prefix })[0],
+    );
   }
 
   async compareAll(): Promise<void> {
     const { content, old } = this;
-    await agree("the content", old.call("content"), content);
-    const entriesCount = [...content.indexes].flatMap((index) => select(content, index, {})).length;
+    await agree("the content", old.call("content"), { ...content, indexes: new Set(content.indexes.keys()) });
+    const entriesCount = [...content.indexes.values()].flatMap((index) => select(content, index, {})).length;
     await agree("the check", old.call("check"), {
       recordsCount: content.records.size,
       entriesCount,

@@ -1,0 +1,50 @@
+/* Deletes the records of a range in steps. Each step is a transaction that reads its own page, so it deletes only what is in the range then. */
+import { MIB, type Soon } from "@holdfast/environment/internal";
+import type { Declaration } from "./declaration.ts";
+import type { WriteAccess, Writes } from "./ports.ts";
+import type { CursorOptions, RecordRange } from "./types.ts";
+import { applyChanges } from "./upkeep.ts";
+
+/** The size of the records is known only afterwards, so the steps begin small. */
+const STEP = { firstCount: 8, countMax: 500, bytes: MIB } as const;
+
+/** The keys of some records in the range. */
+type PageOfKeys = (
+  items: Writes,
+  page: CursorOptions,
+) => Soon<{ readonly items: readonly { readonly key: string }[]; readonly cursor: string | undefined }>;
+
+/** @param range - The items that it may delete, and the most records. Resolves with the number of deleted records. */
+export function deleteInSteps(
+  access: WriteAccess,
+  declaration: Declaration,
+  range: RecordRange,
+  pageOf: PageOfKeys,
+): Promise<number> {
+  const { limit = Infinity, signal } = range;
+  return access.inSteps(async (transact) => {
+    let [doneCount, stepCount]: [number, number] = [0, STEP.firstCount];
+    for (let cursor: string | undefined = ""; cursor !== undefined && doneCount < limit;) {
+      const options: CursorOptions = { cursor, limit: Math.min(stepCount, limit - doneCount) };
+      const step = await transact(
+        async (items) => {
+          const page = await pageOf(items, options);
+          const changes = Array.from(new Set(page.items.map(({ key }) => key)), (key) => ({ key }));
+          return {
+            cursor: page.cursor,
+            count: changes.length,
+            sizeBytes: await applyChanges(access, items, changes, declaration),
+          };
+        },
+        { signal },
+      );
+      [cursor, doneCount] = [step.cursor, doneCount + step.count];
+      stepCount = Math.min(
+        4 * stepCount,
+        STEP.countMax,
+        Math.ceil((STEP.bytes * (step.count || 1)) / step.sizeBytes),
+      );
+    }
+    return doneCount;
+  }, range);
+}
