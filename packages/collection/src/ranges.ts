@@ -4,7 +4,7 @@
  * A cursor is only one more bound, and the narrower of two bounds counts. So no cursor, whoever made it, leads out of its query's range.
  */
 import { Buffer } from "node:buffer";
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { andThen, invalidCursor, outOfRange, type Soon, wrongType } from "@holdfast/environment/internal";
 import { USER_KEY_BYTES_MAX } from "@holdfast/item-store/internal";
 import type { Index } from "./definitions.ts";
@@ -203,10 +203,7 @@ function without([low, high]: Stretch, [gapLow, gapHigh]: Stretch): Stretch[] {
 
 /** The checksum tells a cursor from "undefined", a page number or a cut link, which would silently give another page. */
 function cursorOf(rest: string): string {
-  return (
-    createHash("sha256").update(rest).digest("base64url").slice(0, CHECK_LENGTH) +
-    Buffer.from(rest).toString("base64url")
-  );
+  return hash("sha256", rest, "base64url").slice(0, CHECK_LENGTH) + Buffer.from(rest).toString("base64url");
 }
 
 function behind(span: ItemRanges, cursor: unknown): ItemRanges {

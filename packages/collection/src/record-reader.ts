@@ -8,7 +8,7 @@ import {
 } from "@holdfast/environment/internal";
 import type { ItemLifetime } from "@holdfast/item-store";
 import type { Declared } from "./declared.ts";
-import { infosOf, readIndexes } from "./definitions.ts";
+import { infosOf, named, readIndexes } from "./definitions.ts";
 import { CollectionIndex } from "./index-reader.ts";
 import type { WritableIndex } from "./index-writer.ts";
 import { decodeRecord, itemKeyOf, recordKeyOf } from "./layout.ts";
@@ -37,6 +37,7 @@ export class RecordReader<T = unknown, Indexes extends KnownIndexes = IndexDecla
   readonly name: string;
   readonly #access: ReadAccess;
   readonly #declared: readonly Declared[];
+  readonly #indexes: Map<string, CollectionIndex> = new Map();
 
   /** @hidden Only other packages of Holdfast call it. */
   constructor(access: ReadAccess, declared: readonly Declared[]) {
@@ -50,8 +51,13 @@ export class RecordReader<T = unknown, Indexes extends KnownIndexes = IndexDecla
     index: Name,
   ): IndexOf<this, T, ValuesOf<T, Indexes[Name]["fields"]>>;
   by(index: string): unknown {
+    const known = this.#indexes.get(index);
+    if (known !== undefined) return known;
     checkText("index", index);
-    return this.indexNamed(index);
+    const made = this.indexNamed(index);
+    // Other names may come from people, without end.
+    if (named(this.#declared, index) !== undefined) this.#indexes.set(index, made);
+    return made;
   }
 
   /** The record of a key, or undefined if there is none. */
