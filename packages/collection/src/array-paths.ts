@@ -27,7 +27,7 @@ export function checkArrays(
   for (const [at, field] of fields.entries()) {
     const array =
       field.includes(".") && fieldOptions?.[at]?.each !== true ? arrayOn(value, field) : undefined;
-    if (array === undefined || !meetsConditions(declared, value)) continue;
+    if (array === undefined || meetsConditions(declared, value) !== true) continue;
     const facts = { collection: subject.name, index, key, field };
     const reason = `leads through the elements of ${array}: to index them, declare { path, each: true }`;
     if (unique && arrayOn(stored?.value, field) === undefined) throw new NotIndexableError(facts, reason);

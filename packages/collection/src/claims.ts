@@ -74,13 +74,14 @@ export async function moveEntries(
       hasRefused = true;
     }
   }
-  if (hasRefused) subject.attempt?.atEnd(() => checkSettled(subject, waiting));
+  if (hasRefused) subject.attempt?.atEnd(() => checkNoneWaits(subject, () => true));
 }
 
-function checkSettled(subject: Subject, waiting: Waiting | undefined): void {
-  for (const claims of waiting?.values() ?? [])
-    for (const claim of claims.values()) throw refusalOf(subject, claim);
-  waiting?.clear();
+/** A record whose claim waits has no entry yet, so a range that has its value would leave it out. @throws {@link NotUniqueError} */
+export function checkNoneWaits(subject: Subject, isInRange: (entry: string) => boolean): void {
+  const waiting = subject.attempt && waitingIn(subject.attempt, subject.name);
+  for (const [entry, claims] of waiting ?? [])
+    for (const claim of claims.values()) if (isInRange(entry)) throw refusalOf(subject, claim);
 }
 
 function waitingIn({ run }: NonNullable<Subject["attempt"]>, collection: string): Waiting {

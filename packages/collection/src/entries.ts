@@ -4,7 +4,7 @@ import { described } from "@holdfast/environment/internal";
 import { USER_KEY_BYTES_MAX } from "@holdfast/item-store/internal";
 import type { Declared } from "./declared.ts";
 import type { Index } from "./definitions.ts";
-import { elementsAt, valueAt } from "./field-paths.ts";
+import { arrayOn, elementsAt, isList, valueAt } from "./field-paths.ts";
 import { ENTRIES, VALUES_END } from "./layout.ts";
 import { encoded, INDEXABLE } from "./sortable.ts";
 import type { FieldOptions, KeyedRecord } from "./types.ts";
@@ -25,7 +25,8 @@ const ELEMENTS_MAX = 1000;
 
 /** The keys of a record's entries; none if the record is not in the index. */
 export function entriesOf(index: Index, { key, value }: KeyedRecord): string[] | Misfit {
-  if (index.where !== undefined && !meetsConditions(index, value)) return [];
+  const isWanted = index.where === undefined || meetsConditions(index, value);
+  if (isWanted !== true) return isWanted === false ? [] : isWanted;
   let entries = [ENTRIES + index.id];
   for (const [at, field] of index.fields.entries()) {
     const options = index.fieldOptions?.[at];
@@ -60,11 +61,20 @@ export function hasEntry(index: Index, record: KeyedRecord, entry: string): bool
 }
 
 /** False if the option `where` leaves the record out. As in an index, a bigint equals its number. */
-export function meetsConditions({ where = {} }: Declared, record: unknown): boolean {
-  return Object.entries(where).every(([path, wanted]) => {
+export function meetsConditions({ where = {} }: Declared, record: unknown): boolean | Misfit {
+  let misfit: Misfit | undefined;
+  for (const [path, wanted] of Object.entries(where)) {
     const value = valueAt(record, path) ?? null;
-    return value === wanted || (typeof value === "bigint" && encoded(value, {}) === encoded(wanted, {}));
-  });
+    const isArray =
+      value === null
+        ? path.includes(".") && arrayOn(record, path) !== undefined
+        : wanted !== null && isList(value);
+    if (isArray)
+      misfit = { field: path, reason: "is an array or lies in one, but where compares a single value" };
+    else if (value !== wanted && (typeof value !== "bigint" || encoded(value, {}) !== encoded(wanted, {})))
+      return false;
+  }
+  return misfit ?? true;
 }
 
 /** An empty array counts as missing. */

@@ -27,7 +27,7 @@ export function elementsAt(record: unknown, path: string): unknown[] {
     values = values.length === 1 ? follow(values[0], name) : values.flatMap((value) => follow(value, name));
   const elements: unknown[] = [];
   for (const value of values)
-    if (Array.isArray(value) || types.isSet(value)) for (const element of value) elements.push(element);
+    if (isList(value)) for (const element of value) elements.push(element);
     else elements.push(value);
   return elements;
 }
@@ -41,6 +41,10 @@ export function arrayOn(record: unknown, path: string): string | undefined {
     value = Reflect.get(value, name);
   }
   return undefined;
+}
+
+export function isList(value: unknown): value is readonly unknown[] | ReadonlySet<unknown> {
+  return Array.isArray(value) || types.isSet(value);
 }
 
 function hasField(value: unknown, name: string): value is object {

@@ -9,6 +9,7 @@ import {
   strictOptionsOf,
 } from "@holdfast/environment/internal";
 import { USER_KEY_BYTES_MAX } from "@holdfast/item-store/internal";
+import { checkNoneWaits } from "./claims.ts";
 import type { Declared } from "./declared.ts";
 import { checkDeclared, type Index, readIndexes, readyIndex } from "./definitions.ts";
 import { hasEntry } from "./entries.ts";
@@ -17,7 +18,15 @@ import { decodeRecord, ownerOf, RECORDS, VALUES_END } from "./layout.ts";
 import { type OpenScan, openScan } from "./open-scans.ts";
 import { INDEX_PAGE, INDEX_RANGE, pageOptionsOf } from "./options.ts";
 import type { Item, QueryReads, ReadAccess, Reads } from "./ports.ts";
-import { beginningOf, countSpan, readPage, scanSpan, spanOfIndex } from "./ranges.ts";
+import {
+  beginningOf,
+  countSpan,
+  type ItemRanges,
+  readPage,
+  scanSpan,
+  spanHas,
+  spanOfIndex,
+} from "./ranges.ts";
 import type { CursorOptions, IndexRange, IndexValue, KeyedRecord, RecordPage } from "./types.ts";
 import { checkTypes } from "./value-types.ts";
 
@@ -112,7 +121,7 @@ export class CollectionIndex<
       return await access.loosely(async (items) => {
         for (;;) {
           const index = await this.#index(items);
-          const count = await countSpan(items, spanOfIndex(index, range));
+          const count = await countSpan(items, this.#spanOf(index, range));
           await checkTypes(access, items, { index, range, isEmpty: count === 0 });
           if ((await this.#index(items)).id === index.id) return count;
         }
@@ -140,7 +149,7 @@ export class CollectionIndex<
     ): Promise<{ records: KeyedRecord<T>[]; isLast: boolean }> => {
       if (open === undefined) {
         const index = await this.#index(items);
-        open = { index, entries: scanSpan(items, spanOfIndex(index, range)), scan: openScan(access) };
+        open = { index, entries: scanSpan(items, this.#spanOf(index, range)), scan: openScan(access) };
       }
       const { index, entries, scan } = open;
       const found: Item[] = [];
@@ -181,12 +190,18 @@ export class CollectionIndex<
     });
   }
 
+  #spanOf(index: Index, range: IndexRange<readonly unknown[]>): ItemRanges {
+    const span = spanOfIndex(index, range);
+    if (this.#access.attempt !== undefined) checkNoneWaits(this.#access, (entry) => spanHas(span, entry));
+    return span;
+  }
+
   #page(
     items: QueryReads,
     index: Index,
     range: IndexRange<readonly unknown[]> & CursorOptions,
   ): Soon<RecordPage<T>> {
-    return andThen(readPage(items, spanOfIndex(index, range), range), ({ found, cursor }) => {
+    return andThen(readPage(items, this.#spanOf(index, range), range), ({ found, cursor }) => {
       const checked = checkTypes(this.#access, items, { index, range, found, isEmpty: found.length === 0 });
       return andThen(checked, () =>
         andThen(this.#recordsOf(items, index, found), (records) => ({ items: records, cursor })),

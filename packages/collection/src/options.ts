@@ -98,10 +98,7 @@ export function deletionOptionsOf<T extends IndexRange<readonly unknown[]> | Rec
     throw new TypeError(
       `options.${missing} is undefined, which does not limit the deletion: pass a value, or leave the option out`,
     );
-  if (
-    own.all !== true &&
-    named.every(([, value]) => value === "" || (Array.isArray(value) && value.length === 0))
-  )
+  if (own.all !== true && named.every(selectsAll))
     throw new TypeError("options needs a range; { all: true } deletes all records");
   return own;
 }
@@ -146,6 +143,12 @@ export function checkSchema(name: string, schema: unknown): void {
   const standard: object = Object(Reflect.get(Object(schema), "~standard"));
   if (Reflect.get(standard, "version") !== 1 || typeof Reflect.get(standard, "validate") !== "function")
     throw wrongType(name, "a Standard Schema, such as one of Zod or Valibot", schema);
+}
+
+/** True for an option whose value is what an empty form sends, and leaves nothing out. */
+function selectsAll([name, value]: readonly [string, unknown]): boolean {
+  const isLowest = (value === "" || value === null) && name !== "to" && name !== "before";
+  return isLowest || (Array.isArray(value) && value.length === 0);
 }
 
 function boundsBy(check: Check): Record<"prefix" | "from" | "to" | "after" | "before", Check> {

@@ -77,6 +77,14 @@ export function valuesOfBound(
   return bound === undefined || Array.isArray(bound) ? bound : [...(range.prefix ?? []), bound];
 }
 
+/** True if the span of an index has this entry. */
+export function spanHas({ ranges }: ItemRanges, entry: string): boolean {
+  return ranges.some(
+    ({ prefix = "", from, before }) =>
+      entry.startsWith(prefix) && !isBelow(entry, from) && (before === undefined || isBelow(entry, before)),
+  );
+}
+
 /** The items of a span, in its direction. */
 export function scanSpan(
   items: Reads,

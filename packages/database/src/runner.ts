@@ -26,7 +26,7 @@ export const ANY_KEYS: CallKeys = {};
 
 type Signal = AbortSignal | undefined;
 
-/** Runs the reads of one handle, and reports all its calls. `Writes` and `transact` take the others from here. */
+/** Runs the reads of one handle, and reports all its calls. `Writes` runs its writes, and `transact` its transactions. */
 export class Runner {
   readonly #parts: DatasetParts;
   readonly #reporter: CallReporter | undefined;

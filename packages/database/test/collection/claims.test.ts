@@ -48,6 +48,26 @@ test("a write that frees the value counts, even if it is not awaited", async () 
   expect(await owners()).toEqual([undefined, "ada"]);
 });
 
+test("a range does not leave out a record whose unique value is still taken", async () => {
+  const { db, users, owners } = await opened();
+  const inSwap = <R>(use: (byEmail: ReturnType<typeof users.by<"email">>) => Promise<R>) =>
+    db.transaction(async (tx) => {
+      await tx.in(users).put("ada", { email: "bob@x" });
+      const result = await use(tx.in(users).by("email"));
+      await tx.in(users).put("bob", { email: "ada@x" });
+      return result;
+    });
+  const refused = { facts: { key: "ada", otherKey: "bob" } };
+
+  await expect(inSwap((index) => index.deleteRange({ from: "a" }))).rejects.toMatchObject(refused);
+  await expect(inSwap((index) => index.count())).rejects.toMatchObject(refused);
+  await expect(inSwap((index) => index.scan({ startsWith: "b" }).next())).rejects.toMatchObject(refused);
+  expect([await inSwap((index) => index.count({ before: "b" })), await owners()]).toEqual([
+    0,
+    ["bob", "ada"],
+  ]);
+});
+
 test("a duplicate that the transaction takes back leaves the owner its entry", async () => {
   const { db, users, owners } = await opened();
 

@@ -59,6 +59,7 @@ test.each<[object | undefined, string]>([
   [undefined, "{ all: true }"],
   [{ limit: 5 }, "{ all: true }"],
   [{ prefix: [] }, "{ all: true }"],
+  [{ from: null }, "{ all: true }"],
   [{ startsWith: "" }, "{ all: true }"],
   [{ prefix: ["red"], before: undefined }, "before is undefined"],
   [{ prefix: [undefined] }, "the field team"],

@@ -82,6 +82,19 @@ test("the roots of a tree are found by null, and all other nodes after it", asyn
   await expect(keysBy({ prefix: [undefined] })).rejects.toThrow(TypeError);
 });
 
+test.each([
+  [{ roles: "admin" }, { roles: ["admin"] }],
+  [{ "mails.isVerified": true }, { mails: [{ isVerified: true }] }],
+  [{ "flags.deletedAt": null }, { flags: [{ deletedAt: 1 }] }],
+])("the condition %j does not misjudge an array in silence", async (where, record) => {
+  const db = await openHere(":memory:");
+  const users = await db.collection("users", {
+    indexes: { name: { fields: ["name"], unique: true, where } as never },
+  });
+
+  await expect(users.put("a", { name: "ada", ...record })).rejects.toThrow("where compares a single value");
+});
+
 test("in a unique index, null counts as a value", async () => {
   const db = await openHere(":memory:");
   const nodes = await db.collection("nodes", {

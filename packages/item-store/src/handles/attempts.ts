@@ -32,7 +32,7 @@ export async function takeMoment(
   );
 }
 
-/** Calls `run` until an attempt commits. All its reads and writes then take effect at a single point in time. */
+/** Lets the store repeat `run` until an attempt commits, and keeps the datasets that it uses from being destroyed meanwhile. */
 export async function runAttempts<T>(
   store: DatasetPort["store"],
   run: (attempt: TransactionAttempt) => Promise<T>,
