@@ -4,6 +4,8 @@ export type { Declaration } from "./declaration.ts";
 export { checkDeclared, readIndexes } from "./definitions.ts";
 export { decodeRecord, DEFINITIONS, MIGRATIONS, recordKeyOf, RECORDS, itemKeyOf } from "./layout.ts";
 export { declaredOf } from "./declared.ts";
+export { elementsAt, valueAt } from "./field-paths.ts";
+export { folded } from "./folding.ts";
 export { checkSchema, WORK_OPTIONS } from "./options.ts";
 export { Packer } from "./schema/packer.ts";
 export type * from "./ports.ts";

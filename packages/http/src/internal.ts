@@ -9,6 +9,8 @@ export { type Labels, type Metric, metricsText, type Sample } from "./status/met
 export { hashOf, time } from "./status/page/frame.ts";
 export { type Content, type Markup, markup } from "./status/page/markup.ts";
 export { statusPage } from "./status/page/page.ts";
+export { queueParts } from "./status/page/queue-page.ts";
 export { STYLE } from "./status/page/style.ts";
 export { prometheusText } from "./status/prometheus.ts";
+export { queueQueryOf, type QueueView, viewQueue } from "./status/queue-view.ts";
 export { StatusSite } from "./status/status-site.ts";

@@ -8,7 +8,7 @@ import { start } from "@holdfast/processes";
 import { open } from "holdfast";
 import { COMMAND } from "./shop.ts";
 
-/** A key of the dataset `main`, and part of its value. */
+/** A key of the dataset `main` and of a customer, part of their values, and the name of a field. */
 export const MARKUP = `"><img src=x onerror=alert(1)></code>&amp;`;
 
 /** Gives `use` the address of the page. */
@@ -47,12 +47,23 @@ async function fill(folder: string): Promise<void> {
         invoice: `A-${400 + at}`,
         total: 19.5 + 3 * at,
         paid: at < 40,
-        items: ["teapot", "green tea", "cups", "honey"].slice(at % 4),
+        items: ["teapot", "green tea", "cups", "honey"].slice(at % 4, (at % 4) + 2),
       },
       ...(at >= 40 && { expiresMs: 7_200_000 }),
     })),
   );
-  await db.collection("customers");
+  const customers = await db.collection("customers", { indexes: { byCity: { fields: ["address.city"] } } });
+  await customers.batch(
+    Array.from({ length: 8 }, (_, at) => ({
+      key: at === 0 ? MARKUP : `customer-${at}`,
+      value: {
+        [MARKUP]: MARKUP,
+        address: { city: at % 2 === 0 ? "Oslo" : "Lima", lines: [`${at} Harbour Road`, { floor: at }] },
+        ...Object.fromEntries(Array.from({ length: 38 }, (_, field) => [`answer${field}`, at * field])),
+        ...(at === 1 && { note: "photo\u202Egpj.exe" }),
+      },
+    })),
+  );
   await db.put(MARKUP, { note: MARKUP, file: "photo\u202Egpj.exe", sizes: [1, 2] });
   await db.put(`long/${"k".repeat(100)}`, "word ".repeat(100), { expiresMs: 3_600_000 });
   await (

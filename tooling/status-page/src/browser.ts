@@ -30,11 +30,17 @@ export async function findingsOf(page: Page, only?: string[]): Promise<readonly 
   const results = await page.evaluate<axe.Result[]>(
     `axe.run(${JSON.stringify(options)}).then(({ violations, incomplete }) => [...violations, ...incomplete])`,
   );
+  // It cannot decide the contrast of a cell that a table has scrolled out of view.
+  const isScrolledOut = ({ any: [check], target }: axe.NodeResult): Promise<boolean> | false =>
+    ["elmPartiallyObscured", "shortTextContent"].includes(check?.data?.messageKey) &&
+    page.evaluate(
+      (selector) => document.querySelector(selector)?.closest("#records") instanceof Element,
+      String(target),
+    );
+  const findings: string[] = [];
+  for (const { id, nodes } of results)
+    for (const node of nodes)
+      if (!(await isScrolledOut(node))) findings.push(`${id}: ${node.html}: ${node.failureSummary}`);
   const excess = await page.evaluate(() => document.documentElement.scrollWidth - innerWidth);
-  return [
-    ...results.flatMap(({ id, nodes }) =>
-      nodes.map(({ html, failureSummary }) => `${id}: ${html}: ${failureSummary}`),
-    ),
-    ...(excess > 0 ? [`the page is ${excess} pixels wider than its window`] : []),
-  ];
+  return [...findings, ...(excess > 0 ? [`the page is ${excess} pixels wider than its window`] : [])];
 }

@@ -47,7 +47,11 @@ await save(page, "gone", 1280);
 await browseShop(async (url) => {
   await page.emulateMedia({ colorScheme: "light" });
   await page.goto(`${url}?dataset=orders&index=byCustomer&field0=7&field1=2026-03`);
-  for (const width of [1100, 380]) await save(page, "browse", width);
+  for (const width of [1280, 380]) await save(page, "browse", width);
+  for (const [name, search] of Object.entries({ fields: "dataset=customers", jobs: "queue=mail" })) {
+    await page.goto(`${url}?${search}`);
+    for (const width of [1280, 380]) await save(page, `browse-${name}`, width);
+  }
 });
 await browser.close();
 

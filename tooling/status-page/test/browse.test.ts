@@ -23,11 +23,21 @@ test.skipIf(!existsSync(CHROMIUM))(
       await page.getByLabel("placed").fill("2026-02");
       await page.getByLabel("Reverse").check();
       await click("button", "Search");
-      expect(await page.locator("#rows a").allTextContents()).toEqual([
+      expect(await page.locator("tbody a").allTextContents()).toEqual([
         "order-1014",
         "order-1008",
         "order-1002",
       ]);
+
+      await click("link", "customers");
+      await page.getByLabel("Contains the text").fill("lima");
+      await click("button", "Search");
+      expect(await page.locator("tbody tr").count()).toBe(4);
+      const headings = await page.getByRole("columnheader").allTextContents();
+      expect([headings.slice(0, 3), headings.length]).toEqual([["key", "address.city", MARKUP], 43]);
+      expect(await page.locator("#counts").textContent()).toBe("8 records in the collection");
+      expect(await page.evaluate(() => document.images.length)).toBe(0);
+      expect(await findingsOf(page)).toEqual([]);
 
       await click("link", "main");
       expect(await findingsOf(page)).toEqual([]);

@@ -9,6 +9,7 @@ import { SILENT_LOGGER } from "@holdfast/environment";
 import { listenHttp } from "@holdfast/http/internal";
 import { digestOf, newFolder, useWorkplace } from "@holdfast/workplace";
 import { expect, onTestFinished, test } from "vitest";
+import { browseHandler } from "../../src/cli/browse/handler.ts";
 import { createStatusHandler, directoryOrigin } from "../../src/index.ts";
 
 interface Page {
@@ -37,14 +38,27 @@ async function browse(folder: string): Promise<string> {
 async function load(url: string, options: RequestOptions = {}): Promise<Page> {
   const [response] = await once(request(url, { agent: false, ...options }).end(), "response");
   const html = await text(response);
-  const keys = Array.from(html.matchAll(/<li>(<a .*?<\/a>)/g), ([, key]) => wordsOf(key));
+  const keys = Array.from(html.matchAll(/<(?:li|th scope="row")>(<a .*?<\/a>)/g), ([, key]) => wordsOf(key));
   return { response, html, words: wordsOf(html), keys };
 }
 
+async function allPages(url: string): Promise<Page[]> {
+  const page = await load(url);
+  const next = /rel="next" href="([^"]*)"/.exec(page.html)?.[1];
+  return [page, ...(next === undefined ? [] : await allPages(new URL(wordsOf(next), url).href))];
+}
+
 async function pagesOf(url: string): Promise<string[][]> {
-  const { html, keys } = await load(url);
-  const next = /rel="next" href="([^"]*)"/.exec(html)?.[1];
-  return [keys, ...(next === undefined ? [] : await pagesOf(new URL(wordsOf(next), url).href))];
+  return (await allPages(url)).map(({ keys }) => keys);
+}
+
+function tableOf({ html }: Page): string[][] {
+  return Array.from(html.matchAll(/<tr>(.*?)<\/tr>/g), ([, row = ""]) =>
+    row
+      .split(/<\/t[hd]>/)
+      .slice(0, -1)
+      .map(wordsOf),
+  );
 }
 
 test("the pages of a search have each item once, in both directions, and browsing changes no file", async () => {
@@ -117,6 +131,180 @@ test("a search by index finds values of each type, and says why it cannot", asyn
     expect(page.words).toContain(words);
     expect(page.keys).toEqual(keys);
   }
+});
+
+test("records are a table with the indexed fields first, and rare fields share a column", async () => {
+  const folder = await newFolder();
+  const db = await openHere(folder);
+  const users = await db.collection("users", {
+    indexes: { age: { fields: ["age"] }, city: { fields: ["home.city"] } },
+  });
+  const ada = { name: "<i>Ada", "<u>": "7", home: { city: "Oslo" }, age: 36, rare: [1n] };
+  await users.put("ada", ada);
+  for (const key of "bcde") await users.put(key, { name: key.repeat(100), "<u>": null, home: {} });
+  await db.close();
+  const url = await browse(folder);
+
+  const page = await load(url);
+  expect(tableOf(page).slice(0, 3)).toEqual([
+    ["key", "age", "home.city", "name", "<u>", "home", "other fields"],
+    ["ada", "36", "Oslo", "<i>Ada", "'7'", "{ city: 'Oslo' }", "{ rare: [ 1n ] }"],
+    ["b", "", "", `${"b".repeat(59)}…`, "null", "{}", ""],
+  ]);
+  expect(page.html).not.toMatch(/<i>|<u>/);
+  expect(page.words).toContain("5 records in the collection");
+  const found = await load(`${url}?index=city&field0=Oslo`);
+  expect(tableOf(found)[0]?.slice(0, 3)).toEqual(["key", "home.city", "age"]);
+  expect(found.words).toContain("1 record found · 5 records in the collection");
+  expect((await load(`${url}?prefix=x`)).words).toContain("0 records found · 5 records");
+});
+
+test("a record that is copied as JSON is whole, also with values that JSON lacks", async () => {
+  const folder = await newFolder();
+  const db = await openHere(folder);
+  const plain = { text: `<script>\n\u202E${"x".repeat(70_000)}`, nested: { list: [1, null] } };
+  const others = {
+    at: new Date(0),
+    big: 2n ** 64n,
+    set: new Set([1]),
+    map: new Map([["a", Buffer.from("hi")]]),
+    nan: NaN,
+  };
+  await (await db.collection("notes")).put("a", { ...plain, ...others });
+  await db.close();
+  const url = await browse(folder);
+
+  const link = /href="([^"]*)">The whole record as JSON/.exec((await load(`${url}?item=${idOf("a")}`)).html);
+  const { html, response } = await load(url + wordsOf(link?.[1]));
+  expect(JSON.parse(html)).toEqual({
+    ...plain,
+    at: "1970-01-01T00:00:00.000Z",
+    big: "18446744073709551616",
+    set: [1],
+    map: [["a", "aGk="]],
+    nan: "NaN",
+  });
+  expect(response.headers).toMatchObject({
+    "content-type": "text/plain; charset=utf-8",
+    "x-content-type-options": "nosniff",
+  });
+  expect((await load(`${url}?item=${idOf("b")}&json=on`)).response.statusCode).toBe(404);
+});
+
+test("a long count delays neither its page nor the next, and ends when the person leaves", async () => {
+  const db = await openHere(await newFolder());
+  await (await db.collection("users")).put("ada", { name: "Ada" });
+  let visits = 0;
+  let hasEnded = false;
+  const handler = browseHandler({
+    title: "data",
+    token: "token",
+    async visit(read, left) {
+      visits += 1;
+      // The second visit is the count of the first page, and the fourth that of the next.
+      if (visits === 2) hasEnded = await once(left, "abort").then(() => true);
+      if (visits === 4) throw new Error("no <answer>");
+      return await read({ db, signal: left });
+    },
+  });
+  const listener = await listenHttp({ host: "127.0.0.1", port: 0 }, handler, SILENT_LOGGER);
+  onTestFinished(() => listener.close(0));
+  const url = `${listener.url}token/`;
+
+  const [response] = await once(request(url, { agent: false }).end(), "response");
+  let html = "";
+  response.on("data", (part: Buffer) => (html += part.toString()));
+  await expect.poll(() => html).toMatch(/Ada.*<\/table>/s);
+  expect((await load(url)).words).toMatch(/Ada.*No count: no <answer>/s);
+  expect(hasEnded).toBe(false);
+  response.destroy();
+  await expect.poll(() => hasEnded).toBe(true);
+});
+
+test("a search for a text needs no index, pauses, says how far it has come, and goes on", async () => {
+  const folder = await newFolder();
+  const db = await openHere(folder);
+  const notes = await db.collection("notes");
+  const keys = Array.from({ length: 10_100 }, (_, at) => `n${10_000 + at}`);
+  for (const part of [keys.slice(0, 5000), keys.slice(5000)])
+    await notes.batch(part.map((key) => ({ key, value: { needle: "hay" } })));
+  await notes.put("n10003", { title: "A Needle" });
+  await notes.put("n20099", { parts: [{ tags: new Set(["needles"]) }], at: new Date("2026-03-14") });
+  await db.close();
+  const url = await browse(folder);
+
+  const pages = await allPages(`${url}?text=needle`);
+  expect(pages.flatMap((page) => page.keys)).toEqual(["n10003", "n20099"]);
+  expect(pages[0]?.words).toMatch(/found 1 match in the first [\d,]+ records\..*Search further/s);
+  expect(pages.at(-1)?.words).toContain("found 2 matches in 10,100 records, and is complete");
+  for (const [search, found] of [
+    ["prefix=n200&text=needle&path=parts.tags", ["n20099"]],
+    ["prefix=n200&text=needle&path=title", []],
+    ["prefix=n200&text=2026-03", ["n20099"]],
+    ["prefix=n100&text=10042", ["n10042"]],
+    ["prefix=n200&text=hay&reverse=on", keys.slice(-100, -1).toReversed()],
+  ] as const)
+    expect((await pagesOf(`${url}?${search}`)).flat()).toEqual(found);
+});
+
+test("a search by index knows its options, and the page says what the index holds", async () => {
+  const folder = await newFolder();
+  const db = await openHere(folder);
+  const posts = await db.collection("posts", {
+    indexes: {
+      tree: {
+        fields: [
+          { path: "parent", nulls: true },
+          { path: "rank", descending: true },
+        ],
+      },
+      tags: { fields: [{ path: "tags", each: true, ignoreCase: true }], where: { deleted: null } },
+      ranks: { fields: [{ path: "rank", nulls: true }] },
+    },
+  });
+  await posts.put("a", { rank: 1, tags: ["Tea", "cups"] });
+  await posts.put("b", { parent: null, rank: 2, tags: ["tea"], deleted: true });
+  await posts.put("c", { parent: "null", rank: 3, tags: ["TEA"] });
+  await db.close();
+  const url = await browse(folder);
+
+  for (const [search, keys, words] of [
+    ["tree&field0=null", ["b", "a"], "parent is null or missing. Other records match as text"],
+    [
+      "tree&field0=null&field1=..1",
+      ["a"],
+      "rank has a value. It is sorted by parent, then by rank from high to low.",
+    ],
+    ['tree&field0="null"', ["c"], 'parent is the text "null"'],
+    ["ranks&field0=null", [], "This index holds all records."],
+    ["tags&field0=tEa", ["a", "c"], "in which deleted is null or missing and tags has a value"],
+    ["tags&field0=a..Z", ["a", "a", "c"], "3 entries found"],
+    ["tags&field0=Z..a", [], "low end"],
+    ["tags&text=cup", ["a", "a"], "tags in any case. A record comes once for each element of tags."],
+  ] as const) {
+    const page = await load(`${url}?index=${search}`);
+    expect(page.words).toContain(words);
+    expect(page.keys).toEqual(keys);
+  }
+});
+
+test("a queue shows its jobs by state, and not its internal items", async () => {
+  const folder = await newFolder();
+  const db = await openHere(folder);
+  const mail = await db.queue("mail");
+  await Promise.all(Array.from({ length: 51 }, (_, at) => mail.add({ to: `<i>${at}` })));
+  await db.close();
+  const url = await browse(folder);
+
+  const { html, words, keys } = await load(`${url}?queue=mail`);
+  expect(words).toMatch(/Waiting51.*"to":"<i>0"/s);
+  expect(html).not.toContain("<i>");
+  expect(keys).toEqual([]);
+  const more = async (from: string): Promise<Page> =>
+    await load(url + wordsOf(/href="([^"]*)">More waiting/.exec(from)?.[1]));
+  expect((await more((await more(html)).html)).words.match(/<i>\d+/g)).toEqual(["<i>50"]);
+  expect((await load(`${url}?queue=mail&state=lost`)).response.statusCode).toBe(400);
+  expect((await load(`${url}?queue=none`)).response.statusCode).toBe(404);
 });
 
 test("values are readable and cut, also those of a program that starts later", async () => {

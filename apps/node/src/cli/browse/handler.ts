@@ -6,16 +6,18 @@ import type { IncomingMessage, RequestListener } from "node:http";
 import { isRangeError, messageOf, Mutex } from "@holdfast/environment/internal";
 import { checkHost, hashOf, HttpRefusal, targetOf } from "@holdfast/http/internal";
 import { browsePage } from "./page.ts";
+import { readView } from "./read-view.ts";
 import { BROWSE_STYLE } from "./style.ts";
-import type { Query, View } from "./view.ts";
+import type { Query, View, Visit } from "./view.ts";
 
 interface Site {
   readonly title: string;
   readonly token: string;
-  readonly look: (query: Query) => Promise<View>;
+  /** Opens the database while `read` runs, or until the person has `left` the page. */
+  readonly visit: <T>(read: (visit: Visit) => Promise<T>, left: AbortSignal) => Promise<T>;
 }
 
-type Answer = readonly [status: number, type: string, text: string];
+type Answer = readonly [status: number, type: string, parts: Iterable<string> | AsyncIterable<string>];
 
 const HEADERS = {
   Allow: "GET, HEAD",
@@ -27,22 +29,29 @@ const HEADERS = {
 };
 
 /** Answers the requests of `holdfast browse`. */
-export function browseHandler({ title, token, look }: Site): RequestListener {
-  // Values may be large, so only those of one page are in memory at a time.
+export function browseHandler({ title, token, visit }: Site): RequestListener {
+  // Values may be large, so only those of one page are in memory at a time. A count holds none, and takes no turn.
   const turns = new Mutex();
-  const answer = async (request: IncomingMessage): Promise<Answer> => {
+  const answer = async (request: IncomingMessage, left: AbortSignal): Promise<Answer> => {
     const query = admit(request, token);
     const view = await turns
-      .run(async () => (request.socket.destroyed ? { sources: [] } : await look(query)))
+      .run(async () => (left.aborted ? { sources: [] } : await visit((own) => readView(own, query), left)))
       .catch((problem: unknown): View => ({ sources: [], problem }));
-    return ["problem" in view ? statusOf(view.problem) : 200, "text/html", browsePage(title, view, query)];
+    if (view.json !== undefined) return [200, "text/plain", [view.json]];
+    const page = browsePage(view, { title, query, count: (read) => visit(read, left) });
+    return ["problem" in view ? statusOf(view.problem) : 200, "text/html", page];
   };
-  return (request, response) =>
-    void answer(request)
-      .catch((error: unknown): Answer => [statusOf(error), "text/plain", `${messageOf(error)}\n`])
-      .then(([status, type, text]) =>
-        response.writeHead(status, { ...HEADERS, "Content-Type": `${type}; charset=utf-8` }).end(text),
-      );
+  return (request, response) => {
+    const left = new AbortController();
+    response.once("close", () => left.abort());
+    void answer(request, left.signal)
+      .catch((error: unknown): Answer => [statusOf(error), "text/plain", [`${messageOf(error)}\n`]])
+      .then(async ([status, type, parts]) => {
+        response.writeHead(status, { ...HEADERS, "Content-Type": `${type}; charset=utf-8` });
+        if (request.method !== "HEAD") for await (const part of parts) response.write(part);
+        response.end();
+      });
+  };
 }
 
 function admit(request: IncomingMessage, token: string): Query {

@@ -3,9 +3,11 @@
  *
  * An index declares no types, and 7 may be a number or text. So each possible reading is tried on the index, and the page says which it took.
  */
+import { folded } from "@holdfast/collection/internal";
 import { typedBytes } from "./stored-text.ts";
+import type { Index } from "./view.ts";
 
-type Value = string | number | bigint | boolean | Date;
+type Value = string | number | bigint | boolean | Date | null;
 
 /** The least and the greatest value that a word stands for. They differ for a date such as a whole day. */
 type Ends = readonly [Value, Value | undefined];
@@ -31,12 +33,20 @@ interface Reading {
 interface Term {
   readonly field: string;
   readonly text: string;
+  readonly ignoreCase?: boolean | undefined;
+  readonly nulls?: boolean | undefined;
 }
 
 /** True if the index has an entry in the range. */
 type Probe = (range: Range) => Promise<boolean>;
 
 const TEXT: ValueType = { name: "text", all: ["", undefined], parse: (word) => only(textOf(word)) };
+
+/** Only a field with `nulls` has it, and it makes no range. */
+const NULL: Reading = {
+  type: { name: "null", all: [null, null], parse: () => undefined },
+  range: { from: null, to: null },
+};
 
 /** Text is last, because quotes can ask for it. */
 const TYPES: readonly ValueType[] = [
@@ -53,6 +63,24 @@ const TYPES: readonly ValueType[] = [
 const QUOTED = /^(?:"[^"]*"|'[^']*')$/;
 const SPAN = /^("[^"]*" *|'[^']*' *|[^"']*?)\.\.(.*)$/;
 const DATE = /^(\d{4}(?:-\d\d(?:-\d\d(?:[T ]\d\d:\d\d(?::\d\d(?:\.\d{3})?)?)?)?)?)(?:Z| UTC)?$/;
+
+/** Says which records an index has, and in which order. */
+export function contentsOf({ fields, fieldOptions = [], where = {} }: Index): string {
+  const conditions = [
+    ...Object.entries(where).map(([path, value]) => `${path} is ${literal(value)}`),
+    ...fields.filter((_, at) => fieldOptions[at]?.nulls !== true).map((field) => `${field} has a value`),
+  ];
+  const order = fields.map((field, at) => {
+    const { ignoreCase, descending } = fieldOptions[at] ?? {};
+    return `${field}${ignoreCase === true ? " in any case" : ""}${descending === true ? " from high to low" : ""}`;
+  });
+  const each = fields.find((_, at) => fieldOptions[at]?.each === true);
+  return [
+    `This index holds ${conditions.length === 0 ? "all records" : `the records in which ${conditions.join(" and ")}`}.`,
+    `It is sorted by ${order.join(", then by ")}.`,
+    ...(each === undefined ? [] : [`A record comes once for each element of ${each}.`]),
+  ].join(" ");
+}
 
 /** @throws RangeError for a search that the index cannot answer. */
 export async function searchOf(
@@ -74,12 +102,10 @@ export async function searchOf(
   return { range: {}, notes };
 }
 
-async function choose(
-  { field, text }: Term,
-  has: Probe,
-): Promise<{ readonly range: Range; readonly note: string }> {
-  const readings = readingsOf(text);
-  const [match, ...others] = await filter(readings, ({ range }) => !isSwapped(range) && has(range));
+async function choose(term: Term, has: Probe): Promise<{ readonly range: Range; readonly note: string }> {
+  const { field, text, nulls } = term;
+  const readings = [...(nulls === true && text === "null" ? [NULL] : []), ...readingsOf(text)];
+  const [match, ...others] = await filter(readings, ({ range }) => !isSwapped(range, term) && has(range));
   if (match !== undefined) {
     const also = others.map(
       ({ type }) =>
@@ -88,8 +114,8 @@ async function choose(
     return { range: match.range, note: sentenceOf(field, match) + also.join("") };
   }
   const held = await filter(TYPES, ({ all: [from, to] }) => has({ from, to }));
-  const reading = readings.find(({ type }) => held.length === 0 || held.includes(type));
-  if (reading !== undefined && isSwapped(reading.range))
+  const reading = readings.find(({ type }) => type === NULL.type || held.length === 0 || held.includes(type));
+  if (reading !== undefined && isSwapped(reading.range, term))
     throw new RangeError(`Write the low end of ${field} first.`);
   if (reading !== undefined) return { range: reading.range, note: sentenceOf(field, reading) };
   throw new RangeError(
@@ -113,23 +139,25 @@ function readingsOf(text: string): Reading[] {
 function sentenceOf(field: string, { type, range }: Reading): string {
   const { from, to, startsWith } = range;
   if (startsWith !== undefined) return `${field} begins with ${literal(startsWith)}.`;
+  if (from === null) return `${field} is ${literal(from)}.`;
   if (isExact(range)) return `${field} is the ${type.name} ${literal(from)}.`;
   return `${field} is a ${type.name}${from === type.all[0] ? "" : ` from ${literal(from)}`}${to === type.all[1] ? "" : ` up to ${literal(to)}`}.`;
 }
 
 function literal(value: Value | undefined): string {
+  if (value === null) return "null or missing";
   if (typeof value === "object") return value.toISOString();
   return typeof value === "string" ? `"${value}"` : String(value);
 }
 
 function isExact(range: Range): range is Range & { readonly from: Value } {
-  return range.from !== undefined && range.from.valueOf() === range.to?.valueOf();
+  return range.from !== undefined && range.from?.valueOf() === range.to?.valueOf();
 }
 
-function isSwapped({ from, to }: Range): boolean {
-  if (typeof from === "string" && typeof to === "string")
-    return Buffer.from(from).compare(Buffer.from(to)) > 0;
-  return from !== undefined && to !== undefined && from > to;
+function isSwapped({ from = null, to = null }: Range, { ignoreCase }: Term): boolean {
+  const sorted = (text: string): Buffer => Buffer.from(ignoreCase === true ? folded(text) : text);
+  if (typeof from === "string" && typeof to === "string") return sorted(from).compare(sorted(to)) > 0;
+  return from !== null && to !== null && from > to;
 }
 
 function textOf(word: string): string {

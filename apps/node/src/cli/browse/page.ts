@@ -1,10 +1,21 @@
 /* The page of `holdfast browse`. It has no script: each view has its own address, so reloading and going back work. */
 import { messageOf } from "@holdfast/environment/internal";
-import { type Content, type Markup, markup, time } from "@holdfast/http/internal";
+import {
+  type Content,
+  HttpRefusal,
+  type Markup,
+  markup,
+  queueParts,
+  type QueueView,
+  time,
+} from "@holdfast/http/internal";
 import { formatDuration, formatSize } from "@holdfast/text";
+import { contentsOf } from "./index-search.ts";
 import { shownKey } from "./stored-text.ts";
 import { BROWSE_STYLE } from "./style.ts";
 import {
+  amount,
+  type Count,
   type Found,
   holdsObjects,
   idOf,
@@ -26,10 +37,17 @@ const GROUPS: Readonly<Record<Source["kind"], string>> = {
 /** The names of a group that are listed. A filter finds the others. */
 const NAMES_MAX = 30;
 
-/** A whole document. */
-export function browsePage(title: string, view: View, query: Query): string {
-  const { source } = view;
-  return markup`<!doctype html>
+/** A whole document, in parts. The counts come last, so that a browser shows all else before them. */
+export function browsePage(
+  view: View,
+  {
+    title,
+    query,
+    count,
+  }: { readonly title: string; readonly query: Query; readonly count: (read: Count) => Promise<string> },
+): AsyncIterable<string> {
+  const { source, found } = view;
+  const beginning = markup`<!doctype html>
 <html lang="en">
 <head>
   <meta charset="utf-8">
@@ -40,13 +58,30 @@ export function browsePage(title: string, view: View, query: Query): string {
 </head>
 <body>
   <header><div><h1><span>Holdfast</span> <bdi>${title}</bdi></h1><p class="note">read-only · as of ${time(Date.now())}</p></div></header>
-  <main>${sourceList(view, query)}<section>${source === undefined ? problemOf(view) : contentOf(source, view, query)}</section></main>
-</body>
-</html>
-`.source;
+  <main>${sourceList(view, query)}<section>${source === undefined ? problemOf(view) : contentOf(source, view, query)}`
+    .source;
+  return withCounts(
+    beginning,
+    (found?.counts ?? []).map((read) => () => count(read)),
+  );
 }
 
-function sourceList({ sources, source }: View, { names, dataset, store }: Query): Markup {
+async function* withCounts(
+  beginning: string,
+  counts: readonly (() => Promise<string>)[],
+): AsyncIterable<string> {
+  yield beginning + (counts.length > 0 ? '<p id="counts" class="note" role="status">' : "");
+  for (const count of counts) {
+    const text = await count().catch(
+      (error: unknown) =>
+        `No count: ${error instanceof HttpRefusal ? "it takes longer than --wait allows" : messageOf(error)}`,
+    );
+    yield (count === counts.at(-1) ? markup`<span>${text}</span></p>` : markup`<b>${text}</b> · `).source;
+  }
+  yield "</section></main>\n</body>\n</html>\n";
+}
+
+function sourceList({ sources, source }: View, { names, dataset, store, queue }: Query): Markup {
   const groups = Object.entries(GROUPS).map(([kind, heading]) => {
     const all = sources.filter((each) => each.kind === kind && each.name.includes(names ?? ""));
     const links = all
@@ -57,7 +92,7 @@ function sourceList({ sources, source }: View, { names, dataset, store }: Query)
       markup`<div><h2>${heading}</h2>${links}${all.length > NAMES_MAX && markup`<small>and ${all.length - NAMES_MAX} more</small>`}</div>`
     );
   });
-  const filter = markup`<form>${hidden({ dataset, store })}${input({ label: "Name contains", name: "names", value: names })}</form>`;
+  const filter = markup`<form>${hidden({ dataset, store, queue })}${input({ label: "Name contains", name: "names", value: names })}</form>`;
   return markup`<nav id="sources" aria-label="Data">${(sources.length > NAMES_MAX || names !== undefined) && filter}${groups}</nav>`;
 }
 
@@ -66,9 +101,16 @@ function contentOf(source: Source, view: View, asked: Query): Markup {
   const query = { ...asked, ...queryOf(source) };
   const heading = markup`<h2 class="large"><bdi>${source.name}</bdi> <small>${source.kind}</small></h2>`;
   const notes = [problemOf(view), (found?.notes ?? []).map((note) => markup`<p class="reading">${note}</p>`)];
+  if (source.kind === "queue")
+    return markup`${heading}${notes}${view.queue !== undefined && jobList(view.queue)}`;
   if (query.item === undefined)
     return markup`${heading}${searchForm(source, indexes, query)}${notes}${found !== undefined && rowList(found, query)}`;
-  return markup`${heading}<nav aria-label="Pages"><a href="${link({ ...query, item: undefined })}">Back to the list</a></nav>${notes}${found !== undefined && detail(source, found)}`;
+  return markup`${heading}<nav aria-label="Pages"><a href="${link({ ...query, item: undefined })}">Back to the list</a></nav>${notes}${found !== undefined && detail(source, found, query)}`;
+}
+
+function jobList(queue: QueueView): Markup {
+  const { tone, state, facts, main } = queueParts(queue, false);
+  return markup`<p class="note">${facts}</p><p id="state" class="${tone}">${state}</p><div id="jobs">${main}</div>`;
 }
 
 function problemOf(view: View): Content {
@@ -99,27 +141,62 @@ function searchForm(source: Source, indexes: readonly Index[], query: Query): Ma
       name: "prefix",
       value: query.prefix,
     });
+  const text = source.kind === "collection" && [
+    input({ label: "Contains the text", name: "text", value: query.text }),
+    input({ label: "In the field (any if empty)", name: "path", value: query.path }),
+  ];
   const reverse = markup`<label class="check"><input type="checkbox" name="reverse" ${query.reverse !== undefined && "checked"}>Reverse</label>`;
-  const hint = markup`<p class="note">Type a value, a range <kbd>10..20</kbd>, a beginning <kbd>Ber*</kbd> or a date in UTC <kbd>2026-03-14</kbd>. Quotes mean text: <kbd>"7"</kbd>.</p>`;
+  const hasNulls = index?.fieldOptions?.some(({ nulls }) => nulls) === true;
+  const hint =
+    index !== undefined &&
+    markup`<p class="note">${contentsOf(index)}<br>Type a value,${hasNulls && markup` <kbd>null</kbd>,`} a range <kbd>10..20</kbd>, a beginning <kbd>Ber*</kbd> or a date in UTC <kbd>2026-03-14</kbd>. Quotes mean text: <kbd>"7"</kbd>.</p>`;
   return markup`${indexes.length > 0 && markup`<nav id="indexes" aria-label="Indexes">${tabs}</nav>`}
-    <form role="search">${hidden({ ...place, index: index?.name })}${inputs}${!holdsObjects(source) && reverse}<button>Search</button></form>${index !== undefined && hint}`;
+    <form role="search">${hidden({ ...place, index: index?.name })}${inputs}${text}${!holdsObjects(source) && reverse}<button>Search</button></form>${hint}`;
 }
 
-function rowList({ rows, cursor }: Found, query: Query): Markup {
+function rowList({ rows, cursor, columns, progress }: Found, query: Query): Markup {
+  const keyOf = ({ key }: Row): Markup =>
+    markup`<a href="${link({ ...query, item: idOf(key) })}"><code>${shownKey(key)}</code></a>`;
+  const line = (row: Row): Markup =>
+    markup`<li>${keyOf(row)}${row.content !== false && markup`<code>${row.content}</code>`}<small>${factsOf(row)}</small></li>`;
+  const isSearch = (query.prefix ?? query.index ?? query.text ?? query.cursor) !== undefined;
+  const first = { ...query, cursor: undefined, searched: undefined, matched: undefined };
+  const next = {
+    ...first,
+    cursor,
+    searched: progress?.searched.toString(),
+    matched: progress?.matched.toString(),
+  };
+  const pages = [
+    query.cursor !== undefined && markup`<a href="${link(first)}">First page</a>`,
+    cursor !== undefined &&
+      markup`<a rel="next" href="${link(next)}">${progress === undefined ? "Next page" : "Search further"}</a>`,
+  ];
+  const state =
+    progress !== undefined &&
+    markup`<p class="reading">The search has found ${amount(progress.matched, "match", "matches")} in ${cursor === undefined ? "" : "the first "}${amount(progress.searched)}${cursor === undefined && ", and is complete"}.</p>`;
+  const isPart = progress !== undefined && (cursor ?? query.cursor) !== undefined;
+  const list =
+    rows.length === 0
+      ? markup`<p class="empty">${isSearch ? `Nothing matches ${isPart ? "in this part of the" : "this"} search.` : "Nothing is stored here."}</p>`
+      : columns === undefined
+        ? markup`<ol id="rows">${rows.map(line)}</ol>`
+        : table(columns, rows, keyOf);
+  return markup`${state}${list}${pages.some(Boolean) && markup`<nav class="more" aria-label="Pages">${pages}</nav>`}`;
+}
+
+function table(columns: readonly Content[], rows: readonly Row[], keyOf: (row: Row) => Markup): Markup {
+  const hasEnds = rows.some(({ expiresAtMs }) => expiresAtMs !== undefined);
   const lines = rows.map(
     (row) =>
-      markup`<li><a href="${link({ ...query, item: idOf(row.key) })}"><code>${shownKey(row.key)}</code></a>${row.content !== false && markup`<code>${row.content}</code>`}<small>${factsOf(row)}</small></li>`,
+      markup`<tr><th scope="row">${keyOf(row)}</th>${(row.cells ?? []).map((cell) => markup`<td><code>${cell}</code></td>`)}${hasEnds && markup`<td>${factsOf(row)}</td>`}</tr>`,
   );
-  const isSearch = (query.prefix ?? query.index ?? query.cursor) !== undefined;
-  const pages = [
-    query.cursor !== undefined && markup`<a href="${link({ ...query, cursor: undefined })}">First page</a>`,
-    cursor !== undefined && markup`<a rel="next" href="${link({ ...query, cursor })}">Next page</a>`,
-  ];
-  return markup`${rows.length > 0 ? markup`<ol id="rows">${lines}</ol>` : markup`<p class="empty">${isSearch ? "Nothing matches this search." : "Nothing is stored here."}</p>`}
-    ${pages.some(Boolean) && markup`<nav class="more" aria-label="Pages">${pages}</nav>`}`;
+  const headings = [markup`<em>key</em>`, ...columns, ...(hasEnds ? [markup`<em>lifetime</em>`] : [])];
+  return markup`<div id="records" role="region" aria-label="Records" tabindex="0"><table>
+    <thead><tr>${headings.map((heading) => markup`<th scope="col"><bdi>${heading}</bdi></th>`)}</tr></thead><tbody>${lines}</tbody></table></div>`;
 }
 
-function detail(source: Source, { rows: [row] }: Found): Markup {
+function detail(source: Source, { rows: [row] }: Found, query: Query): Markup {
   if (row === undefined)
     return markup`<p class="empty">Nothing has this key now. It may have expired or been deleted.</p>`;
   const { key, content, isCut, expiresAtMs, ephemeral } = row;
@@ -128,6 +205,7 @@ function detail(source: Source, { rows: [row] }: Found): Markup {
       ? ephemeral !== true && markup` <span class="badge paused">does not expire</span>`
       : markup` at ${time(expiresAtMs)}`;
   return markup`<h3 class="more"><code>${shownKey(key)}</code></h3><p class="note">${factsOf(row)}${!holdsObjects(source) && end}</p>
+    ${source.kind === "collection" && markup`<p class="note"><a href="${link({ ...queryOf(source), item: query.item, json: "on" })}">The whole record as JSON</a>, to copy or to save</p>`}
     ${isCut && markup`<p class="reading">This is only the beginning. <code>holdfast ${holdsObjects(source) && "object "}get</code> gives all of it.</p>`}
     ${content !== false && markup`<pre><code>${content}</code></pre>`}`;
 }
@@ -174,6 +252,7 @@ function hidden(query: Query): Content {
 }
 
 function queryOf(source: Source): Query {
+  if (source.kind === "queue") return { queue: source.name.slice(source.name.indexOf("/") + 1) };
   return holdsObjects(source) ? { store: source.name } : { dataset: source.name };
 }
 

@@ -1,17 +1,15 @@
 /* Reads one page. Nothing here counts or skips items, so the size of a dataset does not matter. */
-import { isBoundTypeError } from "@holdfast/collection/internal";
-import { isUtf8 } from "node:buffer";
-import type { Collection } from "@holdfast/database";
 import { isLedgerName, readVolume } from "@holdfast/database/internal";
-import { HttpRefusal } from "@holdfast/http/internal";
+import { HttpRefusal, queueQueryOf, type QueueView, viewQueue } from "@holdfast/http/internal";
 import { type DatasetInfo, isCollection } from "@holdfast/item-store/internal";
 import { QUEUES_DATASET } from "@holdfast/job-queue/internal";
 import type { Volume } from "@holdfast/volume-node";
-import { ENCODING_PROPERTY } from "@holdfast/volume-node/light";
-import { searchOf } from "./index-search.ts";
-import { typedBytes } from "./stored-text.ts";
-import { ALONE, IN_LIST, shownBeginning, shownBytes, shownRecord } from "./values.ts";
+import { ENCODING_PROPERTY, readsOfDataset } from "@holdfast/volume-node/light";
+import { readJson, readRecords } from "./read-records.ts";
+import { typedBytes, typedPrefix } from "./stored-text.ts";
+import { ALONE, IN_LIST, shownBeginning, shownBytes } from "./values.ts";
 import {
+  bytesOf,
   type Found,
   holdsObjects,
   idOf,
@@ -27,11 +25,16 @@ import {
 /** A page of a dataset ends early once its values are this large. */
 const PAGE_BYTES_MAX = 16 << 20;
 
+const QUEUES = `${QUEUES_DATASET}/`;
+
 /** Without a name in the query, it shows the first collection, or else `main`. */
 export async function readView({ db, signal }: Visit, query: Query): Promise<View> {
   const sources = await readVolume(db, (volume) => readSources(volume, signal), signal);
   const name =
-    query.store ?? query.dataset ?? sources.find(({ kind }) => kind === "collection")?.name ?? db.name;
+    query.store ??
+    (query.queue === undefined ? query.dataset : QUEUES + query.queue) ??
+    sources.find(({ kind }) => kind === "collection")?.name ??
+    db.name;
   const isStore = query.store !== undefined;
   const source = sources.find((each) => each.name === name && holdsObjects(each) === isStore);
   if (source === undefined)
@@ -41,6 +44,12 @@ export async function readView({ db, signal }: Visit, query: Query): Promise<Vie
     };
   let indexes: readonly Index[] = [];
   try {
+    if (source.kind === "queue")
+      return {
+        sources,
+        source,
+        queue: await readVolume(db, (volume) => readJobs(volume, { source, query }, signal), signal),
+      };
     if (source.kind !== "collection") {
       const read = isStore ? readObjects : readItems;
       return {
@@ -50,6 +59,7 @@ export async function readView({ db, signal }: Visit, query: Query): Promise<Vie
       };
     }
     const records = await db.collection(name, { signal });
+    if (query.json !== undefined) return { sources, json: await readJson(records, query, signal) };
     indexes = await records.indexes({ signal });
     return { sources, source, indexes, found: await readRecords(records, { indexes, query }, signal) };
   } catch (problem) {
@@ -84,7 +94,7 @@ async function isEmpty(volume: Volume, name: string, signal: AbortSignal): Promi
 
 function kindOf(info: DatasetInfo): Source["kind"] {
   if (isCollection(info)) return "collection";
-  return info.name.startsWith(`${QUEUES_DATASET}/`) ? "queue" : "dataset";
+  return info.name.startsWith(QUEUES) && !info.name.includes("/", QUEUES.length) ? "queue" : "dataset";
 }
 
 interface Search {
@@ -122,46 +132,12 @@ async function readItems(volume: Volume, { source, query }: Search, signal: Abor
   return { rows };
 }
 
-async function readRecords(
-  records: Collection,
-  { indexes, query }: { readonly indexes: readonly Index[]; readonly query: Query },
-  signal: AbortSignal,
-): Promise<Found> {
-  const item = bytesOf(query.item)?.toString();
-  const foundOf = async ({ items, cursor }: Awaited<ReturnType<Collection["page"]>>): Promise<Found> => {
-    const rows: Row[] = [];
-    for (const { key, value } of items) {
-      const lifetime = await records.lifetime(key, { signal });
-      // Without one, the record has just expired or was deleted.
-      if (lifetime !== undefined)
-        rows.push({
-          key: Buffer.from(key),
-          ...lifetime,
-          ...shownRecord(value, item === undefined ? IN_LIST : ALONE),
-        });
-    }
-    return { rows, cursor };
-  };
-  if (item !== undefined)
-    return await foundOf(await records.page({ from: item, to: item, limit: 1, signal }));
-  const paging = { limit: PAGE_COUNT, cursor: query.cursor, reverse: query.reverse !== undefined, signal };
-  if (query.index === undefined)
-    return await foundOf(await records.page({ prefix: textPrefixOf(query), ...paging }));
-  const index = indexes.find(({ name }) => name === query.index);
-  if (index === undefined) throw new HttpRefusal(404, `There is no index "${query.index}".`);
-  const sorted = records.by(index.name);
-  const { range, notes } = await searchOf(
-    index.fields.map((field, at) => ({ field, text: query[`field${at}`]?.trim() ?? "" })),
-    async (probe) => {
-      try {
-        return (await sorted.count({ ...probe, limit: 1, signal })) > 0;
-      } catch (error) {
-        if (isBoundTypeError(error)) return false;
-        throw error;
-      }
-    },
-  );
-  return { ...(await foundOf(await sorted.page({ ...range, ...paging }))), notes };
+function readJobs(volume: Volume, { source, query }: Search, signal: AbortSignal): Promise<QueueView> {
+  return viewQueue(async (name) => readsOfDataset(await volume.dataset(name, { signal }), signal), {
+    ...queueQueryOf(new URLSearchParams(Object.entries(query))),
+    name: source.name.slice(QUEUES.length),
+    showJobData: true,
+  });
 }
 
 async function readObjects(volume: Volume, { source, query }: Search, signal: AbortSignal): Promise<Found> {
@@ -174,7 +150,7 @@ async function readObjects(volume: Volume, { source, query }: Search, signal: Ab
   const item = bytesOf(query.item)?.toString();
   const range =
     item === undefined
-      ? { prefix: textPrefixOf(query), after: bytesOf(query.cursor)?.toString(), limit: PAGE_COUNT + 1 }
+      ? { prefix: typedPrefix(query.prefix), after: bytesOf(query.cursor)?.toString(), limit: PAGE_COUNT + 1 }
       : { prefix: item, limit: 1 };
   const rows: Row[] = [];
   for await (const { name, size, version, modifiedMs, contentType = "no content type" } of store.list({
@@ -203,14 +179,4 @@ async function readObjects(volume: Volume, { source, query }: Search, signal: Ab
       ]
     : [];
   return { rows, cursor: last && idOf(last.key), notes };
-}
-
-function textPrefixOf({ prefix = "" }: Query): string {
-  const bytes = typedBytes(prefix);
-  if (!isUtf8(bytes)) throw new RangeError("All keys here are text, and this prefix is not UTF-8.");
-  return bytes.toString();
-}
-
-function bytesOf(id: string | undefined): Buffer | undefined {
-  return id === undefined ? undefined : Buffer.from(id, "base64url");
 }

@@ -33,6 +33,13 @@ export function typedBytes(text: string): Buffer {
   );
 }
 
+/** The same for the beginning of keys that are text. */
+export function typedPrefix(text: string = ""): string {
+  const bytes = typedBytes(text);
+  if (!isUtf8(bytes)) throw new RangeError("All keys here are text, and this prefix is not UTF-8.");
+  return bytes.toString();
+}
+
 function bytesOfEscape(escape: string): Buffer {
   return escape.endsWith("}")
     ? Buffer.from(String.fromCodePoint(Number.parseInt(escape.slice(3), 16)))

@@ -34,6 +34,23 @@ label { display: grid; flex: 1 1 100%; gap: .15rem; }
 #rows li { display: grid; align-items: baseline; gap: 0 1.25rem; padding: .4rem 0; border-top: 1px solid var(--line); }
 #rows a { min-height: 1.5rem; }
 #rows a:not(:hover) { text-decoration: none; }
+#records { margin: .5rem 0 -.6rem; overflow-x: auto; }
+table { min-width: 100%; border-spacing: 0; }
+th, td { padding: .35rem 1rem .35rem 0; text-align: left; vertical-align: baseline; white-space: nowrap; }
+thead th { font-weight: 600; }
+th em { color: var(--soft); font-weight: 400; }
+tbody tr > * { border-top: 1px solid var(--line); font-weight: 400; }
+td code { white-space: pre; }
+tr > :first-child { position: sticky; left: 0; width: 0; background: var(--card); }
+tbody a { display: block; width: max-content; min-width: 1.5rem; max-width: min(20rem, 35vw); min-height: 1.5rem; }
+tbody a:not(:hover) { text-decoration: none; }
+#jobs { display: grid; gap: .75rem; }
+
+/* The counts arrive last, and are shown below the heading. */
+main > section { display: flex; flex-direction: column; }
+main > section > h2 { order: -2; }
+#counts { order: -1; margin: 0; }
+#counts:not(:has(span))::after { content: "counting…"; }
 [rel=next] { margin-left: auto; }
 @media (min-width: 56rem) {
   main { display: grid; grid-template-columns: 12rem 1fr; align-items: start; gap: 1.25rem; }

@@ -2,6 +2,7 @@
 import { isUtf8 } from "node:buffer";
 import { StringDecoder } from "node:string_decoder";
 import { inspect } from "node:util";
+import { visibleJson } from "@holdfast/environment/internal";
 import { type Content, markup } from "@holdfast/http/internal";
 import { problemOfItem, shortened } from "@holdfast/volume-node/light";
 import { NUMBER_BYTES_MAX, structuredValueOf } from "../output/structured-text.ts";
@@ -16,6 +17,9 @@ interface Room {
   readonly hasLines: boolean;
 }
 
+/** A cell of a table. */
+export const IN_CELL: Room = { lengthMax: 60, bytesMax: 24, hasLines: false };
+
 /** About two lines of a wide window. */
 export const IN_LIST: Room = { lengthMax: 200, bytesMax: 24, hasLines: false };
 
@@ -25,6 +29,8 @@ export const ALONE: Room = { lengthMax: 65_536, bytesMax: 4096, hasLines: true }
 /** Deeper levels are not indented further. */
 const INDENTS_MAX = 32;
 
+const AMBIGUOUS =
+  /^(?:|true|false|null|NaN|-?Infinity|-?\d[\d.e+-]*n?|\d{4}-[\d-]+T[\d:.]+Z)$|^[\s"'`[{]|\s$/;
 const JSON_TOKEN = /"(?:[^"\\]|\\.)*"?|\{\s*\}|\[\s*\]|[{}[\],:]|\s+/g;
 const LITERAL =
   /("(?:[^"\\]|\\.)*"?|'(?:[^'\\]|\\.)*'?|`(?:[^`\\]|\\.)*`?|-?\b\d[\w.:+-]*|\b(?:true|false|null|undefined)\b)/;
@@ -55,6 +61,37 @@ export function shownRecord(value: unknown, room: Room): ShownValue {
     ...layout,
   });
   return cut(text, room, coloured);
+}
+
+/** A field in a table. Text has quotes only if it could be taken for something else. */
+export function shownField(value: unknown): Content {
+  if (value === undefined) return false;
+  const isPlain = typeof value === "string" && !AMBIGUOUS.test(value);
+  return (isPlain ? cut(value, IN_CELL, shownText) : shownRecord(value, IN_CELL)).content;
+}
+
+/** A whole record. What JSON has no type for becomes text or an array, so that no value is lost. */
+export function recordJson(record: unknown): string {
+  const json = JSON.stringify(
+    record,
+    function (this: Readonly<Record<string, unknown>>, name: string, converted: unknown) {
+      // A Buffer has converted itself already.
+      const value = this[name];
+      if (value instanceof ArrayBuffer) return Buffer.from(value).toString("base64");
+      if (value instanceof Uint8Array || value instanceof DataView)
+        return Buffer.from(value.buffer, value.byteOffset, value.byteLength).toString("base64");
+      if (typeof value === "bigint" || value instanceof RegExp) return String(value);
+      if (typeof value === "number" && !Number.isFinite(value)) return String(value);
+      return isIterable(value) ? Array.from(value) : converted;
+    },
+    2,
+  );
+  return `${visibleJson(json)}\n`;
+}
+
+/** An array, a set, a map or a typed array. */
+export function isIterable(value: unknown): value is Iterable<unknown> {
+  return typeof value === "object" && value !== null && Symbol.iterator in value;
 }
 
 /** The first bytes of an object, which may end within a character. */

@@ -1,25 +1,36 @@
 /* What a page is asked for, and what it shows. */
 import type { Collection, Database } from "@holdfast/database";
-import type { Content } from "@holdfast/http/internal";
+import type { Content, QueueView } from "@holdfast/http/internal";
 
 /** The rows of one page. */
 export const PAGE_COUNT = 25;
 
 /** The parameters in the address of a page. */
 export interface Query {
-  /** The name of a dataset, a collection or the dataset of a queue. */
+  /** The name of a dataset or a collection. */
   readonly dataset?: string | undefined;
   readonly store?: string | undefined;
+  readonly queue?: string | undefined;
+  /** Shows only the jobs in this state. */
+  readonly state?: string | undefined;
   /** Narrows the list of names. */
   readonly names?: string | undefined;
   readonly prefix?: string | undefined;
   readonly index?: string | undefined;
   /** The search in the field of the index at this position. */
   readonly [field: `field${number}`]: string | undefined;
+  /** Keeps only the records that contain this text, at the `path` if there is one. */
+  readonly text?: string | undefined;
+  readonly path?: string | undefined;
+  /** How many records the earlier pages of that search have read, and how many they have found. */
+  readonly searched?: string | undefined;
+  readonly matched?: string | undefined;
   readonly reverse?: string | undefined;
   readonly cursor?: string | undefined;
   /** Shows only the item with this key, in base64url. */
   readonly item?: string | undefined;
+  /** Gives that record as JSON, in place of a page. */
+  readonly json?: string | undefined;
 }
 
 /** The database while one page is read. */
@@ -54,6 +65,8 @@ export interface Row extends ShownValue {
   readonly expiresAtMs?: number | undefined;
   readonly ephemeral?: boolean | undefined;
   readonly modifiedMs?: number;
+  /** Of a record in a table, one for each column. */
+  readonly cells?: readonly Content[];
 }
 
 /** The result of a search. */
@@ -63,7 +76,15 @@ export interface Found {
   readonly cursor?: string | undefined;
   /** Sentences that say how the search was understood, or what is left out. */
   readonly notes?: readonly string[];
+  /** The headings of a table of records. */
+  readonly columns?: readonly Content[];
+  /** How far a search for a text has come, with its earlier pages. */
+  readonly progress?: { readonly searched: number; readonly matched: number };
+  readonly counts?: readonly Count[];
 }
+
+/** Reads a count, and puts it into words. It may take long, so it runs after the rest of the page was sent. */
+export type Count = (visit: Visit) => Promise<string>;
 
 /** One page. With a problem it has the parts that were read before, so that a person can correct the search. */
 export interface View {
@@ -71,6 +92,8 @@ export interface View {
   readonly source?: Source;
   readonly indexes?: readonly Index[];
   readonly found?: Found;
+  readonly queue?: QueueView;
+  readonly json?: string;
   readonly problem?: unknown;
 }
 
@@ -82,4 +105,14 @@ export function holdsObjects({ kind }: Source): boolean {
 /** A key within an address. */
 export function idOf(key: Uint8Array): string {
   return Buffer.from(key).toString("base64url");
+}
+
+/** The reverse of {@link idOf}. */
+export function bytesOf(id: string | undefined): Buffer | undefined {
+  return id === undefined ? undefined : Buffer.from(id, "base64url");
+}
+
+/** A count for people, such as "12,000 records". */
+export function amount(count: number, one: string = "record", many: string = `${one}s`): string {
+  return `${count.toLocaleString("en")} ${count === 1 ? one : many}`;
 }

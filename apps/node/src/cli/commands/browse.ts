@@ -13,8 +13,7 @@ import { isMemberAddress } from "@holdfast/remote/internal";
 import { UsageError } from "@holdfast/text";
 import { locationOf } from "@holdfast/volume-node/light";
 import { browseHandler } from "../browse/handler.ts";
-import { readView } from "../browse/read-view.ts";
-import type { Query, View } from "../browse/view.ts";
+import type { Visit } from "../browse/view.ts";
 import { interruptible } from "../ending.ts";
 import { parseWait } from "../options/common-options.ts";
 import { print, printedWarnings } from "../output/output.ts";
@@ -44,11 +43,11 @@ export function runBrowse(
   // Other hosts could not reach this process if it became their server.
   const options = { readOnly: true, ...(!isFolder && { volume: { listen: false as const } }) };
   return interruptible(async (ending) => {
-    const look = async (query: Query): Promise<View> => {
-      const signal = signalWithin(waitMs, ending);
+    const visit = async <T>(read: (visit: Visit) => Promise<T>, left: AbortSignal): Promise<T> => {
+      const signal = signalWithin(waitMs, AbortSignal.any([ending, left]));
       try {
         const db = await open(location, { ...options, signal });
-        return await readView({ db, signal }, query).finally(() => db.close());
+        return await read({ db, signal }).finally(() => db.close());
       } catch (cause) {
         if (!signal.aborted) throw cause;
         throw new HttpRefusal(
@@ -62,7 +61,7 @@ export function runBrowse(
     const volume = { ...options.volume, openTimeoutMs: waitMs };
     await (await open(location, { ...options, volume, signal: ending })).close();
     const token = randomBytes(16).toString("hex");
-    const handler = browseHandler({ title: locationOf(location), token, look });
+    const handler = browseHandler({ title: locationOf(location), token, visit });
     const listener = await listenHttp(address, handler, { ...SILENT_LOGGER, ...printedWarnings(json) });
     try {
       const url = `${listener.url}${token}/`;

@@ -27,6 +27,15 @@ export function queueLink(query: {
 
 /** The page of a queue that could be read. */
 export function queuePage(view: QueueView): string {
+  const parts = queueParts(view, markup`<a href="?">Status of the database</a>`);
+  return pageOf({ name: `queue ${view.name}`, ...parts });
+}
+
+/** What that page has within its frame. `home` comes before its own links. */
+export function queueParts(
+  view: QueueView,
+  home: Content,
+): Readonly<Record<"tone" | "state" | "facts" | "main", Content>> {
   const { name, queue, state, showJobData } = view;
   const counts = SHOWN_STATES.map(
     (each) =>
@@ -35,16 +44,15 @@ export function queuePage(view: QueueView): string {
   const note = showJobData
     ? markup`Data and results of more than ${VALUE_LENGTH_MAX} characters are left out. <code>holdfast queue show</code> prints a whole job.`
     : markup`Data and results are hidden. The option <code>showJobData</code> or <code>--show-job-data</code> shows them.`;
-  return pageOf({
-    name: `queue ${name}`,
+  return {
     tone: queue.isPaused || queue.overdueSinceMs !== undefined || queue.failed > 0 ? "warning" : "good",
     state: stateText(queue),
     facts: markup`${counted(queue.done, "job")} done so far${queue.oldestWaitingMs > 0 && ` · the oldest due job has waited for ${formatDuration(queue.oldestWaitingMs)}`} · figures of ${time(view.timeMs)}`,
-    main: markup`<nav aria-label="Pages"><a href="?">Status of the database</a>${state !== undefined && markup`<a href="${queueLink({ queue: name })}">All states and schedules</a>`}</nav>
+    main: markup`<nav aria-label="Pages">${home}${state !== undefined && markup`<a href="${queueLink({ queue: name })}">All states and schedules</a>`}</nav>
       <dl class="summary">${counts}</dl>
       <p><small>${note}</small></p>
       ${view.pages.map((page) => jobsCard(page, view))}${state === undefined && schedulesCard(view)}`,
-  });
+  };
 }
 
 function stateText(queue: QueueStatus): string {

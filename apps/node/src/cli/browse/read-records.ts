@@ -1,0 +1,176 @@
+/* Reads the records of one page: by key or by an index, and of those the ones that contain a text. */
+import { inspect } from "node:util";
+import { elementsAt, folded, isBoundTypeError } from "@holdfast/collection/internal";
+import type { Collection } from "@holdfast/database";
+import { HttpRefusal } from "@holdfast/http/internal";
+import { searchOf } from "./index-search.ts";
+import { tableOf } from "./record-table.ts";
+import { typedBytes, typedPrefix } from "./stored-text.ts";
+import { ALONE, isIterable, recordJson, shownRecord } from "./values.ts";
+import {
+  amount,
+  bytesOf,
+  type Count,
+  type Found,
+  type Index,
+  PAGE_COUNT,
+  type Query,
+  type Row,
+} from "./view.ts";
+
+type Page = Awaited<ReturnType<Collection["page"]>>;
+
+interface Paging {
+  readonly limit: number;
+  readonly cursor: string | undefined;
+  readonly reverse: boolean;
+}
+
+/** The records that a key or an index selects. */
+interface Selection {
+  readonly page: (paging: Paging) => Promise<Page>;
+  /** Absent if these are all records. It gets a new handle, because it outlasts that of the page. */
+  readonly count?: (records: Collection, signal: AbortSignal) => Promise<number>;
+  readonly notes?: readonly string[];
+}
+
+/** A search for a text pauses after this many records. Large ones reach the time first. */
+const SEARCH_COUNT_MAX = 10_000;
+const SEARCH_MS_MAX = 2000;
+
+/** A table, or the one record that the query names. */
+export async function readRecords(
+  records: Collection,
+  { indexes, query }: { readonly indexes: readonly Index[]; readonly query: Query },
+  signal: AbortSignal,
+): Promise<Found> {
+  const rowsOf = async (items: Page["items"], show: (at: number) => Partial<Row>): Promise<Row[]> => {
+    const rows: Row[] = [];
+    for (const [at, { key }] of items.entries()) {
+      const lifetime = await records.lifetime(key, { signal });
+      // Without one, the record has just expired or was deleted.
+      if (lifetime !== undefined)
+        rows.push({ key: Buffer.from(key), content: false, isCut: false, ...lifetime, ...show(at) });
+    }
+    return rows;
+  };
+  if (query.item !== undefined) {
+    const items = await named(records, query, signal);
+    return { rows: await rowsOf(items, (at) => shownRecord(items[at]?.value, ALONE)) };
+  }
+  const index = indexes.find(({ name }) => name === query.index);
+  if (index === undefined && query.index !== undefined)
+    throw new HttpRefusal(404, `There is no index "${query.index}".`);
+  const {
+    page,
+    count,
+    notes = [],
+  } = index === undefined ? byKey(records, query, signal) : await byIndex(records, { index, query }, signal);
+  const { items, ...rest } = await search(page, query);
+  const { columns, cells } = tableOf(
+    items.map(({ value }) => value),
+    [index, ...indexes].flatMap((each) => each?.fields ?? []),
+  );
+  const { name } = records;
+  const counts: Count[] = [
+    async ({ db, signal }) =>
+      `${amount(await (await db.collection(name, { signal })).count({ signal }))} in the collection`,
+  ];
+  const nouns = index?.fieldOptions?.some(({ each }) => each) === true ? ["entry", "entries"] : [];
+  if (count !== undefined)
+    counts.unshift(async ({ db, signal }) => {
+      const found = await count(await db.collection(name, { signal }), signal);
+      return `${amount(found, ...nouns)} ${query.text === undefined ? "found" : "to search"}`;
+    });
+  return { rows: await rowsOf(items, (at) => ({ cells: cells[at] ?? [] })), columns, notes, counts, ...rest };
+}
+
+/** The whole of the record that the query names. */
+export async function readJson(records: Collection, query: Query, signal: AbortSignal): Promise<string> {
+  const [record] = await named(records, query, signal);
+  if (record === undefined) throw new HttpRefusal(404, "No record has this key now.");
+  return recordJson(record.value);
+}
+
+async function named(records: Collection, { item }: Query, signal: AbortSignal): Promise<Page["items"]> {
+  const key = bytesOf(item)?.toString() ?? "";
+  return (await records.page({ from: key, to: key, limit: 1, signal })).items;
+}
+
+function byKey(records: Collection, query: Query, signal: AbortSignal): Selection {
+  const prefix = typedPrefix(query.prefix);
+  return {
+    page: (paging) => records.page({ prefix, ...paging, signal }),
+    ...(prefix !== "" && { count: (records, signal) => records.count({ prefix, signal }) }),
+  };
+}
+
+async function byIndex(
+  records: Collection,
+  { index, query }: { readonly index: Index; readonly query: Query },
+  signal: AbortSignal,
+): Promise<Selection> {
+  const sorted = records.by(index.name);
+  const { range, notes } = await searchOf(
+    index.fields.map((field, at) => ({
+      field,
+      text: query[`field${at}`]?.trim() ?? "",
+      ...index.fieldOptions?.[at],
+    })),
+    async (probe) => {
+      try {
+        return (await sorted.count({ ...probe, limit: 1, signal })) > 0;
+      } catch (error) {
+        if (isBoundTypeError(error)) return false;
+        throw error;
+      }
+    },
+  );
+  return {
+    page: (paging) => sorted.page({ ...range, ...paging, signal }),
+    count: (records, signal) => records.by(index.name).count({ ...range, signal }),
+    notes,
+  };
+}
+
+/** Only a whole page has a cursor. So a search for a text keeps all matches of its last one, and may find more than a page of them. */
+async function search(page: Selection["page"], query: Query): Promise<Page & Pick<Found, "progress">> {
+  const paging = { limit: PAGE_COUNT, cursor: query.cursor, reverse: query.reverse !== undefined };
+  if (query.text === undefined) return await page(paging);
+  const [text, endMs] = [folded(typedBytes(query.text).toString()), performance.now() + SEARCH_MS_MAX];
+  const path = query.path === undefined ? undefined : typedBytes(query.path.trim()).toString();
+  const items: Page["items"] = [];
+  let { cursor } = paging;
+  let searched = 0;
+  do {
+    const read = await page({ ...paging, cursor });
+    for (const item of read.items)
+      if (contains(path === undefined ? item : fieldOf(item.value, path), text)) items.push(item);
+    searched += read.items.length;
+    ({ cursor } = read);
+  } while (
+    cursor !== undefined &&
+    items.length < PAGE_COUNT &&
+    searched < SEARCH_COUNT_MAX &&
+    performance.now() < endMs
+  );
+  const progress = {
+    searched: searched + (Number(query.searched) || 0),
+    matched: items.length + (Number(query.matched) || 0),
+  };
+  return { items, cursor, progress };
+}
+
+/** A name with a dot may be a path, or the name of one field. */
+function fieldOf(record: unknown, path: string): unknown {
+  return [elementsAt(record, path), Object.getOwnPropertyDescriptor(record, path)?.value];
+}
+
+/** Looks at values of any depth, but not at the names of fields, and not into bytes. */
+function contains(value: unknown, text: string): boolean {
+  if (value === undefined || ArrayBuffer.isView(value)) return false;
+  if (value instanceof Date) return contains(value.toJSON(), text);
+  if (typeof value === "string") return folded(value).includes(text);
+  if (typeof value !== "object" || value === null) return contains(inspect(value), text);
+  return (isIterable(value) ? Array.from(value) : Object.values(value)).some((part) => contains(part, text));
+}
