@@ -20,7 +20,7 @@ export interface Index extends Declared {
 }
 
 /** An index as the item of the definitions has it. */
-interface StoredIndex extends Omit<Index, "fields" | "fieldOptions"> {
+export interface StoredIndex extends Omit<Index, "fields" | "fieldOptions"> {
   readonly fields: readonly (string | Field)[];
 }
 
@@ -49,32 +49,30 @@ export function readIndexes(items: QueryReads): Soon<readonly Index[]> {
 }
 
 /** The indexes in the item of the definitions. */
-export function indexesIn(bytes: Uint8Array | undefined): readonly Index[] {
+function indexesIn(bytes: Uint8Array | undefined): readonly Index[] {
   if (bytes === undefined) return [];
   const text = utf8.decode(bytes);
   const known = parsed.get(text);
   if (known !== undefined) return known;
-  // Only this package writes the definitions.
-  const stored = (JSON.parse(text) as { readonly indexes: readonly StoredIndex[] }).indexes;
-  const indexes = stored
-    .filter(({ name }) => name !== BARRIER.name)
-    .map((index) => ({ ...index, ...shapeOf(index.fields, index.where) }));
+  const indexes = storedIn(text).map((index) => ({ ...index, ...shapeOf(index.fields, index.where) }));
   if (parsedLength > PARSED_LENGTH_MAX) parsed.clear();
   parsedLength = (parsed.size === 0 ? 0 : parsedLength) + text.length;
   parsed.set(text, indexes);
   return indexes;
 }
 
+/** The definitions as they are stored, with whatever options a later release has given them. */
+export function storedIn(text: string): readonly StoredIndex[] {
+  // Only this package writes the definitions.
+  const { indexes } = JSON.parse(text) as { readonly indexes: readonly StoredIndex[] };
+  return indexes.filter(({ name }) => name !== BARRIER.name);
+}
+
 /** Replaces the definitions, and notes if that leaves entries behind. */
 export async function writeIndexes(items: Writes, indexes: readonly Index[]): Promise<void> {
   const kept = new Set(indexes.map(({ id }) => id));
   if ((await readIndexes(items)).some(({ id }) => !kept.has(id))) items.put(GARBAGE, JSON.stringify(newId()));
-  const stored = indexes.map((index) => ({
-    name: index.name,
-    ...declarationOf(index),
-    id: index.id,
-    build: index.build,
-  }));
+  const stored = indexes.map((index) => ({ ...index, ...declarationOf(index), fieldOptions: undefined }));
   const hasOptions = indexes.some(({ fieldOptions }) => fieldOptions !== undefined);
   items.put(DEFINITIONS, JSON.stringify({ indexes: hasOptions ? [BARRIER, ...stored] : stored }));
 }

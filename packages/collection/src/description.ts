@@ -10,10 +10,11 @@ import {
   integerIn,
   objectWith,
   strictOptionsOf,
+  utf8,
 } from "@holdfast/environment/internal";
 import { parseJson } from "@holdfast/item-store/internal";
-import { declarationOf, type Declared, declaredOf } from "./declared.ts";
-import { checkDeclared, type Index, indexesIn, named } from "./definitions.ts";
+import { type Declared, declaredOf } from "./declared.ts";
+import { checkDeclared, type Index, named, storedIn } from "./definitions.ts";
 import { itemKeyOf, MIGRATIONS, recordKeyOf, RECORDS } from "./layout.ts";
 import { checkName, INDEXES_MAX } from "./options.ts";
 import type { Position } from "./pass.ts";
@@ -42,8 +43,12 @@ const MIGRATIONS_MAX = 4096;
 
 /** The ready indexes in the item of the definitions, with whatever options they have. A build may still fail. */
 export function describeIndexes(definitions: Uint8Array | undefined): object {
-  const ready = indexesIn(definitions).filter(({ build }) => build === undefined);
-  return Object.fromEntries(ready.map((index) => [index.name, declarationOf(index)]));
+  const indexes = definitions === undefined ? [] : storedIn(utf8.decode(definitions));
+  return Object.fromEntries(
+    indexes
+      .filter(({ build }) => build === undefined)
+      .map(({ name, id: _id, ...declaration }) => [name, declaration]),
+  );
 }
 
 /** The migrations in their items. A position names the key of a record. */

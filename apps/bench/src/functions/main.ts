@@ -8,7 +8,7 @@ import { checkGrowth } from "./growth.ts";
 /** The counts on two quiet cores of a Xeon at 2 GHz. A quicker machine counts fewer timers. */
 const RECORDED_FUNCTIONS = [
   ["put", 560],
-  ["index page", 480],
+  ["index page", 470],
 ] as const;
 
 for (const [call, recorded] of RECORDED_FUNCTIONS) {
