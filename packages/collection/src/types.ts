@@ -33,11 +33,8 @@ type Opaque =
 
 type ElementOf<T> = T extends readonly (infer Element)[] | ReadonlySet<infer Element> ? Element : T;
 
-/** What a field's path reaches in `T`: with `each`, the elements. */
-type Reached<T, Each> = Each extends true ? ElementOf<T> : T;
-
 /** The fields of `T` that can be indexed. A field of an inner object is a path, such as "address.city", of up to five names. */
-export type FieldOf<T, Above extends readonly unknown[] = [], Each = false> = unknown extends T
+export type FieldOf<T, Above extends readonly unknown[] = []> = unknown extends T
   ? string
   : T extends Opaque | null | undefined
     ? never
@@ -45,13 +42,16 @@ export type FieldOf<T, Above extends readonly unknown[] = [], Each = false> = un
       ? never
       : {
           [Name in keyof T & string]:
-            | (unknown extends T[Name]
-                ? Name
-                : NonNullable<Reached<T[Name], Each>> extends IndexValue
-                  ? Name
-                  : never)
-            | `${Name}.${FieldOf<Reached<T[Name], Each>, [...Above, Name], Each>}`;
+            | (unknown extends T[Name] ? Name : NonNullable<T[Name]> extends IndexValue ? Name : never)
+            | `${Name}.${FieldOf<T[Name], [...Above, Name]>}`;
         }[keyof T & string];
+
+/** `T` as a field with `each` sees it: an element stands in place of each array. */
+type Flattened<T> = unknown extends T
+  ? T
+  : T extends Opaque | null | undefined
+    ? T
+    : { [Name in keyof T]: Flattened<ElementOf<T[Name]>> };
 
 /** How an index treats one of its fields. */
 export interface FieldOptions {
@@ -69,7 +69,7 @@ export interface FieldOptions {
 export type IndexField<T = unknown> =
   | FieldOf<T>
   | (FieldOptions & { readonly path: FieldOf<T> })
-  | (FieldOptions & { readonly path: FieldOf<T, [], true>; readonly each: true });
+  | (FieldOptions & { readonly path: FieldOf<Flattened<T>>; readonly each: true });
 
 /** A value that the option `where` can ask for. */
 export type ConditionValue = string | number | boolean | null;

@@ -96,11 +96,8 @@ const POOL_REFILL_BLOCKS: Bounds = { least: 256, most: 16_384, share: 256n };
 /** Chunks kept for members that have no blocks of their own and must write deletions out. */
 const DELETION_CHUNKS = 4;
 
-/** The reserves for journals, deletions and merges together take at most 1/n of the volume, and less of a small one. */
-const MERGE_SHARE = { usual: 6n, small: 16n } as const;
-
-/** A volume with fewer blocks is small: slightly less than 128 MiB. */
-const SMALL_BLOCKS = 28_000n;
+/** The reserves for journals, deletions and merges together take at most 1/n of the volume. With less, a full one could not rewrite its long values. */
+const MERGE_SHARE = 6n;
 
 interface Bounds {
   readonly least: number;
@@ -120,8 +117,7 @@ export function sizesFor(dataCount: bigint): VolumeSizes {
   const joinBlocks = inChunks(2 * journalHalfBlocks) + DELETION_CHUNKS * CHUNK_BLOCKS;
   const merge = accepted + joinBlocks;
   // On the smallest volumes data would get little beside the room for merges; rewrites do without it.
-  const share = MERGE_SHARE[dataCount < SMALL_BLOCKS ? "small" : "usual"];
-  const mostBlocks = Math.max(joinBlocks, inChunks(Number(dataCount / share)));
+  const mostBlocks = Math.max(joinBlocks, inChunks(Number(dataCount / MERGE_SHARE)));
   const data = Math.min(merge + mergeBlocks(segmentBlocks, journalHalfBlocks), accepted + mostBlocks);
   return {
     grantBlocks,
