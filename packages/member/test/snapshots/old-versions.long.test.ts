@@ -116,7 +116,8 @@ test.each([
 );
 
 test("V6: on a full volume a snapshot that shares half of its values frees the other half", async () => {
-  const world = await MemberWorld.format({ sizeBytes: 32 * MIB });
+  // In a larger volume, merges would set aside the values of later snapshots too.
+  const world = await MemberWorld.format({ sizeBytes: 30 * MIB });
   const only = await world.open();
   const dataset = await world.finish(only.member.createDataset("data"));
   await world.finish(fillWithSnapshots(dataset, 2));
