@@ -75,7 +75,12 @@ export const SCENES: Readonly<Record<string, Scene>> = {
     prints: ["1815 1815"],
   },
   "guide/collections.md": {
-    prints: ["[ 'alan 10', 'ada 9' ] 2", "email is taken by ada", "400 900 [ 'ada' ] [ 'alan' ]", "2 done"],
+    prints: [
+      "[ 'alan 10', 'ada 9' ] 2",
+      "email is taken by ada",
+      "400 900 b 1 [ 'ada' ] [ 'alan' ]",
+      "2 done",
+    ],
   },
   "guide/damage.md": { prints: ["42"] },
   "guide/guarantees.md": { prints: ["500"] },
