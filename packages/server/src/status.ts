@@ -58,7 +58,7 @@ export async function statusOf(sources: StatusSources): Promise<StatusReply> {
     const view = await compactor.viewOf(trees);
     const status = await volumeStatusOf({ trees, view }, committer.committed, place);
     return [
-      { ...status, isFull: status.isFull === true && !compactor.isMakingRoom },
+      { ...status, isFull: compactor.isFull(status.isFull === true) },
       await ownerProcesses(trees),
     ] as const;
   });

@@ -169,3 +169,18 @@ test("a wait for space behind a merge that never ends is logged, and ends", asyn
 
   expect(outcome).toBe(false);
 });
+
+test("a full volume does not seem healthy during each merge, but one that has had room since does", async () => {
+  const server = await rig();
+  const { compactor, world } = server;
+  await server.join(A);
+  expect(await compactor.reclaim(false)).toBe(false);
+  server.workers = [A];
+  await fill(server.server, 1, 11);
+
+  compactor.lookForWork();
+  await world.clock.advance(5000);
+
+  expect(compactor.idsInUse().size).toBeGreaterThan(0);
+  expect([true, false, true].map((lacksRoom) => compactor.isFull(lacksRoom))).toEqual([true, false, false]);
+});

@@ -247,9 +247,9 @@ export class Compactor {
     return this.#reclaiming.isFutile;
   }
 
-  /** True while jobs hold blocks, or may free some. The lack of free blocks then does not mean that the volume is full. */
-  get isMakingRoom(): boolean {
-    return this.#isAtWork && !this.#reclaiming.isFutile;
+  /** True if the lack of room for a write, if there is one, means that the volume is full. */
+  isFull(lacksRoom: boolean): boolean {
+    return this.#reclaiming.judge(lacksRoom);
   }
 
   /** Ids of the segments that running jobs read. */
@@ -481,10 +481,12 @@ export class Compactor {
       forRewrite: await trees.roomFor("rewrite"),
     }));
     const isWanted = this.#reclaiming.isWanted;
+    const lacksRoom = forData < WRITE_BLOCKS_MIN;
+    this.#reclaiming.judge(lacksRoom);
     // Spared blocks count as used, so that rewrites free space before a running scan loses its blocks.
     if (!isWanted && forData - sparedBlocks > this.scarceBlocks) return "no-worker";
     // A volume must not stay full, and report that, while a rewrite could make room.
-    const isFull = forData < WRITE_BLOCKS_MIN && this.#jobs.running.length === 0;
+    const isFull = lacksRoom && this.#jobs.running.length === 0;
     const spans = this.#jobs.spans();
     // Volumes of earlier releases have longer segments than this release would choose for their size.
     const inputsMax = Math.max(REWRITE_SEGMENTS * sizes.segmentBlocks, SEGMENT_BLOCKS);

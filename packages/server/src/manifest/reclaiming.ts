@@ -56,6 +56,8 @@ export class Reclaiming {
   #toldMs = Number.NEGATIVE_INFINITY;
   /** The last round without gain: {@link #gainCount} at that time, and when this finding expires. */
   #futileRound: { readonly gainCount: number; readonly untilMs: number } | undefined;
+  /** True from the finding that the volume is full until it has room again. */
+  #isFull = false;
   /** Requests that wait for blocks. */
   #wantedCount = 0;
   #makingRoom: { readonly asked: Deferred<void>; readonly done: Promise<void> } | undefined;
@@ -140,8 +142,18 @@ export class Reclaiming {
     }
     if (this.#failure !== undefined) throw this.#failure.error;
     const isGain = this.#gainCount !== before;
-    if (!isGain && !isForFlush) this.#futileRound = { gainCount: before, untilMs: clock.now() + FUTILE_MS };
-    return isGain;
+    if (isGain || isForFlush) return isGain;
+    this.#futileRound = { gainCount: before, untilMs: clock.now() + FUTILE_MS };
+    this.#isFull = true;
+    return false;
+  }
+
+  /**
+   * Tells whether the volume is full. Jobs hold blocks and may free some, so a lack of room counts only once they have ended. From then on
+   * it counts until there is room, because a full volume looks for work again and again.
+   */
+  judge(lacksRoom: boolean): boolean {
+    return (this.#isFull = lacksRoom && (this.#isFull || !this.#planner.mayGain()));
   }
 
   #tellIfLong(sinceMs: number): void {
