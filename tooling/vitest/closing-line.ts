@@ -1,11 +1,12 @@
 import { relative, sep } from "node:path";
+import type { SerializedError } from "vitest";
 import type { Reporter, TestCase, TestModule, TestSuite } from "vitest/node";
 
 type Part = TestModule | TestSuite | TestCase;
 
 /** Ends a run with plain lines that `.ci/run` reads: `SKIP 2 FILE > NAME` for what was skipped, then `12 passed, 0 failed, 2 skipped`. */
 export class ClosingLine implements Reporter {
-  onTestRunEnd(modules: readonly TestModule[], unhandledErrors: readonly unknown[]): void {
+  onTestRunEnd(modules: readonly TestModule[], unhandledErrors: readonly SerializedError[]): void {
     const count = { passed: 0, failed: unhandledErrors.length, skipped: 0 };
     for (const module of modules) {
       const outcomes = chosenTests(module).map(outcomeOf);
@@ -14,9 +15,23 @@ export class ClosingLine implements Reporter {
       if (module.state() === "failed" && !outcomes.includes("failed")) count.failed += 1;
     }
     const skips = modules.flatMap((module) => [...module.children].flatMap(skipLines)).join("");
+    // Vitest prints these without the word that `.ci/run` looks for.
+    const unhandled = unhandledErrors
+      .map((error) => `FAIL outside of any test\n${causeOf(error)}\n`)
+      .join("");
     const skipped = count.skipped > 0 ? `, ${count.skipped} skipped` : "";
-    process.stdout.write(`${skips}${count.passed} passed, ${count.failed} failed${skipped}\n`);
+    process.stdout.write(`${unhandled}${skips}${count.passed} passed, ${count.failed} failed${skipped}\n`);
   }
+}
+
+/** One line with the message of an error, the test file that was running, and the top of the stack. */
+function causeOf({
+  message,
+  stack = "",
+  VITEST_TEST_PATH: path = "an unknown file",
+}: SerializedError): string {
+  const frames = stack.split("\n").filter((line) => line.trimStart().startsWith("at "));
+  return `${message} (during ${String(path)}) ${frames.slice(0, 2).join("")}`.replaceAll(/\s+/g, " ");
 }
 
 /** A suite that was skipped whole has one line. */

@@ -66,6 +66,7 @@ test("Vitest names each kind of skip, but no test that a tag leaves out", () => 
     describe.skip("on tape", () => { test("one", pass); test("two", pass); test("long", { tags: "long" }, pass); });
     describe("mixed", () => { test("passes", pass); test("late", ({ skip }) => skip("no\\ntool")); });
     describe("broken", () => { beforeAll(() => { throw new Error("no start"); }); test("never", pass); });
+    test("leaves a rejection", () => { void Promise.reject(new Error("too\\nlate")); return new Promise((resolve) => setTimeout(resolve, 20)); });
     test.todo("some day");`,
   );
   const vitest = join(ROOT, "node_modules/vitest/vitest.mjs");
@@ -76,9 +77,11 @@ test("Vitest names each kind of skip, but no test that a tag leaves out", () => 
   });
 
   expect(stdout.trim().split("\n")).toEqual([
+    "FAIL outside of any test",
+    expect.stringMatching(/^too late \(during .*a\.test\.js\) at .*a\.test\.js:\d+/),
     "SKIP 2 a.test.js > on tape",
     "SKIP 1 a.test.js > mixed > late # no tool",
     "SKIP 1 a.test.js > some day",
-    "2 passed, 1 failed, 4 skipped",
+    "3 passed, 2 failed, 4 skipped",
   ]);
 });
