@@ -1,26 +1,21 @@
 /* Scans of a database. After a rejoin, a scan continues after its last item, at the same point in time. */
-import { copyBytes } from "@holdfast/environment/internal";
 import {
   type Dataset,
   type Entry,
   isWaiting,
-  pagesOf,
   planOf,
   portOf,
   type DatasetScanOptions as ScanOptions,
-  ScanExpiredError,
   type ScanPlan,
   type ScanWays,
-  type Snapshot,
 } from "@holdfast/item-store/internal";
-import { NoRestError } from "@holdfast/member";
-import { type Lasting, restingPages, type BoundHandle } from "@holdfast/volume-node/light";
-import { equalBytes } from "@holdfast/wire-format/internal";
+import type { Lasting } from "@holdfast/volume-node/light";
 import { errorOfCall } from "./calls/call-errors.ts";
 import { steps } from "./dropped.ts";
 import { callersOf } from "./mistakes/mistake.ts";
 import { type CallLine, type ReadTurn, readyUnlessAborted } from "./order/call-line.ts";
 import { type KeyBounds, overlaps } from "./order/extents.ts";
+import { pagesOfReader } from "./resting-scan.ts";
 import type { Scope } from "./scope.ts";
 
 type Pages = AsyncGenerator<readonly Entry[], void, void>;
@@ -55,10 +50,11 @@ export class LastingScan implements ScanWays {
     this.#range = range;
   }
 
+  /** The first strategy: all items, or undefined if one pass does not find them. The caller then takes {@link pages}. */
   tryAll(): SinglePass {
     const { line } = this.#surroundings;
     try {
-      const attempt = this.#pass();
+      const attempt = this.#onePass();
       if (line === undefined) return attempt;
       if (isWaiting(attempt)) return this.#finishInOrder(attempt, line);
       if (attempt === undefined || !line.places.hasWrites) return attempt;
@@ -72,12 +68,13 @@ export class LastingScan implements ScanWays {
     if ((this.#range.limit ?? Infinity) > FEW_ITEMS) this.#callers = callersOf(next);
   }
 
+  /** The second strategy, which always works. */
   pages(): Pages {
     const { line } = this.#surroundings;
-    return line === undefined ? this.#pages() : this.#pagesInOrder(line);
+    return line === undefined ? this.#pagesOfVolume() : this.#pagesInOrder(line);
   }
 
-  #pass(): SinglePass {
+  #onePass(): SinglePass {
     const { scope, dataset } = this.#surroundings;
     scope?.check();
     const { now } = dataset;
@@ -106,6 +103,7 @@ export class LastingScan implements ScanWays {
     }
   }
 
+  /** Waits for the earlier writes to the range, and holds back the later ones until the first page is read. */
   async *#pagesInOrder(line: CallLine): Pages {
     const turn = this.#turn ?? line.turn(this.#range);
     let rest: Pages | undefined;
@@ -113,12 +111,13 @@ export class LastingScan implements ScanWays {
       if (turn.ready !== undefined) await readyUnlessAborted(turn, this.#range);
       // A scan that must queue here retries the single pass, because the scans ahead of it will have fetched the locks.
       const isCrowded = line.firstPages.waitersCount > 0;
-      const ways = { tryAll: () => (isCrowded ? this.#pass() : undefined), pages: () => this.#pages() };
-      const first = await line.firstPages.run(() => (rest = pagesOf(ways)).next(), this.#range.signal);
+      const first = await line.firstPages.run(async () => {
+        const all = isCrowded ? await this.#onePass() : undefined;
+        return all ?? (await (rest = this.#pagesOfVolume()).next()).value ?? [];
+      }, this.#range.signal);
       turn.end();
-      if (first.done === true || rest === undefined) return;
-      yield first.value;
-      yield* rest;
+      if (first.length > 0) yield first;
+      if (rest !== undefined) yield* rest;
     } catch (error) {
       throw errorOfCall("scan", error);
     } finally {
@@ -127,12 +126,19 @@ export class LastingScan implements ScanWays {
     }
   }
 
-  #pages(): Pages {
+  #pagesOfVolume(): Pages {
     const { scope, dataset } = this.#surroundings;
     if (dataset.now?.membership.volume.isReadOnly === false) return this.#pagesOfMember(scope);
-    return scope === undefined ? this.#pagesAtRestOrNot() : steps(scope, () => this.#pagesAtRestOrNot());
+    const ofReader = (): Pages =>
+      pagesOfReader(dataset, {
+        planIn: (present) => this.#planIn(present),
+        asMember: () => this.#pagesOfMember(undefined),
+        signal: this.#range.signal,
+      });
+    return scope === undefined ? ofReader() : steps(scope, ofReader);
   }
 
+  /** The port reads the pages. After a rejoin, the next port goes on where the plan says. */
   #pagesOfMember(scope: Scope | undefined): Pages {
     const callerLine = (): string | undefined => {
       const lines = this.#callers?.() ?? [];
@@ -142,22 +148,6 @@ export class LastingScan implements ScanWays {
     const rest = (present: Dataset): Pages =>
       portOf(present).pages(Object.assign(this.#planIn(present), { callerLine }));
     return this.#surroundings.dataset.resume(rest, this.#range.signal, scope);
-  }
-
-  async *#pagesAtRestOrNot(): Pages {
-    const { dataset } = this.#surroundings;
-    const begun = await dataset.repeat(async (value, membership) => {
-      if (!membership.volume.isReadOnly) return undefined;
-      const pages = pagesAtRest(dataset, { value, membership }, this.#planIn(value));
-      return { pages, first: await pages.next() };
-    }, this.#range.signal);
-    if (begun === undefined) return yield* this.#pagesOfMember(undefined);
-    try {
-      if (begun.first.done !== true) yield begun.first.value;
-      yield* begun.pages;
-    } finally {
-      await begun.pages.return();
-    }
   }
 
   #planIn(dataset: Dataset): ScanPlan {
@@ -170,55 +160,4 @@ function reachedBy(entries: readonly Entry[], range: ScanOptions): KeyBounds {
   const { from, to, prefix, limit, reverse } = range;
   const last = entries.length === limit ? entries.at(-1)?.key : undefined;
   return reverse === true ? { from: last ?? from, to, prefix } : { from, to: last ?? to, prefix };
-}
-
-/**
- * Scans a volume at rest. Only the opening on which the scan began can read its snapshot, so the scan keeps that
- * opening alive while other calls move on to a newer one.
- */
-async function* pagesAtRest(dataset: Lasting<Dataset>, own: BoundHandle<Dataset>, plan: ScanPlan): Pages {
-  const release = own.membership.keep();
-  let latest = own.membership;
-  try {
-    yield* restingPages({
-      pages: portOf(own.value).pages(plan),
-      async confirm() {
-        if (latest.isOver) throw new NoRestError();
-        await latest.volume.statfs();
-      },
-      async spare() {
-        latest.outdateIfResting();
-        const { value, membership } = await dataset.current(undefined);
-        latest = membership;
-        return await portOf(value).spareFor(portOf(own.value));
-      },
-    });
-  } catch (error) {
-    // Forces a reopening, because a `count` that retries needs the volume's newer state.
-    if (error instanceof ScanExpiredError) own.membership.outdateIfResting();
-    throw error;
-  } finally {
-    await release();
-  }
-}
-
-/** A scan of a snapshot, which must be the same one under each membership. */
-export function lastingPastScan(scope: Scope, snapshot: Lasting<Snapshot>, options: ScanOptions): Pages {
-  const bound = (options.reverse ?? options.isReverse) === true ? "to" : "from";
-  let missingCount = options.limit ?? Infinity;
-  let last: Uint8Array | undefined;
-  async function* rest(items: Snapshot): Pages {
-    // Bounds are inclusive, so the resumed scan repeats the last key, unless that item has expired meanwhile.
-    const left = last === undefined ? options : { ...options, [bound]: last, limit: missingCount + 1 };
-    for await (const all of items.pages(left)) {
-      const isAgain = last !== undefined && all[0] !== undefined && equalBytes(all[0].key, last);
-      const page = all.slice(isAgain ? 1 : 0).slice(0, missingCount);
-      const key = page.at(-1)?.key;
-      if (key === undefined) continue;
-      last = copyBytes(key);
-      missingCount -= page.length;
-      yield page;
-    }
-  }
-  return snapshot.resume(rest, options.signal, scope);
 }

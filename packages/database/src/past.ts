@@ -1,7 +1,8 @@
 /* The snapshots of a database's dataset. A change that is retried after a rejoin may already have been made. */
-import { checkText, type SignalOptions } from "@holdfast/environment/internal";
+import { checkText, copyBytes, type SignalOptions } from "@holdfast/environment/internal";
 import {
   type Dataset,
+  type DatasetScanOptions,
   decodeEntry,
   decodeKey,
   decodeValue,
@@ -13,14 +14,17 @@ import {
   type SnapshotInfo,
 } from "@holdfast/item-store/internal";
 import type { Lasting } from "@holdfast/volume-node/light";
+import { equalBytes } from "@holdfast/wire-format/internal";
 import { keyOf, keysOf } from "./arguments.ts";
 import { scanOrRefusal } from "./calls/call-errors.ts";
 import { type CallReporter, reportCalls } from "./calls/call-reporter.ts";
-import { lastingPastScan } from "./lasting-scan.ts";
 import { type KeyRangeOptions, onlySignal, type PageOptions, pageRangeOf, rangeOf } from "./options.ts";
 import { change } from "./remedies.ts";
 import { collect } from "./runner.ts";
+import type { Scope } from "./scope.ts";
 import type { DatasetParts, ItemsParts } from "./transaction-types.ts";
+
+type Pages = AsyncGenerator<readonly Entry[], void, void>;
 
 /** Takes a snapshot, which is ordered as a read of all keys. */
 export function takeSnapshot(
@@ -163,4 +167,25 @@ export class PastItems<T = unknown> {
     });
     return this.#reporter?.steps(name, items) ?? items;
   }
+}
+
+/** A scan of a snapshot, which must be the same one under each membership. */
+function lastingPastScan(scope: Scope, snapshot: Lasting<Snapshot>, options: DatasetScanOptions): Pages {
+  const bound = (options.reverse ?? options.isReverse) === true ? "to" : "from";
+  let missingCount = options.limit ?? Infinity;
+  let last: Uint8Array | undefined;
+  async function* rest(items: Snapshot): Pages {
+    // Bounds are inclusive, so the resumed scan repeats the last key, unless that item has expired meanwhile.
+    const left = last === undefined ? options : { ...options, [bound]: last, limit: missingCount + 1 };
+    for await (const all of items.pages(left)) {
+      const isAgain = last !== undefined && all[0] !== undefined && equalBytes(all[0].key, last);
+      const page = all.slice(isAgain ? 1 : 0).slice(0, missingCount);
+      const key = page.at(-1)?.key;
+      if (key === undefined) continue;
+      last = copyBytes(key);
+      missingCount -= page.length;
+      yield page;
+    }
+  }
+  return snapshot.resume(rest, options.signal, scope);
 }

@@ -57,9 +57,14 @@ export class Runner {
     const begun = now && begin(work, now);
     // Most reads end here. They need no place in the call order, and nothing needs to keep the process alive.
     if (now !== undefined && !(begun instanceof Promise)) return begun as R;
-    const tries = [begun];
+    // The first attempt continues what has begun. Later ones, after a rejoin, read anew.
+    let first = begun;
     const repeat = (): Promise<R> =>
-      dataset.repeat(async (present) => await (tries.pop() ?? begin(work, present)), signal);
+      dataset.repeat(async (present) => {
+        const attempt = first ?? begin(work, present);
+        first = undefined;
+        return await attempt;
+      }, signal);
     const all = typeof keys === "string" ? [keys] : keys;
     return scope.call(() =>
       keys === ANY_KEYS ? line.afterWrites(repeat, signal) : line.read(all, repeat, { signal }),
@@ -73,7 +78,7 @@ export class Runner {
     return this.#reporter?.isTraced === true ? this.#reporter.steps(name, items) : items;
   }
 
-  /** The same as an array. Usually one pass finds it, without a promise. */
+  /** The same as an array. Usually one pass finds it, without a promise. Otherwise it is read page by page. */
   page<T>(range: ScanOptions, itemOf: (entry: Entry) => T): Soon<T[]> {
     const scan = new LastingScan(this.#parts, range);
     return andThen(scan.tryAll(), (entries) => entries?.map(itemOf) ?? collect(scan.pages(), itemOf));

@@ -85,10 +85,15 @@ export * from "./datasets/identity.ts";
 export { deleteRemains } from "./store/remains.ts";
 export { itemsOf, ownEntryOf, pagesOf, type ScanWays } from "./scans/scan-steps.ts";
 export { isWaiting } from "./scans/short-scan.ts";
-export { runAttempts, takeMoment } from "./handles/attempts.ts";
+export { takeMoment } from "./handles/dataset-moment.ts";
 export { type DatasetIdentity, type DatasetPort, portOf } from "./handles/dataset-port.ts";
 export { type PresentItems, readPresent } from "./handles/present-items.ts";
-export { itemsOfCursor, type TransactionAttempt, TransactionPort } from "./handles/transaction-port.ts";
+export {
+  itemsOfCursor,
+  runAttempts,
+  type TransactionAttempt,
+  TransactionPort,
+} from "./handles/transaction-port.ts";
 export { partSignalOf, readWith } from "./datasets/part-options.ts";
 export { openCursor, partOf } from "./datasets/transaction-part.ts";
 export type { VolumeTransaction } from "./datasets/volume-transaction.ts";

@@ -1,8 +1,7 @@
 /* The facade of a transaction over the datasets of a volume. */
 import { checkFunction } from "@holdfast/environment/internal";
-import { runAttempts } from "../handles/attempts.ts";
 import { portIn } from "../handles/dataset-port.ts";
-import { type TransactionAttempt, TransactionPort } from "../handles/transaction-port.ts";
+import { runAttempts, type TransactionAttempt, TransactionPort } from "../handles/transaction-port.ts";
 import type { TransactionPart } from "../types/transaction-part.ts";
 import { EncodedDataset, type EncodedTransaction, partOfView } from "../values/encoded-dataset.ts";
 import type { AnyDataset } from "./any-dataset.ts";

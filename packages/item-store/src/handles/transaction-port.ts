@@ -1,6 +1,7 @@
 /*
- * The reads and writes of one attempt of a transaction in one dataset. As with the port of that dataset, the arguments are checked already,
- * and a method may throw synchronously.
+ * The port of transactions: `runAttempts` repeats a body until it commits, and a `TransactionPort` has the reads and writes of one attempt in
+ * one dataset. All datasets share one key space and one journal, so this is one transaction of the store. As with the port of a dataset, the
+ * arguments are checked already, and a method may throw synchronously.
  *
  * A collection takes only the writes of attempts that have read its definitions. Others would bypass its indexes.
  */
@@ -9,6 +10,8 @@ import {
   cancellable,
   checkLive,
   copyBytes,
+  type Deferred,
+  deferred,
   sealedBytes,
   type Soon,
   utf8,
@@ -26,9 +29,10 @@ import type { Bytes, Entry, ItemRangeOptions, ScanItem, ScanOptions } from "../t
 import type { ItemLifetime, PutOptions, WriteOptions } from "../types/lifetimes.ts";
 import { CallOrder } from "./call-order.ts";
 import { bytesOf, copyOf, type DatasetPort } from "./dataset-port.ts";
-import type { DatasetExistence } from "./existence.ts";
+import { type DatasetExistence, duringAll } from "./existence.ts";
 import { readEach } from "./get-many.ts";
 import { planOf, type ScanPlan } from "./scan-options.ts";
+import { isLive } from "./stores.ts";
 
 type Signal = AbortSignal | undefined;
 type Value = Uint8Array | undefined;
@@ -37,6 +41,7 @@ type Value = Uint8Array | undefined;
 export class TransactionAttempt {
   readonly inner: TrustingTransaction;
   readonly signal: Signal;
+  /** Keeps the calls of the body in their order, also those that it does not await. */
   readonly order: CallOrder = new CallOrder();
   /** The datasets that it has used, and that could be destroyed. */
   readonly lives: Set<DatasetExistence> = new Set();
@@ -51,6 +56,61 @@ export class TransactionAttempt {
   /** Makes the later calls, and the commit, wait for `earlier`. */
   waitFor(earlier: Promise<void>): void {
     this.order.writeAfterReading(() => earlier);
+  }
+}
+
+/**
+ * Lets the store repeat `run` until an attempt commits, and keeps the datasets that it uses from being destroyed meanwhile. Their gates are
+ * entered after the body, and left before the next attempt, so a body never delays a destruction.
+ */
+export async function runAttempts<T>(
+  store: DatasetPort["store"],
+  run: (attempt: TransactionAttempt) => Promise<T>,
+  signal: AbortSignal | undefined,
+): Promise<T> {
+  let stay: Deferred<void> | undefined;
+  let hasFailed = false;
+  /** Enters the gates, and holds them until `stay` settles. Returns undefined if that needed no wait. */
+  const enter = (lives: ReadonlySet<DatasetExistence>): Promise<void> | undefined => {
+    stay = deferred();
+    const { promise } = stay;
+    const [first] = lives;
+    if (lives.size === 1 && first?.tryDuring(() => promise) !== undefined) return undefined;
+    // Prevents an unhandled rejection if the gates are never entered. The caller gets the error anyway.
+    promise.catch(() => {});
+    return new Promise((resolve, reject) => {
+      const entered = (): Promise<void> => {
+        resolve();
+        return promise;
+      };
+      duringAll(lives, entered, signal).catch(reject);
+    });
+  };
+  const body = async (inner: TrustingTransaction): Promise<T> => {
+    stay?.resolve();
+    const attempt = new TransactionAttempt(inner, signal);
+    const { order, lives } = attempt;
+    try {
+      const result = await run(attempt);
+      if (order.hasQueued) await order.finish();
+      return result;
+    } finally {
+      // The body of a cancelled transaction may end late. It must not enter gates then, because nothing would release
+      // them.
+      const entering = lives.size > 0 && !hasFailed ? enter(lives) : undefined;
+      if (entering !== undefined) await entering;
+    }
+  };
+  try {
+    const result = await (isLive(store)
+      ? store.trustingTransaction(body, signal)
+      : store.transaction(body, signal));
+    stay?.resolve();
+    return result;
+  } catch (error) {
+    hasFailed = true;
+    stay?.reject(error);
+    throw error;
   }
 }
 

@@ -1,0 +1,68 @@
+/* The scans of a database that was opened only for reading, whose volume may be at rest. */
+import {
+  type Dataset,
+  type Entry,
+  portOf,
+  ScanExpiredError,
+  type ScanPlan,
+} from "@holdfast/item-store/internal";
+import { NoRestError } from "@holdfast/member";
+import { type BoundHandle, type Lasting, restingPages } from "@holdfast/volume-node/light";
+
+type Pages = AsyncGenerator<readonly Entry[], void, void>;
+
+interface ReaderScan {
+  readonly planIn: (present: Dataset) => ScanPlan;
+  /** The scan as a member makes it. */
+  readonly asMember: () => Pages;
+  readonly signal: AbortSignal | undefined;
+}
+
+/** Scans the volume at rest, or as a member if a writer has opened it. */
+export async function* pagesOfReader(
+  dataset: Lasting<Dataset>,
+  { planIn, asMember, signal }: ReaderScan,
+): Pages {
+  const begun = await dataset.repeat(async (value, membership) => {
+    if (!membership.volume.isReadOnly) return undefined;
+    const pages = pagesAtRest(dataset, { value, membership }, planIn(value));
+    return { pages, first: await pages.next() };
+  }, signal);
+  if (begun === undefined) return yield* asMember();
+  try {
+    if (begun.first.done !== true) yield begun.first.value;
+    yield* begun.pages;
+  } finally {
+    await begun.pages.return();
+  }
+}
+
+/**
+ * Scans a volume at rest. Only the opening on which the scan began can read its snapshot, so the scan keeps that
+ * opening alive while other calls move on to a newer one.
+ */
+async function* pagesAtRest(dataset: Lasting<Dataset>, own: BoundHandle<Dataset>, plan: ScanPlan): Pages {
+  const release = own.membership.keep();
+  let latest = own.membership;
+  try {
+    yield* restingPages({
+      pages: portOf(own.value).pages(plan),
+      async confirm() {
+        if (latest.isOver) throw new NoRestError();
+        await latest.volume.statfs();
+      },
+      async spare() {
+        latest.outdateIfResting();
+        const { value, membership } = await dataset.current(undefined);
+        latest = membership;
+        return await portOf(value).spareFor(portOf(own.value));
+      },
+    });
+  } catch (error) {
+    // Forces a reopening, because a `count` that retries needs the volume's newer state.
+    if (error instanceof ScanExpiredError) own.membership.outdateIfResting();
+    throw error;
+  } finally {
+    await release();
+  }
+}
