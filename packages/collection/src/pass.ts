@@ -15,7 +15,8 @@ import type { Store, Writes } from "./ports.ts";
 /** A step ends at the first of these limits. The server executes a transaction of this size without a hand-over of locks. */
 const STEP = { count: 2000, readBytes: MIB, shippedBytes: SHIPPED_BYTES_MAX - 64 * KIB, ms: 100 } as const;
 
-/** Steps grow while they meet no writer. */
+/** Steps grow by this factor while they meet no writer. */
+const GROWTH = 1.5;
 const FIRST_COUNT = 16;
 
 /** What the check of a scan and an item of a commit cost beside their keys and values. */
@@ -52,6 +53,12 @@ export interface Pass extends SignalOptions {
   report(doneCount: number): void;
 }
 
+interface Outcome {
+  readonly position: Position;
+  /** The number of records that would fill the next step. Absent if this process has not moved the position. */
+  readonly nextLimit?: number;
+}
+
 /** The bytes of an entry in a commit. One of a unique index is also read. */
 export function shippedBytesOf({ index, entry, key }: Claim): number {
   return (index.unique ? 2 : 1) * (2 * ITEM_BYTES + entry.length) + key.length;
@@ -67,19 +74,17 @@ async function runSteps(store: Store, pass: Pass): Promise<number> {
   const { positionKey, signal } = pass;
   let known: Position | undefined;
   let [limit, runsCount]: [number, number] = [FIRST_COUNT, 0];
-  const attempt = async (
-    items: Writes,
-  ): Promise<{ readonly position: Position; readonly isOwn: boolean }> => {
+  const attempt = async (items: Writes): Promise<Outcome> => {
     // A step that is repeated may hold up the writers that it has met.
     if ((runsCount += 1) > 1) limit = Math.ceil(limit / 4);
     const position = (await readJson<Position>(items, positionKey)) ?? { doneCount: 0 };
     const step = position.isDone === true ? undefined : await pass.stepIn(items);
-    if (step === undefined) return { position: { ...position, isDone: true }, isOwn: false };
-    if (known !== undefined && known.after !== position.after) return { position, isOwn: false };
-    const next = await advance(store, items, { step, position, limit });
-    items.put(positionKey, JSON.stringify(next));
-    await step.write(next.isDone === true);
-    return { position: next, isOwn: true };
+    if (step === undefined) return { position: { ...position, isDone: true } };
+    if (known !== undefined && known.after !== position.after) return { position };
+    const outcome = await advance(store, items, { step, position, limit });
+    items.put(positionKey, JSON.stringify(outcome.position));
+    await step.write(outcome.position.isDone === true);
+    return outcome;
   };
   for (;;) {
     const outcome = await store.transact(attempt, { signal }).catch((error: unknown) => {
@@ -95,14 +100,15 @@ async function runSteps(store: Store, pass: Pass): Promise<number> {
         return undefined;
       throw error;
     });
-    if (outcome === undefined || runsCount === 1)
-      limit = Math.ceil(outcome === undefined ? limit / 8 : Math.min(STEP.count, 1.5 * limit));
+    if (outcome === undefined) limit = Math.ceil(limit / 8);
+    else if (runsCount === 1) limit = outcome.nextLimit ?? limit;
     runsCount = 0;
     if (outcome === undefined) continue;
     known = outcome.position;
-    if (outcome.isOwn || known.isDone !== true) pass.report(known.doneCount);
+    const isOwn = outcome.nextLimit !== undefined;
+    if (isOwn || known.isDone !== true) pass.report(known.doneCount);
     if (known.isDone === true) return known.doneCount;
-    if (!outcome.isOwn) await new Promise<void>((resolve) => void setTimeout(resolve, PATIENCE_MS));
+    if (!isOwn) await new Promise<void>((resolve) => void setTimeout(resolve, PATIENCE_MS));
   }
 }
 
@@ -110,8 +116,8 @@ async function advance(
   store: Store,
   items: Writes,
   { step, position, limit }: { readonly step: PassStep; readonly position: Position; readonly limit: number },
-): Promise<Position> {
-  const untilMs = monotonicMs() + STEP.ms;
+): Promise<Outcome> {
+  const beganMs = monotonicMs();
   let [count, readBytes, shippedBytes] = [0, 0, 0];
   for await (const item of items.scan({ prefix: RECORDS, after: position.after, limit })) {
     const key = recordKeyOf(item.key);
@@ -119,13 +125,15 @@ async function advance(
     const added = step.visit({ key, bytes, value: decodeRecord(store, key, bytes), expiresAtMs });
     shippedBytes += ITEM_BYTES + (typeof added === "number" ? added : await added);
     [count, readBytes] = [count + 1, readBytes + bytes.length];
-    if (
-      count === limit ||
-      readBytes >= STEP.readBytes ||
-      shippedBytes >= STEP.shippedBytes ||
-      monotonicMs() >= untilMs
-    )
-      return { after: item.key, doneCount: position.doneCount + count };
+    const usedShare = Math.max(
+      count / STEP.count,
+      readBytes / STEP.readBytes,
+      shippedBytes / STEP.shippedBytes,
+      (monotonicMs() - beganMs) / STEP.ms,
+    );
+    if (count < limit && usedShare < 1) continue;
+    const nextLimit = Math.ceil(count * Math.min(GROWTH, 1 / usedShare));
+    return { position: { after: item.key, doneCount: position.doneCount + count }, nextLimit };
   }
-  return { doneCount: position.doneCount + count, isDone: true };
+  return { position: { doneCount: position.doneCount + count, isDone: true }, nextLimit: limit };
 }

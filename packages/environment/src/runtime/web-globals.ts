@@ -33,9 +33,18 @@ const codecs = globalThis as unknown as TextCodecs;
 const encoder = new codecs.TextEncoder();
 const decoder = new codecs.TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
+/** V8 keeps arrays up to this length in its heap. The platform's encoder gives each its own memory, at several times the cost. */
+const HEAP_BYTES_MAX = 64;
+
 /** The UTF-8 codec of this runtime. */
 export const utf8: Utf8 = {
-  encode: (text) => encoder.encode(text),
+  encode(text) {
+    if (text.length > HEAP_BYTES_MAX) return encoder.encode(text);
+    const bytes = new Uint8Array(text.length);
+    let bits = 0;
+    for (let index = 0; index < text.length; index += 1) bits |= bytes[index] = text.charCodeAt(index);
+    return bits < 0x80 ? bytes : encoder.encode(text);
+  },
   decode: (bytes) => decoder.decode(bytes),
 };
 

@@ -21,6 +21,7 @@ import type { Operation, RangeRead } from "../types/operation.ts";
 import type { DeadlineCheck } from "../lifetimes/deadlines.ts";
 import { outlasts } from "../lifetimes/seen-alive.ts";
 import type { SeenAlive } from "../types/lifetimes.ts";
+import { UNKNOWN } from "../caching/read-cache.ts";
 import type { CachedRange } from "../keys/lock-ranges.ts";
 import { isSameValue, type PastRead, readAtOneMoment } from "../reading/one-moment.ts";
 import { MomentTaker } from "../scans/moment-taker.ts";
@@ -274,10 +275,12 @@ export class TransactionCommit {
   }
 
   async #areKeysUnchanged(): Promise<boolean> {
-    await this.#sources.commits.settled(this.#body.readPosition);
+    const { commits, reads } = this.#sources;
+    await commits.settled(this.#body.readPosition);
     for (const [name, { key, range, value }] of this.#body.reads) {
       if (this.#isOvertaken) return false;
-      if (isSameValue(value, await this.#sources.reads.get(key, range))) continue;
+      const known = reads.tryGet(key, range);
+      if (isSameValue(value, known === UNKNOWN ? await reads.get(key, range) : known)) continue;
       this.#body.overtakenAt = name;
       return false;
     }
