@@ -141,9 +141,9 @@ export class LastingScan implements ScanWays {
   /** The port reads the pages. After a rejoin, the next port goes on where the plan says. */
   #pagesOfMember(scope: Scope | undefined): Pages {
     const callerLine = (): string | undefined => {
-      const lines = this.#callers?.() ?? [];
+      const frames = this.#callers?.() ?? [];
       // A collection or an adapter may stand between the program and the scan.
-      return lines.find((line) => !line.includes("node_modules")) ?? lines[0];
+      return frames.find((frame) => !frame.includes("node_modules")) ?? frames[0];
     };
     const rest = (present: Dataset): Pages =>
       portOf(present).pages(Object.assign(this.#planIn(present), { callerLine }));

@@ -50,7 +50,7 @@ export interface Transacting {
   /** The approximate size of the writes. */
   readonly sizeBytes?: number;
   readonly signal: AbortSignal | undefined;
-  /** Absent for an internal transaction, whose surrounding call is already ordered. */
+  /** Places the body's calls in the call order. Absent for an internal transaction, whose surrounding call is already ordered. */
   readonly trace?: BodyTrace;
   /** The enclosing transaction's body, which waits for this transaction and may hold a reservation of keys. */
   readonly outer?: BodyTrace | undefined;
@@ -80,9 +80,9 @@ export async function transact<T, R>(
   const trace = new BodyTrace(line.bodies);
   scope.begin();
   try {
-    const run = (within: Within): R | Promise<R> =>
+    const inHome = (within: Within): R | Promise<R> =>
       checks === undefined ? body(within(home)) : checks.bodies.run(body, within(home));
-    const result = await transactWithin(home, run, { signal, trace, outer: trace.outer });
+    const result = await transactWithin(home, inHome, { signal, trace, outer: trace.outer });
     trace.committed();
     return result;
   } finally {
@@ -162,7 +162,10 @@ class RunOfBody {
     this.#options = options;
   }
 
-  /** @param joined - Given for the view of a function that has joined the transaction. */
+  /**
+   * The object that the body gets for a dataset.
+   * @param joined - Given for the view of a function that has joined the transaction.
+   */
   in<T>(parts: ItemsParts<T>, joined?: JoinedFunctions): Transaction<T> {
     const { attempt, bound, trace } = this.#options;
     const { scope, dataset, identity, line, limit, encoding } = parts;
@@ -185,6 +188,7 @@ class RunOfBody {
     });
   }
 
+  /** Makes a call of the body wait for the earlier calls of the program on its keys. */
   #touch(line: CallLine, keys: CallKeys, access: KeyAccess): void {
     const { trace } = this.#options;
     // The ledger of a size limit has its own call order.

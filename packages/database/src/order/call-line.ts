@@ -92,7 +92,7 @@ const FIRST_PAGES_MAX = 256;
 /** The call order of each store, for volumes that the program has opened with `openVolume`. */
 const ofStores: WeakMap<object, CallLine> = new WeakMap();
 
-/** Keeps the calls on each key of a dataset in the order in which they are made. For adapters; programs get this order from `open`. */
+/** Keeps the calls on each key of a dataset in the order in which they are made. The handles of `open` have one, and adapters can use one. */
 export class CallLine {
   /** @internal */
   readonly places: Places;

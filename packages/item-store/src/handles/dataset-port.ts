@@ -1,6 +1,7 @@
 /*
  * The one way from a handle to the rows of a store: read keys, scan by a plan, write. `Dataset`, `Snapshot` and the handles of `open` are
- * facades over it. They check the arguments, and the port trusts them. A method may throw synchronously instead of rejecting.
+ * facades over it. They check the types and options, and the port trusts that. It encodes keys itself, and so refuses those of a wrong
+ * length. A method may throw synchronously instead of rejecting.
  *
  * A row is returned only if it has not expired, and if its dataset still exists after the row was fetched.
  */
