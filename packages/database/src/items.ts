@@ -11,6 +11,7 @@ import {
   checkText,
   objectWith,
   type OptionChecks,
+  settling,
   type SignalOptions,
   type Soon,
   strictOptionsOf,
@@ -263,7 +264,8 @@ export class Items<T = unknown> {
 
   /** For adapters: reads and writes one key in one step, in the order of the calls. `update` may run several times. @internal */
   update<R>(key: string, update: (item: Transaction<T>) => Promise<R>, updating: Updating = {}): Promise<R> {
-    return this.#runner.call("update", "transaction", () => this.#writes.update([key], update, updating));
+    const begin = (): Promise<R> => settling(() => this.#writes.update([key], update, updating));
+    return this.#reporter?.run("update", "transaction", begin) ?? begin();
   }
 
   /**
@@ -391,17 +393,19 @@ export class Items<T = unknown> {
     return joining.in(this.#parts, this);
   }
 
-  /** Surrounds a call on items, and first checks it for mistakes. */
+  /** Reports a call to metrics and traces, and first checks it for mistakes. What `work` throws becomes a rejection. */
   #call<R>(
     name: CheckedCall,
     counting: Counting,
     options: object | undefined,
     work: () => Soon<R>,
   ): Promise<R> {
-    return this.#runner.call(name, counting, () => {
-      this.#parts.checks?.plain(Items.prototype, name, options);
-      return work();
-    });
+    const begin = (): Promise<R> =>
+      settling(() => {
+        this.#parts.checks?.plain(Items.prototype, name, options);
+        return work();
+      });
+    return this.#reporter?.run(name, counting, begin) ?? begin();
   }
 
   #scan<R>(

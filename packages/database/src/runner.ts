@@ -1,8 +1,8 @@
 /*
- * Takes the calls of one handle from their facade to the port of the store. It counts them for `close`, keeps their order, repeats them
- * after a rejoin, and reports them. The arguments are checked already, and the caller cannot change them.
+ * Takes the calls of one handle from their facade to the port of the store. It counts them for `close`, keeps their order, and repeats them
+ * after a rejoin. The arguments are checked already, and the caller cannot change them.
  */
-import { andThen, settling, type Soon } from "@holdfast/environment/internal";
+import { andThen, type Soon } from "@holdfast/environment/internal";
 import {
   type Dataset,
   type DatasetPort,
@@ -13,7 +13,7 @@ import {
   portOf,
   ScanExpiredError,
 } from "@holdfast/item-store/internal";
-import type { CallReporter, Counting } from "./calls/call-reporter.ts";
+import type { CallReporter } from "./calls/call-reporter.ts";
 import { LastingScan } from "./lasting-scan.ts";
 import type { CallKeys } from "./order/call-line.ts";
 import type { DatasetParts } from "./transaction-types.ts";
@@ -26,7 +26,7 @@ export const ANY_KEYS: CallKeys = {};
 
 type Signal = AbortSignal | undefined;
 
-/** Runs the reads of one handle, and reports all its calls. `Writes` runs its writes, and `transact` its transactions. */
+/** Runs the reads of one handle. `Writes` runs its writes, and `transact` its transactions. */
 export class Runner {
   readonly #parts: DatasetParts;
   readonly #reporter: CallReporter | undefined;
@@ -37,14 +37,9 @@ export class Runner {
     this.#reporter = reporter;
   }
 
-  /** Surrounds a call of the program. What `work` throws becomes a rejection. */
-  call<R>(name: string, counting: Counting, work: () => Soon<R>): Promise<R> {
-    return this.#reporter?.run(name, counting, () => settling(work)) ?? settling(work);
-  }
-
-  /** Like {@link call} for a read that has begun. One that was answered from memory is only marked, which saves two promises. */
+  /** Reports a read that has begun. One that was answered from memory is only marked, which saves two promises. */
   report<R>(name: string, outcome: Soon<R>): Promise<R> {
-    if (outcome instanceof Promise) return this.call(name, "other", () => outcome);
+    if (outcome instanceof Promise) return this.#reporter?.run(name, "other", () => outcome) ?? outcome;
     this.#reporter?.answered(name);
     return Promise.resolve(outcome);
   }
