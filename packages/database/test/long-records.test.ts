@@ -1,5 +1,6 @@
+import { encode } from "@msgpack/msgpack";
 import { expect, test } from "vitest";
-import { RECORD_CODEC, STRUCTURED } from "../src/structured/codec.ts";
+import { MARK, RECORD_CODEC, STRUCTURED } from "../src/structured/codec.ts";
 
 const TEXT = 'a "long" text, ä'.repeat(1000);
 
@@ -15,4 +16,32 @@ test("a long record is decoded as it was encoded, whatever happens to the origin
   expect(first.same).toEqual(["a"]);
   expect(RECORD_CODEC.decode(bytes)).toStrictEqual(expected);
   expect(STRUCTURED.decode(bytes.slice())).toStrictEqual(expected);
+});
+
+const fieldsOf = (count: number): object =>
+  Object.fromEntries(Array.from({ length: count }, (_, n) => [`f${n}`, n]));
+
+test.each([
+  ["alone", TEXT],
+  ["just below 64 KiB", { text: "x".repeat(65_535) }],
+  ["of 64 KiB", { text: "ä".repeat(32_768) }],
+  ["with a byte order mark and pairs of surrogates", [`\ufeff${"😀".repeat(5000)}`]],
+  ["beside 14 fields", { ...fieldsOf(14), TEXT }],
+  ["beside 15 fields", { ...fieldsOf(15), TEXT }],
+  ["in lists of 15 and 16", [[...Array(14).keys(), TEXT], ...Array(15).keys()]],
+  [
+    "beside other types",
+    { TEXT, at: new Date(5), bytes: Uint8Array.of(1), none: null, empty: [{}], x: -1.5 },
+  ],
+])("a long text %s has the bytes that earlier releases compare with, and comes back", (_, value) => {
+  const bytes = Uint8Array.from([MARK, ...encode(value)]);
+  expect(STRUCTURED.encode(value)).toEqual(bytes);
+  expect(STRUCTURED.decode(bytes)).toStrictEqual(value);
+  expect(RECORD_CODEC.decode(RECORD_CODEC.encode(value) as Uint8Array)).toStrictEqual(value);
+});
+
+test("a record with a long text keeps what JSON would lose", () => {
+  const record = { TEXT, sets: new Set([1n]), missing: undefined, broken: `${TEXT}\ud800` };
+  for (const value of [record, { ...record, broken: -0 }])
+    expect(RECORD_CODEC.decode(RECORD_CODEC.encode(value) as Uint8Array)).toStrictEqual(value);
 });

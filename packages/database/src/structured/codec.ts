@@ -4,10 +4,11 @@
  * A value is the byte 0xc1 and MessagePack. Neither MessagePack nor UTF-8 uses that byte, so anything else is read as JSON. A dataset can
  * therefore change from "json" to this encoding, and counters and the values that commands write stay readable.
  */
-import { copyBytes, KIB, SEALED_BYTES_MIN, sealedBytes } from "@holdfast/environment/internal";
+import { copyBytes, KIB, seal, SEALED_BYTES_MIN, sealedBytes } from "@holdfast/environment/internal";
 import { type Bytes, type Codec, parseJson } from "@holdfast/item-store/internal";
 import { encode, ExtData } from "@msgpack/msgpack";
 import { Type } from "./extensions.ts";
+import { packLongTexts } from "./long-texts.ts";
 import { Packing } from "./packing.ts";
 import { unpack } from "./unpack.ts";
 
@@ -29,7 +30,7 @@ export const STRUCTURED: Codec<unknown> = {
   decode: (bytes) => (bytes[0] === MARK ? unpack(bytes.subarray(1)) : parseJson(bytes)),
 };
 
-/** The same for the records of collections. A record is stored as JSON if that loses nothing, because V8 reads JSON several times as fast. */
+/** The same for the records of collections. A record is stored as JSON if that loses nothing, because V8 reads JSON several times as fast, except for long texts. */
 export const RECORD_CODEC: Codec<unknown> = {
   decode(bytes) {
     const known = bytes.length < SEALED_BYTES_MIN ? undefined : encodedRecords.get(bytes);
@@ -40,6 +41,11 @@ export const RECORD_CODEC: Codec<unknown> = {
   encode(value) {
     const packing = new Packing();
     const packable = packing.packable(value);
+    if (packing.isMostlyLongText) {
+      const bytes = seal(packLongTexts(MARK, packable));
+      if (isJson(packable)) encodedRecords.set(bytes, packable);
+      return bytes;
+    }
     const text = packing.leastBytes <= JSON_LENGTH_MAX && isJson(packable) ? JSON.stringify(packable) : "";
     if (text === "" || text.length > JSON_LENGTH_MAX) return bytesOf(packable, packing);
     if (text.length < SEALED_BYTES_MIN) return text;
@@ -49,11 +55,12 @@ export const RECORD_CODEC: Codec<unknown> = {
   },
 };
 
-function bytesOf(packable: unknown, { leastBytes }: Packing): Bytes {
+function bytesOf(packable: unknown, { leastBytes, isMostlyLongText }: Packing): Bytes {
   if (packable instanceof ExtData && packable.type === Type.undefined)
     throw new TypeError("value must not be undefined: delete the key instead");
   // `increment` counts in decimal text.
   if (Number.isSafeInteger(packable)) return JSON.stringify(packable);
+  if (isMostlyLongText) return packLongTexts(MARK, packable);
   // The header of an array with one element holds the place of the mark. Room for the whole value saves the copies of a growing buffer.
   const bytes = encode([packable], { initialBufferSize: leastBytes + 2 * KIB });
   bytes[0] = MARK;

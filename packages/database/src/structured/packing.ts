@@ -20,6 +20,7 @@ import {
 import { LONG_VALUE_BYTES_MAX } from "@holdfast/segment/internal";
 import { encode, ExtData } from "@msgpack/msgpack";
 import { Type, VIEWS } from "./extensions.ts";
+import { LONG_TEXT_LENGTH } from "./long-texts.ts";
 
 interface Copy {
   readonly packable: unknown;
@@ -41,14 +42,22 @@ const NIL = Uint8Array.of(0xc0);
 export class Packing {
   /** A lower bound for the encoded size so far. */
   leastBytes = 0;
+  /** The part of that which long texts take. */
+  #longTextBytes = 0;
   readonly #path: (string | number)[] = ["value"];
   /** The copy of each visited object. It is undefined while the copy is being made, which reveals cycles. */
   readonly #copies: Map<object, Copy | undefined> = new Map();
+
+  /** True if the other parts are so few that `packLongTexts` is the quickest encoder. */
+  get isMostlyLongText(): boolean {
+    return 32 * (this.leastBytes - this.#longTextBytes) < this.#longTextBytes;
+  }
 
   /** @throws TypeError for an unsupported value; {@link ValueTooLongError} for a value that is too long for any volume. */
   packable(value: unknown): unknown {
     if (typeof value === "string") {
       this.leastBytes += value.length;
+      if (value.length >= LONG_TEXT_LENGTH) this.#longTextBytes += value.length;
       return LONE_SURROGATE.test(value) ? extension(Type.text, JSON.stringify(value)) : value;
     }
     if (typeof value === "object") return value && this.#once(value);

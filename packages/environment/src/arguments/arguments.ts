@@ -114,6 +114,11 @@ export function sealedBytes(name: string, value: unknown): Uint8Array {
     if (value.length >= SEALED_BYTES_MIN && sealed.has(value)) return value;
     bytes = new Uint8Array(value);
   }
+  return seal(bytes);
+}
+
+/** Spares bytes the copy of {@link sealedBytes}. The caller has just made them, and gives them to nothing but a store. */
+export function seal(bytes: Uint8Array): Uint8Array {
   if (bytes.length >= SEALED_BYTES_MIN) sealed.add(bytes);
   return bytes;
 }

@@ -1,0 +1,64 @@
+/*
+ * Writes the MessagePack of a value that is mostly long text, with the same bytes as the library.
+ *
+ * The library counts the bytes of a text in JavaScript, and `JSON.stringify` looks for escapes. Either takes ten times as long as the copy.
+ */
+import { Buffer } from "node:buffer";
+import { Encoder } from "@msgpack/msgpack";
+
+/** A text of this length is worth a piece of its own. */
+export const LONG_TEXT_LENGTH = 4096;
+
+/** The tags for a length of 16 bits. The next tag is for one of 32 bits. */
+const [TEXT_16, ARRAY_16, MAP_16] = [0xda, 0xdc, 0xde];
+
+/** The tags to which a length below 16 is added. */
+const [FIX_MAP, FIX_ARRAY] = [0x80, 0x90];
+
+let encoder: Encoder | undefined;
+
+/** `mark`, and then the MessagePack of a result of `Packing`, in a buffer of its own. */
+export function packLongTexts(mark: number, packable: unknown): Uint8Array {
+  const pieces: (Uint8Array | string)[] = [Uint8Array.of(mark)];
+  let sizeBytes = 1;
+  const push = (piece: Uint8Array | string, pieceBytes: number = piece.length): void => {
+    pieces.push(piece);
+    sizeBytes += pieceBytes;
+  };
+  const add = (part: unknown): void => {
+    if (typeof part === "string" && part.length >= LONG_TEXT_LENGTH) {
+      const textBytes = Buffer.byteLength(part);
+      push(headerOf(TEXT_16, textBytes));
+      push(part, textBytes);
+    } else if (Array.isArray(part)) {
+      push(part.length < 16 ? Uint8Array.of(FIX_ARRAY + part.length) : headerOf(ARRAY_16, part.length));
+      for (const element of part) add(element);
+    } else if (
+      typeof part === "object" &&
+      part !== null &&
+      Object.getPrototypeOf(part) === Object.prototype
+    ) {
+      const fields = Object.entries(part);
+      push(fields.length < 16 ? Uint8Array.of(FIX_MAP + fields.length) : headerOf(MAP_16, fields.length));
+      for (const nameOrValue of fields.flat()) add(nameOrValue);
+    } else push((encoder ??= new Encoder()).encode(part));
+  };
+  add(packable);
+  // The shared encoder would keep a buffer as long as its longest part.
+  if (pieces.some((piece) => typeof piece !== "string" && piece.length > LONG_TEXT_LENGTH))
+    encoder = undefined;
+  const bytes = new Uint8Array(sizeBytes);
+  const writable = Buffer.from(bytes.buffer);
+  let offset = 0;
+  for (const piece of pieces) {
+    if (typeof piece !== "string") bytes.set(piece, offset);
+    offset += typeof piece === "string" ? writable.write(piece, offset) : piece.length;
+  }
+  return bytes;
+}
+
+function headerOf(tag16: number, length: number): Uint8Array {
+  return length < 0x1_00_00
+    ? Uint8Array.of(tag16, length >>> 8, length)
+    : Uint8Array.of(tag16 + 1, length >>> 24, length >>> 16, length >>> 8, length);
+}
