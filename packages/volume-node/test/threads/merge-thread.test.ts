@@ -17,7 +17,13 @@ import type { StartWorker } from "../../src/threads/merges/merge-thread.ts";
 import { startWorker } from "../../src/threads/merges/start-worker.ts";
 import { DEATHS_MAX, ThreadedMerges, type ThreadLimits } from "../../src/threads/merges/threaded-merges.ts";
 
-const AT_ONCE: ThreadLimits = { jobBlocksMin: 0, startBlocks: 0, idleMs: 60_000, retryMs: Infinity };
+const AT_ONCE: ThreadLimits = {
+  jobBlocksMin: 0,
+  longItemBlocks: Infinity,
+  startBlocks: 0,
+  idleMs: 60_000,
+  retryMs: Infinity,
+};
 const ITEM_COUNT = 200;
 const VALUE_BYTES = 8000;
 
@@ -86,6 +92,12 @@ function startDying(): Worker {
 function hasSettled(promise: Promise<unknown>): Promise<boolean> {
   return Promise.race([Promise.allSettled([promise]).then(() => true), nodeClock.yield().then(() => false)]);
 }
+
+test("a merge of long values does not pay the memory of a thread", async () => {
+  const { merges, workers } = watched(startWorker, { ...AT_ONCE, longItemBlocks: 1 });
+  expect(await merges.run(job, ports)).toEqual(await runCompaction(job, ports));
+  expect(workers).toEqual([]);
+});
 
 test("a merge in the thread writes what one in the event loop does, and an idle thread ends", async () => {
   const { merges, workers, warnings } = watched(startWorker, { ...AT_ONCE, idleMs: 1 });

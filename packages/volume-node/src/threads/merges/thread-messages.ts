@@ -7,11 +7,11 @@
 import type { CompactionJob, CompactionPorts, CompactionResult } from "@holdfast/compaction";
 import { type BlockDevice, type PlainError } from "@holdfast/environment/internal";
 
-/** Bytes of a slot. The member's event loop copies this many at a time, in about a tenth of a millisecond. */
-export const SLOT_BYTES = 524_288;
+/** Bytes of a slot. A segment leaves its writer in pieces of a little over 1 MiB, and each part of a piece would cost a sync. */
+export const SLOT_BYTES = 1_310_720;
 
 /** The slots of one thread: enough for one full segment in flight. */
-export const SLOT_COUNT = 8;
+export const SLOT_COUNT = 4;
 
 /** Starts a merge. */
 export interface MergeOrder extends Pick<CompactionPorts, "fsid" | "rid" | "term"> {

@@ -1,5 +1,5 @@
 /*
- * Decides where merges run: in a thread, or in the event loop if they are small, memory is tight or no thread is available.
+ * Decides where merges run: in a thread, or in the event loop if they are small or have long values, memory is tight or no thread is available.
  */
 import { isThreadPoolFull } from "@holdfast/block-device/internal";
 import {
@@ -21,6 +21,8 @@ import { startWorker } from "./start-worker.ts";
 export interface ThreadLimits {
   /** A merge that reads fewer blocks stays in the event loop. */
   readonly jobBlocksMin: number;
+  /** So does one whose items are this long on average. It mostly copies, and passing its bytes to a thread costs about as much. */
+  readonly longItemBlocks: number;
   /** The thread starts when larger merges add up to this many blocks. */
   readonly startBlocks: number;
   /** The thread ends after this long without work, to free its memory. */
@@ -30,7 +32,13 @@ export interface ThreadLimits {
 }
 
 /** Merging 256 KiB takes a millisecond or two, and 16 MiB about as long as a thread needs to start. */
-const DEFAULT_LIMITS: ThreadLimits = { jobBlocksMin: 64, startBlocks: 4096, idleMs: 30_000, retryMs: 60_000 };
+const DEFAULT_LIMITS: ThreadLimits = {
+  jobBlocksMin: 64,
+  longItemBlocks: 2,
+  startBlocks: 4096,
+  idleMs: 30_000,
+  retryMs: 60_000,
+};
 
 /** After this many threads in a row have died, merges run in the event loop. */
 export const DEATHS_MAX = 3;
@@ -92,8 +100,11 @@ export class ThreadedMerges implements MergeRunner {
   }
 
   #threadFor({ isMove, upper, lower, newer }: CompactionJob): MergeThread | undefined {
-    const blocks = blocksOf([...upper, ...lower, ...newer]);
+    const inputs = [...upper, ...lower, ...newer];
+    const blocks = blocksOf(inputs);
     if (isMove || blocks < this.#limits.jobBlocksMin) return undefined;
+    const itemCount = inputs.reduce((sum, ref) => sum + ref.itemCount, 0);
+    if (blocks >= this.#limits.longItemBlocks * itemCount) return undefined;
     if (this.#thread !== undefined) return this.#thread;
     if (monotonicMs() < (this.#retryAtMs ?? 0) || isThreadPoolFull()) return undefined;
     this.#blocksWithoutThread += blocks;
