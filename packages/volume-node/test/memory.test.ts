@@ -1,12 +1,10 @@
-import { setImmediate } from "node:timers/promises";
-import { getHeapStatistics } from "node:v8";
-import { runInNewContext } from "node:vm";
+import { execFile } from "node:child_process";
+import { promisify } from "node:util";
 import { MIB } from "@holdfast/environment/internal";
 import { parseCacheSize } from "@holdfast/text";
 import { expect, test } from "vitest";
 // Without patient times: only checks of arguments use this call.
 import { openVolume } from "../src/index.ts";
-import { limitGarbage } from "../src/memory/garbage.ts";
 import { memorySharesOf } from "../src/memory/shares.ts";
 
 test.each([
@@ -25,16 +23,26 @@ test("four processes in 512 MiB merge without threads, and two have one each", (
   expect([hasThread(2), hasThread(4)]).toEqual([true, false]);
 });
 
-test("dead buffers are collected long before V8 would, and the program gets no global for that", async () => {
-  const hadCollector = runInNewContext("typeof gc");
-  limitGarbage(MIB);
-  const dead = new WeakRef(new ArrayBuffer(8));
-  // A weak reference holds its target until the turn is over.
-  await setImmediate();
-  const grown = new Uint8Array(getHeapStatistics().used_heap_size / 4 + 256 * MIB);
-  limitGarbage(MIB);
-  expect([dead.deref(), grown[0]]).toEqual([undefined, 0]);
-  expect(runInNewContext("typeof gc")).toBe(hadCollector);
+// Electron and NW.js freeze the flags too, and a change of one then ends the process.
+test("dead buffers are collected long before V8 would, also where its flags are frozen", async () => {
+  const program = `
+    import { constants, PerformanceObserver } from "node:perf_hooks";
+    import { setTimeout } from "node:timers/promises";
+    import { limitGarbage } from ${JSON.stringify(new URL("../dist/memory/garbage.js", import.meta.url))};
+    let count = 0;
+    new PerformanceObserver((list) => {
+      count += list.getEntries().filter(({ detail }) => detail.kind === constants.NODE_PERFORMANCE_GC_MAJOR).length;
+    }).observe({ entryTypes: ["gc"] });
+    const kept = [];
+    while (kept.length < 12) {
+      kept.push(new Uint8Array(4 * ${MIB}));
+      limitGarbage(${MIB});
+      await setTimeout(100);
+    }
+    console.log(count);`;
+  const flags = ["--freeze-flags-after-init", "--input-type=module"];
+  const { stdout } = await promisify(execFile)(process.execPath, [...flags, "-e", program]);
+  expect(Number(stdout)).toBeGreaterThanOrEqual(2);
 });
 
 test("a cache size whose unit was forgotten is refused before the volume is touched", async () => {

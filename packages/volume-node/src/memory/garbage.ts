@@ -4,8 +4,7 @@
  * V8 starts a full collection only when buffers have grown by 64 MiB, in each thread and whatever the container's limit. Four processes
  * would fill half a gigabyte that way.
  */
-import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from "node:v8";
-import { runInNewContext } from "node:vm";
+import { getHeapSpaceStatistics, getHeapStatistics } from "node:v8";
 import { MIB } from "@holdfast/environment/internal";
 
 const V8_GROWTH_BYTES = 64 * MIB;
@@ -13,11 +12,9 @@ const V8_GROWTH_BYTES = 64 * MIB;
 /** The least that they have taken since the last collection. */
 let leastBytes = Infinity;
 
-let collect: (() => void) | undefined;
-
-/** Collects garbage if they have grown by `bytesMax`. Where V8 does that soon enough, or is absent, it does nothing. */
+/** Starts a collection if they have grown by `bytesMax`. It does nothing on Bun and Deno. */
 export function limitGarbage(bytesMax: number): void {
-  if (bytesMax >= V8_GROWTH_BYTES || "bun" in process.versions || "deno" in process.versions) return;
+  if ("bun" in process.versions || "deno" in process.versions) return;
   const { external_memory: bufferBytes, used_heap_size: heapBytes } = getHeapStatistics();
   // The text of a long value lies in the spaces for large objects.
   const usedBytes = getHeapSpaceStatistics()
@@ -26,17 +23,19 @@ export function limitGarbage(bytesMax: number): void {
   leastBytes = Math.min(leastBytes, usedBytes);
   // A collection takes as long as the heap is large, so a large heap gets fewer.
   if (usedBytes - leastBytes < Math.max(bytesMax, heapBytes / 4)) return;
-  (collect ??= collector())();
+  startCollection();
   leastBytes = Infinity;
 }
 
-/** Node.js has no call for a collection. The flag gives one to new contexts, and is taken back so that the program's own get none. */
-function collector(): () => void {
-  const given: typeof collect = runInNewContext("globalThis.gc");
-  if (given !== undefined) return given;
-  setFlagsFromString("--expose-gc");
-  const made: typeof collect = runInNewContext("globalThis.gc");
-  setFlagsFromString("--no-expose-gc");
-  // Another thread may have taken the flag back in between. The next collection then tries again.
-  return made ?? (() => void (collect = undefined));
+/**
+ * Node.js has no call for a collection, and changing a flag of V8 can end the process. So V8 is shown the growth that it waits for. The
+ * pages of this buffer are never touched, and take no memory.
+ */
+function startCollection(): void {
+  try {
+    void new ArrayBuffer(V8_GROWTH_BYTES);
+  } catch (error) {
+    // The address space is limited. V8 has collected all garbage before it gave up.
+    if (!(error instanceof RangeError)) throw error;
+  }
 }

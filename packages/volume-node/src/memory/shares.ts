@@ -34,6 +34,9 @@ const PART_BYTES_MIN = 4 * MIB;
 /** The limit of the journal's queue. */
 const WAITING_BYTES_MAX = 1024 * MIB;
 
+/** More would save few collections, and a long load would need that much more memory than a short one. */
+const GARBAGE_BYTES_MAX = 16 * MIB;
+
 const MERGE_THREAD_SHARE_BYTES = 128 * MIB;
 
 /** @param heapBytes - The limit of the thread's heap. Exhausting it ends the process, so text keys get little of it. */
@@ -49,7 +52,7 @@ export function memorySharesOf(
     textHeapBytesMax: Math.min(TEXT_HEAP_BYTES_MAX, Math.floor(heapBytes / 128)),
     memtableBytes: partBytes,
     waitingBytes: Math.min(WAITING_BYTES_MAX, Math.floor(limitBytes / 2)),
-    garbageBytes: Math.floor(1.5 * partBytes),
+    garbageBytes: Math.min(GARBAGE_BYTES_MAX, Math.floor(1.5 * partBytes)),
     hasMergeThread: shareBytes >= MERGE_THREAD_SHARE_BYTES,
   };
 }
