@@ -132,7 +132,7 @@ export {
   type SkippedDamage,
 } from "./backup/backup-types.ts";
 export type { MergeRunner } from "./manifest/compaction-worker.ts";
-export { DeviceRolledBackError } from "./guards/newest-seen.ts";
+export { DeviceRolledBackError } from "@holdfast/quorum";
 export type { SpaceOptions } from "./space/space-reader.ts";
 export type { FirstFences } from "./wiring/member-options.ts";
 export { EndedMembers } from "./leaving/ended-members.ts";

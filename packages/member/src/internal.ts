@@ -12,7 +12,7 @@ export * from "./endpoint/endpoint-options.ts";
 export type { NamedLocks } from "./locks/named-locks.ts";
 export * from "./fencing/confirm-ends.ts";
 export * from "./fencing/unconfirmed-ends.ts";
-export { DeviceRolledBackError } from "./guards/newest-seen.ts";
+export { DeviceRolledBackError } from "@holdfast/quorum";
 export { WrongDigestError } from "./filling/failures.ts";
 export { CloseTimeoutError } from "./leaving/leaving.ts";
 export * from "./wiring/member.ts";

@@ -148,3 +148,20 @@ export class SplitterWriteError extends HoldfastError<
     super("ERR_HOLDFAST_SPLITTER_WRITE", "retry", message, facts, options);
   }
 }
+
+/** The device shows an earlier state: a copy was restored under a running process. */
+export class DeviceRolledBackError extends HoldfastError<
+  "ERR_HOLDFAST_DEVICE_ROLLED_BACK",
+  { readonly term: bigint; readonly seen: bigint; readonly found: bigint }
+> {
+  static override readonly name: string = "DeviceRolledBackError";
+
+  constructor(term: bigint, seen: bigint, found: bigint) {
+    super(
+      "ERR_HOLDFAST_DEVICE_ROLLED_BACK",
+      "corruption",
+      `the device shows commit ${found} of term ${term} where commit ${seen} was seen before: it went back to an earlier state; stop every process on it and find out who restored it`,
+      { term, seen, found },
+    );
+  }
+}

@@ -23,6 +23,7 @@ export {
   CorruptionError,
   type CorruptionErrorCode,
   DeposedError,
+  DeviceRolledBackError,
   DeviceStalledError,
   ElectionDeviceError,
   type ElectionDeviceErrorCode,

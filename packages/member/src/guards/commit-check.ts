@@ -13,9 +13,9 @@
  * A device that shows an older state than before has lost acknowledged writes. That ends the membership.
  */
 import { DONE, settling } from "@holdfast/environment/internal";
-import type { CommitRecord, TermStatus } from "@holdfast/quorum";
+import { type CommitRecord, DeviceRolledBackError, type TermStatus } from "@holdfast/quorum";
 import { cutOfState, evictGenerationOf } from "@holdfast/volume/internal";
-import { DeviceRolledBackError, type NewestSeen } from "./newest-seen.ts";
+import type { NewestSeen } from "./newest-seen.ts";
 import type { ServerLink } from "../link/server-link.ts";
 
 /** The inputs of the check. */

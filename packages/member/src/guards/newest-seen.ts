@@ -1,22 +1,4 @@
-import { HoldfastError } from "@holdfast/environment";
-import type { CommitRecord } from "@holdfast/quorum";
-
-/** The device shows an earlier state: a copy was restored under a running member. */
-export class DeviceRolledBackError extends HoldfastError<
-  "ERR_HOLDFAST_DEVICE_ROLLED_BACK",
-  { readonly term: bigint; readonly seen: bigint; readonly found: bigint }
-> {
-  static override readonly name: string = "DeviceRolledBackError";
-
-  constructor(term: bigint, seen: bigint, found: bigint) {
-    super(
-      "ERR_HOLDFAST_DEVICE_ROLLED_BACK",
-      "corruption",
-      `the device shows commit ${found} of term ${term} where commit ${seen} was seen before: it went back to an earlier state; stop every process on it and find out who restored it`,
-      { term, seen, found },
-    );
-  }
-}
+import { type CommitRecord, DeviceRolledBackError } from "@holdfast/quorum";
 
 /**
  * The newest commit that this member has read. A new process cannot know that a whole device was rolled back. A running process can,

@@ -27,11 +27,16 @@ import {
   checkText,
   objectWith,
 } from "@holdfast/environment/stable";
-import { DeposedError, DeviceStalledError, ResignedError } from "../errors.ts";
+import { DeposedError, DeviceRolledBackError, DeviceStalledError, ResignedError } from "../errors.ts";
 import { checkQuorumTiming, DEFAULT_QUORUM_TIMING, type QuorumTiming } from "../quorum-timing.ts";
 import { checkRecordFits } from "../record.ts";
+import type { QuorumRegion } from "../region.ts";
+import type { IoPorts } from "./block-io.ts";
 import { openElection } from "./election-device.ts";
 import type { Leadership } from "./leadership.ts";
+import { readNewestRecord } from "./newest-record.ts";
+import { unlessStalled } from "./stall.ts";
+import { readTermStatus } from "./term-status.ts";
 import { type Voter, startVoter } from "./voter.ts";
 
 /** Options of {@link lead}. */
@@ -44,7 +49,8 @@ export interface LeadOptions {
   readonly log?: Logger;
   /** The leader's name as other processes see it, 1 to 254 bytes. Default "leader". */
   readonly name?: string;
-  readonly timing?: QuorumTiming;
+  /** Each time has a default. `electionTimeoutMs` is the longest pause that a leader survives, 5,000 by default. */
+  readonly timing?: Partial<QuorumTiming>;
   /** Cancels the wait for the leadership. It has no effect once this process leads. */
   readonly signal?: AbortSignal;
 }
@@ -60,7 +66,8 @@ export interface Leader {
   /**
    * Resolves if no other process had taken over at the time of the call. Call it after the work, before you report the result.
    *
-   * @throws `DeposedError` `ERR_HOLDFAST_DEPOSED`, `DeviceStalledError`, `RecordWriteError`: the leadership is over.
+   * @throws `DeposedError` `ERR_HOLDFAST_DEPOSED`, `DeviceStalledError`, `RecordWriteError`, `DeviceRolledBackError`, and a
+   *   `DeviceError` if the file was deleted or replaced: the leadership is over.
    * @throws `ResignedError` `ERR_HOLDFAST_RESIGNED`: after {@link resign}.
    */
   check(): Promise<void>;
@@ -84,9 +91,12 @@ const LEAD_OPTIONS: OptionChecks<LeadOptions> = {
   random: objectWith("u32", "u64"),
   log: objectWith("debug", "info", "warn", "error"),
   name: checkText,
-  timing: (_name, value) => checkQuorumTiming(value as QuorumTiming),
+  timing: objectWith(),
   signal: checkSignal,
 };
+
+/** Nothing tells a dead leader from one that computes or collects garbage, so the time-out must outlast such pauses. */
+const ELECTION_TIMEOUT_MS = 5000;
 
 /** The interval, in heartbeats, at which a leader checks that it still leads. */
 const WATCH_HEARTBEATS = 2;
@@ -103,12 +113,13 @@ export async function lead(options: LeadOptions): Promise<Leader> {
   checkOptions<LeadOptions>("options", options, LEAD_OPTIONS);
   for (const port of ["device", "clock", "random"] as const) LEAD_OPTIONS[port](port, options[port]);
   const { device, clock, random, log = SILENT_LOGGER, name = "leader", signal } = options;
-  const { timing = DEFAULT_QUORUM_TIMING } = options;
+  const timing = timingOf(options.timing);
   if (name === "")
     throw new TypeError("a leader's name must not be empty: an empty name marks a resigned leader");
   checkRecordFits({ address: name, payload: new Uint8Array(0) });
-  checkQuorumTiming(timing);
   const region = await openElection(device);
+  const [ports, rid] = [{ device, clock, random, log }, newRid(random)];
+  const newest = await readNewestRecord(region, ports);
   const outcome = deferred<Leader>();
   let opening: Promise<Leader> | undefined;
   const cancel = (): void => outcome.reject(new CancelledError("the candidacy", { cause: signal?.reason }));
@@ -116,13 +127,13 @@ export async function lead(options: LeadOptions): Promise<Leader> {
   const voter = startVoter(
     {
       region,
-      rid: newRid(random),
+      rid,
       address: () => name,
       votes: () => 1,
       timing,
       hearsByHints: true,
       onElected: (leadership) => {
-        const leader = new ElectedLeader({ leadership, voter, clock, name, timing });
+        const leader = new ElectedLeader({ leadership, voter, ports, region, rid, name, timing });
         opening = leader.open();
         opening.then(
           (opened) => outcome.resolve(opened),
@@ -135,8 +146,9 @@ export async function lead(options: LeadOptions): Promise<Leader> {
       },
       onError: (error) => outcome.reject(error),
     },
-    { device, clock, random, log },
+    ports,
   );
+  if (newest?.address === "") voter.vacant(newest.term, newest.writer);
   const unwatch = onAbort(signal, cancel);
   try {
     return await outcome.promise;
@@ -146,6 +158,25 @@ export async function lead(options: LeadOptions): Promise<Leader> {
   } finally {
     unwatch();
   }
+}
+
+function timingOf(given: Partial<QuorumTiming> = {}): QuorumTiming {
+  const own: Partial<QuorumTiming> = Object.fromEntries(
+    Object.entries(given).filter(([, ms]) => ms !== undefined),
+  );
+  const { electionTimeoutMs = Math.max(ELECTION_TIMEOUT_MS, 4 * (Number(own.heartbeatMs) || 0)) } = own;
+  // The defaults follow a valid time-out, so that an error names the time that was given.
+  const baseMs =
+    Number.isFinite(electionTimeoutMs) && electionTimeoutMs > 0 ? electionTimeoutMs : ELECTION_TIMEOUT_MS;
+  const timing = {
+    ...DEFAULT_QUORUM_TIMING,
+    electionTimeoutMs,
+    heartbeatMs: Math.min(DEFAULT_QUORUM_TIMING.heartbeatMs, baseMs / 4),
+    deviceStallMs: Math.max(DEFAULT_QUORUM_TIMING.deviceStallMs, baseMs),
+    ...own,
+  };
+  checkQuorumTiming(timing);
+  return timing;
 }
 
 /** Ends a candidacy. If a term was won meanwhile, the caller never learns of it, so it is resigned. */
@@ -158,7 +189,9 @@ async function abandon(voter: Voter, opening: Promise<Leader> | undefined): Prom
 interface ElectedLeaderOptions {
   readonly leadership: Leadership;
   readonly voter: Voter;
-  readonly clock: Clock;
+  readonly ports: IoPorts;
+  readonly region: QuorumRegion;
+  readonly rid: bigint;
   readonly name: string;
   readonly timing: QuorumTiming;
 }
@@ -170,6 +203,9 @@ class ElectedLeader implements Leader {
   readonly #commits: Mutex = new Mutex();
   readonly #lost = deferred<Error | undefined>();
   #state: Uint8Array;
+  /** The number of the last commit that has ended. */
+  #seq = 0n;
+  #failure: Error | undefined;
   #resigned: Promise<void> | undefined;
   #cancelWatch: Cancel = () => {};
 
@@ -186,14 +222,14 @@ class ElectedLeader implements Leader {
 
   /** Commits the first record. Its check would detect a later leader. */
   async open(): Promise<Leader> {
-    await this.#options.leadership.commit(this.#state, this.#options.name);
+    await this.#commit(this.#state, this.#options.name);
     this.#watch();
     return this;
   }
 
   async check(): Promise<void> {
     this.#throwIfResigned();
-    await this.#orLose(this.#options.leadership.check());
+    await this.#orLose(this.#options.leadership.check().then(() => this.#checkDevice()));
   }
 
   async save(state: Uint8Array): Promise<void> {
@@ -201,7 +237,7 @@ class ElectedLeader implements Leader {
     this.#throwIfResigned();
     const copy = copyBytes(state);
     await this.#commits.run(async () => {
-      await this.#orLose(this.#options.leadership.commit(copy, this.#options.name));
+      await this.#orLose(this.#commit(copy, this.#options.name));
       this.#state = copy;
     });
   }
@@ -211,15 +247,34 @@ class ElectedLeader implements Leader {
     return this.#resigned;
   }
 
+  async #commit(state: Uint8Array, name: string): Promise<void> {
+    // On a device that has gone back, this term's records may be those of another leader.
+    if (this.#seq > 0n) await this.#checkDevice();
+    this.#seq = await this.#options.leadership.commit(state, name);
+    await this.#checkDevice();
+  }
+
+  /** A rival on a new file of the same name, or on an older copy of this one, announces no later term where the election's check looks. */
+  async #checkDevice(): Promise<void> {
+    if (this.#failure !== undefined) throw this.#failure;
+    const [{ ports, region, rid, voter }, seq] = [this.#options, this.#seq];
+    const looks = Promise.all([readTermStatus(region, ports, this.token), ports.device.checkName?.()]);
+    const limitMs = voter.stallMs;
+    const onStall = (): Error => new DeviceStalledError(this.token, limitMs);
+    const [{ record, isDamaged }] = await unlessStalled(looks, { limitMs, clock: ports.clock, onStall });
+    const foundSeq = record?.writer === rid ? record.seq : 0n;
+    if (foundSeq < seq && !isDamaged) throw new DeviceRolledBackError(this.token, seq, foundSeq);
+  }
+
   #throwIfResigned(): void {
     if (this.#resigned !== undefined) throw new ResignedError(this.token);
   }
 
   async #resign(): Promise<void> {
-    const { leadership, voter } = this.#options;
+    const { voter } = this.#options;
     this.#cancelWatch();
     try {
-      await leadership.commit(this.#state, "");
+      await this.#commit(this.#state, "");
       this.#lost.resolve(undefined);
     } catch (error) {
       this.#lost.resolve(asError(error));
@@ -229,7 +284,10 @@ class ElectedLeader implements Leader {
   }
 
   #watch(): void {
-    const { clock, timing } = this.#options;
+    const {
+      ports: { clock },
+      timing,
+    } = this.#options;
     this.#cancelWatch = clock.at(clock.now() + WATCH_HEARTBEATS * timing.heartbeatMs, () => {
       if (this.#resigned !== undefined) return;
       this.check().then(
@@ -253,7 +311,8 @@ class ElectedLeader implements Leader {
 
   #lose(error: unknown): void {
     this.#cancelWatch();
-    this.#lost.resolve(asError(error));
+    this.#failure ??= asError(error);
+    this.#lost.resolve(this.#failure);
     this.#options.voter.stop().catch((cause: unknown) => this.#lost.reject(cause));
   }
 }

@@ -1,4 +1,4 @@
-import { BLOCK_BYTES, HoldfastError } from "@holdfast/environment";
+import { BLOCK_BYTES, DeviceError, HoldfastError } from "@holdfast/environment";
 import { describe, expect, test } from "vitest";
 import {
   DEFAULT_QUORUM_TIMING,
@@ -156,11 +156,66 @@ describe("a leader", () => {
     const lost = follow(leader.lost);
 
     world.isStalled = true;
-    await world.pass(DEFAULT_QUORUM_TIMING.deviceStallMs + 1000);
+    await world.pass(6000);
 
     expect(lost.value).toMatchObject({ code: "ERR_HOLDFAST_DEVICE_STALLED" });
     world.isStalled = false;
-    expect((await leaderOf(world)).token).toBe(leader.token + 1n);
+    expect((await during(world, lead(world.ports()), 6000)).token).toBe(leader.token + 1n);
+  });
+
+  test.each([
+    [undefined, 4000, false],
+    [undefined, 6000, true],
+    [{ electionTimeoutMs: 1000 }, 2000, true],
+  ])("with the timing %j that pauses for %i ms is replaced: %s", async (timing, pauseMs, isReplaced) => {
+    const world = await newWorld();
+    const ports = { ...world.ports(), ...(timing && { timing }) };
+    let resumesAtMs = 0;
+    const at: typeof ports.clock.at = (deadline, action) => {
+      let cancel = ports.clock.at(deadline, () => {
+        if (world.now < resumesAtMs) cancel = ports.clock.at(resumesAtMs, action);
+        else action();
+      });
+      return () => cancel();
+    };
+    const leader = await during(world, lead({ ...ports, clock: { ...ports.clock, at } }));
+    const [next, lost] = [run(world, ports), follow(leader.lost)];
+
+    resumesAtMs = world.now + pauseMs;
+    await world.pass(10_000);
+
+    expect([next.value !== undefined, lost.value !== undefined]).toEqual([isReplaced, isReplaced]);
+  });
+
+  test("whose file is deleted or replaced passes no check and saves nothing, and no candidate follows it there", async () => {
+    const world = await newWorld();
+    const facts = { device: "memory:", offsetBytes: 0n, lengthBytes: 0 };
+    let gone: Error | undefined;
+    const checkName = () => (gone === undefined ? Promise.resolve() : Promise.reject(gone));
+    const device = { ...world.ports().device, checkName };
+    const leader = await during(world, lead({ ...world.ports(), device }));
+    const next = run(world, { device });
+
+    gone = new DeviceError("ERR_HOLDFAST_DEVICE_REPLACED", "the file was deleted", facts);
+    const calls = [follow(leader.check()), follow(leader.save(new Uint8Array([1])))];
+    await world.pass(7000);
+
+    expect([...calls, next].map(({ error }) => error)).toEqual([gone, gone, gone]);
+    expect(await leader.lost).toBe(gone);
+  });
+
+  test("whose device goes back to an older copy does not share its token with the next one", async () => {
+    const world = await newWorld();
+    const copy = world.bytes.slice();
+    const first = await leaderOf(world);
+
+    world.bytes.set(copy);
+    const second = await during(world, lead(world.ports()), 6000);
+
+    expect(second.token).toBe(first.token);
+    const calls = [follow(first.check()), follow(first.save(new Uint8Array([1])))];
+    await during(world, second.check());
+    expect(calls.map(({ error }) => codeOf(error))).toEqual(Array(2).fill("ERR_HOLDFAST_DEVICE_ROLLED_BACK"));
   });
 
   test("may save more than fits only in vain: that costs it nothing", async () => {
@@ -181,8 +236,8 @@ describe("a candidate that gives up", () => {
   test("is told so, and holds nothing: whenever it does, the next one leads", async () => {
     const world = await newWorld();
     const seen = new Set<string>();
-    // An election by a candidate alone begins 400 to 450 ms after its start and takes some ten milliseconds.
-    for (let afterMs = 0; afterMs < 480; afterMs += afterMs < 400 ? 100 : 2) {
+    // An election by a candidate alone begins within 60 ms after its start and takes some ten milliseconds.
+    for (let afterMs = 0; afterMs < 88; afterMs += 2) {
       const control = new AbortController();
       const waiting = run(world, { signal: control.signal });
       await world.pass(afterMs);
