@@ -2,6 +2,7 @@
  * Message frames: a header of 16 bytes, little-endian, then the body; they stand in batches (batch.ts), which number and
  * protect them. {@link FrameLayout} declares the header. A lone frame is a batch of one.
  */
+import { checkBytes, objectWith } from "@holdfast/environment/stable";
 import {
   BATCH_HEADER_BYTES,
   type BatchNumbers,
@@ -97,11 +98,18 @@ export function writeFrame(
   return end;
 }
 
-/** A lone frame as new bytes. @throws RangeError as {@link writeFrame} does. */
-export function encodeFrame(header: FrameHeader & BatchNumbers, body: Uint8Array): Uint8Array {
+/**
+ * A frame in a batch of its own, as new bytes. A number that `header` leaves out is 0.
+ *
+ * @throws RangeError if the body has more than 1 MiB, or a number is outside its range.
+ */
+export function encodeFrame(header: Partial<FrameHeader & BatchNumbers>, body: Uint8Array): Uint8Array {
+  objectWith()("header", header);
+  checkBytes("body", body);
+  const { id = 0, command = 0, error = 0, flags = 0, seq = 0, recvSeq = 0 } = header;
   const space = frameSpace(new Uint8Array(LONE_FRAME_BYTES + body.length));
-  const end = writeFrame(space, BATCH_HEADER_BYTES, header, body);
-  writeBatchHeader(space, 0, header, { frames: space, start: BATCH_HEADER_BYTES, end });
+  const end = writeFrame(space, BATCH_HEADER_BYTES, { id, command, error, flags }, body);
+  writeBatchHeader(space, 0, { seq, recvSeq }, { frames: space, start: BATCH_HEADER_BYTES, end });
   return space.bytes;
 }
 
@@ -111,6 +119,7 @@ export function encodeFrame(header: FrameHeader & BatchNumbers, body: Uint8Array
  * @throws {@link FrameError} when it is damaged, cut short or followed by anything.
  */
 export function decodeFrame(bytes: Uint8Array): Frame {
+  checkBytes("bytes", bytes);
   const space = frameSpace(bytes);
   const length = batchLength(space, 0, bytes.length);
   if (length === undefined || length !== bytes.length) throw truncated(length, bytes.length);

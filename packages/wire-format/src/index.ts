@@ -1,5 +1,6 @@
 export type { BatchNumbers } from "./batch.ts";
 export {
+  BLOCK_PAYLOAD_BYTES,
   type BlockExpectation,
   BlockHeader,
   type BlockIdentity,
@@ -8,6 +9,8 @@ export {
   NO_BLOCK,
   openBlock,
   type OpenedBlock,
+  openReferencedBlock,
+  refTo,
   sealBlock,
 } from "./block.ts";
 export {
@@ -19,15 +22,24 @@ export {
   MessageError,
   type MessageErrorCode,
 } from "./errors.ts";
-export { bytes, type Field, u16, u64 } from "./fields.ts";
+export { blob, bytes, type Field, flag, list, text, u16, u32, u53, u64, u8 } from "./fields.ts";
 export { type Format, formatHash } from "./format-hash.ts";
 export { FrameParser } from "./frame-parser.ts";
 export type { FrameSpace } from "./frame-space.ts";
-export type { Frame, FrameHeader } from "./frame.ts";
-export type { Key, KeyRange } from "./key.ts";
-export { uint } from "./kinds.ts";
+export {
+  decodeFrame,
+  encodeFrame,
+  type Frame,
+  FRAME_BODY_BYTES_MAX,
+  FRAME_FLAG_RESPONSE,
+  type FrameHeader,
+} from "./frame.ts";
+export { compareBytes, type Key, type KeyRange } from "./key.ts";
+export { array, binary, bool, optional, string, uint, uint53, uint64 } from "./kinds.ts";
 export type { Vector } from "./lanes-module.ts";
 export { type Lanes, type LanesMixing, makeLanes, type WebAssemblyHost } from "./lanes.ts";
 export { type Kind, message, type MessageCodec, openMessage } from "./message.ts";
+export { readVerified } from "./read-verified.ts";
 export { struct, type StructCodec } from "./struct.ts";
+export { fromKey, toKey } from "./text-keys.ts";
 export * from "./deprecated.ts";

@@ -19,4 +19,5 @@ export { STRIPE_BYTES, type Vector, vector } from "./lanes-module.ts";
 export * from "./message.ts";
 export * from "./read-verified.ts";
 export * from "./struct.ts";
+export * from "./text-keys.ts";
 export { xxhash32 } from "./xxhash32.ts";

@@ -87,7 +87,7 @@ export function checkKey(name: string, key: unknown): asserts key is Key {
   if (key.length !== KEY_BYTES && !isKey(key))
     throw outOfRange(
       name,
-      `${KEY_BYTES} bytes, or up to ${KEY_BYTES_MAX} with the mark of a long key`,
+      `${KEY_BYTES} bytes, or up to ${KEY_BYTES_MAX} with the mark of a long key, as toKey() makes them`,
       key.length,
     );
 }
