@@ -40,6 +40,8 @@ export const CALL_MALFORMED = 0xff04;
 export const CALL_ANSWER_DROPPED = 0xff05;
 /** A call's error: the peer has no handler for this request. */
 export const CALL_UNKNOWN = 0xff06;
+/** A call's error: the peer's handler has thrown. It may have carried out a part of the request. */
+export const CALL_FAILED = 0xff07;
 
 /** Why a server refuses a greeting. After codes 0xff20 … 0xff2f the client looks for a server again. All other codes are final. */
 export interface Refusals {
@@ -103,6 +105,7 @@ const CALL_ERRORS: ReadonlyMap<number, string> = new Map([
   [CALL_MALFORMED, "CALL_MALFORMED"],
   [CALL_ANSWER_DROPPED, "CALL_ANSWER_DROPPED"],
   [CALL_UNKNOWN, "CALL_UNKNOWN"],
+  [CALL_FAILED, "CALL_FAILED"],
 ]);
 
 /** Name of a call's error, for messages; the number in hexadecimal for errors of the protocol above. */

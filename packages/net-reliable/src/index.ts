@@ -4,6 +4,7 @@ export { ClientMachine } from "./client-machine.ts";
 export {
   CALL_ABORTED,
   CALL_ANSWER_DROPPED,
+  CALL_FAILED,
   CALL_MALFORMED,
   CALL_NO_SESSION,
   CALL_OVERLOADED,
@@ -17,7 +18,7 @@ export type {
   ClientSessionStats,
   ServerContact,
 } from "./driver/client-options.ts";
-export type { RequestHandler } from "./driver/request-handler.ts";
+export type { HandlerErrorOptions, RequestHandler } from "./driver/request-handler.ts";
 export { startClientSession } from "./driver/client-session.ts";
 export type { SleepPolicy } from "./driver/sleep-policy.ts";
 export type { ServerSessions, ServerSessionsOptions, ServerSessionsStats } from "./driver/server-options.ts";

@@ -4,7 +4,7 @@ export { type Beacon, BEACON_FRAME_BYTES, BeaconCall, SIGHTING_FRAME_BYTES, Sigh
 export * from "./client-machine.ts";
 export * from "./codes.ts";
 export * from "./driver/client-options.ts";
-export * from "./driver/request-handler.ts";
+export { type RequestHandler, rethrow } from "./driver/request-handler.ts";
 export * from "./driver/client-session.ts";
 export * from "./driver/server-options.ts";
 export * from "./driver/server-sessions.ts";

@@ -101,12 +101,16 @@ export interface ServerMachineEvents {
   beaconWanted?(connection: ServerConnection): void;
   /** A member sent a request; see `SessionEvents.request`. */
   request(rid: bigint, command: number, body: Uint8Array, respond: Respond, id: number): void;
+  /** See `SessionEvents.failed`. */
+  failed?(error: unknown, command: number): void;
   /** The member is connected and was not before. */
   up(rid: bigint): void;
   /** The member is not connected any more; its session is kept unless it was forgotten or evicted. */
   down(rid: bigint): void;
   /** The member has been disconnected for `forgetMs`; its session is still kept. Called once per absence. */
   expired(rid: bigint): void;
+  /** A member that knows the key has had a server of this later term, and is refused. */
+  laterTerm?(term: bigint): void;
   /** A greeting was refused. */
   refused(rid: bigint, code: number): void;
   /** The connection has something to {@link ServerConnection.drain}. */
@@ -449,9 +453,10 @@ export class ServerMachine {
       : this.#refuse(connection, greeting, REFUSAL.OTHER_DEVICE);
   }
 
-  #refuse(connection: ServerConnection, { rid, nonce }: Greeting, refusal: number): MemberGreetingResult {
-    const { identity, term, cryptography } = this.#config;
+  #refuse(connection: ServerConnection, greeting: Greeting, refusal: number): MemberGreetingResult {
+    const [{ identity, term, cryptography }, { rid, nonce }] = [this.#config, greeting];
     this.#events.refused(rid, refusal);
+    if (refusal === REFUSAL.STALE_TERM && greeting.term > term) this.#events.laterTerm?.(greeting.term);
     const welcome = { refusal, term, recvSeq: 0, isFresh: false };
     const nonces = { client: nonce, server: connection.nonce };
     return { welcome: welcomeFrame(welcome, nonces, identity.key, cryptography), accepted: undefined };
@@ -528,8 +533,9 @@ export class ServerMachine {
         request: (command, body, respond, id) => {
           // Only a server may send this command.
           if (command === COMMAND_COME) throw unexpectedCommand(command);
-          this.#events.request(rid, command, body, respond, id);
+          return this.#events.request(rid, command, body, respond, id);
         },
+        ...(this.#events.failed && { failed: this.#events.failed.bind(this.#events) }),
         output: () => {
           if (peer.connection !== undefined) this.#events.output(peer.connection);
         },

@@ -11,6 +11,8 @@ export interface SessionEvents {
    * to another server. A handler that stores results under `id` can avoid a second effect (N29).
    */
   request(command: number, body: Uint8Array, respond: Respond, id: number): void;
+  /** Called if `request` throws any other error, or returns a promise that rejects. The answer is then `CALL_FAILED`. Without it the error passes on. */
+  failed?(error: unknown, command: number): void;
   /** The session has output to drain, and had none before. */
   output(): void;
 }

@@ -21,7 +21,13 @@ import { copyBytes } from "@holdfast/environment/stable";
 import type { Frame } from "@holdfast/wire-format";
 import { FRAME_FLAG_RESPONSE, FRAME_HEADER_BYTES } from "@holdfast/wire-format/stable";
 import { checkAnswer, checkAsked, checkRequest } from "./check-request.ts";
-import { CALL_ABORTED, CALL_ANSWER_DROPPED, CALL_MALFORMED, COMMAND_HEARTBEAT } from "./codes.ts";
+import {
+  CALL_ABORTED,
+  CALL_ANSWER_DROPPED,
+  CALL_FAILED,
+  CALL_MALFORMED,
+  COMMAND_HEARTBEAT,
+} from "./codes.ts";
 import { isPeersFault, outOfRange, overLimit, unexpectedCommand } from "./errors.ts";
 import { HEARTBEAT_BITS, heartbeatFrame } from "./heartbeat.ts";
 import { Inbox } from "./inbox.ts";
@@ -393,17 +399,26 @@ export class Session {
   #takeRequest(frame: Frame): void {
     const { id, command } = frame;
     const epoch = this.#epoch;
-    let isAnswered = false;
+    let state: "open" | "answered" | "failed" = "open";
     const respond: Respond = (error, body) => {
-      invariant(!isAnswered, "a request is answered once");
+      // A handler that has thrown may have left a callback behind.
+      if (state === "failed") return;
+      invariant(state === "open", "a request is answered once");
       checkAnswer(error, body);
-      isAnswered = true;
+      state = "answered";
       if (epoch === this.#epoch) this.#answer(id, command, error, body);
     };
+    const fail = (error: unknown): void => {
+      if (this.#events.failed === undefined) throw error;
+      this.#events.failed(error, command);
+      if (state === "open") respond(CALL_FAILED, EMPTY);
+      state = "failed";
+    };
     try {
-      this.#events.request(command, frame.body, respond, id);
+      const work: unknown = this.#events.request(command, frame.body, respond, id);
+      if (work instanceof Promise) work.catch(fail);
     } catch (error) {
-      if (isAnswered || !isPeersFault(error)) throw error;
+      if (state !== "open" || !isPeersFault(error)) return fail(error);
       this.#malformedCount += 1;
       respond(CALL_MALFORMED, EMPTY);
     }

@@ -14,6 +14,7 @@ import {
 } from "@holdfast/environment/internal";
 import { RECLAIM_LOCKS_MAX, ReclaimRequest } from "@holdfast/lock-protocol/internal";
 import {
+  rethrow,
   CALL_ABORTED,
   CALL_OVERLOADED,
   COMMAND_FAREWELL,
@@ -190,6 +191,7 @@ export class ServerLink {
         idleMs: () => this.idleMs,
         sleep,
         onOtherDevice: options.onOtherDevice,
+        onHandlerError: rethrow,
         handle: options.handle,
         onServer: (contact) => this.#register(contact),
         onHeard: options.onHeard,

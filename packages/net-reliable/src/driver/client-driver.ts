@@ -26,6 +26,7 @@ import type { ClientSession, ClientSessionOptions, ClientSessionStats } from "./
 import { FailingDials } from "./failing-dials.ts";
 import { Introductions } from "./introductions.ts";
 import { LogLimit } from "./log-limit.ts";
+import { handlerFailure } from "./request-handler.ts";
 import { Requests } from "./requests.ts";
 import { AttemptPace } from "./attempt-pace.ts";
 import { type SessionPorts, failLater, randomRid, refuseUnknown, withLog } from "./session-ports.ts";
@@ -52,6 +53,7 @@ export class ClientDriver implements ClientSession {
   /** The server's address on the newest connection. */
   #address = "";
   #attempt = 0;
+  #refusal: number | undefined;
   #isBlocked = false;
   #isFlushDue = false;
   #isClosed = false;
@@ -104,6 +106,7 @@ export class ClientDriver implements ClientSession {
           command === COMMAND_COME
             ? this.#streams.called(body, respond)
             : handle(rid, command, body, respond, id),
+        failed: handlerFailure(options, this.#warnings),
         output: () => this.#flushSoon(),
         outputEarly: () => this.#flush(true),
         greeted: ({ term, isNew, needsIntroduction }) => this.#greeted(term, isNew, needsIntroduction),
@@ -219,6 +222,7 @@ export class ClientDriver implements ClientSession {
     const { droppedAnswersCount, malformedCount, pendingCount, waitingBytes } = this.#machine.session;
     return {
       ...this.#counts,
+      ...(this.#refusal !== undefined && { refusal: this.#refusal }),
       cutMalformedCount: Object.values(this.#cut).reduce((sum, count) => sum + count, 0),
       cut: { ...this.#cut },
       droppedAnswersCount,
@@ -390,6 +394,7 @@ export class ClientDriver implements ClientSession {
 
   #greeted(term: bigint, isNew: boolean, needsIntroduction: boolean): void {
     this.#counts.greetedCount += 1;
+    this.#refusal = undefined;
     this.#backoff.accepted();
     this.#pace.settled();
     this.#dials.ended();
@@ -420,6 +425,7 @@ export class ClientDriver implements ClientSession {
 
   #refused(code: number, isProven: boolean, isDeviceShown: boolean): void {
     this.#counts.refusedCount += 1;
+    this.#refusal = code;
     this.#pace.settled();
     const facts = { event: "session.refused", refusal: refusalName(code), isProven };
     if (isProven && isDeviceShown && isFinalRefusal(code)) {
@@ -433,6 +439,11 @@ export class ClientDriver implements ClientSession {
     }
     if (code === REFUSAL.BAD_PROOF)
       this.#warnings.warn(facts, "server refused this connection, and may have another key");
+    else if (code === REFUSAL.STALE_TERM)
+      this.#warnings.warn(
+        facts,
+        "the server has an earlier term than the last one: it was deposed, or its clock was set back",
+      );
     else this.#warnings.warn(facts, "server refused this connection");
     if (isProven && code === REFUSAL.OTHER_DEVICE) this.#options.onOtherDevice?.(this.#address);
     else if (isProven && isFinalRefusal(code)) this.#options.onDoubtfulRefusal?.(code, this.#address);

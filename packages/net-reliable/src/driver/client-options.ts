@@ -7,7 +7,7 @@ import type { StreamLimits } from "../streams/stream-limits.ts";
 import type { SessionTiming } from "../timing.ts";
 import type { ReceivedStream, StreamHandler, StreamRequestOptions, StreamStats } from "./stream-ports.ts";
 import type { SleepPolicy } from "./sleep-policy.ts";
-import type { RequestHandler } from "./request-handler.ts";
+import type { HandlerErrorOptions, RequestHandler } from "./request-handler.ts";
 
 /** A server that is new to this session. */
 export interface ServerContact {
@@ -20,7 +20,7 @@ export interface ServerContact {
 }
 
 /** Options of a member's session. Give either `address` or `findServer`. */
-export interface ClientSessionOptions {
+export interface ClientSessionOptions extends HandlerErrorOptions {
   /** The values that both sides must share. Only the key is required. */
   readonly identity: IdentityOptions;
   /** The server's address, if it is fixed. */
@@ -81,6 +81,8 @@ export interface ClientSessionOptions {
 export interface ClientSessionStats {
   readonly greetedCount: number;
   readonly refusedCount: number;
+  /** The code of the last refusal, unless a server has accepted a greeting since. */
+  readonly refusal?: number;
   /** Connections that were closed because the server sent invalid data. */
   readonly cutMalformedCount: number;
   /** The same, by reason. */

@@ -29,6 +29,7 @@ const OPTIONS: OptionChecks<ClientSessionOptions> = {
   sleep: objectWith("maySleep", "asleep"),
   limits: objectWith(),
   handle: checkFunction,
+  onHandlerError: checkFunction,
   handleStream: checkFunction,
   streamLimits: objectWith(),
   onServer: checkFunction,

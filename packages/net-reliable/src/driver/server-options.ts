@@ -7,12 +7,12 @@ import type { Done } from "../pending-requests.ts";
 import type { EndReason, PeerGreeting, PeerPatience, ServerMachineCounts } from "../server-machine.ts";
 import type { StreamLimits } from "../streams/stream-limits.ts";
 import type { SessionPace, SessionTiming } from "../timing.ts";
-import type { RequestHandler } from "./request-handler.ts";
+import type { HandlerErrorOptions, RequestHandler } from "./request-handler.ts";
 import type { ReceivedStream, StreamHandler, StreamRequestOptions, StreamStats } from "./stream-ports.ts";
 import type { SleepPolicy } from "./sleep-policy.ts";
 
 /** Options of a server's sessions. */
-export interface ServerSessionsOptions extends RetiredOptions {
+export interface ServerSessionsOptions extends HandlerErrorOptions, RetiredOptions {
   /** The values that both sides must share. Only the key is required. */
   readonly identity: IdentityOptions;
   /** Where to listen; port 0 picks a free one. */
@@ -49,6 +49,8 @@ export interface ServerSessionsOptions extends RetiredOptions {
   leaveBeacon?(): Promise<Beacon>;
   /** Makes the final decision on a greeting: 0 or a refusal code. Without it, every client that knows the key is accepted. */
   admit?(greeting: PeerGreeting): number;
+  /** Called when a member is refused because it has had a server of this later term, as after the clock was set back. */
+  onLaterTerm?(term: bigint): void;
   /** Takes requests of members; without it they fail with `CALL_UNKNOWN`. */
   readonly handle?: RequestHandler;
   /** Takes requests of members that come with a byte stream, on connections to the same address; without it they fail. */

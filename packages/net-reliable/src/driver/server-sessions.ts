@@ -31,6 +31,7 @@ import type { ServerConnection, StreamOrigin } from "../server-connection.ts";
 import { type EndReason, ServerMachine } from "../server-machine.ts";
 import { DEFAULT_SESSION_TIMING, checkSessionTiming } from "../timing.ts";
 import { LogLimit } from "./log-limit.ts";
+import { handlerFailure } from "./request-handler.ts";
 import { Requests } from "./requests.ts";
 import type { ServerSessions, ServerSessionsOptions, ServerSessionsStats } from "./server-options.ts";
 import { checkPorts, type SessionPorts, failLater, refuseUnknown, withLog } from "./session-ports.ts";
@@ -51,7 +52,9 @@ const OPTIONS: OptionChecks<ServerSessionsOptions> = {
   brokenRules: checkNoBrokenRules,
   leaveBeacon: checkFunction,
   admit: checkFunction,
+  onLaterTerm: checkFunction,
   handle: checkFunction,
+  onHandlerError: checkFunction,
   handleStream: checkFunction,
   streamLimits: objectWith(),
   divert: checkFunction,
@@ -161,6 +164,8 @@ class ServerDriver implements ServerSessions {
           ? {}
           : { beaconWanted: (connection) => this.#leaveBeacon(connection, leaveBeacon) }),
         request: handle,
+        failed: handlerFailure(options, this.#memberWarnings),
+        laterTerm: (later) => options.onLaterTerm?.(later),
         up: (rid) => this.#peerChanged(rid, "session.peer-up", "member connected"),
         down: (rid) => this.#peerChanged(rid, "session.peer-down", "member disconnected"),
         expired: (rid) => this.#peerChanged(rid, "session.peer-expired", "member did not reconnect in time"),

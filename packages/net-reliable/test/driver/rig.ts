@@ -51,6 +51,9 @@ export class World {
           if (server.isEcho) respond(0, body);
           else server.owed.push(respond);
         },
+        onHandlerError: (error) => {
+          throw error;
+        },
         onPeerUp: (rid) => server.log.push(`up ${rid}`),
         onPeerDown: (rid) => server.log.push(`down ${rid}`),
         ...(keepsExpired ? { onPeerExpired: (rid: bigint) => server.log.push(`expired ${rid}`) } : {}),

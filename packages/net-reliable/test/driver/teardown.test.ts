@@ -129,7 +129,7 @@ test("a member that stays away is forgotten after forgetMs, and must come back a
   expect(other.log).toEqual(["met 1", "b→b"]);
 });
 
-test("an error of a handler that says nothing about the peer is not swallowed: the connection goes, the error passes", async () => {
+test("an error that onHandlerError throws again is not swallowed: the connection goes, the error passes", async () => {
   const world = new World();
   const server = await world.server(1n);
   const client = world.client();

@@ -14,13 +14,14 @@ import {
   type Transport,
 } from "@holdfast/environment/internal";
 import {
+  rethrow,
   CALL_ABORTED,
   type ClientSession,
   type IdentityOptions,
   RequestError,
   type SessionTiming,
   startClientSession,
-} from "@holdfast/net-reliable";
+} from "@holdfast/net-reliable/internal";
 import type { Call } from "../calls/call.ts";
 import type { Opened } from "../calls/caller.ts";
 import { after } from "../deadlines.ts";
@@ -89,6 +90,7 @@ export class Link {
         identity: route.identity,
         address,
         timing: route.timing,
+        onHandlerError: rethrow,
         handle: (_rid, command, body, respond) => {
           respond(Answer.done, NO_BYTES);
           if (command === Control.part) this.#parts.push(copyBytes(body));

@@ -4,11 +4,12 @@
  */
 import { type Cancel, deferred, type Transport } from "@holdfast/environment";
 import {
+  rethrow,
   type IdentityOptions,
   type Respond,
   type ServerSessions,
   startServerSessions,
-} from "@holdfast/net-reliable";
+} from "@holdfast/net-reliable/internal";
 import { after, endsWithin } from "../deadlines.ts";
 import { encodeFailure } from "../failure.ts";
 import { LEAVING_MS, UPLOAD_WINDOW_BYTES, UPLOADS_MAX } from "../limits.ts";
@@ -66,6 +67,7 @@ export class SessionGroup {
         // A client may begin an upload before this side has seen the end of the one before.
         streamLimits: { windowBytes: UPLOAD_WINDOW_BYTES, streamsPerPeerMax: 4 * UPLOADS_MAX },
         admit: ({ rid }) => this.#admit(rid, sessions),
+        onHandlerError: rethrow,
         handle: (rid, command, body, respond) =>
           command === Control.leave
             ? this.#leave(rid, respond)

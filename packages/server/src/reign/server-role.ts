@@ -11,7 +11,13 @@
  * requests then go to the next server, whose path to the device may be working.
  */
 import { copyBytes, HoldfastError, sleep } from "@holdfast/environment/internal";
-import { NOT_IDLE, REFUSAL, type ServerSessions, startServerSessions } from "@holdfast/net-reliable/internal";
+import {
+  rethrow,
+  NOT_IDLE,
+  REFUSAL,
+  type ServerSessions,
+  startServerSessions,
+} from "@holdfast/net-reliable/internal";
 import {
   type DeviceBeacon,
   DeposedError,
@@ -165,6 +171,7 @@ export class ServerRole {
             whenBuilt((built) => built.#leaveBeacon().then(resolve, reject));
           }),
         admit: ({ rid }) => (role === undefined ? 0 : role.#admit(rid)),
+        onHandlerError: rethrow,
         handle: (rid, command, body, respond) => {
           if (resting !== undefined) resting.hasNewRequest = true;
           const kept = role === undefined ? copyBytes(body) : body;
