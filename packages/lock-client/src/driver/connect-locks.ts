@@ -24,7 +24,7 @@ export type ConnectLocksOptions = Pick<
 
 /** The named locks of one client. */
 export interface ConnectedLocks extends Pick<NamedLockClient, "lock" | "tryLock" | "leader" | "locks"> {
-  /** The session that carries the requests. */
+  /** The session that carries the requests. It is replaced if the server has forgotten it. */
   readonly session: ClientSession;
   /** Releases all locks, and then closes the session. */
   close(): Promise<void>;
@@ -54,21 +54,39 @@ export function connectLocks(options: ConnectLocksOptions, ports: SessionPorts):
     call: (command, body, done) => session.call(command, body, done),
     obstacle: () => obstacleOf(session),
   });
-  const session: ClientSession = startClientSession(
-    {
-      ...options,
-      timing: options.timing ?? timingFor(options.leaseMs),
-      onServer: async ({ term }) => client.meet(term),
-      onRefused: (code) => client.fail(refusedError(code)),
-    },
-    ports,
-  );
+  const connect = (): ClientSession =>
+    startClientSession(
+      {
+        ...options,
+        timing: options.timing ?? timingFor(options.leaseMs),
+        onServer: async ({ term }) => client.meet(term),
+        onRefused: (code) => {
+          if (code !== REFUSAL.FORGOTTEN) return client.fail(refusedError(code));
+          // The server takes the new session for another client. So held locks are lost, and waiting calls queue again.
+          session = connect();
+          client.reportAgain();
+        },
+      },
+      ports,
+    );
+  let session: ClientSession = connect();
+  const locks: ConnectedLocks["locks"] = async (given) => {
+    const asked = session;
+    try {
+      return await client.locks(given);
+    } catch (error) {
+      if (asked === session) throw error;
+      return await locks(given);
+    }
+  };
   return {
-    session,
+    get session() {
+      return session;
+    },
     lock: (name, given) => client.lock(name, given),
     tryLock: (name, given) => client.tryLock(name, given),
     leader: (name, given) => client.leader(name, given),
-    locks: (given) => client.locks(given),
+    locks,
     close: () => client.close().finally(() => session.close()),
   };
 }
@@ -81,9 +99,11 @@ function timingFor(leaseMs: number = DEFAULT_LOCK_LEASE_MS): SessionTiming {
 
 function obstacleOf(session: ClientSession): string | undefined {
   if (session.isConnected) return undefined;
+  const { refusal, greetedCount } = session.stats();
+  if (refusal === REFUSAL.STALE_TERM)
+    return "the server has an earlier term than the last one: start it with a later term";
   // A refusal without the key proves nothing, so the session keeps dialling.
-  const { refusedCount, greetedCount } = session.stats();
-  return refusedCount > 0 && greetedCount === 0
+  return refusal === REFUSAL.BAD_PROOF || (refusal !== undefined && greetedCount === 0)
     ? "the server refuses this client: compare the keys of both sides"
     : "no server answers at its address";
 }

@@ -25,8 +25,8 @@ export interface RecordedLease {
 export interface LeaseStore {
   /** The leases that earlier servers recorded. */
   list(): Promise<readonly RecordedLease[]>;
-  /** Resolves with true when every later server will list the lease, and with false if there is no space for it. */
-  put(lease: RecordedLease): Promise<boolean>;
+  /** Resolves when every later server will list the lease, or with false if there is no space for it. */
+  put(lease: RecordedLease): Promise<boolean | void>;
   remove(rid: bigint): Promise<void>;
 }
 
@@ -40,7 +40,7 @@ export interface NamedLockServerOptions {
   readonly leaseMaxMs?: number;
   /** Without a store, a new server grants nothing for `leaseMaxMs`, because any client may still hold locks. */
   readonly store?: LeaseStore;
-  /** Resolves if no later server existed when it was called. Required if two servers can run at the same time. */
+  /** Resolves if no later server existed when it was called, and rejects otherwise. Required if two servers can run at the same time. */
   readonly check?: () => Promise<void>;
   /** Replaces `check` for renewals. Resolves if every later server will wait out a lease of this length that was requested before the call. */
   readonly confirmLease?: (leaseMs: number) => Promise<void>;

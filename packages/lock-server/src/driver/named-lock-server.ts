@@ -5,7 +5,7 @@
  * new server waits for every recorded lease (K5). So the grants of a superseded server are reported, or over, before its successor grants.
  */
 import type { Cancel } from "@holdfast/environment";
-import { copyBytes } from "@holdfast/environment/stable";
+import { copyBytes, wrongType } from "@holdfast/environment/stable";
 import { LockList, RelayedReply, RelayedRequest, WaitCycle, writeSeqOf } from "@holdfast/lock-protocol";
 import {
   type BodyCodec,
@@ -108,7 +108,7 @@ export class NamedLockServer {
         { first: writeSeqOf(term, 1n), end: (term + 1n) << WRITE_SEQ_COUNTER_BITS },
         clock.now(),
       );
-    this.#after(options.store?.list() ?? Promise.resolve([]), (leases) => this.#begin(leases));
+    this.#after(options.store === undefined ? [] : options.store.list(), (leases) => this.#begin(leases));
   }
 
   /** Takes a request of `NAMED_LOCK_COMMANDS`. It has the form of `handle` of a server's sessions. */
@@ -144,7 +144,7 @@ export class NamedLockServer {
     this.#lessees.delete(rid);
     this.#awaited.delete(lessee);
     this.#release(lessee, lessee.claims.keys());
-    this.#options.store?.remove(rid).catch((error: unknown) => this.#fail(error));
+    Promise.resolve(this.#options.store?.remove(rid)).catch((error: unknown) => this.#fail(error));
     this.#openIfRecovered();
   }
 
@@ -199,6 +199,7 @@ export class NamedLockServer {
 
   #begin(leases: readonly RecordedLease[]): void {
     const { clock, store } = this.#options;
+    if (!Array.isArray(leases)) throw wrongType("the result of store.list()", "an array of leases", leases);
     for (const lease of leases) this.#awaited.add(this.#admit(lease));
     if (store === undefined) {
       const untilMs = this.#endOf(this.#leaseMaxMs);
@@ -273,8 +274,8 @@ export class NamedLockServer {
     // Together with the lease, so that a store needs one write for both.
     this.#reserveIfNeeded();
     const lease = { rid, member, leaseMs, ...(route !== undefined && { isRelayed: true }) };
-    this.#after(store?.put(lease) ?? Promise.resolve(true), (isRecorded) => {
-      if (isRecorded) this.#renew(lessee, respond);
+    this.#after(store?.put(lease), (isRecorded) => {
+      if (isRecorded !== false) this.#renew(lessee, respond);
       else respond(NAMED_LOCK_REFUSALS.leaseNotRecorded, EMPTY);
     });
   }
@@ -322,8 +323,8 @@ export class NamedLockServer {
     if (length.leaseMs === 0 || route !== undefined) return respond(LOCK_REFUSALS.malformed, EMPTY);
     if (length.leaseMs > this.#leaseMaxMs) return respond(NAMED_LOCK_REFUSALS.leaseTooLong, EMPTY);
     const { store } = this.#options;
-    this.#after(store?.put({ rid, member, ...length }) ?? Promise.resolve(true), (isRecorded) => {
-      if (!isRecorded) return respond(NAMED_LOCK_REFUSALS.leaseNotRecorded, EMPTY);
+    this.#after(store?.put({ rid, member, ...length }), (isRecorded) => {
+      if (isRecorded === false) return respond(NAMED_LOCK_REFUSALS.leaseNotRecorded, EMPTY);
       lessee.leaseMs = length.leaseMs;
       this.#renew(lessee, respond);
       lessee.dueCount = RESIZED_RENEWALS;
@@ -459,11 +460,16 @@ export class NamedLockServer {
   }
 
   #afterCheck(action: () => void): void {
-    this.#after(this.#options.check?.() ?? Promise.resolve(), action);
+    this.#after<unknown>(this.#options.check?.(), (result) => {
+      // Such a check means that another server has taken over.
+      if (result === false)
+        throw new Error("the option check has returned false, so this server of locks has stopped");
+      action();
+    });
   }
 
-  #after<T>(work: Promise<T>, action: (value: T) => void): void {
-    work
+  #after<T>(work: T | Promise<T>, action: (value: T) => void): void {
+    Promise.resolve(work)
       .then((value) => (this.#isClosed ? undefined : action(value)))
       .catch((error: unknown) => this.#fail(error));
   }

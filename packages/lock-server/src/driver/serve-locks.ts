@@ -41,19 +41,58 @@ export async function serveLocks(options: ServeLocksOptions, ports: SessionPorts
   objectWith("wallMs")("ports.clock", ports.clock);
   checkUnknownFields("options", options, KNOWN);
   const { clock, log = SILENT_LOGGER } = ports;
-  const term = options.term ?? BigInt(Math.max(1, Math.floor(clock.wallMs())));
-  const server = new NamedLockServer({ ...options, term, clock, log });
-  try {
-    const sessions = await startServerSessions({ ...options, term, handle: server.handle }, ports);
-    return {
-      address: sessions.address,
-      close: () => {
-        server.close();
-        return sessions.close();
-      },
+  let isClosed = false;
+  let newest: NamedLockServer;
+  /** It may still be starting. */
+  let serving: Promise<ServedLocks>;
+  const start = async (term: bigint, listenAddress: string): Promise<ServedLocks> => {
+    const server = new NamedLockServer({ ...options, term, clock, log });
+    newest = server;
+    let isReplaced = false;
+    // A client knows a later term than the clock gave, so the clock was set back. Tokens rise only if the term does.
+    const onLaterTerm = (later: bigint): void => {
+      if ((options.term ?? options.check) !== undefined || isReplaced || isClosed) return;
+      isReplaced = true;
+      log.warn(
+        { event: "lock.term-raised", term: later + 1n },
+        "the clock was set back, so the server of locks starts again with a later term",
+      );
+      serving = serving.then((old) => old.close().then(() => start(later + 1n, old.address)));
+      serving.catch(options.onFatal ?? rethrow);
     };
-  } catch (error) {
-    server.close();
-    throw error;
-  }
+    try {
+      const { handle } = server;
+      const sessions = await startServerSessions(
+        { ...options, term, listenAddress, handle, onLaterTerm, onHandlerError: rethrow },
+        ports,
+      );
+      return {
+        address: sessions.address,
+        close: () => {
+          server.close();
+          return sessions.close();
+        },
+      };
+    } catch (error) {
+      server.close();
+      throw error;
+    }
+  };
+  serving = start(options.term ?? BigInt(Math.max(1, Math.floor(clock.wallMs()))), options.listenAddress);
+  const { address } = await serving;
+  return {
+    address,
+    async close() {
+      isClosed = true;
+      newest.close();
+      // A restart that has failed has left nothing open, and is reported already.
+      const [last] = await Promise.allSettled([serving]);
+      if (last.status === "fulfilled") await last.value.close();
+    },
+  };
+}
+
+/** The server's own errors must end the process, because its table may be wrong afterwards. */
+function rethrow(error: unknown): never {
+  throw error;
 }

@@ -85,6 +85,80 @@ test("a misspelt option is not ignored", async () => {
   await expect(serveLocks({ ...SERVER, claimMax: 1 } as never, ports)).rejects.toThrow('"claimsMax"');
 });
 
+test("a restart with an earlier clock strands no client, and gives no smaller token", async () => {
+  const ports = new MemorySessionPorts();
+  const first = await serveLocks({ ...SERVER, term: BigInt(ports.clock.wallMs() + 3_600_000) }, ports);
+  const old = connectLocks(CLIENT, ports);
+  const before = await settled(ports, old.lock("printer"));
+  await first.close();
+
+  const second = await serveLocks(SERVER, ports);
+  const [ofNew, ofOld] = [connectLocks(CLIENT, ports).lock("scanner"), old.lock("fax")];
+
+  for (const { token } of await settled(ports, Promise.all([ofNew, ofOld])))
+    expect(token).toBeGreaterThan(before.token);
+  expect(before.isHeld).toBe(true);
+  await second.close();
+  await expect(settled(ports, old.tryLock("copier"))).rejects.toThrow("no server answers");
+});
+
+test("a client of a server with too low a term names that cause", async () => {
+  const ports = new MemorySessionPorts();
+  const first = await serveLocks({ ...SERVER, term: 9n }, ports);
+  const locks = connectLocks(CLIENT, ports);
+  await settled(ports, locks.locks());
+  await first.close();
+
+  await serveLocks({ ...SERVER, term: 8n }, ports);
+
+  await expect(settled(ports, locks.tryLock("printer"))).rejects.toThrow("an earlier term");
+});
+
+test("a client that the server has forgotten loses its locks, and its calls go on", async () => {
+  const ports = new MemorySessionPorts();
+  await serveLocks(SERVER, ports);
+  let isAway = false;
+  const findServer = async () => (isAway ? undefined : address);
+  const locks = connectLocks({ identity, findServer, leaseMs: 2000 }, ports);
+  const [held, { rid }] = [await settled(ports, locks.lock("printer")), locks.session];
+
+  isAway = true;
+  ports.network.cut();
+  await ports.clock.advance(30_000);
+  const calls = Promise.all([locks.lock("printer"), locks.locks()]);
+  isAway = false;
+
+  const [again] = await settled(ports, calls);
+  expect([held.isHeld, again.isHeld, again.token > held.token]).toEqual([false, true, true]);
+  expect(locks.session.rid).not.toBe(rid);
+  await settled(ports, locks.close());
+  expect(locks.session.isConnected).toBe(false);
+});
+
+test.each([
+  [{ list: async () => [], put: async () => {}, remove: async () => {} }],
+  [{ list: () => [], put: () => true, remove: () => {} } as never],
+])("a store whose calls return nothing, or no promise, does not count as full: %#", async (store) => {
+  const ports = new MemorySessionPorts();
+  await serveLocks({ ...SERVER, store }, ports);
+  const locks = connectLocks(CLIENT, ports);
+
+  expect((await settled(ports, locks.lock("printer"))).isHeld).toBe(true);
+  await settled(ports, locks.close());
+});
+
+test.each([
+  [{ check: async () => false }, "check has returned false"],
+  [{ store: { list: async () => {}, put: async () => {}, remove: async () => {} } }, "store.list()"],
+])("a server grants nothing after a hook's answer that is no yes: %#", async (hooks, reason) => {
+  const [ports, failures] = [new MemorySessionPorts(), [] as unknown[]];
+  await serveLocks({ ...SERVER, ...(hooks as object), onFatal: (error) => failures.push(error) }, ports);
+
+  await expect(settled(ports, connectLocks(CLIENT, ports).tryLock("printer"))).rejects.toThrow("printer");
+
+  expect(String(failures)).toContain(reason);
+});
+
 async function settled<T>({ clock }: MemorySessionPorts, call: Promise<T>): Promise<T> {
   const [value] = await Promise.all([call, clock.advance(5000)]);
   return value;
