@@ -23,7 +23,7 @@
  * is left. So a hole is long enough for any item again as soon as its chunk is free, whoever had parts of it.
  *
  * Cost: O(log n) tree steps, plus one step per extent with unsettled blocks that an allocation must pass over.
- * One operation at a time; each is atomic, on an error nothing has changed.
+ * Changes run one after the other, in the order of their calls. Each is atomic: on an error nothing has changed.
  */
 import { BTree, type TreeSnapshot } from "@holdfast/btree";
 import { invariant } from "@holdfast/environment";
@@ -82,7 +82,7 @@ const checkBlocks = integerIn(1, Number.MAX_SAFE_INTEGER);
 
 const checkKeptRun = integerIn(0, Number.MAX_SAFE_INTEGER);
 
-/** The server's allocator. */
+/** An allocator of the blocks within some bounds. */
 export class FreeSpace {
   readonly #tree: BTree;
   #bounds: Extent;
@@ -96,6 +96,8 @@ export class FreeSpace {
   #isSparing = true;
   #isAwaitingSpared = false;
   #isBusy = false;
+  /** Each lets a change begin that was called during another one. */
+  readonly #waiting: (() => void)[] = [];
 
   /**
    * @param tree - The tree of a committed record; no other code may change it.
@@ -389,7 +391,11 @@ export class FreeSpace {
    *
    * @throws {@link FreeSpaceCorruptError} `ERR_HOLDFAST_FREE_SPACE_CORRUPT`
    */
-  async verify(): Promise<void> {
+  verify(): Promise<void> {
+    return this.#atomically(() => this.#verify());
+  }
+
+  async #verify(): Promise<void> {
     let [freeBlocks, extentCount, lengthCount, end] = [0, 0, 0, this.#bounds.start - 1n];
     for await (const entry of this.#tree.scan()) {
       const extent = extentByStart(entry);
@@ -592,7 +598,7 @@ export class FreeSpace {
   }
 
   async #atomically<T>(change: () => Promise<T>): Promise<T> {
-    invariant(!this.#isBusy, "free space has one operation at a time");
+    if (this.#isBusy) await new Promise<void>((resolve) => this.#waiting.push(resolve));
     this.#isBusy = true;
     const [tree, counters, wholeBlocks] = [this.#tree.snapshot(), this.#counters, this.#wholeBlocks];
     try {
@@ -603,7 +609,9 @@ export class FreeSpace {
       this.#wholeBlocks = wholeBlocks;
       throw error;
     } finally {
-      this.#isBusy = false;
+      const next = this.#waiting.shift();
+      this.#isBusy = next !== undefined;
+      next?.();
     }
   }
 }

@@ -190,13 +190,25 @@ test("a transaction that outlives the start of a commit cannot be undone", async
   expect(() => space.commitStarted()).toThrow("one commit is in flight at a time");
 });
 
-test("two operations at the same time are a broken invariant", async () => {
+test("calls at the same time take effect in their order, also behind one that fails", async () => {
   const space = await spaceWith(extent(200, 10));
 
-  const first = space.allocate(1);
+  const outcomes = await Promise.allSettled([
+    space.allocate(1),
+    space.add(extent(205, 1)),
+    space.verify(),
+    space.allocate(2),
+    space.remove(extent(201, 1)),
+  ]);
 
-  await expect(space.allocate(1)).rejects.toThrow("one operation at a time");
-  expect(await first).toEqual(extent(200, 1));
+  expect(outcomes).toMatchObject([
+    { value: extent(200, 1) },
+    { reason: { code: "ERR_HOLDFAST_EXTENT_OVERLAP" } },
+    { status: "fulfilled" },
+    { value: extent(201, 2) },
+    { reason: { code: "ERR_HOLDFAST_EXTENT_ABSENT" } },
+  ]);
+  expect(space.freeBlocks).toBe(7);
 });
 
 test("a request for no blocks, or for a part of one, is refused", async () => {
