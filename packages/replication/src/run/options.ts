@@ -86,8 +86,16 @@ const JOB_LENGTH_MAX = 64;
 const CONCURRENCY_MAX = 64;
 
 const checks = {
-  source: objectWith("datasets", "dataset", "traits", "protect", "send", "settle"),
-  target: objectWith("datasets", "dataset", "traits", "receive", "discardPartial", "createPlaceholder"),
+  source: objectWith("datasets", "dataset", "traits", "protect", "send", "settle", "nameOf"),
+  target: objectWith(
+    "datasets",
+    "dataset",
+    "traits",
+    "receive",
+    "discardPartial",
+    "createPlaceholder",
+    "nameOf",
+  ),
   job: jobName,
   clock: objectWith("now", "at"),
   isIncluded: checkFunction,

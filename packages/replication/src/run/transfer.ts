@@ -209,7 +209,8 @@ class MeteredStream implements TransferStream {
     if (this.#isEstimated) return;
     this.#isEstimated = true;
     const { source } = this.#context.options;
-    source.estimateBytes(this.#pair.path, this.#step, this.#patience.signal).then(
+    // A side that is written in JavaScript may lack the method.
+    (async () => await source.estimateBytes(this.#pair.path, this.#step, this.#patience.signal))().then(
       (bytes) => {
         this.#expectedBytes = bytes;
       },
