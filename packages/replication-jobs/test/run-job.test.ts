@@ -198,6 +198,23 @@ test("snapshots that can't be destroyed are a failure of their dataset, which ha
   });
 });
 
+test("a snapshot that stays at the source, as the origin of a clone does, stops no pruning at the target", async () => {
+  const world = await worldWith("home");
+  await world.run({});
+  await world.tank.createSnapshots(["", "home"], "2");
+  world.tank.before = (call) => {
+    if (call === "destroy-snapshots") throw new Error("snapshot has dependent clones");
+  };
+
+  const { datasets } = await world.run({ snapshots: ".", "keep-source": "last:1", "keep-target": "last:1" });
+
+  expect(await snapshotsOf(world.backup)).toEqual(["@2", "home@2"]);
+  expect(datasets.at(-1)).toMatchObject({
+    isGood: false,
+    reason: expect.stringContaining("dependent clones"),
+  });
+});
+
 test.concurrent.each(["datasets", "create-snapshots", "dataset", "destroy-snapshots"])(
   "a run ends although a side never answers to %s",
   async (silent) => {

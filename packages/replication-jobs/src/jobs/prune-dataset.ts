@@ -38,18 +38,22 @@ export interface SidePruning {
   readonly decisions: readonly PruningDecision[];
 }
 
-/** Destroys expired snapshots, and returns the decisions. */
+/** Destroys expired snapshots, and returns the decisions. A snapshot that must stay, such as the origin of a clone, keeps no other one. */
 export async function pruneDataset(pruner: Pruner, outcome: DatasetOutcome): Promise<readonly SidePruning[]> {
   const prunings: SidePruning[] = [];
-  for (const side of ["source", "target"] as const) {
-    if (rulesOf(pruner.job, side).length === 0) continue;
+  const failures: unknown[] = [];
+  const noteFailure = (error: unknown): void => {
+    if (pruner.patience.signal.aborted) throw error;
+    failures.push(error);
+  };
+  const pruneSide = async (side: SidePruning["side"]): Promise<void> => {
     const endpoint = pruner[side];
     const path = side === "source" ? outcome.path : outcome.targetPath;
     const name = endpoint.nameOf(path);
     const state = await withPatience(pruner.patience, `the state of ${name}`, (end) =>
       endpoint.dataset(path, end),
     );
-    if (state === undefined) continue;
+    if (state === undefined) return;
     const pruning = decide(
       pruner,
       new Set([...(await pruner.neededGuids()), ...(await notedBases(pruner, endpoint, path))]),
@@ -60,9 +64,12 @@ export async function pruneDataset(pruner: Pruner, outcome: DatasetOutcome): Pro
     for (let start = 0; start < expired.length; start += DESTROYED_AT_ONCE)
       await withPatience(pruner.patience, `destroying old snapshots of ${name}`, (end) =>
         endpoint.destroySnapshots(path, expired.slice(start, start + DESTROYED_AT_ONCE), end),
-      );
+      ).catch(noteFailure);
     prunings.push(pruning);
-  }
+  };
+  for (const side of ["source", "target"] as const)
+    if (rulesOf(pruner.job, side).length > 0) await pruneSide(side).catch(noteFailure);
+  if (failures.length > 0) throw failures[0];
   return prunings;
 }
 
