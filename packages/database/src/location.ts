@@ -9,7 +9,14 @@ import {
   openBlockDevice,
   removeMemoryDevice,
 } from "@holdfast/block-device/internal";
-import { BLOCK_BYTES, checkLive, checkText, HoldfastError, wrongType } from "@holdfast/environment/internal";
+import {
+  BLOCK_BYTES,
+  checkLive,
+  checkText,
+  HoldfastError,
+  wrongType,
+  SILENT_LOGGER,
+} from "@holdfast/environment/internal";
 import { formatVolume, VolumeError } from "@holdfast/volume";
 import { nodeRandom } from "@holdfast/platform-node";
 import {
@@ -87,8 +94,8 @@ async function findAt(path: string, creation: Creation): Promise<FoundVolume> {
   const isNew = isFolder && (await prepareFolder(path, creation));
   const url = await realpath(isFolder ? join(path, VOLUME_NAME) : path);
   // Drafts are removed before the file is opened. At the join it would be too late: a `shrink` may have replaced the
-  // file by then.
-  if (creation.readOnly !== true) await removeDraftsBeside(url);
+  // file by then. The join tries again, and logs what stays.
+  if (creation.readOnly !== true) await removeDraftsBeside(url, SILENT_LOGGER);
   const facts = await stat(url);
   if (isFolder && !isNew && (await isUnfinishedFile(url))) throw new LocationError(path, "unfinished");
   // The driver would only say that it cannot open such a device.

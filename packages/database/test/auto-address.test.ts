@@ -13,7 +13,7 @@ import { describe, expect, test } from "vitest";
 
 const place = useWorkplace();
 
-const NAMESPACE = ["--map-root-user", "--net"];
+const NAMESPACE = ["--map-root-user", "--net", "--mount"];
 const SOME_LINK = "ip link add v0 type veth peer name v1 && ip address add fd00::1/64 dev v0";
 const hasNamespaces = spawnSync("unshare", [...NAMESPACE, "sh", "-c", SOME_LINK]).status === 0;
 
@@ -107,6 +107,18 @@ describe.runIf(hasNamespaces)("a host whose address changes (needs namespaces)",
         code: "address.lost",
         message: expect.stringMatching(/^this host no longer has the address 10\.1\.0\.5, .*--listen auto/),
         addresses: ["tls://10.1.0.5:7000"],
+      });
+    },
+  );
+
+  test(
+    "follows its name while the old address stays, and warns while the name leads elsewhere",
+    { tags: "long" },
+    async ({ signal }) => {
+      expect(await outcomeOf("movedName", signal)).toEqual({
+        code: "address.name-moved",
+        message: expect.stringMatching(/^the name of this host now leads to 10\.1\.0\.6, /),
+        addresses: ["tls://moving.test:7001"],
       });
     },
   );

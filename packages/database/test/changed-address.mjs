@@ -1,6 +1,7 @@
 /* Runs in a network namespace of its own. Takes the address of running members away, and prints what they do. */
 import { execFileSync, fork } from "node:child_process";
 import { once } from "node:events";
+import { writeFileSync } from "node:fs";
 import { networkInterfaces } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import { openVolume } from "@holdfast/volume-node";
@@ -66,6 +67,20 @@ const scenes = {
     ip(REMOVE, ADD);
     const [{ code, message }] = await once(process, "warning");
     return { code, message, addresses: await addressesOf(volume).finally(() => volume.close()) };
+  },
+  async movedName() {
+    const nameIs = (address) => writeFileSync(`${url}.hosts`, `${address} moving.test\n`);
+    nameIs("10.1.0.5");
+    execFileSync("mount", ["--bind", `${url}.hosts`, "/etc/hosts"]);
+    const first = await openVolume(url, { ...times, listen: "auto:7000" });
+    const second = await openVolume(url, { ...times, listen: "tls://moving.test:7001" });
+    nameIs("10.1.0.6");
+    const [{ code, message }] = await once(process, "warning");
+    ip(ADD);
+    await until(() => execFileSync("ss", ["-Hltn"]).includes("10.1.0.6:7001"));
+    await first.close();
+    await (await second.dataset()).put("key", "value");
+    return { code, message, addresses: await addressesOf(second).finally(() => second.close()) };
   },
   async otherInterface() {
     const volume = await openVolume(url, { ...times, listen: "auto:7000", log });

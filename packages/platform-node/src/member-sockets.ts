@@ -29,7 +29,7 @@ import type {
   ProcessIdentity,
   SharedFiles,
 } from "@holdfast/environment";
-import { hasCode, hexId, isBootless, isTraceable } from "@holdfast/environment/stable";
+import { codeOf, hasCode, hexId, isBootless, isTraceable } from "@holdfast/environment/stable";
 import { wallClockMs } from "@holdfast/environment/real-time";
 import { currentHost } from "@holdfast/host";
 import { isThere, namespaceOf } from "@holdfast/host/stable";
@@ -321,7 +321,8 @@ export async function wakeMembers(
   const nameOf = (rid: bigint): string => `${prefix}${hexId(rid)}${ENTRY_SUFFIX}`;
   await new LocalEntries(folder, prefix).requestSockets();
   const names = await readdir(folder).catch((error: unknown) => {
-    if (!hasCode(error, "EACCES", "EPERM")) throw error;
+    // The recorded members need no listing.
+    if (codeOf(error) === undefined) throw error;
     return rids.map(nameOf);
   });
   for (const name of names)

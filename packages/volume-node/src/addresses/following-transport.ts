@@ -1,7 +1,7 @@
-/* Decides where a member listens after its host has lost an address. Only `auto` and a host name allow another one. */
+/* Decides where a member listens after its host has lost an address, or its name has moved. Only `auto` and a host name allow another one. */
 import { lookup } from "node:dns/promises";
 import { isIP } from "node:net";
-import { signalWithin, type Transport, TransportError } from "@holdfast/environment/internal";
+import { type Logger, signalWithin, type Transport, TransportError } from "@holdfast/environment/internal";
 import {
   backgroundClock,
   formatHostAddress,
@@ -18,6 +18,9 @@ const OWN_LINK_WAIT_MS = 10_000;
 
 /** A device behind the lost address may hang. After this time the choice is made without it. */
 const ROUTES_WAIT_MS = 1000;
+
+/** A name is looked up at each so many looks, because that may ask a server. */
+const NAME_LOOKS = 5;
 
 type Bind = (host: string) => Promise<Binding>;
 
@@ -36,7 +39,9 @@ export function followingTransport(
         const listener = await transport.listen(formatHostAddress({ ...place, host }), accept);
         return { listener, ip: listener.ip ?? host };
       };
-      const replace = isAuto ? await replacingChosen(place, volume, bind) : replacingGiven(place.host, bind);
+      const replace = isAuto
+        ? await replacingChosen(place, volume, bind)
+        : replacingGiven(place.host, bind, volume.log);
       const first = await bind(place.host);
       if (first.listener.isHostOnly === true) return first.listener;
       return new FollowingListener(first, { clock: backgroundClock, log: volume.log, hasAddress, replace });
@@ -75,9 +80,32 @@ async function replacingChosen(
 }
 
 /** Looks a host name up again. An IP address that the user has written is never replaced. */
-function replacingGiven(host: string, bind: Bind): FollowingPorts["replace"] {
-  return async ({ listener, ip }, missingMs) => {
-    if (missingMs === 0) return undefined;
+function replacingGiven(host: string, bind: Bind, log: Logger): FollowingPorts["replace"] {
+  let looksCount = 0;
+  let hasWarned = false;
+  // A host that is renumbered keeps its old address for a while, but members dial its name.
+  const followName = async ({ listener, ip }: Binding): Promise<Binding | undefined> => {
+    const named = (await lookup(host, { all: true })).map(({ address }) => address);
+    const [first = ip] = named;
+    const hasMoved = !named.includes(ip);
+    try {
+      if (hasMoved && isLoopback(first)) throw new Error(`only this host reaches ${first}`);
+      const binding = hasMoved ? await bind(host) : undefined;
+      hasWarned = false;
+      return binding;
+    } catch (err) {
+      const facts = { event: "address.name-moved", address: listener.address, ip, named: first, err };
+      if (!hasWarned)
+        log.warn(facts, "the name in this address leads elsewhere, so this member cannot serve");
+      hasWarned = true;
+      return undefined;
+    }
+  };
+  return async (present, missingMs) => {
+    const { listener, ip } = present;
+    looksCount += 1;
+    if (missingMs === 0)
+      return isIP(host) === 0 && looksCount % NAME_LOOKS === 0 ? await followName(present) : undefined;
     const { address } = await lookup(host);
     if (isIP(host) === 0 && address !== ip && !isLoopback(address)) return await bind(host);
     const remedy =

@@ -6,9 +6,10 @@
  * are refused.
  */
 import { randomUUID } from "node:crypto";
+import { lstat } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
-import { hasCode } from "@holdfast/environment/internal";
-import { devicePath, readFolder, realPath } from "@holdfast/block-device/internal";
+import { codeOf, DeviceError, hasCode, type Logger, messageOf } from "@holdfast/environment/internal";
+import { devicePath, isOnNetwork, readFolder, realPath } from "@holdfast/block-device/internal";
 import { rm } from "@holdfast/host/internal";
 import { nodeClock } from "@holdfast/platform-node";
 import { VOLUME_NAME } from "./volume-in-folder.ts";
@@ -27,10 +28,26 @@ export async function draftsIn(folder: string): Promise<readonly string[]> {
     .map((name) => join(folder, name));
 }
 
-/** Removes the drafts beside a volume. Does nothing unless `url` is the volume of a folder. */
-export async function removeDraftsBeside(url: string): Promise<void> {
+/**
+ * Removes the drafts beside a volume. Does nothing unless `url` is the volume of a folder.
+ *
+ * @throws {@link DeviceError} if a draft of `shrink` may remain. Any other draft only takes space, so its failure is logged.
+ */
+export async function removeDraftsBeside(url: string, log: Logger): Promise<void> {
   const given = devicePath(url);
   if (given === undefined) return;
+  const failed = async (cause: unknown, mayBeOfShrink: boolean): Promise<void> => {
+    if (codeOf(cause) === undefined) throw cause;
+    // `shrink` refuses a network file system.
+    if (!mayBeOfShrink || (await isOnNetwork(given)))
+      return log.warn({ event: "drafts.stay", err: cause }, "unfinished files stay beside the volume");
+    throw new DeviceError(
+      "ERR_HOLDFAST_DEVICE_OPEN",
+      `device ${url} cannot be opened, because a "holdfast shrink" that may still replace it cannot be stopped (${messageOf(cause)}): make its folder listable, and remove the folders ${DRAFT_PREFIX}* there`,
+      { device: url, offsetBytes: 0n, lengthBytes: 0 },
+      { cause },
+    );
+  };
   let drafts: readonly string[] = [];
   try {
     const path = await realPath(given);
@@ -38,7 +55,12 @@ export async function removeDraftsBeside(url: string): Promise<void> {
   } catch (error) {
     // These errors are safe to ignore: `shrink` refuses a folder that some of its users cannot list, and a deleted volume refuses the
     // member's first write.
-    if (!hasCode(error, "EACCES", "EPERM", "ENOENT")) throw error;
+    if (!hasCode(error, "EACCES", "EPERM", "ENOENT")) await failed(error, true);
   }
-  for (const draft of drafts) await rm(draft, { force: true, recursive: true, maxRetries: 3 });
+  for (const draft of drafts)
+    await rm(draft, { force: true, recursive: true, maxRetries: 3 }).catch(async (error: unknown) => {
+      // Only `shrink` makes a folder.
+      const [facts] = await Promise.allSettled([lstat(draft)]);
+      await failed(error, facts.status === "rejected" || facts.value.isDirectory());
+    });
 }

@@ -115,7 +115,7 @@ export async function attempt(
       openTimeoutMs: opening.leftMs,
       ...(onLost === undefined ? {} : { onLost }),
     });
-    await removeDraftsBeside(url).catch(async (error: unknown) => {
+    await removeDraftsBeside(url, log).catch(async (error: unknown) => {
       await Promise.allSettled([member.close({})]);
       throw error;
     });
