@@ -2668,6 +2668,9 @@ importers:
       '@holdfast/dev':
         specifier: workspace:*
         version: link:../dev
+      '@holdfast/surface':
+        specifier: workspace:*
+        version: link:../surface
       express:
         specifier: 'catalog:'
         version: 5.3.0

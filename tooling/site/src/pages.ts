@@ -1,8 +1,26 @@
 /* Copies the repository's pages for VitePress. A README becomes the index of its folder, and a link to a source file becomes its path. */
-import { cpSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { appendFileSync, cpSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { committedFiles, replaceLinks, targetOf } from "@holdfast/dev/pages";
+import { packageReferenceOf } from "@holdfast/surface";
 import { ROOT, SOURCES } from "./places.ts";
+
+/** The packages that stand alone. Only the site has their references. */
+export const REFERENCED: readonly string[] = [
+  "quorum",
+  "net-reliable",
+  "lock-server",
+  "lock-client",
+  "alloc-extent",
+  "compaction",
+  "replication",
+  "wire-format",
+];
+
+/** The address of a package's reference. */
+export function referenceAddressOf(folder: string): string {
+  return `/packages/${folder}/reference.md`;
+}
 
 /** Writes the pages and their pictures into {@link SOURCES}. */
 export function copyPages(): void {
@@ -21,6 +39,15 @@ export function copyPages(): void {
     const copy = join(SOURCES, addressOf(page));
     mkdirSync(dirname(copy), { recursive: true });
     writeFileSync(copy, text);
+  }
+  for (const folder of REFERENCED) {
+    const [address, readme] = [referenceAddressOf(folder), addressOf(`packages/${folder}/README.md`)];
+    const text = packageReferenceOf(ROOT, folder).replace("(README.md)", `(${readme})`);
+    writeFileSync(join(SOURCES, address), text);
+    appendFileSync(
+      join(SOURCES, readme),
+      `\n## Reference\n\n[The reference](${address}) has each export with its type.\n`,
+    );
   }
 }
 

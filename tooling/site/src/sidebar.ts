@@ -1,6 +1,6 @@
 /* The sidebar repeats the tables of contents, so a new page needs no entry here. */
 import { linksOf, targetOf } from "@holdfast/dev/pages";
-import { addressOf, readPage } from "./pages.ts";
+import { addressOf, readPage, referenceAddressOf, REFERENCED } from "./pages.ts";
 
 interface Group {
   readonly text: string;
@@ -14,13 +14,15 @@ const CONTENTS = "docs/README.md";
 export function sidebar(): readonly Group[] {
   const listed = new Set([CONTENTS]);
   const sections = readPage(CONTENTS).split(/^## /m).slice(1);
-  return sections.map((section, index) => {
+  const groups = sections.map((section, index) => {
     const named = pagesNamedIn(section, CONTENTS).flatMap((page) => [page, ...chaptersOf(page)]);
     const pages = [...new Set(named)].filter((page) => !listed.has(page));
     for (const page of pages) listed.add(page);
     const items = pages.map((page) => ({ text: titleOf(readPage(page)), link: addressOf(page) }));
     return { text: titleOf(section), collapsed: index > 0, items };
   });
+  const references = REFERENCED.map((folder) => ({ text: folder, link: referenceAddressOf(folder) }));
+  return [...groups, { text: "References of the packages", collapsed: true, items: references }];
 }
 
 /** The README of a folder of the manual lists the pages of that folder. */

@@ -5,3 +5,4 @@ export { recordErrorCodes } from "./error-codes.ts";
 export { recordSurface } from "./record.ts";
 export { brokenTypes } from "./compare-types.ts";
 export { recordTypes } from "./declarations.ts";
+export { packageReferenceOf } from "./reference.ts";

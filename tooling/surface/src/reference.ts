@@ -1,7 +1,7 @@
 /*
- * The reference of `open` as a page, made from the built declarations and their comments.
+ * The references of `open` and of a package as pages, made from the built declarations and their comments.
  *
- * Its chapters follow the order of use. Each begins with its main names, and goes on with each type of ours that their signatures name.
+ * The chapters of the first follow the order of use. Each begins with its main names, and goes on with each type of ours that their signatures name.
  */
 import { join } from "node:path";
 import ts from "typescript-api";
@@ -77,7 +77,7 @@ export function referenceOf(root: string): string {
   const pathOf = (adapter: string): string =>
     join(root, "packages/database/dist/adapters", `${adapter.replace(".", "-")}.d.ts`);
   const program = ts.createProgram([main, ...ADAPTERS.map(pathOf)], COMPILER_OPTIONS);
-  const page = new Page(program.getTypeChecker());
+  const page = new Page(program.getTypeChecker(), ELSEWHERE);
   const reached = page.reachedFrom(exportsOf(program, main).filter(({ name }) => ROOT_NAMES.has(name)));
   const named = (name: string): ts.Symbol => {
     const symbol = reached.find((one) => one.name === name);
@@ -102,14 +102,38 @@ export function referenceOf(root: string): string {
   return `${parts.join("\n\n")}\n`;
 }
 
+/** The reference of one package: all of its main entry that is not deprecated, and then the types of ours that this needs. */
+export function packageReferenceOf(root: string, folder: string): string {
+  const path = join(root, "packages", folder, "dist/index.d.ts");
+  const program = ts.createProgram([path], COMPILER_OPTIONS);
+  const page = new Page(program.getTypeChecker(), new Map());
+  const isDeprecated = ({ declarations = [] }: ts.Symbol): boolean =>
+    declarations.some((node) => node.getSourceFile().fileName.endsWith("/deprecated.d.ts"));
+  const own = exportsOf(program, path)
+    .filter((symbol) => !isDeprecated(symbol))
+    .toSorted((left, right) => left.name.localeCompare(right.name, "en"));
+  const sections = page.reachedFrom(own).map((symbol) => `### ${page.section(symbol)}`);
+  const others = sections.splice(own.length);
+  const parts = [
+    `# Reference of \`@holdfast/${folder}\``,
+    "[The README](README.md) explains how these fit together. This page is made from the declarations.",
+    "## Exports",
+    ...sections,
+    ...(others.length > 0 ? ["## Types that they name", ...others] : []),
+  ];
+  return `${parts.join("\n\n")}\n`;
+}
+
 class Page {
   readonly #checker: ts.TypeChecker;
+  readonly #elsewhere: typeof ELSEWHERE;
   readonly #printer: ts.Printer = ts.createPrinter({ removeComments: true });
   /** The types that the last section names. */
   #named: ts.Symbol[] = [];
 
-  constructor(checker: ts.TypeChecker) {
+  constructor(checker: ts.TypeChecker, elsewhere: typeof ELSEWHERE) {
     this.#checker = checker;
+    this.#elsewhere = elsewhere;
   }
 
   /** These symbols, and then the types that their sections lead to without passing one of `placed`. */
@@ -126,7 +150,7 @@ class Page {
   section({ name, declarations = [] }: ts.Symbol): string {
     this.#named = [];
     const [first] = declarations;
-    const page = ELSEWHERE.get(name);
+    const page = this.#elsewhere.get(name);
     if (first === undefined || page !== undefined) return `${name}\n\nSee [its page](${page}).`;
     const parts = [name, commentOf(first)];
     if (ts.isClassDeclaration(first) || ts.isInterfaceDeclaration(first)) {

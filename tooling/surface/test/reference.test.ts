@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
-import { REFERENCE_PAGE, referenceOf } from "../src/reference.ts";
+import { packageReferenceOf, REFERENCE_PAGE, referenceOf } from "../src/reference.ts";
 
 const ROOT = fileURLToPath(new URL("../../..", import.meta.url));
 
@@ -33,4 +33,13 @@ test("the reference of open agrees with the declarations; npm run reference writ
     "unstorage",
   ]);
   for (const section of adapters) expect(section).toContain("(source: Source");
+});
+
+test("the reference of a package has its public names with their comments, and no deprecated one", () => {
+  const page = packageReferenceOf(ROOT, "wire-format");
+
+  expect(page).toContain("### toKey\n\nThe key for a text or for bytes.");
+  expect(page).toContain("### u32\n\nUnsigned");
+  expect(page).toMatch(/## Types that they name\n[^]*### BlockDevice\n/);
+  expect(page).not.toContain("### writeFrame");
 });
