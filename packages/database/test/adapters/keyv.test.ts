@@ -12,19 +12,25 @@ const { afterAll, beforeAll, describe, expect, test } = vitest;
 
 const MIB = 2 ** 20;
 
-// Some of its entries live for 200 ms, which a busy machine may miss.
-describe("the suite of Keyv", { retry: 10 }, () => {
+/** The suite's tests of expiry give entries lifetimes from 200 ms on, which a busy machine may miss. */
+const retryingExpiry = {
+  ...vitest,
+  it: (name: string, run: vitest.TestFunction) =>
+    vitest.it(name, { retry: /ttl|expir/i.test(name + String(run)) ? 10 : 0 }, run),
+} as typeof vitest;
+
+describe("the suite of Keyv", () => {
   let db: Database;
   beforeAll(async () => void (db = await openPatiently(":memory:")));
   afterAll(() => db.close());
 
-  describe("with the store", () => keyvTestSuite(vitest, Keyv, () => new KeyvHoldfast(db)));
+  describe("with the store", () => keyvTestSuite(retryingExpiry, Keyv, () => new KeyvHoldfast(db)));
 
   describe("with createKeyv", () => {
     function CreatedKeyv({ namespace }: KeyvOptions): Keyv {
       return createKeyv(db, { namespace });
     }
-    keyvIteratorTests(vitest, CreatedKeyv as unknown as typeof Keyv, () => undefined);
+    keyvIteratorTests(retryingExpiry, CreatedKeyv as unknown as typeof Keyv, () => undefined);
   });
 });
 
