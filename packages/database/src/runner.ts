@@ -54,6 +54,8 @@ export class Runner {
     if (now !== undefined && !(begun instanceof Promise)) return begun as R;
     // The first attempt continues what has begun. Later ones, after a rejoin, read anew.
     let first = begun;
+    // It may fail before its turn, or never get one.
+    if (first instanceof Promise) void Promise.allSettled([first]);
     const repeat = (): Promise<R> =>
       dataset.repeat(async (present) => {
         const attempt = first ?? begin(work, present);

@@ -37,8 +37,10 @@ export class Program {
       ${text}`;
     const child = start([...command, source, folder], {
       env: { ...process.env, ...env },
-      stdio: ["pipe", "pipe", "inherit"],
+      // gVisor shuts an inherited socket down at its end, which would break the output of all later tests of this process.
+      stdio: ["pipe", "pipe", command[0] === "runsc" ? "pipe" : "inherit"],
     });
+    child.process.stderr?.pipe(process.stderr, { end: false });
     this.child = child.process;
     this.#exit = child.ended;
     onTestFinished(async () => void (await child.stop("SIGKILL")));

@@ -33,7 +33,7 @@ const STATUS = `const status = async () => { const { formatVersion, release } = 
 const MEMBER = `
   const events = [];
   const note = (facts) => events.push(facts.event);
-  const items = await open(folder, { readOnly: process.env.READS === "1", volume: { log: { debug() {}, info: note, warn: note, error: note } } });
+  const items = await open(folder, { readOnly: process.env.READS === "1", volume: { ...(process.env.NO_VOTE && { listen: false }), log: { debug() {}, info: note, warn: note, error: note } } });
   const volume = () => items.presentVolume();
   ${STATUS}`;
 
@@ -107,7 +107,8 @@ test("a later server keeps the format for an older member and for a reader, and 
 
   await first.ask("items.close()");
   await expect.poll(() => reader.ask("events")).toContain("upgrade.awaited");
-  const older = new Process(folder, MEMBER + OBEY);
+  // As a voter it could win the next election on a busy machine, and no later server would be left.
+  const older = new Process(folder, MEMBER + OBEY, { env: { NO_VOTE: "1" } });
   expect(await older.ask("items.increment('count')")).toBe(2);
   const writer = new Process(folder, MEMBER + OBEY, { module });
   expect(await writer.ask("items.increment('count')")).toBe(3);
