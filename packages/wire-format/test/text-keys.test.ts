@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { compareBytes, decodeFrame, encodeFrame, fromKey, toKey } from "../src/index.ts";
 import { isKey } from "../src/internal.ts";

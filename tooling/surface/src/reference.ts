@@ -107,8 +107,6 @@ export function packageReferenceOf(root: string, folder: string): string {
   const path = join(root, "packages", folder, "dist/index.d.ts");
   const program = ts.createProgram([path], COMPILER_OPTIONS);
   const page = new Page(program.getTypeChecker(), new Map());
-  const isDeprecated = ({ declarations = [] }: ts.Symbol): boolean =>
-    declarations.some((node) => node.getSourceFile().fileName.endsWith("/deprecated.d.ts"));
   const own = exportsOf(program, path)
     .filter((symbol) => !isDeprecated(symbol))
     .toSorted((left, right) => left.name.localeCompare(right.name, "en"));
@@ -199,6 +197,10 @@ class Page {
       this.#named.push(resolved(this.#checker, found));
     ts.forEachChild(node, (child) => this.#follow(child));
   }
+}
+
+function isDeprecated({ declarations = [] }: ts.Symbol): boolean {
+  return declarations.some((node) => node.getSourceFile().fileName.endsWith("/deprecated.d.ts"));
 }
 
 function isShown(member: ts.Declaration): boolean {

@@ -33,7 +33,7 @@ test.each(Object.entries(HANDLERS))(
     const log = { ...SILENT_LOGGER, warn: (facts: object) => void logged.push(facts) };
     const server = await startServerSessions(
       { identity, listenAddress: "memory:1", handle },
-      { ...world.ports, log },
+      Object.assign(Object.create(world.ports), { log }),
     );
     const onHandlerError = (error: unknown) => void told.push(error);
     const session = startClientSession(

@@ -5,7 +5,7 @@
  * would fill half a gigabyte that way.
  */
 import { getHeapSpaceStatistics, getHeapStatistics } from "node:v8";
-import { MIB } from "@holdfast/environment/internal";
+import { isRangeError, MIB } from "@holdfast/environment/internal";
 
 const V8_GROWTH_BYTES = 64 * MIB;
 
@@ -36,6 +36,6 @@ function startCollection(): void {
     void new ArrayBuffer(V8_GROWTH_BYTES);
   } catch (error) {
     // The address space is limited. V8 has collected all garbage before it gave up.
-    if (!(error instanceof RangeError)) throw error;
+    if (!isRangeError(error)) throw error;
   }
 }
