@@ -1,3 +1,4 @@
+import { sleep } from "@holdfast/environment";
 import { ManualClock, MemoryDatasetError, MemoryDatasets } from "@holdfast/memory-ports";
 import { expect, test } from "vitest";
 import { replicate, type ReplicationOptions, type ReplicationReport } from "../src/index.ts";
@@ -42,6 +43,28 @@ test("a conflict releases what an earlier run held", async () => {
 
   expect(report.outcomes[0]?.state).toBe("diverged");
   expect(world.source.holdsCount).toBe(0);
+});
+
+test("a stalled stream of a side that ignores its signal never ends as if it were whole", async () => {
+  const world = new World();
+  await world.snap("", "one");
+  const endings: unknown[] = [];
+  world.source.send = async function* () {
+    await sleep(world.clock, 5000);
+    yield* [];
+  };
+  world.target.receive = async (_path, _step, stream) => {
+    const next = stream[Symbol.asyncIterator]().next();
+    endings.push(await next.catch(({ code }) => code));
+  };
+
+  const { outcomes } = await world.run({ stallMs: 1000, attempts: 1 });
+  await world.clock.advance(5000);
+
+  expect([outcomes[0]?.state, endings]).toEqual([
+    "failed",
+    [Reflect.get(Object(outcomes[0]?.error), "code")],
+  ]);
 });
 
 test("a dataset waits while the placeholder above it is replaced", async () => {

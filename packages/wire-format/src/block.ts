@@ -7,7 +7,7 @@
  * block alone: parents keep {address, seq, hash} of their children for that ({@link BlockRef}).
  */
 import { BLOCK_BYTES } from "@holdfast/environment";
-import { checkBytes, objectWith } from "@holdfast/environment/stable";
+import { checkBytes, objectWith, wrongType } from "@holdfast/environment/stable";
 import { crc32cOfView, crc32cOfZeroRuns, ZERO_RUN_BYTES } from "./crc32c.ts";
 import { BlockError } from "./errors.ts";
 import { bytes, u16, u32, u64 } from "./fields.ts";
@@ -267,6 +267,9 @@ function openedHeader(): BlockHeader {
 }
 
 function checkIdentity(header: BlockHeader, expected: BlockExpectation): void {
+  // A number equals no bigint, and would make a sound block look damaged.
+  if (typeof expected.fsid === "number") throw wrongType("expected.fsid", "a bigint", expected.fsid);
+  if (typeof expected.address === "number") throw wrongType("expected.address", "a bigint", expected.address);
   const block = expected.address;
   if (header.fsid !== expected.fsid) {
     throw new BlockError(

@@ -42,7 +42,7 @@ export class FrameParser {
    *
    * @throws {@link FrameError} at the first batch or frame that breaks the format; no frame of a damaged batch is passed on.
    */
-  push(chunk: Uint8Array, onFrame: (frame: Frame) => boolean): void {
+  push(chunk: Uint8Array, onFrame: (frame: Frame) => boolean | void): void {
     if (this.#isStopped) return;
     // An exception, of the format or of `onFrame`, leaves it stopped.
     this.#isStopped = true;
@@ -53,7 +53,7 @@ export class FrameParser {
   }
 
   /** Feeds the pending batch; gives the offset behind it, or undefined when `onFrame` wants no more. */
-  #complete(chunk: Uint8Array, onFrame: (frame: Frame) => boolean): number | undefined {
+  #complete(chunk: Uint8Array, onFrame: (frame: Frame) => boolean | void): number | undefined {
     let offset = 0;
     while (this.#restLength > 0 && offset < chunk.length) {
       const wanted = this.#batchBytes === 0 ? BATCH_HEADER_BYTES : this.#batchBytes;
@@ -76,7 +76,7 @@ export class FrameParser {
   }
 
   /** Parses the whole batches of a chunk and keeps the beginning of the next one. */
-  #parseWhole(chunk: Uint8Array, start: number, onFrame: (frame: Frame) => boolean): boolean {
+  #parseWhole(chunk: Uint8Array, start: number, onFrame: (frame: Frame) => boolean | void): boolean {
     if (start === chunk.length) return true;
     const space = spaceOf(chunk);
     let offset = start;
@@ -99,7 +99,7 @@ export class FrameParser {
     space: FrameSpace,
     offset: number,
     length: number,
-    onFrame: (frame: Frame) => boolean,
+    onFrame: (frame: Frame) => boolean | void,
   ): boolean {
     verifyBatch(space, offset, length);
     const frame = this.#frame;
@@ -112,7 +112,7 @@ export class FrameParser {
       at = parseFrame(space, at, end, frame);
       frame.seq = seq;
       seq += step;
-      if (!onFrame(frame)) return false;
+      if (onFrame(frame) === false) return false;
     } while (at < end);
     return true;
   }

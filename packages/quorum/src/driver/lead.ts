@@ -119,7 +119,6 @@ export async function lead(options: LeadOptions): Promise<Leader> {
   checkRecordFits({ address: name, payload: new Uint8Array(0) });
   const region = await openElection(device);
   const [ports, rid] = [{ device, clock, random, log }, newRid(random)];
-  const newest = await readNewestRecord(region, ports);
   const outcome = deferred<Leader>();
   let opening: Promise<Leader> | undefined;
   const cancel = (): void => outcome.reject(new CancelledError("the candidacy", { cause: signal?.reason }));
@@ -148,7 +147,11 @@ export async function lead(options: LeadOptions): Promise<Leader> {
     },
     ports,
   );
-  if (newest?.address === "") voter.vacant(newest.term, newest.writer);
+  // A leader that has resigned needs no time-out.
+  readNewestRecord(region, ports).then(
+    (newest) => newest?.address === "" && opening === undefined && voter.vacant(newest.term, newest.writer),
+    (error: unknown) => outcome.reject(error),
+  );
   const unwatch = onAbort(signal, cancel);
   try {
     return await outcome.promise;

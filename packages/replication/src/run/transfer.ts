@@ -159,6 +159,8 @@ class MeteredStream implements TransferStream {
     try {
       const { signal } = this.#patience;
       for await (const piece of source.send(this.#pair.path, this.#step, signal, this.bypass)) {
+        // A side may ignore its signal. The next attempt may run by then, so this stream must never seem whole.
+        if (signal.aborted) throw signal.reason;
         this.#count(piece.length);
         const delay = this.#context.throttle.pass(piece.length);
         if (delay !== undefined) await this.#patience.pause(delay);
@@ -169,6 +171,7 @@ class MeteredStream implements TransferStream {
         this.#patience.moved();
         this.#tellProgress();
       }
+      if (signal.aborted) throw signal.reason;
     } catch (error) {
       if (isReading) this.error = error;
       throw error;

@@ -1,6 +1,17 @@
+/* What a program needs that uses the package alone: keys of any text, single frames, and clear refusals. */
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import { compareBytes, decodeFrame, encodeFrame, fromKey, toKey } from "../src/index.ts";
+import {
+  BlockType,
+  compareBytes,
+  decodeFrame,
+  encodeFrame,
+  FrameParser,
+  fromKey,
+  openBlock,
+  sealBlock,
+  toKey,
+} from "../src/index.ts";
 import { isKey } from "../src/internal.ts";
 
 /** Few different bytes, and lengths around the end of the head, so that many values begin alike. */
@@ -34,4 +45,21 @@ test("a frame needs only the numbers that its protocol uses, and takes no text a
 
   expect(frame).toEqual({ command: 7, id: 0, error: 0, flags: 0, seq: 0, recvSeq: 0, body: toKey("a") });
   expect(() => encodeFrame({}, "text" as never)).toThrow(TypeError);
+});
+
+test("a parser does not stop in silence because its callback returns nothing", () => {
+  const [parser, commands] = [new FrameParser(), [] as number[]];
+
+  for (const command of [1, 2])
+    parser.push(encodeFrame({ command }, toKey("a")), (frame) => void commands.push(frame.command));
+
+  expect(commands).toEqual([1, 2]);
+});
+
+test("a number in place of a bigint is not reported as damage", () => {
+  const place = { fsid: 1n, address: 1n, types: [BlockType.record] };
+  const block = sealBlock({ ...place, type: BlockType.record, term: 0n, writer: 0n, seq: 1n }, toKey("a"));
+
+  for (const wrong of [{ fsid: 1 }, { address: 1 }])
+    expect(() => openBlock(block, { ...place, ...wrong } as never)).toThrow(/must be a bigint/);
 });
