@@ -55,7 +55,6 @@ export {
 export {
   BackupError,
   CloseTimeoutError,
-  DeviceRolledBackError,
   NoRestError,
   ReadOnlyError,
   ReceiveError,
@@ -67,6 +66,7 @@ export { ObjectDamagedError, ObjectError } from "@holdfast/object-store";
 export {
   CorruptionError,
   DeposedError,
+  DeviceRolledBackError,
   DeviceStalledError,
   ElectionDeviceError,
   RecordWriteError,

@@ -192,7 +192,7 @@ describe("net-reliable", () => {
     Backoff ClientMachine Liveness ServerConnection ServerMachine Session callErrorName
     challengeFrame checkSessionTiming commonPace completeIdentity cutCounts cutReason decodeGreetingPart
     greetingFrame isFinalRefusal isGreetingProven isPeersFault isWelcomeProven outOfRange
-    overLimit refusalName unexpectedCommand welcomeFrame
+    overLimit refusalName rethrow unexpectedCommand welcomeFrame
     longerIdleness
   `,
   );
@@ -464,6 +464,13 @@ describe("wire-format", () => {
       arguments: [argument("block", new Uint8Array(8), "bytes"), argument("expected", {}, "object")],
     },
     packKey: { call: packKey, arguments: [argument("fields", {}, "object")] },
+    toKey: { call: wireFormat.toKey, arguments: [argument("value", "text", "text", "bytes")] },
+    fromKey: { call: wireFormat.fromKey, arguments: [key] },
+    encodeFrame: {
+      call: wireFormat.encodeFrame,
+      arguments: [argument("header", {}, "object"), argument("body", new Uint8Array(8), "bytes")],
+    },
+    decodeFrame: { call: wireFormat.decodeFrame, arguments: [argument("bytes", new Uint8Array(8), "bytes")] },
     unpackKey: { call: unpackKey, arguments: [key] },
     "struct.decode": {
       call: (bytes: Uint8Array) => Vote.decode(bytes),
@@ -479,7 +486,7 @@ describe("wire-format", () => {
     calls,
     `
     FrameParser array batchLength batchRecvSeq batchSeq binary blob bytes checkKey checkRange
-    compareBytes copyRange counterAt crc32c crc32cOfView decodeFrame encodeFrame equalBytes
+    compareBytes copyRange counterAt crc32c crc32cOfView equalBytes
     formatHash frameBytesAt frameIdAt frameSpace framesChecksum hash128 initialLanes keyAfter
     checkShortKey isKey isPageAligned nextKey previousKey
     keyBefore list makeLanes message openMessage openReferencedBlock optional parseFrame
