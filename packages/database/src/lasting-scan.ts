@@ -3,6 +3,7 @@ import {
   type Dataset,
   type Entry,
   isWaiting,
+  type Pages,
   planOf,
   portOf,
   type DatasetScanOptions as ScanOptions,
@@ -18,7 +19,6 @@ import { type KeyBounds, overlaps } from "./order/extents.ts";
 import { pagesOfReader } from "./resting-scan.ts";
 import type { Scope } from "./scope.ts";
 
-type Pages = AsyncGenerator<readonly Entry[], void, void>;
 type SinglePass = ReturnType<ScanWays["tryAll"]>;
 
 /** A scan of so few items is rarely forgotten, and too short to pay for a capture of its caller. */

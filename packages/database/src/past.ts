@@ -10,6 +10,7 @@ import {
   type EncodedEntry,
   type Entry,
   itemsOf,
+  type Pages,
   type Snapshot,
   type SnapshotInfo,
 } from "@holdfast/item-store/internal";
@@ -23,8 +24,6 @@ import { change } from "./remedies.ts";
 import { collect } from "./runner.ts";
 import type { Scope } from "./scope.ts";
 import type { DatasetParts, ItemsParts } from "./transaction-types.ts";
-
-type Pages = AsyncGenerator<readonly Entry[], void, void>;
 
 /** Takes a snapshot, which is ordered as a read of all keys. */
 export function takeSnapshot(

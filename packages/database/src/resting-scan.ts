@@ -1,15 +1,13 @@
 /* The scans of a database that was opened only for reading, whose volume may be at rest. */
 import {
   type Dataset,
-  type Entry,
+  type Pages,
   portOf,
   ScanExpiredError,
   type ScanPlan,
 } from "@holdfast/item-store/internal";
 import { NoRestError } from "@holdfast/member";
 import { type BoundHandle, type Lasting, restingPages } from "@holdfast/volume-node/light";
-
-type Pages = AsyncGenerator<readonly Entry[], void, void>;
 
 interface ReaderScan {
   readonly planIn: (present: Dataset) => ScanPlan;

@@ -9,6 +9,7 @@ import {
   type DatasetScanOptions as ScanOptions,
   type Entry,
   itemsOf,
+  type Pages,
   pagesOf,
   portOf,
   ScanExpiredError,
@@ -52,16 +53,11 @@ export class Runner {
     const begun = now && begin(work, now);
     // Most reads end here. They need no place in the call order, and nothing needs to keep the process alive.
     if (now !== undefined && !(begun instanceof Promise)) return begun as R;
-    // The first attempt continues what has begun. Later ones, after a rejoin, read anew.
-    let first = begun;
     // It may fail before its turn, or never get one.
-    if (first instanceof Promise) void Promise.allSettled([first]);
-    const repeat = (): Promise<R> =>
-      dataset.repeat(async (present) => {
-        const attempt = first ?? begin(work, present);
-        first = undefined;
-        return await attempt;
-      }, signal);
+    if (begun !== undefined) void Promise.allSettled([begun]);
+    // An attempt on the same dataset continues what has begun. After a rejoin the read begins anew.
+    const attempt = async (on: Dataset): Promise<R> => await ((on === now && begun) || begin(work, on));
+    const repeat = (): Promise<R> => dataset.repeat(attempt, signal);
     const all = typeof keys === "string" ? [keys] : keys;
     return scope.call(() =>
       keys === ANY_KEYS ? line.afterWrites(repeat, signal) : line.read(all, repeat, { signal }),
@@ -109,10 +105,7 @@ function begin<R>(work: Read<R>, dataset: Dataset): Soon<R> {
 }
 
 /** The items of all pages. */
-export async function collect<T>(
-  pages: AsyncIterable<readonly Entry[]>,
-  itemOf: (entry: Entry) => T,
-): Promise<T[]> {
+export async function collect<T>(pages: Pages, itemOf: (entry: Entry) => T): Promise<T[]> {
   const items: T[] = [];
   for await (const page of pages) for (const entry of page) items.push(itemOf(entry));
   return items;

@@ -248,18 +248,15 @@ class RunOfBody {
 
   #enter<Calls>(other: Joinable<Calls>, joined: JoinedFunctions | undefined): Calls {
     if (!(JOIN in Object(other))) throw wrongType("dataset", OF_SAME_LOCATION, other);
+    const { shared } = this.#options.home.scope;
     return other[JOIN]({
-      in: (parts, handle) => this.in(this.#checked(parts, handle), joined),
+      in: (parts, handle) => {
+        if (parts.scope.shared !== shared) throw wrongType("dataset", OF_SAME_LOCATION, handle);
+        parts.scope.check();
+        return this.in(parts, joined);
+      },
       afterWrites: ({ line }) => this.#waitForEarlier(line, { extent: line.extentOf({}), kind: READING }),
       later: this.later,
     });
-  }
-
-  #checked<T>(parts: ItemsParts<T>, handle: object): ItemsParts<T> {
-    const { scope } = parts;
-    if (scope.shared !== this.#options.home.scope.shared)
-      throw wrongType("dataset", OF_SAME_LOCATION, handle);
-    scope.check();
-    return parts;
   }
 }

@@ -83,7 +83,7 @@ export * from "./datasets/item-catalog.ts";
 export type * from "./datasets/any-dataset.ts";
 export * from "./datasets/identity.ts";
 export { deleteRemains } from "./store/remains.ts";
-export { itemsOf, ownEntryOf, pagesOf, type ScanWays } from "./scans/scan-steps.ts";
+export { itemsOf, ownEntryOf, type Pages, pagesOf, type ScanWays } from "./scans/scan-steps.ts";
 export { isWaiting } from "./scans/short-scan.ts";
 export { takeMoment } from "./handles/dataset-moment.ts";
 export { type DatasetIdentity, type DatasetPort, portOf } from "./handles/dataset-port.ts";

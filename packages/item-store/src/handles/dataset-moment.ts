@@ -15,11 +15,8 @@ export async function takeMoment(
   signal: AbortSignal | undefined,
 ): Promise<DatasetMoment | undefined> {
   const moment = await port.live?.takeMoment(port.keys.all, signal);
-  return (
-    moment && {
-      read: (body) =>
-        moment.read((inner) => body(new TransactionPort(new TransactionAttempt(inner, signal), port))),
-      release: moment.release,
-    }
-  );
+  if (moment === undefined) return undefined;
+  const read: DatasetMoment["read"] = (body) =>
+    moment.read((inner) => body(new TransactionPort(new TransactionAttempt(inner, signal), port)));
+  return { read, release: moment.release };
 }

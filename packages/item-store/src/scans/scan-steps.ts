@@ -6,7 +6,8 @@ import { copyBytes } from "@holdfast/environment/internal";
 import type { Entry } from "../types/items.ts";
 import { isWaiting, type ScanAttempt } from "./short-scan.ts";
 
-type Pages = AsyncGenerator<readonly Entry[], void, void>;
+/** The items of a scan, a page at a time. */
+export type Pages = AsyncGenerator<readonly Entry[], void, void>;
 
 /** The two strategies of a scan. The first `next` tries `tryAll`, and falls back to `pages`. */
 export interface ScanWays {
