@@ -12,6 +12,8 @@ const SAID = "nothing else decompresses";
 const BOUNDED: ReadonlySet<string> = new Set([
   // It inflates one chunk at a time, and its readers limit records and frames.
   "apps/node/src/cli/input/file-input.ts",
+  // It takes only a checksum.
+  "apps/node/src/loader/bytecode.ts",
   // It inflates one chunk at a time, and limits frames.
   "packages/backup/src/format/piece-file.ts",
   // It runs in a browser, and fetches only its own page.

@@ -6,8 +6,8 @@ import { ENTRIES, FORMATS } from "../entries.ts";
 import { ROOT } from "../workspace.ts";
 import { billOfMaterials, bundledLibraries, licencesOf } from "./bundled-libraries.ts";
 import { AS_SCRIPT, BUNDLED, IMPORTED, ownChunks, scriptsOf, wholeOf } from "./chunks.ts";
-import { CODE_FILE, LOADER } from "./code.ts";
-import { codeFile, entryFile, REQUIRED_CODE } from "./entry-files.ts";
+import { codeFile, entryFile, requiredCode } from "./entry-files.ts";
+import { type Layout, LOADER_FOLDER, readLayout } from "./layout.ts";
 
 /**
  * Fills a package's `dist`, and gives the path of the command.
@@ -23,7 +23,8 @@ export async function writePackageCode(
 ): Promise<string> {
   const commands = { holdfast: join(ROOT, "apps/node/dist/main.js"), ...programs };
   const { library, command } = await ownChunks(commands, plugins);
-  const libraryFiles = await writeLibrary(dist, library);
+  const layout = await readLayout();
+  const libraryFiles = await writeLibrary(dist, library, layout);
   const commandFiles = command.flatMap(({ moduleIds }) => moduleIds);
   writeFileSync(
     join(dist, "bundled.cdx.json"),
@@ -32,28 +33,32 @@ export async function writePackageCode(
 
   const folder = join(dist, "command");
   const licences = licencesOf(bundledLibraries(commandFiles));
-  const { code } = await wholeOf(join(ROOT, "tooling/dev/dist/module/command.js"), {
+  const { code } = await wholeOf(join(LOADER_FOLDER, "command.js"), {
     ...AS_SCRIPT,
     dynamicImportInCjs: true,
   });
   mkdirSync(folder, { recursive: true });
-  writeFileSync(join(folder, CODE_FILE), codeFile(scriptsOf(command), licences));
+  writeFileSync(join(folder, layout.CODE_FILE), codeFile(scriptsOf(command), licences, layout));
   for (const name of Object.keys(commands))
     writeFileSync(join(folder, `${name}.cjs`), `#!/usr/bin/env node\n${code}`, { mode: 0o755 });
   return join(folder, "holdfast.cjs");
 }
 
 /** Resolves with the files of other libraries that it has bundled. */
-async function writeLibrary(dist: string, chunks: readonly OutputChunk[]): Promise<readonly string[]> {
+async function writeLibrary(
+  dist: string,
+  chunks: readonly OutputChunk[],
+  layout: Layout,
+): Promise<readonly string[]> {
   const entries = chunks
     .map((chunk) => ({ fileName: chunk.fileName, exports: chunk.exports, peer: peerOf(chunk) }))
     .filter(({ fileName }) => basename(fileName, ".js") in ENTRIES);
-  const loader = join(ROOT, "tooling/dev/dist/module/loader.js");
+  const loader = join(LOADER_FOLDER, "loader.js");
   const loaders = {
     module: await wholeOf(loader, { format: "module", comments: false }),
     commonjs: await wholeOf(loader, AS_SCRIPT),
   };
-  const modules = scriptsOf(chunks).set(LOADER, loaders.commonjs.code);
+  const modules = scriptsOf(chunks).set(layout.LOADER, loaders.commonjs.code);
   const libraryFiles: string[] = [];
   for (const name of BUNDLED) {
     // A library in CommonJS has only a default export, which then becomes its `module.exports`.
@@ -62,17 +67,17 @@ async function writeLibrary(dist: string, chunks: readonly OutputChunk[]): Promi
     libraryFiles.push(...moduleIds);
   }
   const code = {
-    module: codeFile(modules, licencesOf(bundledLibraries(libraryFiles))),
-    commonjs: REQUIRED_CODE,
+    module: codeFile(modules, licencesOf(bundledLibraries(libraryFiles)), layout),
+    commonjs: requiredCode(layout),
   };
 
   for (const format of FORMATS) {
     const write = (name: string, text: string): void => writeFileSync(join(dist, format, name), text);
     mkdirSync(join(dist, format), { recursive: true });
     write("package.json", `${JSON.stringify({ type: format, sideEffects: false })}\n`);
-    write(LOADER, loaders[format].code);
-    write(CODE_FILE, code[format]);
-    for (const entry of entries) write(entry.fileName, entryFile(entry, format));
+    write(layout.LOADER, loaders[format].code);
+    write(layout.CODE_FILE, code[format]);
+    for (const entry of entries) write(entry.fileName, entryFile(entry, format, layout));
   }
   return libraryFiles;
 }

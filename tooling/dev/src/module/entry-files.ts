@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 import type { Format } from "../entries.ts";
 import { IMPORTED } from "./chunks.ts";
-import { CODE_FILE, CODE_START, LIBRARY_CODE, LOADER } from "./code.ts";
+import type { Layout } from "./layout.ts";
 
 /** What a program can import. */
 export interface Entry {
@@ -12,23 +12,29 @@ export interface Entry {
   readonly peer: string | undefined;
 }
 
-/** The {@link CODE_FILE} of CommonJS. Jest cannot require an ES module, so that is read as text. Bundlers and tracers follow the `require`. */
-export const REQUIRED_CODE: string = `module.exports = require("./${LOADER}").readCode(module.filename) ?? require("${LIBRARY_CODE}").default;\n`;
+/** The code file of CommonJS. Jest cannot require an ES module, so that is read as text. Bundlers and tracers follow the `require`. */
+export function requiredCode({ LOADER, LIBRARY_CODE }: Layout): string {
+  return `module.exports = require("./${LOADER}").readCode(module.filename) ?? require("${LIBRARY_CODE}").default;\n`;
+}
 
 /** The file of an entry. */
-export function entryFile({ fileName, exports, peer }: Entry, format: Format): string {
+export function entryFile({ fileName, exports, peer }: Entry, format: Format, layout: Layout): string {
   const peerArgument = peer === undefined ? "" : `, { name: "${peer}", exports: peer }`;
   return [
     peer === undefined ? "" : importOf("peer", peer, format),
     ...IMPORTED.map((name) => importOf(name, name, format)),
-    ownImports(format),
+    ownImports(format, layout),
     `const entry = loader.load({ code, imported: { ${IMPORTED.join(", ")} } }, "${fileName}"${peerArgument});\n`,
     ...(format === "module" ? moduleExports(exports) : commonExports(exports)),
   ].join("");
 }
 
-/** The text of {@link CODE_FILE}. A script keeps its lines, so stack traces lead to them, and people can read and patch it. */
-export function codeFile(modules: ReadonlyMap<string, string>, licences: string): string {
+/** The text of a code file. A script keeps its lines, so stack traces lead to them, and people can read and patch it. */
+export function codeFile(
+  modules: ReadonlyMap<string, string>,
+  licences: string,
+  { CODE_START }: Layout,
+): string {
   const build = createHash("sha256");
   const lines = [`${CODE_START} { scripts: {`];
   let lineOffset = 1;
@@ -58,7 +64,7 @@ function commonExports(names: readonly string[]): readonly string[] {
     : lines;
 }
 
-function ownImports(format: Format): string {
+function ownImports(format: Format, { CODE_FILE, LOADER }: Layout): string {
   const code =
     format === "module" ? `import code from "./${CODE_FILE}";\n` : importOf("code", `./${CODE_FILE}`, format);
   return code + importOf("loader", `./${LOADER}`, format);

@@ -13,7 +13,7 @@ interface Rows {
 const ORDERS: readonly Rows[] = [
   {
     root: APP,
-    rows: [["cli"], ["open"]],
+    rows: [["cli", "loader"], ["open"]],
   },
   {
     root: "packages/item-store/src/",

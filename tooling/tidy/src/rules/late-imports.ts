@@ -20,6 +20,9 @@ const EXCEPTIONS: ReadonlySet<string> = new Set([
   "packages/records/src/source-text.ts",
   // It imports at its start, by a call because of a circle.
   "packages/volume-node/src/threads/server/server-main.ts",
+  // Only the command loads installed libraries through these. An entry imports them for the library.
+  "apps/node/src/loader/command.ts",
+  "apps/node/src/loader/loader.ts",
 ]);
 
 /**

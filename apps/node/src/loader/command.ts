@@ -17,7 +17,7 @@ interface PackedScript {
   readonly literal: Buffer;
 }
 
-/** `codeFile` writes this between the name of a script and its fields. */
+/** The build's `codeFile` writes this between the name of a script and its fields. */
 const MARK = '": { lineOffset: ';
 
 const library = path.join(__dirname, "../module");
