@@ -117,8 +117,7 @@ export default defineConfig({
 
 function project(test: TestProjectInlineConfiguration["test"]): TestProjectInlineConfiguration {
   return {
-    // `--changed` finds tests by the sources that they import.
-    plugins: process.argv.includes("--changed") ? [] : [compiledSources],
+    plugins: [compiledSources],
     test: {
       isolate: false,
       // Test files that have not changed are not transformed again.

@@ -18,6 +18,7 @@ export { publicFace } from "./rules/public-face.ts";
 export { publishing } from "./rules/publishing.ts";
 export { rootPackage } from "./rules/root-package.ts";
 export { storageOrder } from "./rules/storage-order.ts";
+export { tasks } from "./rules/tasks.ts";
 export { workplace } from "./rules/workplace.ts";
 export {
   describeFinding,

@@ -8,6 +8,7 @@ const files = tidy.readTree();
 
 const RULES: readonly (readonly [string, tidy.Rule])[] = [
   ["every package has its README, public face, tests and layer tag", tidy.packageParts],
+  ["every package has the scripts that `npm run check` runs", tidy.tasks],
   ["every project is built with the others", tidy.projects],
   ["an index.ts re-exports and nothing else", tidy.publicFace],
   ["a main entry names each export", tidy.namedExports],

@@ -45,6 +45,28 @@ describe("package parts", () => {
   });
 });
 
+describe("tasks", () => {
+  const lint = "node ../../tooling/dev/task.mjs lint";
+  const short = "node ../../tooling/dev/task.mjs test:short";
+  const tree = (scripts: object, file = "test/x.test.ts") => ({
+    "packages/x/package.json": JSON.stringify({ scripts }),
+    [`packages/x/${file}`]: "",
+  });
+
+  test("a new package is told the scripts that it lacks", () => {
+    expect(found(tidy.tasks, tree({ lint: "oxlint src" }))).toEqual([
+      `packages/x/package.json: lacks the script "lint": "${lint}"`,
+      `packages/x/package.json: lacks the script "test:short": "${short}"`,
+    ]);
+  });
+
+  test("a package needs only the scripts that would find files", () => {
+    expect(found(tidy.tasks, tree({ lint, "test:short": short }))).toEqual([]);
+    expect(found(tidy.tasks, tree({ lint }, "test/x.long.test.ts"))).toEqual([]);
+    expect(found(tidy.tasks, tree({}, "base.json"))).toEqual([]);
+  });
+});
+
 describe("publishing", () => {
   const staged = {
     name: "x",
