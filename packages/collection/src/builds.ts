@@ -4,14 +4,12 @@
  * The indexes that one call adds form one *build*. They become ready together, or are removed together if a record does not fit.
  */
 import type { SignalOptions } from "@holdfast/environment";
-import { checkArrays } from "./array-paths.ts";
-import { type Claim, claimsOf, moveEntries } from "./claims.ts";
 import { type Declared, warnOfForeignForms } from "./declared.ts";
 import { checkDeclared, type Index, infosOf, named, readIndexes, writeIndexes } from "./definitions.ts";
 import { IndexError, NotIndexableError, NotUniqueError } from "./errors.ts";
-import { BUILDS, GARBAGE, newId } from "./layout.ts";
+import { fillIndexes } from "./fill.ts";
+import { GARBAGE, newId, positionKeysOf } from "./layout.ts";
 import { INDEXES_MAX } from "./options.ts";
-import { runPass, type PassStep, shippedBytesOf } from "./pass.ts";
 import type { Store, Writes } from "./ports.ts";
 import { sweep } from "./sweep.ts";
 import type { CollectionWorkOptions } from "./types.ts";
@@ -102,7 +100,8 @@ export async function dropIndexes(
     const kept = indexes.filter((index) => !isChosen(index));
     if (kept.length === indexes.length) return false;
     for (const { build } of indexes)
-      if (build !== undefined && !kept.some((index) => index.build === build)) items.delete(BUILDS + build);
+      if (build !== undefined && !kept.some((index) => index.build === build))
+        for (const key of positionKeysOf(build)) items.delete(key);
     await writeIndexes(items, kept);
     return true;
   }, options);
@@ -125,47 +124,12 @@ async function beginBuild(items: Writes, added: readonly Declared[]): Promise<re
   return indexes;
 }
 
-async function runBuild(
-  store: Store,
-  build: string,
-  { onProgress, signal }: CollectionWorkOptions,
-): Promise<void> {
-  const isOwn = (index: Index): boolean => index.build === build;
-  let names: readonly string[] = [];
-  const stepIn = async (items: Writes): Promise<PassStep | undefined> => {
-    const indexes = await readIndexes(items);
-    const own = indexes.filter(isOwn);
-    if (own.length === 0) return undefined;
-    names = own.map(({ name }) => name);
-    const wanted: Claim[] = [];
-    return {
-      visit(record) {
-        let sizeBytes = 0;
-        for (const index of own) {
-          checkArrays(store, index, record, record);
-          for (const claim of claimsOf(store, index, record)) {
-            wanted.push(claim);
-            sizeBytes += shippedBytesOf(claim);
-          }
-        }
-        return sizeBytes;
-      },
-      async write(isLast) {
-        // In order, neighbours share the blocks that their check reads, and the locks.
-        wanted.sort((one, other) => (one.entry < other.entry ? -1 : Number(one.entry > other.entry)));
-        await moveEntries(store, items, { given: [], wanted });
-        if (!isLast) return;
-        const others = indexes.filter(({ name }) => named(own, name) === undefined);
-        await writeIndexes(items, [...others, ...own.map((index) => ({ ...index, build: undefined }))]);
-        items.delete(BUILDS + build);
-      },
-    };
-  };
-  const report = (doneCount: number): void => onProgress?.({ task: "build", names, doneCount });
+async function runBuild(store: Store, build: string, options: CollectionWorkOptions): Promise<void> {
   try {
-    await runPass(store, { positionKey: BUILDS + build, stepIn, report, signal });
+    await fillIndexes(store, build, options);
   } catch (error) {
-    if (isMisfit(error)) await dropIndexes(store, isOwn, { signal });
+    if (isMisfit(error))
+      await dropIndexes(store, (index) => index.build === build, { signal: options.signal });
     throw error;
   }
 }

@@ -18,6 +18,13 @@ export interface Claim {
   readonly expiresAtMs: number | undefined;
 }
 
+interface Moves {
+  readonly given: readonly Claim[];
+  readonly wanted: readonly Claim[];
+  /** Takes the stored entries for free, without reading them. */
+  readonly isBlind?: boolean;
+}
+
 /** A claim with the key of the record that has its entry. */
 type Refused = Claim & { readonly otherKey: string };
 
@@ -40,10 +47,10 @@ export function claimsOf(subject: Subject, index: Index, record: StoredRecord): 
 export async function moveEntries(
   subject: Subject,
   items: Writes,
-  { given, wanted }: Readonly<Record<"given" | "wanted", readonly Claim[]>>,
+  { given, wanted, isBlind }: Moves,
 ): Promise<void> {
   const contested = [...given, ...wanted].filter(({ index }) => index.unique).map(({ entry }) => entry);
-  const values = contested.length === 0 ? [] : await items.getMany(contested);
+  const values = contested.length === 0 || isBlind === true ? [] : await items.getMany(contested);
   const owners = new Map<string, string>();
   for (const [at, value] of values.entries())
     if (value !== undefined) owners.set(contested[at] ?? "", ownerOf(value));

@@ -2,7 +2,7 @@
  * The items of a collection's dataset (docs/internals/formats/collections.md).
  *
  *   KEY                   VALUE
- *   b BUILD               how far a build has come
+ *   b BUILD [?]           how far the checked or the blind pass of a build has come
  *   d                     the definitions of the indexes
  *   g                     present while dropped indexes may still have entries
  *   i INDEX VALUES : KEY  the key of the record. A unique index leaves out KEY, so duplicates meet in one item
@@ -21,7 +21,7 @@ import {
 } from "@holdfast/item-store/internal";
 import type { Reads, Subject } from "./ports.ts";
 
-export const BUILDS = "b";
+const BUILDS = "b";
 export const DEFINITIONS: string = COLLECTION_DEFINITIONS;
 export const GARBAGE = "g";
 export const ENTRIES = "i";
@@ -39,6 +39,11 @@ export const ID_LENGTH = 6;
 /** An id for an index or a build. A counter would repeat its numbers after a rollback or a repair. */
 export function newId(): string {
   return randomBytes(ID_LENGTH).toString("base64url").slice(0, ID_LENGTH);
+}
+
+/** The items with the positions of a build's two passes. */
+export function positionKeysOf(build: string): readonly [checked: string, blind: string] {
+  return [BUILDS + build, `${BUILDS}${build}?`];
 }
 
 /** The key of a record's item. @throws {@link KeyTooLongError} */

@@ -49,7 +49,7 @@ export interface PassStep {
 export interface Pass extends SignalOptions {
   readonly positionKey: string;
   /** Undefined if the pass is no longer needed. */
-  stepIn(items: Writes): Promise<PassStep | undefined>;
+  stepIn(items: Writes, position: Position): Promise<PassStep | undefined>;
   report(doneCount: number): void;
 }
 
@@ -59,9 +59,9 @@ interface Outcome {
   readonly nextLimit?: number;
 }
 
-/** The bytes of an entry in a commit. One of a unique index is also read. */
-export function shippedBytesOf({ index, entry, key }: Claim): number {
-  return (index.unique ? 2 : 1) * (2 * ITEM_BYTES + entry.length) + key.length;
+/** The bytes of an entry in a commit. One that is checked for a duplicate is also read. */
+export function shippedBytesOf({ index, entry, key }: Claim, isRead: boolean = index.unique): number {
+  return (isRead ? 2 : 1) * (2 * ITEM_BYTES + entry.length) + key.length;
 }
 
 /** Resolves with the number of records, once this process or another one has finished the pass. */
@@ -78,7 +78,7 @@ async function runSteps(store: Store, pass: Pass): Promise<number> {
     // A step that is repeated may hold up the writers that it has met.
     if ((runsCount += 1) > 1) limit = Math.ceil(limit / 4);
     const position = (await readJson<Position>(items, positionKey)) ?? { doneCount: 0 };
-    const step = position.isDone === true ? undefined : await pass.stepIn(items);
+    const step = position.isDone === true ? undefined : await pass.stepIn(items, position);
     if (step === undefined) return { position: { ...position, isDone: true } };
     if (known !== undefined && known.after !== position.after) return { position };
     const outcome = await advance(store, items, { step, position, limit });

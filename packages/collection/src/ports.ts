@@ -96,8 +96,7 @@ export interface WriteAccess extends ReadAccess {
 }
 
 /** A way to do long work on a collection. */
-export interface Store extends Subject {
-  readonly read: BodyRunner<Reads>;
+export interface Store extends Subject, Pick<ReadAccess, "read" | "takeMoment"> {
   /** Each body gets a transaction of its own. */
   readonly transact: BodyRunner<Writes>;
   /** Keeps the caches from growing until it is cancelled. A pass reads each record once, and would fill them in vain. */

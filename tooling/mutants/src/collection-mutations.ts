@@ -49,6 +49,27 @@ export const COLLECTION_MUTATIONS: readonly Mutation[] = [
     ],
   },
   {
+    rule: "build-counts",
+    omission: "a blind pass is trusted without a count",
+    edits: [{ file: `${SOURCES}/fill.ts`, text: "!== recordsCount", replacement: "< 0" }],
+  },
+  {
+    rule: "build-counts-no-elements",
+    omission: "the entries of an array's elements are counted as if they were records",
+    edits: [{ file: `${SOURCES}/fill.ts`, text: "({ each }) => each", replacement: "() => false" }],
+  },
+  {
+    rule: "build-yields-to-checked",
+    omission: "a blind pass goes on beside a checked one",
+    edits: [
+      {
+        file: `${SOURCES}/fill.ts`,
+        text: "(await items.get(checkedKey)) !== undefined",
+        replacement: "false",
+      },
+    ],
+  },
+  {
     rule: "index-ignores-case",
     omission: "a letter whose upper case is two letters is not folded",
     edits: [{ file: `${SOURCES}/folding.ts`, text: ".toUpperCase().toLowerCase()", replacement: "" }],

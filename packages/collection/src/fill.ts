@@ -1,0 +1,128 @@
+/*
+ * Fills the indexes of one build.
+ *
+ * The unique values of a step lie all over their index, so looking for duplicates takes a read for each. A *blind* pass saves these reads: it
+ * writes its entries over any that exist. Then records and entries are counted at one moment. Each entry still belongs to a record that has
+ * its value, so equal counts prove that no two records share one. Otherwise a *checked* pass follows, which names the duplicates.
+ */
+import { hasCode, type SignalOptions } from "@holdfast/environment/internal";
+import { checkArrays } from "./array-paths.ts";
+import { type Claim, claimsOf, moveEntries } from "./claims.ts";
+import { type Index, named, readIndexes, writeIndexes } from "./definitions.ts";
+import { ENTRIES, positionKeysOf, readJson, RECORDS } from "./layout.ts";
+import { type PassStep, type Position, runPass, shippedBytesOf } from "./pass.ts";
+import type { Reads, Store, Writes } from "./ports.ts";
+import type { CollectionWorkOptions } from "./types.ts";
+
+/** Resolves when the build's indexes are ready, or dropped. @throws if a record does not fit one. */
+export async function fillIndexes(
+  store: Store,
+  build: string,
+  options: CollectionWorkOptions,
+): Promise<void> {
+  const { signal, onProgress } = options;
+  const [checkedKey, blindKey] = positionKeysOf(build);
+  let names: readonly string[] = [];
+  let reportedCount = 0;
+  const report = (doneCount: number): void => {
+    // The checked pass begins at the first record again.
+    reportedCount = Math.max(reportedCount, doneCount);
+    onProgress?.({ task: "build", names, doneCount: reportedCount });
+  };
+  const stepOf =
+    (isBlind: boolean) =>
+    async (items: Writes, { doneCount }: Position) => {
+      const own = await indexesOfBuild(items, build);
+      // A checked pass trusts the entries behind it. Release 0.4 begins one at any time.
+      if (isBlind && (!mayBeCounted(own) || (await items.get(checkedKey)) !== undefined)) return undefined;
+      if (own.length === 0) return undefined;
+      names = own.map(({ name }) => name);
+      return stepOver(store, items, { build, own, isBlind, isFirst: doneCount === 0 });
+    };
+  await runPass(store, { positionKey: blindKey, stepIn: stepOf(true), report, signal });
+  if (await isCountedRight(store, build, { signal }))
+    await store.transact((items) => finish(items, build), { signal });
+  else await runPass(store, { positionKey: checkedKey, stepIn: stepOf(false), report, signal });
+}
+
+interface Step {
+  readonly build: string;
+  readonly own: readonly Index[];
+  readonly isBlind: boolean;
+  readonly isFirst: boolean;
+}
+
+function stepOver(store: Store, items: Writes, { build, own, isBlind, isFirst }: Step): PassStep {
+  const wanted: Claim[] = [];
+  let isCountable = true;
+  return {
+    visit(record) {
+      let sizeBytes = 0;
+      for (const index of own) {
+        checkArrays(store, index, record, record);
+        const claims = claimsOf(store, index, record);
+        if (index.unique && (claims.length === 0 || record.expiresAtMs !== undefined)) isCountable = false;
+        for (const claim of claims) {
+          wanted.push(claim);
+          sizeBytes += shippedBytesOf(claim, index.unique && !isBlind);
+        }
+      }
+      return sizeBytes;
+    },
+    async write(isLast) {
+      // A single step is not worth a count and a further commit.
+      const isChecked = !isBlind || (isFirst && isLast);
+      // In order, neighbours share the blocks that their check reads, and the locks.
+      wanted.sort((one, other) => (one.entry < other.entry ? -1 : Number(one.entry > other.entry)));
+      await moveEntries(store, items, { given: [], wanted, isBlind: !isChecked });
+      if (isChecked && isLast) await finish(items, build);
+      // The counts would differ anyway, so the checked pass begins at once.
+      else if (!isChecked && !isCountable)
+        items.put(positionKeysOf(build)[0], JSON.stringify({ doneCount: 0 }));
+    },
+  };
+}
+
+/** With several entries of one record, a surplus could make up for a duplicate. */
+function mayBeCounted(indexes: readonly Index[]): boolean {
+  const unique = indexes.filter((index) => index.unique);
+  return unique.length > 0 && !unique.some(({ fieldOptions }) => fieldOptions?.some(({ each }) => each));
+}
+
+/** True if the blind pass has ended, and each record has an entry of its own in each unique index. */
+async function isCountedRight(store: Store, build: string, options: SignalOptions): Promise<boolean> {
+  const hasEnded = async (items: Reads): Promise<boolean> =>
+    (await readJson<Position>(items, positionKeysOf(build)[1]))?.isDone === true;
+  const compare = async (items: Reads): Promise<boolean> => {
+    // The records come first: one that expires meanwhile can then make the counts differ, but not agree.
+    const recordsCount = await items.count({ prefix: RECORDS });
+    for (const { id, unique } of await indexesOfBuild(items, build))
+      if (unique && (await items.count({ prefix: ENTRIES + id })) !== recordsCount) return false;
+    return await hasEnded(items);
+  };
+  if (!(await store.read(hasEnded, options))) return false;
+  // A transaction would read everything again to validate it.
+  const moment = await store.takeMoment?.(options);
+  try {
+    return await (moment ?? store).read(compare, options);
+  } catch (error) {
+    // The checked pass needs no long transaction.
+    if (hasCode(error, "ERR_HOLDFAST_CONFLICT", "ERR_HOLDFAST_CLIENT_LIMIT")) return false;
+    throw error;
+  } finally {
+    moment?.release();
+  }
+}
+
+/** Makes the indexes ready, in place of those that they succeed. */
+async function finish(items: Writes, build: string): Promise<void> {
+  const own = await indexesOfBuild(items, build);
+  if (own.length === 0) return;
+  const others = (await readIndexes(items)).filter(({ name }) => named(own, name) === undefined);
+  await writeIndexes(items, [...others, ...own.map((index) => ({ ...index, build: undefined }))]);
+  for (const key of positionKeysOf(build)) items.delete(key);
+}
+
+async function indexesOfBuild(items: Reads, build: string): Promise<readonly Index[]> {
+  return (await readIndexes(items)).filter((index) => index.build === build);
+}

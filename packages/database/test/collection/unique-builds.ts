@@ -1,0 +1,58 @@
+/* A collection in a plain dataset, whose items a test can see. A mutant is a copy of this module. */
+import {
+  applyChanges,
+  checkIndexes,
+  declaredOf,
+  declareIndexes,
+  readIndexes,
+  type Writes,
+} from "@holdfast/collection/internal";
+import type { Dataset } from "@holdfast/item-store";
+import { expect } from "vitest";
+import { storeOver, subjectOf } from "../../src/collection/called-store.ts";
+
+export function collectionIn(dataset: Dataset) {
+  const plain = storeOver(subjectOf("users"), (body, options) => dataset.transaction(body, options?.signal));
+  const readEntries: string[] = [];
+  const noted = (items: Writes): Writes => ({
+    ...items,
+    getMany(keys) {
+      readEntries.push(...keys);
+      return items.getMany(keys);
+    },
+  });
+  const store: typeof plain = {
+    ...plain,
+    transact: (body, options) => plain.transact((items) => body(noted(items)), options),
+  };
+  return {
+    readEntries,
+    write: (changes: readonly { key: string; value?: unknown; expiresMs?: number }[]) =>
+      plain.transact((items) =>
+        applyChanges(
+          plain,
+          items,
+          changes.map(({ value, ...rest }) => ({
+            ...rest,
+            record: value === undefined ? undefined : { value, bytes: plain.codec.encode(value) },
+          })),
+        ),
+      ),
+    build: (indexes: unknown) => declareIndexes(store, declaredOf(indexes), {}),
+    async buildUpTo(count: number, indexes: unknown) {
+      const aborter = new AbortController();
+      const onProgress = ({ doneCount }: { doneCount: number }) => doneCount >= count && aborter.abort();
+      await expect(
+        declareIndexes(store, declaredOf(indexes), { onProgress, signal: aborter.signal }),
+      ).rejects.toThrow("cancelled");
+    },
+    /** Leaves the position that release 0.4 stores when it has passed the records up to `key`. */
+    checkAsRelease4: (key: string) =>
+      plain.transact(async (items) => {
+        const [index] = await readIndexes(items);
+        items.put(`b${index?.build}`, JSON.stringify({ after: `r${key}`, doneCount: 1 }));
+      }),
+    check: () => checkIndexes(plain, {}),
+    positions: () => plain.read((items) => items.count({ prefix: "b" })),
+  };
+}
