@@ -15,6 +15,9 @@ const ENTRY_BYTES = 512;
 /** A full cache admits one in so many of the blocks that are cheap to get again. A prime, so that no usual stride hides a block. */
 const ADMITTED_SHARE = 31;
 
+/** Such a block has one long value, which the cache of items keeps too. */
+export const LONG_BLOCK_BYTES = 32_768;
+
 /** A block in the cache. */
 export interface CachedBlock {
   readonly block: DataBlock;
@@ -58,9 +61,9 @@ export class BlockCache {
     return this.#usedBytes + blockBytes + ENTRY_BYTES <= this.#limitBytes;
   }
 
-  /** Decides whether to cache a block that is cheap to read again: always while there is room, then rarely, which favours frequent blocks. */
+  /** Decides whether to cache a block that is cheap to read again: a short one while there is room, otherwise rarely, which favours frequent blocks. */
   admits(blockBytes: number): boolean {
-    if (this.hasRoom(blockBytes)) return true;
+    if (blockBytes < LONG_BLOCK_BYTES && this.hasRoom(blockBytes)) return true;
     this.#offerCount = (this.#offerCount + 1) % ADMITTED_SHARE;
     return this.#offerCount === 0;
   }

@@ -7,7 +7,7 @@
 import { BLOCK_BYTES, type BlockDevice, blockOffset, invariant } from "@holdfast/environment";
 import type { FrameSpace } from "@holdfast/wire-format";
 import { frameSpace } from "@holdfast/wire-format/stable";
-import type { BlockCache, CachedBlock } from "./block-cache.ts";
+import { type BlockCache, type CachedBlock, LONG_BLOCK_BYTES } from "./block-cache.ts";
 import { type DataBlock, openDataBlock } from "./data-block.ts";
 import { StaleSegmentError } from "./errors.ts";
 import type { SegmentRef } from "./format.ts";
@@ -171,7 +171,9 @@ export class StoredBlocks {
     const near = this.#device.pageCache && this.blockIn(await this.readRun(number, number), number);
     const block = near ?? (await this.readFromDevice(number, number))[0];
     invariant(block !== undefined, "a read gives the block that was asked for");
-    this.keep(number, block);
+    const sizeBytes = this.sizeOf(number);
+    if (near === undefined || sizeBytes < LONG_BLOCK_BYTES || this.#cache.admits(sizeBytes))
+      this.keep(number, block);
     return block;
   }
 

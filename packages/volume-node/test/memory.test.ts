@@ -17,6 +17,15 @@ test.each([
   expect(memorySharesOf({ limitBytes: memory * MIB, processCount }, 256 * MIB).cacheBytes).toBe(cache * MIB);
 });
 
+test.each([
+  [640, 4, 8],
+  [512, 1, 16],
+  [8192, 1, 256],
+])("with %i MiB of memory and %i processes recent writes have %i MiB", (memory, processCount, writes) => {
+  const { memtableBytes } = memorySharesOf({ limitBytes: memory * MIB, processCount }, 256 * MIB);
+  expect(memtableBytes).toBe(writes * MIB);
+});
+
 test("four processes in 512 MiB merge without threads, and two have one each", () => {
   const hasThread = (processCount: number): boolean =>
     memorySharesOf({ limitBytes: 512 * MIB, processCount }, 256 * MIB).hasMergeThread;

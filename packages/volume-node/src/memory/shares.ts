@@ -20,6 +20,8 @@ export interface MemoryShares {
   readonly garbageBytes: number;
   /** False if merges run one at a time and without a thread, which takes some 20 MiB. */
   readonly hasMergeThread: boolean;
+  /** True if the merges of long values run one at a time. Each needs several megabytes, and a longer load has more of them at once. */
+  readonly hasLongMergesInTurn: boolean;
 }
 
 /** Holds the indexes of 400 million small items. */
@@ -31,6 +33,9 @@ const TEXT_HEAP_BYTES_MAX = 16 * MIB;
 /** Less would leave no room for the indexes of a lookup, and make tiny segments. */
 const PART_BYTES_MIN = 4 * MIB;
 
+/** A full memtable, and one that is being flushed. One store gains no speed from more, but a long load would fill it. */
+const MEMTABLES_BYTES = 16 * MIB;
+
 /** The limit of the journal's queue. */
 const WAITING_BYTES_MAX = 1024 * MIB;
 
@@ -38,6 +43,7 @@ const WAITING_BYTES_MAX = 1024 * MIB;
 const GARBAGE_BYTES_MAX = 16 * MIB;
 
 const MERGE_THREAD_SHARE_BYTES = 128 * MIB;
+const LONG_MERGES_SHARE_BYTES = 1024 * MIB;
 
 /** @param heapBytes - The limit of the thread's heap. Exhausting it ends the process, so text keys get little of it. */
 export function memorySharesOf(
@@ -50,9 +56,10 @@ export function memorySharesOf(
   return {
     cacheBytes: Math.min(CACHE_BYTES_MAX, partBytes),
     textHeapBytesMax: Math.min(TEXT_HEAP_BYTES_MAX, Math.floor(heapBytes / 128)),
-    memtableBytes: partBytes,
+    memtableBytes: Math.min(partBytes, Math.max(MEMTABLES_BYTES, Math.floor(partBytes / 2))),
     waitingBytes: Math.min(WAITING_BYTES_MAX, Math.floor(limitBytes / 2)),
     garbageBytes: Math.min(GARBAGE_BYTES_MAX, Math.floor(1.5 * partBytes)),
     hasMergeThread: shareBytes >= MERGE_THREAD_SHARE_BYTES,
+    hasLongMergesInTurn: shareBytes < LONG_MERGES_SHARE_BYTES,
   };
 }

@@ -66,7 +66,8 @@ export class ThreadedMerges implements MergeRunner {
   }
 
   async run(job: CompactionJob, ports: CompactionPorts): Promise<CompactionResult> {
-    if (!job.isMove && !memoryBudget().shares.hasMergeThread)
+    const { hasMergeThread, hasLongMergesInTurn } = memoryBudget().shares;
+    if (!job.isMove && (!hasMergeThread || (hasLongMergesInTurn && this.#hasLongItems(job))))
       return await this.#inTurn.run(() => runCompaction(job, ports));
     const thread = this.#threadFor(job);
     const result = thread === undefined ? undefined : await this.#runIn(thread, job, ports);
@@ -99,12 +100,15 @@ export class ThreadedMerges implements MergeRunner {
     }
   }
 
-  #threadFor({ isMove, upper, lower, newer }: CompactionJob): MergeThread | undefined {
-    const inputs = [...upper, ...lower, ...newer];
-    const blocks = blocksOf(inputs);
-    if (isMove || blocks < this.#limits.jobBlocksMin) return undefined;
+  #hasLongItems(job: CompactionJob): boolean {
+    const inputs = inputsOf(job);
     const itemCount = inputs.reduce((sum, ref) => sum + ref.itemCount, 0);
-    if (blocks >= this.#limits.longItemBlocks * itemCount) return undefined;
+    return blocksOf(inputs) >= Math.max(this.#limits.jobBlocksMin, this.#limits.longItemBlocks * itemCount);
+  }
+
+  #threadFor(job: CompactionJob): MergeThread | undefined {
+    const blocks = blocksOf(inputsOf(job));
+    if (job.isMove || blocks < this.#limits.jobBlocksMin || this.#hasLongItems(job)) return undefined;
     if (this.#thread !== undefined) return this.#thread;
     if (monotonicMs() < (this.#retryAtMs ?? 0) || isThreadPoolFull()) return undefined;
     this.#blocksWithoutThread += blocks;
@@ -140,4 +144,8 @@ export class ThreadedMerges implements MergeRunner {
       "no thread is available for merges; they run in the event loop",
     );
   }
+}
+
+function inputsOf({ upper, lower, newer }: CompactionJob): CompactionJob["upper"] {
+  return [...upper, ...lower, ...newer];
 }
