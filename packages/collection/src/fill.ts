@@ -9,6 +9,7 @@ import { hasCode, type SignalOptions } from "@holdfast/environment/internal";
 import { checkArrays } from "./array-paths.ts";
 import { type Claim, claimsOf, moveEntries } from "./claims.ts";
 import { type Index, named, readIndexes, writeIndexes } from "./definitions.ts";
+import { NotUniqueError } from "./errors.ts";
 import { ENTRIES, positionKeysOf, readJson, RECORDS } from "./layout.ts";
 import { type PassStep, type Position, runPass, shippedBytesOf } from "./pass.ts";
 import type { Reads, Store, Writes } from "./ports.ts";
@@ -74,13 +75,19 @@ function stepOver(store: Store, items: Writes, { build, own, isBlind, isFirst }:
       const isChecked = !isBlind || (isFirst && isLast);
       // In order, neighbours share the blocks that their check reads, and the locks.
       wanted.sort((one, other) => (one.entry < other.entry ? -1 : Number(one.entry > other.entry)));
-      await moveEntries(store, items, { given: [], wanted, isBlind: !isChecked });
+      await moveEntries(store, items, { given: [], wanted, isBlind: !isChecked }).catch(blameLater);
       if (isChecked && isLast) await finish(items, build);
       // The counts would differ anyway, so the checked pass begins at once.
       else if (!isChecked && !isCountable)
         items.put(positionKeysOf(build)[0], JSON.stringify({ doneCount: 0 }));
     },
   };
+}
+
+/** A blind pass leaves an entry to the later of two records, which is still the one to name as the duplicate. */
+function blameLater(error: unknown): never {
+  if (!(error instanceof NotUniqueError) || error.facts.key > error.facts.otherKey) throw error;
+  throw new NotUniqueError({ ...error.facts, key: error.facts.otherKey, otherKey: error.facts.key });
 }
 
 /** With several entries of one record, a surplus could make up for a duplicate. */

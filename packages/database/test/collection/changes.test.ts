@@ -31,7 +31,7 @@ test("a unique index that meets duplicates fails with their keys, and leaves the
   const { db, older } = await unindexed(300);
   await older.put("twin", { email: "0@example.org" });
 
-  await expect(usersOf(db)).rejects.toMatchObject({ facts: { key: "00000", otherKey: "twin" } });
+  await expect(usersOf(db)).rejects.toMatchObject({ facts: { key: "twin", otherKey: "00000" } });
 
   expect(await older.indexes()).toEqual([]);
   expect(await older.check()).toMatchObject({ recordsCount: 301, entriesCount: 0 });
