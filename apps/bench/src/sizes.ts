@@ -217,8 +217,13 @@ export const FULL_SIZES: Sizes = {
   },
   clients: { count: 1000, durationMs: 5000 },
   start: { rounds: 41 },
-  load: { megabytes: [100, 1000] },
-  collections: { counts: [100_000, 1_000_000], rounds: 9, callsCount: 300, hasSqlite: true },
+  load: {
+    loads: [
+      { megabytes: 100, rounds: 3 },
+      { megabytes: 1000, rounds: 3 },
+    ],
+  },
+  collections: { counts: [100_000, 1_000_000], buildRounds: 3, rounds: 9, callsCount: 300, hasSqlite: true },
   open: { rounds: 11, settleMs: 10_000, idleMs: 20_000, hasSqlite: true },
   mixes: {
     rounds: 3,
@@ -299,8 +304,8 @@ export const QUICK_SIZES: Sizes = {
   },
   clients: { count: 200, durationMs: 1000 },
   start: { rounds: 11 },
-  load: { megabytes: [100] },
-  collections: { counts: [5000, 50_000], rounds: 3, callsCount: 200, hasSqlite: true },
+  load: { loads: [{ megabytes: 100, rounds: 1 }] },
+  collections: { counts: [5000, 50_000], buildRounds: 1, rounds: 3, callsCount: 200, hasSqlite: true },
   open: { rounds: 5, settleMs: 10_000, idleMs: 5000, hasSqlite: true },
   mixes: {
     rounds: 1,

@@ -74,8 +74,15 @@ const TINY: Sizes = {
     hasSqlite: false,
     command: inject("command"),
   },
-  load: { megabytes: [1], command: inject("command") },
-  collections: { counts: [20, 40], rounds: 1, callsCount: 2, hasSqlite: false, command: inject("command") },
+  load: { loads: [{ megabytes: 1, rounds: 1 }], command: inject("command") },
+  collections: {
+    counts: [20, 40],
+    buildRounds: 1,
+    rounds: 1,
+    callsCount: 2,
+    hasSqlite: false,
+    command: inject("command"),
+  },
   mixes: {
     rounds: 1,
     keysCount: 30,

@@ -4,7 +4,7 @@
  * One process fills a store, a second builds its indexes, and a third makes the calls. Each round visits both stores at both sizes, so the
  * growth from one size to the other holds on a noisy machine.
  */
-import { mkdtemp } from "node:fs/promises";
+import { mkdir, mkdtemp, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { builtSqlite, installPackage, moduleBeside } from "@holdfast/real-faults";
 import { type Row, rowOf } from "../contest.ts";
@@ -17,6 +17,8 @@ import { PAGE_LENGTH } from "./users.ts";
 /** Work of the suite. */
 export interface CollectionsSizes {
   readonly counts: readonly [small: number, large: number];
+  /** How often each store is filled and gets its indexes. The calls use the last one. */
+  readonly buildRounds: number;
   readonly rounds: number;
   /** The calls of each kind in one round. */
   readonly callsCount: number;
@@ -56,10 +58,13 @@ export function measureCollections(sizes: CollectionsSizes): Promise<readonly Ro
       for (const count of sizes.counts)
         sides.push({ ...store, count, folder: await mkdtemp(join(directory, "users-")) });
     const builds: Sample[] = [];
-    for (const side of sides) {
-      await runTasks([side], ["fill"], sizes);
-      builds.push(...(await runTasks([side], ["build", "memory"], sizes)));
-    }
+    for (let round = 0; round < sizes.buildRounds; round += 1)
+      for (const side of sides) {
+        await rm(side.folder, { recursive: true });
+        await mkdir(side.folder);
+        await runTasks([side], ["fill"], sizes);
+        builds.push(...(await runTasks([side], ["build", "memory"], sizes)));
+      }
     const rounds = Array.from({ length: 1 + sizes.rounds }, () => CALLS.map(([task]) => task));
     const calls = await runTasks(sides, rounds.flat(), sizes);
     // The first round compiles the code.

@@ -27,6 +27,7 @@ export const RUNS: ReadonlyMap<string, string> = new Map([
   ["locks", "locks --quick"],
   ["reads", "reads --quick"],
   ["items", "items --quick"],
+  ["segments", "segments --quick"],
   ["level", "level --quick"],
   ["clients", "clients"],
   ["objects", "objects --quick"],
