@@ -136,8 +136,7 @@ export function sealBlock(identity: BlockIdentity, payload: Uint8Array): Uint8Ar
  * @throws RangeError when the block or the payload has an impossible length.
  */
 export function resealBlock(identity: BlockIdentity, length: number, block: Uint8Array): void {
-  if (block.length !== BLOCK_BYTES)
-    throw new RangeError(`a block must have ${BLOCK_BYTES} bytes, not ${block.length}`);
+  checkBlock(block);
   checkLength(length);
   block.fill(0, BlockHeader.sizeBytes + length);
   const view = new DataView(block.buffer, block.byteOffset, BLOCK_BYTES);
@@ -163,6 +162,10 @@ const OPENED = new Uint8Array(BLOCK_BYTES);
 const OPENED_VIEW = new DataView(OPENED.buffer);
 const OPENED_WORDS = new Int32Array(OPENED.buffer);
 const checkObject = objectWith();
+
+function checkBlock({ length }: Uint8Array): void {
+  if (length !== BLOCK_BYTES) throw new RangeError(`a block must have ${BLOCK_BYTES} bytes, not ${length}`);
+}
 
 function checkLength(payloadBytes: number): void {
   if (payloadBytes > BLOCK_PAYLOAD_BYTES)
@@ -245,6 +248,7 @@ export function openReferencedBlock(
 
 /** The reference to a sealed block. */
 export function refTo(block: Uint8Array): BlockRef {
+  checkBlock(block);
   const view = new DataView(block.buffer, block.byteOffset, BLOCK_BYTES);
   return { address: view.getBigUint64(16, true), seq: view.getBigUint64(40, true), hash: hash128(block) };
 }

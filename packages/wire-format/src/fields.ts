@@ -3,10 +3,12 @@
  */
 import { utf8 } from "@holdfast/environment";
 import {
+  checkBoolean,
   checkBytes,
   checkText,
   copyBytes,
   described,
+  integerIn,
   U64_MAX,
   wrongType,
 } from "@holdfast/environment/stable";
@@ -52,7 +54,8 @@ export const u53: Field<number> = {
   kind: "u53",
   sizeBytes: 8,
   write(view, offset, value) {
-    if (!Number.isSafeInteger(value) || value < 0) throw new RangeError(`u53 cannot hold ${value}`);
+    if (!Number.isSafeInteger(value) || value < 0)
+      throw new RangeError(`u53 cannot hold ${described(value)}`);
     view.setUint32(offset, value >>> 0, true);
     view.setUint32(offset + 4, Math.floor(value / 2 ** 32), true);
   },
@@ -79,7 +82,10 @@ export const u64: Field<bigint> = {
 export const flag: Field<boolean> = {
   kind: "flag",
   sizeBytes: 1,
-  write: (view, offset, value) => view.setUint8(offset, value ? 1 : 0),
+  write(view, offset, value) {
+    checkBoolean("value", value);
+    view.setUint8(offset, value ? 1 : 0);
+  },
   read(view, offset) {
     const value = view.getUint8(offset);
     if (value > 1) throw new RangeError(`flag is ${value}`);
@@ -89,6 +95,7 @@ export const flag: Field<boolean> = {
 
 /** Exactly `count` bytes. Reading copies. */
 export function bytes(count: number): Field<Uint8Array> {
+  integerIn(0, Number.MAX_SAFE_INTEGER)("count", count);
   return {
     kind: `bytes(${count})`,
     sizeBytes: count,
@@ -141,17 +148,21 @@ export function text(maxBytes: number): Field<string> {
 
 /** Up to `maxCount` values of one kind: a u16 count, the values, zeros. */
 export function list<T>(of: Field<T>, maxCount: number): Field<readonly T[]> {
+  checkField("of", of);
   checkMaximum(maxCount);
   const sizeBytes = 2 + of.sizeBytes * maxCount;
   return {
     kind: `list(${of.kind},${maxCount})`,
     sizeBytes,
     write(view, offset, values) {
+      if (!hasEntries(values)) throw wrongType("value", "an array", values);
       if (values.length > maxCount)
         throw new RangeError(`at most ${maxCount} entries, ${values.length} given`);
       new Uint8Array(view.buffer, view.byteOffset + offset, sizeBytes).fill(0);
       view.setUint16(offset, values.length, true);
-      values.forEach((value, index) => of.write(view, offset + 2 + index * of.sizeBytes, value));
+      // Not `forEach`, which would leave a zero for each gap.
+      for (let index = 0; index < values.length; index += 1)
+        of.write(view, offset + 2 + index * of.sizeBytes, values[index] as T);
     },
     read(view, offset) {
       const count = view.getUint16(offset, true);
@@ -162,6 +173,16 @@ export function list<T>(of: Field<T>, maxCount: number): Field<readonly T[]> {
       return values;
     },
   };
+}
+
+/** Refuses what is no field, such as `text` without its limit, or a kind of a message. */
+export function checkField(name: string, field: Field<unknown>): void {
+  if (typeof field?.write !== "function") throw wrongType(name, "a field such as u32 or text(20)", field);
+}
+
+/** True for arrays, typed ones included. */
+function hasEntries(value: unknown): boolean {
+  return Array.isArray(value) || (ArrayBuffer.isView(value) && "length" in value);
 }
 
 /** The bytes of a {@link blob}, not copied. */

@@ -107,6 +107,8 @@ export function encodeFrame(header: Partial<FrameHeader & BatchNumbers>, body: U
   objectWith()("header", header);
   checkBytes("body", body);
   const { id = 0, command = 0, error = 0, flags = 0, seq = 0, recvSeq = 0 } = header;
+  if (flags > FRAME_FLAG_RESPONSE)
+    throw new RangeError(`flags must be 0 or FRAME_FLAG_RESPONSE, not ${flags}`);
   const space = frameSpace(new Uint8Array(LONE_FRAME_BYTES + body.length));
   const end = writeFrame(space, BATCH_HEADER_BYTES, { id, command, error, flags }, body);
   writeBatchHeader(space, 0, { seq, recvSeq }, { frames: space, start: BATCH_HEADER_BYTES, end });

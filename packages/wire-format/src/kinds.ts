@@ -2,7 +2,7 @@
  * Kinds of values in messages, each with its limit.
  */
 import { isBytes } from "@holdfast/environment";
-import type { Kind } from "./message.ts";
+import { checkKind, type Kind } from "./message.ts";
 
 /** Unsigned integer up to 2^32−1, a number. */
 export const uint: Kind<number> = {
@@ -63,9 +63,16 @@ export function binary(bytesMax: number): Kind<Uint8Array> {
 
 /** At most `countMax` values of one kind. */
 export function array<T>(of: Kind<T>, countMax: number): Kind<readonly T[]> {
+  checkKind("of", of);
   return {
     kind: `array(${of.kind},${countMax})`,
-    pack: (values) => checkCount(values).map((value) => of.pack(value)),
+    pack(values) {
+      if (!Array.isArray(values)) throw new RangeError("not an array");
+      // Not `map`, which would not check the gaps.
+      const data: unknown[] = [];
+      for (const value of checkCount<T>(values)) data.push(of.pack(value));
+      return data;
+    },
     unpack(data) {
       if (!Array.isArray(data)) throw new RangeError("not an array");
       return checkCount<unknown>(data).map((entry) => of.unpack(entry));
@@ -81,6 +88,7 @@ export function array<T>(of: Kind<T>, countMax: number): Kind<readonly T[]> {
 
 /** A value or undefined, which travels as nil. */
 export function optional<T>(of: Kind<T>): Kind<T | undefined> {
+  checkKind("of", of);
   return {
     kind: `optional(${of.kind})`,
     pack: (value) => (value === undefined ? null : of.pack(value)),

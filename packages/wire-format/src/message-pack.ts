@@ -102,6 +102,7 @@ export function unpackData(name: string, bytes: Uint8Array): unknown {
 function addPieces(pieces: (number | Uint8Array)[], data: unknown, depth: number): number {
   if (Array.isArray(data)) {
     if (data.length > 0 && depth === MESSAGE_DEPTH_MAX) throw new RangeError(`nests deeper than ${depth}`);
+    if (data.length > ARRAY_LENGTH_MAX) throw new RangeError(`an array has over ${ARRAY_LENGTH_MAX} entries`);
     if (data.length < 16) pieces.push(FIX_ARRAY + data.length);
     else addSized(pieces, ARRAY, data.length, Math.max(data.length, 0x100));
     let sizeBytes = 0;

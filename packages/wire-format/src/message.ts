@@ -4,7 +4,7 @@
  * Nothing that arrives is trusted: extension types, maps, nesting beyond the declared shape, bytes behind the value
  * and lengths beyond the declared limits are refused. Maps never occur, so neither do prototype keys.
  */
-import { messageOf } from "@holdfast/environment/stable";
+import { checkBytes, messageOf, wrongType } from "@holdfast/environment/stable";
 import { MessageError } from "./errors.ts";
 import { packData, unpackData } from "./message-pack.ts";
 
@@ -47,11 +47,13 @@ export function openMessage<V>(name: string, shape: Shape<V>): MessageCodec<V> {
 
 function codecOf<V>(name: string, shape: Shape<V>, end: "" | "+"): MessageCodec<V> {
   const entries = Object.entries(shape) as [keyof V & string, Kind<V[keyof V & string]>][];
+  for (const [key, kind] of entries) checkKind(`${name}.${key}`, kind);
   const signature = `${name}[${entries.map(([key, kind]) => `${key}:${kind.kind}`).join(",")}]${end}`;
   const fields = entries.map(([key, kind]) => ({ key, kind }));
   return { name, kind: signature, signature, pack, unpack, encode, decode };
 
   function pack(value: V): unknown {
+    if (typeof value !== "object" && fields.length > 0) throw new RangeError("not an object");
     const data: unknown[] = [];
     try {
       for (const { key, kind } of fields) data.push(kind.pack(value[key]));
@@ -88,6 +90,7 @@ function codecOf<V>(name: string, shape: Shape<V>, end: "" | "+"): MessageCodec<
   }
 
   function decode(bytes: Uint8Array): V {
+    checkBytes("bytes", bytes);
     const data = unpackData(name, bytes);
     try {
       return unpack(data);
@@ -95,6 +98,11 @@ function codecOf<V>(name: string, shape: Shape<V>, end: "" | "+"): MessageCodec<
       throw shapeError(name, cause);
     }
   }
+}
+
+/** Refuses what is no kind, such as `string` without its limit, or a field of a struct. */
+export function checkKind(name: string, kind: Kind<unknown>): void {
+  if (typeof kind?.pack !== "function") throw wrongType(name, "a kind such as uint or string(20)", kind);
 }
 
 function fieldError(key: string | undefined, cause: unknown): RangeError {

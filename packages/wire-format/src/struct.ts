@@ -6,7 +6,7 @@
  */
 import { isRangeError, isTypeError } from "@holdfast/environment";
 import { checkBytes } from "@holdfast/environment/stable";
-import type { Field } from "./fields.ts";
+import { checkField, type Field } from "./fields.ts";
 
 /** The codec of one struct; it is itself a field, so structs nest. */
 export interface StructCodec<V> extends Field<V> {
@@ -35,6 +35,7 @@ export function struct<V>(name: string, layout: { readonly [K in keyof V]-?: Fie
   const entries = Object.entries(layout) as [keyof V & string, Field<V[keyof V & string]>][];
   let sizeBytes = 0;
   const placed = entries.map(([key, field]) => {
+    checkField(`${name}.${key}`, field);
     const offset = sizeBytes;
     sizeBytes += field.sizeBytes;
     return { key, field, offset };
