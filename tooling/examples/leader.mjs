@@ -1,10 +1,11 @@
-import { openBlockDevice } from "@holdfast/block-device";
-import { nodeClock as clock, nodeRandom as random } from "@holdfast/platform-node";
+import { openBlockDevice, warnOfMount } from "@holdfast/block-device";
+import { nodeClock as clock, nodeRandom as random, processWarnings } from "@holdfast/platform-node";
 import { formatElection, lead } from "@holdfast/quorum";
 
 const [path, isNew] = process.argv.slice(2);
 const device = await openBlockDevice(path);
-if (isNew) await formatElection({ device, random });
+await warnOfMount(path, processWarnings);
+if (isNew) await formatElection({ device, clock, random, overwrite: false });
 const leader = await lead({ device, clock, random });
 process.on("SIGTERM", () => leader.resign());
 console.log(`leading with token ${leader.token}`);

@@ -1,6 +1,7 @@
 export { type CreateOptions, createVolumeFile } from "./create-volume-file.ts";
 export { detectForeignSignature, type ForeignSignature } from "./foreign-signature.ts";
 export { removeMemoryDevice } from "./memory-device.ts";
+export { warnOfMount } from "./mount-warnings.ts";
 export type { NbdDevice } from "./nbd/nbd-device.ts";
 export type { NbdLimits } from "./nbd/nbd-limits.ts";
 export { type NbdOptions, openNbdDevice } from "./nbd/open-nbd-device.ts";

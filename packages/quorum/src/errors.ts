@@ -123,7 +123,9 @@ export class ResignedError extends HoldfastError<"ERR_HOLDFAST_RESIGNED", { read
 /** Codes of {@link ElectionDeviceError}. */
 export type ElectionDeviceErrorCode =
   | "ERR_HOLDFAST_ELECTION_EXISTS"
+  | "ERR_HOLDFAST_ELECTION_IN_USE"
   | "ERR_HOLDFAST_ELECTION_MISSING"
+  | "ERR_HOLDFAST_ELECTION_OCCUPIED"
   | "ERR_HOLDFAST_ELECTION_TOO_SMALL"
   | "ERR_HOLDFAST_RENEWAL_INTERRUPTED";
 

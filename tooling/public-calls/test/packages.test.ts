@@ -49,6 +49,10 @@ describe("block-device", async () => {
       call: blockDevice.detectForeignSignature,
       arguments: [argument("device", device)],
     },
+    warnOfMount: {
+      call: blockDevice.warnOfMount,
+      arguments: [argument("url", "memory:calls", "text"), argument("log", platformNode.processWarnings)],
+    },
     isNbdUrl: { call: blockDevice.isNbdUrl, arguments: [argument("url", "nbd:", "text")] },
     usableMemoryBytes: { call: blockDevice.usableMemoryBytes, arguments: [] },
     removeMemoryDevice: {
@@ -71,7 +75,7 @@ describe("block-device", async () => {
     `
     checkMayFlush readFolder readSome readSomeInPool syncInPool
     InFlight Negotiation ReplyParser containerMemory devicePath isOnLocalDisk keepsSockets lastingIdentity mountOf
-    isOnNetwork mountHazards parseNbdUrl warnOfMount
+    isOnNetwork mountHazards parseNbdUrl
     deviceNumberOf
     checkRoomForThread closeDescriptor isThreadPoolFull openDescriptor readTextFile realPath statDescriptor statFileSystem statLink statPath syncDescriptor writeSome
     syncNow
@@ -485,6 +489,7 @@ describe("wire-format", () => {
     wireFormat,
     calls,
     `
+    checkField checkKind
     FrameParser array batchLength batchRecvSeq batchSeq binary blob bytes checkKey checkRange
     compareBytes copyRange counterAt crc32c crc32cOfView equalBytes
     formatHash frameBytesAt frameIdAt frameSpace framesChecksum hash128 initialLanes keyAfter

@@ -1,8 +1,17 @@
 /*
  * Formats, opens and renews a device that holds only an election.
  */
-import { BLOCK_BYTES, type BlockDevice, type Random, blockOffset } from "@holdfast/environment";
-import { checkBytes, copyBytes, objectWith } from "@holdfast/environment/stable";
+import {
+  BLOCK_BYTES,
+  type BlockDevice,
+  type Clock,
+  type OptionChecks,
+  type Random,
+  blockOffset,
+} from "@holdfast/environment";
+import { checkBoolean, checkBytes, checkOptions, copyBytes, objectWith } from "@holdfast/environment/stable";
+import { BlockHeader, BlockType } from "@holdfast/wire-format";
+import { BLOCK_MAGIC } from "@holdfast/wire-format/stable";
 import {
   ELECTION_HEADER_BLOCKS,
   type ElectionHeader,
@@ -14,36 +23,62 @@ import {
   termsFor,
 } from "../election-header.ts";
 import { ElectionDeviceError } from "../errors.ts";
-import { formatQuorum } from "../format.ts";
+import { formatQuorum, type FormattedBlock } from "../format.ts";
+import { checkRecordFits } from "../record.ts";
 import type { QuorumRegion } from "../region.ts";
 import type { IoPorts } from "./block-io.ts";
+import { FormatClaim, isClaimBlock, pause } from "./format-claim.ts";
+import { HintChanges } from "./hint-changes.ts";
 import { readRecordToRenew, renewQuorum } from "./renew-quorum.ts";
 import { writeBlocks } from "./write-blocks.ts";
 
 const checkDevice = objectWith("read", "write", "flush");
 
-/** The ports of `formatElection`. */
+/** The ports of `formatElection`, and its one option. */
 export interface FormatElectionPorts {
   readonly device: BlockDevice;
   readonly random: Pick<Random, "u64">;
+  /** Paces the wait while another process formats the device. Without it, that wait keeps reading the device. */
+  readonly clock?: Clock;
+  /** If false, a device that holds other data is refused. Default true. */
+  readonly overwrite?: boolean;
 }
 
+const FORMAT_OPTIONS: OptionChecks<FormatElectionPorts> = {
+  device: checkDevice,
+  random: objectWith("u64"),
+  clock: objectWith("now", "at"),
+  overwrite: checkBoolean,
+};
+
+/** The blocks that are read, or written and flushed, in one step. */
+const STEP_BLOCKS = 256;
+
+/** A renewal watches the hints for so many looks, which is ten heartbeats at default times. */
+const RENEWAL_LOOKS = 10;
+
+const ELECTION_TYPES: ReadonlySet<number> = new Set(
+  (["election", "hint", "pristine", "splitterX", "splitterY", "record"] as const).map(
+    (name) => BlockType[name],
+  ),
+);
+
 /**
- * Formats a device for an election. Its content is lost, but a device that already holds an election is refused. Call it once, from one
- * process.
+ * Formats a device for an election. A device that already holds one is refused. Of several calls at once, one formats the device, and the
+ * others are refused when it has finished.
  *
  * @param state - The first leader's `state`, at most `RECORD_PAYLOAD_BYTES_MAX` bytes. Default: empty.
- * @throws ElectionDeviceError `ERR_HOLDFAST_ELECTION_EXISTS`, `ERR_HOLDFAST_ELECTION_TOO_SMALL`.
+ * @throws ElectionDeviceError `ERR_HOLDFAST_ELECTION_EXISTS`, `ERR_HOLDFAST_ELECTION_TOO_SMALL`, `ERR_HOLDFAST_ELECTION_OCCUPIED`.
  */
 export async function formatElection(
   ports: FormatElectionPorts,
   state: Uint8Array = new Uint8Array(0),
 ): Promise<void> {
-  objectWith()("ports", ports);
-  const { device, random } = ports;
-  checkDevice("device", device);
-  objectWith("u64")("random", random);
+  checkOptions<FormatElectionPorts>("ports", ports, FORMAT_OPTIONS);
+  for (const port of ["device", "random"] as const) FORMAT_OPTIONS[port](port, ports[port]);
+  const { device, random, overwrite = true } = ports;
   checkBytes("state", state);
+  checkRecordFits({ address: "", payload: state });
   // Both copies of the first record must be equal, even if the caller changes its array meanwhile.
   const firstState = copyBytes(state);
   const terms = termsFor(device.sizeBytes);
@@ -53,16 +88,77 @@ export async function formatElection(
       `an election needs at least 120 KiB, ${device.url} has ${device.sizeBytes} bytes`,
       device.url,
     );
-  if ((await readHeader(device)) !== undefined)
-    throw new ElectionDeviceError(
-      "ERR_HOLDFAST_ELECTION_EXISTS",
-      `${device.url} already holds an election; to make a new one, use another file or zero its first 8 KiB`,
-      device.url,
-    );
   const header = newElectionHeader(terms);
-  const fsid = random.u64();
-  await writeBlocks(formatQuorum(electionRegion(fsid, header), firstState), device);
+  await refuseElection(device);
+  if (!overwrite) await refuseData(device, electionRegion(0n, header));
+  const claim = new FormatClaim(device);
+  for (;;) {
+    const fsid = random.u64();
+    if (await claim.take(fsid)) {
+      // The claim of a process that has finished is gone.
+      await refuseElection(device);
+      const blocks = formatQuorum(electionRegion(fsid, header), firstState);
+      if (await writeElection(device, { fsid, header, blocks }, claim)) return;
+    }
+    await pause(ports);
+    await refuseElection(device);
+  }
+}
+
+/** False if the claim was lost. */
+async function writeElection(
+  device: BlockDevice,
+  { fsid, header, blocks }: FoundElection & { readonly blocks: Iterable<FormattedBlock> },
+  claim: FormatClaim,
+): Promise<boolean> {
+  const [step, ofClaim]: [FormattedBlock[], FormattedBlock[]] = [[], []];
+  for (const block of blocks) {
+    (isClaimBlock(block.address) ? ofClaim : step).push(block);
+    if (step.length < STEP_BLOCKS) continue;
+    await writeBlocks(step.splice(0), device);
+    if (!(await claim.keep())) return false;
+  }
+  await writeBlocks(step, device);
+  if (!(await claim.keep())) return false;
   await writeHeader(device, fsid, header);
+  await writeBlocks(ofClaim, device);
+  return true;
+}
+
+async function refuseElection(device: BlockDevice): Promise<void> {
+  if ((await readHeader(device)) === undefined) return;
+  throw new ElectionDeviceError(
+    "ERR_HOLDFAST_ELECTION_EXISTS",
+    `${device.url} already holds an election; to make a new one, use another file or zero its first 8 KiB`,
+    device.url,
+  );
+}
+
+/** Looks at all blocks that would be overwritten. Those of an election are no data, so that an interrupted format can be repeated. */
+async function refuseData(device: BlockDevice, region: QuorumRegion): Promise<void> {
+  const end = Number(region.recordsCopyBlock) + 2 * region.termsMax;
+  for (let start = 0; start < end; start += STEP_BLOCKS) {
+    const bytes = new Uint8Array(Math.min(STEP_BLOCKS, end - start) * BLOCK_BYTES);
+    await device.read(blockOffset(BigInt(start)), bytes);
+    for (let at = 0; at < bytes.length; at += BLOCK_BYTES) {
+      const [block, own] = [bytes.subarray(at, at + BLOCK_BYTES), BigInt(start + at / BLOCK_BYTES)];
+      if (isBlankOrOwn(block, own)) continue;
+      // The read may have met a write of another process that formats the device.
+      await device.read(blockOffset(own), block);
+      if (isBlankOrOwn(block, own)) continue;
+      throw new ElectionDeviceError(
+        "ERR_HOLDFAST_ELECTION_OCCUPIED",
+        `${device.url} holds other data (in block ${own}): check the path, or pass overwrite: true to destroy it`,
+        device.url,
+      );
+    }
+  }
+}
+
+function isBlankOrOwn(block: Uint8Array, own: bigint): boolean {
+  const { magic, type, address } = BlockHeader.decode(block.subarray(0, BlockHeader.sizeBytes));
+  if (magic !== BLOCK_MAGIC) return block.every((byte) => byte === 0);
+  return address === own && ELECTION_TYPES.has(type);
 }
 
 /**
@@ -84,11 +180,11 @@ export async function openElection(device: BlockDevice): Promise<QuorumRegion> {
 }
 
 /**
- * Renews the terms of a device; tokens keep increasing. Every process that ever took part must be stopped and have no write in flight. This is
- * not checked. After an interruption, run it again; nothing is lost.
+ * Renews the terms of a device; tokens keep increasing. Every process that ever took part must be stopped and have no write in flight. A
+ * running one is noticed, but a paused one is not. After an interruption, run it again; nothing is lost.
  *
  * @throws CorruptionError `ERR_HOLDFAST_RECORD_CORRUPT`: nothing was written.
- * @throws ElectionDeviceError `ERR_HOLDFAST_ELECTION_MISSING`, `ERR_HOLDFAST_ELECTION_TOO_SMALL`.
+ * @throws ElectionDeviceError `ERR_HOLDFAST_ELECTION_MISSING`, `ERR_HOLDFAST_ELECTION_TOO_SMALL`, `ERR_HOLDFAST_ELECTION_IN_USE`.
  */
 export async function renewElection(ports: IoPorts): Promise<void> {
   objectWith()("ports", ports);
@@ -96,10 +192,27 @@ export async function renewElection(ports: IoPorts): Promise<void> {
   checkDevice("device", device);
   const { fsid, header } = await findElection(device);
   const region = electionRegion(fsid, header);
-  if (!header.isRenewing) await readRecordToRenew(region, ports);
+  if (!header.isRenewing) {
+    await refuseRunning(region, ports);
+    await readRecordToRenew(region, ports);
+  }
   await writeHeader(device, fsid, { ...header, isRenewing: true });
   await renewQuorum(region, ports);
   await writeHeader(device, fsid, { ...header, generation: header.generation + 1, isRenewing: false });
+}
+
+/** Leaders and candidates write hints while they run. */
+async function refuseRunning(region: QuorumRegion, ports: IoPorts): Promise<void> {
+  const hints = new HintChanges(region, ports.device);
+  if ((await hints.read()).length === 0) return;
+  for (let count = 0; count < RENEWAL_LOOKS; count += 1) await pause(ports);
+  const [news] = await hints.read();
+  if (news === undefined) return;
+  throw new ElectionDeviceError(
+    "ERR_HOLDFAST_ELECTION_IN_USE",
+    `"${news.address}" takes part in the election on ${ports.device.url}: stop all such processes before a renewal`,
+    ports.device.url,
+  );
 }
 
 async function findElection(device: BlockDevice): Promise<FoundElection> {

@@ -116,6 +116,8 @@ export async function lead(options: LeadOptions): Promise<Leader> {
   const timing = timingOf(options.timing);
   if (name === "")
     throw new TypeError("a leader's name must not be empty: an empty name marks a resigned leader");
+  if ("isReadOnly" in device && device.isReadOnly === true)
+    throw new TypeError(`${device.url} was opened read-only, but a candidate must write to it`);
   checkRecordFits({ address: name, payload: new Uint8Array(0) });
   const region = await openElection(device);
   const [ports, rid] = [{ device, clock, random, log }, newRid(random)];

@@ -1,4 +1,4 @@
-import { BLOCK_BYTES, DeviceError, HoldfastError } from "@holdfast/environment";
+import { BLOCK_BYTES, deferred, DeviceError, HoldfastError } from "@holdfast/environment";
 import { describe, expect, test } from "vitest";
 import {
   DEFAULT_QUORUM_TIMING,
@@ -72,6 +72,81 @@ describe("a device for an election", () => {
     });
 
     expect(await during(world, openElection(ports.device))).toMatchObject({ termsMax: 97, generation: 0 });
+  });
+
+  test("that several processes format at once is made by one, and keeps what its leader saves", async () => {
+    for (let afterMs = 0; afterMs < 14; afterMs += 1) {
+      const world = new World();
+      const [made, leaders]: [number[], Progress<Leader>[]] = [[], []];
+      const start = async (number: number): Promise<Leader> => {
+        await formatElection(world.ports(), Uint8Array.of(number)).then(
+          () => made.push(number),
+          (error: unknown) => expect(codeOf(error)).toBe("ERR_HOLDFAST_ELECTION_EXISTS"),
+        );
+        const leader = await lead({ ...world.ports(), timing: { electionTimeoutMs: 400 } });
+        await leader.save(Uint8Array.of(...leader.state, 9));
+        await leader.resign();
+        return leader;
+      };
+      for (const number of [1, 2, 3]) {
+        leaders.push(follow(start(number)));
+        await world.pass(afterMs);
+      }
+      await world.pass(8000);
+
+      expect(made).toHaveLength(1);
+      expect(leaders.map(({ error }) => error)).toEqual([undefined, undefined, undefined]);
+      expect(new Set(leaders.map(({ value }) => value?.token)).size).toBe(3);
+      expect([...(await leaderOf(world)).state]).toEqual([...made, 9, 9, 9]);
+    }
+  });
+
+  test("whose format was interrupted can be formatted, and the first process then gives up", async () => {
+    const world = new World();
+    world.bytes.fill(0);
+    const ports = world.ports();
+    const resumed = deferred<void>();
+    let flushesCount = 0;
+    const flush = () => ((flushesCount += 1) === 1 ? resumed.promise : ports.device.flush());
+    const first = follow(formatElection({ ...ports, device: { ...ports.device, flush } }));
+    await world.pass(100);
+
+    await during(world, formatElection({ ...ports, overwrite: false }, Uint8Array.of(2)), 7000);
+    const { writesCount } = world;
+    resumed.resolve();
+    await world.pass(1000);
+
+    expect([codeOf(first.error), world.writesCount]).toEqual(["ERR_HOLDFAST_ELECTION_EXISTS", writesCount]);
+    expect([...(await leaderOf(world)).state]).toEqual([2]);
+  });
+
+  test("is not made over other data, if the caller says so", async () => {
+    const world = new World();
+    world.bytes.fill(0);
+    world.bytes[300 * BLOCK_BYTES + 77] = 1;
+
+    const refused = follow(formatElection({ ...world.ports(), overwrite: false }));
+    await world.pass(1000);
+
+    expect([codeOf(refused.error), world.writesCount]).toEqual(["ERR_HOLDFAST_ELECTION_OCCUPIED", 0]);
+  });
+
+  test("is not renewed under a running leader", async () => {
+    const world = await newWorld();
+    const leader = await leaderOf(world);
+
+    await expect(during(world, renewElection(world.ports()))).rejects.toMatchObject({
+      code: "ERR_HOLDFAST_ELECTION_IN_USE",
+    });
+
+    await during(world, leader.check());
+  });
+
+  test("that is read-only lets no candidate wait for ever", async () => {
+    const ports = (await newWorld()).ports();
+    const device = { ...ports.device, isReadOnly: true };
+
+    await expect(lead({ ...ports, device })).rejects.toThrow("was opened read-only");
   });
 
   test("that was cut short is refused; no term of it is used up", async () => {

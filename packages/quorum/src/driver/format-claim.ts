@@ -1,0 +1,96 @@
+/*
+ * The right to format a device: one process at a time has it.
+ *
+ * Three blocks of the hints decide, where a late write costs nothing. Two are a splitter, as in an election, so at most one process passes. It
+ * then counts its progress in the third one. If the blocks stay unchanged for a while, nobody has passed or the winner has died, and the
+ * others try again.
+ */
+import { BLOCK_BYTES, type BlockDevice, blockOffset, type Clock, sleep } from "@holdfast/environment";
+import { signalWithin } from "@holdfast/environment/stable";
+import { BlockHeader, BlockType, sealBlock } from "@holdfast/wire-format";
+import { ELECTION_HEADER_BLOCKS } from "../election-header.ts";
+
+/** The ports of a process that waits for others. */
+export interface WaitPorts {
+  readonly device: BlockDevice;
+  /** Without it, a wait keeps reading the device. */
+  readonly clock?: Clock | undefined;
+}
+
+const X = BigInt(ELECTION_HEADER_BLOCKS);
+const Y = X + 1n;
+const PROGRESS = X + 2n;
+
+/** The time between two looks at the device, in milliseconds. */
+const LOOK_MS = 100;
+
+/** A claim is abandoned after so many looks without a change. They are counted, so that a pause of the waiting process proves nothing. */
+const LOOKS_MAX = 50;
+
+/** Ends a pause without a clock on a device in memory, whose reads let no timer run. */
+const PAUSE_READS_MAX = 10_000;
+
+/** True for the blocks that a claim uses. */
+export function isClaimBlock(address: bigint): boolean {
+  return address >= X && address <= PROGRESS;
+}
+
+/** Waits for the time between two looks. */
+export async function pause({ device, clock }: WaitPorts): Promise<void> {
+  if (clock !== undefined) return await sleep(clock, LOOK_MS);
+  // The timer of the signal keeps no process alive, but the reads do.
+  const [over, block] = [signalWithin(LOOK_MS), new Uint8Array(BLOCK_BYTES)];
+  for (let count = 0; count < PAUSE_READS_MAX && !over.aborted; count += 1) await device.read(0n, block);
+}
+
+/** The attempts of one process to get the right. */
+export class FormatClaim {
+  readonly #device: BlockDevice;
+  #id = 0n;
+  #stepsCount = 0n;
+  #seen = "";
+  #unchangedCount = 0;
+
+  constructor(device: BlockDevice) {
+    this.#device = device;
+  }
+
+  /** Makes one attempt, under a new random id. Call it again after a {@link pause}. */
+  async take(id: bigint): Promise<boolean> {
+    const [holder, progress] = await Promise.all([this.#read(Y), this.#read(PROGRESS)]);
+    const seen = `${holder?.writer} ${progress?.writer} ${progress?.seq}`;
+    this.#unchangedCount = seen === this.#seen ? this.#unchangedCount + 1 : 0;
+    this.#seen = seen;
+    if (holder !== undefined && this.#unchangedCount < LOOKS_MAX) return false;
+    this.#id = id;
+    await this.#write(X);
+    if ((await this.#read(Y))?.writer !== holder?.writer) return false;
+    await this.#write(Y);
+    if ((await this.#read(X))?.writer !== id) return false;
+    await this.#write(PROGRESS);
+    return true;
+  }
+
+  /** Shows progress. False if another process has taken this one for dead. */
+  async keep(): Promise<boolean> {
+    if ((await this.#read(PROGRESS))?.writer !== this.#id) return false;
+    await this.#write(PROGRESS);
+    return true;
+  }
+
+  /** The checksum is ignored, because a mark that is being replaced by another one must not count as none. */
+  async #read(address: bigint): Promise<BlockHeader | undefined> {
+    const block = new Uint8Array(BLOCK_BYTES);
+    await this.#device.read(blockOffset(address), block);
+    const header = BlockHeader.decode(block.subarray(0, BlockHeader.sizeBytes));
+    return header.type === BlockType.splitterY && header.address === address ? header : undefined;
+  }
+
+  #write(address: bigint): Promise<void> {
+    const [writer, seq] = [this.#id, (this.#stepsCount += 1n)];
+    const identity = { fsid: 0n, address, term: 0n, writer, seq, type: BlockType.splitterY };
+    return this.#device.write(blockOffset(address), sealBlock(identity, new Uint8Array(0)), {
+      isDurable: false,
+    });
+  }
+}
