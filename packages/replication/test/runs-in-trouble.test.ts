@@ -206,6 +206,8 @@ test("ending a run of many datasets takes one call for each that was not begun",
     await world.snap(`d${index}`, "one");
   }
   await world.snap("", "one");
+  const traits = { ...(await world.target.traits()), verifiesReceive: true };
+  world.target.traits = () => Promise.resolve(traits);
   const ender = new AbortController();
   let looksCount = 0;
   world.source.before = (call, path) => {
@@ -220,4 +222,46 @@ test("ending a run of many datasets takes one call for each that was not begun",
   expect(report.outcomes.some(({ state }) => state === "cancelled")).toBe(true);
   expect(world.source.holdsCount).toBeLessThan(5);
   expect(looksCount).toBeLessThan(5);
+});
+
+const withCode = (code: string): Error => Object.assign(new Error(code), { code });
+
+test.each([
+  [withCode("ECONNRESET"), "replicated"],
+  [new TypeError("fetch failed", { cause: withCode("UND_ERR_SOCKET") }), "replicated"],
+  [new DOMException("too slow", "TimeoutError"), "replicated"],
+  [withCode("ENOSPC"), "failed"],
+  [new TypeError("a bug"), "failed"],
+])("after a side's own %s the dataset is %s", async (error, state) => {
+  const world = new World();
+  await world.snap("", "one");
+  let receivesCount = 0;
+  world.target.before = (call) => {
+    if (call === "receive" && (receivesCount += 1) === 1) throw error;
+  };
+
+  expect((await world.run()).outcomes[0]?.state).toBe(state);
+});
+
+test("a receive that adds no version fails, and the source keeps its base", async () => {
+  const world = new World();
+  await world.snap("", "one");
+  await world.run();
+  await world.snap("", "two");
+  world.target.receive = () => Promise.resolve();
+  const bases: unknown[] = [];
+  world.source.settle = async (_path, to) => void bases.push(to?.name);
+
+  const { isInSync, outcomes } = await world.run();
+
+  expect(outcomes).toMatchObject([{ state: "failed", error: { code: "ERR_HOLDFAST_REPLICATION_PEER" } }]);
+  expect(isInSync).toBe(false);
+  expect(bases).not.toContain("two");
+});
+
+test("a side that is its own target is not reported as in sync", async () => {
+  const world = new World();
+  await world.snap("", "one");
+
+  await expect(world.run({ target: world.source })).rejects.toThrow("tank would be its own replica");
 });

@@ -114,6 +114,7 @@ class BtrfsEndpoint implements DatasetSender, DatasetReceiver {
     const root = (await this.#viewer.recall(() => true, signal))?.root;
     return {
       baseIsNewest: false,
+      verifiesReceive: true,
       bookmarks: false,
       ranges: false,
       ...(root !== undefined && root.folder === root.point && { isRootFixed: true }),

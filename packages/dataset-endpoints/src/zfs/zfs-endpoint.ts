@@ -99,6 +99,7 @@ class ZfsEndpoint implements DatasetSender, DatasetReceiver {
     const { bookmarks } = await this.#commands.features();
     return {
       baseIsNewest: true,
+      verifiesReceive: true,
       bookmarks,
       ranges: true,
       ...(!this.#root.includes("/") && { isRootFixed: true }),

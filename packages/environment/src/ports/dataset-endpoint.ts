@@ -70,6 +70,8 @@ export interface EndpointTraits {
   readonly bookmarks: boolean;
   /** True if several versions can go in one stream. */
   readonly ranges: boolean;
+  /** True if `receive` verifies that its version exists. Otherwise a run reads the dataset after each stream. */
+  readonly verifiesReceive?: boolean;
   /** True if `setAside` cannot move the endpoint's root, which is the root of a pool or a mount point. */
   readonly isRootFixed?: boolean;
   /** Commands that an operator can run. `{dataset}` and `{snapshot}` are placeholders for the names, quoted for a shell. */

@@ -31,6 +31,7 @@ export interface EndpointOptions {
 /** The replication features that every volume supports. */
 export const VOLUME_TRAITS: EndpointTraits = {
   baseIsNewest: true,
+  verifiesReceive: true,
   bookmarks: true,
   ranges: false,
   remedies: {

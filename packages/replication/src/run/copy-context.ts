@@ -2,14 +2,12 @@
 import { sleep } from "@holdfast/environment";
 import { withPatience } from "./patience.ts";
 import { isPassing, retryPause } from "./retries.ts";
-import type { Survey } from "./survey.ts";
 import type { Tally, TransferContext } from "./transfer.ts";
 import type { VolumeFindings } from "./volume-findings.ts";
 import type { VolumeSurvey } from "./volume-survey.ts";
 
 /** A run between volumes, after its datasets. */
 export interface CopyContext extends TransferContext {
-  readonly survey: Survey;
   readonly volumes: VolumeSurvey;
   readonly findings: VolumeFindings;
   readonly tally: Tally;

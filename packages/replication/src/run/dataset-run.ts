@@ -16,7 +16,7 @@ import { conflictReason } from "./conflict-reason.ts";
 import type { DatasetOutcome, OutcomeState } from "./outcome.ts";
 import { withPatience } from "./patience.ts";
 import { isPassing, retryPause } from "./retries.ts";
-import type { DatasetPair, Survey } from "./survey.ts";
+import type { DatasetPair } from "./survey.ts";
 import type { TargetPlaces } from "./target-places.ts";
 import { newTally, type Tally, transfer, type TransferContext } from "./transfer.ts";
 
@@ -25,7 +25,6 @@ const RELEASE_MS = 10_000;
 
 /** What all datasets of a run share. */
 export interface RunContext extends TransferContext {
-  readonly survey: Survey;
   readonly places: TargetPlaces;
 }
 

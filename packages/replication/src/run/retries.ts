@@ -1,15 +1,28 @@
 /* Which failures are tried again, and when. */
-import { CancelledError, HoldfastError } from "@holdfast/environment";
-import { doublingPause } from "@holdfast/environment/stable";
+import { CancelledError, HoldfastError, isError } from "@holdfast/environment";
+import { codeOf, doublingPause } from "@holdfast/environment/stable";
 
 /** Wait before the second try, in milliseconds; each further one waits twice as long. */
 const RETRY_MIN_MS = 1000;
 /** Longest wait before a try, in milliseconds. */
 const RETRY_MAX_MS = 60_000;
 
-/** True for trouble that may be over when the same is tried again. */
-export function isPassing(error: unknown): error is Error {
-  return error instanceof HoldfastError && !(error instanceof CancelledError) && error.category === "retry";
+/** The codes with which sockets, streams and `fetch` report a connection that is cut or cannot be made. */
+const NETWORK_CODE =
+  /^(ECONN(RESET|REFUSED|ABORTED)|EPIPE|ETIMEDOUT|E(HOST|NET)(UNREACH|DOWN)|ENETRESET|EAI_AGAIN|ERR_STREAM_PREMATURE_CLOSE|UND_ERR_(SOCKET|\w+_TIMEOUT))$/;
+
+/** Causes may form a circle. */
+const CAUSES_MAX = 8;
+
+/** True for trouble that may be over when the same is tried again. Other errors than Holdfast's have no category, so their causes count too. */
+export function isPassing(error: unknown, depth: number = 0): error is Error {
+  if (error instanceof HoldfastError) return !(error instanceof CancelledError) && error.category === "retry";
+  if (!isError(error) || depth > CAUSES_MAX) return false;
+  return (
+    error.name === "TimeoutError" ||
+    NETWORK_CODE.test(codeOf(error) ?? "") ||
+    isPassing(error.cause, depth + 1)
+  );
 }
 
 /** The wait after so many failures in a row, in milliseconds. */

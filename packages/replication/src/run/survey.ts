@@ -91,6 +91,11 @@ function pairUp(
   for (const [path, source] of sources) {
     const targetPath = options.isIncluded(path) ? options.targetOf(path) : undefined;
     if (targetPath === undefined) continue;
+    if (targetPath === path && Object.is(options.source, options.target))
+      throw new ReplicationError(
+        "ERR_HOLDFAST_REPLICATION_RULE",
+        `${options.source.nameOf(path)} would be its own replica: choose another target`,
+      );
     const rival = pairs.get(targetPath);
     if (rival !== undefined)
       throw new ReplicationError(

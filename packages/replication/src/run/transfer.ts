@@ -5,12 +5,13 @@
  * is there by its identity, and only then the source moves its cursor and releases what was held.
  */
 import type { DatasetVersion, StreamBypass, TransferStep, TransferStream } from "@holdfast/environment";
+import { ReplicationError } from "../replication-error.ts";
 import { bringObjects, withOmitted } from "./bring-objects.ts";
 import type { EventFeed } from "./events.ts";
 import type { SettledOptions } from "./options.ts";
 import type { OmittedObjects } from "./outcome.ts";
 import { StallLimit, withPatience } from "./patience.ts";
-import type { DatasetPair } from "./survey.ts";
+import type { DatasetPair, Survey } from "./survey.ts";
 import type { Throttle } from "./throttle.ts";
 import type { PriorityLimiter } from "./priority-limiter.ts";
 import type { VolumeSurvey } from "./volume-survey.ts";
@@ -21,6 +22,7 @@ const PROGRESS_MS = 500;
 /** What streams of one run share. */
 export interface TransferContext {
   readonly options: SettledOptions;
+  readonly survey: Survey;
   readonly feed: EventFeed;
   readonly throttle: Throttle;
   readonly turns: PriorityLimiter;
@@ -112,12 +114,31 @@ async function stream(
   const bytes = new MeteredStream(context, pair, step, tally, patience);
   try {
     await patience.wait(target.receive(pair.targetPath, step, bytes, patience.signal));
+    if (step.objects === undefined && context.survey.targetTraits.verifiesReceive !== true)
+      await checkReceived(options, pair.targetPath, to, patience);
   } catch (error) {
     // A receiver only sees that the stream is short; the sender knows why.
     throw patience.signal.aborted ? error : (bytes.error ?? error);
   } finally {
     patience.end();
   }
+}
+
+/** The source releases the old base next, so the new one must be at the target. */
+async function checkReceived(
+  { target }: SettledOptions,
+  path: string,
+  to: DatasetVersion,
+  patience: StallLimit,
+): Promise<void> {
+  patience.moved();
+  const state = await patience.wait(Promise.resolve(target.dataset(path, patience.signal)));
+  if (state?.isPlaceholder !== true && state?.versions.some(({ guid }) => guid === to.guid) === true) return;
+  throw new ReplicationError(
+    "ERR_HOLDFAST_REPLICATION_PEER",
+    `${target.nameOf(path)} lacks ${to.name} after its stream: receive must add a version with the guid of step.to`,
+    { guid: to.guid },
+  );
 }
 
 /** A stream that is counted, slowed down where there is a limit, and that tells its progress. */
