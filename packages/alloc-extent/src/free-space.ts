@@ -305,9 +305,7 @@ export class FreeSpace {
    * a block is free already; whatever reading the tree throws.
    */
   add(given: Extent): Promise<void> {
-    return this.#atomically(async () => {
-      checkExtent(given, this.#bounds);
-      const extent = { ...given };
+    return this.#change(given, async (extent) => {
       const left = extentByStart(await this.#tree.floor(startKey(extentEnd(extent) - 1n)));
       if (left !== undefined && extentEnd(left) > extent.start)
         throw new ExtentError(
@@ -337,15 +335,22 @@ export class FreeSpace {
    * `ERR_HOLDFAST_EXTENT_INVALID`; whatever reading the tree throws.
    */
   remove(given: Extent): Promise<void> {
-    return this.#atomically(async () => {
-      checkExtent(given, this.#bounds);
-      const extent = { ...given };
+    return this.#change(given, async (extent) => {
       const outer = extentByStart(await this.#tree.floor(startKey(extent.start)));
       if (outer === undefined || !extentCovers(outer, extent))
         throw new ExtentError("ERR_HOLDFAST_EXTENT_ABSENT", extent, "is not free, in whole or in part");
       if (this.#unsettled.overlaps(extent))
         throw new ExtentError("ERR_HOLDFAST_EXTENT_ABSENT", extent, "is free, but waits for a commit");
       await this.#cut(outer, extent);
+    });
+  }
+
+  /** The extent is copied at the call, because the caller may reuse its object while the change waits for its turn. */
+  #change(given: Extent, change: (extent: Extent) => Promise<void>): Promise<void> {
+    const extent = typeof given === "object" && given !== null ? { ...given } : given;
+    return this.#atomically(() => {
+      checkExtent(extent, this.#bounds);
+      return change(extent);
     });
   }
 

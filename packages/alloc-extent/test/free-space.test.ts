@@ -341,3 +341,12 @@ test("the rest of a chunk goes to who has its other part, and nothing of other c
   expect(await listed(space)).toEqual(["200+30", "256+128"]);
   await space.verify();
 });
+
+test("an extent whose object is reused while its change waits frees the blocks that were named", async () => {
+  const space = await spaceWith();
+  const reused = { start: 0n, lengthBlocks: 1 };
+
+  await Promise.all([100n, 105n, 109n].map((start) => space.add(Object.assign(reused, { start }))));
+
+  expect(await listed(space)).toEqual(["100+1", "105+1", "109+1"]);
+});

@@ -10,7 +10,7 @@ import { compareBytes } from "@holdfast/wire-format/stable";
 import { CompactionRefusedError } from "./errors.ts";
 import { type CompactionJob, type CompactionResult, replacedBy, unusedExtents, writtenBy } from "./job.ts";
 import { hullOf } from "./manifest-view.ts";
-import type { Manifest } from "./manifest.ts";
+import { Manifest } from "./manifest.ts";
 import { orderOf } from "./output-run.ts";
 import { ASIDE_LEVEL } from "./versions/aside.ts";
 import { faultOfVersions } from "./versions/check-result.ts";
@@ -31,7 +31,17 @@ export interface AppliedCompaction {
  * @param job - The job as the server assigned it; undefined if the server knows no such job.
  * @throws {@link CompactionRefusedError} `ERR_HOLDFAST_COMPACTION_REFUSED` nothing was changed.
  */
-export async function applyResult(
+export function applyResult(
+  manifest: Pick<Manifest, "add" | "remove" | "has" | "overlapping">,
+  job: CompactionJob | undefined,
+  result: CompactionResult,
+): Promise<AppliedCompaction> {
+  // Between the removal of the inputs and the addition of the outputs, a view would lack their keys.
+  if (manifest instanceof Manifest) return manifest.inOneTurn((own) => apply(own, job, result));
+  return apply(manifest, job, result);
+}
+
+async function apply(
   manifest: Pick<Manifest, "add" | "remove" | "has" | "overlapping">,
   job: CompactionJob | undefined,
   result: CompactionResult,

@@ -36,6 +36,8 @@ function faultOf(job: CompactionJob): string | undefined {
     return "a lower segment lies beside the upper ones";
   if (outputs.some(({ extent, isShared }) => isShared !== true && extent.lengthBlocks < SEGMENT_BLOCKS_MIN))
     return `an output extent has less than ${SEGMENT_BLOCKS_MIN} blocks`;
+  if (hasOverlap([...upper, ...lower, ...newer], outputs))
+    return "an output extent overlaps an input or another output";
   if (
     !job.isMove &&
     job.past === undefined &&
@@ -81,6 +83,18 @@ function faultOfSplit({ lower, splitAfter }: CompactionJob): string | undefined 
   if (lower.some(({ last }) => compareBytes(last, splitAfter) > 0))
     return "a lower segment lies behind the split";
   return undefined;
+}
+
+function hasOverlap(inputs: readonly SegmentRef[], outputs: CompactionJob["outputs"]): boolean {
+  const runs = [...outputs, ...inputs].map(({ extent: { start, lengthBlocks } }) => ({
+    start,
+    end: start + BigInt(lengthBlocks),
+  }));
+  return runs
+    .slice(0, outputs.length)
+    .some((own, index) =>
+      runs.some(({ start, end }, at) => at > index && start < own.end && own.start < end),
+    );
 }
 
 function isOfOneGroup({ upper, isRewrite, isUpkeep, past }: CompactionJob): boolean {

@@ -8,7 +8,7 @@
  */
 import { type SegmentRef } from "@holdfast/segment";
 import type { Key, KeyRange } from "@holdfast/wire-format";
-import { compareBytes } from "@holdfast/wire-format/stable";
+import { checkKey, compareBytes, KEY_BYTES } from "@holdfast/wire-format/stable";
 import { ManifestError } from "./errors.ts";
 import { Level } from "./level.ts";
 import { LevelZero, type Positions } from "./level-zero.ts";
@@ -137,6 +137,8 @@ export class ManifestView {
 
   /** Segments that may hold `key`, newest first. */
   sourcesFor(key: Key): readonly SegmentRef[] {
+    // Text, or bytes of another length, would look like a key that is absent.
+    if (key.length !== KEY_BYTES || typeof key === "string") checkKey("key", key);
     const sources = this.levelZero.covering(key);
     for (let number = 1; number < this.#levels.length; number += 1) {
       const ref = this.level(number).covering(key);

@@ -5,6 +5,7 @@
  * The caller decides when the tree is committed, and takes a snapshot of it around a change that may fail half-way.
  */
 import { BTree } from "@holdfast/btree";
+import { Mutex } from "@holdfast/environment";
 import type { SegmentRef } from "@holdfast/segment";
 import type { KeyRange } from "@holdfast/wire-format";
 import { LAST_KEY, equalBytes, rangesOverlap } from "@holdfast/wire-format/stable";
@@ -16,10 +17,11 @@ import { StoredRuns } from "./runs/stored-runs.ts";
 /** The methods that the manifest needs from its tree. */
 export type ManifestTree = Pick<BTree, "get" | "put" | "delete" | "scan">;
 
-/** The list of segments, stored in a tree. */
+/** The list of segments, stored in a tree. Its changes, lists and views take turns in the order of their calls. */
 export class Manifest {
   readonly runs: StoredRuns;
   readonly #tree: ManifestTree;
+  readonly #turns: Mutex = new Mutex();
 
   constructor(tree: ManifestTree) {
     this.#tree = tree;
@@ -36,14 +38,25 @@ export class Manifest {
    *
    * @returns The segment as it was recorded.
    */
-  async add(ref: SegmentRef): Promise<SegmentRef> {
-    const entered = ref.level === 0 && ref.order === 0n ? { ...ref, order: await this.nextOrder() } : ref;
-    for (const { key, value } of entriesOf(entered)) await this.#tree.put(key, value);
-    return entered;
+  add(ref: SegmentRef): Promise<SegmentRef> {
+    return this.#turns.run(async () => {
+      const entered = ref.level === 0 && ref.order === 0n ? { ...ref, order: await this.nextOrder() } : ref;
+      for (const { key, value } of entriesOf(entered)) await this.#tree.put(key, value);
+      return entered;
+    });
+  }
+
+  /** Runs several calls as one turn, so that no other call sees a part of their changes. `calls` must use the manifest that it is given. */
+  inOneTurn<T>(calls: (manifest: Manifest) => Promise<T>): Promise<T> {
+    return this.#turns.run(() => calls(new Manifest(this.#tree)));
   }
 
   /** Removes a segment. Resolves with false if the segment was not in the manifest. */
-  async remove(ref: SegmentRef): Promise<boolean> {
+  remove(ref: SegmentRef): Promise<boolean> {
+    return this.#turns.run(() => this.#remove(ref));
+  }
+
+  async #remove(ref: SegmentRef): Promise<boolean> {
     const removal = await this.runs.removalOf(ref);
     if (removal !== undefined) {
       await this.runs.apply(removal);
@@ -65,6 +78,10 @@ export class Manifest {
 
   /** All segments outside runs, or those of one level, by level, first key and id. */
   list(level?: number): Promise<SegmentRef[]> {
+    return this.#turns.run(() => this.#list(level));
+  }
+
+  #list(level?: number): Promise<SegmentRef[]> {
     return this.#read(
       level === undefined
         ? { to: Uint8Array.of(ACCEPTANCES) }
@@ -84,15 +101,17 @@ export class Manifest {
    *
    * @throws {@link ManifestError} `ERR_HOLDFAST_MANIFEST_CORRUPT` when an entry breaks the rules.
    */
-  async view(): Promise<ManifestView> {
-    const runs = { removed: [], added: await this.runs.list() };
-    return ManifestView.EMPTY.changed({ removed: [], added: await this.list(), runs });
+  view(): Promise<ManifestView> {
+    return this.#turns.run(async () => {
+      const runs = { removed: [], added: await this.runs.list() };
+      return ManifestView.EMPTY.changed({ removed: [], added: await this.#list(), runs });
+    });
   }
 
   /** An order that is newer than everything on level 0. */
   async nextOrder(): Promise<bigint> {
     let newest = 0n;
-    for (const { order } of [...(await this.list(0)), ...(await this.runs.accepted())])
+    for (const { order } of [...(await this.#list(0)), ...(await this.runs.accepted())])
       if (order > newest) newest = order;
     return newest + 1n;
   }

@@ -20,6 +20,7 @@
  * the part that a split leaves on level 0 could overlap the rest of the run.
  */
 import { invariant } from "@holdfast/environment";
+import { numberIn } from "@holdfast/environment/stable";
 import { SEGMENT_BLOCKS, SEGMENT_BLOCKS_MIN, type SegmentRef } from "@holdfast/segment";
 import type { Key, KeyRange } from "@holdfast/wire-format";
 import { FIRST_KEY, compareBytes, nextKey, previousKey, rangesOverlap } from "@holdfast/wire-format/stable";
@@ -53,6 +54,10 @@ export const DEFAULT_COMPACTION_LIMITS: CompactionLimits = {
 
 /** The maximum number of segments that a job lists on each of its two levels. */
 export const JOB_INPUTS_MAX = 64;
+
+const NEEDED_LIMITS = ["level0Segments", "level1Segments", "fanOut", "inputsMax"] as const;
+
+const checkLimit = numberIn(0, Infinity);
 
 /** A range of keys on one level where a running job may put segments. */
 export interface JobSpan {
@@ -133,6 +138,8 @@ export function planCompaction(
   limits: CompactionLimits = DEFAULT_COMPACTION_LIMITS,
   spans: readonly JobSpan[] = [],
 ): CompactionPlan | undefined {
+  // A missing limit compares as NaN, with which each level would look too full.
+  for (const name of NEEDED_LIMITS) checkLimit(name, limits[name]);
   const deepest = Math.min(view.deepestLevel, LEVELS_MAX - 2);
   const deepestFirst = Array.from({ length: deepest + 1 }, (_, index) => deepest - index);
   const countOn = (level: number): number =>

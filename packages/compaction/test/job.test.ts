@@ -14,8 +14,8 @@ const job: CompactionJob = {
   dropTombstones: true,
   splitAfter: keyOf("d"),
   outputs: [
-    { id: 10n, extent: { start: 5000n, lengthBlocks: 64 } },
-    { id: 11n, extent: { start: 6000n, lengthBlocks: 64 } },
+    { id: 10n, extent: { start: 500_000n, lengthBlocks: 64 } },
+    { id: 11n, extent: { start: 600_000n, lengthBlocks: 64 } },
   ],
 };
 
@@ -23,7 +23,7 @@ test("jobs and results travel as messages", () => {
   const result: CompactionResult = {
     jobId: 77n,
     outputs: [refOf("a-d", 1, 10n)],
-    unused: [{ start: 6000n, lengthBlocks: 64 }],
+    unused: [{ start: 600_000n, lengthBlocks: 64 }],
     isKept: false,
     liveBlocks: 0,
   };
@@ -63,7 +63,7 @@ test.each<[string, Partial<CompactionJob>]>([
   ["a lower segment beside the upper ones", { lower: [refOf("x-z", 1, 1n)], splitAfter: undefined }],
   ["a segment named twice", { lower: [refOf("a-b", 1, 4n)] }],
   ["a segment that ends before it starts", { upper: [refOf("e-b", 0, 4n)] }],
-  ["a tiny output extent", { outputs: [{ id: 10n, extent: { start: 5000n, lengthBlocks: 31 } }] }],
+  ["a tiny output extent", { outputs: [{ id: 10n, extent: { start: 500_000n, lengthBlocks: 31 } }] }],
   ["a lower segment behind the split", { splitAfter: keyOf("b") }],
   ["a split that is not a key", { splitAfter: new Uint8Array(3).fill(255) }],
   ["a move of more than one segment", { isMove: true }],
@@ -84,10 +84,10 @@ test.each<[string, Partial<CompactionJob>]>([
 });
 
 test("granted blocks that hold nothing are the ends of used extents and all of the others", () => {
-  const used = { ...refOf("a-d", 1, 10n), extent: { start: 5000n, lengthBlocks: 20 } };
+  const used = { ...refOf("a-d", 1, 10n), extent: { start: 500_000n, lengthBlocks: 20 } };
 
   expect(unusedExtents(job, [used])).toEqual([
-    { start: 5020n, lengthBlocks: 44 },
-    { start: 6000n, lengthBlocks: 64 },
+    { start: 500_020n, lengthBlocks: 44 },
+    { start: 600_000n, lengthBlocks: 64 },
   ]);
 });

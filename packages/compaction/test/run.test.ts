@@ -166,3 +166,46 @@ test("a failing device makes the worker fail once nothing is in flight", async (
 
   await expect(runCompaction(job, store.ports)).rejects.toThrow("no device");
 });
+
+test("a view that is taken while a result is applied lacks no key", async () => {
+  const { store, job, result } = await startedJob();
+  const views = [store.manifest.view()];
+
+  const applied = Promise.allSettled([1, 2].map(() => applyResult(store.manifest, job, result)));
+  for (let turn = 0; turn < 200; turn += 1) {
+    views.push(store.manifest.view());
+    await Promise.resolve();
+  }
+
+  for (const view of await Promise.all(views)) expect(view.sourcesFor(keyOf(0))).toHaveLength(1);
+  expect(await applied).toMatchObject([
+    { status: "fulfilled" },
+    { reason: { code: "ERR_HOLDFAST_COMPACTION_REFUSED" } },
+  ]);
+});
+
+test("segments that are added at once are as new as the order of their calls", async () => {
+  const store = new Store();
+  const refs = [await store.write(writes(0, 1, 1n)), await store.write(writes(0, 1, 2n))];
+
+  const added = await Promise.all(refs.map((ref) => store.manifest.add(ref)));
+
+  expect(added.map(({ order }) => order)).toEqual([1n, 2n]);
+});
+
+test("a merge does not overwrite its own inputs", async () => {
+  const { store, job } = await startedJob();
+  const { start } = present(job.upper[0]).extent;
+  const outputs = job.outputs.map(({ id, extent }) => ({ id, extent: { ...extent, start } }));
+
+  await expect(runCompaction({ ...job, outputs }, store.ports)).rejects.toThrow("overlaps an input");
+});
+
+test("a text in place of a key does not look absent, and limits may not be left out", async () => {
+  const { store } = await startedJob();
+  const view = await store.manifest.view();
+
+  expect(() => view.sourcesFor("user/7" as never)).toThrow(TypeError);
+  expect(() => view.sourcesFor(Uint8Array.of(7))).toThrow("as toKey() makes them");
+  await expect(store.plan({ level0Segments: 2 } as never)).rejects.toThrow("level1Segments must be");
+});
