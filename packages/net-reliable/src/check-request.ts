@@ -1,4 +1,4 @@
-import { invariant } from "@holdfast/environment";
+import { invariant, isBytes } from "@holdfast/environment";
 import { checkBytes, wrongType } from "@holdfast/environment/stable";
 import { FRAME_BODY_BYTES_MAX } from "@holdfast/wire-format/stable";
 import { COMMAND_COME, COMMAND_FAREWELL, RESERVED_MIN } from "./codes.ts";
@@ -29,6 +29,7 @@ export function checkAsked(command: number): void {
 /** Validates a handler's answer. */
 export function checkAnswer(error: number, body: Uint8Array): void {
   invariant(isU16(error), "an answer's error is a 16-bit number");
+  if (!isBytes(body)) throw wrongType("the body of an answer", "a Uint8Array", body);
   invariant(body.length <= FRAME_BODY_BYTES_MAX, "an answer fits into a frame");
 }
 

@@ -4,9 +4,12 @@ import {
   bigintIn,
   checkFunction,
   checkOptions,
+  checkText,
   integerIn,
+  numberIn,
   objectWith,
   U64_MAX,
+  wrongType,
 } from "@holdfast/environment/stable";
 import type { TokenRange } from "@holdfast/lock-protocol";
 import { LOCK_LEASE_MAX_MS } from "@holdfast/lock-protocol/stable";
@@ -73,4 +76,27 @@ export function checkServerOptions(options: NamedLockServerOptions): void {
   checkOptions<NamedLockServerOptions>("options", options, OPTIONS);
   OPTIONS.term("term", options.term);
   OPTIONS.clock("clock", options.clock);
+}
+
+/** Checks the result of `store.list()`. A lease whose numbers have become texts would end at the wrong time. */
+export function checkLeases(leases: readonly RecordedLease[]): void {
+  if (!Array.isArray(leases)) throw wrongType("the result of store.list()", "an array of leases", leases);
+  for (const [index, lease] of (leases as readonly RecordedLease[]).entries()) {
+    const name = `store.list()[${index}]`;
+    objectWith()(name, lease);
+    bigintIn(0n, U64_MAX)(`${name}.rid`, lease.rid);
+    checkText(`${name}.member`, lease.member);
+    numberIn(0, Number.MAX_SAFE_INTEGER)(`${name}.leaseMs`, lease.leaseMs);
+  }
+}
+
+/** Checks a result of `reserveTokens`, which must not be empty, and must not begin before the end of the last one. */
+export function checkTokens(tokens: TokenRange, lastEnd: bigint): void {
+  const { first, end } = tokens;
+  if (typeof first !== "bigint" || typeof end !== "bigint")
+    throw wrongType("the result of reserveTokens()", "{ first, end } with two bigints", tokens);
+  if (first < lastEnd || end <= first)
+    throw new RangeError(
+      `reserveTokens() must give new tokens from ${lastEnd} on, not ${first} up to ${end}`,
+    );
 }

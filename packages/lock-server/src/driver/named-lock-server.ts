@@ -5,7 +5,7 @@
  * new server waits for every recorded lease (K5). So the grants of a superseded server are reported, or over, before its successor grants.
  */
 import type { Cancel } from "@holdfast/environment";
-import { copyBytes, wrongType } from "@holdfast/environment/stable";
+import { copyBytes } from "@holdfast/environment/stable";
 import { LockList, RelayedReply, RelayedRequest, WaitCycle, writeSeqOf } from "@holdfast/lock-protocol";
 import {
   type BodyCodec,
@@ -28,7 +28,13 @@ import type { Claim } from "../named/claim.ts";
 import { listNames } from "../named/list-names.ts";
 import { type Decision, NameTable } from "../named/name-table.ts";
 import { suspectedCycles } from "../named/suspected-cycles.ts";
-import { checkServerOptions, type NamedLockServerOptions, type RecordedLease } from "./named-lock-options.ts";
+import {
+  checkLeases,
+  checkServerOptions,
+  checkTokens,
+  type NamedLockServerOptions,
+  type RecordedLease,
+} from "./named-lock-options.ts";
 
 type Respond = (error: number, body: Uint8Array) => void;
 
@@ -95,6 +101,7 @@ export class NamedLockServer {
   };
   /** The reservation of tokens that is under way. */
   #reservation: Promise<unknown> | undefined;
+  #tokensEnd = 0n;
   #claimCount = 0;
   #isClosed = false;
 
@@ -199,7 +206,7 @@ export class NamedLockServer {
 
   #begin(leases: readonly RecordedLease[]): void {
     const { clock, store } = this.#options;
-    if (!Array.isArray(leases)) throw wrongType("the result of store.list()", "an array of leases", leases);
+    checkLeases(leases);
     for (const lease of leases) this.#awaited.add(this.#admit(lease));
     if (store === undefined) {
       const untilMs = this.#endOf(this.#leaseMaxMs);
@@ -420,7 +427,10 @@ export class NamedLockServer {
     this.#after(reservation, (tokens) => {
       if (this.#reservation !== reservation) return;
       this.#reservation = undefined;
-      if (tokens !== undefined) this.#answer(this.#table.supply(tokens, clock.now()));
+      if (tokens === undefined) return;
+      checkTokens(tokens, this.#tokensEnd);
+      this.#tokensEnd = tokens.end;
+      this.#answer(this.#table.supply(tokens, clock.now()));
     });
   }
 

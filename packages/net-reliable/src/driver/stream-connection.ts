@@ -13,7 +13,7 @@ import {
   deferred,
   HoldfastError,
 } from "@holdfast/environment";
-import { copyBytes } from "@holdfast/environment/stable";
+import { checkBytes, copyBytes } from "@holdfast/environment/stable";
 import { Liveness } from "../liveness.ts";
 import type { SessionTiming } from "../timing.ts";
 import { Exchange } from "../streams/exchange.ts";
@@ -126,6 +126,7 @@ export class StreamConnection {
       for (;;) {
         const piece = this.#isWanted ? await pieces.next() : undefined;
         if (piece?.done === true) break;
+        if (piece !== undefined) checkBytes("a piece of a stream", piece.value);
         if (piece !== undefined && (await this.#sendPiece(piece.value))) continue;
         this.#dropSource();
         break;

@@ -55,3 +55,18 @@ test.each(Object.entries(HANDLERS))(
     expect([logged, told]).toEqual([[{ event: "session.handler-failed", command: 1, err: BUG }], [BUG]]);
   },
 );
+
+test("a text as an answer fails the request, and does not arrive as zeros", async () => {
+  const [world, told] = [new World(), [] as unknown[]];
+  const handle: RequestHandler = (_rid, _command, _body, respond) => respond(0, "hello" as never);
+  const onHandlerError = (error: unknown) => void told.push(String(error));
+  const options = { identity, listenAddress: "memory:1", handle, onHandlerError };
+  const { address } = await startServerSessions(options, world.ports);
+  const answers = Promise.allSettled([
+    startClientSession({ identity, address }, world.ports).request(1, bytesOf("")),
+  ]);
+  await world.clock.advance(100);
+
+  expect(await answers).toMatchObject([{ reason: { facts: { error: CALL_FAILED } } }]);
+  expect(told).toEqual(['TypeError: the body of an answer must be a Uint8Array, not "hello"']);
+});

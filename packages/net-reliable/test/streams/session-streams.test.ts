@@ -54,6 +54,17 @@ describe("a session with streams", () => {
     expect(world.server.isConnected(RID)).toBe(true);
   });
 
+  test("does not send the texts of a source as zeros", async () => {
+    await using world = await World.open({ handle: ({ stream }) => all(stream).then(() => ({ body })) });
+    const source = (async function* () {
+      yield "hello" as never;
+    })();
+
+    const answer = world.client.requestStream(COMMAND, body, { source });
+
+    await expect(world.run(answer)).rejects.toThrow("a piece of a stream must be a Uint8Array");
+  });
+
   test("dials nobody else for them: all connections go to the one address", async () => {
     await using world = await World.open({ handle: async () => ({ body }) });
 
