@@ -11,6 +11,8 @@ import { FaultyDisk } from "../nbdkit.ts";
 export interface UpgradedSite {
   readonly location: string;
   readonly isDisk: boolean;
+  /** A temporary folder for other files. */
+  readonly directory: string;
   /** The checkouts of both releases. */
   readonly earlier: string;
   readonly ours: string;
@@ -45,6 +47,7 @@ export async function makeUpgradedSite(): Promise<UpgradedSite> {
   return {
     location: disk?.url ?? path,
     isDisk: disk !== undefined,
+    directory,
     earlier,
     ours: fileURLToPath(new URL("../../../../", import.meta.url)),
     command,
