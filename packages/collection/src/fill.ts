@@ -10,7 +10,7 @@ import { checkArrays } from "./array-paths.ts";
 import { type Claim, claimsOf, moveEntries } from "./claims.ts";
 import { type Index, named, readIndexes, writeIndexes } from "./definitions.ts";
 import { NotUniqueError } from "./errors.ts";
-import { ENTRIES, positionKeysOf, readJson, RECORDS } from "./layout.ts";
+import { ENTRIES, newId, positionKeysOf, readJson, RECORDS } from "./layout.ts";
 import { type PassStep, type Position, runPass, shippedBytesOf } from "./pass.ts";
 import type { Reads, Store, Writes } from "./ports.ts";
 import type { CollectionWorkOptions } from "./types.ts";
@@ -41,9 +41,8 @@ export async function fillIndexes(
       return stepOver(store, items, { build, own, isBlind, isFirst: doneCount === 0 });
     };
   await runPass(store, { positionKey: blindKey, stepIn: stepOf(true), report, signal });
-  if (await isCountedRight(store, build, { signal }))
-    await store.transact((items) => finish(items, build), { signal });
-  else await runPass(store, { positionKey: checkedKey, stepIn: stepOf(false), report, signal });
+  if (await finishByCount(store, build, { signal })) return;
+  await runPass(store, { positionKey: checkedKey, stepIn: stepOf(false), report, signal });
 }
 
 interface Step {
@@ -96,25 +95,40 @@ function mayBeCounted(indexes: readonly Index[]): boolean {
   return unique.length > 0 && !unique.some(({ fieldOptions }) => fieldOptions?.some(({ each }) => each));
 }
 
-/** True if the blind pass has ended, and each record has an entry of its own in each unique index. */
-async function isCountedRight(store: Store, build: string, options: SignalOptions): Promise<boolean> {
-  const hasEnded = async (items: Reads): Promise<boolean> =>
-    (await readJson<Position>(items, positionKeysOf(build)[1]))?.isDone === true;
+/** Makes the indexes ready if the blind pass has ended, and the counts agree. */
+async function finishByCount(store: Store, build: string, options: SignalOptions): Promise<boolean> {
+  const [[, blindKey], mark] = [positionKeysOf(build), newId()];
+  const hasEnded = await store.transact(async (items) => {
+    const position = await readJson<Position>(items, blindKey);
+    if (position?.isDone === true) items.put(blindKey, JSON.stringify({ ...position, mark }));
+    return position?.isDone === true;
+  }, options);
+  if (!hasEnded || !(await doCountsAgree(store, build, options))) return false;
+  return await store.transact(async (items) => {
+    // A rollback during the count brings back other items than the counted ones, and removes the mark.
+    if ((await readJson<{ readonly mark?: string }>(items, blindKey))?.mark !== mark) return false;
+    await finish(items, build);
+    return true;
+  }, options);
+}
+
+/** True if each record has an entry of its own in each unique index. */
+async function doCountsAgree(store: Store, build: string, options: SignalOptions): Promise<boolean> {
   const compare = async (items: Reads): Promise<boolean> => {
     // The records come first: one that expires meanwhile can then make the counts differ, but not agree.
     const recordsCount = await items.count({ prefix: RECORDS });
     for (const { id, unique } of await indexesOfBuild(items, build))
       if (unique && (await items.count({ prefix: ENTRIES + id })) !== recordsCount) return false;
-    return await hasEnded(items);
+    return true;
   };
-  if (!(await store.read(hasEnded, options))) return false;
   // A transaction would read everything again to validate it.
   const moment = await store.takeMoment?.(options);
   try {
     return await (moment ?? store).read(compare, options);
   } catch (error) {
-    // The checked pass needs no long transaction.
-    if (hasCode(error, "ERR_HOLDFAST_CONFLICT", "ERR_HOLDFAST_CLIENT_LIMIT")) return false;
+    // The checked pass needs no long scan.
+    if (hasCode(error, "ERR_HOLDFAST_CONFLICT", "ERR_HOLDFAST_CLIENT_LIMIT", "ERR_HOLDFAST_SCAN_EXPIRED"))
+      return false;
     throw error;
   } finally {
     moment?.release();

@@ -59,6 +59,11 @@ export const COLLECTION_MUTATIONS: readonly Mutation[] = [
     edits: [{ file: `${SOURCES}/fill.ts`, text: "({ each }) => each", replacement: "() => false" }],
   },
   {
+    rule: "build-counts-these-items",
+    omission: "a count holds after a rollback",
+    edits: [{ file: `${SOURCES}/fill.ts`, text: "?.mark !== mark", replacement: " === mark.length" }],
+  },
+  {
     rule: "build-yields-to-checked",
     omission: "a blind pass goes on beside a checked one",
     edits: [

@@ -1,5 +1,6 @@
 /* A build of several steps writes unique entries without reading them, and finds duplicates by counting. */
 import { join } from "node:path";
+import { ScanExpiredError } from "@holdfast/item-store";
 import { importMutants } from "@holdfast/mutants";
 import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { newFolder } from "@holdfast/workplace";
@@ -55,6 +56,16 @@ test("a record keeps its entry if its duplicate is deleted during the build", as
   expect(await users.check()).toMatchObject({ entriesCount: 99, problemsCount: 0 });
 });
 
+test("a build ends although its count has expired on a full volume", async () => {
+  const users = await unindexed(subject);
+  users.duringCount(() => Promise.reject(new ScanExpiredError()));
+
+  await users.build(EMAIL);
+
+  expect(users.readEntries).toHaveLength(100);
+  expect(await users.check()).toMatchObject({ entriesCount: 100, problemsCount: 0 });
+});
+
 /** Each ends with a build that must find a duplicate. By the rule that it needs. */
 const DUPLICATES: Record<string, (own: Subject) => Promise<void>> = {
   async "build-counts"(own) {
@@ -66,6 +77,14 @@ const DUPLICATES: Record<string, (own: Subject) => Promise<void>> = {
   async "build-counts-no-elements"(own) {
     const users = await unindexed(own, TWIN, { key: "two", value: { email: ["a", "b"] } });
     await users.build({ email: { fields: [{ path: "email", each: true }], unique: true } });
+  },
+  async "build-counts-these-items"(own) {
+    const users = await unindexed(own, TWIN);
+    await users.buildUpTo(1, EMAIL);
+    await users.dataset.snapshot("half");
+    await users.write([{ key: TWIN.key }]);
+    users.duringCount(() => users.dataset.rollback("half"));
+    await users.build(EMAIL);
   },
   async "build-yields-to-checked"(own) {
     const users = await unindexed(own, TWIN);

@@ -21,12 +21,20 @@ export function collectionIn(dataset: Dataset) {
       return items.getMany(keys);
     },
   });
+  const troubles: (() => Promise<unknown>)[] = [];
   const store: typeof plain = {
     ...plain,
+    takeMoment: async () => ({
+      read: (body) => plain.read(body).finally(() => troubles.pop()?.()),
+      release: () => {},
+    }),
     transact: (body, options) => plain.transact((items) => body(noted(items)), options),
   };
   return {
+    dataset,
     readEntries,
+    /** Runs `trouble` at the end of the next count. */
+    duringCount: (trouble: () => Promise<unknown>) => troubles.push(trouble),
     write: (changes: readonly { key: string; value?: unknown; expiresMs?: number }[]) =>
       plain.transact((items) =>
         applyChanges(
