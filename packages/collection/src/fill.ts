@@ -40,7 +40,7 @@ export async function fillIndexes(
       names = own.map(({ name }) => name);
       return stepOver(store, items, { build, own, isBlind, isFirst: doneCount === 0 });
     };
-  await runPass(store, { positionKey: blindKey, stepIn: stepOf(true), report, signal });
+  reportedCount = await runPass(store, { positionKey: blindKey, stepIn: stepOf(true), report, signal });
   if (await finishByCount(store, build, { signal })) return;
   await runPass(store, { positionKey: checkedKey, stepIn: stepOf(false), report, signal });
 }
@@ -71,14 +71,16 @@ function stepOver(store: Store, items: Writes, { build, own, isBlind, isFirst }:
     },
     async write(isLast) {
       // A single step is not worth a count and a further commit.
-      const isChecked = !isBlind || (isFirst && isLast);
+      const isChecked = !isBlind || (isFirst && (isLast || !isCountable));
       // In order, neighbours share the blocks that their check reads, and the locks.
       wanted.sort((one, other) => (one.entry < other.entry ? -1 : Number(one.entry > other.entry)));
       await moveEntries(store, items, { given: [], wanted, isBlind: !isChecked }).catch(blameLater);
-      if (isChecked && isLast) await finish(items, build);
-      // The counts would differ anyway, so the checked pass begins at once.
-      else if (!isChecked && !isCountable)
-        items.put(positionKeysOf(build)[0], JSON.stringify({ doneCount: 0 }));
+      if (isChecked && isLast) return await finish(items, build);
+      if (!isBlind || isCountable) return;
+      // The counts would differ anyway, so the checked pass begins at once, behind what is checked.
+      const [checkedKey, blindKey] = positionKeysOf(build);
+      const position = isChecked ? await readJson<Position>(items, blindKey) : { doneCount: 0 };
+      items.put(checkedKey, JSON.stringify(position));
     },
   };
 }

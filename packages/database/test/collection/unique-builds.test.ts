@@ -46,6 +46,18 @@ test.for([
   expect(await users.positions()).toBe(0);
 });
 
+test.for(["00000", "00020"])(
+  "the progress does not fall after a restart if %s lacks the field",
+  async (key) => {
+    const users = await unindexed(subject, { key, value: {} });
+    const before = await users.buildUpTo(Number(key) + 1, EMAIL);
+
+    const after = await users.buildUpTo(1, EMAIL);
+
+    expect(Math.min(...after)).toBeGreaterThanOrEqual(Math.max(...before));
+  },
+);
+
 test("a record keeps its entry if its duplicate is deleted during the build", async () => {
   const users = await unindexed(subject, { ...TWIN, key: "00020" });
   await users.buildUpTo(21, EMAIL);

@@ -47,12 +47,15 @@ export function collectionIn(dataset: Dataset) {
         ),
       ),
     build: (indexes: unknown) => declareIndexes(store, declaredOf(indexes), {}),
+    /** Resolves with the progress that was reported. */
     async buildUpTo(count: number, indexes: unknown) {
-      const aborter = new AbortController();
-      const onProgress = ({ doneCount }: { doneCount: number }) => doneCount >= count && aborter.abort();
+      const [aborter, counts] = [new AbortController(), [] as number[]];
+      const onProgress = ({ doneCount }: { doneCount: number }) =>
+        counts.push(doneCount) > 0 && doneCount >= count && aborter.abort();
       await expect(
         declareIndexes(store, declaredOf(indexes), { onProgress, signal: aborter.signal }),
       ).rejects.toThrow("cancelled");
+      return counts;
     },
     /** Leaves the position that release 0.4 stores when it has passed the records up to `key`. */
     checkAsRelease4: (key: string) =>
