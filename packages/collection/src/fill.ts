@@ -125,6 +125,7 @@ async function doCountsAgree(store: Store, build: string, options: SignalOptions
   };
   // A transaction would read everything again to validate it.
   const moment = await store.takeMoment?.(options);
+  const releaseCaches = store.holdCaches?.();
   try {
     return await (moment ?? store).read(compare, options);
   } catch (error) {
@@ -133,6 +134,7 @@ async function doCountsAgree(store: Store, build: string, options: SignalOptions
       return false;
     throw error;
   } finally {
+    releaseCaches?.();
     moment?.release();
   }
 }

@@ -68,6 +68,15 @@ test("a record keeps its entry if its duplicate is deleted during the build", as
   expect(await users.check()).toMatchObject({ entriesCount: 99, problemsCount: 0 });
 });
 
+test("the count of a build does not fill the caches with all records", async () => {
+  const [users, counts] = [await unindexed(subject), [] as number[]];
+  users.duringCount(async () => counts.push(users.holds.count));
+
+  await users.build(EMAIL);
+
+  expect([...counts, users.holds.count]).toEqual([1, 0]);
+});
+
 test("a build ends although its count has expired on a full volume", async () => {
   const users = await unindexed(subject);
   users.duringCount(() => Promise.reject(new ScanExpiredError()));

@@ -21,9 +21,14 @@ export function collectionIn(dataset: Dataset) {
       return items.getMany(keys);
     },
   });
+  const holds = { count: 0 };
   const troubles: (() => Promise<unknown>)[] = [];
   const store: typeof plain = {
     ...plain,
+    holdCaches() {
+      holds.count += 1;
+      return () => void (holds.count -= 1);
+    },
     takeMoment: async () => ({
       read: (body) => plain.read(body).finally(() => troubles.pop()?.()),
       release: () => {},
@@ -32,6 +37,7 @@ export function collectionIn(dataset: Dataset) {
   };
   return {
     dataset,
+    holds,
     readEntries,
     /** Runs `trouble` at the end of the next count. */
     duringCount: (trouble: () => Promise<unknown>) => troubles.push(trouble),
