@@ -23,11 +23,11 @@ import {
   termsFor,
 } from "../election-header.ts";
 import { ElectionDeviceError } from "../errors.ts";
-import { formatQuorum, type FormattedBlock } from "../format.ts";
+import { formatQuorum } from "../format.ts";
 import { checkRecordFits } from "../record.ts";
 import type { QuorumRegion } from "../region.ts";
 import type { IoPorts } from "./block-io.ts";
-import { FormatClaim, isClaimBlock, pause } from "./format-claim.ts";
+import { pause, type SoleWork, workAlone } from "./device-claim.ts";
 import { HintChanges } from "./hint-changes.ts";
 import { readRecordToRenew, renewQuorum } from "./renew-quorum.ts";
 import { writeBlocks } from "./write-blocks.ts";
@@ -51,7 +51,7 @@ const FORMAT_OPTIONS: OptionChecks<FormatElectionPorts> = {
   overwrite: checkBoolean,
 };
 
-/** The blocks that are read, or written and flushed, in one step. */
+/** The blocks that are read in one step. */
 const STEP_BLOCKS = 256;
 
 /** A renewal watches the hints for so many looks, which is ten heartbeats at default times. */
@@ -76,7 +76,7 @@ export async function formatElection(
 ): Promise<void> {
   checkOptions<FormatElectionPorts>("ports", ports, FORMAT_OPTIONS);
   for (const port of ["device", "random"] as const) FORMAT_OPTIONS[port](port, ports[port]);
-  const { device, random, overwrite = true } = ports;
+  const { device, overwrite = true } = ports;
   checkBytes("state", state);
   checkRecordFits({ address: "", payload: state });
   // Both copies of the first record must be equal, even if the caller changes its array meanwhile.
@@ -89,47 +89,16 @@ export async function formatElection(
       device.url,
     );
   const header = newElectionHeader(terms);
-  await refuseElection(device);
-  if (!overwrite) await refuseData(device, electionRegion(0n, header));
-  const claim = new FormatClaim(device);
-  for (;;) {
-    const fsid = random.u64();
-    if (await claim.take(fsid)) {
-      // The claim of a process that has finished is gone.
-      await refuseElection(device);
-      const blocks = formatQuorum(electionRegion(fsid, header), firstState);
-      if (await writeElection(device, { fsid, header, blocks }, claim)) return;
-    }
-    await pause(ports);
-    await refuseElection(device);
-  }
-}
-
-/** False if the claim was lost. */
-async function writeElection(
-  device: BlockDevice,
-  { fsid, header, blocks }: FoundElection & { readonly blocks: Iterable<FormattedBlock> },
-  claim: FormatClaim,
-): Promise<boolean> {
-  const [step, ofClaim]: [FormattedBlock[], FormattedBlock[]] = [[], []];
-  for (const block of blocks) {
-    (isClaimBlock(block.address) ? ofClaim : step).push(block);
-    if (step.length < STEP_BLOCKS) continue;
-    await writeBlocks(step.splice(0), device);
-    if (!(await claim.keep())) return false;
-  }
-  await writeBlocks(step, device);
-  if (!(await claim.keep())) return false;
-  await writeHeader(device, fsid, header);
-  await writeBlocks(ofClaim, device);
-  return true;
-}
-
-async function refuseElection(device: BlockDevice): Promise<void> {
-  if ((await readHeader(device)) === undefined) return;
+  const isNeeded = async (): Promise<boolean> => (await readHeader(device)) === undefined;
+  if (!overwrite && (await isNeeded())) await refuseData(device, electionRegion(0n, header));
+  const run: SoleWork["run"] = async (claimed, fsid) => {
+    await writeBlocks(formatQuorum(electionRegion(fsid, header), firstState), claimed);
+    await writeHeader(claimed, fsid, header);
+  };
+  if (await workAlone(ports, { isNeeded, run })) return;
   throw new ElectionDeviceError(
     "ERR_HOLDFAST_ELECTION_EXISTS",
-    `${device.url} already holds an election; to make a new one, use another file or zero its first 8 KiB`,
+    `${device.url} already holds an election; to make a new one, use another file, or stop its processes and zero its first 8 KiB`,
     device.url,
   );
 }
@@ -180,31 +149,45 @@ export async function openElection(device: BlockDevice): Promise<QuorumRegion> {
 }
 
 /**
- * Renews the terms of a device; tokens keep increasing. Every process that ever took part must be stopped and have no write in flight. A
- * running one is noticed, but a paused one is not. After an interruption, run it again; nothing is lost.
+ * Renews the terms of a device; tokens keep increasing. Every process that ever took part must be stopped and have no write in flight. One
+ * that sends a heartbeat within a second is noticed. Of several calls at once, one renews the terms, and the others wait for it. After an
+ * interruption, run it again; nothing is lost.
  *
  * @throws CorruptionError `ERR_HOLDFAST_RECORD_CORRUPT`: nothing was written.
  * @throws ElectionDeviceError `ERR_HOLDFAST_ELECTION_MISSING`, `ERR_HOLDFAST_ELECTION_TOO_SMALL`, `ERR_HOLDFAST_ELECTION_IN_USE`.
  */
-export async function renewElection(ports: IoPorts): Promise<void> {
+export async function renewElection(
+  ports: IoPorts & { readonly random?: Pick<Random, "u64"> },
+): Promise<void> {
   objectWith()("ports", ports);
-  const { device } = ports;
+  // The ids of claims only need to differ between processes, as the nanoseconds of their clocks do.
+  const { device, clock, random = { u64: () => BigInt(Math.round(clock.now() * 1e6)) } } = ports;
   checkDevice("device", device);
+  FORMAT_OPTIONS.random("random", random);
   const { fsid, header } = await findElection(device);
   const region = electionRegion(fsid, header);
   if (!header.isRenewing) {
     await refuseRunning(region, ports);
-    await readRecordToRenew(region, ports);
+    await readRecordToRenew(region, ports).catch(async (error: unknown) => {
+      // Another renewal may have replaced the records meanwhile.
+      const { isRenewing, generation } = (await findElection(device)).header;
+      if (!isRenewing && generation === header.generation) throw error;
+    });
   }
-  await writeHeader(device, fsid, { ...header, isRenewing: true });
-  await renewQuorum(region, ports);
-  await writeHeader(device, fsid, { ...header, generation: header.generation + 1, isRenewing: false });
+  const isNeeded = async (): Promise<boolean> =>
+    (await findElection(device)).header.generation === header.generation;
+  const run: SoleWork["run"] = async (claimed) => {
+    await writeHeader(claimed, fsid, { ...header, isRenewing: true });
+    await renewQuorum(region, { device: claimed, clock });
+    await writeHeader(claimed, fsid, { ...header, generation: header.generation + 1, isRenewing: false });
+  };
+  await workAlone({ device, clock, random }, { isNeeded, run });
 }
 
 /** Leaders and candidates write hints while they run. */
 async function refuseRunning(region: QuorumRegion, ports: IoPorts): Promise<void> {
   const hints = new HintChanges(region, ports.device);
-  if ((await hints.read()).length === 0) return;
+  await hints.read();
   for (let count = 0; count < RENEWAL_LOOKS; count += 1) await pause(ports);
   const [news] = await hints.read();
   if (news === undefined) return;

@@ -20,6 +20,8 @@ import {
 } from "@holdfast/environment";
 import {
   copyBytes,
+  deviceWith,
+  hasCode,
   onAbort,
   checkBytes,
   checkOptions,
@@ -67,7 +69,7 @@ export interface Leader {
    * Resolves if no other process had taken over at the time of the call. Call it after the work, before you report the result.
    *
    * @throws `DeposedError` `ERR_HOLDFAST_DEPOSED`, `DeviceStalledError`, `RecordWriteError`, `DeviceRolledBackError`, and a
-   *   `DeviceError` if the file was deleted or replaced: the leadership is over.
+   *   `DeviceError` if the device was closed, or its file deleted or replaced: the leadership is over.
    * @throws `ResignedError` `ERR_HOLDFAST_RESIGNED`: after {@link resign}.
    */
   check(): Promise<void>;
@@ -120,8 +122,16 @@ export async function lead(options: LeadOptions): Promise<Leader> {
     throw new TypeError(`${device.url} was opened read-only, but a candidate must write to it`);
   checkRecordFits({ address: name, payload: new Uint8Array(0) });
   const region = await openElection(device);
-  const [ports, rid] = [{ device, clock, random, log }, newRid(random)];
   const outcome = deferred<Leader>();
+  let closure: unknown;
+  // The election takes a block that it cannot read for a rival's. On a closed device it would blame one, or wait for ever.
+  const read: BlockDevice["read"] = (offsetBytes, into) =>
+    device.read(offsetBytes, into).catch((error: unknown) => {
+      if (hasCode(error, "ERR_HOLDFAST_DEVICE_CLOSED")) outcome.reject((closure ??= error));
+      throw error;
+    });
+  const causeOf = (error: unknown): unknown => closure ?? error;
+  const [ports, rid] = [{ device: deviceWith(device, { read }), clock, random, log }, newRid(random)];
   let opening: Promise<Leader> | undefined;
   const cancel = (): void => outcome.reject(new CancelledError("the candidacy", { cause: signal?.reason }));
   if (signal?.aborted === true) cancel();
@@ -134,7 +144,7 @@ export async function lead(options: LeadOptions): Promise<Leader> {
       timing,
       hearsByHints: true,
       onElected: (leadership) => {
-        const leader = new ElectedLeader({ leadership, voter, ports, region, rid, name, timing });
+        const leader = new ElectedLeader({ leadership, voter, ports, region, rid, name, timing, causeOf });
         opening = leader.open();
         opening.then(
           (opened) => outcome.resolve(opened),
@@ -199,6 +209,8 @@ interface ElectedLeaderOptions {
   readonly rid: bigint;
   readonly name: string;
   readonly timing: QuorumTiming;
+  /** The error to report in place of this one. */
+  readonly causeOf: (error: unknown) => unknown;
 }
 
 class ElectedLeader implements Leader {
@@ -282,7 +294,7 @@ class ElectedLeader implements Leader {
       await this.#commit(this.#state, "");
       this.#lost.resolve(undefined);
     } catch (error) {
-      this.#lost.resolve(asError(error));
+      this.#lost.resolve(asError(this.#options.causeOf(error)));
     }
     voter.serving(false);
     await voter.stop();
@@ -309,8 +321,10 @@ class ElectedLeader implements Leader {
     try {
       return await task;
     } catch (error) {
-      if (!isRangeError(error)) this.#lose(error);
-      throw error;
+      if (isRangeError(error)) throw error;
+      const cause = this.#options.causeOf(error);
+      this.#lose(cause);
+      throw cause;
     }
   }
 

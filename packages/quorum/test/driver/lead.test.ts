@@ -142,6 +142,48 @@ describe("a device for an election", () => {
     await during(world, leader.check());
   });
 
+  test("that several processes renew at once is renewed by one, and keeps what its leader saves", async () => {
+    for (const afterMs of [0, 1, 2, 3, 5, 8, 13, 21, 34, 55, 600]) {
+      const world = await newWorld(Uint8Array.of(4));
+      await during(world, (await leaderOf(world)).resign());
+      const leaders: Progress<Leader>[] = [];
+      const start = async (): Promise<Leader> => {
+        await renewElection(world.ports());
+        const leader = await lead({ ...world.ports(), timing: { electionTimeoutMs: 400 } });
+        await leader.save(Uint8Array.of(...leader.state, 9));
+        await leader.resign();
+        return leader;
+      };
+      for (let count = 0; count < 2; count += 1) {
+        leaders.push(follow(start()));
+        await world.pass(afterMs);
+      }
+      await world.pass(10_000);
+
+      expect(leaders.map(({ error }) => error)).toEqual([undefined, undefined]);
+      expect(new Set(leaders.map(({ value }) => value?.token)).size).toBe(2);
+      expect(await during(world, openElection(world.ports().device))).toMatchObject({ generation: 1 });
+      expect([...(await leaderOf(world)).state]).toEqual([4, 9, 9]);
+    }
+  });
+
+  test("that was closed is not taken for a rival, and lets no candidate wait for ever", async () => {
+    const world = await newWorld();
+    const ports = world.ports();
+    const facts = { device: "memory:", offsetBytes: 0n, lengthBytes: 0 };
+    const closed = new DeviceError("ERR_HOLDFAST_DEVICE_CLOSED", "the device is closed", facts);
+    const device = { ...ports.device };
+    const leader = await during(world, lead({ ...ports, device }));
+    const [candidate, lost] = [run(world, { device }), follow(leader.lost)];
+    await world.pass(1000);
+
+    device.read = device.write = () => Promise.reject(closed);
+
+    await expect(during(world, leader.check())).rejects.toBe(closed);
+    expect(lost.value).toBe(closed);
+    expect(candidate.error).toBe(closed);
+  });
+
   test("that is read-only lets no candidate wait for ever", async () => {
     const ports = (await newWorld()).ports();
     const device = { ...ports.device, isReadOnly: true };

@@ -195,8 +195,9 @@ describe("a renewal", () => {
     const whole = new CrashDevice(generations.slice());
     await renew(whole);
     const writes = whole.written.length;
+    const afterHeader = whole.written.indexOf(1n) + 1;
 
-    for (let first = 2; first < writes; first += 2) {
+    for (let first = afterHeader; first < writes; first += 2) {
       for (let second = 2; second < writes; second += 3) {
         const disk = new CrashDevice(generations.slice());
         const crash = {
@@ -218,7 +219,7 @@ describe("a renewal", () => {
     const whole = new CrashDevice(before.slice());
     await renew(whole);
     const disk = new CrashDevice(before);
-    const atWrite = whole.written.length - 1;
+    const atWrite = whole.written.lastIndexOf(1n);
     await failToRenew(disk, { atWrite, sectors: 0, fromEnd: false, losesUnflushed: false });
     const region = await openElection(disk.open());
     expect(await elect(disk, region)).toMatchObject({ type: "elected", term: 5n });

@@ -1,20 +1,37 @@
 /*
- * The right to format a device: one process at a time has it.
+ * The right to format or renew a device: one process at a time has it.
  *
  * Three blocks of the hints decide, where a late write costs nothing. Two are a splitter, as in an election, so at most one process passes. It
  * then counts its progress in the third one. If the blocks stay unchanged for a while, nobody has passed or the winner has died, and the
  * others try again.
  */
-import { BLOCK_BYTES, type BlockDevice, blockOffset, type Clock, sleep } from "@holdfast/environment";
-import { signalWithin } from "@holdfast/environment/stable";
+import {
+  BLOCK_BYTES,
+  type BlockDevice,
+  blockOffset,
+  type Clock,
+  type Random,
+  sleep,
+} from "@holdfast/environment";
+import { deviceWith, signalWithin } from "@holdfast/environment/stable";
 import { BlockHeader, BlockType, sealBlock } from "@holdfast/wire-format";
 import { ELECTION_HEADER_BLOCKS } from "../election-header.ts";
+import type { FormattedBlock } from "../format.ts";
+import { writeBlocks } from "./write-blocks.ts";
 
 /** The ports of a process that waits for others. */
 export interface WaitPorts {
   readonly device: BlockDevice;
   /** Without it, a wait keeps reading the device. */
   readonly clock?: Clock | undefined;
+}
+
+/** What one of several processes is to do. */
+export interface SoleWork {
+  /** False if another process has done it. */
+  isNeeded(): Promise<boolean>;
+  /** Must use this device, which fails once another process has taken over. */
+  run(device: BlockDevice, id: bigint): Promise<void>;
 }
 
 const X = BigInt(ELECTION_HEADER_BLOCKS);
@@ -27,12 +44,27 @@ const LOOK_MS = 100;
 /** A claim is abandoned after so many looks without a change. They are counted, so that a pause of the waiting process proves nothing. */
 const LOOKS_MAX = 50;
 
+/** The holder shows progress each time that it has read or written so much. */
+const STEP_BYTES = 256 * BLOCK_BYTES;
+
 /** Ends a pause without a clock on a device in memory, whose reads let no timer run. */
 const PAUSE_READS_MAX = 10_000;
 
-/** True for the blocks that a claim uses. */
-export function isClaimBlock(address: bigint): boolean {
-  return address >= X && address <= PROGRESS;
+/** Resolves with true if this process has done the work, and with false if another one has. */
+export async function workAlone(
+  ports: WaitPorts & { readonly random: Pick<Random, "u64"> },
+  work: SoleWork,
+): Promise<boolean> {
+  const claim = new Claim(ports.device);
+  while (await work.isNeeded()) {
+    if (await claim.take(ports.random.u64())) {
+      // The claim of a process that has finished is gone.
+      if (!(await work.isNeeded())) return false;
+      if (await claim.use(work)) return true;
+    }
+    await pause(ports);
+  }
+  return false;
 }
 
 /** Waits for the time between two looks. */
@@ -43,8 +75,10 @@ export async function pause({ device, clock }: WaitPorts): Promise<void> {
   for (let count = 0; count < PAUSE_READS_MAX && !over.aborted; count += 1) await device.read(0n, block);
 }
 
+class LostClaim extends Error {}
+
 /** The attempts of one process to get the right. */
-export class FormatClaim {
+class Claim {
   readonly #device: BlockDevice;
   #id = 0n;
   #stepsCount = 0n;
@@ -55,7 +89,7 @@ export class FormatClaim {
     this.#device = device;
   }
 
-  /** Makes one attempt, under a new random id. Call it again after a {@link pause}. */
+  /** Makes one attempt, under a new random id. */
   async take(id: bigint): Promise<boolean> {
     const [holder, progress] = await Promise.all([this.#read(Y), this.#read(PROGRESS)]);
     const seen = `${holder?.writer} ${progress?.writer} ${progress?.seq}`;
@@ -71,11 +105,39 @@ export class FormatClaim {
     return true;
   }
 
-  /** Shows progress. False if another process has taken this one for dead. */
-  async keep(): Promise<boolean> {
-    if ((await this.#read(PROGRESS))?.writer !== this.#id) return false;
-    await this.#write(PROGRESS);
+  /** Runs the work. Its writes to the claim's own blocks come last, and so end the claim. False if another process has taken over. */
+  async use(work: SoleWork): Promise<boolean> {
+    const [device, last]: [BlockDevice, FormattedBlock[]] = [this.#device, []];
+    let [movedBytes, kept] = [0, Promise.resolve()];
+    const step = (sizeBytes: number): Promise<void> => {
+      movedBytes += sizeBytes;
+      if (movedBytes >= STEP_BYTES) [movedBytes, kept] = [0, kept.then(() => this.#keep())];
+      return kept;
+    };
+    const claimed = deviceWith(device, {
+      read: (offsetBytes, into) => step(into.length).then(() => device.read(offsetBytes, into)),
+      async write(offsetBytes, block, options) {
+        const address = offsetBytes / BigInt(BLOCK_BYTES);
+        if (address >= X && address <= PROGRESS) return void last.push({ address, block });
+        await step(block.length);
+        await device.write(offsetBytes, block, options);
+      },
+      // A flush may take long, and the header that tells of the work's end follows one.
+      flush: () => device.flush().then(() => step(STEP_BYTES)),
+    });
+    try {
+      await work.run(claimed, this.#id);
+    } catch (error) {
+      if (error instanceof LostClaim) return false;
+      throw error;
+    }
+    await writeBlocks(last, device);
     return true;
+  }
+
+  async #keep(): Promise<void> {
+    if ((await this.#read(PROGRESS))?.writer !== this.#id) throw new LostClaim();
+    await this.#write(PROGRESS);
   }
 
   /** The checksum is ignored, because a mark that is being replaced by another one must not count as none. */
