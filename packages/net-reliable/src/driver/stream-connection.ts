@@ -134,6 +134,7 @@ export class StreamConnection {
       this.#finishSending(this.#exchange.outgoing.isStopped ? STOPPED : "");
       return undefined;
     } catch (error) {
+      this.#dropSource();
       this.fail(error);
       return error;
     } finally {

@@ -4,6 +4,7 @@
  * A data frame has no payload checksum, because the trailer has one over all data. All other frames have their own.
  */
 import { isRangeError, utf8 } from "@holdfast/environment";
+import { checkBytes } from "@holdfast/environment/stable";
 import { type StructCodec, bytes, struct, u16 } from "@holdfast/wire-format";
 import { FRAME_BODY_BYTES_MAX, crc32c, flag, u32, u53, u8 } from "@holdfast/wire-format/stable";
 import { broken } from "./stream-errors.ts";
@@ -157,6 +158,7 @@ export function streamFrame(type: number, position = 0, payload: Uint8Array = EM
 
 /** A heading. @throws RangeError when the command is no 16-bit number or the body longer than a frame allows. */
 export function headingFrame(heading: StreamHeading, body: Uint8Array): Uint8Array {
+  checkBytes("the body beside a stream", body);
   if (body.length > FRAME_BODY_BYTES_MAX)
     throw new RangeError(
       `a stream's body must have at most ${FRAME_BODY_BYTES_MAX} bytes, not ${body.length}`,

@@ -54,15 +54,29 @@ describe("a session with streams", () => {
     expect(world.server.isConnected(RID)).toBe(true);
   });
 
-  test("does not send the texts of a source as zeros", async () => {
+  test("does not send a handler's text as zeros", async () => {
+    await using world = await World.open({ handle: async () => ({ body: "hello" as never }) });
+
+    await expect(world.run(world.client.requestStream(COMMAND, body))).rejects.toMatchObject({
+      code: "ERR_HOLDFAST_STREAM_FAILED",
+    });
+  });
+
+  test("does not send the texts of a source as zeros, and ends that source", async () => {
     await using world = await World.open({ handle: ({ stream }) => all(stream).then(() => ({ body })) });
+    let hasEnded = false;
     const source = (async function* () {
-      yield "hello" as never;
+      try {
+        yield "hello" as never;
+      } finally {
+        hasEnded = true;
+      }
     })();
 
     const answer = world.client.requestStream(COMMAND, body, { source });
 
     await expect(world.run(answer)).rejects.toThrow("a piece of a stream must be a Uint8Array");
+    expect(hasEnded).toBe(true);
   });
 
   test("dials nobody else for them: all connections go to the one address", async () => {
