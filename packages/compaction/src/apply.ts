@@ -36,8 +36,9 @@ export function applyResult(
   job: CompactionJob | undefined,
   result: CompactionResult,
 ): Promise<AppliedCompaction> {
-  // Between the removal of the inputs and the addition of the outputs, a view would lack their keys.
-  if (manifest instanceof Manifest) return manifest.inOneTurn((own) => apply(own, job, result));
+  // Between the removal of the inputs and the addition of the outputs, a view would lack their keys. A turn would bypass a subclass's methods.
+  if (manifest instanceof Manifest && manifest.constructor === Manifest)
+    return manifest.inOneTurn((own) => apply(own, job, result));
   return apply(manifest, job, result);
 }
 

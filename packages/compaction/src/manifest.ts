@@ -46,7 +46,7 @@ export class Manifest {
     });
   }
 
-  /** Runs several calls as one turn, so that no other call sees a part of their changes. `calls` must use the manifest that it is given. */
+  /** Runs several calls as one turn, so that no list or view shows a part of their changes. `calls` must use the manifest that it is given. */
   inOneTurn<T>(calls: (manifest: Manifest) => Promise<T>): Promise<T> {
     return this.#turns.run(() => calls(new Manifest(this.#tree)));
   }

@@ -1,3 +1,5 @@
+import { BTree } from "@holdfast/btree";
+import type { SegmentRef } from "@holdfast/segment";
 import { packKey, type Key } from "@holdfast/wire-format/internal";
 import { expect, test } from "vitest";
 import {
@@ -5,6 +7,7 @@ import {
   type CompactionLimits,
   type CompactionResult,
   applyResult,
+  Manifest,
   runCompaction,
 } from "../src/index.ts";
 import { Store, present, tickingClock, type Write } from "./store.ts";
@@ -208,4 +211,23 @@ test("a text in place of a key does not look absent, and limits may not be left 
   expect(() => view.sourcesFor("user/7" as never)).toThrow(TypeError);
   expect(() => view.sourcesFor(Uint8Array.of(7))).toThrow("as toKey() makes them");
   await expect(store.plan({ level0Segments: 2 } as never)).rejects.toThrow("level1Segments must be");
+});
+
+test("a subclass of the manifest sees the changes of a result", async () => {
+  const { store, job, result } = await startedJob();
+  const added: bigint[] = [];
+  class Watched extends Manifest {
+    override add(ref: SegmentRef): Promise<SegmentRef> {
+      added.push(ref.id);
+      return super.add(ref);
+    }
+  }
+  const manifest = new Watched(BTree.inMemory());
+  for (const ref of await store.manifest.list()) await manifest.add(ref);
+  added.length = 0;
+
+  await applyResult(manifest, job, result);
+
+  expect(added).toEqual(result.outputs.map(({ id }) => id));
+  expect(added).not.toEqual([]);
 });
