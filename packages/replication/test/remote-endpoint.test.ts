@@ -251,3 +251,14 @@ test("what a source of another host can't send, and what its commands warn of, i
     warnings: ["the pool is degraded"],
   });
 });
+
+test.each([
+  ["ECONNRESET", "retry"],
+  ["ENOSPC", "io"],
+])("a side's own %s has the category %s behind a session", async (code, category) => {
+  const failing = Object.assign(new MemoryDatasets({ name: "tank" }), {
+    storageId: () => Promise.reject(Object.assign(new Error(code), { code })),
+  });
+
+  await expect((await remote(failing)).storageId?.()).rejects.toMatchObject({ category });
+});

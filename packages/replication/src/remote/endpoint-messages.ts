@@ -17,6 +17,7 @@ import {
 import { described, fromPlain, type PlainError, toPlain } from "@holdfast/environment/stable";
 import { checkPartial, checkVersions } from "../check-versions.ts";
 import { ReplicationError } from "../replication-error.ts";
+import { isPassing } from "../run/retries.ts";
 
 /** Rises when a call or an answer changes in a way that the other end must know of. */
 export const ENDPOINT_PROTOCOL: number = 1;
@@ -118,7 +119,8 @@ function revived(this: object, key: string, part: unknown): unknown {
 /** An answer that tells an error. Messages go along: who may call may know why it did not work. */
 export function encodeFailure(error: unknown): Uint8Array {
   const plain = toPlain(error);
-  const unknown = plain.code === undefined && { code: "ERR_HOLDFAST_REPLICATION_PEER", category: "io" };
+  const category = isPassing(error) ? "retry" : "io";
+  const unknown = plain.code === undefined && { code: "ERR_HOLDFAST_REPLICATION_PEER", category };
   return encodeMessage({ error: { ...plain, ...unknown } });
 }
 
