@@ -288,12 +288,10 @@ test("an outage shows in the status, and without its address on the page and in 
   expect(await failure("backup", folder, `${address}/`)).toMatchObject({ exit: 4 });
 
   expect((await db.status()).problems).toEqual([expect.stringContaining(address)]);
-  const texts = await Promise.all(
-    ["/", "/status.json", "/metrics"].map(
-      async (path) => await (await fetch(new URL(path, site.url))).text(),
-    ),
-  );
-  expect(texts[0]).toContain("ERR_HOLDFAST_BACKUP_UNAVAILABLE");
+  const textOf = async (path: string) => await (await fetch(new URL(path, site.url))).text();
+  // The handler made an overview before the outage, and shows it for a quarter of a second.
+  await expect.poll(() => textOf("/")).toContain("ERR_HOLDFAST_BACKUP_UNAVAILABLE");
+  const texts = await Promise.all(["/", "/status.json", "/metrics"].map(textOf));
   expect(texts[2]).toMatch(/^holdfast_backup_failing\S* 1$/m);
   expect(texts[2]).toMatch(/^holdfast_backup_timestamp_seconds[^]*^holdfast_backup_lag_seconds/m);
   expect(texts.join()).not.toContain(address);
