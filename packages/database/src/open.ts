@@ -22,7 +22,7 @@ import { SharedVolume } from "./shared-volume.ts";
 const ATTEMPTS_MAX = 2;
 
 /**
- * Opens a database, and creates it if it does not exist. Any number of processes may open it at the same time.
+ * Opens a database, and creates it if it does not exist. Up to 1,024 processes may open it at the same time.
  *
  * @param location - A folder, a volume's path or URL, or ":memory:" for a database that is private to the handle.
  * @example
