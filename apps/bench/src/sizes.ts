@@ -220,7 +220,7 @@ export const FULL_SIZES: Sizes = {
   load: {
     loads: [
       { megabytes: 100, rounds: 3 },
-      { megabytes: 1000, rounds: 1 },
+      { megabytes: 1000, rounds: 3 },
     ],
   },
   collections: { counts: [100_000, 1_000_000], buildRounds: 3, rounds: 9, callsCount: 300, hasSqlite: true },
