@@ -290,7 +290,8 @@ export class StreamConnection {
   #dropSource(): void {
     const pieces = this.#source;
     this.#source = undefined;
-    pieces?.return?.().catch(() => {});
+    // A source that is written by hand may throw here, or return no promise.
+    new Promise((resolve) => resolve(pieces?.return?.())).catch(() => {});
   }
 
   #wakeReader(): void {

@@ -79,6 +79,19 @@ describe("a session with streams", () => {
     expect(hasEnded).toBe(true);
   });
 
+  test("reports the error of a source that cannot be ended", async () => {
+    await using world = await World.open({ handle: ({ stream }) => all(stream).then(() => ({ body })) });
+    const pieces = {
+      next: () => Promise.reject(new Error("the file is gone")),
+      return: () => ({ done: true }) as never,
+    };
+    const source = { [Symbol.asyncIterator]: () => pieces };
+
+    const answer = world.client.requestStream(COMMAND, body, { source });
+
+    await expect(world.run(answer)).rejects.toThrow("the file is gone");
+  });
+
   test("dials nobody else for them: all connections go to the one address", async () => {
     await using world = await World.open({ handle: async () => ({ body }) });
 
