@@ -13,7 +13,7 @@ import {
   type Random,
   sleep,
 } from "@holdfast/environment";
-import { deviceWith, signalWithin } from "@holdfast/environment/stable";
+import { deviceWith, hasCode, signalWithin } from "@holdfast/environment/stable";
 import { BlockHeader, BlockType, sealBlock } from "@holdfast/wire-format";
 import { ELECTION_HEADER_BLOCKS } from "../election-header.ts";
 import type { FormattedBlock } from "../format.ts";
@@ -75,7 +75,8 @@ export async function pause({ device, clock }: WaitPorts): Promise<void> {
   for (let count = 0; count < PAUSE_READS_MAX && !over.aborted; count += 1) await device.read(0n, block);
 }
 
-class LostClaim extends Error {}
+/** The part of a block's header that a claim uses. */
+type Mark = Pick<BlockHeader, "writer" | "seq">;
 
 /** The attempts of one process to get the right. */
 class Claim {
@@ -84,6 +85,8 @@ class Claim {
   #stepsCount = 0n;
   #seen = "";
   #unchangedCount = 0;
+  /** Ends the work, and reaches no caller. */
+  readonly #loss: Error = new Error("another process has taken over");
 
   constructor(device: BlockDevice) {
     this.#device = device;
@@ -91,14 +94,14 @@ class Claim {
 
   /** Makes one attempt, under a new random id. */
   async take(id: bigint): Promise<boolean> {
-    const [holder, progress] = await Promise.all([this.#read(Y), this.#read(PROGRESS)]);
+    const [holder, progress] = await Promise.all([this.#look(Y), this.#look(PROGRESS)]);
     const seen = `${holder?.writer} ${progress?.writer} ${progress?.seq}`;
     this.#unchangedCount = seen === this.#seen ? this.#unchangedCount + 1 : 0;
     this.#seen = seen;
     if (holder !== undefined && this.#unchangedCount < LOOKS_MAX) return false;
     this.#id = id;
     await this.#write(X);
-    if ((await this.#read(Y))?.writer !== holder?.writer) return false;
+    if ((await this.#look(Y))?.writer !== holder?.writer) return false;
     await this.#write(Y);
     if ((await this.#read(X))?.writer !== id) return false;
     await this.#write(PROGRESS);
@@ -122,26 +125,36 @@ class Claim {
         await step(block.length);
         await device.write(offsetBytes, block, options);
       },
-      // A flush may take long, and the header that tells of the work's end follows one.
-      flush: () => device.flush().then(() => step(STEP_BYTES)),
+      // The header that tells of the work's end follows a flush, and only the holder may write it.
+      flush: () => step(STEP_BYTES),
     });
     try {
       await work.run(claimed, this.#id);
     } catch (error) {
-      if (error instanceof LostClaim) return false;
+      if (error === this.#loss) return false;
       throw error;
     }
     await writeBlocks(last, device);
     return true;
   }
 
+  /** Flushes at each step, because one long flush at the end would look like a death. */
   async #keep(): Promise<void> {
-    if ((await this.#read(PROGRESS))?.writer !== this.#id) throw new LostClaim();
+    await this.#device.flush();
+    if ((await this.#read(PROGRESS))?.writer !== this.#id) throw this.#loss;
     await this.#write(PROGRESS);
   }
 
+  /** A bad sector counts as the mark of a dead process, so it is written over in the end. */
+  #look(address: bigint): Promise<Mark | undefined> {
+    return this.#read(address).catch((error: unknown) => {
+      if (!hasCode(error, "ERR_HOLDFAST_DEVICE_READ")) throw error;
+      return { writer: -1n, seq: 0n };
+    });
+  }
+
   /** The checksum is ignored, because a mark that is being replaced by another one must not count as none. */
-  async #read(address: bigint): Promise<BlockHeader | undefined> {
+  async #read(address: bigint): Promise<Mark | undefined> {
     const block = new Uint8Array(BLOCK_BYTES);
     await this.#device.read(blockOffset(address), block);
     const header = BlockHeader.decode(block.subarray(0, BlockHeader.sizeBytes));

@@ -1,4 +1,11 @@
-import { BLOCK_BYTES, deferred, DeviceError, HoldfastError } from "@holdfast/environment";
+import {
+  BLOCK_BYTES,
+  type BlockDevice,
+  deferred,
+  DeviceError,
+  HoldfastError,
+  sleep,
+} from "@holdfast/environment";
 import { describe, expect, test } from "vitest";
 import {
   DEFAULT_QUORUM_TIMING,
@@ -165,6 +172,40 @@ describe("a device for an election", () => {
       expect(await during(world, openElection(world.ports().device))).toMatchObject({ generation: 1 });
       expect([...(await leaderOf(world)).state]).toEqual([4, 9, 9]);
     }
+  });
+
+  test("is renewed although a block of its hints cannot be read", async () => {
+    const world = await newWorld(Uint8Array.of(4));
+    world.badReads.add(3n);
+
+    await during(world, renewElection(world.ports()), 8000);
+
+    expect(await during(world, lead(world.ports()), 8000)).toMatchObject({
+      token: 99n,
+      state: Uint8Array.of(4),
+    });
+  });
+
+  test("whose flushes are slow is made by one of two processes in the end", async () => {
+    const world = new World();
+    world.bytes.fill(0);
+    const start = (): Progress<string> => {
+      const ports = world.ports();
+      let dirtyCount = 0;
+      const device: BlockDevice = {
+        ...ports.device,
+        write: (...args) => ports.device.write(...args).then(() => void (dirtyCount += 1)),
+        flush: () => sleep(ports.clock, 12 * dirtyCount).then(() => void (dirtyCount = 0)),
+      };
+      return follow(formatElection({ ...ports, device }).then(() => "made", codeOf));
+    };
+
+    const formats = [start(), start()];
+    await world.pass(20_000);
+
+    expect(new Set(formats.map(({ value }) => value))).toEqual(
+      new Set(["made", "ERR_HOLDFAST_ELECTION_EXISTS"]),
+    );
   });
 
   test("that was closed is not taken for a rival, and lets no candidate wait for ever", async () => {
