@@ -252,6 +252,11 @@ export class Compactor {
     return this.#reclaiming.judge(lacksRoom);
   }
 
+  /** Reports that a writer has got blocks for new data, so the volume is not full. */
+  served(): void {
+    this.#reclaiming.served();
+  }
+
   /** Ids of the segments that running jobs read. */
   idsInUse(): ReadonlySet<bigint> {
     const inputs = this.#jobs.running.flatMap(({ job }) => segmentsReadBy(job));

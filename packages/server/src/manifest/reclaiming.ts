@@ -27,6 +27,9 @@ const FUTILE_MS = 3000;
 /** Longest wait for a member that was asked to make room. */
 const MAKE_ROOM_MS = 3000;
 
+/** A volume that has served a writer is not called full for this long, unless it refuses one. The members are asked to make room meanwhile. */
+const SERVED_MS = ASK_AGAIN_MS + RECENT_MS;
+
 /** The callbacks through which a round of reclaiming reaches the planner. */
 export interface ReclaimingPlanner {
   readonly lookForWork: () => void;
@@ -56,8 +59,9 @@ export class Reclaiming {
   #toldMs = Number.NEGATIVE_INFINITY;
   /** The last round without gain: {@link #gainCount} at that time, and when this finding expires. */
   #futileRound: { readonly gainCount: number; readonly untilMs: number } | undefined;
-  /** True from the finding that the volume is full until it has room again. */
+  /** True from the finding that the volume is full until it has room again, or has served a writer. */
   #isFull = false;
+  #servedMs = Number.NEGATIVE_INFINITY;
   /** Requests that wait for blocks. */
   #wantedCount = 0;
   #makingRoom: { readonly asked: Deferred<void>; readonly done: Promise<void> } | undefined;
@@ -148,12 +152,19 @@ export class Reclaiming {
     return false;
   }
 
+  /** A writer has got blocks for new data. */
+  served(): void {
+    this.#isFull = false;
+    this.#servedMs = this.#options.clock.now();
+  }
+
   /**
-   * Tells whether the volume is full. Jobs hold blocks and may free some, so a lack of room counts only once they have ended. From then on
-   * it counts until there is room, because a full volume looks for work again and again.
+   * Tells whether the volume is full. Jobs hold blocks and may free some, and so may the next flush of a writer. So a lack of room counts
+   * only once both have come to rest. From then on it keeps counting, because a full volume looks for work again and again.
    */
   judge(lacksRoom: boolean): boolean {
-    return (this.#isFull = lacksRoom && (this.#isFull || !this.#planner.mayGain()));
+    const isAtRest = !this.#planner.mayGain() && this.#options.clock.now() - this.#servedMs >= SERVED_MS;
+    return (this.#isFull = lacksRoom && (this.#isFull || isAtRest));
   }
 
   #tellIfLong(sinceMs: number): void {

@@ -68,14 +68,14 @@ export class SpaceService implements Service {
     const request = TakeExtentRequest.decode(body);
     if (request.isOptional) return this.#takeOptional(rid, request);
     const { compactor } = this.#options;
+    const isForData = !request.isWhole && request.leastBlocks === 0;
     const take = (): Promise<Uint8Array> =>
       this.#operations.once(rid, request, (trees) => this.#grantSome(trees, rid, request));
     const orRest = async (taking: Promise<Uint8Array>, isDue: () => boolean): Promise<Uint8Array> => {
       try {
         return await taking;
       } catch (error) {
-        const mayBeRest = error instanceof NoSpaceError && !request.isWhole && request.leastBlocks === 0;
-        if (!mayBeRest || !isDue()) throw error;
+        if (!(error instanceof NoSpaceError) || !isForData || !isDue()) throw error;
         return await this.#operations.once(rid, request, (trees) => this.#grantRest(trees, rid, error));
       }
     };
@@ -83,7 +83,9 @@ export class SpaceService implements Service {
     const taking = this.#withSpace(rid, request.leastBlocks > 0, () =>
       orRest(take(), () => compactor.isReclaimFutile),
     );
-    return await orRest(taking, () => true);
+    const granted = await orRest(taking, () => true);
+    if (isForData) compactor.served();
+    return granted;
   }
 
   /** {@link withSpace}, noting the wait for `#checkShortage`. */
