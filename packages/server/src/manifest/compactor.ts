@@ -257,6 +257,11 @@ export class Compactor {
     this.#reclaiming.served();
   }
 
+  /** Reports that a member has been told that there is no space. */
+  refused(): void {
+    this.#reclaiming.refused();
+  }
+
   /** Ids of the segments that running jobs read. */
   idsInUse(): ReadonlySet<bigint> {
     const inputs = this.#jobs.running.flatMap(({ job }) => segmentsReadBy(job));

@@ -158,6 +158,11 @@ export class Reclaiming {
     this.#servedMs = this.#options.clock.now();
   }
 
+  /** A member has been told that there is no space. */
+  refused(): void {
+    this.#isFull = true;
+  }
+
   /**
    * Tells whether the volume is full. Jobs hold blocks and may free some, and so may the next flush of a writer. So a lack of room counts
    * only once both have come to rest. From then on it keeps counting, because a full volume looks for work again and again.

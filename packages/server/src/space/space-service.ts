@@ -83,9 +83,14 @@ export class SpaceService implements Service {
     const taking = this.#withSpace(rid, request.leastBlocks > 0, () =>
       orRest(take(), () => compactor.isReclaimFutile),
     );
-    const granted = await orRest(taking, () => true);
-    if (isForData) compactor.served();
-    return granted;
+    try {
+      const granted = await orRest(taking, () => true);
+      if (isForData) compactor.served();
+      return granted;
+    } catch (error) {
+      if (error instanceof NoSpaceError) compactor.refused();
+      throw error;
+    }
   }
 
   /** {@link withSpace}, noting the wait for `#checkShortage`. */
@@ -104,8 +109,12 @@ export class SpaceService implements Service {
 
   /** Throws the `NoSpaceError` of a request of this member that waits for space, unless blocks are likely to come soon. That request keeps waiting. */
   async #checkShortage(rid: bigint): Promise<Uint8Array> {
-    for (const waiting of this.#waiting.values())
-      if (waiting.rid === rid && !this.#options.compactor.isPromising(waiting.wait)) throw waiting.shortage;
+    const { compactor } = this.#options;
+    for (const waiting of this.#waiting.values()) {
+      if (waiting.rid !== rid || compactor.isPromising(waiting.wait)) continue;
+      compactor.refused();
+      throw waiting.shortage;
+    }
     return EMPTY_BODY;
   }
 
