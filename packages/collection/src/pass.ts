@@ -57,6 +57,7 @@ interface Outcome {
   readonly position: Position;
   /** The number of records that would fill the next step. Absent if this process has not moved the position. */
   readonly nextLimit?: number;
+  readonly shippedBytes?: number;
 }
 
 /** The bytes of an entry in a commit. One that is checked for a duplicate is also read. */
@@ -108,7 +109,8 @@ async function runSteps(store: Store, pass: Pass): Promise<number> {
     const isOwn = outcome.nextLimit !== undefined;
     if (isOwn || known.isDone !== true) pass.report(known.doneCount);
     if (known.isDone === true) return known.doneCount;
-    if (!isOwn) await new Promise<void>((resolve) => void setTimeout(resolve, PATIENCE_MS));
+    if (isOwn) await store.afterStep?.(outcome.shippedBytes ?? 0, { signal });
+    else await new Promise<void>((resolve) => void setTimeout(resolve, PATIENCE_MS));
   }
 }
 
@@ -133,7 +135,7 @@ async function advance(
     );
     if (count < limit && usedShare < 1) continue;
     const nextLimit = Math.ceil(count * Math.min(GROWTH, 1 / usedShare));
-    return { position: { after: item.key, doneCount: position.doneCount + count }, nextLimit };
+    return { position: { after: item.key, doneCount: position.doneCount + count }, nextLimit, shippedBytes };
   }
   return { position: { doneCount: position.doneCount + count, isDone: true }, nextLimit: limit };
 }

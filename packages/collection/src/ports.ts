@@ -101,4 +101,9 @@ export interface Store extends Subject, Pick<ReadAccess, "read" | "takeMoment"> 
   readonly transact: BodyRunner<Writes>;
   /** Keeps the caches from growing until it is cancelled. A pass reads each record once, and would fill them in vain. */
   holdCaches?(): Cancel | undefined;
+  /**
+   * Lets the volume grow ahead of a step's writes, and waits while merges lag behind them. Without that, long work would use up the room
+   * that other writers need.
+   */
+  afterStep?(sizeBytes: number, options: SignalOptions): Promise<void>;
 }

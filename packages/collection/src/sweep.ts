@@ -12,6 +12,7 @@ export async function sweep(store: Store, options: SignalOptions): Promise<void>
   for (let position: string | undefined = ENTRIES; position !== undefined;) {
     const after: string = position;
     position = await store.transact((items) => sweepAfter(items, after), options);
+    if (position !== undefined) await store.afterStep?.(0, options);
   }
   await store.transact(async (items) => {
     // A newer mark stands for an index that this sweep may have skipped.

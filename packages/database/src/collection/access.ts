@@ -91,6 +91,11 @@ export function handleAccess(collection: CollectionParts): Store & WriteAccess {
     inSteps: (work, { prefix, signal }) =>
       writes.alone({ prefix }, () => work(unorderedStore(collection).transact), signal),
     holdCaches: () => dataset.now && portOf(dataset.now.value).holdCaches(),
+    async afterStep(sizeBytes, { signal }) {
+      const { now } = dataset;
+      if (now !== undefined) scope.shared.growth?.wrote(now.membership.volume, sizeBytes);
+      await scope.call(() => dataset.repeat((present) => portOf(present).awaitMerges(signal), signal));
+    },
     transact: (body, options) => items.transaction(body, options),
   };
 }

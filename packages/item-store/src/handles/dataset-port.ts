@@ -221,6 +221,11 @@ export class DatasetPort {
     return this.live?.holdCaches();
   }
 
+  /** Waits while merges lag so far behind that further bulk would soon hold up all writers. */
+  async awaitMerges(signal: AbortSignal | undefined): Promise<void> {
+    await this.live?.awaitMerges(signal);
+  }
+
   /** The operation of a change whose lifetime is checked. Bytes are not copied here, because the store does that. */
   operationOf(change: Change): Operation {
     const key = this.keys.key(change.key);

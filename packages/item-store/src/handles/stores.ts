@@ -67,6 +67,8 @@ export interface LiveStore extends StoreCalls {
   takeMoment(range: KeyRange, signal: AbortSignal | undefined): Promise<MomentReader>;
   /** @internal */
   holdCaches(): Cancel;
+  /** @internal */
+  awaitMerges(signal: AbortSignal | undefined): Promise<void>;
   spare(manifest: { readonly view: StoreManifestView }, range: KeyRange): Promise<Cancel>;
 
   copyOf(operations: readonly Operation[]): readonly Operation[];

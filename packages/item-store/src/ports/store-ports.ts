@@ -145,7 +145,7 @@ export interface StorePool extends StoreSpace {
 
 /** The part of a manifest that reads need: the segments that may contain a key or a range, newest first. */
 export type StoreManifestView = Pick<ManifestView, "sourcesFor" | "sourcesIn"> &
-  Partial<Pick<ManifestView, "walksIn" | "has" | "hasWorkedOff" | "blocks">>;
+  Partial<Pick<ManifestView, "walksIn" | "has" | "hasWorkedOff" | "blocks" | "levelZero">>;
 
 /** The external services that an item store depends on. */
 export interface StorePorts extends RetiredOptions {

@@ -413,6 +413,12 @@ export class ItemStore implements LiveStore {
     return this.#parts.budget.hold();
   }
 
+  /** Waits while merges lag so far behind that further bulk would soon hold up all writers. @internal */
+  async awaitMerges(signal: AbortSignal | undefined): Promise<void> {
+    if (this.#isOver) await this.#refuse();
+    await this.#parts.mergePace.awaitRoom(signal);
+  }
+
   /** Captures one moment of a range, for any number of reads. @internal */
   async takeMoment(range: KeyRange, signal: AbortSignal | undefined): Promise<MomentReader> {
     if (this.#isOver) await this.#refuse();

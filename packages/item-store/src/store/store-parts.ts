@@ -15,6 +15,7 @@ import { CommitDeadlines } from "../lifetimes/deadlines.ts";
 import { Lifetimes } from "../lifetimes/lifetimes.ts";
 import { LockRanges } from "../keys/lock-ranges.ts";
 import { ManifestRenewal } from "../flushing/manifest-renewal.ts";
+import { MergePace } from "../flushing/merge-pace.ts";
 import { MEMTABLE_BYTES_MAX, Memtables } from "../flushing/memtables.ts";
 import { CallMeter } from "../metering/call-meter.ts";
 import type { StorePorts } from "../ports/store-ports.ts";
@@ -64,6 +65,7 @@ export class StoreParts {
   readonly cache: ReadCache;
   readonly ranges: LockRanges;
   readonly segments: SegmentLookup;
+  readonly mergePace: MergePace;
   readonly #scanPace: ScanPace = new ScanPace();
   readonly #renewal: ManifestRenewal;
   readonly memtables: Memtables;
@@ -119,6 +121,7 @@ export class StoreParts {
     this.cache = cache;
     this.ranges = new LockRanges(() => cache.nextStamp());
     this.#renewal = new ManifestRenewal(ports);
+    this.mergePace = new MergePace(ports);
     this.segments = new SegmentLookup({
       device,
       fsid,
