@@ -1235,7 +1235,7 @@ importers:
         specifier: 'catalog:'
         version: 3.1.1
       holdfast:
-        specifier: workspace:>=0.4.0 <1
+        specifier: workspace:>=0.5.0 <1
         version: link:../../apps/node
     devDependencies:
       '@holdfast/database':
