@@ -1,4 +1,4 @@
-/* The continuous backups of a release are restored and continued. `make-bucket.mjs`, `make-histories.mjs` and `make-claims.mjs` say what they hold. */
+/* The continuous backups of a release are restored and continued. The makers of `bucket`, `histories`, `claims` and `deploys` say what they hold. */
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { text } from "node:stream/consumers";
@@ -38,6 +38,8 @@ test.each([
   ["0.3.0", "its steps without the merged one", /follows|\/1\//, 33],
   ["0.4.0", "all files", /^$/, 34],
   ["0.4.0", "its steps without the merged one", /\/1\//, 34],
+  ["0.5.0", "all files", /^$/, 34],
+  ["0.5.0", "its steps without the merged one", /\/1\//, 34],
 ])("a backup of release %s is restored from %s", async (release, _, leftOut, count) => {
   const db = await openHere(await newFolder(), {
     backup: await bucketWithout(leftOut, `${release}/bucket.json`),
@@ -49,17 +51,20 @@ test.each([
   expect(await text((await db.objects("files")).stream("log"))).toBe(`${"x".repeat(100_000)}end`);
 });
 
-test.each(["0.3.0", "0.4.0"])("a database of release %s goes on with its backup", async (release) => {
-  const folder = await folderOf(`${release}/backed-up.hf`);
-  const backup = await bucketWithout(/^$/, `${release}/bucket.json`);
-  const db = await openHere(folder, { backup });
+test.each(["0.3.0", "0.4.0", "0.5.0"])(
+  "a database of release %s goes on with its backup",
+  async (release) => {
+    const folder = await folderOf(`${release}/backed-up.hf`);
+    const backup = await bucketWithout(/^$/, `${release}/bucket.json`);
+    const db = await openHere(folder, { backup });
 
-  await db.increment("count");
-  await db.flushBackup();
-  await db.close();
+    await db.increment("count");
+    await db.flushBackup();
+    await db.close();
 
-  expect(await (await openHere(await newFolder(), { backup })).get("count")).toBe(35);
-});
+    expect(await (await openHere(await newFolder(), { backup })).get("count")).toBe(35);
+  },
+);
 
 test("a continued backup of release 0.3.0 has a barrier for that release, which is no history", async () => {
   const backup = await bucketWithout(/follows/);
@@ -81,6 +86,28 @@ test("a continued backup of release 0.3.0 has a barrier for that release, which 
   expect(await verifyMoments(access)).toMatchObject([{ id, role: "main", problems: [] }]);
   expect(await (await openHere(await newFolder(), { backup })).get("count")).toBe(34);
 });
+
+test.each(["0.5.0"])(
+  "a backup of release %s goes on behind a provisional moment, a sign and a barrier",
+  async (release) => {
+    const backup = await bucketWithout(/^$/, `${release}/deploys.json`);
+    expect(readdirSync(backup, { recursive: true }).join()).toMatch(
+      /^(?=.*signs.)(?=.*barrier)(?=.*-00000000_)/,
+    );
+    const folder = await newFolder();
+    const db = await openHere(folder, { backup });
+    expect(await db.get("count")).toBe(34);
+    expect((await runHere(["queue", "list", folder, "--json"])).stdout).toContain('"new"');
+
+    await db.increment("count");
+    await db.flushBackup();
+    await db.close();
+
+    const access = { bucket: await openBucket(backup), signal: new AbortController().signal };
+    expect(await verifyMoments(access)).toMatchObject([{ role: "main", problems: [] }]);
+    expect(await (await openHere(await newFolder(), { backup })).get("count")).toBe(35);
+  },
+);
 
 test("a restored database continues a chain of format 6, without the items of its destroyed dataset", async () => {
   const backup = await bucketWithout(/follows/);
@@ -149,11 +176,14 @@ describe("in a backup of format 6 with a history of each kind", () => {
   });
 });
 
-describe("in a backup of release 0.4.0 with claims", () => {
+describe.each([
+  { release: "0.4.0", branch: "498bb0926ce0_2", replaced: "0e2ab381de2c", copy: "3087f827a520" },
+  { release: "0.5.0", branch: "b01f666ed6b9_2", replaced: "a5bb8109aa9b", copy: "c336815d2c33" },
+])("in a backup of release $release with claims", ({ release, branch, replaced, copy }) => {
   const LOG = `${"x".repeat(100_000)} original restored`;
   const HEIR = { writer: "heir", log: `${LOG} heir` };
   const OWNER = { writer: "owner", log: "by original superseded owner" };
-  const bucketOf = (name: string) => bucketWithout(/^$/, `0.4.0/${name}.json`);
+  const bucketOf = (name: string) => bucketWithout(/^$/, `${release}/${name}.json`);
 
   test.each([
     ["the owner, although a higher claim has no step", "claims", OWNER],
@@ -163,14 +193,9 @@ describe("in a backup of release 0.4.0 with claims", () => {
   });
 
   test.each([
-    [
-      "a branch",
-      "claims",
-      "498bb0926ce0_2",
-      { writer: "superseded", late: true, log: "by original superseded" },
-    ],
-    ["a replaced history", "histories", "0e2ab381de2c", { writer: "restored", late: true, log: LOG }],
-    ["a copy", "histories", "3087f827a520", { writer: "copy", log: `${LOG} copy` }],
+    ["a branch", "claims", branch, { writer: "superseded", late: true, log: "by original superseded" }],
+    ["a replaced history", "histories", replaced, { writer: "restored", late: true, log: LOG }],
+    ["a copy", "histories", copy, { writer: "copy", log: `${LOG} copy` }],
   ])("--history restores %s", async (_, bucket, id, contents) => {
     expect(await restore(await bucketOf(bucket), "--history", id)).toEqual(contents);
   });
@@ -180,7 +205,7 @@ describe("in a backup of release 0.4.0 with claims", () => {
     ["heir", "histories", { ...HEIR, unsent: true }],
   ])("the %s claims the address again, and goes on", async (name, bucket, contents) => {
     const backup = await bucketOf(bucket);
-    const db = await openHere(await folderOf(`0.4.0/${name}.hf`), { backup });
+    const db = await openHere(await folderOf(`${release}/${name}.hf`), { backup });
 
     await (await db.objects("files")).append("log", " today");
     await db.flushBackup();
@@ -194,7 +219,10 @@ describe("in a backup of release 0.4.0 with claims", () => {
     ["replaced", "histories"],
   ])("the %s database does not get the address back", async (name, bucket) => {
     const backup = await bucketOf(bucket);
-    const db = await openHere(await folderOf(`0.4.0/${name}.hf`), { backup, volume: { log: SILENT_LOGGER } });
+    const db = await openHere(await folderOf(`${release}/${name}.hf`), {
+      backup,
+      volume: { log: SILENT_LOGGER },
+    });
 
     await db.put("writer", "stale");
 

@@ -6,7 +6,13 @@ import { newFolder, unpackFixture } from "@holdfast/workplace";
 import { describe, expect, test } from "vitest";
 import type { Database } from "../../src/index.ts";
 import { FAR_END_MS } from "../fixtures/contents.mjs";
-import { ORDERS_COUNT, SORTED, USER_INDEXES } from "../fixtures/folder-contents.mjs";
+import {
+  CODE_INDEXES,
+  ORDERS_COUNT,
+  POST_INDEXES,
+  SORTED,
+  USER_INDEXES,
+} from "../fixtures/folder-contents.mjs";
 import { runHere } from "../run-here.ts";
 import { withFixture } from "./released-fixture.ts";
 
@@ -23,7 +29,7 @@ interface Order {
 
 const keysOf = (records: readonly { key: string }[]): string[] => records.map(({ key }) => key);
 
-describe.each(["0.4.0"])("the collections of release %s", (release) => {
+describe.each(["0.4.0", "0.5.0"])("the collections of release %s", (release) => {
   test("are whole in a folder whose process was killed during a build", () =>
     withFixture(`${release}/collections`, async (db) => {
       const monday = (await db.collection("users")).at("monday");
@@ -48,6 +54,31 @@ describe.each(["0.4.0"])("the collections of release %s", (release) => {
     await expectValues(db);
     await expectPassesToEnd(db);
   });
+});
+
+describe.each(["0.5.0"])("in the collections of release %s", (release) => {
+  test("the indexes with options answer, and are kept", () =>
+    withFixture(`${release}/collections`, async (db) => {
+      const posts = await db.collection("posts", {
+        indexes: POST_INDEXES,
+        onProgress: () => expect.unreachable("a stored index is built again"),
+      });
+      expect(await posts.by("slug").get("STRASSE")).toMatchObject({ key: "first" });
+      expect(await posts.by("slug").get("Two")).toMatchObject({ key: "second" });
+      expect(keysOf(await all(posts.by("tag").scan({ prefix: ["NODE"] })))).toEqual(["first", "second"]);
+      expect(keysOf(await all(posts.by("best").scan()))).toEqual(["deleted", "second", "first", "draft"]);
+
+      await posts.delete("first");
+
+      expect(await posts.check()).toMatchObject({ recordsCount: 3, problems: [] });
+    }));
+
+  test("a blind pass that is resumed still finds its duplicate", () =>
+    withFixture(`${release}/collections`, async (db) => {
+      await expect(db.collection("codes", { indexes: CODE_INDEXES })).rejects.toMatchObject({
+        facts: { key: "1020", otherKey: "1000" },
+      });
+    }));
 });
 
 async function expectUsers(db: Database): Promise<void> {

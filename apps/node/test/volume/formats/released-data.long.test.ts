@@ -46,6 +46,7 @@ const RELEASES = [
   { release: "0.3.0-dev+311e78c2", upgradedFrom: "5", bookmarkPrefix: "holdfast:nightly.to-f2a1fd66:" },
   { release: "0.3.0", upgradedFrom: "6", bookmarkPrefix: "holdfast:nightly.to-f4bb851c:" },
   { release: "0.4.0", upgradedFrom: undefined, bookmarkPrefix: "holdfast:nightly.to-a5dab8ba:" },
+  { release: "0.5.0", upgradedFrom: undefined, bookmarkPrefix: "holdfast:nightly.to-9426fd8a:" },
 ];
 
 describe.each(RELEASES)("what release $release wrote", async ({ release, upgradedFrom, bookmarkPrefix }) => {

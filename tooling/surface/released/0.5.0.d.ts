@@ -1,4 +1,4 @@
-// Holdfast 0.4.0, commit a5d27d6b: the types of documented names. Made by `npm run surface`.
+// Holdfast 0.5.0, commit accb38b4: the types of documented names. Made by `npm run surface`.
 import { RequestListener as RequestListener } from "node:http";
 // @boundaries-ignore A dependency of the recorded package.
 import { Adapter as Adapter } from "socket.io-adapter";
@@ -153,225 +153,16 @@ interface DelayOptions$2 {
 interface DurabilityOptions {
     readonly durability?: Durability | undefined;
 }
-type ErrorCode = CodeOf<({
-    ExtentError: typeof ExtentError;
-    FreeSpaceCorruptError: typeof FreeSpaceCorruptError;
-    GrantExhaustedError: typeof GrantExhaustedError;
-    TreeCorruptError: typeof TreeCorruptError;
-    IndexError: typeof IndexError;
-    InvalidRecordError: typeof InvalidRecordError;
-    NotIndexableError: typeof NotIndexableError;
-    NotUniqueError: typeof NotUniqueError;
-    CompactionJobError: typeof CompactionJobError;
-    CompactionRefusedError: typeof CompactionRefusedError;
-    CompactionSpaceError: typeof CompactionSpaceError;
-    ManifestError: typeof ManifestError;
-    CancelledError: typeof CancelledError;
-    DeviceError: typeof DeviceError;
-    HoldfastError: typeof HoldfastError;
-    InvariantError: typeof InvariantError;
-    OriginError: typeof OriginError;
-    TransportError: typeof TransportError;
-    FenceAgentError: typeof FenceAgentError;
-    FenceSetupError: typeof FenceSetupError;
-    CommitQueueFullError: typeof CommitQueueFullError;
-    ConflictError: typeof ConflictError;
-    CounterError: typeof CounterError;
-    DatasetDestroyedError: typeof DatasetDestroyedError;
-    DatasetError: typeof DatasetError;
-    DatasetReadOnlyError: typeof DatasetReadOnlyError;
-    DatasetStateError: typeof DatasetStateError;
-    DecodingError: typeof DecodingError;
-    JournalDamagedError: typeof JournalDamagedError;
-    JournalLostError: typeof JournalLostError;
-    JournalWriteError: typeof JournalWriteError;
-    KeyTooLongError: typeof KeyTooLongError;
-    ManifestDamagedError: typeof ManifestDamagedError;
-    OutcomeUnknownError: typeof OutcomeUnknownError;
-    ScanExpiredError: typeof ScanExpiredError;
-    SnapshotError: typeof SnapshotError;
-    SpaceFragmentedError: typeof SpaceFragmentedError;
-    StoreClosedError: typeof StoreClosedError;
-    TransactionTooLargeError: typeof TransactionTooLargeError;
-    ValueTooLongError: typeof ValueTooLongError;
-    WatchExpiredError: typeof WatchExpiredError;
-    DeadlockError: typeof DeadlockError;
-    LockError: typeof LockError;
-    LockLostError: typeof LockLostError;
-    LockReleasedError: typeof LockReleasedError;
-    LockTimeoutError: typeof LockTimeoutError;
-    BackupError: typeof BackupError;
-    CloseTimeoutError: typeof CloseTimeoutError;
-    DeviceRolledBackError: typeof DeviceRolledBackError;
-    NoRestError: typeof NoRestError;
-    ReadOnlyError: typeof ReadOnlyError;
-    ReceiveError: typeof ReceiveError;
-    VolumeEndpointError: typeof VolumeEndpointError;
-    WrongDigestError: typeof WrongDigestError;
-    RequestError: typeof RequestError;
-    SessionError: typeof SessionError;
-    StreamError: typeof StreamError;
-    ObjectDamagedError: typeof ObjectDamagedError;
-    ObjectError: typeof ObjectError;
-    CorruptionError: typeof CorruptionError;
-    DeposedError: typeof DeposedError;
-    DeviceStalledError: typeof DeviceStalledError;
-    ElectionDeviceError: typeof ElectionDeviceError;
-    RecordWriteError: typeof RecordWriteError;
-    ResignedError: typeof ResignedError;
-    SplitterReadError: typeof SplitterReadError;
-    SplitterWriteError: typeof SplitterWriteError;
-    TermsExhaustedError: typeof TermsExhaustedError;
-    StaleSegmentError: typeof StaleSegmentError;
-    NoSpareError: typeof NoSpareError;
-    ServerStoppedError: typeof ServerStoppedError;
-    FileError: typeof FileError;
-    CheckOutrunError: typeof CheckOutrunError;
-    ClosedError: typeof ClosedError;
-    DeviceNotSharedError: typeof DeviceNotSharedError;
-    EvictedError: typeof EvictedError;
-    FenceRefusedError: typeof FenceRefusedError;
-    FlushFailedError: typeof FlushFailedError;
-    GrowRefusedError: typeof GrowRefusedError;
-    NoSpaceError: typeof NoSpaceError;
-    NotGrantedError: typeof NotGrantedError;
-    OpenTimeoutError: typeof OpenTimeoutError;
-    OperationRefusedError: typeof OperationRefusedError;
-    OwnAddressError: typeof OwnAddressError;
-    RenewIncompleteError: typeof RenewIncompleteError;
-    RenewRefusedError: typeof RenewRefusedError;
-    SessionRefusedError: typeof SessionRefusedError;
-    TooFewVotersError: typeof TooFewVotersError;
-    VolumeError: typeof VolumeError;
-    VolumeTooSmallError: typeof VolumeTooSmallError;
-    ClientError: typeof ClientError;
-    MemberError: typeof MemberError;
-    MemberGoneError: typeof MemberGoneError;
-    RemoteError: typeof RemoteError;
-    SessionEndedError: typeof SessionEndedError;
-    ReopeningError: typeof ReopeningError;
-    BlockError: typeof BlockError;
-    FrameError: typeof FrameError;
-    MessageError: typeof MessageError;
-    FullError: typeof FullError;
-    LocationError: typeof LocationError;
-    TooManyDatabasesError: typeof TooManyDatabasesError;
-    DatasetFullError: typeof DatasetFullError;
-    DelayedError: typeof DelayedError;
-    RateLimitError: typeof RateLimitError;
-    UnrecoverableError: typeof UnrecoverableError;
-    JobFailedError: typeof JobFailedError;
-    JobUnavailableError: typeof JobUnavailableError;
-})[keyof {
-    ExtentError: typeof ExtentError;
-    FreeSpaceCorruptError: typeof FreeSpaceCorruptError;
-    GrantExhaustedError: typeof GrantExhaustedError;
-    TreeCorruptError: typeof TreeCorruptError;
-    IndexError: typeof IndexError;
-    InvalidRecordError: typeof InvalidRecordError;
-    NotIndexableError: typeof NotIndexableError;
-    NotUniqueError: typeof NotUniqueError;
-    CompactionJobError: typeof CompactionJobError;
-    CompactionRefusedError: typeof CompactionRefusedError;
-    CompactionSpaceError: typeof CompactionSpaceError;
-    ManifestError: typeof ManifestError;
-    CancelledError: typeof CancelledError;
-    DeviceError: typeof DeviceError;
-    HoldfastError: typeof HoldfastError;
-    InvariantError: typeof InvariantError;
-    OriginError: typeof OriginError;
-    TransportError: typeof TransportError;
-    FenceAgentError: typeof FenceAgentError;
-    FenceSetupError: typeof FenceSetupError;
-    CommitQueueFullError: typeof CommitQueueFullError;
-    ConflictError: typeof ConflictError;
-    CounterError: typeof CounterError;
-    DatasetDestroyedError: typeof DatasetDestroyedError;
-    DatasetError: typeof DatasetError;
-    DatasetReadOnlyError: typeof DatasetReadOnlyError;
-    DatasetStateError: typeof DatasetStateError;
-    DecodingError: typeof DecodingError;
-    JournalDamagedError: typeof JournalDamagedError;
-    JournalLostError: typeof JournalLostError;
-    JournalWriteError: typeof JournalWriteError;
-    KeyTooLongError: typeof KeyTooLongError;
-    ManifestDamagedError: typeof ManifestDamagedError;
-    OutcomeUnknownError: typeof OutcomeUnknownError;
-    ScanExpiredError: typeof ScanExpiredError;
-    SnapshotError: typeof SnapshotError;
-    SpaceFragmentedError: typeof SpaceFragmentedError;
-    StoreClosedError: typeof StoreClosedError;
-    TransactionTooLargeError: typeof TransactionTooLargeError;
-    ValueTooLongError: typeof ValueTooLongError;
-    WatchExpiredError: typeof WatchExpiredError;
-    DeadlockError: typeof DeadlockError;
-    LockError: typeof LockError;
-    LockLostError: typeof LockLostError;
-    LockReleasedError: typeof LockReleasedError;
-    LockTimeoutError: typeof LockTimeoutError;
-    BackupError: typeof BackupError;
-    CloseTimeoutError: typeof CloseTimeoutError;
-    DeviceRolledBackError: typeof DeviceRolledBackError;
-    NoRestError: typeof NoRestError;
-    ReadOnlyError: typeof ReadOnlyError;
-    ReceiveError: typeof ReceiveError;
-    VolumeEndpointError: typeof VolumeEndpointError;
-    WrongDigestError: typeof WrongDigestError;
-    RequestError: typeof RequestError;
-    SessionError: typeof SessionError;
-    StreamError: typeof StreamError;
-    ObjectDamagedError: typeof ObjectDamagedError;
-    ObjectError: typeof ObjectError;
-    CorruptionError: typeof CorruptionError;
-    DeposedError: typeof DeposedError;
-    DeviceStalledError: typeof DeviceStalledError;
-    ElectionDeviceError: typeof ElectionDeviceError;
-    RecordWriteError: typeof RecordWriteError;
-    ResignedError: typeof ResignedError;
-    SplitterReadError: typeof SplitterReadError;
-    SplitterWriteError: typeof SplitterWriteError;
-    TermsExhaustedError: typeof TermsExhaustedError;
-    StaleSegmentError: typeof StaleSegmentError;
-    NoSpareError: typeof NoSpareError;
-    ServerStoppedError: typeof ServerStoppedError;
-    FileError: typeof FileError;
-    CheckOutrunError: typeof CheckOutrunError;
-    ClosedError: typeof ClosedError;
-    DeviceNotSharedError: typeof DeviceNotSharedError;
-    EvictedError: typeof EvictedError;
-    FenceRefusedError: typeof FenceRefusedError;
-    FlushFailedError: typeof FlushFailedError;
-    GrowRefusedError: typeof GrowRefusedError;
-    NoSpaceError: typeof NoSpaceError;
-    NotGrantedError: typeof NotGrantedError;
-    OpenTimeoutError: typeof OpenTimeoutError;
-    OperationRefusedError: typeof OperationRefusedError;
-    OwnAddressError: typeof OwnAddressError;
-    RenewIncompleteError: typeof RenewIncompleteError;
-    RenewRefusedError: typeof RenewRefusedError;
-    SessionRefusedError: typeof SessionRefusedError;
-    TooFewVotersError: typeof TooFewVotersError;
-    VolumeError: typeof VolumeError;
-    VolumeTooSmallError: typeof VolumeTooSmallError;
-    ClientError: typeof ClientError;
-    MemberError: typeof MemberError;
-    MemberGoneError: typeof MemberGoneError;
-    RemoteError: typeof RemoteError;
-    SessionEndedError: typeof SessionEndedError;
-    ReopeningError: typeof ReopeningError;
-    BlockError: typeof BlockError;
-    FrameError: typeof FrameError;
-    MessageError: typeof MessageError;
-    FullError: typeof FullError;
-    LocationError: typeof LocationError;
-    TooManyDatabasesError: typeof TooManyDatabasesError;
-    DatasetFullError: typeof DatasetFullError;
-    DelayedError: typeof DelayedError;
-    RateLimitError: typeof RateLimitError;
-    UnrecoverableError: typeof UnrecoverableError;
-    JobFailedError: typeof JobFailedError;
-    JobUnavailableError: typeof JobUnavailableError;
-}]>;
+type ErrorCode = CodedError["code"];
+interface ExpiringCount extends TimedCount {
+    readonly expiresMs: number;
+    readonly expiresAtMs: number;
+}
+type ExpiringCountOptions = TimedCountOptions & ({
+    readonly expiresMs: number;
+} | {
+    readonly expiresAtMs: number | Date;
+});
 interface FailedJob<Data = unknown> {
     readonly id: string;
     readonly data: Data;
@@ -394,11 +185,12 @@ interface Collection<T = Record<string, unknown>, Indexes extends KnownIndexes =
     rollback(snapshot: string, options?: SignalOptions): Promise<void>;
     destroySnapshot(name: string, options?: SignalOptions): Promise<void>;
 }
-interface CollectionOptions<T = unknown, Indexes = IndexDeclarations<T>, Input = T> extends CollectionWorkOptions, DurabilityOptions {
+interface CollectionOptions<T = unknown, Indexes = IndexDeclarations<T>, Input = T> extends CollectionWorkOptions, DurabilityOptions, IndependenceOptions {
     readonly schema?: RecordSchema<Input, T> | undefined;
     readonly indexes?: Indexes | undefined;
     readonly create?: boolean | undefined;
 }
+declare function connect(address: string | readonly string[], options: ConnectOptions): Promise<RemoteVolume>;
 interface ContinuousBackupOptions {
     readonly address: string | URL;
     readonly everyMs?: number | undefined;
@@ -410,7 +202,10 @@ interface FailedJobsOptions extends SignalOptions {
     readonly after?: string | undefined;
     readonly limit?: number | undefined;
 }
-declare function isHoldfastError(error: unknown): error is HoldfastError<ErrorCode>;
+interface IndependenceOptions {
+    readonly independent?: boolean | undefined;
+}
+declare function isHoldfastError(error: unknown): error is OperatingError;
 interface ItemChange<T> extends ItemLifetimeOptions {
     readonly key: string;
     readonly value?: T;
@@ -436,6 +231,7 @@ declare class Items<T = unknown> {
     increment(key: string, by?: number, options?: CountOptions & {
         readonly withLifetime?: false;
     }): Promise<number>;
+    increment(key: string, by: number | undefined, options: ExpiringCountOptions): Promise<ExpiringCount>;
     increment(key: string, by: number | undefined, options: TimedCountOptions): Promise<TimedCount>;
     setLifetime(key: string, options: CountOptions): Promise<boolean>;
     allocateIds(count: number, options?: AllocateIdsOptions): Promise<bigint>;
@@ -462,7 +258,7 @@ interface ItemsHandle<T = unknown> extends Omit<Transaction<T>, "put" | "delete"
     put(key: string, value: T, options?: SetOptions): void | Promise<void>;
     delete(key: string, options?: SignalOptions): void | Promise<void>;
 }
-interface ItemsOptions<T = unknown> extends DurabilityOptions, SignalOptions {
+interface ItemsOptions<T = unknown> extends DurabilityOptions, IndependenceOptions, SignalOptions {
     readonly encoding?: ValueEncoding<T> | undefined;
     readonly create?: boolean | undefined;
     readonly limitBytes?: number | undefined;
@@ -479,7 +275,7 @@ interface JobEvents<Result = unknown> extends AsyncIterableIterator<JobEvent<Res
     readonly ready: Promise<void>;
     close(): void;
 }
-interface JobEventsOptions extends SignalOptions, ReplacingOptions {
+interface JobEventsOptions extends AbortOptions, SignalOptions, ReplacingOptions {
     readonly id?: string | undefined;
 }
 type JobHandler<Data = unknown, Result = unknown> = (job: Job<Data>) => Result | PromiseLike<Result>;
@@ -510,7 +306,7 @@ interface KeyRangeOptions extends SignalOptions {
     readonly limit?: number | undefined;
     readonly reverse?: boolean | undefined;
 }
-interface KeyWatchOptions extends ReplacingOptions, SignalOptions {
+interface KeyWatchOptions extends AbortOptions, ReplacingOptions, SignalOptions {
     readonly prefix?: string | undefined;
     readonly from?: string | undefined;
 }
@@ -560,6 +356,7 @@ interface OpenOptions<T = unknown> extends ItemsOptions<T> {
     readonly backup?: string | URL | ContinuousBackupOptions | undefined;
     readonly volume?: MemberOptions | undefined;
 }
+type OperatingError = HoldfastError<ErrorCode> & CodedError;
 interface PageOptions extends KeyRangeOptions {
     readonly limit: number;
 }
@@ -619,6 +416,17 @@ interface QueueWorker<Data = unknown, Result = unknown> extends AsyncDisposable 
 interface ReadTurn {
     readonly ready: Promise<void> | undefined;
     readonly end: Cancel;
+}
+interface RemoteCollection<T = Record<string, unknown>, Indexes extends KnownIndexes = IndexDeclarations<T>, Input = T> extends Omit<Collection<T, Indexes, Input>, typeof JOIN>, ClientJoinable<RecordWriter<T, Indexes, Input>> {
+}
+interface RemoteTransaction {
+    readonly in: (<Calls>(collection: ClientJoinable<Calls>) => Calls) & RemoteTransaction$2["in"];
+}
+declare class RemoteVolume extends RemoteVolume$2 {
+    collection<Value = Record<string, unknown>, const Indexes extends IndexDeclarations<Value> = IndexDeclarations<Value>, Input = Value>(name: string, options?: CollectionOptions<Value, Indexes, Input>): Promise<RemoteCollection<Value, Indexes, Input>>;
+    transaction<T>(run: (transaction: RemoteTransaction) => Promise<T>, options?: Cancellation): Promise<T>;
+    snapshot(...call: Parameters<RemoteVolume$2["snapshot"]>): ReturnType<RemoteVolume$2["snapshot"]>;
+    close(options?: Cancellation): Promise<void>;
 }
 interface SavedBackup {
     readonly path: string;
@@ -775,6 +583,9 @@ type BatchChanges<Values extends readonly unknown[] = readonly unknown[]> = read
         readonly [Index in keyof Values]: AnyChange<Values[Index]>;
     }
 ];
+interface AbortOptions {
+    readonly whenAborted?: "throw" | "end" | undefined;
+}
 interface BookmarkInfo {
     readonly dataset: string;
     readonly name: string;
@@ -1040,7 +851,7 @@ interface WatchEvent<Key = Uint8Array, Value = Uint8Array> {
     readonly value: Value | undefined;
     readonly position: string;
 }
-interface WatchOptions {
+interface WatchOptions extends AbortOptions {
     readonly prefix?: Uint8Array | string | undefined;
     readonly from?: string | undefined;
     readonly signal?: AbortSignal | undefined;
@@ -1342,7 +1153,6 @@ interface AccessScan {
     readonly signal?: AbortSignal | undefined;
 }
 declare function checkVolume(url: string, options?: CheckOptions | AbortSignal): Promise<CheckReport>;
-declare function connect(address: string | readonly string[], options: ConnectOptions): Promise<RemoteVolume>;
 declare function connectToMember(url: string, socket: string, options?: Cancellation): Promise<Access>;
 interface DatabaseStatus {
     readonly location: string;
@@ -1527,6 +1337,7 @@ interface DatasetSpace {
     readonly isEstimate: boolean;
     readonly usedBytes: number;
     readonly aloneBytes: number;
+    readonly replacedBytes?: number | undefined;
     readonly sharedBytes: number;
     readonly snapshotBytes: number;
     readonly stagedBytes: number;
@@ -1577,6 +1388,7 @@ interface SomeTiming extends Partial<Omit<MemberTiming, "session" | "quorum">> {
 }
 interface StatusReply {
     readonly isFull?: boolean | undefined;
+    readonly replacedBlocks?: number | undefined;
     readonly growthBytes?: number | undefined;
     readonly longWait?: LongWait | undefined;
     readonly slowDeviceMs?: number | undefined;
@@ -1716,39 +1528,6 @@ declare class RemoteSnapshot {
     as(encoding: "text"): EncodedSnapshot<string>;
     as<T = unknown>(encoding: "json" | Codec<T>): EncodedSnapshot<T>;
 }
-interface RemoteTransaction {
-    in<T>(view: EncodedDataset<T>): EncodedTransaction<T>;
-    in(dataset: RemoteDataset): TransactionPart;
-    in(dataset: AnyDataset): TransactionPart;
-}
-declare class RemoteVolume implements AsyncDisposable {
-    readonly fsid: bigint;
-    protected constructor();
-    get address(): string | undefined;
-    get rights(): Grants;
-    dataset(name?: string, options?: Cancellation): Promise<RemoteDataset>;
-    createDataset(name: string, options?: NewDatasetOptions | AbortSignal): Promise<RemoteDataset>;
-    renameDataset(name: string, newName: string, options?: RenameDatasetOptions | AbortSignal): Promise<void>;
-    destroyDataset(name: string, options?: DestroyDatasetOptions | AbortSignal): Promise<void>;
-    snapshot(datasets: readonly string[], name: string, options?: Omit<SnapshotOptions, "ephemeral"> | AbortSignal): Promise<readonly SnapshotInfo[]>;
-    datasets(options?: Cancellation): Promise<readonly string[]>;
-    datasetInfos(options?: DatasetInfosOptions | AbortSignal): Promise<readonly DatasetInfo[]>;
-    transaction<T>(run: (transaction: RemoteTransaction) => Promise<T>, options?: Cancellation): Promise<T>;
-    batch(changes: readonly RemoteChange[], options?: Cancellation): Promise<void>;
-    batch<Values extends readonly unknown[]>(changes: BatchChanges<Values>, options?: Cancellation): Promise<void>;
-    objects(name: string, given?: Pick<ObjectStoreOptions, "create" | "signal"> | AbortSignal): Promise<ObjectStore>;
-    objectStores(options?: Cancellation): Promise<readonly ObjectStoreInfo[]>;
-    dropObjectStore(name: string, options?: Cancellation): Promise<boolean>;
-    lock(name: string, options?: LockOptions$2 | AbortSignal): Promise<Lock$2>;
-    tryLock(name: string, options?: TryLockOptions | AbortSignal): Promise<Lock$2 | undefined>;
-    leader(name: string, options?: LeaderOptions | AbortSignal): Promise<Lock$2>;
-    locks(options?: ListLocksOptions | AbortSignal): Promise<LockList>;
-    statfs(options?: Cancellation): Promise<VolumeStatfs>;
-    space(options?: SpaceOptions | AbortSignal): Promise<VolumeSpace>;
-    status(options?: Cancellation): Promise<StatusReply>;
-    close(options?: Cancellation): Promise<void>;
-    [Symbol.asyncDispose](): Promise<void>;
-}
 interface ServeClientsOptions {
     readonly listen: string;
     readonly clients: readonly AllowedClient[];
@@ -1761,7 +1540,7 @@ interface CollectionCheck {
     readonly problemsCount: number;
     readonly problems: readonly IndexProblem[];
 }
-declare class CollectionIndex<T = unknown, Values extends readonly unknown[] = readonly IndexValue[]> {
+declare class CollectionIndex<T = unknown, Values extends readonly unknown[] = readonly (IndexValue | null)[]> {
     get(values: Values | (1 extends Values["length"] ? Values[0] : never), options?: SignalOptions): Promise<KeyedRecord<T> | undefined>;
     page(options: IndexRange<Values> & CursorOptions): Promise<RecordPage<T>>;
     scan(options?: IndexRange<Values>): AsyncGenerator<KeyedRecord<T>, void, void>;
@@ -1780,14 +1559,37 @@ interface CursorOptions {
     readonly cursor?: string | null | undefined;
 }
 interface IndexDeclaration<T = unknown> {
-    readonly fields: readonly FieldOf<T>[];
+    readonly fields: readonly IndexField<T>[];
     readonly unique?: boolean | undefined;
+    readonly where?: {
+        readonly [Path in FieldOf<T>]?: Extract<ValueAt<T, Path>, ConditionValue> | null;
+    } | undefined;
 }
 type IndexDeclarations<T = unknown, Name extends string = string> = Readonly<Record<Name, IndexDeclaration<T>>>;
+type IndexField<T = unknown> = FieldOf<T> | (FieldOptions & {
+    readonly path: FieldOf<T>;
+}) | (FieldOptions & {
+    readonly path: FieldOf<Flattened<T>>;
+    readonly each: true;
+});
+interface FieldOptions {
+    readonly ignoreCase?: boolean | undefined;
+    readonly each?: boolean | undefined;
+    readonly nulls?: boolean | undefined;
+    readonly descending?: boolean | undefined;
+}
+interface DeletionOptions {
+    readonly all?: boolean | undefined;
+}
+declare class WritableIndex<T = unknown, Values extends readonly unknown[] = readonly (IndexValue | null)[]> extends CollectionIndex<T, Values> {
+    deleteRange(options: IndexRange<Values> & DeletionOptions): Promise<number>;
+}
 interface IndexInfo {
     readonly name: string;
     readonly fields: readonly string[];
+    readonly fieldOptions?: readonly FieldOptions[];
     readonly unique: boolean;
+    readonly where?: Readonly<Record<string, ConditionValue>>;
     readonly state: "building" | "ready";
 }
 interface IndexProblem {
@@ -1795,8 +1597,8 @@ interface IndexProblem {
     readonly key: string;
     readonly kind: "missing" | "stray" | "invalid";
 }
-interface IndexRange<Values extends readonly unknown[] = readonly IndexValue[]> extends Bounds<Values[number] | Beginnings<Values>> {
-    readonly prefix?: Beginnings<Values> | undefined;
+interface IndexRange<Values extends readonly unknown[] = readonly IndexValue[]> extends Bounds<Values[number] | Beginnings<Values> | AnyCountOf<Values[number]>> {
+    readonly prefix?: Beginnings<Values> | AnyCountOf<Values[number]> | undefined;
     readonly startsWith?: string | undefined;
 }
 type IndexValue = string | number | bigint | boolean | Date;
@@ -1825,7 +1627,7 @@ interface RecordRange extends Bounds<string> {
 declare class RecordReader<T = unknown, Indexes extends KnownIndexes = IndexDeclarations<T>> {
     readonly name: string;
     protected constructor();
-    by<Name extends keyof Indexes & string>(index: Name): CollectionIndex<T, ValuesOf<T, Indexes[Name]["fields"]>>;
+    by<Name extends keyof Indexes & string>(index: Name): IndexOf<this, T, ValuesOf<T, Indexes[Name]["fields"]>>;
     get(key: string, options?: SignalOptions): Promise<T | undefined>;
     getMany(keys: readonly string[], options?: SignalOptions): Promise<(T | undefined)[]>;
     has(key: string, options?: SignalOptions): Promise<boolean>;
@@ -1855,8 +1657,10 @@ interface RecordSchema<Input = unknown, Output = Input> {
 declare class RecordWriter<T = unknown, Indexes extends KnownIndexes = IndexDeclarations<T>, Input = T> extends RecordReader<T, Indexes> {
     protected constructor();
     put(key: string, value: Input, options?: PutRecordOptions): Promise<void>;
+    insert(key: string, value: Input, options?: RecordLifetime & SignalOptions): Promise<void>;
     add(value: Input, options?: RecordLifetime & SignalOptions): Promise<string>;
     delete(key: string, options?: SignalOptions): Promise<void>;
+    deleteRange(options: RecordRange & DeletionOptions): Promise<number>;
     batch(changes: readonly RecordChange<Input>[], options?: SignalOptions): Promise<void>;
     update(key: string, change: (record: T) => Input | Promise<Input>, options?: UpdateRecordOptions<T>): Promise<T | undefined>;
     setLifetime(key: string, options: RecordLifetime & SignalOptions): Promise<boolean>;
@@ -2233,14 +2037,6 @@ declare class CloseTimeoutError extends HoldfastError<"ERR_HOLDFAST_CLOSE_TIMEOU
     static readonly name: string;
     protected constructor();
 }
-declare class DeviceRolledBackError extends HoldfastError<"ERR_HOLDFAST_DEVICE_ROLLED_BACK", {
-    readonly term: bigint;
-    readonly seen: bigint;
-    readonly found: bigint;
-}> {
-    static readonly name: string;
-    protected constructor();
-}
 declare class NoRestError extends HoldfastError<"ERR_HOLDFAST_NO_REST", Record<string, never>> {
     static readonly name: string;
     protected constructor();
@@ -2300,6 +2096,14 @@ declare class CorruptionError extends HoldfastError<CorruptionErrorCode, {
 declare class DeposedError extends HoldfastError<"ERR_HOLDFAST_DEPOSED", {
     readonly term: bigint;
     readonly by: bigint;
+}> {
+    static readonly name: string;
+    protected constructor();
+}
+declare class DeviceRolledBackError extends HoldfastError<"ERR_HOLDFAST_DEVICE_ROLLED_BACK", {
+    readonly term: bigint;
+    readonly seen: bigint;
+    readonly found: bigint;
 }> {
     static readonly name: string;
     protected constructor();
@@ -2722,6 +2526,7 @@ interface LimiterOptions {
     readonly windowMs: number;
     readonly limit?: unknown;
 }
+declare const BLOCK_PAYLOAD_BYTES: number;
 interface BlockRef {
     readonly address: bigint;
     readonly seq: bigint;
@@ -2743,16 +2548,37 @@ declare const BlockType: {
     readonly limitedRecord: 12;
 };
 declare function openBlock(block: Uint8Array, expected: BlockExpectation): OpenedBlock;
+declare function openReferencedBlock(block: Uint8Array, ref: BlockRef, expected: Omit<BlockExpectation, "address">): OpenedBlock;
+declare function refTo(block: Uint8Array): BlockRef;
 declare function sealBlock(identity: BlockIdentity, payload: Uint8Array): Uint8Array;
+declare function blob(maxBytes: number): Field<Uint8Array>;
 declare function bytes(count: number): Field<Uint8Array>;
+declare const flag: Field<boolean>;
+declare function list<T>(of: Field<T>, maxCount: number): Field<readonly T[]>;
+declare function text(maxBytes: number): Field<string>;
 declare const u16: Field<number>;
+declare const u32: Field<number>;
+declare const u53: Field<number>;
 declare const u64: Field<bigint>;
+declare const u8: Field<number>;
 declare function formatHash(formats: readonly Format[]): bigint;
 declare class FrameParser {
     get pendingBytes(): number;
-    push(chunk: Uint8Array, onFrame: (frame: Frame) => boolean): void;
+    push(chunk: Uint8Array, onFrame: (frame: Frame) => boolean | void): void;
 }
+declare function decodeFrame(bytes: Uint8Array): Frame;
+declare function encodeFrame(header: Partial<FrameHeader & BatchNumbers>, body: Uint8Array): Uint8Array;
+declare const FRAME_BODY_BYTES_MAX: number;
+declare const FRAME_FLAG_RESPONSE = 1;
+declare function compareBytes(a: Uint8Array, b: Uint8Array): number;
+declare function array<T>(of: Kind<T>, countMax: number): Kind<readonly T[]>;
+declare function binary(bytesMax: number): Kind<Uint8Array>;
+declare const bool: Kind<boolean>;
+declare function optional<T>(of: Kind<T>): Kind<T | undefined>;
+declare function string(charactersMax: number): Kind<string>;
 declare const uint: Kind<number>;
+declare const uint53: Kind<number>;
+declare const uint64: Kind<bigint>;
 declare function makeLanes(mixing: LanesMixing, host: WebAssemblyHost | undefined, sizeBytes?: number): Lanes;
 declare function message<V>(name: string, shape: {
     readonly [K in keyof V]-?: Kind<V[K]>;
@@ -2764,6 +2590,7 @@ interface MessageCodec<V> extends Kind<V> {
     decode(bytes: Uint8Array): V;
 }
 declare function openMessage<V>(name: string, shape: Shape<V>): MessageCodec<V>;
+declare function readVerified<T>(device: BlockDevice, offsetBytes: bigint, lengthBytes: number, verify: (bytes: Uint8Array) => T, attempts?: number): Promise<T>;
 declare function struct<V>(name: string, layout: {
     readonly [K in keyof V]-?: Field<V[K]>;
 }): StructCodec<V>;
@@ -2774,8 +2601,8 @@ interface StructCodec<V> extends Field<V> {
     encode(value: V): Uint8Array;
     decode(bytes: Uint8Array): V;
 }
-declare function readVerified<T>(device: BlockDevice, offsetBytes: bigint, lengthBytes: number, verify: (bytes: Uint8Array) => T, attempts?: number): Promise<T>;
-declare function text(maxBytes: number): Field<string>;
+declare function fromKey(key: Key): Uint8Array;
+declare function toKey(value: string | Uint8Array): Key;
 declare const VOLUME_FORMAT_HASH: bigint;
 declare function readSuper(device: BlockDevice, formatHash: bigint, expectedFsid?: bigint): Promise<SuperReading>;
 interface Service extends Partial<ServiceHooks> {
@@ -2794,6 +2621,7 @@ interface Service extends Partial<ServiceHooks> {
     putsOffHandOver?(): boolean;
     relaxedOf?(rid: bigint): RelaxedNotice | undefined;
     backupStatus?(): ContinuousBackupStatus | undefined;
+    replacedBlocks?(): Promise<number> | undefined;
     close?(error: unknown): void;
 }
 interface ServiceContext extends CoreContext {
@@ -2822,10 +2650,11 @@ declare const VALUE_BYTES_MAX: number;
 declare class KeyProbe {
     hash: number;
     tailLength: number;
+    view: DataView;
     protected constructor();
-    get view(): DataView;
     get key(): Key;
     set(key: Key): this;
+    setChecked(key: Key): this;
     setBound(key: Key): this;
     setAt({ row, rowOffset, tails, tailOffset, tailLength }: KeyPlace): this;
 }
@@ -2840,7 +2669,9 @@ declare class SegmentReader {
     tryGet(probe: KeyProbe): SegmentItem | "absent" | "unread";
     tryRead(probe: KeyProbe, take?: TakeRows): SegmentItem | "absent" | "unread";
     get(key: Key, _keepsGroup?: boolean): Promise<SegmentItem | undefined>;
+    load(key: Key): Promise<SegmentItem | undefined>;
     cursor(range: KeyRange, isReverse?: boolean, pass?: PassBlock): PositionedCursor;
+    walk(walk: BlockWalk): PositionedCursor;
     stream(range: KeyRange): PositionedCursor;
     changed(range: KeyRange, { from, to }: CutWindow, pass?: PassBlock): PositionedCursor;
     blocksIn(range: KeyRange, from: number, to?: number): readonly number[];
@@ -2878,7 +2709,35 @@ declare class ReplicationError extends HoldfastError<ReplicationErrorCode> {
 }
 declare function parseKeepRules(texts: readonly string[]): readonly KeepRule$2[];
 declare function planPruning(input: PruningInput): readonly PruningDecision[];
-declare function connect$2(address: string | readonly string[], options: ConnectOptions, ports: ClientPorts): Promise<RemoteVolume>;
+declare function connect$2(address: string | readonly string[], options: ConnectOptions, ports: ClientPorts): Promise<RemoteVolume$2>;
+declare class RemoteVolume$2 implements AsyncDisposable {
+    readonly fsid: bigint;
+    protected constructor();
+    get address(): string | undefined;
+    get rights(): Grants;
+    dataset(name?: string, options?: Cancellation): Promise<RemoteDataset>;
+    createDataset(name: string, options?: NewDatasetOptions | AbortSignal): Promise<RemoteDataset>;
+    renameDataset(name: string, newName: string, options?: RenameDatasetOptions | AbortSignal): Promise<void>;
+    destroyDataset(name: string, options?: DestroyDatasetOptions | AbortSignal): Promise<void>;
+    snapshot(datasets: readonly string[], name: string, options?: Omit<SnapshotOptions, "ephemeral"> | AbortSignal): Promise<readonly SnapshotInfo[]>;
+    datasets(options?: Cancellation): Promise<readonly string[]>;
+    datasetInfos(options?: DatasetInfosOptions | AbortSignal): Promise<readonly DatasetInfo[]>;
+    transaction<T>(run: (transaction: RemoteTransaction$2) => Promise<T>, options?: Cancellation): Promise<T>;
+    batch(changes: readonly RemoteChange[], options?: Cancellation): Promise<void>;
+    batch<Values extends readonly unknown[]>(changes: BatchChanges<Values>, options?: Cancellation): Promise<void>;
+    objects(name: string, given?: Pick<ObjectStoreOptions, "create" | "signal"> | AbortSignal): Promise<ObjectStore>;
+    objectStores(options?: Cancellation): Promise<readonly ObjectStoreInfo[]>;
+    dropObjectStore(name: string, options?: Cancellation): Promise<boolean>;
+    lock(name: string, options?: LockOptions$2 | AbortSignal): Promise<Lock$2>;
+    tryLock(name: string, options?: TryLockOptions | AbortSignal): Promise<Lock$2 | undefined>;
+    leader(name: string, options?: LeaderOptions | AbortSignal): Promise<Lock$2>;
+    locks(options?: ListLocksOptions | AbortSignal): Promise<LockList>;
+    statfs(options?: Cancellation): Promise<VolumeStatfs>;
+    space(options?: SpaceOptions | AbortSignal): Promise<VolumeSpace>;
+    status(options?: Cancellation): Promise<StatusReply>;
+    close(options?: Cancellation): Promise<void>;
+    [Symbol.asyncDispose](): Promise<void>;
+}
 interface ClientPorts extends RemotePorts {
     readonly processName: string;
     transportOf(key: ClientKey): Transport;
@@ -2918,7 +2777,9 @@ declare class Commit {
     handle(event: CommitEvent): readonly CommitEffect[];
 }
 declare function formatElection(ports: FormatElectionPorts, state?: Uint8Array): Promise<void>;
-declare function renewElection(ports: IoPorts): Promise<void>;
+declare function renewElection(ports: IoPorts & {
+    readonly random?: Pick<Random, "u64">;
+}): Promise<void>;
 declare function lead(options: LeadOptions$2): Promise<Leader>;
 declare function startLeadership(options: LeadershipOptions, ports: IoPorts): Leadership;
 declare function readNewestRecord(region: QuorumRegion, ports: IoPorts, fromTerm?: bigint): Promise<CommitRecord | undefined>;
@@ -3041,6 +2902,7 @@ declare class ClientMachine {
 }
 declare const CALL_ABORTED = 65281;
 declare const CALL_ANSWER_DROPPED = 65285;
+declare const CALL_FAILED = 65287;
 declare const CALL_MALFORMED = 65284;
 declare const CALL_NO_SESSION = 65283;
 declare const CALL_OVERLOADED = 65282;
@@ -3330,7 +3192,7 @@ declare class ItemStore implements LiveStore {
     raiseLimits(limits: Pick<ItemStoreOptions, "journalHalfBlocksMax" | "transactionBlocksMax" | "valueBytesMax">): void;
     readSlots(rid: bigint, slots: readonly number[]): Promise<Receipt["slots"]>;
     scan(range: KeyRange, options?: ScanOptions$2): AsyncGenerator<readonly ScanItem[]>;
-    scanLiving({ range, limit, expectedItems, isReverse, signal, onKeyless, moment, onMoment, values, }: Omit<Scan, "isLiving">): AsyncGenerator<readonly ScanItem[]>;
+    scanLiving(given: Omit<Scan, "isLiving">): AsyncGenerator<readonly ScanItem[]>;
     tryScanLiving(scan: ShortScan): ScanAttempt;
     scanStepwise(range: KeyRange, signal?: AbortSignal): AsyncGenerator<readonly ScanItem[]>;
     flush(): Promise<void>;
@@ -3527,6 +3389,7 @@ declare class Manifest {
     constructor(tree: ManifestTree);
     static inMemory(): Manifest;
     add(ref: SegmentRef): Promise<SegmentRef>;
+    inOneTurn<T>(calls: (manifest: Manifest) => Promise<T>): Promise<T>;
     remove(ref: SegmentRef): Promise<boolean>;
     has(ref: SegmentRef): Promise<boolean>;
     list(level?: number): Promise<SegmentRef[]>;
@@ -3588,6 +3451,7 @@ declare class TreeMirror {
 declare function createVolumeFile(path: string, size: number | bigint, given?: CreateOptions | AbortSignal): Promise<void>;
 declare function detectForeignSignature(device: BlockDevice): Promise<ForeignSignature | undefined>;
 declare function removeMemoryDevice(name: string): boolean;
+declare function warnOfMount(url: string, log: Pick<Logger, "warn">): Promise<void>;
 declare function openNbdDevice(url: string, options?: NbdOptions): Promise<NbdDevice>;
 declare function openBlockDevice(url: string, given?: OpenOptions$2 | AbortSignal): Promise<OpenedBlockDevice>;
 declare function usableMemoryBytes(): number;
@@ -3689,11 +3553,225 @@ interface LaneWrite<Step> extends Cancelling {
 interface ReplacingOptions {
     readonly replaces?: string | undefined;
 }
-type CodeOf<Class> = Class extends {
-    readonly prototype: {
-        readonly code: infer Code extends string;
-    };
-} ? string extends Code ? never : Code : never;
+type CodedError = InstanceWithCode<({
+    ExtentError: typeof ExtentError;
+    FreeSpaceCorruptError: typeof FreeSpaceCorruptError;
+    GrantExhaustedError: typeof GrantExhaustedError;
+    TreeCorruptError: typeof TreeCorruptError;
+    IndexError: typeof IndexError;
+    InvalidRecordError: typeof InvalidRecordError;
+    NotIndexableError: typeof NotIndexableError;
+    NotUniqueError: typeof NotUniqueError;
+    CompactionJobError: typeof CompactionJobError;
+    CompactionRefusedError: typeof CompactionRefusedError;
+    CompactionSpaceError: typeof CompactionSpaceError;
+    ManifestError: typeof ManifestError;
+    CancelledError: typeof CancelledError;
+    DeviceError: typeof DeviceError;
+    HoldfastError: typeof HoldfastError;
+    InvariantError: typeof InvariantError;
+    OriginError: typeof OriginError;
+    TransportError: typeof TransportError;
+    FenceAgentError: typeof FenceAgentError;
+    FenceSetupError: typeof FenceSetupError;
+    CommitQueueFullError: typeof CommitQueueFullError;
+    ConflictError: typeof ConflictError;
+    CounterError: typeof CounterError;
+    DatasetDestroyedError: typeof DatasetDestroyedError;
+    DatasetError: typeof DatasetError;
+    DatasetReadOnlyError: typeof DatasetReadOnlyError;
+    DatasetStateError: typeof DatasetStateError;
+    DecodingError: typeof DecodingError;
+    JournalDamagedError: typeof JournalDamagedError;
+    JournalLostError: typeof JournalLostError;
+    JournalWriteError: typeof JournalWriteError;
+    KeyTooLongError: typeof KeyTooLongError;
+    ManifestDamagedError: typeof ManifestDamagedError;
+    OutcomeUnknownError: typeof OutcomeUnknownError;
+    ScanExpiredError: typeof ScanExpiredError;
+    SnapshotError: typeof SnapshotError;
+    SpaceFragmentedError: typeof SpaceFragmentedError;
+    StoreClosedError: typeof StoreClosedError;
+    TransactionTooLargeError: typeof TransactionTooLargeError;
+    ValueTooLongError: typeof ValueTooLongError;
+    WatchExpiredError: typeof WatchExpiredError;
+    DeadlockError: typeof DeadlockError;
+    LockError: typeof LockError;
+    LockLostError: typeof LockLostError;
+    LockReleasedError: typeof LockReleasedError;
+    LockTimeoutError: typeof LockTimeoutError;
+    BackupError: typeof BackupError;
+    CloseTimeoutError: typeof CloseTimeoutError;
+    NoRestError: typeof NoRestError;
+    ReadOnlyError: typeof ReadOnlyError;
+    ReceiveError: typeof ReceiveError;
+    VolumeEndpointError: typeof VolumeEndpointError;
+    WrongDigestError: typeof WrongDigestError;
+    RequestError: typeof RequestError;
+    SessionError: typeof SessionError;
+    StreamError: typeof StreamError;
+    ObjectDamagedError: typeof ObjectDamagedError;
+    ObjectError: typeof ObjectError;
+    CorruptionError: typeof CorruptionError;
+    DeposedError: typeof DeposedError;
+    DeviceRolledBackError: typeof DeviceRolledBackError;
+    DeviceStalledError: typeof DeviceStalledError;
+    ElectionDeviceError: typeof ElectionDeviceError;
+    RecordWriteError: typeof RecordWriteError;
+    ResignedError: typeof ResignedError;
+    SplitterReadError: typeof SplitterReadError;
+    SplitterWriteError: typeof SplitterWriteError;
+    TermsExhaustedError: typeof TermsExhaustedError;
+    StaleSegmentError: typeof StaleSegmentError;
+    NoSpareError: typeof NoSpareError;
+    ServerStoppedError: typeof ServerStoppedError;
+    FileError: typeof FileError;
+    CheckOutrunError: typeof CheckOutrunError;
+    ClosedError: typeof ClosedError;
+    DeviceNotSharedError: typeof DeviceNotSharedError;
+    EvictedError: typeof EvictedError;
+    FenceRefusedError: typeof FenceRefusedError;
+    FlushFailedError: typeof FlushFailedError;
+    GrowRefusedError: typeof GrowRefusedError;
+    NoSpaceError: typeof NoSpaceError;
+    NotGrantedError: typeof NotGrantedError;
+    OpenTimeoutError: typeof OpenTimeoutError;
+    OperationRefusedError: typeof OperationRefusedError;
+    OwnAddressError: typeof OwnAddressError;
+    RenewIncompleteError: typeof RenewIncompleteError;
+    RenewRefusedError: typeof RenewRefusedError;
+    SessionRefusedError: typeof SessionRefusedError;
+    TooFewVotersError: typeof TooFewVotersError;
+    VolumeError: typeof VolumeError;
+    VolumeTooSmallError: typeof VolumeTooSmallError;
+    ClientError: typeof ClientError;
+    MemberError: typeof MemberError;
+    MemberGoneError: typeof MemberGoneError;
+    RemoteError: typeof RemoteError;
+    SessionEndedError: typeof SessionEndedError;
+    ReopeningError: typeof ReopeningError;
+    BlockError: typeof BlockError;
+    FrameError: typeof FrameError;
+    MessageError: typeof MessageError;
+    FullError: typeof FullError;
+    LocationError: typeof LocationError;
+    TooManyDatabasesError: typeof TooManyDatabasesError;
+    DatasetFullError: typeof DatasetFullError;
+    DelayedError: typeof DelayedError;
+    RateLimitError: typeof RateLimitError;
+    UnrecoverableError: typeof UnrecoverableError;
+    JobFailedError: typeof JobFailedError;
+    JobUnavailableError: typeof JobUnavailableError;
+})[keyof {
+    ExtentError: typeof ExtentError;
+    FreeSpaceCorruptError: typeof FreeSpaceCorruptError;
+    GrantExhaustedError: typeof GrantExhaustedError;
+    TreeCorruptError: typeof TreeCorruptError;
+    IndexError: typeof IndexError;
+    InvalidRecordError: typeof InvalidRecordError;
+    NotIndexableError: typeof NotIndexableError;
+    NotUniqueError: typeof NotUniqueError;
+    CompactionJobError: typeof CompactionJobError;
+    CompactionRefusedError: typeof CompactionRefusedError;
+    CompactionSpaceError: typeof CompactionSpaceError;
+    ManifestError: typeof ManifestError;
+    CancelledError: typeof CancelledError;
+    DeviceError: typeof DeviceError;
+    HoldfastError: typeof HoldfastError;
+    InvariantError: typeof InvariantError;
+    OriginError: typeof OriginError;
+    TransportError: typeof TransportError;
+    FenceAgentError: typeof FenceAgentError;
+    FenceSetupError: typeof FenceSetupError;
+    CommitQueueFullError: typeof CommitQueueFullError;
+    ConflictError: typeof ConflictError;
+    CounterError: typeof CounterError;
+    DatasetDestroyedError: typeof DatasetDestroyedError;
+    DatasetError: typeof DatasetError;
+    DatasetReadOnlyError: typeof DatasetReadOnlyError;
+    DatasetStateError: typeof DatasetStateError;
+    DecodingError: typeof DecodingError;
+    JournalDamagedError: typeof JournalDamagedError;
+    JournalLostError: typeof JournalLostError;
+    JournalWriteError: typeof JournalWriteError;
+    KeyTooLongError: typeof KeyTooLongError;
+    ManifestDamagedError: typeof ManifestDamagedError;
+    OutcomeUnknownError: typeof OutcomeUnknownError;
+    ScanExpiredError: typeof ScanExpiredError;
+    SnapshotError: typeof SnapshotError;
+    SpaceFragmentedError: typeof SpaceFragmentedError;
+    StoreClosedError: typeof StoreClosedError;
+    TransactionTooLargeError: typeof TransactionTooLargeError;
+    ValueTooLongError: typeof ValueTooLongError;
+    WatchExpiredError: typeof WatchExpiredError;
+    DeadlockError: typeof DeadlockError;
+    LockError: typeof LockError;
+    LockLostError: typeof LockLostError;
+    LockReleasedError: typeof LockReleasedError;
+    LockTimeoutError: typeof LockTimeoutError;
+    BackupError: typeof BackupError;
+    CloseTimeoutError: typeof CloseTimeoutError;
+    NoRestError: typeof NoRestError;
+    ReadOnlyError: typeof ReadOnlyError;
+    ReceiveError: typeof ReceiveError;
+    VolumeEndpointError: typeof VolumeEndpointError;
+    WrongDigestError: typeof WrongDigestError;
+    RequestError: typeof RequestError;
+    SessionError: typeof SessionError;
+    StreamError: typeof StreamError;
+    ObjectDamagedError: typeof ObjectDamagedError;
+    ObjectError: typeof ObjectError;
+    CorruptionError: typeof CorruptionError;
+    DeposedError: typeof DeposedError;
+    DeviceRolledBackError: typeof DeviceRolledBackError;
+    DeviceStalledError: typeof DeviceStalledError;
+    ElectionDeviceError: typeof ElectionDeviceError;
+    RecordWriteError: typeof RecordWriteError;
+    ResignedError: typeof ResignedError;
+    SplitterReadError: typeof SplitterReadError;
+    SplitterWriteError: typeof SplitterWriteError;
+    TermsExhaustedError: typeof TermsExhaustedError;
+    StaleSegmentError: typeof StaleSegmentError;
+    NoSpareError: typeof NoSpareError;
+    ServerStoppedError: typeof ServerStoppedError;
+    FileError: typeof FileError;
+    CheckOutrunError: typeof CheckOutrunError;
+    ClosedError: typeof ClosedError;
+    DeviceNotSharedError: typeof DeviceNotSharedError;
+    EvictedError: typeof EvictedError;
+    FenceRefusedError: typeof FenceRefusedError;
+    FlushFailedError: typeof FlushFailedError;
+    GrowRefusedError: typeof GrowRefusedError;
+    NoSpaceError: typeof NoSpaceError;
+    NotGrantedError: typeof NotGrantedError;
+    OpenTimeoutError: typeof OpenTimeoutError;
+    OperationRefusedError: typeof OperationRefusedError;
+    OwnAddressError: typeof OwnAddressError;
+    RenewIncompleteError: typeof RenewIncompleteError;
+    RenewRefusedError: typeof RenewRefusedError;
+    SessionRefusedError: typeof SessionRefusedError;
+    TooFewVotersError: typeof TooFewVotersError;
+    VolumeError: typeof VolumeError;
+    VolumeTooSmallError: typeof VolumeTooSmallError;
+    ClientError: typeof ClientError;
+    MemberError: typeof MemberError;
+    MemberGoneError: typeof MemberGoneError;
+    RemoteError: typeof RemoteError;
+    SessionEndedError: typeof SessionEndedError;
+    ReopeningError: typeof ReopeningError;
+    BlockError: typeof BlockError;
+    FrameError: typeof FrameError;
+    MessageError: typeof MessageError;
+    FullError: typeof FullError;
+    LocationError: typeof LocationError;
+    TooManyDatabasesError: typeof TooManyDatabasesError;
+    DatasetFullError: typeof DatasetFullError;
+    DelayedError: typeof DelayedError;
+    RateLimitError: typeof RateLimitError;
+    UnrecoverableError: typeof UnrecoverableError;
+    JobFailedError: typeof JobFailedError;
+    JobUnavailableError: typeof JobUnavailableError;
+}]> | InvalidCursorError;
 type KnownIndexes = Readonly<Record<string, {
     readonly fields: readonly unknown[];
 }>>;
@@ -3711,6 +3789,14 @@ declare const OWN_NAMES: readonly [
 ];
 type WorkerListener<Event extends keyof WorkerEvents, Data, Result> = (...values: WorkerEvents<Data, Result>[Event]) => void;
 type Cancel = () => void;
+interface ClientJoinable<Calls> {
+    [JOIN_CLIENT](transaction: RemoteTransaction$2, later: LaterWork): Calls;
+}
+interface RemoteTransaction$2 {
+    in<T>(view: EncodedDataset<T>): EncodedTransaction<T>;
+    in(dataset: RemoteDataset): TransactionPart;
+    in(dataset: AnyDataset): TransactionPart;
+}
 interface StoreSource {
     objects(name: string, options?: ObjectStoreOptions): Promise<ObjectStore>;
     objectStores(options?: WaitOptions): Promise<readonly ObjectStoreInfo[]>;
@@ -4021,10 +4107,6 @@ declare class Connection {
 }
 type OpenedDataset = Pick<DatasetInfo, "id" | "name">;
 type RemoteChangesOptions = Omit<ChangesOptions, "onDamage">;
-type NewDatasetOptions = WaitOptions & {
-    readonly parents?: boolean | undefined;
-    readonly properties?: DatasetProperties;
-};
 type FieldOf<T, Above extends readonly unknown[] = [
 ]> = unknown extends T ? string : T extends Opaque | null | undefined ? never : Above["length"] extends 5 ? never : {
     [Name in keyof T & string]: (unknown extends T[Name] ? Name : NonNullable<T[Name]> extends IndexValue ? Name : never) | `${Name}.${FieldOf<T[Name], [
@@ -4032,6 +4114,11 @@ type FieldOf<T, Above extends readonly unknown[] = [
         Name
     ]>}`;
 }[keyof T & string];
+type ValueAt<T, Field> = unknown extends T ? IndexValue : T extends unknown ? Field extends keyof T ? unknown extends T[Field] ? UnknownValue<Field> : Extract<ElementOf<T[Field]>, IndexValue> : Field extends `${infer Name extends keyof T & string}.${infer Rest}` ? ValueAt<ElementOf<T[Name]>, Rest> : never : never;
+type ConditionValue = string | number | boolean | null;
+type Flattened<T> = unknown extends T ? T : T extends Opaque | null | undefined ? T : {
+    [Name in keyof T]: Flattened<ElementOf<T[Name]>>;
+};
 interface Bounds<Bound> extends SignalOptions {
     readonly from?: Bound | undefined;
     readonly to?: Bound | undefined;
@@ -4044,8 +4131,12 @@ type Beginnings<Values extends readonly unknown[]> = Values extends readonly [
     ...infer First,
     unknown
 ] ? Values | Beginnings<Readonly<First>> : Values;
+type AnyCountOf<Value> = readonly Value[] & {
+    readonly 0?: never;
+};
+type IndexOf<Handle, T, Values extends readonly unknown[]> = "deleteRange" extends keyof Handle ? WritableIndex<T, Values> : CollectionIndex<T, Values>;
 type ValuesOf<T, Fields extends readonly unknown[]> = {
-    readonly [At in keyof Fields]: ValueAt<T, Fields[At]>;
+    readonly [At in keyof Fields]: ValueOf<T, Fields[At]>;
 };
 type SchemaResult = {
     readonly value: unknown;
@@ -4134,7 +4225,7 @@ type ObjectPlace = {
     readonly name?: string;
 };
 type CorruptionErrorCode = "ERR_HOLDFAST_RECORD_CORRUPT" | "ERR_HOLDFAST_ANNOUNCEMENT_LOST" | "ERR_HOLDFAST_TERMS_FOREIGN";
-type ElectionDeviceErrorCode = "ERR_HOLDFAST_ELECTION_EXISTS" | "ERR_HOLDFAST_ELECTION_MISSING" | "ERR_HOLDFAST_ELECTION_TOO_SMALL" | "ERR_HOLDFAST_RENEWAL_INTERRUPTED";
+type ElectionDeviceErrorCode = "ERR_HOLDFAST_ELECTION_EXISTS" | "ERR_HOLDFAST_ELECTION_IN_USE" | "ERR_HOLDFAST_ELECTION_MISSING" | "ERR_HOLDFAST_ELECTION_OCCUPIED" | "ERR_HOLDFAST_ELECTION_TOO_SMALL" | "ERR_HOLDFAST_RENEWAL_INTERRUPTED";
 interface StaleSegmentFacts {
     readonly [fact: string]: string | number | bigint;
     readonly segment: bigint;
@@ -4203,6 +4294,16 @@ interface Format {
 interface Frame extends FrameHeader, BatchNumbers {
     readonly body: Uint8Array;
 }
+interface FrameHeader {
+    readonly id: number;
+    readonly command: number;
+    readonly error: number;
+    readonly flags: number;
+}
+interface BatchNumbers {
+    readonly seq: number;
+    readonly recvSeq: number;
+}
 interface Kind<T> {
     readonly kind: string;
     pack(value: T): unknown;
@@ -4238,6 +4339,7 @@ interface Lanes {
 type Shape<V> = {
     readonly [K in keyof V]-?: Kind<V[K]>;
 };
+type Key = Uint8Array;
 interface SuperReading {
     readonly superBlock: SuperBlock;
     readonly damagedCopies: readonly bigint[];
@@ -4327,7 +4429,6 @@ interface ItemCuts {
     readonly cut: number;
     readonly since: number;
 }
-type Key = Uint8Array;
 interface KeyPlace {
     readonly row: DataView;
     readonly rowOffset: number;
@@ -4385,6 +4486,11 @@ interface KeyRange {
     readonly end: Key;
 }
 type PassBlock = (number: number, error: unknown) => Promise<DataBlock | undefined>;
+interface BlockWalk {
+    readonly range: KeyRange;
+    readonly isReverse?: boolean;
+    readonly pass?: PassBlock | undefined;
+}
 interface CutWindow {
     readonly from: number;
     readonly to: number;
@@ -4536,6 +4642,10 @@ interface PruningDecision {
     readonly reason: PruningReason;
     readonly rule?: string;
 }
+type NewDatasetOptions = WaitOptions & {
+    readonly parents?: boolean | undefined;
+    readonly properties?: DatasetProperties;
+};
 interface RemotePorts {
     readonly clock: Clock;
     readonly random: Random;
@@ -4649,6 +4759,8 @@ type CommitEffect = IoEffect | CommitOutcome;
 interface FormatElectionPorts {
     readonly device: BlockDevice;
     readonly random: Pick<Random, "u64">;
+    readonly clock?: Clock;
+    readonly overwrite?: boolean;
 }
 type IoPorts = Pick<QuorumPorts, "device" | "clock">;
 interface LeadOptions$2 {
@@ -4657,7 +4769,7 @@ interface LeadOptions$2 {
     readonly random: Random;
     readonly log?: Logger;
     readonly name?: string;
-    readonly timing?: QuorumTiming;
+    readonly timing?: Partial<QuorumTiming>;
     readonly signal?: AbortSignal;
 }
 interface Leader {
@@ -5059,7 +5171,7 @@ interface Refusals {
 interface Respond {
     (error: number, body: Uint8Array): void;
 }
-interface ClientSessionOptions {
+interface ClientSessionOptions extends HandlerErrorOptions {
     readonly identity: IdentityOptions$2;
     readonly address?: string;
     findServer?(): Promise<string | undefined>;
@@ -5104,7 +5216,7 @@ interface ClientSession {
     close(): void;
     stats(): ClientSessionStats;
 }
-interface ServerSessionsOptions extends RetiredOptions {
+interface ServerSessionsOptions extends HandlerErrorOptions, RetiredOptions {
     readonly identity: IdentityOptions$2;
     readonly listenAddress: string;
     readonly term?: bigint;
@@ -5117,6 +5229,7 @@ interface ServerSessionsOptions extends RetiredOptions {
     readonly limits?: Partial<SessionLimits>;
     leaveBeacon?(): Promise<Beacon>;
     admit?(greeting: PeerGreeting): number;
+    onLaterTerm?(term: bigint): void;
     readonly handle?: RequestHandler;
     readonly handleStream?: StreamHandler;
     readonly streamLimits?: Partial<StreamLimits>;
@@ -5649,6 +5762,7 @@ interface ItemStoreOptions extends CacheLimits {
     readonly transactionBlocksMax?: number | undefined;
     readonly valueBytesMax?: number | undefined;
     readonly memtableBytesMax?: number | undefined;
+    readonly writeBudget?: WriteBudget | undefined;
     readonly queueBytesMax?: number | undefined;
     readonly feedBytes?: number | undefined;
     readonly onFailed?: ((error: unknown) => void) | undefined;
@@ -5657,6 +5771,7 @@ declare class DatasetKeys {
     readonly all: KeyRange;
     protected constructor();
     key(userKey: Uint8Array | string, name?: string): Key;
+    withPrefix(prefix: Uint8Array | string): KeyRange;
 }
 type Lookup = Uint8Array | undefined | typeof UNKNOWN;
 interface Operation {
@@ -5682,7 +5797,7 @@ interface LivingTransaction extends Transaction$2 {
     goAlone?(outerReservations?: readonly bigint[]): void;
     reservations?(): readonly bigint[];
 }
-type StoreManifestView = Pick<ManifestView, "sourcesFor" | "sourcesIn"> & Partial<Pick<ManifestView, "walksIn" | "has" | "hasWorkedOff" | "blocks">>;
+type StoreManifestView = Pick<ManifestView, "sourcesFor" | "sourcesIn"> & Partial<Pick<ManifestView, "walksIn" | "has" | "hasWorkedOff" | "blocks" | "levelZero">>;
 interface Receipt {
     readonly replayed: JournalEnd;
     readonly slots: ReadonlyMap<number, Uint8Array | undefined>;
@@ -5702,6 +5817,7 @@ interface Scan extends ScanOptions$2, WalkOptions {
     readonly isReverse: boolean;
     readonly expectedItems?: number | undefined;
     readonly moment?: Moment | undefined;
+    readonly callerLine?: (() => string | undefined) | undefined;
     readonly onMoment?: ((moment: Moment | undefined) => void) | undefined;
 }
 interface ShortScan extends Pick<Scan, "range" | "isReverse" | "expectedItems" | "values"> {
@@ -5803,6 +5919,7 @@ interface FollowPorts {
 interface StoreLease {
     readonly isValid: boolean;
     valid(signal?: AbortSignal): Promise<void>;
+    withOneCheck?<T>(reads: () => T): T | undefined;
 }
 interface StorePool extends StoreSpace$2 {
     readonly freeBlocks: number;
@@ -5836,17 +5953,18 @@ interface ReplayedJournal {
     readonly nextEntries?: readonly NextEntry[] | undefined;
 }
 declare class ItemTable {
+    rowCount: number;
+    tombstoneCount: number;
+    valueBytes: number;
+    longestValueBytes: number;
+    tailBytes: number;
+    isReleased: boolean;
     protected constructor();
     get cut(): number;
     get layers(): readonly Layer[];
     hasRowsBefore(cut: number): boolean;
     enterCut(cut: number): void;
-    get rowCount(): number;
     get sizeBytes(): number;
-    get valueBytes(): number;
-    get tailBytes(): number;
-    get longestValueBytes(): number;
-    get tombstoneCount(): number;
     put(key: Key, seq: bigint, value: Uint8Array | undefined, hash?: number): void;
     find(key: Key, hash?: number): number;
     mayHave(hash: number): boolean;
@@ -5854,10 +5972,10 @@ declare class ItemTable {
     markAt(row: number): number;
     mark(mark: number, row?: number): void;
     read(row: number): Uint8Array | undefined;
-    keyAt(row: number): Key;
+    keyAt(row: number, isLent?: boolean): Key;
     seqAt(row: number): bigint;
     smallSeqAt(row: number): number;
-    valueAt(row: number): Uint8Array | undefined;
+    valueAt(row: number, isLent?: boolean): Uint8Array | undefined;
     locate(row: number, position: ItemPosition): void;
     lengthAt(row: number): number;
     wordAt(row: number, offset: number): number;
@@ -5868,6 +5986,7 @@ declare class ItemTable {
     snapshot(): (range: KeyRange, isReverse: boolean) => TableCursor;
     wholeCursor(range: KeyRange, layer?: Layer): TableCursor;
     sort(pause: () => Promise<void>): Promise<void>;
+    release(): void;
 }
 interface SegmentTarget {
     readonly device: BlockDevice;
@@ -5949,6 +6068,7 @@ interface Deferred<T> {
     reject(error: unknown): void;
 }
 interface PageCache {
+    readonly isExact?: boolean;
     read(offsetBytes: bigint, into: Uint8Array): Promise<void>;
     tryRead(offsetBytes: bigint, into: Uint8Array): boolean;
     forget(offsetBytes: bigint, lengthBytes: number): void;
@@ -6038,9 +6158,9 @@ declare class Groups {
 }
 declare class Level {
     static readonly EMPTY: Level;
+    readonly length: number;
     protected constructor();
     static of(refs: readonly SegmentRef[]): Level;
-    get length(): number;
     get blocks(): number;
     get(index: number): SegmentRef | undefined;
     slice(from: number, to?: number): SegmentRef[];
@@ -6212,8 +6332,14 @@ interface MetadataGrantSnapshot {
     readonly available: ExtentSet;
     readonly unsettled: UnsettledSnapshot;
 }
+type InstanceWithCode<Class> = Class extends {
+    readonly prototype: infer Instance extends HoldfastError;
+} ? string extends Instance["code"] ? never : Instance : never;
+type InvalidCursorError = HoldfastError<"ERR_HOLDFAST_CURSOR_INVALID", {
+    readonly option: string;
+}>;
 interface ItemsParts<T> extends DatasetParts {
-    readonly encoding: Encoding<T>;
+    readonly encoding: Codec<T>;
     readonly limit?: Limit | undefined;
     readonly checks?: CallChecks | undefined;
     readonly onDecodedUse?: (() => void) | undefined;
@@ -6222,10 +6348,12 @@ declare class LaterWork {
     get count(): number;
     add<R>(begin: () => Promise<R>, end: (result: R) => Promise<void>): Promise<R>;
     addBegun(write: Promise<unknown>): void;
+    addEnding(end: () => Promise<void>): void;
     checkOpen(): void;
     extendBody(work: Promise<void>): void;
     behind<R>(body: () => R | Promise<R>): Promise<R>;
 }
+declare const JOIN_CLIENT: unique symbol;
 interface ItemTypes {
     readonly key: unknown;
     readonly given: unknown;
@@ -6428,7 +6556,11 @@ interface Welcome extends Grants {
     readonly label: string;
 }
 type Opaque = IndexValue | readonly unknown[] | ReadonlySet<unknown> | ReadonlyMap<unknown, unknown> | ArrayBufferView;
-type ValueAt<T, Field> = unknown extends T ? IndexValue : T extends unknown ? Field extends keyof T ? unknown extends T[Field] ? IndexValue : Extract<T[Field], IndexValue> : Field extends `${infer Name extends keyof T & string}.${infer Rest}` ? ValueAt<T[Name], Rest> : never : never;
+type UnknownValue<Field> = unknown extends Field ? Field : IndexValue;
+type ElementOf<T> = T extends readonly (infer Element)[] | ReadonlySet<infer Element> ? Element : T;
+type ValueOf<T, Field> = Field extends {
+    readonly path: infer Path;
+} ? ValueAt<T, Path> | ("nulls" extends keyof Field ? (true extends Field["nulls"] ? null : never) : never) : ValueAt<T, Field>;
 interface ProcessRecord extends ProcessIdentity {
     readonly isDeviceLocal: boolean;
 }
@@ -6454,16 +6586,6 @@ interface BlockHeader {
     readonly reserved: Uint8Array;
 }
 declare const BlockHeader: StructCodec<BlockHeader>;
-interface FrameHeader {
-    readonly id: number;
-    readonly command: number;
-    readonly error: number;
-    readonly flags: number;
-}
-interface BatchNumbers {
-    readonly seq: number;
-    readonly recvSeq: number;
-}
 type Vector = readonly number[];
 interface FrameSpace {
     readonly bytes: Uint8Array;
@@ -6526,8 +6648,12 @@ declare class Compactor {
         readonly bases: VolumeBases;
     }>;
     repair(assessment: Assessment, alongside: Alongside): Promise<string | undefined>;
-    reclaim(isForFlush: boolean): Promise<boolean>;
+    reclaim(isForFlush: boolean, wait?: SpaceWait): Promise<boolean>;
+    isPromising(wait: SpaceWait): boolean;
     get isReclaimFutile(): boolean;
+    isFull(lacksRoom: boolean): boolean;
+    served(): void;
+    refused(): void;
     idsInUse(): ReadonlySet<bigint>;
     finish(trees: VolumeTrees, rid: bigint, id: bigint, encoded: Uint8Array): Promise<void>;
     succeeded(rid: bigint, id: bigint): void;
@@ -6963,6 +7089,9 @@ interface ObjectExtent {
 }
 declare const ObjectExtent: MessageCodec<ObjectExtent>;
 type SessionPace = Pick<SessionTiming, "heartbeatMs" | "peerTimeoutMs">;
+interface HandlerErrorOptions {
+    readonly onHandlerError?: (error: unknown) => void;
+}
 type IdentityOptions$2 = Pick<SessionIdentity, "key"> & Partial<SessionIdentity>;
 interface SleepPolicy {
     maySleep(): boolean;
@@ -6988,6 +7117,7 @@ interface ReceivedStream {
 interface ClientSessionStats {
     readonly greetedCount: number;
     readonly refusedCount: number;
+    readonly refusal?: number;
     readonly cutMalformedCount: number;
     readonly cut: Readonly<Record<CutReason, number>>;
     readonly cutSilentCount: number;
@@ -7130,6 +7260,7 @@ type Standing = "member" | "alone" | "needed";
 interface Grower {
     readonly onShortage: () => void;
     readonly mayGainSpares: () => boolean;
+    readonly isTight?: boolean | undefined;
     readonly withRoom?: WithRoom;
 }
 type GrowthRoom = () => Promise<number>;
@@ -7241,7 +7372,7 @@ declare class BackupLink {
 }
 interface LeaseStore {
     list(): Promise<readonly RecordedLease[]>;
-    put(lease: RecordedLease): Promise<boolean>;
+    put(lease: RecordedLease): Promise<boolean | void>;
     remove(rid: bigint): Promise<void>;
 }
 interface TokenRange {
@@ -7359,10 +7490,11 @@ interface StoreCalls {
 }
 declare class Gate {
     isOpen: boolean;
+    holdsCollection: boolean;
     protected constructor();
     get isIdle(): boolean;
     tryInside<T>(work: () => Promise<T>): Promise<T> | undefined;
-    inside<T>(work: () => Promise<T>, signal: AbortSignal | undefined, verify: () => Promise<void>): Promise<T>;
+    inside<T>(work: () => Promise<T>, signal: AbortSignal | undefined, verify: () => Promise<void>, isKnown?: () => boolean): Promise<T>;
 }
 interface IdRequest {
     readonly count: number;
@@ -7391,7 +7523,7 @@ declare class DatasetPast {
     destroyBookmark(text: string, options?: IdentityOptions | AbortSignal): Promise<void>;
     hold(text: string, tag: string, options?: IdentityOptions | AbortSignal): Promise<void>;
     release(text: string, tag: string, options?: IdentityOptions | AbortSignal): Promise<void>;
-    at(text: string, options?: IdentityOptions | AbortSignal): Snapshot;
+    at(text: string, options?: IdentityOptions | AbortSignal, kind?: HandleKind): Snapshot;
     changes(options: ChangesOptions): ChangeList;
     rollback(snapshot: string, options?: RollbackOptions | AbortSignal): Promise<void>;
     clone(snapshot: string, newName: string, options?: CloneOptions | AbortSignal): Promise<bigint>;
@@ -7445,6 +7577,10 @@ interface JournalRegion {
     readonly second: JournalHalf;
 }
 declare const JournalRegion: StructCodec<JournalRegion>;
+interface WriteBudget {
+    bytesMax: number;
+    usedBytes: number;
+}
 declare const UNKNOWN: unique symbol;
 interface Transaction$2 {
     get(key: Key): Promise<Uint8Array | undefined>;
@@ -7728,7 +7864,6 @@ interface DatasetParts {
     readonly line: CallLine;
     readonly durability: Durability;
 }
-type Encoding<T> = "text" | "json" | Codec<T>;
 interface Limit {
     readonly items: ItemsParts<Uint8Array>;
     lane(choice: "same" | "other"): number;
@@ -7747,6 +7882,7 @@ interface EndpointTraits {
     readonly baseIsNewest: boolean;
     readonly bookmarks: boolean;
     readonly ranges: boolean;
+    readonly verifiesReceive?: boolean;
     readonly isRootFixed?: boolean;
     readonly remedies: {
         readonly setAside?: string;
@@ -7984,6 +8120,11 @@ interface Assessment {
     readonly isTooWide: boolean;
 }
 type Alongside = (trees: VolumeTrees) => Promise<void>;
+declare class SpaceWait {
+    sinceMs: number;
+    freeBlocksMax: number;
+    vainCount: number;
+}
 interface RosterListener {
     readonly onAwaited?: (rid: bigint) => void;
     readonly onSilent?: (rid: bigint) => void;
@@ -8251,7 +8392,7 @@ interface EndedMember {
     readonly notice: DrainNotice;
     readonly onTaken: () => void;
 }
-type Fetch = (claim: Claim$3) => Promise<boolean>;
+type Fetch = (claim: ReceiptClaim) => Promise<boolean>;
 type WithRoom = <T>(sizeBytes: number, attempt: () => Promise<T>, signal?: AbortSignal) => Promise<T>;
 interface Rescue {
     readonly fenced: ReadonlySet<bigint>;
@@ -8358,6 +8499,9 @@ interface PromoteRequest extends Operation$2, OpenedDataset {
 }
 declare const PromoteRequest: MessageCodec<PromoteRequest>;
 declare class ServerLink {
+    term: bigint;
+    cut: number;
+    failure: Error | undefined;
     readonly lease: Lease;
     idleMs: number;
     protected constructor();
@@ -8365,13 +8509,10 @@ declare class ServerLink {
     get joined(): Promise<JoinReply>;
     get slowdown(): number;
     get hasJoined(): boolean;
-    get term(): bigint;
     get isConnected(): boolean;
     get isCountedIn(): boolean;
     get evictGeneration(): bigint;
-    get cut(): number;
     learnCut(cut: number): void;
-    get failure(): Error | undefined;
     readonly call: ClientSession["call"];
     request(command: number, body: Uint8Array, signal?: AbortSignal): Promise<Uint8Array>;
     operation(command: number, encode: (operation: Operation$2) => Uint8Array, signal?: AbortSignal): Promise<Uint8Array>;
@@ -8531,6 +8672,7 @@ interface PastWalk {
     readonly pause?: () => Promise<void>;
     readonly skips?: Skips | undefined;
 }
+type HandleKind = "plain" | "records" | "collection" | "sealed";
 declare class ChangeList {
     protected constructor();
     pages(): AsyncGenerator<readonly ChangedEntry[], void, void>;
@@ -8546,9 +8688,10 @@ interface PlacedRow {
     readonly bytes: Uint8Array;
 }
 declare class CachePool {
-    readonly total: CacheShare;
+    total: CacheShare;
     protected constructor();
     enter(caches: PooledCaches): Cancel;
+    resize(total: CacheShare): void;
 }
 interface MomentSources {
     readonly ports: StorePorts;
@@ -8706,9 +8849,11 @@ declare abstract class Lasting<T> {
 interface DatasetIdentity {
     readonly id: bigint;
     readonly name: string;
+    readonly kind?: HandleKind;
 }
 type Within = <T>(parts: ItemsParts<T>) => Transaction<T>;
 declare class WatchedBodies {
+    isStrict: boolean;
     get calling(): WatchedRun | undefined;
     run<A, R>(body: (argument: A) => R | Promise<R>, argument: A): R | Promise<R>;
     confine<R>(work: () => R | Promise<R>): R | Promise<R>;
@@ -8980,7 +9125,7 @@ interface DrainNotice {
     readonly doubtful: readonly BlockExtent[];
 }
 declare const DrainNotice: MessageCodec<DrainNotice>;
-interface Claim$3 {
+interface ReceiptClaim {
     readonly rid: bigint;
     readonly slots: readonly number[];
     readonly receipt: Deferred<Receipt>;
@@ -9013,6 +9158,7 @@ declare class Lease {
     get deputy(): bigint | undefined;
     appoint(deputy: bigint | undefined): Promise<boolean>;
     get isValid(): boolean;
+    withOneCheck<T>(reads: () => T): T | undefined;
     won(term: bigint): void;
     time(): number;
     countedIn(term: bigint, askedMs: number): void;
@@ -9209,7 +9355,7 @@ declare class SegmentLookup {
 }
 declare class ManifestRenewal {
     protected constructor();
-    walked(refs: readonly SegmentRef[]): void;
+    walked({ tombstoneCount }: SegmentRef): void;
     flushed(): void;
     ended(): void;
 }
@@ -9233,20 +9379,20 @@ declare class SparedSegments {
     protected constructor();
     hold(reader: {
         readonly view: StoreManifestView;
-    }, range: KeyRange, signal: AbortSignal | undefined): Promise<SparedHold>;
+    }, range: KeyRange, signal: AbortSignal | undefined, line?: string): Promise<SparedHold>;
     close(): void;
 }
 declare class Follower {
+    following: Following | undefined;
     protected constructor();
-    get following(): Following | undefined;
     near(range: CachedRange): Following | undefined;
     tryGet(key: Key, range: CachedRange): Lookup;
     findText(keys: DatasetKeys, text: string, range: CachedRange): Lookup;
     known(following: Following, key: Key, range: CachedRange): Lookup;
     get(key: Key, range: CachedRange, signal: AbortSignal | undefined): Promise<Lookup> | typeof UNKNOWN;
     scanned(range: CachedRange, keys: KeyRange): void;
-    shipped(served: readonly Key[], { isWhole }?: Extent$2): void;
-    start(served: readonly Key[], signal: AbortSignal | undefined, { isWhole }?: Extent$2): Promise<void>;
+    shipped(served: readonly Key[], { isWhole }?: ServedScope): void;
+    start(served: readonly Key[], signal: AbortSignal | undefined, { isWhole }?: ServedScope): Promise<void>;
     stop(): void;
     close(): void;
 }
@@ -9455,6 +9601,8 @@ declare class BackupTable {
     write(record: BackupRecord | undefined): Promise<void>;
     addressOf(target: string): Promise<string | undefined>;
     setAddress(target: string, address: string): Promise<void>;
+    failureOf({ target, cut }: BackupRecord): Promise<Problem | undefined>;
+    setFailure({ target, cut }: BackupRecord, { code, message }: Problem): Promise<void>;
     note(change: MetadataChange): Promise<void>;
     hasChanges(): Promise<boolean>;
     clearChanges(): Promise<void>;
@@ -9602,7 +9750,7 @@ interface SegmentWalk {
     readonly range: KeyRange;
     readonly isReverse: boolean;
     readonly memory?: MemoryRows | undefined;
-    readonly reached?: (ref: SegmentRef) => void;
+    readonly renewal?: Pick<ManifestRenewal, "walked">;
 }
 declare class OpenSegments {
     readonly damage: DamagedSegments;
@@ -9628,8 +9776,8 @@ interface SparedHold {
 declare class Following {
     readonly feed: bigint;
     readonly overlay: Overlay;
+    sharedSight: Sight | undefined;
     protected constructor();
-    get position(): number;
     has(range: CachedRange): boolean;
     get hasFile(): boolean;
     known(key: Key, range: CachedRange): Lookup;
@@ -9645,7 +9793,7 @@ declare class Following {
     caughtUp(): Promise<void>;
     close(): void;
 }
-type Extent$2 = Pick<OperateReply, "isWhole">;
+type ServedScope = Pick<OperateReply, "isWhole">;
 interface Instruments {
     readonly meter: CallMeter | undefined;
     readonly telemetry: CallTelemetry | undefined;
@@ -9731,6 +9879,7 @@ declare class Openings {
     items({ dataset, snapshot }: Source$2): Promise<Dataset | Snapshot>;
     store(name: string): Promise<ObjectStore>;
     forgetStore(name: string): void;
+    forgetOtherKind(info: DatasetInfo): Promise<void>;
 }
 declare class Handles<T> {
     protected constructor();
@@ -9827,6 +9976,7 @@ type MetadataChange = {
     readonly name: string;
     readonly before: ObjectHead | undefined;
 };
+type Problem = Readonly<Record<"code" | "message", string>>;
 type SectionKey = readonly (number | bigint | string)[];
 interface SectionEntry {
     readonly value: Uint8Array;
@@ -9875,16 +10025,14 @@ interface TracedCall {
 }
 interface Bucket {
     readonly address: string;
+    readonly remembersMissing: boolean;
     prepare(): Promise<void>;
     put(key: string, bytes: AsyncIterable<Uint8Array>, signal: AbortSignal): Promise<number>;
     read(key: string, range: {
         readonly start: number;
         readonly length: number;
     }, signal: AbortSignal): Promise<Uint8Array | undefined>;
-    list(folder: string, options: {
-        readonly after?: string | undefined;
-        readonly signal: AbortSignal;
-    }): AsyncIterable<BucketEntry>;
+    list(folder: string, options: ListOptions): AsyncIterable<BucketEntry>;
     folders(folder: string, signal: AbortSignal): Promise<readonly string[]>;
     delete(key: string, signal: AbortSignal): Promise<void>;
     close(): void;
@@ -9951,6 +10099,11 @@ interface FeedState {
     readonly recordedEpoch: number;
     readonly version: bigint;
     readonly dueMs: number;
+}
+interface ListOptions {
+    readonly after?: string | undefined;
+    readonly isPeek?: boolean | undefined;
+    readonly signal: AbortSignal;
 }
 interface BucketEntry {
     readonly key: string;
@@ -10021,6 +10174,7 @@ interface DeputySettings {
     readonly fenceScope: FenceScope | undefined;
     readonly grower?: {
         readonly mayGainSpares: boolean;
+        readonly isTight?: boolean | undefined;
     } | undefined;
     readonly member: MemberSettings;
 }
@@ -10041,6 +10195,7 @@ interface MemberSettings extends HostOptions {
         readonly isPrivate: boolean;
     };
 }
+export { AbortOptions as "holdfast AbortOptions" };
 export { Access as "holdfast Access" };
 export { AccessFence as "holdfast AccessFence" };
 export { AccessScan as "holdfast AccessScan" };
@@ -10056,6 +10211,7 @@ export { AnyDataset as "holdfast AnyDataset" };
 export { AppendOptions as "holdfast AppendOptions" };
 export { BLOCK_BYTES as "@holdfast/environment BLOCK_BYTES" };
 export { BLOCK_CACHE_BYTES as "@holdfast/segment BLOCK_CACHE_BYTES" };
+export { BLOCK_PAYLOAD_BYTES as "@holdfast/wire-format BLOCK_PAYLOAD_BYTES" };
 export { BTree as "@holdfast/btree BTree" };
 export { Backoff as "@holdfast/net-reliable Backoff" };
 export { BackupError as "holdfast BackupError" };
@@ -10075,6 +10231,7 @@ export { CACHE_BYTES_MIN as "@holdfast/item-store CACHE_BYTES_MIN" };
 export { CACHE_GENERATIONS_MAX as "@holdfast/item-store CACHE_GENERATIONS_MAX" };
 export { CALL_ABORTED as "@holdfast/net-reliable CALL_ABORTED" };
 export { CALL_ANSWER_DROPPED as "@holdfast/net-reliable CALL_ANSWER_DROPPED" };
+export { CALL_FAILED as "@holdfast/net-reliable CALL_FAILED" };
 export { CALL_MALFORMED as "@holdfast/net-reliable CALL_MALFORMED" };
 export { CALL_NO_SESSION as "@holdfast/net-reliable CALL_NO_SESSION" };
 export { CALL_OVERLOADED as "@holdfast/net-reliable CALL_OVERLOADED" };
@@ -10168,6 +10325,7 @@ export { DecodingError as "holdfast DecodingError" };
 export { DelayOptions$2 as "holdfast DelayOptions" };
 export { DelayedError as "holdfast DelayedError" };
 export { DeleteOptions as "holdfast DeleteOptions" };
+export { DeletionOptions as "holdfast DeletionOptions" };
 export { DeposedError as "holdfast DeposedError" };
 export { DestroyDatasetOptions as "holdfast DestroyDatasetOptions" };
 export { DestroySnapshotOptions as "holdfast DestroySnapshotOptions" };
@@ -10189,10 +10347,14 @@ export { EndpointOptions as "holdfast EndpointOptions" };
 export { Entry as "holdfast Entry" };
 export { ErrorCode as "holdfast ErrorCode" };
 export { EvictedError as "holdfast EvictedError" };
+export { ExpiringCount as "holdfast ExpiringCount" };
+export { ExpiringCountOptions as "holdfast ExpiringCountOptions" };
 export { Extent as "@holdfast/alloc-extent Extent" };
 export { ExtentError as "holdfast ExtentError" };
 export { ExtentSet as "@holdfast/alloc-extent ExtentSet" };
 export { FLUSH_FAILURES_MAX as "@holdfast/item-store FLUSH_FAILURES_MAX" };
+export { FRAME_BODY_BYTES_MAX as "@holdfast/wire-format FRAME_BODY_BYTES_MAX" };
+export { FRAME_FLAG_RESPONSE as "@holdfast/wire-format FRAME_FLAG_RESPONSE" };
 export { FailedJob as "holdfast FailedJob" };
 export { FailedJobsOptions as "holdfast FailedJobsOptions" };
 export { FenceAgentError as "holdfast FenceAgentError" };
@@ -10201,6 +10363,7 @@ export { FenceRefusedError as "holdfast FenceRefusedError" };
 export { FenceReply as "holdfast FenceReply" };
 export { FenceSetupError as "holdfast FenceSetupError" };
 export { FetchOptions as "holdfast FetchOptions" };
+export { FieldOptions as "holdfast FieldOptions" };
 export { FileError as "holdfast FileError" };
 export { FillOptions as "holdfast FillOptions" };
 export { Finding as "holdfast Finding" };
@@ -10241,9 +10404,11 @@ export { IdentityOptions as "holdfast IdentityOptions" };
 export { ImportOptions as "@holdfast/level ImportOptions" };
 export { ImportProgress as "@holdfast/level ImportProgress" };
 export { ImportSource as "@holdfast/level ImportSource" };
+export { IndependenceOptions as "holdfast IndependenceOptions" };
 export { IndexDeclaration as "holdfast IndexDeclaration" };
 export { IndexDeclarations as "holdfast IndexDeclarations" };
 export { IndexError as "holdfast IndexError" };
+export { IndexField as "holdfast IndexField" };
 export { IndexInfo as "holdfast IndexInfo" };
 export { IndexProblem as "holdfast IndexProblem" };
 export { IndexRange as "holdfast IndexRange" };
@@ -10382,6 +10547,7 @@ export { OpenObjectOptions as "holdfast OpenObjectOptions" };
 export { OpenOptions as "holdfast OpenOptions" };
 export { OpenTimeoutError as "holdfast OpenTimeoutError" };
 export { OpenVolumeOptions as "holdfast OpenVolumeOptions" };
+export { OperatingError as "holdfast OperatingError" };
 export { OperationRefusedError as "holdfast OperationRefusedError" };
 export { Origin as "@holdfast/environment Origin" };
 export { Origin as "holdfast Origin" };
@@ -10436,13 +10602,14 @@ export { RecordWriteError as "holdfast RecordWriteError" };
 export { RecordWriter as "holdfast RecordWriter" };
 export { Records as "holdfast Records" };
 export { RemoteChange as "holdfast RemoteChange" };
+export { RemoteCollection as "holdfast RemoteCollection" };
 export { RemoteDataset as "holdfast RemoteDataset" };
 export { RemoteError as "@holdfast/remote RemoteError" };
 export { RemoteError as "holdfast RemoteError" };
 export { RemoteSnapshot as "holdfast RemoteItems" };
 export { RemoteTransaction as "holdfast RemoteTransaction" };
-export { RemoteVolume as "@holdfast/remote RemoteVolume" };
 export { RemoteVolume as "holdfast RemoteVolume" };
+export { RemoteVolume$2 as "@holdfast/remote RemoteVolume" };
 export { RenameDatasetOptions as "holdfast RenameDatasetOptions" };
 export { RenewIncompleteError as "holdfast RenewIncompleteError" };
 export { RenewRefusedError as "holdfast RenewRefusedError" };
@@ -10563,14 +10730,19 @@ export { Watcher as "holdfast Watcher" };
 export { WhenFull as "holdfast WhenFull" };
 export { WorkOptions as "holdfast WorkOptions" };
 export { WorkerEvents as "holdfast WorkerEvents" };
+export { WritableIndex as "holdfast WritableIndex" };
 export { WriteBan as "holdfast WriteBan" };
 export { WriteLanes as "holdfast WriteLanes" };
 export { WriteOptions as "holdfast WriteOptions" };
 export { WriteOptions$2 as "holdfast/unstorage WriteOptions" };
 export { WrongDigestError as "holdfast WrongDigestError" };
 export { applyResult as "@holdfast/compaction applyResult" };
+export { array as "@holdfast/wire-format array" };
 export { askQueue as "@holdfast/job-queue askQueue" };
+export { binary as "@holdfast/wire-format binary" };
+export { blob as "@holdfast/wire-format blob" };
 export { blockOffset as "@holdfast/environment blockOffset" };
+export { bool as "@holdfast/wire-format bool" };
 export { btrfsEndpoint as "@holdfast/dataset-endpoints btrfsEndpoint" };
 export { bytes as "@holdfast/wire-format bytes" };
 export { checkDatasetMapping as "@holdfast/replication checkDatasetMapping" };
@@ -10578,6 +10750,7 @@ export { checkDevice as "@holdfast/check checkDevice" };
 export { checkPartial as "@holdfast/replication checkPartial" };
 export { checkVersions as "@holdfast/replication checkVersions" };
 export { checkVolume as "holdfast checkVolume" };
+export { compareBytes as "@holdfast/wire-format compareBytes" };
 export { concatenateCursors as "@holdfast/segment concatenateCursors" };
 export { conflictTarget as "@holdfast/lock-protocol conflictTarget" };
 export { connect as "holdfast connect" };
@@ -10596,18 +10769,22 @@ export { createVolumeFile as "@holdfast/block-device createVolumeFile" };
 export { currentHost as "@holdfast/host currentHost" };
 export { cutsOf as "@holdfast/segment cutsOf" };
 export { datasetRange as "@holdfast/item-store datasetRange" };
+export { decodeFrame as "@holdfast/wire-format decodeFrame" };
 export { decodeNode as "@holdfast/btree decodeNode" };
 export { deferred as "@holdfast/environment deferred" };
 export { detectForeignSignature as "@holdfast/block-device detectForeignSignature" };
 export { directoryOrigin as "@holdfast/origins directoryOrigin" };
 export { directoryOrigin as "holdfast directoryOrigin" };
+export { encodeFrame as "@holdfast/wire-format encodeFrame" };
 export { endpointBelow as "@holdfast/replication endpointBelow" };
 export { executableFenceAgent as "@holdfast/platform-node executableFenceAgent" };
 export { executeQueueRequest as "@holdfast/job-queue executeQueueRequest" };
+export { flag as "@holdfast/wire-format flag" };
 export { formatElection as "@holdfast/quorum formatElection" };
 export { formatHash as "@holdfast/wire-format formatHash" };
 export { formatQuorum as "@holdfast/quorum formatQuorum" };
 export { formatVolume as "@holdfast/member formatVolume" };
+export { fromKey as "@holdfast/wire-format fromKey" };
 export { holdfastDriver as "holdfast/unstorage default" };
 export { holdfastDriver as "holdfast/unstorage holdfastDriver" };
 export { httpOrigin as "holdfast httpOrigin" };
@@ -10622,6 +10799,7 @@ export { jobOf as "@holdfast/compaction jobOf" };
 export { lazyOrigin as "@holdfast/origins lazyOrigin" };
 export { lead as "@holdfast/quorum lead" };
 export { leastSegmentBlocks as "@holdfast/segment leastSegmentBlocks" };
+export { list as "@holdfast/wire-format list" };
 export { lockIdOf as "@holdfast/lock-protocol lockIdOf" };
 export { lockRange as "@holdfast/lock-protocol lockRange" };
 export { makeClientKey as "holdfast makeClientKey" };
@@ -10647,7 +10825,9 @@ export { openMember as "@holdfast/member openMember" };
 export { openMessage as "@holdfast/wire-format openMessage" };
 export { openNbdDevice as "@holdfast/block-device openNbdDevice" };
 export { openOrigin as "holdfast openOrigin" };
+export { openReferencedBlock as "@holdfast/wire-format openReferencedBlock" };
 export { openVolume as "holdfast openVolume" };
+export { optional as "@holdfast/wire-format optional" };
 export { optionsOf as "@holdfast/environment optionsOf" };
 export { parseDatasetFilter as "@holdfast/replication parseDatasetFilter" };
 export { parseDatasetMapping as "@holdfast/replication parseDatasetMapping" };
@@ -10666,6 +10846,7 @@ export { readSuper as "@holdfast/volume readSuper" };
 export { readTermStatus as "@holdfast/quorum readTermStatus" };
 export { readVerified as "@holdfast/wire-format readVerified" };
 export { reclaimRequests as "@holdfast/lock-protocol reclaimRequests" };
+export { refTo as "@holdfast/wire-format refTo" };
 export { removeMemoryDevice as "@holdfast/block-device removeMemoryDevice" };
 export { renewElection as "@holdfast/quorum renewElection" };
 export { renewQuorum as "@holdfast/quorum renewQuorum" };
@@ -10690,14 +10871,21 @@ export { startServerSessions as "@holdfast/net-reliable startServerSessions" };
 export { startVoter as "@holdfast/quorum startVoter" };
 export { streamBuffer as "@holdfast/net-reliable streamBuffer" };
 export { strictOptionsOf as "@holdfast/environment strictOptionsOf" };
+export { string as "@holdfast/wire-format string" };
 export { struct as "@holdfast/wire-format struct" };
 export { suggestedCommand as "@holdfast/environment suggestedCommand" };
 export { termOfWriteSeq as "@holdfast/lock-protocol termOfWriteSeq" };
 export { termUsage as "@holdfast/quorum termUsage" };
 export { text as "@holdfast/wire-format text" };
+export { toKey as "@holdfast/wire-format toKey" };
 export { u16 as "@holdfast/wire-format u16" };
+export { u32 as "@holdfast/wire-format u32" };
+export { u53 as "@holdfast/wire-format u53" };
 export { u64 as "@holdfast/wire-format u64" };
+export { u8 as "@holdfast/wire-format u8" };
 export { uint as "@holdfast/wire-format uint" };
+export { uint53 as "@holdfast/wire-format uint53" };
+export { uint64 as "@holdfast/wire-format uint64" };
 export { usableMemoryBytes as "@holdfast/block-device usableMemoryBytes" };
 export { userKey as "@holdfast/item-store userKey" };
 export { userKeyBytes as "@holdfast/item-store userKeyBytes" };
@@ -10705,6 +10893,7 @@ export { utf8 as "@holdfast/environment utf8" };
 export { verifyBackup as "holdfast verifyBackup" };
 export { visible as "@holdfast/environment visible" };
 export { volumeOrigin as "holdfast volumeOrigin" };
+export { warnOfMount as "@holdfast/block-device warnOfMount" };
 export { weakerMode as "@holdfast/lock-protocol weakerMode" };
 export { whyNoMounts as "@holdfast/fuse whyNoMounts" };
 export { withoutSecrets as "@holdfast/environment withoutSecrets" };
