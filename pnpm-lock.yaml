@@ -2157,6 +2157,9 @@ importers:
       '@holdfast/real-faults':
         specifier: workspace:*
         version: link:../real-faults
+      '@holdfast/volume':
+        specifier: workspace:*
+        version: link:../../packages/volume
       holdfast:
         specifier: workspace:*
         version: link:../../apps/node
@@ -2567,6 +2570,9 @@ importers:
       '@holdfast/test-origin':
         specifier: workspace:*
         version: link:../test-origin
+      '@holdfast/volume':
+        specifier: workspace:*
+        version: link:../../packages/volume
       '@holdfast/volume-node':
         specifier: workspace:*
         version: link:../../packages/volume-node
@@ -2724,9 +2730,6 @@ importers:
 
   tooling/surface:
     dependencies:
-      '@holdfast/processes':
-        specifier: workspace:*
-        version: link:../processes
       typescript-api:
         specifier: 'catalog:'
         version: typescript@6.0.3

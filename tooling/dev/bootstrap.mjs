@@ -1,4 +1,4 @@
-// Makes node_modules match pnpm-lock.yaml, and writes the generated sources. Most scripts of the root's package.json begin with it.
+// Makes node_modules match pnpm-lock.yaml. Most scripts of the root's package.json begin with it.
 //
 // A fresh machine has Node.js and npm but no pnpm, so this asks npx for the exact pnpm that
 // package.json names. Only Node.js built-ins: it runs before anything is installed.
@@ -14,8 +14,6 @@ if (major < needMajor || (major === needMajor && minor < needMinor)) {
   console.error(`Node.js ${engines.node} is needed; this is ${process.versions.node}.`);
   process.exit(1);
 }
-
-await import("./write-deprecated.mjs");
 
 // What npm left there confuses pnpm.
 if (read("node_modules/.package-lock.json") !== undefined)

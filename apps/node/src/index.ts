@@ -306,4 +306,3 @@ export type {
   RateLimit,
   ScheduleInfo,
 } from "@holdfast/job-queue";
-export * from "./deprecated.ts";

@@ -13,4 +13,3 @@ export { MEMBER_GRANT_BLOCKS_MAX, QUARANTINE_ALARM_PERCENT, SERVER_GRANT_BLOCKS_
 export { MemberPool, type PoolMarks } from "./member-pool.ts";
 export { MetadataGrant, type MetadataGrantSnapshot } from "./metadata-grant.ts";
 export { type QuarantineEntry, QuarantineTotals } from "./quarantine.ts";
-export * from "./deprecated.ts";

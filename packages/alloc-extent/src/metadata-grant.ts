@@ -10,7 +10,6 @@
  * This is where the trees of the metadata get their blocks, the free-space tree included (see free-space.ts).
  */
 import { invariant } from "@holdfast/environment";
-import { type BrokenRules, checkNoBrokenRules } from "@holdfast/environment/stable";
 import { ExtentError, GrantExhaustedError } from "./errors.ts";
 import { type Extent, checkExtent, extentBetween, extentEnd, extentsOverlap } from "./extent.ts";
 import { ExtentSet } from "./extent-set.ts";
@@ -28,11 +27,6 @@ export class MetadataGrant {
   readonly #unsettled: UnsettledBlocks = new UnsettledBlocks();
   #grants: ExtentSet = new ExtentSet();
   #available: ExtentSet = new ExtentSet();
-
-  /** @param brokenRules - Retired: leave it out. Only an empty set is accepted. */
-  constructor(brokenRules?: BrokenRules) {
-    checkNoBrokenRules("brokenRules", brokenRules);
-  }
 
   /** Blocks that can be allocated now. */
   get availableBlocks(): number {

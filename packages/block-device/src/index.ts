@@ -8,4 +8,3 @@ export { type NbdOptions, openNbdDevice } from "./nbd/open-nbd-device.ts";
 export { openBlockDevice } from "./open-block-device.ts";
 export type { OpenedBlockDevice, OpenOptions } from "./opened-block-device.ts";
 export { usableMemoryBytes } from "./container-memory.ts";
-export * from "./deprecated.ts";

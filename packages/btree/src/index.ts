@@ -6,4 +6,3 @@ export { decodeNode } from "./node-codec.ts";
 export type { NodeReader, NodeWriter } from "./node-ports.ts";
 export type { Branch, Child, Leaf, TreeNode } from "./node.ts";
 export { type TreeChanges, TreeMirror } from "./tree-mirror.ts";
-export * from "./deprecated.ts";

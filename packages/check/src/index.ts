@@ -9,4 +9,3 @@ export type {
   DamagedObject,
   Finding,
 } from "./report.ts";
-export * from "./deprecated.ts";

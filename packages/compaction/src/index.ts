@@ -24,4 +24,3 @@ export type { DatasetBases, VolumeBases } from "./versions/bases.ts";
 export type { Group, Groups } from "./versions/groups.ts";
 export { type JobPast, type PlannedPast, planPast } from "./versions/job-past.ts";
 export { Upkeep, type UpkeepState } from "./versions/upkeep.ts";
-export * from "./deprecated.ts";

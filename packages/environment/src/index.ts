@@ -6,7 +6,6 @@ export {
   type SignalOptions,
   strictOptionsOf,
 } from "./arguments/options.ts";
-export type { RetiredOptions } from "./arguments/retired-options.ts";
 export { deferred, type Deferred, Mutex, sleep } from "./concurrency/waiting.ts";
 export {
   CancelledError,
@@ -92,4 +91,3 @@ export { utf8, type Utf8 } from "./runtime/web-globals.ts";
 export { suggestedCommand } from "./text/shell-words.ts";
 export { visible } from "./text/visible-text.ts";
 export { BLOCK_BYTES, blockOffset } from "./units.ts";
-export * from "./deprecated.ts";

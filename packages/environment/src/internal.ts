@@ -5,7 +5,6 @@
 export * from "./arguments/arguments.ts";
 export { isMisspelling } from "./arguments/option-names.ts";
 export * from "./arguments/options.ts";
-export * from "./arguments/retired-options.ts";
 export * from "./arrays/concat-bytes.ts";
 export * from "./arrays/partition-point.ts";
 export * from "./concurrency/at-once.ts";

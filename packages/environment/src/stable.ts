@@ -25,7 +25,6 @@ export {
 } from "./arguments/arguments.ts";
 export { isMisspelling } from "./arguments/option-names.ts";
 export { checkUnknownFields } from "./arguments/options.ts";
-export { type BrokenRules, checkNoBrokenRules, checkRetiredOptions } from "./arguments/retired-options.ts";
 export { concatBytes } from "./arrays/concat-bytes.ts";
 export { partitionPoint } from "./arrays/partition-point.ts";
 export { after, DONE } from "./concurrency/at-once.ts";

@@ -159,4 +159,3 @@ export type { AbortOptions, Watcher, WatchEvent, WatchOptions } from "./types/wa
 export { type SegmentTarget, TABLE_SEGMENTS_MAX, writeSegments } from "./flushing/write-segments.ts";
 export type { PartOptions, TransactionPart } from "./types/transaction-part.ts";
 export type { VolumeChange } from "./datasets/catalog.ts";
-export * from "./deprecated.ts";

@@ -52,7 +52,7 @@ export {
 } from "./journal/replay.ts";
 export { isEntryWritten } from "./journal/next-entries.ts";
 export type { JournalEnd, Receipt } from "./ports/receipt.ts";
-export { SCAN_PREFETCH_MAX, type ScanOptions } from "./scans/scan.ts";
+export type { ScanOptions } from "./scans/scan.ts";
 export type { OperationCaller, OperationExecutor } from "./ports/executor-port.ts";
 export * from "./ports/served-messages.ts";
 export { keysOfSpan, placeOfLock } from "./ports/span-names.ts";

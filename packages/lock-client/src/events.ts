@@ -1,12 +1,11 @@
 /*
  * What a lock client is told, what it asks of its driver, and what it counts.
  */
-import type { RetiredOptions } from "@holdfast/environment";
 import type { LockMode, LockRange } from "@holdfast/lock-protocol";
 import type { LockState } from "./lock-state.ts";
 
 /** Settings of a lock client. */
-export interface LockClientConfig extends RetiredOptions {
+export interface LockClientConfig {
   /** The number of idle locks to keep. Above this limit, each `shrink` releases the oldest idle lock. */
   readonly idleLimit: number;
 }

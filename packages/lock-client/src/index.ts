@@ -18,4 +18,3 @@ export type {
 } from "./events.ts";
 export { LockClient } from "./lock-client.ts";
 export type { LockState } from "./lock-state.ts";
-export * from "./deprecated.ts";

@@ -16,7 +16,7 @@
  * events carry no time; nothing allocates when a cached lock is taken or released.
  */
 import { invariant, type OptionChecks } from "@holdfast/environment";
-import { checkFields, checkNoBrokenRules, integerIn } from "@holdfast/environment/stable";
+import { checkFields, integerIn } from "@holdfast/environment/stable";
 import { covers, type LockMode, type LockRange, type LockReport } from "@holdfast/lock-protocol";
 import { LOCK_REFUSALS } from "@holdfast/lock-protocol/stable";
 import type {
@@ -33,7 +33,6 @@ const NO_EFFECTS: readonly LockClientEffect[] = [];
 
 const CONFIG: OptionChecks<LockClientConfig> = {
   idleLimit: integerIn(0, Infinity),
-  brokenRules: checkNoBrokenRules,
 };
 
 /** The locks of one member. */

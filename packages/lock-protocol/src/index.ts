@@ -24,4 +24,3 @@ export { RangeIndex } from "./range-index.ts";
 export { RelayedReply, RelayedRequest, RoutedRequest } from "./relay-messages.ts";
 export type { TokenRange } from "./token-range.ts";
 export { termOfWriteSeq, writeSeqOf } from "./write-seq.ts";
-export * from "./deprecated.ts";

@@ -157,4 +157,3 @@ export type {
 } from "./receiving/types.ts";
 export { ReadOnlyError } from "./resting/store-at-rest.ts";
 export { NoRestError } from "./resting/volume-at-rest.ts";
-export * from "./deprecated.ts";

@@ -27,7 +27,6 @@ export {
 export type { MemberCalls } from "./resting/member-calls.ts";
 export * from "./resting/read-only-member.ts";
 export * from "./resting/volume-at-rest.ts";
-export { loadBackup, loadEndpoint, loadObjects, loadStoreParts } from "./retired/loaders.ts";
 export { checkedStore } from "./objects/checked-store.ts";
 export { readByName, streamByName } from "./objects/whole-reads.ts";
 export { ReceiveError, type ReceiveErrorCode } from "./receiving/errors.ts";
@@ -41,10 +40,11 @@ export { damageOfEvicted, type JournalLoss, journalLosses } from "./resting/dama
 export { PRESENT } from "./resting/past-at-rest.ts";
 export type { Awaited } from "./status/awaited-server.ts";
 export { BACKUP_OPTIONS, backupFrames, restoreBytesOf } from "./backup/write-backup.ts";
-export { SavedStore } from "./backup/backup-format.ts";
+export { BackupBegin, BackupFrame, SavedDataset, SavedStore } from "./backup/backup-format.ts";
 export type { BackupSender } from "./backup/backup-link.ts";
 export type { BackupParts } from "./backup/backup-parts.ts";
-export { ItemsBegin, nextItems, writeItems } from "./endpoint/item-stream.ts";
+export { decodeItems, ItemsBegin, nextItems, writeItems } from "./endpoint/item-stream.ts";
 export { isUnfinished } from "./endpoint/received-mark.ts";
-export { FrameReader, FrameType } from "./endpoint/stream-frames.ts";
+export { ObjectDescription, ObjectsBegin, receiveObjects } from "./endpoint/object-stream.ts";
+export { FrameReader, FrameType, FrameWriter, streamPreamble } from "./endpoint/stream-frames.ts";
 export type { MemberWaits, Obstacle, WaitObserver } from "./status/member-waits.ts";

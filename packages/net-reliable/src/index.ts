@@ -64,4 +64,3 @@ export { StreamError, type StreamErrorCode } from "./streams/stream-errors.ts";
 export { DEFAULT_STREAM_LIMITS, type StreamLimits } from "./streams/stream-limits.ts";
 export { streamBuffer } from "./streams/summed-memory.ts";
 export { DEFAULT_SESSION_TIMING, type SessionPace, type SessionTiming } from "./timing.ts";
-export * from "./deprecated.ts";

@@ -10,8 +10,7 @@
  * A session moves from an older connection to a newer one in one step (N2, N6). No answer is lost in the move, because answers belong to
  * the session and not to a connection (N1).
  */
-import { type Cancel, type Cryptography, invariant, type RetiredOptions } from "@holdfast/environment";
-import { checkRetiredOptions } from "@holdfast/environment/stable";
+import { type Cancel, type Cryptography, invariant } from "@holdfast/environment";
 import type { Frame } from "@holdfast/wire-format";
 import { type Beacon, isSighted } from "./beacon.ts";
 import { COMMAND_COME, REFUSAL } from "./codes.ts";
@@ -47,7 +46,7 @@ import { tickConnection } from "./tick-connection.ts";
 import { commonPace, type SessionPace, type SessionTiming } from "./timing.ts";
 
 /** The identity and settings of a server. */
-export interface ServerMachineConfig extends RetiredOptions {
+export interface ServerMachineConfig {
   readonly identity: SessionIdentity;
   /** Term of this server, at least 1. */
   readonly term: bigint;
@@ -179,7 +178,6 @@ export class ServerMachine {
   #malformedRequestsCount = 0;
 
   constructor(config: ServerMachineConfig, events: ServerMachineEvents) {
-    checkRetiredOptions(config);
     if (config.term < 1n) throw new RangeError(`a server's term must be at least 1, not ${config.term}`);
     this.#config = config;
     this.#events = events;

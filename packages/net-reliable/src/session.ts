@@ -222,16 +222,6 @@ export class Session {
   }
 
   /**
-   * @deprecated Retired together with the option `brokenRules`, its only use.
-   * @throws TypeError always.
-   */
-  forgetUnacknowledged(): void {
-    throw new TypeError(
-      "forgetUnacknowledged is retired, like brokenRules: no safety rule can be switched off",
-    );
-  }
-
-  /**
    * Restarts the session for another server, or for a server that has forgotten us. Numbers start at 1, answers owed to the old server are
    * dropped, and bound calls are aborted. The other unanswered calls (only those of `command`, if given) keep their ids and order, and wait
    * for {@link release}.

@@ -46,4 +46,3 @@ export { StoreState } from "./protocol/store-messages.ts";
 export { TakeObjectBlocksRequest } from "./protocol/write-messages.ts";
 export { objectReference, type ObjectReference, parseObjectReference } from "./reference.ts";
 export { MissingEntry, ObjectTotals, StoreEntry } from "./tree/values.ts";
-export * from "./deprecated.ts";

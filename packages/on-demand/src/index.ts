@@ -22,4 +22,3 @@ export {
 } from "./protocol/wait-messages.ts";
 export type { ByteRange } from "./ranges.ts";
 export { type AheadRange, ReadAhead } from "./read-ahead.ts";
-export * from "./deprecated.ts";

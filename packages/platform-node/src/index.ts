@@ -17,4 +17,3 @@ export {
   type NodeTransportOptions,
   type NodeTransportStats,
 } from "./transport.ts";
-export * from "./deprecated.ts";

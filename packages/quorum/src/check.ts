@@ -6,14 +6,12 @@
  *
  * The check crosses the seam to the next bank once that bank is ready, which is before any candidate may enter it (T4).
  */
-import type { RetiredOptions } from "@holdfast/environment";
-import { checkRetiredOptions } from "@holdfast/environment/stable";
 import { type BlocksRead, type NextId, type ReadBlocks, SlotReading } from "./block-reading.ts";
 import { lastTerm, type QuorumRegion, splitterBlock, useOf } from "./region.ts";
 import { termAfter, type TermLimits, withExtents } from "./term-limits.ts";
 
 /** Settings of a check. */
-export interface CheckConfig extends RetiredOptions {
+export interface CheckConfig {
   readonly region: QuorumRegion;
   /** The term whose successors are looked for. */
   readonly term: bigint;
@@ -49,7 +47,6 @@ export class Check {
   #reading: SlotReading | undefined;
 
   constructor(config: CheckConfig, nextId: NextId) {
-    checkRetiredOptions(config);
     this.#config = config;
     this.#nextId = nextId;
     const { region, term, terms } = config;

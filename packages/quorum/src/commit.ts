@@ -14,8 +14,7 @@
  * leaves commits such a record. A deposed server writes one too, with the content of its last record. A server that stopped before copy 1
  * of its first record never touches that copy, and signs out in copy 0.
  */
-import { invariant, type RetiredOptions } from "@holdfast/environment";
-import { checkRetiredOptions } from "@holdfast/environment/stable";
+import { invariant } from "@holdfast/environment";
 import { type BlocksRead, countIds, type IoEffect, type IoEvent, type NextId } from "./block-reading.ts";
 import { Check, type CheckEffect } from "./check.ts";
 import { RecordWriteError } from "./errors.ts";
@@ -24,7 +23,7 @@ import { halfOf, type QuorumRegion, recordBlock, useOf } from "./region.ts";
 import { type TermLimits, withExtents } from "./term-limits.ts";
 
 /** Settings of the commits of one term. */
-export interface CommitConfig extends RetiredOptions {
+export interface CommitConfig {
   readonly region: QuorumRegion;
   /** The term this member has won. */
   readonly term: bigint;
@@ -106,7 +105,6 @@ export class Commit {
   #step: CommitStep = { type: "idle" };
 
   constructor(config: CommitConfig) {
-    checkRetiredOptions(config);
     this.#config = config;
     this.#terms = config.terms;
     this.#use = useOf(withExtents(config.region, config.terms), config.term);

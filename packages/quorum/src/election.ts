@@ -18,8 +18,7 @@
  *
  * The order of the effects is the proof. Do not change it without running docs/internals/protocols/election.pml again.
  */
-import { invariant, type RetiredOptions } from "@holdfast/environment";
-import { checkRetiredOptions } from "@holdfast/environment/stable";
+import { invariant } from "@holdfast/environment";
 import {
   type BlocksRead,
   countIds,
@@ -38,7 +37,7 @@ import { isOfRenewedSlots } from "./term-limits.ts";
 import { TermWalk } from "./term-walk.ts";
 
 /** Settings of one attempt. */
-export interface ElectionConfig extends RetiredOptions {
+export interface ElectionConfig {
   readonly region: QuorumRegion;
   /** The candidate, not 0. */
   readonly rid: bigint;
@@ -110,7 +109,6 @@ export class Election {
   #term = 0n;
 
   constructor(config: ElectionConfig) {
-    checkRetiredOptions(config);
     this.#config = config;
     this.#region = config.region;
     this.#use = config.region;

@@ -54,4 +54,3 @@ export { TermLimits } from "./term-limits.ts";
 export type { ExtentWish } from "./term-move.ts";
 export { type TermLevel, termUsage, type TermUsage } from "./term-usage.ts";
 export type { QuorumRemedies } from "./remedies.ts";
-export * from "./deprecated.ts";

@@ -15,8 +15,6 @@
  * torn writes can make them look damaged. So damage is ignored if the newest record of the lower banks shows that this bank was never
  * opened to candidates. A commit that opened it would be that record, or an older record that it adopted.
  */
-import type { RetiredOptions } from "@holdfast/environment";
-import { checkRetiredOptions } from "@holdfast/environment/stable";
 import { type BlocksRead, type NextId, type ReadBlocks, SlotReading } from "./block-reading.ts";
 import type { CommitRecord } from "./record.ts";
 import { BANKS_MAX, firstTerm, type QuorumRegion, recordBlock, termAtOrBelow, useOf } from "./region.ts";
@@ -37,7 +35,7 @@ export type RecordFinding =
 type HalfFinding = CommitRecord | "empty" | "corrupt";
 
 /** Where to look. */
-export interface RecordSearchConfig extends RetiredOptions {
+export interface RecordSearchConfig {
   readonly region: QuorumRegion;
 }
 
@@ -64,7 +62,6 @@ export class RecordSearch {
 
   /** @param top - The highest term to look at. */
   constructor(config: RecordSearchConfig, nextId: NextId, top: bigint) {
-    checkRetiredOptions(config);
     const { region } = config;
     this.#region = region;
     this.#nextId = nextId;

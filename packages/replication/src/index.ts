@@ -25,4 +25,3 @@ export type {
   ReplicationReport,
   VolumeOutcome,
 } from "./run/outcome.ts";
-export * from "./deprecated.ts";

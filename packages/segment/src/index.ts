@@ -29,4 +29,3 @@ export { type Gap, type LostKeys, Salvage } from "./salvage.ts";
 export type { PassBlock } from "./segment-cursor.ts";
 export type { KeptDeletions, SegmentCuts } from "./summary-extension.ts";
 export { SegmentWriter, type SegmentWriterOptions } from "./writer.ts";
-export * from "./deprecated.ts";

@@ -10,4 +10,3 @@ export type { FormerServerFacts } from "./reign/former-servers.ts";
 export { NoSpareError } from "./reign/opening.ts";
 export { ServerStoppedError } from "./reign/server-role.ts";
 export type { DirectHandler, Handler, Removal, Service, ServiceContext, ServiceHooks } from "./service.ts";
-export * from "./deprecated.ts";

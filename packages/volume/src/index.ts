@@ -73,4 +73,3 @@ export {
 export type { MemberTiming, SomeTiming } from "./timing.ts";
 export { type DatasetSpace, type SnapshotSpace, type StoreSpace, VolumeSpace } from "./volume-space.ts";
 export { FirstVolumeState, OrphanedGrant, StoredExtent, VolumeState } from "./volume-state.ts";
-export * from "./deprecated.ts";

@@ -43,4 +43,3 @@ export { message, openMessage } from "./watched-message.ts";
 export { readVerified } from "./read-verified.ts";
 export { struct, type StructCodec } from "./struct.ts";
 export { fromKey, toKey } from "./text-keys.ts";
-export * from "./deprecated.ts";

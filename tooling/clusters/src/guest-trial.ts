@@ -1,7 +1,7 @@
 /* What trials on two guests have in common: their command, their guests, and the options of their members. */
 import { join } from "node:path";
 import { bootGuest, type Guest, type HostContents, makeHostImage } from "@holdfast/file-systems";
-import { DEFAULT_MEMBER_TIMING } from "holdfast";
+import { DEFAULT_MEMBER_TIMING } from "@holdfast/volume/internal";
 import { GUEST_PROGRAMS, MEBIBYTES, TIMING_FACTOR } from "./guest-hosts.ts";
 import type { Hub } from "./hub.ts";
 import { interruption } from "./interruption.ts";

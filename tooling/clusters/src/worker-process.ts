@@ -7,7 +7,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { inspect } from "node:util";
 import type { ContinuousBackup } from "@holdfast/backup";
 import { type FeedReader, type Happening, type Notebook, Workload } from "@holdfast/real-faults/workload";
-import { DEFAULT_MEMBER_TIMING, HoldfastError, type Logger, openVolume, type Volume } from "holdfast";
+import { DEFAULT_MEMBER_TIMING } from "@holdfast/volume/internal";
+import { HoldfastError, type Logger, openVolume, type Volume } from "holdfast";
 import type { Message, Order, Settings } from "./worker-protocol.ts";
 
 /** A lost host, network or disk explains these errors; a fence cannot enrol without its storage. Any other one is a violation. */

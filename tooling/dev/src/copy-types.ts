@@ -15,12 +15,10 @@ const ENTRY_FILES = Object.keys(ENTRIES).map((name) => `${name}.d.ts`);
 const DEFAULT_EXPORT = /^export (?:default\b|\{[^}]*\bdefault\s*[,}])/m;
 const MAP_REFERENCE = /^\/\/# sourceMappingURL=.*$/m;
 
-/** Writes `NAME.d.ts` for each entry, and what these import in `types`. @throws Error for an import that would not work where it is installed. */
-export function copyTypes(target: string): void {
-  for (const [file, text] of readDeclarations()) write(join(target, file), text);
-}
-
-/** Writes the types of both formats. They lie in `commonjs`, because an ES module can import CommonJS under all settings of a compiler. */
+/**
+ * Writes the types of both formats. They lie in `commonjs`, because an ES module can import CommonJS under all settings of a compiler.
+ * @throws Error for an import that would not work where it is installed.
+ */
 export function writePackageTypes(dist: string): void {
   const declarations = withoutUnusedExports(readDeclarations(), ENTRY_FILES);
   const doubled = formatDependent(declarations);

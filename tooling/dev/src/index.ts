@@ -1,4 +1,4 @@
-export { copyTypes, writePackageTypes } from "./copy-types.ts";
+export { writePackageTypes } from "./copy-types.ts";
 export { writePackageCode } from "./module/bundle.ts";
 export { bundleProgram } from "./bundle-program.ts";
 export { deadLinks } from "./page-links.ts";

@@ -211,13 +211,14 @@ export const MUTATIONS: readonly Mutation[] = [
     edits: [
       {
         file: "packages/net-reliable/src/session.ts",
-        text: "forgetUnacknowledged(): void {",
-        replacement: "forgetUnacknowledged(): void { this.#receivedSeq = this.#acknowledgingSeq; return;",
+        text: "connected(peerReceivedSeq: number): void {",
+        replacement:
+          "connected(peerReceivedSeq: number): void { if (peerReceivedSeq === undefined) { this.#receivedSeq = this.#acknowledgingSeq; return; }",
       },
       {
         file: "packages/net-reliable/src/server-machine.ts",
         text: "peer.session.connected(",
-        replacement: "if (isResumed) peer.session.forgetUnacknowledged(); peer.session.connected(",
+        replacement: "if (isResumed) peer.session.connected(); peer.session.connected(",
       },
     ],
   },

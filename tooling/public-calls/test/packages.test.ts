@@ -438,7 +438,7 @@ describe("item-store", async () => {
     keysOfSpan leadingKeys placeOfLock
     createOptionsOf deletedRangeOf itemRangeOf scanOptionsOf planOf checkStoredLength isWaiting itemsOf ownEntryOf pagesOf
     changeInBytes isPlaceIn openCursor partOfView partSignalOf putOptionsOf readWith snapshotView isEntryWritten skipIds
-    EncodedDataset checkDeletedRange checkItemRange checkLifetime refuseMisnamedLifetime storedValueOf userValueOf writeOptionsOf
+    EncodedDataset checkLifetime refuseMisnamedLifetime storedValueOf userValueOf writeOptionsOf
     ItemCatalog checkDatasetName datasetOfItemLock deleteRemains gateLockOf isDatasetName itemLockOf writeBanOf
     isShortOfSpace parseJournalHalf replayJournal salvageJournal verifyJournal visitItems writeSegments CacheBudget CachePool onBorrowing PastItems unknownBase
     begun checkIdCount checkPromotion checkSnapshotDatasets ownOptions ownStrictOptions propertiesOf wantedBase wantedSnapshot

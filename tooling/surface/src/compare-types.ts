@@ -1,28 +1,15 @@
 /*
- * Holds today's types against the declarations that `recordTypes` kept of a release.
+ * Holds today's types against the declarations that `recordTypes` wrote.
  */
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import ts from "typescript-api";
-import { isReachable } from "./compare.ts";
-import { programOf } from "./program.ts";
-import { COMPILER_OPTIONS, exportsOf, type Published, publishedEntries, resolved } from "./published.ts";
+import { COMPILER_OPTIONS, exportsOf, type Published, resolved } from "./published.ts";
 import { type Place, TypeFit } from "./type-fit.ts";
 
-/** Interfaces that only Holdfast implements, although callers hand them back. They may gain members, as classes may. */
-const HANDLES = new Set(["ItemOwner"]);
-
-/** The documented names in the file `record` whose types in the build at `root` would break a program, each with what has changed. */
-export function brokenTypes(
-  record: string,
-  root: string,
-  packages: readonly Published[] = publishedEntries(root),
-): readonly string[] {
-  const program = programWith(
-    record,
-    packages.map(({ types }) => types),
-    packages,
-  );
+/** The names in the file `record` whose types in these entries would break a program, each with what has changed. */
+export function brokenTypes(record: string, packages: readonly Published[]): readonly string[] {
+  const program = programWith(record, packages);
   const checker = program.getTypeChecker();
   const today = new Map<string, ts.Symbol>(
     packages.flatMap(({ name, types }) =>
@@ -31,7 +18,7 @@ export function brokenTypes(
       ),
     ),
   );
-  const fit = new TypeFit(checker, HANDLES);
+  const fit = new TypeFit(checker);
   const findings = exportsOf(program, record).flatMap((exported) => {
     const now = today.get(exported.name);
     if (now === undefined) return [`${exported.name} is missing`];
@@ -40,48 +27,9 @@ export function brokenTypes(
   return [...new Set(findings)];
 }
 
-/**
- * The names in the record `older` that may break although a build fits the record `newer`, each with the reasons.
- *
- * Fitting is transitive for one direction of flow. But a type on its own may fit either way, so two steps in opposite directions would pass.
- * Such a type is implied only if it fits both ways, or if a call of the newer record holds it to the way that fits.
- */
-export function unimpliedTypes(
-  older: string,
-  newer: string,
-  packages: readonly Published[],
-): ReadonlyMap<string, readonly string[]> {
-  const program = programWith(older, [newer], packages);
-  const checker = program.getTypeChecker();
-  const later = new Map(exportsOf(program, newer).map((one) => [one.name, resolved(checker, one)]));
-  const reasons = new Map<string, readonly string[]>();
-  const pairs: Export[] = [];
-  for (const exported of exportsOf(program, older)) {
-    const [path, now] = [exported.name, later.get(exported.name)];
-    if (now === undefined) reasons.set(path, [`${path} is missing`]);
-    else pairs.push({ path, released: resolved(checker, exported), now });
-  }
-  const [calls, fit] = [new TypeFit(checker, HANDLES), new TypeFit(checker, HANDLES)];
-  for (const pair of pairs) if (!isPlainType(pair.released)) compareExport(checker, calls, pair);
-  for (const pair of pairs) {
-    const findings = compareExport(checker, fit, pair).filter(isReachable);
-    if (findings.length > 0) reasons.set(pair.path, findings);
-    if (findings.length > 0 || !isPlainType(pair.released)) continue;
-    const places = (["in", "out"] as const).map((flow) => ({ ...declaredTypes(checker, pair), flow }));
-    const [only, second] = places.filter((place) => !fit.compare(place).some(isReachable));
-    if (only !== undefined && second === undefined && !calls.hasCompared(only))
-      reasons.set(pair.path, [`${pair.path} fits only where it flows ${only.flow}`]);
-  }
-  return reasons;
-}
-
-/** Compiles a record together with other files. */
-export function programWith(
-  record: string,
-  others: readonly string[],
-  packages: readonly Published[],
-): ts.Program {
-  const program = programOf([record, ...others], {
+/** Compiles a record together with the entries. */
+function programWith(record: string, packages: readonly Published[]): ts.Program {
+  const program = ts.createProgram([record, ...packages.map(({ types }) => types)], {
     ...COMPILER_OPTIONS,
     skipLibCheck: false,
     types: ["node"],

@@ -1,61 +1,42 @@
 /*
- * The types of a build's documented names as one file of declarations, with all that they refer to and without comments or private members.
+ * The types of some entries as one file of declarations, with all that they refer to and without comments or private members.
  *
  * The file exports each name as "PACKAGE NAME". Where two declarations have one name, the later one gets a suffix: `Entry$2`.
  */
 import ts from "typescript-api";
-import { Manual } from "./documented.ts";
-import {
-  COMPILER_OPTIONS,
-  exportsOf,
-  isForeign,
-  isPrivate,
-  type Published,
-  publishedEntries,
-  resolved,
-} from "./published.ts";
+import { COMPILER_OPTIONS, exportsOf, isForeign, isPrivate, type Published, resolved } from "./published.ts";
 
 const { factory } = ts;
 
 /** Stands before the import of a package, for `turbo boundaries`. */
 const NOT_OUR_DEPENDENCY = "// @boundaries-ignore A dependency of the recorded package.\n";
 
-/** Reads the packages of a build. */
-export function recordTypes(root: string, packages: readonly Published[] = publishedEntries(root)): string {
-  const manual = new Manual(root, packages);
+/** Reads the built declarations of these entries. */
+export function recordTypes(packages: readonly Published[]): string {
   const program = ts.createProgram(
     packages.map(({ types }) => types),
     COMPILER_OPTIONS,
   );
-  const bundle = new Bundle(program, manual);
-  // The product comes first, so that its names need no suffix.
-  const exported = packages.toReversed().flatMap((published) =>
-    exportsOf(program, published.types)
-      .filter(({ name }) => manual.shows(published, name))
-      .map((symbol) => `export { ${bundle.nameOf(symbol)} as "${published.name} ${symbol.name}" };`),
-  );
+  const bundle = new Bundle(program);
+  const exported = packages
+    .toReversed()
+    .flatMap((published) =>
+      exportsOf(program, published.types).map(
+        (symbol) => `export { ${bundle.nameOf(symbol)} as "${published.name} ${symbol.name}" };`,
+      ),
+    );
   return [...bundle.print(), ...exported.toSorted()].join("\n");
-}
-
-/** The part of a record that these of its exports need. */
-export function excerptOf(program: ts.Program, exports: readonly ts.Symbol[]): string {
-  // The record has already hidden the constructors that users do not call.
-  const bundle = new Bundle(program, { constructs: () => true });
-  const exported = exports.map((symbol) => `export { ${bundle.nameOf(symbol)} as "${symbol.name}" };`);
-  return [...bundle.print(), ...exported].join("\n");
 }
 
 /** Declarations of many files under names that are unique in one. */
 class Bundle {
   readonly #checker: ts.TypeChecker;
-  readonly #manual: Pick<Manual, "constructs">;
   readonly #names: Map<ts.Symbol, string> = new Map();
   readonly #taken: Set<string>;
   readonly #imports: Map<string, string> = new Map();
 
-  constructor(program: ts.Program, manual: Pick<Manual, "constructs">) {
+  constructor(program: ts.Program) {
     this.#checker = program.getTypeChecker();
-    this.#manual = manual;
     // A declaration must not hide a global one of its name from the others.
     const library = program.getSourceFiles().filter((file) => program.isSourceFileDefaultLibrary(file));
     const globals = library
@@ -90,7 +71,7 @@ class Bundle {
     const ownName = ts.getNameOfDeclaration(declaration);
     const visit = (node: ts.Node): ts.Node | undefined => {
       if (node === ownName) return factory.createIdentifier(name);
-      if (ts.isConstructorDeclaration(node) && !this.#isConstructed(node))
+      if (ts.isConstructorDeclaration(node) && isPrivate(node))
         return factory.createConstructorDeclaration(
           [factory.createModifier(ts.SyntaxKind.ProtectedKeyword)],
           [],
@@ -123,10 +104,6 @@ class Bundle {
         return factory.createPropertySignature(undefined, value.name, undefined, type);
       }),
     );
-  }
-
-  #isConstructed(node: ts.ConstructorDeclaration): boolean {
-    return !isPrivate(node) && this.#manual.constructs(node.parent.name?.text ?? "");
   }
 
   #reference(node: ts.Identifier): ts.Identifier {

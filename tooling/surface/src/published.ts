@@ -25,9 +25,7 @@ export const COMPILER_OPTIONS: ts.CompilerOptions = {
 };
 
 /** Path of the record of the entries `/stable`. It only grows. */
-export const STABLE_RECORD: string = fileURLToPath(
-  new URL("../released/stable/entries.d.ts", import.meta.url),
-);
+export const STABLE_RECORD: string = fileURLToPath(new URL("../stable-entries.d.ts", import.meta.url));
 
 /** The published packages of a build, by name. */
 export function publishedPackages(root: string): readonly Published[] {
@@ -35,22 +33,6 @@ export function publishedPackages(root: string): readonly Published[] {
     .flatMap((row) => readdirSync(join(root, row)).map((name) => join(root, row, name)))
     .flatMap((folder) => readPackage(folder) ?? [])
     .toSorted((left, right) => (left.name < right.name ? -1 : 1));
-}
-
-/** The same, and subpaths such as `holdfast/keyv`. The entries `/internal` promise nothing. */
-export function publishedEntries(root: string): readonly Published[] {
-  return publishedPackages(root).flatMap((main) => {
-    const { name, folder } = main;
-    const { exports = {} } = JSON.parse(readFileSync(join(folder, "package.json"), "utf8")) as {
-      readonly exports?: Readonly<Record<string, { readonly types?: string }>>;
-    };
-    const subpaths = Object.entries(exports).flatMap(([path, { types }]) =>
-      name !== "holdfast" || types === undefined || path === "." || path === "./internal"
-        ? []
-        : { name: name + path.slice(1), folder, types: join(folder, types) },
-    );
-    return [...subpaths, main];
-  });
 }
 
 /** The entries `/stable`, which other packages import within a range of versions. */

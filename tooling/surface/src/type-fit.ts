@@ -28,26 +28,21 @@ const DEFERRED = ts.TypeFlags.Instantiable & ~ts.TypeFlags.TypeParameter;
 /** Compares the types of one program. */
 export class TypeFit {
   readonly #checker: ts.TypeChecker;
-  readonly #handles: ReadonlySet<string>;
   readonly #known: Record<Place["flow"], Map<ts.Type, Map<ts.Type, Findings>>> = {
     in: new Map(),
     out: new Map(),
   };
-  readonly #met: Record<Place["flow"], Set<object>> = { in: new Set(), out: new Set() };
   /** The places whose members are being compared. */
   readonly #open: Place[] = [];
 
-  /** @param handles - Names of interfaces that users get and hand back, but never implement. */
-  constructor(checker: ts.TypeChecker, handles: ReadonlySet<string>) {
+  constructor(checker: ts.TypeChecker) {
     this.#checker = checker;
-    this.#handles = handles;
   }
 
   /** What does not fit. A type that is met again keeps the findings of its first place. */
   compare(place: Place): Findings {
     const { flow, released, now } = place;
     if (released === now) return [];
-    this.#met[flow].add(declarationOf(now));
     const known = this.#known[flow].get(released) ?? new Map<ts.Type, Findings>();
     this.#known[flow].set(released, known);
     const before = known.get(now);
@@ -58,11 +53,6 @@ export class TypeFit {
     if (isOurs(released)) known.set(now, findings);
     else known.delete(now);
     return findings;
-  }
-
-  /** True if a comparison has met today's type with this flow. */
-  hasCompared({ flow, now }: Place): boolean {
-    return this.#met[flow].has(declarationOf(now));
   }
 
   #compareAnew(place: Place): Findings {
@@ -140,7 +130,7 @@ export class TypeFit {
   }
 
   #isHandle(type: ts.Type): boolean {
-    return ((type.getSymbol()?.flags ?? 0) & ts.SymbolFlags.Class) !== 0 || this.#handles.has(nameOf(type));
+    return ((type.getSymbol()?.flags ?? 0) & ts.SymbolFlags.Class) !== 0;
   }
 
   /** True for two promises, two lists and the like. An array is also a read-only array. */
@@ -295,12 +285,6 @@ function between(place: Place, source: ts.Type, target: ts.Type): Place {
   return place.flow === "in"
     ? { ...place, released: source, now: target }
     : { ...place, released: target, now: source };
-}
-
-/** The same for all instances of a generic type. */
-function declarationOf(type: ts.Type): object {
-  const symbol = type.aliasSymbol ?? type.getSymbol();
-  return symbol?.declarations?.some((one) => !isForeign(one)) === true ? symbol : type;
 }
 
 function membersOf(type: ts.Type): readonly ts.Type[] {

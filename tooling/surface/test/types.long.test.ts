@@ -6,11 +6,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { brokenTypes, recordTypes } from "../src/index.ts";
+import type { Published } from "../src/published.ts";
 
 const RELEASE = `
 export type Bytes = string | Uint8Array;
 export interface Entry { readonly key: Uint8Array; readonly size: number; readonly note?: string; readonly state: "live" | "ended" }
-export interface PutOptions { readonly expiresMs?: number; readonly owner?: ItemOwner; readonly limits?: { readonly bytes?: bigint } }
+interface PutOptions { readonly expiresMs?: number; readonly owner?: ItemOwner; readonly limits?: { readonly bytes?: bigint } }
 export interface ItemOwner { close(): Promise<void> }
 export interface Origin { stat(name: string): Promise<number> }
 export interface Codec<Value> { decode(bytes: Uint8Array): Value }
@@ -34,12 +35,9 @@ export declare const UNKNOWN: unique symbol;
 export declare class Client { constructor(address: string) }
 export declare function open(url: string, origin?: Origin): Promise<Store>;
 export declare function httpOrigin(): Origin;
-export declare function unmentioned(count: number): void;
 export declare const VERSION = 2;
+export {};
 `;
-
-const README =
-  "`open`, `httpOrigin`, `Store`, `Entry`, `VERSION`, `new Client(address)`; unmentioned outside of code";
 
 type Change = readonly [what: string, before: string, after: string];
 
@@ -60,7 +58,6 @@ const ADDITIONS: readonly Change[] = [
   ["a list may be any iterable", "keys: readonly string[]", "keys: Iterable<string>"],
   ["an optional parameter is new", "scan()", "scan(prefix?: string)"],
   ["a class that is handed back gains a method", "#private;", "#private; count(): number;"],
-  ["a handle that is handed back gains a method", "{ close()", "{ renew(): void; close()"],
   ["a result gains a field", "readonly size: number;", "readonly size: number; readonly version: string;"],
   ["a result has a field always", "note?: string", "note: string"],
   ["a set of names gains one", '"live" | "ended"', '"live" | "ended" | "ending"'],
@@ -69,8 +66,6 @@ const ADDITIONS: readonly Change[] = [
   ["an overload is new", "owner(): ItemOwner;", "owner(): ItemOwner; owner(name: string): ItemOwner;"],
   ["a type has another name", "PutOptions", "WriteOptions"],
   ["a constant has another value", "VERSION = 2", "VERSION = 3"],
-  ["a constructor that users do not call changes", "depth: number", "depth: bigint"],
-  ["a name that the manual does not show changes", "count: number", "count: string"],
 ];
 
 const BREAKS: readonly (readonly [...Change, finding: string])[] = [
@@ -131,7 +126,7 @@ const BREAKS: readonly (readonly [...Change, finding: string])[] = [
     "open(origin).stat(): number has become 1",
   ],
   [
-    "a constructor that users call changes",
+    "a constructor changes",
     "address: string",
     "address: number",
     "Client(address): string has become number",
@@ -144,17 +139,18 @@ const BREAKS: readonly (readonly [...Change, finding: string])[] = [
 
 const CHANGES = [...ADDITIONS, ...BREAKS];
 let folder = "";
+let today: readonly Published[] = [];
 let findings: readonly string[] = [];
 
 beforeAll(() => {
   folder = mkdtempSync(join(tmpdir(), "holdfast-types-"));
-  for (const [index, [what, before, after]] of CHANGES.entries()) {
+  const released = CHANGES.map((_, index) => writePackage("release", index, RELEASE));
+  today = CHANGES.map(([what, before, after], index) => {
     if (!RELEASE.includes(before)) throw new Error(`"${what}" changes nothing`);
-    writePackage("release", index, RELEASE);
-    writePackage("today", index, RELEASE.replaceAll(before, after));
-  }
-  writeFileSync(join(folder, "record.d.ts"), recordTypes(join(folder, "release")));
-  findings = brokenTypes(join(folder, "record.d.ts"), join(folder, "today"));
+    return writePackage("today", index, RELEASE.replaceAll(before, after));
+  });
+  writeFileSync(join(folder, "record.d.ts"), recordTypes(released));
+  findings = brokenTypes(join(folder, "record.d.ts"), today);
 });
 
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -171,17 +167,16 @@ test("a record that names an unknown type is refused, because that type would fi
   const record = join(folder, "incomplete.d.ts");
   writeFileSync(record, 'declare function open(url: Lost): void;\nexport { open as "case-0 open" };');
 
-  expect(() => brokenTypes(record, join(folder, "today"))).toThrow("Cannot find name 'Lost'");
+  expect(() => brokenTypes(record, today)).toThrow("Cannot find name 'Lost'");
 });
 
-function writePackage(build: string, index: number, declarations: string): void {
+function writePackage(build: string, index: number, declarations: string): Published {
   const path = join(folder, build, "packages", `case-${index}`);
-  mkdirSync(join(folder, build, "apps"), { recursive: true });
   mkdirSync(join(path, "dist"), { recursive: true });
   writeFileSync(join(path, "package.json"), JSON.stringify({ name: `case-${index}`, type: "module" }));
-  writeFileSync(join(path, "README.md"), README);
   writeFileSync(join(path, "dist", "index.d.ts"), 'export * from "./store.js";');
   writeFileSync(join(path, "dist", "store.d.ts"), declarations);
+  return { name: `case-${index}`, folder: path, types: join(path, "dist", "index.d.ts") };
 }
 
 function findingsOf(what: string): readonly string[] {

@@ -44,7 +44,7 @@ test.each([...independent])("a patch of %s releases holdfast, and no other stand
   expect(released).toContain("holdfast");
 });
 
-test("each name of an entry /stable is recorded: `npm run surface -- --stable` adds a new one", () => {
+test("each name of an entry /stable is recorded: `npm run surface` adds a new one", () => {
   const record = readFileSync(STABLE_RECORD, "utf8");
   const names = stableEntries(ROOT).flatMap(({ name, types }) =>
     Array.from(

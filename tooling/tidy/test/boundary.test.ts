@@ -5,10 +5,9 @@ function found(rule: tidy.Rule, tree: Readonly<Record<string, string>>): readonl
   return rule(Object.entries(tree).map(([path, text]) => ({ path, text }))).map(tidy.describeFinding);
 }
 
-test("export * is found in a main entry, except that of deprecated.ts", () => {
+test("export * is found in a main entry", () => {
   const tree = {
-    "packages/x/src/index.ts": 'export * from "./deprecated.ts";\nexport type * from "./a.ts";',
-    "packages/x/src/deprecated.ts": 'export * from "./internal.ts";',
+    "packages/x/src/index.ts": 'export { b } from "./b.ts";\nexport type * from "./a.ts";',
     "packages/x/src/internal.ts": 'export * from "./a.ts";',
     "apps/node/src/index.ts": 'export * as a from "./a.ts";',
     "tooling/y/src/index.ts": 'export * from "./a.ts";',
@@ -16,7 +15,6 @@ test("export * is found in a main entry, except that of deprecated.ts", () => {
 
   expect(found(tidy.namedExports, tree)).toEqual([
     "packages/x/src/index.ts:2: list the names instead of export *",
-    "packages/x/src/deprecated.ts:1: list the names instead of export *",
     "apps/node/src/index.ts:1: list the names instead of export *",
   ]);
 });
@@ -38,19 +36,16 @@ test("an import of /internal is found if the dependency is a range", () => {
   ]);
 });
 
-test("a page or an example that imports a deprecated or internal name is found", () => {
+test("a page or an example that imports an internal name is found", () => {
   const tree = {
-    "packages/x/src/deprecated.txt": "# Not shown\nfrom ./internal.ts\n  first, type Old\n",
-    "apps/node/src/deprecated.txt": "from ./a.ts\n  inner as former\n",
-    "packages/x/README.md": '# x\nimport { shown, type Old } from "@holdfast/x";',
+    "packages/x/README.md": '# x\nimport { type Old } from "@holdfast/x/stable";',
     "docs/a.md": 'import { shown } from "@holdfast/x/internal";',
-    "examples/a/a.mjs": 'import { former as mine, open } from "holdfast";',
+    "examples/a/a.mjs": 'import { open } from "holdfast";',
   };
 
   expect(found(tidy.documentedImports, tree)).toEqual([
-    "packages/x/README.md:2: Old of @holdfast/x is not public",
+    "packages/x/README.md:2: Old of @holdfast/x/stable is not public",
     "docs/a.md:1: shown of @holdfast/x/internal is not public",
-    "examples/a/a.mjs:1: former of holdfast is not public",
   ]);
 });
 

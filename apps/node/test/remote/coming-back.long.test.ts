@@ -15,7 +15,7 @@ import {
 } from "@holdfast/volume-node/test/remote/stage";
 import { keepDefaultTimes, useWorkplace } from "@holdfast/workplace";
 import { expect, onTestFinished, test } from "vitest";
-import { type ConnectOptions, DEFAULT_MEMBER_TIMING, type RemoteDataset } from "../../src/index.ts";
+import { type ConnectOptions, type RemoteDataset } from "../../src/index.ts";
 import { runHere } from "../run-here.ts";
 
 const { url, volume } = await volumeOfFile("remote-coming-back");
@@ -125,7 +125,7 @@ test("a paused member that is not evicted for long does not stop the client, whi
   await runHere(["client", "add", file, "app", "--write", "main"]);
   const key = await readFile(place.path("app.key"), "utf8");
   const server = await openPatientVolume(path, {
-    timing: { ...DEFAULT_MEMBER_TIMING, memberTimeoutMs: 120_000 },
+    timing: { memberTimeoutMs: 120_000 },
   });
   onTestFinished(() => server.close());
   const member = await place.member(path, ["--clients", file, "--clients-listen", "tls://127.0.0.1:0"]);

@@ -36,16 +36,6 @@ export function deletedRangeOf(given: ItemRangeOptions): ItemRangeOptions {
   return options;
 }
 
-/** @deprecated Use {@link itemRangeOf}. */
-export function checkItemRange(options: ItemRangeOptions): void {
-  itemRangeOf(options);
-}
-
-/** @deprecated Use {@link deletedRangeOf}. */
-export function checkDeletedRange(options: ItemRangeOptions): void {
-  deletedRangeOf(options);
-}
-
 /** See `Dataset.pages`. The options are read at once, and a wrong one is reported at the first step. */
 export function scanPagesOf(
   port: DatasetPort,

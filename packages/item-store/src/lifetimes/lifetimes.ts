@@ -6,8 +6,8 @@
  * Z12: an item that is alive after the fetch was alive at the fetch too. An item that has ended afterwards may have been renewed in
  * between, so its end counts only for a row that was fetched after the end was known.
  */
-import { type Clock, copyBytes } from "@holdfast/environment/internal";
-import { hasLifetime, type Lifetime, LIFETIME_BYTES, readLifetime } from "@holdfast/segment/internal";
+import type { Clock } from "@holdfast/environment/internal";
+import { hasLifetime, type Lifetime, readLifetime } from "@holdfast/segment/internal";
 import { ITEM_VALUE_BYTES_MAX } from "../types/operation.ts";
 import { checkLengthWithLifetime } from "../keys/value-limit.ts";
 import type { ScanItem } from "../types/items.ts";
@@ -127,33 +127,6 @@ export class Lifetimes {
     const ephemeral = owner !== undefined;
     if (endMs === Infinity) return { ephemeral };
     return { expiresMs: Math.max(1, Math.ceil(endMs - this.nowMs)), expiresAtMs: endMs, ephemeral };
-  }
-
-  /** @deprecated It may report an item as expired although it was renewed in time. Use {@link living}. */
-  tryOpen(stored: Uint8Array | undefined): { readonly value: Uint8Array | undefined } | undefined {
-    if (hasLifetime(stored) && readLifetime(stored).endMs <= this.nowMs) return { value: undefined };
-    return hasLifetime(stored) && readLifetime(stored).owner !== undefined
-      ? undefined
-      : { value: stored && userValueOf(stored) };
-  }
-
-  /** @deprecated As {@link tryOpen}. */
-  open<T>(
-    stored: Uint8Array | undefined,
-    read: (value: Uint8Array | undefined) => T,
-    signal: Signal,
-  ): T | Promise<T> {
-    const known = this.tryOpen(stored);
-    if (known !== undefined) return read(known.value);
-    const kept = stored && copyBytes(userValueOf(stored));
-    return this.describe(stored, signal).then((lifetime) => read(lifetime && kept));
-  }
-
-  /** @deprecated As {@link tryOpen}. */
-  async describe(stored: Uint8Array | undefined, signal: Signal): Promise<ItemLifetime | undefined> {
-    const own = stored && copyBytes(stored.subarray(0, LIFETIME_BYTES));
-    const row = await this.living(own, { readAgain: async () => own, signal });
-    return row && this.remaining(row);
   }
 
   /** Captures which owners of ephemeral items are alive, at one moment during the call. */

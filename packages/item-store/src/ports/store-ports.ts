@@ -3,7 +3,7 @@
  * server: the check after a journal write, and the recording of segments.
  */
 import type { ManifestView } from "@holdfast/compaction";
-import type { BlockDevice, BlockExtent, Clock, Random, RetiredOptions } from "@holdfast/environment";
+import type { BlockDevice, BlockExtent, Clock, Random } from "@holdfast/environment";
 import type { LockMode, LockRange } from "@holdfast/lock-protocol";
 import type { SegmentRef } from "@holdfast/segment";
 import type { KeyRange } from "@holdfast/wire-format";
@@ -169,7 +169,7 @@ export type StoreManifestView = Pick<ManifestView, "sourcesFor" | "sourcesIn"> &
   Partial<Pick<ManifestView, "walksIn" | "has" | "hasWorkedOff" | "blocks" | "levelZero">>;
 
 /** The external services that an item store depends on. */
-export interface StorePorts extends RetiredOptions {
+export interface StorePorts {
   /** The directory of datasets. Without it, a catalog stores the names of datasets as items. */
   readonly directory?: DatasetDirectory | undefined;
   readonly device: BlockDevice;

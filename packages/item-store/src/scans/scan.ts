@@ -22,9 +22,6 @@ import { MomentTaker } from "./moment-taker.ts";
 import type { Spans } from "../routing/spans.ts";
 import { Walk, type WalkOptions } from "./walk.ts";
 
-/** @deprecated A scan asks for all the locks that it lacks at once. */
-export const SCAN_PREFETCH_MAX = 8;
-
 const NO_LOCKS: Call["wanted"] = new Map();
 
 /** Options of a scan. */

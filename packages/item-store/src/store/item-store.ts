@@ -12,7 +12,6 @@ import {
   type Cancel,
   checkFunction,
   checkLive,
-  checkRetiredOptions,
   copyBytes,
   integerIn,
   keepOutcome,
@@ -110,7 +109,6 @@ export class ItemStore implements LiveStore {
 
   /** @throws RangeError when the journal's halves are too small or too large. */
   constructor(ports: StorePorts, options: ItemStoreOptions) {
-    checkRetiredOptions(ports);
     checkStoreOptions(options);
     this.#ports = ports;
     this.directory = ports.directory;

@@ -53,10 +53,6 @@ import type { EndpointMember } from "./endpoint-member.ts";
 import { adoptObjects, replicaUpkeep } from "./replica-upkeep.ts";
 
 // For tools that read or write streams without a volume.
-export { decodeItems, ItemsBegin } from "./item-stream.ts";
-export { ObjectDescription, ObjectsBegin, receiveObjects } from "./object-stream.ts";
-export { FrameReader, FrameType, FrameWriter, streamPreamble } from "./stream-frames.ts";
-
 const FRAME_BYTES = 256 * 1024;
 
 /**

@@ -5,7 +5,6 @@ import type {
   FenceAgent,
   MemberSockets,
   Processes,
-  RetiredOptions,
   SharedFiles,
 } from "@holdfast/environment";
 import type { ItemStoreOptions, JournalDamagedError } from "@holdfast/item-store";
@@ -46,7 +45,7 @@ export interface Grower {
 export type Standing = "member" | "alone" | "needed";
 
 /** The ports and settings of a member. */
-export interface OpenMemberOptions extends Required<SessionPorts>, RetiredOptions, FillingOptions {
+export interface OpenMemberOptions extends Required<SessionPorts>, FillingOptions {
   /** The device that holds the volume. The member does not close it. */
   readonly device: BlockDevice;
   /** Detects that a process on this host has exited, and therefore can no longer write. */

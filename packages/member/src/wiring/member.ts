@@ -7,7 +7,6 @@ import {
   blockOffset,
   type Cancellation,
   CancelledError,
-  checkRetiredOptions,
   invariant,
   makeAborter,
   onAbort,
@@ -171,7 +170,6 @@ export class Member {
    * @throws RangeError when the timing is inconsistent, or a name or an address is too long.
    */
   static async open(options: OpenMemberOptions): Promise<Member> {
-    checkRetiredOptions(options);
     checkLimitNames(options);
     const timing = options.timing ?? DEFAULT_MEMBER_TIMING;
     checkTiming(timing);

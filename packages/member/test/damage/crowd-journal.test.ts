@@ -1,6 +1,6 @@
 /* The look for damaged journals that precedes each opening, on a volume with many members. */
 import { deviceWith, MIB } from "@holdfast/environment/internal";
-import { DEFAULT_MEMBER_TIMING } from "@holdfast/volume";
+import { DEFAULT_MEMBER_TIMING } from "@holdfast/volume/internal";
 import { expect, test } from "vitest";
 import { readSuper, VOLUME_FORMAT_HASH } from "@holdfast/volume/internal";
 import { damageOfEvicted } from "../../src/internal.ts";

@@ -2,12 +2,10 @@
 import { MIB, utf8 } from "@holdfast/environment/internal";
 import { importMutants } from "@holdfast/mutants";
 import { expect, test } from "vitest";
-import { loadBackup } from "../../src/internal.ts";
+import { readBackup } from "../../src/internal.ts";
 import { collect, restoredFrom, streamOf } from "./backup-rig.ts";
 import * as stories from "./backup-stories.ts";
 import { begin, complete, contentOf, pause, play } from "./receive-rig.ts";
-
-const { readBackup } = await loadBackup();
 
 async function expectCancelled(call: Promise<unknown>): Promise<void> {
   await expect(call).rejects.toMatchObject({ code: "ERR_HOLDFAST_CANCELLED" });

@@ -1,4 +1,4 @@
-import type { ByteStream, ByteStreamHandlers, Cancel, RetiredOptions } from "@holdfast/environment";
+import type { ByteStream, ByteStreamHandlers, Cancel } from "@holdfast/environment";
 import type { Beacon } from "../beacon.ts";
 import type { CutReason } from "../errors.ts";
 import type { IdentityOptions } from "../greeting.ts";
@@ -12,7 +12,7 @@ import type { ReceivedStream, StreamHandler, StreamRequestOptions, StreamStats }
 import type { SleepPolicy } from "./sleep-policy.ts";
 
 /** Options of a server's sessions. */
-export interface ServerSessionsOptions extends HandlerErrorOptions, RetiredOptions {
+export interface ServerSessionsOptions extends HandlerErrorOptions {
   /** The values that both sides must share. Only the key is required. */
   readonly identity: IdentityOptions;
   /** Where to listen; port 0 picks a free one. */

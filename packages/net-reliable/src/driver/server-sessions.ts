@@ -8,7 +8,6 @@ import type { ByteStream, ByteStreamHandlers, Cancel, Listener, OptionChecks } f
 import {
   bigintIn,
   checkFunction,
-  checkNoBrokenRules,
   checkOptions,
   checkText,
   objectWith,
@@ -49,7 +48,6 @@ const OPTIONS: OptionChecks<ServerSessionsOptions> = {
   sleep: objectWith("maySleep", "asleep"),
   greetingSlackMs: checkFunction,
   patience: objectWith("isExcused", "heard"),
-  brokenRules: checkNoBrokenRules,
   leaveBeacon: checkFunction,
   admit: checkFunction,
   onLaterTerm: checkFunction,

@@ -4,8 +4,7 @@
  * The first error is final: every later call fails with it, and nothing more is written. A device timeout is such an error, even if the
  * device completes the request later.
  */
-import { invariant, type RetiredOptions } from "@holdfast/environment";
-import { checkRetiredOptions } from "@holdfast/environment/stable";
+import { invariant } from "@holdfast/environment";
 import { countIds } from "../block-reading.ts";
 import { Check } from "../check.ts";
 import { Commit, type CommitOutcome } from "../commit.ts";
@@ -22,7 +21,7 @@ import { unlessStalled } from "./stall.ts";
 export type { Leadership };
 
 /** Settings of a won term. */
-export interface LeadershipOptions extends RetiredOptions {
+export interface LeadershipOptions {
   readonly region: QuorumRegion;
   readonly rid: bigint;
   readonly term: bigint;
@@ -60,7 +59,6 @@ class LeadershipDriver implements Leadership {
   #lastCheck: Promise<unknown> = Promise.resolve();
 
   constructor(options: LeadershipOptions, ports: IoPorts) {
-    checkRetiredOptions(options);
     this.#options = options;
     this.#ports = ports;
     this.term = options.term;

@@ -3,14 +3,7 @@
  *
  * Elections and hints never wait for sessions or for the server.
  */
-import {
-  blockOffset,
-  type Cancel,
-  type Clock,
-  DeviceError,
-  type RetiredOptions,
-} from "@holdfast/environment";
-import { checkRetiredOptions } from "@holdfast/environment/stable";
+import { blockOffset, type Cancel, type Clock, DeviceError } from "@holdfast/environment";
 import { countIds } from "../block-reading.ts";
 import { Campaign, type CampaignEffect, type CampaignEvent } from "../campaign.ts";
 import type { QuorumTiming } from "../quorum-timing.ts";
@@ -42,7 +35,7 @@ import { RepeatedWarning } from "./repeated-warning.ts";
 import { WaitWarnings } from "./wait-warnings.ts";
 
 /** Settings of a voter. */
-export interface VoterOptions extends RetiredOptions {
+export interface VoterOptions {
   readonly region: QuorumRegion;
   /** This member, not 0. */
   readonly rid: bigint;
@@ -181,7 +174,6 @@ class VoterDriver implements Voter {
   #nextHint: Omit<Hint, "address"> | undefined;
 
   constructor(options: VoterOptions, ports: QuorumPorts) {
-    checkRetiredOptions(options);
     const { rid, votes, timing, region, hearsByHints = false, network, holdMs, hasDeputy } = options;
     this.#options = options;
     const { patience = new Patience({ clock: ports.clock, heartbeatMs: timing.heartbeatMs }) } = options;

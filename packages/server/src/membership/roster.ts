@@ -42,8 +42,6 @@ export interface RosterOptions {
   readonly timing: Pick<MemberTiming, "memberTimeoutMs" | "recoveryMs" | "recoveryMaxMs">;
   /** May extend the waits for members, but never shortens them. */
   readonly patience?: Patience | undefined;
-  /** @deprecated Give `patience`. The time that a slow device adds to one exchange through it, in milliseconds. */
-  readonly slackMs?: () => number;
   readonly log: Logger;
 }
 
@@ -92,8 +90,7 @@ export class Roster {
     const extensionMs = (rid: bigint, overdueMs: number): number =>
       this.isBarred(rid)
         ? 0
-        : (options.patience?.extensionMs(this.#suspect(rid), overdueMs, RETURN_SLACKS) ??
-          Math.max(0, RETURN_SLACKS * (options.slackMs?.() ?? 0) - overdueMs));
+        : (options.patience?.extensionMs(this.#suspect(rid), overdueMs, RETURN_SLACKS) ?? 0);
     this.#deadlines = new Deadlines(options.clock, onSilent, extensionMs);
     this.#grace = new GracePeriod({
       ...options,

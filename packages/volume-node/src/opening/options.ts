@@ -3,7 +3,6 @@ import {
   bigintIn,
   checkBoolean,
   checkFunction,
-  checkNoBrokenRules,
   checkSignal,
   checkText,
   type FenceScope,
@@ -13,7 +12,6 @@ import {
   objectWith,
   oneOf,
   type OptionChecks,
-  type RetiredOptions,
   U64_MAX,
 } from "@holdfast/environment/internal";
 import { CACHE_BYTES_MIN } from "@holdfast/item-store";
@@ -118,7 +116,7 @@ export interface OpenVolumeOptions extends HostOptions {
 const TIMER_MS_MAX = 0x7fff_ffff;
 
 /** Checks of {@link OpenVolumeOptions}. */
-export const VOLUME_OPTIONS: OptionChecks<OpenVolumeOptions & RetiredOptions> = {
+export const VOLUME_OPTIONS: OptionChecks<OpenVolumeOptions> = {
   listen: (name, value) => {
     if (value !== false) checkText(name, value);
   },
@@ -148,5 +146,4 @@ export const VOLUME_OPTIONS: OptionChecks<OpenVolumeOptions & RetiredOptions> = 
   signal: checkSignal,
   openTimeoutMs: numberIn(0, TIMER_MS_MAX),
   onLost: checkFunction,
-  brokenRules: checkNoBrokenRules,
 };

@@ -1,6 +1,17 @@
 /* Backup files. A damaged one never passes for whole; one whose frames lie under right checksums is read or refused. */
 import { concatBytes } from "@holdfast/environment/internal";
-import { loadBackup, loadEndpoint } from "@holdfast/member/internal";
+import {
+  BackupBegin,
+  BackupFrame,
+  FrameType,
+  FrameWriter,
+  ItemsBegin,
+  ObjectsBegin,
+  readBackup,
+  SavedDataset,
+  SavedStore,
+  streamPreamble,
+} from "@holdfast/member/internal";
 import { equalBytes } from "@holdfast/wire-format/internal";
 import { FindingError, type FuzzTarget, isRefusal, type Verdict } from "../target.ts";
 import { piecesOf } from "./replica-streams.ts";
@@ -19,9 +30,7 @@ const DATASET = {
 const ITEMS = { fromGuid: undefined, toGuid: DATASET.guid, after: undefined, nextId: 1n, properties: [] };
 
 /** The targets of this file. */
-export async function backupTargets(): Promise<readonly FuzzTarget[]> {
-  const { FrameType, FrameWriter, ItemsBegin, ObjectsBegin, streamPreamble } = await loadEndpoint();
-  const { BackupBegin, BackupFrame, readBackup, SavedDataset, SavedStore } = await loadBackup();
+export function backupTargets(): readonly FuzzTarget[] {
   const streamOf = (frames: readonly Frame[]): Uint8Array => {
     const writer = new FrameWriter();
     const sealed = frames.map(([type, body]) => writer.add(body).seal(type).slice());
@@ -37,15 +46,6 @@ export async function backupTargets(): Promise<readonly FuzzTarget[]> {
     [FrameType.data, NOTHING],
   ];
   const whole = streamOf(frames);
-  const verify = async (input: Uint8Array, entropy: number): Promise<Verdict> => {
-    try {
-      await readBackup(piecesOf(input, entropy), undefined, (backup) => backup.read());
-      return "accepted";
-    } catch (error) {
-      if (!isRefusal(error)) throw error;
-      return "refused";
-    }
-  };
   const damaged: FuzzTarget = {
     name: "damaged backups",
     weight: 1,
@@ -67,4 +67,14 @@ export async function backupTargets(): Promise<readonly FuzzTarget[]> {
       verify(streamOf(frames.map(([type, body]) => [type, type === wanted ? input : body])), entropy),
   }));
   return [damaged, ...lying];
+}
+
+async function verify(input: Uint8Array, entropy: number): Promise<Verdict> {
+  try {
+    await readBackup(piecesOf(input, entropy), undefined, (backup) => backup.read());
+    return "accepted";
+  } catch (error) {
+    if (!isRefusal(error)) throw error;
+    return "refused";
+  }
 }

@@ -2,7 +2,18 @@
  * Streams between volumes. A damaged stream gives a beginning of its frames and never ends well; a sender that lies gets a refusal.
  */
 import { concatBytes } from "@holdfast/environment/internal";
-import { loadEndpoint, VolumeEndpointError } from "@holdfast/member/internal";
+import {
+  decodeItems,
+  FrameReader,
+  FrameType,
+  FrameWriter,
+  ItemsBegin,
+  ObjectDescription,
+  ObjectsBegin,
+  receiveObjects,
+  streamPreamble,
+  VolumeEndpointError,
+} from "@holdfast/member/internal";
 import { equalBytes } from "@holdfast/wire-format/internal";
 import { FindingError, type FuzzTarget, isRefusal, type Verdict, verdictOf } from "../target.ts";
 import { chunksOf } from "./pieces.ts";
@@ -12,9 +23,7 @@ const ITEMS = Uint8Array.of(1, 0, 3, 0, 0, 0, 97, 1, 2, 3, 2, 0, 255, 255, 255, 
 const BODIES = [ITEMS, ITEMS.subarray(0, 10), ITEMS.subarray(10)];
 
 /** The targets of this file. */
-export async function replicaStreamTargets(): Promise<readonly FuzzTarget[]> {
-  const { decodeItems, FrameReader, FrameType, FrameWriter, ItemsBegin, streamPreamble } =
-    await loadEndpoint();
+export function replicaStreamTargets(): readonly FuzzTarget[] {
   const writer = new FrameWriter();
   const frames = BODIES.map((body) => writer.add(body).seal(FrameType.items).slice());
   const stream = concatBytes([streamPreamble(), ...frames, writer.seal(FrameType.end)]);
@@ -62,21 +71,12 @@ export async function replicaStreamTargets(): Promise<readonly FuzzTarget[]> {
       isFixedLength: false,
       feed: (input) => verdictOf(() => ItemsBegin.decode(input)),
     },
-    await lyingObjectTarget(),
+    lyingObjectTarget(),
   ];
 }
 
 /** The description of an object is mutated, and its data stays. */
-async function lyingObjectTarget(): Promise<FuzzTarget> {
-  const {
-    FrameReader,
-    FrameType,
-    FrameWriter,
-    ObjectDescription,
-    ObjectsBegin,
-    receiveObjects,
-    streamPreamble,
-  } = await loadEndpoint();
+function lyingObjectTarget(): FuzzTarget {
   const dataBytes = concatBytes(BODIES).length;
   const object = { store: "files", name: "a", version: "1", modifiedMs: 1 };
   return {

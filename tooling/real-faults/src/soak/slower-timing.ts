@@ -1,4 +1,4 @@
-import { DEFAULT_MEMBER_TIMING, type MemberTiming } from "holdfast";
+import { DEFAULT_MEMBER_TIMING, type MemberTiming } from "@holdfast/volume/internal";
 
 /** Longer heartbeats and leases, with the time-outs that depend on them, for an overloaded machine. */
 export function slowerTiming(factor: number): MemberTiming {

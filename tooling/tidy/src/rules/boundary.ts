@@ -1,5 +1,5 @@
 /*
- * The public boundary. A package's main entry has the documented names and, through `deprecated.ts`, the other released ones.
+ * The public boundary. A package's main entry has the documented names.
  * `/stable` has the other names that the standalone packages need. `/internal` has all names, for this repository alone.
  */
 import { type Finding, lineAt, type SourceFile, withoutComments } from "../tree.ts";
@@ -13,14 +13,12 @@ const INTERNAL_IMPORT = /(?:\bfrom\s+|\bimport\()"(@holdfast\/[a-z-]+)\/internal
 export function namedExports(files: readonly SourceFile[]): readonly Finding[] {
   return files
     .filter(({ path }) =>
-      /^(?:index|stable|deprecated|error-classes|open\/adapters\/[^/]+)\.ts$/.test(
-        path.replace(PUBLISHED_SOURCE, ""),
-      ),
+      /^(?:index|stable|error-classes|open\/adapters\/[^/]+)\.ts$/.test(path.replace(PUBLISHED_SOURCE, "")),
     )
     .flatMap(({ path, text }) =>
       [
         ...withoutComments(text).matchAll(
-          /\bexport\s+(?:type\s+)?\*(?! from "(?:\.\/deprecated\.ts|@holdfast\/database\/error-classes)")/g,
+          /\bexport\s+(?:type\s+)?\*(?! from "@holdfast\/database\/error-classes")/g,
         ),
       ].map(({ index }) => ({
         path,
@@ -54,25 +52,14 @@ export function internalPins(files: readonly SourceFile[]): readonly Finding[] {
   });
 }
 
-/** Programs in pages and examples import documented names only. */
+/** Programs in pages and examples import neither `/internal` nor `/stable`. */
 export function documentedImports(files: readonly SourceFile[]): readonly Finding[] {
-  const deprecated = new Map(
-    files.flatMap(({ path, text }) => {
-      const folder = /^(?:packages|apps)\/([^/]+)\/src\/deprecated\.txt$/.exec(path)?.[1];
-      if (folder === undefined) return [];
-      const names = text.replaceAll(/^(?:#|from ).*/gm, "").match(/\w+(?=,|$)/gm);
-      return [[path.startsWith("apps/") ? "holdfast" : `@holdfast/${folder}`, new Set(names)] as const];
-    }),
-  );
   return files
     .filter(({ path }) => /\.md$|^(?:tooling\/)?examples\/.*\.mjs$/.test(path))
     .flatMap(({ path, text }) =>
       statementsOf(text).flatMap(({ taken, from, index }) =>
         taken
-          .filter(
-            (name) =>
-              /^@holdfast\/.*\/(?:internal|stable)$/.test(from) || deprecated.get(from)?.has(name) === true,
-          )
+          .filter(() => /^@holdfast\/.*\/(?:internal|stable)$/.test(from))
           .map((name) => ({ path, line: lineAt(text, index), message: `${name} of ${from} is not public` })),
       ),
     );

@@ -41,7 +41,6 @@ const ORDERS: readonly Rows[] = [
   {
     root: "packages/member/src/",
     rows: [
-      ["retired"],
       ["resting", "restoring", "fencing"],
       ["wiring"],
       ["backup", "voter"],
@@ -56,7 +55,7 @@ const ORDERS: readonly Rows[] = [
 ];
 
 /** The only files beside those folders. They stand above all rows. */
-const ENTRIES: ReadonlySet<string> = new Set(["main.ts", "index.ts", "internal.ts", "deprecated.ts"]);
+const ENTRIES: ReadonlySet<string> = new Set(["main.ts", "index.ts", "internal.ts"]);
 
 const WITHOUT_CIRCLES = /^(?:apps|packages|tooling)\/[^/]+\/src\//;
 

@@ -5,7 +5,7 @@ import { type Finding, lineAt, type SourceFile, withoutCode } from "../tree.ts";
 
 const NAMED_PAGE = /(?<!\w\/|\w)(docs\/[\w/-]+\.(?:md|pml))(?:#([\w-]+))?/g;
 /** Pages have links instead, and the records of releases never change. */
-const SKIPPED = /\.md$|^tooling\/surface\/released\//;
+const SKIPPED = /\.md$/;
 /** Tests name their made-up pages by one letter. */
 const SAMPLE = /\/[a-z]\.md$/;
 /** Installed releases print these paths, whatever the sources say by now. */

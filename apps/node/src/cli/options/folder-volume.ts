@@ -1,6 +1,6 @@
 /* Finds the volume of a folder. This needs the drivers, so folder-argument.ts loads it late. */
 import { existsSync } from "node:fs";
-import { devicePath } from "@holdfast/block-device";
+import { devicePath } from "@holdfast/block-device/internal";
 import { isOfFolder } from "@holdfast/volume-node/light";
 import { factsOfPath } from "@holdfast/volume-node/locations";
 

@@ -1,4 +1,4 @@
-// The types of the entries /stable. Made by `npm run surface -- --stable`.
+// The types of the entries /stable. Made by `npm run surface`.
 import { default as fs } from "node:fs";
 import { BigIntStats as BigIntStats } from "node:fs";
 declare const BATCH_HEADER_BYTES = 32;
@@ -210,10 +210,7 @@ declare function textUpTo(lengthMax: number): Check;
 declare const U64_MAX: bigint;
 declare function wrongType(name: string, expected: string, value: unknown): TypeError;
 declare function isMisspelling(given: string, known: string): boolean;
-declare function checkUnknownFields(name: string, fields: object, known: object): void;
-type BrokenRules = ReadonlySet<string>;
-declare function checkNoBrokenRules(name: string, value: unknown): void;
-declare function checkRetiredOptions({ brokenRules }: RetiredOptions): void;
+declare function checkUnknownFields(name: string, fields: object, known: object, isShared?: boolean): void;
 declare function concatBytes(pieces: readonly Uint8Array[]): Uint8Array;
 declare function partitionPoint(count: number, isBefore: (index: number) => boolean): number;
 declare function after(step: Promise<void>, next: () => Promise<void> | void, failed?: (error: unknown) => void): Promise<void>;
@@ -404,9 +401,6 @@ type Check = (name: string, value: unknown) => void;
 type OptionChecks<T> = {
     readonly [K in keyof T]-?: Check;
 };
-interface RetiredOptions {
-    readonly brokenRules?: BrokenRules | undefined;
-}
 type Cancel = () => void;
 declare class DeviceError extends HoldfastError<DeviceErrorCode, {
     readonly device: string;
@@ -503,7 +497,6 @@ export { BLOCK_MAGIC as "@holdfast/wire-format/stable BLOCK_MAGIC" };
 export { BLOCK_PAYLOAD_BYTES as "@holdfast/wire-format/stable BLOCK_PAYLOAD_BYTES" };
 export { BOOTLESS_NAMESPACE as "@holdfast/environment/stable BOOTLESS_NAMESPACE" };
 export { BodyCodec as "@holdfast/lock-protocol/stable BodyCodec" };
-export { BrokenRules as "@holdfast/environment/stable BrokenRules" };
 export { CHUNK_BLOCKS as "@holdfast/segment/stable CHUNK_BLOCKS" };
 export { COPY_MARK as "@holdfast/environment/stable COPY_MARK" };
 export { CopyMark as "@holdfast/environment/stable CopyMark" };
@@ -556,10 +549,8 @@ export { checkFields as "@holdfast/environment/stable checkFields" };
 export { checkFunction as "@holdfast/environment/stable checkFunction" };
 export { checkKey as "@holdfast/wire-format/stable checkKey" };
 export { checkLive as "@holdfast/environment/stable checkLive" };
-export { checkNoBrokenRules as "@holdfast/environment/stable checkNoBrokenRules" };
 export { checkOptions as "@holdfast/environment/stable checkOptions" };
 export { checkRange as "@holdfast/wire-format/stable checkRange" };
-export { checkRetiredOptions as "@holdfast/environment/stable checkRetiredOptions" };
 export { checkShortKey as "@holdfast/wire-format/stable checkShortKey" };
 export { checkSignal as "@holdfast/environment/stable checkSignal" };
 export { checkText as "@holdfast/environment/stable checkText" };
