@@ -21,11 +21,11 @@ export class NotUniqueError extends HoldfastError<"ERR_HOLDFAST_NOT_UNIQUE", Dup
   }
 }
 
-/** The validator or the schema has refused a record. Nothing was written. */
+/** The validator has refused a record. Nothing was written. */
 export class InvalidRecordError extends HoldfastError<"ERR_HOLDFAST_RECORD_INVALID", RecordFacts> {
   static override readonly name: string = "InvalidRecordError";
 
-  /** All issues that the validator or the schema has reported. The message and `facts.field` tell the first one. */
+  /** All issues that the validator has reported. The message and `facts.field` tell the first one. */
   readonly issues: readonly SchemaIssue[];
 
   constructor(facts: RecordFacts, issues: readonly SchemaIssue[], advice?: string) {

@@ -8,7 +8,6 @@ export { elementsAt, valueAt } from "./field-paths.ts";
 export { folded } from "./folding.ts";
 export { checkSchema, WORK_OPTIONS } from "./options.ts";
 export { migrationsOf, runMigrations, unfinishedOf } from "./migrations.ts";
-export { packerOf } from "./packer-of.ts";
 export type * from "./ports.ts";
 export { RecordReader } from "./record-reader.ts";
 export { RecordWriter } from "./record-writer.ts";
@@ -25,4 +24,5 @@ export {
   isNameTaken,
   type MigrationsMismatch,
 } from "./description.ts";
+export { packerOf } from "./validator.ts";
 export { isBoundTypeError } from "./value-types.ts";

@@ -16,11 +16,12 @@ import { readIndexes } from "./definitions.ts";
 import { MIGRATIONS } from "./layout.ts";
 import { nameRecord } from "./migration-errors.ts";
 import { checkedLater, checkName, MIGRATIONS_MAX } from "./options.ts";
-import { type Packer, plainPacker } from "./packer.ts";
+import { type Packed, type Packer, returnedBy } from "./packer.ts";
 import { type PassStep, type Position, runPass } from "./pass.ts";
 import type { Store, WriteAccess, Writes } from "./ports.ts";
 import type { CollectionMigration, CollectionWorkOptions } from "./types.ts";
 import { applyChanges, type Change } from "./upkeep.ts";
+import { packerOf } from "./validator.ts";
 import { warnOnce } from "./warnings.ts";
 
 /** A migration whose name and function have been validated. */
@@ -83,7 +84,7 @@ export async function runMigrations(
   options: CollectionWorkOptions,
 ): Promise<void> {
   for (const migration of migrations) {
-    const own = migration === migrations.at(-1) ? packer : plainPacker(store);
+    const own = migration === migrations.at(-1) ? packer : packerOf(store, undefined);
     // The stored indexes are maintained. The declared ones are not required yet, because they may be on fields that a
     // migration has still to add.
     const declaration = { indexes: [], packer: own, dropped: new Set<string>() };
@@ -102,9 +103,10 @@ export function runMigration(
     const changes: Change[] = [];
     const entriesBytes = ENTRY_BYTES * (await readIndexes(items)).length;
     return {
-      visit: async ({ key, bytes, expiresAtMs }) => {
-        const task = { key, bytes, change: (old: never): unknown => change(old, key), isMigration: true };
-        const record = await declaration.packer.rewrite(task).catch((error: unknown) => {
+      visit: async ({ key, bytes, value, expiresAtMs }) => {
+        const run = async (): Promise<Packed> =>
+          await declaration.packer(key, await returnedBy((old) => change(old, key), value));
+        const record = await run().catch((error: unknown) => {
           nameRecord(store, error, { name, key });
           throw error;
         });

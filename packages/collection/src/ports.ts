@@ -45,11 +45,10 @@ export interface LastingReads {
  *
  * - `mistake.type`: a query has a value of another type than the index holds.
  * - `mistake.index`: an indexed path leads through an array, or has the syntax of another database.
- * - `mistake.schema`: a schema does something that the program may not have meant, such as changing its own result.
  * - `migration.failed`: a migration has thrown a value that cannot carry the record's key.
  * - `migration.late`: a migration runs out of its order.
  */
-export type WarningCode = `mistake.${"type" | "index" | "schema"}` | `migration.${"failed" | "late"}`;
+export type WarningCode = `mistake.${"type" | "index"}` | `migration.${"failed" | "late"}`;
 
 /** The encoding of records. */
 export interface RecordCodec extends Codec<unknown> {

@@ -43,11 +43,10 @@ import { applyChanges, type Change, readRecords } from "./upkeep.ts";
  */
 const ASSUMED_BYTES = 512;
 
-/** The reads and writes of a collection. Readers get `T`. Writes take `Input`, which differs only under the option `schema`. */
+/** The reads and writes of a collection. */
 export class RecordWriter<
   T = unknown,
   Indexes extends KnownIndexes = IndexDeclarations<T>,
-  Input = T,
 > extends RecordReader<T, Indexes> {
   readonly #access: WriteAccess;
   readonly #declaration: Declaration;
@@ -64,7 +63,7 @@ export class RecordWriter<
    *
    * @throws {@link NotUniqueError}, {@link InvalidRecordError}, {@link NotIndexableError}; as do all writes.
    */
-  put(key: string, value: Input, options?: PutRecordOptions): Promise<void> {
+  put(key: string, value: T, options?: PutRecordOptions): Promise<void> {
     return this.#access.call("put", options, () => {
       const own = timedOptionsOf(options, PUT_OPTIONS);
       return this.#write([{ key, value, ...own }], own);
@@ -72,7 +71,7 @@ export class RecordWriter<
   }
 
   /** Stores a record under a key that has none. @throws {@link NotUniqueError} with the field "key" otherwise. */
-  insert(key: string, value: Input, options?: RecordLifetime & SignalOptions): Promise<void> {
+  insert(key: string, value: T, options?: RecordLifetime & SignalOptions): Promise<void> {
     return this.#access.call("insert", options, () => {
       const own = timedOptionsOf(options, LIFETIME_OPTIONS);
       return this.#write([{ key, value, isNew: true, ...own }], own);
@@ -80,7 +79,7 @@ export class RecordWriter<
   }
 
   /** Stores a record under a new key, and resolves with that key. Such keys sort by age. */
-  add(value: Input, options?: RecordLifetime & SignalOptions): Promise<string> {
+  add(value: T, options?: RecordLifetime & SignalOptions): Promise<string> {
     return this.#access.call("add", options, async () => {
       const [key, own] = [newKey(this.#access.wallMs()), timedOptionsOf(options, LIFETIME_OPTIONS)];
       await this.#write([{ key, value, ...own }], own);
@@ -107,7 +106,7 @@ export class RecordWriter<
   }
 
   /** Applies up to 10,000 changes atomically. Values must be unique only after the last one. */
-  batch(changes: readonly RecordChange<Input>[], options?: SignalOptions): Promise<void> {
+  batch(changes: readonly RecordChange<T>[], options?: SignalOptions): Promise<void> {
     return this.#access.call("batch", changes, () =>
       this.#write(changesOf(changes), strictOptionsOf(options, SIGNAL_OPTIONS)),
     );
@@ -119,7 +118,7 @@ export class RecordWriter<
    */
   update(
     key: string,
-    change: (record: T) => Input | Promise<Input>,
+    change: (record: T) => T | Promise<T>,
     options?: UpdateRecordOptions<T>,
   ): Promise<T | undefined> {
     const access = this.#access;
@@ -130,13 +129,10 @@ export class RecordWriter<
       const outcome = await this.#rewrite(key, own, async (items) => {
         const [stored] = await readRecords(access, items, [{ key }]);
         if (stored === undefined && initial === undefined) return undefined;
-        const { packer } = this.#declaration;
-        // If the key has no record, the update starts from the option `initial`. The schema has never converted that
-        // value, so the function's result is checked like the value of a put.
-        const run = async (): Promise<Packed> =>
-          stored === undefined
-            ? await packer.pack(key, await returnedBy(change, packedOf(access, initial).value))
-            : await packer.rewrite({ key, bytes: stored.bytes, change, isMigration: false });
+        const run = async (): Promise<Packed> => {
+          const copy = (stored ?? packedOf(access, initial)).value;
+          return await this.#declaration.packer(key, await returnedBy(change, copy));
+        };
         // An error of the program's function must not fail the other updates that share this transaction.
         const [result] = await Promise.allSettled([access.confine(run)]);
         if (result.status === "fulfilled")
@@ -189,7 +185,7 @@ export class RecordWriter<
     const access = this.#access;
     const keys = given.map(({ key }) => itemKeyOf(key));
     const records = given.map((change) =>
-      "value" in change ? this.#declaration.packer.pack(change.key, change.value) : undefined,
+      "value" in change ? this.#declaration.packer(change.key, change.value) : undefined,
     );
     const changesWith = (packed: readonly (Packed | undefined)[]): Change[] =>
       given.map(({ key, expiresMs, expiresAtMs, keepLifetime, isNew }, at) => {
@@ -200,8 +196,7 @@ export class RecordWriter<
       ? Promise.resolve(records)
       : Promise.all(records.map(async (record) => await record));
     const changes = known.then(changesWith);
-    // A record that the validator or the schema refuses fails only this write, and not the other writes that share its
-    // transaction.
+    // A record that the validator refuses fails only this write, and not the other writes that share its transaction.
     const checked = Promise.allSettled([changes]);
     const body = async (items: Writes): Promise<void> => {
       const [result] = await checked;
@@ -212,12 +207,12 @@ export class RecordWriter<
   }
 }
 
-function isKnown(record: ReturnType<Packer["pack"]> | undefined): record is Packed | undefined {
+function isKnown(record: ReturnType<Packer> | undefined): record is Packed | undefined {
   return !(record instanceof Promise);
 }
 
 function weightOf(
-  records: readonly (ReturnType<Packer["pack"]> | undefined)[],
+  records: readonly (ReturnType<Packer> | undefined)[],
 ): Pick<WritePlan, "kind" | "sizeBytes"> {
   let sizeBytes = ASSUMED_BYTES * records.length;
   for (const record of records) {

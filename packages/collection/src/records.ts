@@ -16,11 +16,10 @@ import { RecordWriter } from "./record-writer.ts";
 import type { CollectionCheck, CollectionWorkOptions, IndexDeclarations, KnownIndexes } from "./types.ts";
 
 /** The records of a collection, with the calls that process all of them: migrations, rebuilds and checks. */
-export class Records<
-  T = unknown,
-  Indexes extends KnownIndexes = IndexDeclarations<T>,
-  Input = T,
-> extends RecordWriter<T, Indexes, Input> {
+export class Records<T = unknown, Indexes extends KnownIndexes = IndexDeclarations<T>> extends RecordWriter<
+  T,
+  Indexes
+> {
   readonly #store: Store & WriteAccess;
   readonly #declaration: Declaration;
 
@@ -37,7 +36,7 @@ export class Records<
    */
   migrate<Old = T>(
     name: string,
-    change: (record: Old, key: string) => Input | Promise<Input>,
+    change: (record: Old, key: string) => T | Promise<T>,
     options?: CollectionWorkOptions,
   ): Promise<number> {
     return this.#store.call("migrate", undefined, () => {

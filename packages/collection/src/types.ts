@@ -4,13 +4,13 @@ import type { SignalOptions } from "@holdfast/environment";
 /** A value that an index can hold. */
 export type IndexValue = string | number | bigint | boolean | Date;
 
-/** One issue that a validator or a schema reports. */
+/** One issue that a validator reports. */
 export interface SchemaIssue {
   readonly message: string;
   readonly path?: readonly (PropertyKey | { readonly key: PropertyKey })[] | undefined;
 }
 
-/** The result of a validator or a schema for a value. */
+/** The result of a validator for a value. */
 export type SchemaResult =
   | { readonly value: unknown; readonly issues?: undefined }
   | { readonly issues: readonly SchemaIssue[] };

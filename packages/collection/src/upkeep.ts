@@ -12,11 +12,12 @@ import { noteReplaced } from "./open-scans.ts";
 import type { Packed } from "./packer.ts";
 import type { Reads, Subject, Writes } from "./ports.ts";
 import type { PutRecordOptions } from "./types.ts";
+import { checkUnknown } from "./validator.ts";
 
 /** A checked change. Without a record it is a deletion. */
 export interface Change extends PutRecordOptions {
   readonly key: string;
-  readonly record?: { readonly bytes: Bytes; readonly value: unknown } | undefined;
+  readonly record?: (Omit<Packed, "bytes"> & { readonly bytes: Bytes }) | undefined;
   /** If true, the key must not have a record. */
   readonly isNew?: boolean | undefined;
 }
@@ -32,7 +33,7 @@ interface Transition {
  * Applies changes, of which the last one for each key counts. After an error the transaction must not commit. Resolves with the size of
  * the records that were replaced or deleted.
  *
- * @throws {@link NotIndexableError}, {@link NotUniqueError}, {@link IndexError}
+ * @throws {@link InvalidRecordError}, {@link NotIndexableError}, {@link NotUniqueError}, {@link IndexError}
  */
 export async function applyChanges(
   subject: Subject,
@@ -99,6 +100,7 @@ function writeRecord(
   const { key, record, keepLifetime, isNew } = change;
   if (before !== undefined && isNew === true)
     throw new NotUniqueError({ collection: subject.name, index: "", key, field: "key", otherKey: key });
+  if (record?.unknown !== undefined) checkUnknown(subject, key, record.unknown, before?.value);
   if (before !== undefined) noteReplaced(subject, key, before.bytes);
   if (record === undefined) {
     items.delete(RECORDS + key);

@@ -88,11 +88,7 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
   collection<
     Value = Record<string, unknown>,
     const Indexes extends IndexDeclarations<Value> = IndexDeclarations<Value>,
-    Input = Value,
-  >(
-    name: string,
-    options?: CollectionOptions<Value, Indexes, Input>,
-  ): Promise<Collection<Value, Indexes, Input>>;
+  >(name: string, options?: CollectionOptions<Value, Indexes>): Promise<Collection<Value, Indexes>>;
   async collection(name: string, options?: CollectionOptions): Promise<unknown> {
     return await this.#scope.call(async () => {
       const { openCollection } = await import("./collection/open-collection.ts");

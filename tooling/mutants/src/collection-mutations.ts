@@ -54,7 +54,7 @@ export const COLLECTION_MUTATIONS: readonly Mutation[] = [
     edits: [
       {
         file: `${SOURCES}/validator.ts`,
-        text: "return packed;",
+        text: "return { ...packed, unknown: found };",
         replacement: "return packedOf(subject, result.value);",
       },
     ],
@@ -65,10 +65,25 @@ export const COLLECTION_MUTATIONS: readonly Mutation[] = [
     edits: [
       {
         file: `${SOURCES}/validator.ts`,
-        text: "if (path !== undefined) throw",
-        replacement: "if (false) throw",
+        text: "const found = differenceOf(packed.value, result.value);",
+        replacement: "const found = differenceOf(result.value, result.value);",
       },
     ],
+  },
+  {
+    rule: "validator-knows-fields",
+    omission: "a field that the validator does not know is stored",
+    edits: [{ file: `${SOURCES}/upkeep.ts`, text: "record?.unknown !== undefined", replacement: "false" }],
+  },
+  {
+    rule: "validator-keeps-stored-fields",
+    omission: "an older release cannot write a record that has the fields of a newer one",
+    edits: [{ file: `${SOURCES}/upkeep.ts`, text: "before?.value", replacement: "undefined" }],
+  },
+  {
+    rule: "validator-excuses-once",
+    omission: "one stored element excuses the unknown fields of several",
+    edits: [{ file: `${SOURCES}/unknown-fields.ts`, text: "?.pop()", replacement: "?.[0]" }],
   },
   {
     rule: "validator-gets-copy",

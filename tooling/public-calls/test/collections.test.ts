@@ -66,7 +66,6 @@ testRefusals({
     deleteRange: [deletion],
   }),
   ...optionsOf("Database.collection", (given) => db.collection("users", given), [
-    argument("schema", undefined, "undefined"),
     argument("validator", undefined, "undefined"),
     argument("migrations", [], "undefined"),
     argument("indexes", {}, "undefined", "object"),

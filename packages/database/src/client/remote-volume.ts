@@ -63,11 +63,7 @@ export class RemoteVolume extends DatasetsVolume {
   collection<
     Value = Record<string, unknown>,
     const Indexes extends IndexDeclarations<Value> = IndexDeclarations<Value>,
-    Input = Value,
-  >(
-    name: string,
-    options?: CollectionOptions<Value, Indexes, Input>,
-  ): Promise<RemoteCollection<Value, Indexes, Input>>;
+  >(name: string, options?: CollectionOptions<Value, Indexes>): Promise<RemoteCollection<Value, Indexes>>;
   async collection(name: string, options?: CollectionOptions): Promise<unknown> {
     const { openCollection } = await import("./open-collection.ts");
     this.#client ??= clientOf(this, this.#connection);

@@ -17,9 +17,8 @@ export interface ClientJoinable<Calls> {
 export interface RemoteCollection<
   T = Record<string, unknown>,
   Indexes extends KnownIndexes = IndexDeclarations<T>,
-  Input = T,
 >
-  extends Omit<Collection<T, Indexes, Input>, typeof JOIN>, ClientJoinable<RecordWriter<T, Indexes, Input>> {}
+  extends Omit<Collection<T, Indexes>, typeof JOIN>, ClientJoinable<RecordWriter<T, Indexes>> {}
 
 /** A transaction over any datasets and collections of one client. */
 export interface RemoteTransaction {

@@ -41,13 +41,15 @@ import type { Collection, CollectionOptions } from "./types.ts";
 const COLLECTION_OPTIONS: OptionChecks<CollectionOptions> = {
   validator: checkSchema,
   migrations: checkedLater,
-  schema: checkSchema,
   indexes: checkedLater,
   create: checkBoolean,
   independent: checkBoolean,
   ...DURABILITY_OPTIONS,
   ...WORK_OPTIONS,
 };
+
+const NO_SCHEMA =
+  'options has no "schema": pass it as validator, which checks records and converts nothing. Convert before each write, as in put(key, schema.parse(input)); take conversions that change their own result, such as a hash, out of the validator; and add a migration that sets the defaults which stored records lack';
 
 /** A codec that passes bytes through unchanged, because a collection encodes its items itself. */
 export const AS_ENCODED: Codec<Uint8Array> = { encode: (value) => value, decode: (bytes) => bytes };
@@ -106,11 +108,8 @@ export function warnerOf(location: object): Subject["warn"] {
 
 /** Checks all options before anything is created. */
 export function openingOf(options: CollectionOptions | undefined): Opening {
+  if (Object(options).schema !== undefined) throw new TypeError(NO_SCHEMA);
   const own = strictOptionsOf(options, COLLECTION_OPTIONS);
-  if (own.schema !== undefined && (own.validator ?? own.migrations) !== undefined)
-    throw new TypeError(
-      `options.schema converts records, and cannot be combined with ${own.validator === undefined ? "migrations" : "validator"}: pass it as validator, and convert before each write`,
-    );
   return { ...own, indexes: declaredOf(own.indexes), migrations: migrationsOf(own.migrations) };
 }
 
@@ -120,7 +119,7 @@ export async function openOver(
   own: Opening & { readonly isReadOnly: boolean },
 ): Promise<Opened> {
   const [{ steps: store }, { indexes, isReadOnly }] = [accessors, own];
-  const packer = packerOf(store, own);
+  const packer = packerOf(store, own.validator);
   const prepare = async (options: CollectionWorkOptions): Promise<void> => {
     const migrations = await unfinishedOf(store, own.migrations, options);
     // The declared indexes are checked before the migrations, so that a call that fails on them has changed no record.

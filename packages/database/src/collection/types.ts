@@ -16,14 +16,12 @@ import type { DurabilityOptions, IndependenceOptions } from "../options.ts";
 import type { Joinable } from "../transaction-types.ts";
 
 /** How to open a collection. */
-export interface CollectionOptions<T = unknown, Indexes = IndexDeclarations<T>, Input = T>
+export interface CollectionOptions<T = unknown, Indexes = IndexDeclarations<T>>
   extends CollectionWorkOptions, DurabilityOptions, IndependenceOptions {
-  /** Gives the type of the records, and validates each write of this handle. A record is stored as it is given, or refused. */
+  /** Gives the type of the records, and validates each write of this handle. A record is stored as it is given, or refused, also for an unknown field. */
   readonly validator?: RecordSchema<unknown, T> | undefined;
   /** The unfinished migrations run in this order, before new indexes are built. The results of the last one must pass the validator. */
   readonly migrations?: readonly CollectionMigration[] | undefined;
-  /** Converts each write of this handle, and stores the result. It excludes `validator` and `migrations`, which new programs should use. */
-  readonly schema?: RecordSchema<Input, T> | undefined;
   /** The indexes that this program needs. Missing ones are built, and others stay. */
   readonly indexes?: Indexes | undefined;
   /** If false, a missing collection is not created. Default true. */
@@ -31,12 +29,8 @@ export interface CollectionOptions<T = unknown, Indexes = IndexDeclarations<T>, 
 }
 
 /** A dataset of records whose indexes the database keeps. */
-export interface Collection<
-  T = Record<string, unknown>,
-  Indexes extends KnownIndexes = IndexDeclarations<T>,
-  Input = T,
->
-  extends Records<T, Indexes, Input>, Joinable<RecordWriter<T, Indexes, Input>> {
+export interface Collection<T = Record<string, unknown>, Indexes extends KnownIndexes = IndexDeclarations<T>>
+  extends Records<T, Indexes>, Joinable<RecordWriter<T, Indexes>> {
   /** Reports every change of a record by any process, as the watch of a dataset does. */
   watch(options?: KeyWatchOptions): Watcher<WatchEvent<string, T>>;
   /** Takes a named snapshot of the records, together with the indexes. */

@@ -1,5 +1,5 @@
 /*
- * Describes a *bypass*: a transaction's function, a validator, a schema or the function of `update` calls the database
+ * Describes a *bypass*: a transaction's function, a validator or the function of `update` calls the database
  * directly, outside the write that runs it.
  */
 import { noteArrivesTwice } from "../calls/call-errors.ts";
@@ -7,7 +7,7 @@ import { type Mistake, refusalOf } from "./mistake.ts";
 import type { WatchedRun } from "./watched-bodies.ts";
 
 const CONFINED =
-  "is called in a validator, a schema or the function of update(), and could wait for that write forever: read first and then write, both in one db.transaction()";
+  "is called in a validator or the function of update(), and could wait for that write forever: read first and then write, both in one db.transaction()";
 
 /** The end of the advice in the message about a bypassing call on a dataset or a collection. */
 export const OR_INDEPENDENT = "; if that is intended, use a handle with the option independent: true";

@@ -178,17 +178,21 @@ test("a collection commits together with the datasets of a transaction, or not a
   await expect(other.transaction((tx) => tx.in(users).get("ada"))).rejects.toThrow("of this client");
 });
 
-test("a client has schemas, migrations and snapshots", async () => {
+test("a client has validators, migrations and snapshots", async () => {
   const { client, users } = await opened("past");
   await users.put("ada", ADA);
   void users.put("bob", { email: "bob@x" });
   await users.snapshot("one");
-  const schema = z.object({ email: z.string().toUpperCase() });
-  const checked = await client.collection("past", { schema });
+  const validator = z.object({ email: z.string() });
+  const checked = await client.collection("past", { validator });
 
   await expect(checked.put("eve", { email: 1 as never })).rejects.toMatchObject({
     code: "ERR_HOLDFAST_RECORD_INVALID",
   });
+  await expect(checked.put("eve", { email: "eve@x", isAdmin: true } as never)).rejects.toMatchObject({
+    facts: { field: "isAdmin" },
+  });
+  await checked.update("ada", (user) => ({ ...user }));
   expect(await users.migrate("teams", (user) => ({ ...user, team: "blue", points: 0 }))).toBe(2);
 
   expect(await users.by("rank").count({ prefix: ["blue"] })).toBe(2);

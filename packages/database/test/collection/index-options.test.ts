@@ -166,7 +166,7 @@ test.each([
 
 test("the types of queries follow the options", async () => {
   const db = await openHere(":memory:");
-  const schema = z.object({
+  const validator = z.object({
     slug: z.string(),
     tags: z.array(z.string()),
     at: z.number(),
@@ -174,7 +174,7 @@ test("the types of queries follow the options", async () => {
     deletedAt: z.date().optional(),
     replies: z.array(z.object({ by: z.string() })),
   });
-  const posts = await db.collection("posts", { schema, indexes: POST_INDEXES });
+  const posts = await db.collection("posts", { validator, indexes: POST_INDEXES });
   const [slug, tag, parent, replier] = [
     posts.by("slug"),
     posts.by("tag"),
@@ -189,7 +189,7 @@ test("the types of queries follow the options", async () => {
   // @ts-expect-error -- The field has no `nulls`.
   await expect(slug.get(null)).rejects.toThrow("null needs { path, nulls: true }");
   // @ts-expect-error -- An array needs `each`.
-  await db.collection("others", { schema, indexes: { tag: { fields: [{ path: "tags" }] } } });
+  await db.collection("others", { validator, indexes: { tag: { fields: [{ path: "tags" }] } } });
   // @ts-expect-error -- The field is a number.
-  await db.collection("others", { schema, indexes: { slug: { fields: ["slug"], where: { at: "1" } } } });
+  await db.collection("others", { validator, indexes: { slug: { fields: ["slug"], where: { at: "1" } } } });
 });

@@ -164,3 +164,17 @@ test.each<[unknown, string]>([
 
   expect(await stepsOf()).toBe("");
 });
+
+test("a migration that throws names its record, and keeps its error", async () => {
+  const things = await (await withRecord()).db.collection("things");
+  const error = new SyntaxError("no name");
+  const message = 'no name (the migration "trim" failed at the record "key" of "things")';
+
+  for (let count = 0; count < 2; count += 1)
+    await expect(things.migrate("trim", () => Promise.reject(error))).rejects.toBe(error);
+
+  expect(error).toMatchObject({ message, stack: expect.stringContaining(message) });
+  await expect(things.migrate("trim", () => ({ trim: () => 1 }))).rejects.toThrow(
+    /function.*the record "key"/,
+  );
+});

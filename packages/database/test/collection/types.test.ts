@@ -1,4 +1,5 @@
 /* The compiler checks most of this file. */
+import * as v from "valibot";
 import { expect, expectTypeOf, test } from "vitest";
 import * as z from "zod";
 import type { RecordReader, RecordWriter } from "@holdfast/collection";
@@ -35,19 +36,14 @@ test("a collection with indexes fits a helper that takes a plain one, as do its 
   await db.transaction((tx) => void tx.in(users).by("emial"));
 });
 
-test("a collection with a schema fits that helper if the schema takes its own results", async () => {
+test("a collection with a validator fits that helper", async () => {
   const db = await openHere(":memory:");
-  const schema = z.object({ email: z.string(), team: z.string(), points: z.int().default(0) });
-  const users = await db.collection("users", { schema, indexes });
-  const parsing = await db.collection("users", {
-    schema: schema.extend({ points: z.string().transform(Number) }),
-    indexes,
-  });
+  const validator = z.object({ email: z.string(), team: z.string(), points: z.int().default(0) });
+  const users = await db.collection("users", { validator, indexes });
 
   await db.transaction((tx) => enter(tx.in(users)));
 
-  expect([await count(users), await emailOf(parsing)]).toEqual([1, ADA.email]);
-  expectTypeOf(parsing).not.toExtend<Collection<User>>();
+  expect(await count(users)).toBe(1);
 });
 
 test("a range may stand in a variable, and the values of a literal are still checked", async () => {
@@ -67,7 +63,7 @@ test("a range may stand in a variable, and the values of a literal are still che
 
 test("the code of an error narrows it to its issues and facts", async () => {
   const db = await openHere(":memory:");
-  const users = await db.collection("users", { schema: z.object({ email: z.email() }) });
+  const users = await db.collection("users", { validator: z.object({ email: z.email() }) });
 
   const error: unknown = await users.put("ada", { email: "ada" }).catch((thrown: unknown) => thrown);
 
@@ -77,4 +73,78 @@ test("the code of an error narrows it to its issues and facts", async () => {
   if (error.code !== "ERR_HOLDFAST_RECORD_INVALID") throw error;
   expectTypeOf(error.facts.field).toEqualTypeOf<string>();
   expect([error.facts.field, error.issues.length]).toEqual(["email", 1]);
+});
+
+const ZOD = z.object({
+  email: z.string().toLowerCase(),
+  points: z.number().default(0),
+  home: z.object({ city: z.string() }).optional(),
+  tags: z.array(z.string()).optional(),
+});
+
+const VALIBOT = v.object({
+  email: v.pipe(v.string(), v.toLowerCase()),
+  points: v.optional(v.number(), 0),
+  home: v.optional(v.object({ city: v.string() })),
+});
+
+const BY_EMAIL = { email: indexes.email };
+
+test("the types of records, indexes and queries follow from a validator", async () => {
+  const db = await openHere(":memory:");
+  const users = await db.collection("users", {
+    validator: ZOD,
+    indexes: { email: { fields: ["email"] }, rank: { fields: ["home.city", "points"] } },
+  });
+  const others = await db.collection("others", { validator: VALIBOT, indexes: BY_EMAIL });
+
+  expectTypeOf(await users.get("ada")).toEqualTypeOf<z.output<typeof ZOD> | undefined>();
+  expectTypeOf((await others.by("email").get("a"))?.value).toEqualTypeOf<
+    v.InferOutput<typeof VALIBOT> | undefined
+  >();
+  expect(
+    await db.transaction((tx) =>
+      tx
+        .in(users)
+        .by("rank")
+        .count({ prefix: ["Oslo"], from: 1 }),
+    ),
+  ).toBe(0);
+  expectTypeOf(() => [
+    // @ts-expect-error -- a misspelt index
+    users.by("emial"),
+    // @ts-expect-error -- a misspelt field
+    db.collection("a", { validator: ZOD, indexes: { city: { fields: ["home.ctiy"] } } }),
+    // @ts-expect-error -- a field that cannot be indexed
+    db.collection("a", { validator: ZOD, indexes: { tags: { fields: ["tags"] } } }),
+    // @ts-expect-error -- a value of another type
+    users.by("email").get(7),
+    // @ts-expect-error -- too few values
+    users.by("rank").get("Oslo"),
+    // @ts-expect-error -- the second field in the first place
+    users.by("rank").count({ prefix: [7] }),
+    // @ts-expect-error -- a record without its address
+    users.put("ada", { points: 1 }),
+    // @ts-expect-error -- a misspelt index in a transaction
+    db.transaction((tx) => tx.in(others).by("rank")),
+  ]).toBeFunction();
+});
+
+test("the types follow from type arguments too", async () => {
+  interface Person {
+    email: string;
+    parent?: Person;
+  }
+  const db = await openHere(":memory:");
+  const people = await db.collection<Person, typeof BY_EMAIL>("people", { indexes: BY_EMAIL });
+  const loose = await db.collection<Person>("people", { indexes: { parent: { fields: ["parent.email"] } } });
+
+  expect(await loose.by("parent").get("a")).toBeUndefined();
+  expectTypeOf((await people.by("email").get("a"))?.value).toEqualTypeOf<Person | undefined>();
+  expectTypeOf(() => [
+    // @ts-expect-error -- a misspelt index
+    people.by("emial"),
+    // @ts-expect-error -- a misspelt field
+    db.collection<Person>("a", { indexes: { email: { fields: ["emial"] } } }),
+  ]).toBeFunction();
 });

@@ -1,4 +1,4 @@
-/* After any call under a validator, the stored record is what the program gave, or nothing has changed. `SEED` and `SCHEMAS` are as in the model of schemas. */
+/* After any call under a validator, the stored record is what the program gave, or nothing has changed. `SEED=7` draws other schemas, and `SCHEMAS=1000` more of them. */
 import { isDeepStrictEqual } from "node:util";
 import type { RecordSchema } from "@holdfast/collection";
 import { importMutants } from "@holdfast/mutants";
@@ -12,7 +12,13 @@ import { Schemas, type Value } from "./model/schemas.ts";
 const SEED = Number(process.env["SEED"] ?? 1);
 const SCHEMAS = Number(process.env["SCHEMAS"] ?? 16);
 const CALLS_COUNT = 12;
-const RULES = ["validator-only-judges", "validator-refuses-changes", "validator-gets-copy"];
+const RULES = [
+  "validator-only-judges",
+  "validator-refuses-changes",
+  "validator-gets-copy",
+  "validator-knows-fields",
+  "validator-keeps-stored-fields",
+];
 
 interface Target {
   readonly db: Database;
@@ -30,8 +36,7 @@ const WRITES: readonly ((record: Value, target: Target) => Promise<unknown>)[] =
   (record, { records, name }) => records.migrate(name, () => record),
   (record, { db, validator, name }) =>
     db.collection("records", { validator, migrations: [{ name, change: () => record }] }),
-  (record, { db, records }) =>
-    db.transaction((tx) => Promise.all([tx.in(records).delete("key"), tx.in(records).insert("key", record)])),
+  (record, { db, records }) => db.transaction((tx) => tx.in(records).put("key", record)),
 ];
 
 function emptied(record: Value): Value {
@@ -78,12 +83,18 @@ async function play({ open }: typeof subject, library: "zod" | "valibot" | "arkt
     const validator = seed % 3 === 0 ? inPlace(schema) : schema;
     const records = await db.collection<Value>("records", { validator });
     for (let count = 0; count < CALLS_COUNT; count += 1) {
-      const [input, before] = [drawn.input(), await plain.get("key")];
+      const input = drawn.input();
       const parsed = await parse(input);
       const known = choices.one([input, parsed, parsed, parsed, { ...parsed, count: "many" }]);
-      const given = choices.one([known, widened(known)]);
+      const [given, before] = choices.one([
+        [known, await plain.get("key")],
+        [widened(known), widened(known)],
+        [widened(known), known],
+      ]);
+      await plain.put("key", before);
       // The library itself tells whether it would leave the fields that it knows as they are.
-      const isValid = isDeepStrictEqual(await parse(known), known);
+      const isExcused = given === known || "newer" in before;
+      const isValid = isExcused && isDeepStrictEqual(await parse(known), known);
 
       const write = choices.one(WRITES)(structuredClone(given), {
         db,

@@ -89,11 +89,6 @@ test.each<[string, RecordSchema<Value>, object]>([
     { at: new Date(0), big: 1n, none: Number.NaN, bytes: Buffer.from("a"), like: /a/g, gone: undefined },
   ],
   [
-    "unknown fields within a map",
-    z.object({ to: z.map(z.number(), z.object({})) }),
-    { to: new Map([[1, { newer: 1 }]]) },
-  ],
-  [
     "a set whose checks end in another order",
     z.object({ to: z.set(z.number().refine(slowly)) }),
     { to: new Set([30, 1]) },
@@ -151,13 +146,55 @@ test("a validator that calls a collection is refused, and does not wait for its 
   await expect(things.put("key", {})).rejects.toThrow("is called in a validator");
 });
 
-test("schema is refused beside validator or migrations, and nothing is created", async () => {
-  const [db, schema] = [await openHere(":memory:"), z.object({})];
+test("the option schema is refused with the steps to a validator, and nothing is created", async () => {
+  const db = await openHere(":memory:");
 
-  await expect(db.collection("a", { schema, validator: schema })).rejects.toThrow("combined with validator");
-  await expect(db.collection("a", { schema, migrations: [] })).rejects.toThrow("combined with migrations");
+  const opening = db.collection("a", { schema: z.object({}) } as never);
 
+  await expect(opening).rejects.toThrow(TypeError);
+  await expect(opening).rejects.toThrow(
+    /pass it as validator.*schema\.parse.*migration that sets the defaults/,
+  );
   expect(await db.datasets()).toEqual(["main"]);
+});
+
+const ZOD = z.object({ email: z.string(), home: z.object({ city: z.string() }).optional() });
+const VALIBOT = v.object({ email: v.string(), home: v.optional(v.object({ city: v.string() })) });
+
+test.each([
+  ["Zod", ZOD],
+  ["Valibot", VALIBOT],
+  ["Zod, asynchronous", ZOD.refine(() => Promise.resolve(true))],
+  ["Valibot, asynchronous", v.objectAsync(VALIBOT.entries)],
+])("an invalid record fails with its field, and the writes beside it succeed: %s", async (_, validator) => {
+  const db = await openHere(":memory:");
+  const users = await db.collection<Value>("users", { validator, indexes: { email: { fields: ["email"] } } });
+  for (const [home, field] of [
+    [{ city: 7 }, "home.city"],
+    [{ city: "Oslo", isAdmin: true }, "home.isAdmin"],
+  ] as const) {
+    const wrong = { email: "b", home };
+    const reason = { code: INVALID, facts: { field }, issues: [{}] };
+
+    const outcomes = await Promise.allSettled([
+      users.put("ada", { email: "ada" }),
+      users.put("ada", wrong),
+      users.insert("bob", wrong),
+      users.add(wrong),
+      users.update("ada", () => wrong),
+      users.update("bob", (user) => user, { initial: wrong }),
+      users.batch([{ key: "ada" }, { key: "bob", value: wrong }]),
+      db.transaction((tx) => void tx.in(users).put("bob", wrong)),
+      users.update("ada", ({ email }) => ({ email: `${email}@x` })),
+    ]);
+
+    const [done, refused] = [{ status: "fulfilled" }, Array.from({ length: 7 }, () => ({ reason }))];
+    expect(outcomes).toMatchObject([done, ...refused, done]);
+    await expect(users.migrate("wrong", () => wrong)).rejects.toMatchObject(reason);
+    expect(await users.by("email").page({ limit: 5 })).toEqual({
+      items: [{ key: "ada", value: { email: "ada@x" } }],
+    });
+  }
 });
 
 test("writes take, and reads give, the output type of the validator", async () => {

@@ -1,4 +1,4 @@
-/* Seeded schemas of Zod, Valibot and ArkType, each with a source of inputs. The model keeps a record's input, and so knows what must be stored. */
+/* Seeded schemas of Zod, Valibot and ArkType, each with a source of inputs. */
 import { randomUUID } from "node:crypto";
 import { type, type Type } from "arktype";
 import * as v from "valibot";
@@ -17,15 +17,6 @@ export interface Drawn {
   arktype(): Type<Value>;
   /** No input equals an earlier one, or a result. */
   input(): Value;
-  /** Draws a change, as a function that fits both an input and the record that was stored for it. */
-  edit(input: Value): (value: Value) => Value;
-}
-
-const SALT = /\$[\da-f-]{36}/g;
-
-/** The same for two hashes of one password. */
-export function unsalted(record: unknown): unknown {
-  return JSON.parse(JSON.stringify(record).replaceAll(SALT, "$"));
 }
 
 const hash = (password: string) => `hash(${password})$${randomUUID()}`;
@@ -144,7 +135,7 @@ export class Schemas {
     inputOf: (next: number) => unknown,
   ): Drawn {
     const input = () => inputOf((this.#count += 1));
-    return { zod, valibot, arktype, input, edit: () => replacement(input()) };
+    return { zod, valibot, arktype, input };
   }
 
   #object(fields: Record<string, Drawn>): Drawn {
@@ -155,11 +146,6 @@ export class Schemas {
       valibot: v.object(each(({ valibot }) => valibot)),
       arktype: () => arkOf({ "+": "delete", ...each((field) => field.arktype()) }),
       input: () => each((field) => field.input()),
-      edit: (input) => {
-        const [name, field] = this.#choices.one(Object.entries(fields));
-        const [edit, isInPlace] = [field.edit(input[name]), this.#choices.below(2) === 0];
-        return (value) => Object.assign(isInPlace ? value : { ...value }, { [name]: edit(value[name]) });
-      },
     };
   }
 
@@ -182,10 +168,6 @@ export class Schemas {
       valibot: v.union(members.map(({ valibot }) => valibot)),
       arktype: () => members.map((member) => member.arktype()).reduce((one, other) => one.or(other)),
       input,
-      edit: (old) =>
-        this.#choices.below(3) === 0
-          ? replacement(input())
-          : (members[Number(old.kind === "cash")] as Drawn).edit(old),
     };
   }
 
@@ -196,23 +178,6 @@ export class Schemas {
       valibot: v.array(element.valibot),
       arktype: () => element.arktype().array(),
       input: () => Array.from({ length: this.#choices.below(4) }, () => element.input()),
-      edit: (old) => {
-        const [added, at] = [replacement(element.input()), this.#choices.below(old.length || 1)];
-        const edit = old.length === 0 ? undefined : element.edit(old[at]);
-        const edited = (list: Value[]) => list.map((value, own) => (own === at ? edit?.(value) : value));
-        // The choice is made now, so both versions get the same change.
-        return this.#choices.one<(list: Value[]) => Value[]>([
-          (list) => [added(), ...list],
-          (list) => [added(), ...structuredClone(edited(list))],
-          (list) => list.toSpliced(at, 1),
-          (list) => list.toReversed(),
-          edited,
-        ]);
-      },
     };
   }
-}
-
-function replacement(input: Value): () => Value {
-  return () => structuredClone(input);
 }
