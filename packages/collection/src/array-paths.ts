@@ -1,71 +1,68 @@
 /*
- * Detects an indexed path that leads through an array without the option `each`. Such a record has no index entry, so a
- * unique index would accept its duplicates. Under a unique index, a write that makes such a record fails. Release 0.4
- * stored such records, so one that exists already only causes a warning.
+ * A record does not fit an index if a path without the option `each` leads through the elements of an array. The index
+ * would leave it out, and a unique one would accept its duplicates.
+ *
+ * Releases up to 0.6 stored such records. They can be read, deleted and replaced, because `entriesOf` still gives the
+ * entries that they have.
  */
 import type { SignalOptions } from "@holdfast/environment";
 import { KIB } from "@holdfast/environment/internal";
 import type { Declared } from "./declared.ts";
-import { meetsConditions } from "./entries.ts";
-import { NotIndexableError, recordOf } from "./errors.ts";
+import { type Index, named, readIndexes } from "./definitions.ts";
+import { meetsConditions, type Misfit } from "./entries.ts";
+import { NotIndexableError } from "./errors.ts";
 import { arrayOn } from "./field-paths.ts";
 import { decodeRecord, recordKeyOf, RECORDS } from "./layout.ts";
-import type { ReadAccess, Subject } from "./ports.ts";
-import type { KeyedRecord } from "./types.ts";
-import { isSettled, settle, warnOnce } from "./warnings.ts";
+import type { ReadAccess, Reads, Subject } from "./ports.ts";
 
 /** The size of the sample. If a path leads through an array, it does so in most records, so the first few records show it. */
 const SAMPLE = { count: 32, bytes: 256 * KIB } as const;
 
-/**
- * Refuses a record, or warns of it, if an indexed path leads through an array.
- *
- * @param stored - The stored version of the record.
- * @throws {@link NotIndexableError}
- */
-export function checkArrays(
-  subject: Subject,
-  declared: Declared,
-  { key, value }: KeyedRecord,
-  stored: KeyedRecord | undefined,
-): void {
-  const { name: index, fields, fieldOptions, unique } = declared;
-  for (const [at, field] of fields.entries()) {
+/** The stored indexes whose sample was sound. */
+const sampled: WeakSet<Index> = new WeakSet();
+
+/** The first field of an index whose path leads through an array in this record. */
+export function arrayMisfitOf(index: Declared, record: unknown): Misfit | undefined {
+  for (const [at, field] of index.fields.entries()) {
     const array =
-      field.includes(".") && fieldOptions?.[at]?.each !== true ? arrayOn(value, field) : undefined;
-    if (array === undefined || meetsConditions(declared, value) !== true) continue;
-    const facts = { collection: subject.name, index, key, field };
-    const reason = `leads through the elements of ${array}: to index them, declare { path, each: true }`;
-    if (unique && arrayOn(stored?.value, field) === undefined) throw new NotIndexableError(facts, reason);
-    const text = `the index "${index}" leaves out ${recordOf(facts)}${unique ? ", and so allows its duplicates" : ""}: ${field} ${reason}`;
-    warnOnce(subject, { code: "mistake.index", topic: `array ${index}`, text });
+      field.includes(".") && index.fieldOptions?.[at]?.each !== true ? arrayOn(record, field) : undefined;
+    if (array === undefined || meetsConditions(index, record) !== true) continue;
+    const reason = `leads through the elements of ${array}: to index them, declare { path, each: true } under a new name, and remove this index with dropIndex() or "holdfast reindex --drop"`;
+    return { field, reason };
   }
+  return undefined;
 }
 
 /**
- * Warns if an indexed path leads through an array in the collection's first records, which leaves them out of the
- * index. So a program that only reads is warned too. It runs once for each index that has a dotted path.
+ * Refuses a declared index that leaves out one of the collection's first records in this way. So a program that only
+ * reads learns of it too. Only `check` reads all records.
+ *
+ * @throws {@link NotIndexableError}
  */
-export async function warnOfStoredArrays(
-  access: ReadAccess,
+export async function checkStoredArrays(
+  access: Subject & Pick<ReadAccess, "loosely">,
   declared: readonly Declared[],
   { signal }: SignalOptions,
 ): Promise<void> {
-  const indexes = declared.filter(
-    ({ name, fields }) => fields.some((field) => field.includes(".")) && !isSettled(access, `sample ${name}`),
-  );
-  if (indexes.length === 0) return;
-  await access.loosely(
-    async (items) => {
-      let sizeBytes = 0;
-      for await (const item of items.scan({ prefix: RECORDS, limit: SAMPLE.count, signal })) {
-        const key = recordKeyOf(item.key);
-        const record = { key, value: decodeRecord(access, key, item.value) };
-        for (const index of indexes) checkArrays(access, index, record, record);
-        if ((sizeBytes += item.value.length) >= SAMPLE.bytes) break;
+  const dotted = declared.filter(({ fields }) => fields.some((field) => field.includes(".")));
+  if (dotted.length === 0) return;
+  const check = async (items: Reads): Promise<void> => {
+    const indexes = (await readIndexes(items)).filter(
+      (index) => named(dotted, index.name) !== undefined && !sampled.has(index),
+    );
+    if (indexes.length === 0) return;
+    let sizeBytes = 0;
+    for await (const item of items.scan({ prefix: RECORDS, limit: SAMPLE.count, signal })) {
+      const key = recordKeyOf(item.key);
+      const record = decodeRecord(access, key, item.value);
+      for (const index of indexes) {
+        const { field, reason = "" } = arrayMisfitOf(index, record) ?? {};
+        if (field !== undefined)
+          throw new NotIndexableError({ collection: access.name, index: index.name, key, field }, reason);
       }
-    },
-    { signal },
-  );
-  for (const { name } of indexes) settle(access, `sample ${name}`);
+      if ((sizeBytes += item.value.length) >= SAMPLE.bytes) break;
+    }
+    for (const index of indexes) sampled.add(index);
+  };
+  await access.loosely(check, { signal });
 }

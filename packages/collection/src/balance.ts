@@ -5,7 +5,7 @@
 import { createHash } from "node:crypto";
 import type { SignalOptions } from "@holdfast/environment";
 import { jsonOf } from "@holdfast/environment/internal";
-import { checkArrays } from "./array-paths.ts";
+import { arrayMisfitOf } from "./array-paths.ts";
 import { readIndexes } from "./definitions.ts";
 import { entriesOf } from "./entries.ts";
 import { decodeRecord, ENTRIES, ownerOf, recordKeyOf, RECORDS } from "./layout.ts";
@@ -31,9 +31,8 @@ export async function countIfBalanced(
     const needed = await sumOver(read, RECORDS, ({ key: itemKey, value, expiresAtMs }) => {
       const key = recordKeyOf(itemKey);
       const record = { key, value: decodeRecord(store, key, value) };
-      for (const index of indexes) checkArrays(store, index, record, record);
       return indexes
-        .flatMap<unknown>((index) => entriesOf(index, record))
+        .flatMap<unknown>((index) => arrayMisfitOf(index, record.value) ?? entriesOf(index, record))
         .map((entry) => [entry, key, expiresAtMs]);
     });
     const stored = await sumOver(read, ENTRIES, ({ key, value, expiresAtMs }) => [

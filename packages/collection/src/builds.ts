@@ -7,7 +7,7 @@
  */
 import type { SignalOptions } from "@holdfast/environment";
 import { jsonOf } from "@holdfast/environment/internal";
-import { type Declared, warnOfForeignForms } from "./declared.ts";
+import type { Declared } from "./declared.ts";
 import { checkDeclared, type Index, infosOf, named, readIndexes, writeIndexes } from "./definitions.ts";
 import { IndexError, NotIndexableError, NotUniqueError } from "./errors.ts";
 import { fillIndexes } from "./fill.ts";
@@ -24,7 +24,6 @@ export async function declareIndexes(
   options: CollectionWorkOptions,
 ): Promise<void> {
   const { signal } = options;
-  for (const index of declared) warnOfForeignForms(store, index);
   const addMissing = async (items: Writes): Promise<readonly Index[]> => {
     const indexes = await readIndexes(items);
     for (const index of indexes) checkDeclared(store, index, declared);
@@ -124,7 +123,7 @@ async function beginBuild(items: Writes, added: readonly Declared[]): Promise<re
   const build = newId();
   const indexes = [
     ...(await readIndexes(items)),
-    ...added.map((index) => ({ ...index, id: newId(), build })),
+    ...added.map(({ mixedTypes: _ofHandle, ...index }) => ({ ...index, id: newId(), build })),
   ];
   if (infosOf(indexes).length > INDEXES_MAX)
     throw new RangeError(

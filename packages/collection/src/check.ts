@@ -3,6 +3,7 @@
  * writers are not blocked.
  */
 import type { SignalOptions } from "@holdfast/environment";
+import { arrayMisfitOf } from "./array-paths.ts";
 import { countIfBalanced } from "./balance.ts";
 import { type Index, readIndexes } from "./definitions.ts";
 import { entriesOf, hasEntry } from "./entries.ts";
@@ -62,7 +63,8 @@ async function examineRecord({ subject, items, indexes }: View, item: Item): Ret
   const record = { key, value: decodeRecord(subject, key, item.value) };
   const problems: IndexProblem[] = [];
   for (const index of indexes) {
-    const entries = index.build === undefined ? entriesOf(index, record) : [];
+    const entries =
+      index.build === undefined ? (arrayMisfitOf(index, record.value) ?? entriesOf(index, record)) : [];
     if (!Array.isArray(entries)) problems.push({ index: index.name, key, kind: "invalid" });
     else if ((await items.getMany(entries)).some((value) => (value && ownerOf(value)) !== key))
       problems.push({ index: index.name, key, kind: "missing" });

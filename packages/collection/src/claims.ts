@@ -4,6 +4,7 @@
  * In a program's transaction, a claim on another record's entry is deferred: a later write may free the entry, as when
  * two records swap values. If the claim is still deferred at the end, the transaction fails.
  */
+import { arrayMisfitOf } from "./array-paths.ts";
 import type { Index } from "./definitions.ts";
 import { entriesOf, type StoredRecord } from "./entries.ts";
 import { NotIndexableError, NotUniqueError } from "./errors.ts";
@@ -38,7 +39,8 @@ const waitingInAttempts: WeakMap<object, Map<string, Waiting>> = new WeakMap();
 
 /** The entries that a record needs. @throws {@link NotIndexableError} */
 export function claimsOf(subject: Subject, index: Index, record: StoredRecord): Claim[] {
-  const [entries, { key, expiresAtMs }] = [entriesOf(index, record), record];
+  const { key, value, expiresAtMs } = record;
+  const entries = arrayMisfitOf(index, value) ?? entriesOf(index, record);
   if (Array.isArray(entries)) return entries.map((entry) => ({ index, entry, key, expiresAtMs }));
   throw new NotIndexableError(
     { collection: subject.name, index: index.name, key, field: entries.field },

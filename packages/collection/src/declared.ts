@@ -5,6 +5,7 @@
 import {
   checkBoolean,
   checkText,
+  described,
   integerIn,
   objectWith,
   outOfRange,
@@ -12,12 +13,10 @@ import {
   wrongType,
 } from "@holdfast/environment/internal";
 import { checkedLater, checkName } from "./options.ts";
-import type { Subject } from "./ports.ts";
 import type { ConditionValue, FieldOptions, IndexDeclaration, IndexInfo } from "./types.ts";
-import { warnOnce } from "./warnings.ts";
 
-/** The declaration of an index, validated and normalised. */
-export type Declared = Omit<IndexInfo, "state">;
+/** The declaration of an index, validated and normalised. `mixedTypes` belongs to a handle, and is not stored. */
+export type Declared = Omit<IndexInfo, "state"> & { readonly mixedTypes?: true };
 
 /** A field as a declaration has it. */
 export type Field = FieldOptions & { readonly path: string };
@@ -32,33 +31,44 @@ const FIELD_OPTIONS = {
   descending: checkBoolean,
 };
 
-/** Patterns by which other databases put index options into a field's name, each with the form to use here. */
+/** The signs by which other databases put options into a path, each with what to do here. */
 const FOREIGN_FORMS: readonly (readonly [RegExp, string])[] = [
-  [/^\*|\[\*?\]|\.(?:\$\*?\*?|\*)(?:\.|$)/, "{ path, each: true }"],
-  [/[\s:]desc$|:\s*-1$/i, "{ path, descending: true }"],
-  [/^(?:lower|upper)\(|\snocase$/i, "{ path, ignoreCase: true }"],
-  [/\snulls (?:first|last)$/i, "{ path, nulls: true }"],
-  [/^&/, "unique: true"],
-  [/^\[.*\+|,|[\s:]asc$/i, "one plain path for each field"],
+  [/^\s*\+\+/, "leave it out, because add() makes the keys"],
+  [/,|\S\+\S|^\[.*\+/, 'list the fields one by one, as in ["a", "b"]'],
+  [/^\$\.|^\/|->|\[\d+\]/, 'write a path such as "address.city" or "logins.0"'],
+  [/\*|\[|(?:^|\.)\$(?:\.|$)/, "declare the plain path as { path, each: true }"],
+  [/^&|[\s:]unique$/i, "declare the plain path, and unique: true"],
+  [/^-|[\s:]desc(?:ending)?$|:\s*-1$/i, "declare { path, descending: true }"],
+  [/^(?:lower|upper)\(|\snocase$/i, "declare { path, ignoreCase: true }"],
+  [/\snulls (?:first|last)$/i, "declare { path, nulls: true }"],
+  [/^\w+\(.*\)$/, "store the result in a field, and index that"],
+  [/^[\s+]|\s$|[\s:]asc(?:ending)?$|:\s*1$/i, "declare the plain path"],
 ];
 
-export function declaredOf(indexes: unknown = {}): readonly Declared[] {
+const INDEX_OPTIONS = {
+  fields: checkedLater,
+  unique: checkBoolean,
+  where: objectWith(),
+  literalPaths: checkBoolean,
+  mixedTypes: checkBoolean,
+};
+
+/** @param defaults - An export describes stored indexes, so its paths are literal. */
+export function declaredOf(
+  indexes: unknown = {},
+  defaults: Pick<IndexDeclaration, "literalPaths"> = {},
+): readonly Declared[] {
   if (typeof indexes !== "object" || indexes === null || Symbol.iterator in indexes)
     throw wrongType("indexes", 'an object such as { email: { fields: ["email"] } }', indexes);
   return Object.entries(indexes).map(([name, declaration]) => {
     checkName("the name of an index", name);
     const place = `indexes.${name}`;
-    const checks = { fields: checkedLater, unique: checkBoolean, where: objectWith() };
-    const {
-      fields,
-      unique = false,
-      where = {},
-    } = strictOptionsOf<IndexDeclaration>(declaration, checks, place);
-    return {
-      name,
-      ...shapeOf(fieldsOf(`${place}.fields`, fields), conditionsOf(`${place}.where`, where)),
-      unique,
-    };
+    const own = strictOptionsOf<IndexDeclaration>(declaration, INDEX_OPTIONS, place);
+    const { fields, unique = false, where = {}, literalPaths = defaults.literalPaths, mixedTypes } = own;
+    const shape = shapeOf(fieldsOf(`${place}.fields`, fields), conditionsOf(`${place}.where`, where));
+    if (literalPaths !== true)
+      for (const path of [...shape.fields, ...Object.keys(where)]) checkNotForeign(place, path);
+    return { name, ...shape, unique, ...(mixedTypes === true && { mixedTypes }) };
   });
 }
 
@@ -88,17 +98,13 @@ export function declarationOf({ fields, fieldOptions, unique, where }: Declared)
   return { fields: own, unique, ...(where && { where }) };
 }
 
-/**
- * Warns of a field name that looks like the index syntax of another database. It is no error, because an existing
- * program may really have such a field.
- */
-export function warnOfForeignForms(subject: Subject, { name, fields }: Declared): void {
-  for (const field of fields) {
-    const [, form] = FOREIGN_FORMS.find(([pattern]) => pattern.test(field)) ?? [];
-    if (form === undefined) continue;
-    const text = `the index "${name}" of "${subject.name}" holds only records with a field that is named "${field}": if that is the syntax of another database, declare ${form}`;
-    warnOnce(subject, { code: "mistake.index", topic: `form ${name} ${field}`, text });
-  }
+/** Refuses a path in the index syntax of another database. As a field's name, it would match no record. */
+function checkNotForeign(place: string, path: string): void {
+  const [, advice] = FOREIGN_FORMS.find(([pattern]) => pattern.test(path)) ?? [];
+  if (advice === undefined) return;
+  throw new RangeError(
+    `${place} has the path ${described(path)}, which looks like the syntax of another database: ${advice}; or add literalPaths: true if a field has this name`,
+  );
 }
 
 function fieldsOf(name: string, given: IndexDeclaration["fields"]): readonly Field[] {
@@ -138,8 +144,6 @@ function pathOf(name: string, given: unknown): string {
   // The cast is safe: `checkText` checks the type.
   const path = given as string;
   checkText(name, path);
-  if (path.startsWith("-"))
-    throw new RangeError(`${name} begins with a dash: to sort downwards, declare { path, descending: true }`);
   if (path.length <= PATH_LENGTH_MAX && !path.split(".").includes("")) return path;
   throw outOfRange(
     name,

@@ -70,7 +70,7 @@ export function descriptionOf(given: object, keyPrefix: string): Description {
     { indexes: objectWith(), migrations: objectWith() },
     "it",
   );
-  const [declared, positions] = [declaredOf(indexes), Object.entries(migrations)];
+  const [declared, positions] = [declaredOf(indexes, { literalPaths: true }), Object.entries(migrations)];
   integerIn(0, INDEXES_MAX)("the number of indexes", declared.length);
   integerIn(0, MIGRATIONS_MAX)("the number of migrations", positions.length);
   return {

@@ -7,7 +7,6 @@
  * entry. If the counts differ, a *checked* pass follows, which reads each entry first and names the duplicates.
  */
 import { hasCode, jsonOf, type SignalOptions } from "@holdfast/environment/internal";
-import { checkArrays } from "./array-paths.ts";
 import { type Claim, claimsOf, moveEntries } from "./claims.ts";
 import { type Index, named, readIndexes, writeIndexes } from "./definitions.ts";
 import { NotUniqueError } from "./errors.ts";
@@ -62,7 +61,6 @@ function stepOver(store: Store, items: Writes, { build, own, isBlind, isFirst }:
     visit(record) {
       let sizeBytes = 0;
       for (const index of own) {
-        checkArrays(store, index, record, record);
         const claims = claimsOf(store, index, record);
         if (index.unique && (claims.length === 0 || record.expiresAtMs !== undefined)) isCountable = false;
         for (const claim of claims) {

@@ -11,7 +11,7 @@ import {
 import { USER_KEY_BYTES_MAX } from "@holdfast/item-store/internal";
 import { checkNoneWaits } from "./claims.ts";
 import type { Declared } from "./declared.ts";
-import { checkDeclared, type Index, readIndexes, readyIndex } from "./definitions.ts";
+import { checkDeclared, type Index, named, readIndexes, readyIndex } from "./definitions.ts";
 import { entriesOf, hasEntry } from "./entries.ts";
 import { IndexError } from "./errors.ts";
 import { decodeRecord, ownerOf, RECORDS, VALUES_END } from "./layout.ts";
@@ -28,7 +28,7 @@ import {
   spanOfIndex,
 } from "./ranges.ts";
 import type { CursorOptions, IndexRange, IndexValue, KeyedRecord, RecordPage } from "./types.ts";
-import { checkTypes } from "./value-types.ts";
+import { checkTypes, type Query } from "./value-types.ts";
 
 /** A scan holds this many records at a time. */
 const SCAN_PAGE_COUNT = 100;
@@ -72,7 +72,7 @@ export class CollectionIndex<
       const key = beginningOf(index, "prefix", prefix) + VALUES_END;
       return andThen(Buffer.byteLength(key) > USER_KEY_BYTES_MAX ? undefined : items.get(key), (value) =>
         value === undefined
-          ? andThen(checkTypes(this.#access, items, { index, range: { prefix }, isEmpty: true }), () => [])
+          ? andThen(this.#checkTypes(items, { index, range: { prefix }, isEmpty: true }), () => [])
           : this.#recordsOf(items, index, [{ key, value }]),
       );
     };
@@ -131,7 +131,7 @@ export class CollectionIndex<
         for (;;) {
           const index = await this.#index(items);
           const count = await countSpan(items, this.#spanOf(index, range));
-          await checkTypes(access, items, { index, range, isEmpty: count === 0 });
+          await this.#checkTypes(items, { index, range, isEmpty: count === 0 });
           if ((await this.#index(items)).id === index.id) return count;
         }
       }, range);
@@ -165,7 +165,7 @@ export class CollectionIndex<
       }
       const { index, entries, scan } = open;
       const found = await take(entries, count);
-      if (count === 1) await checkTypes(access, items, { index, range, found, isEmpty: found.length === 0 });
+      if (count === 1) await this.#checkTypes(items, { index, range, found, isEmpty: found.length === 0 });
       return { records: await this.#recordsOf(items, index, found, scan), isLast: found.length < count };
     };
     try {
@@ -269,6 +269,10 @@ export class CollectionIndex<
     });
   }
 
+  #checkTypes(items: QueryReads, query: Query): MaybePromise<void> {
+    return named(this.#declared, this.#name)?.mixedTypes === true ? undefined : checkTypes(items, query);
+  }
+
   #spanOf(index: Index, range: IndexRange<readonly unknown[]>): ItemRanges {
     const span = spanOfIndex(index, range);
     if (this.#access.attempt !== undefined) checkNoneWaits(this.#access, (entry) => spanHas(span, entry));
@@ -281,7 +285,7 @@ export class CollectionIndex<
     range: IndexRange<readonly unknown[]> & CursorOptions,
   ): MaybePromise<RecordPage<T>> {
     return andThen(readPage(items, this.#spanOf(index, range), range), ({ found, cursor }) => {
-      const checked = checkTypes(this.#access, items, { index, range, found, isEmpty: found.length === 0 });
+      const checked = this.#checkTypes(items, { index, range, found, isEmpty: found.length === 0 });
       return andThen(checked, () =>
         andThen(this.#recordsOf(items, index, found), (records) => ({ items: records, cursor })),
       );

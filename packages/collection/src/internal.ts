@@ -1,4 +1,4 @@
-export { warnOfStoredArrays } from "./array-paths.ts";
+export { checkStoredArrays } from "./array-paths.ts";
 export { declareIndexes, dropIndexes, rebuildIndexes, redeclarer } from "./builds.ts";
 export type { Declaration } from "./declaration.ts";
 export { checkDeclared, readIndexes } from "./definitions.ts";
@@ -25,4 +25,4 @@ export {
   type MigrationsMismatch,
 } from "./description.ts";
 export { packerOf } from "./validator.ts";
-export { isBoundTypeError } from "./value-types.ts";
+export { isValueTypeError } from "./value-types.ts";

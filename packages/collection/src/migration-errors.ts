@@ -25,8 +25,7 @@ export function nameRecord(
   const record =
     key === undefined || key === named ? "that record" : recordOf({ collection: subject.name, key });
   const place = visible(`the migration "${name}" failed at ${record}`);
-  if (!isError(error) || Object.isFrozen(error))
-    return warnOnce(subject, { code: "migration.failed", topic: place, text: place });
+  if (!isError(error) || Object.isFrozen(error)) return warnOnce("migration.failed", place);
   const original = originals.get(error) ?? { message: error.message, stack: String(error.stack) };
   originals.set(error, original);
   const message = `${original.message} (${place})`;

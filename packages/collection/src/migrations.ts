@@ -69,7 +69,7 @@ export async function unfinishedOf(
   const lastBegun = positions.findLastIndex((position) => position !== undefined);
   if (first !== undefined && migrations.indexOf(first) < lastBegun) {
     const text = `the migration "${first.name}" of "${store.name}" runs after "${migrations[lastBegun]?.name}", which has run already, although the list has it earlier: add new migrations at the end`;
-    warnOnce(store, { code: "migration.late", topic: `late ${first.name}`, text });
+    warnOnce("migration.late", text);
   }
   return unfinished;
 }

@@ -40,16 +40,6 @@ export interface LastingReads {
   release(): void;
 }
 
-/**
- * The codes of warnings.
- *
- * - `mistake.type`: a query has a value of another type than the index holds.
- * - `mistake.index`: an indexed path leads through an array, or has the syntax of another database.
- * - `migration.failed`: a migration has thrown a value that cannot carry the record's key.
- * - `migration.late`: a migration runs out of its order.
- */
-export type WarningCode = `mistake.${"type" | "index"}` | `migration.${"failed" | "late"}`;
-
 /** The encoding of records. */
 export interface RecordCodec extends Codec<unknown> {
   /** Encodes a record. `copy` is what `decode` would make of the result, if that is known without decoding. */
@@ -63,8 +53,6 @@ export interface Subject {
   readonly codec: RecordCodec;
   /** The clock by which items expire. */
   wallMs(): number;
-  /** Reports a probable mistake; by default as a warning of the process. Each cause is reported once to the same function. */
-  readonly warn?: ((code: WarningCode, text: string) => void) | undefined;
   /** Present if the items are reached through a program's transaction. */
   readonly attempt?: Attempt | undefined;
 }

@@ -121,6 +121,10 @@ export interface IndexDeclaration<T = unknown> {
   readonly where?:
     | { readonly [Path in FieldOf<T>]?: Extract<ValueAt<T, Path>, ConditionValue> | null }
     | undefined;
+  /** If true, paths such as "price, net" or "*tags" are the names of fields. Otherwise they are refused as the syntax of another database. */
+  readonly literalPaths?: boolean | undefined;
+  /** If true, this handle may ask for a value of a type that the field does not hold at present. Otherwise that is a `TypeError`. */
+  readonly mixedTypes?: boolean | undefined;
 }
 
 /** Indexes by their names. */

@@ -1,7 +1,6 @@
 /* Writes records together with their entries. Every change of a record passes through here. */
 import { invariant } from "@holdfast/environment";
 import type { Bytes } from "@holdfast/item-store";
-import { checkArrays } from "./array-paths.ts";
 import { type Claim, claimsOf, moveEntries } from "./claims.ts";
 import { checkKept, type Declaration } from "./declaration.ts";
 import { type Index, readIndexes } from "./definitions.ts";
@@ -123,7 +122,6 @@ function endOf(subject: Subject, { expiresMs, expiresAtMs }: Change): number | u
  * record cannot be indexed.
  */
 function addMoves(subject: Subject, index: Index, { before, after }: Transition, moves: Moves): void {
-  if (after !== undefined) checkArrays(subject, index, after, before);
   if (before === undefined) {
     if (after !== undefined) moves.wanted.push(...claimsOf(subject, index, after));
     return;

@@ -1,28 +1,33 @@
 /*
- * Detects query values of the wrong type, such as text from a request for a field of dates. They would silently select
+ * Refuses query values of the wrong type, such as text from a request for a field of dates. They would silently select
  * no record. An index declares no types, so the type of a field is taken from its entries.
  */
 import { Buffer } from "node:buffer";
 import { andThen, isError, type MaybePromise } from "@holdfast/environment/internal";
 import { USER_KEY_BYTES_MAX } from "@holdfast/item-store/internal";
 import type { Index } from "./definitions.ts";
-import type { Item, QueryReads, Subject } from "./ports.ts";
+import type { Item, QueryReads } from "./ports.ts";
 import { beginningOf, BOUNDS, valuesOfBound } from "./ranges.ts";
 import { typeNameOf } from "./sortable.ts";
-import type { IndexRange } from "./types.ts";
-import { isSettled, settle, warnOnce } from "./warnings.ts";
+import type { CursorOptions, IndexRange } from "./types.ts";
 
-const REFUSAL = /\bthe bound "\w+" is /;
+const REFUSAL = /\bbut the field .* holds .*: convert the (?:bound|value)$/;
+
+/**
+ * The fields of each stored index that were seen to hold a type. Empty results are common, so an exact value is checked
+ * only until then.
+ */
+const heldTypes: WeakMap<Index, Set<string>> = new WeakMap();
 
 /** True for the refusal of {@link checkTypes}, which is a plain `TypeError` like all misuse. */
-export function isBoundTypeError(error: unknown): error is TypeError {
+export function isValueTypeError(error: unknown): error is TypeError {
   return isError(error) && REFUSAL.test(error.message);
 }
 
 /** A query of an index that has run, and whose values are now checked for having the wrong type. */
-interface Query {
+export interface Query {
   readonly index: Index;
-  readonly range: IndexRange<readonly unknown[]>;
+  readonly range: IndexRange<readonly unknown[]> & Pick<CursorOptions, "cursor">;
   /**
    * The index entries that the query has already read. If one has the same type as the query's value, the type check
    * needs no further read.
@@ -37,12 +42,8 @@ interface Query {
  */
 type Types = Readonly<Record<"given" | "held", string>>;
 
-/**
- * Warns if an exact value has the wrong type. A program may look for such a value on purpose.
- *
- * @throws TypeError if a field has values, and none has the type of its bound.
- */
-export function checkTypes(subject: Subject, items: QueryReads, query: Query): MaybePromise<void> {
+/** @throws TypeError if a field has values, and none has the type of its bound or of its exact value. */
+export function checkTypes(items: QueryReads, query: Query): MaybePromise<void> {
   const { index, range, isEmpty } = query;
   const { prefix = [], startsWith } = range;
   let checked: MaybePromise<void> = undefined;
@@ -63,15 +64,16 @@ export function checkTypes(subject: Subject, items: QueryReads, query: Query): M
       });
   }
   const values = startsWith === undefined ? prefix : [...prefix, startsWith];
-  for (const [at, value] of isEmpty ? values.entries() : []) {
-    // The query has found nothing, perhaps because a value has the wrong type. Empty results are common, so this check
-    // reads the index only until each field has been checked once for each type of value.
-    const topic = `type ${index.name} ${at} ${typeof value}`;
-    if (isSettled(subject, topic)) continue;
+  // A later page is empty because its records are gone, and not because of a type.
+  for (const [at, value] of isEmpty && !range.cursor ? values.entries() : []) {
+    const topic = `${at} ${typeof value}`;
+    if (heldTypes.get(index)?.has(topic) === true) continue;
     check(values.slice(0, at + 1), ({ given, held }) => {
-      if (given === held) return settle(subject, topic);
-      const text = `the index "${index.name}" of "${subject.name}" was asked for ${given}, but its field ${index.fields[at]} holds ${held}: convert the value`;
-      warnOnce(subject, { code: "mistake.type", topic, text });
+      if (given !== held)
+        throw new TypeError(
+          `the index "${index.name}" was asked for ${given}, but the field ${index.fields[at]} holds ${held}: convert the value`,
+        );
+      heldTypes.set(index, (heldTypes.get(index) ?? new Set<string>()).add(topic));
     });
   }
   return checked;

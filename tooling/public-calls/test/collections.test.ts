@@ -76,7 +76,13 @@ testRefusals({
   ...optionsOf(
     "an index",
     (given) => db.collection("users", { indexes: { name: { fields: ["name"], ...given } } }),
-    [argument("fields", ["name"]), flag("unique"), argument("where", {}, "object", "undefined")],
+    [
+      argument("fields", ["name"]),
+      flag("unique"),
+      flag("literalPaths"),
+      flag("mixedTypes"),
+      argument("where", {}, "object", "undefined"),
+    ],
   ),
   ...optionsOf(
     "a field of an index",

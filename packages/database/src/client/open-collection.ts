@@ -13,7 +13,7 @@ import {
 import { streamOfCall } from "../calls/call-errors.ts";
 import { subjectOf } from "../collection/called-store.ts";
 import { CollectionCalls, type Surroundings } from "../collection/calls.ts";
-import { AS_ENCODED, type DatasetCalls, openingOf, openOver, warnerOf } from "../collection/handle.ts";
+import { AS_ENCODED, type DatasetCalls, openingOf, openOver } from "../collection/handle.ts";
 import type { CollectionOptions } from "../collection/types.ts";
 import { plainRefusal } from "../open-dataset.ts";
 import { onlySignal } from "../options.ts";
@@ -50,7 +50,7 @@ export async function openCollection(
   if (!isCollection(info)) throw plainRefusal(name);
   const dataset = new RemoteDataset(client.connection, { name, id: info.id });
   const parts = {
-    subject: { ...subjectOf(name), warn: warnerOf(client) },
+    subject: subjectOf(name),
     dataset,
     line: new CallLine(client.line, info.id),
     calls: new CollectionCalls(client, own),

@@ -4,6 +4,7 @@ import { MigrationPendingError } from "@holdfast/collection/errors";
 import {
   checkDeclared,
   checkSchema,
+  checkStoredArrays,
   type Declaration,
   declaredOf,
   declareIndexes,
@@ -19,18 +20,11 @@ import {
   redeclarer,
   runMigrations,
   type Store,
-  type Subject,
   unfinishedOf,
-  warnOfStoredArrays,
   WORK_OPTIONS,
   type WriteAccess,
 } from "@holdfast/collection/internal";
-import {
-  checkBoolean,
-  type OptionChecks,
-  strictOptionsOf,
-  warnProgrammer,
-} from "@holdfast/environment/internal";
+import { checkBoolean, type OptionChecks, strictOptionsOf } from "@holdfast/environment/internal";
 import { type Codec, DecodedWatcher, type Watcher, type WatchEvent } from "@holdfast/item-store/internal";
 import { type KeyWatchOptions, WATCH_OPTIONS } from "../items.ts";
 import { checkedLater, DURABILITY_OPTIONS, onlySignal } from "../options.ts";
@@ -93,19 +87,6 @@ interface Opened {
   readonly declaration: Declaration;
 }
 
-const warnersOfLocations: WeakMap<object, Subject["warn"]> = new WeakMap();
-
-/**
- * The warning function of a location. All its handles share one, so a program that opens a collection for each request
- * is still warned only once.
- */
-export function warnerOf(location: object): Subject["warn"] {
-  const warn: Subject["warn"] =
-    warnersOfLocations.get(location) ?? ((code, text) => warnProgrammer(code, text));
-  warnersOfLocations.set(location, warn);
-  return warn;
-}
-
 /** Checks all options before anything is created. */
 export function openingOf(options: CollectionOptions | undefined): Opening {
   if (Object(options).schema !== undefined) throw new TypeError(NO_SCHEMA);
@@ -132,7 +113,7 @@ export async function openOver(
     await declareIndexes(store, indexes, options);
   };
   await prepare(own);
-  await warnOfStoredArrays(store, indexes, own);
+  await checkStoredArrays(store, indexes, own);
   const redeclare = redeclarer(accessors.unordered);
   const declaration: Declaration = {
     indexes,

@@ -12,7 +12,7 @@ import { RECORD_CODEC } from "../structured/codec.ts";
 import { JOIN, type Joinable } from "../transaction-types.ts";
 import { handleAccess, snapshotAccess, transactionAccess, unorderedStore } from "./access.ts";
 import { CollectionCalls } from "./calls.ts";
-import { AS_ENCODED, openingOf, openOver, warnerOf } from "./handle.ts";
+import { AS_ENCODED, openingOf, openOver } from "./handle.ts";
 import type { Collection, CollectionOptions } from "./types.ts";
 
 /** Opens a collection of a database. The caller must run this within `scope.call`, so that `close` waits for it. */
@@ -27,7 +27,7 @@ export async function openCollection(
   const own = openingOf(options);
   const opened = await openCollectionParts(withinCall(home).scope, name, { durability, ...own });
   const parts = { ...opened, scope, encoding: AS_ENCODED };
-  const subject = { name, codec: RECORD_CODEC, wallMs: () => shared.wallMs(), warn: warnerOf(shared) };
+  const subject = { name, codec: RECORD_CODEC, wallMs: () => shared.wallMs() };
   const reporter = new CallReporter(shared, { collection: name });
   const calls = new CollectionCalls({ clock: shared, bodies: bodiesOf(shared), reporter }, own);
   const collection = { subject, parts, calls };

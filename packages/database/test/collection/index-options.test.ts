@@ -4,7 +4,6 @@ import * as z from "zod";
 import { all, openHere } from "../stage.ts";
 import { type Post, POST_INDEXES, postsOf } from "./posts.ts";
 import { keysOf } from "./users.ts";
-import { collectWarnings } from "./warnings.ts";
 
 const NOT_UNIQUE = { code: "ERR_HOLDFAST_NOT_UNIQUE" };
 
@@ -149,19 +148,54 @@ test.each<[object, string]>([
 });
 
 test.each([
-  ["*tags", "each: true"],
-  ["tags[]", "each: true"],
-  ["b desc", "descending: true"],
+  ...["*tags", "tags[]", "items[].sku", "items.*.id", "items.$.id", "tags.$**"].map((path) => [
+    path,
+    "each: true",
+  ]),
+  ...["b desc", "-created", "b: -1"].map((path) => [path, "descending: true"]),
+  ...["[a+b]", "a+b", "a, b"].map((path) => [path, "one by one"]),
+  ...["$.a", "/a/b", "a->b", "a[0]"].map((path) => [path, '"address.city"']),
+  ...["a ASC", " a", "+a"].map((path) => [path, "declare the plain path"]),
+  ["++id", "add()"],
   ["lower(email)", "ignoreCase: true"],
+  ["length(name)", "store the result"],
+  ["a NULLS FIRST", "nulls: true"],
   ["&email", "unique: true"],
-])("the field %s causes a warning that names the option", async (field, option) => {
-  const [db, warnings] = [await openHere(":memory:"), collectWarnings()];
+])("the path %j is refused with the right way, unless it is declared literal", async (path = "", advice) => {
+  const db = await openHere(":memory:");
+  const declare = (index: object) =>
+    db.collection("posts", { indexes: { index: { fields: ["at"], ...index } } });
 
-  await db.collection("posts", {
-    indexes: { index: { fields: [field] }, other: { fields: ["first name"] } },
-  });
+  for (const index of [{ fields: [path] }, { fields: [{ path, each: true }] }, { where: { [path]: 1 } }])
+    await expect(declare(index)).rejects.toThrow(advice);
+  expect(await db.datasets()).toEqual(["main"]);
 
-  expect(warnings).toEqual([expect.stringContaining(option)]);
+  const posts = await declare({ fields: [path], literalPaths: true });
+  await posts.put(
+    "a",
+    path.split(".").reduceRight<object | number>((value, name) => ({ [name]: value }), 1) as never,
+  );
+  expect(await posts.by("index").get(1)).toMatchObject({ key: "a" });
+});
+
+test("the usual names of fields and columns are paths", async () => {
+  const db = await openHere(":memory:");
+  const fields = [
+    "first name",
+    "Price (EUR)",
+    "km/h",
+    "R&D",
+    "@type",
+    "$id",
+    "og:image",
+    "e-mail",
+    "desc",
+    "größe",
+  ];
+
+  const things = await db.collection("things", { indexes: { index: { fields } } });
+
+  expect(await things.indexes()).toMatchObject([{ fields }]);
 });
 
 test("the types of queries follow the options", async () => {

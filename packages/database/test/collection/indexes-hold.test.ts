@@ -3,7 +3,6 @@ import { deferred } from "@holdfast/environment/internal";
 import { expect, test } from "vitest";
 import { all, openHere } from "../stage.ts";
 import { keysOf, manyUsers, openUsers, type User, usersOf } from "./users.ts";
-import { collectWarnings } from "./warnings.ts";
 
 const [EARLY, LATE] = [new Date("2019-01-01"), new Date("2030-01-01")];
 const MIDDLE = new Date("2026-01-01");
@@ -46,69 +45,71 @@ test.each([
 });
 
 test.each([false, true])(
-  "an exact value of the wrong type finds nothing, and warns once (unique: %s)",
+  "an exact value of the wrong type is refused each time (unique: %s)",
   async (unique) => {
-    const [db, warnings] = [await openHere(":memory:"), collectWarnings()];
-    const fields = ["customer"];
-    const indexes = { got: { fields, unique }, counted: { fields }, begun: { fields }, right: { fields } };
-    const orders = await db.collection("orders", { indexes });
-    expect(await orders.by("got").get("7")).toBeUndefined();
+    const db = await openHere(":memory:");
+    const orders = await db.collection("orders", { indexes: { customer: { fields: ["customer"], unique } } });
+    const index = orders.by("customer");
+    expect(await index.get("7")).toBeUndefined();
     await orders.put("first", { customer: 7 });
 
     for (let round = 0; round < 2; round += 1) {
-      expect(await orders.by("got").get("7")).toBeUndefined();
-      expect(await orders.by("counted").count({ prefix: [true] })).toBe(0);
-      expect(await all(orders.by("begun").scan({ startsWith: "7" }))).toEqual([]);
-      expect(await orders.by("right").get(8n)).toBeUndefined();
+      await expect(index.get("7")).rejects.toThrow("asked for text, but the field customer holds a number");
+      await expect(index.count({ prefix: [true] })).rejects.toThrow("asked for a boolean");
+      await expect(all(index.scan({ startsWith: "7" }))).rejects.toThrow(TypeError);
+      await expect(index.deleteRange({ prefix: ["7"] })).rejects.toThrow(TypeError);
+      await expect(db.transaction((tx) => tx.in(orders).by("customer").get("7"))).rejects.toThrow(TypeError);
+      expect(await index.get(8n)).toBeUndefined();
     }
-
-    expect(warnings).toEqual([
-      expect.stringMatching(/^mistake.type .*"got" .* asked for text, but its field customer holds a number/),
-      expect.stringMatching(/"counted" .* asked for a boolean/),
-      expect.stringMatching(/"begun" .* asked for text/),
-    ]);
   },
 );
 
-test.each([[[{ address: "a" }]], [new Set([{ address: "a" }])], [new Map([["address", "a"]])]])(
-  "a unique index refuses a record whose path leads through elements (%#)",
-  async (logins) => {
-    const db = await openHere(":memory:");
-    const users = await db.collection("users", {
-      indexes: { login: { fields: ["logins.address"], unique: true } },
-    });
-    await users.put("ada", { logins: [] });
-    const refusal = { code: "ERR_HOLDFAST_NOT_INDEXABLE", facts: { field: "logins.address" } };
+test("a handle with mixedTypes may ask for a type that no record has yet", async () => {
+  const db = await openHere(":memory:");
+  const mixed = await db.collection("things", { indexes: { id: { fields: ["id"], mixedTypes: true } } });
+  const other = await db.collection("things", { indexes: { id: { fields: ["id"] } } });
+  await mixed.put("first", { id: 7 });
 
-    await expect(users.put("eve", { logins })).rejects.toMatchObject(refusal);
-    await expect(users.update("ada", () => ({ logins }))).rejects.toMatchObject(refusal);
+  expect([await mixed.by("id").get("a"), await mixed.by("id").count({ from: "a" })]).toEqual([undefined, 0]);
+  await expect(other.by("id").get("a")).rejects.toThrow(TypeError);
+  expect(await other.indexes()).toEqual([{ name: "id", fields: ["id"], unique: false, state: "ready" }]);
+});
 
-    expect(await all(users.scan())).toEqual([{ key: "ada", value: { logins: [] } }]);
-  },
-);
+const THROUGH_ARRAY = {
+  code: "ERR_HOLDFAST_NOT_INDEXABLE",
+  facts: { field: "logins.address" },
+  message: expect.stringContaining("each: true"),
+};
 
-test("a path through an array warns if the index is not unique, or the record was stored before", async () => {
-  const [db, warnings] = [await openHere(":memory:"), collectWarnings()];
-  const logins = [{ address: "a" }];
-  await (await db.collection("users")).put("ada", { logins });
+test.each([
+  [[{ address: "a" }], false],
+  [[{ address: "a" }], true],
+  [new Set([{ address: "a" }]), false],
+  [new Map([["address", "a"]]), true],
+])("an index refuses a record whose path leads through elements (%#)", async (logins, unique) => {
+  const db = await openHere(":memory:");
+  const users = await db.collection("users", { indexes: { login: { fields: ["logins.address"], unique } } });
+  await users.put("ada", { logins: [] });
+
+  await expect(users.put("eve", { logins })).rejects.toMatchObject(THROUGH_ARRAY);
+  await expect(users.update("ada", () => ({ logins }))).rejects.toMatchObject(THROUGH_ARRAY);
+
+  expect(await all(users.scan())).toEqual([{ key: "ada", value: { logins: [] } }]);
+});
+
+test("an index whose path leads through a stored array is not built, but one may name a position", async () => {
+  const db = await openHere(":memory:");
+  await (await db.collection("users")).put("ada", { logins: [{ address: "a" }] });
+
+  await expect(
+    db.collection("users", { indexes: { login: { fields: ["logins.address"] } } }),
+  ).rejects.toMatchObject(THROUGH_ARRAY);
   const users = await db.collection("users", {
-    indexes: {
-      login: { fields: ["logins.address"], unique: true },
-      tag: { fields: ["tags.name"] },
-      first: { fields: ["logins.0.address", "logins.length"], unique: true },
-    },
+    indexes: { first: { fields: ["logins.0.address", "logins.length"] } },
   });
 
-  await users.update("ada", (user) => ({ ...user, visits: 1 }));
-  await users.put("bob", { tags: [{ name: "red" }] });
-  await users.rebuild();
-
-  expect(await users.by("first").get(["a", 1])).toEqual({ key: "ada", value: { logins, visits: 1 } });
-  expect(await users.check()).toMatchObject({ problemsCount: 0 });
-  expect(warnings).toEqual([
-    expect.stringMatching(/^mistake.index .*"login" leaves out the record "ada" .* allows its duplicates/),
-    expect.stringMatching(/"tag" leaves out the record "bob"/),
-  ]);
+  expect(await users.by("first").get(["a", 1])).toMatchObject({ key: "ada" });
+  expect(await users.indexes()).toMatchObject([{ name: "first" }]);
 });
 
 async function withoutIndexes(removal: "rollback" | "dropIndex") {

@@ -34,6 +34,21 @@ test("a build reads no entry of a unique index over distinct values", async () =
   expect(await users.positions()).toBe(0);
 });
 
+test("a record that an earlier release stored without an entry, behind an array, is reported and can be replaced", async () => {
+  const [users, indexes] = [await unindexed(subject), { sku: { fields: ["items.sku"] } }];
+  const [value, refusal] = [{ items: [{ sku: "tea" }] }, { code: "ERR_HOLDFAST_NOT_INDEXABLE" }];
+  await users.build(indexes);
+  await users.dataset.put("r0", JSON.stringify(value));
+
+  await expect(users.checkSample(indexes)).rejects.toMatchObject(refusal);
+  await expect(users.write([{ key: "0", value }])).rejects.toMatchObject(refusal);
+  expect(await users.check()).toMatchObject({ problems: [{ index: "sku", key: "0", kind: "invalid" }] });
+  await users.write([{ key: "0", value: { items: { sku: "tea" } } }]);
+
+  await users.checkSample(indexes);
+  expect(await users.check()).toMatchObject({ entriesCount: 1, problemsCount: 0 });
+});
+
 test.for([
   { name: "lacks the field", change: { key: "00050", value: {} }, entriesCount: 99 },
   { name: "expires", change: { key: "00050", value: { email: "e" }, expiresMs: 1e6 }, entriesCount: 100 },

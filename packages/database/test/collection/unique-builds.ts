@@ -2,6 +2,7 @@
 import {
   applyChanges,
   checkIndexes,
+  checkStoredArrays,
   declaredOf,
   declareIndexes,
   readIndexes,
@@ -70,6 +71,8 @@ export function collectionIn(dataset: Dataset) {
         items.put(`b${index?.build}`, JSON.stringify({ after: `r${key}`, doneCount: 1 }));
       }),
     check: () => checkIndexes(plain, {}),
+    checkSample: (indexes: unknown) =>
+      checkStoredArrays({ ...plain, loosely: plain.read }, declaredOf(indexes), {}),
     positions: () => plain.read((items) => items.count({ prefix: "b" })),
   };
 }

@@ -1,5 +1,5 @@
 /* Reads the records of one page: by key or by an index, and of those the ones that contain a text. */
-import { folded, isBoundTypeError } from "@holdfast/collection/internal";
+import { folded, isValueTypeError } from "@holdfast/collection/internal";
 import type { Collection } from "@holdfast/database";
 import { utf8 } from "@holdfast/environment";
 import { type Content, HttpRefusal, markup } from "@holdfast/http/internal";
@@ -131,7 +131,7 @@ async function byIndex(
       try {
         return (await sorted.count({ ...probe, limit: 1, signal })) > 0;
       } catch (error) {
-        if (isBoundTypeError(error)) return false;
+        if (isValueTypeError(error)) return false;
         throw error;
       }
     },

@@ -13,7 +13,6 @@ import { Progress } from "../output/progress.ts";
 import { openVolume } from "../reach/joining.ts";
 import { openBesideMembers, type ReachOptions, withReadAccess } from "../reach/reach.ts";
 import { commandStore, restingStore } from "./command-store.ts";
-import { withPrintedWarnings } from "./printed-warnings.ts";
 
 /** The result for one collection. */
 export type CheckedCollection = CollectionCheck & { readonly name: string };
@@ -111,8 +110,7 @@ async function checkEach(
         );
       return store.read(body);
     };
-    const watched = withPrintedWarnings({ ...store, read }, isJson);
-    results.push({ name, ...(await checkIndexes(watched, {}).finally(() => progress.end())) });
+    results.push({ name, ...(await checkIndexes({ ...store, read }, {}).finally(() => progress.end())) });
   }
   return results;
 }

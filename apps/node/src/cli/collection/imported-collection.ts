@@ -21,7 +21,6 @@ import { counted } from "@holdfast/volume-node/light";
 import { isUnreadable } from "../reach/present-items.ts";
 import type { FoundCollection } from "../reach/with-items.ts";
 import { type CommandStore, commandStore } from "./command-store.ts";
-import { withPrintedWarnings } from "./printed-warnings.ts";
 import { parseRecord, parseRecordKey } from "./record-items.ts";
 
 /** The facts about an import that concern its collection. */
@@ -29,7 +28,6 @@ export interface CollectionImport {
   readonly dataset: string;
   readonly keyPrefix: Buffer | undefined;
   readonly isDryRun: boolean;
-  readonly isJson: boolean;
 }
 
 /** The number of records that are sampled at each end of an index to learn its types. An index sorts by type first. */
@@ -58,10 +56,7 @@ export class ImportedCollection {
     { access, info }: FoundCollection,
     command: CollectionImport,
   ): Promise<ImportedCollection> {
-    const collection = new ImportedCollection(
-      info && withPrintedWarnings(commandStore(access, info), command.isJson),
-      command,
-    );
+    const collection = new ImportedCollection(info && commandStore(access, info), command);
     await collection.#sampleIndexes();
     return collection;
   }

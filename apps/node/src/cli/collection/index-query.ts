@@ -7,7 +7,7 @@ import type {
   KeyedRecord,
   RecordPage,
 } from "@holdfast/collection";
-import { isBoundTypeError, RecordReader } from "@holdfast/collection/internal";
+import { isValueTypeError, RecordReader } from "@holdfast/collection/internal";
 import { STRUCTURED } from "@holdfast/database/light";
 import { utf8 } from "@holdfast/environment";
 import type { Entry } from "@holdfast/item-store";
@@ -22,8 +22,15 @@ import { structuredText } from "../output/structured-text.ts";
 import { withReadAccess } from "../reach/reach.ts";
 import { collectionNamed } from "../reach/with-items.ts";
 import { commandStore } from "./command-store.ts";
-import { withPrintedWarnings, withTypedForm } from "./printed-warnings.ts";
 import { outerValue } from "./record-items.ts";
+
+/** How to type a value, by the type that the index holds. */
+const FORMS: Readonly<Record<string, string>> = {
+  text: `text in double quotes, as in '"7"'`,
+  "a number": "a number without quotes, as in 7 or -0.5",
+  "a boolean": "true or false without quotes",
+  "a Date": "a date as in date:2027-01-31 or date:2027-01-31T12:00Z",
+};
 
 type Query = QueryOptions & { readonly index: string };
 
@@ -100,7 +107,7 @@ export function countByIndex(url: string, flags: Query): Promise<void> {
 }
 
 function withIndex(url: string, flags: Query, use: (opened: OpenedIndex) => Promise<void>): Promise<void> {
-  const { dataset, isJson } = target(url, flags);
+  const { dataset } = target(url, flags);
   return withReadAccess(url, reachOf(flags), async (access) => {
     const store = commandStore(
       access,
@@ -108,10 +115,10 @@ function withIndex(url: string, flags: Query, use: (opened: OpenedIndex) => Prom
       await pinnedSource(access, dataset),
     );
     const mayChange = (): boolean => !dataset.includes("@") && access.via !== "volume at rest";
-    const records = new RecordReader(withPrintedWarnings(store, isJson), []);
+    const records = new RecordReader(store, []);
     const info = (await records.indexes()).find(({ name }) => name === flags.index);
     await use({ index: records.by(flags.index), info, mayChange }).catch((cause: unknown) => {
-      if (isBoundTypeError(cause)) throw new UsageError(withTypedForm(cause.message), { cause });
+      if (isValueTypeError(cause)) throw new UsageError(withTypedForm(cause.message), { cause });
       // A TypeError from the query means that the values on the command line do not fit the index's fields, so it
       // becomes a usage error.
       throw cause instanceof TypeError
@@ -168,4 +175,12 @@ function parseValue(word: string): IndexValue | null {
 
 function itemOf({ key, value }: KeyedRecord): Entry {
   return { key: Buffer.from(utf8.encode(key)), value: outerValue(Buffer.from(STRUCTURED.encode(value))) };
+}
+
+/** Replaces the library's advice to convert a value with advice on how to write it on the command line. */
+function withTypedForm(message: string): string {
+  return message.replace(
+    /holds (text|a number|a boolean|a Date): convert the \w+$/,
+    (_, held: string) => `holds ${held}: write ${FORMS[held]}`,
+  );
 }

@@ -21,7 +21,6 @@ import {
 import type { AccessScan } from "@holdfast/volume-node";
 import { CommandAccess } from "@holdfast/volume-node/light";
 import { type CommandStore, commandStore } from "./command-store.ts";
-import { withPrintedWarnings } from "./printed-warnings.ts";
 import { innerKey, outerItem, outerValue, parseRecord, parseRecordKey } from "./record-items.ts";
 
 /** A range of records is deleted in several transactions. Each ends at the first of these limits. */
@@ -32,9 +31,9 @@ export class RecordAccess extends CommandAccess {
   readonly #store: CommandStore;
   readonly #answers: Map<object, unknown> = new Map();
 
-  constructor(inner: CommandAccess, info: DatasetInfo, isJson: boolean) {
+  constructor(inner: CommandAccess, info: DatasetInfo) {
     super(inner);
-    this.#store = withPrintedWarnings(commandStore(inner, info), isJson);
+    this.#store = commandStore(inner, info);
     this.#answerReads(inner);
     this.#answerWrites();
   }

@@ -18,7 +18,6 @@ import { Progress } from "../output/progress.ts";
 import { type ReachOptions, withAccess } from "../reach/reach.ts";
 import { collectionNamed } from "../reach/with-items.ts";
 import { type CommandStore, commandStore } from "./command-store.ts";
-import { withPrintedWarnings } from "./printed-warnings.ts";
 
 /** What to index. */
 export interface ReindexCommand extends ReachOptions {
@@ -88,10 +87,7 @@ async function build(
   info: DatasetInfo,
   { added, isJson, isQuiet }: ReindexCommand & { readonly added: ReturnType<typeof addedBy> },
 ): Promise<Built> {
-  const [store, progress] = [
-    withPrintedWarnings(commandStore(access, info), isJson),
-    new Progress({ mayRedraw: !isJson }),
-  ];
+  const [store, progress] = [commandStore(access, info), new Progress({ mayRedraw: !isJson })];
   const onProgress = ({ doneCount: records }: CollectionProgress): void => {
     if (isQuiet) return;
     progress.show(

@@ -59,7 +59,7 @@ export function withItems<T>(
     const info = await findCollection(access, place);
     if (info === undefined) return await work(access, { signal, hasRecords: false });
     const { RecordAccess } = await import("../collection/record-access.ts");
-    return await work(new RecordAccess(access, info, reach.isJson), {
+    return await work(new RecordAccess(access, info), {
       signal,
       hasRecords: true,
       collection: { info, access },

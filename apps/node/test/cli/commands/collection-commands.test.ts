@@ -140,7 +140,7 @@ test("a query with a value of another type than the index holds says how to writ
 
   for (const line of ["get", "scan --equals", "scan --prefix", "count --equals", "count --from"])
     expect(await told(`${line} 2026-03-02 --index at`)).toContain("holds a Date: write a date as in date:");
-  expect(JSON.parse(await told("count --index email --equals 7 --json")).warning.message).toContain(`'"7"'`);
+  expect(JSON.parse(await told("count --index email --equals 7 --json")).error.message).toContain(`'"7"'`);
   expect(await told("count --index rank --equals red --equals 7")).toBe("");
   expect(await told("get date:2026-02-30 --index at")).toContain("is not a date");
 });
