@@ -210,7 +210,7 @@ declare function textUpTo(lengthMax: number): Check;
 declare const U64_MAX: bigint;
 declare function wrongType(name: string, expected: string, value: unknown): TypeError;
 declare function isMisspelling(given: string, known: string): boolean;
-declare function checkUnknownFields(name: string, fields: object, known: object, isShared?: boolean): void;
+declare function checkUnknownFields(name: string, fields: object, known: object): void;
 declare function concatBytes(pieces: readonly Uint8Array[]): Uint8Array;
 declare function partitionPoint(count: number, isBefore: (index: number) => boolean): number;
 declare function after(step: Promise<void>, next: () => Promise<void> | void, failed?: (error: unknown) => void): Promise<void>;

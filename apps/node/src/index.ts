@@ -85,7 +85,6 @@ export {
   WriteLanes,
 } from "@holdfast/database";
 export type {
-  Cancellation,
   Logger,
   Origin,
   OriginEntry,

@@ -248,7 +248,7 @@ export class FreeSpace {
     checkBlocks("leastBlocks", leastBlocks);
     return await this.#atomically(async () => {
       const longest = 2 * this.#chunkBlocks - 1;
-      const range = { from: lengthKey(leastBlocks, 0n), to: lengthKey(longest, LAST_BLOCK), isReverse: true };
+      const range = { from: lengthKey(leastBlocks, 0n), to: lengthKey(longest, LAST_BLOCK), reverse: true };
       for await (const entry of this.#tree.scan(range)) {
         const extent = extentByLength(entry);
         if (extent === undefined || wholeChunks(extent, this.#chunkBlocks) !== undefined) continue;
@@ -298,7 +298,7 @@ export class FreeSpace {
     for await (const entry of this.#tree.scan({
       from: startKey(0n),
       to: startKey(end - 1n),
-      isReverse: true,
+      reverse: true,
     })) {
       const extent = extentByStart(entry);
       if (extent === undefined || extentEnd(extent) <= start) break;
@@ -508,7 +508,7 @@ export class FreeSpace {
       }
       shortest = extentByLength(await this.#tree.ceiling(lengthKey(lengthBlocks + 1, 0n)));
     }
-    const shorter = { from: lengthKey(0, 0n), to: lengthKey(blocks - 1, LAST_BLOCK), isReverse: true };
+    const shorter = { from: lengthKey(0, 0n), to: lengthKey(blocks - 1, LAST_BLOCK), reverse: true };
     for await (const entry of this.#tree.scan(shorter)) {
       const extent = extentByLength(entry);
       if (extent === undefined || extent.lengthBlocks <= (best?.run.lengthBlocks ?? 0)) break;
@@ -544,7 +544,7 @@ export class FreeSpace {
       gap !== undefined && end > gap.start ? wholeChunks(extentBetween(gap.start, end), chunk) : undefined;
     const isSettled = gap !== undefined && surplus !== undefined && extentCovers(gap, surplus);
     let best: Candidate | undefined = isSettled ? { extent, run: surplus } : undefined;
-    const shorter = { from: lengthKey(0, 0n), to: lengthKey(keptBlocks - 1, LAST_BLOCK), isReverse: true };
+    const shorter = { from: lengthKey(0, 0n), to: lengthKey(keptBlocks - 1, LAST_BLOCK), reverse: true };
     for await (const entry of this.#tree.scan(shorter)) {
       const other = extentByLength(entry);
       const isEnough = (best?.run.lengthBlocks ?? 0) >= Math.min(wanted, other?.lengthBlocks ?? 0);

@@ -182,7 +182,11 @@ export class ContinuousBackup {
     const { target, state: former } = (await continuous.record(signal)) ?? {};
     // A take-over resets the volume's backup state. It is refused while a process sends this database to another
     // address, because that process would lose its history there.
-    if (target && target !== this.#offer.target && (await volume.status(signal)).backup?.hasSender === true)
+    if (
+      target &&
+      target !== this.#offer.target &&
+      (await volume.status({ signal })).backup?.hasSender === true
+    )
       throw new BackupError(
         "ERR_HOLDFAST_BACKUP_CONFLICT",
         "another process sends the backup of this database, which last went to another address: stop that process first",

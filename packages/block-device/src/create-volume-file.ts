@@ -29,15 +29,12 @@ export interface CreateOptions {
    * of each block is slow, because the file system must allocate it. By default the file is filled with zeros.
    */
   readonly sparse?: boolean;
-  /** Another spelling of `sparse`. */
-  readonly isSparse?: boolean;
   /** Cancels the call. Bytes that were already written stay in the file. */
   readonly signal?: AbortSignal;
 }
 
 const CREATE_OPTIONS: OptionChecks<CreateOptions> = {
   sparse: checkBoolean,
-  isSparse: checkBoolean,
   signal: checkSignal,
 };
 
@@ -66,7 +63,7 @@ const SIZE_GRANULE_BYTES = 4096n;
 export async function createVolumeFile(
   path: string,
   size: number | bigint,
-  given?: CreateOptions | AbortSignal,
+  given?: CreateOptions,
 ): Promise<void> {
   checkText("path", path);
   if (typeof size !== "bigint") sizeUpTo(U64_MAX)("sizeBytes", size);
@@ -108,12 +105,12 @@ async function growFile(path: string, sizeBytes: number, options: CreateOptions)
 async function growAndClose(
   file: FileHandle,
   sizeBytes: number,
-  { isSparse, signal }: CreateOptions,
+  { sparse, signal }: CreateOptions,
 ): Promise<void> {
   try {
     const { size } = await file.stat();
     if (size >= sizeBytes) return;
-    if (isSparse === true) await file.truncate(sizeBytes);
+    if (sparse === true) await file.truncate(sizeBytes);
     else await writeZeros(file, { start: size, end: sizeBytes }, signal);
     await syncFile(file);
   } finally {

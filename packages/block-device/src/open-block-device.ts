@@ -63,9 +63,7 @@ const NOTHING_ATTACHED =
 
 const OPEN_OPTIONS: OptionChecks<OpenOptions> = {
   readOnly: checkBoolean,
-  isReadOnly: checkBoolean,
   exclusive: checkBoolean,
-  isExclusive: checkBoolean,
   usesPageCache: checkBoolean,
   oneHost: checkBoolean,
   mayBlock: (name, value) => (typeof value === "function" ? undefined : checkBoolean(name, value)),
@@ -88,13 +86,10 @@ function sharedPool(): AlignedPool {
  *
  * Nothing is created and nothing grows: a file comes from {@link createVolumeFile}. Whole sectors at its end count.
  *
- * @example const device = await openBlockDevice("/dev/vdb", { isExclusive: true });
+ * @example const device = await openBlockDevice("/dev/vdb", { exclusive: true });
  * @throws {@link DeviceError} `ERR_HOLDFAST_DEVICE_OPEN`, with the system's error as its cause.
  */
-export async function openBlockDevice(
-  url: string,
-  given?: OpenOptions | AbortSignal,
-): Promise<OpenedBlockDevice> {
+export async function openBlockDevice(url: string, given?: OpenOptions): Promise<OpenedBlockDevice> {
   checkText("url", url);
   const options = optionsOf(given, OPEN_OPTIONS);
   if (url.startsWith("memory:")) return openMemoryDevice(url);
@@ -111,7 +106,7 @@ export async function openBlockDevice(
     return await openPath(url, path, options);
   } catch (cause) {
     if (cause instanceof DeviceError) throw cause;
-    if (options.isReadOnly !== true && NO_WRITE_CODES.has(codeOf(cause)) && (await isReadable(path)))
+    if (options.readOnly !== true && NO_WRITE_CODES.has(codeOf(cause)) && (await isReadable(path)))
       throw openError(
         url,
         `this process may not write to it (${codeOf(cause)}), so it is ${READ_ONLY}`,
@@ -135,7 +130,7 @@ async function openPath(url: string, path: string, options: OpenOptions): Promis
   if (currentHost().files.directFlag === 0)
     await checkOneHost(url, path, { isFile: facts.isFile(), ...options });
   if (facts.isFile() && facts.size < SECTOR_BYTES_MAX) throw openError(url, "it has less than 4096 bytes");
-  if (options.isReadOnly !== true && facts.isBlockDevice() && (await isReadOnlyDisk(facts.rdev)))
+  if (options.readOnly !== true && facts.isBlockDevice() && (await isReadOnlyDisk(facts.rdev)))
     throw openError(url, `the disk is ${READ_ONLY}`);
   const descriptors = await openDescriptors(path, options, facts.isBlockDevice());
   try {
@@ -234,7 +229,7 @@ async function reopenCached({
 async function checkOneHost(
   url: string,
   path: string,
-  { isFile, isReadOnly }: OpenOptions & { readonly isFile: boolean },
+  { isFile, readOnly: isReadOnly }: OpenOptions & { readonly isFile: boolean },
 ): Promise<void> {
   if (!isFile) throw openError(url, "a disk as the volume needs Linux: use a file");
   if (isReadOnly !== true && (await fileSystemKind(path)) === "network")
@@ -258,9 +253,9 @@ async function openDescriptors(
 ): Promise<Descriptors> {
   const { O_EXCL, O_RDONLY, O_RDWR } = constants;
   const { directFlag: direct, durableFlag: durable } = currentHost().files;
-  const access = options.isReadOnly === true ? O_RDONLY : O_RDWR;
+  const access = options.readOnly === true ? O_RDONLY : O_RDWR;
   // The claim of the first descriptor would refuse a second one; and O_EXCL means nothing for an existing file.
-  const claim = options.isExclusive === true && isBlockDevice ? O_EXCL : 0;
+  const claim = options.exclusive === true && isBlockDevice ? O_EXCL : 0;
   const first = await openDirect(path, access | claim, direct);
   const { descriptor, isDirect } = first;
   if (access === O_RDONLY) return { descriptor, isDirect, durableDescriptor: undefined };

@@ -5,15 +5,11 @@ import type { NbdLimits } from "./nbd/nbd-limits.ts";
 export interface OpenOptions {
   /** If true, writes are refused, and the device is opened without write permission. Default false. */
   readonly readOnly?: boolean;
-  /** Another spelling of `readOnly`. */
-  readonly isReadOnly?: boolean;
   /**
    * If true, a block device that is mounted, or opened exclusively by another process of this host, is refused, and is
    * protected from both while it is open. Files and memory have no such guard and ignore it. Default false.
    */
   readonly exclusive?: boolean;
-  /** Another spelling of `exclusive`. */
-  readonly isExclusive?: boolean;
   /** If true, a file on ext4, XFS or tmpfs gets a `pageCache`. Other devices ignore it. Default false. */
   readonly usesPageCache?: boolean;
   /** If true, a file on a file system that is not known counts as local, because only this host has it. Default false. */

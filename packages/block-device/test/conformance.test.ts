@@ -25,7 +25,7 @@ blockDeviceSuite("memory", () => ({
 async function fileFixture(parent: string): Promise<BlockDeviceFixture> {
   const directory = await mkdtemp(join(parent, "holdfast-"));
   const path = join(directory, "volume");
-  await createVolumeFile(path, BigInt(SUITE_DEVICE_BYTES), { isSparse: true });
+  await createVolumeFile(path, BigInt(SUITE_DEVICE_BYTES), { sparse: true });
   return {
     open: () => openBlockDevice(`file:${path}`),
     settle: settleByWaiting,

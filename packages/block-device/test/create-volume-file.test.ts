@@ -43,7 +43,7 @@ test("the zeros of a new file do not push other files out of the page cache", as
 test("a sparse file has its length and no space yet", async () => {
   const path = join(directory, "sparse");
 
-  await createVolumeFile(path, 67_108_864n, { isSparse: true });
+  await createVolumeFile(path, 67_108_864n, { sparse: true });
 
   const facts = await stat(path);
   expect(facts.size).toBe(67_108_864);

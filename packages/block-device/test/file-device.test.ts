@@ -78,7 +78,7 @@ describe("opening", () => {
   test("a device that was opened for reading only refuses writes", async () => {
     const path = join(directory, "read-only");
     await createVolumeFile(path, 8192n);
-    const device = await openBlockDevice(path, { isReadOnly: true });
+    const device = await openBlockDevice(path, { readOnly: true });
 
     const write = device.write(4096n, new Uint8Array(4096), { isDurable: false });
 

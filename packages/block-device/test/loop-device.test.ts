@@ -79,16 +79,16 @@ describe.runIf(isUsable)("block devices", () => {
   );
 
   test("a device that is held exclusively is refused to who asks for the same, until it is closed", async () => {
-    const holder = await openBlockDevice(one, { isExclusive: true });
+    const holder = await openBlockDevice(one, { exclusive: true });
     await holder.write(0n, pattern(4096, 3), { isDurable: true });
 
-    await expect(openBlockDevice(one, { isExclusive: true })).rejects.toMatchObject({
+    await expect(openBlockDevice(one, { exclusive: true })).rejects.toMatchObject({
       code: "ERR_HOLDFAST_DEVICE_OPEN",
       cause: { code: "EBUSY" },
     });
 
     await holder.close();
-    const next = await openBlockDevice(one, { isExclusive: true });
+    const next = await openBlockDevice(one, { exclusive: true });
     await next.close();
   });
 });

@@ -19,6 +19,7 @@ import {
   checkBoolean,
   checkBytes,
   checkOptions,
+  checkUnknownFields,
   copyBytes,
   integerIn,
   keepOutcome,
@@ -68,7 +69,6 @@ const SCAN_RANGE: OptionChecks<ScanRange> = {
   from: checkBytes,
   to: checkBytes,
   reverse: checkBoolean,
-  isReverse: checkBoolean,
 };
 
 const checkSeq = bigintIn(0n, U64_MAX);
@@ -107,6 +107,7 @@ export class BTree {
     checkSeq("root.address", root.address);
     objectWith("read")("reader", reader);
     checkOptions<BTreeOptions>("options", options, TREE_OPTIONS);
+    checkUnknownFields("options", options, TREE_OPTIONS);
     const payloadBytesMax = options.payloadBytesMax ?? BLOCK_PAYLOAD_BYTES;
     this.#source = new NodeSource(reader, options.cache ?? new NodeCache(NODE_CACHE_NODES_DEFAULT));
     this.#payloadBytesMax = payloadBytesMax;
@@ -172,7 +173,7 @@ export class BTree {
 
   /** The entry with the greatest key that is not after `key`. @throws as {@link get}. */
   async floor(key: Uint8Array): Promise<TreeEntry | undefined> {
-    const range = { to: ownKey(key), isReverse: true };
+    const range = { to: ownKey(key), reverse: true };
     return copyOf(await new TreeCursor(this.#source, this.#state.root, range).next());
   }
 
@@ -315,8 +316,8 @@ function ownKey(key: unknown): Uint8Array {
 }
 
 function ownRange(range: ScanRange): ScanRange {
-  const { from, to, isReverse = false } = optionsOf(range, SCAN_RANGE, "range");
-  const own: { from?: Uint8Array; to?: Uint8Array; isReverse: boolean } = { isReverse };
+  const { from, to, reverse = false } = optionsOf(range, SCAN_RANGE, "range");
+  const own: { from?: Uint8Array; to?: Uint8Array; reverse: boolean } = { reverse };
   if (from !== undefined) own.from = copyBytes(from);
   if (to !== undefined) own.to = copyBytes(to);
   return own;

@@ -20,8 +20,6 @@ export interface ScanRange {
   readonly to?: Uint8Array;
   /** If true, the entries are returned in descending key order. */
   readonly reverse?: boolean;
-  /** Another spelling of `reverse`. */
-  readonly isReverse?: boolean;
 }
 
 interface Frame {
@@ -44,7 +42,7 @@ export class TreeCursor {
   #phase: "before" | "within" | "after" = "before";
 
   constructor(source: NodeSource, root: Child | undefined, range: ScanRange) {
-    const isReverse = range.isReverse === true;
+    const isReverse = range.reverse === true;
     this.#source = source;
     this.#root = root;
     this.#begin = isReverse ? range.to : range.from;

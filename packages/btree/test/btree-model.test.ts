@@ -75,7 +75,7 @@ function scanning(from: Uint8Array | undefined, to: Uint8Array | undefined, isRe
           (from === undefined || compareBytes(from, key) <= 0) &&
           (to === undefined || compareBytes(key, to) <= 0),
       );
-      const range = { ...(from && { from }), ...(to && { to }), isReverse };
+      const range = { ...(from && { from }), ...(to && { to }), reverse: isReverse };
       const expected = inHex(isReverse ? inside.reverse() : inside);
       expect(await entriesOf(real.tree.scan(range))).toEqual(expected);
     },

@@ -106,7 +106,7 @@ test("a scan covers both ends of its range, in either direction", async () => {
   const range = { from: bytesOf(97), to: bytesOf(103) };
 
   expect(await keysOf(tree, range)).toEqual([97, 98, 99, 100, 101, 102, 103]);
-  expect(await keysOf(tree, { ...range, isReverse: true })).toEqual([103, 102, 101, 100, 99, 98, 97]);
+  expect(await keysOf(tree, { ...range, reverse: true })).toEqual([103, 102, 101, 100, 99, 98, 97]);
   expect(await keysOf(tree, { from: bytesOf(103), to: bytesOf(97) })).toEqual([]);
 });
 

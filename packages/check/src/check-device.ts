@@ -52,10 +52,7 @@ const DEAD_ENDS: ReadonlyMap<string, Finding["part"]> = new Map([
  * @throws {@link VolumeError} when the device holds no volume of a known format; {@link DeviceError} when it fails as a whole;
  *   {@link CancelledError}; `ERR_HOLDFAST_CHECK_OUTRUN`.
  */
-export async function checkDevice(
-  ports: CheckPorts,
-  given?: CheckOptions | AbortSignal,
-): Promise<CheckReport> {
+export async function checkDevice(ports: CheckPorts, given?: CheckOptions): Promise<CheckReport> {
   const options = optionsOf(given, CHECK_OPTIONS);
   checkLive(options.signal, "the check");
   const run = new CheckRun(ports, options);

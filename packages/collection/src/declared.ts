@@ -8,8 +8,8 @@ import {
   described,
   integerIn,
   objectWith,
+  optionsOf,
   outOfRange,
-  strictOptionsOf,
   wrongType,
 } from "@holdfast/environment/internal";
 import { checkedLater, checkName } from "./options.ts";
@@ -63,7 +63,7 @@ export function declaredOf(
   return Object.entries(indexes).map(([name, declaration]) => {
     checkName("the name of an index", name);
     const place = `indexes.${name}`;
-    const own = strictOptionsOf<IndexDeclaration>(declaration, INDEX_OPTIONS, place);
+    const own = optionsOf<IndexDeclaration>(declaration, INDEX_OPTIONS, place);
     const { fields, unique = false, where = {}, literalPaths = defaults.literalPaths, mixedTypes } = own;
     const shape = shapeOf(fieldsOf(`${place}.fields`, fields), conditionsOf(`${place}.where`, where));
     if (literalPaths !== true)
@@ -114,7 +114,7 @@ function fieldsOf(name: string, given: IndexDeclaration["fields"]): readonly Fie
     const place = `${name}[${at}]`;
     const isObject = typeof field === "object" && field !== null && !Array.isArray(field);
     const own = isObject
-      ? strictOptionsOf(field, { path: checkedLater, ...FIELD_OPTIONS }, place)
+      ? optionsOf(field, { path: checkedLater, ...FIELD_OPTIONS }, place)
       : { path: field };
     return { ...own, path: pathOf(isObject ? `${place}.path` : place, own.path) };
   });

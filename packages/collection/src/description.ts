@@ -11,7 +11,7 @@ import {
   integerIn,
   jsonOf,
   objectWith,
-  strictOptionsOf,
+  optionsOf,
   utf8,
 } from "@holdfast/environment/internal";
 import { parseJson } from "@holdfast/item-store/internal";
@@ -65,7 +65,7 @@ export function describeMigrations(items: readonly Item[]): object {
 
 /** Checks a description as strictly as a declaration. `keyPrefix` will stand before each key. @throws TypeError, RangeError, {@link KeyTooLongError} */
 export function descriptionOf(given: object, keyPrefix: string): Description {
-  const { indexes, migrations = {} } = strictOptionsOf<{ indexes?: object; migrations?: object }>(
+  const { indexes, migrations = {} } = optionsOf<{ indexes?: object; migrations?: object }>(
     given,
     { indexes: objectWith(), migrations: objectWith() },
     "it",
@@ -128,7 +128,7 @@ function positionOf(name: string, given: Position, keyPrefix: string): Position 
   checkName("the name of a migration", name);
   const place = `migrations.${name}`;
   const checks = { doneCount: integerIn(0, Number.MAX_SAFE_INTEGER), isDone: checkBoolean, after: checkKey };
-  const { doneCount = 0, isDone = false, after } = strictOptionsOf<Partial<Position>>(given, checks, place);
+  const { doneCount = 0, isDone = false, after } = optionsOf<Partial<Position>>(given, checks, place);
   if (isDone === (after !== undefined))
     throw new TypeError(`${place} needs either "isDone": true, or the last migrated key as "after"`);
   return after === undefined ? { doneCount, isDone } : { after: itemKeyOf(keyPrefix + after), doneCount };

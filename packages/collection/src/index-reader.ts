@@ -3,10 +3,10 @@ import { Buffer } from "node:buffer";
 import {
   andThen,
   described,
+  type MaybePromise,
+  optionsOf,
   SIGNAL_OPTIONS,
   type SignalOptions,
-  type MaybePromise,
-  strictOptionsOf,
 } from "@holdfast/environment/internal";
 import { USER_KEY_BYTES_MAX } from "@holdfast/item-store/internal";
 import { checkNoneWaits } from "./claims.ts";
@@ -77,7 +77,7 @@ export class CollectionIndex<
       );
     };
     return this.#call("get", () =>
-      andThen(this.#query(find, strictOptionsOf(options, SIGNAL_OPTIONS)), ([first]) => first),
+      andThen(this.#query(find, optionsOf(options, SIGNAL_OPTIONS)), ([first]) => first),
     );
   }
 
@@ -94,8 +94,8 @@ export class CollectionIndex<
   scan(options?: IndexRange<Values>): AsyncGenerator<KeyedRecord<T>, void, void>;
   async *scan(options?: IndexRange<readonly unknown[]>): AsyncGenerator<KeyedRecord<T>, void, void> {
     const { takeMoment, attempt } = this.#access;
-    if (attempt !== undefined) return yield* this.#scanInTransaction(strictOptionsOf(options, INDEX_RANGE));
-    const { limit = Infinity, ...range } = strictOptionsOf(options, INDEX_RANGE);
+    if (attempt !== undefined) return yield* this.#scanInTransaction(optionsOf(options, INDEX_RANGE));
+    const { limit = Infinity, ...range } = optionsOf(options, INDEX_RANGE);
     const { signal } = range;
     // The first page is read by a single query. Most scans end there, which is cheaper than holding a read snapshot.
     const firstCount = Math.min(limit, SCAN_PAGE_COUNT);
@@ -124,7 +124,7 @@ export class CollectionIndex<
   count(options?: IndexRange<readonly unknown[]>): Promise<number> {
     const access = this.#access;
     return this.#call("count", async () => {
-      const range = strictOptionsOf(options, INDEX_RANGE);
+      const range = optionsOf(options, INDEX_RANGE);
       // The count uses no transaction, which would read the range twice and delay writers. It is repeated if the index
       // was replaced meanwhile.
       return await access.loosely(async (items) => {

@@ -6,8 +6,8 @@ import {
   checkFunction,
   integerIn,
   objectWith,
+  optionsOf,
   type SignalOptions,
-  strictOptionsOf,
   wrongType,
 } from "@holdfast/environment/internal";
 import { parseJson } from "@holdfast/item-store/internal";
@@ -41,7 +41,7 @@ export function migrationsOf(given: readonly CollectionMigration[] = []): readon
   return Array.from(given, (migration: Migration, at) => {
     const place = `migrations[${at}]`;
     objectWith()(place, migration);
-    const { name, change } = strictOptionsOf(migration, { name: checkedLater, change: checkedLater }, place);
+    const { name, change } = optionsOf(migration, { name: checkedLater, change: checkedLater }, place);
     checkName(`${place}.name`, name);
     checkFunction(`${place}.change`, change);
     if (names.has(name))

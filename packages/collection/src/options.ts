@@ -10,8 +10,8 @@ import {
   knownFieldsOf,
   objectWith,
   type OptionChecks,
+  optionsOf,
   outOfRange,
-  strictOptionsOf,
   wrongType,
 } from "@holdfast/environment/internal";
 import { checkLifetime, hasValidEnd } from "@holdfast/item-store/internal";
@@ -92,7 +92,7 @@ export const INDEX_PAGE: OptionChecks<IndexRange<readonly unknown[]> & CursorOpt
 
 /** Validates the options of `page`. The limit is required, because a default would silently leave records out. */
 export function pageOptionsOf<T extends CursorOptions>(given: T, checks: OptionChecks<T>): T {
-  const own = strictOptionsOf(given, checks);
+  const own = optionsOf(given, checks);
   if (own.limit === undefined) throw new TypeError("options needs a limit, such as { limit: 20 }");
   return own;
 }
@@ -104,7 +104,7 @@ export function deletionOptionsOf<T extends IndexRange<readonly unknown[]> | Rec
 ): T {
   // Checks the options of a range deletion. A bound that is undefined is refused, because a variable that is undefined
   // by mistake must not widen the deletion.
-  const own = strictOptionsOf(given, { ...checks, all: checkBoolean } as OptionChecks<T & DeletionOptions>);
+  const own = optionsOf(given, { ...checks, all: checkBoolean } as OptionChecks<T & DeletionOptions>);
   const named = Object.entries(given ?? {}).filter(([name]) => SELECTING.has(name));
   const [missing] = named.find(([, value]) => value === undefined) ?? [];
   if (missing !== undefined)
@@ -119,7 +119,7 @@ export function deletionOptionsOf<T extends IndexRange<readonly unknown[]> | Rec
 /** Checks the options of a write that may set a lifetime. */
 export function timedOptionsOf<T extends RecordLifetime>(given: T | undefined, checks: OptionChecks<T>): T {
   refuseEphemeral(given);
-  const own = strictOptionsOf(given, checks);
+  const own = optionsOf(given, checks);
   return Object.assign(own, { expiresAtMs: checkedEnd("options", own.expiresMs, own.expiresAtMs) });
 }
 

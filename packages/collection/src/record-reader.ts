@@ -1,9 +1,9 @@
 /* The reads of records by their keys. A collection, a transaction and a snapshot share them. */
 import {
   checkText,
+  optionsOf,
   SIGNAL_OPTIONS,
   type SignalOptions,
-  strictOptionsOf,
   wrongType,
 } from "@holdfast/environment/internal";
 import type { ItemLifetime } from "@holdfast/item-store";
@@ -101,7 +101,7 @@ export class RecordReader<T = unknown, Indexes extends KnownIndexes = IndexDecla
   /** Iterates over the records in key order, as they were when the iteration began. */
   async *scan(options?: RecordRange): AsyncGenerator<KeyedRecord<T>, void, void> {
     const { first, rest } = await this.#read("scan", options, async (items) => {
-      const scan = items.scan(rangeOfRecords(strictOptionsOf(options, RECORD_RANGE)));
+      const scan = items.scan(rangeOfRecords(optionsOf(options, RECORD_RANGE)));
       return { first: await scan.next(), rest: scan };
     });
     try {
@@ -123,7 +123,7 @@ export class RecordReader<T = unknown, Indexes extends KnownIndexes = IndexDecla
   /** The number of records that a scan would find. It takes as long as that scan. */
   count(options?: RecordRange): Promise<number> {
     return this.#read("count", options, (items) =>
-      items.count(rangeOfRecords(strictOptionsOf(options, RECORD_RANGE))),
+      items.count(rangeOfRecords(optionsOf(options, RECORD_RANGE))),
     );
   }
 
@@ -131,7 +131,7 @@ export class RecordReader<T = unknown, Indexes extends KnownIndexes = IndexDecla
   indexes(options?: SignalOptions): Promise<IndexInfo[]> {
     const access = this.#access;
     return access.call("indexes", undefined, async () =>
-      infosOf(await access.read(readIndexes, strictOptionsOf(options, SIGNAL_OPTIONS))),
+      infosOf(await access.read(readIndexes, optionsOf(options, SIGNAL_OPTIONS))),
     );
   }
 
@@ -152,5 +152,5 @@ export class RecordReader<T = unknown, Indexes extends KnownIndexes = IndexDecla
 }
 
 function signalOptionsOf(given: SignalOptions | undefined): SignalOptions | undefined {
-  return given === undefined ? undefined : strictOptionsOf(given, SIGNAL_OPTIONS);
+  return given === undefined ? undefined : optionsOf(given, SIGNAL_OPTIONS);
 }

@@ -2,9 +2,9 @@
 import {
   checkFunction,
   objectWith,
+  optionsOf,
   SIGNAL_OPTIONS,
   type SignalOptions,
-  strictOptionsOf,
 } from "@holdfast/environment/internal";
 import type { Declaration } from "./declaration.ts";
 import { deleteInSteps } from "./deletion.ts";
@@ -90,7 +90,7 @@ export class RecordWriter<
   /** Deletes a record. It need not exist. */
   delete(key: string, options?: SignalOptions): Promise<void> {
     return this.#access.call("delete", undefined, () =>
-      this.#write([{ key }], strictOptionsOf(options, SIGNAL_OPTIONS)),
+      this.#write([{ key }], optionsOf(options, SIGNAL_OPTIONS)),
     );
   }
 
@@ -108,7 +108,7 @@ export class RecordWriter<
   /** Applies up to 10,000 changes atomically. Values must be unique only after the last one. */
   batch(changes: readonly RecordChange<T>[], options?: SignalOptions): Promise<void> {
     return this.#access.call("batch", changes, () =>
-      this.#write(changesOf(changes), strictOptionsOf(options, SIGNAL_OPTIONS)),
+      this.#write(changesOf(changes), optionsOf(options, SIGNAL_OPTIONS)),
     );
   }
 

@@ -2,9 +2,9 @@
 import {
   checkFunction,
   checkText,
+  optionsOf,
   SIGNAL_OPTIONS,
   type SignalOptions,
-  strictOptionsOf,
 } from "@holdfast/environment/internal";
 import { dropIndexes, rebuildIndexes } from "./builds.ts";
 import { checkIndexes } from "./check.ts";
@@ -43,7 +43,7 @@ export class Records<T = unknown, Indexes extends KnownIndexes = IndexDeclaratio
       checkName("name", name);
       checkFunction("change", change);
       const task = { migration: { name, change }, declaration: this.#declaration };
-      return runMigration(this.#store, task, strictOptionsOf(options, WORK_OPTIONS));
+      return runMigration(this.#store, task, optionsOf(options, WORK_OPTIONS));
     });
   }
 
@@ -51,7 +51,7 @@ export class Records<T = unknown, Indexes extends KnownIndexes = IndexDeclaratio
   dropIndex(name: string, options?: SignalOptions): Promise<boolean> {
     return this.#store.call("dropIndex", undefined, () => {
       checkText("name", name);
-      const own = strictOptionsOf(options, SIGNAL_OPTIONS);
+      const own = optionsOf(options, SIGNAL_OPTIONS);
       this.#declaration.dropped.add(name);
       return dropIndexes(this.#store, (index) => index.name === name, own);
     });
@@ -60,14 +60,14 @@ export class Records<T = unknown, Indexes extends KnownIndexes = IndexDeclaratio
   /** Makes all indexes anew from the records. Writes and queries go on meanwhile. */
   rebuild(options?: CollectionWorkOptions): Promise<void> {
     return this.#store.call("rebuild", undefined, () =>
-      rebuildIndexes(this.#store, strictOptionsOf(options, WORK_OPTIONS)),
+      rebuildIndexes(this.#store, optionsOf(options, WORK_OPTIONS)),
     );
   }
 
   /** Compares the indexes with the records. */
   check(options?: SignalOptions): Promise<CollectionCheck> {
     return this.#store.call("check", undefined, () =>
-      checkIndexes(this.#store, strictOptionsOf(options, SIGNAL_OPTIONS)),
+      checkIndexes(this.#store, optionsOf(options, SIGNAL_OPTIONS)),
     );
   }
 }

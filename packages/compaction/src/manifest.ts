@@ -128,7 +128,7 @@ export class Manifest {
    */
   async #placeBefore(level: number, range: KeyRange): Promise<Uint8Array> {
     const place = placeOf(placeBound(level, range.start, 0));
-    for await (const { key } of this.#tree.scan({ from: Uint8Array.of(level), to: place, isReverse: true }))
+    for await (const { key } of this.#tree.scan({ from: Uint8Array.of(level), to: place, reverse: true }))
       return placeOf(key);
     return place;
   }

@@ -4,15 +4,15 @@ import {
   checkText,
   knownFieldsOf,
   type OptionChecks,
-  strictOptionsOf,
+  optionsOf,
   wrongType,
 } from "@holdfast/environment/internal";
 import {
+  checkChangeFields,
   checkLifetime,
   type EncodedChange,
   hasValidEnd,
   isPermanent,
-  refuseMisnamedValue,
 } from "@holdfast/item-store/internal";
 import {
   checkedLater,
@@ -61,7 +61,7 @@ export function timedOptionsOf<T extends CountOptions>(
   checks: OptionChecks<T>,
 ): Timed<T> | undefined {
   if (given === undefined) return undefined;
-  const own = strictOptionsOf(given, checks);
+  const own = optionsOf(given, checks);
   const timed = Object.assign(own, { expiresAtMs: timeMsOf(own.expiresAtMs) });
   checkEnd("options", timed);
   return timed;
@@ -88,7 +88,7 @@ export function changesOf<T>(changes: readonly ItemChange<T>[]): readonly Encode
       );
     const own = { key, value, expiresMs, expiresAtMs: timeMsOf(expiresAtMs), ephemeral };
     checkEnd(name, own);
-    if (value === undefined && !isPermanent(own)) refuseMisnamedValue(name, { ...own, value: undefined });
+    if (value === undefined && !isPermanent(own)) checkChangeFields(name, { ...own, value: undefined });
     return own;
   });
 }

@@ -8,8 +8,8 @@ import {
   type Logger,
   numberIn,
   type OptionChecks,
+  optionsOf,
   pathOperand,
-  strictOptionsOf,
   suggestedCommand,
   withoutSecrets,
   wrongType,
@@ -70,7 +70,7 @@ export class BackupOption {
     log: Logger = processWarnings,
   ): Promise<BackupOption> {
     const isAddress = typeof given !== "object" || given === null || "href" in given;
-    const options = isAddress ? { address: given } : strictOptionsOf<ContinuousBackupOptions>(given, CHECKS);
+    const options = isAddress ? { address: given } : optionsOf<ContinuousBackupOptions>(given, CHECKS);
     const address = addressOf(isAddress ? "backup" : "backup.address", options.address);
     const code: BackupCode = await import("@holdfast/backup");
     return new BackupOption(code, await code.openBucket(address, { database: String(location) }), {

@@ -10,9 +10,9 @@ import {
   HoldfastError,
   invariant,
   type OptionChecks,
+  optionsOf,
   OWNER_MODE,
   type SignalOptions,
-  strictOptionsOf,
   wrongType,
 } from "@holdfast/environment/internal";
 import type { BackupInfo } from "@holdfast/member";
@@ -70,7 +70,7 @@ export async function saveBackup(
   given: SaveOptions | undefined,
 ): Promise<SavedBackup> {
   const path = pathOf(target);
-  const options = strictOptionsOf(given, SAVE_OPTIONS);
+  const options = optionsOf(given, SAVE_OPTIONS);
   const { shared } = scope;
   shared.needMembership();
   const checkAndSave = async (): Promise<SavedBackup> => {

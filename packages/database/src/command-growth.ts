@@ -23,7 +23,7 @@ export async function openGrowing(
   { tell, growsAnyFile, plan = {} }: CommandGrowth = {},
 ): Promise<Volume> {
   const path = devicePath(url);
-  if (path === undefined || options.isReadOnly === true) return await openByPlan(url, options, plan);
+  if (path === undefined || options.readOnly === true) return await openByPlan(url, options, plan);
   const isAllowed = (await isOfFolder(url)) ? () => true : growsAnyFile;
   if (isAllowed === undefined || (await statOf(path))?.isFile() !== true)
     return await openByPlan(url, options, plan);

@@ -3,7 +3,13 @@ import type { IndexDeclarations } from "@holdfast/collection";
 import { unlessCode } from "@holdfast/platform-node/internal";
 import type { DatabaseStatus, Volume } from "@holdfast/volume-node";
 import { flushBackup } from "@holdfast/volume-node/internal";
-import { cancellable, checkText, type SignalOptions, strictOptionsOf } from "@holdfast/environment/internal";
+import {
+  cancellable,
+  checkText,
+  optionsOf,
+  signalOf,
+  type SignalOptions,
+} from "@holdfast/environment/internal";
 import { isLedgerName } from "./limits/ledger-name.ts";
 import type { QueueOptions } from "./queue/options.ts";
 import { openQueue, type Queue } from "./queue/queue.ts";
@@ -20,7 +26,7 @@ import { MEMORY } from "./location.ts";
 import { outsideBodies } from "./mistakes/watched-bodies.ts";
 import { type Objects, type ObjectsOptions, openObjects } from "./objects.ts";
 import { MAIN, openItems } from "./open-dataset.ts";
-import { ITEMS_OPTIONS, type ItemsOptions, onlySignal } from "./options.ts";
+import { ITEMS_OPTIONS, type ItemsOptions } from "./options.ts";
 import { CallLine } from "./order/call-line.ts";
 import type { ReplacingOptions } from "./replacing.ts";
 import type { Scope } from "./scope.ts";
@@ -74,7 +80,7 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
   dataset<Value = unknown>(name: string, options?: ItemsOptions<Value>): Promise<Items<Value>>;
   async dataset<Value>(name: string, options?: ItemsOptions<Value>): Promise<Items<Value>> {
     checkText("name", name);
-    const own = strictOptionsOf<ItemsOptions<Value>>(options, ITEMS_OPTIONS);
+    const own = optionsOf<ItemsOptions<Value>>(options, ITEMS_OPTIONS);
     if (own.encoding === undefined) this.#checks?.defaultEncoding(Database.prototype);
     const parts = await openItems(this.#scope, name, { durability: this.durability, ...own });
     return new Items(name, parts, new CallReporter(this.#scope.shared, { collection: name }));
@@ -106,7 +112,7 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
 
   /** The names of all datasets, in order. */
   async datasets(options?: SignalOptions): Promise<readonly string[]> {
-    const signal = onlySignal(options);
+    const signal = signalOf(options);
     const { lasting } = this.#scope.shared;
     const names = await this.#scope.call(() =>
       lasting.repeat((volume) => volume.datasets({ signal }), signal),
@@ -116,7 +122,7 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
 
   /** Permanently deletes a dataset and all its items. */
   async destroyDataset(name: string, options?: SignalOptions): Promise<void> {
-    const signal = onlySignal(options);
+    const signal = signalOf(options);
     const { shared } = this.#scope;
     const { places } = shared.line;
     const { stamp } = places;
@@ -160,7 +166,7 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
    * A transaction counts only once it has resolved.
    */
   async flush(options?: SignalOptions): Promise<void> {
-    const signal = onlySignal(options);
+    const signal = signalOf(options);
     const { line, lasting } = this.#scope.shared;
     await this.#scope.call(() => line.afterWrites(() => flush(lasting, signal), signal));
   }
@@ -171,7 +177,7 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
    * @throws {@link BackupError} with the cause if they cannot be sent now, or if no process has the option `backup`.
    */
   async flushBackup(options?: SignalOptions): Promise<void> {
-    const signal = onlySignal(options);
+    const signal = signalOf(options);
     const { line, lasting } = this.#scope.shared;
     await this.#scope.write(() =>
       line.afterWrites(
@@ -183,7 +189,7 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
 
   /** Health, size, processes, last backup, recent errors and queues, as `holdfast status` shows them. It also answers while the disk or the server does not. */
   async status(options?: SignalOptions): Promise<DatabaseStatus> {
-    const signal = onlySignal(options);
+    const signal = signalOf(options);
     const { shared } = this.#scope;
     const health = await this.#scope.call(() => statusOf(shared, signal));
     return shared.found.free === undefined ? health : { ...health, location: MEMORY };
@@ -279,7 +285,7 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
    * If `signal` aborts, the running jobs return to their queues, and the call rejects.
    */
   async close(options?: SignalOptions): Promise<void> {
-    const signal = onlySignal(options);
+    const signal = signalOf(options);
     const closed = this.#scope.close({ signal });
     this.#locks.releaseCaller();
     await closed;

@@ -29,7 +29,7 @@ export async function destroyWithLedger(
   const recursive =
     below.length === 1 &&
     !hasChildren &&
-    (await (await volume.dataset(name, signal)).snapshots({ signal })).every(
+    (await (await volume.dataset(name, { signal })).snapshots({ signal })).every(
       (snapshot) => top?.isReceiving === false && isCopySnapshot(snapshot.name),
     );
   try {

@@ -1,5 +1,5 @@
 /* The events of one handle. The membership refers to it only while it has a listener, so a dropped handle without one is freed. */
-import { type Cancel, checkFunction, strictOptionsOf } from "@holdfast/environment/internal";
+import { type Cancel, checkFunction, optionsOf } from "@holdfast/environment/internal";
 import { outsideBodies } from "./mistakes/watched-bodies.ts";
 import { checkReplaces, replacePredecessor, type ReplacingOptions } from "./replacing.ts";
 import type { Scope } from "./scope.ts";
@@ -21,7 +21,7 @@ export class HandleEvents {
   add(verb: "on" | "once", listening: Listening, options: ReplacingOptions | undefined): void {
     const [scope, { event, listener }] = [this.#scope, listening];
     checkFunction("listener", listener);
-    const { replaces } = strictOptionsOf<ReplacingOptions>(options, { replaces: checkReplaces });
+    const { replaces } = optionsOf<ReplacingOptions>(options, { replaces: checkReplaces });
     // "error" is never emitted, but programs listen to it by habit. Any other name is a typo.
     if (event === "error") return;
     if (event !== "lost" && event !== "rejoined")

@@ -9,12 +9,13 @@ import {
   asCursor,
   checkSignal,
   checkText,
+  type MaybePromise,
   objectWith,
   type OptionChecks,
+  optionsOf,
   settling,
+  signalOf,
   type SignalOptions,
-  type MaybePromise,
-  strictOptionsOf,
 } from "@holdfast/environment/internal";
 import {
   ABORT_OPTIONS,
@@ -50,7 +51,6 @@ import {
   type CountOptions,
   type ExpiringCountOptions,
   type KeyRangeOptions,
-  onlySignal,
   type PageOptions,
   pageRangeOf,
   rangeOf,
@@ -144,7 +144,7 @@ export class Items<T = unknown> {
     try {
       this.#parts.checks?.plain(Items.prototype, "get");
       keyOf(key);
-      const signal = onlySignal(options);
+      const signal = signalOf(options);
       const decode = (lent: Uint8Array | undefined): T | undefined => decodeLent(this.#codec, key, lent);
       value = this.#runner.read(key, (port) => port.view(key, decode, signal), signal);
     } catch (error) {
@@ -161,7 +161,7 @@ export class Items<T = unknown> {
   getMany<_ extends T = T>(keys: readonly string[], options?: SignalOptions): Promise<(T | undefined)[]>;
   getMany(given: readonly string[], options?: SignalOptions): Promise<(T | undefined)[]> {
     return this.#call("getMany", "other", undefined, () => {
-      const [keys, signal] = [keysOf(given), onlySignal(options)];
+      const [keys, signal] = [keysOf(given), signalOf(options)];
       const values = this.#runner.read(keys, (port) => port.getMany(keys, signal, true), signal);
       return andThen(values, (found) =>
         found.map((value, index) => decodeLent(this.#codec, keys[index] ?? "", value)),
@@ -172,7 +172,7 @@ export class Items<T = unknown> {
   /** True if the key has a value. */
   has(key: string, options?: SignalOptions): Promise<boolean> {
     return this.#call("has", "other", undefined, () => {
-      const [own, signal] = [keyOf(key), onlySignal(options)];
+      const [own, signal] = [keyOf(key), signalOf(options)];
       return this.#runner.read(own, (port) => port.view(own, (lent) => lent !== undefined, signal), signal);
     });
   }
@@ -180,7 +180,7 @@ export class Items<T = unknown> {
   /** Returns the remaining lifetime of an item, or undefined if the key does not exist. */
   lifetime(key: string, options?: SignalOptions): Promise<ItemLifetime | undefined> {
     return this.#call("lifetime", "other", undefined, () => {
-      const [own, signal] = [keyOf(key), onlySignal(options)];
+      const [own, signal] = [keyOf(key), signalOf(options)];
       return this.#runner.read(own, (port) => port.lifetime(own, signal), signal);
     });
   }
@@ -200,7 +200,7 @@ export class Items<T = unknown> {
   /** Deletes a key. It need not exist. */
   delete(key: string, options?: SignalOptions): Promise<void> {
     return this.#call("delete", "write", undefined, () => {
-      return this.#writes.delete(keyOf(key), onlySignal(options));
+      return this.#writes.delete(keyOf(key), signalOf(options));
     });
   }
 
@@ -219,7 +219,7 @@ export class Items<T = unknown> {
           ephemeral,
         };
       });
-      return this.#writes.batch(encoded, onlySignal(options));
+      return this.#writes.batch(encoded, signalOf(options));
     });
   }
 
@@ -292,7 +292,7 @@ export class Items<T = unknown> {
    */
   async allocateIds(count: number, options?: AllocateIdsOptions): Promise<bigint> {
     checkIdCount(count);
-    const own = strictOptionsOf(options, IDS_OPTIONS);
+    const own = optionsOf(options, IDS_OPTIONS);
     // A retry after rejoining is safe: it only leaves a gap in the ids.
     const { scope, dataset } = this.#parts;
     return await scope.write(() =>
@@ -343,7 +343,7 @@ export class Items<T = unknown> {
    */
   transaction<R>(run: (transaction: Transaction<T>) => R | Promise<R>, options?: SignalOptions): Promise<R> {
     return this.#call("transaction", "transaction", undefined, () =>
-      transact(this.#parts, run, onlySignal(options)),
+      transact(this.#parts, run, signalOf(options)),
     );
   }
 
@@ -355,16 +355,13 @@ export class Items<T = unknown> {
   watch<_ extends T = T>(options?: KeyWatchOptions): Watcher<WatchEvent<string, T>>;
   watch(options?: KeyWatchOptions): Watcher<WatchEvent<string, T>> {
     this.#parts.onDecodedUse?.();
-    const watcher = decodeWatcher(
-      this.#codec,
-      lastingWatch(this.#parts, strictOptionsOf(options, WATCH_OPTIONS)),
-    );
+    const watcher = decodeWatcher(this.#codec, lastingWatch(this.#parts, optionsOf(options, WATCH_OPTIONS)));
     return this.#reporter === undefined ? watcher : streamOfCall("watch", watcher);
   }
 
   /** The limit of this dataset and how much of it is used; undefined if it has none. */
   async usage(options?: SignalOptions): Promise<DatasetUsage | undefined> {
-    const signal = onlySignal(options);
+    const signal = signalOf(options);
     const { scope, line, limit } = this.#parts;
     return await scope.write(
       async () => limit && (await line.afterWrites(() => limit.usage(signal), signal)),
@@ -373,12 +370,12 @@ export class Items<T = unknown> {
 
   /** Takes a named snapshot of the current state of this dataset. */
   async snapshot(name: string, options?: SignalOptions): Promise<SnapshotInfo> {
-    return await takeSnapshot(this.#parts, name, onlySignal(options));
+    return await takeSnapshot(this.#parts, name, signalOf(options));
   }
 
   /** The snapshots, oldest first. */
   async snapshots(options?: SignalOptions): Promise<readonly SnapshotInfo[]> {
-    const signal = onlySignal(options);
+    const signal = signalOf(options);
     return await this.#parts.dataset.repeat(
       (dataset) => dataset.snapshots({ signal }),
       signal,
@@ -393,7 +390,7 @@ export class Items<T = unknown> {
 
   /** Atomically replaces the content of the dataset with that of a snapshot. Writes by other processes fail during the rollback. */
   async rollback(snapshot: string, options?: SignalOptions): Promise<void> {
-    const signal = onlySignal(options);
+    const signal = signalOf(options);
     const rollBackAndCount = async (): Promise<void> => {
       await rollBack(this.#parts, snapshot, signal);
       await this.#parts.limit?.recount(signal);
@@ -403,7 +400,7 @@ export class Items<T = unknown> {
 
   /** Permanently deletes a snapshot. */
   async destroySnapshot(name: string, options?: SignalOptions): Promise<void> {
-    await destroySnapshot(this.#parts, name, onlySignal(options));
+    await destroySnapshot(this.#parts, name, signalOf(options));
   }
 
   /** @internal */

@@ -9,7 +9,7 @@ import {
   Mutex,
   objectWith,
   type OptionChecks,
-  strictOptionsOf,
+  optionsOf,
 } from "@holdfast/environment/internal";
 import {
   type Change,
@@ -93,7 +93,7 @@ export async function openLastingDataset(
 ): Promise<LastingDataset> {
   checkText("location", location);
   checkFunction("openDataset", openDataset);
-  const { create = true, sizeBytes = FIRST_SIZE_BYTES, volume, onFound } = strictOptionsOf(given, OPTIONS);
+  const { create = true, sizeBytes = FIRST_SIZE_BYTES, volume, onFound } = optionsOf(given, OPTIONS);
   const { signal, onLost, ...member } = volume ?? {};
   if (signal !== undefined) checkSignal("volume.signal", signal);
   if (onLost !== undefined) checkFunction("volume.onLost", onLost);

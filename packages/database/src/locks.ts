@@ -7,8 +7,8 @@ import {
   onAbort,
   oneOf,
   type OptionChecks,
+  optionsOf,
   type SignalOptions,
-  strictOptionsOf,
 } from "@holdfast/environment/internal";
 import type { Lock } from "@holdfast/lock-client";
 import { nodeClock } from "@holdfast/platform-node";
@@ -66,12 +66,12 @@ export class DatabaseLocks {
   }
 
   async lock(name: string, given: TakeLockOptions | undefined): Promise<DatabaseLock> {
-    const options = strictOptionsOf(given, LOCK_OPTIONS);
+    const options = optionsOf(given, LOCK_OPTIONS);
     return this.#own(await this.#take(options, (volume, rest) => volume.lock(name, rest)));
   }
 
   async tryLock(name: string, given: TakeLockOptions | undefined): Promise<DatabaseLock | undefined> {
-    const options = strictOptionsOf(given, LOCK_OPTIONS);
+    const options = optionsOf(given, LOCK_OPTIONS);
     const lock = await this.#take(options, (volume, rest) => volume.tryLock(name, rest));
     return lock && this.#own(lock);
   }
@@ -129,7 +129,7 @@ export class DatabaseLocks {
 
   /** Checks the options of a leader. The signal of the result also aborts when a successor replaces the leader. */
   #campaign(name: string, given: LeadOptions | undefined): Campaign {
-    const { replaces, signal, timeoutMs } = strictOptionsOf(given, LEAD_OPTIONS);
+    const { replaces, signal, timeoutMs } = optionsOf(given, LEAD_OPTIONS);
     const ending = new AbortController();
     const stop = (): void => ending.abort(new Error("a later call has replaced this leader"));
     const cancels = [

@@ -5,9 +5,9 @@ import {
   checkSignal,
   keepOutcome,
   type OptionChecks,
+  optionsOf,
   SIGNAL_OPTIONS,
   type SignalOptions,
-  strictOptionsOf,
 } from "@holdfast/environment/internal";
 import type { AppendOptions, ObjectStore, OpenObject, PutOptions } from "@holdfast/object-store";
 import { lastingStore, openStores } from "@holdfast/volume-node/light";
@@ -65,7 +65,7 @@ export async function openObjects(
   name: string,
   given: ObjectsOptions | undefined,
 ): Promise<Objects> {
-  const options = strictOptionsOf(given, STORE);
+  const options = optionsOf(given, STORE);
   if (options.limitBytes !== undefined) scope.checkWritable();
   const stores = await scope.call(() =>
     openStores(
@@ -82,23 +82,19 @@ export async function openObjects(
     reporter.steps(call, steps(scope, keepOutcome(begin)));
   const objects: Objects = {
     name,
-    put: (object, source, options) =>
-      scope.write(() => writes.put(object, source, strictOptionsOf(options, PUT))),
+    put: (object, source, options) => scope.write(() => writes.put(object, source, optionsOf(options, PUT))),
     append: (object, source, options) =>
-      scope.write(() => writes.append(object, source, strictOptionsOf(options, APPEND))),
-    delete: (object, options) => scope.write(() => writes.delete(object, strictOptionsOf(options, DELETE))),
-    stat: (object, options) => scope.call(() => store.stat(object, strictOptionsOf(options, FETCH))),
-    read: (object, options) => scope.call(() => store.read(object, strictOptionsOf(options, READ))),
-    usage: (options) => scope.call(() => store.usage(strictOptionsOf(options, SIGNAL_OPTIONS))),
-    list: (options) => stepsOf("list", () => store.list(strictOptionsOf(options, LIST))),
+      scope.write(() => writes.append(object, source, optionsOf(options, APPEND))),
+    delete: (object, options) => scope.write(() => writes.delete(object, optionsOf(options, DELETE))),
+    stat: (object, options) => scope.call(() => store.stat(object, optionsOf(options, FETCH))),
+    read: (object, options) => scope.call(() => store.read(object, optionsOf(options, READ))),
+    usage: (options) => scope.call(() => store.usage(optionsOf(options, SIGNAL_OPTIONS))),
+    list: (options) => stepsOf("list", () => store.list(optionsOf(options, LIST))),
     listFolder: (prefix, options) =>
-      stepsOf("listFolder", () => store.listFolder(prefix, strictOptionsOf(options, FOLDER))),
-    stream: (object, options) =>
-      stepsOf("stream", () => store.stream(object, strictOptionsOf(options, READ))),
+      stepsOf("listFolder", () => store.listFolder(prefix, optionsOf(options, FOLDER))),
+    stream: (object, options) => stepsOf("stream", () => store.stream(object, optionsOf(options, READ))),
     open: (object, options) =>
-      scope.call(async () =>
-        owned(scope, reporter, await store.open(object, strictOptionsOf(options, OPEN))),
-      ),
+      scope.call(async () => owned(scope, reporter, await store.open(object, optionsOf(options, OPEN)))),
   };
   return reportCalls(objects, () => reporter, {
     other: ["put", "append", "delete", "stat", "read", "usage", "open"],
@@ -124,14 +120,14 @@ function owned(scope: Scope, reporter: CallReporter, object: OpenObject): OpenOb
     ...object,
     read: (offset, into, options) =>
       reporter.run("read", "other", () =>
-        reading(() => object.read(offset, into, strictOptionsOf(options, FETCH))),
+        reading(() => object.read(offset, into, optionsOf(options, FETCH))),
       ),
     stream: (options) =>
       reporter.steps(
         "stream",
         steps(
           scope,
-          keepOutcome(() => object.stream(strictOptionsOf(options, RANGE))),
+          keepOutcome(() => object.stream(optionsOf(options, RANGE))),
           reading,
         ),
       ),

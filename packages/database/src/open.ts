@@ -1,5 +1,5 @@
 /* The entry point for most programs: a database that creates itself, grows and rejoins automatically. */
-import { hasCode, optionsOf, strictOptionsOf } from "@holdfast/environment/internal";
+import { hasCode, optionsOf } from "@holdfast/environment/internal";
 import {
   capPathOf,
   FIRST_SIZE_BYTES,
@@ -49,7 +49,7 @@ async function openLocation<T>(
   given: OpenOptions<T> | undefined,
   renewal: Renewal = {},
 ): Promise<Database<T>> {
-  const options = strictOptionsOf<OpenOptions<T>>(given, OPEN_OPTIONS);
+  const options = optionsOf<OpenOptions<T>>(given, OPEN_OPTIONS);
   const { readOnly = false, create = !readOnly, signal, maxSizeBytes, clock, volume: member } = options;
   if (readOnly && (create || location === MEMORY))
     throw new TypeError(

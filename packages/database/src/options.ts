@@ -15,10 +15,9 @@ import {
   objectWith,
   oneOf,
   type OptionChecks,
+  optionsOf,
   outOfRange,
-  SIGNAL_OPTIONS,
   type SignalOptions,
-  strictOptionsOf,
   wrongType,
 } from "@holdfast/environment/internal";
 import { type Codec, codecOf, type Durability, parseJson } from "@holdfast/item-store/internal";
@@ -150,7 +149,7 @@ export interface PageOptions extends KeyRangeOptions {
   readonly limit: number;
 }
 
-const OWN_NAMES = ["signal", "onLost", "keepsAlive", "readOnly", "isReadOnly"] as const;
+const OWN_NAMES = ["signal", "onLost", "keepsAlive", "readOnly"] as const;
 
 /** For a value that a lower layer checks. */
 export const checkedLater: Check = () => {};
@@ -231,17 +230,12 @@ function checkBound(name: string, key: unknown): void {
   if (key === "") throw new RangeError(`${name} is empty: leave it out to get the first page`);
 }
 
-/** The signal of a call that has no other options. */
-export function onlySignal(given: SignalOptions | AbortSignal | undefined): AbortSignal | undefined {
-  return given === undefined ? undefined : strictOptionsOf(given, SIGNAL_OPTIONS).signal;
-}
-
 /** Validates a program's range options, and converts them to the range that the item store takes. */
 export function rangeOf(
-  given: KeyRangeOptions | AbortSignal | undefined,
+  given: KeyRangeOptions | undefined,
   checks: OptionChecks<KeyRangeOptions> = RANGE_OPTIONS,
 ): StoreRange {
-  return storeRangeOf(strictOptionsOf(given, checks));
+  return storeRangeOf(optionsOf(given, checks));
 }
 
 /**

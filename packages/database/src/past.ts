@@ -1,5 +1,5 @@
 /* The snapshots of a database's dataset. A change that is retried after a rejoin may already have been made. */
-import { checkText, copyBytes, type SignalOptions } from "@holdfast/environment/internal";
+import { checkText, copyBytes, signalOf, type SignalOptions } from "@holdfast/environment/internal";
 import {
   type Dataset,
   type DatasetScanOptions,
@@ -19,7 +19,7 @@ import { equalBytes } from "@holdfast/wire-format/internal";
 import { keyOf, keysOf } from "./arguments.ts";
 import { scanOrRefusal } from "./calls/call-errors.ts";
 import { type CallReporter, reportCalls } from "./calls/call-reporter.ts";
-import { type KeyRangeOptions, onlySignal, type PageOptions, pageRangeOf, rangeOf } from "./options.ts";
+import { type KeyRangeOptions, type PageOptions, pageRangeOf, rangeOf } from "./options.ts";
 import { change } from "./remedies.ts";
 import { collect } from "./runner.ts";
 import type { Scope } from "./scope.ts";
@@ -107,8 +107,12 @@ export class PastItems<T = unknown> {
   get<Value extends T = T>(key: string, options?: SignalOptions): NoInfer<Promise<Value | undefined>>;
   get<_ extends T = T>(key: string, options?: SignalOptions): Promise<T | undefined>;
   async get(key: string, options?: SignalOptions): Promise<T | undefined> {
-    const [own, signal] = [keyOf(key), onlySignal(options)];
-    return decodeValue(this.#parts.encoding, own, await this.#read((past) => past.get(own, signal), signal));
+    const [own, signal] = [keyOf(key), signalOf(options)];
+    return decodeValue(
+      this.#parts.encoding,
+      own,
+      await this.#read((past) => past.get(own, { signal }), signal),
+    );
   }
 
   /** The values that several keys had, in their order. */
@@ -118,11 +122,11 @@ export class PastItems<T = unknown> {
   ): NoInfer<Promise<(Value | undefined)[]>>;
   getMany<_ extends T = T>(keys: readonly string[], options?: SignalOptions): Promise<(T | undefined)[]>;
   async getMany(keys: readonly string[], options?: SignalOptions): Promise<(T | undefined)[]> {
-    const [own, signal] = [keysOf(keys), onlySignal(options)];
+    const [own, signal] = [keysOf(keys), signalOf(options)];
     return decodeValues(
       this.#parts.encoding,
       own,
-      await this.#read((past) => past.getMany(own, signal), signal),
+      await this.#read((past) => past.getMany(own, { signal }), signal),
     );
   }
 
@@ -179,7 +183,7 @@ export class PastItems<T = unknown> {
  * Within another call, `scope` is absent.
  */
 function lastingPastScan(snapshot: Lasting<Snapshot>, options: DatasetScanOptions, scope?: Scope): Pages {
-  const bound = (options.reverse ?? options.isReverse) === true ? "to" : "from";
+  const bound = (options.reverse ?? options.reverse) === true ? "to" : "from";
   let missingCount = options.limit ?? Infinity;
   let last: Uint8Array | undefined;
   async function* rest(items: Snapshot): Pages {

@@ -66,7 +66,7 @@ export async function restOrJoin({ url, options, need, hasJoined, join }: RestOr
 
 /** Opens the volume read-only without joining it. Returns undefined if a process has the volume open. */
 function openAtRest(url: string, options: OpenVolumeOptions): Promise<Volume | undefined> {
-  const opened = openByPlan(url, { ...options, isReadOnly: true }, { read: openForCopies });
+  const opened = openByPlan(url, { ...options, readOnly: true }, { read: openForCopies });
   return unlessCode(opened, "ERR_HOLDFAST_NO_REST");
 }
 

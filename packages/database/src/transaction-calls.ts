@@ -2,7 +2,7 @@
  * The calls of a transaction in one dataset. Each call is checked and encoded here, waits for earlier calls on its keys,
  * and goes to the store's current attempt. The calls are fields, so that a body may destructure them.
  */
-import { keepOutcome, type MaybePromise } from "@holdfast/environment/internal";
+import { keepOutcome, type MaybePromise, signalOf } from "@holdfast/environment/internal";
 import {
   checkStep,
   decodeEntry,
@@ -20,14 +20,7 @@ import {
 } from "@holdfast/item-store/internal";
 import { keyOf, keysOf, timedOptionsOf } from "./arguments.ts";
 import type { CheckedCall } from "./mistakes/call-checks.ts";
-import {
-  COUNT_OPTIONS,
-  SET_OPTIONS,
-  type KeyRangeOptions,
-  onlySignal,
-  pageRangeOf,
-  rangeOf,
-} from "./options.ts";
+import { COUNT_OPTIONS, SET_OPTIONS, type KeyRangeOptions, pageRangeOf, rangeOf } from "./options.ts";
 import type { CallKeys } from "./order/call-line.ts";
 import type { ItemsParts, Transaction } from "./transaction-types.ts";
 
@@ -69,23 +62,23 @@ export class TransactionCalls<T> implements Transaction<T> {
 
   readonly get: Transaction<T>["get"] = async (key: string, options?: object) => {
     this.#enter("get", [keyOf(key)], "read");
-    return this.#port.view(key, (lent) => decodeLent(this.#codec, key, lent), onlySignal(options));
+    return this.#port.view(key, (lent) => decodeLent(this.#codec, key, lent), signalOf(options));
   };
 
   readonly getMany: Transaction<T>["getMany"] = async (given: readonly string[], options?: object) => {
     const keys = keysOf(given);
     this.#enter("getMany", keys, "read");
-    return decodeValues(this.#codec, keys, await this.#port.getMany(keys, onlySignal(options)));
+    return decodeValues(this.#codec, keys, await this.#port.getMany(keys, signalOf(options)));
   };
 
   readonly has: Transaction<T>["has"] = async (key, options) => {
     this.#enter("has", [keyOf(key)], "read");
-    return this.#port.view(key, (lent) => lent !== undefined, onlySignal(options));
+    return this.#port.view(key, (lent) => lent !== undefined, signalOf(options));
   };
 
   readonly lifetime: Transaction<T>["lifetime"] = async (key, options) => {
     this.#enter("lifetime", [keyOf(key)], "read");
-    return this.#port.lifetime(key, onlySignal(options));
+    return this.#port.lifetime(key, signalOf(options));
   };
 
   readonly scan: Transaction<T>["scan"] = (options?: KeyRangeOptions) =>
@@ -115,7 +108,7 @@ export class TransactionCalls<T> implements Transaction<T> {
 
   readonly delete: Transaction<T>["delete"] = (key, options) => {
     this.#enter("delete", [keyOf(key)], "write");
-    onlySignal(options);
+    signalOf(options);
     this.#port.delete(key);
     this.#run.written?.([key]);
   };

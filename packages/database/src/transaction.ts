@@ -10,6 +10,7 @@ import {
   checkLive,
   deferred,
   hasCode,
+  signalOf,
   type SignalOptions,
   wrongType,
 } from "@holdfast/environment/internal";
@@ -30,7 +31,6 @@ import { noteThrownByProgram } from "./calls/call-errors.ts";
 import { SHORTAGES } from "./errors.ts";
 import { JoinedFunctions } from "./joined-functions.ts";
 import { LaterWork } from "./later-work.ts";
-import { onlySignal } from "./options.ts";
 import { BodyTrace } from "./order/bodies.ts";
 import type { CallKeys, CallLine } from "./order/call-line.ts";
 import { READING, type KeyUse } from "./order/places.ts";
@@ -227,7 +227,7 @@ class RunOfBody {
     options: SignalOptions | undefined,
   ): Promise<R> {
     checkFunction("run", body);
-    const signal = onlySignal(options);
+    const signal = signalOf(options);
     const { later } = this;
     later.checkOpen();
     const countWrites = (): number => this.#writesCount + later.count;

@@ -329,7 +329,7 @@ export class Writes<T> {
       (this.#counted === undefined && !page.every(({ key }) => isUtf8(bytesOf(key))))
     ) {
       const step = { parts: this.#parts, sizeBytes: page.length * ITEM_BYTES };
-      return await commitWrite(step, (dataset) => dataset.batch(page, signal), signal);
+      return await commitWrite(step, (dataset) => dataset.batch(page, { signal }), signal);
     }
     const changes = page.map(({ key }) => ({ key: utf8.decode(bytesOf(key)) }));
     const step = this.#blindStepOf(changes);

@@ -111,7 +111,7 @@ test("destroying what does not exist is refused also when the call meets an evic
   const [datasets, snapshots] = await Promise.all([
     refusals(() => db.destroyDataset("missing")),
     refusals(() => db.destroySnapshot("missing")),
-    server.fence(rid, { isForced: true, operator: "test" }),
+    server.fence(rid, { force: true, operator: "test" }),
   ]);
 
   expect([datasets, snapshots]).toEqual([

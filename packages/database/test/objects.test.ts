@@ -81,7 +81,7 @@ test.each(["onProgress", "onCommit"])(
     await files.put("log", "one,");
     const { rid = 0n } = (await server.status()).members.find(({ name }) => name === "evictable") ?? {};
     let evicted: Promise<unknown> | undefined;
-    const fence = (): void => void (evicted ??= server.fence(rid, { isForced: true, operator: "test" }));
+    const fence = (): void => void (evicted ??= server.fence(rid, { force: true, operator: "test" }));
 
     const info = await files.append("log", "two,", { [moment]: fence });
     await evicted;

@@ -39,7 +39,7 @@ export async function evictable(): Promise<{
   const db = await openHere(folder, { volume: { listen: false, name: "evictable" } });
   const evict = async (): Promise<void> => {
     for (const { rid, name } of (await server.status()).members)
-      if (name === "evictable") await server.fence(rid, { isForced: true, operator: "test" });
+      if (name === "evictable") await server.fence(rid, { force: true, operator: "test" });
   };
   return { db, folder, server, evict };
 }

@@ -90,8 +90,8 @@ test("a process that is paused again and again leaves no blocks behind", { tags:
   for (const count of ["2", "3", "4"]) {
     program.child.kill("SIGSTOP");
     // A dataset is closed for writes only when its silent users are evicted.
-    await main.setProperties({ isReadOnly: true });
-    await main.setProperties({ isReadOnly: false });
+    await main.setProperties({ readOnly: true });
+    await main.setProperties({ readOnly: false });
     program.child.kill("SIGCONT");
     expect(await program.line()).toBe(count);
   }

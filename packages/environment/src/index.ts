@@ -1,11 +1,5 @@
 export { type Check, isBytes, type OptionChecks } from "./arguments/arguments.ts";
-export {
-  type Cancellation,
-  optionsOf,
-  signalOf,
-  type SignalOptions,
-  strictOptionsOf,
-} from "./arguments/options.ts";
+export { optionsOf, signalOf, type SignalOptions } from "./arguments/options.ts";
 export { deferred, type Deferred, Mutex, sleep } from "./concurrency/waiting.ts";
 export {
   CancelledError,

@@ -8,14 +8,12 @@ import {
   optionsOf,
   signalOf,
   sizeUpTo,
-  strictOptionsOf,
 } from "@holdfast/environment/internal";
 
 interface Example {
   readonly from?: string;
   readonly limit?: number;
   readonly reverse?: boolean;
-  readonly isReverse?: boolean;
   readonly signal?: AbortSignal;
 }
 
@@ -23,35 +21,21 @@ const EXAMPLE: OptionChecks<Example> = {
   from: checkText,
   limit: integerIn(0, Infinity),
   reverse: checkBoolean,
-  isReverse: checkBoolean,
   signal: checkSignal,
 };
 
 const { signal } = new AbortController();
 
-/** The messages of the warnings about options that `run` causes. */
-async function warningsOf(run: () => void): Promise<readonly string[]> {
-  const messages: string[] = [];
-  const listen = (warning: Error & { code?: string }): void => {
-    if (warning.code === "option.unknown") messages.push(warning.message);
-  };
-  process.on("warning", listen);
-  try {
-    run();
-    await new Promise(setImmediate);
-  } finally {
-    process.off("warning", listen);
-  }
-  return messages;
-}
+test("a signal is taken in the options, and refused in their place", () => {
+  const polyfilled = new (class {
+    aborted = false;
+  })();
 
-test("a signal is taken in the options and in their place", () => {
-  for (const given of [signal, { signal }]) {
-    expect(optionsOf(given, EXAMPLE).signal).toBe(signal);
-    expect(strictOptionsOf(given, EXAMPLE).signal).toBe(signal);
-    expect(signalOf(given)).toBe(signal);
-  }
-  expect([signalOf(undefined), signalOf({})]).toEqual([undefined, undefined]);
+  expect(optionsOf({ signal }, EXAMPLE).signal).toBe(signal);
+  expect([signalOf({ signal }), signalOf(undefined), signalOf({})]).toEqual([signal, undefined, undefined]);
+  expect(() => signalOf({ signal: 5 } as never)).toThrow("signal must be an AbortSignal");
+  for (const given of [signal, polyfilled])
+    expect(() => signalOf(given as never)).toThrow("options must be an object such as { signal }");
 });
 
 test.each([null, 5, "text", [], new Date(0), new Map(), Promise.resolve(), new Uint8Array(1)])(
@@ -61,20 +45,17 @@ test.each([null, 5, "text", [], new Date(0), new Map(), Promise.resolve(), new U
   },
 );
 
-test("both spellings of an option are one option", () => {
-  for (const given of [{ reverse: true }, { isReverse: true }, { reverse: true, isReverse: true }])
-    expect(optionsOf<Example>(given, EXAMPLE)).toEqual({ isReverse: true });
-
-  expect(() => optionsOf<Example>({ reverse: true, isReverse: false }, EXAMPLE)).toThrow("different values");
+test("an option has one spelling", () => {
+  expect(optionsOf<Example>({ reverse: true }, EXAMPLE)).toEqual({ reverse: true });
+  expect(() => optionsOf({ isReverse: true } as never, EXAMPLE)).toThrow('did you mean "reverse"');
   expect(() => optionsOf({ reverse: "yes" } as never, EXAMPLE)).toThrow("reverse must be true or false");
 });
 
 test.each(
   `after before until since olderThan upperBound keyPrefix exclusiveStartKey startAfter offset skip maxItems timeout ifAbsent onlyIf
-   createIfMissing expectedVersion where filter nx dryRun dry_run isDryRun shared mode noWait keysOnly overwrite force ttl`.split(
-    /\s+/,
-  ),
-)("%s states a bound, a condition or a mode, and is refused", (name) => {
+   createIfMissing expectedVersion where filter nx dryRun dry_run isDryRun shared mode noWait keysOnly overwrite force ttl
+   backup encryptionKey requestId sync highWaterMark`.split(/\s+/),
+)("the unknown option %s is refused", (name) => {
   expect(() => signalOf({ [name]: false })).toThrow(
     new TypeError(`options has no "${name}": it takes signal`),
   );
@@ -91,33 +72,16 @@ test.each([
   expect(() => optionsOf({ [name]: 1 }, EXAMPLE)).toThrow(`did you mean "${meant}"`);
 });
 
-test("a harmless unknown option is left out, with one warning that does not show its value", async () => {
-  const given = { limit: 1, requestId: "secret" };
-
-  const warnings = await warningsOf(() => {
-    for (let round = 0; round < 3; round += 1)
-      expect(optionsOf<Example>(given, EXAMPLE)).toEqual({ limit: 1 });
-  });
-
-  expect(warnings).toEqual([
-    'options has no "requestId", which is ignored: it takes from, limit, reverse, signal',
-  ]);
-});
-
-test("tuning options of other stores are harmless", async () => {
-  const given = { sync: true, fillCache: false, highWaterMark: 16, pageSize: 10, appVersion: 2 };
-
-  expect(await warningsOf(() => optionsOf(given as object, EXAMPLE))).toHaveLength(5);
-});
-
-test("text in the place of a range is not answered with advice about signals", () => {
-  expect(() => strictOptionsOf<object>("user:" as never, { ...EXAMPLE, prefix: () => {} })).toThrow(
-    'options must be an object such as { prefix }, not "user:"',
+test("the refusal of an unknown option does not show its value", () => {
+  expect(() => optionsOf({ limit: 1, requestId: "secret" } as never, EXAMPLE)).toThrow(
+    new TypeError('options has no "requestId": it takes from, limit, reverse, signal'),
   );
 });
 
-test("a call that cannot be undone refuses harmless names too", () => {
-  expect(() => strictOptionsOf({ comment: "old" } as never, EXAMPLE)).toThrow('options has no "comment"');
+test("text in the place of a range is not answered with advice about signals", () => {
+  expect(() => optionsOf<object>("user:" as never, { ...EXAMPLE, prefix: () => {} })).toThrow(
+    'options must be an object such as { prefix }, not "user:"',
+  );
 });
 
 test("undefined and inherited fields say nothing, but known options may be inherited", () => {
@@ -126,11 +90,10 @@ test("undefined and inherited fields say nothing, but known options may be inher
     get limit(): number {
       return 2;
     }
-    reverse(): void {}
   }
 
-  expect(strictOptionsOf(new Query() as object, EXAMPLE)).toEqual({ limit: 2 });
-  expect(strictOptionsOf(Object.create({ after: "a", from: "b" }), EXAMPLE)).toEqual({ from: "b" });
+  expect(optionsOf(new Query() as object, EXAMPLE)).toEqual({ limit: 2 });
+  expect(optionsOf(Object.create({ after: "a", from: "b" }), EXAMPLE)).toEqual({ from: "b" });
 });
 
 test("a size is a whole number or a bigint", () => {

@@ -74,11 +74,7 @@ const SUPERVISED_OPTIONS: OptionChecks<SupervisedMountOptions> = {
  *
  * @throws {@link MountError}
  */
-export async function mount(
-  directory: string,
-  fileSystem: FileSystem,
-  given?: MountOptions | AbortSignal,
-): Promise<Mount> {
+export async function mount(directory: string, fileSystem: FileSystem, given?: MountOptions): Promise<Mount> {
   checkDirectory(directory);
   checkFileSystem("fileSystem", fileSystem);
   const options = optionsOf(given, MOUNT_OPTIONS);
@@ -94,7 +90,7 @@ export async function mount(
 export async function mountSupervised(
   directory: string,
   nodeArguments: readonly string[],
-  given?: SupervisedMountOptions | AbortSignal,
+  given?: SupervisedMountOptions,
 ): Promise<Mount> {
   checkDirectory(directory);
   if (!Array.isArray(nodeArguments) || nodeArguments.length === 0)

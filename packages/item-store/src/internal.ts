@@ -101,7 +101,6 @@ export {
 export { partSignalOf, readWith } from "./datasets/part-options.ts";
 export { openCursor, partOf } from "./datasets/transaction-part.ts";
 export type { VolumeTransaction } from "./datasets/volume-transaction.ts";
-export { refuseForeignBounds, refuseMisnamedValue } from "./datasets/misnamed-fields.ts";
 export { planOf, scanOptionsOf, type ScanPlan } from "./handles/scan-options.ts";
 export { begun, Dataset, skipIds } from "./datasets/dataset.ts";
 export type {

@@ -172,7 +172,7 @@ test.each([false, true])(
     const rows = manyRows(6000);
     const first = await store.segment(1, rows);
     store.commit(first);
-    const scan = store.open().at("1").scan({ isReverse });
+    const scan = store.open().at("1").scan({ reverse: isReverse });
     await scan.next();
 
     store.commit(await store.segment(2, rows));

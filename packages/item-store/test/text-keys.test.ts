@@ -100,7 +100,9 @@ test("a get of a cached text is refused if it is cancelled, and after the store 
   const { store, items, read } = open(new Server(), 11n);
   await read("a");
 
-  await expect(items.get("a", AbortSignal.abort())).rejects.toMatchObject({ code: "ERR_HOLDFAST_CANCELLED" });
+  await expect(items.get("a", { signal: AbortSignal.abort() })).rejects.toMatchObject({
+    code: "ERR_HOLDFAST_CANCELLED",
+  });
   await store.close();
   await expect(items.get("a")).rejects.toMatchObject({ code: "ERR_HOLDFAST_STORE_CLOSED" });
 });

@@ -61,8 +61,8 @@ export class Range {
     const from = cut(low);
     // The options are written as two literals, because a spread would cost a short scan a tenth of its time.
     return high === BEYOND_ALL_KEYS
-      ? { from, isReverse, limit, expectedItems, signal }
-      : { from, to: cut(high), isReverse, limit, expectedItems, signal };
+      ? { from, reverse: isReverse, limit, expectedItems, signal }
+      : { from, to: cut(high), reverse: isReverse, limit, expectedItems, signal };
   }
 
   #below(high: Buffer): Range {

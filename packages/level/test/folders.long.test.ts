@@ -83,7 +83,7 @@ test("getMany and hasMany are not refused as writes on a volume that is open for
   await writer.put("a", "1");
   await writer.close();
 
-  const db = closing(patientLevel(folder, { volume: { isReadOnly: true } }));
+  const db = closing(patientLevel(folder, { volume: { readOnly: true } }));
 
   expect(await db.getMany(["a", "b"])).toEqual(["1", undefined]);
   expect(await db.hasMany(["a", "b"])).toEqual([true, false]);

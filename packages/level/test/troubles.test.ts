@@ -19,7 +19,7 @@ test("an iterator goes on in its moment after an eviction", async () => {
   const first = await iterator.next();
 
   const { rid = 0n } = (await server.status()).members.find(({ name }) => name === "evictable") ?? {};
-  await server.fence(rid, { isForced: true, operator: "test" });
+  await server.fence(rid, { force: true, operator: "test" });
   await (await server.dataset()).batch(puts(3000, "new").map(({ key, value }) => ({ key, value })));
   expect(await db.get("k002999")).toBe("new");
 

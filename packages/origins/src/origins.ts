@@ -27,8 +27,6 @@ import type { HttpOriginOptions, S3OriginOptions } from "./origin-options.ts";
 export interface DirectoryOriginOptions {
   /** True: refuses files and folders that not every user of this host may read. */
   readonly publicOnly?: boolean | undefined;
-  /** Another spelling of `publicOnly`. */
-  readonly isPublicOnly?: boolean | undefined;
 }
 
 const checkSilence = integerIn(1, 0x7fff_ffff);
@@ -79,9 +77,8 @@ export function directoryOrigin(path: string, given?: DirectoryOriginOptions): O
   checkText("path", path);
   const options = optionsOf<DirectoryOriginOptions>(given, {
     publicOnly: checkBoolean,
-    isPublicOnly: checkBoolean,
   });
-  const { isPublicOnly = false } = options;
+  const { publicOnly: isPublicOnly = false } = options;
   if (path === "" || path.includes("\0")) throw outOfRange("path", "the path of a directory", path);
   if (LIKE_A_URL.test(path) && !existsSync(path))
     throw new RangeError(

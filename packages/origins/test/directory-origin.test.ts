@@ -75,7 +75,7 @@ test("isPublicOnly refuses what other users cannot read", async () => {
   for (const name of ["a", "own", "closed/a"]) await put(join(root, name), TEXT);
   for (const [name, mode] of Object.entries({ ".": 0o755, a: 0o644, own: 0o640, closed: 0o750 }))
     await chmod(join(root, name), mode);
-  const origin = directoryOrigin(root, { isPublicOnly: true });
+  const origin = directoryOrigin(root, { publicOnly: true });
 
   expect(await fetchText(origin)).toBe(TEXT);
   await expect(fetchText(origin, "own")).rejects.toMatchObject(DENIED);

@@ -27,6 +27,7 @@ import {
   checkOptions,
   checkSignal,
   checkText,
+  checkUnknownFields,
   messageOf,
   numberIn,
   objectWith,
@@ -115,6 +116,7 @@ export interface NodeTransport extends Transport {
  */
 export function createNodeTransport(options: NodeTransportOptions = {}): NodeTransport {
   checkOptions<NodeTransportOptions>("options", options, TRANSPORT_OPTIONS);
+  checkUnknownFields("options", options, TRANSPORT_OPTIONS);
   return new SocketTransport(options);
 }
 

@@ -70,7 +70,7 @@ export async function contentOf(items: Pick<Dataset, "scan">): Promise<Record<st
 
 async function newVolume(name: string): Promise<Volume> {
   const url = `memory:replica-${name}?size=48M`;
-  await makeVolume(url, { isForced: true });
+  await makeVolume(url, { force: true });
   const volume = await openPatientVolume(url);
   onTestFinished(() => volume.close());
   return volume;

@@ -47,12 +47,12 @@ test("an object that came with its store stays while a kept snapshot names it", 
 
 test("changed flags, limits and origins arrive without a new snapshot, and what the source removes is named", async () => {
   const { source, target, run } = await volumePair();
-  const users = await source.createDataset("users", { properties: { isReadOnly: true, user: { old: "1" } } });
+  const users = await source.createDataset("users", { properties: { readOnly: true, user: { old: "1" } } });
   await source.createDataset("gone");
   for (const name of ["files", "dropped"]) await source.objects(name, { limitBytes: 100 });
   await source.objects("web", { origin: `${FAR}a/` });
   await run();
-  await users.setProperties({ isReadOnly: false, user: { old: undefined, owner: "ada" } });
+  await users.setProperties({ readOnly: false, user: { old: undefined, owner: "ada" } });
   await source.destroyDataset("gone", { recursive: true });
   await source.objects("files", { limitBytes: Infinity });
   for (const name of ["web", "dropped"]) await source.dropObjectStore(name);
@@ -102,7 +102,7 @@ test("a copied limit does not stop a replica that keeps the objects of older nig
 test("a run into a volume that is in use changes none of its stores", async () => {
   const { source, target, run } = await volumePair();
   await (await source.objects("files", { limitBytes: 10 })).put("a", "1");
-  await (await source.dataset()).setProperties({ isReadOnly: true });
+  await (await source.dataset()).setProperties({ readOnly: true });
   await (await target.dataset()).put("own", "data");
   await target.objects("files", { limitBytes: 99 });
 
@@ -138,7 +138,7 @@ test("a restored source replaces an object that came for another of its datasets
   await source.createDataset("users");
   await putNamed(source, "users", "old");
   await run();
-  await makeVolume("memory:replica-restored?size=16M", { isForced: true });
+  await makeVolume("memory:replica-restored?size=16M", { force: true });
   await using restored = await openPatientVolume("memory:replica-restored?size=16M");
   const asSource: Adapt = (endpoint) => (endpoint.nameOf("") === "a.hf" ? restored.endpoint() : endpoint);
   await run({ source: "b.hf", target: "a.hf" }, asSource);

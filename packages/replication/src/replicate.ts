@@ -58,13 +58,13 @@ async function runAll(options: SettledOptions, feed: EventFeed): Promise<Replica
     throttle: new Throttle(options.clock, options.bytesPerSecond),
   };
   const volumeRun = shared.volumes && { ...shared, survey: first, volumes: shared.volumes };
-  const copy = volumeRun && !options.isDryRun ? await beginCopy(volumeRun) : undefined;
+  const copy = volumeRun && !options.dryRun ? await beginCopy(volumeRun) : undefined;
   const seen = copy?.context.survey ?? first;
   const places = new TargetPlaces(options, new Set(seen.targets.keys()), seen.pairs);
   const context = { ...shared, survey: seen, places };
   const [ofDatasets] = await Promise.all([
     Promise.all(seen.pairs.map((pair) => runDataset(context, pair))),
-    options.isDryRun ? undefined : releaseAside(options, seen.heldAside),
+    options.dryRun ? undefined : releaseAside(options, seen.heldAside),
   ]);
   const outcomes = withOmissions(options, ofDatasets, omissions);
   const warnings = [...(seen.restore?.warnings ?? []), ...(await takeWarnings(options))];
@@ -73,7 +73,7 @@ async function runAll(options: SettledOptions, feed: EventFeed): Promise<Replica
     ...(warnings.length === 0 ? {} : { warnings }),
     outcomes,
     ...(volume && { volume }),
-    ...(volumeRun && options.isDryRun ? await planVolume(volumeRun, outcomes) : {}),
+    ...(volumeRun && options.dryRun ? await planVolume(volumeRun, outcomes) : {}),
     isInSync: outcomes.every(isGood) && (volume?.lacks.length ?? 0) === 0,
     bytes: outcomes.reduce((sum, { bytes }) => sum + bytes, volume?.bytes ?? 0),
     durationMs: options.clock.now() - startedMs,

@@ -340,7 +340,7 @@ test("a dry run tells what would be sent, and changes nothing", async () => {
   await world.snap("", "one");
   await world.snap("", "two");
 
-  const report = await world.run({ isDryRun: true, initial: "all" });
+  const report = await world.run({ dryRun: true, initial: "all" });
 
   expect(report.outcomes[0]).toMatchObject({ state: "planned", snapshotsCount: 2 });
   expect(report.isInSync).toBe(false);

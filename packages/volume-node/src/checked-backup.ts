@@ -22,7 +22,7 @@ export interface SavedVolume {
 /** See `Volume.backup`. */
 export async function* checkedBackup(
   volume: SavedVolume,
-  given: VolumeBackupOptions | AbortSignal | undefined,
+  given: VolumeBackupOptions | undefined,
 ): AsyncGenerator<Uint8Array, void, void> {
   const { mixed, ...options } = optionsOf<VolumeBackupOptions>(given, {
     ...BACKUP_OPTIONS,
@@ -69,7 +69,7 @@ async function isCopy(member: MemberCalls, signal: AbortSignal | undefined): Pro
   const own = infos.filter(({ isReceiving, isPlaceholder }) => !isReceiving && !isPlaceholder);
   if (!own.some(({ name }) => name === "main")) return true;
   if (own.length > 1 || infos.length === 1) return false;
-  for await (const page of (await member.dataset("main", signal)).pages({ limit: 1, signal }))
+  for await (const page of (await member.dataset("main", { signal })).pages({ limit: 1, signal }))
     if (page.length > 0) return false;
   return true;
 }

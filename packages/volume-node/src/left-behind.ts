@@ -24,14 +24,14 @@ const GONE: ReadonlySet<string> = new Set(["ERR_HOLDFAST_DATASET_UNKNOWN", "ERR_
 export async function countSnapshots(volume: Volume, signal: AbortSignal | undefined): Promise<number> {
   const countOf = async (name: string): Promise<number> => {
     try {
-      const snapshots = await (await volume.dataset(name, signal)).snapshots({ signal });
+      const snapshots = await (await volume.dataset(name, { signal })).snapshots({ signal });
       return snapshots.filter(({ isEphemeral }) => isEphemeral !== true).length;
     } catch (error) {
       if (error instanceof HoldfastError && GONE.has(error.code)) return 0;
       throw error;
     }
   };
-  const names = await volume.datasets(signal);
+  const names = await volume.datasets({ signal });
   let total = 0;
   for (let at = 0; at < names.length; at += LISTED_AT_ONCE)
     for (const count of await Promise.all(names.slice(at, at + LISTED_AT_ONCE).map(countOf))) total += count;

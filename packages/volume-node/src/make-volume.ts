@@ -26,7 +26,6 @@ import {
   optionsOf,
   sizeUpTo,
   sleep,
-  strictOptionsOf,
   U64_MAX,
   VOLUME_MODE,
   withoutSecrets,
@@ -65,8 +64,6 @@ export interface MakeVolumeOptions {
   readonly votes?: number;
   /** Formats even if the target holds data. Everything on the device is lost. */
   readonly force?: boolean;
-  /** Another spelling of `force`. */
-  readonly isForced?: boolean;
   /** Called periodically with the completed share, 0 … 1. */
   readonly onProgress?: (share: number) => void;
   /** Cancels the call. A file that this call created is removed; any other target stays half formatted. */
@@ -78,7 +75,6 @@ const MAKE_OPTIONS: OptionChecks<MakeVolumeOptions> = {
   label: checkText,
   votes: (_name, value) => checkVotes(value as number),
   force: checkBoolean,
-  isForced: checkBoolean,
   onProgress: checkFunction,
   signal: checkSignal,
 };
@@ -114,7 +110,7 @@ const DEVICE_BYTES_MIN = 4096n;
  * @throws {@link CancelledError} when `signal` aborts.
  * @throws RangeError when an option is out of range. After each of these errors but a cancelled one everything is as it was.
  */
-export function makeVolume(url: string, options?: MakeVolumeOptions | AbortSignal): Promise<SuperBlock> {
+export function makeVolume(url: string, options?: MakeVolumeOptions): Promise<SuperBlock> {
   return makeVolumeBy(url, options, { waits: true });
 }
 
@@ -129,16 +125,15 @@ interface Making {
   readonly isDraft?: boolean;
 }
 
-/** The checked options of making a volume. With `force` the call destroys existing data, so it refuses every unknown option. */
-export function makeOptionsOf(given: MakeVolumeOptions | AbortSignal | undefined): MakeVolumeOptions {
-  const { force, isForced }: MakeVolumeOptions = Object(given);
-  return (force === true || isForced === true ? strictOptionsOf : optionsOf)(given, MAKE_OPTIONS);
+/** The checked options of making a volume. */
+export function makeOptionsOf(given: MakeVolumeOptions | undefined): MakeVolumeOptions {
+  return optionsOf(given, MAKE_OPTIONS);
 }
 
 /** Like {@link makeVolume}, with another way to write the device. */
 export async function makeVolumeBy(
   url: string,
-  given: MakeVolumeOptions | AbortSignal | undefined,
+  given: MakeVolumeOptions | undefined,
   { format = formatVolume, mode = VOLUME_MODE, waits = false, isDraft = false }: Making = {},
 ): Promise<SuperBlock> {
   checkText("url", url);
@@ -148,7 +143,7 @@ export async function makeVolumeBy(
   for (;;) {
     const made = (await clearUnfinished(url)) ?? (await makeIfFree(url, options, { format, mode, isDraft }));
     if (made !== "taken") return made;
-    if (!waits || options.isForced === true)
+    if (!waits || options.force === true)
       throw new VolumeError(
         "ERR_HOLDFAST_VOLUME_EXISTS",
         `another process is making a volume on ${url}: use that one, or stop the process first`,
@@ -168,7 +163,7 @@ async function clearUnfinished(url: string): Promise<"taken" | undefined> {
     const maker = await makerOf(path);
     if (maker === undefined) return undefined;
     if (!claim.isLocked && isThere(maker)) return "taken";
-    const device = await openBlockDevice(url, { isReadOnly: true });
+    const device = await openBlockDevice(url, { readOnly: true });
     const volume = await volumeOn(device).finally(() => device.close());
     // The maker may have died just after writing its super blocks.
     await (volume === undefined ? truncate(path) : markFinished(path));
@@ -184,7 +179,7 @@ async function makeIfFree(
   options: MakeVolumeOptions,
   { format, mode, isDraft }: Required<Omit<Making, "waits">>,
 ): Promise<SuperBlock | "taken"> {
-  const { isForced = false, label = "", votes = 1, onProgress, signal } = options;
+  const { force: isForced = false, label = "", votes = 1, onProgress, signal } = options;
   const place = await placeAt(url);
   const sizeBytes = await sizeToMake(url, place, options.sizeBytes);
   checkPossible(url, place, { sizeBytes, label });
@@ -207,7 +202,7 @@ async function makeIfFree(
     if (isMarked) await markUnfinished(pathOf(url));
     if (sizeBytes !== undefined)
       await createVolumeFile(pathOf(url), sizeBytes, signal === undefined ? {} : { signal });
-    const device = await openBlockDevice(url, { isExclusive: true });
+    const device = await openBlockDevice(url, { exclusive: true });
     try {
       // Check the content again: a disk is claimed only by this exclusive opening, and an export cannot be claimed at all.
       if (!isForced && !isMarked && !isDraft) await refuseContent(url, device);
@@ -306,7 +301,7 @@ async function refuseLarge(url: string, place: Place, sizeBytes: bigint): Promis
 async function refuseUsed(url: string, place: Place, signal: AbortSignal | undefined): Promise<void> {
   if (place.type === "nothing" || (place.type === "file" && place.sizeBytes === 0n)) return;
   if (place.type === "file" && place.sizeBytes < DEVICE_BYTES_MIN) throw usedError(url, "data");
-  const device = await openBlockDevice(url, { isReadOnly: true });
+  const device = await openBlockDevice(url, { readOnly: true });
   try {
     await refuseContent(url, device);
   } finally {
@@ -336,7 +331,7 @@ function usedError(url: string, content: string): VolumeError {
  */
 async function refuseOpen(url: string, place: Place): Promise<void> {
   if (place.type !== "device" && !(place.type === "file" && place.sizeBytes >= DEVICE_BYTES_MIN)) return;
-  const device = await openBlockDevice(url, { isReadOnly: true });
+  const device = await openBlockDevice(url, { readOnly: true });
   try {
     const refusal = (advice: string): VolumeError =>
       new VolumeError(

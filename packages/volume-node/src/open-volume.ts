@@ -23,7 +23,7 @@ export type { OpenVolumeOptions };
  * @throws RangeError when a name is empty or too long, or times do not fit each other; TypeError or RangeError that names any other
  * invalid argument.
  */
-export async function openVolume(url: string, given?: OpenVolumeOptions | AbortSignal): Promise<Volume> {
+export async function openVolume(url: string, given?: OpenVolumeOptions): Promise<Volume> {
   checkText("url", url);
   return await openByPlan(url, given, {});
 }
@@ -31,14 +31,13 @@ export async function openVolume(url: string, given?: OpenVolumeOptions | AbortS
 /** Like {@link openVolume}, for the callers within this package. */
 export async function openByPlan(
   url: string,
-  given: OpenVolumeOptions | AbortSignal | undefined,
+  given: OpenVolumeOptions | undefined,
   plan: OpeningPlan,
 ): Promise<Volume> {
   const options = optionsOf<OpenVolumeOptions>(given, VOLUME_OPTIONS);
   const opening = new Opening(url, options, plan);
   // A process that never serves needs no terms, and one that fences renews them by itself.
-  const needsTerms =
-    options.listen !== false && options.isReadOnly !== true && plan.fencesFirst === undefined;
+  const needsTerms = options.listen !== false && options.readOnly !== true && plan.fencesFirst === undefined;
   const remedies: readonly Remedy[] = [...(needsTerms ? [new TermsRemedy()] : []), ...(plan.remedies ?? [])];
   try {
     for (;;) {

@@ -6,11 +6,11 @@ import { Readable } from "node:stream";
 import { devicePath } from "@holdfast/block-device/internal";
 import {
   BLOCK_BYTES,
-  type Cancellation,
   checkText,
   hasCode,
   OWNER_MODE,
   signalOf,
+  type SignalOptions,
   wrongType,
 } from "@holdfast/environment/internal";
 import { type BackupInfo, type Continuation, readBackup, restoreBackup } from "@holdfast/member/internal";
@@ -45,7 +45,7 @@ export type RestoreVolumeOptions = Omit<MakeVolumeOptions, "onProgress">;
 export async function restoreVolume(
   source: AsyncIterable<Uint8Array>,
   url: string,
-  given?: RestoreVolumeOptions | AbortSignal,
+  given?: RestoreVolumeOptions,
 ): Promise<BackupInfo> {
   checkSource(source);
   checkText("url", url);
@@ -175,7 +175,7 @@ async function restoreOnce(
 /** Reads a backup to its end. @throws {@link BackupError} `ERR_HOLDFAST_BACKUP_DAMAGED` */
 export async function verifyBackup(
   source: AsyncIterable<Uint8Array>,
-  options?: Cancellation,
+  options?: SignalOptions,
 ): Promise<BackupInfo> {
   checkSource(source);
   const signal = signalOf(options);

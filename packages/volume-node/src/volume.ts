@@ -1,7 +1,7 @@
 /* The calls of an open volume. */
 import type { OpenedBlockDevice } from "@holdfast/block-device";
 import type { CheckOptions, CheckReport } from "@holdfast/check";
-import { type Cancellation, optionsOf, signalOf } from "@holdfast/environment";
+import { optionsOf, signalOf, type SignalOptions } from "@holdfast/environment";
 import type {
   AnyChange,
   BatchChanges,
@@ -136,7 +136,7 @@ export class Volume implements AsyncDisposable {
    *
    * @throws {@link DatasetError} `ERR_HOLDFAST_DATASET_UNKNOWN`
    */
-  async dataset(name?: string, options?: Cancellation): Promise<Dataset> {
+  async dataset(name?: string, options?: SignalOptions): Promise<Dataset> {
     const dataset = await this.#member.dataset(name, options);
     if (dataset.name !== MAIN_DATASET_NAME) return dataset;
     this.#isMainPlain ||= !isCollection(await dataset.info(options));
@@ -144,17 +144,17 @@ export class Volume implements AsyncDisposable {
   }
 
   /** Creates a dataset. @throws {@link DatasetError} `ERR_HOLDFAST_DATASET_EXISTS` */
-  createDataset(name: string, options?: CreateDatasetOptions | AbortSignal): Promise<Dataset> {
+  createDataset(name: string, options?: CreateDatasetOptions): Promise<Dataset> {
     return this.#member.createDataset(name, options);
   }
 
   /** The datasets with their properties, each directly before those below it. @throws {@link DatasetError} when `under` is unknown. */
-  datasetInfos(options?: DatasetInfosOptions | AbortSignal): Promise<readonly DatasetInfo[]> {
+  datasetInfos(options?: DatasetInfosOptions): Promise<readonly DatasetInfo[]> {
     return this.#member.datasetInfos(options);
   }
 
   /** The size and the free space of the volume. It costs the server less than a status. */
-  statfs(options?: Cancellation): Promise<VolumeStatfs> {
+  statfs(options?: SignalOptions): Promise<VolumeStatfs> {
     return this.#member.statfs(options);
   }
 
@@ -175,33 +175,33 @@ export class Volume implements AsyncDisposable {
   }
 
   /** Gives a dataset another name; its handles keep working. @throws {@link DatasetError} when `name` is unknown or `newName` is taken. */
-  renameDataset(name: string, newName: string, options?: RenameDatasetOptions | AbortSignal): Promise<void> {
+  renameDataset(name: string, newName: string, options?: RenameDatasetOptions): Promise<void> {
     return this.#member.renameDataset(name, newName, options);
   }
 
   /** Permanently deletes a dataset and all its items. Its space is freed in the background. @throws {@link DatasetError} when it is unknown. */
-  destroyDataset(name: string, options?: DestroyDatasetOptions | AbortSignal): Promise<void> {
+  destroyDataset(name: string, options?: DestroyDatasetOptions): Promise<void> {
     return this.#member.destroyDataset(name, options);
   }
 
   /** Like {@link Dataset.transaction}, over several datasets: `transaction.in(dataset)` reads and writes in one of them. */
-  transaction<T>(run: (transaction: VolumeTransaction) => Promise<T>, options?: Cancellation): Promise<T> {
+  transaction<T>(run: (transaction: VolumeTransaction) => Promise<T>, options?: SignalOptions): Promise<T> {
     return this.#member.transaction(run, options);
   }
 
   /** Applies changes to several datasets atomically. */
-  batch(changes: readonly VolumeChange[], options?: Cancellation): Promise<void>;
+  batch(changes: readonly VolumeChange[], options?: SignalOptions): Promise<void>;
   /** Applies changes atomically to views, or to datasets that may belong to a member or to a client. */
   batch<Values extends readonly unknown[]>(
     changes: BatchChanges<Values>,
-    options?: Cancellation,
+    options?: SignalOptions,
   ): Promise<void>;
-  batch(changes: readonly AnyChange[], options?: Cancellation): Promise<void> {
+  batch(changes: readonly AnyChange[], options?: SignalOptions): Promise<void> {
     return this.#member.batch(changes, options);
   }
 
   /** Names of all datasets, in order. */
-  datasets(options?: Cancellation): Promise<readonly string[]> {
+  datasets(options?: SignalOptions): Promise<readonly string[]> {
     return this.#member.datasets(options);
   }
 
@@ -209,23 +209,23 @@ export class Volume implements AsyncDisposable {
   snapshot(
     datasets: readonly string[],
     name: string,
-    options?: SnapshotOptions | AbortSignal,
+    options?: SnapshotOptions,
   ): Promise<readonly SnapshotInfo[]> {
     return this.#member.snapshot(datasets, name, options);
   }
 
   /** Opens a store of objects of any size, and creates it unless `create` is false. @throws {@link ObjectError} */
-  objects(name: string, options?: ObjectStoreOptions | AbortSignal): Promise<ObjectStore> {
+  objects(name: string, options?: ObjectStoreOptions): Promise<ObjectStore> {
     return this.#member.objects(name, options);
   }
 
   /** All object stores, in the order of their names. */
-  objectStores(options?: Cancellation): Promise<readonly ObjectStoreInfo[]> {
+  objectStores(options?: SignalOptions): Promise<readonly ObjectStoreInfo[]> {
     return this.#member.objectStores(options);
   }
 
   /** Permanently deletes a store and its objects, and returns false if it did not exist. Its space is freed in the background. */
-  dropObjectStore(name: string, options?: Cancellation): Promise<boolean> {
+  dropObjectStore(name: string, options?: SignalOptions): Promise<boolean> {
     return this.#member.dropObjectStore(name, options);
   }
 
@@ -237,23 +237,23 @@ export class Volume implements AsyncDisposable {
    * await send(invoice, { token: lock.token, signal: lock.signal });
    * @throws {@link LockTimeoutError}, {@link DeadlockError}, {@link CancelledError}.
    */
-  async lock(name: string, options?: LockOptions | AbortSignal): Promise<Lock> {
+  async lock(name: string, options?: LockOptions): Promise<Lock> {
     const { meter } = this.#joined().monitoring;
     return await meter.time("lock", meter.begin(), this.#member.namedLocks.lock(name, options));
   }
 
   /** Takes a named lock if it is free, and resolves with undefined otherwise. */
-  tryLock(name: string, options?: TryLockOptions | AbortSignal): Promise<Lock | undefined> {
+  tryLock(name: string, options?: TryLockOptions): Promise<Lock | undefined> {
     return this.#member.namedLocks.tryLock(name, options);
   }
 
   /** Waits until the caller is the leader. The caller holds the exclusive lock `name` until it releases the lock or `options.signal` aborts. */
-  leader(name: string, options?: LeaderOptions | AbortSignal): Promise<Lock> {
+  leader(name: string, options?: LeaderOptions): Promise<Lock> {
     return this.#member.namedLocks.leader(name, options);
   }
 
   /** Lists the holders and waiters of named locks in the whole cluster. */
-  locks(options?: ListLocksOptions | AbortSignal): Promise<LockList> {
+  locks(options?: ListLocksOptions): Promise<LockList> {
     return this.#member.namedLocks.locks(options);
   }
 
@@ -267,7 +267,7 @@ export class Volume implements AsyncDisposable {
   }
 
   /** The volume, or a dataset with those below it, as a side for `replicate` of `@holdfast/replication`. */
-  endpoint(options?: EndpointOptions | AbortSignal): Promise<VolumeEndpoint> {
+  endpoint(options?: EndpointOptions): Promise<VolumeEndpoint> {
     return this.#member.endpoint(options);
   }
 
@@ -275,7 +275,7 @@ export class Volume implements AsyncDisposable {
    * Returns a consistent backup of the whole volume as a stream of bytes, which `restoreVolume` reads. Writers are not blocked.
    * @throws {@link BackupError}, or `ERR_HOLDFAST_REPLICATION_MIXED` if the volume is an incomplete copy of another.
    */
-  backup(options?: VolumeBackupOptions | AbortSignal): AsyncGenerator<Uint8Array, void, void> {
+  backup(options?: VolumeBackupOptions): AsyncGenerator<Uint8Array, void, void> {
     const member: MemberCalls & Partial<Pick<Member, "backup">> = this.#member;
     return checkedBackup(
       { member, url: this.#device.url, backup: (own) => member.backup?.(own) ?? this.#joined().backup(own) },
@@ -289,19 +289,19 @@ export class Volume implements AsyncDisposable {
   }
 
   /** The space of each dataset, snapshot and object store; the parts add up to the volume. */
-  space(options?: SpaceOptions | AbortSignal): Promise<VolumeSpace> {
+  space(options?: SpaceOptions): Promise<VolumeSpace> {
     return this.#member.space(options);
   }
 
   /** The figures of the status page, for the whole cluster; waits until there is a server. See docs/guide/operating.md. */
-  async overview(options?: Cancellation): Promise<Overview> {
+  async overview(options?: SignalOptions): Promise<Overview> {
     const signal = signalOf(options);
     this.#monitor ??= new Monitor(this.#joined(), this.#device.url);
     return await this.#monitor.overview(signal);
   }
 
   /** The status of the volume, from the server. */
-  status(options?: Cancellation): Promise<StatusReply> {
+  status(options?: SignalOptions): Promise<StatusReply> {
     return this.#member.status(options);
   }
 
@@ -315,7 +315,7 @@ export class Volume implements AsyncDisposable {
   }
 
   /** Verifies every reference, checksum and block while all members keep running; see {@link checkVolume}. */
-  async check(options?: CheckOptions | AbortSignal): Promise<CheckReport> {
+  async check(options?: CheckOptions): Promise<CheckReport> {
     if (this.#closing !== undefined) throw new ClosedError();
     const report = await checkOpenDevice(this.#device, options);
     const blocks = report.findings.flatMap(({ part, block = [] }) => (part === "segment" ? block : []));
@@ -330,7 +330,7 @@ export class Volume implements AsyncDisposable {
    * Checks the volume, discards the data that was lost in damaged blocks, and lists it; see docs/guide/damage.md. All members keep
    * running.
    */
-  async repair(options?: RepairOptions | AbortSignal): Promise<RepairReport> {
+  async repair(options?: RepairOptions): Promise<RepairReport> {
     if (this.#closing !== undefined) throw new ClosedError();
     return await repairVolume(
       { member: this.#joined(), check: (own) => checkOpenDevice(this.#device, own) },
@@ -344,7 +344,7 @@ export class Volume implements AsyncDisposable {
    * @example await volume.grow({ sizeBytes: 4 * 1024 ** 3 });
    * @throws {@link GrowRefusedError}; RangeError for a gain below 16 MiB, or a size that a disk or an export does not have.
    */
-  async grow(options?: GrowOptions | AbortSignal): Promise<GrowReport> {
+  async grow(options?: GrowOptions): Promise<GrowReport> {
     if (this.#closing !== undefined) throw new ClosedError();
     const member = this.#joined();
     const own = optionsOf(options, GROW_OPTIONS);
@@ -353,7 +353,7 @@ export class Volume implements AsyncDisposable {
       {
         url,
         identity,
-        commit: (blockCount) => member.grow(blockCount, own.signal),
+        commit: (blockCount) => member.grow(blockCount, { signal: own.signal }),
         onAppended: (sizeBytes) => member.monitoring.noteGrowth(sizeBytes),
       },
       own,
@@ -361,7 +361,7 @@ export class Volume implements AsyncDisposable {
   }
 
   /** Changes how many voters must agree before one of them starts an election. @throws {@link TooFewVotersError} */
-  tune(change: TuneChange, options?: Cancellation): Promise<void> {
+  tune(change: TuneChange, options?: SignalOptions): Promise<void> {
     return this.#member.tune(change, options);
   }
 
@@ -371,7 +371,7 @@ export class Volume implements AsyncDisposable {
    *
    * @throws {@link CloseTimeoutError} `ERR_HOLDFAST_CLOSE_TIMEOUT`, {@link CancelledError}.
    */
-  close(options?: CloseOptions | AbortSignal): Promise<void> {
+  close(options?: CloseOptions): Promise<void> {
     try {
       const signal = signalOf(options);
       return (this.#closing ??= this.#close({ signal }));

@@ -131,7 +131,7 @@ test("bytes are taken whole, whatever memory or realm they are of", async () => 
   expect(await contents()).toEqual({ pooled: "pooled", aa: "aa", bb: "bb" });
 });
 
-test("options are refused when their names are slips, and let pass when they are something else", async () => {
+test("unknown options are refused, and a slip gets the name that was meant", async () => {
   await dataset.put("a", "1");
   const given: object = { revrese: true };
   const other: object = { color: "red" };
@@ -139,7 +139,7 @@ test("options are refused when their names are slips, and let pass when they are
   await expect(dataset.scan(given).next()).rejects.toThrow(
     new TypeError('options has no "revrese": did you mean "reverse"?'),
   );
-  await expect(dataset.scan(other).next()).resolves.toMatchObject({ done: false });
+  await expect(dataset.scan(other).next()).rejects.toThrow('options has no "color": it takes from, to');
   const size: object = { size: 64n << 20n };
   await expect(makeVolume("memory:other?size=64M", size)).rejects.toThrow('did you mean "sizeBytes"');
 });
@@ -149,11 +149,11 @@ test("a call whose signal has been aborted does nothing", async () => {
   const cancelled = { code: "ERR_HOLDFAST_CANCELLED", cause: { message: "enough" } };
   await dataset.put("a", "1");
 
-  await expect(dataset.get("a", signal)).rejects.toMatchObject(cancelled);
-  await expect(dataset.put("a", "2", signal)).rejects.toMatchObject(cancelled);
-  await expect(dataset.delete("a", signal)).rejects.toMatchObject(cancelled);
+  await expect(dataset.get("a", { signal })).rejects.toMatchObject(cancelled);
+  await expect(dataset.put("a", "2", { signal })).rejects.toMatchObject(cancelled);
+  await expect(dataset.delete("a", { signal })).rejects.toMatchObject(cancelled);
   await expect(dataset.scan({ signal }).next()).rejects.toMatchObject(cancelled);
-  await expect(dataset.transaction(() => Promise.resolve(), signal)).rejects.toMatchObject(cancelled);
+  await expect(dataset.transaction(() => Promise.resolve(), { signal })).rejects.toMatchObject(cancelled);
 
   expect(await contents()).toEqual({ a: "1" });
 });

@@ -59,15 +59,18 @@ test("one signal for 200 calls at a time warns of nothing, and keeps no listener
   const { signal } = new AbortController();
   await using first = await openPatientVolume(await place.volume("signal.hf"), { signal });
   await using second = await openPatientVolume(place.path("signal.hf"), { signal });
-  const [one, two] = await Promise.all([first.dataset("main", signal), second.dataset("main", signal)]);
+  const [one, two] = await Promise.all([
+    first.dataset("main", { signal }),
+    second.dataset("main", { signal }),
+  ]);
 
   await Promise.all(
     Array.from({ length: 200 }, async (_, index) => {
       const [key, dataset] = [`${index % 7}/${index}`, index % 2 === 0 ? one : two];
-      await dataset.put(key, "1", signal);
-      await dataset.get(key, signal);
-      await dataset.transaction(async (transaction) => transaction.put(key, "2"), signal);
-      await second.status(signal);
+      await dataset.put(key, "1", { signal });
+      await dataset.get(key, { signal });
+      await dataset.transaction(async (transaction) => transaction.put(key, "2"), { signal });
+      await second.status({ signal });
     }),
   );
 

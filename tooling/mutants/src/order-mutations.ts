@@ -77,7 +77,7 @@ export const ORDER_MUTATIONS: readonly Mutation[] = [
     edits: [
       {
         file: "packages/database/src/items.ts",
-        text: "transact(this.#parts, run, onlySignal(options))",
+        text: "transact(this.#parts, run, signalOf(options))",
         replacement: "this.#writes.alone({}, () => transact(this.#parts, run, undefined), undefined)",
       },
     ],

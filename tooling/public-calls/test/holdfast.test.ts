@@ -24,13 +24,11 @@ afterAll(async () => {
 const key = argument("key", "key", "text", "bytes");
 const value = argument("value", "value", "text", "bytes");
 const signal = argument("signal", undefined, "undefined", "signal");
-const cancellation = argument("signal", undefined, "undefined", "object", "signal");
 const url = argument("url", "memory:another?size=64M", "text");
 const name = argument("name", "name", "text", "undefined");
 
 const lockName = argument("name", "name", "text");
 const options = argument("options", {}, "undefined", "object");
-const optionsOrSignal = argument("options", {}, "undefined", "object", "signal");
 
 const snapshotName = argument("snapshot", "monday", "text");
 const tag = argument("tag", "job", "text");
@@ -123,41 +121,41 @@ const calls: Readonly<Record<string, PublicCall>> = {
     call: holdfast.connectToMember,
     arguments: [url, argument("socket", "unix:/nowhere", "text"), options],
   },
-  "Volume.dataset": { call: volume.dataset.bind(volume), arguments: [name, cancellation] },
+  "Volume.dataset": { call: volume.dataset.bind(volume), arguments: [name, options] },
   "Volume.createDataset": {
     call: volume.createDataset.bind(volume),
-    arguments: [argument("name", "other", "text"), optionsOrSignal],
+    arguments: [argument("name", "other", "text"), options],
   },
-  "Volume.datasetInfos": { call: volume.datasetInfos.bind(volume), arguments: [optionsOrSignal] },
+  "Volume.datasetInfos": { call: volume.datasetInfos.bind(volume), arguments: [options] },
   "Volume.statfs": { call: volume.statfs.bind(volume), arguments: [options] },
-  "Dataset.info": { call: dataset.info.bind(dataset), arguments: [optionsOrSignal] },
+  "Dataset.info": { call: dataset.info.bind(dataset), arguments: [options] },
   "Dataset.setProperties": {
     call: dataset.setProperties.bind(dataset),
-    arguments: [argument("properties", {}, "object"), optionsOrSignal],
+    arguments: [argument("properties", {}, "object"), options],
   },
-  "Dataset.promote": { call: dataset.promote.bind(dataset), arguments: [optionsOrSignal] },
+  "Dataset.promote": { call: dataset.promote.bind(dataset), arguments: [options] },
   "Dataset.allocateIds": {
     call: dataset.allocateIds.bind(dataset),
-    arguments: [argument("count", 1, "count"), optionsOrSignal],
+    arguments: [argument("count", 1, "count"), options],
   },
   "Volume.renameDataset": {
     call: volume.renameDataset.bind(volume),
-    arguments: [argument("name", "other", "text"), argument("newName", "new", "text"), optionsOrSignal],
+    arguments: [argument("name", "other", "text"), argument("newName", "new", "text"), options],
   },
   "Volume.destroyDataset": {
     call: volume.destroyDataset.bind(volume),
-    arguments: [argument("name", "other", "text"), optionsOrSignal],
+    arguments: [argument("name", "other", "text"), options],
   },
   "Volume.transaction": {
     call: volume.transaction.bind(volume),
-    arguments: [argument("run", () => Promise.resolve(), "function"), cancellation],
+    arguments: [argument("run", () => Promise.resolve(), "function"), options],
   },
   "Volume.batch": {
     call: volume.batch.bind(volume),
-    arguments: [argument("changes", [], "array"), cancellation],
+    arguments: [argument("changes", [], "array"), options],
   },
-  "Volume.datasets": { call: volume.datasets.bind(volume), arguments: [cancellation] },
-  "Volume.status": { call: volume.status.bind(volume), arguments: [cancellation] },
+  "Volume.datasets": { call: volume.datasets.bind(volume), arguments: [options] },
+  "Volume.status": { call: volume.status.bind(volume), arguments: [options] },
   "Volume.overview": { call: volume.overview.bind(volume), arguments: [options] },
   "Volume.space": { call: volume.space.bind(volume), arguments: [options] },
   "Volume.check": { call: volume.check.bind(volume), arguments: [options] },
@@ -169,7 +167,7 @@ const calls: Readonly<Record<string, PublicCall>> = {
   },
   "Volume.tune": {
     call: volume.tune.bind(volume),
-    arguments: [argument("change", { votes: 1, isForced: true }, "object"), cancellation],
+    arguments: [argument("change", { votes: 1, force: true }, "object"), options],
   },
   "Volume.lock": { call: volume.lock.bind(volume), arguments: [lockName, options] },
   "Volume.tryLock": { call: volume.tryLock.bind(volume), arguments: [lockName, options] },
@@ -188,14 +186,14 @@ const calls: Readonly<Record<string, PublicCall>> = {
     arguments: [argument("value", new Uint8Array(1), "bytes")],
   },
   "Volume.close": { call: volume.close.bind(volume), arguments: [options] },
-  "Dataset.get": { call: dataset.get.bind(dataset), arguments: [key, cancellation] },
+  "Dataset.get": { call: dataset.get.bind(dataset), arguments: [key, options] },
   "Dataset.getMany": {
     call: dataset.getMany.bind(dataset),
-    arguments: [argument("keys", [], "array"), cancellation],
+    arguments: [argument("keys", [], "array"), options],
   },
   "Dataset.view": {
     call: dataset.view.bind(dataset),
-    arguments: [key, argument("read", () => undefined, "function"), cancellation],
+    arguments: [key, argument("read", () => undefined, "function"), options],
   },
   "Volume.snapshot": {
     call: volume.snapshot.bind(volume),
@@ -217,10 +215,10 @@ const calls: Readonly<Record<string, PublicCall>> = {
     arguments: [options],
   },
   "Dataset.estimateChanges": { call: dataset.estimateChanges.bind(dataset), arguments: [span] },
-  "Snapshot.get": { call: monday.get.bind(monday), arguments: [key, cancellation] },
+  "Snapshot.get": { call: monday.get.bind(monday), arguments: [key, options] },
   "Snapshot.getMany": {
     call: monday.getMany.bind(monday),
-    arguments: [argument("keys", [], "array"), cancellation],
+    arguments: [argument("keys", [], "array"), options],
   },
   "Snapshot.scan": { call: monday.scan.bind(monday), arguments: [options] },
   "Snapshot.pages": { call: monday.pages.bind(monday), arguments: [options] },
@@ -238,13 +236,13 @@ const calls: Readonly<Record<string, PublicCall>> = {
     call: dataset.tryGetMany.bind(dataset),
     arguments: [argument("keys", [], "array")],
   },
-  "Dataset.put": { call: dataset.put.bind(dataset), arguments: [key, value, optionsOrSignal] },
+  "Dataset.put": { call: dataset.put.bind(dataset), arguments: [key, value, options] },
   "Dataset.as": { call: dataset.as.bind(dataset), arguments: [argument("encoding", "json", "text")] },
-  "Dataset.lifetime": { call: dataset.lifetime.bind(dataset), arguments: [key, cancellation] },
+  "Dataset.lifetime": { call: dataset.lifetime.bind(dataset), arguments: [key, options] },
   "Dataset.increment": {
     // The step may be negative, which no kind here allows: the tests of counters give it wrong values.
     call: (counter: string, given: object) => dataset.increment(counter, 1, given),
-    arguments: [key, optionsOrSignal],
+    arguments: [key, options],
   },
   "Dataset.compareAndSet": {
     call: dataset.compareAndSet.bind(dataset),
@@ -252,7 +250,7 @@ const calls: Readonly<Record<string, PublicCall>> = {
       key,
       argument("expected", "old", "text", "bytes", "undefined"),
       argument("value", "new", "text", "bytes", "undefined"),
-      optionsOrSignal,
+      options,
     ],
   },
   "Dataset.count": { call: dataset.count.bind(dataset), arguments: [options] },
@@ -260,14 +258,14 @@ const calls: Readonly<Record<string, PublicCall>> = {
     call: dataset.deleteRange.bind(dataset),
     arguments: [argument("options", { prefix: "none" })],
   },
-  "Dataset.delete": { call: dataset.delete.bind(dataset), arguments: [key, cancellation] },
+  "Dataset.delete": { call: dataset.delete.bind(dataset), arguments: [key, options] },
   "Dataset.batch": {
     call: dataset.batch.bind(dataset),
-    arguments: [argument("changes", [], "array"), cancellation],
+    arguments: [argument("changes", [], "array"), options],
   },
   "Dataset.transaction": {
     call: dataset.transaction.bind(dataset),
-    arguments: [argument("run", () => Promise.resolve(), "function"), cancellation],
+    arguments: [argument("run", () => Promise.resolve(), "function"), options],
   },
   "Dataset.scan": { call: dataset.scan.bind(dataset), arguments: [options] },
   "Dataset.pages": { call: dataset.pages.bind(dataset), arguments: [options] },
@@ -280,7 +278,7 @@ const replaces = argument("replaces", "name", "text", "undefined");
 const make = (given: object): unknown => holdfast.makeVolume("memory:another?size=64M", given);
 const renew = (given: object): unknown => holdfast.renewTerms(URL, given);
 const fence = (given: object): unknown => volume.fence(1n, { operator: "test", ...given });
-const tune = (given: object): unknown => volume.tune({ votes: 1, isForced: true, ...given });
+const tune = (given: object): unknown => volume.tune({ votes: 1, force: true, ...given });
 const scan = (given: object): unknown => dataset.scan(given);
 const change = (given: object): unknown => dataset.batch([{ key: "first" }, { key: "key", ...given }]);
 const write = (...given: [string, string]): unknown =>

@@ -61,7 +61,7 @@ export class Workplace {
   async volume(name: string, sizeBytes: bigint = VOLUME_BYTES): Promise<string> {
     const url = this.path(name);
     // Writing zeros all over would take longer than formatting.
-    await createVolumeFile(url, sizeBytes, { isSparse: true });
+    await createVolumeFile(url, sizeBytes, { sparse: true });
     const { makeVolume }: Installed = await import(HOLDFAST);
     await makeVolume(url, { sizeBytes, label: name });
     return url;

@@ -156,7 +156,7 @@ function idle(): Load {
 /** Without it each fault would leave a part of the volume in quarantine: who writes over a network gives no evidence of its own. */
 async function fence(rid: bigint): Promise<object> {
   try {
-    await volume.fence(rid, { isForced: true, operator: "the measurement" });
+    await volume.fence(rid, { force: true, operator: "the measurement" });
   } catch (error) {
     // It left in order, or its process was seen to be gone.
     if (!(error instanceof HoldfastError) || error.code !== "ERR_HOLDFAST_FENCE_UNKNOWN") throw error;

@@ -66,7 +66,7 @@ async function socketOf(url: string, volume: Volume): Promise<string> {
 }
 
 async function atRest(url: string): Promise<VolumeCaller> {
-  const device = await openBlockDevice(url, { isReadOnly: true });
+  const device = await openBlockDevice(url, { readOnly: true });
   const volume = await VolumeAtRest.find((await superOf(url)).superBlock, { device, clock: nodePorts.clock });
   if (volume === undefined) throw new Error("a process has the volume open");
   const join = async (): Promise<MemberCaller> => new MemberCaller(await openPatientVolume(url));

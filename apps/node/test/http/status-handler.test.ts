@@ -212,10 +212,10 @@ test("what needs an operator stands at the top of the page, and is counted in a 
     /^1 member is not.*a tenth.*quarantine.*terms.*no named lock/,
   );
 
-  await server.tune({ votes: 2, isForced: true });
+  await server.tune({ votes: 2, force: true });
   const ask = await serve(server);
 
   expect((await ask("/"))[1]).toContain('role="status" class="warning">Too few voters');
   expect((await ask("/metrics"))[1]).toMatch(/^holdfast_warnings\S+ 1$/m);
-  await server.tune({ votes: 1, isForced: false });
+  await server.tune({ votes: 1, force: false });
 });

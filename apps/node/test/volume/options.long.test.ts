@@ -273,7 +273,7 @@ test("close refuses an unknown option before it closes, and takes a bare signal"
   for (const handle of [member, remote]) {
     await expect(handle.close({ force: true } as object)).rejects.toThrow('has no "force"');
     await handle.datasets();
-    await expect(handle.close(AbortSignal.abort())).rejects.toThrow(holdfast.CancelledError);
+    await expect(handle.close({ signal: AbortSignal.abort() })).rejects.toThrow(holdfast.CancelledError);
     await expect(handle.datasets()).rejects.toThrow(holdfast.HoldfastError);
   }
 });

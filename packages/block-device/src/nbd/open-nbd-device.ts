@@ -28,7 +28,7 @@ import { tlsOptions } from "./tls-options.ts";
 
 /** How to open an NBD export. */
 export interface NbdOptions extends NbdLimits {
-  readonly isReadOnly?: boolean;
+  readonly readOnly?: boolean;
   /** Cancels opening. */
   readonly signal?: AbortSignal;
   /** Receives lost and new connections. By default nothing is logged. */
@@ -38,7 +38,7 @@ export interface NbdOptions extends NbdLimits {
 const ms = numberIn(0, Infinity);
 
 const NBD_OPTIONS: OptionChecks<NbdOptions> = {
-  isReadOnly: checkBoolean,
+  readOnly: checkBoolean,
   signal: checkSignal,
   log: objectWith("debug", "info", "warn", "error"),
   requestTimeoutMs: ms,
@@ -66,7 +66,7 @@ export async function openNbdDevice(url: string, options: NbdOptions = {}): Prom
   checkOptions<NbdOptions>("options", options, NBD_OPTIONS);
   const address = parseNbdUrl(url);
   const tls = address.tls === undefined ? undefined : await tlsOptions(url, address.tls, options.log);
-  const isReadOnly = options.isReadOnly === true;
+  const isReadOnly = options.readOnly === true;
   const connectTimeoutMs = options.connectTimeoutMs ?? CONNECT_TIMEOUT_MS;
   const connect = (
     signal: AbortSignal | undefined,
@@ -108,7 +108,7 @@ function deviceFacts(
   return {
     sizeBytes: facts.sizeBytes - (facts.sizeBytes % BigInt(sectorBytes)),
     sectorBytes,
-    isReadOnly: options.isReadOnly === true,
+    isReadOnly: options.readOnly === true,
     pieceBytesMax: wholeSectors(Math.min(PIECE_BYTES, facts.payloadBytesMax), sectorBytes),
     rangeBytesMax: wholeSectors(Math.min(RANGE_BYTES, facts.rangeBytesMax), sectorBytes),
     canFlush: can(EXPORT_FLAG.flush),

@@ -97,7 +97,7 @@ describeWith(["nbdkit"], "exports that cannot be shared", () => {
     await expect(openBlockDevice(unixUrl("read-only"))).rejects.toMatchObject({
       message: expect.stringContaining("the export is read-only") as unknown,
     });
-    const device = await openBlockDevice(unixUrl("read-only"), { isReadOnly: true });
+    const device = await openBlockDevice(unixUrl("read-only"), { readOnly: true });
     await device.read(0n, new Uint8Array(4096));
     const write = device.write(0n, new Uint8Array(4096), { isDurable: true });
     await expect(write).rejects.toMatchObject({ code: "ERR_HOLDFAST_DEVICE_WRITE" });

@@ -1,7 +1,7 @@
 /* The location of an adapter's items: the first argument of its constructor. */
 import { resolve } from "node:path";
 import { fileURLToPath } from "node:url";
-import { checkText, type OptionChecks, strictOptionsOf, wrongType } from "@holdfast/environment/internal";
+import { checkText, type OptionChecks, optionsOf, wrongType } from "@holdfast/environment/internal";
 import type { Database } from "../database.ts";
 import { DURABILITY_OPTIONS, type DurabilityOptions } from "../options.ts";
 
@@ -47,7 +47,7 @@ export function argumentsOf<Options extends SourceOptions>(
     throw wrongType("the first argument", "a location, a handle returned by open, or options", first);
   if (!isSource && second !== undefined) throw new TypeError("options must be in one argument");
   // The checks reject any value of another type.
-  const options = strictOptionsOf((isSource ? second : first) as Options | undefined, checks);
+  const options = optionsOf((isSource ? second : first) as Options | undefined, checks);
   const [source, other] = [isSource ? first : undefined, options.location, options.db].filter(
     (given) => given !== undefined,
   );

@@ -1,6 +1,6 @@
 /* Opens a collection of a client. */
 import { RecordWriter } from "@holdfast/collection/internal";
-import { checkText, hasCode } from "@holdfast/environment/internal";
+import { checkText, hasCode, signalOf } from "@holdfast/environment/internal";
 import { COLLECTION_PROPERTIES, type DatasetInfo, isCollection } from "@holdfast/item-store/internal";
 import { unlessCode } from "@holdfast/platform-node/internal";
 import {
@@ -16,7 +16,6 @@ import { CollectionCalls, type Surroundings } from "../collection/calls.ts";
 import { AS_ENCODED, type DatasetCalls, openingOf, openOver } from "../collection/handle.ts";
 import type { CollectionOptions } from "../collection/types.ts";
 import { plainRefusal } from "../open-dataset.ts";
-import { onlySignal } from "../options.ts";
 import { CallLine } from "../order/call-line.ts";
 import { replaceAt } from "../replacing.ts";
 import {
@@ -105,7 +104,7 @@ function datasetCallsOf({ volume }: Client, { dataset, line, calls }: ClientPart
     work: (signal?: AbortSignal) => Promise<R>,
   ): Promise<R> =>
     calls.plain(call, undefined, () => {
-      const signal = onlySignal(options);
+      const signal = signalOf(options);
       return line.alone({}, () => work(signal), { signal });
     });
   return {
@@ -115,9 +114,10 @@ function datasetCallsOf({ volume }: Client, { dataset, line, calls }: ClientPart
       replaceAt(`client of ${volume.fsid}`, { role: ["watch", dataset.name], name: replaces, stop });
       return streamOfCall("watch", watcher);
     },
-    snapshot: (name, options) => alone("snapshot", options, (signal) => dataset.snapshot(name, signal)),
-    rollback: (name, options) => alone("rollback", options, (signal) => dataset.rollback(name, signal)),
-    snapshots: async (options) => await dataset.snapshots(onlySignal(options)),
-    destroySnapshot: async (name, options) => await dataset.destroySnapshot(name, onlySignal(options)),
+    snapshot: (name, options) => alone("snapshot", options, (signal) => dataset.snapshot(name, { signal })),
+    rollback: (name, options) => alone("rollback", options, (signal) => dataset.rollback(name, { signal })),
+    snapshots: async (options) => await dataset.snapshots({ signal: signalOf(options) }),
+    destroySnapshot: async (name, options) =>
+      await dataset.destroySnapshot(name, { signal: signalOf(options) }),
   };
 }

@@ -1,11 +1,11 @@
 /* The client that programs get. It adds collections to that of the package `remote`, which runs without Node.js. */
 import type { IndexDeclarations } from "@holdfast/collection";
 import {
-  type Cancellation,
   checkFunction,
   settling,
   signalOf,
   endsWithin,
+  type SignalOptions,
 } from "@holdfast/environment/internal";
 import { nodeClock } from "@holdfast/platform-node";
 import {
@@ -73,7 +73,7 @@ export class RemoteVolume extends DatasetsVolume {
   /** Runs a transaction, after the earlier writes to collections. `run` may be called several times. */
   override async transaction<T>(
     run: (transaction: RemoteTransaction) => Promise<T>,
-    options?: Cancellation,
+    options?: SignalOptions,
   ): Promise<T> {
     checkFunction("run", run);
     const body = (inner: DatasetsTransaction): Promise<T> => {
@@ -95,7 +95,7 @@ export class RemoteVolume extends DatasetsVolume {
   }
 
   /** Also finishes the writes to collections that were begun. */
-  override async close(options?: Cancellation): Promise<void> {
+  override async close(options?: SignalOptions): Promise<void> {
     const signal = signalOf(options);
     const written = this.#client?.line.afterWrites(async () => {}, undefined);
     if (written !== undefined)

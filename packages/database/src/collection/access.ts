@@ -216,5 +216,5 @@ async function readTogether<R>(
   signal: AbortSignal | undefined,
 ): Promise<R> {
   if (portOf(dataset).live === undefined) return await body(readsOver(dataset));
-  return await dataset.transaction(async (part) => await body(readsOver(part)), signal);
+  return await dataset.transaction(async (part) => await body(readsOver(part)), { signal });
 }

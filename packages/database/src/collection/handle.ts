@@ -24,10 +24,10 @@ import {
   WORK_OPTIONS,
   type WriteAccess,
 } from "@holdfast/collection/internal";
-import { checkBoolean, type OptionChecks, strictOptionsOf } from "@holdfast/environment/internal";
+import { checkBoolean, type OptionChecks, optionsOf, signalOf } from "@holdfast/environment/internal";
 import { type Codec, DecodedWatcher, type Watcher, type WatchEvent } from "@holdfast/item-store/internal";
 import { type KeyWatchOptions, WATCH_OPTIONS } from "../items.ts";
-import { checkedLater, DURABILITY_OPTIONS, onlySignal } from "../options.ts";
+import { checkedLater, DURABILITY_OPTIONS } from "../options.ts";
 import { repeatAfter } from "../remedies.ts";
 import type { JOIN } from "../transaction-types.ts";
 import type { Collection, CollectionOptions } from "./types.ts";
@@ -90,7 +90,7 @@ interface Opened {
 /** Checks all options before anything is created. */
 export function openingOf(options: CollectionOptions | undefined): Opening {
   if (Object(options).schema !== undefined) throw new TypeError(NO_SCHEMA);
-  const own = strictOptionsOf(options, COLLECTION_OPTIONS);
+  const own = optionsOf(options, COLLECTION_OPTIONS);
   return { ...own, indexes: declaredOf(own.indexes), migrations: migrationsOf(own.migrations) };
 }
 
@@ -131,7 +131,7 @@ function handleOf(
 ): Opened["handle"] {
   const ofDataset: Omit<Opened["handle"], keyof Records> = {
     watch(options) {
-      const { prefix = "", ...rest } = strictOptionsOf(options, WATCH_OPTIONS);
+      const { prefix = "", ...rest } = optionsOf(options, WATCH_OPTIONS);
       return new DecodedWatcher(items.watch({ ...rest, prefix: RECORDS + prefix }), (event) => {
         const key = recordKeyOf(event.key);
         return { ...event, key, value: event.value && decodeRecord(store, key, event.value) };
@@ -144,7 +144,7 @@ function handleOf(
     rollback: (snapshot, options) =>
       asOneCall(async () => {
         await items.rollback(snapshot, options);
-        await prepare({ signal: onlySignal(options) });
+        await prepare({ signal: signalOf(options) });
       }),
   };
   const upkeep: typeof steps = {

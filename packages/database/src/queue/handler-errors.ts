@@ -1,5 +1,5 @@
 /* The errors with which a handler chooses what becomes of its job. */
-import { HoldfastError, strictOptionsOf } from "@holdfast/environment/internal";
+import { HoldfastError, optionsOf } from "@holdfast/environment/internal";
 import { checkDelay } from "./options.ts";
 
 /** A handler throws it to fail its job at once, whatever attempts are left. */
@@ -41,7 +41,7 @@ export class RateLimitError extends HoldfastError<"ERR_HOLDFAST_RATE_LIMIT", { r
 }
 
 function delayOf(options: DelayOptions): number {
-  const { delayMs } = strictOptionsOf<DelayOptions>(options, { delayMs: checkDelay });
+  const { delayMs } = optionsOf<DelayOptions>(options, { delayMs: checkDelay });
   checkDelay("delayMs", delayMs);
   return delayMs;
 }

@@ -1,5 +1,5 @@
 /* Builds a job from the arguments of `add`. */
-import { isTypeError, type OptionChecks, strictOptionsOf } from "@holdfast/environment/internal";
+import { isTypeError, type OptionChecks, optionsOf } from "@holdfast/environment/internal";
 import type { KeepRule, NewJob, Rules } from "@holdfast/job-queue/internal";
 import { jsonTextOf } from "../json-text.ts";
 import { randomId } from "./job-ids.ts";
@@ -29,7 +29,7 @@ export function addOptionsOf<T extends JobOptions>(
   checks: OptionChecks<T>,
 ): T {
   try {
-    return strictOptionsOf<T>(options, checks);
+    return optionsOf<T>(options, checks);
   } catch (cause) {
     if (typeof data !== "string" || !isTypeError(cause)) throw cause;
     throw new TypeError(`${cause.message} (${NO_NAME})`, { cause });

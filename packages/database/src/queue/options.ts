@@ -10,9 +10,9 @@ import {
   numberIn,
   objectWith,
   type OptionChecks,
+  optionsOf,
   outOfRange,
   type SignalOptions,
-  strictOptionsOf,
   textUpTo,
   wrongType,
 } from "@holdfast/environment/internal";
@@ -210,7 +210,7 @@ export const checkJobsLimit: Check = integerIn(1, COUNT_MAX);
 /** A checked copy. @throws TypeError or RangeError */
 export function rateLimitOf(given: RateLimit): RateLimit {
   const checks = { max: checkedLater, durationMs: checkedLater };
-  const { max, durationMs } = strictOptionsOf<RateLimit>(given, checks, "limit");
+  const { max, durationMs } = optionsOf<RateLimit>(given, checks, "limit");
   checkJobsLimit("limit.max", max);
   integerIn(1, DURATION_MS_MAX)("limit.durationMs", durationMs);
   return { max, durationMs };
@@ -223,7 +223,7 @@ const KEEP_RULE: OptionChecks<KeepRule> = {
 
 const checkKeepRule: Check = (name, value) => {
   const { ageMs, count } =
-    typeof value === "object" && value !== null ? strictOptionsOf<KeepRule>(value, KEEP_RULE, name) : {};
+    typeof value === "object" && value !== null ? optionsOf<KeepRule>(value, KEEP_RULE, name) : {};
   if (ageMs === undefined && count === undefined)
     throw wrongType(name, "an object with ageMs, count or both", value);
 };

@@ -9,8 +9,9 @@ import {
   cancellable,
   checkFunction,
   checkLive,
+  optionsOf,
+  signalOf,
   type SignalOptions,
-  strictOptionsOf,
 } from "@holdfast/environment/internal";
 import {
   type Durability,
@@ -58,7 +59,6 @@ import { CallReporter, reportCalls } from "../calls/call-reporter.ts";
 import { Items } from "../items.ts";
 import { jsonTextOf } from "../json-text.ts";
 import { openItems } from "../open-dataset.ts";
-import { onlySignal } from "../options.ts";
 import type { CallKeys } from "../order/call-line.ts";
 import type { Scope } from "../scope.ts";
 import { type ItemsParts, JOIN, type Joinable, type Joining } from "../transaction-types.ts";
@@ -203,7 +203,7 @@ export class Queue<Data = unknown, Result = unknown> {
   /** Starts a worker in this process. The worker runs until it or the database is closed. */
   work(handler: ActiveJobHandler<Data, Result>, options?: WorkOptions): QueueWorker<Data, Result> {
     checkFunction("handler", handler);
-    const own = strictOptionsOf<WorkOptions>(options, WORK_OPTIONS);
+    const own = optionsOf<WorkOptions>(options, WORK_OPTIONS);
     this.#parts.scope.check();
     const { shared } = this.#parts.scope;
     const apart: typeof handler = (...given) => outsideBodies(() => handler(...given));
@@ -219,12 +219,12 @@ export class Queue<Data = unknown, Result = unknown> {
    */
   async waitUntilFinished(id: string, options?: SignalOptions): Promise<Result> {
     checkJobId("id", id);
-    return await this.#follow(id, onlySignal(options)).result<Result>();
+    return await this.#follow(id, signalOf(options)).result<Result>();
   }
 
   /** Reports what happens to the jobs of this queue in all processes, from this call on. */
   events(options?: JobEventsOptions): JobEvents<Result> {
-    const own = strictOptionsOf<JobEventsOptions>(options, EVENTS_OPTIONS);
+    const own = optionsOf<JobEventsOptions>(options, EVENTS_OPTIONS);
     if (hasEndedAtSignal(own)) return endedStream();
     const { id, signal } = own;
     const follower =
@@ -234,7 +234,7 @@ export class Queue<Data = unknown, Result = unknown> {
 
   /** Counts the jobs. Its cost does not depend on their number. */
   async counts(options?: SignalOptions): Promise<JobCounts> {
-    const signal = onlySignal(options);
+    const signal = signalOf(options);
     const read = (): Promise<readonly (string | undefined)[]> =>
       this.#inner.transaction((transaction) => transaction.getMany(STATE_KEYS), { signal });
     return countsOf(await this.#read(ALL_KEYS, read, signal));
@@ -243,7 +243,7 @@ export class Queue<Data = unknown, Result = unknown> {
   /** The job with this id; undefined if there is none, or it has ended and is not kept. */
   async get(id: string, options?: SignalOptions): Promise<JobInfo<Data, Result> | undefined> {
     checkJobId("id", id);
-    const signal = onlySignal(options);
+    const signal = signalOf(options);
     const find = async (items: TextReads): Promise<JobInfo<Data, Result> | undefined> => {
       const [data, failure, index] = await items.getMany([dataKey(id), failedKey(id), INDEX_KEY]);
       if (data === undefined) return undefined;
@@ -256,17 +256,13 @@ export class Queue<Data = unknown, Result = unknown> {
   /** A page of the jobs in one state. Waiting jobs are listed in the order in which they would start, and failed and completed jobs by id. */
   async list(state: JobState, options?: ListJobsOptions): Promise<JobPage<Data, Result>> {
     checkJobState("state", state);
-    const {
-      cursor,
-      limit = DEFAULT_PAGE_JOBS,
-      signal,
-    } = strictOptionsOf<ListJobsOptions>(options, LIST_OPTIONS);
+    const { cursor, limit = DEFAULT_PAGE_JOBS, signal } = optionsOf<ListJobsOptions>(options, LIST_OPTIONS);
     return await this.#list({ state, cursor, limit }, signal);
   }
 
   /** The failed jobs, in the order of their ids. */
   async failed(options?: FailedJobsOptions): Promise<FailedJob<Data>[]> {
-    const { after, limit = Infinity, signal } = strictOptionsOf<FailedJobsOptions>(options, FAILED_OPTIONS);
+    const { after, limit = Infinity, signal } = optionsOf<FailedJobsOptions>(options, FAILED_OPTIONS);
     const cursor = after === undefined ? undefined : cursorOf("failed", 0, `${failedKey(after)}\0`);
     const { jobs } = await this.#list({ state: "failed", cursor, limit }, signal);
     return jobs.map(
@@ -287,33 +283,33 @@ export class Queue<Data = unknown, Result = unknown> {
   /** Queues a failed job again and resets its attempts. Returns false if there is no failed job with this id. */
   async retry(id: string, options?: SignalOptions): Promise<boolean> {
     checkJobId("id", id);
-    return await this.#producer.change({ retry: id }, onlySignal(options));
+    return await this.#producer.change({ retry: id }, signalOf(options));
   }
 
   /** Deletes a job that waits, is delayed or has ended; false if there is no such job, or it is running. */
   async remove(id: string, options?: SignalOptions): Promise<boolean> {
     checkJobId("id", id);
     this.#checks?.plain(Queue.prototype, "remove");
-    return await this.#producer.change({ remove: id }, onlySignal(options));
+    return await this.#producer.change({ remove: id }, signalOf(options));
   }
 
   /** Deletes the completed or the failed jobs in several commits, and resolves with their number. It also works on a full database. */
   async clean(state: "completed" | "failed", options?: CleanJobsOptions): Promise<number> {
     checkEndState("state", state);
-    const { olderThanMs = 0, signal } = strictOptionsOf<CleanJobsOptions>(options, CLEAN_OPTIONS);
+    const { olderThanMs = 0, signal } = optionsOf<CleanJobsOptions>(options, CLEAN_OPTIONS);
     return await this.#write(ALL_KEYS, (ask) => cleanQueue(ask, { state, olderThanMs }, signal), signal);
   }
 
   /** Gives new data to a job that waits, is delayed or has failed, and changes nothing else. Returns false for any other job. */
   async updateData(id: string, data: Data, options?: SignalOptions): Promise<boolean> {
     checkJobId("id", id);
-    return await this.#producer.change({ update: id, text: jsonTextOf(data, "data") }, onlySignal(options));
+    return await this.#producer.change({ update: id, text: jsonTextOf(data, "data") }, signalOf(options));
   }
 
   /** Makes a delayed job due now. Returns false if there is no delayed job with this id. */
   async promote(id: string, options?: SignalOptions): Promise<boolean> {
     checkJobId("id", id);
-    return await this.#producer.change({ promote: id }, onlySignal(options));
+    return await this.#producer.change({ promote: id }, signalOf(options));
   }
 
   /** Limits the number of active jobs across all processes, even after a restart. */
@@ -344,12 +340,12 @@ export class Queue<Data = unknown, Result = unknown> {
 
   /** Stops the workers of all processes from taking jobs, even after a restart. Running jobs continue, and jobs can still be added. */
   async pause(options?: SignalOptions): Promise<void> {
-    await this.#write(ALL_KEYS, (ask) => ask("pause", true), onlySignal(options));
+    await this.#write(ALL_KEYS, (ask) => ask("pause", true), signalOf(options));
   }
 
   /** Resumes a paused queue. */
   async resume(options?: SignalOptions): Promise<void> {
-    await this.#write(ALL_KEYS, (ask) => ask("pause", false), onlySignal(options));
+    await this.#write(ALL_KEYS, (ask) => ask("pause", false), signalOf(options));
   }
 
   /** True between `pause` and `resume`. */
@@ -360,7 +356,7 @@ export class Queue<Data = unknown, Result = unknown> {
   /** Adds one job at each tick, while any process has a worker. Every process may make the same call; a call with other options changes the schedule. */
   async schedule(name: string, options: ScheduleOptions<Data>): Promise<void> {
     checkScheduleName("name", name);
-    const own = strictOptionsOf<ScheduleOptions>(options, SCHEDULE_OPTIONS);
+    const own = optionsOf<ScheduleOptions>(options, SCHEDULE_OPTIONS);
     const rules = rulesOf(own, this.#defaults);
     const sinceMs = this.#items.wallMs();
     const schedule = {
@@ -377,13 +373,13 @@ export class Queue<Data = unknown, Result = unknown> {
   /** Removes a schedule, and keeps the jobs that it has added. Returns false if there is no schedule with this name. */
   async unschedule(name: string, options?: SignalOptions): Promise<boolean> {
     checkScheduleName("name", name);
-    return (await this.#write([scheduleKey(name)], (ask) => ask("unschedule", name), onlySignal(options)))
+    return (await this.#write([scheduleKey(name)], (ask) => ask("unschedule", name), signalOf(options)))
       .reply;
   }
 
   /** The schedules, in the order of their names. */
   async schedules(options?: SignalOptions): Promise<ScheduleInfo<Data>[]> {
-    const schedules = await this.#read({ prefix: SCHEDULE_PREFIX }, listSchedules, onlySignal(options));
+    const schedules = await this.#read({ prefix: SCHEDULE_PREFIX }, listSchedules, signalOf(options));
     return schedules.map(scheduleInfoOf<Data>);
   }
 
@@ -433,7 +429,7 @@ export class Queue<Data = unknown, Result = unknown> {
   }
 
   #limit(change: LimitChange, options: SignalOptions | undefined): Promise<unknown> {
-    return this.#write(ALL_KEYS, (ask) => ask("limit", change), onlySignal(options));
+    return this.#write(ALL_KEYS, (ask) => ask("limit", change), signalOf(options));
   }
 
   #list(request: PageRequest, signal: AbortSignal | undefined): Promise<JobPage<Data, Result>> {
@@ -479,11 +475,7 @@ export async function openQueue<Data, Result>(
 ): Promise<Queue<Data, Result>> {
   checkQueueName("name", name);
   scope.checkWritable();
-  const {
-    signal,
-    durability = inherited,
-    ...defaults
-  } = strictOptionsOf<QueueOptions>(options, QUEUE_OPTIONS);
+  const { signal, durability = inherited, ...defaults } = optionsOf<QueueOptions>(options, QUEUE_OPTIONS);
   const parts = await openItems<string>(scope, `${QUEUES_DATASET}/${name}`, {
     encoding: "text",
     durability,

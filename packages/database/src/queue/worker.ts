@@ -9,6 +9,7 @@ import {
   doublingPause,
   hasCode,
   onAbort,
+  signalOf,
   type SignalOptions,
   sleep,
 } from "@holdfast/environment/internal";
@@ -21,7 +22,6 @@ import {
   type StepRequest,
 } from "@holdfast/job-queue/internal";
 import { nodeClock } from "@holdfast/platform-node";
-import { onlySignal } from "../options.ts";
 import { replacePredecessor } from "../replacing.ts";
 import type { ItemsParts } from "../transaction-types.ts";
 import { Alarm, DUE_WAIT_MS_MAX } from "./alarm.ts";
@@ -181,7 +181,7 @@ export class Worker<Data, Result> implements QueueWorker<Data, Result> {
   }
 
   async close(options?: SignalOptions): Promise<void> {
-    const signal = onlySignal(options);
+    const signal = signalOf(options);
     this.#stop("closing");
     await this.#ended.finally(onAbort(signal, () => this.#stop("giving-back")));
   }

@@ -143,11 +143,9 @@ test("moved datasets, flags and properties last through cold starts", async () =
   const describe = async (each: Database) =>
     (await volumeOf(each).datasetInfos()).map((info) => ({ ...info, nextId: 0n }));
   await (await db.dataset("child")).put("a", 1);
-  await (
-    await volumeOf(db).dataset("child")
-  ).setProperties({ isReadOnly: true, user: { "app:team": "blue" } });
+  await (await volumeOf(db).dataset("child")).setProperties({ readOnly: true, user: { "app:team": "blue" } });
   await volumeOf(db).renameDataset("child", "younger/child", { parents: true });
-  await (await volumeOf(db).dataset("younger")).setProperties({ isPlaceholder: true });
+  await (await volumeOf(db).dataset("younger")).setProperties({ placeholder: true });
   const infos = await describe(db);
   await db.flushBackup();
   await db.close();

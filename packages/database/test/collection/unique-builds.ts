@@ -13,7 +13,9 @@ import { expect } from "vitest";
 import { storeOver, subjectOf } from "../../src/collection/called-store.ts";
 
 export function collectionIn(dataset: Dataset) {
-  const plain = storeOver(subjectOf("users"), (body, options) => dataset.transaction(body, options?.signal));
+  const plain = storeOver(subjectOf("users"), (body, options) =>
+    dataset.transaction(body, { signal: options?.signal }),
+  );
   const readEntries: string[] = [];
   const noted = (items: Writes): Writes => ({
     ...items,

@@ -97,7 +97,7 @@ export async function newWorld(
     other,
     async evict() {
       for (const { rid, name } of (await other.status()).members)
-        if (name === "program") await other.fence(rid, { isForced: true, operator: "test" });
+        if (name === "program") await other.fence(rid, { force: true, operator: "test" });
     },
     async contend() {
       for (const name of ["main", "named"] as const) {

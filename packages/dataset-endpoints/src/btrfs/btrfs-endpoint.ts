@@ -53,8 +53,6 @@ export interface BtrfsEndpointOptions {
    * sides. By default, the stream has a format that every version can read.
    */
   readonly compressed?: boolean | undefined;
-  /** Another spelling of `compressed`. */
-  readonly isCompressed?: boolean | undefined;
   /**
    * Set this to true if the sender must not be able to write outside the root. The endpoint then refuses streams that btrfs cannot confine because
    * they are based on a snapshot in another folder.
@@ -69,7 +67,6 @@ const OPTIONS: OptionChecks<BtrfsEndpointOptions> = {
   },
   run: checkFunction,
   compressed: checkBoolean,
-  isCompressed: checkBoolean,
   mustConfine: checkBoolean,
 };
 
@@ -96,7 +93,7 @@ class BtrfsEndpoint implements DatasetSender, DatasetReceiver {
   readonly #commands: BtrfsCommands;
   readonly #viewer: BtrfsViewer;
 
-  constructor({ root, run, isCompressed = false, mustConfine = false }: BtrfsEndpointOptions) {
+  constructor({ root, run, compressed: isCompressed = false, mustConfine = false }: BtrfsEndpointOptions) {
     this.#root = posix.resolve(root);
     this.#isCompressed = isCompressed;
     this.#mustConfine = mustConfine;

@@ -235,7 +235,7 @@ export function objectWith(...methods: readonly string[]): Check {
 
 /**
  * Checks each field that is not undefined, and refuses a name that looks like a misspelling of a known one. Other names pass, since layers
- * share configurations. The options of a user's call go through `optionsOf`, which judges those names too.
+ * share configurations. The options of a user's call go through `optionsOf`, which refuses those names too.
  */
 export function checkOptions<T>(name: string, value: unknown, checks: OptionChecks<T>): asserts value is T {
   if (!isRecord(value)) throw wrongType(name, "an object", value);

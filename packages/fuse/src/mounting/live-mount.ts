@@ -94,7 +94,7 @@ export class LiveMount implements Mount {
     return this.#session.status();
   }
 
-  async unmount(given?: UnmountOptions | AbortSignal): Promise<void> {
+  async unmount(given?: UnmountOptions): Promise<void> {
     const options = optionsOf(given, UNMOUNT_OPTIONS);
     // `ended` reports a failure, after the clean-up.
     await this.#detach().catch(() => this.#reader.stop());

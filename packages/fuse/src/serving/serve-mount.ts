@@ -40,7 +40,7 @@ const SERVE_OPTIONS: OptionChecks<ServeOptions> = {
  */
 export async function serveMount(
   start: (options: CallOptions) => FileSystem | Promise<FileSystem>,
-  given?: ServeOptions | AbortSignal,
+  given?: ServeOptions,
 ): Promise<void> {
   checkFunction("start", start);
   const options = optionsOf(given, SERVE_OPTIONS);

@@ -2,7 +2,6 @@
  * The catalog: checks the arguments of calls that name datasets, passes them to the store's directory, and makes handles.
  */
 import {
-  type Cancellation,
   checkBoolean,
   checkLive,
   checkSignal,
@@ -10,8 +9,8 @@ import {
   type Logger,
   optionsOf,
   signalOf,
+  type SignalOptions,
   SILENT_LOGGER,
-  strictOptionsOf,
 } from "@holdfast/environment/internal";
 import { batchAcross } from "./changes.ts";
 import { Dataset } from "./dataset.ts";
@@ -58,7 +57,7 @@ export class Catalog {
    *
    * @throws {@link DatasetError} `ERR_HOLDFAST_DATASET_UNKNOWN`.
    */
-  async open(name: string, options?: Cancellation): Promise<Dataset> {
+  async open(name: string, options?: SignalOptions): Promise<Dataset> {
     checkText("name", name);
     const signal = signalOf(options);
     checkLive(signal, "opening the dataset");
@@ -72,7 +71,7 @@ export class Catalog {
    * @throws {@link DatasetError} `ERR_HOLDFAST_DATASET_EXISTS`; `ERR_HOLDFAST_DATASET_UNKNOWN` for a missing parent.
    * @throws RangeError when a part of the name is not 1 to 255 letters, digits, dots, dashes and underscores.
    */
-  async create(name: string, options?: CreateDatasetOptions | AbortSignal): Promise<Dataset> {
+  async create(name: string, options?: CreateDatasetOptions): Promise<Dataset> {
     checkNewName("name", name);
     const own = createOptionsOf(options);
     checkLive(own.signal, "creating the dataset");
@@ -85,7 +84,7 @@ export class Catalog {
    * @throws {@link DatasetError} `ERR_HOLDFAST_DATASET_UNKNOWN`, `ERR_HOLDFAST_DATASET_EXISTS`.
    * @throws RangeError for "main", for a new name below the old one, and for one that {@link create} would refuse.
    */
-  async rename(name: string, newName: string, options?: RenameDatasetOptions | AbortSignal): Promise<void> {
+  async rename(name: string, newName: string, options?: RenameDatasetOptions): Promise<void> {
     refuseMain(name, "renamed");
     checkNewName("newName", newName);
     if (newName.startsWith(`${name}/`))
@@ -104,9 +103,9 @@ export class Catalog {
    * @throws {@link DatasetStateError} `ERR_HOLDFAST_DATASET_NOT_EMPTY`, `ERR_HOLDFAST_DATASET_HELD`.
    * @throws RangeError for "main".
    */
-  async destroy(name: string, options?: DestroyDatasetOptions | AbortSignal): Promise<void> {
+  async destroy(name: string, options?: DestroyDatasetOptions): Promise<void> {
     refuseMain(name, "destroyed");
-    const own = strictOptionsOf<DestroyDatasetOptions>(options, {
+    const own = optionsOf<DestroyDatasetOptions>(options, {
       recursive: checkBoolean,
       signal: checkSignal,
     });
@@ -115,8 +114,8 @@ export class Catalog {
   }
 
   /** Names of all datasets, in the order of {@link infos}. */
-  async list(options?: Cancellation): Promise<readonly string[]> {
-    return (await this.infos(signalOf(options))).map(({ name }) => name);
+  async list(options?: SignalOptions): Promise<readonly string[]> {
+    return (await this.infos({ signal: signalOf(options) })).map(({ name }) => name);
   }
 
   /**
@@ -124,7 +123,7 @@ export class Catalog {
    *
    * @throws {@link DatasetError} `ERR_HOLDFAST_DATASET_UNKNOWN` for `under`.
    */
-  async infos(options?: DatasetInfosOptions | AbortSignal): Promise<readonly DatasetInfo[]> {
+  async infos(options?: DatasetInfosOptions): Promise<readonly DatasetInfo[]> {
     const { under, signal } = optionsOf<DatasetInfosOptions>(options, {
       under: checkText,
       signal: checkSignal,
@@ -141,13 +140,13 @@ export class Catalog {
   /** Like {@link Dataset.transaction}, over any datasets of this store. */
   async transaction<T>(
     run: (transaction: VolumeTransaction) => Promise<T>,
-    options?: Cancellation,
+    options?: SignalOptions,
   ): Promise<T> {
     return await transactAcross(this.#store, run, signalOf(options));
   }
 
   /** Like {@link Dataset.batch}, over any datasets of this store. */
-  async batch(changes: readonly AnyChange[], options?: Cancellation): Promise<void> {
+  async batch(changes: readonly AnyChange[], options?: SignalOptions): Promise<void> {
     await batchAcross(this.#store, changes, signalOf(options));
   }
 

@@ -3,13 +3,12 @@
  */
 import { objectWith, wrongType } from "@holdfast/environment/internal";
 import type { Operation } from "../types/operation.ts";
-import { checkLifetime, isPermanent, refuseMisnamedLifetime } from "../lifetimes/lifetime-arguments.ts";
+import { checkChangeFields, checkLifetime, isPermanent } from "../lifetimes/lifetime-arguments.ts";
 import { changeInBytes } from "../values/encoded-dataset.ts";
 import type { AnyChange } from "./any-dataset.ts";
 import { bytesOf, type DatasetPort, portIn, PORTS, writeDuring } from "../handles/dataset-port.ts";
 import type { Change } from "../types/items.ts";
 import type { DatasetExistence } from "../handles/existence.ts";
-import { refuseMisnamedValue } from "./misnamed-fields.ts";
 import type { DatasetStore } from "./dataset-store.ts";
 
 /** Applies all changes atomically. */
@@ -51,10 +50,10 @@ export function operationOf(
     checkLifetime(name, { expiresMs, expiresAtMs, ephemeral });
   }
   if (value !== undefined) {
-    refuseMisnamedLifetime(name, change);
+    checkChangeFields(name, change);
     return { key: own, value: lifetimes.wrap(bytesOf(`${name}.value`, value), change), isRelaxed };
   }
   const others = named === undefined ? change : { ...change, dataset: undefined };
-  refuseMisnamedValue(name, others);
+  checkChangeFields(name, others);
   return { key: own, isRelaxed };
 }

@@ -2,18 +2,24 @@
  * Guards `promote`. Promotion removes the marker of an unfinished transfer, so a partial restore would then look like a
  * complete database.
  */
-import { checkBoolean, checkSignal, copyMarkOf, optionsOf } from "@holdfast/environment/internal";
+import {
+  checkBoolean,
+  checkSignal,
+  copyMarkOf,
+  optionsOf,
+  type SignalOptions,
+} from "@holdfast/environment/internal";
 import { DatasetStateError } from "../errors/dataset-errors.ts";
 import type { DatasetInfo, PromoteOptions } from "../types/datasets.ts";
 
 /** Refuses a dataset of an unfinished restore, and the `main` of an unfinished first copy. Resolves with the signal of the options. */
 export async function checkPromotion(
-  dataset: { info(signal?: AbortSignal): Promise<DatasetInfo> },
-  options: PromoteOptions | AbortSignal | undefined,
+  dataset: { info(options: SignalOptions): Promise<DatasetInfo> },
+  options: PromoteOptions | undefined,
 ): Promise<AbortSignal | undefined> {
   const { force, signal } = optionsOf<PromoteOptions>(options, { force: checkBoolean, signal: checkSignal });
   if (force === true) return signal;
-  const { name, user, isReceiving, isPlaceholder } = await dataset.info(signal);
+  const { name, user, isReceiving, isPlaceholder } = await dataset.info({ signal });
   const mark = isReceiving || isPlaceholder ? copyMarkOf(user) : undefined;
   const isFirstCopy = name === "main" && mark?.isUnfinished === true && mark.wholeMs === undefined;
   if (mark?.restore === undefined && !isFirstCopy) return signal;

@@ -12,7 +12,6 @@ import {
   optionsOf,
   outOfRange,
   ownBytes,
-  strictOptionsOf,
   wrongType,
 } from "@holdfast/environment/internal";
 import type { AllocateIdsOptions, CreateDatasetOptions, DatasetProperties } from "../types/datasets.ts";
@@ -33,9 +32,7 @@ const PROPERTY_NAME = /^[A-Za-z0-9][A-Za-z0-9._:-]*$/;
 
 const PROPERTIES: OptionChecks<DatasetProperties> = {
   readOnly: checkBoolean,
-  isReadOnly: checkBoolean,
   placeholder: checkBoolean,
-  isPlaceholder: checkBoolean,
   user: checkUserProperties,
 };
 
@@ -54,7 +51,7 @@ export function checkIdCount(count: number): void {
 }
 
 /** The checked options of creating a dataset. */
-export function createOptionsOf(given: CreateDatasetOptions | AbortSignal | undefined): CreateDatasetOptions {
+export function createOptionsOf(given: CreateDatasetOptions | undefined): CreateDatasetOptions {
   const options = optionsOf(given, CREATE_OPTIONS);
   if (options.properties === undefined) return options;
   return { ...options, properties: propertiesOf("properties", options.properties) };
@@ -68,7 +65,7 @@ export function propertiesOf(name: string, given: DatasetProperties): DatasetPro
       throw new TypeError(
         `${name} has no ${described(field)}: it takes readOnly, placeholder, and your own under "user"`,
       );
-  return strictOptionsOf(given, PROPERTIES, name);
+  return optionsOf(given, PROPERTIES, name);
 }
 
 function checkUserProperties(name: string, value: unknown): void {

@@ -33,7 +33,6 @@ import { checkStep, increment } from "../handles/counters.ts";
 import { EncodedDataset } from "../values/encoded-dataset.ts";
 import { countRange, deleteRange, scanPagesOf } from "../handles/ranges.ts";
 import {
-  type Cancellation,
   checkFunction,
   checkLive,
   copyBytes,
@@ -42,6 +41,7 @@ import {
   optionsOf,
   ownBytes,
   signalOf,
+  type SignalOptions,
   SILENT_LOGGER,
   wrongType,
 } from "@holdfast/environment/internal";
@@ -74,7 +74,7 @@ export async function skipIds(
   count: number,
   signal: AbortSignal | undefined,
 ): Promise<bigint> {
-  const { directory, opened } = directoryCallOf(portOf(dataset), signal);
+  const { directory, opened } = directoryCallOf(portOf(dataset), { signal });
   return await directory.editor().allocateIds(opened, count, signal);
 }
 
@@ -109,7 +109,7 @@ export class Dataset implements ItemCalls<ByteTypes> {
   }
 
   /** Returns the current name and properties of the dataset. */
-  async info(options?: Cancellation): Promise<DatasetInfo> {
+  async info(options?: SignalOptions): Promise<DatasetInfo> {
     const { directory, signal } = directoryCallOf(this.#port, options);
     const info = await directory.find(this.#port.id, signal);
     if (info === undefined) throw new DatasetDestroyedError(this.name);
@@ -121,10 +121,10 @@ export class Dataset implements ItemCalls<ByteTypes> {
    *
    * @throws {@link DatasetStateError} `ERR_HOLDFAST_DATASET_LIMIT`; `ERR_HOLDFAST_DATASET_NOT_EMPTY` for a placeholder.
    */
-  async setProperties(properties: DatasetProperties, options?: Cancellation): Promise<void> {
+  async setProperties(properties: DatasetProperties, options?: SignalOptions): Promise<void> {
     const own = propertiesOf("properties", properties);
     const { directory, opened, signal } = directoryCallOf(this.#port, options);
-    if (own.user !== undefined && namesMark(own.user)) checkMarkKept(await this.info(signal), own.user);
+    if (own.user !== undefined && namesMark(own.user)) checkMarkKept(await this.info({ signal }), own.user);
     await directory.editor().setProperties(opened, own, signal);
   }
 
@@ -133,8 +133,10 @@ export class Dataset implements ItemCalls<ByteTypes> {
    *
    * @throws {@link DatasetStateError} `ERR_HOLDFAST_REPLICATION_MIXED` if its restore is unfinished.
    */
-  async promote(options?: PromoteOptions | AbortSignal): Promise<void> {
-    const { directory, opened, signal } = directoryCallOf(this.#port, await checkPromotion(this, options));
+  async promote(options?: PromoteOptions): Promise<void> {
+    const { directory, opened, signal } = directoryCallOf(this.#port, {
+      signal: await checkPromotion(this, options),
+    });
     await directory.editor().promote(opened, signal);
   }
 
@@ -145,10 +147,10 @@ export class Dataset implements ItemCalls<ByteTypes> {
    *
    * @throws {@link DatasetReadOnlyError} `ERR_HOLDFAST_DATASET_READ_ONLY`.
    */
-  async allocateIds(count: number, options?: AllocateIdsOptions | AbortSignal): Promise<bigint> {
+  async allocateIds(count: number, options?: AllocateIdsOptions): Promise<bigint> {
     checkIdCount(count);
     const { pooled = false, signal } = optionsOf(options, IDS_OPTIONS);
-    const { directory, opened } = directoryCallOf(this.#port, signal);
+    const { directory, opened } = directoryCallOf(this.#port, { signal });
     const [editor, idPools] = [directory.editor(), this.#port.live?.idPools];
     if (!pooled || idPools === undefined) return await editor.allocateIds(opened, count, signal);
     await this.#port.life?.confirm(signal);
@@ -164,7 +166,7 @@ export class Dataset implements ItemCalls<ByteTypes> {
    *
    * @throws {@link KeyTooLongError} `ERR_HOLDFAST_KEY_TOO_LONG` when the key is empty or has more than 1,024 bytes.
    */
-  get(key: Bytes, options?: Cancellation): Promise<Uint8Array | undefined> {
+  get(key: Bytes, options?: SignalOptions): Promise<Uint8Array | undefined> {
     return this.view(key, copyOf, options);
   }
 
@@ -173,7 +175,7 @@ export class Dataset implements ItemCalls<ByteTypes> {
    *
    * Each key is read separately, as by {@link get}, at some time during the call. For a consistent read, use `getMany` in a {@link transaction}.
    */
-  async getMany(keys: readonly Bytes[], options?: Cancellation): Promise<(Uint8Array | undefined)[]> {
+  async getMany(keys: readonly Bytes[], options?: SignalOptions): Promise<(Uint8Array | undefined)[]> {
     return await this.#port.getMany(keys, signalOf(options));
   }
 
@@ -185,7 +187,7 @@ export class Dataset implements ItemCalls<ByteTypes> {
    * @example
    * const person = await people.view("ada", (value) => value && JSON.parse(decoder.decode(value)));
    */
-  view<T>(key: Bytes, read: (value: Uint8Array | undefined) => T, options?: Cancellation): Promise<T> {
+  view<T>(key: Bytes, read: (value: Uint8Array | undefined) => T, options?: SignalOptions): Promise<T> {
     // This method is not declared `async`, which would slow a cached read by a fifth. So errors are turned into
     // rejections here.
     try {
@@ -228,7 +230,7 @@ export class Dataset implements ItemCalls<ByteTypes> {
   }
 
   /** Returns the remaining lifetime of an item, or undefined if the key does not exist. */
-  async lifetime(key: Bytes, options?: Cancellation): Promise<ItemLifetime | undefined> {
+  async lifetime(key: Bytes, options?: SignalOptions): Promise<ItemLifetime | undefined> {
     return await this.#port.lifetime(key, signalOf(options));
   }
 
@@ -240,11 +242,13 @@ export class Dataset implements ItemCalls<ByteTypes> {
   }
 
   /** Writes a value, and resolves once it is durable, even across a fail-over. Replaces or clears the item's lifetime unless `keepLifetime` is set. */
-  async put(key: Bytes, value: Bytes, options?: PutOptions | AbortSignal): Promise<void> {
+  async put(key: Bytes, value: Bytes, options?: PutOptions): Promise<void> {
     const given = putOptionsOf(options);
     if (given.keepLifetime === true) {
       const [ownKey, ownValue] = [ownBytes("key", key), ownBytes("value", value)];
-      return await this.transaction(async (part) => part.put(ownKey, ownValue, given), given.signal);
+      return await this.transaction(async (part) => part.put(ownKey, ownValue, given), {
+        signal: given.signal,
+      });
     }
     const { expiresMs, expiresAtMs, ephemeral, signal } = given;
     const change = { key, value: bytesOf("value", value), expiresMs, expiresAtMs, ephemeral };
@@ -256,18 +260,21 @@ export class Dataset implements ItemCalls<ByteTypes> {
     key: Bytes,
     expected: Bytes | undefined,
     value: Bytes | undefined,
-    options?: PutOptions | AbortSignal,
+    options?: PutOptions,
   ): Promise<boolean> {
     this.#port.checkPlain();
     const [own, given] = [ownBytes("key", key), putOptionsOf(options)];
     const before = expected === undefined ? undefined : ownBytes("expected", expected);
     const after = value === undefined ? undefined : ownBytes("value", value);
-    return await this.transaction(async (transaction) => {
-      if (!isSameValue(await transaction.get(own), before)) return false;
-      if (after !== undefined) transaction.put(own, after, given);
-      else if (before !== undefined) transaction.delete(own);
-      return true;
-    }, given.signal);
+    return await this.transaction(
+      async (transaction) => {
+        if (!isSameValue(await transaction.get(own), before)) return false;
+        if (after !== undefined) transaction.put(own, after, given);
+        else if (before !== undefined) transaction.delete(own);
+        return true;
+      },
+      { signal: given.signal },
+    );
   }
 
   /**
@@ -276,7 +283,7 @@ export class Dataset implements ItemCalls<ByteTypes> {
    *
    * @throws {@link CounterError} `ERR_HOLDFAST_NOT_A_COUNTER`, `ERR_HOLDFAST_COUNTER_OVERFLOW`.
    */
-  async increment(key: Bytes, by: number = 1, options?: WriteOptions | AbortSignal): Promise<number> {
+  async increment(key: Bytes, by: number = 1, options?: WriteOptions): Promise<number> {
     const [own, given] = [this.#port.keys.key(key), writeOptionsOf(options)];
     checkStep("by", by);
     this.#port.checkPlain();
@@ -286,7 +293,7 @@ export class Dataset implements ItemCalls<ByteTypes> {
   }
 
   /** Counts the items that a scan with these options would return. Counting takes as long as that scan. */
-  count(options?: ItemRangeOptions | AbortSignal): Promise<number> {
+  count(options?: ItemRangeOptions): Promise<number> {
     return countRange(this, options);
   }
 
@@ -297,12 +304,12 @@ export class Dataset implements ItemCalls<ByteTypes> {
   }
 
   /** Deletes one key. A missing key is not an error. */
-  async delete(key: Bytes, options?: Cancellation): Promise<void> {
+  async delete(key: Bytes, options?: SignalOptions): Promise<void> {
     await this.#port.write([this.#port.operationOf({ key })], signalOf(options));
   }
 
   /** Applies all changes atomically. */
-  async batch(changes: readonly Change[], options?: Cancellation): Promise<void> {
+  async batch(changes: readonly Change[], options?: SignalOptions): Promise<void> {
     if (!Array.isArray(changes)) throw wrongType("changes", "an array", changes);
     // The changes are converted by `Array.from`, because `map` would skip the holes of a sparse array.
     const operations = Array.from(changes, (change: Change, index) =>
@@ -319,7 +326,7 @@ export class Dataset implements ItemCalls<ByteTypes> {
    */
   async transaction<T>(
     run: (transaction: TransactionPart) => Promise<T>,
-    options?: Cancellation,
+    options?: SignalOptions,
   ): Promise<T> {
     checkFunction("run", run);
     return await transactAcross(this.#store, (transaction) => run(transaction.in(this)), signalOf(options));
@@ -329,7 +336,7 @@ export class Dataset implements ItemCalls<ByteTypes> {
    * Iterates over items in key order, one page at a time. For bulk reads this needs fewer promises than {@link scan}. The values belong to the
    * caller, but those of one page share a few large buffers: do not transfer `value.buffer`, and copy any value that you keep for long.
    */
-  pages(options?: ScanOptions | AbortSignal): AsyncGenerator<readonly Entry[], void, void> {
+  pages(options?: ScanOptions): AsyncGenerator<readonly Entry[], void, void> {
     return scanPagesOf(this.#port, options, "copied");
   }
 
@@ -338,7 +345,7 @@ export class Dataset implements ItemCalls<ByteTypes> {
    *
    * @throws {@link ScanExpiredError} `ERR_HOLDFAST_SCAN_EXPIRED` when the volume needs the space of items replaced since the scan began.
    */
-  scan(options?: ScanOptions | AbortSignal): AsyncGenerator<Entry, void, void> {
+  scan(options?: ScanOptions): AsyncGenerator<Entry, void, void> {
     return itemsOf(scanPagesOf(this.#port, options, "lent"), ownEntryOf);
   }
 
@@ -349,7 +356,7 @@ export class Dataset implements ItemCalls<ByteTypes> {
    * @example
    * for await (const { key, value } of settings.watch({ prefix: "mail/" })) apply(key, value);
    */
-  watch(options?: WatchOptions | AbortSignal): Watcher {
+  watch(options?: WatchOptions): Watcher {
     return watchDataset(this.#store.logReader, this.#port, options);
   }
 
@@ -358,51 +365,47 @@ export class Dataset implements ItemCalls<ByteTypes> {
    *
    * @throws {@link SnapshotError} `ERR_HOLDFAST_SNAPSHOT_EXISTS`, `ERR_HOLDFAST_SNAPSHOT_LIMIT`.
    */
-  async snapshot(name: string, options?: SnapshotOptions | AbortSignal): Promise<SnapshotInfo> {
+  async snapshot(name: string, options?: SnapshotOptions): Promise<SnapshotInfo> {
     return await this.#past.snapshot(name, options);
   }
 
   /** Lists the snapshots, oldest first. */
-  async snapshots(options?: Cancellation): Promise<readonly SnapshotInfo[]> {
+  async snapshots(options?: SignalOptions): Promise<readonly SnapshotInfo[]> {
     return await this.#past.snapshots(options);
   }
 
   /** Permanently destroys a snapshot. @throws {@link SnapshotError} `ERR_HOLDFAST_SNAPSHOT_UNKNOWN`, `ERR_HOLDFAST_SNAPSHOT_HELD`. */
-  async destroySnapshot(name: string, options?: DestroySnapshotOptions | AbortSignal): Promise<void> {
+  async destroySnapshot(name: string, options?: DestroySnapshotOptions): Promise<void> {
     await this.#past.destroySnapshot(name, options);
   }
 
   /** Creates a bookmark from a snapshot or another "#bookmark". {@link changes} can start at the bookmark even after its source is destroyed. */
-  async bookmark(
-    snapshot: string,
-    name: string,
-    options?: IdentityOptions | AbortSignal,
-  ): Promise<BookmarkInfo> {
+  async bookmark(snapshot: string, name: string, options?: IdentityOptions): Promise<BookmarkInfo> {
     return await this.#past.bookmark(snapshot, name, options);
   }
 
   /** Lists the bookmarks, oldest first. */
-  async bookmarks(options?: Cancellation): Promise<readonly BookmarkInfo[]> {
+  async bookmarks(options?: SignalOptions): Promise<readonly BookmarkInfo[]> {
     return await this.#past.bookmarks(options);
   }
 
   /** Destroys a bookmark. @throws {@link SnapshotError} `ERR_HOLDFAST_BOOKMARK_UNKNOWN`. */
-  async destroyBookmark(name: string, options?: IdentityOptions | AbortSignal): Promise<void> {
+  async destroyBookmark(name: string, options?: IdentityOptions): Promise<void> {
     await this.#past.destroyBookmark(name, options);
   }
 
   /** Prevents a snapshot from being destroyed until `tag` is released. The hold outlives this process. Idempotent. */
-  async hold(snapshot: string, tag: string, options?: IdentityOptions | AbortSignal): Promise<void> {
+  async hold(snapshot: string, tag: string, options?: IdentityOptions): Promise<void> {
     await this.#past.hold(snapshot, tag, options);
   }
 
   /** Releases the hold with this tag, if there is one. */
-  async release(snapshot: string, tag: string, options?: IdentityOptions | AbortSignal): Promise<void> {
+  async release(snapshot: string, tag: string, options?: IdentityOptions): Promise<void> {
     await this.#past.release(snapshot, tag, options);
   }
 
   /** Returns a handle for reading a snapshot. Reuse the handle, because its first read needs a request to the server. */
-  at(snapshot: string, options?: IdentityOptions | AbortSignal): Snapshot {
+  at(snapshot: string, options?: IdentityOptions): Snapshot {
     return this.#past.at(snapshot, options, this.#port.kind);
   }
 
@@ -430,12 +433,12 @@ export class Dataset implements ItemCalls<ByteTypes> {
    * Atomically restores the dataset to the content of a snapshot. Later snapshots are kept. During the call, readers see the current content and
    * writes fail with `ERR_HOLDFAST_DATASET_READ_ONLY`. The time and space needed depend on how much has changed since the snapshot.
    */
-  async rollback(snapshot: string, options?: RollbackOptions | AbortSignal): Promise<void> {
+  async rollback(snapshot: string, options?: RollbackOptions): Promise<void> {
     await this.#past.rollback(snapshot, options);
   }
 
   /** Copies a snapshot into a new, independent dataset. The new dataset becomes visible only when the copy is complete. */
-  async clone(snapshot: string, newName: string, options?: CloneOptions | AbortSignal): Promise<Dataset> {
+  async clone(snapshot: string, newName: string, options?: CloneOptions): Promise<Dataset> {
     const id = await this.#past.clone(snapshot, newName, options);
     const { kind, log } = this.#port;
     return new Dataset(
@@ -458,7 +461,7 @@ export class Dataset implements ItemCalls<ByteTypes> {
 
 function directoryCallOf(
   { store: { directory }, id, name }: DatasetPort,
-  options: Cancellation | undefined,
+  options: SignalOptions | undefined,
 ): DatasetCallOptions & { directory: DatasetDirectory; opened: OpenedDataset } {
   const signal = signalOf(options);
   checkLive(signal, "the call on the dataset");

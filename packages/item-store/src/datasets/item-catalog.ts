@@ -41,7 +41,7 @@ export class ItemCatalog implements DatasetDirectory {
   async find(which: string | bigint, signal: AbortSignal | undefined): Promise<DatasetInfo | undefined> {
     if (typeof which === "bigint") return (await this.list({ signal })).find(({ id }) => id === which);
     if (which === MAIN_DATASET_NAME) return infoOf(which, MAIN_DATASET);
-    const entry = await this.#items.get(which, signal);
+    const entry = await this.#items.get(which, { signal });
     return entry && infoOf(which, CatalogEntry.decode(entry).id);
   }
 
@@ -60,14 +60,17 @@ export class ItemCatalog implements DatasetDirectory {
   async create(name: string, { properties, signal }: CreateDatasetOptions): Promise<bigint> {
     if (name.includes("/") || properties !== undefined)
       throw new RangeError("nested datasets and properties need the store of a member");
-    return await this.#items.transaction(async (transaction) => {
-      if ((await transaction.get(name)) !== undefined)
-        throw new DatasetError("ERR_HOLDFAST_DATASET_EXISTS", name);
-      const id = numberIn(await transaction.get(NEXT_KEY));
-      transaction.put(NEXT_KEY, CatalogEntry.encode({ id: id + 1n }));
-      transaction.put(name, CatalogEntry.encode({ id }));
-      return id;
-    }, signal);
+    return await this.#items.transaction(
+      async (transaction) => {
+        if ((await transaction.get(name)) !== undefined)
+          throw new DatasetError("ERR_HOLDFAST_DATASET_EXISTS", name);
+        const id = numberIn(await transaction.get(NEXT_KEY));
+        transaction.put(NEXT_KEY, CatalogEntry.encode({ id: id + 1n }));
+        transaction.put(name, CatalogEntry.encode({ id }));
+        return id;
+      },
+      { signal },
+    );
   }
 
   editor(): never {

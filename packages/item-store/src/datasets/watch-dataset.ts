@@ -15,7 +15,7 @@ import type { LogPosition, Watcher, WatchEvent, WatchOptions } from "../types/wa
 export function watchDataset(
   reader: LogReader | undefined,
   dataset: DatasetPort,
-  options: WatchOptions | AbortSignal | undefined,
+  options: WatchOptions | undefined,
 ): Watcher {
   const { id, name } = dataset;
   return new PagedWatcher(options, async ({ prefix, from }) => {

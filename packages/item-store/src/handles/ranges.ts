@@ -7,7 +7,6 @@ import {
   keepOutcome,
   type OptionChecks,
   optionsOf,
-  strictOptionsOf,
 } from "@holdfast/environment/internal";
 import { KEY_BYTES } from "@holdfast/wire-format/internal";
 import { pagesOf } from "../scans/scan-steps.ts";
@@ -21,7 +20,7 @@ import type { ByteCalls } from "../values/item-calls.ts";
 const RANGE_OPTIONS: OptionChecks<ItemRangeOptions> = { ...SCAN_OPTIONS, onProgress: checkFunction };
 
 /** The checked options of `count`. */
-export function itemRangeOf(given: ItemRangeOptions | AbortSignal | undefined): ItemRangeOptions {
+export function itemRangeOf(given: ItemRangeOptions | undefined): ItemRangeOptions {
   return optionsOf(given, RANGE_OPTIONS);
 }
 
@@ -30,7 +29,7 @@ export function itemRangeOf(given: ItemRangeOptions | AbortSignal | undefined): 
  * mistake does not empty a dataset.
  */
 export function deletedRangeOf(given: ItemRangeOptions): ItemRangeOptions {
-  const options = strictOptionsOf(given, RANGE_OPTIONS);
+  const options = optionsOf(given, RANGE_OPTIONS);
   if ((options.from ?? options.to ?? options.prefix) === undefined)
     throw new TypeError('options needs from, to or prefix; { prefix: "" } deletes all items');
   return options;
@@ -39,7 +38,7 @@ export function deletedRangeOf(given: ItemRangeOptions): ItemRangeOptions {
 /** See `Dataset.pages`. The options are read at once, and a wrong one is reported at the first step. */
 export function scanPagesOf(
   port: DatasetPort,
-  options: ScanOptions | AbortSignal | undefined,
+  options: ScanOptions | undefined,
   values: ScanPlan["values"],
 ): AsyncGenerator<readonly Entry[], void, void> {
   const plan = keepOutcome(() => planOf(port.keys, scanOptionsOf(options), values));
@@ -49,7 +48,7 @@ export function scanPagesOf(
 /** See `Dataset.count`. */
 export async function countRange(
   items: Pick<ByteCalls, "pages">,
-  options: ItemRangeOptions | AbortSignal | undefined,
+  options: ItemRangeOptions | undefined,
 ): Promise<number> {
   const { onProgress, ...scan } = itemRangeOf(options);
   let count = 0;
@@ -72,7 +71,7 @@ export async function deleteRange(
       for await (const page of items.pages({ ...scan, limit: (scan.limit ?? Infinity) - count })) {
         const outcomes = await Promise.allSettled(
           Array.from(deletionsOf(page), async (changes) => {
-            await items.batch(changes, scan.signal);
+            await items.batch(changes, { signal: scan.signal });
             count += changes.length;
           }),
         );

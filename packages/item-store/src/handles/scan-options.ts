@@ -38,15 +38,11 @@ export const SCAN_OPTIONS: OptionChecks<ScanOptions> = {
   limit: integerIn(0, Infinity),
   expectedItems: integerIn(1, Infinity),
   reverse: checkBoolean,
-  isReverse: checkBoolean,
   signal: checkSignal,
 };
 
-/** The checked options of a scan, in the argument `name`. The direction is in `isReverse`. */
-export function scanOptionsOf(
-  given: ScanOptions | AbortSignal | undefined,
-  name: string = "options",
-): ScanOptions {
+/** The checked options of a scan, in the argument `name`. */
+export function scanOptionsOf(given: ScanOptions | undefined, name: string = "options"): ScanOptions {
   return optionsOf(given, SCAN_OPTIONS, name);
 }
 
@@ -73,14 +69,13 @@ export function hasRange(plan: ScanPlan): plan is ScanPlan & { readonly range: K
  */
 export function planOf(keys: DatasetKeys, options: ScanOptions, values: ScanPlan["values"]): ScanPlan {
   const { from, to, prefix = "", limit = Infinity, expectedItems, reverse = false, signal } = options;
-  const { isReverse = reverse } = options;
   let { start, end } = prefix.length === 0 ? keys.all : keys.withPrefix(prefix);
   const first = from === undefined ? start : boundOf(keys, "options.from", from);
   const last = to === undefined ? end : boundOf(keys, "options.to", to);
   if (first !== start && compareBytes(first, start) > 0) start = first;
   if (last !== end && compareBytes(last, end) < 0) end = last;
   const range = compareBytes(start, end) <= 0 ? { start, end } : undefined;
-  return { range, limit, expectedItems, isReverse, signal, values, moment: undefined };
+  return { range, limit, expectedItems, isReverse: reverse, signal, values, moment: undefined };
 }
 
 function boundOf(keys: DatasetKeys, name: string, bound: Bytes): Key {

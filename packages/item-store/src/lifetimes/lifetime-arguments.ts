@@ -11,6 +11,7 @@ import {
   optionsOf,
   wrongType,
 } from "@holdfast/environment/internal";
+import type { Change } from "../types/items.ts";
 import type { LifetimeOptions, PutOptions, WriteOptions } from "../types/lifetimes.ts";
 
 /** The last time that a `Date` can hold. */
@@ -34,8 +35,8 @@ const CHANGE_FIELDS: object = { key: true, value: true, dataset: true, ...LIFETI
 
 const NO_OPTIONS: WriteOptions = {};
 
-/** The checked options of a write. A signal may stand in their place. */
-export function writeOptionsOf(given: WriteOptions | AbortSignal | undefined): WriteOptions {
+/** The checked options of a write. */
+export function writeOptionsOf(given: WriteOptions | undefined): WriteOptions {
   if (given === undefined) return NO_OPTIONS;
   const options = optionsOf(given, WRITE_OPTIONS);
   refuseTwoEnds("options", options);
@@ -43,24 +44,21 @@ export function writeOptionsOf(given: WriteOptions | AbortSignal | undefined): W
 }
 
 /** Like {@link writeOptionsOf}, for a put. */
-export function putOptionsOf(given: PutOptions | AbortSignal | undefined): PutOptions {
+export function putOptionsOf(given: PutOptions | undefined): PutOptions {
   if (given === undefined) return NO_OPTIONS;
   const options = optionsOf(given, PUT_OPTIONS);
   refuseTwoEnds("options", options);
   return options;
 }
 
-/** Checks a change that puts a value for unknown fields, by the same rules as for options. */
-export function refuseMisnamedLifetime(name: string, change: object): void {
-  if ("type" in change && isDeletionType(change.type))
-    throw new TypeError(`${name} has a "value", which would be put, but its "type" asks for a deletion`);
-  // Two fields are harmless: `type`, with which other databases mark a put, and the `position` of a watch event.
-  const isMarked = "type" in change || "position" in change;
-  checkUnknownFields(
-    name,
-    isMarked ? { ...change, type: undefined, position: undefined } : change,
-    CHANGE_FIELDS,
-  );
+/** @throws TypeError if a change has an unknown field. Without a value it may have only a key, so that a misnamed value does not delete it. */
+export function checkChangeFields(name: string, change: Change): void {
+  if (change.value !== undefined) return checkUnknownFields(name, change, CHANGE_FIELDS);
+  for (const field of Object.keys(change))
+    if (field !== "key" && Reflect.get(change, field) !== undefined)
+      throw new TypeError(
+        `${name} has no "value", which would delete its key, but has the unknown field "${field}"`,
+      );
 }
 
 /** Checks the fields of a lifetime in the argument `name`. */
@@ -84,9 +82,4 @@ export function hasValidEnd({ expiresMs, expiresAtMs }: LifetimeOptions): boolea
 function refuseTwoEnds(name: string, { expiresMs, expiresAtMs }: LifetimeOptions): void {
   if (expiresMs !== undefined && expiresAtMs !== undefined)
     throw new TypeError(`${name} takes expiresMs or expiresAtMs, not both`);
-}
-
-/** True for a `type` with which other stores mark a deletion. */
-export function isDeletionType(type: unknown): boolean {
-  return type === "del" || type === "delete";
 }

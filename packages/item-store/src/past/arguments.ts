@@ -12,7 +12,6 @@ import {
   optionsOf,
   outOfRange,
   ownBytes,
-  strictOptionsOf,
   wrongType,
 } from "@holdfast/environment/internal";
 import { SNAPSHOT_DATASETS_MAX } from "../keys/snapshot-limits.ts";
@@ -59,7 +58,7 @@ export const CHANGES_OPTIONS: OptionChecks<ChangesOptions> = {
 
 /** A checked copy of a call's options. @throws {@link CancelledError} if its signal has aborted. */
 export function ownOptions<T extends PastOptions>(
-  given: T | AbortSignal | undefined,
+  given: T | undefined,
   checks: OptionChecks<T>,
   what: string,
 ): T {
@@ -70,11 +69,11 @@ export function ownOptions<T extends PastOptions>(
 
 /** Like {@link ownOptions}, for a call that cannot be undone: it refuses every unknown option. */
 export function ownStrictOptions<T extends PastOptions>(
-  given: T | AbortSignal | undefined,
+  given: T | undefined,
   checks: OptionChecks<T>,
   what: string,
 ): T {
-  return ownOptions(strictOptionsOf(given, checks), checks, what);
+  return ownOptions(optionsOf(given, checks), checks, what);
 }
 
 /** @throws RangeError unless a snapshot, a bookmark or a hold can have this name. */

@@ -58,7 +58,7 @@ export class Past {
     }: {
       readonly datasets: readonly string[];
       readonly name: string;
-      readonly options: SnapshotOptions | AbortSignal | undefined;
+      readonly options: SnapshotOptions | undefined;
     },
     open: (dataset: string, signal: AbortSignal | undefined) => Promise<object>,
   ): Promise<readonly SnapshotInfo[]> {
@@ -86,7 +86,7 @@ export class DatasetPast {
     this.#log = log;
   }
 
-  async snapshot(name: string, options?: SnapshotOptions | AbortSignal): Promise<SnapshotInfo> {
+  async snapshot(name: string, options?: SnapshotOptions): Promise<SnapshotInfo> {
     checkSnapshotName("name", name);
     const [own] = await this.#ports.take(
       [this.#dataset],
@@ -98,15 +98,15 @@ export class DatasetPast {
     return own;
   }
 
-  snapshots(options?: PastOptions | AbortSignal): Promise<readonly SnapshotInfo[]> {
+  snapshots(options?: PastOptions): Promise<readonly SnapshotInfo[]> {
     return this.#ports.snapshots(this.#dataset, ownOptions(options, PAST_OPTIONS, "listing the snapshots"));
   }
 
-  bookmarks(options?: PastOptions | AbortSignal): Promise<readonly BookmarkInfo[]> {
+  bookmarks(options?: PastOptions): Promise<readonly BookmarkInfo[]> {
     return this.#ports.bookmarks(this.#dataset, ownOptions(options, PAST_OPTIONS, "listing the bookmarks"));
   }
 
-  bookmark(text: string, name: string, options?: IdentityOptions | AbortSignal): Promise<BookmarkInfo> {
+  bookmark(text: string, name: string, options?: IdentityOptions): Promise<BookmarkInfo> {
     const { guid, signal } = ownOptions(options, IDENTITY_OPTIONS, "making the bookmark");
     const source = wantedBase(this.#dataset, { argument: "snapshot", text, guid });
     return this.#ports.bookmark(
@@ -116,12 +116,12 @@ export class DatasetPast {
     );
   }
 
-  destroySnapshot(text: string, options?: DestroySnapshotOptions | AbortSignal): Promise<void> {
+  destroySnapshot(text: string, options?: DestroySnapshotOptions): Promise<void> {
     const own = ownStrictOptions(options, DESTROY_OPTIONS, "destroying the snapshot");
     return this.#destroy(wantedSnapshot(this.#dataset, { argument: "name", text, guid: own.guid }), own);
   }
 
-  destroyBookmark(text: string, options?: IdentityOptions | AbortSignal): Promise<void> {
+  destroyBookmark(text: string, options?: IdentityOptions): Promise<void> {
     const { guid, signal } = ownStrictOptions(options, IDENTITY_OPTIONS, "destroying the bookmark");
     return this.#destroy(
       { ...wantedBase(this.#dataset, { argument: "name", text, guid }), kind: "bookmark" },
@@ -129,7 +129,7 @@ export class DatasetPast {
     );
   }
 
-  hold(text: string, tag: string, options?: IdentityOptions | AbortSignal): Promise<void> {
+  hold(text: string, tag: string, options?: IdentityOptions): Promise<void> {
     const { guid, signal } = ownOptions(options, IDENTITY_OPTIONS, "holding the snapshot");
     checkSnapshotName("tag", tag);
     return this.#ports.hold(wantedSnapshot(this.#dataset, { argument: "snapshot", text, guid }), tag, {
@@ -137,7 +137,7 @@ export class DatasetPast {
     });
   }
 
-  release(text: string, tag: string, options?: IdentityOptions | AbortSignal): Promise<void> {
+  release(text: string, tag: string, options?: IdentityOptions): Promise<void> {
     const { guid, signal } = ownOptions(options, IDENTITY_OPTIONS, "releasing the snapshot");
     checkSnapshotName("tag", tag);
     return this.#ports.release(wantedSnapshot(this.#dataset, { argument: "snapshot", text, guid }), tag, {
@@ -145,7 +145,7 @@ export class DatasetPast {
     });
   }
 
-  at(text: string, options?: IdentityOptions | AbortSignal, kind?: HandleKind): Snapshot {
+  at(text: string, options?: IdentityOptions, kind?: HandleKind): Snapshot {
     const { guid } = ownOptions(options, IDENTITY_OPTIONS, "the read");
     return new Snapshot(
       this.#sources,
@@ -159,11 +159,11 @@ export class DatasetPast {
     return new ChangeList(this.#sources, this.#dataset, options);
   }
 
-  rollback(snapshot: string, options?: RollbackOptions | AbortSignal): Promise<void> {
+  rollback(snapshot: string, options?: RollbackOptions): Promise<void> {
     return rollback({ sources: this.#sources, dataset: this.#dataset, snapshot }, options);
   }
 
-  clone(snapshot: string, newName: string, options?: CloneOptions | AbortSignal): Promise<bigint> {
+  clone(snapshot: string, newName: string, options?: CloneOptions): Promise<bigint> {
     return clone({ sources: this.#sources, dataset: this.#dataset, snapshot }, newName, options);
   }
 

@@ -36,19 +36,12 @@ interface Walk {
 }
 
 /** See `Dataset.rollback`. */
-export async function rollback(
-  source: RestoreSource,
-  options?: RollbackOptions | AbortSignal,
-): Promise<void> {
+export async function rollback(source: RestoreSource, options?: RollbackOptions): Promise<void> {
   await restore(source, undefined, ownStrictOptions(options, ROLLBACK_OPTIONS, "the rollback"));
 }
 
 /** See `Dataset.clone`. Resolves with the number of the new dataset. */
-export async function clone(
-  source: RestoreSource,
-  newName: string,
-  options?: CloneOptions | AbortSignal,
-): Promise<bigint> {
+export async function clone(source: RestoreSource, newName: string, options?: CloneOptions): Promise<bigint> {
   checkDatasetName("newName", newName);
   return await restore(source, newName, ownOptions(options, CLONE_OPTIONS, "the clone"));
 }

@@ -1,7 +1,7 @@
 /*
  * The handle for reading a snapshot. It has the same port as `Dataset`, so keys, options and results are exactly those of live reads.
  */
-import { type Cancellation, type Logger, signalOf } from "@holdfast/environment/internal";
+import { type Logger, signalOf, type SignalOptions } from "@holdfast/environment/internal";
 import { copyOf, DatasetPort, type HandleKind } from "../handles/dataset-port.ts";
 import type { Key } from "@holdfast/wire-format";
 import type { Bytes, Entry, ItemRangeOptions, ScanOptions } from "../types/items.ts";
@@ -40,7 +40,7 @@ export class Snapshot {
   }
 
   /** Returns the snapshot's identity and its current holds. */
-  async info(options?: PastOptions | AbortSignal): Promise<SnapshotInfo> {
+  async info(options?: PastOptions): Promise<SnapshotInfo> {
     const own = ownOptions(options, PAST_OPTIONS, "looking the snapshot up");
     const [reading, { dataset, name }] = [this.#reading, this.#wanted];
     const all = await reading.attempt(() => reading.sources.ports.snapshots(dataset, own), own.signal);
@@ -51,27 +51,27 @@ export class Snapshot {
   }
 
   /** Returns the value of a key in the snapshot, or undefined if the key did not exist. */
-  async get(key: Bytes, options?: Cancellation): Promise<Uint8Array | undefined> {
+  async get(key: Bytes, options?: SignalOptions): Promise<Uint8Array | undefined> {
     return await this.#port.view(key, copyOf, signalOf(options));
   }
 
   /** Returns the values of `keys` in the same order. */
-  async getMany(keys: readonly Bytes[], options?: Cancellation): Promise<(Uint8Array | undefined)[]> {
+  async getMany(keys: readonly Bytes[], options?: SignalOptions): Promise<(Uint8Array | undefined)[]> {
     return await this.#port.getMany(keys, signalOf(options));
   }
 
   /** Like {@link Dataset.scan}. */
-  scan(options?: ScanOptions | AbortSignal): AsyncGenerator<Entry, void, void> {
+  scan(options?: ScanOptions): AsyncGenerator<Entry, void, void> {
     return itemsOf(scanPagesOf(this.#port, options, "lent"), ownEntryOf);
   }
 
   /** Like {@link Dataset.pages}. */
-  pages(options?: ScanOptions | AbortSignal): AsyncGenerator<readonly Entry[], void, void> {
+  pages(options?: ScanOptions): AsyncGenerator<readonly Entry[], void, void> {
     return scanPagesOf(this.#port, options, "copied");
   }
 
   /** Like {@link Dataset.count}. */
-  count(options?: ItemRangeOptions | AbortSignal): Promise<number> {
+  count(options?: ItemRangeOptions): Promise<number> {
     return countRange(this, options);
   }
 

@@ -28,12 +28,8 @@ export interface DatasetInfo {
 /** Changes to the properties of a dataset. Omitted properties keep their values. Child datasets do not inherit properties. */
 export interface DatasetProperties {
   readonly readOnly?: boolean;
-  /** Another spelling of `readOnly`. */
-  readonly isReadOnly?: boolean;
   /** Only a dataset without items and snapshots can become a placeholder. */
   readonly placeholder?: boolean;
-  /** Another spelling of `placeholder`. */
-  readonly isPlaceholder?: boolean;
   /** User-defined properties to set. The value undefined removes a property. */
   readonly user?: Readonly<Record<string, string | undefined>>;
 }

@@ -32,8 +32,6 @@ export interface ScanOptions {
   readonly expectedItems?: number;
   /** If true, the items are returned in descending key order. */
   readonly reverse?: boolean;
-  /** Another spelling of `reverse`. */
-  readonly isReverse?: boolean;
   readonly signal?: AbortSignal | undefined;
 }
 

@@ -2,11 +2,11 @@
  * A view of a dataset with text keys and decoded values. It needs only the public calls, so it also wraps a client without the disk.
  */
 import {
-  type Cancellation,
   checkFunction,
   isBytes,
   objectWith,
   ownBytes,
+  type SignalOptions,
   wrongType,
 } from "@holdfast/environment/internal";
 import type { Bytes, Change, Entry, ItemRangeOptions, ScanOptions } from "../types/items.ts";
@@ -47,10 +47,10 @@ export interface EncodedTransaction<T> {
   getMany(keys: readonly string[], options?: PartOptions): Promise<(T | undefined)[]>;
   put(key: string, value: T, options?: PutOptions): void;
   delete(key: string, options?: PartOptions): void;
-  scan(options?: ScanOptions | AbortSignal): AsyncGenerator<EncodedEntry<T>, void, void>;
-  count(options?: ItemRangeOptions | AbortSignal): Promise<number>;
+  scan(options?: ScanOptions): AsyncGenerator<EncodedEntry<T>, void, void>;
+  count(options?: ItemRangeOptions): Promise<number>;
   deleteRange(options: ItemRangeOptions): Promise<number>;
-  increment(key: string, by?: number, options?: WriteOptions | AbortSignal): Promise<number>;
+  increment(key: string, by?: number, options?: WriteOptions): Promise<number>;
   lifetime(key: string, options?: PartOptions): Promise<ItemLifetime | undefined>;
 }
 
@@ -139,26 +139,26 @@ export class EncodedDataset<T> implements ItemCalls<EncodedTypes<T>> {
     this.#codec = codecOf(encoding);
   }
 
-  get(key: string, options?: Cancellation): Promise<T | undefined> {
+  get(key: string, options?: SignalOptions): Promise<T | undefined> {
     return (
       this.#items.view?.(key, (lent) => decodeLent(this.#codec, key, lent), options) ??
       this.#get(key, options)
     );
   }
 
-  async getMany(keys: readonly string[], options?: Cancellation): Promise<(T | undefined)[]> {
+  async getMany(keys: readonly string[], options?: SignalOptions): Promise<(T | undefined)[]> {
     return decodeValues(this.#codec, keys, await this.#items.getMany(keys, options));
   }
 
-  async put(key: string, value: T, options?: PutOptions | AbortSignal): Promise<void> {
+  async put(key: string, value: T, options?: PutOptions): Promise<void> {
     await this.#items.put(key, this.#encode(value), options);
   }
 
-  delete(key: string, options?: Cancellation): Promise<void> {
+  delete(key: string, options?: SignalOptions): Promise<void> {
     return this.#items.delete(key, options);
   }
 
-  async batch(changes: readonly EncodedChange<T>[], options?: Cancellation): Promise<void> {
+  async batch(changes: readonly EncodedChange<T>[], options?: SignalOptions): Promise<void> {
     if (!Array.isArray(changes)) throw wrongType("changes", "an array", changes);
     const encoded = Array.from(changes, (change: EncodedChange<T>, index) => {
       objectWith()(`changes[${index}]`, change);
@@ -172,7 +172,7 @@ export class EncodedDataset<T> implements ItemCalls<EncodedTypes<T>> {
     key: string,
     expected: T | undefined,
     value: T | undefined,
-    options?: PutOptions | AbortSignal,
+    options?: PutOptions,
   ): Promise<boolean> {
     const expectation = expectationOf(this.#codec, expected);
     const encoded = this.#given(value);
@@ -180,19 +180,20 @@ export class EncodedDataset<T> implements ItemCalls<EncodedTypes<T>> {
     const own = isBytes(encoded) ? ownBytes("value", encoded) : encoded;
     const swap = (bytes?: Uint8Array): Promise<boolean> =>
       this.#items.compareAndSet(key, bytes, own, options);
-    const get = (): Promise<Uint8Array | undefined> => this.#items.get(key, putOptionsOf(options).signal);
+    const get = (): Promise<Uint8Array | undefined> =>
+      this.#items.get(key, { signal: putOptionsOf(options).signal });
     return await (expectation?.swapIn({ get, swap }) ?? swap());
   }
 
-  increment(key: string, by?: number, options?: WriteOptions | AbortSignal): Promise<number> {
+  increment(key: string, by?: number, options?: WriteOptions): Promise<number> {
     return this.#items.increment(key, by, options);
   }
 
-  lifetime(key: string, options?: Cancellation): Promise<ItemLifetime | undefined> {
+  lifetime(key: string, options?: SignalOptions): Promise<ItemLifetime | undefined> {
     return this.#items.lifetime(key, options);
   }
 
-  count(options?: ItemRangeOptions | AbortSignal): Promise<number> {
+  count(options?: ItemRangeOptions): Promise<number> {
     return this.#items.count(options);
   }
 
@@ -200,27 +201,27 @@ export class EncodedDataset<T> implements ItemCalls<EncodedTypes<T>> {
     return this.#items.deleteRange(options);
   }
 
-  scan(options?: ScanOptions | AbortSignal): AsyncGenerator<EncodedEntry<T>, void, void> {
+  scan(options?: ScanOptions): AsyncGenerator<EncodedEntry<T>, void, void> {
     const pages = this.#items.pages?.(options);
     if (pages === undefined) return this.#entries(this.#items.scan(options));
     return itemsOf(pages, (entry) => decodeEntry(this.#codec, entry));
   }
 
-  watch(options?: WatchOptions | AbortSignal): Watcher<WatchEvent<string, T>> {
+  watch(options?: WatchOptions): Watcher<WatchEvent<string, T>> {
     if (this.#items.watch === undefined) throw new TypeError("these items do not support watches");
     return decodeWatcher(this.#codec, this.#items.watch(options));
   }
 
   async transaction<R>(
     run: (transaction: EncodedTransaction<T>) => Promise<R>,
-    options?: Cancellation,
+    options?: SignalOptions,
   ): Promise<R> {
     checkFunction("run", run);
     if (this.#items.transaction === undefined) throw new TypeError("these items do not support transactions");
     return await this.#items.transaction((inner) => run(this.#within(inner)), options);
   }
 
-  async #get(key: string, options: Cancellation | undefined): Promise<T | undefined> {
+  async #get(key: string, options: SignalOptions | undefined): Promise<T | undefined> {
     return decodeValue(this.#codec, key, await this.#items.get(key, options));
   }
 

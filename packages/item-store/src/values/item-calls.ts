@@ -1,5 +1,5 @@
 /* The calls on items, declared once. A dataset, a view and a client's dataset implement them, so the compiler finds a missing one. */
-import type { Cancellation } from "@holdfast/environment";
+import type { SignalOptions } from "@holdfast/environment";
 import type { Bytes, Change, Entry, ItemRangeOptions, ScanOptions } from "../types/items.ts";
 import type { ItemLifetime, PutOptions, WriteOptions } from "../types/lifetimes.ts";
 import type { Watcher, WatchOptions } from "../types/watch.ts";
@@ -19,24 +19,24 @@ export interface ItemTypes {
 
 /** The calls. `Dataset` documents each. */
 export interface ItemCalls<T extends ItemTypes> {
-  get(key: T["key"], options?: Cancellation): Promise<T["found"] | undefined>;
-  getMany(keys: readonly T["key"][], options?: Cancellation): Promise<(T["found"] | undefined)[]>;
-  lifetime(key: T["key"], options?: Cancellation): Promise<ItemLifetime | undefined>;
-  scan(options?: ScanOptions | AbortSignal): AsyncGenerator<T["entry"], void, void>;
-  count(options?: ItemRangeOptions | AbortSignal): Promise<number>;
-  watch(options?: WatchOptions | AbortSignal): T["watcher"];
-  put(key: T["key"], value: T["given"], options?: PutOptions | AbortSignal): Promise<void>;
-  delete(key: T["key"], options?: Cancellation): Promise<void>;
-  batch(changes: readonly T["change"][], options?: Cancellation): Promise<void>;
+  get(key: T["key"], options?: SignalOptions): Promise<T["found"] | undefined>;
+  getMany(keys: readonly T["key"][], options?: SignalOptions): Promise<(T["found"] | undefined)[]>;
+  lifetime(key: T["key"], options?: SignalOptions): Promise<ItemLifetime | undefined>;
+  scan(options?: ScanOptions): AsyncGenerator<T["entry"], void, void>;
+  count(options?: ItemRangeOptions): Promise<number>;
+  watch(options?: WatchOptions): T["watcher"];
+  put(key: T["key"], value: T["given"], options?: PutOptions): Promise<void>;
+  delete(key: T["key"], options?: SignalOptions): Promise<void>;
+  batch(changes: readonly T["change"][], options?: SignalOptions): Promise<void>;
   compareAndSet(
     key: T["key"],
     expected: T["given"] | undefined,
     value: T["given"] | undefined,
-    options?: PutOptions | AbortSignal,
+    options?: PutOptions,
   ): Promise<boolean>;
-  increment(key: T["key"], by?: number, options?: WriteOptions | AbortSignal): Promise<number>;
+  increment(key: T["key"], by?: number, options?: WriteOptions): Promise<number>;
   deleteRange(options: ItemRangeOptions): Promise<number>;
-  transaction<R>(run: (transaction: T["transaction"]) => Promise<R>, options?: Cancellation): Promise<R>;
+  transaction<R>(run: (transaction: T["transaction"]) => Promise<R>, options?: SignalOptions): Promise<R>;
 }
 
 /** The types of the calls on items in bytes. */
@@ -54,6 +54,6 @@ export interface ByteTypes {
 export interface ByteCalls extends ItemCalls<ByteTypes> {
   /** The name under which the dataset was opened. */
   readonly name: string;
-  view<T>(key: Bytes, read: (value: Uint8Array | undefined) => T, options?: Cancellation): Promise<T>;
-  pages(options?: ScanOptions | AbortSignal): AsyncGenerator<readonly Entry[], void, void>;
+  view<T>(key: Bytes, read: (value: Uint8Array | undefined) => T, options?: SignalOptions): Promise<T>;
+  pages(options?: ScanOptions): AsyncGenerator<readonly Entry[], void, void>;
 }

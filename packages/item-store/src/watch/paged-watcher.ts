@@ -75,7 +75,7 @@ export class PagedWatcher implements Watcher {
 
   /** @param onClose - Called by {@link close}, also if no loop has begun. */
   constructor(
-    options: WatchOptions | AbortSignal | undefined,
+    options: WatchOptions | undefined,
     begin: (wish: WatchWish) => Promise<WatchSource>,
     onClose: () => void = () => {},
   ) {
@@ -144,7 +144,7 @@ export class PagedWatcher implements Watcher {
   }
 
   async #begin(
-    given: WatchOptions | AbortSignal | undefined,
+    given: WatchOptions | undefined,
     begin: (wish: WatchWish) => Promise<WatchSource>,
   ): Promise<WatchSource> {
     const foreign = FOREIGN_OPTIONS.find((name) => Reflect.get(Object(given), name) !== undefined);

@@ -50,8 +50,10 @@ export function connectLocks(options: ConnectLocksOptions, ports: SessionPorts):
   objectWith()("options", options);
   objectWith()("ports", ports);
   checkUnknownFields("options", options, KNOWN);
+  const { name, leaseMs, ...ofSession } = options;
   const client: NamedLockClient = new NamedLockClient({
-    ...options,
+    ...(name !== undefined && { name }),
+    ...(leaseMs !== undefined && { leaseMs }),
     clock: ports.clock,
     log: ports.log ?? SILENT_LOGGER,
     call: (command, body, done) => session.call(command, body, done),
@@ -60,8 +62,8 @@ export function connectLocks(options: ConnectLocksOptions, ports: SessionPorts):
   const connect = (): ClientSession =>
     startClientSession(
       {
-        ...options,
-        timing: options.timing ?? timingFor(options.leaseMs),
+        ...ofSession,
+        timing: options.timing ?? timingFor(leaseMs),
         onServer: async ({ term }) => client.meet(term),
         onRefused: (code) => {
           if (code !== REFUSAL.FORGOTTEN) return client.fail(refusedError(code));

@@ -132,7 +132,7 @@ export class NamedLockClient {
    *
    * @throws {@link LockTimeoutError}, {@link DeadlockError}, {@link CancelledError}, {@link LockError}.
    */
-  async lock(name: string, given?: LockOptions | AbortSignal): Promise<Lock> {
+  async lock(name: string, given?: LockOptions): Promise<Lock> {
     checkLockName(name);
     const options = optionsOf(given, LOCK_OPTIONS);
     const lock = await this.#claim({ name, mayWait: options.timeoutMs !== 0 }, options);
@@ -145,14 +145,14 @@ export class NamedLockClient {
    *
    * @throws {@link LockTimeoutError} if no server decides within `timeoutMs`, two leases by default.
    */
-  async tryLock(name: string, given?: TryLockOptions | AbortSignal): Promise<Lock | undefined> {
+  async tryLock(name: string, given?: TryLockOptions): Promise<Lock | undefined> {
     checkLockName(name);
     const options = optionsOf(given, TRY_OPTIONS);
     return await this.#claim({ name, mayWait: false }, options);
   }
 
   /** Waits until the caller is the leader. The caller holds the exclusive lock `name` until it releases the lock or `signal` aborts. */
-  async leader(name: string, given?: LeaderOptions | AbortSignal): Promise<Lock> {
+  async leader(name: string, given?: LeaderOptions): Promise<Lock> {
     const options = optionsOf(given, LEADER_OPTIONS);
     const { signal } = options;
     const lock = await this.lock(name, options);
@@ -162,7 +162,7 @@ export class NamedLockClient {
   }
 
   /** Lists the holders and waiters of all clients. It waits for a server. */
-  async locks(given?: ListLocksOptions | AbortSignal): Promise<LockList> {
+  async locks(given?: ListLocksOptions): Promise<LockList> {
     const options = optionsOf(given, LIST_LOCKS_OPTIONS);
     const { prefix = "", signal } = options;
     checkLive(signal, "listing the locks");

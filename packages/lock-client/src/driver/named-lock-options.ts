@@ -6,6 +6,7 @@ import {
   checkOptions,
   checkSignal,
   checkText,
+  checkUnknownFields,
   integerIn,
   numberIn,
   objectWith,
@@ -125,6 +126,7 @@ const CLIENT_OPTIONS: OptionChecks<NamedLockClientOptions> = {
 /** @throws TypeError or RangeError that names the wrong option. */
 export function checkClientOptions(options: NamedLockClientOptions): void {
   checkOptions<NamedLockClientOptions>("options", options, CLIENT_OPTIONS);
+  checkUnknownFields("options", options, CLIENT_OPTIONS);
   CLIENT_OPTIONS.call("call", options.call);
   CLIENT_OPTIONS.clock("clock", options.clock);
 }

@@ -5,6 +5,7 @@ import {
   checkFunction,
   checkOptions,
   checkText,
+  checkUnknownFields,
   integerIn,
   numberIn,
   objectWith,
@@ -77,6 +78,7 @@ const OPTIONS: OptionChecks<NamedLockServerOptions> = {
 /** @throws TypeError or RangeError that names the wrong option. */
 export function checkServerOptions(options: NamedLockServerOptions): void {
   checkOptions<NamedLockServerOptions>("options", options, OPTIONS);
+  checkUnknownFields("options", options, OPTIONS);
   OPTIONS.term("term", options.term);
   OPTIONS.clock("clock", options.clock);
 }

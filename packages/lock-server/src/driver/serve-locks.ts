@@ -41,12 +41,13 @@ export async function serveLocks(options: ServeLocksOptions, ports: SessionPorts
   objectWith("wallMs")("ports.clock", ports.clock);
   checkUnknownFields("options", options, KNOWN);
   const { clock, log = SILENT_LOGGER } = ports;
+  const { identity, listenAddress: firstAddress, timing, ...ofServer } = options;
   let isClosed = false;
   let newest: NamedLockServer;
   /** The current server, which may still be starting. */
   let serving: Promise<ServedLocks>;
   const start = async (term: bigint, listenAddress: string): Promise<ServedLocks> => {
-    const server = new NamedLockServer({ ...options, term, clock, log });
+    const server = new NamedLockServer({ ...ofServer, term, clock, log });
     newest = server;
     let isReplaced = false;
     // Restarts the lock server with a higher term if a client knows a later one. The term was taken from the clock,
@@ -64,7 +65,15 @@ export async function serveLocks(options: ServeLocksOptions, ports: SessionPorts
     try {
       const { handle } = server;
       const sessions = await startServerSessions(
-        { ...options, term, listenAddress, handle, onLaterTerm, onHandlerError: rethrow },
+        {
+          identity,
+          ...(timing && { timing }),
+          term,
+          listenAddress,
+          handle,
+          onLaterTerm,
+          onHandlerError: rethrow,
+        },
         ports,
       );
       return {
@@ -79,7 +88,7 @@ export async function serveLocks(options: ServeLocksOptions, ports: SessionPorts
       throw error;
     }
   };
-  serving = start(options.term ?? BigInt(Math.max(1, Math.floor(clock.wallMs()))), options.listenAddress);
+  serving = start(options.term ?? BigInt(Math.max(1, Math.floor(clock.wallMs()))), firstAddress);
   const { address } = await serving;
   return {
     address,

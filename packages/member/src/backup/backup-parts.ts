@@ -1,4 +1,4 @@
-import type { Cancellation, Logger } from "@holdfast/environment";
+import type { Logger, SignalOptions } from "@holdfast/environment";
 import type { ObjectStoreInfo } from "@holdfast/object-store";
 import type { StatusReply, VolumeStatfs } from "@holdfast/volume";
 import type { Monitoring } from "../status/monitoring.ts";
@@ -14,9 +14,9 @@ export interface BackupMember extends EndpointMember {
   readonly label: string;
   readonly monitoring: Pick<Monitoring, "backedUp">;
   endpoint(): Promise<VolumeEndpoint>;
-  objectStores(options?: Cancellation): Promise<readonly ObjectStoreInfo[]>;
-  statfs(options?: Cancellation): Promise<VolumeStatfs>;
-  status(options?: Cancellation): Promise<StatusReply>;
+  objectStores(options?: SignalOptions): Promise<readonly ObjectStoreInfo[]>;
+  statfs(options?: SignalOptions): Promise<VolumeStatfs>;
+  status(options?: SignalOptions): Promise<StatusReply>;
 }
 
 /** The member that writes or restores a backup. */

@@ -80,7 +80,7 @@ export class VolumeMoment {
     this.#name = temporarySnapshotName("backup", member.rid, keep.number);
     const before = await member.datasetInfos({ signal });
     const names = before.map(({ name }) => name);
-    for (const name of names) this.#datasets.push(await member.dataset(name, signal));
+    for (const name of names) this.#datasets.push(await member.dataset(name, { signal }));
     await keep.begin();
     const snapshots = await member.snapshot(names, this.#name, { ephemeral: true });
     const [stores, infos] = await Promise.all([keep.list(signal), member.datasetInfos({ signal })]);

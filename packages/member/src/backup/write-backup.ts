@@ -78,7 +78,7 @@ export function restoreBytesOf({
 /** See `Member.backup`. */
 export function writeBackup(
   parts: BackupParts,
-  options: BackupOptions | AbortSignal | undefined,
+  options: BackupOptions | undefined,
 ): AsyncGenerator<Uint8Array, void, void> {
   const { member, log } = parts;
   const measure: BackupSource["measure"] = async (signal) => {
@@ -86,7 +86,7 @@ export function writeBackup(
     const { availableBlocks, blockBytes } = await member.statfs({ signal });
     return { sizeBytes, unusedBytes: Number(availableBlocks) * blockBytes };
   };
-  const tokenEpoch: BackupSource["tokenEpoch"] = (signal) => member.receiving.tokenEpoch(signal);
+  const tokenEpoch: BackupSource["tokenEpoch"] = (signal) => member.receiving.tokenEpoch({ signal });
   // The backup is complete even if recording its time fails.
   const onWhole: BackupSource["onWhole"] = (signal) =>
     member.monitoring.backedUp(signal).catch((error: unknown) => {
@@ -98,7 +98,7 @@ export function writeBackup(
 /** Takes the moment of a source, writes it, and releases it. */
 export async function* writeMoment(
   parts: BackupSource,
-  options: BackupOptions | AbortSignal | undefined,
+  options: BackupOptions | undefined,
 ): AsyncGenerator<Uint8Array, void, void> {
   const { onBegin, onProgress, onDamage: tellDamage, signal } = optionsOf(options, BACKUP_OPTIONS);
   const skipped = { count: 0 };
@@ -168,7 +168,7 @@ async function infoOf(
     label: member.label,
     sizeBytes,
     restoreBytes: restoreBytesOf({ sizeBytes, unusedBytes: spareBytes }),
-    votes: (await member.status(signal)).votes,
+    votes: (await member.status({ signal })).votes,
     datasetsCount: datasets.length,
     storesCount: stores.length,
     objectsCount: stores.reduce((sum, { objects }) => sum + objects.length, 0),

@@ -29,7 +29,7 @@ export async function stateOf(
   info: DatasetInfo,
   signal: AbortSignal | undefined,
 ): Promise<Omit<DatasetState, "path">> {
-  const dataset = await member.dataset(info.name, signal);
+  const dataset = await member.dataset(info.name, { signal });
   const [snapshots, bookmarks] = await Promise.all([
     dataset.snapshots({ signal }),
     dataset.bookmarks({ signal }),

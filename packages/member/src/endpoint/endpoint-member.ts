@@ -1,4 +1,4 @@
-import type { Cancellation } from "@holdfast/environment";
+import type { SignalOptions } from "@holdfast/environment";
 import type {
   CreateDatasetOptions,
   Dataset,
@@ -17,11 +17,11 @@ export interface EndpointMember {
   readonly fsid: bigint;
   readonly namedLocks: Pick<NamedLocks, "lock" | "tryLock">;
   readonly receiving: Pick<Receiving, "partials" | "tokenEpoch" | "begin" | "discard">;
-  dataset(name: string, options?: Cancellation): Promise<Dataset>;
-  datasets(options?: Cancellation): Promise<readonly string[]>;
+  dataset(name: string, options?: SignalOptions): Promise<Dataset>;
+  datasets(options?: SignalOptions): Promise<readonly string[]>;
   datasetInfos(options?: DatasetInfosOptions): Promise<readonly DatasetInfo[]>;
   createDataset(name: string, options?: CreateDatasetOptions): Promise<Dataset>;
-  renameDataset(name: string, newName: string, options?: Cancellation): Promise<void>;
+  renameDataset(name: string, newName: string, options?: SignalOptions): Promise<void>;
   destroyDataset(name: string, options?: DestroyDatasetOptions): Promise<void>;
   snapshot(
     datasets: readonly string[],
@@ -29,5 +29,5 @@ export interface EndpointMember {
     options?: SnapshotOptions,
   ): Promise<readonly SnapshotInfo[]>;
   objects(name: string, options?: ObjectStoreOptions): Promise<ObjectStore>;
-  dropObjectStore(name: string, options?: Cancellation): Promise<boolean>;
+  dropObjectStore(name: string, options?: SignalOptions): Promise<boolean>;
 }

@@ -230,7 +230,7 @@ export async function receiveItems(
       if (items === undefined) break;
       await receive.write(items);
     }
-    await copyProperties(await member.dataset(dataset, signal), user, signal);
+    await copyProperties(await member.dataset(dataset, { signal }), user, signal);
     checkReady();
     await receive.accept({ nextId, tokenEpoch });
   } finally {

@@ -24,7 +24,7 @@ export function replicaUpkeep(parts: EndpointParts, root: string): VolumeUpkeepC
     },
     async passObjects(paths, heir, position, signal) {
       const idOf = async (path: string): Promise<bigint> =>
-        replicaId(await (await member.dataset(nameOf(path), signal)).info({ signal }));
+        replicaId(await (await member.dataset(nameOf(path), { signal })).info({ signal }));
       const [formers, dataset] = [new Set(await Promise.all(paths.map(idOf))), await idOf(heir)];
       const { objects, next } = await objectsReceivedFor(parts, formers, { position, signal });
       await changeMarks(parts, objects, { change: (mark) => ({ ...mark, dataset }), signal });

@@ -121,8 +121,8 @@ async function* everyVersion(
   member: EndpointMember,
   signal: AbortSignal,
 ): AsyncGenerator<readonly ChangedEntry[]> {
-  for (const name of await member.datasets(signal)) {
-    const dataset = await member.dataset(name, signal);
+  for (const name of await member.datasets({ signal })) {
+    const dataset = await member.dataset(name, { signal });
     yield* presentOf(dataset, signal);
     let from: string | undefined;
     for (const snapshot of await dataset.snapshots({ signal })) {

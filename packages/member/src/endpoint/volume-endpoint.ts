@@ -65,7 +65,7 @@ const OBJECT_PART_BYTES = 64 * MIB;
 const LISTED_AT_ONCE = 16;
 
 /** Makes an endpoint. */
-export function volumeEndpoint(parts: EndpointParts, given?: EndpointOptions | AbortSignal): VolumeEndpoint {
+export function volumeEndpoint(parts: EndpointParts, given?: EndpointOptions): VolumeEndpoint {
   const options = optionsOf<EndpointOptions>(given, {
     dataset: checkText,
     stores: checkStoreNames,
@@ -201,7 +201,7 @@ class Endpoint implements VolumeEndpoint {
       throw new RangeError("a stream of a volume must contain exactly one snapshot");
     if (step.objects !== undefined) return yield* sendObjects(this.#parts, step, signal);
     const dataset = await this.#open(path, signal);
-    const epoch = epochProperties(await this.#member.receiving.tokenEpoch(signal), step.to.createdMs);
+    const epoch = epochProperties(await this.#member.receiving.tokenEpoch({ signal }), step.to.createdMs);
     // The user property that marks a dataset as a copy (`COPY_MARK`) is not sent: the receiver keeps its own.
     const {
       user: { [COPY_MARK]: _, ...user },
@@ -330,7 +330,10 @@ class Endpoint implements VolumeEndpoint {
     // If the dataset lacks the property that marks it as a copy, it was promoted. Objects that were received for it
     // earlier now belong to its users.
     if (isAwaited && !(COPY_MARK in info.user)) await adoptObjects(this.#parts, info.id, signal);
-    await dataset.setProperties({ isReadOnly, user, ...(isAwaited && { isPlaceholder: true }) }, { signal });
+    await dataset.setProperties(
+      { readOnly: isReadOnly, user, ...(isAwaited && { placeholder: true }) },
+      { signal },
+    );
   }
 
   async #idsOf(paths: readonly string[], signal?: AbortSignal): Promise<ReadonlySet<bigint>> {
@@ -395,11 +398,11 @@ class Endpoint implements VolumeEndpoint {
 
   /** Makes a missing dataset and its missing ancestors, as placeholders. */
   async #makePlace(name: string, signal?: AbortSignal): Promise<void> {
-    if (name === "" || (await tolerating(GONE, this.#member.dataset(name, signal))) !== undefined) return;
+    if (name === "" || (await tolerating(GONE, this.#member.dataset(name, { signal }))) !== undefined) return;
     await this.#makePlace(parentOf(name), signal);
     await tolerating(
       ["ERR_HOLDFAST_DATASET_EXISTS"],
-      this.#member.createDataset(name, { properties: { isPlaceholder: true }, signal }),
+      this.#member.createDataset(name, { properties: { placeholder: true }, signal }),
     );
   }
 
@@ -422,7 +425,7 @@ class Endpoint implements VolumeEndpoint {
   }
 
   #open(path: string, signal?: AbortSignal): Promise<Dataset> {
-    return this.#member.dataset(this.#whole(path), signal);
+    return this.#member.dataset(this.#whole(path), { signal });
   }
 
   #whole(path: string): string {

@@ -189,6 +189,10 @@ export class ServerDirectory implements DatasetDirectory, DatasetEditor {
   }
 }
 
-function changesOf({ isReadOnly, isPlaceholder, user = {} }: DatasetProperties): PropertyChanges {
+function changesOf({
+  readOnly: isReadOnly,
+  placeholder: isPlaceholder,
+  user = {},
+}: DatasetProperties): PropertyChanges {
   return { isReadOnly, isPlaceholder, user: Object.entries(user).map(([name, value]) => ({ name, value })) };
 }

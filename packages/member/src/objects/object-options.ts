@@ -101,10 +101,7 @@ export const STORE: OptionChecks<ObjectStoreOptions> = {
 };
 
 /** Like {@link optionsOf}, and refuses a range that ends before its start. */
-export function ownRange<T extends RangeOptions>(
-  given: T | AbortSignal | undefined,
-  checks: OptionChecks<T>,
-): T {
+export function ownRange<T extends RangeOptions>(given: T | undefined, checks: OptionChecks<T>): T {
   const own = optionsOf(given, checks);
   const { start = 0, end = Infinity }: RangeOptions = own;
   if (end < start) throw outOfRange("end", `at least start (${start})`, end);

@@ -3,16 +3,14 @@
  */
 import {
   BLOCK_BYTES,
-  type Cancellation,
   checkFields,
   checkLive,
   checkSignal,
   integerIn,
   type OptionChecks,
   optionsOf,
-  SIGNAL_OPTIONS,
   signalOf,
-  strictOptionsOf,
+  type SignalOptions,
 } from "@holdfast/environment/internal";
 import { checkDatasetName, checkGuid, checkSnapshotName, userKeyBytes } from "@holdfast/item-store/internal";
 import {
@@ -78,7 +76,7 @@ export class Receiving {
   }
 
   /** The unfinished streams of all datasets. */
-  async partials(options?: Cancellation): Promise<readonly PartialStream[]> {
+  async partials(options?: SignalOptions): Promise<readonly PartialStream[]> {
     const signal = signalOf(options);
     checkLive(signal, "listing the streams");
     return await listPartials((from) =>
@@ -87,7 +85,7 @@ export class Receiving {
   }
 
   /** Returns this volume's token epoch. When this volume sends a stream, pass the epoch to the receiver's `accept`. */
-  async tokenEpoch(options?: Cancellation): Promise<bigint> {
+  async tokenEpoch(options?: SignalOptions): Promise<bigint> {
     const signal = signalOf(options);
     checkLive(signal, "reading the epoch of tokens");
     const reply = await this.#ports.link.request(ReceiveCommand.tokenEpoch, EMPTY_BODY, signal);
@@ -95,9 +93,9 @@ export class Receiving {
   }
 
   /** Discards a dataset's unfinished stream, if there is one, and frees its space. */
-  async discard(name: string, options?: Cancellation): Promise<void> {
+  async discard(name: string, options?: SignalOptions): Promise<void> {
     checkDatasetName("name", name);
-    const { signal } = strictOptionsOf(options, SIGNAL_OPTIONS);
+    const signal = signalOf(options);
     checkLive(signal, "discarding the stream");
     const ask = (): Promise<Uint8Array> =>
       this.#ports.link.operation(

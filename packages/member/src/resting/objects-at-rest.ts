@@ -4,10 +4,10 @@
  * A cache returns only its stored data, and never asks its origin. Nothing is freed at rest, so pins are not kept.
  */
 import {
-  type Cancellation,
   checkLive,
   invariant,
   optionsOf,
+  type SignalOptions,
   SILENT_LOGGER,
 } from "@holdfast/environment/internal";
 import {
@@ -64,7 +64,7 @@ export class ObjectsAtRest {
   }
 
   /** Opens a store that exists. */
-  async open(name: string, given?: ObjectStoreOptions | AbortSignal): Promise<ObjectStore> {
+  async open(name: string, given?: ObjectStoreOptions): Promise<ObjectStore> {
     checkStoreName("name", name);
     const { signal, create, limitBytes, origin } = optionsOf(given, STORE);
     checkLive(signal, "opening the object store");
@@ -86,7 +86,7 @@ export class ObjectsAtRest {
     return new ObjectKeep(this.#parts, 0);
   }
 
-  async list(options?: Cancellation): Promise<readonly ObjectStoreInfo[]> {
+  async list(options?: SignalOptions): Promise<readonly ObjectStoreInfo[]> {
     const { stores, roomBytes } = await this.#parts.client.stores({}, optionsOf(options, WAIT));
     return stores.map((state) => storeInfo(state, roomBytes));
   }

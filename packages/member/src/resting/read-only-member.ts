@@ -4,11 +4,11 @@
  */
 import {
   BLOCK_BYTES,
-  type Cancellation,
   checkLive,
   makeAborter,
   optionsOf,
   signalOf,
+  type SignalOptions,
 } from "@holdfast/environment/internal";
 import { LIST_LOCKS_OPTIONS } from "@holdfast/lock-client/internal";
 import { answerPartials } from "@holdfast/server/internal";
@@ -111,7 +111,7 @@ function readOnlyMember(
   const ending = makeAborter();
   const identity = { rid: 0n, fsid: superBlock.fsid, label: superBlock.label };
   const objects = new ObjectsAtRest(volume, ports, ending.signal);
-  const unlessAborted = (options: Cancellation | undefined): VolumeAtRest => {
+  const unlessAborted = (options: SignalOptions | undefined): VolumeAtRest => {
     checkLive(signalOf(options), "the read");
     return volume;
   };
@@ -125,7 +125,7 @@ function readOnlyMember(
       tryLock: refuseWrite,
       leader: refuseWrite,
       locks: async (options) =>
-        unlessAborted(optionsOf(options, LIST_LOCKS_OPTIONS).signal).readTrees(async () => ({
+        unlessAborted({ signal: optionsOf(options, LIST_LOCKS_OPTIONS).signal }).readTrees(async () => ({
           locks: [],
           omittedCount: 0,
           cycles: [],

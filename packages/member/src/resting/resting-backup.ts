@@ -23,7 +23,7 @@ export interface RestingBackupParts {
 /** Writes the same stream as `Member.backup`, and no byte to the volume. */
 export function writeRestingBackup(
   parts: RestingBackupParts,
-  options: BackupOptions | AbortSignal | undefined,
+  options: BackupOptions | undefined,
 ): AsyncGenerator<Uint8Array, void, void> {
   const { reader, sizeBytes } = parts;
   const moment = {
@@ -50,7 +50,7 @@ async function contentOf(
     // This GUID only links the frames of one dataset. A restore destroys the snapshot that carries it.
     const guid = hexId(BigInt(Math.max(0, createdMs))) + hexId(BigInt(datasets.length + 1));
     const snapshot = { dataset: info.name, name: "backup", guid, creation: 0, createdMs, holds: [] };
-    datasets.push({ dataset: asChanges(await reader.dataset(info.name, signal)), info, snapshot });
+    datasets.push({ dataset: asChanges(await reader.dataset(info.name, { signal })), info, snapshot });
   }
   const keep: VolumeContent["keep"] = {
     stream: (...object) => objects.stream(...object),

@@ -271,7 +271,7 @@ export class VolumeAtRest {
   }
 
   /** The datasets with their properties. @throws {@link DatasetError} when `under` is unknown. */
-  async datasetInfos(options?: DatasetInfosOptions | AbortSignal): Promise<readonly DatasetInfo[]> {
+  async datasetInfos(options?: DatasetInfosOptions): Promise<readonly DatasetInfo[]> {
     return (await this.#openCatalog()).infos(options);
   }
 
@@ -315,8 +315,8 @@ export class VolumeAtRest {
   }
 
   /** Reports the space used by each dataset, snapshot and object store. The parts add up to the size of the volume. */
-  async space(options?: SpaceOptions | AbortSignal): Promise<VolumeSpace> {
-    const { signal, isExact = false } = spaceOptionsOf(options);
+  async space(options?: SpaceOptions): Promise<VolumeSpace> {
+    const { signal, exact: isExact = false } = spaceOptionsOf(options);
     const { device, clock } = this.#ports;
     const trees = this.#trees();
     const pause = async (): Promise<void> => {

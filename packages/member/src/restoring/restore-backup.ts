@@ -100,7 +100,7 @@ async function restoreDataset(
     isNewVolume: true,
     signal,
   });
-  const dataset = await member.dataset(name, signal);
+  const dataset = await member.dataset(name, { signal });
   await dataset.destroySnapshot(SNAPSHOT, { signal });
   const { id, user } = await dataset.info({ signal });
   // X8: promoting the restored dataset skips the ids that the original may have allocated since the backup. A restore
@@ -110,5 +110,8 @@ async function restoreDataset(
   // Promoting a restored placeholder has removed the user property that marks an unfinished replication run, so its
   // user properties are set again.
   if (isReadOnly || isPlaceholder)
-    await dataset.setProperties({ isReadOnly, isPlaceholder, user: isPlaceholder ? user : {} }, { signal });
+    await dataset.setProperties(
+      { readOnly: isReadOnly, placeholder: isPlaceholder, user: isPlaceholder ? user : {} },
+      { signal },
+    );
 }

@@ -71,8 +71,11 @@ export class VolumeCopy {
     const content = await moment.take(signal);
     const histories: History[] = [];
     for (const fixed of content.datasets)
-      histories.push(await historyOf(fixed, await member.dataset(fixed.info.name, signal), signal));
-    const [{ votes }, epoch] = [await member.status(signal), await member.receiving.tokenEpoch(signal)];
+      histories.push(await historyOf(fixed, await member.dataset(fixed.info.name, { signal }), signal));
+    const [{ votes }, epoch] = [
+      await member.status({ signal }),
+      await member.receiving.tokenEpoch({ signal }),
+    ];
     // K11: the copy gets a later token epoch than the original, so that the tokens of named locks keep rising.
     const nowMs = BigInt(content.datasets[0]?.snapshot.createdMs ?? 0);
     const tokenEpoch = epoch < nowMs ? nowMs : epoch + 1n;
@@ -159,7 +162,7 @@ export class VolumeCopy {
         }).finally(() => frames.close());
       });
     }
-    const dataset = await member.dataset(info.name, signal);
+    const dataset = await member.dataset(info.name, { signal });
     for (const { name, guid } of bookmarks) {
       const marked = snapshots.find((snapshot) => snapshot.guid === guid)?.name ?? "";
       await run(() => dataset.bookmark(marked, name, { signal }));
@@ -170,7 +173,8 @@ export class VolumeCopy {
     const { id, name } = await dataset.info({ signal });
     await directory.promote({ id, name, keepsIds: true }, signal);
     const { isReadOnly, isPlaceholder } = info;
-    if (isReadOnly || isPlaceholder) await dataset.setProperties({ isReadOnly, isPlaceholder }, { signal });
+    if (isReadOnly || isPlaceholder)
+      await dataset.setProperties({ readOnly: isReadOnly, placeholder: isPlaceholder }, { signal });
   }
 }
 

@@ -27,18 +27,15 @@ const WHAT = "measuring the space";
 export interface SpaceOptions extends DatasetCallOptions {
   /** Counts every row instead of sampling large datasets. This takes longer than scanning those datasets. Default: false. */
   readonly exact?: boolean | undefined;
-  /** Another spelling of `exact`. */
-  readonly isExact?: boolean | undefined;
 }
 
 const SPACE_OPTIONS: OptionChecks<SpaceOptions> = {
   exact: checkBoolean,
-  isExact: checkBoolean,
   signal: checkSignal,
 };
 
 /** The checked options of `space`. @throws {@link CancelledError} when the signal has aborted. */
-export function spaceOptionsOf(given: SpaceOptions | AbortSignal | undefined): SpaceOptions {
+export function spaceOptionsOf(given: SpaceOptions | undefined): SpaceOptions {
   const options = optionsOf(given, SPACE_OPTIONS);
   checkLive(options.signal, WHAT);
   return options;
@@ -64,13 +61,13 @@ export class SpaceReader {
     this.#link = link;
   }
 
-  async read(options?: SpaceOptions | AbortSignal): Promise<VolumeSpace> {
-    const { signal, isExact = false } = spaceOptionsOf(options);
+  async read(options?: SpaceOptions): Promise<VolumeSpace> {
+    const { signal, exact = false } = spaceOptionsOf(options);
     const fetched = this.#mutex.run(async () => {
       checkLive(signal, WHAT);
       try {
         for (;;) {
-          const bytes = await this.#gather({ isExact, signal }).catch(unlessDropped);
+          const bytes = await this.#gather({ exact, signal }).catch(unlessDropped);
           if (bytes !== undefined) return VolumeSpace.decode(bytes);
         }
       } finally {
@@ -81,7 +78,7 @@ export class SpaceReader {
   }
 
   /** Fetches all parts of an account. Undefined if the server changed between two parts. */
-  async #gather({ isExact = false, signal }: SpaceOptions): Promise<Uint8Array | undefined> {
+  async #gather({ exact: isExact = false, signal }: SpaceOptions): Promise<Uint8Array | undefined> {
     let whole: Uint8Array | undefined;
     for (let offset = 0; whole === undefined || offset < whole.length;) {
       const { lengthBytes, bytes } = SpacePart.decode(

@@ -5,7 +5,6 @@ import {
   type Aborter,
   type BlockDevice,
   cancellable,
-  type Cancellation,
   type Clock,
   type Cryptography,
   type Logger,
@@ -14,7 +13,7 @@ import {
   optionsOf,
   type Random,
   Semaphore,
-  strictOptionsOf,
+  type SignalOptions,
 } from "@holdfast/environment/internal";
 import {
   BufferPool,
@@ -107,7 +106,7 @@ export class MemberObjects {
   }
 
   /** Opens a store, and creates it if need be. */
-  async open(name: string, given?: ObjectStoreOptions | AbortSignal): Promise<ObjectStore> {
+  async open(name: string, given?: ObjectStoreOptions): Promise<ObjectStore> {
     checkStoreName("name", name);
     const options = this.#filling.withOrigin(optionsOf(given, STORE));
     const state = await cancellable(this.#settle(name, options), options.signal, "opening the object store");
@@ -135,14 +134,14 @@ export class MemberObjects {
     );
   }
 
-  async list(options?: Cancellation): Promise<readonly ObjectStoreInfo[]> {
+  async list(options?: SignalOptions): Promise<readonly ObjectStoreInfo[]> {
     const { stores, roomBytes } = await this.#parts.client.stores({}, optionsOf(options, WAIT));
     return stores.map((state) => storeInfo(state, roomBytes));
   }
 
-  async drop(name: string, options?: Cancellation): Promise<boolean> {
+  async drop(name: string, options?: SignalOptions): Promise<boolean> {
     checkStoreName("name", name);
-    const { signal } = strictOptionsOf(options, WAIT);
+    const { signal } = optionsOf(options, WAIT);
     return await cancellable(
       this.#parts.client.dropStore(name, { signal }),
       signal,

@@ -32,8 +32,8 @@ const KNOWN: { readonly [Option in keyof Limits]: Record<keyof Limits[Option], u
   compactorLimits: DEFAULT_COMPACTOR_LIMITS,
 };
 
-/** Warns of unknown fields. @throws TypeError for a misspelt one. */
+/** @throws TypeError for an unknown field. */
 export function checkLimitNames(options: OpenMemberOptions): void {
   for (const [name, known] of Object.entries(KNOWN))
-    checkUnknownFields(name, Object(Reflect.get(options, name)), known, true);
+    checkUnknownFields(name, Object(Reflect.get(options, name)), known);
 }

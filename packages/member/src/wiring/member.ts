@@ -5,12 +5,12 @@
 import {
   bigintIn,
   blockOffset,
-  type Cancellation,
   CancelledError,
   invariant,
   makeAborter,
   onAbort,
   signalOf,
+  type SignalOptions,
   U64_MAX,
   unlessAborted,
   endsWithin,
@@ -219,22 +219,22 @@ export class Member {
   }
 
   /** Opens an existing dataset; "main" always exists. @throws {@link DatasetError} */
-  dataset(name = "main", options?: Cancellation): Promise<Dataset> {
+  dataset(name = "main", options?: SignalOptions): Promise<Dataset> {
     return this.#catalog.open(name, options);
   }
 
   /** Creates a dataset. @throws {@link DatasetError} when it exists. */
-  createDataset(name: string, options?: CreateDatasetOptions | AbortSignal): Promise<Dataset> {
+  createDataset(name: string, options?: CreateDatasetOptions): Promise<Dataset> {
     return this.#catalog.create(name, options);
   }
 
   /** Lists the datasets with their properties, each directly before its descendants. @throws {@link DatasetError} when `under` is unknown. */
-  datasetInfos(options?: DatasetInfosOptions | AbortSignal): Promise<readonly DatasetInfo[]> {
+  datasetInfos(options?: DatasetInfosOptions): Promise<readonly DatasetInfo[]> {
     return this.#catalog.infos(options);
   }
 
   /** Returns the size and the free space of the volume. This is cheaper for the server than {@link status}. */
-  async statfs(options?: Cancellation): Promise<VolumeStatfs> {
+  async statfs(options?: SignalOptions): Promise<VolumeStatfs> {
     return VolumeStatfs.decode(
       await this.#parts.link.request(DatasetCommand.statfs, EMPTY_BODY, signalOf(options)),
     );
@@ -246,33 +246,33 @@ export class Member {
   }
 
   /** Gives a dataset another name; its handles keep working. @throws {@link DatasetError} when `name` is unknown or `newName` is taken. */
-  renameDataset(name: string, newName: string, options?: RenameDatasetOptions | AbortSignal): Promise<void> {
+  renameDataset(name: string, newName: string, options?: RenameDatasetOptions): Promise<void> {
     return this.#catalog.rename(name, newName, options);
   }
 
   /** Permanently deletes a dataset and all its items. Its space is freed in the background. @throws {@link DatasetError} when it is unknown. */
-  destroyDataset(name: string, options?: DestroyDatasetOptions | AbortSignal): Promise<void> {
+  destroyDataset(name: string, options?: DestroyDatasetOptions): Promise<void> {
     return this.#catalog.destroy(name, options);
   }
 
   /** Like {@link Dataset.transaction}, over several datasets: `transaction.in(dataset)` reads and writes in one of them. */
-  transaction<T>(run: (transaction: VolumeTransaction) => Promise<T>, options?: Cancellation): Promise<T> {
+  transaction<T>(run: (transaction: VolumeTransaction) => Promise<T>, options?: SignalOptions): Promise<T> {
     return this.#catalog.transaction(run, options);
   }
 
   /** Applies changes to several datasets atomically. */
-  batch(changes: readonly VolumeChange[], options?: Cancellation): Promise<void>;
+  batch(changes: readonly VolumeChange[], options?: SignalOptions): Promise<void>;
   /** Applies changes atomically to views, or to datasets that are typed as either a member's or a client's. */
   batch<Values extends readonly unknown[]>(
     changes: BatchChanges<Values>,
-    options?: Cancellation,
+    options?: SignalOptions,
   ): Promise<void>;
-  batch(changes: readonly AnyChange[], options?: Cancellation): Promise<void> {
+  batch(changes: readonly AnyChange[], options?: SignalOptions): Promise<void> {
     return this.#catalog.batch(changes, options);
   }
 
   /** Names of all datasets. */
-  datasets(options?: Cancellation): Promise<readonly string[]> {
+  datasets(options?: SignalOptions): Promise<readonly string[]> {
     return this.#catalog.list(options);
   }
 
@@ -280,25 +280,25 @@ export class Member {
   snapshot(
     datasets: readonly string[],
     name: string,
-    options?: SnapshotOptions | AbortSignal,
+    options?: SnapshotOptions,
   ): Promise<readonly SnapshotInfo[]> {
     const { past } = this.store;
     invariant(past !== undefined, "the store of a member has snapshots");
-    return past.take({ datasets, name, options }, (dataset, signal) => this.dataset(dataset, signal));
+    return past.take({ datasets, name, options }, (dataset, signal) => this.dataset(dataset, { signal }));
   }
 
   /** Opens a store of objects of any size, and creates it unless `create` is false. @throws {@link ObjectError} */
-  async objects(name: string, options?: ObjectStoreOptions | AbortSignal): Promise<ObjectStore> {
+  async objects(name: string, options?: ObjectStoreOptions): Promise<ObjectStore> {
     return await (await this.#parts.objects()).open(name, options);
   }
 
   /** All object stores, in the order of their names. */
-  async objectStores(options?: Cancellation): Promise<readonly ObjectStoreInfo[]> {
+  async objectStores(options?: SignalOptions): Promise<readonly ObjectStoreInfo[]> {
     return await (await this.#parts.objects()).list(options);
   }
 
   /** Permanently deletes a store and its objects. Returns false if the store does not exist. Its space is freed in the background. */
-  async dropObjectStore(name: string, options?: Cancellation): Promise<boolean> {
+  async dropObjectStore(name: string, options?: SignalOptions): Promise<boolean> {
     return await (await this.#parts.objects()).drop(name, options);
   }
 
@@ -308,7 +308,7 @@ export class Member {
   }
 
   /** Returns the volume, or a dataset and its descendants, as an endpoint for `replicate` of `@holdfast/replication`. */
-  async endpoint(options?: EndpointOptions | AbortSignal): Promise<VolumeEndpoint> {
+  async endpoint(options?: EndpointOptions): Promise<VolumeEndpoint> {
     const { clock } = this.#parts;
     const stores: EndpointParts["stores"] = async (signal) =>
       (await this.#parts.objects()).plainStores({ signal });
@@ -319,7 +319,7 @@ export class Member {
   }
 
   /** Streams a point-in-time backup of the whole volume, which `restoreVolume` can read. Writers are not blocked. @throws {@link BackupError} */
-  async *backup(options?: BackupOptions | AbortSignal): AsyncGenerator<Uint8Array, void, void> {
+  async *backup(options?: BackupOptions): AsyncGenerator<Uint8Array, void, void> {
     yield* writeBackup(await this.backupParts(), options);
   }
 
@@ -384,12 +384,12 @@ export class Member {
   }
 
   /** Reports the space used by each dataset, snapshot and object store. The parts add up to the size of the volume. */
-  space(options?: SpaceOptions | AbortSignal): Promise<VolumeSpace> {
+  space(options?: SpaceOptions): Promise<VolumeSpace> {
     return this.#space.read(options);
   }
 
   /** Asks the server for the volume's status; waits until there is a server. @throws {@link CancelledError} when `signal` aborts. */
-  async status(options?: Cancellation): Promise<StatusReply> {
+  async status(options?: SignalOptions): Promise<StatusReply> {
     const signal = signalOf(options);
     const status = StatusReply.decode(await this.#parts.link.request(Command.status, EMPTY_BODY, signal));
     const named = await withDatasetNames(status, this.#parts.directory, this.#parts.clock);
@@ -405,7 +405,7 @@ export class Member {
    * @throws {@link TooFewVotersError} `ERR_HOLDFAST_TOO_FEW_VOTERS`; {@link CancelledError} when `signal` aborts.
    * @throws RangeError when `votes` is out of range.
    */
-  async tune(change: TuneChange, options?: Cancellation): Promise<void> {
+  async tune(change: TuneChange, options?: SignalOptions): Promise<void> {
     const { votes, isForced } = tuneRequestOf(change);
     const signal = signalOf(options);
     try {
@@ -426,7 +426,7 @@ export class Member {
    *
    * @throws {@link GrowRefusedError} when a member sees a shorter device; {@link OperationRefusedError} for a gain below 16 MiB.
    */
-  async grow(blockCount: bigint, options?: Cancellation): Promise<void> {
+  async grow(blockCount: bigint, options?: SignalOptions): Promise<void> {
     bigintIn(0n, U64_MAX)("blockCount", blockCount);
     const signal = signalOf(options);
     const { growth, link } = this.#parts;
@@ -440,7 +440,7 @@ export class Member {
    */
   async fence(rid: bigint, options: FenceOptions): Promise<FenceReply> {
     checkRid("rid", rid);
-    const { isForced, hasEnded, operator, signal } = fenceOptionsOf(options);
+    const { force: isForced, hasEnded, operator, signal } = fenceOptionsOf(options);
     const body = FenceRequest.encode({ rid, isForced, hasEnded, operator });
     try {
       return FenceReply.decode(await this.#parts.link.request(Command.fence, body, signal));
@@ -460,7 +460,7 @@ export class Member {
    *   aborts. The member then leaves without notifying the server, as in a crash.
    * @throws the error that ended the membership earlier.
    */
-  close(options?: CloseOptions | AbortSignal): Promise<void> {
+  close(options?: CloseOptions): Promise<void> {
     try {
       const signal = signalOf(options);
       return (this.#closing ??= this.#close(signal));

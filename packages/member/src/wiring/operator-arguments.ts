@@ -15,8 +15,6 @@ import { checkVotes, NAME_BYTES_MAX, type TuneRequest } from "@holdfast/volume/i
 export interface FenceOptions {
   /** Fences the member even if it is connected. */
   readonly force?: boolean;
-  /** Another spelling of `force`. */
-  readonly isForced?: boolean;
   /** Asserts that the member's process has exited, so it cannot read either. Its locks are then released without waiting for its lease. */
   readonly hasEnded?: boolean | undefined;
   /** The operator's name, for display; at most 128 bytes of UTF-8. */
@@ -31,13 +29,10 @@ export interface TuneChange {
   readonly votes: number;
   /** Applies the change even if fewer voters are members. */
   readonly force?: boolean;
-  /** Another spelling of `force`. */
-  readonly isForced?: boolean;
 }
 
 const FENCE_OPTIONS: OptionChecks<FenceOptions> = {
   force: checkBoolean,
-  isForced: checkBoolean,
   hasEnded: checkBoolean,
   operator: textUpTo(NAME_BYTES_MAX),
   signal: checkSignal,
@@ -46,21 +41,20 @@ const FENCE_OPTIONS: OptionChecks<FenceOptions> = {
 const TUNE_CHANGE: OptionChecks<TuneChange> = {
   votes: (_name, value) => checkVotes(value as number),
   force: checkBoolean,
-  isForced: checkBoolean,
 };
 
 /** The checked options of `fence`. */
-export function fenceOptionsOf(given: FenceOptions): FenceOptions & { readonly isForced: boolean } {
+export function fenceOptionsOf(given: FenceOptions): FenceOptions & { readonly force: boolean } {
   objectWith()("options", given);
   const options = optionsOf(given, FENCE_OPTIONS);
   FENCE_OPTIONS.operator("operator", options.operator);
-  return { isForced: false, ...options };
+  return { force: false, ...options };
 }
 
 /** The request for the argument `change` of `tune`. */
 export function tuneRequestOf(change: TuneChange): TuneRequest {
   objectWith()("change", change);
-  const { votes, isForced = false } = optionsOf(change, TUNE_CHANGE, "change");
+  const { votes, force: isForced = false } = optionsOf(change, TUNE_CHANGE, "change");
   checkVotes(votes);
   return { votes, isForced };
 }

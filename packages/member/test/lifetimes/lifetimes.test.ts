@@ -86,7 +86,7 @@ test("a scan fills its limit with items that have not ended, in both directions"
     );
 
     expect(await listed(here.scan({ limit: 2 }))).toEqual(["k100=", "k200="]);
-    expect(await listed(here.scan({ limit: 5, isReverse: true }))).toEqual(["k300=", "k200=", "k100="]);
+    expect(await listed(here.scan({ limit: 5, reverse: true }))).toEqual(["k300=", "k200=", "k100="]);
   }));
 
 test("two reads of one transaction agree although the item ends between them", () =>
@@ -152,7 +152,7 @@ test("a read-only or destroyed dataset holds up no other; the first is reaped on
     await member.batch(
       [here, doomed, open].map((dataset) => ({ dataset, key: "k", value: "1", expiresMs: 100 })),
     );
-    await here.setProperties({ isReadOnly: true });
+    await here.setProperties({ readOnly: true });
     await member.destroyDataset("doomed");
     await sleep(world, PROMPT_MS);
     expect([
@@ -161,7 +161,7 @@ test("a read-only or destroyed dataset holds up no other; the first is reaped on
       await storedKeys(member, (await open.info()).id),
     ]).toEqual([0, ["k"], []]);
 
-    await here.setProperties({ isReadOnly: false });
+    await here.setProperties({ readOnly: false });
     await sleep(world, 5000 + PROMPT_MS);
 
     expect(await storedKeys(member)).toEqual([]);

@@ -80,7 +80,7 @@ const STORIES: Readonly<Record<string, (rig: PastRig) => Promise<unknown>>> = {
         ephemeral,
       })),
     );
-    await here.setProperties({ isReadOnly: true });
+    await here.setProperties({ readOnly: true });
     await closed.close();
     server.host.kill();
     return await listed(there.scan());

@@ -150,7 +150,7 @@ async function work({
     own: [
       follow("own put", a.put("a-late", "of the server")),
       // Its session with itself never breaks: nothing but the check of the record keeps it from this answer.
-      follow("own operation", server.member.tune({ votes: 2, isForced: false })),
+      follow("own operation", server.member.tune({ votes: 2, force: false })),
     ],
     theirs: [
       follow("dataset", second.member.createDataset("made")),

@@ -163,7 +163,7 @@ test.each([{ courtesyMs: -1 }, { recoveryMaxMs: 999 }])(
 
 test("Y5: the last voter that is here leaves without waiting for one that is away", async () => {
   const { world, server, goAway, timed } = await pair();
-  await world.finish(server.member.tune({ votes: 2, isForced: false }));
+  await world.finish(server.member.tune({ votes: 2, force: false }));
   await goAway();
 
   expect(await timed(() => world.close(server))).toBeLessThan(AT_ONCE_MS);

@@ -23,7 +23,7 @@ test("X7: a read-only dataset refuses every write of every member, and the reads
   const other = await world.finish(user.member.createDataset("other"));
   await world.finish(far.put("k", "1"));
 
-  await world.finish(near.setProperties({ isReadOnly: true }));
+  await world.finish(near.setProperties({ readOnly: true }));
 
   const writes = [
     ...[near, far].flatMap((data) => [
@@ -43,13 +43,13 @@ test("X7: a read-only dataset refuses every write of every member, and the reads
   expect(await world.finish(Promise.allSettled(writes))).toMatchObject(writes.map(() => ({ reason })));
   expect((await world.finish(reads)).map(textOf)).toEqual(["1", "1", "1"]);
   expect(await world.finish(other.get("k"))).toBeUndefined();
-  await world.finish(near.setProperties({ isReadOnly: false }));
+  await world.finish(near.setProperties({ readOnly: false }));
   await expect(world.finish(far.put("k", "3"))).resolves.toBeUndefined();
 });
 
 test("X7: a dataset stays read-only at the next server", async () => {
   const { world, server, far } = await stage();
-  await world.finish(far.setProperties({ isReadOnly: true }));
+  await world.finish(far.setProperties({ readOnly: true }));
 
   server.host.kill();
 
@@ -68,7 +68,7 @@ test("X7: writers whose range is served are refused, and exactly their answered 
       doneCount += 1;
       await sleep(world.clock, 1);
       if (server.host.events.includes("range.changed"))
-        frozen ??= near.setProperties({ isReadOnly: true }).then(() => near.get("k"));
+        frozen ??= near.setProperties({ readOnly: true }).then(() => near.get("k"));
     }
   };
   const third = await (await world.open()).member.dataset();
@@ -81,9 +81,7 @@ test("X7: writers whose range is served are refused, and exactly their answered 
 
 test("a write to a served range does not fail because the batch before it touches a read-only dataset", async () => {
   const { world, server, user, far } = await stage();
-  const closed = await world.finish(
-    user.member.createDataset("closed", { properties: { isReadOnly: true } }),
-  );
+  const closed = await world.finish(user.member.createDataset("closed", { properties: { readOnly: true } }));
   await world.finish(closed.get("k"));
   const contend = async (data: Dataset): Promise<void> => {
     while (!server.host.events.includes("range.changed")) await data.put("k", "1");
@@ -112,7 +110,7 @@ test("X9: a batch that holds one lock and waits for the next does not block a ba
   const batch = far.batch(["a", "m1", "z"].map((key) => ({ key, value: "1" })));
   await world.clock.advance(20);
 
-  await world.finish(Promise.all([batch, near.setProperties({ isReadOnly: true })]));
+  await world.finish(Promise.all([batch, near.setProperties({ readOnly: true })]));
 
   expect((await world.finish(near.getMany(["a", "m", "z"]))).map(textOf)).toEqual(["1", "dead", "1"]);
 });
@@ -120,12 +118,12 @@ test("X9: a batch that holds one lock and waits for the next does not block a ba
 test("only an empty dataset becomes a placeholder, which takes writes once it is promoted", async () => {
   const { world, near, far } = await stage();
   await world.finish(far.put("k", "1"));
-  await expect(world.finish(near.setProperties({ isPlaceholder: true }))).rejects.toMatchObject({
+  await expect(world.finish(near.setProperties({ placeholder: true }))).rejects.toMatchObject({
     code: "ERR_HOLDFAST_DATASET_NOT_EMPTY",
   });
   await world.finish(far.delete("k"));
 
-  await world.finish(near.setProperties({ isPlaceholder: true }));
+  await world.finish(near.setProperties({ placeholder: true }));
 
   await expect(world.finish(far.put("k", "2"))).rejects.toThrow("promote it");
   await world.finish(near.promote());
@@ -139,9 +137,9 @@ test("own properties are set and removed by name, and a refused change leaves no
   );
   await world.finish(far.setProperties({ user }));
 
-  await expect(
-    world.finish(far.setProperties({ isReadOnly: true, user: { more: "" } })),
-  ).rejects.toMatchObject({ code: "ERR_HOLDFAST_DATASET_LIMIT" });
+  await expect(world.finish(far.setProperties({ readOnly: true, user: { more: "" } }))).rejects.toMatchObject(
+    { code: "ERR_HOLDFAST_DATASET_LIMIT" },
+  );
   const change = { "app:0": undefined, more: "\uFEFFx" };
   await world.finish(far.setProperties({ user: change }));
 

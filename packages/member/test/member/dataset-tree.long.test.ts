@@ -68,7 +68,7 @@ test("X5: children are destroyed only on request, also read-only ones, and their
   await world.finish(
     member.batch([main, child].flatMap((dataset) => keys.map((key) => ({ dataset, key, value: "1" })))),
   );
-  await world.finish(child.setProperties({ isReadOnly: true, user: { note: "x" } }));
+  await world.finish(child.setProperties({ readOnly: true, user: { note: "x" } }));
   const { id } = await world.finish(child.info());
 
   await expect(world.finish(member.destroyDataset("a"))).rejects.toMatchObject(problem("NOT_EMPTY", "a"));
@@ -146,7 +146,7 @@ test("more datasets than one page holds are listed, also at rest", async () => {
 test("a catalog that a program makes over a member's store has the volume's datasets", async () => {
   const { world, member } = await stage();
 
-  await world.finish(new Catalog(member.store).create("own", new AbortController().signal));
+  await world.finish(new Catalog(member.store).create("own", { signal: new AbortController().signal }));
 
   expect(await world.finish(member.datasets())).toEqual(["main", "own"]);
 });

@@ -138,10 +138,10 @@ test.each<[string, ScanOptions, string]>([
   ["an empty prefix", { prefix: "" }, "a ab abc b ba c"],
   ["nothing, where the end lies before the start", { from: "c", to: "a" }, ""],
   ["nothing, where prefix and start exclude each other", { prefix: "a", from: "b" }, ""],
-  ["backwards", { isReverse: true }, "c ba b abc ab a"],
-  ["a prefix backwards", { prefix: "b", isReverse: true }, "ba b"],
+  ["backwards", { reverse: true }, "c ba b abc ab a"],
+  ["a prefix backwards", { prefix: "b", reverse: true }, "ba b"],
   ["so many", { limit: 2 }, "a ab"],
-  ["so many backwards", { limit: 2, isReverse: true }, "c ba"],
+  ["so many backwards", { limit: 2, reverse: true }, "c ba"],
   ["none", { limit: 0 }, ""],
 ])("a scan of %s", async (_, options, wanted) => {
   expect((await keys(await scanned, options)).join(" ")).toBe(wanted);
@@ -168,10 +168,10 @@ test("a value under a wrong name, and a hole in a batch, delete nothing", async 
   expect(await world.finish(data.get("a"))).toBeDefined();
 });
 
-test("a program that passes fields which are undefined, or inherited, deletes and scans as before", async () => {
+test("a program that passes fields which are undefined, or inherited, deletes and scans", async () => {
   const { world, data } = await one();
   await world.finish(data.batch(["a", "b", "c"].map((key) => ({ key, value: key }))));
-  const inherited = { end: "a", reverse: () => [], ttl: 60 };
+  const inherited = { end: "a", ttl: 60 };
   const change = Object.assign(Object.create(inherited), { key: "b", value: undefined, expires: undefined });
   const scan = Object.assign(Object.create(inherited), { from: "b", gte: undefined, start: undefined });
 
@@ -237,6 +237,6 @@ test("an item written for a key that was a number ends no scan: it is left out, 
 
   expect(await keys({ world, data }, {})).toEqual(["a", "b", "c"]);
   expect(await keys({ world, data }, { limit: 2 })).toEqual(["a", "b"]);
-  expect(await keys({ world, data }, { limit: 1, isReverse: true })).toEqual(["c"]);
+  expect(await keys({ world, data }, { limit: 1, reverse: true })).toEqual(["c"]);
   expect(host.events.filter((event) => event === "item.without-key")).toHaveLength(1);
 });

@@ -118,7 +118,9 @@ test("a destruction that is cancelled while it waits for a silent member leaves 
   const cancel = new AbortController();
   world.clock.at(world.clock.now() + 50, () => cancel.abort());
 
-  await expect(world.finish(server.member.destroyDataset("old", cancel.signal))).rejects.toMatchObject({
+  await expect(
+    world.finish(server.member.destroyDataset("old", { signal: cancel.signal })),
+  ).rejects.toMatchObject({
     code: "ERR_HOLDFAST_CANCELLED",
   });
 

@@ -62,7 +62,7 @@ async function fenceWriter(
   await world.clock.advance(5);
   loop.block();
   await world.clock.advance(3000);
-  await world.finish(other.member.fence(fenced.member.rid, { operator: "ada", isForced: true }));
+  await world.finish(other.member.fence(fenced.member.rid, { operator: "ada", force: true }));
   await world.close(other);
 
   path.restore();

@@ -144,9 +144,7 @@ test("a connected member is fenced by force alone: it is evicted, its lease runs
   expect(living.losses).toEqual([]);
   const beganMs = place.world.clock.now();
 
-  const { wasMember } = await place.world.finish(
-    server.member.fence(rid, { isForced: true, operator: "ada" }),
-  );
+  const { wasMember } = await place.world.finish(server.member.fence(rid, { force: true, operator: "ada" }));
 
   expect(wasMember).toBe(true);
   expect(place.world.clock.now() - beganMs).toBeGreaterThan(600);
@@ -160,7 +158,7 @@ test("the member that serves is not fenced", async () => {
   const place = await host();
   const [server, other] = [await place.open(), await place.open()];
 
-  const fence = other.member.fence(server.member.rid, { isForced: true, operator: "ada" });
+  const fence = other.member.fence(server.member.rid, { force: true, operator: "ada" });
 
   await expect(place.world.finish(fence)).rejects.toMatchObject({ code: "ERR_HOLDFAST_FENCE_SERVES" });
 });

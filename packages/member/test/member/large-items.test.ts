@@ -38,7 +38,7 @@ test.each(["memory", "segments", "the journal of a dead member"])(
         [{ to: key }, KEYS.slice(0, index + 1)],
       ] as const) {
         expect(await world.finish(keysOf(data, options))).toEqual(expected);
-        expect(await world.finish(keysOf(data, { ...options, isReverse: true }))).toEqual(
+        expect(await world.finish(keysOf(data, { ...options, reverse: true }))).toEqual(
           expected.toReversed(),
         );
       }

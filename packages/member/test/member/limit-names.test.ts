@@ -15,11 +15,9 @@ test.each([
   );
 });
 
-test("one object may hold the limits for several options", async () => {
+test("a limit of another option is refused, and not ignored", async () => {
   const world = await MemberWorld.format();
-  const limits = { memtableBytesMax: 64 * 1024, segmentBlocks: 3, stallMs: 5000 };
+  const limits = { memtableBytesMax: 64 * 1024, segmentBlocks: 3 };
 
-  const { member } = await world.open({ storeLimits: limits, receiveLimits: limits, fillLimits: limits });
-
-  expect((await world.finish(member.status())).members).toHaveLength(1);
+  await expect(world.open({ storeLimits: limits })).rejects.toThrow('storeLimits has no "segmentBlocks"');
 });

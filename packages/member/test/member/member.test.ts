@@ -208,10 +208,10 @@ test("a status, and whatever needs the server, waits for one, and honours its si
   await world.until(() => !member.report().isConnected);
   const abort = new AbortController();
   const given = [
-    member.status(abort.signal),
-    member.datasets(abort.signal),
-    member.dataset("x", abort.signal),
-    member.createDataset("y", abort.signal),
+    member.status({ signal: abort.signal }),
+    member.datasets({ signal: abort.signal }),
+    member.dataset("x", { signal: abort.signal }),
+    member.createDataset("y", { signal: abort.signal }),
   ];
   const outcomes = Promise.allSettled(given);
   const kept = member.status();

@@ -59,7 +59,7 @@ export async function readsStale(standstill: Standstill, cast: Cast): Promise<bo
   loop.block();
   if (standstill === "member, and the server dies") first.host.kill();
   if (standstill === "member, and is fenced")
-    await world.finish(writer.member.fence(reader.member.rid, { isForced: true, operator: "test" }));
+    await world.finish(writer.member.fence(reader.member.rid, { force: true, operator: "test" }));
   if (standstill === "member, and is fenced at a new server") {
     first.host.kill();
     await world.finish(writer.member.fence(reader.member.rid, { operator: "test" }));

@@ -70,7 +70,7 @@ test("K5, K7: the lease of a holder that an operator has fenced is waited for, a
   const { world, open, lock, waitedMs, a, b, c } = await cluster({}, { lockLeaseMs: 8000 });
   await lock(b);
   b.host.kill();
-  await world.finish(a.member.fence(b.member.rid, { operator: "test", isForced: true }));
+  await world.finish(a.member.fence(b.member.rid, { operator: "test", force: true }));
   await world.close(a, c);
 
   expect(await waitedMs(await open())).toBeGreaterThan(7500);
@@ -95,7 +95,7 @@ test("an evicted member loses its locks, and is told why", async () => {
   const { world, lock, a, b } = await cluster();
   const { signal } = await lock(b);
 
-  await world.finish(a.member.fence(b.member.rid, { operator: "test", isForced: true }));
+  await world.finish(a.member.fence(b.member.rid, { operator: "test", force: true }));
 
   expect(signal.reason).toMatchObject({ cause: { code: "ERR_HOLDFAST_EVICTED" } });
 });

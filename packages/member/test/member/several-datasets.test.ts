@@ -85,7 +85,7 @@ test("the first writes to a dataset keep their order and their bytes without bei
   const { world, left } = await twoDatasets();
   const value = utf8.encode("2");
 
-  const writes = [left.put("k", "1", new AbortController().signal), left.put("k", value)];
+  const writes = [left.put("k", "1", { signal: new AbortController().signal }), left.put("k", value)];
   value.fill(0);
   await world.finish(Promise.all(writes));
 
@@ -111,7 +111,7 @@ test("getMany gives the values in the order of the keys, and in a transaction it
   expect(inside.map(textOf)).toEqual(["own", undefined, "3"]);
   expect(await cold.getMany([])).toEqual([]);
   await expect(cold.getMany(["1", 2 as never])).rejects.toThrow("keys[1]");
-  await expect(cold.getMany(keys, AbortSignal.abort())).rejects.toMatchObject({
+  await expect(cold.getMany(keys, { signal: AbortSignal.abort() })).rejects.toMatchObject({
     code: "ERR_HOLDFAST_CANCELLED",
   });
 });

@@ -107,13 +107,13 @@ test("a large dataset is marked as estimated, is counted on request, and a cance
     await sleep(world.clock, 5);
   };
   const { signal } = reads.aborter;
-  await expect(world.finish(member.space({ isExact: true, signal }))).rejects.toMatchObject({
+  await expect(world.finish(member.space({ exact: true, signal }))).rejects.toMatchObject({
     code: "ERR_HOLDFAST_CANCELLED",
   });
   await world.clock.advance(1000);
   const readsOfCancelled = reads.long;
 
-  const [counted] = (await world.finish(member.space({ isExact: true }))).datasets;
+  const [counted] = (await world.finish(member.space({ exact: true }))).datasets;
   expect(counted?.isEstimate).toBe(false);
   // The 132 newer rows, which are too few for a sample.
   expect(counted?.aloneBytes).toBeGreaterThan(132 * 48);
@@ -136,7 +136,7 @@ test("an account that its member's close overtakes fails as closed, and not with
   };
 
   const outcomes = Promise.allSettled([
-    leaving.space({ isExact: true }),
+    leaving.space({ exact: true }),
     reading.promise.then(() => leaving.close()),
   ]);
 

@@ -47,7 +47,7 @@ async function readWhileReplaced(World: typeof MemberWorld = MemberWorld): Promi
   const readOn = async (): Promise<void> => {
     while (!abort.signal.aborted) {
       const beganMs = world.clock.now();
-      const value = textOf(await data.get("k", abort.signal));
+      const value = textOf(await data.get("k", { signal: abort.signal }));
       readsCount += 1;
       if (beganMs > ackedMs && value === "old") staleCount += 1;
       await new Promise<void>((resolve) => world.clock.at(world.clock.now() + 3, resolve));

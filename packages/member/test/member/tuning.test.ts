@@ -48,7 +48,7 @@ test("a server that dies between the change of votes and its answer leaves that 
     if (facts.event === "votes.changed") server.host.kill();
   };
 
-  await world.finish(second.member.tune({ votes: 1, isForced: false }));
+  await world.finish(second.member.tune({ votes: 1, force: false }));
 
   expect(server.host.isDead).toBe(true);
   expect(second.host.events).toContain("operation.repeated");

@@ -50,7 +50,7 @@ describe("votes", () => {
     const world = await MemberWorld.format();
     const [server, second, third] = [await world.open(), await world.open(), await world.open()];
 
-    await world.finish(second.member.tune({ votes: 2, isForced: false }));
+    await world.finish(second.member.tune({ votes: 2, force: false }));
     expect((await world.finish(third.member.status())).votes).toBe(2);
     server.host.kill();
     second.host.kill();
@@ -65,14 +65,14 @@ describe("votes", () => {
     const world = await MemberWorld.format();
     const [server] = [await world.open(), await world.open({ listenAddress: undefined })];
 
-    await expect(world.finish(server.member.tune({ votes: 2, isForced: false }))).rejects.toMatchObject({
+    await expect(world.finish(server.member.tune({ votes: 2, force: false }))).rejects.toMatchObject({
       code: "ERR_HOLDFAST_TOO_FEW_VOTERS",
       facts: { votes: 2 },
     });
     expect((await world.finish(server.member.status())).votes).toBe(1);
-    await world.finish(server.member.tune({ votes: 2, isForced: true }));
+    await world.finish(server.member.tune({ votes: 2, force: true }));
     expect((await world.finish(server.member.status())).votes).toBe(2);
-    await expect(server.member.tune({ votes: 65, isForced: true })).rejects.toBeInstanceOf(RangeError);
+    await expect(server.member.tune({ votes: 65, force: true })).rejects.toBeInstanceOf(RangeError);
   });
 
   test("where voters are too few to elect anybody, a member that campaigns with one vote changes them", async () => {
@@ -81,7 +81,7 @@ describe("votes", () => {
     await world.clock.advance(3000);
 
     const tool = await world.open({ votes: 1 });
-    await world.finish(tool.member.tune({ votes: 1, isForced: true }));
+    await world.finish(tool.member.tune({ votes: 1, force: true }));
     await world.close(tool);
 
     const member = await world.finish(waiting.opening);

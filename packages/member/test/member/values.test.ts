@@ -36,7 +36,7 @@ test("an increment that overflows or is cancelled fails alone", () =>
     const calls = [
       here.increment("n", 5),
       here.increment("n", Number.MAX_SAFE_INTEGER),
-      here.increment("n", 100, aborter.signal),
+      here.increment("n", 100, { signal: aborter.signal }),
       here.increment("n", -7),
     ];
     aborter.abort();

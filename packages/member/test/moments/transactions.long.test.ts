@@ -307,11 +307,14 @@ test("a cancelled transaction whose body ends later does not keep its dataset fr
   const { member } = await world.open();
   const items = await world.finish(member.createDataset("short"));
   const [cancel, pause] = [new AbortController(), deferred<void>()];
-  const running = member.transaction(async (transaction) => {
-    transaction.in(items).put("a", "1");
-    cancel.abort();
-    await pause.promise;
-  }, cancel.signal);
+  const running = member.transaction(
+    async (transaction) => {
+      transaction.in(items).put("a", "1");
+      cancel.abort();
+      await pause.promise;
+    },
+    { signal: cancel.signal },
+  );
 
   await expect(world.finish(running)).rejects.toMatchObject({ code: "ERR_HOLDFAST_CANCELLED" });
   pause.resolve();

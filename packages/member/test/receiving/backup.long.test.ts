@@ -14,13 +14,13 @@ async function expectCancelled(call: Promise<unknown>): Promise<void> {
 test("a restored volume has the datasets, properties, ids, objects and caches of the original", () =>
   play(async ({ world, user }) => {
     const { member } = user;
-    await member.createDataset("shop", { properties: { isPlaceholder: true } });
+    await member.createDataset("shop", { properties: { placeholder: true } });
     const orders = await member.createDataset("shop/orders");
     await orders.put("k1", "one");
     await orders.put("k2", "for an hour", { expiresMs: 3_600_000 });
     await orders.put("k3", "with its member", { ephemeral: true });
     await orders.allocateIds(10);
-    await orders.setProperties({ isReadOnly: true, user: { owner: "ada" } });
+    await orders.setProperties({ readOnly: true, user: { owner: "ada" } });
     await complete(begin(user, 1), { k1: "copied" });
     const files = await member.objects("files");
     const large = world.random.bytes(300_000);
@@ -90,7 +90,7 @@ test.each(["killed", "left by its reader", "cancelled"])(
       if (how === "killed") {
         await user.member.abandon();
         // This world has no processes whose end the server could see.
-        await server.member.fence(user.member.rid, { operator: "test", isForced: true });
+        await server.member.fence(user.member.rid, { operator: "test", force: true });
       } else if (how === "cancelled") {
         cancel.abort();
         await expectCancelled(collect(backup));
@@ -132,7 +132,7 @@ test.each(["ends", "is killed"])(
       expect(server.host.events).not.toContain("dataset.swept");
 
       await (end === "ends" ? collect(backup) : member.abandon());
-      if (end !== "ends") await server.member.fence(member.rid, { operator: "test", isForced: true });
+      if (end !== "ends") await server.member.fence(member.rid, { operator: "test", force: true });
 
       while (!server.host.events.includes("dataset.swept")) await pause(world, 500);
     }),

@@ -138,7 +138,7 @@ test("X7: a dataset that is made read-only during a rollback does not change aft
     let closing: Promise<void> | undefined;
 
     const call = dataset.rollback("monday", {
-      onProgress: () => void (closing ??= other.setProperties({ isReadOnly: true })),
+      onProgress: () => void (closing ??= other.setProperties({ readOnly: true })),
     });
 
     await expect(call).rejects.toMatchObject({ facts: { reason: "read-only" } });

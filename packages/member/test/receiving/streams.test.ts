@@ -121,7 +121,7 @@ test("I7: destroying the newest snapshot does not make the one before a base", (
 test("a first stream fills a placeholder or an empty main, and nothing that is in use", () =>
   play(async ({ server, user }) => {
     const main = await server.member.dataset();
-    await server.member.createDataset("a", { properties: { isPlaceholder: true } });
+    await server.member.createDataset("a", { properties: { placeholder: true } });
     await server.member.createDataset("a/b");
     await main.put("k", "only in a journal");
 

@@ -42,7 +42,7 @@ test("D7: the slot of a cancelled write is not reused while its outcome is open"
   await crowd.contend();
   const aborter = new AbortController();
   const put = (key: string, signal?: AbortSignal): Promise<void> =>
-    one.items.transaction(async (transaction) => transaction.put(key, "1"), signal);
+    one.items.transaction(async (transaction) => transaction.put(key, "1"), { signal });
   const slotCount = await crowd.slotCount(server);
   server.journal.before = () => aborter.abort();
 
@@ -77,7 +77,7 @@ test("D9: an operation that waits for a lock ends with its caller's eviction", a
   await crowd.finish(crowd.sleep(20));
   one.host.kill();
 
-  await crowd.finish(server.member.fence(one.member.rid, { operator: "test", isForced: true }));
+  await crowd.finish(server.member.fence(one.member.rid, { operator: "test", force: true }));
   await other.loop.unblock();
   await crowd.finish(crowd.sleep(300));
 

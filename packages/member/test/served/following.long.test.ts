@@ -258,7 +258,7 @@ test("a look that waits for a server can be cancelled", async () => {
   const aborter = new AbortController();
   server.loop.block();
 
-  const read = one.items.get("counter", aborter.signal);
+  const read = one.items.get("counter", { signal: aborter.signal });
   await crowd.finish(crowd.sleep(5));
   aborter.abort();
 

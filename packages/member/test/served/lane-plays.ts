@@ -107,7 +107,7 @@ export async function evictedWhileWaiting(): Seen {
       void Promise.allSettled([put(one.items, "ghost")]);
       await crowd.sleep(5);
       one.host.kill();
-      await server.member.fence(one.member.rid, { operator: "test", isForced: true });
+      await server.member.fence(one.member.rid, { operator: "test", force: true });
     },
     "cork",
   );

@@ -69,8 +69,8 @@ test("D5: a short scan is shipped, in both directions and with its limit", async
     (await crowd.collect(other.items.scan({ from: "b", to: "e", ...options }))).map(({ key }) => textOf(key));
 
   expect(await keys({})).toEqual(["b", "c1", "counter", long, "d"]);
-  expect(await keys({ isReverse: true })).toEqual(["d", long, "counter", "c1", "b"]);
-  expect(await keys({ isReverse: true, limit: 3 })).toEqual(["d", long, "counter"]);
+  expect(await keys({ reverse: true })).toEqual(["d", long, "counter", "c1", "b"]);
+  expect(await keys({ reverse: true, limit: 3 })).toEqual(["d", long, "counter"]);
   expect(await keys({ from: "co", limit: 1 })).toEqual(["counter"]);
   expect(other.items.tryGet("c1")).toBeUndefined();
 });
@@ -110,7 +110,11 @@ test("a put that is cancelled while it waits is not shipped with the others", as
   await crowd.contend();
   const aborter = new AbortController();
 
-  const puts = [one.items.put("c1", "1"), one.items.put("c2", "2", aborter.signal), one.items.put("c3", "3")];
+  const puts = [
+    one.items.put("c1", "1"),
+    one.items.put("c2", "2", { signal: aborter.signal }),
+    one.items.put("c3", "3"),
+  ];
   aborter.abort();
 
   expect(await crowd.finish(Promise.allSettled(puts))).toMatchObject([

@@ -55,7 +55,7 @@ test("a mistaken call says what is wrong, and changes nothing", () =>
     const mistakes: readonly (readonly [() => Promise<unknown>, string])[] = [
       [() => here.snapshot("main@x"), "name must be 1 to 160 letters"],
       [() => here.snapshot("x".repeat(161)), "name must be 1 to 160 letters"],
-      [() => here.snapshot("x", signal), "was cancelled"],
+      [() => here.snapshot("x", { signal }), "was cancelled"],
       [() => here.snapshot("x", { signal }), "was cancelled"],
       [() => member.snapshot([], "x"), "at least one dataset"],
       [() => here.hold("monday", ""), "tag must be"],
@@ -65,7 +65,7 @@ test("a mistaken call says what is wrong, and changes nothing", () =>
       [() => here.destroyBookmark("monday"), 'there is no bookmark "main#monday"'],
       [() => here.bookmark("tuesday", "sent"), 'the bookmark "main#sent" already exists'],
       [() => here.at("sunday").get("k"), 'there is no snapshot "main@sunday"'],
-      [() => here.at("monday").get("k", signal), "was cancelled"],
+      [() => here.at("monday").get("k", { signal }), "was cancelled"],
       [
         () => listed(here.changes({ from: "#lost", to: "monday", limit: 0 })),
         'there is no bookmark "main#lost"',

@@ -19,7 +19,7 @@ test("a snapshot answers each kind of read as the dataset did", () =>
       { from: "ab", to: `${LONG}1` },
       { limit: 2 },
       { from: "b", to: "a" },
-    ].flatMap((options) => [options, { ...options, isReverse: true }]);
+    ].flatMap((options) => [options, { ...options, reverse: true }]);
     const before = await Promise.all(scans.map((options) => listed(here.scan(options))));
     await here.snapshot("monday");
     await write(here, ["a=new", "aa=new", "b", `${LONG}1`, "z=new"]);
@@ -66,7 +66,7 @@ test("V4: a scan of a snapshot goes on through merges and a fail-over", () =>
 
     expect(seen).toEqual(old);
     expect((await other.member.status()).levels.length).toBeGreaterThan(1);
-    expect(await listed(there.at("monday").scan({ isReverse: true }))).toEqual(old.toReversed());
+    expect(await listed(there.at("monday").scan({ reverse: true }))).toEqual(old.toReversed());
   }));
 
 test("a handle reports that its snapshot was destroyed, also if the name is given again", () =>

@@ -5,6 +5,7 @@ import {
   checkFunction,
   checkOptions,
   checkText,
+  checkUnknownFields,
   objectWith,
   secretly,
   U64_MAX,
@@ -48,6 +49,7 @@ const OPTIONS: OptionChecks<ClientSessionOptions> = {
  */
 export function startClientSession(options: ClientSessionOptions, ports: SessionPorts): ClientSession {
   checkOptions<ClientSessionOptions>("options", options, OPTIONS);
+  checkUnknownFields("options", options, OPTIONS);
   OPTIONS.identity("identity", options.identity);
   checkPorts(ports);
   if (options.address !== undefined) ports.transport.checkAddress?.(options.address);

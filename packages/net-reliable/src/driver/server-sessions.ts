@@ -10,6 +10,7 @@ import {
   checkFunction,
   checkOptions,
   checkText,
+  checkUnknownFields,
   objectWith,
   secretly,
   U64_MAX,
@@ -75,6 +76,7 @@ export async function startServerSessions(
   ports: SessionPorts,
 ): Promise<ServerSessions> {
   checkOptions<ServerSessionsOptions>("options", options, OPTIONS);
+  checkUnknownFields("options", options, OPTIONS);
   OPTIONS.identity("identity", options.identity);
   OPTIONS.listenAddress("listenAddress", options.listenAddress);
   checkPorts(ports);

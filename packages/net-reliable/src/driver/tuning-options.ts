@@ -18,6 +18,6 @@ export const TUNING_OPTIONS: OptionChecks<Record<"timing" | "limits" | "streamLi
 function namedLike(defaults: object): (name: string, value: unknown) => void {
   return (name, value) => {
     objectWith()(name, value);
-    checkUnknownFields(name, Object(value), defaults, true);
+    checkUnknownFields(name, Object(value), defaults);
   };
 }

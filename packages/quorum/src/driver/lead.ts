@@ -19,16 +19,16 @@ import {
   type OptionChecks,
 } from "@holdfast/environment";
 import {
-  copyBytes,
-  deviceWith,
-  hasCode,
-  onAbort,
   checkBytes,
   checkOptions,
   checkSignal,
   checkText,
   checkUnknownFields,
+  copyBytes,
+  deviceWith,
+  hasCode,
   objectWith,
+  onAbort,
 } from "@holdfast/environment/stable";
 import { DeposedError, DeviceRolledBackError, DeviceStalledError, ResignedError } from "../errors.ts";
 import { checkQuorumTiming, DEFAULT_QUORUM_TIMING, type QuorumTiming } from "../quorum-timing.ts";
@@ -114,6 +114,7 @@ const WATCH_HEARTBEATS = 2;
  */
 export async function lead(options: LeadOptions): Promise<Leader> {
   checkOptions<LeadOptions>("options", options, LEAD_OPTIONS);
+  checkUnknownFields("options", options, LEAD_OPTIONS);
   for (const port of ["device", "clock", "random"] as const) LEAD_OPTIONS[port](port, options[port]);
   const { device, clock, random, log = SILENT_LOGGER, name = "leader", signal } = options;
   const timing = timingOf(options.timing);
@@ -181,7 +182,7 @@ export async function lead(options: LeadOptions): Promise<Leader> {
 function timingOf(given: Partial<QuorumTiming> = {}): QuorumTiming {
   // The names of the timing options are checked before the defaults are merged in. Afterwards a misspelt name would be
   // ignored silently.
-  checkUnknownFields("timing", given, DEFAULT_QUORUM_TIMING, true);
+  checkUnknownFields("timing", given, DEFAULT_QUORUM_TIMING);
   const own: Partial<QuorumTiming> = Object.fromEntries(
     Object.entries(given).filter(([, ms]) => ms !== undefined),
   );

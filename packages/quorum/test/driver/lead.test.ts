@@ -449,10 +449,10 @@ test.each(["electionTimeoutMS", "electionTimeout", "electionTimoutMs"])(
   },
 );
 
-test("times that are shared with a session are not refused for the names of that session", async () => {
-  const timing = { heartbeatMs: 0, peerTimeoutMs: 400 };
+test("a time of a session is refused, and not ignored", async () => {
+  const timing = { heartbeatMs: 100, peerTimeoutMs: 400 };
 
-  await expect(lead({ ...new World().ports(), timing })).rejects.toThrow("heartbeatMs must be");
+  await expect(lead({ ...new World().ports(), timing })).rejects.toThrow('timing has no "peerTimeoutMs"');
 });
 
 function codeOf(error: unknown): string {

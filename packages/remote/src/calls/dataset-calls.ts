@@ -127,7 +127,7 @@ export const describeDataset: Call<Named, DatasetInfo> = {
   request: openMessage("DescribeDataset", NAMED),
   reply: Info,
   needs: ({ name }) => [toRead("dataset", name)],
-  run: async ({ name, id }, { client, signal }) => (await client.openings.present(name, id)).info(signal),
+  run: async ({ name, id }, { client, signal }) => (await client.openings.present(name, id)).info({ signal }),
 };
 
 /** Allocates ids, and returns the first. A count above the limit for programs needs the right to manage, because it could use up all ids. */
@@ -190,7 +190,7 @@ export const measureSpace: Call<{ isExact: boolean }, VolumeSpace> = {
     if (isExact) throw needsDisk("an exact count of space");
     return [toRead("dataset", "*"), toRead("store", "*")];
   },
-  run: ({ isExact }, { client: { volume } }) => volume.space({ isExact }),
+  run: ({ isExact }, { client: { volume } }) => volume.space({ exact: isExact }),
 };
 
 /** Returns the size and the free space of the volume. */
@@ -200,7 +200,7 @@ export const readStatfs: Call<object, VolumeStatfs> = {
   request: Nothing,
   reply: VolumeStatfs,
   needs: () => [toRead("dataset", "*")],
-  run: (_request, { client, signal }) => client.volume.statfs(signal),
+  run: (_request, { client, signal }) => client.volume.statfs({ signal }),
 };
 
 function toCreate({ name, parents }: { readonly name: string; readonly parents: boolean }): readonly Need[] {
@@ -210,8 +210,8 @@ function toCreate({ name, parents }: { readonly name: string; readonly parents: 
 
 function propertiesOf({ isReadOnly, isPlaceholder, user }: PropertyChanges): DatasetProperties {
   return {
-    ...(isReadOnly !== undefined && { isReadOnly }),
-    ...(isPlaceholder !== undefined && { isPlaceholder }),
+    ...(isReadOnly !== undefined && { readOnly: isReadOnly }),
+    ...(isPlaceholder !== undefined && { placeholder: isPlaceholder }),
     user,
   };
 }

@@ -32,7 +32,7 @@ export const getValue: Call<{ source: Source; key: Uint8Array }, { value: Uint8A
   reply: openMessage("Value", { value: ItemValue }),
   needs: ({ source }) => [toRead("dataset", source.dataset.name)],
   run: async ({ source, key }, { client, signal }) => ({
-    value: await (await client.items(source)).get(key, signal),
+    value: await (await client.items(source)).get(key, { signal }),
   }),
 };
 
@@ -46,7 +46,7 @@ export const getValues: Call<{ source: Source; keys: readonly Uint8Array[] }, Va
   needs: ({ source }) => [toRead("dataset", source.dataset.name)],
   async run({ source, keys }, { client, signal }) {
     const items = await client.openings.items(source);
-    return await readValues(keys, (group) => items.getMany(group, signal));
+    return await readValues(keys, (group) => items.getMany(group, { signal }));
   },
 };
 
@@ -62,7 +62,7 @@ export const getLifetime: Call<
   reply: openMessage("Lifetime", { lifetime: optional(SentLifetime) }),
   needs: ({ dataset }) => [toRead("dataset", dataset.name)],
   run: async ({ dataset, key }, { client, signal }) => ({
-    lifetime: await (await client.openings.dataset(dataset)).lifetime(key, signal),
+    lifetime: await (await client.openings.dataset(dataset)).lifetime(key, { signal }),
   }),
 };
 
@@ -77,11 +77,11 @@ export const writeItems: Call<{ writes: readonly Write[] }, object> = {
   async run({ writes }, { client, signal }) {
     const [only] = writes;
     if (only === undefined || writes.length > 1)
-      await client.volume.batch(await client.inOrder(changesOf(writes, client)), signal);
+      await client.volume.batch(await client.inOrder(changesOf(writes, client)), { signal });
     else {
       // The batches of an import pass here, and are not copied again.
       const changes = only.changes.map((change) => ownedBy(client, change));
-      await (await client.inOrder(client.openings.dataset(only.dataset))).batch(changes, signal);
+      await (await client.inOrder(client.openings.dataset(only.dataset))).batch(changes, { signal });
     }
     return {};
   },

@@ -71,7 +71,7 @@ export const deleteItems: Call<
     const { first, final, isLast } = stretch;
     const { limit, isReverse } = range;
     const bounds = isReverse ? { from: final, to: first } : { from: first, to: final };
-    const count = await items.deleteRange({ ...bounds, limit, isReverse, signal });
+    const count = await items.deleteRange({ ...bounds, limit, reverse: isReverse, signal });
     return { count, after: isLast ? undefined : final };
   },
 };

@@ -77,7 +77,7 @@ export const readStatus: Call<object, StatusReply> = {
   reply: StatusReply,
   needs: () => [toRead("dataset", "*")],
   async run(_request, { client, signal }) {
-    const status = await client.volume.status(signal);
+    const status = await client.volume.status({ signal });
     const { damage } = status;
     if (client.rights.isLocal) return status;
     // The right to see the status is no right to read keys.
@@ -105,8 +105,8 @@ export const tuneVolume: Call<TuneRequest, object> = {
   request: TuneRequest,
   reply: Nothing,
   action: "tuning",
-  async run(change, { client }) {
-    await client.volume.tune(change);
+  async run({ votes, isForced }, { client }) {
+    await client.volume.tune({ votes, force: isForced });
     return {};
   },
 };
@@ -119,5 +119,6 @@ export const fenceMember: Call<FenceRequest, FenceReply> = {
   request: FenceRequest,
   reply: FenceReply,
   action: "fencing",
-  run: ({ rid, ...options }, { client }) => client.volume.fence(rid, options),
+  run: ({ rid, isForced, ...options }, { client }) =>
+    client.volume.fence(rid, { ...options, force: isForced }),
 };

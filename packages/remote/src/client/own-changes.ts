@@ -2,10 +2,9 @@
 import { checkBoolean, objectWith, ownBytes, wrongType } from "@holdfast/environment/internal";
 import {
   type Change,
+  checkChangeFields,
   checkLifetime,
   type LifetimeOptions,
-  refuseMisnamedLifetime,
-  refuseMisnamedValue,
 } from "@holdfast/item-store/internal";
 import { checkItem } from "../check-item.ts";
 import type { SentChange, SentLifetime } from "../messages/item-messages.ts";
@@ -19,8 +18,7 @@ export function ownChanges(changes: readonly Change[]): readonly SentChange[] {
 /** The argument `name`. */
 export function ownChange(name: string, change: Change): SentChange {
   objectWith()(name, change);
-  if (change.value === undefined) refuseMisnamedValue(name, change);
-  else refuseMisnamedLifetime(name, change);
+  checkChangeFields(name, change);
   const key = ownBytes(`${name}.key`, change.key);
   const value = change.value === undefined ? undefined : ownBytes(`${name}.value`, change.value);
   checkItem(key, value);

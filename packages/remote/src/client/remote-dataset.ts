@@ -1,12 +1,11 @@
 /* A dataset through a member. */
 import {
-  type Cancellation,
   checkFunction,
   keepOutcome,
   optionsOf,
   ownBytes,
   signalOf,
-  strictOptionsOf,
+  type SignalOptions,
   wrongType,
 } from "@holdfast/environment/internal";
 import {
@@ -128,16 +127,16 @@ export class RemoteDataset implements ItemCalls<ByteTypes> {
     return new EncodedDataset(this, encoding);
   }
 
-  get(key: Bytes, options?: Cancellation): Promise<Uint8Array | undefined> {
+  get(key: Bytes, options?: SignalOptions): Promise<Uint8Array | undefined> {
     return this.#items.get(key, options);
   }
 
-  async view<T>(key: Bytes, read: (value: Uint8Array | undefined) => T, options?: Cancellation): Promise<T> {
+  async view<T>(key: Bytes, read: (value: Uint8Array | undefined) => T, options?: SignalOptions): Promise<T> {
     checkFunction("read", read);
     return read(await this.#items.get(key, options));
   }
 
-  getMany(keys: readonly Bytes[], options?: Cancellation): Promise<(Uint8Array | undefined)[]> {
+  getMany(keys: readonly Bytes[], options?: SignalOptions): Promise<(Uint8Array | undefined)[]> {
     return this.#items.getMany(keys, options);
   }
 
@@ -146,31 +145,31 @@ export class RemoteDataset implements ItemCalls<ByteTypes> {
    *
    * @throws {@link ClientError} `ERR_HOLDFAST_SCAN_INTERRUPTED` if the session ends after the first items.
    */
-  scan(options?: ScanOptions | AbortSignal): AsyncGenerator<Entry, void, void> {
+  scan(options?: ScanOptions): AsyncGenerator<Entry, void, void> {
     return this.#items.scan(options);
   }
 
-  pages(options?: ScanOptions | AbortSignal): AsyncGenerator<readonly Entry[], void, void> {
+  pages(options?: ScanOptions): AsyncGenerator<readonly Entry[], void, void> {
     return this.#items.pages(options);
   }
 
-  async lifetime(key: Bytes, options?: Cancellation): Promise<ItemLifetime | undefined> {
+  async lifetime(key: Bytes, options?: SignalOptions): Promise<ItemLifetime | undefined> {
     const request = { dataset: this.#dataset, key: ownKey(key) };
     return lifetimeOf(await this.#connection.calls.ask(getLifetime, request, { signal: signalOf(options) }));
   }
 
-  async put(key: Bytes, value: Bytes, options?: PutOptions | AbortSignal): Promise<void> {
+  async put(key: Bytes, value: Bytes, options?: PutOptions): Promise<void> {
     const { signal, ...given } = putOptionsOf(options);
     const change = ownPut(key, value, given);
     if (change.keepLifetime !== true) await this.#write([change], signal);
     else await this.#connection.calls.ask(putKeepingLifetime, { dataset: this.#dataset, change }, { signal });
   }
 
-  async delete(key: Bytes, options?: Cancellation): Promise<void> {
+  async delete(key: Bytes, options?: SignalOptions): Promise<void> {
     await this.#write([ownDeletion(key)], signalOf(options));
   }
 
-  async batch(changes: readonly Change[], options?: Cancellation): Promise<void> {
+  async batch(changes: readonly Change[], options?: SignalOptions): Promise<void> {
     const own = ownChanges(changes);
     const index = changes.findIndex(
       (change) =>
@@ -187,7 +186,7 @@ export class RemoteDataset implements ItemCalls<ByteTypes> {
     key: Bytes,
     expected: Bytes | undefined,
     value: Bytes | undefined,
-    options?: PutOptions | AbortSignal,
+    options?: PutOptions,
   ): Promise<boolean> {
     const given = putOptionsOf(options);
     const change = value === undefined ? ownDeletion(key) : ownPut(key, value, given);
@@ -197,14 +196,14 @@ export class RemoteDataset implements ItemCalls<ByteTypes> {
     return (await this.#connection.calls.ask(compareAndSet, request, { signal: given.signal })).isSet;
   }
 
-  async increment(key: Bytes, by: number = 1, options?: WriteOptions | AbortSignal): Promise<number> {
+  async increment(key: Bytes, by: number = 1, options?: WriteOptions): Promise<number> {
     const given = writeOptionsOf(options);
     checkStep("by", by);
     const request = { dataset: this.#dataset, key: ownKey(key), by, lifetime: ownLifetime(given) };
     return (await this.#connection.calls.ask(increment, request, { signal: given.signal })).sum;
   }
 
-  count(options?: ItemRangeOptions | AbortSignal): Promise<number> {
+  count(options?: ItemRangeOptions): Promise<number> {
     return this.#items.count(options);
   }
 
@@ -224,14 +223,14 @@ export class RemoteDataset implements ItemCalls<ByteTypes> {
   /** Runs a transaction. `run` may be called several times; a change of session also causes a retry. */
   async transaction<T>(
     run: (transaction: TransactionPart) => Promise<T>,
-    options?: Cancellation,
+    options?: SignalOptions,
   ): Promise<T> {
     checkFunction("run", run);
     return await transact(this.#connection, (partOf) => run(partOf(this.#dataset)), signalOf(options));
   }
 
   /** Watches the changes in order. If the member fails, the watch waits without limit for another member, and resumes without a gap. */
-  watch(options?: WatchOptions | AbortSignal): Watcher {
+  watch(options?: WatchOptions): Watcher {
     const { calls, watches } = this.#connection;
     return watchThrough(
       (request, signal) => calls.ask(watchItems, { ...request, dataset: this.#dataset }, { signal }),
@@ -240,10 +239,7 @@ export class RemoteDataset implements ItemCalls<ByteTypes> {
     );
   }
 
-  async snapshot(
-    name: string,
-    options?: Omit<SnapshotOptions, "ephemeral"> | AbortSignal,
-  ): Promise<SnapshotInfo> {
+  async snapshot(name: string, options?: Omit<SnapshotOptions, "ephemeral">): Promise<SnapshotInfo> {
     checkSnapshotName("name", name);
     const { recursive = false, signal } = optionsOf<SnapshotOptions>(options, {
       ...SNAPSHOT_OPTIONS,
@@ -252,46 +248,42 @@ export class RemoteDataset implements ItemCalls<ByteTypes> {
     return await this.#ask(takeSnapshot, { ...this.#within, name, recursive }, signal);
   }
 
-  async snapshots(options?: Cancellation): Promise<readonly SnapshotInfo[]> {
+  async snapshots(options?: SignalOptions): Promise<readonly SnapshotInfo[]> {
     return (await this.#ask(listSnapshots, this.#within, signalOf(options))).found;
   }
 
-  async destroySnapshot(name: string, options?: DestroySnapshotOptions | AbortSignal): Promise<void> {
-    const { guid, recursive = false, signal } = strictOptionsOf(options, DESTROY_OPTIONS);
+  async destroySnapshot(name: string, options?: DestroySnapshotOptions): Promise<void> {
+    const { guid, recursive = false, signal } = optionsOf(options, DESTROY_OPTIONS);
     await this.#ask(destroySnapshot, { ...this.#snapshot("name", name, guid), recursive }, signal);
   }
 
-  async bookmark(
-    snapshot: string,
-    name: string,
-    options?: IdentityOptions | AbortSignal,
-  ): Promise<BookmarkInfo> {
+  async bookmark(snapshot: string, name: string, options?: IdentityOptions): Promise<BookmarkInfo> {
     const { guid, signal } = optionsOf(options, IDENTITY_OPTIONS);
     wantedBase(this.#dataset, { argument: "snapshot", text: snapshot, guid });
     wantedBase(this.#dataset, { argument: "name", text: name, guid });
     return await this.#ask(createBookmark, { ...this.#within, source: snapshot, name, guid }, signal);
   }
 
-  async bookmarks(options?: Cancellation): Promise<readonly BookmarkInfo[]> {
+  async bookmarks(options?: SignalOptions): Promise<readonly BookmarkInfo[]> {
     return (await this.#ask(listBookmarks, this.#within, signalOf(options))).found;
   }
 
-  async destroyBookmark(name: string, options?: IdentityOptions | AbortSignal): Promise<void> {
-    const { guid, signal } = strictOptionsOf(options, IDENTITY_OPTIONS);
+  async destroyBookmark(name: string, options?: IdentityOptions): Promise<void> {
+    const { guid, signal } = optionsOf(options, IDENTITY_OPTIONS);
     wantedBase(this.#dataset, { argument: "name", text: name, guid });
     await this.#ask(destroyBookmark, { ...this.#within, name, guid }, signal);
   }
 
-  async hold(snapshot: string, tag: string, options?: IdentityOptions | AbortSignal): Promise<void> {
+  async hold(snapshot: string, tag: string, options?: IdentityOptions): Promise<void> {
     await this.#setHold(snapshot, { tag, isHeld: true }, options);
   }
 
-  async release(snapshot: string, tag: string, options?: IdentityOptions | AbortSignal): Promise<void> {
+  async release(snapshot: string, tag: string, options?: IdentityOptions): Promise<void> {
     await this.#setHold(snapshot, { tag, isHeld: false }, options);
   }
 
   /** Reads the snapshot that has this name at the first read. */
-  at(snapshot: string, options?: IdentityOptions | AbortSignal): RemoteSnapshot {
+  at(snapshot: string, options?: IdentityOptions): RemoteSnapshot {
     const { guid } = ownOptions(options, IDENTITY_OPTIONS, "the read");
     const wanted = wantedSnapshot(this.#dataset, { argument: "snapshot", text: snapshot, guid });
     return new RemoteSnapshot(this.#connection, wanted);
@@ -310,17 +302,13 @@ export class RemoteDataset implements ItemCalls<ByteTypes> {
   }
 
   /** Like `Dataset.rollback`, but `onProgress` is not called. */
-  async rollback(snapshot: string, options?: RollbackOptions | AbortSignal): Promise<void> {
-    const { guid, demote = false, signal } = strictOptionsOf(options, ROLLBACK_OPTIONS);
+  async rollback(snapshot: string, options?: RollbackOptions): Promise<void> {
+    const { guid, demote = false, signal } = optionsOf(options, ROLLBACK_OPTIONS);
     await this.#ask(rollBack, { ...this.#snapshot("snapshot", snapshot, guid), demote }, signal);
   }
 
   /** Like `Dataset.clone`, but `onProgress` is not called. */
-  async clone(
-    snapshot: string,
-    newName: string,
-    options?: CloneOptions | AbortSignal,
-  ): Promise<RemoteDataset> {
+  async clone(snapshot: string, newName: string, options?: CloneOptions): Promise<RemoteDataset> {
     checkDatasetName("newName", newName);
     const { guid, signal } = optionsOf(options, CLONE_OPTIONS);
     const request = { ...this.#snapshot("snapshot", snapshot, guid), newName };
@@ -328,21 +316,21 @@ export class RemoteDataset implements ItemCalls<ByteTypes> {
     return new RemoteDataset(this.#connection, { name: newName, id });
   }
 
-  async info(options?: Cancellation): Promise<DatasetInfo> {
+  async info(options?: SignalOptions): Promise<DatasetInfo> {
     return await this.#ask(describeDataset, this.#dataset, signalOf(options));
   }
 
-  async setProperties(properties: DatasetProperties, options?: Cancellation): Promise<void> {
+  async setProperties(properties: DatasetProperties, options?: SignalOptions): Promise<void> {
     const changes = sentProperties(propertiesOf("properties", properties));
     await this.#ask(setProperties, { ...this.#dataset, changes }, signalOf(options));
   }
 
-  async promote(options?: PromoteOptions | AbortSignal): Promise<void> {
+  async promote(options?: PromoteOptions): Promise<void> {
     await this.#ask(promote, this.#dataset, await checkPromotion(this, options));
   }
 
   /** With `pooled`, the ids come from the pool of the member that answers. */
-  async allocateIds(count: number, options?: AllocateIdsOptions | AbortSignal): Promise<bigint> {
+  async allocateIds(count: number, options?: AllocateIdsOptions): Promise<bigint> {
     checkIdCount(count);
     const { pooled = false, signal } = optionsOf(options, IDS_OPTIONS);
     return (await this.#ask(allocateIds, { dataset: this.#dataset, count, pooled }, signal)).first;
@@ -368,7 +356,7 @@ export class RemoteDataset implements ItemCalls<ByteTypes> {
   async #setHold(
     snapshot: string,
     hold: { readonly tag: string; readonly isHeld: boolean },
-    options: IdentityOptions | AbortSignal | undefined,
+    options: IdentityOptions | undefined,
   ): Promise<void> {
     const { guid, signal } = optionsOf(options, IDENTITY_OPTIONS);
     checkSnapshotName("tag", hold.tag);

@@ -1,5 +1,5 @@
 /* The reads of a dataset or a snapshot through a member. */
-import { type Cancellation, checkLive, keepOutcome, signalOf } from "@holdfast/environment/internal";
+import { checkLive, keepOutcome, signalOf, type SignalOptions } from "@holdfast/environment/internal";
 import {
   type Bytes,
   type DatasetScanOptions as ScanOptions,
@@ -38,13 +38,13 @@ export class RemoteItems {
     this.#source = typeof source === "function" ? undefined : source;
   }
 
-  async get(key: Bytes, options?: Cancellation): Promise<Uint8Array | undefined> {
+  async get(key: Bytes, options?: SignalOptions): Promise<Uint8Array | undefined> {
     const signal = signalOf(options);
     const request = { key: ownKey(key), source: (this.#source ??= await this.#find(signal)) };
     return (await this.#calls.ask(getValue, request, { signal })).value;
   }
 
-  async getMany(keys: readonly Bytes[], options?: Cancellation): Promise<(Uint8Array | undefined)[]> {
+  async getMany(keys: readonly Bytes[], options?: SignalOptions): Promise<(Uint8Array | undefined)[]> {
     const signal = signalOf(options);
     checkLive(signal, "the read");
     const own = ownKeys(keys);
@@ -52,16 +52,16 @@ export class RemoteItems {
     return await askValues(own, (part) => this.#calls.ask(getValues, { source, keys: part }, { signal }));
   }
 
-  pages(options?: ScanOptions | AbortSignal): AsyncGenerator<readonly Entry[], void, void> {
+  pages(options?: ScanOptions): AsyncGenerator<readonly Entry[], void, void> {
     return this.#scans.pages(keepOutcome(() => this.#order(scanOptionsOf(options), { isCount: false })));
   }
 
-  scan(options?: ScanOptions | AbortSignal): AsyncGenerator<Entry, void, void> {
+  scan(options?: ScanOptions): AsyncGenerator<Entry, void, void> {
     return entriesOf(this.pages(options));
   }
 
   /** The number of items that a scan would find. */
-  async count(options?: ItemRangeOptions | AbortSignal): Promise<number> {
+  async count(options?: ItemRangeOptions): Promise<number> {
     const { onProgress, ...scan } = itemRangeOf(options);
     return await this.#scans.count(this.#order(scan, { isCount: true }), onProgress);
   }

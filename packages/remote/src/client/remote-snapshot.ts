@@ -1,5 +1,5 @@
 /* A snapshot through a member. */
-import { type Cancellation, signalOf } from "@holdfast/environment/internal";
+import { signalOf, type SignalOptions } from "@holdfast/environment/internal";
 import {
   type Bytes,
   type Codec,
@@ -38,7 +38,7 @@ export class RemoteSnapshot {
   }
 
   /** The snapshot's identity and its present holds. */
-  async info(options?: Cancellation): Promise<SnapshotInfo> {
+  async info(options?: SignalOptions): Promise<SnapshotInfo> {
     const { dataset, name } = this.#wanted;
     const request = { dataset: dataset.name, id: dataset.id };
     const { found } = await this.#connection.calls.ask(listSnapshots, request, { signal: signalOf(options) });
@@ -52,23 +52,23 @@ export class RemoteSnapshot {
     return info;
   }
 
-  get(key: Bytes, options?: Cancellation): Promise<Uint8Array | undefined> {
+  get(key: Bytes, options?: SignalOptions): Promise<Uint8Array | undefined> {
     return this.#items.get(key, options);
   }
 
-  getMany(keys: readonly Bytes[], options?: Cancellation): Promise<(Uint8Array | undefined)[]> {
+  getMany(keys: readonly Bytes[], options?: SignalOptions): Promise<(Uint8Array | undefined)[]> {
     return this.#items.getMany(keys, options);
   }
 
-  scan(options?: ScanOptions | AbortSignal): AsyncGenerator<Entry, void, void> {
+  scan(options?: ScanOptions): AsyncGenerator<Entry, void, void> {
     return this.#items.scan(options);
   }
 
-  pages(options?: ScanOptions | AbortSignal): AsyncGenerator<readonly Entry[], void, void> {
+  pages(options?: ScanOptions): AsyncGenerator<readonly Entry[], void, void> {
     return this.#items.pages(options);
   }
 
-  count(options?: ItemRangeOptions | AbortSignal): Promise<number> {
+  count(options?: ItemRangeOptions): Promise<number> {
     return this.#items.count(options);
   }
 

@@ -1,6 +1,5 @@
 /* A volume through its members. */
 import {
-  type Cancellation,
   checkBoolean,
   checkFunction,
   checkLive,
@@ -9,9 +8,8 @@ import {
   objectWith,
   onAbort,
   optionsOf,
-  SIGNAL_OPTIONS,
   signalOf,
-  strictOptionsOf,
+  type SignalOptions,
   textUpTo,
   wrongType,
 } from "@holdfast/environment/internal";
@@ -121,13 +119,13 @@ export class RemoteVolume implements AsyncDisposable {
   }
 
   /** @throws TypeError for a collection, whose stored items are not its records. */
-  async dataset(name: string = "main", options?: Cancellation): Promise<RemoteDataset> {
+  async dataset(name: string = "main", options?: SignalOptions): Promise<RemoteDataset> {
     const info = await findDataset(this.#connection, name, signalOf(options));
     if (isCollection(info)) throw collectionRefusal(name, "volume");
     return new RemoteDataset(this.#connection, { name, id: info.id });
   }
 
-  async createDataset(name: string, options?: NewDatasetOptions | AbortSignal): Promise<RemoteDataset> {
+  async createDataset(name: string, options?: NewDatasetOptions): Promise<RemoteDataset> {
     checkDatasetName("name", name);
     const { parents = false, properties = {}, signal } = createOptionsOf(options);
     const changes = sentProperties(properties);
@@ -136,11 +134,7 @@ export class RemoteVolume implements AsyncDisposable {
     return new RemoteDataset(this.#connection, { name, id });
   }
 
-  async renameDataset(
-    name: string,
-    newName: string,
-    options?: RenameDatasetOptions | AbortSignal,
-  ): Promise<void> {
+  async renameDataset(name: string, newName: string, options?: RenameDatasetOptions): Promise<void> {
     textUpTo(NAME_LENGTH_MAX)("name", name);
     checkDatasetName("newName", newName);
     const { parents = false, signal } = optionsOf<RenameDatasetOptions>(options, {
@@ -150,9 +144,9 @@ export class RemoteVolume implements AsyncDisposable {
     await this.#connection.calls.ask(renameDataset, { name, newName, parents }, { signal });
   }
 
-  async destroyDataset(name: string, options?: DestroyDatasetOptions | AbortSignal): Promise<void> {
+  async destroyDataset(name: string, options?: DestroyDatasetOptions): Promise<void> {
     textUpTo(NAME_LENGTH_MAX)("name", name);
-    const { recursive = false, signal } = strictOptionsOf<DestroyDatasetOptions>(options, {
+    const { recursive = false, signal } = optionsOf<DestroyDatasetOptions>(options, {
       recursive: checkBoolean,
       signal: checkSignal,
     });
@@ -162,7 +156,7 @@ export class RemoteVolume implements AsyncDisposable {
   async snapshot(
     datasets: readonly string[],
     name: string,
-    options?: Omit<SnapshotOptions, "ephemeral"> | AbortSignal,
+    options?: Omit<SnapshotOptions, "ephemeral">,
   ): Promise<readonly SnapshotInfo[]> {
     checkSnapshotDatasets(datasets);
     checkSnapshotName("name", name);
@@ -173,11 +167,11 @@ export class RemoteVolume implements AsyncDisposable {
     return (await this.#connection.calls.ask(takeSnapshots, { datasets, name, recursive }, { signal })).found;
   }
 
-  async datasets(options?: Cancellation): Promise<readonly string[]> {
-    return (await this.datasetInfos(signalOf(options))).map(({ name }) => name).toSorted();
+  async datasets(options?: SignalOptions): Promise<readonly string[]> {
+    return (await this.datasetInfos({ signal: signalOf(options) })).map(({ name }) => name).toSorted();
   }
 
-  async datasetInfos(options?: DatasetInfosOptions | AbortSignal): Promise<readonly DatasetInfo[]> {
+  async datasetInfos(options?: DatasetInfosOptions): Promise<readonly DatasetInfo[]> {
     const { under, signal } = optionsOf<DatasetInfosOptions>(options, {
       under: checkText,
       signal: checkSignal,
@@ -188,7 +182,7 @@ export class RemoteVolume implements AsyncDisposable {
 
   async transaction<T>(
     run: (transaction: RemoteTransaction) => Promise<T>,
-    options?: Cancellation,
+    options?: SignalOptions,
   ): Promise<T> {
     checkFunction("run", run);
     const connection = this.#connection;
@@ -200,13 +194,13 @@ export class RemoteVolume implements AsyncDisposable {
     );
   }
 
-  batch(changes: readonly RemoteChange[], options?: Cancellation): Promise<void>;
+  batch(changes: readonly RemoteChange[], options?: SignalOptions): Promise<void>;
   /** An overload for views, and for datasets whose static type is either a member's dataset or a client's dataset. */
   batch<Values extends readonly unknown[]>(
     changes: BatchChanges<Values>,
-    options?: Cancellation,
+    options?: SignalOptions,
   ): Promise<void>;
-  async batch(changes: readonly AnyChange[], options?: Cancellation): Promise<void> {
+  async batch(changes: readonly AnyChange[], options?: SignalOptions): Promise<void> {
     if (!Array.isArray(changes)) throw wrongType("changes", "an array", changes);
     const writes = Array.from(changes, (given: AnyChange, index) => {
       const name = `changes[${index}]`;
@@ -225,10 +219,7 @@ export class RemoteVolume implements AsyncDisposable {
   }
 
   /** Opens a store. By default a missing store is created if the client's key may write to it. */
-  async objects(
-    name: string,
-    given?: Pick<ObjectStoreOptions, "create" | "signal"> | AbortSignal,
-  ): Promise<ObjectStore> {
+  async objects(name: string, given?: Pick<ObjectStoreOptions, "create" | "signal">): Promise<ObjectStore> {
     textUpTo(NAME_LENGTH_MAX)("name", name);
     const options = optionsOf<ObjectStoreOptions>(given, {
       create: checkBoolean,
@@ -245,47 +236,47 @@ export class RemoteVolume implements AsyncDisposable {
     return remoteStore(this.#connection, name);
   }
 
-  async objectStores(options?: Cancellation): Promise<readonly ObjectStoreInfo[]> {
+  async objectStores(options?: SignalOptions): Promise<readonly ObjectStoreInfo[]> {
     return (await this.#connection.calls.ask(listStores, {}, { signal: signalOf(options) })).stores;
   }
 
-  async dropObjectStore(name: string, options?: Cancellation): Promise<boolean> {
+  async dropObjectStore(name: string, options?: SignalOptions): Promise<boolean> {
     textUpTo(NAME_LENGTH_MAX)("name", name);
-    const { signal } = strictOptionsOf(options, SIGNAL_OPTIONS);
+    const signal = signalOf(options);
     return (await this.#connection.calls.ask(dropStore, { store: name }, { signal })).hasExisted;
   }
 
   /** Acquires a named lock. The lock stays held if the client switches to another member before its lease ends. */
-  async lock(name: string, options?: LockOptions | AbortSignal): Promise<Lock> {
+  async lock(name: string, options?: LockOptions): Promise<Lock> {
     return await this.#locksFor(name).lock(name, options);
   }
 
-  async tryLock(name: string, options?: TryLockOptions | AbortSignal): Promise<Lock | undefined> {
+  async tryLock(name: string, options?: TryLockOptions): Promise<Lock | undefined> {
     return await this.#locksFor(name).tryLock(name, options);
   }
 
-  async leader(name: string, options?: LeaderOptions | AbortSignal): Promise<Lock> {
+  async leader(name: string, options?: LeaderOptions): Promise<Lock> {
     return await this.#locksFor(name).leader(name, options);
   }
 
-  async locks(options?: ListLocksOptions | AbortSignal): Promise<LockList> {
+  async locks(options?: ListLocksOptions): Promise<LockList> {
     const { prefix = "", signal } = optionsOf(options, LIST_LOCKS_OPTIONS);
     return await this.#connection.calls.ask(listLocks, { prefix }, { signal });
   }
 
   /** Returns the size and the free space of the volume. The key needs the right to read "*". */
-  async statfs(options?: Cancellation): Promise<VolumeStatfs> {
+  async statfs(options?: SignalOptions): Promise<VolumeStatfs> {
     return await this.#connection.calls.ask(readStatfs, {}, { signal: signalOf(options) });
   }
 
   /** Returns how the volume's space is used. The key needs the rights to read "*" and "store:*". No key allows `exact`. */
-  async space(options?: SpaceOptions | AbortSignal): Promise<VolumeSpace> {
-    const { isExact = false, signal } = spaceOptionsOf(options);
+  async space(options?: SpaceOptions): Promise<VolumeSpace> {
+    const { exact: isExact = false, signal } = spaceOptionsOf(options);
     return await this.#connection.calls.ask(measureSpace, { isExact }, { signal });
   }
 
   /** Returns the status of the volume. The key needs the right to read "*". */
-  async status(options?: Cancellation): Promise<StatusReply> {
+  async status(options?: SignalOptions): Promise<StatusReply> {
     return await this.#connection.calls.ask(readStatus, {}, { signal: signalOf(options) });
   }
 
@@ -294,7 +285,7 @@ export class RemoteVolume implements AsyncDisposable {
    *
    * @throws {@link CancelledError} when `signal` aborts. The client then leaves at once, and its locks end with their lease.
    */
-  async close(options?: Cancellation): Promise<void> {
+  async close(options?: SignalOptions): Promise<void> {
     const signal = signalOf(options);
     const closing = this.#connection.close();
     const unwatch = onAbort(signal, () => this.#connection.abandon());

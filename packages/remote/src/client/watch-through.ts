@@ -21,7 +21,7 @@ const forgotten = new FinalizationRegistry<() => void>((end) => end());
  */
 export function watchThrough(
   ask: (request: Omit<WatchRequest, "dataset">, signal: AbortSignal | undefined) => Promise<WatchPage>,
-  options: WatchOptions | AbortSignal | undefined,
+  options: WatchOptions | undefined,
   admit?: (ended: AbortSignal) => void,
 ): Watcher {
   const ended = makeAborter();

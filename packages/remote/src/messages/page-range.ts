@@ -20,7 +20,7 @@ const ITEMS_MAX = 0xffff_fffe;
 /** The range of the scan that the argument `name` asks for. */
 export function firstRange(name: string, given: ScanOptions): PageRange {
   const scan = scanOptionsOf(given, name);
-  const { limit = ITEMS_MAX, isReverse = false } = scan;
+  const { limit = ITEMS_MAX, reverse: isReverse = false } = scan;
   const [from, to, prefix] = (["from", "to", "prefix"] as const).map((bound) =>
     scan[bound] === undefined ? undefined : ownBytes(bound, scan[bound]),
   );
@@ -44,7 +44,7 @@ export function scanOf({ from, to, prefix, after, limit, isReverse }: PageRange)
     ...(after && (isReverse ? { to: after } : { from: after })),
     // Bounds include their key, so `after` may come again.
     limit: limit >= ITEMS_MAX ? Infinity : limit + (after === undefined ? 0 : 1),
-    isReverse,
+    reverse: isReverse,
   };
 }
 

@@ -74,7 +74,7 @@ export class ServedTransaction {
       this.#step.resolve(false);
       return run.body.promise;
     };
-    client.volume.transaction(body, signal).then(
+    client.volume.transaction(body, { signal }).then(
       () => this.#step.resolve(true),
       (error: unknown) => (error === DISCARDED ? this.#step.resolve(true) : this.#step.reject(error)),
     );

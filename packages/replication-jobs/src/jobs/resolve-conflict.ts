@@ -37,17 +37,17 @@ export async function resetDataset(
 
 /** Moves a dataset with its snapshots to a free name, and resolves with that name. */
 export async function setDatasetAside(volume: Volume, name: string, signal: AbortSignal): Promise<string> {
-  const names = new Set(await volume.datasets(signal));
+  const names = new Set(await volume.datasets({ signal }));
   let newName = `${name}.old`;
   for (let number = 2; names.has(newName); number += 1) newName = `${name}.old-${number}`;
   if (name === MAIN_DATASET_NAME) await moveMain(volume, newName, signal);
-  else await volume.renameDataset(name, newName, signal);
+  else await volume.renameDataset(name, newName, { signal });
   return newName;
 }
 
 /** `main` cannot be renamed, so it is copied and then emptied. Nothing is deleted that the copy does not have. */
 async function moveMain(volume: Volume, newName: string, signal: AbortSignal): Promise<void> {
-  const main = await volume.dataset(MAIN_DATASET_NAME, signal);
+  const main = await volume.dataset(MAIN_DATASET_NAME, { signal });
   const snapshots = await main.snapshots({ signal });
   refuseHeld(snapshots);
   const { isReceiving, isReadOnly, user } = await main.info({ signal });
@@ -77,18 +77,18 @@ async function moveMain(volume: Volume, newName: string, signal: AbortSignal): P
     await endpoint.receive(newName, step, endpoint.send(MAIN_DATASET_NAME, step, signal), signal);
     from = to;
   }
-  const copy = await volume.dataset(newName, signal);
+  const copy = await volume.dataset(newName, { signal });
   if (!isReceiving) await copy.promote({ signal });
   else if (new Set([COPY_MARK, ...Object.keys(user)]).size <= USER_PROPERTIES_MAX) {
     const mark = jsonOf({ ...copyMarkOf(user), part: MAIN_DATASET_NAME, restore: undefined });
     await copy.setProperties({ user: { [COPY_MARK]: mark } }, { signal });
   }
-  if (isReadOnly) await copy.setProperties({ isReadOnly }, { signal });
+  if (isReadOnly) await copy.setProperties({ readOnly: isReadOnly }, { signal });
   await main.setProperties(
-    { isReadOnly: false, user: isCollection({ user }) ? PLAIN_PROPERTIES : {} },
+    { readOnly: false, user: isCollection({ user }) ? PLAIN_PROPERTIES : {} },
     { signal },
   );
-  const plain = await volume.dataset(MAIN_DATASET_NAME, signal);
+  const plain = await volume.dataset(MAIN_DATASET_NAME, { signal });
   await endpoint.destroySnapshots(MAIN_DATASET_NAME, copied, signal);
   for await (const page of copy.at(last.name).pages({ signal }))
     for (let at = 0; at < page.length; at += DELETED_AT_ONCE)
@@ -99,12 +99,15 @@ async function moveMain(volume: Volume, newName: string, signal: AbortSignal): P
 }
 
 function deleteUnchanged(dataset: Dataset, entries: readonly Entry[], signal: AbortSignal): Promise<void> {
-  return dataset.transaction(async (transaction) => {
-    for (const { key, value } of entries) {
-      const current = await transaction.get(key);
-      if (current !== undefined && Buffer.compare(current, value) === 0) transaction.delete(key);
-    }
-  }, signal);
+  return dataset.transaction(
+    async (transaction) => {
+      for (const { key, value } of entries) {
+        const current = await transaction.get(key);
+        if (current !== undefined && Buffer.compare(current, value) === 0) transaction.delete(key);
+      }
+    },
+    { signal },
+  );
 }
 
 /** Throws if a snapshot is held. Call it before changing anything. */

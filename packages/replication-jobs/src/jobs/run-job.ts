@@ -442,7 +442,7 @@ class JobRun {
       allowsMixed: this.#job.allowsMixed,
       commandWords: jobWords(this.#job),
       snapshotRemedy: "make one, or let --snapshot make them",
-      isDryRun,
+      dryRun: isDryRun,
       signal,
       ...given("concurrency", this.#job.concurrency),
       ...given("attempts", this.#job.attempts),

@@ -10,8 +10,8 @@ export function targetFormatter(
 ): typeof formatVolume {
   if (mainMark === undefined) return formatVolume;
   const fill = async (member: Member): Promise<void> => {
-    const main = await member.dataset(undefined, signal);
-    await main.setProperties({ isPlaceholder: true, user: { [COPY_MARK]: mainMark } }, { signal });
+    const main = await member.dataset(undefined, { signal });
+    await main.setProperties({ placeholder: true, user: { [COPY_MARK]: mainMark } }, { signal });
   };
   return (device, format) => formatFilled(format, makerPorts(device), { fill, signal });
 }

@@ -103,7 +103,7 @@ export function sideCalls(
     async read(call) {
       if (!(await hasEarlierFormat(url))) return await use(call);
       try {
-        const reader = await openByPlan(url, { isReadOnly: true }, { read: openNewestCommit });
+        const reader = await openByPlan(url, { readOnly: true }, { read: openNewestCommit });
         try {
           return await call(await reader.endpoint(place));
         } finally {

@@ -90,7 +90,7 @@ async function bringUpToDate(context: RunContext, pair: DatasetPair, tally: Tall
   const last = plan.state === "steps" ? plan.steps.at(-1)?.to : pair.last;
   const stepsCount = plan.state === "steps" ? plan.steps.length : 0;
   feed.tell({ type: "planned", path: pair.path, state: plan.state, stepsCount });
-  if (options.isDryRun) return plan;
+  if (options.dryRun) return plan;
 
   let current = { pair, plan };
   let failure: unknown;

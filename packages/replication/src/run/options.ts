@@ -67,14 +67,12 @@ export interface ReplicationOptions {
   readonly snapshotRemedy?: string;
   /** Plans only, and changes nothing on either side. */
   readonly dryRun?: boolean;
-  /** Another spelling of `dryRun`. */
-  readonly isDryRun?: boolean;
   /** Stops the run. Both sides stay ready for the next run. */
   readonly signal?: AbortSignal;
 }
 
 /** The options with all defaults filled in. */
-export type SettledOptions = Required<Omit<ReplicationOptions, "dryRun">> & {
+export type SettledOptions = Required<ReplicationOptions> & {
   /**
    * The caller's own filter for snapshots (`isChosen`). Undefined if none was given, whereas `isChosen` then has its
    * default.
@@ -117,7 +115,6 @@ const checks = {
   commandWords: textList,
   snapshotRemedy: checkText,
   dryRun: checkBoolean,
-  isDryRun: checkBoolean,
   signal: checkSignal,
 };
 
@@ -147,7 +144,7 @@ export function settleOptions(given: ReplicationOptions): SettledOptions {
     commandWords: options.commandWords ?? [options.source.nameOf(""), options.target.nameOf("")],
     selection: options.isChosen,
     snapshotRemedy: options.snapshotRemedy ?? "make one",
-    isDryRun: options.isDryRun ?? false,
+    dryRun: options.dryRun ?? false,
     signal: options.signal ?? makeAborter().signal,
   };
 }

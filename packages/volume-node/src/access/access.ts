@@ -1,7 +1,7 @@
 /*
  * The interface of a volume for commands, whether this process is a member or talks to one.
  */
-import type { Cancellation } from "@holdfast/environment";
+import type { SignalOptions } from "@holdfast/environment";
 import type { Change, Entry } from "@holdfast/item-store";
 import type { LockList } from "@holdfast/lock-protocol";
 import type { FenceOptions, TuneChange } from "@holdfast/member";
@@ -15,8 +15,6 @@ export interface AccessScan {
   readonly prefix?: Uint8Array | string;
   readonly limit?: number;
   readonly reverse?: boolean;
-  /** Another spelling of `reverse`. */
-  readonly isReverse?: boolean;
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -29,19 +27,19 @@ export interface AccessFence extends FenceOptions {
 export interface Access {
   /** How the volume is reached, for display. */
   readonly via: "own membership" | "local member" | "volume at rest";
-  get(dataset: string, key: Uint8Array | string, options?: Cancellation): Promise<Uint8Array | undefined>;
-  batch(dataset: string, changes: readonly Change[], options?: Cancellation): Promise<void>;
+  get(dataset: string, key: Uint8Array | string, options?: SignalOptions): Promise<Uint8Array | undefined>;
+  batch(dataset: string, changes: readonly Change[], options?: SignalOptions): Promise<void>;
   /** Items in order, page by page, as they were at one moment. */
   pages(dataset: string, scan: AccessScan): AsyncGenerator<readonly Entry[], void, void>;
-  datasets(options?: Cancellation): Promise<readonly string[]>;
-  createDataset(name: string, options?: Cancellation): Promise<void>;
-  renameDataset(name: string, newName: string, options?: Cancellation): Promise<void>;
-  destroyDataset(name: string, options?: Cancellation): Promise<void>;
-  status(options?: Cancellation): Promise<StatusReply>;
+  datasets(options?: SignalOptions): Promise<readonly string[]>;
+  createDataset(name: string, options?: SignalOptions): Promise<void>;
+  renameDataset(name: string, newName: string, options?: SignalOptions): Promise<void>;
+  destroyDataset(name: string, options?: SignalOptions): Promise<void>;
+  status(options?: SignalOptions): Promise<StatusReply>;
   /** The named locks whose names begin with `prefix`. */
-  locks(prefix: string, options?: Cancellation): Promise<LockList>;
-  tune(change: TuneChange, options?: Cancellation): Promise<void>;
-  fence(request: AccessFence, options?: Cancellation): Promise<FenceReply>;
+  locks(prefix: string, options?: SignalOptions): Promise<LockList>;
+  tune(change: TuneChange, options?: SignalOptions): Promise<void>;
+  fence(request: AccessFence, options?: SignalOptions): Promise<FenceReply>;
   close(): Promise<void>;
 }
 

@@ -1,13 +1,11 @@
 /* The calls of `Access`, and those that only commands make, over any caller. */
 import {
   bigintIn,
-  type Cancellation,
   checkText,
   keepOutcome,
   objectWith,
-  SIGNAL_OPTIONS,
   signalOf,
-  strictOptionsOf,
+  type SignalOptions,
   U64_MAX,
 } from "@holdfast/environment/internal";
 import { type Change, DatasetError, type Entry, scanOptionsOf } from "@holdfast/item-store/internal";
@@ -62,13 +60,13 @@ export class CommandAccess<Via = VolumeCaller["via"]> implements Omit<Access, "v
   async get(
     dataset: string,
     key: Uint8Array | string,
-    options?: Cancellation,
+    options?: SignalOptions,
   ): Promise<Uint8Array | undefined> {
     const signal = signalOf(options);
     return (await this.call(getValue, { source: sourceNamed(dataset), key: ownKey(key) }, { signal })).value;
   }
 
-  async batch(dataset: string, changes: readonly Change[], options?: Cancellation): Promise<void> {
+  async batch(dataset: string, changes: readonly Change[], options?: SignalOptions): Promise<void> {
     const signal = signalOf(options);
     checkDataset(dataset);
     await this.write(dataset, ownChanges(changes), signal);
@@ -88,7 +86,7 @@ export class CommandAccess<Via = VolumeCaller["via"]> implements Omit<Access, "v
     return await this.#scans.count(this.#order(dataset, scan, { isCount: true }), onProgress);
   }
 
-  async datasets(options?: Cancellation): Promise<readonly string[]> {
+  async datasets(options?: SignalOptions): Promise<readonly string[]> {
     const { infos } = await this.call(
       describeDatasets,
       { name: undefined, recursive: true },
@@ -97,14 +95,14 @@ export class CommandAccess<Via = VolumeCaller["via"]> implements Omit<Access, "v
     return infos.map(({ name }) => name).toSorted();
   }
 
-  async createDataset(name: string, options?: Cancellation): Promise<void> {
+  async createDataset(name: string, options?: SignalOptions): Promise<void> {
     const signal = signalOf(options);
     checkText("name", name);
     const changes = { isReadOnly: undefined, isPlaceholder: undefined, user: {} };
     await this.call(createDataset, { name, parents: false, changes }, { signal });
   }
 
-  async renameDataset(name: string, newName: string, options?: Cancellation): Promise<void> {
+  async renameDataset(name: string, newName: string, options?: SignalOptions): Promise<void> {
     const signal = signalOf(options);
     checkText("name", name);
     checkText("newName", newName);
@@ -112,31 +110,31 @@ export class CommandAccess<Via = VolumeCaller["via"]> implements Omit<Access, "v
     await this.call(renameDataset, { name, newName, parents: false }, { signal });
   }
 
-  async destroyDataset(name: string, options?: Cancellation): Promise<void> {
-    const { signal } = strictOptionsOf(options, SIGNAL_OPTIONS);
+  async destroyDataset(name: string, options?: SignalOptions): Promise<void> {
+    const signal = signalOf(options);
     checkText("name", name);
     checkDataset(name);
     await this.call(destroyDataset, { name, recursive: false }, { signal });
   }
 
-  async status(options?: Cancellation): Promise<StatusReply> {
+  async status(options?: SignalOptions): Promise<StatusReply> {
     return await this.call(readStatus, {}, { signal: signalOf(options) });
   }
 
-  async locks(prefix: string, options?: Cancellation): Promise<LockList> {
+  async locks(prefix: string, options?: SignalOptions): Promise<LockList> {
     return await this.call(listLocks, { prefix }, { signal: signalOf(options) });
   }
 
-  async tune(change: TuneChange, options?: Cancellation): Promise<void> {
+  async tune(change: TuneChange, options?: SignalOptions): Promise<void> {
     const signal = signalOf(options);
     await this.call(tuneVolume, tuneRequestOf(change), { signal });
   }
 
-  async fence(request: AccessFence, options?: Cancellation): Promise<FenceReply> {
+  async fence(request: AccessFence, options?: SignalOptions): Promise<FenceReply> {
     objectWith()("request", request);
     const { rid, ...rest } = request;
     bigintIn(0n, U64_MAX)("rid", rid);
-    const { isForced, hasEnded, operator, signal = signalOf(options) } = fenceOptionsOf(rest);
+    const { force: isForced, hasEnded, operator, signal = signalOf(options) } = fenceOptionsOf(rest);
     return await this.call(fenceMember, { rid, isForced, hasEnded, operator }, { signal });
   }
 

@@ -1,8 +1,8 @@
 import {
-  type Cancellation,
   checkLive,
   checkText,
   signalOf,
+  type SignalOptions,
   signalWithin,
 } from "@holdfast/environment/internal";
 import { MemberGoneError } from "@holdfast/remote";
@@ -23,7 +23,7 @@ const GREETING_LIMIT_MS = 5000;
  * @param socket - Address that `holdfast run --json` printed.
  * @throws {@link MemberGoneError} `ERR_HOLDFAST_MEMBER_GONE` when no member answers there.
  */
-export async function connectToMember(url: string, socket: string, options?: Cancellation): Promise<Access> {
+export async function connectToMember(url: string, socket: string, options?: SignalOptions): Promise<Access> {
   checkText("url", url);
   checkText("socket", socket);
   const signal = signalOf(options);

@@ -11,8 +11,8 @@ import { FileShelf } from "./file-shelf.ts";
  *
  * @throws {@link VolumeError} when it is not a volume; {@link DeviceError}; {@link CancelledError}. Damage is in the report.
  */
-export async function checkVolume(url: string, options?: CheckOptions | AbortSignal): Promise<CheckReport> {
-  const device = await openBlockDevice(url, { isReadOnly: true });
+export async function checkVolume(url: string, options?: CheckOptions): Promise<CheckReport> {
+  const device = await openBlockDevice(url, { readOnly: true });
   try {
     return await checkOpenDevice(device, options);
   } finally {
@@ -23,7 +23,7 @@ export async function checkVolume(url: string, options?: CheckOptions | AbortSig
 /** Like {@link checkVolume}, on a device that the caller closes. It bypasses the page cache, so that it checks the disk itself. */
 export async function checkOpenDevice(
   opened: OpenedBlockDevice,
-  options?: CheckOptions | AbortSignal,
+  options?: CheckOptions,
 ): Promise<CheckReport> {
   const read = opened.isCached === true ? opened.readUncached?.bind(opened) : undefined;
   const device = read === undefined ? opened : deviceWith(opened, { read });

@@ -49,7 +49,7 @@ const RENEW_OPTIONS: OptionChecks<RenewTermsOptions> = {
  * @throws {@link RenewRefusedError} `ERR_HOLDFAST_RENEW_REFUSED` while a member is alive, or recorded and not confirmed dead.
  * @throws {@link VolumeError} when it is not a volume, {@link DeviceError} when the device fails, {@link CancelledError}.
  */
-export async function renewTerms(url: string, given?: RenewTermsOptions | AbortSignal): Promise<RenewReport> {
+export async function renewTerms(url: string, given?: RenewTermsOptions): Promise<RenewReport> {
   checkText("url", url);
   const options = optionsOf(given, RENEW_OPTIONS);
   checkLive(options.signal, "renewing the terms");

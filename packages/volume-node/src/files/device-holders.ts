@@ -82,7 +82,7 @@ async function isClosedIn(
       // The descriptor may have been closed meanwhile.
       const facts = await unlessCode(stat(path, { bigint: true }), "ENOENT");
       if (facts === undefined || !canHold(facts, device)) continue;
-      const other = await openBlockDevice(path, { isReadOnly: true });
+      const other = await openBlockDevice(path, { readOnly: true });
       opened.push(other);
       if (other.identity === device.identity) return false;
     }

@@ -13,7 +13,7 @@ export async function hasEarlierFormat(url: string, signal?: AbortSignal): Promi
 }
 
 async function mayHaveMembers(url: string, signal: AbortSignal | undefined): Promise<boolean> {
-  const device = await openBlockDevice(url, { isReadOnly: true, ...(signal && { signal }) });
+  const device = await openBlockDevice(url, { readOnly: true, ...(signal && { signal }) });
   try {
     const lifeOf = lifeOn(device);
     for (const [rid, process] of await memberProcesses({ device, clock: nodeClock }))

@@ -21,7 +21,7 @@ export async function superOf(
   signal?: AbortSignal,
 ): Promise<LocalSuper> {
   if (isMemberAddress(url)) throw needsDisk("this command");
-  const device = await openBlockDevice(url, { isReadOnly: true, log, ...(signal && { signal }) });
+  const device = await openBlockDevice(url, { readOnly: true, log, ...(signal && { signal }) });
   try {
     return { ...(await readSuperToRenew(device, VOLUME_FORMAT_HASH)), device: device.identity };
   } finally {

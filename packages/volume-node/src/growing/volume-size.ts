@@ -5,7 +5,7 @@ import { nodeClock } from "@holdfast/platform-node";
 
 /** The size of a volume in bytes. The super block has the size at mkfs, and the newest commit has the blocks added since. */
 export async function volumeSizeOf(url: string, superBlock: SuperBlock): Promise<bigint> {
-  const device = await openBlockDevice(url, { isReadOnly: true });
+  const device = await openBlockDevice(url, { readOnly: true });
   try {
     if (superBlock.isRenewing || device.sizeBytes === blockOffset(superBlock.blockCount))
       return device.sizeBytes;

@@ -2,7 +2,7 @@
  * Object stores for long-running commands. After an eviction or a failure of the device, the process rejoins the volume, and reads
  * continue from their position. That is safe because objects are immutable and need no locks.
  */
-import { SILENT_LOGGER } from "@holdfast/environment";
+import { type SignalOptions, SILENT_LOGGER } from "@holdfast/environment";
 import type { CloseOptions } from "@holdfast/member";
 import type { StatusReply } from "@holdfast/volume";
 import type { ObjectStore, ObjectStoreInfo, ObjectStoreOptions, WaitOptions } from "@holdfast/object-store";
@@ -17,7 +17,7 @@ export interface LastingObjects {
   objectStores(options?: WaitOptions): Promise<readonly ObjectStoreInfo[]>;
   /** False if there was no such store. */
   dropObjectStore(name: string, options?: WaitOptions): Promise<boolean>;
-  status(signal?: AbortSignal): Promise<StatusReply>;
+  status(options?: SignalOptions): Promise<StatusReply>;
   /** Rejects when this process cannot be a member any more. */
   readonly ended: Promise<never>;
   close(options?: CloseOptions): Promise<void>;
@@ -46,7 +46,7 @@ export async function openLastingObjects(
     objectStores: (wait) => volume.repeat((current) => current.objectStores(wait), wait?.signal),
     dropObjectStore: (name, wait) =>
       volume.once((current) => current.dropObjectStore(name, wait), wait?.signal),
-    status: (signal) => volume.repeat((current) => current.status(signal), signal),
+    status: ({ signal } = {}) => volume.repeat((current) => current.status({ signal }), signal),
     ended: volume.ended,
     close: (closeOptions) => volume.close(closeOptions),
   };

@@ -48,12 +48,12 @@ export async function attempt(
   if (options.name === "")
     throw new RangeError("a name must have 1 to 128 bytes: omit it to use host/process");
   if (listen !== false) checkListenAddress(listen);
-  if (options.isReadOnly !== true && !url.startsWith("memory:")) checkMayFlush(url);
+  if (options.readOnly !== true && !url.startsWith("memory:")) checkMayFlush(url);
   const telemetry = options.usesTelemetry === false ? undefined : await findTelemetry(log);
   const open = async (): Promise<OpenedBlockDevice> => {
     const opened = await openBlockDevice(url, {
       ...(options.log === undefined ? {} : { log: options.log }),
-      isReadOnly: options.isReadOnly ?? false,
+      readOnly: options.readOnly ?? false,
       usesPageCache: options.usesPageCache ?? true,
       oneHost: isOneHost(options),
       signal: opening.signal,
@@ -66,7 +66,7 @@ export async function attempt(
     if (!device.isLocal) await warnOfMount(url, log);
     // Any process that can read the volume may join it, through TLS too: the volume's key is the key of the connections.
     const { superBlock } = await readSuper(device, VOLUME_FORMAT_HASH, fsid);
-    if (options.isReadOnly === true) {
+    if (options.readOnly === true) {
       const read = plan.read ?? openReadOnly;
       const ports = {
         ...restingPorts(device, superBlock),

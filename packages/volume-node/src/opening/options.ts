@@ -33,8 +33,6 @@ export interface OpenVolumeOptions extends HostOptions {
    * members have left or were killed; see docs/reference/damage.md. Default false.
    */
   readonly readOnly?: boolean;
-  /** Another spelling of `readOnly`. */
-  readonly isReadOnly?: boolean;
   /**
    * A pino logger, or a compatible object. By default nothing is logged, but a format upgrade, a lasting quarantine and a long wait in
    * opening are emitted as process warnings.
@@ -121,7 +119,6 @@ export const VOLUME_OPTIONS: OptionChecks<OpenVolumeOptions> = {
     if (value !== false) checkText(name, value);
   },
   readOnly: checkBoolean,
-  isReadOnly: checkBoolean,
   log: objectWith("debug", "info", "warn", "error"),
   fsid: bigintIn(0n, U64_MAX),
   device: checkText,

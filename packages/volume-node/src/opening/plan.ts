@@ -83,7 +83,7 @@ export class Opening {
   readonly awaits = (what: string | (() => Awaited)): void => {
     const awaited = typeof what === "string" ? () => ({ text: what, isBlocked: false }) : what;
     this.#awaited = awaited;
-    if (this.options.isReadOnly !== true)
+    if (this.options.readOnly !== true)
       this.#unwatch ??= watchOpening(this.url, this.options.log, () => (this.#awaited ?? awaited)());
   };
 
@@ -100,8 +100,7 @@ export class Opening {
 
   /** Waits for a permit if the plan needs one and none is held. The wait takes at most half of the remaining time. */
   async enter(): Promise<void> {
-    if (this.plan.takesTurn !== true || this.options.isReadOnly === true || this.#permit !== undefined)
-      return;
+    if (this.plan.takesTurn !== true || this.options.readOnly === true || this.#permit !== undefined) return;
     this.awaits("its turn: other processes are opening it, and report what they are waiting for");
     this.#permit = await takePermit(this.url, this.options, this.leftMs / 2);
     this.#endWatch();

@@ -90,7 +90,7 @@ async function unlistedOrigin(
   }
   const audience = volumeUrl === undefined ? "anybody" : await audienceOf(volumeUrl);
   if (audience === "this-host" && address.startsWith("file://"))
-    return directoryOrigin(address, { isPublicOnly: true });
+    return directoryOrigin(address, { publicOnly: true });
   if (audience !== "this-user")
     throw denied(address, "other users can reach the volume and may have written that address");
   const origin = givenOrigin(address, open);

@@ -7,7 +7,7 @@ import {
   checkSignal,
   DeviceError,
   HoldfastError,
-  strictOptionsOf,
+  optionsOf,
 } from "@holdfast/environment/internal";
 import { COLLECTION_DEFINITIONS, portOf } from "@holdfast/item-store/internal";
 import type { DamageCalls, Member } from "@holdfast/member/internal";
@@ -36,10 +36,10 @@ const STILL_READABLE =
 /** Checks a volume and discards the data that was lost in damaged blocks. It implements `Volume.repair`. */
 export async function repairVolume(
   { member, check }: RepairParts,
-  given: RepairOptions | AbortSignal | undefined,
+  given: RepairOptions | undefined,
 ): Promise<RepairReport> {
   const checks = { dryRun: checkBoolean, onProgress: checkFunction, signal: checkSignal };
-  const { dryRun = false, onProgress, signal } = strictOptionsOf<RepairOptions>(given, checks);
+  const { dryRun = false, onProgress, signal } = optionsOf<RepairOptions>(given, checks);
   checkLive(signal, "the repair");
   const report = await check({ onProgress, signal });
   // This is the last point at which the repair can be cancelled. Once it has discarded data, the list of losses must

@@ -115,7 +115,7 @@ async function withMember<T>(
 }
 
 async function checkUnused(url: string, ownRid?: bigint): Promise<void> {
-  const device = await openBlockDevice(url, { isReadOnly: true });
+  const device = await openBlockDevice(url, { readOnly: true });
   const user = await findUser(device, ownRid).finally(() => device.close());
   if (user !== undefined) throw new InUseError(locationOf(url), { user, remedy: REMEDY });
 }

@@ -40,7 +40,7 @@ async function accessTo(
   url: string,
   join = async () => new MemberCaller(await openPatientVolume(url)),
 ): Promise<CommandAccess> {
-  const device = await openBlockDevice(url, { isReadOnly: true });
+  const device = await openBlockDevice(url, { readOnly: true });
   const volume = await VolumeAtRest.find((await superOf(url)).superBlock, { device, clock: nodePorts.clock });
   if (volume === undefined) throw new Error("somebody has the volume open");
   const access = new CommandAccess(new RestingCaller({ volume, join, close: () => device.close() }));
@@ -83,7 +83,7 @@ test("a command's scan keeps its moment beside a busy writer that comes while it
 
 test("a read-only scan goes on in its moment when a writer comes, and a new one is refused", async () => {
   const url = await atRest("read-only.hf");
-  await using reader = await openPatientVolume(url, { isReadOnly: true });
+  await using reader = await openPatientVolume(url, { readOnly: true });
   const items = await reader.dataset();
 
   const seen = await tally(items.pages(), async () =>

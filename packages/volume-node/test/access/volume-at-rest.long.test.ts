@@ -104,16 +104,16 @@ test("a read does not speak of members that did not close the volume cleanly whe
   expect(await place.succeed(["get", url, "a"])).toBe("1");
 });
 
-test.each([{ isReverse: false }, { isReverse: true }])(
-  "a scan goes on where it was when somebody opens the volume meanwhile ($isReverse)",
-  async ({ isReverse }) => {
-    const url = await place.volume(`awake-${isReverse}.hf`);
+test.each([{ reverse: false }, { reverse: true }])(
+  "a scan goes on where it was when somebody opens the volume meanwhile ($reverse)",
+  async ({ reverse }) => {
+    const url = await place.volume(`awake-${reverse}.hf`);
     const keys = Array.from({ length: 3000 }, (_, index) => String(index).padStart(5, "0"));
     {
       await using volume = await openPatientVolume(url);
       await (await volume.dataset()).batch(keys.map((key) => ({ key, value: key })));
     }
-    const device = await openBlockDevice(url, { isReadOnly: true });
+    const device = await openBlockDevice(url, { readOnly: true });
     const { superBlock } = await superOf(url);
     const volume = await VolumeAtRest.find(superBlock, { device, clock: nodePorts.clock });
     if (volume === undefined) throw new Error("somebody has the volume open");
@@ -122,7 +122,7 @@ test.each([{ isReverse: false }, { isReverse: true }])(
     const found: string[] = [];
     let other: Awaited<ReturnType<typeof openPatientVolume>> | undefined;
 
-    for await (const page of access.pages("main", { isReverse, limit: 2900 })) {
+    for await (const page of access.pages("main", { reverse: reverse, limit: 2900 })) {
       for (const { key } of page) found.push(Buffer.from(key).toString());
       other ??= await openPatientVolume(url);
       await (await other.dataset()).put("99999", "later");
@@ -132,7 +132,7 @@ test.each([{ isReverse: false }, { isReverse: true }])(
     await access.close();
     await other?.close();
 
-    expect(found).toEqual((isReverse ? keys.toReversed() : keys).slice(0, 2900));
+    expect(found).toEqual((reverse ? keys.toReversed() : keys).slice(0, 2900));
     expect(via).toBe("own membership");
     expect(Buffer.from(later ?? []).toString()).toBe("later");
   },

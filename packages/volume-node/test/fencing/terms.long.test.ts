@@ -15,7 +15,7 @@ const place = useWorkplace();
 /** A volume with so few terms that a handful of commands uses them up. */
 async function volumeOf(name: string, termsMax: number): Promise<string> {
   const url = place.path(name);
-  await createVolumeFile(url, 64n << 20n, { isSparse: true });
+  await createVolumeFile(url, 64n << 20n, { sparse: true });
   const device = await openBlockDevice(url);
   try {
     await formatVolume(device, { label: "", votes: 1, termsMax }, nodeRandom);

@@ -28,7 +28,7 @@ test("a stream goes on after an eviction, and never with another version", async
   const chunks = [(await stream.next()).value];
   const formerRid = (await readerRid()) ?? 0n;
 
-  await server.fence(formerRid, { isForced: true, operator: "test" });
+  await server.fence(formerRid, { force: true, operator: "test" });
 
   expect(await readerRid()).not.toBe(formerRid);
   for await (const chunk of stream) chunks.push(chunk);

@@ -39,7 +39,7 @@ test("an origin joins its volume by address, and again after an eviction", async
   expect(await origin.describe("a", signal)).toMatchObject({ size: 4, sha256, version });
 
   const other = (await volume.status()).members.find(({ rid }) => rid !== volume.rid);
-  await volume.fence(other?.rid ?? 0n, { operator: "test", isForced: true });
+  await volume.fence(other?.rid ?? 0n, { operator: "test", force: true });
 
   await expect.poll(() => origin.describe("a", signal)).toMatchObject({ version });
 });

@@ -38,7 +38,7 @@ test("ranges of many pages are scanned, counted and deleted, and a snapshot keep
   await text.batch([...keys, "z"].map((key) => ({ key, value: key })));
   await items.snapshot("full");
 
-  const last = await all(text.scan({ prefix: "k", isReverse: true, limit: 600 }));
+  const last = await all(text.scan({ prefix: "k", reverse: true, limit: 600 }));
 
   expect(last.map(({ key }) => key)).toEqual(keys.toReversed().slice(0, 600));
   expect(await text.getMany(keys.slice(0, 600))).toEqual(keys.slice(0, 600));

@@ -294,8 +294,8 @@ test("a wrong or cancelled call is refused by itself, and calls after the end ar
       transaction.deleteRange({}),
       transaction.increment("n", 0.5),
       transaction.increment("word"),
-      transaction.increment("n", 1, signal),
-      transaction.count(signal),
+      transaction.increment("n", 1, { signal }),
+      transaction.count({ signal }),
       all(transaction.scan({ signal })),
     ];
     return [await Promise.all(calls.map(codeOf)), transaction] as const;
@@ -323,8 +323,8 @@ test.each(SIDES)(
     await expect(run((transaction) => transaction.delete("a", unknown))).rejects.toThrow(/has no "ifEquals"/);
     await expect(run((transaction) => transaction.get("a", unknown))).rejects.toThrow(/has no "ifEquals"/);
     expect(await codeOf(run((transaction) => transaction.get("a", { signal })))).toBe("CANCELLED");
-    expect(await codeOf(run((transaction) => transaction.getMany(["a"], signal)))).toBe("CANCELLED");
-    expect(await codeOf(run((transaction) => transaction.lifetime("a", signal)))).toBe("CANCELLED");
+    expect(await codeOf(run((transaction) => transaction.getMany(["a"], { signal })))).toBe("CANCELLED");
+    expect(await codeOf(run((transaction) => transaction.lifetime("a", { signal })))).toBe("CANCELLED");
     expect(
       await run((transaction) => Promise.all(["a", "b"].map(transaction.get.bind(transaction)))),
     ).toEqual(["1", undefined]);
@@ -335,11 +335,14 @@ test.each(SIDES)("a signal ends a transaction of %s whose body never does", asyn
   const items = (await fresh(`hanging-${side}`))[side].as("text");
   const cancel = new AbortController();
 
-  const running = items.transaction(async (transaction) => {
-    transaction.put("a", await transaction.get("a").then(String));
-    cancel.abort();
-    await new Promise(() => {});
-  }, cancel.signal);
+  const running = items.transaction(
+    async (transaction) => {
+      transaction.put("a", await transaction.get("a").then(String));
+      cancel.abort();
+      await new Promise(() => {});
+    },
+    { signal: cancel.signal },
+  );
 
   expect(await codeOf(running)).toBe("CANCELLED");
   expect(await items.get("a")).toBeUndefined();

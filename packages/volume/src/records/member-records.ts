@@ -372,7 +372,7 @@ export class MemberRecords {
   }
 
   async #grantAround(rid: bigint, start: bigint): Promise<StoredExtent | undefined> {
-    const range = { from: keyOf(rid, GRANT, 0n), to: keyOf(rid, GRANT, start), isReverse: true };
+    const range = { from: keyOf(rid, GRANT, 0n), to: keyOf(rid, GRANT, start), reverse: true };
     for await (const { key, value } of this.#tree.scan(range)) {
       return {
         start: wordAt(key, 9),

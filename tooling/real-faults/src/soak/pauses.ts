@@ -67,7 +67,7 @@ async function pauseOnce(soak: Soak, pause: number): Promise<void> {
   const main = (await volume.dataset()).as("text");
   const before = await volume.status();
   child.signal("SIGSTOP");
-  const found = await main.get(key, AbortSignal.timeout(PATIENCE_MS));
+  const found = await main.get(key, { signal: AbortSignal.timeout(PATIENCE_MS) });
   const after = await volume.status();
   child.signal("SIGCONT");
   const written = new Written();

@@ -68,7 +68,7 @@ export class RecordedReads {
         { type: "scan", span: read, entries: isReverse ? entries.toReversed() : [...entries] },
         index,
       );
-    const options = { ...boundsOf(span), isReverse, limit };
+    const options = { ...boundsOf(span), reverse: isReverse, limit };
     for await (const entry of partFor(this.#parts, span.first).scan(options)) {
       const key = keyOf(entry, span);
       entries.push([key, nameIn(entry.value)]);

@@ -85,7 +85,7 @@ async function checkAtRest(
   infos: readonly DatasetInfo[],
   options: Options & { readonly signal: AbortSignal },
 ): Promise<readonly CheckedCollection[]> {
-  const volume = await openVolume(url, { isReadOnly: true, signal: options.signal });
+  const volume = await openVolume(url, { readOnly: true, signal: options.signal });
   try {
     const stores = infos.map(async ({ name }) => restingStore(name, await volume.dataset(name)));
     return await checkEach(await Promise.all(stores), options);

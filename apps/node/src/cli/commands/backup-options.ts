@@ -101,7 +101,7 @@ export function addBackupCommands(program: Command, exit: (code: number) => void
       if (url === undefined)
         throw new UsageError("name the volume to make, or add --dry-run to verify the backup");
       await runRestore(source, url, {
-        isForced: force,
+        force: force,
         takesOver: takeOver === true,
         ...(size !== undefined && { sizeBytes: parseSize(size) }),
         ...(votes !== undefined && { votes: parseCount("--votes", votes, { least: 1, most: 64 }) }),

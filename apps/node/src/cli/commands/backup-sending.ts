@@ -121,7 +121,7 @@ export function runSendEvery(command: SendCommand, everyMs: number): Promise<voi
 /** Removes the backup's record and bookmarks from the volume. */
 export async function runForget(url: string, reach: ReachOptions): Promise<void> {
   const isForgotten = await withGrowingVolume(url, reach, async (volume, signal) => {
-    const { backup } = await volume.status(signal);
+    const { backup } = await volume.status({ signal });
     if (backup?.hasSender === true)
       throw new BackupError(
         "ERR_HOLDFAST_BACKUP_CONFLICT",
@@ -151,7 +151,7 @@ async function prepare(
   volume: Volume,
   { url, takesOver, signal }: SendCommand & { readonly signal: AbortSignal },
 ): Promise<void> {
-  const main = await volume.dataset(undefined, signal);
+  const main = await volume.dataset(undefined, { signal });
   if (isUnfinishedCopy(await main.info({ signal }))) throw new LocationError(url, "unfinished");
   if (typeof takesOver === "object" && !(await backup.isEndOf(volume, takesOver.history, signal)))
     throw takesOver.refusal;

@@ -145,13 +145,13 @@ async function writeSound(
   };
   const alone = (): Promise<number> =>
     withSalvage(url, async ({ volume }, signal) =>
-      writeFrom(await volume.dataset(name, signal), given ?? PRESENT, signal),
+      writeFrom(await volume.dataset(name, { signal }), given ?? PRESENT, signal),
     );
   if (journals.length > 0 || (await hasEarlierFormat(url))) return await alone();
   const begun = { hasOutput: false };
   try {
     return await withOwnVolume(url, reach, async (volume, signal) => {
-      const dataset = await volume.dataset(name, signal);
+      const dataset = await volume.dataset(name, { signal });
       const to = given ?? temporarySnapshotName("export", volume.rid, 1);
       if (given === undefined) await dataset.snapshot(to, { ephemeral: true });
       begun.hasOutput = true;

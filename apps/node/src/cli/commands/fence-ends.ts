@@ -30,14 +30,14 @@ export interface Confirmation extends ReachOptions {
 
 /** The processes that the volume records as able to write, and that show no sign of life. */
 export async function absentOn(url: string): Promise<readonly UnconfirmedProcess[]> {
-  return await withDevice(url, { isReadOnly: true }, async (device) =>
+  return await withDevice(url, { readOnly: true }, async (device) =>
     (await unconfirmedEnds(watchPorts(device))).processes.filter(isAbsent),
   );
 }
 
 /** True if this host knows that the member's process has exited. */
 export async function hasExitedOn(url: string, rid: bigint): Promise<boolean> {
-  return await withDevice(url, { isReadOnly: true }, async (device) =>
+  return await withDevice(url, { readOnly: true }, async (device) =>
     (await exitedMembers({ device, clock: nodeClock }, await processesOf(device))).has(rid),
   );
 }

@@ -141,7 +141,7 @@ async function fence(
   const answered = await withRunningMember(url, reach, async (access) => ({
     ...(await access.fence({
       rid,
-      isForced,
+      force: isForced,
       hasEnded: hasEnded || (await hasExited()),
       operator: operator(),
     })),

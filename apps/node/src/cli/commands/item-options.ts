@@ -127,7 +127,7 @@ export function addItemCommands(program: Command): void {
       const scan = {
         ...bounds,
         ...(limit !== undefined && { limit }),
-        isReverse: reverse,
+        reverse,
         keyEncoding,
         keysOnly,
       };

@@ -58,7 +58,11 @@ export function rehearseDelete(
       : countPresent(access, dataset, distinct));
     const parts = [`would delete ${deleted} ${deleted === 1 ? "item" : "items"}`];
     for (const isReverse of isRange ? [false, true] : [])
-      for (const { key } of (await firstItems(access, dataset, { ...bounds, isReverse, limit: 1 })) ?? [])
+      for (const { key } of (await firstItems(access, dataset, {
+        ...bounds,
+        reverse: isReverse,
+        limit: 1,
+      })) ?? [])
         parts.push(`${isReverse ? "to" : "from"} ${nameOfKey(Buffer.from(key))}`);
     await print(command.isJson, { deleted, dataset, isDryRun: true }, [parts.join(" ")]);
   });

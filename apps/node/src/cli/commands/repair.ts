@@ -81,7 +81,7 @@ async function checkWritersEnded(
     });
   const rids = new Set(journals.filter(({ isEvicted }) => !isEvicted).map(({ rid }) => rid));
   if (isForced || rids.size === 0) return;
-  const user = await withDevice(url, { isReadOnly: true }, (device) => findUnseenUser(device, rids));
+  const user = await withDevice(url, { readOnly: true }, (device) => findUnseenUser(device, rids));
   if (user !== undefined)
     throw new InUseError(url, {
       user,

@@ -90,20 +90,20 @@ async function restore(
   if (source.moment === undefined) checkDistinct({ path, url });
   else if (resolve(path) === resolve(locationOf(url)))
     throw new UsageError(`${path} cannot be both the backup and the database`);
-  if (given.isForced === true && !input.isRepeatable)
+  if (given.force === true && !input.isRepeatable)
     throw new UsageError(
       `a pipe cannot be verified before --force destroys ${url}: save the backup to a file, or empty the volume with "holdfast mkfs --force"`,
     );
   const formerMode = modeAt(url);
   const [info, transfer] = await interruptible(async (signal) => {
-    const empty = given.isForced === true ? undefined : await emptyVolumeAt(url, source, signal);
+    const empty = given.force === true ? undefined : await emptyVolumeAt(url, source, signal);
     return await input.read(signal, async (backup) => {
-      if (given.isForced === true) {
+      if (given.force === true) {
         const [, , bytes] = await verify(backup, source, signal);
         // A volume needs more space than its backup. This check keeps a restore that must fail from destroying the existing data.
         if (bytes > (given.sizeBytes ?? (await deviceBytesAt(url)))) throw tooSmall(url);
       }
-      const options = { ...empty, ...given, ...(empty && { isForced: true }), signal };
+      const options = { ...empty, ...given, ...(empty && { force: true }), signal };
       return await withByteProgress("restore", source, (report) =>
         restoreVolumeBy(
           { read: (onOutline) => backup.chunks(report, onOutline), senderState: backup.senderState },
@@ -160,7 +160,7 @@ function tooSmall(url: string): FileError {
 async function deviceBytesAt(url: string): Promise<bigint | number> {
   const path = devicePath(url);
   if (path !== undefined && factsOfPath(path)?.isBlockDevice() !== true) return Infinity;
-  const device = await openBlockDevice(url, { isReadOnly: true });
+  const device = await openBlockDevice(url, { readOnly: true });
   await device.close();
   return device.sizeBytes;
 }
@@ -220,13 +220,13 @@ async function emptyVolumeAt(
  * into the restored volume.
  */
 async function unseenUseOf(url: string): Promise<string | undefined> {
-  const user = await withDevice(url, { isReadOnly: true }, (device) => findUnseenUser(device));
+  const user = await withDevice(url, { readOnly: true }, (device) => findUnseenUser(device));
   return user === undefined ? undefined : `was not closed by ${user}, which may only be paused`;
 }
 
 async function readUnlessServed(url: string, signal: AbortSignal): Promise<Volume | undefined> {
   try {
-    return await openVolume(url, { isReadOnly: true, signal });
+    return await openVolume(url, { readOnly: true, signal });
   } catch (error) {
     if (error instanceof NoRestError) return undefined;
     throw error;
@@ -234,14 +234,14 @@ async function readUnlessServed(url: string, signal: AbortSignal): Promise<Volum
 }
 
 async function useOf(volume: Volume, signal: AbortSignal): Promise<string | undefined> {
-  const main = await volume.dataset(undefined, signal);
+  const main = await volume.dataset(undefined, { signal });
   for await (const _ of main.scan({ limit: 1, signal })) return "has items";
-  if ((await volume.datasets(signal)).length > 1) return "has datasets";
+  if ((await volume.datasets({ signal })).length > 1) return "has datasets";
   if ((await volume.objectStores({ signal })).length > 0) return "has object stores";
   if ((await main.snapshots({ signal })).length > 0) return "has snapshots";
   const { nextId, user } = await main.info({ signal });
   if (nextId > 1n || Object.keys(user).some((name) => name !== ENCODING_PROPERTY))
     return "has given ids or has properties";
-  const { members } = await volume.status(signal);
+  const { members } = await volume.status({ signal });
   return members.some(({ rid }) => rid !== volume.rid) ? "has members" : undefined;
 }

@@ -75,7 +75,7 @@ function copy(
     const [, transfer] = await useAndLeave(access, reach.isJson, () =>
       withByteProgress(snapshot, command, (report) =>
         access.whileServed(async (signal) =>
-          work(await volume.dataset(dataset, signal), {
+          work(await volume.dataset(dataset, { signal }), {
             signal,
             onProgress({ itemCount, sizeBytes }) {
               items = itemCount;

@@ -30,7 +30,7 @@ export async function runTune(command: TuneCommand, reach: ReachOptions): Promis
   const options = isAlone ? { ...reach, campaignVotes: 1 } : reach;
   await withAccess(url, options, async (access) => {
     // A command that runs alone is the only voter, and its user knows that.
-    await access.tune({ votes, isForced: isForced || isAlone });
+    await access.tune({ votes, force: isForced || isAlone });
     const text = `${votes} ${votes === 1 ? "voter" : "voters"} must agree from now on before one campaigns`;
     await print(isJson, { url, votes, via: access.via }, [text]);
   });
@@ -38,7 +38,7 @@ export async function runTune(command: TuneCommand, reach: ReachOptions): Promis
 
 /** True if no voter's hints change. */
 async function isDeserted(url: string, superBlock: SuperBlock): Promise<boolean> {
-  return await withDevice(url, { isReadOnly: true }, async (device) => {
+  return await withDevice(url, { readOnly: true }, async (device) => {
     const layout = layoutFor(blockOffset(superBlock.blockCount), superBlock.termsMax);
     const voters = await livingVoters(quorumRegionOf(superBlock, layout), watchPorts(device));
     return voters.length === 0;

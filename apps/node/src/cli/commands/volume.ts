@@ -50,7 +50,7 @@ export async function runMkfs(command: MkfsCommand): Promise<void> {
       ...(sizeBytes === undefined ? {} : { sizeBytes }),
       label,
       votes,
-      isForced,
+      force: isForced,
       onProgress: (share) => {
         const percent = Math.round(share * 100);
         progress.show(`mkfs: ${percent} of 100 (${percent} %)`);

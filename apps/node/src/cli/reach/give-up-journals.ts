@@ -22,7 +22,7 @@ export async function withJournalsGivenUp<T>(
   use: (volume: Volume, signal: AbortSignal, givenUp: readonly JournalLoss[]) => Promise<T>,
 ): Promise<T> {
   const givesUpJournals = journals.map(({ rid, mark }) => ({ rid, mark }));
-  const { hasVoters } = await withDevice(url, { isReadOnly: true }, (device) =>
+  const { hasVoters } = await withDevice(url, { readOnly: true }, (device) =>
     unconfirmedEnds(watchPorts(device)),
   );
   // No other voter can start before the repair.

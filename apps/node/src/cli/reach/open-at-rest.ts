@@ -15,7 +15,7 @@ export async function openAtRest(
   { superBlock, device: identity }: LocalSuper,
   { join, tell }: { readonly join: () => Promise<MemberCaller>; readonly tell: (message: string) => void },
 ): Promise<VolumeCaller | undefined> {
-  const device = await openBlockDevice(url, { isReadOnly: true });
+  const device = await openBlockDevice(url, { readOnly: true });
   let volume: VolumeAtRest | undefined;
   try {
     if (device.identity === identity) volume = await find(superBlock, restingPorts(device, superBlock), tell);

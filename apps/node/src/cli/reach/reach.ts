@@ -330,7 +330,7 @@ export async function joinWith<T>(
   } catch (error) {
     ending.throwIfAborted();
     if (purpose !== "any" && error instanceof DeviceError && error.code === "ERR_HOLDFAST_DEVICE_OPEN")
-      return await readAlone(url, open(url, { isReadOnly: true, fsid: superBlock.fsid, device, signal }));
+      return await readAlone(url, open(url, { readOnly: true, fsid: superBlock.fsid, device, signal }));
     if (purpose !== "any" && isWithoutRoom(error)) {
       if (options.onNoRoom === undefined) tell(readsAloneText(error));
       else options.onNoRoom(error);
@@ -345,9 +345,5 @@ export async function joinWith<T>(
 /** Reads a volume from the device alone, although members may run. */
 export async function openBesideMembers(url: string, { superBlock, device }: LocalSuper): Promise<Volume> {
   const { openByPlan } = await import("./joining.ts");
-  return await openByPlan(
-    url,
-    { fsid: superBlock.fsid, device, isReadOnly: true },
-    { read: openNewestCommit },
-  );
+  return await openByPlan(url, { fsid: superBlock.fsid, device, readOnly: true }, { read: openNewestCommit });
 }

@@ -18,14 +18,14 @@ export interface Salvage {
 
 /** What the damaged journals of dead members have lost. */
 export async function lostJournals(url: string): Promise<readonly JournalLoss[]> {
-  return await withDevice(url, { isReadOnly: true }, async (device) =>
+  return await withDevice(url, { readOnly: true }, async (device) =>
     journalLosses(await superBlockOf(device), watchPorts(device)),
   );
 }
 
 /** The same as a server will find it. In a folder, the page cache may still have entries that the disk has lost. */
 export async function journalsToGiveUp(url: string): Promise<readonly JournalLoss[]> {
-  return await withDevice(url, { isReadOnly: true, usesPageCache: true }, async (device) => {
+  return await withDevice(url, { readOnly: true, usesPageCache: true }, async (device) => {
     const superBlock = await superBlockOf(device);
     const cache = isCachedFolder(superBlock) ? device.pageCache : undefined;
     const source = cache === undefined ? device : deviceWith(device, { read: cache.read.bind(cache) });
@@ -35,7 +35,7 @@ export async function journalsToGiveUp(url: string): Promise<readonly JournalLos
 
 /** The caller must warn the user about {@link lostJournals}. */
 export async function openSalvage(url: string): Promise<Salvage> {
-  const device = await openBlockDevice(url, { isReadOnly: true });
+  const device = await openBlockDevice(url, { readOnly: true });
   try {
     const member = await openSalvaged(await superBlockOf(device), { device, clock: nodeClock });
     return { volume: new Volume(member, device), member };

@@ -27,7 +27,7 @@ export async function runReset(text: string, options: ResolveOptions): Promise<v
     throw new UsageError(`"${text}" is not a snapshot of a volume: write it like backup.hf#users@monday`);
   const { url, root } = datasetSide(place);
   const destroyed = await withVolume(url, options, async (volume, signal) =>
-    resetDataset(await volume.dataset(root, signal), snapshot, signal),
+    resetDataset(await volume.dataset(root, { signal }), snapshot, signal),
   );
   await print(options.json === true, { dataset: root, snapshot, destroyed }, [
     `${place} is a replica at ${snapshot}${destroyed.length === 0 ? "" : `; destroyed: ${destroyed.join(", ")}`}`,

@@ -42,7 +42,7 @@ test("a handle from before the first receive does not damage the collection that
   await using volume = await openPatientVolume(join(folder, "volume.hf"));
   const [items, dataset] = [await db.dataset("copy"), await volume.dataset("copy")];
   expect([await items.get("d"), await dataset.get("d")]).toEqual([undefined, undefined]);
-  await dataset.setProperties({ isPlaceholder: true });
+  await dataset.setProperties({ placeholder: true });
 
   await succeed("replicate", `${folder}/#users`, `${folder}/#copy`, "--snapshot");
   await dataset.promote({ force: true });
@@ -66,7 +66,7 @@ test("plain items that an empty collection receives make it plain", async () => 
   await using db = await openHere(folder);
   await using volume = await openPatientVolume(join(folder, "volume.hf"));
   const [records, dataset] = [await db.collection("copy"), await volume.dataset("copy")];
-  await dataset.setProperties({ isPlaceholder: true });
+  await dataset.setProperties({ placeholder: true });
 
   await succeed("replicate", `${folder}/#notes`, `${folder}/#copy`, "--snapshot");
 

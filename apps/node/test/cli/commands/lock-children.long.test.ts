@@ -174,7 +174,7 @@ describe.each([
     await job.appeared("pid");
     const { locks } = await volume.locks({ prefix: job.name });
 
-    await volume.fence(locks[0]?.holders[0]?.rid ?? 0n, { operator: "test", isForced: true });
+    await volume.fence(locks[0]?.holders[0]?.rid ?? 0n, { operator: "test", force: true });
 
     await Promise.all([job.appeared("term"), job.gone("pid")]);
     await expect.poll(job.code, PATIENTLY).toBe(5);

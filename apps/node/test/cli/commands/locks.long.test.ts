@@ -53,7 +53,7 @@ test("a lost lock stops the command and its children, even if they ignore SIGTER
   const { closed } = await holding("lost", 'trap "" TERM; sleep 100 & echo; wait');
   const { locks } = await volume.locks({ prefix: "lost" });
 
-  await volume.fence(locks[0]?.holders[0]?.rid ?? 0n, { operator: "test", isForced: true });
+  await volume.fence(locks[0]?.holders[0]?.rid ?? 0n, { operator: "test", force: true });
 
   expect(await closed).toEqual([5, null]);
 });

@@ -225,7 +225,7 @@ test("a volume is pushed through a program that acts like ssh", async () => {
   await writeFile(join(folder, "ssh"), script, { mode: 0o700 });
   await (await live.objects("files", { limitBytes: 4096 })).put("photo", "pixels");
   await live.objects("cache", { fetch: false, maxAgeMs: 1234 });
-  await (await live.dataset()).setProperties({ isReadOnly: true, user: { order: "7" } });
+  await (await live.dataset()).setProperties({ readOnly: true, user: { order: "7" } });
 
   await succeed(`holdfast replicate data.hf ssh://127.0.0.1${folder}/backup.hf --ssh ${folder}/ssh`);
   await succeed(`holdfast replicate ssh://127.0.0.1${folder}/backup.hf back.hf --ssh ${folder}/ssh`);

@@ -107,13 +107,13 @@ async function fillAsVolume(volume: Volume): Promise<void> {
   await main.put("service", "while its process lives", { ephemeral: true });
   await main.put(Uint8Array.of(0, 255), "");
   lastId = (await main.allocateIds(10)) + 9n;
-  await volume.createDataset("shop", { properties: { isPlaceholder: true, user: { team: "sales" } } });
-  await volume.createDataset("spare", { properties: { isPlaceholder: true } });
+  await volume.createDataset("shop", { properties: { placeholder: true, user: { team: "sales" } } });
+  await volume.createDataset("spare", { properties: { placeholder: true } });
   await volume.createDataset("shop/empty");
   const closed = await volume.createDataset("shop/closed");
   const files = await volume.objects("files");
   await closed.put("logo", objectReference("files", await files.put("logo.svg", "<svg/>")));
-  await closed.setProperties({ isReadOnly: true, user: { owner: "ada" } });
+  await closed.setProperties({ readOnly: true, user: { owner: "ada" } });
   await files.put("empty", "");
   for (const line of ["one\n", "two\n"]) await files.append("logs/é.txt", line);
   // A store may hold more than a limit that was lowered later.

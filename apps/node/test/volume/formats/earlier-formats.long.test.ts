@@ -124,7 +124,7 @@ test("a program without a log gets a warning of its process, unless it opens for
     return (await promisify(execFile)(process.execPath, ["--input-type=module", "-e", program, path])).stderr;
   };
 
-  expect(await stderrOf({ isReadOnly: true })).toBe("");
+  expect(await stderrOf({ readOnly: true })).toBe("");
   expect(await stderrOf({})).toMatch(UPGRADED);
 });
 

@@ -143,7 +143,7 @@ describe.concurrent.each(RELEASES)(
       const digest = await digestOf(path);
 
       expect(await checkVolume(path)).toMatchObject({ isSound: true, isComplete: true });
-      await using volume = await openVolume(path, { isReadOnly: true });
+      await using volume = await openVolume(path, { readOnly: true });
 
       await expectContents(volume, "killed");
       await expectSnapshots(volume);

@@ -101,7 +101,7 @@ export class ReplicaRounds {
     const batches = this.#batchesOf(indexes);
     await Promise.all(
       Array.from({ length: CALLS_AT_ONCE }, async () => {
-        for (const batch of batches) await this.#source.use((dataset) => dataset.batch(batch, signal));
+        for (const batch of batches) await this.#source.use((dataset) => dataset.batch(batch, { signal }));
       }),
     );
     const name = `round-${this.#written.round}`;
