@@ -2,7 +2,7 @@
  * Message frames: a header of 16 bytes, little-endian, then the body; they stand in batches (batch.ts), which number and
  * protect them. {@link FrameLayout} declares the header. A lone frame is a batch of one.
  */
-import { checkBytes, objectWith } from "@holdfast/environment/stable";
+import { checkBytes, checkUnknownFields, objectWith } from "@holdfast/environment/stable";
 import {
   BATCH_HEADER_BYTES,
   type BatchNumbers,
@@ -12,7 +12,6 @@ import {
   verifyBatch,
   writeBatchHeader,
 } from "./batch.ts";
-import { fieldWarner } from "./dropped-fields.ts";
 import { FrameError } from "./errors.ts";
 import { u16, u32, u53 } from "./fields.ts";
 import { type FrameSpace, counterAt, frameSpace, putCounter } from "./frame-space.ts";
@@ -55,15 +54,16 @@ export const FRAME_FLAG_RESPONSE = 1;
 const SIZE_BITS = 24;
 const SIZE_MASK = 0xff_ffff;
 
-/**
- * Warns of unknown fields in a frame header. `body` causes no warning, because a decoded frame may be passed as the
- * header of another one.
- */
-const warnOfDropped = fieldWarner(
-  "a frame's header",
-  ["id", "command", "error", "flags", "seq", "recvSeq"],
-  (field) => field !== "body",
-);
+/** The fields that a header may have. A decoded frame, with its `body`, may be passed as the header of another one. */
+const HEADER_NAMES = {
+  id: true,
+  command: true,
+  error: true,
+  flags: true,
+  seq: true,
+  recvSeq: true,
+  body: true,
+};
 
 /** The header fields of a frame. */
 export interface FrameHeader {
@@ -128,7 +128,7 @@ export function encodeFrame(header: Partial<FrameHeader & BatchNumbers>, body: U
     header.seq === undefined ||
     header.recvSeq === undefined
   )
-    warnOfDropped(header);
+    checkUnknownFields("header", header, HEADER_NAMES);
   if (flags > FRAME_FLAG_RESPONSE)
     throw new RangeError(`flags must be 0 or FRAME_FLAG_RESPONSE, not ${flags}`);
   const space = frameSpace(new Uint8Array(LONE_FRAME_BYTES + body.length));

@@ -1,12 +1,11 @@
 /*
- * The message codecs of the main entry, which warn of misspelt fields. A misspelt required field fails, but a misspelt
+ * The message codecs of the main entry, which refuse misspelt fields. A misspelt required field fails, but a misspelt
  * optional one would be sent as absent. Only messages with an optional field pay for the check. Holdfast's busy
  * protocols are typed, and use the plain codecs of message.ts.
  */
-import { isMisspelling } from "@holdfast/environment/stable";
-import { fieldWarner } from "./dropped-fields.ts";
 import * as plain from "./message.ts";
 import type { Kind, MessageCodec } from "./message.ts";
+import { spellingCheck } from "./misspelt-fields.ts";
 
 /** Declares a message: an array with one entry per field, in the order of the shape. Messages nest. */
 export function message<V>(name: string, shape: { readonly [K in keyof V]-?: Kind<V[K]> }): MessageCodec<V> {
@@ -32,11 +31,9 @@ function watched<V>(
   // The optional chaining is for field codecs that are written in plain JavaScript, and may lack `kind`.
   const optionals = names.filter((name) => shape[name]?.kind?.startsWith("optional(") === true);
   if (optionals.length === 0) return codec;
-  const warn = fieldWarner(codec.name, names, (field) =>
-    optionals.some((name) => isMisspelling(field, name)),
-  );
+  const check = spellingCheck(codec.name, { known: names, optional: optionals });
   const watch = (value: V): V => {
-    if (typeof value === "object" && value !== null) warn(value);
+    if (typeof value === "object" && value !== null) check(value);
     return value;
   };
   return {

@@ -1,4 +1,4 @@
-import { expect, onTestFinished, test, vi } from "vitest";
+import { expect, test } from "vitest";
 import {
   array,
   decodeFrame,
@@ -10,36 +10,29 @@ import {
   uint,
 } from "../src/index.ts";
 
-function warnings(): () => unknown[] {
-  const emit = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
-  onTestFinished(() => emit.mockRestore());
-  return () => emit.mock.calls.map(([text]) => text);
-}
-
-test("a misspelt field of a frame is not dropped in silence", () => {
-  const told = warnings();
+test("a misspelt field of a frame is refused", () => {
   const body = new Uint8Array(1);
 
-  for (let round = 0; round < 2; round += 1) encodeFrame({ comand: 1, err: 2 } as object, body);
-  encodeFrame(decodeFrame(encodeFrame({ command: 1 }, body)), body);
-
-  expect(told()).toEqual([
-    `a frame's header has no "comand", which is dropped: did you mean "command"?`,
-    `a frame's header has no "err", which is dropped: it takes id, command, error, flags, seq, recvSeq`,
-  ]);
+  expect(() => encodeFrame({ comand: 1 } as object, body)).toThrow(
+    'header has no "comand": did you mean "command"?',
+  );
+  expect(() => encodeFrame({ err: 2 } as object, body)).toThrow(
+    'header has no "err": it takes id, command, error',
+  );
+  expect(decodeFrame(encodeFrame(decodeFrame(encodeFrame({ command: 1 }, body)), body)).command).toBe(1);
 });
 
-test.each([message, openMessage])("a misspelt optional field is not dropped in silence (%#)", (declare) => {
-  const told = warnings();
+test.each([message, openMessage])("a misspelt optional field is refused each time (%#)", (declare) => {
   const Reading = declare<object>("Reading", { lux: uint, room: optional(string(9)) });
   const Day = declare<object>("Day", { readings: array(Reading, 2) });
+  const withOwnFields = { lux: 1, room: "hall", rooms: 3, sensor: "a field of the program's own" };
 
-  Reading.encode({ lux: 1, sensor: "a field of the program's own" });
-  for (let round = 0; round < 2; round += 1) Reading.encode({ lux: 1, rooom: "hall" });
-  Day.encode({ readings: [{ lux: 1, Room: "attic" }] });
-
-  expect(told()).toEqual([
-    'Reading has no "rooom", which is dropped: did you mean "room"?',
-    'Reading has no "Room", which is dropped: did you mean "room"?',
-  ]);
+  for (let round = 0; round < 2; round += 1)
+    expect(() => Reading.encode({ lux: 1, rooom: "hall" })).toThrow(
+      'Reading has no "rooom": did you mean "room"?',
+    );
+  expect(() => Day.encode({ readings: [{ lux: 1, Room: "attic" }] })).toThrow(
+    'has no "Room": did you mean "room"?',
+  );
+  expect(Reading.decode(Reading.encode(withOwnFields))).toEqual({ lux: 1, room: "hall" });
 });
