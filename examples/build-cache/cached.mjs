@@ -14,7 +14,7 @@ const hash = createHash("sha256").update(JSON.stringify(command));
 for await (const bytes of createReadStream(input)) hash.update(bytes);
 const name = hash.digest("hex");
 
-const db = await open(folder, { strict: true });
+const db = await open(folder);
 try {
   const builds = await db.objects("builds");
   // Others that need the same build wait here, and then find it.

@@ -9,7 +9,7 @@ const stopping = new AbortController();
 // The first process of a container gets only the signals that it handles.
 for (const stop of ["SIGTERM", "SIGINT"]) process.once(stop, () => stopping.abort());
 
-const db = await open(folder, { strict: true, encoding: "text", volume: { name, lockLeaseMs: 2000 } });
+const db = await open(folder, { encoding: "text", volume: { name, lockLeaseMs: 2000 } });
 const announce = (state) => db.put(`instances/${name}`, state, { ephemeral: true });
 
 // After a long pause the others have given this instance up, and its item has ended.

@@ -4,7 +4,7 @@ import { open } from "holdfast";
 
 const [folder, interval = "60000"] = process.argv.slice(2);
 const intervalMs = Number(interval);
-const db = await open(folder, { strict: true });
+const db = await open(folder);
 console.log("standing by");
 
 // A leader that loses the lead, as after a long pause, campaigns again.

@@ -9,7 +9,7 @@ import { HoldfastStore as SessionStore } from "holdfast/express-session";
 import { createKeyv } from "holdfast/keyv";
 
 const { DATA = "./data", PORT = "3000", SECRET } = process.env;
-const db = await open(DATA, { strict: true });
+const db = await open(DATA);
 const cache = createKeyv(db);
 const mail = await db.queue("mail");
 mail.work(({ data }) => console.log(`mail to ${data.to}`), { concurrency: 4 });

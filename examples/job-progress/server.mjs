@@ -4,7 +4,7 @@ import { createServer } from "node:http";
 import { open } from "holdfast";
 
 const [folder, port = "3000"] = process.argv.slice(2);
-const db = await open(folder, { strict: true });
+const db = await open(folder);
 const kept = { ageMs: 3_600_000, count: 1000 };
 const primes = await db.queue("primes", { keepCompleted: kept, keepFailed: kept });
 

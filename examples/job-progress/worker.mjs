@@ -2,7 +2,7 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { open, UnrecoverableError } from "holdfast";
 
-const db = await open(process.argv[2], { strict: true });
+const db = await open(process.argv[2]);
 const primes = await db.queue("primes");
 
 const worker = primes.work(async (job) => {

@@ -2,7 +2,7 @@
 import { open } from "holdfast";
 
 const [folder, name, durationMs = "1000"] = process.argv.slice(2);
-const db = await open(folder, { strict: true });
+const db = await open(folder);
 const reports = await db.queue("reports");
 
 // The order and its job are stored together, or not at all.

@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { open } from "holdfast";
 
-const db = await open(process.argv[2], { strict: true });
+const db = await open(process.argv[2]);
 const reports = await db.queue("reports");
 
 reports.work(async ({ data, signal }) => {

@@ -20,7 +20,7 @@ if (cluster.isPrimary) {
     worker.once("exit", () => cluster.fork());
   });
 } else {
-  const carts = await open(folder, { strict: true });
+  const carts = await open(folder);
   createServer((request, response) => {
     answer(carts, request, response).catch((error) => {
       console.error(error);

@@ -8,7 +8,7 @@
 //   npx holdfast browse ./shop-data
 import { open } from "holdfast";
 
-const db = await open("./shop-data", { strict: true });
+const db = await open("./shop-data");
 const customers = await db.collection("customers", {
   indexes: { email: { fields: ["email"], unique: true } },
 });

@@ -5,7 +5,7 @@ import { pipeline } from "node:stream/promises";
 import { objectReference, open, parseObjectReference } from "holdfast";
 
 const [location, path] = process.argv.slice(2);
-const db = await open(location, { strict: true, encoding: "bytes" });
+const db = await open(location, { encoding: "bytes" });
 const files = await db.objects("files");
 
 const stored = await files.put(basename(path), createReadStream(path), { sha256: true });

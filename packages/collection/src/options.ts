@@ -105,8 +105,10 @@ export function deletionOptionsOf<T extends IndexRange<readonly unknown[]> | Rec
   // Checks the options of a range deletion. A bound that is undefined is refused, because a variable that is undefined
   // by mistake must not widen the deletion.
   const own = optionsOf(given, { ...checks, all: checkBoolean } as OptionChecks<T & DeletionOptions>);
-  const named = Object.entries(given ?? {}).filter(([name]) => SELECTING.has(name));
-  const [missing] = named.find(([, value]) => value === undefined) ?? [];
+  const fields = Object.entries(given ?? {});
+  const named = fields.filter(([name]) => SELECTING.has(name));
+  const [missing] =
+    fields.find(([name, value]) => value === undefined && (SELECTING.has(name) || name === "limit")) ?? [];
   if (missing !== undefined)
     throw new TypeError(
       `options.${missing} is undefined, which does not limit the deletion: pass a value, or leave the option out`,

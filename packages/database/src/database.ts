@@ -10,6 +10,8 @@ import {
   signalOf,
   type SignalOptions,
 } from "@holdfast/environment/internal";
+import { outsideBodies } from "@holdfast/volume-node/light";
+import { checkDefaultEncoding } from "./encoding-checks.ts";
 import { isLedgerName } from "./limits/ledger-name.ts";
 import type { QueueOptions } from "./queue/options.ts";
 import { openQueue, type Queue } from "./queue/queue.ts";
@@ -23,10 +25,9 @@ import { HandleEvents } from "./handle-events.ts";
 import { Items } from "./items.ts";
 import { DatabaseLocks, type LeadOptions, type TakeLockOptions } from "./locks.ts";
 import { MEMORY } from "./location.ts";
-import { outsideBodies } from "./mistakes/watched-bodies.ts";
 import { type Objects, type ObjectsOptions, openObjects } from "./objects.ts";
 import { MAIN, openItems } from "./open-dataset.ts";
-import { ITEMS_OPTIONS, type ItemsOptions } from "./options.ts";
+import { ITEMS_OPTIONS, type ItemsOptions, type ValueEncoding } from "./options.ts";
 import { CallLine } from "./order/call-line.ts";
 import type { ReplacingOptions } from "./replacing.ts";
 import type { Scope } from "./scope.ts";
@@ -40,7 +41,8 @@ export type DatabaseListener<Event extends keyof DatabaseEvents> = (...facts: Da
 /** An open database. If its process is paused, calls are delayed but do not fail. */
 export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
   readonly #scope: Scope;
-  readonly #checks: ItemsParts<T>["checks"];
+  /** The option `encoding` of `open`. */
+  readonly #encoding: ValueEncoding<unknown> | undefined;
   readonly #locks: DatabaseLocks;
   readonly #events: HandleEvents;
 
@@ -66,10 +68,10 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
   }
 
   /** @internal */
-  constructor(parts: ItemsParts<T>) {
+  constructor(parts: ItemsParts<T>, encoding: ValueEncoding<T> | undefined) {
     super(MAIN, parts, new CallReporter(parts.scope.shared, { collection: MAIN }));
     this.#scope = parts.scope;
-    this.#checks = parts.checks;
+    this.#encoding = encoding;
     this.#locks = new DatabaseLocks(this.#scope);
     this.#events = new HandleEvents(this.#scope);
   }
@@ -81,7 +83,7 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
   async dataset<Value>(name: string, options?: ItemsOptions<Value>): Promise<Items<Value>> {
     checkText("name", name);
     const own = optionsOf<ItemsOptions<Value>>(options, ITEMS_OPTIONS);
-    if (own.encoding === undefined) this.#checks?.defaultEncoding(Database.prototype);
+    if (own.encoding === undefined) checkDefaultEncoding(this.#encoding);
     const parts = await openItems(this.#scope, name, { durability: this.durability, ...own });
     return new Items(name, parts, new CallReporter(this.#scope.shared, { collection: name }));
   }

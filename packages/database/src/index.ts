@@ -17,7 +17,6 @@ export type {
   CountOptions,
   DurabilityOptions,
   ExpiringCountOptions,
-  IndependenceOptions,
   ItemLifetimeOptions,
   ItemsOptions,
   KeyRangeOptions,

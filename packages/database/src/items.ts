@@ -44,7 +44,6 @@ import { scanOrRefusal, streamOfCall } from "./calls/call-errors.ts";
 import { type CallReporter, type Counting, reportCalls } from "./calls/call-reporter.ts";
 import { withinCall } from "./calls/within-call.ts";
 import { lastingWatch } from "./lasting-watch.ts";
-import type { CheckedCall } from "./mistakes/call-checks.ts";
 import {
   COUNT_OPTIONS,
   SET_OPTIONS,
@@ -142,7 +141,7 @@ export class Items<T = unknown> {
     // by a tenth.
     let value: MaybePromise<T | undefined>;
     try {
-      this.#parts.checks?.plain(Items.prototype, "get");
+      this.#parts.checks?.plain("get");
       keyOf(key);
       const signal = signalOf(options);
       const decode = (lent: Uint8Array | undefined): T | undefined => decodeLent(this.#codec, key, lent);
@@ -206,9 +205,8 @@ export class Items<T = unknown> {
 
   /** Applies all changes atomically. A change without the field `value` deletes its key. */
   batch(changes: readonly ItemChange<T>[], options?: SignalOptions): Promise<void> {
-    return this.#call("batch", "write", undefined, () => {
+    return this.#call("batch", "write", changes, () => {
       const own = changesOf(changes);
-      for (const change of changes) this.#parts.checks?.given(Items.prototype, "batch", change);
       const encoded = own.map(({ key, value, expiresMs, expiresAtMs, ephemeral }) => {
         const bytes = this.#given(value);
         return {
@@ -410,14 +408,14 @@ export class Items<T = unknown> {
 
   /** Reports a call to metrics and traces, and first checks it for mistakes. What `work` throws becomes a rejection. */
   #call<R>(
-    name: CheckedCall,
+    name: keyof Items & string,
     counting: Counting,
     options: object | undefined,
     work: () => MaybePromise<R>,
   ): Promise<R> {
     const begin = (): Promise<R> =>
       settling(() => {
-        this.#parts.checks?.plain(Items.prototype, name, options);
+        this.#parts.checks?.plain(name, options);
         return work();
       });
     return this.#reporter?.run(name, counting, begin) ?? begin();
@@ -429,7 +427,7 @@ export class Items<T = unknown> {
     itemOf: (entry: Entry) => R,
   ): AsyncGenerator<R, void, void> {
     return scanOrRefusal(() => {
-      this.#parts.checks?.plain(Items.prototype, name, options);
+      this.#parts.checks?.plain(name, options);
       return this.#runner.scan(name, rangeOf(options), itemOf);
     });
   }

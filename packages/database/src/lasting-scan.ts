@@ -12,8 +12,8 @@ import {
 } from "@holdfast/item-store/internal";
 import type { Lasting } from "@holdfast/volume-node/light";
 import { errorOfCall } from "./calls/call-errors.ts";
+import { callersOf } from "./calls/caller.ts";
 import { steps } from "./dropped.ts";
-import { callersOf } from "./mistakes/mistake.ts";
 import { type CallLine, type ReadTurn, readyUnlessAborted } from "./order/call-line.ts";
 import { type KeyBounds, overlaps } from "./order/extents.ts";
 import { pagesOfReader } from "./resting-scan.ts";

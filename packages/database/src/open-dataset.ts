@@ -15,10 +15,11 @@ import {
 } from "@holdfast/item-store/internal";
 import { unlessCode } from "@holdfast/platform-node/internal";
 import type { Volume } from "@holdfast/volume-node";
+import { CallChecks } from "@holdfast/volume-node/light";
+import { encodingCheck } from "./encoding-checks.ts";
 import { isLedgerName } from "./limits/ledger-name.ts";
 import { limitRequestOf, openLimit } from "./limits/open-limit.ts";
 import { encodingRecorder } from "./encoding-record.ts";
-import { CallChecks } from "./mistakes/call-checks.ts";
 import { encodingOf, type ItemsOptions } from "./options.ts";
 import { CallLine } from "./order/call-line.ts";
 import type { Scope } from "./scope.ts";
@@ -44,11 +45,19 @@ export async function openItems<T>(
     const limit = scope.isReadOnly
       ? undefined
       : await openLimit({ name, parts, openParts }, request, options.signal);
+    const { bodies, encoded } = scope.shared;
     return {
       ...parts,
       encoding: encodingOf(options.encoding),
       limit,
-      checks: new CallChecks(scope, parts.identity.id, options),
+      checks: new CallChecks(
+        { bodies, clock: scope.shared },
+        {
+          of: "dataset",
+          independent: options.independent,
+          inEncoding: encodingCheck(options.encoding, { id: parts.identity.id, encoded }),
+        },
+      ),
       onDecodedUse: encodingRecorder(parts, options.encoding),
     };
   });

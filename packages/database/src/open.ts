@@ -27,7 +27,7 @@ const ATTEMPTS_MAX = 2;
  *
  * @param location - A folder, a volume's path or URL, or ":memory:" for a database that is private to the handle.
  * @example
- * const db = await open("./data", { strict: true });
+ * const db = await open("./data");
  * await db.put("user/ada", { born: 1815 });
  * @throws {@link LocationError} when the folder cannot be used; {@link VolumeError} for a file that is not a volume.
  */
@@ -96,7 +96,7 @@ async function openFound<T>(
 ): Promise<Database<T> | undefined> {
   const { readOnly = false, signal, maxSizeBytes, volume: member } = options;
   const shared = SharedVolume.take(found, { member, maxSizeBytes, readOnly });
-  const scope = new Scope(shared, { readOnly, strict: options.strict });
+  const scope = new Scope(shared, { readOnly });
   try {
     if (found.grows && !readOnly && maxSizeBytes !== undefined)
       await recordCap(capPathOf(found.url), await shared.capacityBytes());
@@ -112,7 +112,7 @@ async function openFound<T>(
     if (mayBeOutdated && (await leaveIfOutdated(scope, { found, backup: continuous, renewal, signal })))
       return undefined;
     shared.isServing = true;
-    return new Database(main);
+    return new Database(main, options.encoding);
   } catch (error) {
     // Opening has failed, and that error is thrown. An error from this cleanup would be less useful, and is ignored.
     await Promise.allSettled([scope.close({})]);

@@ -21,7 +21,7 @@ import {
   wrongType,
 } from "@holdfast/environment/internal";
 import { type Codec, codecOf, type Durability, parseJson } from "@holdfast/item-store/internal";
-import type { OpenVolumeOptions } from "@holdfast/volume-node";
+import type { IndependenceOptions, OpenVolumeOptions } from "@holdfast/volume-node";
 import { FIRST_SIZE_BYTES } from "@holdfast/volume-node/light";
 import type { ContinuousBackupOptions } from "./backup-option.ts";
 import { type StoreRange, storeRangeOf } from "./key-bounds.ts";
@@ -41,15 +41,6 @@ export interface DurabilityOptions {
    * processes, but a loss of power may take about the last second. The default is that of the database's handle, and "strict" for `open`.
    */
   readonly durability?: Durability | undefined;
-}
-
-/** Whether a handle may be used from within transactions that it takes no part in. */
-export interface IndependenceOptions {
-  /**
-   * If true, the function of a transaction may call this handle, as it calls a store of sessions or a log. Such a call is not reported as a
-   * mistake. It takes effect at once, is repeated with the function, and stays if the transaction fails. Other handles do not inherit it.
-   */
-  readonly independent?: boolean | undefined;
 }
 
 /** How to open a dataset. */
@@ -82,10 +73,7 @@ export interface OpenOptions<T = unknown> extends ItemsOptions<T> {
    * It needs no write permission while no other process has the database open.
    */
   readonly readOnly?: boolean | undefined;
-  /**
-   * If true, a likely mistake fails with a `TypeError` before it has any effect, such as a write that bypasses its transaction.
-   * By default it causes one warning. The datasets and queues of the handle inherit this option.
-   */
+  /** Has no effect: every handle refuses mistakes. */
   readonly strict?: boolean | undefined;
   /** Returns the time in milliseconds since 1970; only for tests on ":memory:". The default is `Date.now`, so fake timers work. */
   readonly clock?: (() => number) | undefined;

@@ -144,7 +144,7 @@ export class PastItems<T = unknown> {
   page<_ extends T = T>(options: PageOptions): Promise<EncodedEntry<T>[]>;
   async page(options: PageOptions): Promise<EncodedEntry<T>[]> {
     const { scope, encoding, checks } = this.#parts;
-    checks?.given(PastItems.prototype, "page", options);
+    checks?.given("page", options);
     const pages = lastingPastScan(this.#past, pageRangeOf(options));
     return await scope.call(() => collect(pages, (entry) => decodeEntry(encoding, entry)));
   }
@@ -156,7 +156,7 @@ export class PastItems<T = unknown> {
 
   /** The number of items that a scan would find. */
   async count(options?: KeyRangeOptions): Promise<number> {
-    this.#parts.checks?.given(PastItems.prototype, "count", options);
+    this.#parts.checks?.given("count", options);
     const range = rangeOf(options);
     return await this.#read((past) => past.count(range), range.signal);
   }
@@ -171,7 +171,7 @@ export class PastItems<T = unknown> {
     itemOf: (entry: Entry) => R,
   ): AsyncGenerator<R, void, void> {
     const items = scanOrRefusal(() => {
-      this.#parts.checks?.given(PastItems.prototype, name, options);
+      this.#parts.checks?.given(name, options);
       return itemsOf(lastingPastScan(this.#past, rangeOf(options), this.#parts.scope), itemOf);
     });
     return this.#reporter?.steps(name, items) ?? items;

@@ -24,8 +24,6 @@ export type LeaderStopper = (impatience: AbortSignal) => Promise<void>;
 export class Scope implements Caller {
   readonly shared: SharedVolume;
   readonly isReadOnly: boolean;
-  /** True if mistakes are refused. Otherwise they cause warnings. */
-  readonly isStrict: boolean;
   readonly #leaders: Set<LeaderStopper> = new Set();
   readonly #watches: Set<Closer> = new Set();
   readonly #holdings: Set<Closer> = new Set();
@@ -39,13 +37,9 @@ export class Scope implements Caller {
   #drained: Deferred<void> | undefined;
   #closing: Promise<void> | undefined;
 
-  constructor(
-    shared: SharedVolume,
-    { readOnly = false, strict = false }: Partial<Record<"readOnly" | "strict", boolean | undefined>> = {},
-  ) {
+  constructor(shared: SharedVolume, { readOnly = false }: { readonly readOnly?: boolean } = {}) {
     this.shared = shared;
     this.isReadOnly = readOnly;
-    this.isStrict = strict;
   }
 
   /** True once `close` was called. */
@@ -61,7 +55,7 @@ export class Scope implements Caller {
   /** The scope for the later steps of pending calls. It closes only when `close` no longer waits for them. */
   get steps(): Scope {
     if (this.#steps !== undefined) return this.#steps;
-    const steps = new Scope(this.shared, { readOnly: this.isReadOnly, strict: this.isStrict });
+    const steps = new Scope(this.shared, { readOnly: this.isReadOnly });
     return (this.#steps = steps.#steps = steps);
   }
 

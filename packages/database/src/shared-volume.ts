@@ -18,7 +18,13 @@ import {
   ServerThread,
   type TelemetryApi,
 } from "@holdfast/volume-node/internal";
-import { type Lasting, LastingVolume, type OpeningPlan, type Work } from "@holdfast/volume-node/light";
+import {
+  type Lasting,
+  LastingVolume,
+  type OpeningPlan,
+  WatchedBodies,
+  type Work,
+} from "@holdfast/volume-node/light";
 import type { Instruments } from "./calls/call-reporter.ts";
 import { ExitWatch } from "./exit.ts";
 import { flushForOthers, flushIfMember } from "./flush.ts";
@@ -59,6 +65,10 @@ export class SharedVolume implements Instruments {
   readonly receipts: Receipts = new Receipts();
   /** The order of all calls of this thread on the location, also under another membership. */
   readonly line: CallLine;
+  /** The running functions of this thread's transactions. */
+  readonly bodies: WatchedBodies = new WatchedBodies();
+  /** The ids of the datasets that this thread has written in an encoding which JSON would misread. */
+  readonly encoded: Set<bigint> = new Set();
   /** True once `open` has given a program a handle. */
   isServing = false;
   /** The pending calls of all handles. */

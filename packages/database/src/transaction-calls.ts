@@ -19,7 +19,6 @@ import {
   userKeyBytes,
 } from "@holdfast/item-store/internal";
 import { keyOf, keysOf, timedOptionsOf } from "./arguments.ts";
-import type { CheckedCall } from "./mistakes/call-checks.ts";
 import { COUNT_OPTIONS, SET_OPTIONS, type KeyRangeOptions, pageRangeOf, rangeOf } from "./options.ts";
 import type { CallKeys } from "./order/call-line.ts";
 import type { ItemsParts, Transaction } from "./transaction-types.ts";
@@ -143,8 +142,8 @@ export class TransactionCalls<T> implements Transaction<T> {
     );
   }
 
-  #enter(call: CheckedCall, keys: CallKeys, access: KeyAccess, options?: object): void {
-    this.#run.checks?.given(this, call, options);
+  #enter(call: keyof Transaction, keys: CallKeys, access: KeyAccess, options?: object): void {
+    this.#run.checks?.given(call, options);
     this.#run.touch(keys, access);
   }
 }

@@ -8,9 +8,8 @@ import type {
   EncodedEntry,
   ItemLifetime,
 } from "@holdfast/item-store/internal";
-import type { Lasting } from "@holdfast/volume-node/light";
+import { type CallChecks, type Lasting } from "@holdfast/volume-node/light";
 import type { LaterWork } from "./later-work.ts";
-import type { CallChecks } from "./mistakes/call-checks.ts";
 import type { CountOptions, KeyRangeOptions, PageOptions, SetOptions, WhenFull } from "./options.ts";
 import type { CallLine } from "./order/call-line.ts";
 import type { Scope } from "./scope.ts";

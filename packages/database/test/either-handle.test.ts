@@ -4,7 +4,7 @@ import type { Database, Items, ItemsHandle, PastItems, Transaction } from "../sr
 import { JoinedFunctions } from "../src/joined-functions.ts";
 import { all, openHere } from "./stage.ts";
 
-const strict = (): Promise<Database<number>> => openHere<number>(":memory:", { strict: true });
+const newDatabase = (): Promise<Database<number>> => openHere<number>(":memory:");
 
 const charge = (handle: ItemsHandle<number>): Promise<void> =>
   handle.transaction(async (tx) => {
@@ -23,7 +23,7 @@ test("one type takes a database, a dataset or a transaction", () => {
 });
 
 test("ten purchases at once are charged ten times", async () => {
-  const db = await strict();
+  const db = await newDatabase();
   const buy = () => db.transaction((tx) => tx.increment("sold").then(() => charge(tx)));
 
   await Promise.all(Array.from({ length: 10 }, buy));
@@ -42,7 +42,7 @@ test.each<[string, (tx: Transaction<number>) => unknown]>([
     (tx) => tx.transaction((one) => one.transaction((two) => charge(two).then(() => charge(tx)))),
   ],
 ])("helpers that join %s lose no update", async (_name, chargeTwice) => {
-  const db = await strict();
+  const db = await newDatabase();
 
   await db.transaction(chargeTwice);
 
@@ -50,7 +50,7 @@ test.each<[string, (tx: Transaction<number>) => unknown]>([
 });
 
 test("half of a helper does not commit, and an error before its first write may be caught", async () => {
-  const db = await strict();
+  const db = await newDatabase();
   const mail = await db.queue("mail");
   const buy = (begin: (tx: Transaction<number>) => unknown) =>
     db.transaction(async (tx) => {
@@ -81,7 +81,7 @@ test("a helper that waits for itself behind a callback fails instead of hanging"
 });
 
 test("an ended transaction cannot be joined", async () => {
-  await expect(charge(await (await strict()).transaction((tx) => tx))).rejects.toThrow("has ended");
+  await expect(charge(await (await newDatabase()).transaction((tx) => tx))).rejects.toThrow("has ended");
 });
 
 test("keys decodes no value", async () => {

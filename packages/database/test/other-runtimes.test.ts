@@ -25,6 +25,30 @@ test.for([BUN, ["deno", "eval", "--no-lock"]])(
   },
 );
 
+test.for([BUN, ["deno", "eval", "--no-lock"]])(
+  "under %s a write beside the transaction is refused after an await, and a concurrent request is not",
+  async (command, { skip }) => {
+    skipWithout(command[0] ?? "", skip);
+    const text = `const db = await open(":memory:"), pause = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
+      const request = pause(5).then(() => db.put("request", 1));
+      const code = await db.transaction(async (tx) => {
+        await tx.get("alan");
+        await request;
+        await db.increment("ada", -30);
+      }).catch((error) => error.code);
+      await db.put("later", 1);
+      console.log(JSON.stringify([code, ...(await db.page({ limit: 9 })).map(({ key }) => key)]));
+      await db.close();`;
+
+    const program = new Program(await newFolder(), text, { command, env });
+
+    expect([await program.line(), await program.exit()]).toEqual([
+      '["mistake.transaction","later","request"]',
+      0,
+    ]);
+  },
+);
+
 test("writing on Bun does not stall the program each second by a walk of its heap", async ({ skip }) => {
   skipWithout("bun", skip);
   const before = `const v8 = process.getBuiltinModule("node:v8"), { getHeapStatistics } = v8;

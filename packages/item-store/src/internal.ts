@@ -154,3 +154,7 @@ export {
 } from "./keys/collection-mark.ts";
 export { DecodedWatcher } from "./watch/decoded-watcher.ts";
 export { sparedBlocksMax } from "./scans/spared-segments.ts";
+export { mistakeInCounting } from "./mistakes/counting.ts";
+export { mistakeInDuration, mistakeInLifetime } from "./mistakes/lifetimes.ts";
+export { type Mistake, refusalOf } from "./mistakes/mistake.ts";
+export { type GivenRange, mistakeInRange } from "./mistakes/ranges.ts";

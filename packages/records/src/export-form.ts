@@ -4,7 +4,7 @@
 export const DESCRIPTION_FIELD = "holdfast:collection";
 
 /**
- * A dummy item in the export of an empty collection, so that a line exists to carry the collection's indexes and
+ * A dummy item in an export without records, so that a line exists to carry the next id, and a collection's indexes and
  * migrations. An importer that does not know it sees an item that expired long ago.
  */
 export const PLACEHOLDER: { readonly key: string; readonly value: string; readonly expiresAtMs: number } = {

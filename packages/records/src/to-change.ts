@@ -1,5 +1,7 @@
 /* Converts a record to an item. Values other than strings are stored as written. */
 import { HoldfastError, utf8 } from "@holdfast/environment";
+import { wallClockMs } from "@holdfast/environment/real-time";
+import { mistakeInLifetime } from "@holdfast/item-store/internal";
 import { checkItem } from "@holdfast/remote/internal";
 import { isEncoded, UsageError } from "@holdfast/text";
 import type { ColumnTypes, Typed } from "./column-types.ts";
@@ -86,8 +88,9 @@ export function descriptionIn(record: SourceRecord): string | undefined {
   return textOfField(fieldsIn(record), DESCRIPTION_FIELD, record.where);
 }
 
-/** True for the line that stands for no record in the export of an empty collection. */
+/** True for the line that stands for no record in an export without records. */
 export function isPlaceholder(record: SourceRecord): boolean {
+  if (!record.text.includes(PLACEHOLDER.key)) return false;
   const fields = fieldsIn(record);
   return Object.entries(PLACEHOLDER).every(([name, value]) =>
     fields.some((field) => field.name === name && field.text === JSON.stringify(value)),
@@ -188,8 +191,11 @@ function lifetimeOf(
 ): Pick<ImportedChange, "expiresAtMs"> | undefined {
   if (json === undefined || json === "null" || json === '""') return undefined;
   const expiresAtMs = Number(/^"?(\d+)"?$/.exec(json)?.[1]);
-  if (!Number.isNaN(new Date(expiresAtMs).getTime())) return { expiresAtMs };
-  throw new UsageError(`${where}: its "expiresAtMs" is not a whole number of milliseconds since 1970`);
+  if (Number.isNaN(new Date(expiresAtMs).getTime()))
+    throw new UsageError(`${where}: its "expiresAtMs" is not a whole number of milliseconds since 1970`);
+  const mistake = mistakeInLifetime({ expiresAtMs }, { wallMs: wallClockMs });
+  if (mistake !== undefined) throw new UsageError(`${where} ${mistake.text}`);
+  return { expiresAtMs };
 }
 
 /** The key in a record's field. A number is taken as it is written, so 1.10 differs from 1.1, and a long number is not rounded. */

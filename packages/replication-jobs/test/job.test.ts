@@ -40,7 +40,10 @@ test.each([
 test.each([
   [{ source: "tank" }, 'source: "tank" does not exist, and is not a side of a replication'],
   [{ target: "zfs:tank" }, "target: it is the source: choose another place"],
-  [{ every: "10" }, 'every: "10" is not a duration of at least 1 s: write 90s, 10m, 2h or 1d'],
+  [
+    { every: "10" },
+    'every: "10" is not a duration of at least 1 s and at most ten years: write 90s, 10m, 2h or 1d',
+  ],
   [{ rate: "fast" }, 'rate: "fast" is not a size'],
   [{ rate: "1K" }, "rate: it must be at least 4K"],
   [{ concurrency: 0 }, "concurrency: it must be a number from 1 to 64"],

@@ -24,7 +24,9 @@ export function parseDuration(text: string): number {
   );
   const isWhole = parts.reduce((length, [part]) => length + part.length, 0) === text.length;
   if (!isWhole || !(ms >= 1000 && ms <= DURATION_MAX_MS))
-    throw new UsageError(`"${text}" is not a duration of at least 1 s: write 90s, 10m, 2h or 1d`);
+    throw new UsageError(
+      `"${text}" is not a duration of at least 1 s and at most ten years: write 90s, 10m, 2h or 1d`,
+    );
   return ms;
 }
 

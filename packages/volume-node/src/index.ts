@@ -18,3 +18,5 @@ export type { RepairOptions, RepairReport } from "./repairing/repair-types.ts";
 export { restoreVolume, type RestoreVolumeOptions, verifyBackup } from "./restore-volume.ts";
 export { Volume } from "./volume.ts";
 export type { VolumeBackupOptions } from "./checked-backup.ts";
+export type { IndependenceOptions } from "./mistakes/call-checks.ts";
+export type { DatasetOptions } from "./mistakes/volume-checks.ts";

@@ -15,3 +15,4 @@ export { type MomentOutline, restoreVolumeBy } from "./restore-volume.ts";
 export { flushBackup } from "./flush-backup.ts";
 export { InUseError } from "./files/in-use-error.ts";
 export { findUnseenUser } from "./files/volume-users.ts";
+export { openUnchecked } from "./open-volume.ts";

@@ -102,3 +102,7 @@ export { watchPorts } from "./watch-ports.ts";
 export { isUnfinishedCopy } from "./monitoring/unfinished-copy.ts";
 export { memoryBudget } from "./memory/budget.ts";
 export { ReopeningError } from "./lasting/errors.ts";
+export { arrivesTwice } from "./mistakes/bypasses.ts";
+export { CallChecks, type Surroundings } from "./mistakes/call-checks.ts";
+export { datasetOptionsOf, VolumeChecks } from "./mistakes/volume-checks.ts";
+export { outsideBodies, WatchedBodies } from "./mistakes/watched-bodies.ts";

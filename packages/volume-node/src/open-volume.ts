@@ -4,7 +4,7 @@ import { attempt } from "./opening/attempt.ts";
 import { type OpenVolumeOptions, VOLUME_OPTIONS } from "./opening/options.ts";
 import { Opening, type OpeningPlan, type Remedy } from "./opening/plan.ts";
 import { TermsRemedy } from "./opening/remedies/renew-terms.ts";
-import type { Volume } from "./volume.ts";
+import { checkMistakes, type Volume } from "./volume.ts";
 
 export type { OpenVolumeOptions };
 
@@ -24,6 +24,13 @@ export type { OpenVolumeOptions };
  * invalid argument.
  */
 export async function openVolume(url: string, given?: OpenVolumeOptions): Promise<Volume> {
+  const volume = await openUnchecked(url, given);
+  checkMistakes(volume);
+  return volume;
+}
+
+/** Like {@link openVolume}, for Holdfast's own use: the volume does not check its calls for the mistakes of programs. */
+export async function openUnchecked(url: string, given?: OpenVolumeOptions): Promise<Volume> {
   checkText("url", url);
   return await openByPlan(url, given, {});
 }

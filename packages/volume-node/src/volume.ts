@@ -50,6 +50,7 @@ import {
 import { checkedBackup, type VolumeBackupOptions } from "./checked-backup.ts";
 import { checkOpenDevice } from "./checking/check-volume.ts";
 import { GROW_OPTIONS, type GrowOptions, type GrowReport } from "./growing/grow-options.ts";
+import { type DatasetOptions, datasetOptionsOf, VolumeChecks } from "./mistakes/volume-checks.ts";
 import { Monitor } from "./monitoring/monitor.ts";
 import type { Overview } from "./monitoring/overview.ts";
 import type { RepairOptions, RepairReport } from "./repairing/repair-types.ts";
@@ -72,6 +73,9 @@ export let labelOf: (volume: Volume) => string;
 /** The parts of a member that a continuous backup needs. It is not a method, because they are internal. */
 export let backupPartsOf: (volume: Volume) => ReturnType<Member["backupParts"]>;
 
+/** Makes a volume refuse mistakes, before a program gets it. The volumes that Holdfast uses itself have no such checks. */
+export let checkMistakes: (volume: Volume) => void;
+
 /** An open volume. */
 export class Volume implements AsyncDisposable {
   readonly #member: MemberCalls;
@@ -83,6 +87,7 @@ export class Volume implements AsyncDisposable {
    * stays plain, so it is not looked up again.
    */
   #isMainPlain = false;
+  #checks: VolumeChecks | undefined;
   #monitor: Monitor | undefined;
   #closing: Promise<void> | undefined;
 
@@ -136,16 +141,19 @@ export class Volume implements AsyncDisposable {
    *
    * @throws {@link DatasetError} `ERR_HOLDFAST_DATASET_UNKNOWN`
    */
-  async dataset(name?: string, options?: SignalOptions): Promise<Dataset> {
-    const dataset = await this.#member.dataset(name, options);
-    if (dataset.name !== MAIN_DATASET_NAME) return dataset;
-    this.#isMainPlain ||= !isCollection(await dataset.info(options));
-    return this.#isMainPlain ? dataset : asCollection(dataset);
+  async dataset(name?: string, options?: DatasetOptions): Promise<Dataset> {
+    const { independent, signal } = datasetOptionsOf(options);
+    const found = await this.#member.dataset(name, { signal });
+    const isMain = found.name === MAIN_DATASET_NAME;
+    if (isMain) this.#isMainPlain ||= !isCollection(await found.info({ signal }));
+    const dataset = isMain && !this.#isMainPlain ? asCollection(found) : found;
+    return this.#checks?.dataset(dataset, { independent }) ?? dataset;
   }
 
   /** Creates a dataset. @throws {@link DatasetError} `ERR_HOLDFAST_DATASET_EXISTS` */
-  createDataset(name: string, options?: CreateDatasetOptions): Promise<Dataset> {
-    return this.#member.createDataset(name, options);
+  async createDataset(name: string, options?: CreateDatasetOptions): Promise<Dataset> {
+    const dataset = await this.#member.createDataset(name, options);
+    return this.#checks?.dataset(dataset) ?? dataset;
   }
 
   /** The datasets with their properties, each directly before those below it. @throws {@link DatasetError} when `under` is unknown. */
@@ -159,6 +167,7 @@ export class Volume implements AsyncDisposable {
   }
 
   static {
+    checkMistakes = (volume) => void (volume.#checks = new VolumeChecks());
     labelOf = (volume) => volume.#member.label;
     meterOf = (volume) => volume.#joined().monitoring.meter;
     noteRelaxed = (volume) => volume.#joined().monitoring.noteRelaxed();
@@ -186,7 +195,10 @@ export class Volume implements AsyncDisposable {
 
   /** Like {@link Dataset.transaction}, over several datasets: `transaction.in(dataset)` reads and writes in one of them. */
   transaction<T>(run: (transaction: VolumeTransaction) => Promise<T>, options?: SignalOptions): Promise<T> {
-    return this.#member.transaction(run, options);
+    const checks = this.#checks;
+    if (checks === undefined) return this.#member.transaction(run, options);
+    const body = checks.watched(run, (transaction) => checks.across(transaction));
+    return checks.call("transaction", undefined, () => this.#member.transaction(body, options));
   }
 
   /** Applies changes to several datasets atomically. */
@@ -197,7 +209,8 @@ export class Volume implements AsyncDisposable {
     options?: SignalOptions,
   ): Promise<void>;
   batch(changes: readonly AnyChange[], options?: SignalOptions): Promise<void> {
-    return this.#member.batch(changes, options);
+    const write = (): Promise<void> => this.#member.batch(changes, options);
+    return this.#checks?.call("batch", changes, write) ?? write();
   }
 
   /** Names of all datasets, in order. */
@@ -263,7 +276,9 @@ export class Volume implements AsyncDisposable {
    * @throws {@link TransportError} when this process cannot listen there.
    */
   async serveClients(options: ServeClientsOptions): Promise<ClientService> {
-    return await startClientService({ volume: this, member: this.#joined() }, options);
+    // A client checks its own calls for mistakes. The member continues its scans, and must not judge those ranges.
+    const volume = Object.assign(new Volume(this.#member, this.#device), { overview: () => this.overview() });
+    return await startClientService({ volume, member: this.#joined() }, options);
   }
 
   /** The volume, or a dataset with those below it, as a side for `replicate` of `@holdfast/replication`. */

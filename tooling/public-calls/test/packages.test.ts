@@ -433,12 +433,13 @@ describe("item-store", async () => {
     calls,
     `
     PagedWatcher hasEndedAtSignal logKey parsePosition CallMeter addTallies byCallKind callsIn tallyBetween
-    Catalog Dataset refuseForeignBounds refuseMisnamedValue EntryBuilder ItemTable ItemsAtRest Journal LockRanges ReadCache TableCursor datasetOf
+    Catalog Dataset checkChangeFields mistakeInCounting mistakeInDuration mistakeInLifetime mistakeInRange refusalOf
+    EntryBuilder ItemTable ItemsAtRest Journal LockRanges ReadCache TableCursor datasetOf
     entryItemsBytesMax entrySizeBlocks halfOfEpoch hasUserKey lostItemsOf lostItemsText shownKey itemSizeBytes lockRangeOf partHas partLockName partOfLock
     keysOfSpan leadingKeys placeOfLock
     createOptionsOf deletedRangeOf itemRangeOf scanOptionsOf planOf checkStoredLength isWaiting itemsOf ownEntryOf pagesOf
     changeInBytes isPlaceIn openCursor partOfView partSignalOf putOptionsOf readWith snapshotView isEntryWritten skipIds
-    EncodedDataset checkLifetime refuseMisnamedLifetime storedValueOf userValueOf writeOptionsOf
+    EncodedDataset checkLifetime storedValueOf userValueOf writeOptionsOf
     ItemCatalog checkDatasetName datasetOfItemLock deleteRemains gateLockOf isDatasetName itemLockOf writeBanOf
     isShortOfSpace parseJournalHalf replayJournal salvageJournal verifyJournal visitItems writeSegments CacheBudget CachePool onBorrowing PastItems unknownBase
     begun checkIdCount checkPromotion checkSnapshotDatasets ownOptions ownStrictOptions propertiesOf wantedBase wantedSnapshot
@@ -449,7 +450,7 @@ describe("item-store", async () => {
     areSnapshotsAllowed isTemporarySnapshot temporarySnapshotName
     Expectation expectationOf hasHiddenFields isPlain isThenable jsonOf kindOf parseJson placeOf warnOfLoss
     checkStep incrementTogether callProcedure mayWrite procedureItemsOf slowdownOf textReadsOf
-    plausibleKeysOf openEntry cutsOfEntry keysOfRun runOf familyNameOf familyOf isDeletionType isPermanent shippedBytes isShippable isFolderBatch
+    plausibleKeysOf openEntry cutsOfEntry keysOfRun runOf familyNameOf familyOf isPermanent shippedBytes isShippable isFolderBatch
     Shortage hullOf keyName hasUserKeyAt userKeyAt userKeyLength
     isCopySnapshot isUnreadableJournal DecodedWatcher isCollection takeMoment
     asCollection collectionRefusal namesMark sparedBlocksMax

@@ -8,9 +8,9 @@
  */
 import { unlessCode } from "@holdfast/platform-node/internal";
 import { ClosedError } from "@holdfast/volume";
+import { outsideBodies } from "@holdfast/volume-node/light";
 import type { Database } from "../database.ts";
 import type { Items } from "../items.ts";
-import { outsideBodies } from "../mistakes/watched-bodies.ts";
 import { open } from "../open.ts";
 import { isLocation, mayBeSame, type Source } from "./source.ts";
 
@@ -121,9 +121,8 @@ export class OwnItems<T> {
     const db = await (isLocation(source) ? open(source) : source);
     try {
       const items = await outsideBodies(() => this.#home.open(db));
-      // The adapter's calls skip the checks for programming mistakes. A handle from an earlier release of this package
-      // has neither those checks nor `unchecked`.
-      this.#items = typeof items.unchecked === "function" ? items.unchecked() : items;
+      // The adapter's calls skip the checks for programming mistakes.
+      this.#items = items.unchecked();
       return { db, items: this.#items };
     } catch (error) {
       // Opening has failed, and that error is thrown. An error from this cleanup would be less useful, and is ignored.

@@ -11,13 +11,13 @@ import {
   isRangeError,
   isTypeError,
 } from "@holdfast/environment/internal";
+import { arrivesTwice } from "@holdfast/volume-node/light";
 
 /** The original message and stack of each error that has been annotated. */
 const originals: WeakMap<Error, { readonly message: string; readonly stack: string }> = new WeakMap();
 
 const thrownByProgram: WeakSet<Error> = new WeakSet();
 const optional: WeakSet<Promise<unknown>> = new WeakSet();
-const arrivingTwice: WeakSet<Error> = new WeakSet();
 
 /**
  * Matches the internal step in a cancellation message, such as "the commit", so that the call's name can replace it. A
@@ -37,23 +37,13 @@ export function optionalToAwait<R>(promise: Promise<R>): Promise<R> {
   return promise;
 }
 
-/**
- * Marks an error that also fails the surrounding transaction. The program therefore need not await the call that
- * rejects with this error.
- */
-export function noteArrivesTwice<E extends Error>(error: E): E {
-  arrivingTwice.add(error);
-  return error;
-}
-
 /** Returns a promise that settles like `inner`, but whose error is annotated with this call. */
 export function outcomeOfCall<R>(call: string, inner: Promise<R>): Promise<R> {
   const outer: Promise<R> = inner.catch((error: unknown) => {
     const own = errorOfCall(call, error);
     // If the program need not await this call, its rejection is marked as handled. That is done only now, because V8
     // builds an async stack only for a promise with a single handler.
-    if (optional.has(inner) || (isError(error) && arrivingTwice.delete(error)))
-      void Promise.allSettled([outer]);
+    if (optional.has(inner) || arrivesTwice(error)) void Promise.allSettled([outer]);
     throw own;
   });
   return outer;

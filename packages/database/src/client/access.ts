@@ -20,7 +20,7 @@ import type { TransactionPart } from "@holdfast/item-store";
 import type { RemoteDataset } from "@holdfast/remote";
 import { fixedAccess, joinedAccess } from "../collection/access.ts";
 import { readsOver, storeOver, writesOver } from "../collection/called-store.ts";
-import type { CollectionCalls } from "../collection/calls.ts";
+import { type Boundary, plainCalls } from "../collection/calls.ts";
 import type { LaterWork } from "../later-work.ts";
 import { type CallLine, WriteLanes } from "../order/call-line.ts";
 import { withRepairs } from "../remedies.ts";
@@ -28,11 +28,10 @@ import { maySplit } from "../writes.ts";
 import { readAhead } from "./read-ahead.ts";
 
 /** An open collection of a client. */
-export interface ClientParts {
+export interface ClientParts extends Boundary {
   readonly subject: Subject;
   readonly dataset: RemoteDataset;
   readonly line: CallLine;
-  readonly calls: CollectionCalls;
 }
 
 interface RecordWrite extends WritePlan {
@@ -43,7 +42,7 @@ interface RecordWrite extends WritePlan {
 const SHARED_BYTES_MAX = 128 * KIB;
 
 export function handleAccess(parts: ClientParts): Store & WriteAccess {
-  const { dataset, line, calls } = parts;
+  const { dataset, line, checks } = parts;
   const store = unorderedStore(parts);
   const gathering = gatheringOf(store);
   const [quick, slow] = [new WriteLanes(gathering, "one"), new WriteLanes(gathering, "by-key")];
@@ -53,8 +52,8 @@ export function handleAccess(parts: ClientParts): Store & WriteAccess {
     line.afterWrites(() => store.read(body, { signal }), signal);
   return {
     ...store,
-    call: (name, options, work) => calls.plain(name, options, work),
-    confine: (work) => calls.bodies.confine(work),
+    call: plainCalls(parts),
+    confine: (work) => checks.bodies.confine(work),
     direct: (body) => body(ordered),
     loosely: (body, { signal } = {}) => line.afterWrites(() => body(reads), signal),
     read,

@@ -10,9 +10,10 @@ import {
   type RemoteVolume,
   toWrite,
 } from "@holdfast/remote/internal";
+import { CallChecks, type Surroundings } from "@holdfast/volume-node/light";
 import { streamOfCall } from "../calls/call-errors.ts";
 import { subjectOf } from "../collection/called-store.ts";
-import { CollectionCalls, type Surroundings } from "../collection/calls.ts";
+import { type Boundary, plainCalls } from "../collection/calls.ts";
 import { AS_ENCODED, type DatasetCalls, openingOf, openOver } from "../collection/handle.ts";
 import type { CollectionOptions } from "../collection/types.ts";
 import { plainRefusal } from "../open-dataset.ts";
@@ -28,7 +29,8 @@ import {
 import { type ClientJoinable, JOIN_CLIENT, type RemoteCollection } from "./types.ts";
 
 /** What all collections of one client share. */
-export interface Client extends Surroundings {
+export interface Client extends Pick<Boundary, "reporter"> {
+  readonly surroundings: Surroundings;
   readonly volume: RemoteVolume;
   readonly connection: Connection;
   readonly line: CallLine;
@@ -52,7 +54,8 @@ export async function openCollection(
     subject: subjectOf(name),
     dataset,
     line: new CallLine(client.line, info.id),
-    calls: new CollectionCalls(client, own),
+    checks: new CallChecks(client.surroundings, { of: "collection", independent: own.independent }),
+    reporter: client.reporter,
   };
   const store = handleAccess(parts);
   const accessors = {
@@ -97,13 +100,14 @@ async function openDataset(
   return await find();
 }
 
-function datasetCallsOf({ volume }: Client, { dataset, line, calls }: ClientParts): DatasetCalls {
+function datasetCallsOf({ volume }: Client, parts: ClientParts): DatasetCalls {
+  const [{ dataset, line }, plain] = [parts, plainCalls(parts)];
   const alone = <R>(
     call: string,
     options: object | undefined,
     work: (signal?: AbortSignal) => Promise<R>,
   ): Promise<R> =>
-    calls.plain(call, undefined, () => {
+    plain(call, undefined, () => {
       const signal = signalOf(options);
       return line.alone({}, () => work(signal), { signal });
     });

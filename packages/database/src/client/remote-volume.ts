@@ -2,25 +2,25 @@
 import type { IndexDeclarations } from "@holdfast/collection";
 import {
   checkFunction,
+  endsWithin,
   settling,
   signalOf,
-  endsWithin,
   type SignalOptions,
 } from "@holdfast/environment/internal";
 import { nodeClock } from "@holdfast/platform-node";
 import {
   Connection,
   type ConnectOptions,
+  type RemoteDataset,
   type RemoteTransaction as DatasetsTransaction,
   RemoteVolume as DatasetsVolume,
   settingsOf,
 } from "@holdfast/remote/internal";
-import { clientPorts } from "@holdfast/volume-node/light";
+import type { DatasetOptions } from "@holdfast/volume-node";
+import { CallChecks, clientPorts, datasetOptionsOf, VolumeChecks } from "@holdfast/volume-node/light";
 import { outcomeOfCall } from "../calls/call-errors.ts";
 import type { CollectionOptions } from "../collection/types.ts";
 import { LaterWork } from "../later-work.ts";
-import { bypassOf, refusalIn } from "../mistakes/bypasses.ts";
-import { WatchedBodies } from "../mistakes/watched-bodies.ts";
 import { CallLine } from "../order/call-line.ts";
 import { withRepairs } from "../remedies.ts";
 import type { Client } from "./open-collection.ts";
@@ -49,6 +49,7 @@ export async function connect(
 export class RemoteVolume extends DatasetsVolume {
   readonly #connection: Connection;
   readonly #connectTimeoutMs: number;
+  readonly #checks: VolumeChecks = new VolumeChecks();
   /** Undefined until a collection is opened, so that other clients do not pay for the call order. */
   #client: Client | undefined;
 
@@ -59,6 +60,20 @@ export class RemoteVolume extends DatasetsVolume {
     this.#connectTimeoutMs = connectTimeoutMs;
   }
 
+  override async dataset(name?: string, options?: DatasetOptions): Promise<RemoteDataset> {
+    const { independent, signal } = datasetOptionsOf(options);
+    return this.#checks.dataset(await super.dataset(name, { signal }), { independent });
+  }
+
+  override async createDataset(...call: Parameters<DatasetsVolume["createDataset"]>): Promise<RemoteDataset> {
+    return this.#checks.dataset(await super.createDataset(...call));
+  }
+
+  override batch: DatasetsVolume["batch"] = (
+    changes: Parameters<DatasetsVolume["batch"]>[0],
+    options?: SignalOptions,
+  ) => this.#checks.call("batch", changes, () => super.batch(changes, options));
+
   /** Opens a collection as `Database.collection` does. A key that may only read creates nothing, runs no migration, and builds no index. */
   collection<
     Value = Record<string, unknown>,
@@ -66,32 +81,34 @@ export class RemoteVolume extends DatasetsVolume {
   >(name: string, options?: CollectionOptions<Value, Indexes>): Promise<RemoteCollection<Value, Indexes>>;
   async collection(name: string, options?: CollectionOptions): Promise<unknown> {
     const { openCollection } = await import("./open-collection.ts");
-    this.#client ??= clientOf(this, this.#connection);
+    this.#client ??= clientOf(this, this.#connection, this.#checks);
     return await outcomeOfCall("collection", openCollection(this.#client, name, options));
   }
 
   /** Runs a transaction, after the earlier writes to collections. `run` may be called several times. */
-  override async transaction<T>(
+  override transaction<T>(
     run: (transaction: RemoteTransaction) => Promise<T>,
     options?: SignalOptions,
   ): Promise<T> {
-    checkFunction("run", run);
+    const checks = this.#checks;
     const body = (inner: DatasetsTransaction): Promise<T> => {
       const later = new LaterWork();
-      const transaction = transactionOf(inner, later);
-      return later.behind(() =>
-        this.#client === undefined ? run(transaction) : this.#client.bodies.run(run, transaction),
-      );
+      return later.behind(() => checks.bodies.run(run, transactionOf({ inner, later, checks })));
     };
-    const signal = signalOf(options);
-    const transact = (): Promise<T> => super.transaction(body, { signal });
-    return await this.#afterWrites("transaction", () => withRepairs(transact, signal), signal);
+    return checks.call("transaction", undefined, async () => {
+      checkFunction("run", run);
+      const signal = signalOf(options);
+      const transact = (): Promise<T> => super.transaction(body, { signal });
+      return await this.#afterWrites(() => withRepairs(transact, signal), signal);
+    });
   }
 
   override async snapshot(
     ...call: Parameters<DatasetsVolume["snapshot"]>
   ): ReturnType<DatasetsVolume["snapshot"]> {
-    return await this.#afterWrites("snapshot", () => super.snapshot(...call));
+    // A validator's write would wait for this call, and this call for that write.
+    new CallChecks(this.#checks, { of: "volume" }).unconfined("snapshot");
+    return await this.#afterWrites(() => super.snapshot(...call));
   }
 
   /** Also finishes the writes to collections that were begun. */
@@ -107,27 +124,27 @@ export class RemoteVolume extends DatasetsVolume {
    * Runs `work` after the earlier writes to collections. A transaction must wait before it begins: a client has a
    * limited number of open transactions, and those writes may need one.
    */
-  #afterWrites<R>(call: string, work: () => Promise<R>, signal?: AbortSignal): Promise<R> {
-    if (this.#client === undefined) return work();
-    const { line, bodies } = this.#client;
-    const run = bodies.calling;
-    // The call comes from code that an earlier write waits for, such as a validator. Waiting for that write would
-    // deadlock.
-    if (run?.isConfined === true) throw refusalIn(run, bypassOf(run, "tx.in(collection)"), call);
-    return line.afterWrites(work, signal);
+  #afterWrites<R>(work: () => Promise<R>, signal?: AbortSignal): Promise<R> {
+    return this.#client === undefined ? work() : this.#client.line.afterWrites(work, signal);
   }
 }
 
-function clientOf(volume: RemoteVolume, connection: Connection): Client {
-  const bodies = new WatchedBodies();
-  bodies.isStrict = true;
+function clientOf(volume: RemoteVolume, connection: Connection, surroundings: VolumeChecks): Client {
   const reporter: Client["reporter"] = {
     run: (call, _counting, work) => outcomeOfCall(call, settling(work)),
   };
-  return { volume, connection, line: new CallLine(), clock: nodeClock, bodies, reporter };
+  return { volume, connection, line: new CallLine(), surroundings, reporter };
 }
 
-function transactionOf(inner: DatasetsTransaction, later: LaterWork): RemoteTransaction {
+function transactionOf({
+  inner,
+  later,
+  checks,
+}: {
+  readonly inner: DatasetsTransaction;
+  readonly later: LaterWork;
+  readonly checks: VolumeChecks;
+}): RemoteTransaction {
   // Each collection gets one handle for each run of the transaction, however often `in` is called, so that its index
   // definitions are read only once.
   const joined = new Map<object, unknown>();
@@ -136,7 +153,7 @@ function transactionOf(inner: DatasetsTransaction, later: LaterWork): RemoteTran
     return joined.get(collection);
   };
   const within = (items: Parameters<DatasetsTransaction["in"]>[0] | ClientJoinable<unknown>): unknown =>
-    isCollection(items) ? join(items) : inner.in(items);
+    isCollection(items) ? join(items) : checks.part(inner.in(items));
   // The cast is safe: each overload passes its argument to a function of the same type.
   return { in: within as RemoteTransaction["in"] };
 }

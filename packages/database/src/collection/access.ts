@@ -29,13 +29,12 @@ import { transactWithin } from "../transaction.ts";
 import type { ItemsParts, Joining } from "../transaction-types.ts";
 import { Writes } from "../writes.ts";
 import { itemOf, lifetimeByPage, readsOver } from "./called-store.ts";
-import { type CollectionCalls, WRITES } from "./calls.ts";
+import { type Boundary, innerCalls, plainCalls, WRITES } from "./calls.ts";
 
 /** An open collection. Its items are bytes, and their handle has no checks of its own. */
-export interface CollectionParts {
+export interface CollectionParts extends Boundary {
   readonly subject: Subject;
   readonly parts: ItemsParts<Uint8Array>;
-  readonly calls: CollectionCalls;
 }
 
 /**
@@ -49,14 +48,14 @@ const mutexesOfRuns: WeakMap<LaterWork, Mutex> = new WeakMap();
  * a query waits for all earlier writes of its thread, and delays no later one.
  */
 export function handleAccess(collection: CollectionParts): Store & WriteAccess {
-  const { subject, parts, calls } = collection;
+  const { subject, parts, checks } = collection;
   const items = new Items(subject.name, parts);
   const { scope, dataset } = parts;
   const [runner, writes] = [new Runner(parts), new Writes(parts)];
   return {
     ...subject,
-    call: (name, options, work) => calls.plain(name, options, work),
-    confine: (work) => calls.bodies.confine(work),
+    call: plainCalls(collection),
+    confine: (work) => checks.bodies.confine(work),
     direct: (body) => body(items),
     query: (body, { signal }) =>
       runner.read(
@@ -133,25 +132,26 @@ export function transactionAccess(
  * if the program catches its error, because it may be half done.
  */
 export function joinedAccess(
-  { subject, calls }: Pick<CollectionParts, "subject" | "calls">,
+  { subject, checks }: Pick<CollectionParts, "subject" | "checks">,
   items: ItemWrites,
   later: LaterWork,
 ): WriteAccess {
   const mutex = mutexesOfRuns.get(later) ?? new Mutex();
   mutexesOfRuns.set(later, mutex);
+  const checked = innerCalls(checks);
   const serialized = <R>(body: (transaction: typeof items) => MaybePromise<R>): Promise<R> =>
     mutex.run(async () => await body(items));
   return {
     ...subject,
     attempt: { run: later, atEnd: (check) => later.addEnding(() => serialized(check)) },
     call(name, options, work) {
-      if (!WRITES.has(name)) return calls.checked(name, options, work);
+      if (!WRITES.has(name)) return checked(name, options, work);
       later.checkOpen();
-      const written = optionalToAwait(calls.checked(name, options, work));
+      const written = optionalToAwait(checked(name, options, work));
       later.addBegun(written);
       return written;
     },
-    confine: (work) => calls.bodies.confine(work),
+    confine: (work) => checks.bodies.confine(work),
     direct: serialized,
     loosely: serialized,
     read: serialized,
@@ -160,13 +160,13 @@ export function joinedAccess(
   };
 }
 
-export function snapshotAccess({ subject, parts, calls }: CollectionParts, name: string): ReadAccess {
+export function snapshotAccess({ subject, parts, checks }: CollectionParts, name: string): ReadAccess {
   const snapshot = lastingSnapshot(parts, name);
   const [reads, steps] = [
     readsOfPast(subject, new PastItems(parts, snapshot)),
     readsOfPast(subject, new PastItems(withinCall(parts), snapshot)),
   ];
-  const access = fixedAccess({ subject, calls }, (body) => parts.scope.call(async () => await body(steps)));
+  const access = fixedAccess({ subject, checks }, (body) => parts.scope.call(async () => await body(steps)));
   // `direct` serves scans of a snapshot's records, which go on after their call has returned. So it uses the reads that
   // `close` counts one by one as running calls.
   return { ...access, direct: (body) => body(reads) };
@@ -185,12 +185,12 @@ function readsOfPast(subject: Subject, past: PastItems<Uint8Array>): Reads {
 
 /** Access to items that do not change, as in a snapshot. */
 export function fixedAccess(
-  { subject, calls }: Pick<CollectionParts, "subject" | "calls">,
+  { subject, checks }: Pick<CollectionParts, "subject" | "checks">,
   read: BodyRunner<Reads>,
 ): ReadAccess {
   return {
     ...subject,
-    call: (name, options, work) => calls.checked(name, options, work),
+    call: innerCalls(checks),
     direct: read,
     loosely: read,
     read,

@@ -2,16 +2,15 @@
 import { RecordWriter } from "@holdfast/collection/internal";
 import { checkText } from "@holdfast/environment/internal";
 import type { Durability } from "@holdfast/item-store/internal";
+import { CallChecks } from "@holdfast/volume-node/light";
 import { CallReporter } from "../calls/call-reporter.ts";
 import { withinCall } from "../calls/within-call.ts";
 import { Items } from "../items.ts";
-import { bodiesOf } from "../mistakes/call-checks.ts";
 import { openCollectionParts } from "../open-dataset.ts";
 import type { Scope } from "../scope.ts";
 import { RECORD_CODEC } from "../structured/codec.ts";
 import { JOIN, type Joinable } from "../transaction-types.ts";
 import { handleAccess, snapshotAccess, transactionAccess, unorderedStore } from "./access.ts";
-import { CollectionCalls } from "./calls.ts";
 import { AS_ENCODED, openingOf, openOver } from "./handle.ts";
 import type { Collection, CollectionOptions } from "./types.ts";
 
@@ -29,8 +28,11 @@ export async function openCollection(
   const parts = { ...opened, scope, encoding: AS_ENCODED };
   const subject = { name, codec: RECORD_CODEC, wallMs: () => shared.wallMs() };
   const reporter = new CallReporter(shared, { collection: name });
-  const calls = new CollectionCalls({ clock: shared, bodies: bodiesOf(shared), reporter }, own);
-  const collection = { subject, parts, calls };
+  const checks = new CallChecks(
+    { bodies: shared.bodies, clock: shared },
+    { of: "collection", independent: own.independent },
+  );
+  const collection = { subject, parts, checks, reporter };
   const accessors = {
     store: handleAccess(collection),
     steps: handleAccess({ ...collection, parts: withinCall(parts) }),

@@ -11,8 +11,9 @@ import type {
 } from "@holdfast/collection";
 import type { SignalOptions } from "@holdfast/environment";
 import type { SnapshotInfo, Watcher, WatchEvent } from "@holdfast/item-store/internal";
+import type { IndependenceOptions } from "@holdfast/volume-node";
 import type { KeyWatchOptions } from "../items.ts";
-import type { DurabilityOptions, IndependenceOptions } from "../options.ts";
+import type { DurabilityOptions } from "../options.ts";
 import type { Joinable } from "../transaction-types.ts";
 
 /** How to open a collection. */

@@ -2,8 +2,8 @@
  * Tracks the pending calls of workers' listeners. `close` waits for them, except for listeners that have called `close`
  * themselves.
  */
+import { outsideBodies } from "@holdfast/volume-node/light";
 import { isCalledFrom } from "../calls/caller.ts";
-import { outsideBodies } from "../mistakes/watched-bodies.ts";
 import { Alarm } from "./alarm.ts";
 
 /** The common part of two method names below, by which a listener is recognized in a stack trace. */

@@ -16,7 +16,12 @@ import {
   textUpTo,
   wrongType,
 } from "@holdfast/environment/internal";
-import { ABORT_OPTIONS, type AbortOptions } from "@holdfast/item-store/internal";
+import {
+  ABORT_OPTIONS,
+  type AbortOptions,
+  mistakeInDuration,
+  refusalOf,
+} from "@holdfast/item-store/internal";
 import {
   ID_LENGTH_MAX,
   JOB_STATES,
@@ -25,6 +30,7 @@ import {
   type RateLimit,
   SCHEDULE_NAME_LENGTH_MAX,
 } from "@holdfast/job-queue/internal";
+import type { IndependenceOptions } from "@holdfast/volume-node";
 import { checkedLater, DURABILITY_OPTIONS, type DurabilityOptions } from "../options.ts";
 import type { Transaction } from "../transaction-types.ts";
 import { checkReplaces, type ReplacingOptions } from "../replacing.ts";
@@ -48,7 +54,7 @@ export interface JobRules {
 }
 
 /** How to open a queue. Its `JobRules` are the defaults for the jobs that this handle adds. */
-export interface QueueOptions extends JobRules, DurabilityOptions, SignalOptions {}
+export interface QueueOptions extends JobRules, DurabilityOptions, IndependenceOptions, SignalOptions {}
 
 /** How to add a job within a transaction. */
 export interface JobOptions extends JobRules {
@@ -202,7 +208,7 @@ export function checkEndState(name: string, value: unknown): void {
 }
 
 /** Accepts the time for which a job waits. */
-export const checkDelay: Check = numberIn(0, DURATION_MS_MAX);
+export const checkDelay: Check = duration(numberIn, 0);
 
 /** Accepts the number of jobs in a limit of a queue. */
 export const checkJobsLimit: Check = integerIn(1, COUNT_MAX);
@@ -212,12 +218,12 @@ export function rateLimitOf(given: RateLimit): RateLimit {
   const checks = { max: checkedLater, durationMs: checkedLater };
   const { max, durationMs } = optionsOf<RateLimit>(given, checks, "limit");
   checkJobsLimit("limit.max", max);
-  integerIn(1, DURATION_MS_MAX)("limit.durationMs", durationMs);
+  duration(integerIn, 1)("limit.durationMs", durationMs);
   return { max, durationMs };
 }
 
 const KEEP_RULE: OptionChecks<KeepRule> = {
-  ageMs: integerIn(0, DURATION_MS_MAX),
+  ageMs: duration(integerIn, 0),
   count: integerIn(0, COUNT_MAX),
 };
 
@@ -228,12 +234,12 @@ const checkKeepRule: Check = (name, value) => {
     throw wrongType(name, "an object with ageMs, count or both", value);
 };
 
-const checkTimeout: Check = numberIn(1, DURATION_MS_MAX);
+const checkTimeout: Check = duration(numberIn, 1);
 
 const RULES: OptionChecks<JobRules> = {
   attempts: integerIn(1, Number.MAX_SAFE_INTEGER),
-  backoffMs: numberIn(0, DURATION_MS_MAX),
-  keepIdMs: integerIn(0, DURATION_MS_MAX),
+  backoffMs: duration(numberIn, 0),
+  keepIdMs: duration(integerIn, 0),
   keepCompleted: checkKeepRule,
   keepFailed: checkKeepRule,
   priority: integerIn(-PRIORITY_MAX, PRIORITY_MAX),
@@ -244,6 +250,7 @@ const RULES: OptionChecks<JobRules> = {
 export const QUEUE_OPTIONS: OptionChecks<QueueOptions> = {
   ...RULES,
   ...DURABILITY_OPTIONS,
+  independent: checkBoolean,
   signal: checkSignal,
 };
 
@@ -266,7 +273,7 @@ export const ADD_OPTIONS: OptionChecks<AddJobOptions> = {
 /** The checks of {@link WorkOptions}. */
 export const WORK_OPTIONS: OptionChecks<WorkOptions> = {
   concurrency: integerIn(1, CONCURRENCY_MAX),
-  leaseMs: numberIn(LEASE_MS_MIN, DURATION_MS_MAX),
+  leaseMs: duration(numberIn, LEASE_MS_MIN),
   timeoutMs: checkTimeout,
   onError: checkFunction,
   replaces: checkReplaces,
@@ -301,10 +308,20 @@ export const LIST_OPTIONS: OptionChecks<ListJobsOptions> = {
 /** The checks of {@link ScheduleOptions}. */
 export const SCHEDULE_OPTIONS: OptionChecks<ScheduleOptions> = {
   cron: textUpTo(CRON_LENGTH_MAX),
-  everyMs: integerIn(EVERY_MS_MIN, DURATION_MS_MAX),
+  everyMs: duration(integerIn, EVERY_MS_MIN),
   timeZone: checkText,
   skipIfUnfinished: checkBoolean,
   data: checkedLater,
   ...RULES,
   signal: checkSignal,
 };
+
+/** Accepts a duration of at least `minMs`, and refuses a point in time in its place. */
+function duration(within: (min: number, max: number) => Check, minMs: number): Check {
+  const check = within(minMs, DURATION_MS_MAX);
+  return (name, value) => {
+    check(name, value);
+    const mistake = mistakeInDuration(name, value, "pass a duration, such as the difference to Date.now()");
+    if (mistake !== undefined) throw refusalOf(mistake, "the call");
+  };
+}

@@ -52,7 +52,7 @@ import {
   TAIL_KEY,
   type NewJob,
 } from "@holdfast/job-queue/internal";
-import { outsideBodies } from "../mistakes/watched-bodies.ts";
+import { CallChecks, outsideBodies } from "@holdfast/volume-node/light";
 import { inBackground } from "../calls/background.ts";
 import { optionalToAwait, streamOfCall } from "../calls/call-errors.ts";
 import { CallReporter, reportCalls } from "../calls/call-reporter.ts";
@@ -145,7 +145,7 @@ export class Queue<Data = unknown, Result = unknown> {
   readonly name: string;
   readonly #parts: ItemsParts<string>;
   readonly #items: Items<string>;
-  readonly #checks: ItemsParts<string>["checks"];
+  readonly #checks: CallChecks;
   readonly #defaults: JobRules;
   readonly #producer: Producer;
   readonly #feed: Feed;
@@ -179,7 +179,11 @@ export class Queue<Data = unknown, Result = unknown> {
   }
 
   /** @internal */
-  constructor(name: string, { checks, ...parts }: ItemsParts<string>, defaults: JobRules) {
+  constructor(
+    name: string,
+    parts: ItemsParts<string>,
+    { defaults, checks }: { readonly defaults: JobRules; readonly checks: CallChecks },
+  ) {
     this.#checks = checks;
     this.name = name;
     this.#parts = parts;
@@ -195,7 +199,7 @@ export class Queue<Data = unknown, Result = unknown> {
     // In a transaction errors are thrown synchronously, because the body may not await the result.
     if (options?.transaction !== undefined) return this.#add(data, options);
     return new Promise((resolve) => {
-      this.#checks?.plain(Queue.prototype, "add");
+      this.#checks.plain("add");
       resolve(this.#add(data, options));
     });
   }
@@ -282,19 +286,21 @@ export class Queue<Data = unknown, Result = unknown> {
 
   /** Queues a failed job again and resets its attempts. Returns false if there is no failed job with this id. */
   async retry(id: string, options?: SignalOptions): Promise<boolean> {
+    this.#checks.plain("retry");
     checkJobId("id", id);
     return await this.#producer.change({ retry: id }, signalOf(options));
   }
 
   /** Deletes a job that waits, is delayed or has ended; false if there is no such job, or it is running. */
   async remove(id: string, options?: SignalOptions): Promise<boolean> {
+    this.#checks.plain("remove");
     checkJobId("id", id);
-    this.#checks?.plain(Queue.prototype, "remove");
     return await this.#producer.change({ remove: id }, signalOf(options));
   }
 
   /** Deletes the completed or the failed jobs in several commits, and resolves with their number. It also works on a full database. */
   async clean(state: "completed" | "failed", options?: CleanJobsOptions): Promise<number> {
+    this.#checks.plain("clean");
     checkEndState("state", state);
     const { olderThanMs = 0, signal } = optionsOf<CleanJobsOptions>(options, CLEAN_OPTIONS);
     return await this.#write(ALL_KEYS, (ask) => cleanQueue(ask, { state, olderThanMs }, signal), signal);
@@ -302,34 +308,40 @@ export class Queue<Data = unknown, Result = unknown> {
 
   /** Gives new data to a job that waits, is delayed or has failed, and changes nothing else. Returns false for any other job. */
   async updateData(id: string, data: Data, options?: SignalOptions): Promise<boolean> {
+    this.#checks.plain("updateData");
     checkJobId("id", id);
     return await this.#producer.change({ update: id, text: jsonTextOf(data, "data") }, signalOf(options));
   }
 
   /** Makes a delayed job due now. Returns false if there is no delayed job with this id. */
   async promote(id: string, options?: SignalOptions): Promise<boolean> {
+    this.#checks.plain("promote");
     checkJobId("id", id);
     return await this.#producer.change({ promote: id }, signalOf(options));
   }
 
   /** Limits the number of active jobs across all processes, even after a restart. */
   async setGlobalConcurrency(concurrency: number, options?: SignalOptions): Promise<void> {
+    this.#checks.plain("setGlobalConcurrency");
     checkJobsLimit("concurrency", concurrency);
     await this.#limit({ concurrency }, options);
   }
 
   /** Removes the limit on the number of active jobs. */
   async removeGlobalConcurrency(options?: SignalOptions): Promise<void> {
+    this.#checks.plain("removeGlobalConcurrency");
     await this.#limit({ concurrency: null }, options);
   }
 
   /** Lets at most `max` attempts start within any `durationMs` milliseconds across all processes, even after a restart. */
   async setGlobalRateLimit(limit: RateLimit, options?: SignalOptions): Promise<void> {
+    this.#checks.plain("setGlobalRateLimit");
     await this.#limit({ rateLimit: rateLimitOf(limit) }, options);
   }
 
   /** Removes the rate limit, and ends the queue's wait after a `RateLimitError`. */
   async removeGlobalRateLimit(options?: SignalOptions): Promise<void> {
+    this.#checks.plain("removeGlobalRateLimit");
     await this.#limit({ rateLimit: null }, options);
   }
 
@@ -340,11 +352,13 @@ export class Queue<Data = unknown, Result = unknown> {
 
   /** Stops the workers of all processes from taking jobs, even after a restart. Running jobs continue, and jobs can still be added. */
   async pause(options?: SignalOptions): Promise<void> {
+    this.#checks.plain("pause");
     await this.#write(ALL_KEYS, (ask) => ask("pause", true), signalOf(options));
   }
 
   /** Resumes a paused queue. */
   async resume(options?: SignalOptions): Promise<void> {
+    this.#checks.plain("resume");
     await this.#write(ALL_KEYS, (ask) => ask("pause", false), signalOf(options));
   }
 
@@ -355,6 +369,7 @@ export class Queue<Data = unknown, Result = unknown> {
 
   /** Adds one job at each tick, while any process has a worker. Every process may make the same call; a call with other options changes the schedule. */
   async schedule(name: string, options: ScheduleOptions<Data>): Promise<void> {
+    this.#checks.plain("schedule");
     checkScheduleName("name", name);
     const own = optionsOf<ScheduleOptions>(options, SCHEDULE_OPTIONS);
     const rules = rulesOf(own, this.#defaults);
@@ -372,6 +387,7 @@ export class Queue<Data = unknown, Result = unknown> {
 
   /** Removes a schedule, and keeps the jobs that it has added. Returns false if there is no schedule with this name. */
   async unschedule(name: string, options?: SignalOptions): Promise<boolean> {
+    this.#checks.plain("unschedule");
     checkScheduleName("name", name);
     return (await this.#write([scheduleKey(name)], (ask) => ask("unschedule", name), signalOf(options)))
       .reply;
@@ -475,12 +491,23 @@ export async function openQueue<Data, Result>(
 ): Promise<Queue<Data, Result>> {
   checkQueueName("name", name);
   scope.checkWritable();
-  const { signal, durability = inherited, ...defaults } = optionsOf<QueueOptions>(options, QUEUE_OPTIONS);
+  const {
+    signal,
+    durability = inherited,
+    independent,
+    ...defaults
+  } = optionsOf<QueueOptions>(options, QUEUE_OPTIONS);
   const parts = await openItems<string>(scope, `${QUEUES_DATASET}/${name}`, {
     encoding: "text",
     durability,
     signal,
   });
-  // No encoding is recorded for the dataset, because it holds internal records and not the program's values.
-  return new Queue(name, { ...parts, onDecodedUse: undefined }, rulesOf(defaults, {}));
+  const { shared } = scope;
+  const checks = new CallChecks({ bodies: shared.bodies, clock: shared }, { of: "queue", independent });
+  // The dataset holds internal records and not the program's values, so it has no recorded encoding and no checks of its own.
+  return new Queue(
+    name,
+    { ...parts, onDecodedUse: undefined, checks: undefined },
+    { defaults: rulesOf(defaults, {}), checks },
+  );
 }

@@ -43,7 +43,7 @@ test.each([
   ["holdfast/express-session", ExpressStore],
 ])("the store of %s keeps a login until its end", async (_name, Store) => {
   const time = { nowMs: Date.now() };
-  const db = await openHere(":memory:", { strict: true, clock: () => time.nowMs });
+  const db = await openHere(":memory:", { clock: () => time.nowMs });
   const { get } = await appWith(closedLater(new Store(db, { ttlMs: 1000 })) as HoldfastStore);
 
   const seen = [];

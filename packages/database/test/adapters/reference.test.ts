@@ -77,7 +77,7 @@ async function compare<Store>(
 ): Promise<void> {
   let nowMs = Date.now();
   const now = vi.spyOn(Date, "now").mockImplementation(() => nowMs);
-  const db = await openHere(":memory:", { strict: true });
+  const db = await openHere(":memory:");
   const step = fc.record({
     call: fc.oneof(...calls),
     pauseMs: fc.constantFrom(...Array.from({ length: 9 }, () => undefined), 0, 1000, 1000),

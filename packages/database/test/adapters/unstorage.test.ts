@@ -11,7 +11,7 @@ function storageWith(options: HoldfastDriverOptions): Storage {
 }
 
 test("a storage keeps values, raw bytes and long keys, and lists and clears its own base", async () => {
-  const db = await openHere(":memory:", { strict: true });
+  const db = await openHere(":memory:");
   const [storage, other] = [
     storageWith({ db, driver: "holdfast/unstorage" }),
     storageWith({ db, base: "other" }),
@@ -44,7 +44,7 @@ test("a storage keeps values, raw bytes and long keys, and lists and clears its 
 test("items end after their ttl in seconds", async () => {
   const time = { nowMs: 0 };
   const storage = storageWith({
-    db: await openHere(":memory:", { strict: true, clock: () => time.nowMs }),
+    db: await openHere(":memory:", { clock: () => time.nowMs }),
     ttl: 10,
   });
   await Promise.all([
@@ -59,7 +59,7 @@ test("items end after their ttl in seconds", async () => {
 });
 
 test("a watch tells the changes of another storage", async () => {
-  const db = await openHere(":memory:", { strict: true });
+  const db = await openHere(":memory:");
   const [storage, other] = [storageWith({ db }), storageWith({ db })];
   const events: string[] = [];
   await storage.watch((event, key) => events.push(`${event} ${key}`));

@@ -113,7 +113,7 @@ test("an index whose path leads through a stored array is not built, but one may
 });
 
 async function withoutIndexes(removal: "rollback" | "dropIndex") {
-  const db = await openHere(":memory:", { strict: true });
+  const db = await openHere(":memory:");
   const operator = await db.collection<User>("users");
   await operator.batch(manyUsers(300));
   await operator.snapshot("before");

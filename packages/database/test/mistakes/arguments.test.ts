@@ -9,7 +9,7 @@ const CIPHER = {
 };
 
 async function orders() {
-  const db = await openHere(":memory:", { strict: true });
+  const db = await openHere(":memory:");
   await db.batch([1, 2, 3].map((id) => ({ key: `order/${id}`, value: id })));
   return db;
 }
@@ -88,7 +88,7 @@ describe("lifetimes", () => {
   });
 
   test("a past time, a century, and a clock that begins in 1970 are no mistakes", async () => {
-    const [db, early] = [await orders(), await openHere(":memory:", { strict: true, clock: () => 5000 })];
+    const [db, early] = [await orders(), await openHere(":memory:", { clock: () => 5000 })];
 
     await db.put("order/1", 1, { expiresAtMs: 0 });
     await db.put("order/2", 1, { expiresAtMs: Date.now() - 60_000 });
@@ -103,7 +103,7 @@ describe("encodings", () => {
   test.each([CIPHER, "structured" as const])(
     "a dataset does not silently drop the encoding of open",
     async (encoding) => {
-      const db = await openHere(":memory:", { strict: true, encoding });
+      const db = await openHere(":memory:", { encoding });
 
       await expect(db.dataset("users")).rejects.toMatchObject({ code: "mistake.encoding" });
       await db.dataset("plain", { encoding: "json" });
@@ -123,7 +123,7 @@ describe("encodings", () => {
   });
 
   test("increment needs a codec that reads its number", async () => {
-    const db = await openHere(":memory:", { strict: true, encoding: CIPHER });
+    const db = await openHere(":memory:", { encoding: CIPHER });
     const decimal = await db.dataset("decimal", {
       encoding: { encode: String, decode: (bytes) => Number(Buffer.from(bytes).toString()) },
     });

@@ -1,15 +1,13 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { runInThisContext } from "node:vm";
 import { deferred } from "@holdfast/environment/internal";
 import { newFolder, Program } from "@holdfast/workplace";
 import { expect, test } from "vitest";
 import { KeyvHoldfast } from "../../src/adapters/keyv.ts";
 import type { Database } from "../../src/index.ts";
-import { WATCHED_BODIES_MAX, WATCHED_RUNS_MAX, WatchedBodies } from "../../src/mistakes/watched-bodies.ts";
 import { all, openHere } from "../stage.ts";
 
 const REFUSED = { name: "TypeError", code: "mistake.transaction" };
-const strict = (): Promise<Database> => openHere(":memory:", { strict: true });
+const newDatabase = (): Promise<Database> => openHere(":memory:");
 
 test.each<[string, (db: Database) => unknown]>([
   ["get", (db) => db.get("a")],
@@ -33,12 +31,12 @@ test.each<[string, (db: Database) => unknown]>([
   ["a put in a dataset", async (db) => await (await db.dataset("other")).put("a", 2)],
   [
     "a put within a transaction of another database",
-    async (db) => await (await strict()).transaction(() => db.put("a", 2)),
+    async (db) => await (await newDatabase()).transaction(() => db.put("a", 2)),
   ],
   ["a new job", async (db) => await (await db.queue("mail")).add(1)],
   ["the removal of a job", async (db) => await (await db.queue("mail")).remove("job")],
 ])("%s does not silently bypass its transaction, even at the first run", async (_name, call) => {
-  const db = await strict();
+  const db = await newDatabase();
   await db.put("a", 1);
 
   const outcome = db.transaction(async (tx) => {
@@ -52,11 +50,9 @@ test.each<[string, (db: Database) => unknown]>([
 });
 
 test("a refused body does not succeed in a crowd, or by being repeated", async () => {
-  const db = await strict();
+  const db = await newDatabase();
   const crowd = () =>
-    Array.from({ length: 2 * WATCHED_RUNS_MAX }, () =>
-      db.transaction(() => nextTurn().then(() => db.increment("a"))),
-    );
+    Array.from({ length: 64 }, () => db.transaction(() => nextTurn().then(() => db.increment("a"))));
 
   await Promise.allSettled(crowd());
   await Promise.allSettled(crowd());
@@ -65,20 +61,20 @@ test("a refused body does not succeed in a crowd, or by being repeated", async (
 });
 
 test("a branch that a body first takes after many runs is refused too, and leaves nothing behind", async () => {
-  const db = await strict();
+  const db = await newDatabase();
   const run = (isRare: boolean) =>
     db.transaction(async () => {
       await nextTurn();
       if (isRare) await db.put("a", 1);
     });
-  for (let count = 0; count <= WATCHED_RUNS_MAX; count += 1) await run(false);
+  for (let count = 0; count < 100; count += 1) await run(false);
 
   await expect(run(true)).rejects.toMatchObject(REFUSED);
   expect(await db.get("a")).toBeUndefined();
 });
 
 test("a timer or a tick that a body starts is not taken for it after an await", async () => {
-  const db = await strict();
+  const db = await newDatabase();
   const later = (start: (callback: () => void) => unknown) =>
     new Promise((resolve) => start(() => resolve(nextTurn().then(() => db.increment("calls")))));
 
@@ -90,7 +86,7 @@ test("a timer or a tick that a body starts is not taken for it after an await", 
 });
 
 test("requests, timers, workers, leaders, adapters and other databases are not taken for the body", async () => {
-  const [db, other] = [await strict(), await strict()];
+  const [db, other] = [await newDatabase(), await newDatabase()];
   const [mail, cache] = [await db.queue("mail"), new KeyvHoldfast(db)];
   await mail.add(1);
   const [begun, ended] = [deferred<void>(), deferred<void>()];
@@ -118,43 +114,23 @@ test("requests, timers, workers, leaders, adapters and other databases are not t
   expect(await all(db.keys())).toEqual(["job", "later", "leader", "request", "timer"]);
 });
 
-test("the number of watched bodies is bounded", async () => {
-  const bodies = new WatchedBodies();
-  let watchedCount = 0;
-  const look = (): void => void (watchedCount += Number(bodies.calling !== undefined));
-
-  for (let index = 0; index < WATCHED_BODIES_MAX + 5; index += 1)
-    await bodies.run(runInThisContext(`(look) => look(${index})`), look);
-
-  expect(watchedCount).toBe(WATCHED_BODIES_MAX);
-});
-
-test("the bundle warns once with the caller's line, keeps its results, and stops watching new closures", async () => {
+test("the hooks on promises are gone when no function runs", async () => {
   const program = new Program(
     await newFolder(),
-    `const db = await open(":memory:"), warnings = [], hooks = { installed: 0, removed: 0 };
-    process.removeAllListeners("warning").on("warning", ({ code, message }) => code.startsWith("mistake.") && warnings.push(message));
+    `const db = await open(":memory:"), hooks = { installed: 0, removed: 0 };
     const { promiseHooks } = await import("node:v8"), { createHook } = promiseHooks;
     promiseHooks.createHook = (given) => {
       const stop = createHook(given);
       hooks.installed += 1;
       return () => { hooks.removed += 1; stop(); };
     };
-    const request = (await import("node:vm")).runInThisContext(\`(db) => db.transaction(async (tx) => {
-      await tx.count({ prefix: "order/", from: "1" });
-      await db.put("a", ((await db.get("a")) ?? 0) + 1);
-    })\`, { filename: "/my app (1)/shop.js" });
-    for (let index = 0; index < 50; index += 1) await request(db);
-    await new Promise(setImmediate);
-    console.log(JSON.stringify({ warnings, hooks, count: await db.get("a") }));`,
+    for (let index = 0; index < 50; index += 1)
+      await Promise.allSettled([db.transaction((tx) => (index % 2 === 0 ? tx : db).increment("a"))]);
+    console.log(JSON.stringify({ hooks, count: await db.get("a") }));`,
   );
 
   expect(JSON.parse(String(await program.line()))).toEqual({
-    warnings: [
-      expect.stringContaining("count() at /my app (1)/shop.js:2 has from"),
-      expect.stringMatching(/^get\(\) at .*shop.js:3 .* tx.get\(\)/),
-    ],
-    hooks: { installed: WATCHED_RUNS_MAX, removed: WATCHED_RUNS_MAX },
-    count: 50,
+    hooks: { installed: 50, removed: 50 },
+    count: 25,
   });
 });

@@ -6,7 +6,7 @@ import { openHere } from "../stage.ts";
 
 const REFUSED = { name: "TypeError", code: "mistake.transaction" };
 const indexes = { user: { fields: ["user"] } } as const;
-const strict = (): Promise<Database> => openHere(":memory:", { strict: true });
+const newDatabase = (): Promise<Database> => openHere(":memory:");
 
 async function stores(db: Database) {
   return {
@@ -15,8 +15,8 @@ async function stores(db: Database) {
   };
 }
 
-test("strict allows a store of sessions within a transaction, and its writes outlast a failure", async () => {
-  const db = await strict();
+test("an independent store of sessions works within a transaction, and its writes outlast a failure", async () => {
+  const db = await newDatabase();
   const { dataset, collection } = await stores(db);
 
   const outcome = db.transaction(async (tx) => {
@@ -33,7 +33,7 @@ test("strict allows a store of sessions within a transaction, and its writes out
 });
 
 test("other handles stay checked, and their refusal names the option", async () => {
-  const db = await openHere(":memory:", { strict: true, independent: true });
+  const db = await openHere(":memory:", { independent: true });
   await stores(db);
 
   for (const handle of [await db.dataset("tokens"), await db.collection("sessions")])
@@ -45,7 +45,7 @@ test("other handles stay checked, and their refusal names the option", async () 
 });
 
 test("the function of update cannot use such a handle, and is not told to use an argument that it lacks", async () => {
-  const db = await strict();
+  const db = await newDatabase();
   const { dataset, collection } = await stores(db);
 
   for (const handle of [db, dataset, collection])
@@ -55,7 +55,7 @@ test("the function of update cannot use such a handle, and is not told to use an
 });
 
 test("a contended transaction commits although each of its runs uses such handles and migrates", async () => {
-  const db = await strict();
+  const db = await newDatabase();
   const { dataset, collection } = await stores(db);
   const { arrive, end } = outsideRequests(() =>
     Promise.all([db.increment("stock"), dataset.increment("logins")]),
@@ -77,7 +77,7 @@ test("a contended transaction commits although each of its runs uses such handle
 });
 
 test("a transaction that changes what it has read through such a handle fails, and does not repeat forever", async () => {
-  const db = await strict();
+  const db = await newDatabase();
   const { dataset, collection } = await stores(db);
 
   const byKey = db.transaction(async (tx) => {
@@ -95,7 +95,7 @@ test("a transaction that changes what it has read through such a handle fails, a
 });
 
 test("a collection that is opened and migrated at its first use may be first used in a transaction", async () => {
-  const db = await strict();
+  const db = await newDatabase();
   await db.put("level", 1);
   await (await db.collection("users")).put("ada", { user: "ada" });
   const start = async () => {

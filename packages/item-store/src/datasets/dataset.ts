@@ -246,9 +246,7 @@ export class Dataset implements ItemCalls<ByteTypes> {
     const given = putOptionsOf(options);
     if (given.keepLifetime === true) {
       const [ownKey, ownValue] = [ownBytes("key", key), ownBytes("value", value)];
-      return await this.transaction(async (part) => part.put(ownKey, ownValue, given), {
-        signal: given.signal,
-      });
+      return await this.#transact(async (part) => part.put(ownKey, ownValue, given), given.signal);
     }
     const { expiresMs, expiresAtMs, ephemeral, signal } = given;
     const change = { key, value: bytesOf("value", value), expiresMs, expiresAtMs, ephemeral };
@@ -266,15 +264,12 @@ export class Dataset implements ItemCalls<ByteTypes> {
     const [own, given] = [ownBytes("key", key), putOptionsOf(options)];
     const before = expected === undefined ? undefined : ownBytes("expected", expected);
     const after = value === undefined ? undefined : ownBytes("value", value);
-    return await this.transaction(
-      async (transaction) => {
-        if (!isSameValue(await transaction.get(own), before)) return false;
-        if (after !== undefined) transaction.put(own, after, given);
-        else if (before !== undefined) transaction.delete(own);
-        return true;
-      },
-      { signal: given.signal },
-    );
+    return await this.#transact(async (transaction) => {
+      if (!isSameValue(await transaction.get(own), before)) return false;
+      if (after !== undefined) transaction.put(own, after, given);
+      else if (before !== undefined) transaction.delete(own);
+      return true;
+    }, given.signal);
   }
 
   /**
@@ -329,7 +324,7 @@ export class Dataset implements ItemCalls<ByteTypes> {
     options?: SignalOptions,
   ): Promise<T> {
     checkFunction("run", run);
-    return await transactAcross(this.#store, (transaction) => run(transaction.in(this)), signalOf(options));
+    return await this.#transact(run, signalOf(options));
   }
 
   /**
@@ -450,6 +445,13 @@ export class Dataset implements ItemCalls<ByteTypes> {
       "strict",
       kind,
     );
+  }
+
+  #transact<T>(
+    run: (transaction: TransactionPart) => Promise<T>,
+    signal: AbortSignal | undefined,
+  ): Promise<T> {
+    return transactAcross(this.#store, (transaction) => run(transaction.in(this)), signal);
   }
 
   get #past(): DatasetPast {

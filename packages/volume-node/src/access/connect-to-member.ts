@@ -7,6 +7,7 @@ import {
 } from "@holdfast/environment/internal";
 import { MemberGoneError } from "@holdfast/remote";
 import { superOf } from "../files/super-of.ts";
+import { VolumeChecks } from "../mistakes/volume-checks.ts";
 import type { Access } from "./access.ts";
 import { isAbandoned } from "./admin/admin-socket.ts";
 import { CommandAccess } from "./command-access.ts";
@@ -35,7 +36,7 @@ export async function connectToMember(url: string, socket: string, options?: Sig
     proof,
     signal: signalWithin(GREETING_LIMIT_MS, signal),
   });
-  if (caller !== undefined) return new CommandAccess(caller);
+  if (caller !== undefined) return new VolumeChecks().access(new CommandAccess(caller));
   checkLive(signal, CONNECTING);
   throw new MemberGoneError();
 }

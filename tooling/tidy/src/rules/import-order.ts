@@ -33,7 +33,7 @@ const ORDERS: readonly Rows[] = [
       ["flushing", "damage"],
       ["journal", "caching"],
       ["memtable", "ports"],
-      ["keys", "metering"],
+      ["keys", "metering", "mistakes"],
       ["errors"],
       ["types"],
     ],

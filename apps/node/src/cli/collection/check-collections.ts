@@ -10,7 +10,7 @@ import { interruptible } from "../ending.ts";
 import { reindexCommand } from "../output/loss-text.ts";
 import { toJson } from "../output/output.ts";
 import { Progress } from "../output/progress.ts";
-import { openVolume } from "../reach/joining.ts";
+import { openUnchecked } from "../reach/joining.ts";
 import { openBesideMembers, type ReachOptions, withReadAccess } from "../reach/reach.ts";
 import { commandStore, restingStore } from "./command-store.ts";
 
@@ -85,7 +85,7 @@ async function checkAtRest(
   infos: readonly DatasetInfo[],
   options: Options & { readonly signal: AbortSignal },
 ): Promise<readonly CheckedCollection[]> {
-  const volume = await openVolume(url, { readOnly: true, signal: options.signal });
+  const volume = await openUnchecked(url, { readOnly: true, signal: options.signal });
   try {
     const stores = infos.map(async ({ name }) => restingStore(name, await volume.dataset(name)));
     return await checkEach(await Promise.all(stores), options);

@@ -1,12 +1,5 @@
 /* `get`, `scan` and `count` with `--index`. */
-import type {
-  CollectionIndex,
-  IndexInfo,
-  IndexRange,
-  IndexValue,
-  KeyedRecord,
-  RecordPage,
-} from "@holdfast/collection";
+import type { CollectionIndex, IndexInfo, IndexRange, IndexValue, KeyedRecord } from "@holdfast/collection";
 import { isValueTypeError, RecordReader } from "@holdfast/collection/internal";
 import { STRUCTURED } from "@holdfast/database/light";
 import { utf8 } from "@holdfast/environment";
@@ -17,7 +10,7 @@ import { scanLine } from "../commands/items.ts";
 import { reachOf } from "../options/common-options.ts";
 import { pinnedSource } from "../options/find-moments.ts";
 import { type QueryOptions, target } from "../options/item-flags.ts";
-import { print, printWarning, writeOut } from "../output/output.ts";
+import { print, writeOut } from "../output/output.ts";
 import { structuredText } from "../output/structured-text.ts";
 import { withReadAccess } from "../reach/reach.ts";
 import { collectionNamed } from "../reach/with-items.ts";
@@ -38,7 +31,6 @@ interface OpenedIndex {
   readonly index: CollectionIndex;
   /** The description of the index. Undefined if the collection has no such index; a query of it then fails. */
   readonly info: IndexInfo | undefined;
-  readonly mayChange: () => boolean;
 }
 
 /** A range as it was typed. */
@@ -48,10 +40,8 @@ interface TypedRange extends Pick<IndexRange, "startsWith" | "reverse"> {
   readonly to: IndexValue | null | undefined;
 }
 
-/** The most records that one page reads. A page is one transaction, whose records the member keeps in memory. */
-const PAGE_COUNT = 100;
-
-const SEVERAL_MOMENTS = `each ${PAGE_COUNT} records are read anew, so one that moves in the index meanwhile may be missed or repeated: --at reads a snapshot`;
+/** The number of lines that one write to the output has. */
+const LINES_COUNT = 100;
 
 const JSON_WORD = /^(?:true|false|-?(?:0|[1-9]\d*)(?:\.\d+)?|".*")$/s;
 
@@ -69,7 +59,7 @@ export function getByIndex(url: string, words: readonly string[], flags: Query):
   });
 }
 
-/** Prints records in the order of an index. Each page is consistent in itself, but different pages may show different points in time. */
+/** Prints records in the order of an index. As for a client, one moment decides which records they are, and their order. */
 export function scanByIndex(url: string, flags: Query): Promise<void> {
   const range = rangeOf(flags);
   const style = {
@@ -77,23 +67,14 @@ export function scanByIndex(url: string, flags: Query): Promise<void> {
     keysOnly: flags.keysOnly === true,
     keyEncoding: flags.keyEncoding,
   };
-  let leftCount = parseLimit(flags.limit) ?? Infinity;
-  return withIndex(url, flags, async ({ index, info, mayChange }) => {
-    let hasWarned = false;
-    for (let cursor: string | undefined = ""; cursor !== undefined && leftCount > 0;) {
-      const page: RecordPage = await index.page({
-        ...rangeIn(info, range),
-        cursor,
-        limit: Math.min(leftCount, PAGE_COUNT),
-      });
-      if (cursor !== "" && !hasWarned && mayChange()) {
-        printWarning(style.isJson, SEVERAL_MOMENTS);
-        hasWarned = true;
-      }
-      const lines = page.items.map((record) => `${scanLine(itemOf(record), style, structuredText)}\n`);
-      if (!(await writeOut(lines.join("")))) return;
-      [cursor, leftCount] = [page.cursor, leftCount - lines.length];
+  const limit = parseLimit(flags.limit);
+  return withIndex(url, flags, async ({ index, info }) => {
+    const lines: string[] = [];
+    for await (const record of index.scan({ ...rangeIn(info, range), limit })) {
+      lines.push(`${scanLine(itemOf(record), style, structuredText)}\n`);
+      if (lines.length === LINES_COUNT && !(await writeOut(lines.splice(0).join("")))) return;
     }
+    await writeOut(lines.join(""));
   });
 }
 
@@ -114,10 +95,9 @@ function withIndex(url: string, flags: Query, use: (opened: OpenedIndex) => Prom
       await collectionNamed(access, dataset),
       await pinnedSource(access, dataset),
     );
-    const mayChange = (): boolean => !dataset.includes("@") && access.via !== "volume at rest";
     const records = new RecordReader(store, []);
     const info = (await records.indexes()).find(({ name }) => name === flags.index);
-    await use({ index: records.by(flags.index), info, mayChange }).catch((cause: unknown) => {
+    await use({ index: records.by(flags.index), info }).catch((cause: unknown) => {
       if (isValueTypeError(cause)) throw new UsageError(withTypedForm(cause.message), { cause });
       // A TypeError from the query means that the values on the command line do not fit the index's fields, so it
       // becomes a usage error.

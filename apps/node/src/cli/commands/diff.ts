@@ -10,9 +10,9 @@ import {
 import { type KeyEncoding, LIMIT_MAX, parseKey, parseLimit } from "@holdfast/text";
 import { guidOf } from "../options/find-moments.ts";
 import { toExportedKey, toShown } from "../options/record-format.ts";
-import { strayBounds } from "../options/item-flags.ts";
+import { checkRange } from "../options/item-flags.ts";
 import { itemText, keyText } from "../output/item-text.ts";
-import { printWarning, toJson, writeOut } from "../output/output.ts";
+import { toJson, writeOut } from "../output/output.ts";
 import { type ValueReader, valueReaderOf } from "../output/structured-text.ts";
 import { withItems } from "../reach/with-items.ts";
 import type { DatasetCommand } from "./dataset.ts";
@@ -36,7 +36,7 @@ export function runDiff(
   const to = parseSecondMoment(words.to, from, "@");
   const prefix = boundOf(flags.prefix, flags);
   let after = boundOf(flags.after, flags);
-  for (const doubt of strayBounds(prefix, { after })) printWarning(isJson, doubt);
+  checkRange({ prefix, after }, "read");
   let left = parseLimit(flags.limit) ?? Infinity;
   const lineOf = (change: ChangedEntry, read: ValueReader): string =>
     isJson ? toJson(changeRecord(change, flags)) : changeText(change, flags, read);

@@ -84,15 +84,8 @@ async function writeWhole(access: CommandAccess, target: ItemsTarget, write: Wri
     access.pages(source, { ...range, ...(after && { from: after }) }),
   );
   const count = await writePages(pages, write, nextId);
-  if (count > 0) return count;
-  await hintAtOthers(access, dataset, isJson);
-  const lostId = await nextId();
-  if (lostId > 1n)
-    printWarning(
-      isJson,
-      `an export without records cannot say that allocateIds goes on at ${lostId}: "holdfast backup" keeps that`,
-    );
-  return 0;
+  if (count === 0) await hintAtOthers(access, dataset, isJson);
+  return count;
 }
 
 /**
@@ -188,11 +181,7 @@ async function writePages(
   for await (const page of pages) {
     ({ description } = page);
     // The dataset's id counter is read after the scan has begun, so it is greater than every id in the exported items.
-    const nextId = count === 0 ? await readNextId() : 1n;
-    const facts = count === 0 && {
-      nextId: nextId > 1n ? String(nextId) : undefined,
-      [DESCRIPTION_FIELD]: description,
-    };
+    const facts = count === 0 && factsOf(await readNextId(), description);
     const lines = page.items
       // An ephemeral item would outlive its member if it were imported.
       .filter((entry): entry is Entry => entry.value !== undefined && entry.ephemeral !== true)
@@ -203,7 +192,14 @@ async function writePages(
     count += lines.length;
     if (!(await write(lines.join("")))) break;
   }
-  if (count === 0 && Object.values(description ?? {}).some((part) => Object.keys(part).length > 0))
-    await write(`${JSON.stringify({ ...PLACEHOLDER, [DESCRIPTION_FIELD]: description })}\n`);
+  if (count > 0) return count;
+  const nextId = await readNextId();
+  const isDescribed = Object.values(description ?? {}).some((part) => Object.keys(part).length > 0);
+  if (isDescribed || nextId > 1n)
+    await write(`${JSON.stringify({ ...PLACEHOLDER, ...factsOf(nextId, description) })}\n`);
   return count;
+}
+
+function factsOf(nextId: bigint, description: ExportedPage["description"]): object {
+  return { nextId: nextId > 1n ? String(nextId) : undefined, [DESCRIPTION_FIELD]: description };
 }

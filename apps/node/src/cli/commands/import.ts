@@ -175,12 +175,14 @@ class ImportRun {
           // This line describes a collection's indexes and migrations. In concatenated exports, records may precede it.
           // They are written first, so that the description is applied to a collection that already has them.
           await importer.finish();
-          if (!(await this.#restore(description, record, signal))) continue;
+          await this.#restore(description, record, signal);
         }
-        const change = this.#changeOf(record);
+        const isItem = !this.#isPlaceholder(record);
+        const change = isItem ? this.#changeOf(record) : undefined;
+        const nextId = (isItem ? change : toChange(record, 0, this.#rule))?.nextId;
         // The id counter is raised before the items are written. Otherwise an interrupted import could leave items that
         // a new id would overwrite.
-        if (change?.nextId !== undefined) await skipIdsBelow(access, this.#command.dataset, change.nextId);
+        if (nextId !== undefined) await skipIdsBelow(access, this.#command.dataset, nextId);
         const adding = change && importer.add(change);
         if (adding !== undefined) await adding;
       }
@@ -201,7 +203,8 @@ class ImportRun {
     for await (const record of recordsOf(text, this.#command, this.#notes, this.#longestBytes)) {
       if (record.text.length > SHORT_LENGTH) this.#valueBytesMax ??= await valueLimitOf(access);
       const description = this.#descriptionIn(record);
-      if (description !== undefined && !(await this.#restore(description, record, signal))) continue;
+      if (description !== undefined) await this.#restore(description, record, signal);
+      if (this.#isPlaceholder(record)) continue;
       const change = this.#changeOf(record);
       if (change !== undefined && this.#sample.length < SAMPLE_COUNT) this.#sample.push(toShown(change));
       if (change?.mayReplace === true) replaced.rehearse(change.key);
@@ -268,14 +271,16 @@ class ImportRun {
   }
 
   /**
-   * Applies the collection's indexes and migrations that a line of an export describes. Resolves with false if that
-   * line carries no record besides. An invalid description fails the import even with --skip-invalid, because the
-   * migrations would be lost.
+   * Applies the collection's indexes and migrations that a line of an export describes. An invalid description fails the import even with
+   * --skip-invalid, because the migrations would be lost.
    */
-  async #restore(description: string, record: SourceRecord, signal: AbortSignal): Promise<boolean> {
+  async #restore(description: string, record: SourceRecord, signal: AbortSignal): Promise<void> {
     this.#seen.isCollection = true;
     if (!this.#command.isRecordsOnly) await this.#target.collection?.restore(description, record, signal);
-    return !isPlaceholder(record);
+  }
+
+  #isPlaceholder(record: SourceRecord): boolean {
+    return isExportedItem(record, this.#rule) && isPlaceholder(record);
   }
 
   /** The warning if only one of source and target is a collection. */

@@ -4,7 +4,6 @@ import { type Command, Option } from "commander";
 import { reachOf } from "../options/common-options.ts";
 import {
   atSnapshot,
-  type Bounds,
   boundsOf,
   byIndex,
   formOf,
@@ -15,11 +14,9 @@ import {
   onKeys,
   type QueryOptions,
   type RangeOptions,
-  strayBounds,
   target,
   withValueForm,
 } from "../options/item-flags.ts";
-import { printWarning } from "../output/output.ts";
 
 interface WriteFlags extends RangeOptions, FormOptions {
   readonly ifAbsent?: boolean;
@@ -112,7 +109,7 @@ export function addItemCommands(program: Command): void {
         ? (await queries()).countByIndex(url, flags)
         : (await ranges()).runCount(
             { ...target(url, flags), isQuiet: flags.quiet === true },
-            readBounds(flags),
+            boundsOf(flags, "read"),
             reachOf(flags),
           ),
     );
@@ -123,7 +120,7 @@ export function addItemCommands(program: Command): void {
     .action(async (url: string, flags: QueryOptions) => {
       if (hasIndex(flags)) return (await queries()).scanByIndex(url, flags);
       const { keyEncoding, reverse = false, keysOnly = false } = flags;
-      const [bounds, limit] = [readBounds(flags), parseLimit(flags.limit)];
+      const [bounds, limit] = [boundsOf(flags, "read"), parseLimit(flags.limit)];
       const scan = {
         ...bounds,
         ...(limit !== undefined && { limit }),
@@ -136,7 +133,7 @@ export function addItemCommands(program: Command): void {
 }
 
 async function deleteItems(url: string, words: string[], flags: WriteFlags): Promise<void> {
-  const [where, bounds, condition] = [target(url, flags), boundsOf(flags), conditionOf(flags)];
+  const [where, bounds, condition] = [target(url, flags), boundsOf(flags, "delete"), conditionOf(flags)];
   const keys = words.map((word) => keyOf(word, flags));
   const isRange = Object.keys(bounds).length > 0;
   if (isRange === keys.length > 0)
@@ -149,29 +146,19 @@ async function deleteItems(url: string, words: string[], flags: WriteFlags): Pro
   }
   const command = { ...where, isQuiet: flags.quiet === true };
   if (flags.dryRun === true)
-    return (await ranges()).rehearseDelete(command, { keys, ...readBounds(flags) }, reachOf(flags));
+    return (await ranges()).rehearseDelete(command, { keys, ...bounds }, reachOf(flags));
   if (!isRange) return (await writes()).runDelete(where, keys, reachOf(flags));
   if (flags.prefix === "" && flags.yes !== true)
     throw new UsageError(
       "--prefix is empty and matches every key: confirm that with --yes; is a variable not set?",
     );
-  return (await ranges()).runDeleteRange(command, readBounds(flags), reachOf(flags));
+  return (await ranges()).runDeleteRange(command, bounds, reachOf(flags));
 }
 
 function hasIndex(flags: QueryOptions): flags is QueryOptions & { readonly index: string } {
   if (flags.index === undefined && (flags.equals?.length ?? 0) > 0)
     throw new UsageError("--equals needs --index");
   return flags.index !== undefined;
-}
-
-/**
- * The key range that the flags select. A bound outside the prefix gets only a warning, because a script may mean it.
- */
-function readBounds(flags: RangeOptions): Bounds {
-  const bounds = boundsOf(flags);
-  const { prefix, ...ends } = bounds;
-  for (const doubt of strayBounds(prefix, ends)) printWarning(flags.json === true, doubt);
-  return bounds;
 }
 
 function conditionOf({ ifAbsent, ifEquals }: WriteFlags): { expected: Buffer | undefined } | undefined {

@@ -2,13 +2,13 @@
 import { isUtf8 } from "node:buffer";
 import { HoldfastError } from "@holdfast/environment";
 import { checkItem, compareAndSet, deleteKeys, increment, type SentChange } from "@holdfast/remote/internal";
-import { nameOfKey } from "@holdfast/text";
+import { nameOfKey, UsageError } from "@holdfast/text";
 import { type CommandAccess, writtenDataset } from "@holdfast/volume-node/light";
 import { ConditionError, ExitCode, exitCodeFor } from "../exit-codes.ts";
 import { itemCheckOf, jsonExpectationOf, type ValueForm, valueInForm } from "../input/readable-items.ts";
 import { readValue, valueBytesMaxOf } from "../input/value-input.ts";
 import { toExportedKey } from "../options/record-format.ts";
-import { print, printWarning } from "../output/output.ts";
+import { print } from "../output/output.ts";
 import type { ReachOptions } from "../reach/reach.ts";
 import { type ItemsUse, withItems } from "../reach/with-items.ts";
 import type { ItemsTarget } from "./items.ts";
@@ -67,7 +67,9 @@ export async function runPut(
     if (!hasRecords) return (await itemCheckOf(access, { dataset, form }))(change);
     const number = (await import("@holdfast/records")).changedNumberIn({ value });
     if (number !== undefined)
-      printWarning(isJson, `the record gets ${Number(number)} for ${number}: quotes would keep it as text`);
+      throw new UsageError(
+        `a record would get ${Number(number)} for ${number}: put it in quotes to keep it as text`,
+      );
   };
   if (condition === undefined)
     await withItems(target, reach, (access, facts) =>

@@ -1,6 +1,8 @@
 /* The arguments and options that the commands on items share. */
+import { visible } from "@holdfast/environment/internal";
+import { type GivenRange, mistakeInRange } from "@holdfast/item-store/internal";
 import { sourceOf } from "@holdfast/remote/internal";
-import { type KeyEncoding, nameOfKey, parseKey, UsageError } from "@holdfast/text";
+import { type KeyEncoding, parseKey, UsageError } from "@holdfast/text";
 import { type Command, Option } from "commander";
 import type { ItemsTarget } from "../commands/items.ts";
 import type { ValueForm } from "../input/readable-items.ts";
@@ -120,28 +122,14 @@ export function keyOf(word: string, { keyEncoding, json = false }: KeyOptions): 
   return parseKey(word, keyEncoding);
 }
 
-/**
- * Returns a warning for each bound of a key range that does not begin with the given prefix. Such a bound selects
- * either all keys with the prefix or none.
- */
-export function strayBounds(
-  prefix: Uint8Array | undefined,
-  bounds: Readonly<Record<string, Uint8Array | undefined>>,
-): readonly string[] {
-  if (prefix === undefined) return [];
-  return Object.entries(bounds).flatMap(([option, bound]) =>
-    bound === undefined ||
-    bound.length === 0 ||
-    Buffer.compare(bound.subarray(0, prefix.length), prefix) === 0
-      ? []
-      : [
-          `--${option} does not begin with --prefix, so it selects all of the prefix or nothing: a bound is a whole key, such as ${nameOfKey(Buffer.concat([prefix, bound]))}`,
-        ],
-  );
+/** @throws {@link UsageError} for a range that a program would be refused too. */
+export function checkRange(range: GivenRange, use: "read" | "delete"): void {
+  const mistake = mistakeInRange(range, use, "--");
+  if (mistake !== undefined) throw new UsageError(visible(`the range ${mistake.text}`));
 }
 
 /** The range in the options. */
-export function boundsOf(options: RangeOptions): Bounds {
+export function boundsOf(options: RangeOptions, use: "read" | "delete"): Bounds {
   const [from, to, prefix] = [options.from, options.to, options.prefix].map((word) =>
     word === undefined ? undefined : parseKey(word, options.keyEncoding),
   );
@@ -149,5 +137,7 @@ export function boundsOf(options: RangeOptions): Bounds {
     throw new UsageError(
       `--from ${options.from} is greater than --to ${options.to}: --from is the smaller key${"reverse" in options ? ", also with --reverse" : ""}`,
     );
-  return { ...(from && { from }), ...(to && { to }), ...(prefix && { prefix }) };
+  const bounds = { ...(from && { from }), ...(to && { to }), ...(prefix && { prefix }) };
+  checkRange(bounds, use);
+  return bounds;
 }

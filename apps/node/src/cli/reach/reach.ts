@@ -119,7 +119,7 @@ export function withOwnVolume<T>(
 ): Promise<T> {
   return withEnding(async (ending) => {
     const found = await superForCommand(url, options);
-    const open = options.open ?? (await import("./joining.ts")).openVolume;
+    const open = options.open ?? (await import("./joining.ts")).openUnchecked;
     const volume = await joinWith(open, { ...options, purpose: "any", url, found }, ending);
     const access = patientCaller(new MemberCaller(volume), { ...options, url }, ending);
     return await useAndLeave(access, options.isJson, () =>
@@ -299,8 +299,8 @@ export async function joinVolume(
   ending: AbortSignal,
 ): Promise<Volume> {
   // A command that goes through a running member never loads the engine.
-  const { openVolume } = await import("./joining.ts");
-  return await joinWith(openVolume, { ...options, url, found }, ending);
+  const { openUnchecked } = await import("./joining.ts");
+  return await joinWith(openUnchecked, { ...options, url, found }, ending);
 }
 
 /** The same with another way to open the volume. */

@@ -202,20 +202,34 @@ test("an import names the line and field of a duplicate or a misfit, or skips it
   expect(await output(folder, "scan --dataset users --index email --keys-only")).toBe("1\nada\n2\n4");
 });
 
-test("a long scan by an index does not hide that writers may move its records", LONG, async () => {
-  const { folder } = await made(
-    "long",
-    Object.fromEntries(Array.from({ length: 100 }, (_, email) => [email, { email }])),
-  );
-  const scan = (): Promise<Result> => run(folder, "scan --dataset users --index email --keys-only");
-  const atRest = await scan();
-  await openHere(folder);
+test("a long scan by an index neither misses nor repeats a record that a writer moves", LONG, async () => {
+  const keys = Array.from({ length: 450 }, (_, email) => String(email));
+  const { folder } = await made("long", Object.fromEntries(keys.map((key) => [key, { email: Number(key) }])));
+  const users = await (await openHere(folder)).collection("users");
+  const scans = new AbortController();
+  const moving = (async () => {
+    for (let sign = -1; !scans.signal.aborted; sign = -sign)
+      await users.batch(keys.map((key) => ({ key, value: { email: sign * Number(key) } })));
+  })();
 
-  expect(await scan()).toMatchObject({
-    stdout: atRest.stdout,
-    stderr: expect.stringContaining("missed or repeated"),
+  const results: Result[] = [];
+  for (let round = 0; round < 3; round += 1)
+    results.push(await run(folder, "scan --dataset users --index email --keys-only"));
+  scans.abort();
+  await moving;
+
+  for (const { stdout, stderr } of results)
+    expect([stdout.trim().split("\n").toSorted(), stderr]).toEqual([[...keys, "ada"].toSorted(), ""]);
+});
+
+test("put does not store a rounded id in a record", async () => {
+  const { folder } = await made("rounded", {});
+
+  expect(await run(folder, 'put bob {"id":1234567890123456789} --collection users')).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining("put it in quotes"),
   });
-  expect(atRest.stderr).toBe("");
+  expect(await output(folder, "scan --collection users --keys-only")).toBe("ada");
 });
 
 test("after a repair, check finds the entry of a lost record, and reindex removes it", LONG, async () => {

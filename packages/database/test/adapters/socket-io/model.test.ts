@@ -24,9 +24,7 @@ describe.each(PROGRAM_PARTS)("$name", ({ tags, rangeOf }) => {
     `with %s, clients and calls get what the built-in adapter gives them (seed ${SEED})`,
     options,
     async ([, serversCount, kind, share]) => {
-      const factory = createAdapter(
-        kind === "folder" ? await patientFolder() : await openHere(":memory:", { strict: true }),
-      );
+      const factory = createAdapter(kind === "folder" ? await patientFolder() : await openHere(":memory:"));
       const adapter = kind === "no-init" ? withoutInit(factory) : factory;
       const { firstProgram, programsCount } = rangeOf(PROGRAMS * share);
 

@@ -7,8 +7,8 @@ import { KeyvHoldfast } from "../../src/adapters/keyv.ts";
 import driver from "../../src/adapters/unstorage.ts";
 import { openHere } from "../stage.ts";
 
-test("adapters work on a strict database with another encoding, also from the body of a transaction", async () => {
-  const db = await openHere(":memory:", { strict: true, encoding: "structured" });
+test("adapters work on a database with another encoding, also from the body of a transaction", async () => {
+  const db = await openHere(":memory:", { encoding: "structured" });
   const ended: SessionData = { cookie: { originalMaxAge: null, expires: new Date(1000) } };
 
   const found = await db.transaction(async () => {

@@ -1,0 +1,466 @@
+/* Each mistake, through each interface that can make it, is refused before it has any effect. No call passes an option for that. */
+import { writeFile } from "node:fs/promises";
+import { setImmediate as nextTurn } from "node:timers/promises";
+import { all, openHere } from "@holdfast/database/test/stage";
+import { hostingOf } from "@holdfast/remote/internal";
+import { serveCommands } from "@holdfast/volume-node/test/local-stage";
+import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
+import { newFolder, useWorkplace } from "@holdfast/workplace";
+import { describe, expect, onTestFinished, test } from "vitest";
+import {
+  connect,
+  connectToMember,
+  createStatusHandler,
+  DelayedError,
+  makeClientKey,
+  makeVolume,
+} from "../../src/index.ts";
+
+const place = useWorkplace();
+
+const KEYS = ["log/2025-01", "log/2026-12"];
+const IN_AN_HOUR_MS = Date.now() + 3_600_000;
+
+/** The calls that all interfaces have in some form. A table passes wrong arguments, so they have no types. */
+type Calls = Record<string, (...given: unknown[]) => unknown>;
+
+interface Interface {
+  readonly items: Calls;
+  readonly independent: Calls;
+  /** A value that the items take. */
+  readonly value: unknown;
+  /** Each way to begin a transaction. The function gets the transaction's calls on the items. */
+  readonly transactions: readonly ((run: (items: Calls) => unknown) => Promise<unknown>)[];
+  /** All that a mistake could change. */
+  readonly state: () => Promise<unknown>;
+}
+
+const calls = (handle: unknown): Calls => handle as Calls;
+
+async function newVolume() {
+  const url = `${await newFolder()}.hf`;
+  await makeVolume(url, { sizeBytes: 32 * 2 ** 20 });
+  const volume = await openPatientVolume(url);
+  onTestFinished(() => volume.close());
+  return { url, volume };
+}
+
+async function newClient(options?: object) {
+  const [{ volume }, key] = [await newVolume(), makeClientKey("shop")];
+  const service = await volume.serveClients({
+    listen: "tls://127.0.0.1:0",
+    clients: [{ key, write: ["*"] }],
+  });
+  onTestFinished(() => service.close());
+  const client = await connect(service.address, { key, ...options });
+  onTestFinished(() => client.close());
+  return client;
+}
+
+async function interfaceOf(
+  owner: object,
+  open: (options?: { independent: true }) => Promise<object>,
+  value: unknown,
+): Promise<Interface> {
+  const items = calls(await open());
+  for (const key of KEYS) await items["put"]?.(key, value);
+  const across: Interface["transactions"][number] = async (run) =>
+    await calls(owner)["transaction"]?.(async (tx: Calls) => await run(calls(tx["in"]?.(items))));
+  const own: Interface["transactions"][number] = async (run) =>
+    await items["transaction"]?.(async (tx: Calls) => await run(tx));
+  return {
+    items,
+    independent: calls(await open({ independent: true })),
+    value,
+    transactions: "transaction" in items ? [across, own] : [across],
+    state: () => all(items["scan"]?.() as never),
+  };
+}
+
+const INTERFACES: Record<string, () => Promise<Interface>> = {
+  async open() {
+    const db = await openHere(":memory:");
+    return await interfaceOf(db, (options) => db.dataset("main", options), 1);
+  },
+  async "a collection"() {
+    const db = await openHere(":memory:");
+    return await interfaceOf(db, (options) => db.collection("logs", options), { level: 1 });
+  },
+  async openVolume() {
+    const { volume } = await newVolume();
+    return await interfaceOf(volume, (options) => volume.dataset("main", options), "1");
+  },
+  async "a view of openVolume"() {
+    const { volume } = await newVolume();
+    await volume.createDataset("logs");
+    return await interfaceOf(
+      volume,
+      async (options) => (await volume.dataset("logs", options)).as("json"),
+      1,
+    );
+  },
+  async "a client"() {
+    const client = await newClient();
+    return await interfaceOf(client, (options) => client.dataset("main", options), "1");
+  },
+  async "a view of a client"() {
+    const client = await newClient();
+    return await interfaceOf(
+      client,
+      async (options) => (await client.dataset("main", options)).as("json"),
+      1,
+    );
+  },
+  async "a collection of a client"() {
+    const client = await newClient();
+    return await interfaceOf(client, (options) => client.collection("logs", options), { level: 1 });
+  },
+};
+
+/** Makes a call, and takes the first step of a scan. */
+async function make(items: Calls, [name, ...given]: readonly [string, ...unknown[]]): Promise<unknown> {
+  const result: unknown = items[name]?.(...given);
+  return Symbol.asyncIterator in Object(result) ? await all(result as never) : await result;
+}
+
+const [OLD = "", RECENT = ""] = KEYS;
+
+const everyCall = (value: unknown): (readonly [string, ...unknown[]])[] => [
+  ["get", OLD],
+  ["getMany", KEYS],
+  ["has", OLD],
+  ["view", OLD, String],
+  ["tryGet", OLD],
+  ["tryGetMany", KEYS],
+  ["lifetime", OLD],
+  ["scan"],
+  ["pages"],
+  ["keys"],
+  ["page", { limit: 1 }],
+  ["count"],
+  ["put", "new", value],
+  ["insert", "new", value],
+  ["delete", OLD],
+  ["batch", [{ key: OLD }]],
+  ["compareAndSet", "new", undefined, value],
+  ["increment", "new"],
+  ["setLifetime", OLD, { expiresMs: 1 }],
+  ["deleteRange", { prefix: "log/" }],
+  ["transaction", async (tx: Calls) => tx["delete"]?.(OLD)],
+];
+
+const WRONG_RANGES: Record<string, object> = {
+  "a bound that lacks the prefix": { prefix: "log/", to: "v2026-01" },
+  "a low bound that lacks the prefix": { prefix: "log/", from: "2026-01" },
+  "swapped bounds": { from: RECENT, to: OLD, reverse: true },
+  "numbers that sort as text": { from: "log/9", to: "log/10" },
+};
+
+const WRONG_DELETIONS: Record<string, object> = {
+  ...WRONG_RANGES,
+  "an undefined bound": { prefix: "log/", to: undefined },
+  "an undefined prefix": { prefix: undefined, to: RECENT },
+  "an undefined limit": { prefix: "log/", limit: undefined },
+  "a bound that was made from undefined": { prefix: "log/", to: "log/undefined" },
+};
+
+const WRONG_LIFETIMES: Record<string, object> = {
+  "seconds as a time": { expiresAtMs: Math.floor(IN_AN_HOUR_MS / 1000) },
+  "a date that was made from seconds": { expiresAtMs: new Date(IN_AN_HOUR_MS / 1000) },
+  "microseconds as a time": { expiresAtMs: IN_AN_HOUR_MS * 1000 },
+  "a time as a duration": { expiresMs: IN_AN_HOUR_MS },
+  "a distant midnight as a duration": { expiresMs: Date.UTC(2040, 0, 1) },
+};
+
+type Case = readonly [name: string, code: string | undefined, call: readonly [string, ...unknown[]]];
+
+const wrongArguments = (value: unknown): Case[] => [
+  ...Object.entries(WRONG_RANGES).flatMap(([name, range]) =>
+    ["scan", "pages", "keys", "count"].map((call): Case => [name, "mistake.range", [call, range]]),
+  ),
+  ...Object.entries(WRONG_DELETIONS).map(([name, range]): Case => [
+    name,
+    "mistake.range",
+    ["deleteRange", range],
+  ]),
+  ...Object.entries(WRONG_LIFETIMES).flatMap(([name, life]): Case[] => [
+    [name, "mistake.lifetime", ["put", OLD, value, life]],
+    [name, "mistake.lifetime", ["batch", [{ key: RECENT }, { key: OLD, value, ...life }]]],
+    [name, "mistake.lifetime", ["compareAndSet", "new", undefined, value, life]],
+    [name, "mistake.lifetime", ["increment", "new", 1, life]],
+    [name, "mistake.lifetime", ["setLifetime", OLD, life]],
+  ]),
+  ["an unknown option", undefined, ["put", "new", value, { sync: true }]],
+  ["an unknown option", undefined, ["delete", OLD, { requestId: 1 }]],
+  ["an unknown field", undefined, ["batch", [{ key: "new", value, comment: "x" }]]],
+  ["a second spelling", undefined, ["count", { isReverse: true }]],
+  ["a signal in place of options", undefined, ["delete", OLD, new AbortController().signal]],
+];
+
+/** What is wrong with the outcome of a call that must be refused. */
+async function problemOf(outcome: Promise<unknown>, code: string | undefined): Promise<string | undefined> {
+  const [result] = await Promise.allSettled([outcome]);
+  if (result.status === "fulfilled") return "it was taken";
+  const error: unknown = result.reason;
+  return error instanceof TypeError && Reflect.get(error, "code") === code ? undefined : String(error);
+}
+
+describe.each(Object.entries(INTERFACES))("%s", (_name, open) => {
+  test("a wrong range, lifetime or option is refused, also in a transaction, and changes nothing", async () => {
+    const { items, value, transactions, state } = await open();
+    const before = await state();
+    const problems: unknown[] = [];
+
+    for (const [name, code, call] of wrongArguments(value)) {
+      const inside = (tx: Calls) => (call[0] in tx ? make(tx, call) : "skipped");
+      if (call[0] in items) problems.push([name, call[0], await problemOf(make(items, call), code)]);
+      for (const transact of transactions) {
+        const outcome = transact(inside);
+        if ((await outcome.catch(String)) !== "skipped")
+          problems.push([name, `tx.${call[0]}`, await problemOf(outcome, code)]);
+      }
+    }
+
+    expect(problems.length).toBeGreaterThan(50);
+    expect(problems.filter((row) => Object(row)[2] !== undefined)).toEqual([]);
+    expect(await state()).toEqual(before);
+  });
+
+  test("no call bypasses its transaction, whether it is awaited, caught or left alone", async () => {
+    const { items, value, transactions, state } = await open();
+    const before = await state();
+    const problems: unknown[] = [];
+    const manners: Record<string, (call: readonly [string, ...unknown[]]) => unknown> = {
+      awaited: (call) => make(items, call),
+      caught: (call) => Promise.allSettled([make(items, call)]),
+      "left alone": ([name, ...given]) => void items[name]?.(...given),
+    };
+
+    for (const call of everyCall(value).filter(([name]) => name in items))
+      for (const [manner, bypass] of Object.entries(manners))
+        for (const transact of transactions) {
+          // The scan of a collection does nothing until its first step.
+          if (manner === "left alone" && call[0] === "scan") continue;
+          const outcome = transact(async (tx) => {
+            await tx["put"]?.("inside", value);
+            await nextTurn();
+            await bypass(call);
+          });
+          problems.push([call[0], manner, await problemOf(outcome, "mistake.transaction")]);
+        }
+
+    expect(problems.length).toBeGreaterThan(25);
+    expect(problems.filter((row) => Object(row)[2] !== undefined)).toEqual([]);
+    expect(await state()).toEqual(before);
+  });
+
+  test("an independent handle, and a request beside the transaction, are not refused", async () => {
+    const { items, independent, value, transactions } = await open();
+
+    for (const [index, transact] of transactions.entries()) {
+      const request = nextTurn().then(() => items["put"]?.(`request/${index}`, value));
+      const outcome = transact(async (tx) => {
+        await tx["put"]?.("inside", value);
+        await Promise.all([request, independent["put"]?.(`outside/${index}`, value)]);
+        throw new Error("no such account");
+      });
+      await expect(outcome).rejects.toThrow("no such account");
+    }
+
+    expect(await items["get"]?.("inside")).toBeUndefined();
+    expect(await items["count"]?.()).toBe(KEYS.length + 2 * transactions.length);
+  });
+});
+
+describe.each([
+  ["openVolume", async () => (await newVolume()).volume],
+  ["a client", () => newClient()],
+])("the volume of %s", (_name, open) => {
+  test("its batch and its transaction, a new dataset and a clone do not bypass a transaction", async () => {
+    const volume = await open();
+    const made = await volume.createDataset("made");
+    await made.snapshot("empty");
+    const clone = await made.clone("empty", "clone");
+    const bypasses = [
+      () => volume.batch([{ dataset: made, key: "a", value: "1" }]),
+      () => volume.transaction(async (tx) => tx.in(made).put("a", "1")),
+      () => made.put("a", "1"),
+      () => clone.put("a", "1"),
+    ];
+
+    for (const bypass of bypasses)
+      await expect(volume.transaction(bypass)).rejects.toMatchObject({ code: "mistake.transaction" });
+    expect([await made.count(), await clone.count()]).toEqual([0, 0]);
+  });
+
+  test("snapshots, changes, bytes and its batch get the checks of arguments", async () => {
+    const volume = await open();
+    const dataset = await volume.dataset();
+    await dataset.batch([{ key: Uint8Array.of(1, 0xff, 7), value: "1" }]);
+    await dataset.snapshot("past");
+    const stray = { prefix: "log/", from: "2026" };
+    const prefix = Uint8Array.of(1, 0xff);
+
+    for (const outcome of [
+      () => dataset.at("past").count(stray),
+      () => all(dataset.at("past").as("text").scan(stray)),
+      () => all(dataset.changes({ to: "past", prefix: "log/", after: "2026" })),
+      () => dataset.deleteRange({ prefix, to: Uint8Array.of(7) }),
+    ])
+      await expect(outcome()).rejects.toMatchObject({ code: "mistake.range" });
+    await expect(
+      volume.batch([{ dataset, key: "a", value: "1", expiresMs: IN_AN_HOUR_MS }]),
+    ).rejects.toMatchObject({
+      code: "mistake.lifetime",
+    });
+    await expect(
+      dataset.as({ encode: String, decode: () => "no number" }).increment("a"),
+    ).rejects.toMatchObject({
+      code: "mistake.encoding",
+    });
+    expect([await dataset.count(), await dataset.count({ prefix, to: Uint8Array.of(2) })]).toEqual([1, 1]);
+  });
+
+  test("an independent handle that writes what the transaction has read does not make it repeat forever", async () => {
+    const volume = await open();
+    const dataset = await volume.dataset("main", { independent: true });
+
+    const outcome = volume.transaction(async (tx) => {
+      tx.in(dataset).put("copy", (await tx.in(dataset).get("logins")) ?? "0");
+      await dataset.increment("logins");
+    });
+
+    await expect(outcome).rejects.toMatchObject({ code: "ERR_HOLDFAST_CONFLICT" });
+    expect(await dataset.get("copy")).toBeUndefined();
+  });
+});
+
+describe("a queue", () => {
+  const WRITES: (readonly [string, ...unknown[]])[] = [
+    ["add", 2],
+    ["remove", "job"],
+    ["retry", "job"],
+    ["promote", "job"],
+    ["updateData", "job", 2],
+    ["clean", "failed"],
+    ["pause"],
+    ["resume"],
+    ["schedule", "nightly", { everyMs: 60_000 }],
+    ["unschedule", "hourly"],
+    ["setGlobalConcurrency", 1],
+    ["removeGlobalConcurrency"],
+    ["setGlobalRateLimit", { max: 1, durationMs: 1000 }],
+    ["removeGlobalRateLimit"],
+  ];
+
+  async function newQueue() {
+    const db = await openHere(":memory:");
+    const mail = await db.queue("mail");
+    await mail.add(1, { id: "job", delayMs: 3_600_000 });
+    await mail.schedule("hourly", { cron: "0 0 29 2 *" });
+    const state = () =>
+      Promise.all([mail.counts(), mail.get("job"), mail.isPaused(), mail.schedules(), mail.limits()]);
+    return { db, mail, state, before: await state() };
+  }
+
+  test.each(WRITES.map((call) => [call[0], call] as const))(
+    "%s does not bypass a transaction, unless its handle is independent",
+    async (_name, call) => {
+      const { db, mail, state, before } = await newQueue();
+      const independent = await db.queue("mail", { independent: true });
+
+      await expect(db.transaction(() => void calls(mail)[call[0]]?.(...call.slice(1)))).rejects.toMatchObject(
+        {
+          code: "mistake.transaction",
+        },
+      );
+      expect(await state()).toEqual(before);
+      await db.transaction(() => make(calls(independent), call));
+    },
+  );
+
+  test("a point in time is not taken for a duration", async () => {
+    const { db, mail, state, before } = await newQueue();
+
+    for (const call of [
+      () => mail.add(2, { delayMs: IN_AN_HOUR_MS }),
+      () => mail.add(2, { timeoutMs: IN_AN_HOUR_MS }),
+      () => mail.add(2, { keepCompleted: { ageMs: IN_AN_HOUR_MS } }),
+      () => db.transaction((tx) => tx.in(mail).add(2, { delayMs: IN_AN_HOUR_MS })),
+      () => mail.clean("completed", { olderThanMs: IN_AN_HOUR_MS }),
+      async () => new DelayedError({ delayMs: IN_AN_HOUR_MS }),
+    ])
+      await expect(call()).rejects.toMatchObject({ code: "mistake.lifetime" });
+    expect(await state()).toEqual(before);
+  });
+});
+
+test("connectToMember refuses a wrong range and a wrong lifetime", async () => {
+  const { url, volume } = await newVolume();
+  const servers = await serveCommands(url, hostingOf(volume));
+  onTestFinished(() => servers.close());
+  const access = await connectToMember(url, servers.address);
+  onTestFinished(() => access.close());
+
+  for (const range of Object.values(WRONG_RANGES))
+    await expect(all(access.pages("main", range))).rejects.toMatchObject({ code: "mistake.range" });
+  for (const life of Object.values(WRONG_LIFETIMES))
+    await expect(access.batch("main", [{ key: "a", value: "1", ...life }])).rejects.toMatchObject({
+      code: "mistake.lifetime",
+    });
+  expect(await access.get("main", "a")).toBeUndefined();
+});
+
+test("commands refuse a wrong range and a wrong lifetime with exit code 2, and change nothing", async () => {
+  const folder = await newFolder();
+  const db = await openHere(folder);
+  for (const items of [db, await db.collection("logs")]) for (const key of KEYS) await items.put(key, {});
+  await db.snapshot("past");
+  await db.close();
+  const file = `${folder}.jsonl`;
+  await writeFile(
+    file,
+    JSON.stringify({ key: "token", value: "1", expiresAtMs: Math.floor(IN_AN_HOUR_MS / 1000) }),
+  );
+  const lines: [line: string, cause: string][] = [
+    ["del --prefix log/ --to v2026-01", 'such as "log/v2026-01"'],
+    ["del --prefix log/ --from 2026-01 --collection logs", 'such as "log/2026-01"'],
+    ["del --prefix log/ --to log/null", "missing value"],
+    ["del --prefix log/ --to v2026-01 --dry-run", "a bound is a whole key"],
+    ["scan --prefix log/ --from 2026-01", "a bound is a whole key"],
+    ["count --prefix log/ --to v2026-01", "a bound is a whole key"],
+    ["diff main@past main@past --prefix log/ --after 2026", "a bound is a whole key"],
+    [`put token 1 --expires ${Math.floor(IN_AN_HOUR_MS / 1000)}s`, "is not a duration"],
+    [`incr token --expires ${IN_AN_HOUR_MS}ms`, "is not a duration"],
+    [`import ${file}`, "multiply seconds by 1000"],
+  ];
+
+  for (const [line, cause] of lines) {
+    const [command = "", ...words] = line.split(" ");
+    expect({ line, ...(await place.run([command, folder, ...words])) }).toMatchObject({
+      line,
+      code: 2,
+      stderr: expect.stringContaining(cause),
+    });
+  }
+  const reopened = await openHere(folder);
+  expect([await all(reopened.keys()), await (await reopened.collection("logs")).count()]).toEqual([KEYS, 2]);
+});
+
+test("an option that a call does not have is refused by its name", async () => {
+  const { url, volume } = await newVolume();
+
+  for (const name of ["backup", "encryptionKey", "isReadOnly"])
+    await expect(openPatientVolume(url, { [name]: true })).rejects.toThrow(`options has no "${name}"`);
+  await expect(volume.dataset("main", { encoding: "json" } as never)).rejects.toThrow('has no "encoding"');
+  await expect(newClient({ backup: "x" })).rejects.toThrow('has no "backup"');
+  expect(() => createStatusHandler(volume, { operatorLogin: "ops" } as never)).toThrow(
+    'has no "operatorLogin"',
+  );
+});
+
+test.each([true, false])("the option strict: %s is accepted, and changes nothing", async (strict) => {
+  const db = await openHere(":memory:", { strict });
+
+  await expect(db.transaction(() => db.put("a", 1))).rejects.toMatchObject({ code: "mistake.transaction" });
+});
