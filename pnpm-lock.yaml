@@ -429,9 +429,6 @@ importers:
       '@holdfast/quorum':
         specifier: workspace:*
         version: link:../../packages/quorum
-      '@holdfast/remote':
-        specifier: workspace:*
-        version: link:../../packages/remote
       '@holdfast/replication':
         specifier: workspace:*
         version: link:../../packages/replication
@@ -487,6 +484,9 @@ importers:
       '@holdfast/records':
         specifier: workspace:*
         version: link:../../packages/records
+      '@holdfast/remote':
+        specifier: workspace:*
+        version: link:../../packages/remote
       '@holdfast/replication-jobs':
         specifier: workspace:*
         version: link:../../packages/replication-jobs
@@ -1726,7 +1726,6 @@ importers:
       vitest:
         specifier: 'catalog:'
         version: 4.1.12(@opentelemetry/api@1.9.1)(@types/node@20.19.43)(@vitest/coverage-v8@4.1.12)(vite@8.3.8(@types/node@20.19.43)(jiti@2.7.0)(yaml@2.9.1))
-    publishDirectory: node_modules/.staged
 
   packages/replication:
     dependencies:

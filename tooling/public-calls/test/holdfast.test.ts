@@ -39,38 +39,11 @@ const NOT_CALLED = {
   isHoldfastError: "it takes anything",
   Volume: "openVolume makes it",
   Dataset: "Volume.dataset makes it",
-  WriteLanes: "an adapter makes it with its own functions",
-  "WriteLanes.next": "only a CallLine calls it",
-  "WriteLanes.apart": "only a CallLine calls it",
-  ...Object.fromEntries(
-    [
-      "",
-      ".of",
-      ".extentOf",
-      ".isReadable",
-      ".isKeyReadable",
-      ".turn",
-      ".read",
-      ".afterWrites",
-      ".useOf",
-      ".refusal",
-      ".alone",
-      ".write",
-    ].map((call) => [`CallLine${call}`, "an adapter has checked the keys of its user"]),
-  ),
 };
 
 const calls: Readonly<Record<string, PublicCall>> = {
   openVolume: { call: holdfast.openVolume, arguments: [url, options] },
   open: { call: holdfast.open, arguments: [argument("location", URL, "text"), options] },
-  openLastingDataset: {
-    call: holdfast.openLastingDataset,
-    arguments: [
-      argument("location", URL, "text"),
-      argument("openDataset", () => volume.dataset(), "function"),
-      options,
-    ],
-  },
   makeVolume: { call: holdfast.makeVolume, arguments: [url, options] },
   restoreVolume: {
     call: holdfast.restoreVolume,

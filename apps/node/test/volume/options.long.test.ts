@@ -232,9 +232,6 @@ test("so does each read of a read-only volume", async () => {
   ]).toEqual([]);
 });
 
-/** Its signal is among the options of its volume, as in Level. */
-const FOR_LEVEL = "openLastingDataset";
-
 test("so does each function of the package that waits, and the others refuse too", async () => {
   const waiting: Rows = {
     ...rows("checkVolume openVolume renewTerms", after(url)),
@@ -258,7 +255,7 @@ test("so does each function of the package that waits, and the others refuse too
     "parseObjectReference",
     "volumeOrigin",
   ];
-  const functions = Object.keys(holdfast).filter((name) => /^[a-z]/.test(name) && name !== FOR_LEVEL);
+  const functions = Object.keys(holdfast).filter((name) => /^[a-z]/.test(name));
 
   expect(functions.filter((name) => !(name in waiting || name in immediate))).toEqual(withoutOptions);
   expect(await faultsOf(holdfast, waiting, Object.keys(waiting))).toEqual([]);
