@@ -5,7 +5,6 @@
  * those that its process has not declared, and it is retried if an index is added before its commit.
  */
 import { andThen, jsonOf, type MaybePromise, utf8 } from "@holdfast/environment/internal";
-import { USER_KEY_BYTES_MAX } from "@holdfast/item-store/internal";
 import { declarationOf, type Declared, type Field, shapeOf } from "./declared.ts";
 import { IndexError } from "./errors.ts";
 import { DEFINITIONS, GARBAGE, newId } from "./layout.ts";
@@ -24,17 +23,8 @@ export interface StoredIndex extends Omit<Index, "fields" | "fieldOptions"> {
   readonly fields: readonly (string | Field)[];
 }
 
-/**
- * A dummy index that stops release 0.4 from writing to a collection whose indexes have options. That release fails
- * anyway at a field that is declared as an object, so it never writes a wrong entry. But the dummy comes first and has
- * an id that is too long for any entry, so the error shows the dummy's name, which tells the cause.
- */
-const BARRIER: StoredIndex = {
-  name: "(an index has options: upgrade Holdfast to write here)",
-  fields: [],
-  unique: false,
-  id: "-".repeat(USER_KEY_BYTES_MAX),
-};
+/** The name of a dummy index that releases 0.5 and 0.6 stored for release 0.4. Readers skip it. */
+const BARRIER_NAME = "(an index has options: upgrade Holdfast to write here)";
 
 /** Limit of the cache of parsed definitions, in characters of their JSON. */
 const PARSED_LENGTH_MAX = 1_000_000;
@@ -66,7 +56,7 @@ function indexesIn(bytes: Uint8Array | undefined): readonly Index[] {
 export function storedIn(text: string): readonly StoredIndex[] {
   // The cast is safe: only this package writes the stored index definitions.
   const { indexes } = JSON.parse(text) as { readonly indexes: readonly StoredIndex[] };
-  return indexes.filter(({ name }) => name !== BARRIER.name);
+  return indexes.filter(({ name }) => name !== BARRIER_NAME);
 }
 
 /** Replaces the definitions. If that removes an index, it sets the mark that orphaned entries must be deleted. */
@@ -74,8 +64,7 @@ export async function writeIndexes(items: Writes, indexes: readonly Index[]): Pr
   const kept = new Set(indexes.map(({ id }) => id));
   if ((await readIndexes(items)).some(({ id }) => !kept.has(id))) items.put(GARBAGE, jsonOf(newId()));
   const stored = indexes.map((index) => ({ ...index, ...declarationOf(index), fieldOptions: undefined }));
-  const hasOptions = indexes.some(({ fieldOptions }) => fieldOptions !== undefined);
-  items.put(DEFINITIONS, jsonOf({ indexes: hasOptions ? [BARRIER, ...stored] : stored }));
+  items.put(DEFINITIONS, jsonOf({ indexes: stored }));
 }
 
 /**

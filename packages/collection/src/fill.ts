@@ -35,8 +35,8 @@ export async function fillIndexes(
     async (items: Writes, { doneCount }: Position) => {
       const own = await indexesOfBuild(items, build);
       // An index build's pass without duplicate checks (the blind one) stops once a pass with such checks has begun,
-      // because it could overwrite entries that this other pass relies on. A process of release 0.4 may begin a
-      // checking pass at any time.
+      // because it could overwrite entries that this other pass relies on. A build that release 0.4 left
+      // unfinished has only the checking pass.
       if (isBlind && (!mayBeCounted(own) || (await items.get(checkedKey)) !== undefined)) return undefined;
       if (own.length === 0) return undefined;
       names = own.map(({ name }) => name);

@@ -20,7 +20,7 @@ const DRAFT_SILENCE_MS = 3000;
 const POLL_MS_MIN = 20;
 const POLL_MS_MAX = 500;
 
-/** Ends the names of these drafts. Those of release 0.3.0 wait for earlier ones without withdrawing. */
+/** Ends the names of these drafts. A process of release 0.6 overlooks a later draft without it. */
 const SUFFIX = "-turn";
 
 /** What a process does in its turn. */
@@ -84,8 +84,7 @@ async function useTurn(
 async function rivalsOf(own: string, turn: Turn): Promise<readonly string[]> {
   const rivals: string[] = [];
   for (const draft of await draftsIn(dirname(own)))
-    if (draft !== own && (await survives(draft, turn)) && (draft < own || draft.endsWith(SUFFIX)))
-      rivals.push(draft);
+    if (draft !== own && (await survives(draft, turn))) rivals.push(draft);
   return rivals;
 }
 

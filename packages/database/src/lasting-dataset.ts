@@ -1,6 +1,4 @@
 /* The parts of `open` that `holdfast/level` uses: the folder, its growth, the exit, and rejoining. */
-import { existsSync } from "node:fs";
-import { join, resolve } from "node:path";
 import {
   checkBoolean,
   checkFunction,
@@ -26,12 +24,12 @@ import {
   writeByLane,
 } from "@holdfast/item-store/internal";
 import type { OpenVolumeOptions, Volume } from "@holdfast/volume-node";
-import { FIRST_SIZE_BYTES, type Lasting, VOLUME_NAME } from "@holdfast/volume-node/light";
+import { FIRST_SIZE_BYTES, type Lasting } from "@holdfast/volume-node/light";
 import { scanOrRefusal } from "./calls/call-errors.ts";
 import { CallReporter } from "./calls/call-reporter.ts";
 import { LastingScan } from "./lasting-scan.ts";
 import { openWithRoom } from "./opening-room.ts";
-import { type FoundVolume, MEMORY } from "./location.ts";
+import { type FoundVolume } from "./location.ts";
 import { checkedLater } from "./options.ts";
 import { CallLine } from "./order/call-line.ts";
 import { change } from "./remedies.ts";
@@ -119,22 +117,7 @@ export async function openLastingDataset(
       throw error;
     }
   };
-  const place = location === MEMORY ? (folderNamedMemory() ?? MEMORY) : location;
-  return await openWithRoom(place, { create, sizeBytes, signal }, open);
-}
-
-/**
- * The path of a folder that is literally named ":memory:", if it holds a volume. Releases up to 0.3 took that location
- * for a folder's name, and a program that has data there keeps it.
- */
-function folderNamedMemory(): string | undefined {
-  const folder = resolve(MEMORY);
-  if (!existsSync(join(folder, VOLUME_NAME))) return undefined;
-  process.emitWarning(
-    `"${MEMORY}" opens the existing folder of that name: delete it to get a database in memory, or open "./${MEMORY}"`,
-    { type: "HoldfastWarning", code: "ERR_HOLDFAST_LOCATION" },
-  );
-  return folder;
+  return await openWithRoom(location, { create, sizeBytes, signal }, open);
 }
 
 interface Share {

@@ -1,22 +1,20 @@
 /*
  * Opens the volume of a location in the way that its handles need: read-only without joining (at rest), or as a member.
  *
- * Handles that only read must leave a volume to the release that writes it. Joining a volume of an earlier format would upgrade it, and a
- * member keeps the processes of another release out. So they never join such a format, and retry the opening at rest after each wait.
+ * Handles that only read must leave a volume to the release that writes it. Joining a volume of an earlier format would upgrade it. So
+ * they never join such a format: they read it at rest, or wait until the process of this release that has it open has upgraded it.
  */
-import { DeviceError, hasCode, isError } from "@holdfast/environment/internal";
+import { openBlockDevice } from "@holdfast/block-device";
+import { DeviceError, hasCode, isError, sleep } from "@holdfast/environment/internal";
 import { openForCopies } from "@holdfast/member/internal";
 import { nodeClock } from "@holdfast/platform-node";
 import { unlessCode } from "@holdfast/platform-node/internal";
 import type { OpenVolumeOptions, Volume } from "@holdfast/volume-node";
 import { openByPlan } from "@holdfast/volume-node/internal";
-import {
-  hasEarlierFormat,
-  isOfOtherRelease,
-  Opening,
-  type OpeningPlan,
-  OtherReleaseWait,
-} from "@holdfast/volume-node/light";
+import { hasEarlierFormat, Opening, type OpeningPlan, refuseOlderMembers } from "@holdfast/volume-node/light";
+
+/** The pause of a reader between two looks at a volume that another process is about to upgrade. */
+const UPGRADE_PAUSE_MS = 200;
 
 /** The access that the handles of a location need. A watch needs a membership, although it only reads. */
 export type Need = "reading" | "membership" | "writing";
@@ -32,36 +30,44 @@ export interface RestOrJoin {
   readonly join: (plan: OpeningPlan) => Promise<Volume>;
 }
 
-/** Waits while processes of another release use the volume. */
+/** @throws SessionRefusedError while processes of an earlier protocol use the volume. */
 export async function restOrJoin({ url, options, need, hasJoined, join }: RestOrJoin): Promise<Volume> {
-  const opening = new Opening(url, options, { beganMs: nodeClock.now() });
-  const others = new OtherReleaseWait(opening, { isReading: () => need() !== "writing" });
-  for (;;) {
-    const isEarlier = !hasJoined && (await isKnownAsEarlier(url, options.signal));
-    const mayRest = (): boolean => need() === "reading" || (isEarlier && need() !== "writing");
-    const resting = mayRest() ? await openAtRest(url, options) : undefined;
-    if (resting !== undefined && mayRest()) return resting;
-    await resting?.close();
-    if (isEarlier && need() !== "writing") {
-      await others.after("the processes that use it to end, or to upgrade it");
-      continue;
-    }
-    if (isEarlier) await others.untilAlone();
-    try {
-      return await join({ ...opening.plan, keepsFormat: need() !== "writing" });
-    } catch (error) {
-      if (isOfOtherRelease(error)) {
-        await others.afterRefusal(error);
+  const beganMs = nodeClock.now();
+  const opening = new Opening(url, options, { beganMs });
+  try {
+    for (;;) {
+      const isEarlier = !hasJoined && (await isKnownAsEarlier(url, options.signal));
+      const mayRest = (): boolean => need() === "reading" || (isEarlier && need() !== "writing");
+      const resting = mayRest() ? await openAtRest(url, options) : undefined;
+      if (resting !== undefined && mayRest()) return resting;
+      await resting?.close();
+      if (isEarlier && need() !== "writing") {
+        await pauseForUpgrade(opening);
         continue;
       }
-      // Without write permission, a read-only handle stays at rest. Only the call that needs a membership fails.
-      const isBarred = need() === "membership" && !hasJoined && isWriteBarred(error);
-      const instead = isBarred ? await openAtRest(url, options) : undefined;
-      if (instead !== undefined && need() !== "writing") return instead;
-      await instead?.close();
-      throw need() === "reading" ? withReasonToJoin(error) : error;
+      try {
+        return await join({ beganMs, keepsFormat: need() !== "writing" });
+      } catch (error) {
+        // Without write permission, a read-only handle stays at rest. Only the call that needs a membership fails.
+        const isBarred = need() === "membership" && !hasJoined && isWriteBarred(error);
+        const instead = isBarred ? await openAtRest(url, options) : undefined;
+        if (instead !== undefined && need() !== "writing") return instead;
+        await instead?.close();
+        throw need() === "reading" ? withReasonToJoin(error) : error;
+      }
     }
+  } finally {
+    await opening.stepAside();
   }
+}
+
+async function pauseForUpgrade(opening: Opening): Promise<void> {
+  const awaited = "the processes that use it to end, or to upgrade it";
+  const device = await openBlockDevice(opening.url, { isReadOnly: true });
+  await refuseOlderMembers(device, opening).finally(() => device.close());
+  opening.awaits(awaited);
+  await sleep(nodeClock, Math.min(UPGRADE_PAUSE_MS, opening.leftMs));
+  if (opening.signal.aborted) throw opening.givenUp(awaited);
 }
 
 /** Opens the volume read-only without joining it. Returns undefined if a process has the volume open. */

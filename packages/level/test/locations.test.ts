@@ -1,7 +1,7 @@
 import { readdir, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { expect, onTestFinished, test, vi } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { closing, MIB, newFolder, patientLevel } from "./rig.ts";
 
 async function enterNewFolder(): Promise<void> {
@@ -20,15 +20,14 @@ test('":memory:" makes no folder, and shares no entries', async () => {
   expect(await readdir(".")).toEqual([]);
 });
 
-test('an existing folder ":memory:" does not lose its entries', async () => {
+test('a folder ":memory:" opens by its path, and only so', async () => {
   await enterNewFolder();
   const old = patientLevel("./:memory:");
   await old.put("a", "1");
   await old.close();
-  using warn = vi.spyOn(process, "emitWarning").mockReturnValue();
 
-  expect(await closing(patientLevel(":memory:")).get("a")).toBe("1");
-  expect(warn).toHaveBeenCalledWith(expect.stringContaining("existing folder"), expect.anything());
+  expect(await closing(patientLevel(":memory:")).get("a")).toBeUndefined();
+  expect(await closing(patientLevel("./:memory:")).get("a")).toBe("1");
 });
 
 test("a new folder takes only 16 MiB, and file: URLs name it and its volume", async () => {

@@ -59,8 +59,6 @@ export interface VolumeFile {
   readonly identity: string;
   /** True if its file system is on a disk of this host. */
   readonly isOnLocalDisk: boolean;
-  /** The identity that earlier releases used in the names of the sockets that they left behind. */
-  readonly formerIdentity?: string;
   /** The boot id, if other hosts share the folder. Sockets of other hosts are unreachable, so they are only cleaned up, never dialled. */
   readonly kernel?: string;
   /**
@@ -98,8 +96,6 @@ export class NodeMemberSockets implements MemberSockets {
   readonly #prefersSigns: boolean;
   readonly #statLink: VolumeFile["statLink"];
   readonly #prefix: string;
-  /** The name prefixes of this release and of earlier ones. */
-  readonly #prefixes: readonly string[];
   readonly #suffix: string;
   readonly #transport: NodeTransport;
   readonly #log: Logger;
@@ -107,14 +103,13 @@ export class NodeMemberSockets implements MemberSockets {
   #volumePath: string | undefined;
 
   private constructor(folder: string, file: Omit<VolumeFile, "path">, { transport, log }: SocketPorts) {
-    const { identity, formerIdentity = identity, isOnLocalDisk, provesEnds = true } = file;
+    const { identity, isOnLocalDisk, provesEnds = true } = file;
     this.#folder = folder;
     this.#isOnLocalDisk = isOnLocalDisk;
     this.#provesEnds = provesEnds;
     this.#prefersSigns = file.prefersSigns ?? false;
     this.#statLink = file.statLink;
     this.#prefix = prefixOf(identity);
-    this.#prefixes = [...new Set([this.#prefix, prefixOf(formerIdentity)])];
     this.#suffix = file.kernel === undefined ? "" : `-${digestOf(file.kernel).slice(0, 8)}`;
     this.#transport = transport;
     this.#log = log;
@@ -267,26 +262,23 @@ export class NodeMemberSockets implements MemberSockets {
 
   async #isDead(other: ProcessIdentity, rid: bigint): Promise<boolean> {
     if (!this.#provesEnds || !isTraceable(nodeProcesses.own) || !isTraceable(other)) return false;
-    for (const prefix of this.#prefixes) {
-      const path = this.#pathOf(rid, prefix);
-      const entry = await entryAt(path, this.#statLink);
-      // A plain file in place of a socket is a marker that its member keeps open. A tool that restores or syncs files
-      // may have replaced the marker of a running member with a copy, so the member counts as dead only if a connection
-      // to it fails too.
-      if (entry?.isFile() === true) return this.#isSignProof(path, other) && !(await knock(path, entry));
-      // A member moves its marker file aside while it creates its socket at the same path. So the socket is looked up
-      // first, and the moved marker second: if the socket existed and the moved marker is gone now, the socket has
-      // begun to listen.
-      if ((await entryAt(pathAside(path), this.#statLink)) !== undefined)
-        return this.#isSignProof(pathAside(path), other);
-      if (entry === undefined) continue;
-      return (
-        this.#isSocketProof(other) &&
-        !(await isAnswered(path)) &&
-        (await entryAt(path, this.#statLink))?.ino === entry.ino
-      );
-    }
-    return false;
+    const path = this.#pathOf(rid);
+    const entry = await entryAt(path, this.#statLink);
+    // A plain file in place of a socket is a marker that its member keeps open. A tool that restores or syncs files
+    // may have replaced the marker of a running member with a copy, so the member counts as dead only if a connection
+    // to it fails too.
+    if (entry?.isFile() === true) return this.#isSignProof(path, other) && !(await knock(path, entry));
+    // A member moves its marker file aside while it creates its socket at the same path. So the socket is looked up
+    // first, and the moved marker second: if the socket existed and the moved marker is gone now, the socket has
+    // begun to listen.
+    if ((await entryAt(pathAside(path), this.#statLink)) !== undefined)
+      return this.#isSignProof(pathAside(path), other);
+    return (
+      entry !== undefined &&
+      this.#isSocketProof(other) &&
+      !(await isAnswered(path)) &&
+      (await entryAt(path, this.#statLink))?.ino === entry.ino
+    );
   }
 
   #isSignProof(path: string, other: ProcessIdentity): boolean {
@@ -313,13 +305,12 @@ export class NodeMemberSockets implements MemberSockets {
     return other.bootId === own.bootId ? namespaceOf(other) !== namespaceOf(own) : this.#isOnLocalDisk;
   }
 
-  #pathOf(rid: bigint, prefix: string = this.#prefix): string {
-    return join(this.#folder, `${prefix}${hexId(rid)}${this.#suffix}${ENTRY_SUFFIX}`);
+  #pathOf(rid: bigint): string {
+    return join(this.#folder, `${this.#prefix}${hexId(rid)}${this.#suffix}${ENTRY_SUFFIX}`);
   }
 
   #ridOf(name: string): bigint | undefined {
-    const prefix = this.#prefixes.find((known) => name.startsWith(known));
-    const digits = prefix === undefined ? "" : name.slice(prefix.length);
+    const digits = name.startsWith(this.#prefix) ? name.slice(this.#prefix.length) : "";
     return /^[0-9a-f]{16}(-[0-9a-f]{8})?\.sock$/.test(digits)
       ? BigInt(`0x${digits.slice(0, 16)}`)
       : undefined;

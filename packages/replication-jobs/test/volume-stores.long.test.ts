@@ -249,21 +249,6 @@ test("a store of another kind at the target stays, and is named", async () => {
   expect(await textsOf(target)).toEqual({ own: "1" });
 });
 
-test("a host with release 0.2 takes no stores, and the run says so", async () => {
-  const { source, run } = await volumePair();
-  await (await source.objects("files")).put("a", "1");
-  const earlier: Adapt = (endpoint) => {
-    if (endpoint.nameOf("") === "b.hf") Reflect.deleteProperty(endpoint.volume, "copying");
-    return endpoint;
-  };
-
-  const { datasets, volume } = await run({}, earlier);
-
-  expect(datasets).toMatchObject([{ state: "replicated" }]);
-  expect(volume?.lacks).toEqual([expect.stringMatching(/lacks 1 object .* earlier release/)]);
-  expect(volume?.warnings[0]).toContain("read-only flags");
-});
-
 async function putNamed(volume: Volume, dataset: string, content: string): Promise<void> {
   const stored = await (await volume.objects("files")).put("photo", content);
   await (await volume.dataset(dataset)).put("photo", objectReference("files", stored));

@@ -42,9 +42,7 @@ class EndpointBelow implements DatasetSender, DatasetReceiver {
     this.bases = bases && ((path, signal) => bases(this.#whole(path), signal));
     this.storageId = endpoint.storageId?.bind(endpoint);
     const { volume } = endpoint;
-    const upkeep = volume?.upkeep;
-    const copying = volume?.copying;
-    const rollBack = copying?.rollBack;
+    const rollBack = volume?.copying.rollBack;
     this.volume = volume && {
       describe: (signal) => volume.describe(signal),
       create: (...call) => volume.create(...call),
@@ -57,31 +55,31 @@ class EndpointBelow implements DatasetSender, DatasetReceiver {
           signal,
         ),
       sweepObjects: (signal) => volume.sweepObjects(signal),
-      upkeep: upkeep && {
+      upkeep: {
         // A copy of a part is no backup of the volume.
         recordBackup: async () => {},
         passObjects: (paths, heir, ...rest) =>
-          upkeep.passObjects(
+          volume.upkeep.passObjects(
             paths.map((path) => this.#whole(path)),
             this.#whole(heir),
             ...rest,
           ),
         renameReplica: async (path, newPath, signal) =>
-          await upkeep.renameReplica(this.#below(path), this.#below(newPath), signal),
-        destroyReplica: async (path, signal) => await upkeep.destroyReplica(this.#below(path), signal),
+          await volume.upkeep.renameReplica(this.#below(path), this.#below(newPath), signal),
+        destroyReplica: async (path, signal) => await volume.upkeep.destroyReplica(this.#below(path), signal),
       },
-      copying: copying && {
-        stores: async (...call) => ({ ...(await copying.stores(...call)), isWhole: false }),
-        putStore: (...call) => copying.putStore(...call),
-        putSettings: (path, ...rest) => copying.putSettings(this.#whole(path), ...rest),
+      copying: {
+        stores: async (...call) => ({ ...(await volume.copying.stores(...call)), isWhole: false }),
+        putStore: (...call) => volume.copying.putStore(...call),
+        putSettings: (path, ...rest) => volume.copying.putSettings(this.#whole(path), ...rest),
         rollBack: rollBack && ((path, ...rest) => rollBack(this.#whole(path), ...rest)),
         receivedObjects: (paths, ...rest) =>
-          copying.receivedObjects(
+          volume.copying.receivedObjects(
             paths.map((path) => this.#whole(path)),
             ...rest,
           ),
-        releaseObjects: (...call) => copying.releaseObjects(...call),
-        sweepReleased: (signal) => copying.sweepReleased(signal),
+        releaseObjects: (...call) => volume.copying.releaseObjects(...call),
+        sweepReleased: (signal) => volume.copying.sweepReleased(signal),
       },
     };
   }

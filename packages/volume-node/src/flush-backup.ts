@@ -1,5 +1,4 @@
 import { BackupError } from "@holdfast/member";
-import { conflictIn } from "@holdfast/volume/internal";
 import { backupPartsOf, type Volume } from "./volume.ts";
 
 /** The problems that need an operator. All others may be transient. */
@@ -18,11 +17,7 @@ export async function flushBackup(
   signal: AbortSignal | undefined,
 ): Promise<void> {
   const { continuous } = await backupPartsOf(volume);
-  const outcome = await continuous.flush(whose, signal);
-  // If the server reports no problem, the backup's record is checked for a conflict with another database. A server of
-  // release 0.4 omits that problem if the sending member has ended before its answer.
-  const problem =
-    outcome.problem ?? (whose === "own" ? undefined : conflictIn(await continuous.record(signal)));
+  const { problem } = await continuous.flush(whose, signal);
   if (problem === undefined) return;
   throw new BackupError(
     LASTING_CODES.find((code) => code === problem.code) ?? "ERR_HOLDFAST_BACKUP_UNAVAILABLE",

@@ -88,7 +88,7 @@ export { lastingStore, openStores } from "./objects/lasting-store.ts";
 export { isMissingStore } from "./objects/missing-store.ts";
 export { isNotableWait } from "./objects/notable-wait.ts";
 export { VOLUME_OPTIONS } from "./opening/options.ts";
-export { isOfOtherRelease, OtherReleaseRemedy, OtherReleaseWait } from "./opening/other-release.ts";
+export { refuseOlderMembers } from "./opening/older-members.ts";
 export { Opening, type OpeningPlan, type Remedy } from "./opening/plan.ts";
 export {
   ENCODING_PROPERTY,

@@ -33,7 +33,7 @@ export interface DatasetSpace {
   readonly aloneBytes: number;
   /**
    * The part of `aloneBytes` that belongs to deleted and replaced versions. It is approximate unless an exact report
-   * was requested. It is absent if a segment is damaged, or if the server is of release 0.4 or earlier.
+   * was requested. It is absent if a segment is damaged.
    */
   readonly replacedBytes?: number | undefined;
   /** The bytes of the dataset's current item versions that a snapshot reads too. */

@@ -5,8 +5,6 @@ import { isMainThread } from "node:worker_threads";
 const CHANGES = [
   ["/volume/dist/release.js", /(?<=const RELEASE = )"[^"]+"/, '"99.0.0"'],
   ["/volume/dist/formats.js", /(?<=\$\{)PROTOCOL_VERSION/, "$& + 1"],
-];
-const LATER_FORMAT = [
   [
     "/volume/dist/format-version.js",
     /(?<=const (?:FORMAT_VERSION|SHARED_FORMAT_VERSION_MIN) = )\d+/g,
@@ -18,8 +16,7 @@ if (isMainThread) register(import.meta.url);
 
 export async function load(url, context, next) {
   const loaded = await next(url, context);
-  const changes = import.meta.url.endsWith("?format") ? [...CHANGES, ...LATER_FORMAT] : CHANGES;
-  const change = changes.find(([file]) => url.endsWith(file));
+  const change = CHANGES.find(([file]) => url.endsWith(file));
   if (change === undefined) return loaded;
   const [, pattern, replacement] = change;
   if (!pattern.test(String(loaded.source))) throw new Error(`${url} has no ${pattern}`);

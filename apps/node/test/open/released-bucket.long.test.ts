@@ -1,5 +1,5 @@
 /* The continuous backups of a release are restored and continued. The makers of `bucket`, `histories`, `claims` and `deploys` say what they hold. */
-import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { text } from "node:stream/consumers";
 import { brotliDecompressSync } from "node:zlib";
@@ -67,27 +67,6 @@ test.each(["0.3.0", "0.4.0", "0.5.0", "0.6.0"])(
     expect(await (await openHere(await newFolder(), { backup })).get("count")).toBe(35);
   },
 );
-
-test("a continued backup of release 0.3.0 has a barrier for that release, which is no history", async () => {
-  const backup = await bucketWithout(/follows/);
-  const [history = ""] = readdirSync(join(backup, "histories"));
-  const db = await openHere(await newFolder(), { backup: { address: backup, keepMs: Infinity } });
-  await db.increment("count");
-  await db.flushBackup();
-  await db.close();
-
-  // The operator follows the advice of release 0.3.0.
-  const id = history.slice(-12);
-  rmSync(join(backup, "histories", `format-7-${id}`), { recursive: true });
-
-  expect(readdirSync(join(backup, "histories")).sort()).toEqual([
-    history,
-    expect.stringMatching(`^000002-0-[0-9a-f]{12}.follows.${id}.999999999$`),
-  ]);
-  const access = { bucket: await openBucket(backup), signal: new AbortController().signal };
-  expect(await verifyMoments(access)).toMatchObject([{ id, role: "main", problems: [] }]);
-  expect(await (await openHere(await newFolder(), { backup })).get("count")).toBe(34);
-});
 
 test.each(["0.5.0", "0.6.0"])(
   "a backup of release %s goes on behind a provisional moment, a sign and a barrier",

@@ -1,4 +1,4 @@
-/* Rolling restarts. This build is the old release, and a changed copy of it the new one. */
+/* Releases that cannot share a volume. This build is the old release, and a changed copy of it the new one. */
 import { existsSync } from "node:fs";
 import { copyFile, mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
@@ -8,7 +8,6 @@ import { openHere } from "@holdfast/database/test/stage";
 import {
   errorOf,
   type Launch,
-  MemberProcess,
   needPrograms,
   newFolder,
   Program,
@@ -26,102 +25,48 @@ const place = useWorkplace();
 
 const HOOK = new URL("next-release.mjs", import.meta.url).href;
 
-function launchOf(change: "format" | "messages"): Launch {
-  return {
-    // The hook changes single modules.
-    module: new URL("../../dist/index.js", import.meta.url).href,
-    command: [
-      process.execPath,
-      "--no-warnings",
-      "--import",
-      `${HOOK}?${change}`,
-      "--input-type=module",
-      "-e",
-    ],
-  };
+const NEXT: Launch = {
+  // The hook changes single modules.
+  module: new URL("../../dist/index.js", import.meta.url).href,
+  command: [process.execPath, "--no-warnings", "--import", HOOK, "--input-type=module", "-e"],
+};
+
+/** What a process of the next release prints: the result of `text`, or its error. */
+async function next(folder: string, text: string): Promise<string> {
+  const source = `console.log(await ${text}.catch(({ code, message }) => code + " " + message));`;
+  const program = new Program(folder, source, NEXT);
+  const line = await program.line();
+  await program.exit();
+  return String(line);
 }
 
-/** A process of the next release. It prints its waits, and then the result of `text`. */
-function next(folder: string, text: string, change: "format" | "messages" = "format"): Program {
-  const source = `process.on("warning", ({ code, message }) => code === "release.awaited" && console.log(message));
-    console.log(await ${text});`;
-  return new Program(folder, source, launchOf(change));
-}
+const COUNT = 'open(folder).then((db) => db.increment("count").finally(() => db.close()))';
+const READ = 'open(folder, { readOnly: true }).then((db) => db.get("count").finally(() => db.close()))';
 
-const COUNT = 'open(folder).then((db) => db.increment("count"))';
+test("a new release names the old processes, and upgrades only without them", { tags: "long" }, async () => {
+  const [folder, copy] = [await newFolder(), await newFolder()];
+  const old = await openHere(folder, { volume: { name: "old" } });
+  await old.put("count", 1);
+  await mkdir(copy);
+  await copyFile(join(folder, "volume.hf"), join(copy, "volume.hf"));
+  const refusal = new RegExp(
+    `^ERR_HOLDFAST_SESSION_REFUSED .* stop these processes first: "old" \\(process ${process.pid} on [^,]+\\)$`,
+  );
 
-test.each(["format", "messages"] as const)(
-  "a release with other %s waits for all old processes, names them, and then goes on by itself",
-  { tags: "long" },
-  async (change) => {
-    const folder = await newFolder();
-    const server = await openHere(folder, { volume: { name: "old server" } });
-    const old = new Program(folder, `console.log(await ${COUNT}); process.stdin.resume();`);
-    expect(await old.line()).toBe("1");
+  expect(await next(folder, COUNT)).toMatch(refusal);
+  expect(await next(folder, READ)).toMatch(refusal);
+  expect(await next(copy, COUNT)).toBe("2");
+  expect(await old.increment("count")).toBe(2);
+  await old.close();
 
-    const young = next(folder, COUNT, change);
-    const warning = await young.line();
-    expect(warning).toContain(`"old server" (process ${process.pid} on `);
-    expect(warning).toContain(`process ${old.child.pid} on `);
-    expect(warning?.match(/"old server"/g)).toHaveLength(1);
-
-    // The new process leaves this election to the old ones, and one of them starts again.
-    await server.close();
-    const restarted = await openHere(folder, { volume: { name: "restarted" } });
-    expect(await young.line()).toContain('"restarted"');
-    old.child.kill("SIGKILL");
-    expect(await restarted.increment("count")).toBe(2);
-    await restarted.close();
-
-    expect([await young.line(), await young.exit()]).toEqual(["3", 0]);
-    const late = await open(folder).then(
-      (db) => db.get("count").finally(() => db.close()),
-      ({ code }: { code: string }) => code,
-    );
-    expect(late).toBe(change === "format" ? "ERR_HOLDFAST_FORMAT_VERSION" : 3);
-  },
-);
-
-test.each(["format", "messages"] as const)(
-  "a reader of a release with other %s that has waited for an old process lets it start again",
-  { tags: "long" },
-  async (change) => {
-    const folder = await newFolder();
-    const service = await openHere(folder, { volume: { name: "service" } });
-    await service.put("count", 1);
-    const read = "open(folder, { readOnly: true }).then((db) => (process.stdin.resume(), db.get('count')))";
-    const report = next(folder, read, change);
-    expect(await report.line()).toContain('"service"');
-
-    await service.close();
-    expect(await report.line()).toBe("1");
-
-    expect(await (await openHere(folder)).increment("count")).toBe(2);
-  },
-);
-
-test(
-  "a wait with a time limit names the old process, and a copy of the volume does not wait",
-  { tags: "long" },
-  async () => {
-    const [folder, copy] = [await newFolder(), await newFolder()];
-    await (await openHere(folder, { volume: { name: "old" } })).put("count", 1);
-    await mkdir(copy);
-    await copyFile(join(folder, "volume.hf"), join(copy, "volume.hf"));
-
-    const limited = next(
-      folder,
-      "open(folder, { volume: { openTimeoutMs: 1 } }).catch((error) => `${error.code} ${error.message}`)",
-    );
-    const copied = new Program(copy, `console.log(await ${COUNT});`, launchOf("format"));
-
-    expect(await limited.line()).toMatch(/^ERR_HOLDFAST_OPEN_TIMEOUT .*"old"/);
-    expect(await copied.line()).toBe("2");
-  },
-);
+  expect(await next(folder, READ)).toBe("2");
+  await (await openHere(folder)).close();
+  expect(await next(folder, COUNT)).toBe("3");
+  await expect(open(folder)).rejects.toMatchObject({ code: "ERR_HOLDFAST_FORMAT_VERSION" });
+});
 
 const MAIN = fileURLToPath(new URL("../../dist/main.js", import.meta.url));
-const NEXT_COMMAND = [process.execPath, "--no-warnings", "--import", `${HOOK}?format`, MAIN];
+const NEXT_COMMAND = [process.execPath, "--no-warnings", "--import", HOOK, MAIN];
 
 /** Runs a line of bash in which `holdfast` is the next release. */
 function nextShell(line: string): ReturnType<typeof place.shell> {
@@ -164,7 +109,7 @@ const HIDDEN: Launch = {
 };
 
 test(
-  "a waiting release does not lock out a silent host, and its command ends the wait for a dead one",
+  "a new release does not lock out a silent host, and the command in its refusal confirms a dead one",
   { tags: "long" },
   async ({ skip }) => {
     needPrograms(skip, "nbdkit", "unshare");
@@ -176,21 +121,20 @@ test(
     const old = await oldCounter(url, HIDDEN);
     await tell(old, "compute");
 
-    const young = next(url, COUNT);
-    const command = /run "(holdfast fence .* --yes)"/.exec(String(await young.line()))?.[1];
+    const command = /run "(holdfast fence .* --yes)"/.exec(await next(url, COUNT))?.[1];
     expect(command).toContain("--absent");
     await writeFile(place.path("go-on"), "");
     expect(await tell(old, "count")).toBe("2");
-    expect(await young.line()).not.toContain("holdfast fence");
+    expect(await next(url, COUNT)).toMatch(/stop these processes first: "old" \([^)]+\)$/);
 
     old.child.kill("SIGKILL");
     await old.exit();
     expect(await nextShell(String(command))).toMatchObject({ code: 0 });
-    await expect.poll(() => young.line()).toBe("3");
+    expect(await next(url, COUNT)).toBe("3");
   },
 );
 
-test("a command does not lock out an evicted process, and `run` waits for it", { tags: "long" }, async () => {
+test("a command does not lock out an evicted process", { tags: "long" }, async () => {
   const url = await place.volume("evicted");
   const old = await oldCounter(url);
   old.child.kill("SIGSTOP");
@@ -198,43 +142,10 @@ test("a command does not lock out an evicted process, and `run` waits for it", {
 
   const refused = await nextShell(`holdfast put ${url} count 0 --json`);
   expect(errorOf(refused)).toMatchObject({ code: "ERR_HOLDFAST_SESSION_REFUSED" });
-  const child = start([...NEXT_COMMAND, "run", url, "--json"], { stdio: ["ignore", "pipe", "pipe"] });
-  onTestFinished(async () => void (await child.stop("SIGTERM")));
-  const service = new MemberProcess(child.process);
-  await expect.poll(() => service.log.join()).toMatch(/release\.awaited.*old/);
 
   old.child.kill("SIGCONT");
   expect(await tell(old, "count")).toBe("6");
-  old.child.kill("SIGKILL");
-  await service.started;
 });
-
-test(
-  "an old process that joins just before the new one's election is not locked out",
-  { tags: "long" },
-  async () => {
-    const url = await place.volume("race");
-    // The missing vote holds the new process between its look at the members and its election.
-    await place.succeed(["tune", url, "--votes", "2"]);
-    const warn = `({ event }) => event === "election.short-of-votes" && !globalThis.hasTold && console.log(globalThis.hasTold = "votes")`;
-    const log = `{ debug() {}, info() {}, error() {}, warn: ${warn} }`;
-    const young = next(
-      url,
-      `(await import(HOLDFAST)).openVolume(folder, { log: ${log} }).then(() => "joined", ({ code }) => code)`,
-    );
-    expect(await young.line()).toBe("votes");
-    young.child.kill("SIGSTOP");
-    await place.succeed(["tune", url, "--votes", "1", "--offline"]);
-    const old = await oldCounter(url);
-
-    old.child.kill("SIGSTOP");
-    young.child.kill("SIGCONT");
-    expect(await young.line()).toBe("ERR_HOLDFAST_SESSION_REFUSED");
-    old.child.kill("SIGCONT");
-
-    expect(await tell(old, "count")).toBe("2");
-  },
-);
 
 test("a folder whose container was killed opens in a new release", { tags: "long" }, async ({ skip }) => {
   needPrograms(skip, "unshare");
@@ -243,18 +154,40 @@ test("a folder whose container was killed opens in a new release", { tags: "long
   old.child.kill("SIGKILL");
   await old.exit();
 
-  expect(await next(folder, COUNT).line()).toBe("2");
+  expect(await next(folder, COUNT)).toBe("2");
 });
 
-test.each([1, 2])("the killed members of a volume of format %i are not waited for", async (version) => {
-  const folder = await newFolder();
-  const fixture = new URL(`../../../../packages/member/test/fixtures/format-${version}.br`, import.meta.url);
-  await mkdir(folder);
-  await unpackFixture(fixture, join(folder, "volume.hf"));
+test.each([1, 2])(
+  "the killed members of a volume of format %i do not prevent its upgrade",
+  async (version) => {
+    const folder = await newFolder();
+    const fixture = new URL(
+      `../../../../packages/member/test/fixtures/format-${version}.br`,
+      import.meta.url,
+    );
+    await mkdir(folder);
+    await unpackFixture(fixture, join(folder, "volume.hf"));
 
-  const db = await openHere(folder);
+    const db = await openHere(folder);
 
-  expect(await (await db.dataset("others", { encoding: "text" })).get("other")).toBe("dataset");
-  await using volume = await openVolume(join(folder, "volume.hf"));
-  expect((await volume.status()).formatVersion).toBeGreaterThan(version);
-});
+    expect(await (await db.dataset("others", { encoding: "text" })).get("other")).toBe("dataset");
+    await using volume = await openVolume(join(folder, "volume.hf"));
+    expect((await volume.status()).formatVersion).toBeGreaterThan(version);
+  },
+);
+
+test(
+  "readers and writers that start together on a volume of an earlier protocol all open it",
+  { tags: "long" },
+  async () => {
+    const folder = await newFolder();
+    const old = await oldCounter(folder);
+    old.child.kill("SIGKILL");
+    await old.exit();
+
+    const lines = await Promise.all([COUNT, READ, COUNT, READ, COUNT].map((text) => next(folder, text)));
+
+    expect(lines).toEqual(lines.map(() => expect.stringMatching(/^[1-4]$/)));
+    expect(await next(folder, READ)).toBe("4");
+  },
+);

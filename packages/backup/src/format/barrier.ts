@@ -1,10 +1,7 @@
 /*
- * The *barrier* is a file that keeps release 0.3 from restoring the last moment of format 6 as if it were the newest.
- * That release also refuses the mark of a history (see `markKey`), but its error advises to move the mark away.
- *
- * A barrier looks like a history without pieces that continues its parent after the highest number of format 6. Release
- * 0.3 takes it for the newest history, and refuses without suggesting older data. Release 0.4 sees that the parent has
- * later moments, and ignores it.
+ * A *barrier* is a file that releases 0.5 and 0.6 wrote to keep release 0.3 from restoring outdated data. It looks like a
+ * history without pieces that continues its parent after the highest number of format 6. Readers skip it, and pruning
+ * deletes it with its parent.
  */
 import { MOMENTS_PER_CLAIM } from "./claim-names.ts";
 import { HISTORIES, type History, shortHash } from "./names.ts";
@@ -16,10 +13,7 @@ export function barrierKey({ id, number }: History): string {
   return `${HISTORIES}${String(number + 1).padStart(6, "0")}-0-${shortHash(id, 12)}.follows.${id}.${AFTER}/barrier`;
 }
 
-/**
- * True if this history is only a barrier: an empty stand-in that makes release 0.3 refuse a restore instead of giving
- * old data.
- */
+/** True if this history is only a barrier. */
 export function isBarrier({ createdMs, link }: History): boolean {
   return createdMs === 0 && link?.after === AFTER;
 }

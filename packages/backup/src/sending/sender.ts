@@ -45,7 +45,6 @@ import { checkBlobs } from "../history/blobs.ts";
 import { GRACE_MS } from "../history/branches.ts";
 import { forgetEnds } from "../history/ending-items.ts";
 import { identityOf, parseState, type SenderState } from "../history/sender-state.ts";
-import { Barriers } from "./barriers.ts";
 import { conflictOf, rivalryOf } from "./conflicts.ts";
 import { dueMerge, sentAfter } from "./merging.ts";
 import type { Ownership } from "./ownership.ts";
@@ -99,7 +98,6 @@ const DISTURBANCES_MAX = 5;
 export class Sender implements BackupSender {
   readonly offer: BackupOffer;
   readonly #upkeep: Upkeep;
-  readonly #barriers: Barriers = new Barriers();
   readonly #parts: SenderParts;
   /**
    * The files with object data (blobs) that unconfirmed attempts have uploaded, which the next attempt need not send
@@ -414,7 +412,6 @@ export class Sender implements BackupSender {
     const pages = entries.pages(this.#blobPutter(round, history, place));
     const piece = { ...place, ...(await writeEntries(round, pieceKey(history, place), pages)) };
     invariant(position.chain.at(-1)?.to.name === from?.name, "a chain keeps its end while a step is sent");
-    await this.#barriers.raise(round, position);
     await this.#parts.ownership.confirm(round, position, () => this.#hasListedLately());
     if (to.timeMs > (position.rivalUntilMs ?? 0)) position.rivalUntilMs = undefined;
     const files = [piece, ...(this.#blobs?.sent.values() ?? [])];

@@ -62,8 +62,7 @@ export class OwnItems<T> {
 
   /** Like {@link use}, for work of several steps. The `close` of the database waits for all of them. */
   useInSteps<R>(work: (items: Items<T>) => Promise<R>): Promise<R> {
-    // The program may have passed a handle from an earlier release of this package, which lacks `asOneCall`.
-    return this.use((items) => (typeof items.asOneCall === "function" ? items.asOneCall(work) : work(items)));
+    return this.use((items) => items.asOneCall(work));
   }
 
   /**

@@ -285,13 +285,10 @@ export interface VolumeUpkeepCalls {
 
 /** The calls that a Holdfast volume offers in addition to its datasets. Each call does a bounded amount of work, except `create` and `grow`. */
 export interface VolumeCalls {
-  /**
-   * The calls with which a replication job maintains its replicas. Absent if the volume's host runs a release that
-   * lacks them.
-   */
-  readonly upkeep?: VolumeUpkeepCalls | undefined;
-  /** The calls that copy the data of a volume that is in no snapshot. Absent if the volume's host runs release 0.2. */
-  readonly copying?: VolumeCopyCalls | undefined;
+  /** The calls with which a replication job maintains its replicas. */
+  readonly upkeep: VolumeUpkeepCalls;
+  /** The calls that copy the data of a volume that is in no snapshot. */
+  readonly copying: VolumeCopyCalls;
   describe(signal?: AbortSignal): Promise<VolumeFacts>;
   /**
    * Creates the volume if it does not exist. With `mainMark`, its dataset `main` starts as a placeholder that has this

@@ -10,7 +10,7 @@ import type {
 import type { ItemStoreOptions, JournalDamagedError } from "@holdfast/item-store";
 import type { SessionPorts } from "@holdfast/net-reliable";
 import type { ObjectLimits } from "@holdfast/object-store";
-import type { CompactorLimits, Enlarge, ServerRoleOptions } from "@holdfast/server/internal";
+import type { CompactorLimits, Enlarge } from "@holdfast/server/internal";
 import type { JournalRequest, MemberTiming, ProcessRecord, StatusReply } from "@holdfast/volume";
 import type { Awaited } from "../status/awaited-server.ts";
 import type { MergeRunner } from "../manifest/compaction-worker.ts";
@@ -137,8 +137,6 @@ export interface OpenMemberOptions extends Required<SessionPorts>, FillingOption
   readonly waitObserver?: WaitObserver | undefined;
   /** Fences members before joining, because a full volume may have no room for another member; see `confirmEnds`. */
   readonly fencesFirst?: FirstFences | undefined;
-  /** Runs after each won election. If it rejects with a `SessionRefusedError`, the opening fails with that error, and has committed nothing. */
-  readonly checkAdopted?: ServerRoleOptions["checkAdopted"];
   /** Accepts the loss of these damaged journals before joining. Otherwise a server stops when it replays one of them. */
   readonly givesUpJournals?: readonly JournalRequest[] | undefined;
   /** If set, the opening performs the growth and the fencing, and then fails with this error instead of joining. */

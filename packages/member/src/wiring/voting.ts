@@ -3,7 +3,7 @@ import { type Cancel, isError } from "@holdfast/environment/internal";
 import { isUnreadableJournal } from "@holdfast/item-store/internal";
 import { CorruptionError, type Peer } from "@holdfast/quorum/internal";
 import { DEFAULT_COMPACTOR_LIMITS } from "@holdfast/server/internal";
-import { ownProcess, SessionRefusedError, type VolumeLayout } from "@holdfast/volume/internal";
+import { ownProcess, type VolumeLayout } from "@holdfast/volume/internal";
 import type { ErrorMemory } from "../status/error-memory.ts";
 import { nearTransport } from "../link/near-transport.ts";
 import type { OperationLink } from "../items/operation-link.ts";
@@ -90,7 +90,6 @@ export class Voting {
         inTurn: options.replayInTurn,
         onShortage: grower?.onShortage,
         enlarge: options.enlarge,
-        checkAdopted: options.checkAdopted,
         onCompany: onStanding && ((hasCompany) => onStanding(hasCompany ? "needed" : "alone")),
         servesDatasets: options.servesDatasets,
         onLeases: options.onLeases,
@@ -160,7 +159,6 @@ export class Voting {
     if (!isError(error)) return;
     // The volume is gone, so no server will ever appear.
     if (error instanceof CorruptionError && error.code === "ERR_HOLDFAST_TERMS_FOREIGN") link.close(error);
-    if (error instanceof SessionRefusedError) link.close(error);
     if (isUnreadableJournal(error)) {
       // No server could replay this journal during the pause. Further attempts would only use up terms while calls wait.
       if (this.#unreadJournal === error.message) link.close(error);

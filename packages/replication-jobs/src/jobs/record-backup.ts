@@ -28,7 +28,7 @@ export async function recordBackup(
     await withPatience(
       patience,
       "recording the backup",
-      async (end) => await source.calls.upkeep?.recordBackup(end),
+      async (end) => await source.calls.upkeep.recordBackup(end),
     );
     return [];
   } catch (error) {

@@ -173,11 +173,7 @@ async function markFormerName(
   const former = markOf(state);
   const wholeMs = former?.isUnfinished === true ? former.wholeMs : snapshotsOf(state).at(-1)?.createdMs;
   const mark = { ...former, part: path.split("/").at(-1), isUnfinished: true, wholeMs };
-  await target.volume?.copying?.putSettings(
-    path,
-    { isReadOnly, user: { [COPY_MARK]: jsonOf(mark) } },
-    signal,
-  );
+  await target.volume?.copying.putSettings(path, { isReadOnly, user: { [COPY_MARK]: jsonOf(mark) } }, signal);
 }
 
 /**

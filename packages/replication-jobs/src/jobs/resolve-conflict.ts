@@ -57,7 +57,7 @@ async function moveMain(volume: Volume, newName: string, signal: AbortSignal): P
   if (isReceiving) {
     await endpoint.createPlaceholder(newName, signal);
     let next: string | undefined;
-    do next = await endpoint.volume.upkeep?.passObjects([MAIN_DATASET_NAME], newName, next, signal);
+    do next = await endpoint.volume.upkeep.passObjects([MAIN_DATASET_NAME], newName, next, signal);
     while (next !== undefined);
     await main.promote({ force: true, signal });
   } else await endpoint.adoptObjects?.(MAIN_DATASET_NAME, signal);

@@ -105,7 +105,6 @@ function startSsh(
   meeting: string,
 ): ChildProcess {
   const name = Buffer.from(utf8.encode(sideText(side))).toString("base64url");
-  // An older release on the other host refuses `--settings`, so that option is passed only if there are settings.
   const setUp =
     Object.keys(settings).length === 0
       ? ""

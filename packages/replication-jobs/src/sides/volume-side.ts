@@ -106,12 +106,10 @@ export function volumeSide(side: VolumeSide, { mayCreate, ...options }: VolumeSi
         membership[path === undefined ? "read" : "use"](({ volume }) => volume.lackingObjects(path, ...rest)),
       sweepObjects: (...call) => membership.use(({ volume }) => volume.sweepObjects(...call)),
       upkeep: {
-        recordBackup: (...call) =>
-          membership.use(async ({ volume }) => await volume.upkeep?.recordBackup(...call)),
-        passObjects: (...call) => write(async ({ volume }) => await volume.upkeep?.passObjects(...call)),
-        renameReplica: (...call) => write(async ({ volume }) => await volume.upkeep?.renameReplica(...call)),
-        destroyReplica: (...call) =>
-          write(async ({ volume }) => await volume.upkeep?.destroyReplica(...call)),
+        recordBackup: (...call) => membership.use(({ volume }) => volume.upkeep.recordBackup(...call)),
+        passObjects: (...call) => write(({ volume }) => volume.upkeep.passObjects(...call)),
+        renameReplica: (...call) => write(({ volume }) => volume.upkeep.renameReplica(...call)),
+        destroyReplica: (...call) => write(({ volume }) => volume.upkeep.destroyReplica(...call)),
       },
       copying: {
         stores: async (...call) =>
@@ -119,7 +117,7 @@ export function volumeSide(side: VolumeSide, { mayCreate, ...options }: VolumeSi
             ? { stores: [], isWhole: root === "", isConfined: side.stores !== undefined }
             : await copy((calls) => calls.stores(...call), "read"),
         putStore: (...call) => copy((calls) => calls.putStore(...call)),
-        putSettings: (...call) => write(async ({ volume }) => await volume.copying?.putSettings(...call)),
+        putSettings: (...call) => write(({ volume }) => volume.copying.putSettings(...call)),
         rollBack: (...call) => copy(async (calls) => await calls.rollBack?.(...call)),
         receivedObjects: (...call) => copy((calls) => calls.receivedObjects(...call), "read"),
         releaseObjects: (...call) => copy((calls) => calls.releaseObjects(...call)),

@@ -22,7 +22,7 @@ const DISCARDED_MAX = 3;
  */
 export async function undoCutRun(context: CopyContext): Promise<boolean> {
   const { options, survey, volumes, findings } = context;
-  const rollBack = volumes.target.calls.copying?.rollBack;
+  const rollBack = volumes.target.calls.copying.rollBack;
   const cut = survey.pairs.filter(
     ({ target, targetPath }) =>
       markOf(target)?.isUnfinished === true && !survey.changingPaths.has(targetPath),

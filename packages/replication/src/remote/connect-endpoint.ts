@@ -68,14 +68,12 @@ interface Names {
   readonly root: string;
   readonly below: string;
   readonly isVolume?: boolean;
-  /** Calls that not each endpoint, and not each release, has. */
+  /** Calls that not each endpoint has. */
   readonly hasForget?: boolean;
   readonly hasBases?: boolean;
   readonly hasStorageId?: boolean;
   readonly hasOmissions?: boolean;
   readonly hasWarnings?: boolean;
-  readonly hasUpkeep?: boolean;
-  readonly copiesVolumes?: boolean;
 }
 
 class RemoteEndpoint implements DatasetSender, DatasetReceiver {
@@ -94,9 +92,10 @@ class RemoteEndpoint implements DatasetSender, DatasetReceiver {
     this.bases = names.hasBases === true ? (...call) => this.#bases(...call) : undefined;
     this.storageId = names.hasStorageId === true ? (signal) => this.#storageId(signal) : undefined;
     const ask: AskVolume = (method, values, signal) => this.#ask({ call: "volume", method, values }, signal);
-    const copying = names.copiesVolumes === true ? remoteCopying(ask) : undefined;
-    const upkeep = names.hasUpkeep === true ? remoteUpkeep(ask) : undefined;
-    this.volume = names.isVolume === true ? { ...remoteVolume(ask), copying, upkeep } : undefined;
+    this.volume =
+      names.isVolume === true
+        ? { ...remoteVolume(ask), copying: remoteCopying(ask), upkeep: remoteUpkeep(ask) }
+        : undefined;
   }
 
   nameOf(path: string): string {

@@ -40,10 +40,7 @@ export type EndpointCall =
   | { readonly call: "hello"; readonly protocol: number }
   | { readonly call: "traits" }
   | { readonly call: "datasets" }
-  /**
-   * "omissions" and "takeWarnings" are sent only to a server whose greeting offers them, because older releases lack
-   * them.
-   */
+  /** "omissions" and "takeWarnings" are sent only to a server whose greeting offers them. */
   | { readonly call: "omissions" }
   | { readonly call: "takeWarnings" }
   | { readonly call: "dataset"; readonly path: string }

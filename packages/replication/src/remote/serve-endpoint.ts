@@ -177,8 +177,9 @@ class Service {
           hasForget: endpoint.forget !== undefined,
           hasBases: endpoint.bases !== undefined,
           hasStorageId: endpoint.storageId !== undefined,
-          ...(endpoint.volume?.copying !== undefined && { copiesVolumes: true }),
-          ...(endpoint.volume?.upkeep !== undefined && { hasUpkeep: true }),
+          // A client of release 0.6 makes these calls of a volume only if they are offered.
+          copiesVolumes: true,
+          hasUpkeep: true,
         };
       case "volume":
         return (

@@ -38,7 +38,7 @@ export const READING_METHODS: ReadonlySet<string> = new Set<Method>([
 ]);
 
 /** The volume of another host. */
-export function remoteVolume(ask: AskVolume): VolumeCalls {
+export function remoteVolume(ask: AskVolume): Omit<VolumeCalls, "copying" | "upkeep"> {
   return {
     async describe(signal) {
       const { url, identity, sizeBytes, mode, label, votes, mayGrow, missingFolder } = recordOf(
@@ -150,11 +150,10 @@ export function answerVolumeCall(
 }
 
 function answerCopyCall(
-  copying: VolumeCopyCalls | undefined,
+  copying: VolumeCopyCalls,
   { method, values }: { readonly method: string; readonly values: Values },
   signal: AbortSignal | undefined,
 ): Promise<unknown> {
-  if (copying === undefined) throw unexpected("method", "one that this side knows", method);
   const { path, paths, position, store, settings, objects, step } = values;
   switch (method) {
     case "stores":

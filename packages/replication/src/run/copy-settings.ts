@@ -24,12 +24,6 @@ export async function copySettings(context: CopyContext, outcomes: readonly Data
   );
   if (arrived.size === 0) return;
   const copying = volumes.target.calls.copying;
-  if (copying === undefined || volumes.source.calls.copying === undefined) {
-    findings.warnings.push(
-      `${volumes.target.url} lacks the read-only flags, limits, caches and empty stores of its source, if that has any: the other host has an earlier release`,
-    );
-    return;
-  }
   for (const pair of survey.pairs) {
     const name = options.target.nameOf(pair.targetPath);
     try {

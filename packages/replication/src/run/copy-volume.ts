@@ -95,8 +95,7 @@ async function copyObjects(context: CopyContext, outcomes: readonly DatasetOutco
   return NOTHING;
 }
 
-function whyNoStores({ volumes: { main, copy } }: CopyContext): string {
+function whyNoStores({ volumes: { main } }: CopyContext): string {
   if (main === undefined) return "stores go along only with the dataset main of a whole volume";
-  if (copy === undefined) return "the other host has an earlier release, which must be upgraded";
   return "stores go along with a snapshot of main: add --snapshot";
 }

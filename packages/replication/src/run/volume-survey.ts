@@ -21,7 +21,6 @@ export interface SurveyedVolume {
   readonly calls: VolumeCalls;
   /** False for the target of a dry run that would be made. */
   readonly exists: boolean;
-  /** Empty if its host has release 0.2. */
   readonly stores: ReadonlyMap<string, StoreDescription>;
   /** True if the side has all datasets of its volume. */
   readonly isWhole: boolean;
@@ -46,7 +45,7 @@ export interface VolumeSurvey {
   readonly target: SurveyedVolume;
   /** Undefined if the run is for a part of a volume. */
   readonly main: DatasetPair | undefined;
-  /** Undefined then too, and if a host has release 0.2. */
+  /** Undefined then too. */
   readonly copy: VolumeCopy | undefined;
 }
 
@@ -67,8 +66,7 @@ export async function surveyVolumes(
     top?.isPlaceholder === false
       ? undefined
       : (pairs.find(({ path }) => path === MAIN) ?? pairs.find(becomesMain));
-  if (main === undefined || from.copying === undefined || to.copying === undefined)
-    return { source, target, main, copy: undefined };
+  if (main === undefined) return { source, target, main, copy: undefined };
   const isWholeTarget = target.isWhole && main.targetPath === MAIN;
   const copiedLimits = [...source.stores.values()]
     .filter(
@@ -93,7 +91,6 @@ function surveyed(options: SettledOptions, calls: VolumeCalls): Promise<Surveyed
     const { url, identity } = await calls.describe(end);
     const stores = new Map<string, StoreDescription>();
     const exists = identity !== undefined;
-    if (calls.copying === undefined) return { url, calls, exists, stores, isWhole: false, isConfined: false };
     let position: string | undefined;
     for (let count = 0; count < STORE_PAGES_MAX; count += 1) {
       const { stores: page, next, isWhole, isConfined } = await calls.copying.stores(position, end);

@@ -7,7 +7,7 @@ import type {
   Processes,
 } from "@holdfast/environment/internal";
 import type { SessionPorts } from "@holdfast/net-reliable/internal";
-import type { Leadership, Patience } from "@holdfast/quorum/internal";
+import type { Patience } from "@holdfast/quorum/internal";
 import type {
   RecentError,
   MemberTiming,
@@ -81,8 +81,6 @@ export interface ServerRoleOptions extends Required<SessionPorts> {
   readonly onCompany?: ((hasCompany: boolean) => void) | undefined;
   /** The server's host as the hints name it, if the server listens on that host only. */
   readonly onlyHost?: string | undefined;
-  /** Rejects if this process must not serve after that commit. The term then ends without a record. */
-  readonly checkAdopted?: ((adopted: Leadership["adopted"]) => Promise<void>) | undefined;
   /** Resolves when earlier reigns of this process have no write in flight. */
   readonly formerQuiet: () => Promise<void>;
   /** Called once, when the reign ended by itself: deposed, or a commit failed. Also after a hand-over. */

@@ -134,13 +134,6 @@ export class ServerRole {
     const { device, superBlock, listenAddress, timing, rescue, onWake } = options;
     const layout = await adoptedLayout(options, leadership);
     const { adopted } = leadership;
-    if (options.checkAdopted !== undefined)
-      await options.checkAdopted(adopted).catch(async (error: unknown) => {
-        // Before the error is reported, this server verifies that it was not deposed. A later server may have reused
-        // the blocks that `checkAdopted` has read, which would explain the error.
-        await leadership.check();
-        throw error;
-      });
     const loan = rescue && (await loanFor({ device, fsid: superBlock.fsid, layout, adopted }, rescue));
     let role: ServerRole | undefined;
     const waiting: (() => void)[] = [];

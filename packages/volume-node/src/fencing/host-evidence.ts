@@ -141,7 +141,6 @@ async function socketsOf(
   const file = {
     path,
     identity: (lasting ?? ofDevice) + suffix,
-    formerIdentity: identity,
     prefersSigns,
     ...(isShared && { kernel: nodeProcesses.own.bootId }),
     statLink: isLocal ? undefined : statLink,

@@ -8,7 +8,7 @@ import {
 import { checkLive, unlessAborted, visible } from "@holdfast/environment/internal";
 import { openReadOnly } from "@holdfast/member/internal";
 import { backgroundClock } from "@holdfast/platform-node/internal";
-import { readSuper, VOLUME_FORMAT_HASH } from "@holdfast/volume/internal";
+import { readSuper, SHARED_FORMAT_VERSION_MIN, VOLUME_FORMAT_HASH } from "@holdfast/volume/internal";
 import { listenSettings } from "../addresses/auto-address.ts";
 import { isOneHost } from "../fencing/host-evidence.ts";
 import { openFenced } from "../fencing/open-fence.ts";
@@ -28,7 +28,7 @@ import { type Principal, ServerThread } from "../threads/server/server-thread.ts
 import { ThreadDeaths } from "../threads/thread-deaths.ts";
 import { Volume } from "../volume.ts";
 import { withWaitNotices } from "../wait-notice.ts";
-import { guardOlderMembers } from "./other-members.ts";
+import { refuseOlderMembers } from "./older-members.ts";
 import type { Opening } from "./plan.ts";
 
 /** The interval of expiry checks under a test's fake wall clock. */
@@ -76,7 +76,8 @@ export async function attempt(
     }
     const { growsToBlocks, fencesFirst, givesUpJournals, rest, threadKeeper } = plan;
     const opened = { url, device, superBlock, log };
-    const checkAdopted = await guardOlderMembers(device, superBlock, opening);
+    if (superBlock.formatVersion < SHARED_FORMAT_VERSION_MIN && listen !== false)
+      await refuseOlderMembers(device, opening);
     // Damage is looked for before joining. An opening that is bound to fail would use up a term and a spare extent, and
     // leave a journal behind.
     const knownDamage =
@@ -111,7 +112,6 @@ export async function attempt(
       fencesFirst,
       givesUpJournals,
       knownDamage,
-      checkAdopted,
       ...(fsid === undefined ? {} : { expectedFsid: fsid }),
       ...(signal === undefined ? {} : { signal }),
       openTimeoutMs: opening.leftMs,

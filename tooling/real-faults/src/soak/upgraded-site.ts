@@ -1,4 +1,4 @@
-/* The arguments and the storage of the runs with two releases: `CHECKOUT [--nbd]`. */
+/* The arguments and the storage of the run with two releases: `CHECKOUT [--nbd]`. */
 import { execFileSync } from "node:child_process";
 import { mkdtemp, rm, truncate, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -16,8 +16,6 @@ export interface UpgradedSite {
   /** The checkouts of both releases. */
   readonly earlier: string;
   readonly ours: string;
-  /** Runs `holdfast` of a checkout in a temporary folder. */
-  readonly command: (checkout: string, words: readonly string[]) => void;
   readonly remove: () => Promise<void>;
 }
 
@@ -33,15 +31,13 @@ export async function makeUpgradedSite(): Promise<UpgradedSite> {
   const directory = await mkdtemp(join(tmpdir(), "holdfast-upgrade-"));
   const path = join(directory, "data");
   const earlier = resolve(given);
-  const command: UpgradedSite["command"] = (checkout, words) => {
-    const main = join(checkout, "apps/node/dist/main.js");
-    execFileSync(process.execPath, [main, ...words], { cwd: directory, stdio: "inherit" });
-  };
   let disk: FaultyDisk | undefined;
   if (values.nbd === true) {
     await writeFile(path, "");
     await truncate(path, DISK_BYTES);
-    command(earlier, ["mkfs", path]);
+    execFileSync(process.execPath, [join(earlier, "apps/node/dist/main.js"), "mkfs", path], {
+      stdio: "inherit",
+    });
     disk = await FaultyDisk.start(path);
   }
   return {
@@ -50,7 +46,6 @@ export async function makeUpgradedSite(): Promise<UpgradedSite> {
     directory,
     earlier,
     ours: fileURLToPath(new URL("../../../../", import.meta.url)),
-    command,
     async remove() {
       await disk?.stop();
       await rm(directory, { recursive: true });

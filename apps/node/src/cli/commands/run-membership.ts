@@ -1,10 +1,10 @@
 /* The membership of `holdfast run`. It survives a failure of the device. An eviction ends it. */
+import { openGrowing } from "@holdfast/database/internal";
 import type { Logger } from "@holdfast/environment";
 import { nodeClock } from "@holdfast/platform-node";
 import { DirectCaller, type Hosting } from "@holdfast/remote/internal";
 import type { OpenVolumeOptions, Volume } from "@holdfast/volume-node";
 import { CommandAccess, LastingVolume } from "@holdfast/volume-node/light";
-import { openForService } from "../reach/open-for-service.ts";
 
 /** A caller gets `ReopeningError` after this time, well before a command gives up by itself. */
 const PATIENCE_MS = 5000;
@@ -32,7 +32,7 @@ export async function joinToRun(
   let latest: Volume;
   const lasting = new LastingVolume({
     open: ({ onLost, signal, fsid }, plan) =>
-      openForService(url, { ...options, onLost, ...(fsid === undefined ? {} : { signal }) }, plan),
+      openGrowing(url, { ...options, onLost, ...(fsid === undefined ? {} : { signal }) }, { plan }),
     rejoining: { role: "service", outlastsEvictions: false, log: options.log },
     patienceMs: PATIENCE_MS,
     onJoined: ({ volume }) => (latest = volume),

@@ -1,6 +1,6 @@
+import { openGrowing } from "@holdfast/database/internal";
 import type { Logger } from "@holdfast/environment";
 import { type LastingObjects, openLastingObjects } from "@holdfast/volume-node/internal";
-import { openForService } from "./open-for-service.ts";
 
 /** How a service takes part in the volume. */
 export interface ServiceMembership {
@@ -31,6 +31,6 @@ export function joinAsService(
       ...(name === undefined ? {} : { name }),
       ...(openTimeoutMs === undefined ? {} : { openTimeoutMs }),
     },
-    openForService,
+    openGrowing,
   ).finally(() => clearInterval(waiting));
 }

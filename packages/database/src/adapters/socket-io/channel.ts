@@ -25,7 +25,6 @@ import {
   requestIdOf,
 } from "./envelope.ts";
 import { Outbox } from "./outbox.ts";
-import { Peers } from "./peers.ts";
 import { type Collector, Requests } from "./requests.ts";
 
 /** A callback that receives the messages of one namespace. */
@@ -56,8 +55,8 @@ export class Channel {
   readonly #receivers: Map<string, Receiver> = new Map();
   readonly #requests: Requests = new Requests();
   readonly #started: Deferred<void> = deferred();
-  /** Undefined until the dataset was read. */
-  #peers: Peers | undefined;
+  /** The keys of the other servers. Undefined until the dataset was read. */
+  #peers: Set<string> | undefined;
   #closing: Promise<void> | undefined;
   #takesCalls = true;
   #hasLeft = false;
@@ -92,7 +91,6 @@ export class Channel {
 
   add(namespace: string, receiver: Receiver): void {
     this.#receivers.set(namespace, receiver);
-    this.#greet(namespace);
   }
 
   /**
@@ -100,10 +98,7 @@ export class Channel {
    * listeners of "disconnect".
    */
   async remove(namespace: string, receiver: Receiver): Promise<void> {
-    if (this.#receivers.get(namespace) === receiver) {
-      this.#receivers.delete(namespace);
-      if (this.#peers?.needHeartbeats(namespace)) this.tell(namespace, { type: MessageType.ADAPTER_CLOSE });
-    }
+    if (this.#receivers.get(namespace) === receiver) this.#receivers.delete(namespace);
     if (this.#receivers.size === 0) await (this.#closing ??= this.#close());
   }
 
@@ -120,16 +115,16 @@ export class Channel {
     this.#send(namespace, contentOf(id)).catch((error: unknown) => {
       this.#warn(error);
       // A server that is alone serves its clients also while it cannot write.
-      if (this.#peers?.keysIn(namespace).length === 0) this.#requests.expect(id, []);
+      if (this.#peers?.size === 0) this.#requests.expect(id, []);
       else this.#requests.fail(id, error);
     });
     return done;
   }
 
   /** Counts the other servers. Reads the dataset, because the watch may not yet have reported a server that has just started. */
-  async othersCount(namespace: string): Promise<number> {
+  async othersCount(): Promise<number> {
     await this.#watch.ready;
-    return (await this.#readPeers()).keysIn(namespace).length;
+    return (await this.#readPeers()).size;
   }
 
   async #send(namespace: string, content: Content<ClusterMessage | Answer>, to?: string): Promise<void> {
@@ -165,7 +160,7 @@ export class Channel {
 
   /** Only the first failure of a series is reported. A closed handle is reported only if it makes other servers miss messages. */
   #warn(error: unknown): void {
-    const isNeeded = this.#takesCalls && this.#peers?.isEmpty === false;
+    const isNeeded = this.#takesCalls && (this.#peers?.size ?? 0) > 0;
     if (this.#hasFailed || (hasCode(error, "ERR_HOLDFAST_CLOSED") && !isNeeded)) return;
     this.#hasFailed = true;
     process.emitWarning(isError(error) ? error : String(error));
@@ -174,7 +169,6 @@ export class Channel {
   async #join(): Promise<void> {
     await this.#announce();
     this.#peers = await this.#readPeers();
-    for (const namespace of this.#receivers.keys()) this.#greet(namespace);
   }
 
   async #announce(): Promise<void> {
@@ -187,21 +181,13 @@ export class Channel {
     }
   }
 
-  #readPeers(): Promise<Peers> {
+  #readPeers(): Promise<Set<string>> {
     return this.#items.use(async (items) => {
-      const peers = new Peers();
+      const peers = new Set<string>();
       for await (const { key, value } of items.scan())
-        if (key !== this.#key && isEnvelope(value)) peers.add(key, value);
+        if (key !== this.#key && isEnvelope(value)) peers.add(key);
       return peers;
     });
-  }
-
-  /**
-   * Sends an initial heartbeat to workers of an earlier release. Unlike a plain heartbeat, it also starts their own
-   * heartbeats if Socket.IO has not called `init`.
-   */
-  #greet(namespace: string): void {
-    if (this.#peers?.needHeartbeats(namespace)) this.tell(namespace, { type: MessageType.INITIAL_HEARTBEAT });
   }
 
   #receive({ key, value: envelope }: WatchEvent<string, unknown>): void {
@@ -215,18 +201,13 @@ export class Channel {
       if (key === this.#key) void this.#announce();
       return;
     }
-    const { namespace, to, isOfServer } = envelope;
+    const { to } = envelope;
     if (key === this.#key) {
       const id = to === undefined && !this.#requests.isEmpty ? requestIdOf(messageOf(envelope)) : undefined;
-      if (id !== undefined) this.#requests.expect(id, peers.keysIn(namespace));
+      if (id !== undefined) this.#requests.expect(id, [...peers]);
       return;
     }
-    const isNew = !peers.has(key);
-    peers.add(key, envelope);
-    if (!isOfServer && this.#receivers.has(namespace)) {
-      if (isNew) this.#greet(namespace);
-      else if (peers.takeHeartbeat(namespace)) this.tell(namespace, { type: MessageType.HEARTBEAT });
-    }
+    peers.add(key);
     if (to === undefined) this.#deliver(messageOf(envelope));
     else if (to === this.#key) this.#requests.answer(answerOf(envelope));
   }

@@ -28,11 +28,8 @@ export interface Envelope {
   readonly json: string;
   readonly mark: string;
   readonly binaries: readonly Uint8Array[];
-  /**
-   * True if the sender's key represents all its namespaces. If absent (an earlier release), the key represents only
-   * `namespace`, and the sender needs heartbeats.
-   */
-  readonly isOfServer?: true;
+  /** Without it, a worker of release 0.6 takes the key for that of one namespace. */
+  readonly isOfServer: true;
 }
 
 /** False for an item that a program has put into the dataset. */

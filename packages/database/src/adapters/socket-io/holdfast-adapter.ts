@@ -61,7 +61,7 @@ export class HoldfastAdapter extends ClusterAdapter {
   override async serverCount(): Promise<number> {
     const isBroadcasting = this.#isBroadcasting;
     this.#isBroadcasting = false;
-    return isBroadcasting ? 1 : 1 + (await this.#channel.othersCount(this.#namespace.name));
+    return isBroadcasting ? 1 : 1 + (await this.#channel.othersCount());
   }
 
   override broadcast(packet: unknown, options: BroadcastOptions): Promise<void> {

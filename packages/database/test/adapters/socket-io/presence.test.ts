@@ -7,7 +7,6 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import { createAdapter } from "../../../src/adapters/socket-io.ts";
 import { evictable, openHere } from "../../stage.ts";
 import { patientFolder } from "../stage.ts";
-import { earlierAdapter } from "./earlier-adapter.ts";
 import { ANSWER_MS, connect, countsOf, listen, startWorker, withoutInit } from "./stage.ts";
 
 test("a worker that has just started finds the sockets of all others", async () => {
@@ -181,38 +180,4 @@ test("servers find each other again after their watches have failed", async () =
   expect(await warned).toMatchObject([{ code: "ERR_HOLDFAST_WATCH_EXPIRED" }]);
   await expect.poll(() => dataset.count()).toBe(2);
   for (const worker of workers) expect(await countsOf(worker)).toEqual([2, 2, 2, 2]);
-});
-
-test("workers of an earlier release and of this one exchange events and count each other", async () => {
-  const db = await openHere(":memory:");
-  const earlier = await earlierAdapter(db);
-  const workers = [
-    await startWorker(withoutInit(earlier.factory)),
-    await startWorker(createAdapter(db)),
-    await startWorker(earlier.factory),
-  ] as const;
-  for (const { io } of workers) await expect.poll(() => io.of("/").adapter.serverCount()).toBe(3);
-
-  for (const worker of workers) expect(await countsOf(worker)).toEqual([3, 3, 3, 3]);
-  const { heartbeatsCount } = earlier;
-  await expect.poll(() => earlier.heartbeatsCount).toBeGreaterThan(heartbeatsCount);
-
-  await workers[0].io.close();
-  expect(await countsOf(workers[1])).toEqual([2, 2, 2, 2]);
-  await workers[1].io.close();
-  await expect.poll(() => workers[2].io.of("/").adapter.serverCount()).toBe(1);
-});
-
-test("a worker of an earlier release counts this one in a namespace while that is open", async () => {
-  const db = await openHere(":memory:");
-  const { factory } = await earlierAdapter(db);
-  const [earlier, present] = [await startWorker(factory), await startWorker(createAdapter(db))];
-  const { adapter } = earlier.io.of("/document");
-  await expect.poll(() => present.io.of("/").adapter.serverCount()).toBe(2);
-
-  const document = present.io.of("/document");
-  await expect.poll(() => adapter.serverCount()).toBe(2);
-  await document.adapter.close();
-
-  await expect.poll(() => adapter.serverCount()).toBe(1);
 });

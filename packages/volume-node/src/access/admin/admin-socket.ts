@@ -114,7 +114,7 @@ export async function isAbandoned(address: string): Promise<boolean> {
 /** Removes the socket of a member that is gone, and its directory if it stands beside a volume and is empty. */
 export async function removeSocket(address: string): Promise<void> {
   const path = pathOf(address);
-  await unlinkPair(path);
+  await unlessCode(unlink(path), "ENOENT");
   const directory = dirname(path);
   if (basename(directory) !== hiddenName()) return;
   // Another member may have a socket there, or may have removed the directory already.
@@ -165,7 +165,8 @@ async function removeLeftOvers(directory: string): Promise<void> {
   for (const name of await namesIn(directory)) {
     const path = join(directory, name);
     const address = addressOf(path);
-    if (name.endsWith(".sock") && (await isOld(path)) && (await isAbandoned(address))) await unlinkPair(path);
+    if (name.endsWith(".sock") && (await isOld(path)) && (await isAbandoned(address)))
+      await unlessCode(unlink(path), "ENOENT");
   }
 }
 
@@ -174,15 +175,6 @@ async function isOld(path: string): Promise<boolean> {
   // A socket that is missing or cannot be inspected is skipped.
   const facts = await lstat(path).catch(() => undefined);
   return facts !== undefined && wallClockMs() - facts.mtimeMs > LEFT_OVER_AGE_MS;
-}
-
-/**
- * Removes `NAME.sock`, and the `NAME.get` that earlier releases also leave. The latter goes first, because it is found only through
- * `NAME.sock`.
- */
-async function unlinkPair(path: string): Promise<void> {
-  await unlessCode(unlink(path.replace(/\.sock$/, ".get")), "ENOENT");
-  await unlessCode(unlink(path), "ENOENT");
 }
 
 /** The real path of a volume's file; undefined if the volume is not a file. */
