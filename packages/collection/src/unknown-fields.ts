@@ -105,9 +105,10 @@ class Comparison {
       const summary = this.#summaryAt(places, element);
       if (positions.get(summary)?.push(at) === undefined) positions.set(summary, [at]);
     }
-    const owners = new Map<number, UnknownPart>();
-    const unpaired = parts.filter((part) => {
-      const at = positions.get(summaryOf(part.unknown))?.pop();
+    const owners = new Map<number, Element>();
+    const elements = parts.map((part) => ({ ...part, summary: summaryOf(part.unknown) }));
+    const unpaired = elements.filter((part) => {
+      const at = positions.get(part.summary)?.pop();
       if (at !== undefined) owners.set(at, part);
       return at === undefined;
     });
@@ -120,8 +121,9 @@ class Comparison {
   }
 
   /** Finds a stored element for `first` by an augmenting path: an owner gives up its element if it can get another. */
-  #search(first: UnknownPart, { stored, owners, free }: Matching): boolean {
-    const seen = new Set<number>();
+  #search(first: Element, { stored, owners, free }: Matching): boolean {
+    // Elements with equal summaries fit the same stored ones, so only one of them seeks.
+    const seen = new Set([first.summary]);
     const seekers: Seeker[] = [{ part: first }];
     for (const seeker of seekers) {
       const fits = (at: number): boolean => !this.firstUnexcused(seeker.part.unknown, stored[at]);
@@ -133,10 +135,10 @@ class Comparison {
         for (let { yields } = seeker; yields; { yields } = yields.to) owners.set(yields.at, yields.to.part);
         return true;
       }
-      for (const [at, part] of seen.size < owners.size ? owners : []) {
+      for (const [at, part] of owners) {
         if (this.isGivenUp) return false;
-        if (seen.has(at)) this.#comparisonsCount += 1;
-        else if (fits(at) && seen.add(at)) seekers.push({ part, yields: { at, to: seeker } });
+        if (seen.has(part.summary)) this.#comparisonsCount += 1;
+        else if (fits(at) && seen.add(part.summary)) seekers.push({ part, yields: { at, to: seeker } });
       }
     }
     return false;
@@ -206,16 +208,19 @@ class Comparison {
   }
 }
 
+/** An element with the {@link summaryOf} of its unknown fields. */
+type Element = UnknownPart & { readonly summary: string };
+
 /** Which element owns which stored one, by the position of the latter. */
 interface Matching {
   readonly stored: readonly unknown[];
-  readonly owners: Map<number, UnknownPart>;
+  readonly owners: Map<number, Element>;
   readonly free: Set<number>;
 }
 
 /** An element that looks for a stored one. If it succeeds, it yields its present one to an earlier seeker. */
 interface Seeker {
-  readonly part: UnknownPart;
+  readonly part: Element;
   readonly yields?: { readonly at: number; readonly to: Seeker };
 }
 

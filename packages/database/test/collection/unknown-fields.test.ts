@@ -147,6 +147,8 @@ test("a long array may be reversed, and only elements that have also lost fields
   expect(await refusedField(NESTED, { list }, { list: list.toReversed() })).toBeUndefined();
   expect(await refusedField(NESTED, { list }, { list: thinned })).toBeUndefined();
   expect(await refusedField(NESTED, { list }, { list: thinned.toReversed() })).toBe("too many");
+  const alike = list.map(({ x }) => ({ x: x % 2 }));
+  expect(await refusedField(NESTED, { list: alike }, { list: [...alike, { x: 1 }] })).toBe("list.5000.x");
 });
 
 /** The rule, by trying each assignment of elements. */
