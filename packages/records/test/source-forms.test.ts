@@ -69,12 +69,12 @@ describe("a source is read in what it is written in:", () => {
 
   test.each([
     { what: "UTF-8 with a byte order mark", bytes: Buffer.from(`\uFEFF${TEXT}`) },
-    { what: "UTF-16, little-endian", bytes: utf16le },
+    { what: "UTF-16, little-endian, by its name", bytes: utf16le, encoding: "utf-16le" },
     { what: "UTF-16, little-endian, with its mark", bytes: Buffer.from(`\uFEFF${TEXT}`, "utf16le") },
-    { what: "UTF-16, big-endian", bytes: Buffer.from(utf16le).swap16() },
+    { what: "UTF-8 whose mark contradicts --encoding", bytes: Buffer.from(`\uFEFF${TEXT}`), encoding: "gbk" },
     { what: "UTF-16, big-endian, with its mark", bytes: Buffer.from(`\uFEFF${TEXT}`, "utf16le").swap16() },
-  ])("$what", async ({ bytes }) => {
-    expect(await read(bytes, BY_ID)).toEqual({ items: ITEMS });
+  ])("$what", async ({ bytes, encoding }) => {
+    expect(await read(bytes, BY_ID, { encoding })).toEqual({ items: ITEMS });
   });
 
   test("a byte order mark within a value is a character", async () => {
@@ -105,25 +105,25 @@ describe("a source is read in what it is written in:", () => {
 
 describe("what cannot be kept or read is refused by its line and cause:", () => {
   const latin1 = Buffer.from('{"id":1}\n{"id":"caf\xe9"}\n{"id":2}\n', "latin1");
-  const HINT = "name the source's encoding with --encoding, for instance windows-1252, gbk or shift_jis";
+  const HINT =
+    "name its encoding with --encoding, for instance windows-1252, shift_jis or utf-16le. If it is an archive, a spreadsheet or a database, unpack it, or export it as CSV or JSON";
 
   test.each([
     {
       what: "another encoding than UTF-8",
       source: latin1,
-      error: `line 2 is not UTF-8 at byte 20 of the source (0xe9): ${HINT}`,
+      error: `line 2 is not text in UTF-8: ${HINT}`,
     },
     {
       what: "another encoding than the one that was named",
       source: Buffer.concat([latin1.subarray(0, 19), Buffer.of(0xff, 0x22)]),
       encoding: "gbk",
-      error:
-        "line 2 is not GBK at byte 20 of the source (0xff): it is damaged, or has another encoding: see --encoding",
+      error: `line 2 is not text in GBK: ${HINT}`,
     },
     {
       what: "UTF-8 that is cut off",
       source: Buffer.from('{"id":1}\n"é').subarray(0, -1),
-      error: `line 2 is not UTF-8 at byte 11 of the source (0xc3): ${HINT}`,
+      error: `line 2 is not text in UTF-8: ${HINT}`,
     },
     {
       what: "an encoding that nobody knows",
@@ -134,22 +134,9 @@ describe("what cannot be kept or read is refused by its line and cause:", () => 
         'there is no encoding "latin-9000": name it as browsers do, for instance windows-1252, gbk or shift_jis',
     },
     {
-      what: "UTF-32",
-      source: Buffer.from([0xff, 0xfe, 0, 0, 0x7b, 0, 0, 0]),
-      items: 0,
-      error: "the source is written in UTF-32: save it in UTF-8",
-    },
-    {
-      what: "bzip2 below its highest level",
-      source: Buffer.from("BZh11AY&SY"),
-      items: 0,
-      error: 'the source is compressed: "bzcat FILE | holdfast import URL -" reads it',
-    },
-    {
-      what: "gzip within gzip",
-      source: Buffer.from([0x1f, 0x8b, 8, 0, 0]),
-      items: 0,
-      error: "the source is compressed with gzip: unpack it",
+      what: "half a character in UTF-16",
+      source: Buffer.from('\uFEFF{"id":1}\n"\uD800"\n', "utf16le"),
+      error: `line 2 is not text in UTF-16LE: ${HINT}`,
     },
     {
       what: "half a character in a key",
@@ -349,11 +336,15 @@ describe("JSON in other forms:", () => {
 });
 
 test.each([
-  ["SQLite format 3\0\x10\0\xff", "SQLite"],
-  ["\x37\x7f\x06\x82\0", "SQLite"],
-  ["PRAGMA foreign_keys=OFF;\n", "SQLite"],
-  ["REDIS0011\xfa\tredis-ver", "Redis"],
-  ["*2\r\n$6\r\nSELECT\r\n$1\r\n0\r\n", "Redis"],
-])("%j is named as a file of %s, instead of text in another encoding", async (head, name) => {
-  expect((await read(Buffer.from(head, "latin1"), BY_ID)).error).toContain(name);
+  ["UTF-16 without a mark", "i\0d\0\r\0\n\0a\0"],
+  ["UTF-32", "\xff\xfe\0\0{\0\0\0"],
+  ["a database of SQLite", "SQLite format 3\0\x10\0\x01\n"],
+  ["a file of Redis", "REDIS0011\xfa\tredis-ver"],
+  ["a spreadsheet", "PK\x03\x04\x14\0\x06\0"],
+  ["gzip within gzip", "\x1f\x8b\x08\0\0"],
+])("%s is refused with the ways to import it, and gives no record", async (_, head) => {
+  expect(await read(Buffer.from(head, "latin1"), NUMBERED)).toEqual({
+    items: [],
+    error: expect.stringMatching(/line 1 is not text in .*--encoding.*utf-16le.*export it as CSV or JSON/),
+  });
 });

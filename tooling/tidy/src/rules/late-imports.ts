@@ -16,7 +16,7 @@ const EXCEPTIONS: ReadonlySet<string> = new Set([
   // The same holds for the code of collections.
   "packages/database/src/database.ts",
   "packages/database/src/client/remote-volume.ts",
-  // Only the command reads text in other encodings.
+  // Only the command decodes files of text.
   "packages/records/src/source-text.ts",
   // It imports at its start, by a call because of a circle.
   "packages/volume-node/src/threads/server/server-main.ts",

@@ -112,7 +112,7 @@ test("letters of an old encoding arrive when it is named, and nothing is stored 
   expect(await place.run(call)).toMatchObject({
     code: 2,
     stderr: expect.stringMatching(
-      /^holdfast: line 1 is not UTF-8 at byte 11 .* --encoding\b.*; imported before it: 0 \(ERR_HOLDFAST_USAGE\)\n$/,
+      /^holdfast: line 1 is not text in UTF-8: .* --encoding\b.*; imported before it: 0 \(ERR_HOLDFAST_USAGE\)\n$/,
     ),
   });
   expect(await scan("old")).toBe("");
