@@ -1,7 +1,6 @@
 export { formatDuration, parseDuration } from "./duration.ts";
 export { FileError, NotFoundError, UsageError } from "./errors.ts";
 export { isEncoded, KEY_ENCODINGS, type KeyEncoding, nameOfKey, parseKey } from "./key-encoding.ts";
-export { overwriteCommandLine } from "./own-command-line.ts";
 export { requirePosix } from "./require-posix.ts";
 export {
   formatBlocks,
@@ -14,5 +13,4 @@ export {
   parseSize,
 } from "./size.ts";
 export { tableLines, tableOr, timeText } from "./text-table.ts";
-export { bytesOf, rawByteIn, typedWords } from "./typed-words.ts";
 export { warningText } from "./warning-text.ts";

@@ -4,9 +4,8 @@
  */
 import { isUtf8 } from "node:buffer";
 import { UsageError } from "./errors.ts";
-import { bytesOf } from "./typed-words.ts";
 
-/** `utf8` takes the bytes as they were typed, even if they are not valid UTF-8. */
+/** The ways to write a key. */
 export const KEY_ENCODINGS = ["utf8", "hex", "base64"] as const;
 
 /** One of {@link KEY_ENCODINGS}. */
@@ -19,7 +18,7 @@ const FORMS: Readonly<Record<Exclude<KeyEncoding, "utf8">, RegExp>> = {
 
 /** The key that a word of the call stands for. @throws {@link UsageError} */
 export function parseKey(word: string, encoding: KeyEncoding): Buffer {
-  if (encoding === "utf8") return bytesOf(word);
+  if (encoding === "utf8") return Buffer.from(word);
   if (!isEncoded(word, encoding)) throw new UsageError(`the key "${word}" is not ${encoding}`);
   return Buffer.from(word, encoding);
 }

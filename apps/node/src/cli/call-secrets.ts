@@ -4,7 +4,6 @@
  * Other users can read the words until `hideSecrets` has run. Only the environment and files keep a secret from the first moment.
  */
 import { HIDDEN, withoutKey, withoutPasswords, withoutSecrets } from "@holdfast/environment/internal";
-import { overwriteCommandLine } from "@holdfast/text";
 
 // An import would run the lazy getters of that module while the secrets are still shown.
 const { existsSync } = process.getBuiltinModule("node:fs");
@@ -24,7 +23,7 @@ export function hideSecrets(words: readonly string[]): void {
     if (plain !== value) secrets.set(value, plain);
     return word.slice(0, word.length - value.length) + plain;
   });
-  if (secrets.size > 0) overwriteCommandLine(["holdfast", ...shown].join(" "));
+  if (secrets.size > 0) process.title = ["holdfast", ...shown].join(" ");
 }
 
 /** Lets messages quote these words: the key of an item may look like an address. */

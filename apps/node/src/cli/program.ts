@@ -2,7 +2,7 @@
  * Declares the commands and their options. The implementations are in `commands/`.
  */
 import type { FenceScope } from "@holdfast/environment";
-import { parseCount, parseIdentity, parseSize, typedWords, UsageError } from "@holdfast/text";
+import { parseCount, parseIdentity, parseSize, UsageError } from "@holdfast/text";
 import { RELEASE } from "@holdfast/volume/release";
 import { Command, CommanderError } from "commander";
 import { hideSecrets, inheritedWords } from "./call-secrets.ts";
@@ -69,13 +69,14 @@ export async function runCommandLine(argv: readonly string[]): Promise<number> {
 
 /** Messages quote the words as they were typed or inherited, so the secrets are noted in that form. */
 function wordsOfCall(argv: readonly string[]): readonly string[] {
-  let words = argv;
-  try {
-    words = inheritedWords() ?? typedWords(argv);
-    return words;
-  } finally {
-    hideSecrets(words);
-  }
+  const words = inheritedWords() ?? argv;
+  hideSecrets(words);
+  // Node.js replaces each byte that is not UTF-8, so two different keys would become one.
+  const damaged = words.find((word) => word.includes("\uFFFD"));
+  if (damaged === undefined) return words;
+  throw new UsageError(
+    `the word "${damaged}" has bytes that are not UTF-8, or U+FFFD: give a key in hex or base64 with --key-encoding, and a value or a file on standard input by "-"`,
+  );
 }
 
 const DESCRIPTION = `Works with the database that a program opens with open("./data"), also while it is in use.

@@ -4,7 +4,7 @@ import { resolve } from "node:path";
 import { devicePath } from "@holdfast/block-device/internal";
 import { DeviceError } from "@holdfast/environment";
 import { isSameFile } from "@holdfast/host/internal";
-import { bytesOf, FileError } from "@holdfast/text";
+import { FileError } from "@holdfast/text";
 import { VolumeError } from "@holdfast/volume";
 import { superOf } from "./super-of.ts";
 import { factsOfPath } from "./file-facts.ts";
@@ -19,7 +19,7 @@ export interface BackupTarget {
 
 /** True if the backup's path and the volume are the same file. */
 export function isTheVolume({ path, url }: Pick<BackupTarget, "path" | "url">): boolean {
-  const [file, volume] = [bytesOf(path), devicePath(url) ?? ""].map((name) =>
+  const [file, volume] = [path, devicePath(url) ?? ""].map((name) =>
     statSync(name, { bigint: true, throwIfNoEntry: false }),
   );
   return file !== undefined && volume !== undefined && isSameFile(file, volume);
@@ -33,7 +33,7 @@ export function isTheVolume({ path, url }: Pick<BackupTarget, "path" | "url">): 
  */
 export async function checkBackupTarget(target: BackupTarget, howToForce: string): Promise<"file" | "other"> {
   const { path, isForced } = target;
-  const found = factsOfPath(bytesOf(path));
+  const found = factsOfPath(path);
   if (found === undefined) return "file";
   if (found.isBlockDevice()) throw new FileError("write", path, "it is a disk: name a file");
   if (!found.isFile()) return "other";

@@ -10,7 +10,7 @@ import { copyFile, type FileHandle, open, realpath } from "node:fs/promises";
 import { sep } from "node:path";
 import { utf8 } from "@holdfast/environment";
 import { currentHost, link, rename, rm, syncFile } from "@holdfast/host/internal";
-import { bytesOf, FileError } from "@holdfast/text";
+import { FileError } from "@holdfast/text";
 import { syncFolder } from "./folders.ts";
 import { unlessImpossible, userWhoOwns } from "./ownership.ts";
 
@@ -78,7 +78,7 @@ export async function writeWholeFile<T>(
 }
 
 async function targetOf(path: string, { replaces }: Pick<WholeFile, "replaces">): Promise<Buffer> {
-  const target = bytesOf(path);
+  const target = Buffer.from(path);
   if (path === "") throw new Error("its name is empty");
   if (lstatSync(target, { throwIfNoEntry: false }) === undefined) return target;
   if (!replaces) throw new Error(TAKEN);

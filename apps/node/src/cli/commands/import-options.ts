@@ -1,6 +1,6 @@
 /* The options of `holdfast import`. */
 import type { KeyRule, SourceOptions, TypeOptions } from "@holdfast/records";
-import { bytesOf, parseCount, UsageError } from "@holdfast/text";
+import { parseCount, UsageError } from "@holdfast/text";
 import { type Command, Option } from "commander";
 import { type CommonOptions, reachOf } from "../options/common-options.ts";
 import { formOf, type FormOptions, onItems, withValueForm } from "../options/item-flags.ts";
@@ -124,7 +124,7 @@ export function addImportCommand(program: Command): void {
         encoding,
         dataset: flags.collection ?? dataset,
         isCollection: flags.collection !== undefined,
-        keyPrefix: flags.prefix === undefined ? undefined : bytesOf(flags.prefix),
+        keyPrefix: flags.prefix === undefined ? undefined : Buffer.from(flags.prefix),
         form: formOf(flags),
         types: typeOptions(flags),
         isRecordsOnly: flags.recordsOnly === true,
@@ -185,7 +185,7 @@ function keyRule({ key, number, value }: ImportFlags): KeyRule {
   if (key !== undefined && number !== undefined)
     throw new UsageError("--key and --number exclude each other");
   if (key !== undefined) return { type: "field", field: key, value };
-  if (number !== undefined) return { type: "number", prefix: bytesOf(number), value };
+  if (number !== undefined) return { type: "number", prefix: Buffer.from(number), value };
   if (value !== undefined) throw new UsageError("--value needs --key or --number");
   return { type: "exported" };
 }

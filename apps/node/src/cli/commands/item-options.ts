@@ -1,5 +1,5 @@
 /* The options of the commands on items. The implementations are loaded on demand. */
-import { bytesOf, parseDuration, parseLimit, UsageError } from "@holdfast/text";
+import { parseDuration, parseLimit, UsageError } from "@holdfast/text";
 import { type Command, Option } from "commander";
 import { reachOf } from "../options/common-options.ts";
 import {
@@ -162,7 +162,7 @@ function hasIndex(flags: QueryOptions): flags is QueryOptions & { readonly index
 }
 
 function conditionOf({ ifAbsent, ifEquals }: WriteFlags): { expected: Buffer | undefined } | undefined {
-  if (ifEquals !== undefined) return { expected: bytesOf(ifEquals) };
+  if (ifEquals !== undefined) return { expected: Buffer.from(ifEquals) };
   return ifAbsent === true ? { expected: undefined } : undefined;
 }
 

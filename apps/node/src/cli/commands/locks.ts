@@ -1,7 +1,7 @@
 /* `holdfast locks`: shows the holders and waiters of named locks. */
 import { utf8 } from "@holdfast/environment";
 import { describeCycle, type LockList, NAMED_LOCK_LIMITS } from "@holdfast/lock-protocol/internal";
-import { formatDuration, rawByteIn, tableOr, UsageError } from "@holdfast/text";
+import { formatDuration, tableOr, UsageError } from "@holdfast/text";
 import { print } from "../output/output.ts";
 import { type ReachOptions, withReadAccess } from "../reach/reach.ts";
 
@@ -11,7 +11,7 @@ export async function runLocks(
   reach: ReachOptions,
 ): Promise<void> {
   const { nameBytes } = NAMED_LOCK_LIMITS;
-  if (rawByteIn(prefix) !== undefined || utf8.encode(prefix).length > nameBytes)
+  if (utf8.encode(prefix).length > nameBytes)
     throw new UsageError(`--prefix must have at most ${nameBytes} bytes of UTF-8`);
   await withReadAccess(url, reach, async (access) => {
     const list = await access.locks(prefix);

@@ -17,7 +17,7 @@ import {
   summaryOf,
 } from "@holdfast/job-queue/internal";
 import { changeQueue, pauseQueue, QUEUE_IDS_MAX, unscheduleQueue } from "@holdfast/remote/internal";
-import { NotFoundError, rawByteIn, tableOr, UsageError } from "@holdfast/text";
+import { NotFoundError, tableOr, UsageError } from "@holdfast/text";
 import { type CommandAccess, counted, limitTexts, readQueues } from "@holdfast/volume-node/light";
 import { jobLines, jobTable, scheduleTable } from "../output/job-text.ts";
 import { print, printWarning } from "../output/output.ts";
@@ -224,7 +224,7 @@ function* portionsOf(ids: readonly string[]): Generator<readonly string[]> {
 }
 
 function isPossibleId(text: string): boolean {
-  return text !== "" && text.length <= ID_LENGTH_MAX && rawByteIn(text) === undefined;
+  return text !== "" && text.length <= ID_LENGTH_MAX;
 }
 
 function checkIds(ids: readonly string[]): void {

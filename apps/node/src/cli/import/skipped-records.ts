@@ -2,7 +2,7 @@
 import { closeSync, existsSync, openSync, writeFileSync } from "node:fs";
 import { basename } from "node:path";
 import type { SourceRecord } from "@holdfast/records";
-import { bytesOf, FileError } from "@holdfast/text";
+import { FileError } from "@holdfast/text";
 import { modeOfCopy } from "@holdfast/volume-node/light";
 
 /** A free name in the working directory, after the source. */
@@ -10,7 +10,7 @@ export function skippedPathFor(source: string): string {
   const stem = source === "-" || source.startsWith("/dev/") ? "import" : basename(source);
   for (let number = 1; ; number += 1) {
     const path = `${stem}.skipped${number === 1 ? "" : `-${number}`}.jsonl`;
-    if (!existsSync(bytesOf(path))) return path;
+    if (!existsSync(path)) return path;
   }
 }
 
@@ -24,7 +24,7 @@ export class SkippedRecords {
 
   /** Without a path they are only counted. @throws {@link FileError} if the file exists. */
   constructor({ path, source }: { readonly path: string | undefined; readonly source: string }) {
-    if (path !== undefined && existsSync(bytesOf(path)))
+    if (path !== undefined && existsSync(path))
       throw new FileError("write", path, "it already exists: give the name of a new file");
     this.#path = path;
     this.#source = source;
@@ -51,7 +51,7 @@ export class SkippedRecords {
     if (this.#path !== undefined)
       try {
         this.#descriptor ??= openSync(
-          bytesOf(this.#path),
+          this.#path,
           "wx",
           modeOfCopy({ source: this.#source === "-" ? undefined : this.#source, target: this.#path }),
         );

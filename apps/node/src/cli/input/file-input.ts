@@ -5,7 +5,7 @@ import { addAbortSignal, pipeline } from "node:stream";
 import { createGunzip } from "node:zlib";
 import { HoldfastError } from "@holdfast/environment";
 import type { ObjectProgress } from "@holdfast/object-store";
-import { bytesOf, FileError } from "@holdfast/text";
+import { FileError } from "@holdfast/text";
 import { factsOfDescriptor } from "@holdfast/volume-node/locations";
 import { openInput } from "./object-input.ts";
 
@@ -37,7 +37,7 @@ export async function openFileInput(path: string, chunkBytes: number): Promise<F
       pipe?.chunks(signal) ??
       addAbortSignal(
         signal,
-        path === "-" ? process.stdin : createReadStream(bytesOf(path), { highWaterMark: chunkBytes }),
+        path === "-" ? process.stdin : createReadStream(path, { highWaterMark: chunkBytes }),
       );
     let doneBytes = 0;
     for await (const chunk of chunks) {
@@ -66,8 +66,8 @@ export async function openFileInput(path: string, chunkBytes: number): Promise<F
 
 async function statsOf(path: string): Promise<Stats> {
   if (path === "-") return factsOfDescriptor(0);
-  await access(bytesOf(path), constants.R_OK);
-  return await stat(bytesOf(path));
+  await access(path, constants.R_OK);
+  return await stat(path);
 }
 
 async function* unpacked(chunks: AsyncGenerator<Uint8Array>, chunkSize: number): AsyncGenerator<Uint8Array> {

@@ -8,7 +8,7 @@ import { Socket } from "node:net";
 import { addAbortSignal } from "node:stream";
 import { isatty, ReadStream } from "node:tty";
 import { promisify } from "node:util";
-import { bytesOf, FileError } from "@holdfast/text";
+import { FileError } from "@holdfast/text";
 import { factsOfDescriptor } from "@holdfast/volume-node/locations";
 
 /** An open input. */
@@ -27,7 +27,7 @@ export function openInput(path: string): ObjectInput {
     new FileError("read", path === "-" ? "standard input" : path, cause);
   let descriptor: number;
   try {
-    descriptor = path === "-" ? 0 : openSync(bytesOf(path), "r");
+    descriptor = path === "-" ? 0 : openSync(path, "r");
   } catch (error) {
     throw failure(error);
   }

@@ -1,6 +1,6 @@
 import { HoldfastError } from "@holdfast/environment";
 import { ITEM_VALUE_BYTES_MAX, LONG_VALUE_BYTES_MAX, ValueTooLongError } from "@holdfast/item-store/internal";
-import { bytesOf, FileError } from "@holdfast/text";
+import { FileError } from "@holdfast/text";
 import type { ReachOptions } from "../reach/reach.ts";
 
 /** An input that is too long is counted up to this limit, to report its size. The input may be endless. */
@@ -22,7 +22,7 @@ export function valueBytesMaxOf({ isFolder }: Pick<ReachOptions, "isFolder">): n
 
 /** The value that a word of the call stands for: its bytes, or standard input for "-". */
 export async function readValue(word: string, bytesMax: number): Promise<Buffer> {
-  if (word !== "-") return bytesOf(word);
+  if (word !== "-") return Buffer.from(word);
   const input: AsyncIterable<Buffer> = process.stdin;
   const chunks: Buffer[] = [];
   let bytes = 0;

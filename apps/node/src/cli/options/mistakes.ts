@@ -2,7 +2,7 @@
  * Mistakes in a call that every command refuses: repeated options, empty values, and the errors of the parser.
  */
 import { HIDDEN } from "@holdfast/environment/internal";
-import { rawByteIn, UsageError } from "@holdfast/text";
+import { UsageError } from "@holdfast/text";
 import type { Command, CommanderError } from "commander";
 import { treatAsData } from "../call-secrets.ts";
 
@@ -11,19 +11,6 @@ const MAY_BE_EMPTY: ReadonlySet<string> = new Set(["label", "prefix", "number", 
 
 /** Arguments that name a path. An empty one usually comes from a variable that is not set. */
 const PLACES: ReadonlySet<string> = new Set(["url", "file", "folder"]);
-
-/** Arguments and options that are bytes; everything else is text. */
-const BYTES: ReadonlySet<string> = new Set([
-  "key",
-  "keys",
-  "value",
-  "file",
-  "--from",
-  "--to",
-  "--prefix",
-  "--number",
-  "--if-equals",
-]);
 
 /** Arguments and options that are the user's data, or name it. None of them is an address. */
 const DATA = /^(?:keys?|value|names?|prefix|from|to|after|number|if-equals|if-version|label|property)$/;
@@ -89,7 +76,6 @@ function refuseValues(command: Command): void {
     const value: unknown = command.processedArgs[index];
     if (argument.name() === "url" && typeof value === "string" && value.startsWith("memory:"))
       throw new UsageError(`${value} would end with this command: memory is for programs, give a path`);
-    if (!BYTES.has(argument.name())) refuseRawBytes(`the ${argument.name()}`, value);
     if (["store", "dataset"].includes(argument.name()) && value === "")
       throw new UsageError(`the ${argument.name()} is an empty string; is a variable not set?`);
     if (PLACES.has(argument.name()) && value === "")
@@ -97,20 +83,8 @@ function refuseValues(command: Command): void {
   }
   for (const option of command.options) {
     const value: unknown = command.getOptionValue(option.attributeName());
-    const isBytes = BYTES.has(`--${option.name()}`) || option.flags.endsWith("<key>");
-    if (!isBytes) refuseRawBytes(`--${option.name()}`, value);
     if (value === "" && !MAY_BE_EMPTY.has(option.name()))
       throw new UsageError(`--${option.name()} is empty: omit it, or give it a value`);
-  }
-}
-
-/** A text with U+FFFD in it would name something else. */
-function refuseRawBytes(name: string, value: unknown): void {
-  for (const word of [value].flat()) {
-    const byte = typeof word === "string" ? rawByteIn(word) : undefined;
-    if (byte === undefined) continue;
-    const remedy = name === "the url" ? "name the volume by a link with another name" : "write it in UTF-8";
-    throw new UsageError(`${name} has the byte 0x${byte.toString(16)}, which is not UTF-8: ${remedy}`);
   }
 }
 

@@ -10,7 +10,7 @@ import { sep } from "node:path";
 import { devicePath } from "@holdfast/block-device/internal";
 import { OWNER_MODE, unlessAborted, utf8 } from "@holdfast/environment/internal";
 import { open, rename, rm, syncFileData } from "@holdfast/host/internal";
-import { bytesOf, FileError } from "@holdfast/text";
+import { FileError } from "@holdfast/text";
 import { endsAsFolder, isTheVolume, modeOfCopy } from "@holdfast/volume-node/light";
 import { factsOfPath } from "@holdfast/volume-node/locations";
 import { writeOut, writeTo } from "./output.ts";
@@ -41,7 +41,7 @@ export async function openOutput(path: string, volumeUrl: string): Promise<Objec
 
 async function outputOf(path: string, volumeUrl: string): Promise<ObjectOutput> {
   if (isStandardOutput(path)) return toPipe(writeOut);
-  const target = bytesOf(path);
+  const target = Buffer.from(path);
   const stats = factsOfPath(target);
   if (endsAsFolder(path) || stats?.isDirectory() === true)
     throw new Error("it is a directory: name a file in it");
