@@ -25,7 +25,7 @@ export function storedKey(key: Bytes): Bytes {
   return isZeros(bytes) ? Buffer.alloc(bytes.length + 1) : bytes;
 }
 
-/** A copy of bytes, or the UTF-8 of a text. `Buffer.from` would damage a text with umlauts on Node.js 22.7.0. */
+/** A copy of bytes, or the UTF-8 of a text. */
 export function bufferOf(data: Bytes): Buffer {
   return Buffer.from(typeof data === "string" ? utf8.encode(data) : data);
 }

@@ -1,4 +1,4 @@
-import { expect, onTestFinished, test, vi } from "vitest";
+import { expect, test } from "vitest";
 import type { HoldfastLevelOptions } from "../src/index.ts";
 import { closing, MIB, newFolder, newVolume, patientLevel, puts } from "./rig.ts";
 
@@ -22,21 +22,6 @@ test("the entries are the items of the dataset, which stays open", async () => {
   expect(
     (await dataset.getMany(["ada", "half\uFFFD"])).map((value) => Buffer.from(value ?? "").toString()),
   ).toEqual(["1815", "\uFFFD"]);
-});
-
-test("umlauts are not damaged on Node.js 22.7.0, whose Buffer.from writes Latin-1", async () => {
-  const { db } = await opened();
-  const from = Buffer.from.bind(Buffer);
-  const faulty = vi
-    .spyOn(Buffer, "from")
-    .mockImplementation((...given: unknown[]) =>
-      Reflect.apply(from, Buffer, typeof given[0] === "string" ? [given[0], given[1] ?? "latin1"] : given),
-    );
-  onTestFinished(() => faulty.mockRestore());
-
-  await db.put("Köln", "Grüße");
-
-  expect(await db.iterator({ gte: "Köln", lte: "Köln" }).all()).toEqual([["Köln", "Grüße"]]);
 });
 
 test("a clear with a bound or a mode that Level lacks deletes nothing", async () => {

@@ -22,7 +22,6 @@ const [TEXT_16, ARRAY_16, MAP_16] = [0xda, 0xdc, 0xde];
  */
 const [FIX_MAP, FIX_ARRAY] = [0x80, 0x90];
 
-/** Encodes the long texts. `Buffer.write` is not used: it is no quicker, and writes Latin-1 on Node.js 22.7.0. */
 const textEncoder = new TextEncoder();
 
 let encoder: Encoder | undefined;

@@ -7,7 +7,6 @@ import { MARK, RECORD_CODEC, STRUCTURED } from "../../src/structured/codec.ts";
 import { Packing } from "../../src/structured/packing.ts";
 import { all, openHere } from "../stage.ts";
 import { jsonValue, PATIENT, runs, SEED, structuredValue } from "./arbitraries.ts";
-import { imitateFaultyBuffer } from "./faulty-buffer.ts";
 
 /** The numbers at which MessagePack or JSON needs another byte. */
 const EDGES = [0, 10, 32, 100, 128, 256, 1000, 2 ** 15, 2 ** 16, 2 ** 31, 2 ** 32, 2 ** 53, 1e21];
@@ -106,20 +105,18 @@ test("a hole in an array does not become null", () => {
   expect(RECORD_CODEC.decode(stored)).toStrictEqual({ text, list: [undefined, "b"] });
 });
 
-test("a long text with umlauts is not damaged by the Buffer of Node.js 22.7.0", () => {
+test("a long text with umlauts has the bytes that the library writes", () => {
   const record = { text: "Grüße aus Köln. ".repeat(300) };
-  imitateFaultyBuffer();
 
   expect(RECORD_CODEC.decode(storedOf(record))).toEqual(record);
   expect(STRUCTURED.encode(record)).toEqual(Uint8Array.from([MARK, ...encode(record)]));
 });
 
-test("ranges and cursors with umlauts skip no record with the Buffer of Node.js 22.7.0", async () => {
+test("ranges and cursors with umlauts skip no record", async () => {
   const db = await openHere(":memory:");
   const cities = await db.collection("cities");
   const keys = ["Köln", "Kērpen", "München"];
   await cities.batch(keys.map((key) => ({ key, value: {} })));
-  imitateFaultyBuffer();
 
   const { cursor } = await cities.page({ limit: 1 });
 

@@ -42,7 +42,7 @@ const decoder = new codecs.TextDecoder("utf-8", { fatal: true, ignoreBOM: true }
  */
 export const HEAP_BYTES_MAX = 64;
 
-/** The UTF-8 codec of this runtime. Unlike `Buffer.from` and `Buffer.write`, it also encodes umlauts correctly on Node.js 22.7.0. */
+/** The UTF-8 codec of this runtime. */
 export const utf8: Utf8 = {
   encode(text) {
     if (text.length > HEAP_BYTES_MAX) return encoder.encode(text);
