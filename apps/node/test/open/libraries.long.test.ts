@@ -49,7 +49,11 @@ const PROGRAMS = [
 
 const IMPORT = "import data people.csv --key id --dry-run";
 const COMMANDS = [
-  { name: "@exodus/bytes", exports: ["TextDecoder"], line: `${IMPORT} --encoding windows-1252` },
+  {
+    name: "@exodus/bytes",
+    exports: ["getBOMEncoding", "TextDecoder"],
+    line: `${IMPORT} --encoding windows-1252`,
+  },
   { name: "csv-parse", exports: ["parse"], line: IMPORT },
   { name: "pino", exports: ["pino"], line: "run data" },
 ];
