@@ -63,7 +63,7 @@ export async function restOrJoin({ url, options, need, hasJoined, join }: RestOr
 
 async function pauseForUpgrade(opening: Opening): Promise<void> {
   const awaited = "the processes that use it to end, or to upgrade it";
-  const device = await openBlockDevice(opening.url, { isReadOnly: true });
+  const device = await openBlockDevice(opening.url, { readOnly: true });
   await refuseOlderMembers(device, opening).finally(() => device.close());
   opening.awaits(awaited);
   await sleep(nodeClock, Math.min(UPGRADE_PAUSE_MS, opening.leftMs));
