@@ -18,7 +18,7 @@ export interface Scene {
   readonly standIns?: Readonly<Record<string, string>>;
   /** Blocks with one of these texts are not typed, for the reason beside it. */
   readonly leftOut?: Readonly<Record<string, string>>;
-  /** The test that types the page instead, on file systems of its own. */
+  /** The test that types or checks the page instead, in surroundings of its own. */
   readonly test?: string;
   /** The heading of a section that the test leaves out, and that is typed as usual. */
   readonly section?: string;
@@ -194,6 +194,7 @@ kill $!`,
     given: `${VOLUME}\n${DATA_VOLUME}`,
     before: "const [dataset, greatestUsedId] = [await volume.dataset(), 2n ** 33n];",
   },
+  "reference/command-line.md": { test: "apps/node/test/cli/command-page.long.test.ts" },
   "reference/damage.md": { given: `${VOLUME}\nholdfast put volume.hf ada 1815` },
   "reference/installing.md": {
     given: "ln -s ../node_modules .",
