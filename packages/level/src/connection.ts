@@ -6,6 +6,7 @@ import {
   OutcomeUnknownError,
   type DatasetScanOptions as ScanOptions,
 } from "@holdfast/item-store";
+import { withDurability } from "@holdfast/item-store/internal";
 import type { Volume } from "@holdfast/volume-node";
 import { hasCode, LevelLocationError } from "./errors.ts";
 import { sizeOf } from "./formats.ts";
@@ -29,10 +30,12 @@ export interface Connection {
 }
 
 /** The connection to a dataset whose volume the program opens and closes itself. All its writes are durable. */
-export function borrowed(dataset: Dataset): Connection {
+export function borrowed(given: Dataset): Connection {
+  // The program's handle refuses mistakes, such as swapped bounds, which Level must answer as LevelDB does.
+  const dataset = withDurability(given, "strict");
   return {
     dataset,
-    line: CallLine.of(dataset),
+    line: CallLine.of(given),
     read: (work) => work(dataset),
     pages: (scan) => dataset.pages(scan),
     write: (changes) => dataset.batch(changes),

@@ -82,7 +82,7 @@ function swapped(
   // A reader that has caught up asks for an empty range, such as from "log/08" to "log/07".
   if ((range.reverse !== true && low.length >= high.length) || !isBelow(high, low)) return undefined;
   const empty = `selects nothing, because ${mark}${lower}: ${shown(low)} sorts above ${mark}${upper}: ${shown(high)}`;
-  if (isBelow(padded(low), padded(high)))
+  if (isBelow(textOf(high), textOf(low)) && isBelow(padded(low), padded(high)))
     return `${empty}: keys sort as text, so pad their numbers with zeros`;
   return range.reverse === true
     ? `${empty}: swap them, since ${mark}${lower} is the low end also with ${mark}reverse`
