@@ -164,7 +164,7 @@ function itemCall(part: Name, value: fc.Arbitrary<string>): fc.Arbitrary<Call> {
       onItems(
         part,
         [`deleteRange(${JSON.stringify(keys)})`, true],
-        (items, options) => items.deleteRange({ ...keys, ...options }),
+        (items, options) => items.deleteRange({ ...keys, limit: keys.limit ?? Infinity, ...options }),
         (model) => within(model, keys).filter(([name]) => model.delete(name)).length,
       ),
     ),

@@ -4,12 +4,12 @@
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, onTestFinished, test } from "vitest";
-import type { Database, Transaction } from "../../src/index.ts";
+import type { Items, Transaction } from "../../src/index.ts";
 import { createKeyv } from "../../src/adapters/keyv.ts";
 import { all, evictable, openHere } from "../stage.ts";
 import { outsideRequests } from "./outside-requests.ts";
 
-type Call = (db: Database) => Promise<unknown>;
+type Call = (db: Items) => Promise<unknown>;
 
 /** Runs `request` outside the body each time that the result is called. */
 function requests(request: () => Promise<unknown>): () => Promise<void> {
@@ -22,7 +22,7 @@ let count = 0;
 
 const deliver: Call = (db) => Promise.all([db.put("stock", (count += 1)), db.put("status", count)]);
 
-function sell(db: Database, arrive: () => Promise<void>, helper: () => Promise<unknown>): Promise<string> {
+function sell(db: Items, arrive: () => Promise<void>, helper: () => Promise<unknown>): Promise<string> {
   return db.transaction(async (own) => {
     const stock = Number((await own.get("stock")) ?? 0);
     await arrive();
@@ -54,7 +54,7 @@ const HELPERS: readonly (readonly [string, Call])[] = [
 ];
 
 test.each(HELPERS)("a contended transaction commits although its body calls %s", async (_name, helper) => {
-  const db = await openHere(":memory:");
+  const db = await openHere(":memory:", { independent: true });
 
   const sold = sell(
     db,
@@ -68,7 +68,7 @@ test.each(HELPERS)("a contended transaction commits although its body calls %s",
 test.each(HELPERS)(
   "it commits although other writes reach the server before it calls %s",
   async (_name, helper) => {
-    const db = await openHere(":memory:");
+    const db = await openHere(":memory:", { independent: true });
     const arrive = requests(() => deliver(db));
 
     const sold = sell(db, arrive, () => sleep(20).then(() => helper(db)));
@@ -78,8 +78,8 @@ test.each(HELPERS)(
 );
 
 test("it commits although its body adds a job, while a transaction that adds one waits for it", async () => {
-  const db = await openHere(":memory:");
-  const queue = await db.queue("mails");
+  const db = await openHere(":memory:", { independent: true });
+  const queue = await db.queue("mails", { independent: true });
   const arrive = requests(() =>
     db.transaction(async (own) => {
       await own.increment("stock");
@@ -97,7 +97,7 @@ test.each<[string, Call]>([
   ["batches", (db) => db.batch(["stock", "status"].map((key) => ({ key, value: (count += 1) })))],
   ["renews", (db) => Promise.all([db.increment("stock"), db.setLifetime("stock", { expiresMs: 1e6 })])],
 ])("it commits through another member's server while a request %s its key", async (_name, request) => {
-  const { db } = await evictable();
+  const db = await (await evictable()).db.dataset("main", { independent: true });
   const helper = (): Promise<unknown> => Promise.all([db.getMany(["stock", "status"]), db.put("log", 1)]);
 
   const sold = sell(
@@ -110,7 +110,7 @@ test.each<[string, Call]>([
 });
 
 test("more transactions than a member has slots commit although their bodies write a log", async () => {
-  const { db } = await evictable();
+  const db = await (await evictable()).db.dataset("main", { independent: true });
   const sale = async (own: Transaction, number: number): Promise<void> => {
     const stock = Number((await own.get("stock")) ?? 0);
     await db.put(`stats/${number}`, stock);
@@ -130,7 +130,7 @@ test("more transactions than a member has slots commit although their bodies wri
 });
 
 test("a transaction that has read a range commits although its body writes a key next to it", async () => {
-  const db = await openHere(":memory:");
+  const db = await openHere(":memory:", { independent: true });
   const arrive = requests(() => db.put(`seat/${(count += 1)}`, "taken"));
 
   const booked = db.transaction(async (own) => {
@@ -145,8 +145,11 @@ test("a transaction that has read a range commits although its body writes a key
 });
 
 test("a transaction in a dataset with a limit commits although its body uses that dataset and an adapter", async () => {
-  const db = await openHere(":memory:");
-  const [items, cache] = [await db.dataset<number>("limited", { limitBytes: 1 << 20 }), createKeyv(db)];
+  const db = await openHere(":memory:", { independent: true });
+  const [items, cache] = [
+    await db.dataset<number>("limited", { limitBytes: 1 << 20, independent: true }),
+    createKeyv(db),
+  ];
   const arrive = requests(() => Promise.all([items.increment("stock"), cache.set("price", count)]));
 
   const sold = items.transaction(async (own) => {
@@ -161,7 +164,7 @@ test("a transaction in a dataset with a limit commits although its body uses tha
 });
 
 test("in each run the calls of a body keep their order, also with the calls after it", async () => {
-  const db = await openHere(":memory:");
+  const db = await openHere(":memory:", { independent: true });
   const [written, seen] = [[] as unknown[], [] as unknown[]];
   const helper = async (): Promise<void> => {
     written.push((count += 1));
@@ -184,7 +187,7 @@ test("in each run the calls of a body keep their order, also with the calls afte
 });
 
 test("a read outside the body still sees the write that waits for the transaction", async () => {
-  const db = await openHere(":memory:");
+  const db = await openHere(":memory:", { independent: true });
   const pairs: Promise<unknown[]>[] = [];
   const arrive = requests(async () => pairs.push(Promise.all([db.increment("stock"), db.get("stock")])));
 

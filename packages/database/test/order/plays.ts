@@ -17,7 +17,7 @@ interface Updating {
 }
 
 async function openIn({ open }: Subject, location: string = ":memory:"): Promise<Database> {
-  const db = await open(location);
+  const db = await open(location, { independent: true });
   // A stuck call would hold up an orderly end.
   onTestFinished(async () => void (await Promise.allSettled([db.close({ signal: AbortSignal.abort() })])));
   return db;

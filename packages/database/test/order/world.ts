@@ -65,13 +65,18 @@ export async function newWorld(
     const volume = { ...timeOptions(), listen: false, name: "program" } as const;
     const db = await holdfast.open(folder, {
       encoding: "text",
+      independent: true,
       volume,
       maxSizeBytes,
       durability,
       backup: backup && join(parent, backup),
     });
-    const named = await db.dataset("named", { encoding: "text" });
-    const limited = await db.dataset("limited", { encoding: "text", limitBytes: 64 * MIB });
+    const named = await db.dataset("named", { encoding: "text", independent: true });
+    const limited = await db.dataset("limited", {
+      encoding: "text",
+      limitBytes: 64 * MIB,
+      independent: true,
+    });
     const source = db as Database;
     const limiter = new holdfast.LimitStore(source, { prefix: "all" });
     limiter.init({ windowMs: 3_600_000 });

@@ -1,4 +1,4 @@
-/* A body that writes through the database, as programs for other stores do. */
+/* A body that writes through an independent handle what it has read. */
 import { expect, test } from "vitest";
 import type { Database } from "../../src/index.ts";
 import { openHere } from "../stage.ts";
@@ -6,7 +6,7 @@ import { openHere } from "../stage.ts";
 type Debit = (db: Database<number>, balance: number) => Promise<unknown>;
 
 async function account(): Promise<Database<number>> {
-  const db = await openHere<number>(":memory:");
+  const db = await openHere<number>(":memory:", { independent: true });
   await db.put("balance", 1000);
   return db;
 }

@@ -204,7 +204,7 @@ test("a queue whose records were overwritten is a problem in the status, and hid
 
 test("the commands, the page and the metrics show the hold of a RateLimitError", async () => {
   const { folder, db, mail } = await troubled();
-  const worker = mail.work(() => Promise.reject(new RateLimitError({ delayMs: Date.now() })));
+  const worker = mail.work(() => Promise.reject(new RateLimitError({ delayMs: 40 * 365 * 86_400_000 })));
   await until(async () => (await mail.limits()).heldUntilMs !== undefined);
   await worker.close();
   const overview = await overviewOf(folder);

@@ -182,7 +182,7 @@ test.each([
 });
 
 test("a program that has not switched to structured values is told the encoding of one", async () => {
-  const db = await openHere(":memory:");
+  const db = await openHere(":memory:", { encoding: "json" });
   await (await db.dataset("main", { encoding: "structured" })).put("key", { count: 5 });
 
   await expect(db.get("key")).rejects.toThrow('written with the encoding "structured"');

@@ -33,7 +33,10 @@ test.for([
 
 test(`JSON in any layout is read and matched by both encodings (seed ${SEED})`, PATIENT, async () => {
   const text = await openHere<string>(":memory:", { encoding: "text" });
-  const readers = [await text.dataset("main"), await text.dataset("main", { encoding: "structured" })];
+  const readers = [
+    await text.dataset("main", { encoding: "json" }),
+    await text.dataset("main", { encoding: "structured" }),
+  ];
   const layout = fc.record({ start: fc.constantFrom("", "\ufeff", " "), indent: fc.nat(2) });
 
   const property = fc.asyncProperty(jsonValue, jsonValue, layout, async (value, other, { start, indent }) => {

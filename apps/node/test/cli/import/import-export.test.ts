@@ -246,7 +246,7 @@ test("a value that only a larger volume takes is named by its line, and skipped 
 });
 
 test("records that have expired do not vanish without a word", async () => {
-  const result = await importInto("expired", '{"key":"a","value":1,"expiresAtMs":1900000000}');
+  const result = await importInto("expired", '{"key":"a","value":1,"expiresAtMs":1600000000000}');
 
   expect(result).toMatchObject({ code: 0, stderr: expect.stringContaining("1 record has expired already") });
 });
