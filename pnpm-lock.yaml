@@ -896,9 +896,6 @@ importers:
       '@holdfast/wire-format':
         specifier: workspace:*
         version: link:../wire-format
-      '@msgpack/msgpack':
-        specifier: 'catalog:'
-        version: 3.1.3
       croner:
         specifier: 'catalog:'
         version: 11.2.0
@@ -936,6 +933,9 @@ importers:
       '@keyv/test-suite':
         specifier: 'catalog:'
         version: 2.1.2(@opentelemetry/api@1.9.1)(@types/node@20.19.43)(keyv@5.6.0)(vite@8.3.8(@types/node@20.19.43)(jiti@2.7.0)(yaml@2.9.1))
+      '@msgpack/msgpack':
+        specifier: 'catalog:'
+        version: 3.1.3
       '@opentelemetry/api':
         specifier: 'catalog:'
         version: 1.9.1
@@ -2057,6 +2057,9 @@ importers:
       '@holdfast/replication':
         specifier: workspace:*
         version: link:../replication
+      '@holdfast/segment':
+        specifier: workspace:*
+        version: link:../segment
       '@holdfast/server':
         specifier: workspace:*
         version: link:../server
@@ -2069,6 +2072,9 @@ importers:
       '@holdfast/wire-format':
         specifier: workspace:*
         version: link:../wire-format
+      '@msgpack/msgpack':
+        specifier: 'catalog:'
+        version: 3.1.3
     devDependencies:
       '@holdfast/conformance':
         specifier: workspace:*
@@ -2079,9 +2085,6 @@ importers:
       '@holdfast/processes':
         specifier: workspace:*
         version: link:../../tooling/processes
-      '@holdfast/segment':
-        specifier: workspace:*
-        version: link:../segment
       '@holdfast/test-origin':
         specifier: workspace:*
         version: link:../../tooling/test-origin

@@ -72,7 +72,7 @@ export class RecordReader<T = unknown, Indexes extends KnownIndexes = IndexDecla
     });
   }
 
-  /** The records of several keys, in the order of `keys`. To read them at one moment, use a transaction. */
+  /** The records that several keys have at one moment, in the order of `keys`. */
   getMany(keys: readonly string[], options?: SignalOptions): Promise<(T | undefined)[]> {
     return this.#read("getMany", options, async (items) => {
       if (!Array.isArray(keys)) throw wrongType("keys", "an array", keys);

@@ -1,7 +1,8 @@
 /* The handle that `open` returns: the dataset "main", and the calls on the whole location. */
 import type { IndexDeclarations } from "@holdfast/collection";
+import { type Mistake, refusalOf } from "@holdfast/item-store/internal";
 import { unlessCode } from "@holdfast/platform-node/internal";
-import type { DatabaseStatus, Volume } from "@holdfast/volume-node";
+import { type DatabaseStatus, type ValueEncoding, type Volume } from "@holdfast/volume-node";
 import { flushBackup } from "@holdfast/volume-node/internal";
 import {
   cancellable,
@@ -11,7 +12,6 @@ import {
   type SignalOptions,
 } from "@holdfast/environment/internal";
 import { outsideBodies } from "@holdfast/volume-node/light";
-import { checkDefaultEncoding } from "./encoding-checks.ts";
 import { isLedgerName } from "./limits/ledger-name.ts";
 import type { QueueOptions } from "./queue/options.ts";
 import { openQueue, type Queue } from "./queue/queue.ts";
@@ -27,7 +27,7 @@ import { DatabaseLocks, type LeadOptions, type TakeLockOptions } from "./locks.t
 import { MEMORY } from "./location.ts";
 import { type Objects, type ObjectsOptions, openObjects } from "./objects.ts";
 import { MAIN, openItems } from "./open-dataset.ts";
-import { ITEMS_OPTIONS, type ItemsOptions, type ValueEncoding } from "./options.ts";
+import { ITEMS_OPTIONS, type ItemsOptions } from "./options.ts";
 import { CallLine } from "./order/call-line.ts";
 import type { ReplacingOptions } from "./replacing.ts";
 import type { Scope } from "./scope.ts";
@@ -37,6 +37,12 @@ import type { ItemsParts } from "./transaction-types.ts";
 
 /** A listener of one event. */
 export type DatabaseListener<Event extends keyof DatabaseEvents> = (...facts: DatabaseEvents[Event]) => void;
+
+/** A codec may encrypt, and the program would expect that of all its datasets. */
+const NOT_INHERITED: Mistake = {
+  code: "mistake.encoding",
+  text: 'does not inherit the codec of open(): pass the option encoding, which may be "structured"',
+};
 
 /** An open database. If its process is paused, calls are delayed but do not fail. */
 export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
@@ -83,7 +89,7 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
   async dataset<Value>(name: string, options?: ItemsOptions<Value>): Promise<Items<Value>> {
     checkText("name", name);
     const own = optionsOf<ItemsOptions<Value>>(options, ITEMS_OPTIONS);
-    if (own.encoding === undefined) checkDefaultEncoding(this.#encoding);
+    if (own.encoding === undefined && typeof this.#encoding === "object") throw refusalOf(NOT_INHERITED, "dataset()");
     const parts = await openItems(this.#scope, name, { durability: this.durability, ...own });
     return new Items(name, parts, new CallReporter(this.#scope.shared, { collection: name }));
   }

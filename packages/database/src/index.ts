@@ -25,7 +25,6 @@ export type {
   PageOptions,
   SetOptions,
   TimedCountOptions,
-  ValueEncoding,
   WhenFull,
 } from "./options.ts";
 export { type CallKeys, CallLine, type ReadTurn, WriteLanes } from "./order/call-line.ts";

@@ -43,6 +43,7 @@ import { changesOf, INCREMENT_OPTIONS, type ItemChange, keyOf, keysOf, timedOpti
 import { scanOrRefusal, streamOfCall } from "./calls/call-errors.ts";
 import { type CallReporter, type Counting, reportCalls } from "./calls/call-reporter.ts";
 import { withinCall } from "./calls/within-call.ts";
+import { uncheckedParts } from "./dataset-encoding.ts";
 import { lastingWatch } from "./lasting-watch.ts";
 import {
   COUNT_OPTIONS,
@@ -117,9 +118,9 @@ export class Items<T = unknown> {
     this.#writes = new Writes(parts);
   }
 
-  /** For adapters, whose calls a program cannot correct: the same handle without the checks for mistakes. @internal */
+  /** For adapters, whose calls a program cannot correct: the same handle without the checks for mistakes. It records no encoding, so that a program can read their items in its own. @internal */
   unchecked(): Items<T> {
-    return new Items(this.name, { ...this.#parts, checks: undefined }, this.#reporter);
+    return new Items(this.name, uncheckedParts(this.#parts), this.#reporter);
   }
 
   /** For adapters: runs several calls as one that `close` waits for. @internal */
@@ -152,7 +153,7 @@ export class Items<T = unknown> {
     return this.#runner.report("get", value);
   }
 
-  /** Returns the values of several keys, in the order of `keys`. To read them at one point in time, use a {@link transaction}. */
+  /** Returns the values that several keys have at one point in time, in the order of `keys`. */
   getMany<Value extends T = T>(
     keys: readonly string[],
     options?: SignalOptions,
@@ -352,6 +353,7 @@ export class Items<T = unknown> {
   watch<Value extends T = T>(options?: KeyWatchOptions): NoInfer<Watcher<WatchEvent<string, Value>>>;
   watch<_ extends T = T>(options?: KeyWatchOptions): Watcher<WatchEvent<string, T>>;
   watch(options?: KeyWatchOptions): Watcher<WatchEvent<string, T>> {
+    this.#parts.checks?.given("watch");
     this.#parts.onDecodedUse?.();
     const watcher = decodeWatcher(this.#codec, lastingWatch(this.#parts, optionsOf(options, WATCH_OPTIONS)));
     return this.#reporter === undefined ? watcher : streamOfCall("watch", watcher);

@@ -1,14 +1,6 @@
 /* A watch of a database. After a rejoin, it continues from its position. It keeps the process alive until it ends. */
 import { type Cancel, invariant, onAbort, withoutSecrets } from "@holdfast/environment/internal";
-import {
-  type Dataset,
-  PagedWatcher,
-  type Watcher,
-  type WatchOptions,
-  type WatchPage,
-  type WatchSource,
-  type WatchWish,
-} from "@holdfast/item-store/internal";
+import { type Dataset, PagedWatcher, portOf, type Watcher, type WatchOptions, type WatchPage, type WatchSource, type WatchWish } from "@holdfast/item-store/internal";
 import { ReadOnlyError } from "@holdfast/member";
 import { VolumeError } from "@holdfast/volume";
 import type { Volume } from "@holdfast/volume-node";
@@ -20,11 +12,11 @@ import type { DatasetParts } from "./transaction-types.ts";
 
 /** Begins a watch. It ends without an error when its handle closes, or a successor replaces it. */
 export function lastingWatch(
-  { scope, dataset, identity }: DatasetParts,
+  { scope, dataset, identity, recorded }: DatasetParts,
   { replaces, ...options }: WatchOptions & ReplacingOptions,
 ): Watcher {
   scope.shared.needMembership();
-  const source = new Source(scope.shared, dataset);
+  const source = new Source(scope.shared, { dataset, recorded });
   const stop = (): void => watcher.close();
   const cancels: Cancel[] = [scope.addWatch(stop)];
   const end = (): void => {
@@ -49,6 +41,7 @@ export function lastingWatch(
 class Source {
   readonly #shared: SharedVolume;
   readonly #dataset: Lasting<Dataset>;
+  readonly #recorded: DatasetParts["recorded"];
   readonly #ending: AbortController = new AbortController();
   #pages: AsyncGenerator<WatchPage, void, void> | undefined;
   /** The watcher under the present membership. */
@@ -57,8 +50,9 @@ class Source {
   #position = "";
   #release: Cancel | undefined;
 
-  constructor(shared: SharedVolume, dataset: Lasting<Dataset>) {
+  constructor(shared: SharedVolume, { dataset, recorded }: Pick<DatasetParts, "dataset" | "recorded">) {
     this.#shared = shared;
+    this.#recorded = recorded;
     this.#dataset = dataset;
   }
 
@@ -109,6 +103,10 @@ class Source {
   async next(): Promise<WatchPage> {
     const step = await this.#pages?.next();
     invariant(step?.done === false, "a watch ends only with an error");
+    if (this.#recorded?.codec.record.isUnsettled === true && step.value.events.length > 0) {
+      const { signal } = this.#ending;
+      await this.#dataset.repeat(async (dataset) => await portOf(dataset).settled(signal), signal);
+    }
     return step.value;
   }
 

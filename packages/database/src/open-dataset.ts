@@ -3,24 +3,14 @@
  * identity, not by name.
  */
 import { cancellable } from "@holdfast/environment/internal";
-import {
-  COLLECTION_PROPERTIES,
-  collectionRefusal,
-  type Dataset,
-  type DatasetProperties,
-  isCollection,
-  datasetBeside,
-  type DatasetIdentity,
-  portOf,
-} from "@holdfast/item-store/internal";
+import { COLLECTION_PROPERTIES, collectionRefusal, type Dataset, datasetBeside, type DatasetIdentity, type DatasetProperties, isCollection, type Mistake, portOf } from "@holdfast/item-store/internal";
 import { unlessCode } from "@holdfast/platform-node/internal";
 import type { Volume } from "@holdfast/volume-node";
-import { CallChecks } from "@holdfast/volume-node/light";
-import { encodingCheck } from "./encoding-checks.ts";
+import { CallChecks, encodingOf } from "@holdfast/volume-node/light";
+import { DatasetEncoding } from "./dataset-encoding.ts";
 import { isLedgerName } from "./limits/ledger-name.ts";
 import { limitRequestOf, openLimit } from "./limits/open-limit.ts";
-import { encodingRecorder } from "./encoding-record.ts";
-import { encodingOf, type ItemsOptions } from "./options.ts";
+import { type ItemsOptions } from "./options.ts";
 import { CallLine } from "./order/call-line.ts";
 import type { Scope } from "./scope.ts";
 import type { DatasetParts, ItemsParts } from "./transaction-types.ts";
@@ -28,12 +18,25 @@ import type { DatasetParts, ItemsParts } from "./transaction-types.ts";
 /** The dataset that every volume has. */
 export const MAIN = "main";
 
-/** Resolves when the dataset is open. */
-export async function openItems<T>(
-  scope: Scope,
-  name: string,
-  options: ItemsOptions<T>,
-): Promise<ItemsParts<T>> {
+/** Opens a dataset for a program. The handle has the checks for mistakes, and keeps to the dataset's encoding. */
+export async function openItems<T>(scope: Scope, name: string, options: ItemsOptions<T>): Promise<ItemsParts<T>> {
+  const { encoding, independent, signal } = options;
+  return await scope.call(async () => {
+    const parts = await openOwnItems(scope, name, options);
+    const { user } = await parts.dataset.repeat((items) => items.info({ signal }), signal);
+    const recorded = new DatasetEncoding(parts, encoding, user);
+    const { codec } = recorded;
+    const dataset = parts.dataset.derive(async (items) => recorded.guard(items));
+    await dataset.current(signal).finally(dataset.hold());
+    const { shared } = scope;
+    const inEncoding = (call: string): Mistake | undefined => codec.mistakeIn(call);
+    const checks = new CallChecks({ bodies: shared.bodies, clock: shared }, { of: "dataset", independent, inEncoding });
+    return { ...parts, dataset, encoding: codec, recorded, checks, onDecodedUse: () => recorded.tellCommands() };
+  });
+}
+
+/** Opens a dataset with Holdfast's own records, such as that of a queue. */
+export async function openOwnItems<T>(scope: Scope, name: string, options: ItemsOptions<T>): Promise<ItemsParts<T>> {
   if (isLedgerName(name))
     throw new RangeError(`"${name}" is an internal dataset that tracks a size limit: open its parent`);
   const request = limitRequestOf(options);
@@ -45,21 +48,7 @@ export async function openItems<T>(
     const limit = scope.isReadOnly
       ? undefined
       : await openLimit({ name, parts, openParts }, request, options.signal);
-    const { bodies, encoded } = scope.shared;
-    return {
-      ...parts,
-      encoding: encodingOf(options.encoding),
-      limit,
-      checks: new CallChecks(
-        { bodies, clock: scope.shared },
-        {
-          of: "dataset",
-          independent: options.independent,
-          inEncoding: encodingCheck(options.encoding, { id: parts.identity.id, encoded }),
-        },
-      ),
-      onDecodedUse: encodingRecorder(parts, options.encoding),
-    };
+    return { ...parts, encoding: encodingOf(options.encoding ?? "structured"), limit };
   });
 }
 

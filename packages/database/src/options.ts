@@ -3,33 +3,12 @@
  * validated there.
  */
 import { types } from "node:util";
-import {
-  asCursor,
-  type Check,
-  checkBoolean,
-  checkFunction,
-  checkSignal,
-  checkText,
-  integerIn,
-  numberIn,
-  objectWith,
-  oneOf,
-  type OptionChecks,
-  optionsOf,
-  outOfRange,
-  type SignalOptions,
-  wrongType,
-} from "@holdfast/environment/internal";
-import { type Codec, codecOf, type Durability, parseJson } from "@holdfast/item-store/internal";
-import type { IndependenceOptions, OpenVolumeOptions } from "@holdfast/volume-node";
-import { FIRST_SIZE_BYTES } from "@holdfast/volume-node/light";
+import { asCursor, type Check, checkBoolean, checkFunction, checkSignal, checkText, integerIn, numberIn, objectWith, oneOf, type OptionChecks, optionsOf, type SignalOptions } from "@holdfast/environment/internal";
+import { type Durability } from "@holdfast/item-store/internal";
+import type { IndependenceOptions, OpenVolumeOptions, ValueEncoding } from "@holdfast/volume-node";
+import { encodingOf, FIRST_SIZE_BYTES } from "@holdfast/volume-node/light";
 import type { ContinuousBackupOptions } from "./backup-option.ts";
 import { type StoreRange, storeRangeOf } from "./key-bounds.ts";
-import { jsonTextOf } from "./json-text.ts";
-import { MARK, STRUCTURED } from "./structured/codec.ts";
-
-/** How values are stored. */
-export type ValueEncoding<T> = "json" | "structured" | "text" | "bytes" | Codec<T>;
 
 /** The action for a write that does not fit the limit of its dataset. */
 export type WhenFull = "refuse" | "drop-oldest";
@@ -45,7 +24,7 @@ export interface DurabilityOptions {
 
 /** How to open a dataset. */
 export interface ItemsOptions<T = unknown> extends DurabilityOptions, IndependenceOptions, SignalOptions {
-  /** "json" by default. "structured" also keeps `Date`, `Map`, `Set`, `bigint` and bytes. */
+  /** By default the encoding that the dataset has recorded, or "structured", which keeps `Date`, `Map`, `Set`, `bigint` and bytes. */
   readonly encoding?: ValueEncoding<T> | undefined;
   /** If false, a missing database or dataset is not created. Default true. */
   readonly create?: boolean | undefined;
@@ -241,32 +220,3 @@ export function timeMsOf(time: number | Date | undefined): number | undefined {
   return typeof time === "object" && types.isDate(time) ? time.getTime() : time;
 }
 
-const BYTES: Codec<Uint8Array> = {
-  encode(value) {
-    if (!types.isUint8Array(value)) throw wrongType("value", "a Uint8Array", value);
-    return value;
-  },
-  decode: (bytes) => bytes,
-};
-
-const JSON_VALUES: Codec<unknown> = {
-  encode: (value) => jsonTextOf(value, "value"),
-  decode(bytes) {
-    if (bytes[0] === MARK) throw new TypeError('it was written with the encoding "structured"');
-    return parseJson(bytes);
-  },
-  isBorrowing: true,
-};
-
-/** The codec of an encoding. */
-export function encodingOf<T>(encoding: ValueEncoding<T> = "json"): Codec<T> {
-  // The cast relies on the caller, which declares the type of its items.
-  if (encoding === "json") return JSON_VALUES as Codec<T>;
-  if (encoding === "bytes") return BYTES as Codec<unknown> as Codec<T>;
-  if (encoding === "structured") return STRUCTURED as Codec<T>;
-  if (encoding === "text") return codecOf(encoding);
-  if (typeof encoding === "string")
-    throw outOfRange("encoding", '"json", "structured", "text", "bytes" or a codec', encoding);
-  objectWith("encode", "decode")("encoding", encoding);
-  return encoding;
-}

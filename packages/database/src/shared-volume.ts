@@ -2,7 +2,7 @@
 import { EventEmitter } from "node:events";
 import { isDeepStrictEqual } from "node:util";
 import type { ContinuousBackup } from "@holdfast/backup";
-import { hasCode, SILENT_LOGGER } from "@holdfast/environment/internal";
+import { hasCode, Mutex, SILENT_LOGGER } from "@holdfast/environment/internal";
 import { queueMicrotask } from "@holdfast/environment/real-time";
 import type { CallMeter } from "@holdfast/item-store/internal";
 import { type CloseOptions, Receipts } from "@holdfast/member";
@@ -67,8 +67,8 @@ export class SharedVolume implements Instruments {
   readonly line: CallLine;
   /** The running functions of this thread's transactions. */
   readonly bodies: WatchedBodies = new WatchedBodies();
-  /** The ids of the datasets that this thread has written in an encoding which JSON would misread. */
-  readonly encoded: Set<bigint> = new Set();
+  /** Lets the handles of this thread record the encodings of their datasets one after another. */
+  readonly recording: Mutex = new Mutex();
   /** True once `open` has given a program a handle. */
   isServing = false;
   /** The pending calls of all handles. */

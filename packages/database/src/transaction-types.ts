@@ -9,6 +9,7 @@ import type {
   ItemLifetime,
 } from "@holdfast/item-store/internal";
 import { type CallChecks, type Lasting } from "@holdfast/volume-node/light";
+import type { DatasetEncoding } from "./dataset-encoding.ts";
 import type { LaterWork } from "./later-work.ts";
 import type { CountOptions, KeyRangeOptions, PageOptions, SetOptions, WhenFull } from "./options.ts";
 import type { CallLine } from "./order/call-line.ts";
@@ -60,6 +61,8 @@ export interface DatasetParts {
   readonly line: CallLine;
   /** The durability with which `dataset` writes. */
   readonly durability: Durability;
+  /** Present for a handle of a program, which keeps to the encoding that its dataset has recorded. */
+  readonly recorded?: DatasetEncoding | undefined;
 }
 
 /** The internal state of a dataset's handle, including the codec of its values and its size limit. */
@@ -71,7 +74,7 @@ export interface ItemsParts<T> extends DatasetParts {
    * themselves.
    */
   readonly checks?: CallChecks | undefined;
-  /** Called when the program writes, scans or watches values, so that the dataset's encoding can be recorded. */
+  /** Tells commands the encoding. It is called when the program writes, scans or watches values. */
   readonly onDecodedUse?: (() => void) | undefined;
 }
 

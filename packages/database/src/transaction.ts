@@ -26,6 +26,7 @@ import {
   TransactionPort,
 } from "@holdfast/item-store/internal";
 import type { Membership, BoundHandle } from "@holdfast/volume-node/light";
+import type { DatasetEncoding } from "./dataset-encoding.ts";
 import { TallyLanes, Tally } from "./limits/tally.ts";
 import { noteThrownByProgram } from "./calls/call-errors.ts";
 import { SHORTAGES } from "./errors.ts";
@@ -130,6 +131,7 @@ export function transactWithin<R>(
           if (trace !== undefined) noteThrownByProgram(error);
           throw (ofBody = error);
         }
+        if (run.encodings !== undefined) for (const encoding of run.encodings) await encoding.beforeCommit(signal);
         if (run.tally !== undefined) {
           // A transaction that only deletes may use the volume's reserve of space. It must succeed on a full volume,
           // although it also writes the usage counters of the dataset's size limit.
@@ -167,6 +169,8 @@ class RunOfBody {
   tally: Tally | undefined;
   /** True once the run has written a value, in any dataset. */
   hasPut = false;
+  /** The encodings that may have to be recorded before the commit. */
+  encodings: Set<DatasetEncoding> | undefined;
   readonly #options: RunOptions;
   #joined: JoinedFunctions | undefined;
   #writesCount = 0;
@@ -184,10 +188,12 @@ class RunOfBody {
     const { scope, dataset, identity, line, limit, encoding } = parts;
     const { now } = dataset;
     parts.onDecodedUse?.();
+    if (parts.recorded?.codec.mayNeedRecord === true) (this.encodings ??= new Set()).add(parts.recorded);
     const present =
       now?.membership === bound.membership
         ? now.value
         : datasetBeside(bound.value, identity, parts.durability);
+    if (present !== now?.value) parts.recorded?.guard(present);
     return new TransactionCalls(new TransactionPort(attempt, portOf(present)), encoding, {
       checks: trace && parts.checks,
       touch: (keys, access) => this.#touch(line, keys, access),

@@ -414,6 +414,10 @@ function affinityOf(keys: readonly string[], { isDeletion }: QueuedWrite): numbe
 function commitBatch(steps: readonly BlindWrite[], signal: AbortSignal | undefined): Promise<void> {
   const [first] = steps;
   if (first === undefined) return Promise.resolve();
+  for (const { parts } of steps) {
+    const recording = parts.recorded?.beforeCommit(signal);
+    if (recording !== undefined) return recording.then(() => commitBatch(steps, signal));
+  }
   const write: Work<Dataset, Promise<void>> = (dataset, membership) => {
     const port = portOf(dataset);
     const all: Change[] = [];

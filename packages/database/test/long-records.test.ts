@@ -1,6 +1,6 @@
 import { encode } from "@msgpack/msgpack";
 import { expect, test } from "vitest";
-import { MARK, RECORD_CODEC, STRUCTURED } from "../src/structured/codec.ts";
+import { MARK, RECORD_CODEC, STRUCTURED } from "../src/light.ts";
 
 const TEXT = 'a "long" text, ä'.repeat(1000);
 

@@ -5,15 +5,15 @@
 import { scheduler } from "node:timers/promises";
 import type { Bytes, Dataset } from "@holdfast/item-store";
 import type { Calls } from "./calls.ts";
-import { hasCode, isFenced } from "./errors.ts";
+import { isFenced } from "./errors.ts";
 import { canExist } from "./formats.ts";
 import type { SharedSnapshot } from "./shared-snapshot.ts";
 
 /** Cached reads between two turns of the event loop. A loop of reads must let this process answer the others. */
 const READS_PER_TURN = 2048;
 
-/** The most keys that a transaction reads. */
-const TRANSACTION_KEYS_MAX = 65_536;
+/** The most keys that are read without a turn of the event loop. */
+const CACHED_KEYS_MAX = 65_536;
 
 type Values = readonly (Uint8Array | undefined)[];
 
@@ -30,7 +30,7 @@ export function readKeys(
   if (snapshot !== undefined) return connection.read(async () => (await snapshot.items).getMany(keys));
   const values = calls.isReadable(keys) ? cached(connection.dataset, keys) : undefined;
   if (values === undefined)
-    return calls.read(keys, () => connection.read((dataset) => fetched(dataset, keys)));
+    return calls.read(keys, () => connection.read((dataset) => dataset.getMany(keys)));
   readCount += keys.length;
   if (readCount < READS_PER_TURN) return values;
   return scheduler
@@ -49,7 +49,7 @@ async function withoutLongKeys(
 }
 
 function cached(dataset: Dataset | undefined, keys: readonly Bytes[]): Values | undefined {
-  if (dataset === undefined || keys.length > TRANSACTION_KEYS_MAX) return undefined;
+  if (dataset === undefined || keys.length > CACHED_KEYS_MAX) return undefined;
   const [first] = keys;
   try {
     if (first === undefined || keys.length > 1) return dataset.tryGetMany(keys);
@@ -60,24 +60,5 @@ function cached(dataset: Dataset | undefined, keys: readonly Bytes[]): Values | 
     // The connection decides about a lost membership.
     if (isFenced(error)) return undefined;
     throw error;
-  }
-}
-
-async function fetched(dataset: Dataset, keys: readonly Bytes[]): Promise<Values> {
-  const [first] = keys;
-  if (first !== undefined && keys.length === 1) return [await dataset.get(first)];
-  const parts: Values[] = [];
-  for (let from = 0; from < keys.length; from += TRANSACTION_KEYS_MAX)
-    parts.push(await atOneMoment(dataset, keys.slice(from, from + TRANSACTION_KEYS_MAX)));
-  return parts.flat();
-}
-
-async function atOneMoment(dataset: Dataset, keys: readonly Bytes[]): Promise<Values> {
-  try {
-    return await dataset.transaction((transaction) => transaction.getMany(keys));
-  } catch (error) {
-    if (!hasCode(error, "ERR_HOLDFAST_READ_ONLY")) throw error;
-    // A volume that is open for reading only has no transactions, and shows one moment anyway.
-    return await dataset.getMany(keys);
   }
 }

@@ -95,6 +95,7 @@ export {
   problemOfItem,
   type RecordedEncoding,
   recordedEncodingOf,
+  VALUES_PROPERTY,
 } from "./recorded-encoding.ts";
 export { restingPorts } from "./resting-ports.ts";
 export { withWaitNotices } from "./wait-notice.ts";
@@ -106,3 +107,8 @@ export { arrivesTwice } from "./mistakes/bypasses.ts";
 export { CallChecks, type Surroundings } from "./mistakes/call-checks.ts";
 export { datasetOptionsOf, VolumeChecks } from "./mistakes/volume-checks.ts";
 export { outsideBodies, WatchedBodies } from "./mistakes/watched-bodies.ts";
+export { EncodingRecord } from "./values/encoding-record.ts";
+export { encodingOf } from "./values/encodings.ts";
+export { HandleEncoding } from "./values/handle-encoding.ts";
+export { Packing } from "./values/packing.ts";
+export { MARK, packedBytes, STRUCTURED } from "./values/structured.ts";

@@ -147,13 +147,13 @@ export class Volume implements AsyncDisposable {
     const isMain = found.name === MAIN_DATASET_NAME;
     if (isMain) this.#isMainPlain ||= !isCollection(await found.info({ signal }));
     const dataset = isMain && !this.#isMainPlain ? asCollection(found) : found;
-    return this.#checks?.dataset(dataset, { independent }) ?? dataset;
+    return (await this.#checks?.dataset(dataset, { independent, signal })) ?? dataset;
   }
 
   /** Creates a dataset. @throws {@link DatasetError} `ERR_HOLDFAST_DATASET_EXISTS` */
   async createDataset(name: string, options?: CreateDatasetOptions): Promise<Dataset> {
     const dataset = await this.#member.createDataset(name, options);
-    return this.#checks?.dataset(dataset) ?? dataset;
+    return (await this.#checks?.dataset(dataset)) ?? dataset;
   }
 
   /** The datasets with their properties, each directly before those below it. @throws {@link DatasetError} when `under` is unknown. */
@@ -167,7 +167,7 @@ export class Volume implements AsyncDisposable {
   }
 
   static {
-    checkMistakes = (volume) => void (volume.#checks = new VolumeChecks());
+    checkMistakes = (volume) => void (volume.#checks = new VolumeChecks(volume.#device.url));
     labelOf = (volume) => volume.#member.label;
     meterOf = (volume) => volume.#joined().monitoring.meter;
     noteRelaxed = (volume) => volume.#joined().monitoring.noteRelaxed();

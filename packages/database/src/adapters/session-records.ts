@@ -1,7 +1,7 @@
 /* Code shared by the stores for express-session and @fastify/session. Each session is one item, which expires with its cookie. */
 import { callbackify } from "node:util";
 import { type Check, numberIn } from "@holdfast/environment/internal";
-import { jsonTextOf } from "../json-text.ts";
+import { jsonOf } from "@holdfast/item-store/internal";
 import type { Transaction } from "../transaction-types.ts";
 import type { KeySpace } from "./key-space.ts";
 import type { OwnItems } from "./own-items.ts";
@@ -26,7 +26,7 @@ const METADATA = "__fastifySessionMetadata";
 
 /** The value of a session's item. */
 export function recordTextOf(id: string, session: StoredSession): string {
-  return `{"id":${JSON.stringify(id)},"session":${jsonTextOf(session, "session")}}`;
+  return `{"id":${JSON.stringify(id)},"session":${jsonOf("session", session)}}`;
 }
 
 /** Parses the value of a session's item. */

@@ -49,7 +49,7 @@ export async function connect(
 export class RemoteVolume extends DatasetsVolume {
   readonly #connection: Connection;
   readonly #connectTimeoutMs: number;
-  readonly #checks: VolumeChecks = new VolumeChecks();
+  readonly #checks: VolumeChecks = new VolumeChecks("VOLUME");
   /** Undefined until a collection is opened, so that other clients do not pay for the call order. */
   #client: Client | undefined;
 
@@ -62,11 +62,11 @@ export class RemoteVolume extends DatasetsVolume {
 
   override async dataset(name?: string, options?: DatasetOptions): Promise<RemoteDataset> {
     const { independent, signal } = datasetOptionsOf(options);
-    return this.#checks.dataset(await super.dataset(name, { signal }), { independent });
+    return await this.#checks.dataset(await super.dataset(name, { signal }), { independent, signal });
   }
 
   override async createDataset(...call: Parameters<DatasetsVolume["createDataset"]>): Promise<RemoteDataset> {
-    return this.#checks.dataset(await super.createDataset(...call));
+    return await this.#checks.dataset(await super.createDataset(...call));
   }
 
   override batch: DatasetsVolume["batch"] = (
@@ -93,7 +93,7 @@ export class RemoteVolume extends DatasetsVolume {
     const checks = this.#checks;
     const body = (inner: DatasetsTransaction): Promise<T> => {
       const later = new LaterWork();
-      return later.behind(() => checks.bodies.run(run, transactionOf({ inner, later, checks })));
+      return later.behind(() => checks.run(run, transactionOf({ inner, later, checks })));
     };
     return checks.call("transaction", undefined, async () => {
       checkFunction("run", run);
@@ -153,7 +153,7 @@ function transactionOf({
     return joined.get(collection);
   };
   const within = (items: Parameters<DatasetsTransaction["in"]>[0] | ClientJoinable<unknown>): unknown =>
-    isCollection(items) ? join(items) : checks.part(inner.in(items));
+    isCollection(items) ? join(items) : checks.part(inner.in(items), items);
   // The cast is safe: each overload passes its argument to a function of the same type.
   return { in: within as RemoteTransaction["in"] };
 }

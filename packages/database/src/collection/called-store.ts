@@ -10,7 +10,7 @@ import {
 } from "@holdfast/item-store/internal";
 import { nodeClock } from "@holdfast/platform-node";
 import { storeRangeOf } from "../key-bounds.ts";
-import { RECORD_CODEC } from "../structured/codec.ts";
+import { RECORD_CODEC } from "./record-codec.ts";
 
 /** The reads of a dataset or a snapshot, with keys and values in bytes. */
 export interface ByteReads extends Pick<TransactionPart, "get" | "getMany" | "scan" | "count"> {

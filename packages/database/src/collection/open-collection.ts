@@ -8,10 +8,10 @@ import { withinCall } from "../calls/within-call.ts";
 import { Items } from "../items.ts";
 import { openCollectionParts } from "../open-dataset.ts";
 import type { Scope } from "../scope.ts";
-import { RECORD_CODEC } from "../structured/codec.ts";
 import { JOIN, type Joinable } from "../transaction-types.ts";
 import { handleAccess, snapshotAccess, transactionAccess, unorderedStore } from "./access.ts";
 import { AS_ENCODED, openingOf, openOver } from "./handle.ts";
+import { RECORD_CODEC } from "./record-codec.ts";
 import type { Collection, CollectionOptions } from "./types.ts";
 
 /** Opens a collection of a database. The caller must run this within `scope.call`, so that `close` waits for it. */

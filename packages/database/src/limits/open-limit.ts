@@ -1,7 +1,8 @@
 /* Finds the limit of a dataset that is being opened, or gives it one. A dataset without a ledger has none, and costs nothing more. */
 import { hasCode } from "@holdfast/environment/internal";
 import { type Codec, isDatasetName } from "@holdfast/item-store/internal";
-import { encodingOf, type ItemsOptions } from "../options.ts";
+import { encodingOf } from "@holdfast/volume-node/light";
+import { type ItemsOptions } from "../options.ts";
 import { CallLine } from "../order/call-line.ts";
 import { Scope } from "../scope.ts";
 import { DatasetLimit, type LimitRequest } from "./dataset-limit.ts";

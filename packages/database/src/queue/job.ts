@@ -1,7 +1,7 @@
 /* A job as its handler and the listeners of its worker see it. */
+import { jsonOf } from "@holdfast/item-store/internal";
 import { parsed, type TakenJob } from "@holdfast/job-queue/internal";
 import { nodeClock } from "@holdfast/platform-node";
-import { jsonTextOf } from "../json-text.ts";
 import { progressTextOf } from "./outcomes.ts";
 
 /** One attempt at a job. */
@@ -70,7 +70,7 @@ export function jobOf<Data>(
     },
     updateProgress: (progress: unknown) => calls.report(progressTextOf(progress)),
     updateData: async (data: Data) => {
-      const next = jsonTextOf(data, "data");
+      const next = jsonOf("data", data);
       if (!(await calls.store(next)))
         throw new DOMException(
           "the data was not stored, because this attempt no longer has the job",

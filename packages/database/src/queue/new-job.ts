@@ -1,7 +1,7 @@
 /* Builds a job from the arguments of `add`. */
 import { isTypeError, type OptionChecks, optionsOf } from "@holdfast/environment/internal";
+import { jsonOf } from "@holdfast/item-store/internal";
 import type { KeepRule, NewJob, Rules } from "@holdfast/job-queue/internal";
-import { jsonTextOf } from "../json-text.ts";
 import { randomId } from "./job-ids.ts";
 import type { JobOptions, JobRules } from "./options.ts";
 
@@ -49,7 +49,7 @@ export function newJob(
     id: id ?? randomId(nowMs),
     rules: rulesOf(options, defaults),
     dueAtMs: Math.ceil(nowMs + delayMs),
-    text: jsonTextOf(data, "data"),
+    text: jsonOf("data", data),
     // False flags are omitted, to keep the request small.
     isDelayed: delayMs > 0 || undefined,
     isNamed: id !== undefined || undefined,

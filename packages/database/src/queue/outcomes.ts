@@ -1,8 +1,8 @@
 /* Turns what a handler returns, reports or throws into what a queue stores. */
 import { inspect } from "node:util";
 import { KIB, messageOf, MIB } from "@holdfast/environment/internal";
+import { jsonOf } from "@holdfast/item-store/internal";
 import type { Outcome, Reason } from "@holdfast/job-queue/internal";
-import { jsonTextOf } from "../json-text.ts";
 import { DelayedError, RateLimitError, UnrecoverableError } from "./handler-errors.ts";
 
 /** Results are limited, because each is sent in a step and then to every process that follows the queue. */
@@ -97,7 +97,7 @@ export function errorOf({
 }
 
 function boundedTextOf(value: unknown, name: string, bytesMax: number): string {
-  const text = jsonTextOf(value, name);
+  const text = jsonOf(name, value);
   const sizeBytes = Buffer.byteLength(text);
   if (sizeBytes > bytesMax)
     throw new RangeError(`${name} must have at most ${bytesMax} bytes as JSON, not ${sizeBytes}`);

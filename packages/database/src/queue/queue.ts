@@ -13,12 +13,7 @@ import {
   signalOf,
   type SignalOptions,
 } from "@holdfast/environment/internal";
-import {
-  type Durability,
-  hasEndedAtSignal,
-  type TextReads,
-  textReadsOf,
-} from "@holdfast/item-store/internal";
+import { type Durability, hasEndedAtSignal, jsonOf, type TextReads, textReadsOf } from "@holdfast/item-store/internal";
 import {
   type Ask,
   cleanQueue,
@@ -57,8 +52,7 @@ import { inBackground } from "../calls/background.ts";
 import { optionalToAwait, streamOfCall } from "../calls/call-errors.ts";
 import { CallReporter, reportCalls } from "../calls/call-reporter.ts";
 import { Items } from "../items.ts";
-import { jsonTextOf } from "../json-text.ts";
-import { openItems } from "../open-dataset.ts";
+import { openOwnItems } from "../open-dataset.ts";
 import type { CallKeys } from "../order/call-line.ts";
 import type { Scope } from "../scope.ts";
 import { type ItemsParts, JOIN, type Joinable, type Joining } from "../transaction-types.ts";
@@ -310,7 +304,7 @@ export class Queue<Data = unknown, Result = unknown> {
   async updateData(id: string, data: Data, options?: SignalOptions): Promise<boolean> {
     this.#checks.plain("updateData");
     checkJobId("id", id);
-    return await this.#producer.change({ update: id, text: jsonTextOf(data, "data") }, signalOf(options));
+    return await this.#producer.change({ update: id, text: jsonOf("data", data) }, signalOf(options));
   }
 
   /** Makes a delayed job due now. Returns false if there is no delayed job with this id. */
@@ -380,7 +374,7 @@ export class Queue<Data = unknown, Result = unknown> {
       sinceMs,
       skipIfUnfinished: own.skipIfUnfinished || undefined,
       rules,
-      text: jsonTextOf(own.data ?? null, "data"),
+      text: jsonOf("data", own.data ?? null),
     };
     await this.#producer.schedule(schedule, own.signal);
   }
@@ -497,17 +491,16 @@ export async function openQueue<Data, Result>(
     independent,
     ...defaults
   } = optionsOf<QueueOptions>(options, QUEUE_OPTIONS);
-  const parts = await openItems<string>(scope, `${QUEUES_DATASET}/${name}`, {
+  const parts = await openOwnItems<string>(scope, `${QUEUES_DATASET}/${name}`, {
     encoding: "text",
     durability,
     signal,
   });
   const { shared } = scope;
   const checks = new CallChecks({ bodies: shared.bodies, clock: shared }, { of: "queue", independent });
-  // The dataset holds internal records and not the program's values, so it has no recorded encoding and no checks of its own.
   return new Queue(
     name,
-    { ...parts, onDecodedUse: undefined, checks: undefined },
+    parts,
     { defaults: rulesOf(defaults, {}), checks },
   );
 }

@@ -3,7 +3,7 @@ import { slowdownOf } from "@holdfast/item-store/internal";
 import { type Ask, QUEUES_DATASET } from "@holdfast/job-queue/internal";
 import { unlessCode } from "@holdfast/platform-node/internal";
 import { Items } from "../items.ts";
-import { openItems } from "../open-dataset.ts";
+import { openOwnItems } from "../open-dataset.ts";
 import { CallLine } from "../order/call-line.ts";
 import type { ItemsParts } from "../transaction-types.ts";
 import { askOf, USUAL_BYTES } from "./requests.ts";
@@ -43,7 +43,7 @@ export class WorkedQueue {
 
   read(keys: readonly string[], signal?: AbortSignal): Promise<readonly (string | undefined)[]> {
     const parts = this.#parts;
-    return new Items(parts.identity.name, { ...parts, line: new CallLine(), checks: undefined }).getMany(
+    return new Items(parts.identity.name, { ...parts, line: new CallLine() }).getMany(
       keys,
       { signal },
     );
@@ -52,7 +52,7 @@ export class WorkedQueue {
   /** Opens the queue again if it exists. A destroyed queue is not recreated until a program opens it. */
   async reopen(signal: AbortSignal): Promise<void> {
     const { scope, identity, durability } = this.#parts;
-    const opening = openItems<string>(scope, identity.name, {
+    const opening = openOwnItems<string>(scope, identity.name, {
       encoding: "text",
       create: false,
       durability,

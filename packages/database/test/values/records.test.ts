@@ -1,10 +1,10 @@
 /* The encoding of records takes little space, and depends neither on the program's prototypes nor on a fault of the runtime. */
 import { deepStrictEqual } from "node:assert";
+import { Packing } from "@holdfast/volume-node/light";
 import { encode } from "@msgpack/msgpack";
 import * as fc from "fast-check";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { MARK, RECORD_CODEC, STRUCTURED } from "../../src/structured/codec.ts";
-import { Packing } from "../../src/structured/packing.ts";
+import { MARK, RECORD_CODEC, STRUCTURED } from "../../src/light.ts";
 import { all, openHere } from "../stage.ts";
 import { jsonValue, PATIENT, runs, SEED, structuredValue } from "./arbitraries.ts";
 

@@ -171,9 +171,7 @@ export class Dataset implements ItemCalls<ByteTypes> {
   }
 
   /**
-   * Returns the values of `keys` in the same order, with undefined for a missing key. Up to 32 reads run concurrently.
-   *
-   * Each key is read separately, as by {@link get}, at some time during the call. For a consistent read, use `getMany` in a {@link transaction}.
+   * Returns the values that `keys` have at one point in time, in the same order, with undefined for a missing key.
    */
   async getMany(keys: readonly Bytes[], options?: SignalOptions): Promise<(Uint8Array | undefined)[]> {
     return await this.#port.getMany(keys, signalOf(options));
@@ -234,10 +232,11 @@ export class Dataset implements ItemCalls<ByteTypes> {
     return await this.#port.lifetime(key, signalOf(options));
   }
 
-  /** Returns a view of the same items with string keys, and with values in the given encoding. */
+  /** Returns a view of the same items with string keys, and with values in the given encoding. The default is the one that the dataset has recorded, or "structured". */
   as(encoding: "text"): EncodedDataset<string>;
-  as<T = unknown>(encoding: "json" | Codec<T>): EncodedDataset<T>;
-  as<T>(encoding: Encoding<T>): EncodedDataset<T> {
+  as(encoding: "bytes"): EncodedDataset<Uint8Array>;
+  as<T = unknown>(encoding?: "structured" | "json" | Codec<T>): EncodedDataset<T>;
+  as<T>(encoding: Encoding<T> = "structured"): EncodedDataset<T> {
     return new EncodedDataset(this, encoding);
   }
 

@@ -33,7 +33,7 @@ import type { Bytes, Change, Entry } from "../types/items.ts";
 import type { ItemLifetime } from "../types/lifetimes.ts";
 import type { Durability, Operation } from "../types/operation.ts";
 import { type DatasetExistence, duringAll } from "./existence.ts";
-import { readEach } from "./get-many.ts";
+import { readEach, readInIsolation } from "./get-many.ts";
 import { ownOperations } from "./own-operations.ts";
 import { hasRange, type ScanPlan } from "./scan-options.ts";
 import { isLive, type LiveStore, type RestingStore } from "./stores.ts";
@@ -55,6 +55,12 @@ export interface DatasetIdentity {
   readonly name: string;
   /** The kind of the dataset's handles, which decides what they may do with its items. "plain" by default. */
   readonly kind?: HandleKind;
+}
+
+/** Holds back the first value that a handle finds, until the handle knows how to decode it. */
+export interface ValueGate {
+  isClosed(): boolean;
+  open(signal: AbortSignal | undefined): Promise<void>;
 }
 
 type Store = (RestingStore & Partial<Pick<LiveStore, "copyOf">>) | LiveStore;
@@ -82,6 +88,7 @@ export class DatasetPort {
   readonly log: Logger;
   /** Tracks whether the dataset still exists. Undefined if the dataset cannot be destroyed. */
   readonly life: DatasetExistence | undefined;
+  valueGate: ValueGate | undefined;
   #hasWarned = false;
 
   constructor(store: Store, settings: PortSettings) {
@@ -135,7 +142,7 @@ export class DatasetPort {
   }
 
   /**
-   * The values of several keys. The keys that are in memory share one reading of the feed and one check of the lease.
+   * The values that several keys have at one moment (W29). Keys that are in memory share one reading of the feed and one check of the lease.
    * @param isLent - If true, the values are views of caches, which stay valid and must not be changed. Otherwise they
    * are copies.
    */
@@ -145,12 +152,25 @@ export class DatasetPort {
     const keys = this.keysOf(given);
     const read = (): MaybePromise<Value[]> =>
       readEach(keys, ([key, own]) => this.view(key, take, signal, own));
-    let first: MaybePromise<Value[]> | undefined;
-    const valid = this.live?.tryAtOneMoment(() => (first = read()));
-    // The first attempt to read all keys at one moment does not count if the lease was not valid. Its errors are then
-    // dropped, and the keys are read again.
-    if (valid !== first) void Promise.allSettled([first]);
-    return andThen(valid ?? read(), (values) => this.confirmed(values, signal));
+    const { live } = this;
+    if (live === undefined || keys.length <= 1) return andThen(read(), (values) => this.confirmed(values, signal));
+    let first: MaybePromise<Value[]> = [];
+    const valid = live.tryAtOneMoment(() => (first = read()));
+    if (Array.isArray(valid)) return this.confirmed(valid, signal);
+    // Reads that have waited are of several moments, but have brought their rows into memory. Errors count only under a valid lease.
+    const fetched = valid ?? Promise.allSettled([first]);
+    return fetched.then(async () => {
+      const own = keys.map(([, key]) => key);
+      const rows = this.#tryRows(live, own) ?? (await readInIsolation(live, { keys: own, range: this.keys.all }, signal));
+      await this.confirmed(rows, signal);
+      if (rows.some((row) => row !== undefined)) await this.settled(signal);
+      return rows.map((row) => row && userValueOf(row));
+    });
+  }
+
+  /** Call it after a value was found, and before it is decoded. */
+  settled(signal: Signal): Promise<void> | undefined {
+    return this.valueGate?.isClosed() === true ? this.valueGate.open(signal) : undefined;
   }
 
   /** Each key as it was given, and encoded. All are encoded before the first read, because the caller may change its bytes. */
@@ -179,7 +199,9 @@ export class DatasetPort {
     this.checkReadable();
     const counts = (): boolean => plan.signal?.aborted !== true && this.life?.isCertain !== false;
     const attempt = hasRange(plan) && counts() ? this.live?.tryScanLiving(plan) : undefined;
-    return isWaiting(attempt) ? attempt.then((entries) => (counts() ? entries : undefined)) : attempt;
+    const passes = (entries: readonly Entry[] | undefined): boolean => entries?.length === 0 || this.valueGate?.isClosed() !== true;
+    if (!isWaiting(attempt)) return passes(attempt) ? attempt : undefined;
+    return attempt.then((entries) => (counts() && passes(entries) ? entries : undefined));
   }
 
   /**
@@ -200,6 +222,7 @@ export class DatasetPort {
     try {
       for await (const page of (scan && (live?.scanLiving(scan) ?? unchangingPages(this, scan))) ?? []) {
         if (life?.isCertain === false) await life.confirm(signal);
+        if (this.valueGate?.isClosed() === true) await this.settled(signal);
         // Advances the plan, so that a resumed scan continues after this page. A scan without a read snapshot has only
         // one page, so nothing of it remains.
         plan.range = moment && plan.range && rest(plan.range, page.at(-1)?.key, isReverse);
@@ -259,18 +282,32 @@ export class DatasetPort {
     );
   }
 
+  /** Copies of rows that are in memory, if none needs a check of its lifetime. */
+  #tryRows(live: LiveStore, keys: readonly Key[]): Value[] | undefined {
+    return live.tryAtOneMoment(() => {
+      const rows: Value[] = [];
+      for (const key of keys) {
+        const known = live.tryGet(key);
+        if (known === undefined || !this.lifetimes.isPlain(known.value)) return undefined;
+        rows.push(known.value);
+      }
+      return rows;
+    });
+  }
+
   /** Returns a fetched row unless it has expired. Rejects if the dataset no longer exists. */
   async #unlessExpired(key: Key, stored: Value, signal: Signal): Promise<Value> {
     this.checkReadable();
     const row = await this.lifetimes.living(stored, { readAgain: () => this.store.get(key, signal), signal });
     await this.life?.confirm(signal);
+    if (row !== undefined) await this.settled(signal);
     return row;
   }
 
   /** True if a row that was just fetched needs no check of its lifetime, and its dataset is known to exist. */
   #isPlain(stored: Value): boolean {
     const { life, lifetimes } = this;
-    return life?.isCertain !== false && lifetimes.isPlain(stored);
+    return life?.isCertain !== false && lifetimes.isPlain(stored) && (stored === undefined || this.valueGate?.isClosed() !== true);
   }
 
   /**

@@ -1,5 +1,8 @@
 /* Reads many keys. The keys that are in memory are read synchronously, and the others with bounded concurrency. */
-import type { MaybePromise } from "@holdfast/environment/internal";
+import { copyBytes, type MaybePromise } from "@holdfast/environment/internal";
+import type { Key, KeyRange } from "@holdfast/wire-format";
+import { TRANSACTION_READS_MAX, type TrustingTransaction } from "../transactions/transaction.ts";
+import type { LiveStore } from "./stores.ts";
 
 /**
  * The maximum number of concurrent reads per call: enough to keep a disk busy, few enough that other calls do not queue
@@ -34,4 +37,27 @@ export function readEach<K, T>(keys: readonly K[], read: (key: K) => MaybePromis
   };
   const othersCount = Math.min(keys.length, READS_AT_ONCE_MAX) - 1;
   return Promise.all([work(first), ...Array.from({ length: othersCount }, () => work())]).then(() => values);
+}
+
+/**
+ * Copies of the rows that keys have at one moment, whatever is in memory. More keys than a transaction may read are read from a moment of
+ * their whole dataset, `range`.
+ */
+export async function readInIsolation(
+  store: LiveStore,
+  { keys, range }: { readonly keys: readonly Key[]; readonly range: KeyRange },
+  signal: AbortSignal | undefined,
+): Promise<(Uint8Array | undefined)[]> {
+  const reading = (some: readonly Key[]) => async (transaction: TrustingTransaction) =>
+    (await readEach(some, (key) => transaction.getLiving(key))).map((row) => row && copyBytes(row));
+  if (keys.length <= TRANSACTION_READS_MAX) return await store.trustingTransaction(reading(keys), signal);
+  const moment = await store.takeMoment(range, signal);
+  try {
+    const parts = [];
+    for (let start = 0; start < keys.length; start += TRANSACTION_READS_MAX)
+      parts.push(await moment.read(reading(keys.slice(start, start + TRANSACTION_READS_MAX))));
+    return parts.flat();
+  } finally {
+    moment.release();
+  }
 }

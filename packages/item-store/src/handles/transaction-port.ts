@@ -269,7 +269,7 @@ export class TransactionPort {
   /** The stored value of an item, or undefined if it is missing or has expired. */
   #read(key: Key): MaybePromise<Value> {
     const { inner, signal } = this.#attempt;
-    return andThen(inner.getLiving(key), (stored) => this.#port.confirmed(stored, signal));
+    return andThen(inner.getLiving(key), (stored) => this.#found(stored, stored !== undefined, signal));
   }
 
   #writable(key: Bytes): Key {
@@ -309,7 +309,14 @@ export class TransactionPort {
     { signal }: ScanPlan,
   ): Promise<readonly ScanItem[]> {
     checkLive(signal, "the scan");
-    return await this.#port.confirmed((await cursor?.read()) ?? [], signal ?? this.#attempt.signal);
+    const page = (await cursor?.read()) ?? [];
+    return await this.#found(page, page.length > 0, signal ?? this.#attempt.signal);
+  }
+
+  #found<T>(read: T, hasValue: boolean, signal: Signal): MaybePromise<T> {
+    const port = this.#port;
+    const settling = hasValue ? port.settled(signal) : undefined;
+    return settling === undefined ? port.confirmed(read, signal) : settling.then(() => port.confirmed(read, signal));
   }
 }
 

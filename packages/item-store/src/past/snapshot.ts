@@ -77,8 +77,9 @@ export class Snapshot {
 
   /** Returns a view of the same items with string keys, and with values in the given encoding. */
   as(encoding: "text"): EncodedSnapshot<string>;
-  as<T = unknown>(encoding: "json" | Codec<T>): EncodedSnapshot<T>;
-  as<T>(encoding: Encoding<T>): EncodedSnapshot<T> {
+  as(encoding: "bytes"): EncodedSnapshot<Uint8Array>;
+  as<T = unknown>(encoding?: "structured" | "json" | Codec<T>): EncodedSnapshot<T>;
+  as<T>(encoding: Encoding<T> = "structured"): EncodedSnapshot<T> {
     return snapshotView(this, encoding);
   }
 }

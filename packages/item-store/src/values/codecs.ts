@@ -22,7 +22,7 @@ export interface Codec<T> {
 }
 
 /** A built-in encoding, or a codec. */
-export type Encoding<T> = "text" | "json" | Codec<T>;
+export type Encoding<T> = "structured" | "json" | "text" | "bytes" | Codec<T>;
 
 /** An item does not have the encoding with which it was read. */
 export class DecodingError extends HoldfastError<"ERR_HOLDFAST_DECODING", { readonly key: string }> {
@@ -52,7 +52,7 @@ const JSON_TEXT: Codec<unknown> = {
   isBorrowing: true,
 };
 
-/** The codec of an encoding. */
+/** The codec of an encoding. The others need Node.js, so the handles of programs pass their codecs. */
 export function codecOf<T>(encoding: Encoding<T>): Codec<T> {
   // The casts trust the value type that the caller has declared.
   if (encoding === "text") return TEXT as Codec<T>;

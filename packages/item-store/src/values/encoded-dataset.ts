@@ -9,8 +9,6 @@ import {
   type SignalOptions,
   wrongType,
 } from "@holdfast/environment/internal";
-import { mistakeInCounting } from "../mistakes/counting.ts";
-import { refusalOf } from "../mistakes/mistake.ts";
 import type { Bytes, Change, Entry, ItemRangeOptions, ScanOptions } from "../types/items.ts";
 import type { ItemLifetime, LifetimeOptions, PutOptions, WriteOptions } from "../types/lifetimes.ts";
 import { itemsOf } from "../scans/scan-steps.ts";
@@ -118,7 +116,6 @@ let inBytes: (
 export class EncodedDataset<T> implements ItemCalls<EncodedTypes<T>> {
   readonly #items: ByteItems;
   readonly #codec: Codec<T>;
-  readonly #encoding: Encoding<T>;
 
   static {
     within = (view, partOf) => view.#within(partOf(view.#items));
@@ -140,7 +137,6 @@ export class EncodedDataset<T> implements ItemCalls<EncodedTypes<T>> {
   constructor(items: ByteItems, encoding: Encoding<T>) {
     this.#items = items;
     this.#codec = codecOf(encoding);
-    this.#encoding = encoding;
   }
 
   get(key: string, options?: SignalOptions): Promise<T | undefined> {
@@ -190,7 +186,7 @@ export class EncodedDataset<T> implements ItemCalls<EncodedTypes<T>> {
   }
 
   increment(key: string, by?: number, options?: WriteOptions): Promise<number> {
-    return this.#refusedCount() ?? this.#items.increment(key, by, options);
+    return this.#items.increment(key, by, options);
   }
 
   lifetime(key: string, options?: SignalOptions): Promise<ItemLifetime | undefined> {
@@ -238,19 +234,13 @@ export class EncodedDataset<T> implements ItemCalls<EncodedTypes<T>> {
       scan: (options) => this.#entries(inner.scan(options)),
       count: (options) => inner.count(options),
       deleteRange: (options) => inner.deleteRange(options),
-      increment: (key, by, options) => this.#refusedCount() ?? inner.increment(key, by, options),
+      increment: (key, by, options) => inner.increment(key, by, options),
       lifetime: (key, options) => inner.lifetime(key, options),
     };
   }
 
   async *#entries(entries: AsyncIterable<Entry>): AsyncGenerator<EncodedEntry<T>, void, void> {
     for await (const entry of entries) yield decodeEntry(this.#codec, entry);
-  }
-
-  /** The refusal of an increment, if this view could not read the counter. */
-  #refusedCount(): Promise<never> | undefined {
-    const mistake = mistakeInCounting(this.#encoding);
-    return mistake && Promise.reject(refusalOf(mistake, "increment()"));
   }
 
   #given(value: T | undefined): Bytes | undefined {

@@ -1,14 +1,14 @@
 /*
- * JSON encoding that reports which fields it cannot represent.
+ * JSON encoding that refuses the fields which it would lose. A date becomes its text, and a field that is undefined is left out.
  *
  * `JSON.stringify` changes many values silently, and it never returns from a value that shares its parts at each level. So one pass over
  * the value comes first. That pass calls no getter and no `toJSON`, which may give something else the second time.
  */
-import { utf8, wrongType } from "@holdfast/environment/internal";
+import { isBytes, utf8, wrongType } from "@holdfast/environment/internal";
 import { LONG_VALUE_BYTES_MAX } from "@holdfast/segment/internal";
 import { ValueTooLongError } from "../errors/store-errors.ts";
-import { hasHiddenFields, kindOf } from "./kinds.ts";
-import { isThenable, placeOf, warnOfLoss } from "./slips.ts";
+import { getterOf, hasHiddenFields, kindOf } from "./kinds.ts";
+import { checkAwaited, isThenable, placeOf } from "./slips.ts";
 
 const LOSSES: ReadonlyMap<string, string> = new Map([
   ["Map", "is a Map, which JSON stores as {}: convert it with Object.fromEntries"],
@@ -29,19 +29,12 @@ const DEPTH_MAX = 500;
 const BYTE_ORDER_MARK = 0xfeff;
 
 /**
- * `__lookupGetter__` costs half as much as fetching a property descriptor. Every runtime has it, but TypeScript does
- * not declare it.
- */
-const getterOf = Reflect.get(Object.prototype, "__lookupGetter__") as (this: object, name: string) => unknown;
-
-/**
- * The JSON of a value. Warns of each field that will not come back as it is.
+ * The JSON of a value.
  * @throws TypeError, which calls the value `name`, if JSON cannot hold it; {@link ValueTooLongError} if no volume can.
  */
 export function jsonOf(name: string, value: unknown): string {
-  const pass = new Pass(name, false);
-  pass.visit(value);
-  if (pass.refusal !== undefined) throw pass.refusal;
+  checkAwaited(name, value);
+  const pass = checked(new Pass(name, false), value);
   let text: string | undefined;
   try {
     text = JSON.stringify(value);
@@ -50,8 +43,8 @@ export function jsonOf(name: string, value: unknown): string {
     throw new TypeError(`${name} must be a value that JSON can hold: ${reason}`, { cause });
   }
   if (text === undefined) throw wrongType(name, "a value that JSON can hold", value);
-  // A second pass calls the getters if the text suggests a loss. The text is final, so this pass can only warn.
-  if (pass.hasSkippedGetter && /\{\}|null/.test(text)) new Pass(name, true).visit(value);
+  // A second pass calls the getters and each `toJSON` if the text suggests a loss.
+  if (pass.hasSkippedCode && /\{\}|null|"Buffer"|"0":/.test(text)) checked(new Pass(name, true), value);
   return text;
 }
 
@@ -59,6 +52,12 @@ export function jsonOf(name: string, value: unknown): string {
 export function parseJson(bytes: Uint8Array): unknown {
   const text = utf8.decode(bytes);
   return JSON.parse(text.charCodeAt(0) === BYTE_ORDER_MARK ? text.slice(1) : text);
+}
+
+function checked(pass: Pass, value: unknown): Pass {
+  pass.visit(value);
+  if (pass.refusal !== undefined) throw pass.refusal;
+  return pass;
 }
 
 /** One pass over a value. It ends at the first refusal. */
@@ -69,23 +68,27 @@ class Pass {
    * the depth limit depends on the stack.
    */
   suspicion: string | undefined;
-  hasSkippedGetter = false;
+  hasSkippedCode = false;
   readonly #path: (string | number)[];
   readonly #ancestors: object[] = [];
-  readonly #callsGetters: boolean;
+  readonly #callsCode: boolean;
   /** A lower bound for the length of the JSON text. */
   #bytes = 0;
 
-  constructor(name: string, callsGetters: boolean) {
+  constructor(name: string, callsCode: boolean) {
     this.#path = [name];
-    this.#callsGetters = callsGetters;
+    this.#callsCode = callsCode;
   }
 
   visit(value: unknown): void {
     if (typeof value !== "object") return this.#visitPrimitive(value);
     if (value === null) return;
-    // An object with `toJSON` defines its own encoding, so only invalid dates are reported.
-    if (typeof (value as { readonly toJSON?: unknown }).toJSON === "function") return this.#visitDate(value);
+    const { toJSON } = value as { readonly toJSON?: unknown };
+    if (typeof toJSON === "function") this.#visitConverted(value, toJSON);
+    else this.#visitObject(value);
+  }
+
+  #visitObject(value: object): void {
     const isArray = Array.isArray(value);
     if (!isArray && Object.getPrototypeOf(value) !== Object.prototype && !this.#visitInstance(value)) return;
     if (isArray) this.#bytes += 2 * value.length;
@@ -110,8 +113,8 @@ class Pass {
   #visitFields(fields: object): void {
     for (const name of Object.keys(fields)) {
       if (this.refusal !== undefined) return;
-      if (!this.#callsGetters && getterOf.call(fields, name) !== undefined) {
-        this.hasSkippedGetter = true;
+      if (!this.#callsCode && getterOf.call(fields, name) !== undefined) {
+        this.hasSkippedCode = true;
         continue;
       }
       const part = (fields as Readonly<Record<string, unknown>>)[name];
@@ -134,35 +137,44 @@ class Pass {
     const type = typeof value;
     if (type === "bigint") this.suspicion ??= `${placeOf(this.#path)} is a bigint`;
     else if (type === "number" && !Number.isFinite(value))
-      warnOfLoss(this.#path, `is ${String(value)}, which JSON stores as null`);
-    // At the top level, undefined, a function or a symbol needs no warning, because `jsonOf` rejects it.
+      this.#lose(`is ${String(value)}, which JSON stores as null`);
+    // At the top level, `jsonOf` rejects undefined, a function and a symbol.
     else if (this.#path.length === 1) return;
-    else if (type === "undefined") warnOfLoss(this.#path, "is undefined, which JSON stores as null");
+    else if (type === "undefined") this.#lose("is undefined, which JSON stores as null");
     else if (type === "function" || type === "symbol")
-      warnOfLoss(this.#path, `is a ${type}, which JSON does not store`);
+      this.#lose(`is a ${type}, which JSON does not store`);
   }
 
-  #visitDate(value: object): void {
-    if (kindOf(value) === "Date" && Number.isNaN(value.valueOf()))
-      warnOfLoss(this.#path, "is an invalid Date, which JSON stores as null");
+  /** An object with `toJSON` defines its own form. That of a `Buffer` is a plain object, and that of an invalid date is null. */
+  #visitConverted(value: object, toJson: Function): void {
+    if (isBytes(value)) this.#visitInstance(value);
+    else if (kindOf(value) === "Date") {
+      if (Number.isNaN(value.valueOf())) this.#lose("is an invalid Date, which JSON stores as null");
+    } else if (this.#callsCode) {
+      const form: unknown = Reflect.apply(toJson, value, [this.#path.length === 1 ? "" : String(this.#path.at(-1))]);
+      if (typeof form === "object" && form !== null) this.#visitObject(form);
+      else if (form !== undefined) this.#visitPrimitive(form);
+    } else this.hasSkippedCode = true;
   }
 
-  /** Warns if JSON loses the content of an instance. Returns true if its fields should be checked too. */
+  /** Refuses an instance whose content JSON loses. Returns true if its fields should be checked too. */
   #visitInstance(value: object): boolean {
     const kind = isThenable(value) ? "Promise" : kindOf(value);
     if (BOXES.has(kind)) this.#visitPrimitive(value.valueOf());
     else if (ArrayBuffer.isView(value) || kind === "ArrayBuffer")
-      warnOfLoss(
-        this.#path,
-        `is of the type ${kind}, which JSON stores as a plain object: convert it to text`,
+      this.#lose(`is of the type ${kind}, which JSON stores as a plain object: convert it to text`,
       );
     else {
       const hidden = "is an instance whose private state JSON does not store: give its class a method toJSON";
       const loss = LOSSES.get(kind) ?? (hasHiddenFields(value) ? hidden : undefined);
-      if (loss !== undefined) warnOfLoss(this.#path, loss);
+      if (loss !== undefined) this.#lose(loss);
       return true;
     }
     return false;
+  }
+
+  #lose(loss: string): void {
+    this.refusal ??= new TypeError(`${placeOf(this.#path)} ${loss}`);
   }
 
   #stop(value: object): void {

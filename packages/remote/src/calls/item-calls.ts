@@ -17,7 +17,7 @@ import {
 } from "../messages/item-messages.ts";
 import { anyNumber, Nothing } from "../messages/kinds.ts";
 import { toRead, toWrite } from "../rights.ts";
-import { changesOf, ownedBy, readValues } from "../state/item-work.ts";
+import { changesOf, ownedBy, readAtOneMoment } from "../state/item-work.ts";
 import type { Call } from "./call.ts";
 
 /** Values that a deletion has in memory at a time. */
@@ -36,7 +36,7 @@ export const getValue: Call<{ source: Source; key: Uint8Array }, { value: Uint8A
   }),
 };
 
-/** Reads several values. */
+/** Reads several values at one moment, as many as fit a page. */
 export const getValues: Call<{ source: Source; keys: readonly Uint8Array[] }, Values> = {
   command: 206,
   kind: "read",
@@ -46,7 +46,7 @@ export const getValues: Call<{ source: Source; keys: readonly Uint8Array[] }, Va
   needs: ({ source }) => [toRead("dataset", source.dataset.name)],
   async run({ source, keys }, { client, signal }) {
     const items = await client.openings.items(source);
-    return await readValues(keys, (group) => items.getMany(group, { signal }));
+    return await readAtOneMoment(items, keys, signal);
   },
 };
 

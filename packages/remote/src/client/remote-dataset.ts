@@ -122,8 +122,9 @@ export class RemoteDataset implements ItemCalls<ByteTypes> {
 
   /** A view of the same items with text keys, and values in this encoding. */
   as(encoding: "text"): EncodedDataset<string>;
-  as<T = unknown>(encoding: "json" | Codec<T>): EncodedDataset<T>;
-  as<T>(encoding: Encoding<T>): EncodedDataset<T> {
+  as(encoding: "bytes"): EncodedDataset<Uint8Array>;
+  as<T = unknown>(encoding?: "structured" | "json" | Codec<T>): EncodedDataset<T>;
+  as<T>(encoding: Encoding<T> = "structured"): EncodedDataset<T> {
     return new EncodedDataset(this, encoding);
   }
 

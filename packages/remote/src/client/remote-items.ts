@@ -12,14 +12,17 @@ import { getValue, getValues } from "../calls/item-calls.ts";
 import { PAGE_ITEMS_MAX } from "../limits.ts";
 import type { PageRange, Source, Values } from "../messages/item-messages.ts";
 import { firstRange } from "../messages/page-range.ts";
+import { askValues } from "./ask-values.ts";
 import type { AskedScans, BegunScan, ScanOrder } from "./asked-scans.ts";
 import type { CallQueue } from "./call-queue.ts";
 import type { Connection } from "./connection.ts";
 import { ownKey, ownKeys } from "./item-arguments.ts";
+import { transact } from "./remote-transaction.ts";
 import { scanThrough } from "./scan-through.ts";
 
 /** The calls of a `Snapshot` that read items. */
 export class RemoteItems {
+  readonly #connection: Connection;
   readonly #calls: CallQueue;
   readonly #scans: AskedScans;
   readonly #isSnapshot: boolean;
@@ -28,11 +31,12 @@ export class RemoteItems {
 
   /** @param source - A function finds a snapshot, at the first read. */
   constructor(
-    { calls, scans }: Connection,
+    connection: Connection,
     source: Source | ((signal: AbortSignal | undefined) => Promise<Source>),
   ) {
-    this.#calls = calls;
-    this.#scans = scans;
+    this.#connection = connection;
+    this.#calls = connection.calls;
+    this.#scans = connection.scans;
     this.#isSnapshot = typeof source === "function";
     this.#find = typeof source === "function" ? source : async () => source;
     this.#source = typeof source === "function" ? undefined : source;
@@ -49,7 +53,12 @@ export class RemoteItems {
     checkLive(signal, "the read");
     const own = ownKeys(keys);
     const source = (this.#source ??= await this.#find(signal));
-    return await askValues(own, (part) => this.#calls.ask(getValues, { source, keys: part }, { signal }));
+    const ask = (part: readonly Uint8Array[]): Promise<Values> => this.#calls.ask(getValues, { source, keys: part }, { signal });
+    if (this.#isSnapshot || own.length === 0) return await askValues(own, ask);
+    // One answer is of one moment. Values that need several are read in a transaction.
+    const { values } = own.length <= PAGE_ITEMS_MAX ? await ask(own) : { values: [] };
+    if (values.length === own.length) return [...values];
+    return await transact(this.#connection, (partOf) => partOf(source.dataset).getMany(own), signal);
   }
 
   pages(options?: ScanOptions): AsyncGenerator<readonly Entry[], void, void> {
@@ -74,17 +83,6 @@ export class RemoteItems {
     };
     return { range: firstRange("options", scan), signal, isFixed: this.#isSnapshot, begin };
   }
-}
-
-/** Asks until all keys have their values. */
-export async function askValues(
-  keys: readonly Uint8Array[],
-  ask: (keys: readonly Uint8Array[]) => Promise<Values>,
-): Promise<(Uint8Array | undefined)[]> {
-  const all: (Uint8Array | undefined)[] = [];
-  while (all.length < keys.length)
-    all.push(...(await ask(keys.slice(all.length, all.length + PAGE_ITEMS_MAX))).values);
-  return all;
 }
 
 async function* entriesOf(pages: AsyncIterable<readonly Entry[]>): AsyncGenerator<Entry, void, void> {

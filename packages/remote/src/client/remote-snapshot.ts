@@ -74,8 +74,9 @@ export class RemoteSnapshot {
 
   /** A view of the same items with text keys, and values in this encoding. */
   as(encoding: "text"): EncodedSnapshot<string>;
-  as<T = unknown>(encoding: "json" | Codec<T>): EncodedSnapshot<T>;
-  as<T>(encoding: Encoding<T>): EncodedSnapshot<T> {
+  as(encoding: "bytes"): EncodedSnapshot<Uint8Array>;
+  as<T = unknown>(encoding?: "structured" | "json" | Codec<T>): EncodedSnapshot<T>;
+  as<T>(encoding: Encoding<T> = "structured"): EncodedSnapshot<T> {
     return snapshotView(this, encoding);
   }
 }

@@ -24,8 +24,8 @@ import {
   type Write,
 } from "../messages/item-messages.ts";
 import type { Handle } from "../protocol.ts";
+import { askValues } from "./ask-values.ts";
 import type { AskOptions, CallQueue } from "./call-queue.ts";
-import { askValues } from "./remote-items.ts";
 
 /** A range scan within one execution of a transaction's body. */
 export interface RunScan {

@@ -36,7 +36,7 @@ export async function connectToMember(url: string, socket: string, options?: Sig
     proof,
     signal: signalWithin(GREETING_LIMIT_MS, signal),
   });
-  if (caller !== undefined) return new VolumeChecks().access(new CommandAccess(caller));
+  if (caller !== undefined) return new VolumeChecks(url).access(new CommandAccess(caller));
   checkLive(signal, CONNECTING);
   throw new MemberGoneError();
 }

@@ -13,6 +13,9 @@ import {
 } from "@holdfast/environment/internal";
 import type { ChangesOptions, Dataset } from "@holdfast/item-store";
 import { nodeClock } from "@holdfast/platform-node";
+import { EncodingRecord, type RecordedDataset } from "../values/encoding-record.ts";
+import type { ValueEncoding } from "../values/encodings.ts";
+import { type ViewCodec, ViewEncodings } from "../values/view-encodings.ts";
 import { arrivesTwice } from "./bypasses.ts";
 import { CallChecks, type IndependenceOptions, type Surroundings } from "./call-checks.ts";
 import { WatchedBodies } from "./watched-bodies.ts";
@@ -31,25 +34,25 @@ const DATASET_OPTIONS: OptionChecks<DatasetOptions> = { independent: checkBoolea
 
 const RANGE_READS: Shapes = { scan: ["iterator", 0], pages: ["iterator", 0], count: ["promise", 0] };
 
-/** These calls of a view await that of its dataset. A refusal of that one would arrive as an unhandled rejection if they are not awaited. */
-const AWAITING: Shapes = {
+/** The other calls of a view only pass their arguments on to its dataset. */
+const OF_VIEW: Shapes = {
   getMany: ["promise"],
   put: ["promise", 2],
   batch: ["promise", 0],
   compareAndSet: ["promise", 3],
+  increment: ["promise", 2],
   transaction: ["promise"],
 };
 
 const OF_DATASET: Shapes = {
   ...RANGE_READS,
-  ...AWAITING,
+  ...OF_VIEW,
   get: ["promise"],
   view: ["promise"],
   tryGet: ["value"],
   tryGetMany: ["value"],
   lifetime: ["promise"],
   delete: ["promise"],
-  increment: ["promise", 2],
   deleteRange: ["promise", 0],
 };
 
@@ -78,8 +81,20 @@ export class VolumeChecks implements Surroundings {
   readonly bodies: WatchedBodies = new WatchedBodies();
   readonly clock: Surroundings["clock"] = nodeClock;
   readonly #own: CallChecks = new CallChecks(this, { of: "volume" });
+  readonly #encodings: ViewEncodings;
+  /** The checks of each view, for its calls in transactions. */
+  readonly #ofViews: WeakMap<object, CallChecks> = new WeakMap();
 
-  dataset<Handle extends object>(dataset: Handle, { independent }: IndependenceOptions = {}): Handle {
+  /** @param location - For the commands in refusals. */
+  constructor(location: string) {
+    this.#encodings = new ViewEncodings(location);
+  }
+
+  async dataset<Handle extends RecordedDataset>(dataset: Handle, { independent, signal }: DatasetOptions = {}): Promise<Handle> {
+    const { name, user } = await dataset.info({ signal });
+    const record = new EncodingRecord(name, user);
+    // The cast is safe: the codec checks the encoding.
+    const codecOf = (named: unknown): ViewCodec => this.#encodings.codecOf(dataset, record, named as ValueEncoding<unknown>);
     const checks = new CallChecks(this, { of: "dataset", independent });
     const plain = (call: string, options: unknown): void => checks.plain(call, options);
     replace(
@@ -97,27 +112,34 @@ export class VolumeChecks implements Surroundings {
       const { prefix, after }: Partial<ChangesOptions> = Object(options);
       checks.given(call, { prefix, after });
     });
-    replace(dataset, "as", (as) => (encoding) => checkCalls(Object(as(encoding)), AWAITING, plain));
-    replace(
-      dataset,
-      "at",
-      (at) =>
-        (...given) =>
-          this.#withArguments(Object(at(...given)), RANGE_READS),
-    );
+    replace(dataset, "as", (as) => (named) => {
+      const codec = codecOf(named);
+      return this.#view(Object(as(codec)), new CallChecks(this, { of: "dataset", independent, inEncoding: (call) => codec.mistakeIn(call) }));
+    });
+    replace(dataset, "at", (at) => (...given) => {
+      const snapshot = this.#withArguments(Object(at(...given)), RANGE_READS);
+      replace(snapshot, "as", (as) => (named) => as(codecOf(named)));
+      return snapshot;
+    });
     replace(
       dataset,
       "clone",
       (clone) =>
         async (...given) =>
-          this.dataset(Object(await clone(...given))),
+          await this.dataset(Object(await clone(...given))),
     );
     return dataset;
   }
 
-  /** The calls of a transaction in one dataset or view. */
-  part<Part extends object>(part: Part): Part {
-    return this.#withArguments(part, OF_TRANSACTION);
+  /** The calls of a transaction in one dataset or view. @param items - That dataset or view. */
+  part<Part extends object>(part: Part, items?: unknown): Part {
+    const checks = this.#ofViews.get(Object(items)) ?? this.#own;
+    return checkCalls(part, OF_TRANSACTION, (call, options) => checks.given(call, options));
+  }
+
+  /** Calls the function of a transaction, and watches it. Its commit waits for the records of the encodings that it has used. */
+  async run<A, R>(body: (transaction: A) => R | Promise<R>, transaction: A): Promise<R> {
+    return await this.#encodings.behind(await this.bodies.run(body, transaction));
   }
 
   /**
@@ -127,12 +149,12 @@ export class VolumeChecks implements Surroundings {
   watched<Body>(run: Body, checked: (transaction: object) => object): Body {
     if (typeof run !== "function") return run;
     // The casts are safe: the function has the same parameter and result as `run`.
-    return ((transaction: object) => this.bodies.run(run as Method, checked(transaction))) as Body;
+    return ((transaction: object) => this.run(run as Method, checked(transaction))) as Body;
   }
 
   /** A transaction over several datasets. */
   across<Across extends object>(transaction: Across): Across {
-    replace(transaction, "in", (within) => (items) => this.part(Object(within(items))));
+    replace(transaction, "in", (within) => (items) => this.part(Object(within(items)), items));
     return transaction;
   }
 
@@ -148,7 +170,14 @@ export class VolumeChecks implements Surroundings {
     } catch (error) {
       return rejection(error);
     }
-    return work();
+    return this.#encodings.behind(work());
+  }
+
+  #view(view: object, checks: CallChecks): object {
+    this.#ofViews.set(view, checks);
+    for (const call of ["put", "batch", "compareAndSet"]) replace(view, call, (write) => (...given) => this.#encodings.behind(write(...given)));
+    replace(view, "transaction", (transaction) => (run, options) => transaction(typeof run === "function" ? (part: object) => run(this.part(part, view)) : run, options));
+    return checkCalls(view, OF_VIEW, (call, options) => checks.plain(call, options));
   }
 
   #withArguments<Handle extends object>(handle: Handle, shapes: Shapes): Handle {

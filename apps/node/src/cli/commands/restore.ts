@@ -13,13 +13,7 @@ import { type BackupInfo, NoRestError } from "@holdfast/member";
 import { FileError, UsageError } from "@holdfast/text";
 import { openVolume, type RestoreVolumeOptions, verifyBackup, type Volume } from "@holdfast/volume-node";
 import { findUnseenUser, restoreVolumeBy } from "@holdfast/volume-node/internal";
-import {
-  ENCODING_PROPERTY,
-  LEFT_BEHIND,
-  LEFT_BEHIND_NOTE,
-  locationOf,
-  superOf,
-} from "@holdfast/volume-node/light";
+import { ENCODING_PROPERTY, LEFT_BEHIND, LEFT_BEHIND_NOTE, locationOf, superOf, VALUES_PROPERTY } from "@holdfast/volume-node/light";
 import { DEFAULT_LISTEN_ADDRESS, factsOfPath } from "@holdfast/volume-node/locations";
 import { FOLDER_LABEL, FORMAT_VERSION, VolumeError } from "@holdfast/volume/internal";
 import { type ProgressStyle, type Transfer, withByteProgress } from "../output/byte-progress.ts";
@@ -240,7 +234,7 @@ async function useOf(volume: Volume, signal: AbortSignal): Promise<string | unde
   if ((await volume.objectStores({ signal })).length > 0) return "has object stores";
   if ((await main.snapshots({ signal })).length > 0) return "has snapshots";
   const { nextId, user } = await main.info({ signal });
-  if (nextId > 1n || Object.keys(user).some((name) => name !== ENCODING_PROPERTY))
+  if (nextId > 1n || Object.keys(user).some((name) => name !== ENCODING_PROPERTY && name !== VALUES_PROPERTY))
     return "has given ids or has properties";
   const { members } = await volume.status({ signal });
   return members.some(({ rid }) => rid !== volume.rid) ? "has members" : undefined;

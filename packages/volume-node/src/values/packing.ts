@@ -1,5 +1,5 @@
 /*
- * Copies a value into the types of MessagePack, and names each field that it refuses or changes.
+ * Copies a value into the types of MessagePack, and names each field that it refuses.
  *
  * An object that the value holds several times is copied once and counted each time. So a cycle, or a value that would be too long, is
  * refused after work in proportion to the memory that it takes.
@@ -7,20 +7,12 @@
 import { Buffer } from "node:buffer";
 import { types } from "node:util";
 import { described } from "@holdfast/environment/internal";
-import {
-  checkAwaited,
-  hasHiddenFields,
-  isPlain,
-  isThenable,
-  kindOf,
-  placeOf,
-  ValueTooLongError,
-  warnOfLoss,
-} from "@holdfast/item-store/internal";
+import { checkAwaited, hasHiddenFields, isPlain, isThenable, kindOf, placeOf, ValueTooLongError } from "@holdfast/item-store/internal";
 import { LONG_VALUE_BYTES_MAX } from "@holdfast/segment/internal";
 import { encode, ExtData } from "@msgpack/msgpack";
 import { Type, VIEWS } from "./extensions.ts";
 import { LONG_TEXT_LENGTH } from "./long-texts.ts";
+import { ownToJsonOf } from "./to-json.ts";
 
 interface Copy {
   readonly packable: unknown;
@@ -39,7 +31,12 @@ const LONE_SURROGATE = /\p{Surrogate}/u;
  */
 const EXTENSION_OPTIONS = { initialBufferSize: 64 };
 
+const TO_JSON = ": give its class a method toJSON, or convert it";
+
 const NIL = Uint8Array.of(0xc0);
+
+/** What `undefined` is packed as. */
+export const UNDEFINED: ExtData = new ExtData(Type.undefined, NIL);
 
 /** Copies one value into the types that MessagePack can encode. */
 export class Packing {
@@ -69,7 +66,7 @@ export class Packing {
       return LONE_SURROGATE.test(value) ? extension(Type.text, JSON.stringify(value)) : value;
     }
     if (typeof value === "object") return value && this.#once(value);
-    if (value === undefined) return new ExtData(Type.undefined, NIL);
+    if (value === undefined) return UNDEFINED;
     if (typeof value === "bigint") return extension(Type.bigint, this.packable(String(value)));
     if (typeof value === "function" || typeof value === "symbol") throw this.#refusal(`a ${typeof value}`);
     return Object.is(value, -0) ? new ExtData(Type.minusZero, NIL) : value;
@@ -92,7 +89,17 @@ export class Packing {
   }
 
   #object(value: object): unknown {
-    if (Array.isArray(value)) return this.#array(value);
+    const toJson = ownToJsonOf(value);
+    if (toJson === undefined) return this.#state(value);
+    const stored = toJson(this.#path.length === 1 ? "" : String(this.#path.at(-1)));
+    return stored === value ? this.#state(value) : this.packable(stored);
+  }
+
+  #state(value: object): unknown {
+    if (Array.isArray(value)) {
+      this.#checkLength(value.length);
+      return this.#elements(value);
+    }
     const kind = kindOf(value);
     const isLiteral =
       kind === "Object" && (Object.getPrototypeOf(value) === Object.prototype || isPlain(value));
@@ -100,24 +107,8 @@ export class Packing {
     if (builtIn !== undefined) return builtIn;
     if (isThenable(value)) checkAwaited(placeOf(this.#path), value);
     if (kind !== "Object") throw this.#refusal(`of the type ${described(kind)}`);
-    const fields = Object.entries(value);
-    const toJson = toJsonOf(value);
-    if (typeof toJson === "function" && fields.length === 0)
-      return this.#part("toJSON", Reflect.apply(toJson, value, [String(this.#path.at(-1))]));
-    const packable = this.#fields(fields);
-    if (typeof toJson === "function" || (!isLiteral && hasHiddenFields(value)))
-      this.#warn("is an instance", "only the public fields: convert it to a plain object");
-    else if (Object.getOwnPropertySymbols(value).some((name) => isEnumerable(value, name)))
-      this.#warn("has a field that is named by a symbol", "only the other fields");
-    return packable;
-  }
-
-  #array(array: readonly unknown[]): unknown {
-    this.#checkLength(array.length);
-    const packable = this.#elements(array);
-    if (Object.keys(array).length !== array.length || hasHiddenFields(array))
-      this.#warn("is an array with holes or named fields", "only the elements, and undefined for a hole");
-    return packable;
+    if (!isLiteral && hasHiddenFields(value)) throw this.#refusal("an instance with a private state", TO_JSON);
+    return this.#fields(Object.entries(value));
   }
 
   /** Converts binary data, a Map, a Set, a RegExp or a Date. Returns undefined for any other object. */
@@ -129,7 +120,7 @@ export class Packing {
     }
     const packable = this.#content(value);
     if (packable !== undefined && (Object.keys(value).length > 0 || hasHiddenFields(value)))
-      this.#warn(`is a ${kind} with fields of its own`, `only the ${kind}`);
+      throw this.#refusal(`a ${kind} with fields of its own`, TO_JSON);
     return packable;
   }
 
@@ -155,10 +146,14 @@ export class Packing {
     return packables;
   }
 
-  #fields(fields: [string, unknown][]): unknown {
-    for (const field of fields) {
+  /** A field that is undefined is left out, also if a `toJSON` gives that. */
+  #fields(given: [string, unknown][]): unknown {
+    const fields: [string, unknown][] = [];
+    for (const field of given) {
+      if (field[1] === undefined) continue;
       this.leastBytes += field[0].length;
       field[1] = this.#part(field[0], field[1]);
+      if (field[1] !== UNDEFINED) fields.push(field);
     }
     if (fields.every((field) => isDecodable(field[0]))) {
       // The fields are copied in a loop, because `Object.fromEntries` takes several times as long.
@@ -188,23 +183,13 @@ export class Packing {
       throw new ValueTooLongError(bytes, LONG_VALUE_BYTES_MAX, placeOf(this.#path));
   }
 
-  #warn(what: string, stored: string): void {
-    warnOfLoss(this.#path, `${what}, and the encoding "structured" stores ${stored}`);
-  }
-
-  #refusal(what: string): TypeError {
-    return new TypeError(`${placeOf(this.#path)} is ${what}, which the encoding "structured" cannot hold`);
+  #refusal(what: string, advice: string = ""): TypeError {
+    return new TypeError(`${placeOf(this.#path)} is ${what}, which the encoding "structured" cannot hold${advice}`);
   }
 }
 
 function extension(type: number, content: unknown): ExtData {
   return new ExtData(type, encode(content, EXTENSION_OPTIONS));
-}
-
-/** Returns an object's `toJSON`, but ignores one that the program has added to `Object.prototype`. */
-function toJsonOf(value: object): unknown {
-  const toJson: unknown = Reflect.get(value, "toJSON");
-  return toJson === Reflect.get(Object.prototype, "toJSON") ? undefined : toJson;
 }
 
 /**
@@ -219,8 +204,4 @@ function isDecodable(name: string): boolean {
     name !== "__proto__" &&
     !LONE_SURROGATE.test(name)
   );
-}
-
-function isEnumerable(value: object, name: symbol): boolean {
-  return Object.prototype.propertyIsEnumerable.call(value, name);
 }

@@ -1,20 +1,12 @@
 /*
- * The encoding "structured": values that JSON cannot hold (docs/internals/formats/datasets.md).
- *
- * A value is the byte 0xc1 and MessagePack. Neither MessagePack nor UTF-8 uses that byte, so anything else is read as JSON. A dataset can
- * therefore change from "json" to this encoding, and counters and the values that commands write stay readable.
+ * The encoding "structured" for the records of collections. It follows the same rules as for items, and differs in two things. It gives a
+ * copy of the record, which saves decoding it for the indexes. And it prefers MessagePack also for a plain record whose JSON would be much
+ * longer or slower.
  */
 import type { RecordCodec } from "@holdfast/collection/internal";
-import { copyBytes, KIB, seal, SEALED_BYTES_MIN, sealedBytes } from "@holdfast/environment/internal";
-import { type Bytes, type Codec, parseJson } from "@holdfast/item-store/internal";
-import { encode, ExtData } from "@msgpack/msgpack";
-import { Type } from "./extensions.ts";
-import { packLongTexts } from "./long-texts.ts";
-import { Packing } from "./packing.ts";
-import { unpack } from "./unpack.ts";
-
-/** The first byte of a value that is not JSON. */
-export const MARK = 0xc1;
+import { KIB, seal, SEALED_BYTES_MIN, sealedBytes } from "@holdfast/environment/internal";
+import type { Bytes } from "@holdfast/item-store/internal";
+import { packedBytes, Packing, STRUCTURED } from "@holdfast/volume-node/light";
 
 /** A longer record is not stored as JSON, whose escapes and digits could take it beyond the limit for values. */
 const JSON_LENGTH_MAX = 128 * KIB;
@@ -28,24 +20,12 @@ const JSON_GROWTH_MAX = 1.3;
  */
 const encodedRecords: WeakMap<Uint8Array, unknown> = new WeakMap();
 
-/** The codec. `encode` throws a TypeError that names the field for what it cannot hold. An instance of a class comes back as a plain object. */
-export const STRUCTURED: Codec<unknown> = {
-  encode: (value) => {
-    const packing = new Packing();
-    return bytesOf(packing.packable(value), packing);
-  },
-  decode: (bytes) => (bytes[0] === MARK ? unpack(bytes.subarray(1)) : parseJson(bytes)),
-};
-
-/**
- * The codec for the records of collections: "structured", but with JSON where possible. V8 reads JSON several times as
- * fast, except for long texts. So a record is stored as JSON if that loses nothing, and takes little more space.
- */
+/** The codec of records. V8 reads JSON several times as fast as MessagePack, except for long texts. */
 export const RECORD_CODEC: RecordCodec = {
   decode(bytes) {
     const known = bytes.length < SEALED_BYTES_MIN ? undefined : encodedRecords.get(bytes);
     if (known !== undefined) return copyOfJson(known);
-    return STRUCTURED.decode(bytes[0] === MARK ? copyBytes(bytes) : bytes);
+    return STRUCTURED.decode(bytes);
   },
   isBorrowing: true,
   encode: (value) => encodeRecord(value).encoded,
@@ -56,12 +36,12 @@ function encodeRecord(value: unknown): { readonly encoded: Bytes; readonly copy?
   const packing = new Packing();
   const packable = packing.packable(value);
   if (packing.isMostlyLongText) {
-    const encoded = seal(packLongTexts(MARK, packable));
+    const encoded = seal(packedBytes(packable, packing));
     if (!Number.isNaN(packedLengthOf(packable))) encodedRecords.set(encoded, packable);
     return { encoded };
   }
   const packedLength = packing.leastBytes <= JSON_LENGTH_MAX ? packedLengthOf(packable) : Number.NaN;
-  if (Number.isNaN(packedLength)) return { encoded: bytesOf(packable, packing) };
+  if (Number.isNaN(packedLength)) return { encoded: packedBytes(packable, packing) };
   const text = JSON.stringify(packable);
   // `copy` stands in for the result of decoding the record. A value that has the same object at several paths cannot,
   // because decoding gives a separate object for each path.
@@ -69,24 +49,11 @@ function encodeRecord(value: unknown): { readonly encoded: Bytes; readonly copy?
   // MessagePack is used if the JSON is too long, or too much longer than MessagePack. Both lengths count a character as
   // one byte; UTF-8 would add the same to both, which only lowers their ratio.
   if (text.length > Math.min(JSON_LENGTH_MAX, JSON_GROWTH_MAX * (1 + packedLength)))
-    return { encoded: bytesOf(packable, packing), copy };
+    return { encoded: packedBytes(packable, packing), copy };
   if (text.length < SEALED_BYTES_MIN) return { encoded: text, copy };
   const encoded = sealedBytes("value", text);
   encodedRecords.set(encoded, packable);
   return { encoded };
-}
-
-function bytesOf(packable: unknown, { leastBytes, isMostlyLongText }: Packing): Bytes {
-  if (packable instanceof ExtData && packable.type === Type.undefined)
-    throw new TypeError("value must not be undefined: delete the key instead");
-  // An integer is always stored as decimal text, so that `increment` can count on from it.
-  if (Number.isSafeInteger(packable)) return JSON.stringify(packable);
-  if (isMostlyLongText) return packLongTexts(MARK, packable);
-  // The encoded value must begin with the byte `MARK`. To avoid a copy, it is encoded as an array with one element,
-  // whose header byte is then overwritten. A buffer of the full size saves the copies of a growing one.
-  const bytes = encode([packable], { initialBufferSize: leastBytes + 2 * KIB });
-  bytes[0] = MARK;
-  return bytes;
 }
 
 function copyOfJson(value: unknown): unknown {

@@ -1,0 +1,78 @@
+/*
+ * A dataset records the encoding of its values, so that no handle misreads them (docs/internals/formats/datasets.md).
+ *
+ * The record is set before the first value is written. So a handle that finds a value, and then finds no record, has met data from before
+ * there were records, or from a command.
+ */
+import { hasCode, type SignalOptions } from "@holdfast/environment/internal";
+import type { Dataset } from "@holdfast/item-store";
+import { VALUES_PROPERTY } from "../recorded-encoding.ts";
+
+/** The encodings as a dataset records them. "json" stands for "structured" too. */
+export type Family = "json" | "text" | "bytes" | "codec";
+
+/** The calls on a member's or a client's dataset that the record needs. */
+export type RecordedDataset = Pick<Dataset, "info" | "setProperties" | "count">;
+
+/** The first write of a handle. */
+export interface FirstWrite extends SignalOptions {
+  readonly family: Family;
+  /** False for a handle that has not named its encoding. It cannot speak for items that are there already. */
+  readonly isNamed: boolean;
+}
+
+const FAMILIES: readonly Family[] = ["json", "text", "bytes", "codec"];
+
+/** What one handle knows of the record. */
+export class EncodingRecord {
+  readonly dataset: string;
+  /** Undefined if the dataset has no record, or one that binds no handle. */
+  family: Family | undefined;
+  /** True while the dataset has no record, and this handle has seen no value in it. */
+  isUnsettled = true;
+  #isRecorded = false;
+
+  /** @param user - The dataset's user properties when the handle was opened. */
+  constructor(dataset: string, user: Readonly<Record<string, string>>) {
+    this.dataset = dataset;
+    this.#learn(user);
+  }
+
+  get isRecorded(): boolean {
+    return this.#isRecorded;
+  }
+
+  /** Reads the record again, after a value was found. */
+  async settle(dataset: RecordedDataset, options?: SignalOptions): Promise<void> {
+    this.#learn((await dataset.info(options)).user);
+    this.isUnsettled = false;
+  }
+
+  /** Records an encoding, unless the dataset has a record by now. */
+  async record(dataset: RecordedDataset, { family, isNamed, signal }: FirstWrite): Promise<void> {
+    const [hasItems, { user, isReceiving, isReadOnly, isPlaceholder }] = await Promise.all([
+      !isNamed && dataset.count({ limit: 1, signal }).then((count) => count > 0),
+      dataset.info({ signal }),
+    ]);
+    this.#learn(user);
+    // A dataset with one of these flags refuses the write.
+    if (this.#isRecorded || isReceiving || isReadOnly || isPlaceholder) return;
+    if (hasItems) return void (this.isUnsettled = false);
+    const added = { [VALUES_PROPERTY]: family };
+    try {
+      await dataset.setProperties({ user: added }, { signal });
+    } catch (error) {
+      // Values are written without a record if the dataset has all the properties that it may have, or a client's key may set none.
+      if (!hasCode(error, "ERR_HOLDFAST_DATASET_LIMIT", "ERR_HOLDFAST_CLIENT_DENIED")) throw error;
+      return;
+    }
+    this.#learn(added);
+  }
+
+  #learn(user: Readonly<Record<string, string>>): void {
+    const recorded = user[VALUES_PROPERTY];
+    if (recorded === undefined) return;
+    this.family = FAMILIES.find((family) => family === recorded);
+    [this.#isRecorded, this.isUnsettled] = [true, false];
+  }
+}

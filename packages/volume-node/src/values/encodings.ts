@@ -1,0 +1,36 @@
+/* The encodings that a program can name. */
+import { types } from "node:util";
+import { outOfRange, wrongType } from "@holdfast/environment/internal";
+import { type Codec, codecOf, jsonOf, parseJson } from "@holdfast/item-store/internal";
+import { MARK, STRUCTURED } from "./structured.ts";
+
+/** How values are stored. */
+export type ValueEncoding<T> = "json" | "structured" | "text" | "bytes" | Codec<T>;
+
+const BYTES: Codec<Uint8Array> = {
+  encode(value) {
+    if (!types.isUint8Array(value)) throw wrongType("value", "a Uint8Array", value);
+    return value;
+  },
+  decode: (bytes) => bytes,
+};
+
+const JSON_VALUES: Codec<unknown> = {
+  encode: (value) => jsonOf("value", value),
+  decode(bytes) {
+    if (bytes[0] === MARK) throw new TypeError('it has types that only the encoding "structured" reads');
+    return parseJson(bytes);
+  },
+  isBorrowing: true,
+};
+
+/** The codec of an encoding. */
+export function encodingOf<T>(encoding: ValueEncoding<T>): Codec<T> {
+  // The casts rely on the caller, which declares the type of its items.
+  if (encoding === "json") return JSON_VALUES as Codec<T>;
+  if (encoding === "bytes") return BYTES as Codec<unknown> as Codec<T>;
+  if (encoding === "structured") return STRUCTURED as Codec<T>;
+  if (typeof encoding === "string" && encoding !== "text")
+    throw outOfRange("encoding", '"structured", "json", "text", "bytes" or a codec', encoding);
+  return codecOf(encoding);
+}
