@@ -1,6 +1,6 @@
 /* Reads dates as people write them. `new Date` would guess the order of day and month, take the machine's time zone, and accept 30 February. */
 import { invariant } from "@holdfast/environment";
-import { UsageError } from "@holdfast/text";
+import { isPlainZoneName, UsageError } from "@holdfast/text";
 
 /** The settings for dates that are ambiguous by themselves. */
 export interface DateOptions {
@@ -161,6 +161,8 @@ function offsetMsOf(zone: string): number | undefined {
 function offsetsOf(timeZone: string): (instantMs: number) => number {
   const fixedMs = offsetMsOf(timeZone);
   if (fixedMs !== undefined) return () => fixedMs;
+  const refusal = `--time-zone takes UTC, +01:00 or the name of a place such as Europe/Berlin, not "${timeZone}"`;
+  if (!isPlainZoneName(timeZone)) throw new UsageError(refusal);
   try {
     const format = new Intl.DateTimeFormat("en-US", { timeZone, timeZoneName: "longOffset" });
     return (instantMs) => {
@@ -169,8 +171,6 @@ function offsetsOf(timeZone: string): (instantMs: number) => number {
       return offsetMs;
     };
   } catch (cause) {
-    throw new UsageError(`--time-zone takes UTC, +01:00 or a name such as Europe/Berlin, not "${timeZone}"`, {
-      cause,
-    });
+    throw new UsageError(refusal, { cause });
   }
 }

@@ -186,3 +186,10 @@ test("a mistake in the options is refused before the source is read", () => {
   expect(() => new ColumnTypes({ lists: ["a=date", "a=text"] })).toThrow("twice");
   expect(() => new ColumnTypes({ lists: ["a=date"], timeZone: "Mars" })).toThrow("--time-zone takes");
 });
+
+test.each(["BST", "est", "Etc/GMT+1"])(
+  "the zone %s is refused, and not taken for another one",
+  (timeZone) => {
+    expect(() => new ColumnTypes({ lists: ["a=date"], timeZone })).toThrow("the name of a place");
+  },
+);

@@ -13,4 +13,5 @@ export {
   parseSize,
 } from "./size.ts";
 export { tableLines, tableOr, timeText } from "./text-table.ts";
+export { isPlainZoneName } from "./time-zone.ts";
 export { warningText } from "./warning-text.ts";

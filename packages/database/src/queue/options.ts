@@ -125,7 +125,7 @@ export interface ScheduleOptions<Data = unknown> extends JobRules, SignalOptions
   readonly cron?: string | undefined;
   /** Ticks at each multiple of this many milliseconds since 1970; at least 100. */
   readonly everyMs?: number | undefined;
-  /** The zone of `cron`, such as "Europe/Berlin". Default "UTC". */
+  /** The zone of `cron`: a place such as "Europe/Berlin", or an offset such as "+01:00". Default "UTC". */
   readonly timeZone?: string | undefined;
   /** If true, a tick adds no job while the last job of this schedule waits, is delayed or runs. */
   readonly skipIfUnfinished?: boolean | undefined;

@@ -1,6 +1,7 @@
 /* The times at which a schedule ticks. */
 import { outOfRange } from "@holdfast/environment/internal";
 import { type DueSchedule, SETBACK_MS_MAX, type Tick, type Timing } from "@holdfast/job-queue/internal";
+import { isPlainZoneName } from "@holdfast/text";
 import { Cron } from "croner";
 import type { ScheduleOptions } from "./options.ts";
 
@@ -11,6 +12,10 @@ const LATE_MS_MAX = 60_000;
 const TICKS_MAX = 16;
 
 const CRON_TEXT = 'five fields of cron, such as "30 2 * * MON-FRI", or six with seconds first';
+
+const ZONE_TEXT = '"UTC", an offset such as "+01:00", or the name of a place such as "Europe/Berlin"';
+
+const OFFSET = /^([-+])([01]\d|2[0-3])(?::?([0-5]\d))?$/;
 
 /** The timing that options ask for, and its first tick. @throws TypeError or RangeError with the cause. */
 export function timingOf(
@@ -46,14 +51,7 @@ export function ticksOf(seen: DueSchedule, nowMs: number): Tick {
 
 function cronTimingOf(timing: Extract<Timing, { cron: string }>, nowMs: number): ReturnType<typeof timingOf> {
   const { cron, timeZone } = timing;
-  try {
-    new Date(nowMs).toLocaleString("en", { timeZone });
-  } catch (cause) {
-    throw Object.assign(
-      outOfRange("timeZone", 'the name of a time zone, such as "Europe/Berlin"', timeZone),
-      { cause },
-    );
-  }
+  checkZone(timeZone, nowMs);
   const fieldsCount = cron.trim().split(/\s+/).length;
   // A colon is rejected, because the cron library would treat a date and time as a one-off schedule.
   if (cron.includes(":") || !(fieldsCount === 5 || fieldsCount === 6 || cron.startsWith("@")))
@@ -68,6 +66,17 @@ function cronTimingOf(timing: Extract<Timing, { cron: string }>, nowMs: number):
   return { timing, nextAtMs };
 }
 
+/** Only a new schedule is checked. A stored one goes on in the zone that it has. */
+function checkZone(timeZone: string, nowMs: number): void {
+  if (OFFSET.test(timeZone)) return;
+  if (!isPlainZoneName(timeZone)) throw outOfRange("timeZone", ZONE_TEXT, timeZone);
+  try {
+    new Date(nowMs).toLocaleString("en", { timeZone });
+  } catch (cause) {
+    throw Object.assign(outOfRange("timeZone", ZONE_TEXT, timeZone), { cause });
+  }
+}
+
 /** Gives the first tick after a time; undefined if there is none. */
 function nextTickOf(timing: Timing): (afterMs: number) => number | undefined {
   if ("everyMs" in timing) return (afterMs) => multipleAfter(afterMs, timing.everyMs);
@@ -77,7 +86,13 @@ function nextTickOf(timing: Timing): (afterMs: number) => number | undefined {
 
 /** As in Vixie cron, only a time with a wildcard or a step is skipped or repeated when the clocks change. */
 function cronOptionsOf(timezone: string): NonNullable<Parameters<typeof Cron.validate>[1]> {
-  return { timezone, mode: "5-or-6-parts", fixedTimeRule: "no-wildcard" };
+  // `Intl` takes an offset as a zone only from Node.js 22 on.
+  const [, sign, hours, minutes = 0] = OFFSET.exec(timezone) ?? [];
+  const zone =
+    sign === undefined
+      ? { timezone }
+      : { utcOffset: (sign === "-" ? -1 : 1) * (60 * Number(hours) + Number(minutes)) };
+  return { ...zone, mode: "5-or-6-parts", fixedTimeRule: "no-wildcard" };
 }
 
 function multipleAfter(timeMs: number, everyMs: number): number {

@@ -96,6 +96,9 @@ test.each([
   [{ cron: "2030-01-01T00:00:00" }, /^cron must be five fields/],
   [{ cron: "0 0 31 2 *" }, /^cron must be a time that occurs/],
   [{ cron: "0 0 * * *", timeZone: "Mars/Olympus" }, /^timeZone must be .*Mars/],
+  [{ cron: "0 9 * * *", timeZone: "BST" }, /^timeZone must be .*name of a place.*BST/],
+  [{ cron: "0 9 * * *", timeZone: "est" }, /^timeZone must be .*name of a place/],
+  [{ cron: "0 9 * * *", timeZone: "Etc/GMT+1" }, /^timeZone must be .*an offset/],
   [{ everyMs: 1000, timeZone: "UTC" }, "timeZone applies only to cron"],
   [{ everyMs: 99 }, /^everyMs must/],
   [{ every: 1000 }, "everyMs"],
@@ -126,3 +129,23 @@ describe("the ticks", () => {
     expect(ticksOf(seen, 60_001)).toMatchObject({ timesMs: [0], nextAtMs: 80_000 });
   });
 });
+
+test.each([
+  ["+01:00", "07-01T08:00"],
+  ["-0530", "07-01T14:30"],
+  ["+00", "07-01T09:00"],
+  ["Etc/UTC", "07-01T09:00"],
+  ["Europe/London", "07-01T08:00"],
+  ["Singapore", "07-01T01:00"],
+])("9:00 in the zone %s is %s in UTC", (timeZone, tick) => {
+  expect(ticksAfter("2030-07-01T00:00Z", { cron: "0 9 * * *", timeZone }, 1)).toEqual([tick]);
+});
+
+test.each([[{ cron: "0 9 * * *", timeZone: "EST" }, "2030-01-02T14:00Z"]])(
+  "the stored schedule %j goes on, although a new one would be refused",
+  (timing, next) => {
+    const nowMs = Date.parse("2030-01-01T20:00Z");
+
+    expect(ticksOf({ name: "a", timing, nextAtMs: nowMs }, nowMs).nextAtMs).toBe(Date.parse(next));
+  },
+);
