@@ -3,6 +3,7 @@ import { outOfRange } from "@holdfast/environment/internal";
 import { type DueSchedule, SETBACK_MS_MAX, type Tick, type Timing } from "@holdfast/job-queue/internal";
 import { isPlainZoneName } from "@holdfast/text";
 import { Cron } from "croner";
+import { checkCronFields } from "./cron-fields.ts";
 import type { ScheduleOptions } from "./options.ts";
 
 /** A tick that is at most this late gets a job of its own. After a longer gap, all missed ticks share one. */
@@ -52,10 +53,11 @@ export function ticksOf(seen: DueSchedule, nowMs: number): Tick {
 function cronTimingOf(timing: Extract<Timing, { cron: string }>, nowMs: number): ReturnType<typeof timingOf> {
   const { cron, timeZone } = timing;
   checkZone(timeZone, nowMs);
-  const fieldsCount = cron.trim().split(/\s+/).length;
+  const fields = cron.trim().split(/\s+/);
+  const hasFields = fields.length === 5 || fields.length === 6;
   // A colon is rejected, because the cron library would treat a date and time as a one-off schedule.
-  if (cron.includes(":") || !(fieldsCount === 5 || fieldsCount === 6 || cron.startsWith("@")))
-    throw outOfRange("cron", CRON_TEXT, cron);
+  if (cron.includes(":") || !(hasFields || cron.startsWith("@"))) throw outOfRange("cron", CRON_TEXT, cron);
+  if (hasFields) checkCronFields(fields);
   const verdict = Cron.validate(cron, cronOptionsOf(timeZone));
   if (!verdict.valid)
     throw new RangeError(

@@ -141,11 +141,35 @@ test.each([
   expect(ticksAfter("2030-07-01T00:00Z", { cron: "0 9 * * *", timeZone }, 1)).toEqual([tick]);
 });
 
-test.each([[{ cron: "0 9 * * *", timeZone: "EST" }, "2030-01-02T14:00Z"]])(
-  "the stored schedule %j goes on, although a new one would be refused",
-  (timing, next) => {
-    const nowMs = Date.parse("2030-01-01T20:00Z");
+test.each([
+  [{ cron: "0 9 * * *", timeZone: "EST" }, "2030-01-02T14:00Z"],
+  [{ cron: "30 18 1-7 * */7", timeZone: "UTC" }, "2030-01-02T18:30Z"],
+])("the stored schedule %j goes on, although a new one would be refused", (timing, next) => {
+  const nowMs = Date.parse("2030-01-01T20:00Z");
 
-    expect(ticksOf({ name: "a", timing, nextAtMs: nowMs }, nowMs).nextAtMs).toBe(Date.parse(next));
-  },
-);
+  expect(ticksOf({ name: "a", timing, nextAtMs: nowMs }, nowMs).nextAtMs).toBe(Date.parse(next));
+});
+
+test.each([
+  ["30 18 1-7 * */7", ["01-06T18:30 02-03T18:30", "01-01T18:30 01-02T18:30"]],
+  ["0 0 0 */10 * MON", ["01-21T00:00 02-11T00:00", "01-07T00:00 01-11T00:00"]],
+  ["0/15 * * * *", ["01-01T00:15 01-01T00:30"]],
+  ["0 0 1,20/5 * *", ["01-20T00:00 01-25T00:00"]],
+  ["0 0 1 FEB/3 *", ["02-01T00:00 05-01T00:00"]],
+  ["0 /6 * * *", ["01-01T06:00 01-01T12:00"]],
+])("%s is refused with the patterns that say what is meant", async (cron, ticks) => {
+  const { mail } = await queueIn();
+
+  const refusal = String(await mail.schedule("a", { cron }).catch((error: unknown) => error));
+
+  const advised = Array.from(refusal.matchAll(/(?:write|or|as in) "(.+?)"/g), ([, pattern]) => pattern);
+  expect(advised.map((each) => ticksAfter("2030-01-01T00:00Z", { cron: each }, 2).join(" "))).toEqual(ticks);
+});
+
+test.each([
+  ["0 0 */10 * *", "01-11T00:00"],
+  ["0 0 * * */3", "01-02T00:00"],
+  ["0 0 20 * MON", "01-07T00:00"],
+])("%s has one meaning, and ticks first at %s", (cron, tick) => {
+  expect(ticksAfter("2030-01-01T00:00Z", { cron }, 1)).toEqual([tick]);
+});
