@@ -251,7 +251,19 @@ export class Changes {
       keepCompleted = next?.keepCompleted ?? ticket.keepCompleted,
       keepFailed = next?.keepFailed ?? ticket.keepFailed,
     } = rules;
-    const renewed = { ...ticket, ...FRESH, attempts, keepCompleted, keepFailed, hasSuccessor: undefined };
+    const unset = [
+      ...(rules.unset ?? []).filter((name) => name === "attempts"),
+      ...(ticket.unset ?? []).filter((name) => name !== "attempts"),
+    ];
+    const renewed = {
+      ...ticket,
+      ...FRESH,
+      attempts,
+      unset: unset.length === 0 ? undefined : unset,
+      keepCompleted,
+      keepFailed,
+      hasSuccessor: undefined,
+    };
     this.#rewrite({ key, ticket: renewed }, text);
     return false;
   }

@@ -83,7 +83,7 @@ export class Endings {
     head.activeCount -= 1;
     states.changed("head");
     const startsCount = ticket.startsCount + 1;
-    const started = { key, ticket: { ...ticket, startsCount, isSolo: false } };
+    const started = { key, ticket: { ...ticket, startsCount, isSolo: false, unset: undefined } };
     const isLast = startsCount >= ticket.attempts;
     switch (outcome.type) {
       case "done":

@@ -29,6 +29,8 @@ export interface Rules {
   readonly keepCompleted?: KeepRule | undefined;
   /** If absent, a failed job is kept indefinitely. */
   readonly keepFailed?: KeepRule | undefined;
+  /** The rules that the producer has not named. They have their defaults here, which the queue's rules replace at the first start. */
+  readonly unset?: readonly ("attempts" | "backoffMs")[] | undefined;
 }
 
 /** A job without its data. */

@@ -28,6 +28,14 @@ export interface Head {
   isFollowed?: true | undefined;
   kept?: Kept | undefined;
   limits?: Limits | undefined;
+  rules?: QueueRules | undefined;
+}
+
+/** The rules of the worker that has started last. They apply to the jobs that do not name their own. */
+export interface QueueRules {
+  readonly attempts?: number | undefined;
+  readonly backoffMs?: number | undefined;
+  readonly timeoutMs?: number | undefined;
 }
 
 /** The state of the jobs that are kept by a rule. */

@@ -10,6 +10,7 @@ import { Endings, type Outcome } from "./endings.ts";
 import { Events } from "./events.ts";
 import { Throttle } from "./limits.ts";
 import { Lines } from "./lines.ts";
+import { setQueueRules, withQueueRules } from "./queue-rules.ts";
 import {
   type Claim,
   type Claimant,
@@ -23,7 +24,7 @@ import {
 } from "./records.ts";
 import { Retention } from "./retention.ts";
 import { firstTickMs, makeUpTicks } from "./schedules.ts";
-import { type Head, States, waitingCountOf } from "./states.ts";
+import { type Head, type QueueRules, States, waitingCountOf } from "./states.ts";
 
 /** A job whose attempt is over. */
 export interface Ended {
@@ -63,6 +64,8 @@ export interface StepRequest {
   readonly solo: "take" | "wait" | "pass";
   readonly isRenewalDue: boolean;
   readonly isFull?: boolean | undefined;
+  /** Replaces the rules of the queue before any job is taken. */
+  readonly rules?: QueueRules | undefined;
 }
 
 /** A job that a worker has claimed. */
@@ -93,6 +96,8 @@ export interface Step {
   readonly isStartAwaited?: true | undefined;
   /** True if the worker's unbegun jobs have lost their slots in the rate limit. The worker must give them back. */
   readonly isStartRefused?: true | undefined;
+  /** True if the request's rules are stored. A server of 0.6 ignores them, so a worker sends them until it gets this. */
+  readonly hasStoredRules?: true | undefined;
   /** True if a job waits to be isolated. */
   readonly hasSolo: boolean;
   /** The other workers that have a claim. */
@@ -124,6 +129,7 @@ export async function step(items: ProcedureItems, request: StepRequest): Promise
   const work = await ClaimWork.begin(items, request);
   const { throttle } = work;
   const { head, tail, later, ticks } = await work.states.read(...STATES);
+  if (request.rules !== undefined) await setQueueRules(work.states, request.rules);
   const held = new Set(work.claim?.keys);
   const isRepeated = work.claim?.step === number;
   const progress = isRepeated ? [] : (request.progress?.filter(({ key }) => held.has(key)) ?? []);
@@ -152,11 +158,12 @@ export async function step(items: ProcedureItems, request: StepRequest): Promise
     isOpen && atMs !== Infinity ? atMs - items.nowMs : undefined;
   return {
     lost,
-    taken: await withData(items, taken),
+    taken: await withData(items, taken, head.rules),
     isRenewed,
     isDisowned,
     isStartAwaited: throttle.unbegunCountOf(worker) > 0 || undefined,
     isStartRefused: !mayBegin || undefined,
+    hasStoredRules: request.rules && true,
     hasSolo: isOpen && hasRoom && head.returned.some(({ isSolo }) => isSolo),
     others: head.workers.filter((other) => other !== worker),
     dueInMs: until(Math.max(isHeldBack ? -Infinity : dueAtMs, throttle.opensAtMs)),
@@ -271,7 +278,7 @@ class ClaimWork {
       .map(({ key }) => key);
     const returned = await this.#lines.takeReturned(head, keys);
     const others = solo === "take" ? [] : await this.#lines.take(count - keys.length);
-    const taken = [...returned, ...others];
+    const taken = [...returned, ...others].map((job) => withQueueRules(this.#items, job, head.rules));
     head.activeCount += taken.length;
     for (const { ticket } of taken)
       this.#events?.tell({
@@ -304,7 +311,11 @@ class ClaimWork {
   }
 }
 
-async function withData(items: ProcedureItems, jobs: readonly Placed[]): Promise<readonly TakenJob[]> {
+async function withData(
+  items: ProcedureItems,
+  jobs: readonly Placed[],
+  rules?: QueueRules,
+): Promise<readonly TakenJob[]> {
   let leftLength = CARRIED_LENGTH_MAX;
   const carried = jobs.filter(({ ticket: { dataLength = Infinity } }) => {
     if (dataLength > leftLength) return false;
@@ -320,7 +331,7 @@ async function withData(items: ProcedureItems, jobs: readonly Placed[]): Promise
     attempt: startsCount + 1,
     isLast: startsCount + 1 >= attempts || undefined,
     keepsResult: keepCompleted && true,
-    timeoutMs,
+    timeoutMs: timeoutMs ?? rules?.timeoutMs,
     schedule,
     text: byKey.get(key),
   }));

@@ -16,6 +16,8 @@ const DEFAULT_ATTEMPTS = 3;
 
 const DEFAULT_BACKOFF_MS = 1000;
 
+const RETRY_RULES = ["attempts", "backoffMs"] as const;
+
 /** The error message for a call with BullMQ's signature. */
 export const NO_NAME: string = "add takes (data, options), not (name, data, options): a job has no name";
 
@@ -60,6 +62,7 @@ export function newJob(
 
 /** The rules of a job, with the defaults of its handle. */
 export function rulesOf(own: JobRules, defaults: JobRules): Rules {
+  const unset = RETRY_RULES.filter((name) => (own[name] ?? defaults[name]) === undefined);
   return {
     attempts: own.attempts ?? defaults.attempts ?? DEFAULT_ATTEMPTS,
     backoffMs: own.backoffMs ?? defaults.backoffMs ?? DEFAULT_BACKOFF_MS,
@@ -68,7 +71,13 @@ export function rulesOf(own: JobRules, defaults: JobRules): Rules {
     timeoutMs: own.timeoutMs ?? defaults.timeoutMs,
     keepCompleted: copyOf(own.keepCompleted ?? defaults.keepCompleted),
     keepFailed: copyOf(own.keepFailed ?? defaults.keepFailed),
+    unset: unset.length === 0 ? undefined : unset,
   };
+}
+
+/** A copy of the rules that a handle was opened with. */
+export function defaultsOf(given: JobRules): JobRules {
+  return { ...given, keepCompleted: copyOf(given.keepCompleted), keepFailed: copyOf(given.keepFailed) };
 }
 
 /** Copies a rule, because the program may change its object after validation. */

@@ -53,7 +53,7 @@ export interface JobRules {
   readonly timeoutMs?: number | undefined;
 }
 
-/** How to open a queue. Its `JobRules` are the defaults for the jobs that this handle adds. */
+/** How to open a queue. Its `JobRules` are the defaults for the jobs that this handle adds. After `work`, `attempts`, `backoffMs` and `timeoutMs` are also the defaults of the queue. */
 export interface QueueOptions extends JobRules, DurabilityOptions, IndependenceOptions, SignalOptions {}
 
 /** How to add a job within a transaction. */
@@ -83,7 +83,7 @@ export interface WorkOptions extends ReplacingOptions, SignalOptions {
   readonly concurrency?: number | undefined;
   /** A process that is paused for longer than this loses its jobs; in milliseconds, at least 1,000. Default 60,000. */
   readonly leaseMs?: number | undefined;
-  /** The time limit of an attempt in milliseconds, for jobs without their own `timeoutMs`. By default there is no limit. */
+  /** The time limit of an attempt in milliseconds, if neither the job nor its queue has a `timeoutMs`. By default there is no limit. */
   readonly timeoutMs?: number | undefined;
   /** Called with each database error, after which the worker tries again. By default these errors are emitted as process warnings. */
   readonly onError?: ((error: Error) => void) | undefined;

@@ -13,7 +13,13 @@ import {
   signalOf,
   type SignalOptions,
 } from "@holdfast/environment/internal";
-import { type Durability, hasEndedAtSignal, jsonOf, type TextReads, textReadsOf } from "@holdfast/item-store/internal";
+import {
+  type Durability,
+  hasEndedAtSignal,
+  jsonOf,
+  type TextReads,
+  textReadsOf,
+} from "@holdfast/item-store/internal";
 import {
   type Ask,
   cleanQueue,
@@ -60,7 +66,7 @@ import { endedStream, type JobEvents, streamOf } from "./event-streams.ts";
 import { Feed } from "./feed.ts";
 import { Follower } from "./follower.ts";
 import type { ActiveJobHandler } from "./job.ts";
-import { type AddedJob, addOptionsOf, newJob, NO_NAME, rulesOf } from "./new-job.ts";
+import { type AddedJob, addOptionsOf, defaultsOf, newJob, NO_NAME, rulesOf } from "./new-job.ts";
 import {
   ADD_OPTIONS,
   type AddJobOptions,
@@ -198,16 +204,18 @@ export class Queue<Data = unknown, Result = unknown> {
     });
   }
 
-  /** Starts a worker in this process. The worker runs until it or the database is closed. */
+  /** Starts a worker in this process. The worker runs until it or the database is closed. It stores this handle's `attempts`, `backoffMs` and `timeoutMs` with the queue. */
   work(handler: ActiveJobHandler<Data, Result>, options?: WorkOptions): QueueWorker<Data, Result> {
     checkFunction("handler", handler);
     const own = optionsOf<WorkOptions>(options, WORK_OPTIONS);
     this.#parts.scope.check();
     const { shared } = this.#parts.scope;
+    const { attempts, backoffMs, timeoutMs } = this.#defaults;
+    const rules = { attempts, backoffMs, timeoutMs };
     const apart: typeof handler = (...given) => outsideBodies(() => handler(...given));
     return inBackground(
       shared,
-      () => new Worker<Data, Result>(this.#parts, tracedHandler(shared, this.name, apart), own),
+      () => new Worker<Data, Result>(this.#parts, tracedHandler(shared, this.name, apart), { ...own, rules }),
     );
   }
 
@@ -498,9 +506,5 @@ export async function openQueue<Data, Result>(
   });
   const { shared } = scope;
   const checks = new CallChecks({ bodies: shared.bodies, clock: shared }, { of: "queue", independent });
-  return new Queue(
-    name,
-    parts,
-    { defaults: rulesOf(defaults, {}), checks },
-  );
+  return new Queue(name, parts, { defaults: defaultsOf(defaults), checks });
 }

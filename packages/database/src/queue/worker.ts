@@ -17,6 +17,7 @@ import type { Waker } from "@holdfast/item-store/internal";
 import {
   EVENTS_KEY,
   HEAD_KEY,
+  type QueueRules,
   SCHEDULE_PREFIX,
   type Step,
   type StepRequest,
@@ -107,6 +108,8 @@ export class Worker<Data, Result> implements QueueWorker<Data, Result> {
   readonly #waker: Waker;
   readonly #ending: AbortController = new AbortController();
   readonly #ended: Promise<void>;
+  readonly #rules: QueueRules;
+  #hasStoredRules = false;
   #state: "working" | "closing" | "giving-back" = "working";
   #stepsCount = 0;
   /** The step that is in flight, or has failed and may have taken effect. It is sent again until it has an answer. */
@@ -121,13 +124,18 @@ export class Worker<Data, Result> implements QueueWorker<Data, Result> {
   #hasSolo = false;
   #soloKey: string | undefined;
 
-  constructor(parts: ItemsParts<string>, handler: ActiveJobHandler<Data>, options: WorkOptions) {
+  constructor(
+    parts: ItemsParts<string>,
+    handler: ActiveJobHandler<Data>,
+    options: WorkOptions & { readonly rules: QueueRules },
+  ) {
     const { scope, identity, line } = parts;
     const { concurrency = 1, leaseMs = DEFAULT_LEASE_MS, timeoutMs } = options;
     const { signal } = this.#ending;
     const queue = new WorkedQueue(parts);
     this.#queue = queue;
     this.#concurrency = concurrency;
+    this.#rules = options.rules;
     this.#announcer = new Announcer(queue.name, scope.shutdown.listeners, options.onError);
     this.#lease = new JobLease(leaseMs);
     this.#attempts = new Attempts({
@@ -313,6 +321,7 @@ export class Worker<Data, Result> implements QueueWorker<Data, Result> {
   #abandon(error: Error): void {
     this.#announcer.error(error);
     this.#queue.isDestroyed = true;
+    this.#hasStoredRules = false;
     this.#attempts.abandon();
     [this.#unanswered, this.#hasSolo, this.#dueAtMs] = [undefined, false, Infinity];
     this.#outdate();
@@ -357,6 +366,7 @@ export class Worker<Data, Result> implements QueueWorker<Data, Result> {
       wantedCount,
       solo,
       isRenewalDue,
+      rules: this.#hasStoredRules ? undefined : this.#rules,
     };
   }
 
@@ -381,6 +391,7 @@ export class Worker<Data, Result> implements QueueWorker<Data, Result> {
     // this step recorded their outcomes.
     const haveCounted = reply.isDisowned !== true || this.#lease.isCertain;
     this.#unanswered = undefined;
+    if (reply.hasStoredRules === true) this.#hasStoredRules = true;
     if (reply.isRenewed) this.#lease.renewed({ ...own, sentAtMs });
     const finished = this.#attempts.confirm(wish.ended.length, reply.lost);
     if (haveCounted) for (const each of finished) this.#announcer.finished(each);
