@@ -2,7 +2,8 @@
  * A store for express-session: one item for each session, which expires with its cookie.
  *
  * The copy of a session that a request holds is as old as that request. So `touch` never writes its data, which would undo the changes of
- * other requests. And `set` writes a copy only while the session still exists, or it would revive a login that was destroyed.
+ * other requests. For the same reason, `set` only touches if the request has not changed its copy. And it writes a changed copy only
+ * while the session still exists, or it would revive a login that was destroyed.
  */
 import { checkText, numberIn, type OptionChecks } from "@holdfast/environment/internal";
 import { type SessionData, Store } from "express-session";
@@ -11,6 +12,7 @@ import type { Transaction } from "../transaction-types.ts";
 import { holdingAnswers, RunningRequests, type SessionRequest } from "./held-answers.ts";
 import { KeySpace } from "./key-space.ts";
 import { OwnItems } from "./own-items.ts";
+import { SessionCopies } from "./session-copies.ts";
 import {
   answer,
   checkTtl,
@@ -71,8 +73,9 @@ export class HoldfastStore extends Store {
   readonly #items: OwnItems<string>;
   readonly #keys: KeySpace;
   readonly #ttlMs: number;
+  readonly #copies: SessionCopies = new SessionCopies();
   readonly #touchAfterMs: number | undefined;
-  /** The settings that each request's cookie had when its session was read. */
+  /** The settings that each request's cookie had when its session was read or last saved. */
   readonly #readSettings: WeakMap<object, Settings> = new WeakMap();
   /** Maps each session object to the id under which it was loaded or saved. */
   readonly #storedIds: WeakMap<object, string> = new WeakMap();
@@ -109,7 +112,7 @@ export class HoldfastStore extends Store {
     });
   }
 
-  /** Replaces the whole session. A session that was destroyed or has expired since it was loaded is not stored again. */
+  /** Replaces the whole session, or only touches it if its request has not changed it. A session that was destroyed or has expired since it was loaded is not stored again. */
   set(id: string, session: SessionData, callback?: StoreCallback): Promise<void> {
     return answer(callback, async () => {
       const text = recordTextOf(id, session);
@@ -119,15 +122,24 @@ export class HoldfastStore extends Store {
         if (await item.has(key)) item.put(key, text, life);
       };
       const isCopy = this.#storedIds.get(session) === id;
-      const save = (items: Items<string>): Promise<void> =>
-        isCopy ? items.update(key, replace, { sizeBytes: text.length }) : items.put(key, text, life);
+      const readSettings = this.#readSettings.get(session);
+      const save = (items: Items<string>, { isChanged }: { readonly isChanged: boolean }): Promise<void> => {
+        if (!isCopy) return items.put(key, text, life);
+        if (isChanged || readSettings === undefined)
+          return items.update(key, replace, { sizeBytes: text.length });
+        return this.#touch(items, id, session);
+      };
       // A session object that the middleware has made refers to its HTTP request. Any other object is plain data that a
       // program stores itself, perhaps repeatedly, so it is not tied to a request or an id.
       const request = Reflect.get(session, "req") as SessionRequest | undefined;
       const isOfRequest = request?.session === session;
       if (isOfRequest) this.#requests.add(id, request);
-      await holdingAnswers(isOfRequest ? [request] : [], () => this.#items.use(save));
+      const settings = settingsOf(session);
+      await holdingAnswers(isOfRequest ? [request] : [], () =>
+        this.#copies.save(session, (copy) => this.#items.use((items) => save(items, copy))),
+      );
       if (isOfRequest) this.#storedIds.set(session, id);
+      if (isOfRequest || readSettings !== undefined) this.#readSettings.set(session, settings);
     });
   }
 
@@ -138,7 +150,7 @@ export class HoldfastStore extends Store {
     session: StoredSession,
     callback?: StoreCallback,
   ): Promise<void> {
-    const replacement = { id, generation, session, ttlMs: this.#ttlMs };
+    const replacement = { id, generation, session, ttlMs: this.#ttlMs, copies: this.#copies };
     return answer(callback, () => replaceGeneration(this.#items, this.#keys, replacement));
   }
 
@@ -194,6 +206,7 @@ export class HoldfastStore extends Store {
       this.#requests.add(id, request);
     }
     this.#readSettings.set(session, settingsOf(session));
+    this.#copies.loaded(session);
     return session;
   }
 

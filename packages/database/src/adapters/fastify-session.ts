@@ -2,6 +2,7 @@
 import { checkText, type OptionChecks } from "@holdfast/environment/internal";
 import { KeySpace } from "./key-space.ts";
 import { OwnItems } from "./own-items.ts";
+import { SessionCopies } from "./session-copies.ts";
 import {
   answer,
   checkTtl,
@@ -37,6 +38,7 @@ export class HoldfastStore {
   readonly #items: OwnItems<string>;
   readonly #keys: KeySpace;
   readonly #ttlMs: number;
+  readonly #copies: SessionCopies = new SessionCopies();
 
   constructor(options: HoldfastStoreOptions);
   constructor(source: Source, options?: OtherOptions<HoldfastStoreOptions>);
@@ -72,7 +74,9 @@ export class HoldfastStore {
   set(id: string, session: StoredSession, callback?: StoreCallback): Promise<void> {
     return answer(callback, async () => {
       const [text, life] = [recordTextOf(id, session), lifeOf(session, this.#ttlMs)];
-      await this.#items.use((items) => items.put(this.#keys.itemKeyOf(id), text, life));
+      await this.#copies.save(session, () =>
+        this.#items.use((items) => items.put(this.#keys.itemKeyOf(id), text, life)),
+      );
     });
   }
 
@@ -83,7 +87,7 @@ export class HoldfastStore {
     session: StoredSession,
     callback?: StoreCallback,
   ): Promise<void> {
-    const replacement = { id, generation, session, ttlMs: this.#ttlMs };
+    const replacement = { id, generation, session, ttlMs: this.#ttlMs, copies: this.#copies };
     return answer(callback, () => replaceGeneration(this.#items, this.#keys, replacement));
   }
 

@@ -5,6 +5,7 @@ import { jsonOf } from "@holdfast/item-store/internal";
 import type { Transaction } from "../transaction-types.ts";
 import type { KeySpace } from "./key-space.ts";
 import type { OwnItems } from "./own-items.ts";
+import type { SessionCopies } from "./session-copies.ts";
 
 /** A Node.js-style callback. Without one, a method returns a promise of the result. */
 export type StoreCallback<T = void> = (error: unknown, result?: T) => void;
@@ -23,6 +24,8 @@ export const checkTtl: Check = numberIn(1, 100 * 365 * DEFAULT_TTL_MS);
 
 /** Where @fastify/session keeps the generation of a session. */
 const METADATA = "__fastifySessionMetadata";
+
+type Generated = (StoredSession & { readonly [METADATA]?: { readonly generation?: string } }) | null;
 
 /** The value of a session's item. */
 export function recordTextOf(id: string, session: StoredSession): string {
@@ -50,24 +53,41 @@ export interface Replacement {
   readonly generation: string;
   readonly session: StoredSession;
   readonly ttlMs: number;
+  readonly copies: SessionCopies;
 }
 
-/** `compareAndSet` of @fastify/session. @throws an Error with the code `ENOENT` if the session was destroyed or regenerated. */
+/**
+ * `compareAndSet` of @fastify/session. Of a copy that its request has not changed, only the cookie is stored.
+ *
+ * @throws an Error with the code `ENOENT` if the session was destroyed or regenerated.
+ */
 export async function replaceGeneration(
   own: OwnItems<string>,
   keys: KeySpace,
-  { id, generation, session, ttlMs }: Replacement,
+  { id, generation, session, ttlMs, copies }: Replacement,
 ): Promise<void> {
   const [key, text, life] = [keys.itemKeyOf(id), recordTextOf(id, session), lifeOf(session, ttlMs)];
-  const replace = async (item: Transaction<string>): Promise<boolean> => {
+  const copy = recordOf<Generated>(text).session;
+  const replace = async (
+    item: Transaction<string>,
+    { isChanged }: { readonly isChanged: boolean },
+  ): Promise<boolean> => {
     const found = await item.get(key);
     if (found === undefined) return false;
-    const stored = recordOf<{ [METADATA]?: { generation?: string } } | null>(found).session;
-    if ((stored?.[METADATA]?.generation ?? id) !== generation) return false;
-    item.put(key, text, life);
+    const stored = recordOf<Generated>(found).session;
+    if (generationOf(stored, id) !== generation) return false;
+    // A regenerated session counts as unchanged for the middleware, but must replace the stored one.
+    const isTouch = !isChanged && generationOf(copy, id) === generation;
+    item.put(
+      key,
+      isTouch ? JSON.stringify({ id, session: { ...stored, cookie: copy?.cookie } }) : text,
+      life,
+    );
     return true;
   };
-  const isReplaced = await own.use((items) => items.update(key, replace, { sizeBytes: text.length }));
+  const isReplaced = await copies.save(session, (state) =>
+    own.use((items) => items.update(key, (item) => replace(item, state), { sizeBytes: text.length })),
+  );
   if (!isReplaced)
     throw Object.assign(new Error("the session has ended, or was regenerated"), { code: "ENOENT" });
 }
@@ -83,4 +103,8 @@ export function answer<T>(
   if (callback === undefined) return work();
   callbackify(work)(callback);
   return Promise.resolve(undefined);
+}
+
+function generationOf(session: Generated, id: string): string {
+  return session?.[METADATA]?.generation ?? id;
 }

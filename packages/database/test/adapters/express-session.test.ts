@@ -26,16 +26,28 @@ function browser(): (url: string) => Promise<unknown> {
 }
 
 /** A request for "/slow" changes nothing, and lasts as long as `meanwhile`. */
-function shop(store: Store, cookie: CookieOptions, meanwhile?: () => Promise<unknown>): Promise<string> {
-  const app = express().use(
-    session({ secret: "test", resave: false, saveUninitialized: false, cookie, store }),
-  );
+function shop(
+  store: Store,
+  cookie: CookieOptions,
+  meanwhile?: () => Promise<unknown>,
+  { resave } = { resave: false },
+): Promise<string> {
+  const app = express().use(session({ secret: "test", resave, saveUninitialized: false, cookie, store }));
   app.get("/read", ({ session }, response) => void response.json(session.count ?? null));
   app.get(
     "/count",
     ({ session }, response) => void response.json((session.count = (session.count ?? 0) + 1)),
   );
   app.get("/logout", ({ session }, response) => void session.destroy(() => response.json("out")));
+  app.get("/forget", ({ session }, response) => void response.json(delete session.count));
+  app.get("/there-and-back", ({ session }, response) => {
+    const [{ count = 0 }, { originalMaxAge }] = [session, session.cookie];
+    [session.count, session.cookie.maxAge] = [99, MONTH_MS];
+    session.save(() => {
+      [session.count, session.cookie.maxAge] = [count, originalMaxAge ?? 0];
+      response.json("back");
+    });
+  });
   app.get("/renew", ({ session }, response) => void session.regenerate(() => response.json("new")));
   app.get("/remember", ({ session }, response) => void response.json((session.cookie.maxAge = MONTH_MS)));
   app.get("/days", ({ session }, response) => {
@@ -185,4 +197,33 @@ test("a request that sets maxAge to 0 ends a session whose cookie had no expiry"
   await store.touch("ada", { cookie: { originalMaxAge: 0, expires: new Date() } });
 
   expect(await store.get("ada")).toBeNull();
+});
+
+test.each([
+  ["forget", "read", null],
+  ["count", "read", 2],
+  ["remember", "days", 30],
+])("with resave, a slow request that changes nothing does not undo /%s", async (change, look, expected) => {
+  const store = closedLater(new HoldfastStore(":memory:", { touchAfterMs: 0 }));
+  const visit = browser();
+  const url: string = await shop(store, { maxAge: HOUR_MS }, () => visit(`${url}/${change}`), {
+    resave: true,
+  });
+  await visit(`${url}/count`);
+
+  await visit(`${url}/slow`);
+
+  expect(await visit(`${url}/${look}`)).toBe(expected);
+});
+
+test("a request that saves a change and then takes it back stores what it has loaded", async () => {
+  const [url, visit] = [
+    await shop(closedLater(new HoldfastStore(":memory:")), { maxAge: HOUR_MS }),
+    browser(),
+  ];
+  await visit(`${url}/count`);
+
+  await visit(`${url}/there-and-back`);
+
+  expect([await visit(`${url}/read`), await visit(`${url}/days`)]).toEqual([1, 0]);
 });

@@ -33,6 +33,13 @@ async function appWith(store: fastifySession.SessionStore) {
     await new Promise<void>((resolve) => ((slow.leave = resolve), slow.arrive()));
     return (request.session.user = "revived");
   });
+  app.get("/forget", async (request) => delete request.session.user);
+  app.get("/idle", () => new Promise((resolve) => ((slow.leave = () => resolve("idle")), slow.arrive())));
+  app.get("/rename", async ({ session }) => {
+    const saved = session.save();
+    session.user = "grace";
+    return await saved.then(() => "renamed");
+  });
   const { headers } = await app.inject("/login");
   const cookie = String(headers["set-cookie"]).split(";")[0];
   return { slow, get: async (url: string) => (await app.inject({ url, headers: { cookie } })).body };
@@ -66,4 +73,28 @@ test.each(["/logout", "/regenerate"])("a request under way does not undo %s", as
   await late;
 
   expect(await get("/me")).toBe("nobody");
+});
+
+test.each([
+  ["holdfast/fastify-session", HoldfastStore],
+  ["holdfast/express-session", ExpressStore],
+])("with %s, a slow request that changes nothing does not undo a logout", async (_name, Store) => {
+  const { get, slow } = await appWith(closedLater(new Store(":memory:")) as HoldfastStore);
+  const arrived = new Promise<void>((resolve) => (slow.arrive = resolve));
+  const late = get("/idle");
+  await arrived;
+
+  await get("/forget");
+  slow.leave();
+  await late;
+
+  expect(await get("/me")).toBe("nobody");
+});
+
+test("a change that is made while a save is in flight is stored", async () => {
+  const { get } = await appWith(closedLater(new HoldfastStore(":memory:")));
+
+  await get("/rename");
+
+  expect(await get("/me")).toBe("grace");
 });
