@@ -233,11 +233,6 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
     return db.#scope;
   }
 
-  /** The size that the volume has, or may grow to. @internal */
-  capacityBytes(): Promise<number> {
-    return this.#scope.call(() => this.#scope.shared.capacityBytes());
-  }
-
   /** Waits for a named lock. It excludes all other callers, also those of this process. */
   lock(name: string, options?: TakeLockOptions): Promise<DatabaseLock> {
     return this.#locks.lock(name, options);

@@ -1,14 +1,13 @@
 /*
- * A store for Keyv: a cache that drops its oldest entries when it is full.
+ * A store for Keyv: with a limit, it is a cache that drops its oldest entries when it is full.
  *
  * The store implements the interface of Keyv 5. Keyv 6 wraps such a store and passes it relative times too, as long as it declares
  * no `capabilities`.
  */
 import { EventEmitter } from "node:events";
-import { checkText, MIB, numberIn, type OptionChecks } from "@holdfast/environment/internal";
+import { checkText, numberIn, type OptionChecks } from "@holdfast/environment/internal";
 import { checkAwaited } from "@holdfast/item-store/internal";
 import { Keyv } from "keyv";
-import type { Database } from "../database.ts";
 import type { Items } from "../items.ts";
 import { checkLimit, type ItemLifetimeOptions } from "../options.ts";
 import type { Transaction } from "../transaction-types.ts";
@@ -20,7 +19,7 @@ import { argumentsOf, type OtherOptions, type Source, SOURCE_OPTIONS, type Sourc
 /** Options of {@link KeyvHoldfast}. */
 export interface KeyvHoldfastOptions extends SourceOptions {
   /**
-   * The size limit of the dataset, for all namespaces together. A new dataset gets 128 MiB, or an eighth of a volume that cannot grow to 1 GiB.
+   * The size limit of the dataset, for all namespaces together. The oldest entries are dropped to keep it. It is saved in the database, and `Infinity` removes it. A new dataset has no limit.
    */
   readonly limitBytes?: number | undefined;
 }
@@ -54,11 +53,6 @@ const CREATE_OPTIONS: OptionChecks<CreateKeyvOptions> = {
   ttl: numberIn(0, Infinity),
 };
 
-const LIMIT_BYTES = 128 * MIB;
-
-/** A cache takes several times its limit on the volume, until dropped entries are merged away. */
-const VOLUME_SHARE = 1 / 8;
-
 /** An entry with a longer TTL, such as `Infinity`, never expires. */
 const TTL_MS_MAX = 1000 * 365 * 86_400_000;
 
@@ -85,10 +79,11 @@ export class KeyvHoldfast extends EventEmitter {
   constructor(first: Source | KeyvHoldfastOptions, second?: OtherOptions<KeyvHoldfastOptions>) {
     super();
     const { source, dataset = "keyv", limitBytes, durability } = argumentsOf([first, second], OPTIONS);
+    const limit = limitBytes === undefined ? {} : ({ limitBytes, whenFull: "drop-oldest" } as const);
     this.#items = new OwnItems({
       source,
       dataset,
-      open: (db) => openCache(db, dataset, { limitBytes, durability }),
+      open: (db) => db.dataset<Stored>(dataset, { encoding: "json", durability, ...limit }),
     });
   }
 
@@ -303,24 +298,6 @@ export function createKeyv(
   // Keyv 5 provides `iterator` only for the stores that it knows by name.
   keyv.iterator ??= keyv.generateIterator((name?: string) => store.iterator(name));
   return keyv;
-}
-
-/** The default limit is for a new dataset only. It must not drop items that a program has put there, or replace a limit that it has chosen. */
-async function openCache(
-  db: Database,
-  name: string,
-  { limitBytes, durability }: KeyvHoldfastOptions,
-): Promise<Items<Stored>> {
-  if (limitBytes !== undefined)
-    return await db.dataset(name, { encoding: "json", limitBytes, whenFull: "drop-oldest", durability });
-  const isEmpty = (await (await db.dataset(name, { encoding: "json" })).count({ limit: 1 })) === 0;
-  // Another process may have set the limit and written since the first opening.
-  const items = await db.dataset<Stored>(name, { encoding: "json", durability });
-  if (!isEmpty || (await items.usage()) !== undefined) return items;
-  return await openCache(db, name, {
-    limitBytes: Math.min(LIMIT_BYTES, Math.floor((await db.capacityBytes()) * VOLUME_SHARE)),
-    durability,
-  });
 }
 
 /** Deletes an entry. True if there was one. */

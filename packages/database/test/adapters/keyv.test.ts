@@ -108,16 +108,15 @@ describe("holdfast/keyv", () => {
     expect(errors).toMatchObject([{ code: "ERR_HOLDFAST_DATASET_FULL" }]);
   });
 
-  test("a new dataset has a limit that fits its volume, and an existing one keeps what it has", async () => {
+  test("a new dataset has no limit, and an existing one keeps what it has", async () => {
     const limitOf = async (db: Database, options?: object): Promise<number | undefined> => {
       await new KeyvHoldfast(db, options).has("a");
       return (await (await db.dataset("keyv")).usage())?.limitBytes;
     };
     const db = await openHere(await newFolder());
 
-    expect(await limitOf(await openHere(await newFolder(), { maxSizeBytes: 64 * MIB }))).toBe(8 * MIB);
     expect([await limitOf(db), await limitOf(db, { limitBytes: MIB }), await limitOf(db)]).toEqual([
-      128 * MIB,
+      undefined,
       MIB,
       MIB,
     ]);

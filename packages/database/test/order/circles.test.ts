@@ -148,7 +148,7 @@ test("a transaction in a dataset with a limit commits although its body uses tha
   const db = await openHere(":memory:", { independent: true });
   const [items, cache] = [
     await db.dataset<number>("limited", { limitBytes: 1 << 20, independent: true }),
-    createKeyv(db),
+    createKeyv(db, { limitBytes: 1 << 20 }),
   ];
   const arrive = requests(() => Promise.all([items.increment("stock"), cache.set("price", count)]));
 

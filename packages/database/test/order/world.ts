@@ -81,7 +81,7 @@ export async function newWorld(
     const limiter = new holdfast.LimitStore(source, { prefix: "all" });
     limiter.init({ windowMs: 3_600_000 });
     const stores = {
-      cache: new holdfast.KeyvHoldfast(source),
+      cache: new holdfast.KeyvHoldfast(source, { limitBytes: 2 ** 27 }),
       sessions: new holdfast.SessionStore(source),
       limiter,
     };
