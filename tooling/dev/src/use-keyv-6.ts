@@ -31,6 +31,14 @@ for (const keyv of [new Keyv(new KeyvHoldfast("./cache"), { namespace: "plain" }
   assert.equal(await keyv.get("d"), undefined);
 }
 
+for (const namespaces of [["users", "cache"], ["users", undefined], [undefined, "cache"]]) {
+  const store = new KeyvHoldfast("./cache");
+  const first = new Keyv(store, { namespace: namespaces[0] });
+  assert.throws(() => new Keyv(store, { namespace: namespaces[1] }), /a store of its own/);
+  assert.equal(store.namespace, namespaces[0]);
+  first.namespace = "other";
+}
+
 const keyv = createKeyv("./cache");
 const unawaited = [keyv.set("k", 1), keyv.get("k"), keyv.delete("k"), keyv.get(["k"]), keyv.set("k", 2), keyv.clear(), keyv.has("k")];
 assert.deepEqual(await Promise.all(unawaited), [true, 1, true, [undefined], true, undefined, false]);

@@ -57,7 +57,7 @@ const CREATE_OPTIONS: OptionChecks<CreateKeyvOptions> = {
 const TTL_MS_MAX = 1000 * 365 * 86_400_000;
 
 const SHARED_STORE =
-  "two Keyv with different namespaces share one store, which knows only the last namespace: clear() of either deletes the entries of both; " +
+  "this store already belongs to a Keyv, and has only one namespace, so two Keyv would clear each other: " +
   "give each Keyv a store of its own, as createKeyv does";
 
 /**
@@ -71,8 +71,13 @@ export class KeyvHoldfast extends EventEmitter {
   readonly opts: { readonly dialect: string; readonly url: string } = { dialect: "holdfast", url: "" };
   readonly #items: OwnItems<Stored>;
   #namespace: string | undefined;
-  #hasWarned = false;
   #isOfKeyv6 = false;
+  /**
+   * Keyv does not announce itself. Version 5 adds an error listener and then assigns its namespace. Version 6 reads `capabilities` and then
+   * adds the listener, but may assign no namespace. This is the first of the two steps, until the second follows.
+   */
+  #firstStep: "listener" | "capabilities" | undefined;
+  #hasKeyv = false;
 
   constructor(options: KeyvHoldfastOptions);
   constructor(source: Source, options?: OtherOptions<KeyvHoldfastOptions>);
@@ -93,6 +98,7 @@ export class KeyvHoldfast extends EventEmitter {
    */
   get capabilities(): undefined {
     this.#isOfKeyv6 = true;
+    this.#firstStep = "capabilities";
     return undefined;
   }
 
@@ -102,13 +108,15 @@ export class KeyvHoldfast extends EventEmitter {
   }
 
   set namespace(namespace: string | undefined) {
-    const isChanged = this.#namespace !== undefined && namespace !== this.#namespace;
+    if (this.#firstStep === "listener") this.#admitKeyv();
     this.#namespace = namespace;
-    // Each Keyv adds an error listener before it assigns the namespace, so two listeners mean a shared store. A single
-    // Keyv may change its namespace.
-    if (!isChanged || this.listenerCount("error") < 2 || this.#hasWarned) return;
-    this.#hasWarned = true;
-    process.emitWarning(SHARED_STORE, { type: "HoldfastWarning" });
+  }
+
+  /** @internal */
+  override on(...given: Parameters<EventEmitter["on"]>): this {
+    if (given[0] === "error" && this.#firstStep === "capabilities") this.#admitKeyv();
+    else if (given[0] === "error" && !this.#isOfKeyv6) this.#firstStep = "listener";
+    return super.on(...given);
   }
 
   /** Undefined for a miss. */
@@ -205,6 +213,12 @@ export class KeyvHoldfast extends EventEmitter {
   /** Keyv's name for {@link close}. */
   disconnect(): Promise<void> {
     return this.close();
+  }
+
+  #admitKeyv(): void {
+    this.#firstStep = undefined;
+    if (this.#hasKeyv) throw new TypeError(SHARED_STORE);
+    this.#hasKeyv = true;
   }
 
   get #keys(): KeySpace {

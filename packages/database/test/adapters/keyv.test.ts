@@ -178,3 +178,15 @@ test("the iterator of createKeyv does not overtake a set that was not awaited", 
 
   expect(first?.value).toEqual(["a", 1]);
 });
+
+test("a second Keyv on one store is refused, and the first keeps its entries and may change its namespace", async () => {
+  const store = closedLater(new KeyvHoldfast(":memory:")).on("error", () => {});
+  const users = new Keyv({ store, namespace: "users" });
+  await users.set("ada", 1815);
+
+  expect(() => new Keyv({ store, namespace: "cache" })).toThrow("give each Keyv a store of its own");
+
+  expect(await users.get("ada")).toBe(1815);
+  users.namespace = "guests";
+  expect(await users.get("ada")).toBeUndefined();
+});

@@ -4,10 +4,9 @@ import { get, type IncomingMessage } from "node:http";
 import express from "express";
 import session from "express-session";
 import { newFolder } from "@holdfast/workplace";
-import { Keyv } from "keyv";
-import { expect, onTestFinished, test, vi } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { HoldfastStore } from "../../src/adapters/express-session.ts";
-import { createKeyv, KeyvHoldfast } from "../../src/adapters/keyv.ts";
+import { createKeyv } from "../../src/adapters/keyv.ts";
 import { openHere } from "../stage.ts";
 import { closedLater, imported, serve, startWorker } from "./stage.ts";
 
@@ -79,20 +78,6 @@ test("a cache entry does not survive its deletion, also while its stores open", 
     ]);
     expect([wasThere, isThere]).toEqual([true, false]);
   }
-});
-
-test("two Keyv with different namespaces on one store are warned of, once", async () => {
-  const warn = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
-  onTestFinished(() => warn.mockRestore());
-  const db = await openHere(":memory:");
-  const [own, shared] = [new KeyvHoldfast(db), new KeyvHoldfast(db)];
-
-  new Keyv({ store: own, namespace: "pages" }).namespace = "users";
-  expect(warn).not.toHaveBeenCalled();
-  const caches = ["pages", "users", "carts"].map((namespace) => new Keyv({ store: shared, namespace }));
-
-  expect(warn).toHaveBeenCalledExactlyOnceWith(expect.stringContaining("share one store"), expect.anything());
-  await Promise.all([own.has("page"), ...caches.map((cache) => cache.has("page"))]);
 });
 
 test("no call of createKeyv overtakes a set that was not awaited", async () => {
