@@ -4,18 +4,19 @@
  * An object changes by one commit. The next membership learns from the receipt whether that commit was made. If not, it writes bytes
  * again from their start, and continues a stream after the part that the server has recorded (docs/internals/protocols/recovery.md).
  */
-import { BLOCK_BYTES, checkLive, KIB, ownBytes, wrongType } from "@holdfast/environment/internal";
+import { BLOCK_BYTES, checkLive, KIB, ownBytes } from "@holdfast/environment/internal";
 import { UploadTrail } from "@holdfast/member/internal";
 import { unlessCode } from "@holdfast/platform-node/internal";
 import { NoSpaceError } from "@holdfast/volume";
-import type {
-  AppendOptions,
-  DeleteOptions,
-  ObjectInfo,
-  ObjectSource,
-  ObjectStore,
-  PutOptions,
-} from "@holdfast/object-store";
+import {
+  type AppendOptions,
+  checkChunkedSource,
+  type DeleteOptions,
+  type ObjectInfo,
+  type ObjectSource,
+  type ObjectStore,
+  type PutOptions,
+} from "@holdfast/object-store/internal";
 import type { Volume } from "@holdfast/volume-node";
 import type { Membership, Work, Lasting } from "@holdfast/volume-node/light";
 import { ObjectStream } from "./object-stream.ts";
@@ -118,14 +119,9 @@ export class ObjectWrites {
   }
 }
 
-/** Copies bytes, because the caller may change its array while the write waits. An iterable is wrapped in a stream. */
+/** Copies bytes, because the caller may change its array while the write waits. Any other source is wrapped in a stream. */
 function contentOf(source: ObjectSource): Uint8Array | ObjectStream {
   if (typeof source === "string" || ArrayBuffer.isView(source)) return ownBytes("source", source);
-  if (
-    typeof source === "object" &&
-    source !== null &&
-    (Symbol.asyncIterator in source || Symbol.iterator in source)
-  )
-    return new ObjectStream(source);
-  throw wrongType("source", "a string, a Uint8Array or an iterable of these", source);
+  checkChunkedSource(source);
+  return new ObjectStream(source);
 }

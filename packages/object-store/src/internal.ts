@@ -19,6 +19,7 @@ export * from "./data/idle-timer.ts";
 export * from "./data/object-reader.ts";
 export * from "./data/object-writer.ts";
 export { PieceReader } from "./data/piece-reader.ts";
+export * from "./data/source-chunks.ts";
 export * from "./data/source-reader.ts";
 export * from "./errors.ts";
 export * from "./names.ts";

@@ -1,15 +1,9 @@
 /*
  * The public wrapper of a store. It checks and copies the arguments at the call, and hides the store's internals.
  */
+import { checkBytes, checkLive, keepOutcome, optionsOf, ownBytes } from "@holdfast/environment/internal";
 import {
-  checkBytes,
-  checkLive,
-  keepOutcome,
-  optionsOf,
-  ownBytes,
-  wrongType,
-} from "@holdfast/environment/internal";
-import {
+  checkChunkedSource,
   checkNamePrefix,
   checkObjectName,
   type ObjectSource,
@@ -96,13 +90,8 @@ function ownSource(source: ObjectSource, options: PutOptions): [ObjectSource, Pu
     const bytes = ownBytes("source", source);
     return [bytes, { size: bytes.length, ...options }];
   }
-  if (
-    typeof source === "object" &&
-    source !== null &&
-    (Symbol.asyncIterator in source || Symbol.iterator in source)
-  )
-    return [source, options];
-  throw wrongType("source", "a string, a Uint8Array or an iterable of these", source);
+  checkChunkedSource(source);
+  return [source, options];
 }
 
 async function* iterate<T>(items: () => AsyncIterable<T>): AsyncGenerator<T, void, void> {

@@ -2,7 +2,7 @@
  * The progress of one put or append, from which the process's next member can resume it (docs/internals/protocols/recovery.md).
  */
 import type { Cancel, Digest } from "@holdfast/environment";
-import type { ObjectSource } from "@holdfast/object-store";
+import { chunksOfSource, type ObjectSource } from "@holdfast/object-store/internal";
 import type { Receipts } from "./receipts.ts";
 
 /** Gives the bytes of an upload from an offset on. */
@@ -73,7 +73,6 @@ export class TrailedSource implements AsyncIterable<Uint8Array | string> {
   }
 
   async *[Symbol.asyncIterator](): AsyncGenerator<Uint8Array | string, void, void> {
-    const source = await this.from(0);
-    yield* typeof source === "string" || ArrayBuffer.isView(source) ? [source] : source;
+    yield* chunksOfSource(await this.from(0));
   }
 }

@@ -4,6 +4,7 @@
  */
 import { checkBytes, checkText, type Clock, unlessAborted, utf8 } from "@holdfast/environment/internal";
 import type { ObjectSource } from "../api.ts";
+import { chunksOfSource } from "./source-chunks.ts";
 
 /** A source that never waits must not block the event loop: other events get a turn after this many chunks. */
 const CHUNKS_PER_TURN = 4096;
@@ -25,7 +26,7 @@ export class SourceReader {
 
   /** @param signal - Ends a wait for the source, with its reason as the error. */
   constructor(source: ObjectSource, clock: Clock, signal: AbortSignal) {
-    const chunks = typeof source === "string" || ArrayBuffer.isView(source) ? [source] : source;
+    const chunks = chunksOfSource(source);
     this.#iterator =
       Symbol.asyncIterator in chunks ? chunks[Symbol.asyncIterator]() : chunks[Symbol.iterator]();
     this.#source = chunks;

@@ -1,7 +1,12 @@
 /* Sends an object to a member: a short one in its request, any other as a stream whose window holds the source back. */
 import { checkBytes, isBytes, ownBytes } from "@holdfast/environment/internal";
 import { StreamError } from "@holdfast/net-reliable";
-import type { ObjectInfo, ObjectSource, PutOptions } from "@holdfast/object-store";
+import {
+  chunksOfSource,
+  type ObjectInfo,
+  type ObjectSource,
+  type PutOptions,
+} from "@holdfast/object-store/internal";
 import { type Place, putObject, type PutRequest } from "../calls/object-calls.ts";
 import { openStore } from "../calls/store-calls.ts";
 import { outcomeUnknown } from "../errors.ts";
@@ -77,7 +82,7 @@ function requestOf(
 }
 
 async function* piecesOf(source: ObjectSource): AsyncGenerator<Uint8Array, void, void> {
-  for await (const chunk of typeof source === "string" || isBytes(source) ? [source] : source) {
+  for await (const chunk of chunksOfSource(source)) {
     const bytes = typeof chunk === "string" ? ownBytes("each chunk of source", chunk) : chunk;
     checkBytes("each chunk of source", bytes, "a string or a Uint8Array");
     yield* partsOf(bytes);

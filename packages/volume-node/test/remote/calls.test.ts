@@ -205,3 +205,12 @@ test("an upload whose source fails stores nothing, and throws that error", async
 
   expect([await codeOf(store.put("a", source())), await store.stat("a")]).toEqual(["SyntaxError", undefined]);
 });
+
+test("a member and a client take a Blob as the source of an object", async () => {
+  const store = await (await clientOf([await serve(volume)])).objects("blobs");
+
+  await store.put("a", new Blob(["one"]));
+  await (await volume.objects("blobs")).append("a", new Blob([" two"]));
+
+  expect(new TextDecoder().decode(await store.read("a"))).toBe("one two");
+});

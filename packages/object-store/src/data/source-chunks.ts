@@ -1,0 +1,49 @@
+/* The kinds of sources that a write of an object takes. They are told by their shape, because they may come from another realm. */
+import { wrongType } from "@holdfast/environment/internal";
+import type { ObjectSource } from "../api.ts";
+
+type Chunks = Iterable<Uint8Array | string> | AsyncIterable<Uint8Array | string>;
+
+/** A request that a server of `node:http` or `node:http2` has received. The response that a client gets has no method. */
+interface ServerRequest {
+  readonly method: string;
+  iterator(options: { readonly destroyOnReturn: false }): AsyncIterable<Uint8Array | string>;
+  resume(): unknown;
+}
+
+/** Accepts a source that is neither text nor bytes. @throws TypeError */
+export function checkChunkedSource(source: unknown): void {
+  if (typeof source === "object" && source !== null && (isIterable(source) || has(source, "stream"))) return;
+  throw wrongType("source", "a string, a Uint8Array, a Blob or an iterable of strings and bytes", source);
+}
+
+/** The chunks of a source. Closing them early closes the source, unless that is a request which still needs its answer. */
+export function chunksOfSource(source: ObjectSource): Chunks {
+  if (typeof source === "string" || ArrayBuffer.isView(source)) return [source];
+  if (isServerRequest(source)) return bodyOf(source);
+  // The stream of a Blob is iterable in all supported runtimes.
+  return isIterable(source) ? source : (source.stream() as Chunks);
+}
+
+/** Destroying a request would reset its connection. So its rest is discarded, as Node.js does with a body that nobody reads. */
+async function* bodyOf(request: ServerRequest): AsyncGenerator<Uint8Array | string, void, void> {
+  try {
+    yield* request.iterator({ destroyOnReturn: false });
+  } finally {
+    request.resume();
+  }
+}
+
+function isServerRequest(source: object): source is ServerRequest {
+  return (
+    typeof Reflect.get(source, "method") === "string" && has(source, "iterator") && has(source, "resume")
+  );
+}
+
+function isIterable(source: object): source is Chunks {
+  return Symbol.asyncIterator in source || Symbol.iterator in source;
+}
+
+function has(source: object, method: string): boolean {
+  return typeof Reflect.get(source, method) === "function";
+}
