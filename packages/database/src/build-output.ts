@@ -1,7 +1,7 @@
-/* Warns of a new database in the output of a build. Servers that change into that folder, as the one of Next.js does, put "./data" there. */
+/* Refuses a new database in the output of a build. Servers that change into that folder, as the one of Next.js does, put "./data" there. */
 import { existsSync, realpathSync } from "node:fs";
-import { basename, dirname, sep } from "node:path";
-import { warnProgrammer } from "@holdfast/environment/internal";
+import { basename, dirname, resolve, sep } from "node:path";
+import { LocationError } from "./errors.ts";
 
 /** Folder names that are unique to a build tool, which empties the folder at each build. */
 const NAMES: ReadonlyMap<string, string> = new Map([
@@ -22,20 +22,21 @@ const MARKERS: ReadonlyMap<string, readonly string[]> = new Map([
   ["Vite", [".vite/manifest.json"]],
 ]);
 
-/** The output folders that were already warned of, so that a program with many databases gets one warning. */
-const told: Set<string> = new Set();
-
-/** Warns if the folder of a newly created database is inside a build's output. */
-export function warnOfBuildOutput(folder: string): void {
-  // A build deletes a link, and not the folder that it leads to.
-  const path = realpathSync(folder);
-  const { place, tool } = outputAround(path) ?? {};
-  if (place === undefined || told.has(place)) return;
-  told.add(place);
-  warnProgrammer(
-    "location.in-build-output",
-    `the new database ${path} is inside ${place}, the output of ${tool}, where the next build may delete it: give it an absolute path outside that folder`,
+/** Checks the folder of a database that is about to be created. The folder need not exist. @throws {@link LocationError} */
+export function checkOutsideBuildOutput(folder: string): void {
+  const output = outputAround(realPathOf(resolve(folder)));
+  if (output === undefined) return;
+  throw new LocationError(
+    folder,
+    "build-output",
+    new Error(`${output.place} is the output of ${output.tool}`),
   );
+}
+
+/** A build deletes a link, and not the folder that it leads to. */
+function realPathOf(path: string): string {
+  if (existsSync(path)) return realpathSync(path);
+  return path === dirname(path) ? path : resolve(realPathOf(dirname(path)), basename(path));
 }
 
 function outputAround(place: string): { readonly place: string; readonly tool: string } | undefined {

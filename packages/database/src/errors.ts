@@ -9,6 +9,8 @@ const PROBLEMS = {
   leveldb: "holds a LevelDB database: open another folder",
   unfinished:
     'holds an unfinished restore or first copy: wait for its "holdfast restore" or "holdfast replicate", or run that command again',
+  "build-output":
+    "would be a new database in the output of a build, which the next build may delete: give an absolute path outside that output, or pass create: true to open",
   unusable: "cannot be used as the folder of a database",
 } as const;
 

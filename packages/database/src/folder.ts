@@ -21,14 +21,14 @@ import {
 } from "@holdfast/volume-node/light";
 import { FOLDER_LABEL } from "@holdfast/volume/internal";
 import type { BackupOption } from "./backup-option.ts";
-import { warnOfBuildOutput } from "./build-output.ts";
+import { checkOutsideBuildOutput } from "./build-output.ts";
 import { createInTurn } from "./creation-turn.ts";
 import { LocationError } from "./errors.ts";
 
 /** How a missing volume is created. */
 export interface Creation {
-  /** If false, a missing volume may be restored, but no empty one is created. */
-  readonly create: boolean;
+  /** If false, a missing volume may be restored, but no empty one is created. Unless it is true, none is made in the output of a build. */
+  readonly create: boolean | undefined;
   readonly readOnly?: boolean;
   readonly sizeBytes: number;
   /** The size limit of an in-memory volume, and of a restored one. */
@@ -53,8 +53,10 @@ export async function prepareFolder(path: string, creation: Creation): Promise<b
   if ((await statOf(file)) === undefined) {
     if ((await statOf(join(path, "CURRENT"))) !== undefined) throw new LocationError(path, "leveldb");
     const { backup, signal } = creation;
-    const mayCreate = creation.create || (await statOf(join(path, FORMER_NAME))) !== undefined;
+    const hasFormer = (await statOf(join(path, FORMER_NAME))) !== undefined;
+    const mayCreate = creation.create !== false || hasFormer;
     if (!mayCreate && (await backup?.exists(signal)) !== true) throw missingError(path, backup);
+    if (creation.create !== true && !hasFormer) checkOutsideBuildOutput(path);
     await makeFolder(path);
     isNew = await createInTurn(file, {
       restores: backup !== undefined,
@@ -62,7 +64,6 @@ export async function prepareFolder(path: string, creation: Creation): Promise<b
       signal,
     });
     if (isNew) await rm(join(path, FORMER_NAME), { force: true });
-    if (isNew) warnOfBuildOutput(path);
     if (isNew) backup?.reportRestore();
   }
   // Every process syncs the folder, because the creator may have been killed before doing so.
@@ -78,7 +79,7 @@ async function create(draft: string, file: string, creation: Creation): Promise<
   if ((await backup?.restoreInto(draft, signal, maxSizeBytes)) !== true) {
     const former = join(dirname(file), FORMER_NAME);
     if ((await statOf(former)) !== undefined) return await putBack(former, file);
-    if (!creation.create) throw missingError(dirname(file), backup);
+    if (creation.create === false) throw missingError(dirname(file), backup);
     await makeVolumeBy(
       draft,
       { sizeBytes, label: FOLDER_LABEL, ...(signal === undefined ? {} : { signal }) },

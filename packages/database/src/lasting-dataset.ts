@@ -91,7 +91,7 @@ export async function openLastingDataset(
 ): Promise<LastingDataset> {
   checkText("location", location);
   checkFunction("openDataset", openDataset);
-  const { create = true, sizeBytes = FIRST_SIZE_BYTES, volume, onFound } = optionsOf(given, OPTIONS);
+  const { create, sizeBytes = FIRST_SIZE_BYTES, volume, onFound } = optionsOf(given, OPTIONS);
   const { signal, onLost, ...member } = volume ?? {};
   if (signal !== undefined) checkSignal("volume.signal", signal);
   if (onLost !== undefined) checkFunction("volume.onLost", onLost);

@@ -50,8 +50,15 @@ async function openLocation<T>(
   renewal: Renewal = {},
 ): Promise<Database<T>> {
   const options = optionsOf<OpenOptions<T>>(given, OPEN_OPTIONS);
-  const { readOnly = false, create = !readOnly, signal, maxSizeBytes, clock, volume: member } = options;
-  if (readOnly && (create || location === MEMORY))
+  const {
+    readOnly = false,
+    create = readOnly ? false : undefined,
+    signal,
+    maxSizeBytes,
+    clock,
+    volume: member,
+  } = options;
+  if (readOnly && (create === true || location === MEMORY))
     throw new TypeError(
       `readOnly needs a database that exists: it cannot be combined with create or "${MEMORY}"`,
     );

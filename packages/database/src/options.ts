@@ -26,7 +26,7 @@ export interface DurabilityOptions {
 export interface ItemsOptions<T = unknown> extends DurabilityOptions, IndependenceOptions, SignalOptions {
   /** By default the encoding that the dataset has recorded, or "structured", which keeps `Date`, `Map`, `Set`, `bigint` and bytes. */
   readonly encoding?: ValueEncoding<T> | undefined;
-  /** If false, a missing database or dataset is not created. Default true. */
+  /** If false, a missing database or dataset is not created. By default it is, but a database in the output of a build needs `true`. */
   readonly create?: boolean | undefined;
   /**
    * The maximum total size of keys and values, plus 128 bytes for each item; at least 1,024.

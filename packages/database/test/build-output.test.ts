@@ -1,45 +1,41 @@
 /* A database in the output of a build is lost at the next build. */
+import { existsSync } from "node:fs";
 import { mkdir, realpath, symlink, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { newFolder } from "@holdfast/workplace";
-import { expect, onTestFinished, test, vi } from "vitest";
-import { warnOfBuildOutput } from "../src/build-output.ts";
-import { openPatiently } from "./stage.ts";
+import { expect, test } from "vitest";
+import { checkOutsideBuildOutput } from "../src/build-output.ts";
+import { openHere, openPatiently } from "./stage.ts";
 
-/** A project with these empty files, and the warnings from now on. */
-async function projectWith(...files: readonly string[]): Promise<{ root: string; warnings: string[] }> {
+/** A project with these empty files. */
+async function projectWith(...files: readonly string[]): Promise<string> {
   const root = await realpath(dirname(await newFolder()));
   for (const file of files) {
     await mkdir(dirname(join(root, file)), { recursive: true });
     await writeFile(join(root, file), "");
   }
-  const warnings: string[] = [];
-  const spy = vi.spyOn(process, "emitWarning").mockImplementation((message, options) => {
-    if (Reflect.get(Object(options), "code") === "location.in-build-output") warnings.push(String(message));
-  });
-  onTestFinished(() => spy.mockRestore());
-  return { root, warnings };
+  return root;
 }
 
-test("new databases inside .next give one warning", async () => {
-  const { root, warnings } = await projectWith();
-  const folder = join(root, ".next/standalone/data");
+test("a new database inside .next is refused, and leaves no folder", async () => {
+  const root = await projectWith();
 
-  for (const path of [folder, `${folder}-2`]) await (await openPatiently(path)).close();
+  await expect(openPatiently(join(root, ".next/standalone/data"))).rejects.toMatchObject({
+    code: "ERR_HOLDFAST_LOCATION",
+    facts: { problem: "build-output" },
+    message: expect.stringContaining(`${join(root, ".next")} is the output of Next.js`),
+  });
 
-  expect(warnings).toEqual([
-    expect.stringContaining(`${folder} is inside ${join(root, ".next")}, the output of Next.js`),
-  ]);
+  expect(existsSync(join(root, ".next"))).toBe(false);
 });
 
-test("a database that exists gives no warning", async () => {
-  const { root, warnings } = await projectWith("package.json");
-  await (await openPatiently(join(root, "out/data"))).close();
-  for (const file of ["BUILD_ID", "required-server-files.json"]) await writeFile(join(root, "out", file), "");
+test("create: true makes a database inside .next, which then opens without the option", async () => {
+  const folder = join(await projectWith(), ".next/standalone/data");
+  const created = await openPatiently(folder, { create: true });
+  await created.put("order", 1);
+  await created.close();
 
-  await (await openPatiently(join(root, "out/data"))).close();
-
-  expect(warnings).toEqual([]);
+  expect(await (await openHere(folder)).get("order")).toBe(1);
 });
 
 test.for([
@@ -54,12 +50,12 @@ test.for([
   ["NestJS", "dist", ["main.js", "../nest-cli.json"]],
   ["Vite", "dist", [".vite/manifest.json"]],
 ] as const)("the output of %s in %s is recognised", async ([tool, output, files]) => {
-  const inside = [...files, "server/data/volume.hf"].map((file) => `${output}/${file}`);
-  const { root, warnings } = await projectWith("package.json", ...inside);
+  const inside = files.map((file) => `${output}/${file}`);
+  const root = await projectWith("package.json", ...inside);
 
-  warnOfBuildOutput(join(root, output, "server/data"));
-
-  expect(warnings).toEqual([expect.stringContaining(`${join(root, output)}, the output of ${tool},`)]);
+  expect(() => checkOutsideBuildOutput(join(root, output, "server/data"))).toThrow(
+    `${join(root, output)} is the output of ${tool})`,
+  );
 });
 
 test.for([
@@ -71,19 +67,15 @@ test.for([
   ["an ordinary folder named dist", "dist/data", ["package.json", "dist/main.js"]],
   ["the project beside its output", "data", ["package.json", ".next/BUILD_ID", "nest-cli.json", "main.js"]],
   ["output that was deployed alone", "app/data", ["app/nitro.json", "app/server/index.mjs"]],
-] as const)("%s gives no warning", async ([, folder, files]) => {
-  const { root, warnings } = await projectWith(...files, `${folder}/volume.hf`);
+] as const)("%s is accepted", async ([, folder, files]) => {
+  const root = await projectWith(...files, `${folder}/volume.hf`);
 
-  warnOfBuildOutput(join(root, folder));
-
-  expect(warnings).toEqual([]);
+  expect(() => checkOutsideBuildOutput(join(root, folder))).not.toThrow();
 });
 
-test("a link that leads out of the output gives no warning", async () => {
-  const { root, warnings } = await projectWith(".next/BUILD_ID", "kept/volume.hf");
+test("a link that leads out of the output is accepted", async () => {
+  const root = await projectWith(".next/BUILD_ID", "kept/volume.hf");
   await symlink(join(root, "kept"), join(root, ".next/data"), "junction");
 
-  warnOfBuildOutput(join(root, ".next/data"));
-
-  expect(warnings).toEqual([]);
+  expect(() => checkOutsideBuildOutput(join(root, ".next/data/new"))).not.toThrow();
 });

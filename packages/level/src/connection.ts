@@ -54,7 +54,8 @@ export async function lasting(location: string, options: HoldfastLevelOptions): 
     return dataset;
   };
   const handle = await openLastingDataset(location, open, {
-    create: options.createIfMissing !== false,
+    // abstract-level fills in `true`, so that value does not say that the program wants a database in the output of a build.
+    create: options.createIfMissing === false ? false : undefined,
     sizeBytes: options.sizeBytes === undefined ? undefined : Number(options.sizeBytes),
     volume: options.volume,
     onFound(isNew) {
@@ -91,6 +92,7 @@ function inWordsOfLevel(error: unknown, location: string): unknown {
   if (!(error instanceof LocationError)) return error;
   const { problem } = error.facts;
   if (problem === "missing" || problem === "leveldb") return new LevelLocationError(location, problem);
+  if (problem === "build-output") return error;
   // Programs look at the code of the file system's error.
   return error.cause ?? error;
 }
