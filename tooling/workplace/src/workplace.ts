@@ -20,6 +20,9 @@ export type { Result };
 
 const COMMAND = inject("command");
 
+/** An installation of the published package lacks the program that runs one command after another. */
+const CAN_REUSE_PROCESSES = process.env["INSTALLED_PACKAGES"] === undefined;
+
 /** Enough for the tests of one file, and soon written. */
 export const VOLUME_BYTES: bigint = 64n << 20n;
 
@@ -96,7 +99,7 @@ export class Workplace {
   async run(args: readonly string[], settings: RunSettings = {}): Promise<Result> {
     const { input = "", env, ...ofProcess } = settings;
     const { cwd, env: surroundings } = this.#surroundings;
-    if (Object.keys(ofProcess).length === 0 && !NEED_OWN_PROCESS.has(args[0] ?? "")) {
+    if (CAN_REUSE_PROCESSES && Object.keys(ofProcess).length === 0 && !NEED_OWN_PROCESS.has(args[0] ?? "")) {
       const result = await runInReusedProcess(
         { args, input, cwd, env: { ...surroundings, ...env } },
         this.#children,
