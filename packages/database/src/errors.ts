@@ -11,6 +11,7 @@ const PROBLEMS = {
     'holds an unfinished restore or first copy: wait for its "holdfast restore" or "holdfast replicate", or run that command again',
   "build-output":
     "would be a new database in the output of a build, which the next build may delete: give an absolute path outside that output, or pass create: true to open",
+  ambiguous: 'is also a folder that holds a database: open "./:memory:" for its data, or delete the folder',
   unusable: "cannot be used as the folder of a database",
 } as const;
 

@@ -1,4 +1,6 @@
 /* The parts of `open` that `holdfast/level` uses: the folder, its growth, the exit, and rejoining. */
+import { existsSync } from "node:fs";
+import { join } from "node:path";
 import {
   checkBoolean,
   checkFunction,
@@ -24,12 +26,13 @@ import {
   writeByLane,
 } from "@holdfast/item-store/internal";
 import type { OpenVolumeOptions, Volume } from "@holdfast/volume-node";
-import { FIRST_SIZE_BYTES, type Lasting } from "@holdfast/volume-node/light";
+import { FIRST_SIZE_BYTES, type Lasting, VOLUME_NAME } from "@holdfast/volume-node/light";
 import { scanOrRefusal } from "./calls/call-errors.ts";
 import { CallReporter } from "./calls/call-reporter.ts";
+import { LocationError } from "./errors.ts";
 import { LastingScan } from "./lasting-scan.ts";
 import { openWithRoom } from "./opening-room.ts";
-import { type FoundVolume } from "./location.ts";
+import { type FoundVolume, MEMORY } from "./location.ts";
 import { checkedLater } from "./options.ts";
 import { CallLine } from "./order/call-line.ts";
 import { change } from "./remedies.ts";
@@ -95,6 +98,9 @@ export async function openLastingDataset(
   const { signal, onLost, ...member } = volume ?? {};
   if (signal !== undefined) checkSignal("volume.signal", signal);
   if (onLost !== undefined) checkFunction("volume.onLost", onLost);
+  // Level stored its data in a folder of this name up to 0.3. An empty database in its place would look like a loss.
+  if (location === MEMORY && existsSync(join(MEMORY, VOLUME_NAME)))
+    throw new LocationError(MEMORY, "ambiguous");
   const listener = (error: Error): void => onLost?.(error);
   const openPlain = async (joined: Volume): Promise<Dataset> => {
     const dataset = await openDataset(joined);

@@ -20,13 +20,15 @@ test('":memory:" makes no folder, and shares no entries', async () => {
   expect(await readdir(".")).toEqual([]);
 });
 
-test('a folder ":memory:" opens by its path, and only so', async () => {
+test('a folder ":memory:" opens by its path, and is not taken for an empty database', async () => {
   await enterNewFolder();
   const old = patientLevel("./:memory:");
   await old.put("a", "1");
   await old.close();
 
-  expect(await closing(patientLevel(":memory:")).get("a")).toBeUndefined();
+  await expect(patientLevel(":memory:").open()).rejects.toMatchObject({
+    cause: { code: "ERR_HOLDFAST_LOCATION" },
+  });
   expect(await closing(patientLevel("./:memory:")).get("a")).toBe("1");
 });
 
