@@ -49,6 +49,7 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
   readonly #scope: Scope;
   /** The option `encoding` of `open`. */
   readonly #encoding: ValueEncoding<unknown> | undefined;
+  readonly #checks: ItemsParts<T>["checks"];
   readonly #locks: DatabaseLocks;
   readonly #events: HandleEvents;
 
@@ -78,6 +79,7 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
     super(MAIN, parts, new CallReporter(parts.scope.shared, { collection: MAIN }));
     this.#scope = parts.scope;
     this.#encoding = encoding;
+    this.#checks = parts.checks;
     this.#locks = new DatabaseLocks(this.#scope);
     this.#events = new HandleEvents(this.#scope);
   }
@@ -130,6 +132,7 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
 
   /** Permanently deletes a dataset and all its items. */
   async destroyDataset(name: string, options?: SignalOptions): Promise<void> {
+    this.#checks?.plain("destroyDataset");
     const signal = signalOf(options);
     const { shared } = this.#scope;
     const { places } = shared.line;

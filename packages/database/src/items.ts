@@ -390,6 +390,7 @@ export class Items<T = unknown> {
 
   /** Atomically replaces the content of the dataset with that of a snapshot. Writes by other processes fail during the rollback. */
   async rollback(snapshot: string, options?: SignalOptions): Promise<void> {
+    this.#parts.checks?.plain("rollback");
     const signal = signalOf(options);
     const rollBackAndCount = async (): Promise<void> => {
       await rollBack(this.#parts, snapshot, signal);

@@ -190,7 +190,8 @@ export class Volume implements AsyncDisposable {
 
   /** Permanently deletes a dataset and all its items. Its space is freed in the background. @throws {@link DatasetError} when it is unknown. */
   destroyDataset(name: string, options?: DestroyDatasetOptions): Promise<void> {
-    return this.#member.destroyDataset(name, options);
+    const destroy = (): Promise<void> => this.#member.destroyDataset(name, options);
+    return this.#checks?.call("destroyDataset", undefined, destroy) ?? destroy();
   }
 
   /** Like {@link Dataset.transaction}, over several datasets: `transaction.in(dataset)` reads and writes in one of them. */

@@ -286,6 +286,8 @@ describe.each([
       () => volume.transaction(async (tx) => tx.in(made).put("a", "1")),
       () => made.put("a", "1"),
       () => clone.put("a", "1"),
+      () => made.rollback("empty"),
+      () => volume.destroyDataset("clone"),
     ];
 
     for (const bypass of bypasses)
@@ -333,6 +335,23 @@ describe.each([
     await expect(outcome).rejects.toMatchObject({ code: "ERR_HOLDFAST_CONFLICT" });
     expect(await dataset.get("copy")).toBeUndefined();
   });
+});
+
+test("a rollback and the destruction of a dataset do not outlast a transaction that fails", async () => {
+  const db = await openHere(":memory:");
+  const logs = await db.collection("logs");
+  for (const items of [db, logs]) {
+    await items.snapshot("empty");
+    await items.put("a", {});
+  }
+
+  for (const bypass of [
+    () => db.rollback("empty"),
+    () => logs.rollback("empty"),
+    () => db.destroyDataset("logs"),
+  ])
+    await expect(db.transaction(bypass)).rejects.toMatchObject({ code: "mistake.transaction" });
+  expect([await db.count(), await logs.count()]).toEqual([1, 1]);
 });
 
 describe("a queue", () => {

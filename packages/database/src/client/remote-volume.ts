@@ -69,6 +69,10 @@ export class RemoteVolume extends DatasetsVolume {
     return await this.#checks.dataset(await super.createDataset(...call));
   }
 
+  override destroyDataset(...call: Parameters<DatasetsVolume["destroyDataset"]>): Promise<void> {
+    return this.#checks.call("destroyDataset", undefined, () => super.destroyDataset(...call));
+  }
+
   override batch: DatasetsVolume["batch"] = (
     changes: Parameters<DatasetsVolume["batch"]>[0],
     options?: SignalOptions,

@@ -38,7 +38,7 @@ export async function openCollection(
     steps: handleAccess({ ...collection, parts: withinCall(parts) }),
     asOneCall: <R>(work: () => Promise<R>) => scope.call(work),
     unordered: unorderedStore(collection),
-    items: new Items(name, parts, reporter),
+    items: new Items(name, { ...parts, checks }, reporter),
     at: (snapshot: string) => snapshotAccess(collection, snapshot),
   };
   const { handle, declaration } = await openOver(accessors, { ...own, isReadOnly: scope.isReadOnly });

@@ -39,7 +39,7 @@ function missingBound(range: GivenRange, mark: string): string | undefined {
     if (bound === undefined && Object.hasOwn(range, name) && !isFirstPage)
       return `has ${name}: undefined, which does not limit the deletion: pass a value, or leave the field out`;
     if (name !== "prefix" && isKey(bound) && MISSING.test(textOf(bound)))
-      return `has ${mark}${name}: ${shown(bound)}, which was made from a missing value: check that value first`;
+      return `has ${mark}${name}: ${shown(bound)}, which was made from a missing value: check that value first, or if such a key is meant, scan the range and delete its keys`;
   }
   return undefined;
 }

@@ -56,6 +56,7 @@ function adviceOf(call: string, handle: HandleOf): string {
 }
 
 function wayOf(call: string, handle: HandleOf): string | undefined {
+  if (call === "rollback" || call === "destroyDataset") return undefined;
   switch (handle) {
     case "dataset":
       return (

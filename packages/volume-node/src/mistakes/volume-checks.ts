@@ -54,6 +54,7 @@ const OF_DATASET: Shapes = {
   lifetime: ["promise"],
   delete: ["promise"],
   deleteRange: ["promise", 0],
+  rollback: ["promise"],
 };
 
 const OF_TRANSACTION: Shapes = {
