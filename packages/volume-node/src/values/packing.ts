@@ -36,7 +36,7 @@ const TO_JSON = ": give its class a method toJSON, or convert it";
 const NIL = Uint8Array.of(0xc0);
 
 /** What `undefined` is packed as. */
-export const UNDEFINED: ExtData = new ExtData(Type.undefined, NIL);
+export const UNDEFINED: object = new ExtData(Type.undefined, NIL);
 
 /** Copies one value into the types that MessagePack can encode. */
 export class Packing {
