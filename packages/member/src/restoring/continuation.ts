@@ -26,25 +26,36 @@ export interface Continuation {
 
 const RANGE_IDS = 1n << 36n;
 const RANGES_COUNT = 4096n;
+/** A quarter of a range, so that an owner seldom reaches its second half, which makes the next claim skip thousands of ranges. */
+const OFFSETS_COUNT = RANGE_IDS / 4n;
 const IDS_END = 1n << 63n;
 
 /**
  * X8: skips the ids that earlier owners may have given and not sent. The skip itself is sent only with the next allocation, so several
- * restores may start from one `nextId`. Their claims lead them to different ranges. The skip of a promotion would use up the ids in
- * 32,768 starts.
+ * restores may start from one `nextId`. Their claims lead them to different ranges, whatever their clocks show. Restores that
+ * never make their claim expect the same one, so the time in microseconds selects the place within the range.
  */
-export function firstIdOfClaim(nextId: bigint, claimNumber: number): bigint {
+export function firstIdOfClaim(
+  nextId: bigint,
+  claim: { readonly claimNumber: number; readonly wallMs: number },
+): bigint {
   const firstFree = (nextId + RANGE_IDS / 2n) / RANGE_IDS + 1n;
-  const skipped = (BigInt(claimNumber) + RANGES_COUNT - (firstFree % RANGES_COUNT)) % RANGES_COUNT;
-  const first = (firstFree + skipped) * RANGE_IDS;
+  const skipped = (BigInt(claim.claimNumber) + RANGES_COUNT - (firstFree % RANGES_COUNT)) % RANGES_COUNT;
+  const offset = (BigInt(Math.floor(claim.wallMs)) * 1000n) % OFFSETS_COUNT;
+  const first = (firstFree + skipped) * RANGE_IDS + offset;
   return first < IDS_END ? first : IDS_END;
 }
 
 /** The empty datasets, stores and objects that the restore fills. */
-export function reservedIds({ datasets, stores, claimNumber }: Continuation): readonly ReservedId[] {
+export function reservedIds(
+  { datasets, stores, claimNumber }: Continuation,
+  wallMs: number,
+): readonly ReservedId[] {
   const entries = datasets.map(({ id, parent, part, createdMs, ...former }): ReservedId => {
     // A replica skips ids when it is promoted.
-    const nextId = former.isReceiving ? former.nextId : firstIdOfClaim(former.nextId, claimNumber);
+    const nextId = former.isReceiving
+      ? former.nextId
+      : firstIdOfClaim(former.nextId, { claimNumber, wallMs });
     return { dataset: { ...PLAIN_DATASET, id, parent, part, createdMs, nextId, isPlaceholder: true } };
   });
   for (const [id, { state, objects }] of stores) {

@@ -42,14 +42,17 @@ export async function restoreBackup(
   return await formatFilled(
     { ...format, tokenEpoch },
     { ...ports, storeLimits },
-    { fill: async (member) => await fill(await member.backupParts(), backup), signal: backup.signal },
+    {
+      fill: async (member) => await fill(await member.backupParts(), backup, ports.clock.wallMs()),
+      signal: backup.signal,
+    },
   );
 }
 
-async function fill(parts: BackupParts<Member>, backup: RestoredBackup): Promise<void> {
+async function fill(parts: BackupParts<Member>, backup: RestoredBackup, wallMs: number): Promise<void> {
   const [{ objects, continuous }, { signal, senderState: state, continuation }] = [parts, backup];
   if (continuation !== undefined)
-    await continuous.reserve({ ...continuation, entries: reservedIds(continuation) }, signal);
+    await continuous.reserve({ ...continuation, entries: reservedIds(continuation, wallMs) }, signal);
   const ids = continuation && objectIds(continuation);
   const saved: SavedStore[] = [];
   let stores: Promise<ReadonlyMap<string, PlainStore>> | undefined;

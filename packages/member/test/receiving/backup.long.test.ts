@@ -38,7 +38,9 @@ test("a restored volume has the datasets, properties, ids, objects and caches of
       (await member.datasetInfos()).map((info) => ({
         ...info,
         ...varying,
-        nextId: info.nextId + (info.isReceiving ? 0n : 1n << 48n),
+        nextId: info.isReceiving
+          ? info.nextId
+          : expect.toSatisfy((id: bigint) => id >= info.nextId + 2n ** 35n),
       })),
     );
     const restored = await copy.dataset("shop/orders");
@@ -50,6 +52,18 @@ test("a restored volume has the datasets, properties, ids, objects and caches of
     expect(Buffer.compare(await (await copy.objects("files")).read("large"), large)).toBe(0);
     expect(await copy.objectStores()).toMatchObject([{ isCache: true, limitBytes: MIB }, { limitBytes: 5 }]);
     expect(await (await copy.objects("cache")).cacheStatus()).toMatchObject({ maxAgeMs: 1234 });
+  }));
+
+test("two restores of one backup do not give the same ids", () =>
+  play(async ({ world, user: { member } }) => {
+    const backup = await collect(member.backup());
+    const firstId = async (): Promise<bigint> =>
+      await (await (await restoredFrom(world, backup)).dataset()).allocateIds(1);
+
+    const earlier = await firstId();
+    await pause(world, 1000);
+
+    expect(await firstId()).toBeGreaterThanOrEqual(earlier + 1_000_000n);
   }));
 
 test("later appends, replacements, receives and a dropped store do not show, and are not hindered", () =>

@@ -234,11 +234,13 @@ test("X8: a replica gives no ids, and after its promotion none that its source c
     await expect(copy.allocateIds(1)).rejects.toMatchObject(READ_ONLY);
 
     await copy.promote();
+    const { nextId } = await copy.info();
     await copy.promote();
 
-    expect(await copy.allocateIds(1)).toBe(77n + 2n ** 48n);
+    expect(nextId).toBeGreaterThanOrEqual(77n + 2n ** 35n);
+    expect(await copy.allocateIds(1)).toBe(nextId);
     await copy.rollback("s1", { demote: true });
     await (await begin(user, 2)).accept({ nextId: 99n });
     await copy.promote();
-    expect(await copy.allocateIds(1)).toBeGreaterThan(77n + 2n ** 48n);
+    expect(await copy.allocateIds(1)).toBeGreaterThan(nextId + 2n ** 35n);
   }));

@@ -171,7 +171,7 @@ export class CatalogService implements Service {
   }
 
   async #promote(rid: bigint, request: PromoteRequest): Promise<Uint8Array> {
-    const outcome = await this.#once(rid, request, (trees) => promote(trees, request));
+    const outcome = await this.#once(rid, request, (trees) => promote(trees, request, this.#wallMs()));
     this.#context.hooks().datasetPromoted();
     return outcome;
   }

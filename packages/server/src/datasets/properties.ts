@@ -13,14 +13,9 @@ import {
   userPropertiesOf,
 } from "@holdfast/volume/internal";
 import type { VolumeTrees } from "../commits/volume-trees.ts";
+import { firstIdOfCopy, IDS_END } from "./id-ranges.ts";
 import { checkRoomToGrow } from "./naming.ts";
 import { Objection } from "./objection.ts";
-
-/** Ids stay below this, so they fit signed columns of 64 bits. */
-const IDS_END = 1n << 63n;
-
-/** X8: a promoted replica skips the ids that its source may have given since the last transfer. */
-const PROMOTION_GAP = 1n << 48n;
 
 /** The dataset of a handle. */
 export async function livingDataset(tree: DatasetTree, { id, name }: OpenedDataset): Promise<NamedDataset> {
@@ -52,6 +47,7 @@ export async function setProperties(
 export async function promote(
   trees: VolumeTrees,
   opened: OpenedDataset & Pick<PromoteRequest, "keepsIds">,
+  wallMs: number,
 ): Promise<void> {
   const tree = trees.datasets;
   const dataset = await livingDataset(tree, opened);
@@ -59,12 +55,12 @@ export async function promote(
   for (const { createdMs } of dataset.isReceiving ? await tree.bases.of(dataset.id) : [])
     trees.amend({ tokenEpoch: tokenEpochAtLeast(trees.state, createdMs) });
   await tree.properties.delete([dataset.id, COPY_MARK]);
-  const nextId = dataset.nextId + (dataset.isReceiving && opened.keepsIds !== true ? PROMOTION_GAP : 0n);
+  const skipsIds = dataset.isReceiving && opened.keepsIds !== true;
   await tree.put({
     ...dataset,
     isReceiving: false,
     isPlaceholder: false,
-    nextId: nextId < IDS_END ? nextId : IDS_END,
+    nextId: skipsIds ? firstIdOfCopy(dataset.nextId, wallMs) : dataset.nextId,
   });
 }
 
