@@ -38,9 +38,9 @@ test("a restored volume has the datasets, properties, ids, objects and caches of
       (await member.datasetInfos()).map((info) => ({
         ...info,
         ...varying,
-        nextId: info.isReceiving
-          ? info.nextId
-          : expect.toSatisfy((id: bigint) => id >= info.nextId + 2n ** 35n),
+        nextId: expect.toSatisfy((id: bigint) =>
+          info.isReceiving ? id === info.nextId : id >= info.nextId + 2n ** 35n,
+        ),
       })),
     );
     const restored = await copy.dataset("shop/orders");
