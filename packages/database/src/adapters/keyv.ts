@@ -83,6 +83,7 @@ export class KeyvHoldfast extends EventEmitter {
   constructor(source: Source, options?: OtherOptions<KeyvHoldfastOptions>);
   constructor(first: Source | KeyvHoldfastOptions, second?: OtherOptions<KeyvHoldfastOptions>) {
     super();
+    this.on("newListener", (event) => event === "error" && this.#noteErrorListener());
     const { source, dataset = "keyv", limitBytes, durability } = argumentsOf([first, second], OPTIONS);
     const limit = limitBytes === undefined ? {} : ({ limitBytes, whenFull: "drop-oldest" } as const);
     this.#items = new OwnItems({
@@ -110,13 +111,6 @@ export class KeyvHoldfast extends EventEmitter {
   set namespace(namespace: string | undefined) {
     if (this.#firstStep === "listener") this.#admitKeyv();
     this.#namespace = namespace;
-  }
-
-  /** @internal */
-  override on(...given: Parameters<EventEmitter["on"]>): this {
-    if (given[0] === "error" && this.#firstStep === "capabilities") this.#admitKeyv();
-    else if (given[0] === "error" && !this.#isOfKeyv6) this.#firstStep = "listener";
-    return super.on(...given);
   }
 
   /** Undefined for a miss. */
@@ -213,6 +207,11 @@ export class KeyvHoldfast extends EventEmitter {
   /** Keyv's name for {@link close}. */
   disconnect(): Promise<void> {
     return this.close();
+  }
+
+  #noteErrorListener(): void {
+    if (this.#firstStep === "capabilities") this.#admitKeyv();
+    else if (!this.#isOfKeyv6) this.#firstStep = "listener";
   }
 
   #admitKeyv(): void {
