@@ -45,3 +45,17 @@ test("a run into a promoted main that was emptied by hand deletes none of its ob
 
   expect(Buffer.from(await (await target.objects("files")).read("photo")).toString()).toBe("pixels");
 });
+
+test("the encoding of a main that was set aside goes with its values, and a replica gets that of its source", async () => {
+  const { source, target, run } = await volumePair();
+  const encodingOf = async (name: string): Promise<string | undefined> =>
+    (await (await target.dataset(name)).info()).user["holdfast:values"];
+  await (await target.dataset("main")).setProperties({ user: { "holdfast:values": "text" } });
+
+  await setDatasetAside(target, "main", new AbortController().signal);
+
+  expect([await encodingOf("main.old"), await encodingOf("main")]).toEqual(["text", undefined]);
+  await (await source.dataset("main")).setProperties({ user: { "holdfast:values": "json" } });
+  await run();
+  expect(await encodingOf("main")).toBe("json");
+});

@@ -46,6 +46,16 @@ test("X11: a clone is whole without its origin, and takes writes", () =>
     expect(await clone.allocateIds(1)).toBeGreaterThanOrEqual(id + 5n);
   }));
 
+test("a clone keeps the encoding of its values, and no property of the program", () =>
+  play(async ({ user }) => {
+    const origin = await changed(user);
+    await origin.setProperties({ user: { "holdfast:values": "text", owner: "ada" } });
+
+    const clone = await origin.clone("monday", "twin");
+
+    expect((await clone.info()).user).toEqual({ "holdfast:values": "text" });
+  }));
+
 test("wrong names are refused before anything is written", () =>
   play(async ({ user }) => {
     const dataset = await changed(user);

@@ -12,6 +12,7 @@ import {
   USER_PROPERTIES_MAX,
   isCollection,
   PLAIN_PROPERTIES,
+  VALUES_PROPERTY,
 } from "@holdfast/item-store/internal";
 import { nodeClock } from "@holdfast/platform-node";
 import { COPY_MARK, copyMarkOf, type DatasetVersion, jsonOf } from "@holdfast/environment/internal";
@@ -93,6 +94,9 @@ async function moveMain(volume: Volume, newName: string, signal: AbortSignal): P
   for await (const page of copy.at(last.name).pages({ signal }))
     for (let at = 0; at < page.length; at += DELETED_AT_ONCE)
       await deleteUnchanged(plain, page.slice(at, at + DELETED_AT_ONCE), signal);
+  // The encoding has left with the values. A source that records none would not replace it.
+  if (VALUES_PROPERTY in user)
+    await plain.setProperties({ user: { [VALUES_PROPERTY]: undefined } }, { signal });
   // The snapshot that was taken only to copy `main` is destroyed if it was temporary, or if the copy is a replica with
   // other snapshots. There it would count as a restore point that the other datasets lack.
   if (!hasRoom || (isReceiving && snapshots.length > 0)) await copy.destroySnapshot(name, { signal });
