@@ -6,6 +6,7 @@
  */
 import { hasCode, type SignalOptions } from "@holdfast/environment/internal";
 import type { Dataset } from "@holdfast/item-store";
+import { isShortOfSpace } from "@holdfast/item-store/internal";
 import { VALUES_PROPERTY } from "../recorded-encoding.ts";
 
 /** The encodings as a dataset records them. "json" stands for "structured" too. */
@@ -63,7 +64,12 @@ export class EncodingRecord {
       await dataset.setProperties({ user: added }, { signal });
     } catch (error) {
       // Values are written without a record if the dataset has all the properties that it may have, or a client's key may set none.
-      if (!hasCode(error, "ERR_HOLDFAST_DATASET_LIMIT", "ERR_HOLDFAST_CLIENT_DENIED")) throw error;
+      // A full volume refuses properties while journals still take writes, so there the write itself decides.
+      if (
+        !isShortOfSpace(error) &&
+        !hasCode(error, "ERR_HOLDFAST_DATASET_LIMIT", "ERR_HOLDFAST_CLIENT_DENIED")
+      )
+        throw error;
       return;
     }
     this.#learn(added);
