@@ -210,7 +210,10 @@ const calls: Readonly<Record<string, PublicCall>> = {
     arguments: [argument("keys", [], "array")],
   },
   "Dataset.put": { call: dataset.put.bind(dataset), arguments: [key, value, options] },
-  "Dataset.as": { call: dataset.as.bind(dataset), arguments: [argument("encoding", "json", "text")] },
+  "Dataset.as": {
+    call: dataset.as.bind(dataset),
+    arguments: [argument("encoding", "json", "text", "undefined")],
+  },
   "Dataset.lifetime": { call: dataset.lifetime.bind(dataset), arguments: [key, options] },
   "Dataset.increment": {
     // The step may be negative, which no kind here allows: the tests of counters give it wrong values.

@@ -7,7 +7,7 @@
 import type { Codec } from "@holdfast/item-store/internal";
 import { outsideBodies } from "../mistakes/watched-bodies.ts";
 import type { EncodingRecord, RecordedDataset } from "./encoding-record.ts";
-import type { ValueEncoding } from "./encodings.ts";
+import { encodingOf, type ValueEncoding } from "./encodings.ts";
 import { HandleEncoding } from "./handle-encoding.ts";
 
 /** The codec of a view. */
@@ -23,7 +23,13 @@ export class ViewEncodings {
     this.#location = location;
   }
 
-  codecOf(dataset: RecordedDataset, record: EncodingRecord, named: ValueEncoding<unknown> | undefined): ViewCodec {
+  codecOf(
+    dataset: RecordedDataset,
+    record: EncodingRecord,
+    named: ValueEncoding<unknown> | undefined,
+  ): ViewCodec {
+    // Only undefined names no encoding.
+    if (named !== undefined) encodingOf(named);
     const encoding = new HandleEncoding(named, record, this.#location);
     return {
       isBorrowing: true,
@@ -31,7 +37,11 @@ export class ViewEncodings {
       mistakeIn: (call) => encoding.mistakeIn(call),
       encode: (value) => {
         const encoded = encoding.encode(value);
-        if (encoding.isUnconfirmed && !this.#recordings.has(record)) this.#begin(record, outsideBodies(() => encoding.confirm(dataset)));
+        if (encoding.isUnconfirmed && !this.#recordings.has(record))
+          this.#begin(
+            record,
+            outsideBodies(() => encoding.confirm(dataset)),
+          );
         return encoded;
       },
     };
