@@ -8,7 +8,12 @@ export type { Database, DatabaseListener } from "./database.ts";
 export { type ErrorCode, isHoldfastError, type OperatingError } from "./error-code.ts";
 export { LocationError } from "./errors.ts";
 export type { Items, KeyWatchOptions } from "./items.ts";
-export { type LastingDataset, type LastingDatasetOptions, openLastingDataset } from "./lasting-dataset.ts";
+export {
+  type LastingDataset,
+  type LastingDatasetOptions,
+  openLastingDataset,
+  uncheckedDataset,
+} from "./lasting-dataset.ts";
 export { DatasetFullError } from "./limits/errors.ts";
 export type { LeadOptions, TakeLockOptions } from "./locks.ts";
 export type { Objects, ObjectsOptions } from "./objects.ts";

@@ -126,6 +126,11 @@ export async function openLastingDataset(
   return await openWithRoom(location, { create, sizeBytes, signal }, open);
 }
 
+/** Another handle of a program's dataset, with durable writes and without the checks for mistakes. */
+export function uncheckedDataset(dataset: Dataset): Dataset {
+  return withDurability(dataset, "strict");
+}
+
 interface Share {
   readonly shared: SharedVolume;
   readonly listener: (error: Error) => void;

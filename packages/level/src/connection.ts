@@ -1,4 +1,4 @@
-import { CallLine, LocationError, openLastingDataset } from "@holdfast/database";
+import { CallLine, LocationError, openLastingDataset, uncheckedDataset } from "@holdfast/database";
 import {
   type Change,
   type Dataset,
@@ -6,7 +6,6 @@ import {
   OutcomeUnknownError,
   type DatasetScanOptions as ScanOptions,
 } from "@holdfast/item-store";
-import { withDurability } from "@holdfast/item-store/internal";
 import type { Volume } from "@holdfast/volume-node";
 import { hasCode, LevelLocationError } from "./errors.ts";
 import { sizeOf } from "./formats.ts";
@@ -32,7 +31,7 @@ export interface Connection {
 /** The connection to a dataset whose volume the program opens and closes itself. All its writes are durable. */
 export function borrowed(given: Dataset): Connection {
   // The program's handle refuses mistakes, such as swapped bounds, which Level must answer as LevelDB does.
-  const dataset = withDurability(given, "strict");
+  const dataset = uncheckedDataset(given);
   return {
     dataset,
     line: CallLine.of(given),
