@@ -4,7 +4,7 @@
 import { channel } from "node:diagnostics_channel";
 import fs, { type BigIntStats, type StatsFs } from "node:fs";
 import { promisify } from "node:util";
-import { despiteHolds } from "@holdfast/host/stable";
+import { despiteHolds, flushDrive } from "@holdfast/host/stable";
 import { threadPool } from "./thread-pool.ts";
 
 const BIG = { bigint: true } as const;
@@ -98,12 +98,16 @@ export function syncInPool(descriptor: number, name: "fdatasync" | "fsync" = "fd
   const done = new Promise<void>((resolve, reject) =>
     fs[name](descriptor, (error) => (error === null ? resolve() : reject(error))),
   );
-  return reported(descriptor, done);
+  return reported(
+    descriptor,
+    done.then(() => flushDrive(descriptor)),
+  );
 }
 
 /** fdatasync(2) on the calling thread. */
 export function syncNow(descriptor: number): void {
   fs.fdatasyncSync(descriptor);
+  flushDrive(descriptor);
   if (SYNCS.hasSubscribers) SYNCS.publish({ descriptor });
 }
 

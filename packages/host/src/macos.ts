@@ -1,6 +1,6 @@
 /*
  * macOS, for one host. A durable write ends with `fdatasync`, which libuv makes `fcntl(F_FULLFSYNC)`, the one call that flushes the drive
- * (`uv__fs_fsync` in its src/unix/fs.c; Apple's fsync(2)). If that fails, libuv silently makes a weaker flush. Bun always does.
+ * (`uv__fs_fsync` in its src/unix/fs.c; Apple's fsync(2)). If that fails, libuv silently makes a weaker flush. For Bun, see drive-flush.ts.
  *
  * Signal 0 also succeeds for a zombie, and says nothing of threads. The lock of O_EXLOCK (open(2)) tells of both: it ends with its descriptor.
  */

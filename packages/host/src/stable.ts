@@ -1,4 +1,5 @@
 /* The undocumented names that the standalone packages need. They depend on this package by a range, so these names keep their types and behaviour. */
+export { flushDrive, prepareDriveFlush } from "./drive-flush.ts";
 export { isSameFile } from "./file-identity.ts";
 export { syncFile } from "./flush.ts";
 export { killGroup } from "./kill-group.ts";
