@@ -6,7 +6,7 @@ export * from "./file-calls.ts";
 export { detectForeignSignature, type ForeignSignature } from "./foreign-signature.ts";
 export { MEMORY_DEVICE_BYTES_MAX, removeMemoryDevice } from "./memory-device.ts";
 export { type MountHazard, mountHazards } from "./mount-hazards.ts";
-export { warnOfMount } from "./mount-warnings.ts";
+export { checkMount, warnOfMount } from "./mount-warnings.ts";
 export { mountOf } from "./mounts.ts";
 export { InFlight, type PartialReply, type ReplyTarget } from "./nbd/in-flight.ts";
 export * from "./nbd/negotiation.ts";

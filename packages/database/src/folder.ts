@@ -30,6 +30,7 @@ export interface Creation {
   /** If false, a missing volume may be restored, but no empty one is created. Unless it is true, none is made in the output of a build. */
   readonly create: boolean | undefined;
   readonly readOnly?: boolean;
+  readonly unsafeMount?: boolean | undefined;
   readonly sizeBytes: number;
   /** The size limit of an in-memory volume, and of a restored one. */
   readonly maxSizeBytes?: number | undefined;

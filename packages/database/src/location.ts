@@ -1,10 +1,11 @@
 /* Finds the volume that a location names: a folder, a volume's path or URL, or ":memory:". */
 import { randomUUID } from "node:crypto";
 import { realpath, stat } from "node:fs/promises";
-import { join, resolve } from "node:path";
+import { dirname, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import {
   checkMayFlush,
+  checkMount,
   devicePath,
   openBlockDevice,
   removeMemoryDevice,
@@ -72,6 +73,11 @@ export async function findVolume(location: string | URL, creation: Creation): Pr
   if (path === undefined) return { url: text, isNew: false, grows: false };
   if (creation.readOnly !== true) checkMayFlush(path);
   try {
+    if (creation.readOnly !== true)
+      await checkMount(path, {
+        path: await nearestExisting(resolve(path)),
+        unsafeMount: creation.unsafeMount,
+      });
     return await findAt(resolve(path), creation);
   } catch (error) {
     const isOfSystem = !(error instanceof HoldfastError) && Reflect.has(Object(error), "syscall");
@@ -138,4 +144,10 @@ async function makeInMemory({
     throw error;
   }
   return { url, isNew: true, grows: false, clock, free };
+}
+
+/** The path, or the nearest folder above it that exists. */
+async function nearestExisting(path: string): Promise<string> {
+  const isThere = dirname(path) === path || (await statOf(path)) !== undefined;
+  return isThere ? path : await nearestExisting(dirname(path));
 }

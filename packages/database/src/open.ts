@@ -70,7 +70,16 @@ async function openLocation<T>(
   if (member !== undefined) optionsOf(member, VOLUME_OPTIONS);
   const backup =
     options.backup === undefined ? undefined : await BackupOption.load(options.backup, location, member?.log);
-  const creation = { create, readOnly, sizeBytes: FIRST_SIZE_BYTES, maxSizeBytes, clock, backup, signal };
+  const creation = {
+    create,
+    readOnly,
+    sizeBytes: FIRST_SIZE_BYTES,
+    maxSizeBytes,
+    clock,
+    backup,
+    signal,
+    unsafeMount: member?.unsafeMount,
+  };
   for (let attempt = 1; ; attempt += 1) {
     let isFound = false;
     try {

@@ -127,7 +127,9 @@ export class SharedVolume implements Instruments {
         const join: RestOrJoin["join"] = (given) => {
           const plan = { ...succession, ...given, ...observed, rest: { isPrivate: false } };
           this.#file.check();
-          return this.#growth?.open(url, options, plan) ?? openByPlan(url, options, plan);
+          // Each handle that may write has checked the mount. One that reads may join anyway.
+          const own = { ...options, unsafeMount: true };
+          return this.#growth?.open(url, own, plan) ?? openByPlan(url, own, plan);
         };
         try {
           return await restOrJoin({ url, options, need: () => this.#need, hasJoined: this.#hasJoined, join });

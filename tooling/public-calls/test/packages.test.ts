@@ -73,7 +73,7 @@ describe("block-device", async () => {
     blockDevice,
     calls,
     `
-    checkMayFlush readFolder readSome readSomeInPool syncInPool
+    checkMayFlush checkMount readFolder readSome readSomeInPool syncInPool
     InFlight Negotiation ReplyParser containerMemory devicePath isOnLocalDisk keepsSockets lastingIdentity mountOf
     isOnNetwork mountHazards parseNbdUrl
     deviceNumberOf

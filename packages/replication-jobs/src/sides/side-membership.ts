@@ -58,6 +58,8 @@ export function sideCalls(
     openTimeoutMs: OPEN_MS,
     // A target of the source's size then takes every value that `open` has written there.
     longValues: true,
+    // A copy from or to an unsafe mount is better than none. The log has the warning.
+    unsafeMount: true,
   });
   const volume = new LastingVolume({
     // Another disk may be plugged in by the next opening.

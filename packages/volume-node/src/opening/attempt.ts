@@ -1,6 +1,7 @@
 /* One attempt to open a volume by URL with the drivers of Node.js. */
 import {
   checkMayFlush,
+  checkMount,
   openBlockDevice,
   type OpenedBlockDevice,
   warnOfMount,
@@ -63,6 +64,8 @@ export async function attempt(
   if (options.fence !== undefined) opening.awaits("its device, or its fence");
   const { device, fenceAgent } = await openFenced(options, { open, log, signal: opening.signal });
   try {
+    if (!device.isLocal && options.readOnly !== true)
+      await checkMount(url, { unsafeMount: options.unsafeMount });
     if (!device.isLocal) await warnOfMount(url, log);
     // Any process that can read the volume may join it, through TLS too: the volume's key is the key of the connections.
     const { superBlock } = await readSuper(device, VOLUME_FORMAT_HASH, fsid);

@@ -33,6 +33,8 @@ export interface OpenVolumeOptions extends HostOptions {
    * members have left or were killed; see docs/reference/damage.md. Default false.
    */
   readonly readOnly?: boolean;
+  /** If true, this process writes also on an NFS mount that can lose data. The default is false, unless `HOLDFAST_UNSAFE_MOUNT` is 1. */
+  readonly unsafeMount?: boolean;
   /**
    * A pino logger, or a compatible object. By default nothing is logged, but a format upgrade, a lasting quarantine and a long wait in
    * opening are emitted as process warnings.
@@ -119,6 +121,7 @@ export const VOLUME_OPTIONS: OptionChecks<OpenVolumeOptions> = {
     if (value !== false) checkText(name, value);
   },
   readOnly: checkBoolean,
+  unsafeMount: checkBoolean,
   log: objectWith("debug", "info", "warn", "error"),
   fsid: bigintIn(0n, U64_MAX),
   device: checkText,

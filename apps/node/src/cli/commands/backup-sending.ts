@@ -85,7 +85,7 @@ export function runSendEvery(command: SendCommand, everyMs: number): Promise<voi
           // The command's first opening of the volume has a time limit. A reopening, for which the volume's fsid is
           // known, has none.
           return opening.fsid === undefined
-            ? joinWith(open, { ...command, found, purpose: "any" }, signal)
+            ? joinWith(open, { ...command, found, purpose: "any", own: { unsafeMount: true } }, signal)
             : open(url, { ...opening, listen: command.listen });
         },
         close(membership, options) {

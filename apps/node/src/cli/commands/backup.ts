@@ -138,7 +138,7 @@ async function save(
   };
   try {
     return await saveFrom(
-      await joinVolume(url, found, { ...command, purpose: "any" }, ending),
+      await joinVolume(url, found, { ...command, purpose: "any", own: { unsafeMount: true } }, ending),
       command,
       watched,
       ending,

@@ -65,7 +65,7 @@ export type Purpose = "reading" | "objects" | "listing" | "any";
 /** How a command becomes a member. */
 export interface JoinOptions extends ReachOptions {
   readonly purpose: Purpose;
-  readonly own?: Pick<OpenVolumeOptions, "name" | "lockLeaseMs">;
+  readonly own?: Pick<OpenVolumeOptions, "name" | "lockLeaseMs" | "unsafeMount">;
   /** Called if the volume has no room for another member, and is read from the device alone. By default a warning is printed. */
   readonly onNoRoom?: (error: Error) => void;
 }
@@ -326,7 +326,19 @@ export async function joinWith<T>(
     // The signal ends the wait. The later limit tells the member how long a pause before an election may be.
     const openTimeoutMs = 2 * waitMs;
     const { fsid } = superBlock;
-    return await open(url, { ...own, listen, isCopy, log, fsid, device, signal, openTimeoutMs, ...votes });
+    const forReading = purpose === "any" ? {} : { unsafeMount: true };
+    return await open(url, {
+      ...forReading,
+      ...own,
+      listen,
+      isCopy,
+      log,
+      fsid,
+      device,
+      signal,
+      openTimeoutMs,
+      ...votes,
+    });
   } catch (error) {
     ending.throwIfAborted();
     if (purpose !== "any" && error instanceof DeviceError && error.code === "ERR_HOLDFAST_DEVICE_OPEN")
