@@ -91,7 +91,8 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
   async dataset<Value>(name: string, options?: ItemsOptions<Value>): Promise<Items<Value>> {
     checkText("name", name);
     const own = optionsOf<ItemsOptions<Value>>(options, ITEMS_OPTIONS);
-    if (own.encoding === undefined && typeof this.#encoding === "object") throw refusalOf(NOT_INHERITED, "dataset()");
+    if (own.encoding === undefined && typeof this.#encoding === "object")
+      throw refusalOf(NOT_INHERITED, "dataset()");
     const parts = await openItems(this.#scope, name, { durability: this.durability, ...own });
     return new Items(name, parts, new CallReporter(this.#scope.shared, { collection: name }));
   }

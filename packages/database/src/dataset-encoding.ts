@@ -5,7 +5,13 @@
 import { HoldfastError } from "@holdfast/environment";
 import { type Codec, type Dataset, portOf } from "@holdfast/item-store/internal";
 import type { ValueEncoding } from "@holdfast/volume-node";
-import { ENCODING_PROPERTY, EncodingRecord, HandleEncoding, type RecordedEncoding, VALUES_PROPERTY } from "@holdfast/volume-node/light";
+import {
+  ENCODING_PROPERTY,
+  EncodingRecord,
+  HandleEncoding,
+  type RecordedEncoding,
+  VALUES_PROPERTY,
+} from "@holdfast/volume-node/light";
 import type { DatasetParts, ItemsParts } from "./transaction-types.ts";
 
 /** The encoding of one handle. */
@@ -17,7 +23,11 @@ export class DatasetEncoding<T = unknown> {
   #isTelling = false;
 
   /** @param user - The user properties of the dataset. */
-  constructor(parts: DatasetParts, named: ValueEncoding<T> | undefined, user: Readonly<Record<string, string>>) {
+  constructor(
+    parts: DatasetParts,
+    named: ValueEncoding<T> | undefined,
+    user: Readonly<Record<string, string>>,
+  ) {
     const { scope, identity } = parts;
     const { found } = scope.shared;
     const record = new EncodingRecord(identity.name, user);
@@ -32,7 +42,10 @@ export class DatasetEncoding<T = unknown> {
   guard(dataset: Dataset): Dataset {
     const { record } = this.codec;
     if (record.isUnsettled)
-      portOf(dataset).valueGate = { isClosed: () => record.isUnsettled, open: (signal) => record.settle(dataset, { signal }) };
+      portOf(dataset).valueGate = {
+        isClosed: () => record.isUnsettled,
+        open: (signal) => record.settle(dataset, { signal }),
+      };
     return dataset;
   }
 
@@ -55,7 +68,8 @@ export class DatasetEncoding<T = unknown> {
     const { scope, dataset } = this.#parts;
     const recordIfNew = async (items: Dataset): Promise<void> => {
       const { user, isReceiving } = await items.info();
-      if (ENCODING_PROPERTY in user || isReceiving || (user[VALUES_PROPERTY] ?? encoding) !== encoding) return;
+      if (ENCODING_PROPERTY in user || isReceiving || (user[VALUES_PROPERTY] ?? encoding) !== encoding)
+        return;
       await items.setProperties({ user: { [ENCODING_PROPERTY]: encoding } });
     };
     try {

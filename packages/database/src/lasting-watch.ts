@@ -1,6 +1,15 @@
 /* A watch of a database. After a rejoin, it continues from its position. It keeps the process alive until it ends. */
 import { type Cancel, invariant, onAbort, withoutSecrets } from "@holdfast/environment/internal";
-import { type Dataset, PagedWatcher, portOf, type Watcher, type WatchOptions, type WatchPage, type WatchSource, type WatchWish } from "@holdfast/item-store/internal";
+import {
+  type Dataset,
+  PagedWatcher,
+  portOf,
+  type Watcher,
+  type WatchOptions,
+  type WatchPage,
+  type WatchSource,
+  type WatchWish,
+} from "@holdfast/item-store/internal";
 import { ReadOnlyError } from "@holdfast/member";
 import { VolumeError } from "@holdfast/volume";
 import type { Volume } from "@holdfast/volume-node";

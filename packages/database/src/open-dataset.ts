@@ -3,7 +3,17 @@
  * identity, not by name.
  */
 import { cancellable } from "@holdfast/environment/internal";
-import { COLLECTION_PROPERTIES, collectionRefusal, type Dataset, datasetBeside, type DatasetIdentity, type DatasetProperties, isCollection, type Mistake, portOf } from "@holdfast/item-store/internal";
+import {
+  COLLECTION_PROPERTIES,
+  collectionRefusal,
+  type Dataset,
+  datasetBeside,
+  type DatasetIdentity,
+  type DatasetProperties,
+  isCollection,
+  type Mistake,
+  portOf,
+} from "@holdfast/item-store/internal";
 import { unlessCode } from "@holdfast/platform-node/internal";
 import type { Volume } from "@holdfast/volume-node";
 import { CallChecks, encodingOf } from "@holdfast/volume-node/light";
@@ -19,7 +29,11 @@ import type { DatasetParts, ItemsParts } from "./transaction-types.ts";
 export const MAIN = "main";
 
 /** Opens a dataset for a program. The handle has the checks for mistakes, and keeps to the dataset's encoding. */
-export async function openItems<T>(scope: Scope, name: string, options: ItemsOptions<T>): Promise<ItemsParts<T>> {
+export async function openItems<T>(
+  scope: Scope,
+  name: string,
+  options: ItemsOptions<T>,
+): Promise<ItemsParts<T>> {
   const { encoding, independent, signal } = options;
   return await scope.call(async () => {
     const parts = await openOwnItems(scope, name, options);
@@ -30,13 +44,27 @@ export async function openItems<T>(scope: Scope, name: string, options: ItemsOpt
     await dataset.current(signal).finally(dataset.hold());
     const { shared } = scope;
     const inEncoding = (call: string): Mistake | undefined => codec.mistakeIn(call);
-    const checks = new CallChecks({ bodies: shared.bodies, clock: shared }, { of: "dataset", independent, inEncoding });
-    return { ...parts, dataset, encoding: codec, recorded, checks, onDecodedUse: () => recorded.tellCommands() };
+    const checks = new CallChecks(
+      { bodies: shared.bodies, clock: shared },
+      { of: "dataset", independent, inEncoding },
+    );
+    return {
+      ...parts,
+      dataset,
+      encoding: codec,
+      recorded,
+      checks,
+      onDecodedUse: () => recorded.tellCommands(),
+    };
   });
 }
 
 /** Opens a dataset with Holdfast's own records, such as that of a queue. */
-export async function openOwnItems<T>(scope: Scope, name: string, options: ItemsOptions<T>): Promise<ItemsParts<T>> {
+export async function openOwnItems<T>(
+  scope: Scope,
+  name: string,
+  options: ItemsOptions<T>,
+): Promise<ItemsParts<T>> {
   if (isLedgerName(name))
     throw new RangeError(`"${name}" is an internal dataset that tracks a size limit: open its parent`);
   const request = limitRequestOf(options);

@@ -3,7 +3,21 @@
  * validated there.
  */
 import { types } from "node:util";
-import { asCursor, type Check, checkBoolean, checkFunction, checkSignal, checkText, integerIn, numberIn, objectWith, oneOf, type OptionChecks, optionsOf, type SignalOptions } from "@holdfast/environment/internal";
+import {
+  asCursor,
+  type Check,
+  checkBoolean,
+  checkFunction,
+  checkSignal,
+  checkText,
+  integerIn,
+  numberIn,
+  objectWith,
+  oneOf,
+  type OptionChecks,
+  optionsOf,
+  type SignalOptions,
+} from "@holdfast/environment/internal";
 import { type Durability } from "@holdfast/item-store/internal";
 import type { IndependenceOptions, OpenVolumeOptions, ValueEncoding } from "@holdfast/volume-node";
 import { encodingOf, FIRST_SIZE_BYTES } from "@holdfast/volume-node/light";
@@ -219,4 +233,3 @@ export function pageRangeOf(given: KeyRangeOptions): StoreRange {
 export function timeMsOf(time: number | Date | undefined): number | undefined {
   return typeof time === "object" && types.isDate(time) ? time.getTime() : time;
 }
-

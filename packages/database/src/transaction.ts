@@ -131,7 +131,8 @@ export function transactWithin<R>(
           if (trace !== undefined) noteThrownByProgram(error);
           throw (ofBody = error);
         }
-        if (run.encodings !== undefined) for (const encoding of run.encodings) await encoding.beforeCommit(signal);
+        if (run.encodings !== undefined)
+          for (const encoding of run.encodings) await encoding.beforeCommit(signal);
         if (run.tally !== undefined) {
           // A transaction that only deletes may use the volume's reserve of space. It must succeed on a full volume,
           // although it also writes the usage counters of the dataset's size limit.

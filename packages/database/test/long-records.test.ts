@@ -35,13 +35,13 @@ test.each([
   ],
 ])("a long text %s has the bytes that earlier releases compare with, and comes back", (_, value) => {
   const bytes = Uint8Array.from([MARK, ...encode(value)]);
-  expect(STRUCTURED.encode(value)).toEqual(bytes);
+  expect(Uint8Array.from(RECORD_CODEC.encode(value) as Uint8Array)).toEqual(bytes);
   expect(STRUCTURED.decode(bytes)).toStrictEqual(value);
   expect(RECORD_CODEC.decode(RECORD_CODEC.encode(value) as Uint8Array)).toStrictEqual(value);
 });
 
 test("a record with a long text keeps what JSON would lose", () => {
-  const record = { TEXT, sets: new Set([1n]), missing: undefined, broken: `${TEXT}\ud800` };
+  const record = { TEXT, sets: new Set([1n]), holes: [undefined], broken: `${TEXT}\ud800` };
   for (const value of [record, { ...record, broken: -0 }])
     expect(RECORD_CODEC.decode(RECORD_CODEC.encode(value) as Uint8Array)).toStrictEqual(value);
 });

@@ -1,11 +1,18 @@
 /* What the tests of `open` begin with. Everything is taken away when a test has finished. */
 import { join } from "node:path";
-import type { Volume } from "@holdfast/volume-node";
+import { makeClientKey, type Volume } from "@holdfast/volume-node";
 import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { newFolder } from "@holdfast/workplace";
 import { openWithTimes, timeOptions } from "@holdfast/workplace/times";
 import { onTestFinished } from "vitest";
-import { type Database, open, type OpenOptions } from "../src/index.ts";
+import {
+  connect,
+  type Database,
+  type Items,
+  open,
+  type OpenOptions,
+  type RemoteVolume,
+} from "../src/index.ts";
 
 /** `open` with times that outlast the stalls of a busy machine, unless the test has chosen its own. */
 export function openPatiently<T = unknown>(
@@ -42,6 +49,25 @@ export async function evictable(): Promise<{
       if (name === "evictable") await server.fence(rid, { force: true, operator: "test" });
   };
   return { db, folder, server, evict };
+}
+
+/** A client of a volume, which may write everywhere. */
+export async function clientHere(volume: Volume): Promise<RemoteVolume> {
+  const key = makeClientKey("shop");
+  const service = await volume.serveClients({
+    listen: "tls://127.0.0.1:0",
+    clients: [{ key, write: ["*"] }],
+  });
+  onTestFinished(() => service.close());
+  const client = await connect(service.address, { key });
+  onTestFinished(() => client.close());
+  return client;
+}
+
+/** Writes any text into `main`, as a command or an earlier release does. It neither records nor heeds an encoding. */
+export async function rawText(db: Database): Promise<Items<string>> {
+  // The declarations of the package leave out this method of adapters.
+  return Object(await db.dataset("main", { encoding: "text" })).unchecked();
 }
 
 /** All that an iterator gives. */

@@ -1,7 +1,7 @@
 /* Values that JSON would turn into `{}`. */
 import { runInNewContext } from "node:vm";
 import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
-import { newFolder, Program } from "@holdfast/workplace";
+import { newFolder } from "@holdfast/workplace";
 import type { SessionData } from "express-session";
 import { describe, expect, test } from "vitest";
 import { HoldfastStore } from "../src/adapters/express-session.ts";
@@ -69,50 +69,39 @@ describe.each<[string, unknown]>([
   });
 });
 
-/** What a new process prints, and its warnings about values. */
-async function outputOf(text: string): Promise<readonly string[]> {
-  const program = new Program(
-    await newFolder(),
-    `process.on("warning", ({ code, message }) => code === "value.field-lost" && console.log(message));
-    const db = await open(folder);
-    ${text}
-    await db.close();`,
-    { env: { NODE_NO_WARNINGS: "1" } },
-  );
-  const lines: string[] = [];
-  for (let line = await program.line(); line !== undefined; line = await program.line()) lines.push(line);
-  expect(await program.exit()).toBe(0);
-  return lines;
-}
+test("JSON refuses a Set, a Map or a promise inside a value, and names the field", async () => {
+  const folder = await newFolder();
+  const db = await openHere(folder, { encoding: "json" });
+  const mail = await db.queue("mail");
+  await using volume = await openPatientVolume(`${folder}/volume.hf`);
+  const view = (await volume.dataset()).as("json");
+  const own = Object.assign(new Map(), { toJSON: () => ({}) });
+  await db.put("sound", { empty: {}, text: "{}", own });
 
-test("a Set, a Map or a promise inside a value is stored as {}, with one warning that names the field", async () => {
-  const lines = await outputOf(`
-    await db.put("sound", { empty: {}, text: "{}", then: 1, own: Object.assign(new Map(), { toJSON: () => ({}) }) });
-    for (const key of ["a", "b"]) await db.put(key, { users: [{ tags: new Set([1]) }, { tags: new Set([2]) }] });
-    console.log(JSON.stringify(await db.get("b")));
-    await (await db.queue("mail")).add({ body: Promise.resolve("text") });
-    await db.put("c", { "by\\n\\u001b[2J\\u202eid": new Map([[1, 2]]) });
-    const volume = await (await import(HOLDFAST)).openVolume(folder + "/volume.hf");
-    await (await volume.dataset()).as("json").put("d", new Map([[1, 2]]));
-    await volume.close();
-    console.log(JSON.stringify(await db.get("d")));`);
+  const outcomes = await Promise.allSettled([
+    db.put("a", { users: [{ tags: new Set([1]) }] }),
+    mail.add({ body: Promise.resolve("text") }),
+    db.put("b", { "by\n\u001b[2J\u202eid": new Map([[1, 2]]) }),
+    view.put("c", new Map([[1, 2]])),
+  ]);
 
-  expect(lines).toEqual([
+  expect(outcomes.map((outcome) => outcome.status === "rejected" && outcome.reason.message)).toEqual([
     "value.users[0].tags is a Set, which JSON stores as {}: convert it to an array",
-    '{"users":[{"tags":{}},{"tags":{}}]}',
     "data.body is a Promise, which JSON stores as {}: await it first",
     String.raw`value["by\n\u001b[2J\u{202e}id"] is a Map, which JSON stores as {}: convert it with Object.fromEntries`,
     "value is a Map, which JSON stores as {}: convert it with Object.fromEntries",
-    "{}",
   ]);
+  expect([await db.count(), (await mail.counts()).waiting]).toEqual([1, 0]);
 });
 
-test("a getter that leads in a circle ends the search, and fields that are named by ids end the warnings", async () => {
-  const lines = await outputOf(`
-    let readsCount = 0;
-    const circle = { get next() { return readsCount++ === 0 ? {} : circle; } };
-    await db.put("circle", circle);
-    await db.put("a", Object.fromEntries(Array.from({ length: 50 }, (_, id) => ["user" + id, new Set()])));`);
+test("a getter that leads in a circle ends the search", async () => {
+  const db = await openHere(":memory:", { encoding: "json" });
+  let readsCount = 0;
+  const circle = {
+    get next(): object {
+      return readsCount++ === 0 ? {} : circle;
+    },
+  };
 
-  expect(lines).toHaveLength(20);
+  await expect(db.put("circle", circle)).rejects.toThrow("value.next is a cycle");
 });

@@ -43,10 +43,7 @@ export class WorkedQueue {
 
   read(keys: readonly string[], signal?: AbortSignal): Promise<readonly (string | undefined)[]> {
     const parts = this.#parts;
-    return new Items(parts.identity.name, { ...parts, line: new CallLine() }).getMany(
-      keys,
-      { signal },
-    );
+    return new Items(parts.identity.name, { ...parts, line: new CallLine() }).getMany(keys, { signal });
   }
 
   /** Opens the queue again if it exists. A destroyed queue is not recreated until a program opens it. */

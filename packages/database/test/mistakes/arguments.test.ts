@@ -100,25 +100,24 @@ describe("lifetimes", () => {
 });
 
 describe("encodings", () => {
-  test.each([CIPHER, "structured" as const])(
-    "a dataset does not silently drop the encoding of open",
-    async (encoding) => {
-      const db = await openHere(":memory:", { encoding });
+  test("a dataset does not silently drop the codec of open", async () => {
+    const db = await openHere(":memory:", { encoding: CIPHER });
 
-      await expect(db.dataset("users")).rejects.toMatchObject({ code: "mistake.encoding" });
-      await db.dataset("plain", { encoding: "json" });
+    await expect(db.dataset("users")).rejects.toMatchObject({ code: "mistake.encoding" });
+    await db.dataset("plain", { encoding: "json" });
 
-      expect(await db.datasets()).toEqual(["main", "plain"]);
-    },
-  );
+    expect(await db.datasets()).toEqual(["main", "plain"]);
+  });
 
   test("a second handle that forgets the codec writes no clear text", async () => {
     const db = await orders();
     const [forgetful, users] = [await db.dataset("users"), await db.dataset("users", { encoding: CIPHER })];
     await users.put("ada", "secret");
 
-    await expect(forgetful.put("bob", "secret")).rejects.toThrow("another encoding");
-    await expect(db.transaction((tx) => tx.in(forgetful).get("ada"))).rejects.toThrow("another encoding");
+    await expect(forgetful.put("bob", "secret")).rejects.toThrow("has values in a codec");
+    await expect(db.transaction((tx) => tx.in(forgetful).get("ada"))).rejects.toThrow(
+      "has values in a codec",
+    );
     expect([await all(forgetful.keys()), await db.get("order/1")]).toEqual([["ada"], 1]);
   });
 

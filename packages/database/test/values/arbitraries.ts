@@ -45,7 +45,9 @@ const fieldName = fc.oneof(
 );
 
 function objectOf(part: fc.Arbitrary<unknown>): fc.Arbitrary<object> {
-  return fc.array(fc.tuple(fieldName, part), { maxLength: 4 }).map(Object.fromEntries);
+  return fc
+    .array(fc.tuple(fieldName, part), { maxLength: 4 })
+    .map((fields) => Object.fromEntries(fields.filter(([, value]) => value !== undefined)));
 }
 
 /** A value that JSON holds exactly. */
@@ -73,7 +75,7 @@ const binary = fc.oneof(
   fc.bigUint64Array(),
 );
 
-/** A value that "structured" holds exactly. It may be undefined. */
+/** A value that "structured" holds exactly. It may be undefined, but none of its fields. */
 export const structuredValue: fc.Arbitrary<unknown> = fc.letrec((tie) => ({
   value: fc.oneof(
     { maxDepth: 3 },
@@ -89,3 +91,6 @@ export const structuredValue: fc.Arbitrary<unknown> = fc.letrec((tie) => ({
     fc.array(fc.tuple(tie("value"), tie("value")), { maxLength: 3 }).map((entries) => new Map(entries)),
   ),
 })).value;
+
+/** A value that a write in "structured" takes and returns exactly. */
+export const definedValue: fc.Arbitrary<unknown> = structuredValue.filter((value) => value !== undefined);

@@ -3,10 +3,9 @@ import { join } from "node:path";
 import { deserialize, serialize } from "node:v8";
 import type { Codec } from "@holdfast/item-store";
 import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
-import { clientOf, serve } from "@holdfast/volume-node/test/remote/stage";
 import { newFolder, useWorkplace } from "@holdfast/workplace";
 import { describe, expect, test } from "vitest";
-import { openHere } from "../stage.ts";
+import { clientHere, openHere, rawText } from "../stage.ts";
 
 const place = useWorkplace();
 
@@ -76,7 +75,7 @@ test.each(["json", "structured"] as const)(
   "with %s, it succeeds for JSON in any spelling",
   async (encoding) => {
     const db = await openHere(":memory:", { encoding });
-    const text = await db.dataset("main", { encoding: "text" });
+    const text = await rawText(db);
 
     for (const spelling of SPELLINGS) {
       await text.put("k", spelling);
@@ -89,12 +88,12 @@ test.each(["json", "structured"] as const)(
 test("values that only look alike, and a value that cannot be decoded, do not match", async () => {
   const db = await openHere(":memory:", { encoding: "structured" });
   const values = [
-    [0, -0, "0", 0n, null, false, [], {}, [undefined], { a: undefined }, { b: undefined }, { 0: undefined }],
+    [0, -0, "0", 0n, null, false, [], {}, [undefined], [null], { a: null }, { 0: null }],
     [new Date(0), new Date(1), /a/, /a/g, new Set([1, 2]), new Set([2, 1]), new Map([[1, 2]]), [[1, 2]]],
     [Uint8Array.of(1), Uint8Array.of(2), Int8Array.of(1), Buffer.of(1), Uint8Array.of(1).buffer],
   ].flat();
   await db.batch(values.map((value, index) => ({ key: `k${index}`, value })));
-  await (await db.dataset("main", { encoding: "text" })).put("broken", "{");
+  await (await rawText(db)).put("broken", "{");
 
   for (const [index, value] of values.entries()) {
     const matches = await Promise.all(values.map((_, at) => db.compareAndSet(`k${at}`, value, value)));
@@ -138,9 +137,9 @@ test("in views of openVolume and of a client, exactly one of many callers succee
   const folder = await newFolder();
   await openHere(folder);
   await using volume = await openPatientVolume(join(folder, "volume.hf"));
-  const [local, remote] = [await volume.dataset(), await (await clientOf([await serve(volume)])).dataset()];
+  const [local, remote] = [await volume.dataset(), await (await clientHere(volume)).dataset()];
 
-  for (const items of [local.as("json"), remote.as("json")])
+  for (const items of [local.as(), remote.as()])
     for (const spelling of SPELLINGS) {
       await local.put("k", spelling);
       const found = await items.get("k");
@@ -171,19 +170,19 @@ test("a program matches what holdfast put has stored, and --if-equals what a pro
 
 test.each([
   ["json", "1e999"],
-  ["structured", `${"[".repeat(70)}${"]".repeat(70)}`],
+  ["structured", `${"[".repeat(70)}-0${"]".repeat(70)}`],
 ] as const)("a value that %s reads but would not write matches too", async (encoding, text) => {
   const db = await openHere(":memory:", { encoding });
-  await (await db.dataset("main", { encoding: "text" })).put("key", text);
+  await (await rawText(db)).put("key", text);
   const found = await db.get("key");
 
   expect(await db.compareAndSet("key", found, 1)).toBe(true);
   await expect(db.compareAndSet("key", found, 2)).rejects.toThrow(TypeError);
 });
 
-test("a program that has not switched to structured values is told the encoding of one", async () => {
+test("a program that names json is told the encoding of a value with types", async () => {
   const db = await openHere(":memory:", { encoding: "json" });
-  await (await db.dataset("main", { encoding: "structured" })).put("key", { count: 5 });
+  await (await db.dataset("main", { encoding: "structured" })).put("key", { at: new Date(5) });
 
-  await expect(db.get("key")).rejects.toThrow('written with the encoding "structured"');
+  await expect(db.get("key")).rejects.toThrow('types that only the encoding "structured" reads');
 });

@@ -6,7 +6,7 @@ import * as fc from "fast-check";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { MARK, RECORD_CODEC, STRUCTURED } from "../../src/light.ts";
 import { all, openHere } from "../stage.ts";
-import { jsonValue, PATIENT, runs, SEED, structuredValue } from "./arbitraries.ts";
+import { definedValue, jsonValue, PATIENT, runs, SEED } from "./arbitraries.ts";
 
 /** The numbers at which MessagePack or JSON needs another byte. */
 const EDGES = [0, 10, 32, 100, 128, 256, 1000, 2 ** 15, 2 ** 16, 2 ** 31, 2 ** 32, 2 ** 53, 1e21];
@@ -21,7 +21,7 @@ const small = fc.oneof(
 /** A text of any length beside the other parts brings records to both sides of the limit. */
 const records = fc.oneof(
   fc.dictionary(fc.string({ maxLength: 2 }), small, { noNullPrototype: true }),
-  fc.record({ value: fc.oneof(jsonValue, structuredValue) }, { noNullPrototype: true }),
+  fc.record({ value: fc.oneof(jsonValue, definedValue) }, { noNullPrototype: true }),
   fc
     .tuple(small, fc.nat(40), fc.nat(600))
     .map(([part, count, length]) => ({ a: Array(count).fill(part), b: "x".repeat(length) })),
@@ -96,8 +96,6 @@ test.for<[string, object, string, PropertyDescriptor]>([
 });
 
 test("a hole in an array does not become null", () => {
-  const warn = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
-  onTestFinished(() => warn.mockRestore());
   const text = "x".repeat(500);
 
   const stored = storedOf({ text, list: Object.assign([], { 1: "b" }) });
@@ -109,7 +107,7 @@ test("a long text with umlauts has the bytes that the library writes", () => {
   const record = { text: "Grüße aus Köln. ".repeat(300) };
 
   expect(RECORD_CODEC.decode(storedOf(record))).toEqual(record);
-  expect(STRUCTURED.encode(record)).toEqual(Uint8Array.from([MARK, ...encode(record)]));
+  expect(storedOf(record)).toEqual(Uint8Array.from([MARK, ...encode(record)]));
 });
 
 test("ranges and cursors with umlauts skip no record", async () => {

@@ -153,7 +153,8 @@ export class DatasetPort {
     const read = (): MaybePromise<Value[]> =>
       readEach(keys, ([key, own]) => this.view(key, take, signal, own));
     const { live } = this;
-    if (live === undefined || keys.length <= 1) return andThen(read(), (values) => this.confirmed(values, signal));
+    if (live === undefined || keys.length <= 1)
+      return andThen(read(), (values) => this.confirmed(values, signal));
     let first: MaybePromise<Value[]> = [];
     const valid = live.tryAtOneMoment(() => (first = read()));
     if (Array.isArray(valid)) return this.confirmed(valid, signal);
@@ -161,7 +162,9 @@ export class DatasetPort {
     const fetched = valid ?? Promise.allSettled([first]);
     return fetched.then(async () => {
       const own = keys.map(([, key]) => key);
-      const rows = this.#tryRows(live, own) ?? (await readInIsolation(live, { keys: own, range: this.keys.all }, signal));
+      const rows =
+        this.#tryRows(live, own) ??
+        (await readInIsolation(live, { keys: own, range: this.keys.all }, signal));
       await this.confirmed(rows, signal);
       if (rows.some((row) => row !== undefined)) await this.settled(signal);
       return rows.map((row) => row && userValueOf(row));
@@ -199,7 +202,8 @@ export class DatasetPort {
     this.checkReadable();
     const counts = (): boolean => plan.signal?.aborted !== true && this.life?.isCertain !== false;
     const attempt = hasRange(plan) && counts() ? this.live?.tryScanLiving(plan) : undefined;
-    const passes = (entries: readonly Entry[] | undefined): boolean => entries?.length === 0 || this.valueGate?.isClosed() !== true;
+    const passes = (entries: readonly Entry[] | undefined): boolean =>
+      entries?.length === 0 || this.valueGate?.isClosed() !== true;
     if (!isWaiting(attempt)) return passes(attempt) ? attempt : undefined;
     return attempt.then((entries) => (counts() && passes(entries) ? entries : undefined));
   }
@@ -307,7 +311,11 @@ export class DatasetPort {
   /** True if a row that was just fetched needs no check of its lifetime, and its dataset is known to exist. */
   #isPlain(stored: Value): boolean {
     const { life, lifetimes } = this;
-    return life?.isCertain !== false && lifetimes.isPlain(stored) && (stored === undefined || this.valueGate?.isClosed() !== true);
+    return (
+      life?.isCertain !== false &&
+      lifetimes.isPlain(stored) &&
+      (stored === undefined || this.valueGate?.isClosed() !== true)
+    );
   }
 
   /**

@@ -316,7 +316,9 @@ export class TransactionPort {
   #found<T>(read: T, hasValue: boolean, signal: Signal): MaybePromise<T> {
     const port = this.#port;
     const settling = hasValue ? port.settled(signal) : undefined;
-    return settling === undefined ? port.confirmed(read, signal) : settling.then(() => port.confirmed(read, signal));
+    return settling === undefined
+      ? port.confirmed(read, signal)
+      : settling.then(() => port.confirmed(read, signal));
   }
 }
 

@@ -141,8 +141,7 @@ class Pass {
     // At the top level, `jsonOf` rejects undefined, a function and a symbol.
     else if (this.#path.length === 1) return;
     else if (type === "undefined") this.#lose("is undefined, which JSON stores as null");
-    else if (type === "function" || type === "symbol")
-      this.#lose(`is a ${type}, which JSON does not store`);
+    else if (type === "function" || type === "symbol") this.#lose(`is a ${type}, which JSON does not store`);
   }
 
   /** An object with `toJSON` defines its own form. That of a `Buffer` is a plain object, and that of an invalid date is null. */
@@ -151,7 +150,9 @@ class Pass {
     else if (kindOf(value) === "Date") {
       if (Number.isNaN(value.valueOf())) this.#lose("is an invalid Date, which JSON stores as null");
     } else if (this.#callsCode) {
-      const form: unknown = Reflect.apply(toJson, value, [this.#path.length === 1 ? "" : String(this.#path.at(-1))]);
+      const form: unknown = Reflect.apply(toJson, value, [
+        this.#path.length === 1 ? "" : String(this.#path.at(-1)),
+      ]);
       if (typeof form === "object" && form !== null) this.#visitObject(form);
       else if (form !== undefined) this.#visitPrimitive(form);
     } else this.hasSkippedCode = true;
@@ -162,8 +163,7 @@ class Pass {
     const kind = isThenable(value) ? "Promise" : kindOf(value);
     if (BOXES.has(kind)) this.#visitPrimitive(value.valueOf());
     else if (ArrayBuffer.isView(value) || kind === "ArrayBuffer")
-      this.#lose(`is of the type ${kind}, which JSON stores as a plain object: convert it to text`,
-      );
+      this.#lose(`is of the type ${kind}, which JSON stores as a plain object: convert it to text`);
     else {
       const hidden = "is an instance whose private state JSON does not store: give its class a method toJSON";
       const loss = LOSSES.get(kind) ?? (hasHiddenFields(value) ? hidden : undefined);

@@ -57,4 +57,7 @@ function usesPrivateFields(prototype: object | null): boolean {
  * `__lookupGetter__` costs half as much as fetching a property descriptor. Every runtime has it, but TypeScript does
  * not declare it.
  */
-export const getterOf = Reflect.get(Object.prototype, "__lookupGetter__") as (this: object, name: string) => unknown;
+export const getterOf = Reflect.get(Object.prototype, "__lookupGetter__") as (
+  this: object,
+  name: string,
+) => unknown;

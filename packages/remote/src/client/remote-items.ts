@@ -53,7 +53,8 @@ export class RemoteItems {
     checkLive(signal, "the read");
     const own = ownKeys(keys);
     const source = (this.#source ??= await this.#find(signal));
-    const ask = (part: readonly Uint8Array[]): Promise<Values> => this.#calls.ask(getValues, { source, keys: part }, { signal });
+    const ask = (part: readonly Uint8Array[]): Promise<Values> =>
+      this.#calls.ask(getValues, { source, keys: part }, { signal });
     if (this.#isSnapshot || own.length === 0) return await askValues(own, ask);
     // One answer is of one moment. Values that need several are read in a transaction.
     const { values } = own.length <= PAGE_ITEMS_MAX ? await ask(own) : { values: [] };

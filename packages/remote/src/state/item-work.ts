@@ -1,5 +1,11 @@
 /* Code that is shared by calls inside and outside of transactions. */
-import { type Dataset, type LifetimeOptions, portOf, type Snapshot, type VolumeChange } from "@holdfast/item-store/internal";
+import {
+  type Dataset,
+  type LifetimeOptions,
+  portOf,
+  type Snapshot,
+  type VolumeChange,
+} from "@holdfast/item-store/internal";
 import { PAGE_BYTES } from "../limits.ts";
 import { checkWrites, type SentLifetime, type Values, type Write } from "../messages/item-messages.ts";
 import type { ServedClient } from "./served-client.ts";
@@ -33,7 +39,8 @@ export async function readAtOneMoment(
 ): Promise<Values> {
   if (!("transaction" in items) || portOf(items).live === undefined)
     return await readValues(keys, (group) => items.getMany(group, { signal }));
-  const values = keys.length <= GROUP_KEYS_MAX ? await items.getMany(keys, { signal }) : items.tryGetMany(keys);
+  const values =
+    keys.length <= GROUP_KEYS_MAX ? await items.getMany(keys, { signal }) : items.tryGetMany(keys);
   if (values !== undefined) return await readValues(keys, async (group) => values.splice(0, group.length));
   return await items.transaction((part) => readValues(keys, (group) => part.getMany(group)), { signal });
 }

@@ -91,11 +91,15 @@ export class VolumeChecks implements Surroundings {
     this.#encodings = new ViewEncodings(location);
   }
 
-  async dataset<Handle extends RecordedDataset>(dataset: Handle, { independent, signal }: DatasetOptions = {}): Promise<Handle> {
+  async dataset<Handle extends RecordedDataset>(
+    dataset: Handle,
+    { independent, signal }: DatasetOptions = {},
+  ): Promise<Handle> {
     const { name, user } = await dataset.info({ signal });
     const record = new EncodingRecord(name, user);
     // The cast is safe: the codec checks the encoding.
-    const codecOf = (named: unknown): ViewCodec => this.#encodings.codecOf(dataset, record, named as ValueEncoding<unknown>);
+    const codecOf = (named: unknown): ViewCodec =>
+      this.#encodings.codecOf(dataset, record, named as ValueEncoding<unknown>);
     const checks = new CallChecks(this, { of: "dataset", independent });
     const plain = (call: string, options: unknown): void => checks.plain(call, options);
     replace(
@@ -115,7 +119,10 @@ export class VolumeChecks implements Surroundings {
     });
     replace(dataset, "as", (as) => (named) => {
       const codec = codecOf(named);
-      return this.#view(Object(as(codec)), new CallChecks(this, { of: "dataset", independent, inEncoding: (call) => codec.mistakeIn(call) }));
+      return this.#view(
+        Object(as(codec)),
+        new CallChecks(this, { of: "dataset", independent, inEncoding: (call) => codec.mistakeIn(call) }),
+      );
     });
     replace(dataset, "at", (at) => (...given) => {
       const snapshot = this.#withArguments(Object(at(...given)), RANGE_READS);
@@ -176,8 +183,20 @@ export class VolumeChecks implements Surroundings {
 
   #view(view: object, checks: CallChecks): object {
     this.#ofViews.set(view, checks);
-    for (const call of ["put", "batch", "compareAndSet"]) replace(view, call, (write) => (...given) => this.#encodings.behind(write(...given)));
-    replace(view, "transaction", (transaction) => (run, options) => transaction(typeof run === "function" ? (part: object) => run(this.part(part, view)) : run, options));
+    for (const call of ["put", "batch", "compareAndSet"])
+      replace(
+        view,
+        call,
+        (write) =>
+          (...given) =>
+            this.#encodings.behind(write(...given)),
+      );
+    replace(
+      view,
+      "transaction",
+      (transaction) => (run, options) =>
+        transaction(typeof run === "function" ? (part: object) => run(this.part(part, view)) : run, options),
+    );
     return checkCalls(view, OF_VIEW, (call, options) => checks.plain(call, options));
   }
 

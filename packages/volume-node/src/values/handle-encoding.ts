@@ -1,6 +1,18 @@
 /* The codec of one handle: the encoding that it names, or the one that its dataset has recorded. */
-import { copyBytes, pathOperand, type SignalOptions, suggestedCommand, withoutSecrets } from "@holdfast/environment/internal";
-import { type Bytes, type Codec, type Mistake, mistakeInCounting, refusalOf } from "@holdfast/item-store/internal";
+import {
+  copyBytes,
+  pathOperand,
+  type SignalOptions,
+  suggestedCommand,
+  withoutSecrets,
+} from "@holdfast/environment/internal";
+import {
+  type Bytes,
+  type Codec,
+  type Mistake,
+  mistakeInCounting,
+  refusalOf,
+} from "@holdfast/item-store/internal";
 import { VALUES_PROPERTY } from "../recorded-encoding.ts";
 import type { EncodingRecord, Family, RecordedDataset } from "./encoding-record.ts";
 import { encodingOf, type ValueEncoding } from "./encodings.ts";
@@ -63,15 +75,21 @@ export class HandleEncoding<T> implements Codec<T> {
 
   decode(bytes: Uint8Array): T {
     if (this.#recorded !== this.record.family) this.#choose();
-    if (this.#mismatch !== undefined && this.#named !== "bytes") throw refusalOf(this.#mismatch, "the handle");
+    if (this.#mismatch !== undefined && this.#named !== "bytes")
+      throw refusalOf(this.#mismatch, "the handle");
     return this.#codec.decode(this.#codec.isBorrowing === true ? bytes : copyBytes(bytes));
   }
 
   /** The mistake of making a call that does not encode a value. A read is refused also if it would find none. */
   mistakeIn(call: string): Mistake | undefined {
     if (call === "increment")
-      return (this.#counting ??= { mistake: mistakeInCounting(this.#named ?? "structured") }).mistake ?? this.#mismatch;
-    return this.#mismatch !== undefined && this.#named !== "bytes" && READS.has(call) ? this.#mismatch : undefined;
+      return (
+        (this.#counting ??= { mistake: mistakeInCounting(this.#named ?? "structured") }).mistake ??
+        this.#mismatch
+      );
+    return this.#mismatch !== undefined && this.#named !== "bytes" && READS.has(call)
+      ? this.#mismatch
+      : undefined;
   }
 
   /** Records the encoding of the values that wait for their commit. @throws TypeError if another handle has recorded another one. */
@@ -91,12 +109,23 @@ export class HandleEncoding<T> implements Codec<T> {
     this.#recorded = recorded;
     this.#codec = encodingOf(encoding);
     this.#family = typeof encoding !== "string" ? "codec" : encoding === "structured" ? "json" : encoding;
-    this.#mismatch = recorded === undefined || recorded === this.#family ? undefined : this.#mismatchOf(recorded, this.#family);
+    this.#mismatch =
+      recorded === undefined || recorded === this.#family
+        ? undefined
+        : this.#mismatchOf(recorded, this.#family);
   }
 
   #mismatchOf(recorded: Family, own: Family): Mistake {
     const [{ dataset }, location] = [this.record, pathOperand(withoutSecrets(this.#location))];
-    const change = suggestedCommand(["holdfast", "dataset", "set", location, dataset, "--property", `${VALUES_PROPERTY}=${own}`]);
+    const change = suggestedCommand([
+      "holdfast",
+      "dataset",
+      "set",
+      location,
+      dataset,
+      "--property",
+      `${VALUES_PROPERTY}=${own}`,
+    ]);
     return {
       code: "mistake.encoding",
       text: `uses ${NAMES[own]}, but the dataset "${dataset}" has values in ${NAMES[recorded]}: open it with that encoding. If its values fit both, change its record: ${change}`,

@@ -7,7 +7,15 @@
 import { Buffer } from "node:buffer";
 import { types } from "node:util";
 import { described } from "@holdfast/environment/internal";
-import { checkAwaited, hasHiddenFields, isPlain, isThenable, kindOf, placeOf, ValueTooLongError } from "@holdfast/item-store/internal";
+import {
+  checkAwaited,
+  hasHiddenFields,
+  isPlain,
+  isThenable,
+  kindOf,
+  placeOf,
+  ValueTooLongError,
+} from "@holdfast/item-store/internal";
 import { LONG_VALUE_BYTES_MAX } from "@holdfast/segment/internal";
 import { encode, ExtData } from "@msgpack/msgpack";
 import { Type, VIEWS } from "./extensions.ts";
@@ -107,7 +115,8 @@ export class Packing {
     if (builtIn !== undefined) return builtIn;
     if (isThenable(value)) checkAwaited(placeOf(this.#path), value);
     if (kind !== "Object") throw this.#refusal(`of the type ${described(kind)}`);
-    if (!isLiteral && hasHiddenFields(value)) throw this.#refusal("an instance with a private state", TO_JSON);
+    if (!isLiteral && hasHiddenFields(value))
+      throw this.#refusal("an instance with a private state", TO_JSON);
     return this.#fields(Object.entries(value));
   }
 
@@ -184,7 +193,9 @@ export class Packing {
   }
 
   #refusal(what: string, advice: string = ""): TypeError {
-    return new TypeError(`${placeOf(this.#path)} is ${what}, which the encoding "structured" cannot hold${advice}`);
+    return new TypeError(
+      `${placeOf(this.#path)} is ${what}, which the encoding "structured" cannot hold${advice}`,
+    );
   }
 }
 

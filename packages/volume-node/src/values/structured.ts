@@ -29,8 +29,7 @@ export const STRUCTURED: Codec<unknown> = {
 
 /** The form with types of what `packing` has made. */
 export function packedBytes(packable: unknown, { leastBytes, isMostlyLongText }: Packing): Uint8Array {
-  if (packable === UNDEFINED)
-    throw new TypeError("value must not be undefined: delete the key instead");
+  if (packable === UNDEFINED) throw new TypeError("value must not be undefined: delete the key instead");
   if (isMostlyLongText) return packLongTexts(MARK, packable);
   // The encoded value must begin with the byte `MARK`. To avoid a copy, it is encoded as an array with one element,
   // whose header byte is then overwritten. A buffer of the full size saves the copies of a growing one.

@@ -2,7 +2,16 @@
 import { kindOf } from "@holdfast/item-store/internal";
 
 /** The built-in classes whose prototypes stand directly below `Object.prototype`, and which the encoding stores or refuses by itself. */
-const BUILT_IN: ReadonlySet<string> = new Set(["Array", "ArrayBuffer", "Date", "Error", "Map", "Promise", "RegExp", "Set"]);
+const BUILT_IN: ReadonlySet<string> = new Set([
+  "Array",
+  "ArrayBuffer",
+  "Date",
+  "Error",
+  "Map",
+  "Promise",
+  "RegExp",
+  "Set",
+]);
 
 /** The method, unless it is that of a built-in prototype, or a program has added it to one. It works across realms. */
 export function ownToJsonOf(value: object): ((key: string) => unknown) | undefined {

@@ -1,0 +1,139 @@
+/* A value is read back as the manual's table says, on each of its ways, or its write is refused with the path. */
+import { deepStrictEqual } from "node:assert";
+import { join } from "node:path";
+import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
+import { newFolder, useWorkplace } from "@holdfast/workplace";
+import * as fc from "fast-check";
+import { expect, test } from "vitest";
+import { all, clientHere, openHere } from "../stage.ts";
+import { definedValue, PATIENT, runs, SEED } from "./arbitraries.ts";
+
+const place = useWorkplace();
+
+/** What is written, and what comes back or where it is refused. */
+interface Case {
+  readonly given: unknown;
+  readonly expected?: unknown;
+  readonly refusedAt?: string;
+}
+
+class User {
+  readonly password = "secret";
+  readonly #shown: unknown;
+  constructor(shown: unknown) {
+    this.#shown = shown;
+  }
+  toJSON(): unknown {
+    return this.#shown;
+  }
+}
+
+class Box {
+  readonly content: unknown;
+  constructor(content: unknown) {
+    this.content = content;
+  }
+}
+
+class Amount {
+  readonly #cents = 5;
+  cents(): number {
+    return this.#cents;
+  }
+}
+
+const cycle: Record<string, unknown> = {};
+cycle["self"] = cycle;
+
+const leaf: fc.Arbitrary<Case> = fc.oneof(
+  { weight: 6, arbitrary: definedValue.map((value) => ({ given: value, expected: value })) },
+  fc.constant({ given: new URL("https://example.org/a"), expected: "https://example.org/a" }),
+  fc.constantFrom<Case>(
+    ...[() => 1, Symbol("a"), Promise.resolve(1), new Date(Number.NaN), new Amount(), new WeakMap()].map(
+      (given) => ({ given, refusedAt: "" }),
+    ),
+    { given: cycle, refusedAt: ".self" },
+  ),
+);
+
+/** Each puts a value into another: as it is given, as it comes back, and the step of the path. */
+const WRAPS: readonly (readonly [(given: unknown) => unknown, (stored: unknown) => unknown, string])[] = [
+  [(part) => [1, part], (part) => [1, part], "[1]"],
+  [(part) => ({ part, none: undefined }), (part) => ({ part }), ".part"],
+  [(part) => new Box(part), (content) => ({ content }), ".content"],
+  [(part) => new User({ part }), (part) => ({ part }), ".part"],
+  [(part) => new Set([part]), (part) => new Set([part]), "[0]"],
+  [(part) => new Map([[1n, part]]), (part) => new Map([[1n, part]]), "[0][1]"],
+];
+
+const cases: fc.Arbitrary<Case> = fc
+  .tuple(leaf, fc.array(fc.constantFrom(...WRAPS), { maxLength: 3 }))
+  .map(([inner, wraps]) =>
+    wraps.reduce<Case>(
+      ({ given, expected, refusedAt }, [give, store, step]) =>
+        refusedAt === undefined
+          ? { given: give(given), expected: store(expected) }
+          : { given: give(given), refusedAt: step + refusedAt },
+      inner,
+    ),
+  );
+
+test(`a value comes back as it was stored, or is refused with its path (seed ${SEED})`, PATIENT, async () => {
+  const folder = await newFolder();
+  const db = await openHere(folder);
+  const records = await db.collection<unknown>("records");
+  await using volume = await openPatientVolume(join(folder, "volume.hf"));
+  const client = await clientHere(volume);
+  const [view, clientView] = [(await volume.dataset()).as(), (await client.dataset()).as()];
+  const clientRecords = await client.collection<unknown>("records");
+  const watchers = [db.watch(), records.watch()];
+  for (const watcher of watchers) await watcher.ready;
+  const writers = [
+    [db, records],
+    [view, clientRecords],
+    [clientView, records],
+    [
+      { put: (key: string, value: unknown) => db.transaction((tx) => tx.put(key, value)) },
+      { put: (key: string, value: unknown) => db.transaction((tx) => tx.in(records).put(key, value)) },
+    ],
+  ];
+  const stored: { key: string; value: unknown }[] = [];
+  let refusedCount = 0;
+
+  const property = fc.asyncProperty(cases, fc.constantFrom(...writers), async (one, pair) => {
+    const [key, value] = [String(stored.length).padStart(6, "0"), { field: one.expected }];
+    const writes = pair.map((writer) => writer.put(key, { field: one.given }));
+    if (one.refusedAt !== undefined) {
+      refusedCount += 1;
+      await Promise.all(writes.map((write) => expect(write).rejects.toThrow(`value.field${one.refusedAt} `)));
+      return;
+    }
+    await Promise.all(writes);
+    stored.push({ key, value });
+    for (const reader of [db, records, view, clientView, clientRecords])
+      deepStrictEqual(await reader.get(key), value);
+    deepStrictEqual(await db.transaction((tx) => Promise.all([tx.get(key), tx.in(records).get(key)])), [
+      value,
+      value,
+    ]);
+    for (const watcher of watchers) deepStrictEqual((await watcher.next()).value?.value, value);
+  });
+  await fc.assert(property, runs(120));
+
+  expect(Math.min(refusedCount, stored.length)).toBeGreaterThan(0);
+  const [restored, imported] = [await newFolder(), await newFolder()];
+  await place.succeed(["backup", folder, `${folder}.backup`]);
+  await place.succeed(["restore", `${folder}.backup`, `${restored}/`]);
+  await place.succeed(["init", imported]);
+  for (const which of [[], ["--collection", "records"]]) {
+    const { stdout } = await place.run(["export", folder, ...which]);
+    expect(await place.run(["import", imported, "-", ...which], { input: stdout })).toMatchObject({
+      code: 0,
+    });
+  }
+  for (const location of [restored, imported]) {
+    const copy = await openHere(location);
+    for (const items of [copy, await copy.collection<unknown>("records")])
+      deepStrictEqual(await all(items.scan()), stored);
+  }
+});
