@@ -169,6 +169,8 @@ interface ReportedName {
 declare function wireDuration(ms: number): number;
 declare const RELAYED_CLAIMS_MAX = 256;
 declare const WRITE_SEQ_COUNTER_BITS = 40n;
+declare function flushDrive(descriptor: number): void;
+declare function prepareDriveFlush(): void;
 declare function isSameFile(first: FileIdentity, second: FileIdentity): boolean;
 declare function syncFile(file: {
     readonly fd: number;
@@ -577,6 +579,7 @@ export { equalBytes as "@holdfast/wire-format/stable equalBytes" };
 export { fencedError as "@holdfast/environment/stable fencedError" };
 export { firstCause as "@holdfast/environment/stable firstCause" };
 export { flag as "@holdfast/wire-format/stable flag" };
+export { flushDrive as "@holdfast/host/stable flushDrive" };
 export { frameBytesAt as "@holdfast/wire-format/stable frameBytesAt" };
 export { frameIdAt as "@holdfast/wire-format/stable frameIdAt" };
 export { frameSpace as "@holdfast/wire-format/stable frameSpace" };
@@ -621,6 +624,7 @@ export { outOfRange as "@holdfast/environment/stable outOfRange" };
 export { parseProcessStat as "@holdfast/host/stable parseProcessStat" };
 export { partitionPoint as "@holdfast/environment/stable partitionPoint" };
 export { pathOperand as "@holdfast/environment/stable pathOperand" };
+export { prepareDriveFlush as "@holdfast/host/stable prepareDriveFlush" };
 export { previousKey as "@holdfast/wire-format/stable previousKey" };
 export { quoteForShell as "@holdfast/environment/stable quoteForShell" };
 export { rangesOverlap as "@holdfast/wire-format/stable rangesOverlap" };
