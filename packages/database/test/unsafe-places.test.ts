@@ -80,7 +80,7 @@ describe.skipIf(process.platform !== "linux")("Bun on macOS", () => {
 
   /** Runs a put on the real Bun. A library in place of the system's notes each call, and returns `result`. */
   async function putOnBun(result: number, skip: TestContext["skip"]) {
-    for (const tool of ["bun", "cc"])
+    for (const tool of ["bun", "gcc"])
       skip(spawnSync(tool, ["--version"]).status !== 0, `${tool} is not on the PATH`);
     const folder = await newFolder();
     const source = `#include <stdio.h>
@@ -90,7 +90,7 @@ describe.skipIf(process.platform !== "linux")("Bun on macOS", () => {
         fclose(calls);
         return ${result};
       }`;
-    execFileSync("cc", ["-shared", "-fPIC", "-xc", "-o", `${folder}.so`, "-"], { input: source });
+    execFileSync("gcc", ["-shared", "-fPIC", "-xc", "-o", `${folder}.so`, "-"], { input: source });
     const before = `${AS_MAC}
       const { getBuiltinModule } = process, { dlopen } = getBuiltinModule("bun:ffi");
       const standIn = { dlopen: (path, symbols) => dlopen(path === "/usr/lib/libSystem.B.dylib" ? "${folder}.so" : path, symbols) };

@@ -15,7 +15,7 @@ const REVERSED = {
   decode: (bytes: Uint8Array): unknown => Buffer.from(bytes.toReversed()).toString(),
 };
 
-async function written(encoding: OpenOptions<unknown>["encoding"], value: unknown): Promise<string> {
+async function written(encoding: OpenOptions["encoding"], value: unknown): Promise<string> {
   const folder = await newFolder();
   const db = await openHere(folder, { encoding });
   await db.put("version", value);

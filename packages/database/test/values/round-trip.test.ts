@@ -103,12 +103,17 @@ test(`a value comes back as it was stored, or is refused with its path (seed ${S
   const property = fc.asyncProperty(cases, fc.constantFrom(...writers), async (one, pair) => {
     const [key, value] = [String(stored.length).padStart(6, "0"), { field: one.expected }];
     const writes = pair.map((writer) => writer.put(key, { field: one.given }));
-    if (one.refusedAt !== undefined) {
-      refusedCount += 1;
-      await Promise.all(writes.map((write) => expect(write).rejects.toThrow(`value.field${one.refusedAt} `)));
-      return;
-    }
-    await Promise.all(writes);
+    const places = await Promise.all(
+      writes.map((write) =>
+        write.then(
+          () => undefined,
+          ({ message }: Error) => message.split(" ")[0],
+        ),
+      ),
+    );
+    const expected = one.refusedAt === undefined ? undefined : `value.field${one.refusedAt}`;
+    expect(places).toEqual([expected, expected]);
+    if (expected !== undefined) return void (refusedCount += 1);
     stored.push({ key, value });
     for (const reader of [db, records, view, clientView, clientRecords])
       deepStrictEqual(await reader.get(key), value);

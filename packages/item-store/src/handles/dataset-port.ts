@@ -159,7 +159,7 @@ export class DatasetPort {
     const valid = live.tryAtOneMoment(() => (first = read()));
     if (Array.isArray(valid)) return this.confirmed(valid, signal);
     // Reads that have waited are of several moments, but have brought their rows into memory. Errors count only under a valid lease.
-    const fetched = valid ?? Promise.allSettled([first]);
+    const fetched = valid ?? Promise.allSettled([Promise.resolve(first)]);
     return fetched.then(async () => {
       const own = keys.map(([, key]) => key);
       const rows =

@@ -48,8 +48,6 @@ export async function readInIsolation(
   { keys, range }: { readonly keys: readonly Key[]; readonly range: KeyRange },
   signal: AbortSignal | undefined,
 ): Promise<(Uint8Array | undefined)[]> {
-  const reading = (some: readonly Key[]) => async (transaction: TrustingTransaction) =>
-    (await readEach(some, (key) => transaction.getLiving(key))).map((row) => row && copyBytes(row));
   if (keys.length <= TRANSACTION_READS_MAX) return await store.trustingTransaction(reading(keys), signal);
   const moment = await store.takeMoment(range, signal);
   try {
@@ -60,4 +58,11 @@ export async function readInIsolation(
   } finally {
     moment.release();
   }
+}
+
+function reading(
+  keys: readonly Key[],
+): (transaction: TrustingTransaction) => Promise<(Uint8Array | undefined)[]> {
+  return async (transaction) =>
+    (await readEach(keys, (key) => transaction.getLiving(key))).map((row) => row && copyBytes(row));
 }
