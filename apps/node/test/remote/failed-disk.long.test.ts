@@ -90,7 +90,7 @@ describe.runIf(hasTools)("a disk that fails", () => {
     );
     const client = await connect(String(await program.line()), { key, connectTimeoutMs: 4000 });
     onTestFinished(() => client.close());
-    const items = (await client.dataset()).as("text");
+    const items = (await client.dataset()).as("json");
     await items.put("first", "kept");
 
     await disk.break("ENOSPC");
