@@ -18,12 +18,9 @@ function after(...first: readonly unknown[]): Row {
   return (options) => [...first, options];
 }
 
-/** Options of which some are required. A bare signal has no place then. */
+/** Options of which some are required. A bare signal replaces them all. */
 function beside(required: object, ...first: readonly unknown[]): Row {
-  return (options) => [
-    ...first,
-    { ...required, ...(options instanceof AbortSignal ? { signal: options } : options) },
-  ];
+  return (options) => [...first, options instanceof AbortSignal ? options : { ...required, ...options }];
 }
 
 function rows(names: string, row: Row): Rows {
@@ -171,7 +168,7 @@ async function faultsOf(
       ...(FINAL.test(method) ? ["comment"] : []),
     ];
     const trials: readonly (readonly [string, object, string])[] = [
-      ["a bare signal", signal, "CancelledError"],
+      ["a bare signal", signal, "not an AbortSignal"],
       ["{ signal }", { signal }, "CancelledError"],
       ...unknown.map((name) => [name, { [name]: true }, `has no "${name}"`] as const),
     ];
@@ -186,7 +183,7 @@ async function faultsOf(
 describe.each([
   ["a member", () => volume],
   ["a client", () => client],
-])("each call of %s takes both forms of a signal, and refuses what it would ignore", (_, opened) => {
+])("each call of %s takes a signal in its options, and refuses what it would ignore", (_, opened) => {
   test.each<[string, () => Promise<object>, Rows]>([
     ["the volume", async () => opened(), VOLUME],
     ["a dataset", () => opened().dataset(), ITEMS],
@@ -257,13 +254,15 @@ test("so does each function of the package that waits, and the others refuse too
   ];
   const functions = Object.keys(holdfast).filter((name) => /^[a-z]/.test(name));
 
-  expect(functions.filter((name) => !(name in waiting || name in immediate))).toEqual(withoutOptions);
+  expect(functions.filter((name) => !(name in waiting || name in immediate)).toSorted()).toEqual(
+    withoutOptions,
+  );
   expect(await faultsOf(holdfast, waiting, Object.keys(waiting))).toEqual([]);
   for (const [name, row] of Object.entries(immediate))
     expect(`${name}: ${await outcomeOf(holdfast, name, row({ onlyIf: true }))}`).toContain('has no "onlyIf"');
 });
 
-test("close refuses an unknown option before it closes, and takes a bare signal", async () => {
+test("close refuses an unknown option before it closes, and takes a signal", async () => {
   const [, member] = await filled("closed.hf");
   const remote = await clientOf([await serve(volume)]);
 
@@ -296,7 +295,7 @@ test("a change with a condition, or with a value and the type of a deletion, is 
   expect(await local.as("text").get("key")).toBe("value");
 });
 
-test("reverse, readOnly and force do what their other spellings do", async () => {
+test("reverse, readOnly and force take effect on every way", async () => {
   const items = await volume.createDataset("spelled", { properties: { readOnly: true } });
   expect((await items.info()).isReadOnly).toBe(true);
   await items.setProperties({ readOnly: false });
