@@ -6,7 +6,7 @@ import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { errorOf, type Result, useWorkplace } from "@holdfast/workplace";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { itemText, valueOnTerminal } from "../src/cli/output/item-text.ts";
-import { structuredText } from "../src/cli/output/structured-text.ts";
+import { JSON_READER } from "../src/cli/output/structured-text.ts";
 import type { Dataset, Volume } from "../src/index.ts";
 import { runHere } from "./run-here.ts";
 
@@ -142,10 +142,10 @@ test("scan and diff do not print binary keys and values as unmarked base64", asy
 test("a terminal does not obey what an item holds", () => {
   const value = Buffer.from("a\tb\n\u001B[2J");
 
-  expect(itemText({ key: Buffer.from("k"), value }, "utf8", structuredText, true)).toBe(
+  expect(itemText({ key: Buffer.from("k"), value }, "utf8", JSON_READER, true)).toBe(
     "k\ta\\u{9}b\\u{a}\\u{1b}[2J",
   );
-  expect(valueOnTerminal(value, structuredText)).toBe("a\tb\n\\u{1b}[2J\n");
+  expect(valueOnTerminal(value, JSON_READER)).toBe("a\tb\n\\u{1b}[2J\n");
 });
 
 test("too long a value is not reported with a wrong size", async () => {

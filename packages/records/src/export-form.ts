@@ -3,6 +3,12 @@
 /** The field that has the indexes and migrations of a collection. No other source has a field of this name. */
 export const DESCRIPTION_FIELD = "holdfast:collection";
 
+/** The field that has the types of a value by their paths. */
+export const TYPES_FIELD = "holdfast:types";
+
+/** The field that has the encoding which the exported dataset has recorded, unless that is the default. */
+export const ENCODING_FIELD = "holdfast:values";
+
 /**
  * A dummy item in an export without records, so that a line exists to carry the next id, and a collection's indexes and
  * migrations. An importer that does not know it sees an item that expired long ago.

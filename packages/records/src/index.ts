@@ -13,6 +13,7 @@ export { recordsOf } from "./source-records.ts";
 export { Tallies } from "./tallies.ts";
 export {
   descriptionIn,
+  encodingIn,
   type ImportedChange,
   isExportedItem,
   isPlaceholder,

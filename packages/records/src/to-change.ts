@@ -5,9 +5,10 @@ import { mistakeInLifetime } from "@holdfast/item-store/internal";
 import { checkItem } from "@holdfast/remote/internal";
 import { isEncoded, UsageError } from "@holdfast/text";
 import type { ColumnTypes, Typed } from "./column-types.ts";
-import { DESCRIPTION_FIELD, PLACEHOLDER } from "./export-form.ts";
+import { DESCRIPTION_FIELD, ENCODING_FIELD, PLACEHOLDER, TYPES_FIELD } from "./export-form.ts";
 import { fieldsOf, type JsonField, textOfString, withoutSpace } from "./json-text.ts";
 import type { KeyRule, SourceRecord } from "./source-record.ts";
+import { fromTypedJson } from "./typed-json.ts";
 
 const EXPORTED_FIELDS: ReadonlySet<string> = new Set([
   "key",
@@ -15,6 +16,8 @@ const EXPORTED_FIELDS: ReadonlySet<string> = new Set([
   "encoding",
   "expiresAtMs",
   "nextId",
+  TYPES_FIELD,
+  ENCODING_FIELD,
   "readable",
   DESCRIPTION_FIELD,
 ]);
@@ -38,7 +41,7 @@ export interface ImportedChange {
   readonly nextId?: bigint;
   /** The value was a string or a cell: it is stored as a JSON string, or as its bare text. */
   readonly stringForm?: "quoted" | "bare";
-  /** The value to store in place of the JSON, which cannot hold its dates and bigints. */
+  /** The value to store in place of the JSON, which cannot hold its types. The caller checks its length, once it is encoded. */
   readonly exact?: unknown;
 }
 
@@ -67,7 +70,7 @@ export function toChange(
   const [found, { keyPrefix }] = [changeOf(record, index, rule), rule];
   const change = keyPrefix === undefined ? found : { ...found, key: Buffer.concat([keyPrefix, found.key]) };
   try {
-    checkItem(change.key, change.value, valueBytesMax);
+    checkItem(change.key, change.exact === undefined ? change.value : undefined, valueBytesMax);
   } catch (error) {
     if (!(error instanceof HoldfastError)) throw error;
     const { name, text } = record;
@@ -86,6 +89,14 @@ export function isExportedItem({ row, name, problem }: SourceRecord, { type }: K
 export function descriptionIn(record: SourceRecord): string | undefined {
   if (!record.text.includes(DESCRIPTION_FIELD)) return undefined;
   return textOfField(fieldsIn(record), DESCRIPTION_FIELD, record.where);
+}
+
+/** The encoding of the exported dataset in such a record. @throws {@link UsageError} */
+export function encodingIn(record: SourceRecord): string | undefined {
+  if (!record.text.includes(ENCODING_FIELD)) return undefined;
+  const json = textOfField(fieldsIn(record), ENCODING_FIELD, record.where);
+  if (json === undefined || /^"(?:json|text|bytes|codec)"$/.test(json)) return json && textOfString(json);
+  throw new UsageError(`${record.where}: its "${ENCODING_FIELD}" is not "json", "text", "bytes" or "codec"`);
 }
 
 /** True for the line that stands for no record in an export without records. */
@@ -148,7 +159,7 @@ function fieldsIn({ fields, text }: SourceRecord): readonly JsonField[] {
 function exportedChange(record: SourceRecord): ImportedChange {
   const { where } = record;
   const fields = fieldsIn(record);
-  const [key, value, encoding, end, nextId] = [...EXPORTED_FIELDS].map((name) =>
+  const [key, value, encoding, end, nextId, types] = [...EXPORTED_FIELDS].map((name) =>
     textOfField(fields, name, where),
   );
   if (key?.startsWith('"') === false && value !== undefined)
@@ -168,11 +179,32 @@ function exportedChange(record: SourceRecord): ImportedChange {
       (name === "readable" && encoding === undefined),
   );
   const rest = { ...(other && { leftOut: other.name }), ...lifetimeOf(end, where), ...ids };
-  if (encoding === undefined) return { key: encoded(key, where), ...storedValue(value, where), ...rest };
+  if (encoding === undefined) {
+    const stored = storedValue(value, where);
+    const exact = types === undefined ? undefined : { exact: restored(stored.value, { types, where }) };
+    return { key: encoded(key, where), ...stored, ...exact, ...rest };
+  }
+  if (types !== undefined)
+    throw new UsageError(`${where} has both "encoding" and "${TYPES_FIELD}": keep only one`);
   const [keyText, valueText] = [textOfString(key), value.startsWith('"') ? textOfString(value) : "?"];
   if (encoding !== '"base64"' || !isEncoded(keyText, "base64") || !isEncoded(valueText, "base64"))
     throw new UsageError(`${where}: its "encoding" is not "base64", or its key or value is not valid base64`);
   return { key: Buffer.from(keyText, "base64"), value: Buffer.from(valueText, "base64"), ...rest };
+}
+
+function restored(
+  json: Buffer,
+  { types, where }: { readonly types: string; readonly where: string },
+): unknown {
+  try {
+    const value = fromTypedJson(json.toString(), types);
+    if (value === undefined) throw new UsageError("its value is undefined, which no item can hold");
+    return value;
+  } catch (error) {
+    throw error instanceof UsageError
+      ? new UsageError(`${where}: ${error.message}`, { cause: error })
+      : error;
+  }
 }
 
 function idsOf(json = ""): Pick<ImportedChange, "nextId"> | undefined {

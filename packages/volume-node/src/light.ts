@@ -95,6 +95,7 @@ export {
   problemOfItem,
   type RecordedEncoding,
   recordedEncodingOf,
+  shownEncodingOf,
   VALUES_PROPERTY,
 } from "./recorded-encoding.ts";
 export { restingPorts } from "./resting-ports.ts";

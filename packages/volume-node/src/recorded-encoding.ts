@@ -1,19 +1,25 @@
 /* A dataset records the encoding in which programs use it, so that commands write nothing there that the programs cannot read. */
 import { isUtf8 } from "node:buffer";
-import { parseJson } from "@holdfast/item-store/internal";
+import { parseJson, VALUES_PROPERTY } from "@holdfast/item-store/internal";
 
 /** The user property that binds commands. Any value but those of {@link RecordedEncoding} turns the check off. */
 export const ENCODING_PROPERTY = "holdfast:encoding";
 
 // The user property that binds the handles of programs. `values/encoding-record.ts` has its rules.
-export { VALUES_PROPERTY } from "@holdfast/item-store/internal";
+export { VALUES_PROPERTY };
 
 /** The encodings that refuse some bytes. "structured" counts as "json", because it reads JSON too. */
 export type RecordedEncoding = "json" | "text";
 
-/** The encoding in a dataset's user properties, if any. */
+/** The encoding in which commands show the values of a dataset with these user properties. The record of the handles counts first. */
+export function shownEncodingOf(user: Readonly<Record<string, string>>): string | undefined {
+  return user[VALUES_PROPERTY] ?? user[ENCODING_PROPERTY];
+}
+
+/** The encoding against which commands check what they write, if any. */
 export function recordedEncodingOf(user: Readonly<Record<string, string>>): RecordedEncoding | undefined {
-  const encoding = user[ENCODING_PROPERTY];
+  const [encoding, forCommands = "json"] = [shownEncodingOf(user), user[ENCODING_PROPERTY]];
+  if (forCommands !== "json" && forCommands !== "text") return undefined;
   return encoding === "json" || encoding === "text" ? encoding : undefined;
 }
 

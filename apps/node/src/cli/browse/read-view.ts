@@ -5,7 +5,7 @@ import { HttpRefusal, queueQueryOf, type QueueView, viewQueue } from "@holdfast/
 import { type DatasetInfo, isCollection } from "@holdfast/item-store/internal";
 import { QUEUES_DATASET } from "@holdfast/job-queue/internal";
 import type { Volume } from "@holdfast/volume-node";
-import { ENCODING_PROPERTY, readsOfDataset } from "@holdfast/volume-node/light";
+import { readsOfDataset, shownEncodingOf } from "@holdfast/volume-node/light";
 import { readJson, readRecords } from "./read-records.ts";
 import { typedBytes, typedPrefix } from "./stored-text.ts";
 import { ALONE, IN_LIST, shownBeginning, shownBytes } from "./values.ts";
@@ -84,7 +84,7 @@ async function readSources(volume: Volume, signal: AbortSignal): Promise<Source[
     ...datasets
       .filter(({ name }) => !(hasBareParent && name === QUEUES_DATASET))
       .filter(({ name, isPlaceholder }) => !isPlaceholder && !isLedgerName(name))
-      .map((info) => ({ kind: kindOf(info), name: info.name, encoding: info.user[ENCODING_PROPERTY] })),
+      .map((info) => ({ kind: kindOf(info), name: info.name, encoding: shownEncodingOf(info.user) })),
     ...stores.map(({ name, isCache }): Source => ({ kind: isCache ? "cache" : "store", name })),
   ];
 }

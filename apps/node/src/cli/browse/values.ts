@@ -4,6 +4,7 @@ import { StringDecoder } from "node:string_decoder";
 import { inspect } from "node:util";
 import { visibleJson } from "@holdfast/environment/internal";
 import { type Content, markup } from "@holdfast/http/internal";
+import { toTypedJson } from "@holdfast/records/typed-json";
 import { problemOfItem, shortened } from "@holdfast/volume-node/light";
 import { NUMBER_BYTES_MAX, structuredValueOf } from "../output/structured-text.ts";
 import { shownText } from "./stored-text.ts";
@@ -70,23 +71,9 @@ export function shownField(value: unknown): Content {
   return (isPlain ? cut(value, IN_CELL, shownText) : shownRecord(value, IN_CELL)).content;
 }
 
-/** A whole record. What JSON has no type for becomes text or an array, so that no value is lost. */
+/** A whole record, in the JSON that an export has. */
 export function recordJson(record: unknown): string {
-  const json = JSON.stringify(
-    record,
-    function (this: Readonly<Record<string, unknown>>, name: string, converted: unknown) {
-      // The original value is used, because `JSON.stringify` has already called `toJSON` of a Buffer.
-      const value = this[name];
-      if (value instanceof ArrayBuffer) return Buffer.from(value).toString("base64");
-      if (value instanceof Uint8Array || value instanceof DataView)
-        return Buffer.from(value.buffer, value.byteOffset, value.byteLength).toString("base64");
-      if (typeof value === "bigint" || value instanceof RegExp) return String(value);
-      if (typeof value === "number" && !Number.isFinite(value)) return String(value);
-      return isIterable(value) ? Array.from(value) : converted;
-    },
-    2,
-  );
-  return `${visibleJson(json)}\n`;
+  return `${visibleJson(JSON.stringify(toTypedJson(record).plain, undefined, 2))}\n`;
 }
 
 /** An array, a set, a map or a typed array. */

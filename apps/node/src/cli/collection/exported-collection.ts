@@ -31,8 +31,8 @@ export interface ExportedPage {
 }
 
 /**
- * An export writes a record as JSON only up to this length, which every volume can import. The limit is needed because
- * JSON is longer than the stored form of the record.
+ * A longer record keeps its stored form, which an export marks with a note of types. An import checks the length of that form, and the
+ * longer JSON might exceed the limit of a volume.
  */
 const JSON_BYTES_MAX = 16 * 1024;
 

@@ -11,7 +11,7 @@ import { reachOf } from "../options/common-options.ts";
 import { pinnedSource } from "../options/find-moments.ts";
 import { type QueryOptions, target } from "../options/item-flags.ts";
 import { print, writeOut } from "../output/output.ts";
-import { structuredText } from "../output/structured-text.ts";
+import { JSON_READER } from "../output/structured-text.ts";
 import { withReadAccess } from "../reach/reach.ts";
 import { collectionNamed } from "../reach/with-items.ts";
 import { commandStore } from "./command-store.ts";
@@ -55,7 +55,7 @@ export function getByIndex(url: string, words: readonly string[], flags: Query):
     ];
     if (record === undefined)
       throw new NotFoundError(`the index "${flags.index}" of "${where.dataset}" has no such record`);
-    await writeOut(shownValue(itemOf(record), { ...where, hasRecords: true }, structuredText));
+    await writeOut(shownValue(itemOf(record), { ...where, hasRecords: true }, JSON_READER));
   });
 }
 
@@ -71,7 +71,7 @@ export function scanByIndex(url: string, flags: Query): Promise<void> {
   return withIndex(url, flags, async ({ index, info }) => {
     const lines: string[] = [];
     for await (const record of index.scan({ ...rangeIn(info, range), limit })) {
-      lines.push(`${scanLine(itemOf(record), style, structuredText)}\n`);
+      lines.push(`${scanLine(itemOf(record), style, JSON_READER)}\n`);
       if (lines.length === LINES_COUNT && !(await writeOut(lines.splice(0).join("")))) return;
     }
     await writeOut(lines.join(""));

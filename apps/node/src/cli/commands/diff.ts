@@ -9,7 +9,7 @@ import {
 } from "@holdfast/remote/internal";
 import { type KeyEncoding, LIMIT_MAX, parseKey, parseLimit } from "@holdfast/text";
 import { guidOf } from "../options/find-moments.ts";
-import { toExportedKey, toShown } from "../options/record-format.ts";
+import { toExported, toExportedKey } from "../options/record-format.ts";
 import { checkRange } from "../options/item-flags.ts";
 import { itemText, keyText } from "../output/item-text.ts";
 import { toJson, writeOut } from "../output/output.ts";
@@ -39,7 +39,7 @@ export function runDiff(
   checkRange({ prefix, after }, "read");
   let left = parseLimit(flags.limit) ?? Infinity;
   const lineOf = (change: ChangedEntry, read: ValueReader): string =>
-    isJson ? toJson(changeRecord(change, flags)) : changeText(change, flags, read);
+    isJson ? toJson(changeRecord(change, flags, read)) : changeText(change, flags, read);
   return withItems({ url, dataset: to.dataset }, { ...reach, use: "reading" }, async (access) => {
     const [fromGuid, toGuid] = [await guidOf(access, from), await guidOf(access, to)];
     const request = { dataset: to.dataset, from: nameWithin(from), fromGuid, to: to.name, toGuid, prefix };
@@ -67,9 +67,13 @@ export function boundOf(word: string | undefined, { keyEncoding }: DiffFlags): U
 }
 
 /** A change for `--json`. */
-export function changeRecord({ key, value }: ChangedEntry, { keysOnly = false }: DiffFlags): object {
+export function changeRecord(
+  { key, value }: ChangedEntry,
+  { keysOnly = false }: DiffFlags,
+  read: ValueReader,
+): object {
   if (value === undefined) return { ...toExportedKey(Buffer.from(key)), isDeleted: true };
-  return keysOnly ? toExportedKey(Buffer.from(key)) : toShown({ key, value });
+  return keysOnly ? toExportedKey(Buffer.from(key)) : toExported({ key, value }, read);
 }
 
 /** A change as a line. */

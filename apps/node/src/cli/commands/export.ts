@@ -11,12 +11,13 @@ import {
   temporarySnapshotName,
 } from "@holdfast/item-store/internal";
 import { type JournalLoss, PRESENT } from "@holdfast/member/internal";
-import { DESCRIPTION_FIELD, PLACEHOLDER } from "@holdfast/records/export-form";
+import { DESCRIPTION_FIELD, ENCODING_FIELD, PLACEHOLDER } from "@holdfast/records/export-form";
 import { isMemberAddress, needsDisk } from "@holdfast/remote/internal";
 import {
   type CommandAccess,
   hasEarlierFormat,
   modeOfCopy,
+  VALUES_PROPERTY,
   writeWholeFile,
 } from "@holdfast/volume-node/light";
 import type { ExportedPage, Pages } from "../collection/exported-collection.ts";
@@ -27,6 +28,7 @@ import { toExported } from "../options/record-format.ts";
 import { hintAtOthers } from "../output/empty-dataset.ts";
 import { journalDocument, journalLines, lostItemLines, lostItemsDocument } from "../output/loss-text.ts";
 import { print, printWarning, writeOut } from "../output/output.ts";
+import { infoOf, readerFor } from "../output/structured-text.ts";
 import { type ReachOptions, withOwnVolume, withReadAccess } from "../reach/reach.ts";
 import { isWithoutRoom, readsAloneText } from "../reach/read-alone.ts";
 import { lostJournals, withSalvage } from "../reach/salvage.ts";
@@ -83,7 +85,7 @@ async function writeWhole(access: CommandAccess, target: ItemsTarget, write: Wri
   const pages = exportedPages(await findCollection(access, target), ({ after, ...range }) =>
     access.pages(source, { ...range, ...(after && { from: after }) }),
   );
-  const count = await writePages(pages, write, nextId);
+  const count = await writePages(pages, write, { info: await infoOf(access, dataset), readNextId: nextId });
   if (count === 0) await hintAtOthers(access, dataset, isJson);
   return count;
 }
@@ -124,7 +126,7 @@ async function writeSound(
     const count = await writePages(
       exportedPages(info, (range) => dataset.changePages({ ...range, to, onDamage: note, signal })),
       write,
-      async () => (await dataset.info()).nextId,
+      { info, readNextId: async () => (await dataset.info()).nextId },
     );
     if (
       isCollection(info) &&
@@ -168,26 +170,31 @@ async function* exportedPages(
 }
 
 /**
- * Writes an export as JSON lines, and returns the number of items. The dataset's next id and a collection's description
+ * Writes an export as JSON lines, and returns the number of items. The dataset's next id and encoding, and a collection's description,
  * are extra fields of the first line, because scripts take every line for an item.
  */
 async function writePages(
   pages: AsyncIterable<ExportedPage>,
   write: Write,
-  readNextId: () => Promise<bigint>,
+  {
+    info,
+    readNextId,
+  }: { readonly info: DatasetInfo | undefined; readonly readNextId: () => Promise<bigint> },
 ): Promise<number> {
+  const read = readerFor(info);
+  const encoding = ["text", "bytes", "codec"].find((name) => name === info?.user[VALUES_PROPERTY]);
   let count = 0;
   let description: ExportedPage["description"];
   for await (const page of pages) {
     ({ description } = page);
     // The dataset's id counter is read after the scan has begun, so it is greater than every id in the exported items.
-    const facts = count === 0 && factsOf(await readNextId(), description);
+    const facts = count === 0 && { ...factsOf(await readNextId(), description), [ENCODING_FIELD]: encoding };
     const lines = page.items
       // An ephemeral item would outlive its member if it were imported.
       .filter((entry): entry is Entry => entry.value !== undefined && entry.ephemeral !== true)
       .map(
         (entry, index) =>
-          `${JSON.stringify({ ...toExported(entry), expiresAtMs: entry.expiresAtMs, ...(index === 0 && facts) })}\n`,
+          `${JSON.stringify({ ...toExported(entry, read), expiresAtMs: entry.expiresAtMs, ...(index === 0 && facts) })}\n`,
       );
     count += lines.length;
     if (!(await write(lines.join("")))) break;

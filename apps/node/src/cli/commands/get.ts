@@ -4,7 +4,7 @@ import { checkItem } from "@holdfast/remote/internal";
 import { type KeyEncoding, nameOfKey, NotFoundError } from "@holdfast/text";
 import type { CommandAccess } from "@holdfast/volume-node/light";
 import { pinnedSource } from "../options/find-moments.ts";
-import { toShown } from "../options/record-format.ts";
+import { toExported } from "../options/record-format.ts";
 import { itemText, valueOnTerminal } from "../output/item-text.ts";
 import { toJson, writeOut } from "../output/output.ts";
 import { type ValueReader, valueReaderOf } from "../output/structured-text.ts";
@@ -62,13 +62,15 @@ function shown(entry: Entry, command: GetCommand & ValueStyle, read: ValueReader
     : shownValue(entry, command, read);
 }
 
-/** The output for one item. A pipe gets the bytes of a plain value, and a line for a record. */
+/** The output for one item. A pipe gets the bytes of a plain value, the JSON of a value with types, and a line for a record. */
 export function shownValue(
   entry: Entry,
   { isJson, hasRecords }: ValueStyle,
   read: ValueReader,
 ): string | Uint8Array {
-  if (isJson) return `${toJson(toShown(entry))}\n`;
+  if (isJson) return `${toJson(toExported(entry, read))}\n`;
   if (process.stdout.isTTY) return valueOnTerminal(entry.value, read);
-  return hasRecords ? `${read(entry.value) ?? Buffer.from(entry.value).toString()}\n` : entry.value;
+  // Without a recorded encoding, the value may be a file that a script has put.
+  const json = read.encoding === "json" ? read.typed(entry.value)?.json : undefined;
+  return hasRecords ? `${json ?? Buffer.from(entry.value).toString()}\n` : (json ?? entry.value);
 }

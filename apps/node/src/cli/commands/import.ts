@@ -4,6 +4,7 @@ import { COLLECTION_PROPERTIES, ValueTooLongError } from "@holdfast/item-store/i
 import {
   ColumnTypes,
   descriptionIn,
+  encodingIn,
   type ImportedChange,
   isExportedItem,
   isPlaceholder,
@@ -27,12 +28,14 @@ import { skipIdsBelow } from "../import/next-id.ts";
 import { ProgramValues } from "../import/program-values.ts";
 import { ReplacedItems } from "../import/replaced-items.ts";
 import { skippedPathFor, SkippedRecords } from "../import/skipped-records.ts";
+import { adoptEncoding } from "../import/source-encoding.ts";
 import { openFileInput } from "../input/file-input.ts";
 import { propertiesIn, type ValueForm } from "../input/readable-items.ts";
 import { valueBytesMaxOf } from "../input/value-input.ts";
-import { type ShownRecord, toShown } from "../options/record-format.ts";
+import { type ExportedRecord, toExported } from "../options/record-format.ts";
 import { withByteProgress } from "../output/byte-progress.ts";
 import { print, printWarning, standardError } from "../output/output.ts";
+import { JSON_READER, readerFor, type ValueReader } from "../output/structured-text.ts";
 import { firstItems } from "../reach/present-items.ts";
 import type { ReachOptions } from "../reach/reach.ts";
 import { type FoundCollection, type ItemsPlace, withItems } from "../reach/with-items.ts";
@@ -64,9 +67,6 @@ interface Target {
   readonly isEmpty: boolean;
   readonly collection: ImportedCollection | undefined;
 }
-
-/** Items that are read to see whether programs write structured values. */
-const FIRST_ITEMS = 32;
 
 /** The input is read in chunks of this size. They are small, so that this process's member can answer other members between two chunks. */
 const CHUNK_BYTES = 64 * 1024;
@@ -144,7 +144,7 @@ class ImportRun {
   readonly #skipped: SkippedRecords;
   readonly #notes: SourceNotes = { warnings: [] };
   readonly #tallies = new Tallies();
-  readonly #sample: ShownRecord[] = [];
+  readonly #sample: ExportedRecord[] = [];
   #count = 0;
   /** `isExport`: the source has lines in the form of an export. `isCollection`: one of those lines has described a collection. */
   readonly #seen = { isExport: false, isCollection: false };
@@ -170,6 +170,12 @@ class ImportRun {
     try {
       for await (const record of recordsOf(text, this.#command, this.#notes, this.#longestBytes)) {
         if (record.text.length > SHORT_LENGTH) this.#valueBytesMax ??= await valueLimitOf(access);
+        const encoding = this.#encodingIn(record);
+        if (encoding !== undefined) {
+          // In concatenated exports, the records of another encoding may wait for their batch.
+          await importer.finish();
+          await this.#adopt(access, encoding, record);
+        }
         const description = this.#descriptionIn(record);
         if (description !== undefined) {
           // This line describes a collection's indexes and migrations. In concatenated exports, records may precede it.
@@ -202,11 +208,14 @@ class ImportRun {
     if (collection === undefined) await access.get(this.#command.dataset, Uint8Array.of(0));
     for await (const record of recordsOf(text, this.#command, this.#notes, this.#longestBytes)) {
       if (record.text.length > SHORT_LENGTH) this.#valueBytesMax ??= await valueLimitOf(access);
+      const encoding = this.#encodingIn(record);
+      if (encoding !== undefined) await this.#adopt(access, encoding, record);
       const description = this.#descriptionIn(record);
       if (description !== undefined) await this.#restore(description, record, signal);
       if (this.#isPlaceholder(record)) continue;
       const change = this.#changeOf(record);
-      if (change !== undefined && this.#sample.length < SAMPLE_COUNT) this.#sample.push(toShown(change));
+      if (change !== undefined && this.#sample.length < SAMPLE_COUNT)
+        this.#sample.push(toExported(change, this.#reader(change)));
       if (change?.mayReplace === true) replaced.rehearse(change.key);
     }
     await replaced.endRehearsal(this.#command.keyPrefix);
@@ -255,13 +264,24 @@ class ImportRun {
         ...replacedLines(this.#target.replaced.count, isDryRun),
         ...this.#target.values.notes,
         ...(this.#target.collection?.notes ?? []),
-        ...tableLines(
-          this.#sample
-            .map((item) => item.readable ?? item)
-            .map(({ key, value }) => ["", shortened(key, 40), shortened(value, 200)]),
-        ),
+        ...tableLines(this.#sample.map(({ key, value }) => ["", shortened(key, 40), shortened(value, 200)])),
       ],
     );
+  }
+
+  #reader({ exact }: ImportedChange): ValueReader {
+    return exact !== undefined || this.#target.values.isJson ? JSON_READER : readerFor(undefined);
+  }
+
+  /** A collection needs no recorded encoding, because it checks each record. */
+  #encodingIn(record: SourceRecord): string | undefined {
+    return this.#target.collection === undefined && isExportedItem(record, this.#rule)
+      ? encodingIn(record)
+      : undefined;
+  }
+
+  async #adopt(access: CommandAccess, encoding: string, { where }: SourceRecord): Promise<void> {
+    this.#target.values.follow(await adoptEncoding(access, this.#command, { encoding, where }));
   }
 
   #descriptionIn(record: SourceRecord): string | undefined {
@@ -316,7 +336,7 @@ class ImportRun {
         toChange(record, this.#count + this.#skipped.count, this.#rule, this.#longestBytes),
         record,
       );
-      const bytesMax = this.#valueBytesMax ?? Infinity;
+      const bytesMax = Math.min(this.#valueBytesMax ?? Infinity, this.#longestBytes);
       if (change.value.length > bytesMax)
         throw new UsageError(
           `${record.where}: ${new ValueTooLongError(change.value.length, bytesMax).message}`,
@@ -344,9 +364,7 @@ async function targetOf(
   const { name: dataset } = writtenDataset(command.dataset);
   const isMissing = collection !== undefined && collection.info === undefined;
   const properties = isMissing ? COLLECTION_PROPERTIES : await propertiesIn(access, command);
-  const first = isMissing ? [] : await firstItems(access, dataset, { limit: FIRST_ITEMS });
-  const inRange =
-    prefix === undefined || isMissing ? first : await firstItems(access, dataset, { prefix, limit: 1 });
+  const inRange = isMissing ? [] : await firstItems(access, dataset, { ...(prefix && { prefix }), limit: 1 });
   return {
     values: new ProgramValues({
       dataset,
@@ -354,7 +372,6 @@ async function targetOf(
       properties,
       isFolder,
       isCollection: collection !== undefined,
-      sample: first ?? [],
     }),
     collection:
       collection &&

@@ -10,7 +10,7 @@ import { toJson, writeOut } from "../output/output.ts";
 import { type ValueReader, valueReaderOf } from "../output/structured-text.ts";
 import type { ReachOptions } from "../reach/reach.ts";
 import { type ItemsPlace, withItems } from "../reach/with-items.ts";
-import { toExportedKey, toShown } from "../options/record-format.ts";
+import { toExported, toExportedKey } from "../options/record-format.ts";
 import { pinnedSource } from "../options/find-moments.ts";
 
 /** The volume and dataset that a command works on. */
@@ -53,6 +53,6 @@ export function scanLine(
   }: { readonly isJson: boolean; readonly keysOnly: boolean; readonly keyEncoding: KeyEncoding },
   read: ValueReader,
 ): string {
-  if (isJson) return toJson(keysOnly ? toExportedKey(Buffer.from(entry.key)) : toShown(entry));
+  if (isJson) return toJson(keysOnly ? toExportedKey(Buffer.from(entry.key)) : toExported(entry, read));
   return keysOnly ? keyText(entry.key, keyEncoding) : itemText(entry, keyEncoding, read);
 }

@@ -124,7 +124,7 @@ class PrintedWatch {
   ): Promise<boolean> {
     const lines = changes.map((change) =>
       this.#reach.isJson
-        ? toJson({ ...changeRecord(change, this.#flags), position: change.position })
+        ? toJson({ ...changeRecord(change, this.#flags, read), position: change.position })
         : changeText(change, this.#flags, read),
     );
     return writeOut(lines.map((line) => `${line}\n`).join(""));

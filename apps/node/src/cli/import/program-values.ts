@@ -1,10 +1,9 @@
 /* Makes sure that programs read an imported value as the source has it, and tells the user where they would not. */
-import { STRUCTURED } from "@holdfast/database/light";
 import { changedNumberIn, type ImportedChange, shortened, type SourceRecord } from "@holdfast/records";
 import { UsageError } from "@holdfast/text";
-import { ENCODING_PROPERTY, problemOfItem } from "@holdfast/volume-node/light";
+import { problemOfItem, recordedEncodingOf, shownEncodingOf } from "@holdfast/volume-node/light";
 import { itemCheckFor, type Properties, type ValueForm, valueInForm } from "../input/readable-items.ts";
-import { structuredValueOf } from "../output/structured-text.ts";
+import { packed, structuredValueOf } from "../output/structured-text.ts";
 
 /** What is known of the dataset that an import fills. */
 export interface ImportTarget {
@@ -13,14 +12,11 @@ export interface ImportTarget {
   readonly properties: Properties;
   readonly isFolder: boolean;
   readonly isCollection: boolean;
-  /** The dataset's first items. The recorded encoding does not tell "structured" from "json", but these values may. */
-  readonly sample: readonly { readonly value: Uint8Array }[];
 }
 
 const DOUBTS = {
   number: "a number that programs read differently",
   text: "a cell that is not JSON",
-  structured: 'a value that programs can read only with the encoding "structured"',
 } as const;
 
 /** Checks the values of one import against the encoding in which programs read the dataset. */
@@ -29,21 +25,25 @@ export class ProgramValues {
    * True if programs read the dataset's values as JSON. In a folder that is the default, even before a program has
    * recorded an encoding.
    */
-  readonly isJson: boolean;
-  readonly #isRecorded: boolean;
-  readonly #isStructured: boolean;
-  readonly #form: ValueForm;
-  readonly #check: ReturnType<typeof itemCheckFor>;
+  isJson = false;
+  readonly #target: ImportTarget;
+  #isRecorded = false;
+  #check: ReturnType<typeof itemCheckFor> = () => {};
   readonly #doubts: Map<keyof typeof DOUBTS, { count: number; readonly first: string }> = new Map();
   #hasQuoted = false;
 
-  constructor({ dataset, form, properties, isFolder, isCollection, sample }: ImportTarget) {
-    const encoding = properties[ENCODING_PROPERTY];
-    this.#isRecorded = encoding !== undefined;
-    this.isJson = form === "checked" && (this.#isRecorded ? encoding === "json" : isFolder || isCollection);
-    this.#isStructured = isCollection || sample.some(({ value }) => structuredValueOf(value) !== undefined);
-    this.#form = form;
-    this.#check = itemCheckFor(dataset, properties);
+  constructor(target: ImportTarget) {
+    this.#target = target;
+    this.follow(target.properties);
+  }
+
+  /** Checks the further records against these properties of the dataset. */
+  follow(properties: Properties): void {
+    const { dataset, form, isFolder, isCollection } = this.#target;
+    this.#isRecorded = shownEncodingOf(properties) !== undefined;
+    const isRead = this.#isRecorded ? recordedEncodingOf(properties) === "json" : isFolder || isCollection;
+    this.isJson = form === "checked" && isRead;
+    this.#check = itemCheckFor(dataset, form === "raw" ? {} : properties);
   }
 
   get warnings(): readonly string[] {
@@ -69,32 +69,32 @@ export class ProgramValues {
   accept(given: ImportedChange, record: SourceRecord): ImportedChange {
     try {
       const change =
-        this.#form === "string" ? { ...given, value: valueInForm(given.value, "string") } : given;
+        this.#target.form === "string"
+          ? { ...given, value: valueInForm(given.value, "string"), exact: undefined }
+          : given;
       if (this.isJson) this.#checkJson(change, record);
-      else this.#check(change);
-      return change.exact === undefined ? change : this.#structured(change, record);
+      else if (change.exact === undefined) this.#check(change);
+      return change.exact === undefined ? change : this.#structured(change);
     } catch (error) {
       throw error instanceof UsageError ? new UsageError(`${record.where}: ${error.message}`) : error;
     }
   }
 
-  #structured(change: ImportedChange, { where }: SourceRecord): ImportedChange {
+  #structured(change: ImportedChange): ImportedChange {
     let value: Buffer;
     try {
-      value = Buffer.from(STRUCTURED.encode(change.exact));
+      value = Buffer.from(packed(change.exact));
     } catch (cause) {
       if (!(cause instanceof TypeError || cause instanceof RangeError)) throw cause;
       throw new UsageError(cause.message, { cause });
     }
     if (!this.isJson) this.#check({ key: change.key, value });
-    if (!this.#isStructured) this.#doubt("structured", where);
     return { ...change, value };
   }
 
   #checkJson(change: ImportedChange, { where, row }: SourceRecord): void {
     if (structuredValueOf(change.value) !== undefined) {
       this.#check({ key: change.key });
-      if (this.#isRecorded && !this.#isStructured) this.#doubt("structured", where);
       return;
     }
     this.#check(change);

@@ -4,12 +4,7 @@ import { utf8 } from "@holdfast/environment";
 import { Expectation } from "@holdfast/item-store/internal";
 import { describeDatasets } from "@holdfast/remote/internal";
 import { UsageError } from "@holdfast/text";
-import {
-  type CommandAccess,
-  ENCODING_PROPERTY,
-  problemOfItem,
-  recordedEncodingOf,
-} from "@holdfast/volume-node/light";
+import { type CommandAccess, problemOfItem, recordedEncodingOf } from "@holdfast/volume-node/light";
 import { structuredValueOf } from "../output/structured-text.ts";
 
 /** "checked": as given, if programs can read it. "string": as a string of JSON. "raw": as given, in any case. */
@@ -80,7 +75,7 @@ export async function jsonExpectationOf(
   expected: Uint8Array,
 ): Promise<Expectation<unknown> | undefined> {
   if (LONG_NUMBER.test(Buffer.from(expected).toString())) return undefined;
-  return (await propertiesIn(access, target))[ENCODING_PROPERTY] === "json"
+  return recordedEncodingOf(await propertiesIn(access, target)) === "json"
     ? new Expectation(STRUCTURED, expected)
     : undefined;
 }

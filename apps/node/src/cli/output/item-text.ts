@@ -3,7 +3,7 @@ import { isUtf8 } from "node:buffer";
 import { visible } from "@holdfast/environment";
 import type { Entry } from "@holdfast/item-store";
 import type { KeyEncoding } from "@holdfast/text";
-import type { ValueReader } from "./structured-text.ts";
+import { typedText, type ValueReader } from "./structured-text.ts";
 
 const MARK = "base64:";
 
@@ -14,7 +14,7 @@ export function itemText(
   read: ValueReader,
   isTerminal: boolean = process.stdout.isTTY,
 ): string {
-  return `${keyText(key, keyEncoding, isTerminal)}\t${fieldText(read(value) ?? markedText(value), isTerminal)}`;
+  return `${keyText(key, keyEncoding, isTerminal)}\t${fieldText(valueText(value, read, isTerminal), isTerminal)}`;
 }
 
 /** A key alone. */
@@ -28,10 +28,15 @@ export function keyText(
 
 /** A value alone on a terminal, with its lines and tabs. */
 export function valueOnTerminal(value: Uint8Array, read: ValueReader): string {
-  return `${(read(value) ?? markedText(value))
+  return `${valueText(value, read, true)
     .split(/\r?\n/)
     .map((line) => line.replaceAll(/[^\t]+/g, visible))
     .join("\n")}\n`;
+}
+
+function valueText(value: Uint8Array, read: ValueReader, isTerminal: boolean): string {
+  const typed = read.typed(value);
+  return typed === undefined ? markedText(value) : typedText(typed, isTerminal);
 }
 
 function fieldText(text: string, isTerminal: boolean): string {

@@ -1,15 +1,37 @@
-/* Values of the encoding "structured", for people to read. */
+/* Values of the encoding "structured" that are not stored as JSON: finds them, and shows them to people and to scripts. */
 import { inspect } from "node:util";
-import { MARK, STRUCTURED } from "@holdfast/database/light";
-import { isCollection } from "@holdfast/item-store/internal";
+import { type DatasetInfo, isCollection } from "@holdfast/item-store/internal";
+import { toTypedJson, type TypeNote } from "@holdfast/records/typed-json";
 import { describeDatasets } from "@holdfast/remote/internal";
-import { type CommandAccess, ENCODING_PROPERTY } from "@holdfast/volume-node/light";
+import {
+  type CommandAccess,
+  MARK,
+  packedBytes,
+  Packing,
+  shownEncodingOf,
+  STRUCTURED,
+} from "@holdfast/volume-node/light";
 
-/** The readable form of a value; undefined if its bytes are shown. */
-export type ValueReader = (bytes: Uint8Array) => string | undefined;
+/** A decoded value, and its form in JSON. */
+export interface TypedValue {
+  readonly value: unknown;
+  readonly json: string;
+  readonly notes: readonly TypeNote[];
+}
+
+/** How the values of one dataset are read. */
+export interface ValueReader {
+  /** The encoding that the dataset has recorded. */
+  readonly encoding: string | undefined;
+  /** Undefined if the bytes are shown as they are. */
+  typed(bytes: Uint8Array): TypedValue | undefined;
+}
 
 /** A binary number of this length may also be a valid structured value, as the float -20.25 is. */
 export const NUMBER_BYTES_MAX = 8;
+
+/** For records, and for a dataset that has recorded JSON. */
+export const JSON_READER: ValueReader = { encoding: "json", typed: typedValueOf };
 
 const WHOLE_IN_ONE_LINE = {
   depth: Infinity,
@@ -31,20 +53,64 @@ export function structuredValueOf(bytes: Uint8Array): unknown {
   }
 }
 
-/** The value as Node.js prints it; undefined for other bytes. */
-export function structuredText(bytes: Uint8Array): string | undefined {
-  const value = structuredValueOf(bytes);
-  return value === undefined ? undefined : inspect(value, WHOLE_IN_ONE_LINE);
+/** A value in the form with types, also if JSON could hold it. So an import stores the bytes that an export has read. */
+export function packed(value: unknown): Uint8Array {
+  const packing = new Packing();
+  return packedBytes(packing.packable(value), packing);
 }
 
-/** How lines show the values of a dataset or snapshot. Scripts that decode the base64 of binary values must still get it. */
+/** A terminal shows the types, as Node.js prints them. A script gets JSON. */
+export function typedText({ value, json }: TypedValue, isTerminal: boolean): string {
+  return isTerminal ? inspect(value, WHOLE_IN_ONE_LINE) : json;
+}
+
+/** The reader for a dataset or a snapshot. */
 export async function valueReaderOf(access: CommandAccess, source: string): Promise<ValueReader> {
+  return readerFor(await infoOf(access, source));
+}
+
+/** The description of a dataset, or of the dataset of a snapshot. */
+export async function infoOf(access: CommandAccess, source: string): Promise<DatasetInfo | undefined> {
   const { infos } = await access.call(describeDatasets, {
     name: source.replace(/@.*/, ""),
     recursive: false,
   });
-  const encoding = infos[0]?.user[ENCODING_PROPERTY];
-  if (encoding === "json" || infos.some(isCollection)) return structuredText;
-  return (bytes) =>
-    encoding === undefined && bytes.length > NUMBER_BYTES_MAX ? structuredText(bytes) : undefined;
+  return infos[0];
+}
+
+/** Without a recorded encoding, bytes count as a structured value only if an import would restore them exactly. */
+export function readerFor(info: DatasetInfo | undefined): ValueReader {
+  const encoding = info && (isCollection(info) ? "json" : shownEncodingOf(info.user));
+  if (encoding === "json") return JSON_READER;
+  return {
+    encoding,
+    typed(bytes) {
+      const typed =
+        encoding === undefined && bytes.length > NUMBER_BYTES_MAX ? typedValueOf(bytes) : undefined;
+      return typed !== undefined && isPackedAs(typed.value, bytes) ? typed : undefined;
+    },
+  };
+}
+
+function typedValueOf(bytes: Uint8Array): TypedValue | undefined {
+  const value = structuredValueOf(bytes);
+  if (value === undefined) return undefined;
+  try {
+    const { plain, notes } = toTypedJson(value);
+    return { value, json: JSON.stringify(plain), notes };
+  } catch (error) {
+    // The codec has not written these bytes.
+    if (error instanceof RangeError) return undefined;
+    throw error;
+  }
+}
+
+function isPackedAs(value: unknown, bytes: Uint8Array): boolean {
+  try {
+    return Buffer.compare(packed(value), bytes) === 0;
+  } catch (error) {
+    // The codec refuses the value, so it has not written these bytes.
+    if (error instanceof TypeError) return false;
+    throw error;
+  }
 }

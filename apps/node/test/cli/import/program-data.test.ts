@@ -17,6 +17,7 @@ async function folderWith(items: Record<string, unknown>, options?: OpenOptions)
   await db.close();
   const run = (command: string, ...words: string[]) => place.run([command, folder, ...words]);
   return {
+    folder,
     run,
     printed: (command: string, ...words: string[]) => place.succeed([command, folder, ...words]),
     load: (input: string, ...words: string[]) => place.run(["import", folder, "-", ...words], { input }),
@@ -69,37 +70,118 @@ test("no format changes a number in silence", async () => {
   expect(await load("key,value\na,12\n", "--dry-run")).toMatchObject({ code: 0, stderr: "" });
 });
 
-test("structured values are readable, and their JSON keeps its fields and imports", async () => {
-  const { printed, load } = await folderWith(
-    { a: { at: new Date(0), ids: new Set([1n]) }, b: true },
-    { encoding: "structured" },
-  );
-  const lines = "a\t{ at: 1970-01-01T00:00:00.000Z, ids: Set(1) { 1n } }\nb\ttrue\n";
-  const json = await printed("get", "b", "--json");
+test("a date leaves the command line as JSON, and an import restores it", async () => {
+  const value = { at: new Date(0), ids: new Set([1n]) };
+  const { printed, load } = await folderWith({ a: value, b: true });
+  const json = '{"at":"1970-01-01T00:00:00.000Z","ids":["1"]}';
+  const line = await printed("get", "a", "--json");
+  const copy = await folderWith({ plain: 1 });
 
-  expect(await printed("scan")).toBe(lines);
-  expect(await printed("get", "a", "b")).toBe(lines);
-  expect(JSON.parse(json)).toEqual({
-    key: "Yg==",
-    value: "wcM=",
-    encoding: "base64",
-    readable: { key: "b", value: "true" },
+  expect(await printed("get", "a")).toBe(json);
+  expect(await printed("scan")).toBe(`a\t${json}\nb\ttrue\n`);
+  expect(await printed("get", "a", "b")).toBe(`a\t${json}\nb\ttrue\n`);
+  expect(JSON.parse(line)).toEqual({
+    key: "a",
+    value: json,
+    "holdfast:types": { "/at": "Date", "/ids": "Set", "/ids/0": "bigint" },
   });
+  expect(await printed("scan", "--json")).toBe(`${line}{"key":"b","value":"true"}\n`);
+  expect(await printed("export", "-")).toBe(await printed("scan", "--json"));
+  expect(await printed("export", "-", "--skip-damage")).toBe(await printed("scan", "--json"));
   expect(await printed("scan", "--keys-only", "--json")).toBe('{"key":"a"}\n{"key":"b"}\n');
-  expect(await load(json)).toMatchObject({ code: 0, stderr: "" });
+  expect(await copy.load(line)).toMatchObject({ code: 0, stderr: "" });
+  expect(await (await copy.reopen()).get("a")).toEqual(value);
   expect(await load('{"key":"Yg==","value":"wcE=","encoding":"base64"}')).toMatchObject({ code: 2 });
-  expect((await (await folderWith({ plain: 1 })).load(json)).stderr).toContain(
-    'only with the encoding "structured"',
-  );
 });
 
-test("watch shows a structured value readably", async () => {
-  const { run, reopen } = await folderWith({ a: 1 }, { encoding: "structured" });
+test("a structured value that an earlier release has written in base64 still imports", async () => {
+  const { load, reopen } = await folderWith({ plain: 1 });
+  const line = '{"key":"Yg==","value":"wdb/AAAAAA==","encoding":"base64","readable":{"key":"b","value":"…"}}';
+
+  expect(await load(line)).toMatchObject({ code: 0, stderr: "" });
+  expect(await (await reopen()).get("b")).toEqual(new Date(0));
+});
+
+test.each([
+  ['{"at":"tomorrow"}', { "/at": "Date" }, 'the type "Date" for "/at", but its value there has another form'],
+  ['{"when":1}', { "/at": "Date" }, 'a type for "/at", but its value has nothing there'],
+  ['"1.5"', { "": "bigint" }, "has another form"],
+  ["[300]", { "": "Int8Array" }, "has another form"],
+  ["[[1]]", { "": "Map" }, "has another form"],
+  ['"/(/"', { "": "RegExp" }, "has another form"],
+  ["1", { "": "constructor" }, "knows no such type"],
+  ["null", { "": "undefined" }, "its value is undefined"],
+  ["{", {}, "its value is not JSON"],
+  ["1", [], "not an object of paths and types"],
+  ["[".repeat(300) + "]".repeat(300), {}, "more than 256 levels"],
+])("types that do not fit their value are refused: case %#", async (value, types, cause) => {
+  const { load } = await folderWith({});
+
+  expect(await load(JSON.stringify({ key: "a", value, "holdfast:types": types }))).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining(cause),
+  });
+});
+
+test("a value whose paths would exceed the longest line still comes through an export", async () => {
+  const value = { ["n".repeat(10_000)]: Array.from({ length: 1000 }, () => 1n) };
+  const [source, copy] = [await folderWith({ a: value }), await folderWith({})];
+  const line = await source.printed("export", "-");
+
+  await copy.load(line);
+
+  expect(JSON.parse(line)).toMatchObject({ encoding: "base64" });
+  expect(await (await copy.reopen()).get("a")).toEqual(value);
+});
+
+test("watch shows a value with types as JSON", async () => {
+  const { run, reopen } = await folderWith({ a: 1 });
   const db = await reopen();
   const position = await db.watch().ready;
   await db.put("b", [2n]);
+  const watch = ["--from", position, "--limit", "1"];
 
-  expect((await run("watch", "--from", position, "--limit", "1")).stdout).toBe("+\tb\t[ 2n ]\n");
+  expect((await run("watch", ...watch)).stdout).toBe('+\tb\t["2"]\n');
+  expect(JSON.parse((await run("watch", ...watch, "--json")).stdout)).toMatchObject({
+    value: '["2"]',
+    "holdfast:types": { "/0": "bigint" },
+  });
+});
+
+test("imported text is not read as a number", async () => {
+  const exported = await (await folderWith({ a: "1.10" }, { encoding: "text" })).printed("export", "-");
+  const [empty, used] = [await folderWith({}), await folderWith({ b: 1 })];
+
+  expect(await empty.load(exported, "--dry-run")).toMatchObject({ code: 0, stderr: "" });
+  expect(await place.succeed(["dataset", "info", empty.folder, "main"])).not.toContain("holdfast:values");
+  expect(await empty.load(exported)).toMatchObject({ code: 0, stderr: "" });
+  expect(await (await empty.reopen()).get("a")).toBe("1.10");
+  expect(await used.load(exported)).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining('the export has the encoding "text", but "main" has the encoding "json"'),
+  });
+  expect(await used.load(exported, "--string")).toMatchObject({ code: 0 });
+  expect(await (await used.reopen()).get("a")).toBe("1.10");
+});
+
+test("bytes that look like a value with types stay bytes", async () => {
+  // A date, and a text in a longer form than the codec writes.
+  const items = {
+    a: Buffer.from("c1d7ff0000000400000001", "hex"),
+    b: Buffer.from("c1d9086162636465666768", "hex"),
+  };
+  const exported = await (await folderWith(items, { encoding: "bytes" })).printed("export", "-");
+  const [recorded, unrecorded, last] = [await folderWith({}), await folderWith({}), await folderWith({})];
+
+  await recorded.load(exported);
+  await unrecorded.load(exported.replace(',"holdfast:values":"bytes"', ""));
+  await last.load(await unrecorded.printed("export", "-"));
+
+  expect(exported).not.toContain("holdfast:types");
+  expect(await recorded.printed("export", "-")).toBe(exported);
+  expect(await (await openHere(last.folder, { encoding: "bytes" })).getMany(["a", "b"])).toEqual(
+    Object.values(items).map((bytes) => new Uint8Array(bytes)),
+  );
 });
 
 test("a binary number is not taken for a structured value", async () => {

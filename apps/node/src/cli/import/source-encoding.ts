@@ -1,0 +1,53 @@
+/* Carries the recorded encoding from an export to the dataset that an import fills, so that its text `1.10` is not read as a number there. */
+import { pathOperand, suggestedCommand, withoutSecrets } from "@holdfast/environment/internal";
+import { setProperties } from "@holdfast/remote/internal";
+import { UsageError } from "@holdfast/text";
+import { type CommandAccess, recordedEncodingOf, VALUES_PROPERTY } from "@holdfast/volume-node/light";
+import type { Properties, ValueForm } from "../input/readable-items.ts";
+import { infoOf } from "../output/structured-text.ts";
+import { firstItems } from "../reach/present-items.ts";
+
+interface Target {
+  readonly url: string;
+  readonly dataset: string;
+  readonly form: ValueForm;
+  readonly isDryRun: boolean;
+}
+
+/**
+ * Records the encoding of an export in a dataset that has neither a record nor items. Resolves with the properties that then apply.
+ *
+ * @throws {@link UsageError} if programs would read the values in another encoding.
+ */
+export async function adoptEncoding(
+  access: CommandAccess,
+  { url, dataset, form, isDryRun }: Target,
+  { encoding, where }: { readonly encoding: string; readonly where: string },
+): Promise<Properties> {
+  const user = (await infoOf(access, dataset))?.user ?? {};
+  const wanted = form === "string" ? "json" : encoding;
+  if (!(VALUES_PROPERTY in user) && (await firstItems(access, dataset, { limit: 1 }))?.length === 0) {
+    const added = { [VALUES_PROPERTY]: wanted };
+    const changes = { isReadOnly: undefined, isPlaceholder: undefined, user: added };
+    // Programs read JSON by default, so that needs no record, and no right to set one.
+    if (wanted === "json") return user;
+    if (!isDryRun) await access.call(setProperties, { name: dataset, changes });
+    return { ...user, ...added };
+  }
+  const own = user[VALUES_PROPERTY] ?? recordedEncodingOf(user);
+  if (form === "raw" || own === "bytes" || (own ?? "json") === wanted) return user;
+  const property = `${VALUES_PROPERTY}=${wanted}`;
+  const change = suggestedCommand([
+    "holdfast",
+    "dataset",
+    "set",
+    pathOperand(withoutSecrets(url)),
+    dataset,
+    "--property",
+    property,
+  ]);
+  const found = own === undefined ? "has items, and has recorded no encoding" : `has the encoding "${own}"`;
+  throw new UsageError(
+    `${where}: the export has the encoding "${wanted}", but "${dataset}" ${found}: import into a new dataset, or add --raw to store the values anyway. If its items fit "${wanted}", record that: ${change}`,
+  );
+}
