@@ -9,7 +9,8 @@ import { itemText, valueOnTerminal } from "../output/item-text.ts";
 import { toJson, writeOut } from "../output/output.ts";
 import { type ValueReader, valueReaderOf } from "../output/structured-text.ts";
 import type { ReachOptions } from "../reach/reach.ts";
-import { withItems } from "../reach/with-items.ts";
+import { valuesAtOnce } from "../reach/values-at-once.ts";
+import { type FoundCollection, withItems } from "../reach/with-items.ts";
 import type { ItemsTarget } from "./items.ts";
 
 /** What to get. */
@@ -23,36 +24,50 @@ interface ValueStyle {
   readonly hasRecords: boolean;
 }
 
-/** Limit on concurrent reads. */
-const WIDTH = 32;
-
 /** Prints the values to standard output. */
 export function runGet(command: GetCommand, reach: ReachOptions): Promise<void> {
   for (const key of command.keys) checkItem(key, undefined);
-  return withItems(command, { ...reach, use: "reading" }, (access, { hasRecords }) =>
-    printValues(access, { ...command, hasRecords }),
+  return withItems(command, { ...reach, use: "reading" }, (access, { hasRecords, collection }) =>
+    printValues(access, { ...command, hasRecords }, collection),
   );
 }
 
 /** Prints the items that exist, in the order of the call. @throws {@link NotFoundError} afterwards, if others do not. */
-async function printValues(access: CommandAccess, command: GetCommand & ValueStyle): Promise<void> {
+async function printValues(
+  access: CommandAccess,
+  command: GetCommand & ValueStyle,
+  collection: FoundCollection | undefined,
+): Promise<void> {
   const { dataset, keys } = command;
   const source = keys.length > 1 ? await pinnedSource(access, dataset) : dataset;
   const read = await valueReaderOf(access, dataset);
   const missing: Buffer[] = [];
-  for (let start = 0; start < keys.length; start += WIDTH) {
-    const reads = keys
-      .slice(start, start + WIDTH)
-      .map(async (key) => ({ key, value: await access.get(source, key) }));
-    for (const { key, value } of await Promise.all(reads)) {
-      if (value === undefined) missing.push(key);
-      else if (!(await writeOut(shown({ key, value }, command, read)))) return;
-    }
+  const values = await (collection === undefined
+    ? valuesAtOnce(access, source, keys)
+    : recordsAtOnce(collection, source, keys));
+  for (const [index, key] of keys.entries()) {
+    const value = values[index];
+    if (value === undefined) missing.push(key);
+    else if (!(await writeOut(shown({ key, value }, command, read)))) return;
   }
   const [first] = missing;
   if (first === undefined) return;
   const others = missing.length > 1 ? `; ${missing.length} of ${keys.length} keys are missing` : "";
   throw new NotFoundError(`there is no key ${nameOfKey(first)} in dataset "${dataset}"${others}`);
+}
+
+async function recordsAtOnce(
+  { access }: FoundCollection,
+  source: string,
+  keys: readonly Buffer[],
+): ReturnType<typeof valuesAtOnce> {
+  const { innerKey, outerValue } = await import("../collection/record-items.ts");
+  const values = await valuesAtOnce(
+    access,
+    source,
+    keys.map((key) => innerKey(key)),
+  );
+  return values.map((value) => value && outerValue(value));
 }
 
 function shown(entry: Entry, command: GetCommand & ValueStyle, read: ValueReader): string | Uint8Array {

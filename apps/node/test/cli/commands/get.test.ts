@@ -1,5 +1,6 @@
 import { open } from "node:fs/promises";
-import { type MemberProcess, useWorkplace } from "@holdfast/workplace";
+import { openHere } from "@holdfast/database/test/stage";
+import { type MemberProcess, newFolder, useWorkplace } from "@holdfast/workplace";
 import { beforeAll, expect, test } from "vitest";
 
 const place = useWorkplace();
@@ -19,6 +20,34 @@ test.for([
   const result = await place.run(["get", "v.hf", ...line.split(" ")]);
 
   expect(result).toMatchObject({ code, stdout: expect.stringMatching(output) });
+});
+
+test.for([
+  ["items", 200],
+  ["items", 600],
+  ["records", 200],
+] as const)("get never shows half of a batch: %s, %i keys", async ([kind, count]) => {
+  const folder = await newFolder();
+  const db = await openHere(folder);
+  const items = kind === "items" ? await db.dataset(kind) : await db.collection(kind);
+  const keys = Array.from({ length: count }, (_, index) => `k${index}`);
+  const write = (round: number) => items.batch(keys.map((key) => ({ key, value: { round } })));
+  await write(0);
+  const reading = { isDone: false };
+  const writing = (async () => {
+    for (let round = 1; !reading.isDone; round += 1) await write(round);
+  })();
+
+  const printed = await place
+    .succeed(["get", folder, ...keys, "--dataset", kind])
+    .finally(() => (reading.isDone = true));
+  await writing;
+
+  const values = printed
+    .trimEnd()
+    .split("\n")
+    .map((line) => line.split("\t")[1]);
+  expect([values.length, new Set(values).size]).toEqual([count, 1]);
 });
 
 test("a reader that goes is no failure, a full disk is one", async () => {

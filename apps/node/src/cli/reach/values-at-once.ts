@@ -1,0 +1,34 @@
+/* Reads the values of several keys at one moment, so that a command never shows half of a batch. */
+import { nodeClock } from "@holdfast/platform-node";
+import { getValues, PAGE_ITEMS_MAX, transactThrough } from "@holdfast/remote/internal";
+import type { CommandAccess } from "@holdfast/volume-node/light";
+
+type Values = readonly (Uint8Array | undefined)[];
+
+/** Limit on concurrent reads. */
+const WIDTH = 32;
+
+/** @param source - A dataset, or a snapshot with its guid. */
+export async function valuesAtOnce(
+  access: CommandAccess,
+  source: string,
+  keys: readonly Uint8Array[],
+): Promise<Values> {
+  const isFixed = (): boolean => keys.length === 1 || source.includes("@") || access.via === "volume at rest";
+  if (isFixed()) {
+    const values: (Uint8Array | undefined)[] = [];
+    for (let start = 0; start < keys.length; start += WIDTH)
+      values.push(
+        ...(await Promise.all(keys.slice(start, start + WIDTH).map((key) => access.get(source, key)))),
+      );
+    // A process may have opened the volume meanwhile.
+    if (isFixed()) return values;
+  }
+  const dataset = { name: source };
+  // One answer is of one moment. Values that need several answers are read in a transaction.
+  if (keys.length <= PAGE_ITEMS_MAX) {
+    const { values } = await access.call(getValues, { source: { dataset, snapshot: undefined }, keys });
+    if (values.length === keys.length) return values;
+  }
+  return await transactThrough(access, nodeClock, (partOf) => partOf(dataset).getMany(keys));
+}
