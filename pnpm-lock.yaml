@@ -99,6 +99,9 @@ catalogs:
     csv-parse:
       specifier: 7.0.3
       version: 7.0.3
+    csv-stringify:
+      specifier: 6.9.0
+      version: 6.9.0
     express:
       specifier: 5.3.0
       version: 5.3.0
@@ -208,6 +211,9 @@ importers:
       csv-parse:
         specifier: 7.0.3
         version: 7.0.3
+      csv-stringify:
+        specifier: 6.9.0
+        version: 6.9.0
       express-rate-limit:
         specifier: '*'
         version: 8.7.6(express@5.3.0)
@@ -447,6 +453,9 @@ importers:
       commander:
         specifier: 'catalog:'
         version: 14.0.3
+      csv-stringify:
+        specifier: 'catalog:'
+        version: 6.9.0
       pino:
         specifier: 'catalog:'
         version: 10.4.0
@@ -4778,6 +4787,9 @@ packages:
 
   csv-parse@7.0.3:
     resolution: {integrity: sha512-YFd3QM/yo17vH91L1IOZuvl09zM0zEEtdfTcOCKWcMdM++MNaQSyp09slXyFCLaPXvHstQFx/xC8myiFHSMUvw==}
+
+  csv-stringify@6.9.0:
+    resolution: {integrity: sha512-6b3e29CILFfSQ2nDRuZMRROzQOpPuJ+s8zPB5H7eK5ncXBbFOyVuRLU5Sx/zAUmVri3Ly49GyC8NEme4SVSAbA==}
 
   dashdash@1.14.1:
     resolution: {integrity: sha512-jRFi8UDGo6j+odZiEpjazZaWqEal3w/basFjQHQEwVtZJGDpxbH1MeYluwCS8Xq5wmLJooDlMgvVarmWfGM44g==}
@@ -9208,6 +9220,8 @@ snapshots:
       uncrypto: 0.1.3
 
   csv-parse@7.0.3: {}
+
+  csv-stringify@6.9.0: {}
 
   dashdash@1.14.1:
     dependencies:

@@ -57,6 +57,7 @@ catalog:
   commander: 14.0.3
   croner: 11.2.0
   csv-parse: 7.0.3
+  csv-stringify: 6.9.0
   express: 5.3.0
   express-rate-limit: 8.7.6
   express-session: 1.19.0

@@ -1,6 +1,7 @@
 export { changedNumberIn } from "./changed-numbers.ts";
 export { ColumnTypes, type TypeOptions } from "./column-types.ts";
 export { IndexFit } from "./index-fit.ts";
+export { fieldsOf } from "./json-text.ts";
 export { KeyTally } from "./key-tally.ts";
 export {
   type KeyRule,

@@ -4,7 +4,7 @@
 import type { FenceScope } from "@holdfast/environment";
 import { parseCount, parseIdentity, parseSize, UsageError } from "@holdfast/text";
 import { RELEASE } from "@holdfast/volume/release";
-import { Command, CommanderError } from "commander";
+import { Command, CommanderError, Option } from "commander";
 import { hideSecrets, inheritedWords } from "./call-secrets.ts";
 import { addClientCommands } from "./commands/client-options.ts";
 import { addBackupCommands } from "./commands/backup-options.ts";
@@ -12,6 +12,7 @@ import { addBrowseCommand } from "./commands/browse-options.ts";
 import { addCheckCommand } from "./commands/check-options.ts";
 import { addDatasetCommands } from "./commands/dataset-options.ts";
 import { addDoctorCommand } from "./commands/doctor-options.ts";
+import type { ExportOptions } from "./commands/export.ts";
 import { addImportCommand } from "./commands/import-options.ts";
 import { addFenceCommand } from "./commands/fence-options.ts";
 import { addGrowCommand, addShrinkCommand } from "./commands/grow-options.ts";
@@ -233,14 +234,34 @@ function addBulkCommands(program: Command, exit: (code: number) => void): void {
   addImportCommand(program);
   onItems(
     atSnapshot(
-      program.command("export").description('write a dataset as JSON lines; "-" writes standard output'),
+      program
+        .command("export")
+        .description('write a dataset as JSON lines, CSV or TSV; "-" writes standard output'),
     ),
     "<file>",
   )
+    .addOption(
+      new Option(
+        "--format <format>",
+        "by default csv for NAME.csv, tsv for NAME.tsv, and otherwise jsonl",
+      ).choices(["csv", "tsv", "jsonl"]),
+    )
     .option("--skip-damage", "leave out and list the keys of damaged blocks; exit code 6 if there are any")
-    .action(async (url: string, path: string, options: ItemOptions & { skipDamage?: boolean }) => {
-      const { runExport } = await import("./commands/export.ts");
-      const skipsDamage = options.skipDamage === true;
-      exit(await runExport(target(url, options), path, { ...reachOf(options), skipsDamage }));
-    });
+    .action(
+      async (
+        url: string,
+        path: string,
+        options: ItemOptions & Pick<ExportOptions, "format"> & { skipDamage?: boolean },
+      ) => {
+        const { runExport } = await import("./commands/export.ts");
+        const skipsDamage = options.skipDamage === true;
+        exit(
+          await runExport(target(url, options), path, {
+            ...reachOf(options),
+            skipsDamage,
+            format: options.format,
+          }),
+        );
+      },
+    );
 }

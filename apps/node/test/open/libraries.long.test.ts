@@ -55,6 +55,7 @@ const COMMANDS = [
     line: `${IMPORT} --encoding windows-1252`,
   },
   { name: "csv-parse", exports: ["parse"], line: IMPORT },
+  { name: "csv-stringify", exports: ["stringify"], line: "export data - --format csv" },
   { name: "pino", exports: ["pino"], line: "run data" },
 ];
 

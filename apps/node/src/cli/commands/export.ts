@@ -1,7 +1,7 @@
-/* `holdfast export`: a dataset as the JSON lines that `import` reads. */
+/* `holdfast export`: a dataset as the JSON lines that `import` restores, or as a table. */
 import { isDeepStrictEqual } from "node:util";
 import { devicePath } from "@holdfast/block-device/internal";
-import { visibleJson } from "@holdfast/environment/internal";
+import { visible, visibleJson } from "@holdfast/environment/internal";
 import {
   type Dataset,
   type DatasetInfo,
@@ -38,10 +38,28 @@ import { findCollection } from "../reach/with-items.ts";
 /** How to export. */
 export interface ExportOptions extends ReachOptions {
   readonly skipsDamage: boolean;
+  /** By default the extension of the file decides. */
+  readonly format?: "csv" | "tsv" | "jsonl" | undefined;
 }
 
 /** Resolves false once the reader has closed the output. */
 type Write = (text: string) => Promise<boolean>;
+
+/** Where an export goes, and in which form. */
+interface Output {
+  readonly write: Write;
+  readonly format: NonNullable<ExportOptions["format"]>;
+  readonly isFile: boolean;
+}
+
+/** What an export reads. */
+interface Source {
+  readonly info: DatasetInfo | undefined;
+  readonly pages: Pages;
+  /** The same pages without reports of damage, for a pass that comes before. */
+  readonly quietPages: Pages;
+  readonly readNextId: () => Promise<bigint>;
+}
 
 /** Writes a new file, or standard output for `-`. Returns the exit code. */
 export async function runExport(target: ItemsTarget, path: string, options: ExportOptions): Promise<number> {
@@ -49,16 +67,21 @@ export async function runExport(target: ItemsTarget, path: string, options: Expo
   if (options.skipsDamage && isMemberAddress(url)) throw needsDisk("an export that skips damage");
   const journals = options.skipsDamage ? await lostJournals(url) : [];
   const skipped: LostItems[] = [];
+  const format =
+    options.format ??
+    (["csv", "tsv"] as const).find((name) => path.toLowerCase().endsWith(`.${name}`)) ??
+    "jsonl";
+  const form = { format, isFile: path !== "-" };
   const writeAll = (write: Write): Promise<number> =>
     options.skipsDamage
-      ? writeSound(target, options, { write, journals, onDamage: (lost) => void skipped.push(lost) })
-      : withReadAccess(url, options, (access) => writeWhole(access, target, write));
+      ? writeSound(target, options, { ...form, write, journals, onDamage: (lost) => void skipped.push(lost) })
+      : withReadAccess(url, options, (access) => writeWhole(access, target, { ...form, write }));
   const skippedLines = (): readonly string[] => [
     ...journals.flatMap((loss) => journalLines("skipped", loss)),
     ...skipped.flatMap((lost) => lostItemLines("skipped", dataset, lost)),
   ];
   if (path === "-") {
-    await writeAll((text) => writeOut(process.stdout.isTTY ? visibleJson(text) : text));
+    await writeAll((text) => writeOut(process.stdout.isTTY ? onTerminal(text, format) : text));
     for (const line of skippedLines()) printWarning(isJson, line);
   } else {
     const mode = modeOfCopy({ source: devicePath(url), target: path });
@@ -78,14 +101,14 @@ export async function runExport(target: ItemsTarget, path: string, options: Expo
   return skipped.length + journals.length === 0 ? ExitCode.ok : ExitCode.damaged;
 }
 
-async function writeWhole(access: CommandAccess, target: ItemsTarget, write: Write): Promise<number> {
+async function writeWhole(access: CommandAccess, target: ItemsTarget, output: Output): Promise<number> {
   const { dataset, isJson } = target;
   const nextId = (): Promise<bigint> => nextIdOf(access, dataset.replace(/@.*/, ""));
   const source = await pinnedSource(access, dataset);
-  const pages = exportedPages(await findCollection(access, target), ({ after, ...range }) =>
-    access.pages(source, { ...range, ...(after && { from: after }) }),
-  );
-  const count = await writePages(pages, write, { info: await infoOf(access, dataset), readNextId: nextId });
+  const pages: Pages = ({ after, ...range }) =>
+    access.pages(source, { ...range, ...(after && { from: after }) });
+  const info = (await findCollection(access, target)) ?? (await infoOf(access, dataset));
+  const count = await writeItems({ info, pages, quietPages: pages, readNextId: nextId }, output);
   if (count === 0) await hintAtOthers(access, dataset, isJson);
   return count;
 }
@@ -94,8 +117,7 @@ async function writeWhole(access: CommandAccess, target: ItemsTarget, write: Wri
  * The callbacks through which an export that skips damage writes its output and reports lost items. `journals` lists
  * the damaged journals; if there is one, the export cannot join the volume.
  */
-interface SoundOutput {
-  readonly write: Write;
+interface SoundOutput extends Output {
   readonly journals: readonly JournalLoss[];
   readonly onDamage: (lost: LostItems) => void;
 }
@@ -107,7 +129,7 @@ interface SoundOutput {
 async function writeSound(
   { url, dataset: source }: ItemsTarget,
   reach: ReachOptions,
-  { write, journals, onDamage }: SoundOutput,
+  { journals, onDamage, ...output }: SoundOutput,
 ): Promise<number> {
   const [name, given] = source.split("@");
   const writeFrom = async (
@@ -123,10 +145,14 @@ async function writeSound(
       losses.push(lost);
       onDamage(lost);
     };
-    const count = await writePages(
-      exportedPages(info, (range) => dataset.changePages({ ...range, to, onDamage: note, signal })),
-      write,
-      { info, readNextId: async () => (await dataset.info()).nextId },
+    const count = await writeItems(
+      {
+        info,
+        pages: (range) => dataset.changePages({ ...range, to, onDamage: note, signal }),
+        quietPages: (range) => dataset.changePages({ ...range, to, onDamage: () => {}, signal }),
+        readNextId: async () => (await dataset.info()).nextId,
+      },
+      output,
     );
     if (
       isCollection(info) &&
@@ -159,6 +185,31 @@ async function writeSound(
   }
 }
 
+/** Writes the items, and returns their number. */
+async function writeItems(source: Source, { format, ...output }: Output): Promise<number> {
+  const { info, pages, quietPages } = source;
+  if (format === "jsonl") return await writeLines(source, output.write);
+  const itemsIn = async function* (some: Pages): AsyncGenerator<readonly Entry[], void, void> {
+    for await (const page of exportedPages(info, some)) yield lastingItems(page);
+  };
+  const { writeTable } = await import("../output/table-export.ts");
+  return await writeTable(
+    { header: itemsIn(quietPages), rows: itemsIn(pages) },
+    { ...output, format, read: readerFor(info) },
+  );
+}
+
+/** An ephemeral item would outlive its member if it were imported. */
+function lastingItems({ items }: ExportedPage): readonly Entry[] {
+  return items.filter((entry): entry is Entry => entry.value !== undefined && entry.ephemeral !== true);
+}
+
+function onTerminal(text: string, format: Output["format"]): string {
+  return format === "jsonl"
+    ? visibleJson(text)
+    : text.replaceAll("\r\n", "\n").replaceAll(/[^\t\n]+/g, visible);
+}
+
 /** All items of a plain dataset, or the records of a collection. */
 async function* exportedPages(
   info: DatasetInfo | undefined,
@@ -173,29 +224,19 @@ async function* exportedPages(
  * Writes an export as JSON lines, and returns the number of items. The dataset's next id and encoding, and a collection's description,
  * are extra fields of the first line, because scripts take every line for an item.
  */
-async function writePages(
-  pages: AsyncIterable<ExportedPage>,
-  write: Write,
-  {
-    info,
-    readNextId,
-  }: { readonly info: DatasetInfo | undefined; readonly readNextId: () => Promise<bigint> },
-): Promise<number> {
+async function writeLines({ info, pages, readNextId }: Source, write: Write): Promise<number> {
   const read = readerFor(info);
   const encoding = ["text", "bytes", "codec"].find((name) => name === info?.user[VALUES_PROPERTY]);
   let count = 0;
   let description: ExportedPage["description"];
-  for await (const page of pages) {
+  for await (const page of exportedPages(info, pages)) {
     ({ description } = page);
     // The dataset's id counter is read after the scan has begun, so it is greater than every id in the exported items.
     const facts = count === 0 && { ...factsOf(await readNextId(), description), [ENCODING_FIELD]: encoding };
-    const lines = page.items
-      // An ephemeral item would outlive its member if it were imported.
-      .filter((entry): entry is Entry => entry.value !== undefined && entry.ephemeral !== true)
-      .map(
-        (entry, index) =>
-          `${JSON.stringify({ ...toExported(entry, read), expiresAtMs: entry.expiresAtMs, ...(index === 0 && facts) })}\n`,
-      );
+    const lines = lastingItems(page).map(
+      (entry, index) =>
+        `${JSON.stringify({ ...toExported(entry, read), expiresAtMs: entry.expiresAtMs, ...(index === 0 && facts) })}\n`,
+    );
     count += lines.length;
     if (!(await write(lines.join("")))) break;
   }

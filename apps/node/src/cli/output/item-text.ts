@@ -43,7 +43,8 @@ function fieldText(text: string, isTerminal: boolean): string {
   return isTerminal ? visible(text) : text;
 }
 
-function markedText(bytes: Uint8Array): string {
+/** Bytes as text, or in base64 after a mark. */
+export function markedText(bytes: Uint8Array): string {
   const buffer = Buffer.from(bytes);
   const text = isUtf8(buffer) ? buffer.toString() : undefined;
   // Text that begins with the mark could not be distinguished from marked bytes.
