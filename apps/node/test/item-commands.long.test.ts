@@ -6,7 +6,7 @@ import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { errorOf, type Result, useWorkplace } from "@holdfast/workplace";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { itemText, valueOnTerminal } from "../src/cli/output/item-text.ts";
-import { JSON_READER } from "../src/cli/output/structured-text.ts";
+import { JSON_READER, packed } from "../src/cli/output/structured-text.ts";
 import type { Dataset, Volume } from "../src/index.ts";
 import { runHere } from "./run-here.ts";
 
@@ -137,6 +137,15 @@ test("scan and diff do not print binary keys and values as unmarked base64", asy
     "b1\tbase64:/w==\nb2\tbase64:YmFzZTY0Og==\nbase64:Yv8=\ttext\n",
   );
   expect(await out("diff", "main@before", "after", "--keys-only")).toBe("+\tb1\n+\tb2\n+\tbase64:Yv8=\n");
+});
+
+test("a terminal shows the types of a value, and a pipe gets its JSON", () => {
+  const item = { key: Buffer.from("k"), value: packed([1n]) };
+
+  expect([true, false].map((isTerminal) => itemText(item, "utf8", JSON_READER, isTerminal))).toEqual([
+    "k\t[ 1n ]",
+    'k\t["1"]',
+  ]);
 });
 
 test("a terminal does not obey what an item holds", () => {

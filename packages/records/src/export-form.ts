@@ -6,8 +6,11 @@ export const DESCRIPTION_FIELD = "holdfast:collection";
 /** The field that has the types of a value by their paths. */
 export const TYPES_FIELD = "holdfast:types";
 
-/** The field that has the encoding which the exported dataset has recorded, unless that is the default. */
+/** The field that has the encoding which the exported dataset has recorded. */
 export const ENCODING_FIELD = "holdfast:values";
+
+/** The values of that field. */
+export const ENCODINGS: readonly string[] = ["json", "text", "bytes", "codec"];
 
 /**
  * A dummy item in an export without records, so that a line exists to carry the next id, and a collection's indexes and

@@ -5,7 +5,7 @@ import { mistakeInLifetime } from "@holdfast/item-store/internal";
 import { checkItem } from "@holdfast/remote/internal";
 import { isEncoded, UsageError } from "@holdfast/text";
 import type { ColumnTypes, Typed } from "./column-types.ts";
-import { DESCRIPTION_FIELD, ENCODING_FIELD, PLACEHOLDER, TYPES_FIELD } from "./export-form.ts";
+import { DESCRIPTION_FIELD, ENCODING_FIELD, ENCODINGS, PLACEHOLDER, TYPES_FIELD } from "./export-form.ts";
 import { fieldsOf, type JsonField, textOfString, withoutSpace } from "./json-text.ts";
 import type { KeyRule, SourceRecord } from "./source-record.ts";
 import { fromTypedJson } from "./typed-json.ts";
@@ -95,7 +95,8 @@ export function descriptionIn(record: SourceRecord): string | undefined {
 export function encodingIn(record: SourceRecord): string | undefined {
   if (!record.text.includes(ENCODING_FIELD)) return undefined;
   const json = textOfField(fieldsIn(record), ENCODING_FIELD, record.where);
-  if (json === undefined || /^"(?:json|text|bytes|codec)"$/.test(json)) return json && textOfString(json);
+  const encoding = ENCODINGS.find((name) => json === `"${name}"`);
+  if (json === undefined || encoding !== undefined) return encoding;
   throw new UsageError(`${record.where}: its "${ENCODING_FIELD}" is not "json", "text", "bytes" or "codec"`);
 }
 

@@ -11,7 +11,7 @@ import {
   temporarySnapshotName,
 } from "@holdfast/item-store/internal";
 import { type JournalLoss, PRESENT } from "@holdfast/member/internal";
-import { DESCRIPTION_FIELD, ENCODING_FIELD, PLACEHOLDER } from "@holdfast/records/export-form";
+import { DESCRIPTION_FIELD, ENCODING_FIELD, ENCODINGS, PLACEHOLDER } from "@holdfast/records/export-form";
 import { isMemberAddress, needsDisk } from "@holdfast/remote/internal";
 import {
   type CommandAccess,
@@ -226,7 +226,8 @@ async function* exportedPages(
  */
 async function writeLines({ info, pages, readNextId }: Source, write: Write): Promise<number> {
   const read = readerFor(info);
-  const encoding = ["text", "bytes", "codec"].find((name) => name === info?.user[VALUES_PROPERTY]);
+  const recorded = info === undefined || isCollection(info) ? undefined : info.user[VALUES_PROPERTY];
+  const encoding = ENCODINGS.find((name) => name === recorded);
   let count = 0;
   let description: ExportedPage["description"];
   for await (const page of exportedPages(info, pages)) {

@@ -1,5 +1,7 @@
 /* Carries the recorded encoding from an export to the dataset that an import fills, so that its text `1.10` is not read as a number there. */
 import { pathOperand, suggestedCommand, withoutSecrets } from "@holdfast/environment/internal";
+import { unlessCode } from "@holdfast/platform-node/internal";
+import { ENCODINGS } from "@holdfast/records/export-form";
 import { setProperties } from "@holdfast/remote/internal";
 import { UsageError } from "@holdfast/text";
 import { type CommandAccess, recordedEncodingOf, VALUES_PROPERTY } from "@holdfast/volume-node/light";
@@ -29,13 +31,15 @@ export async function adoptEncoding(
   if (!(VALUES_PROPERTY in user) && (await firstItems(access, dataset, { limit: 1 }))?.length === 0) {
     const added = { [VALUES_PROPERTY]: wanted };
     const changes = { isReadOnly: undefined, isPlaceholder: undefined, user: added };
-    // Programs read JSON by default, so that needs no record, and no right to set one.
-    if (wanted === "json") return user;
-    if (!isDryRun) await access.call(setProperties, { name: dataset, changes });
+    const recording = isDryRun ? Promise.resolve() : access.call(setProperties, { name: dataset, changes });
+    // Programs read JSON by default, so such values may be imported without the right to record that.
+    await (wanted === "json" ? unlessCode<unknown>(recording, "ERR_HOLDFAST_CLIENT_DENIED") : recording);
     return { ...user, ...added };
   }
   const own = user[VALUES_PROPERTY] ?? recordedEncodingOf(user);
-  if (form === "raw" || own === "bytes" || (own ?? "json") === wanted) return user;
+  // Bytes hold every value, and a record of another name binds no program.
+  const takesAll = own !== undefined && (own === "bytes" || !ENCODINGS.includes(own));
+  if (form === "raw" || takesAll || (own ?? "json") === wanted) return user;
   const property = `${VALUES_PROPERTY}=${wanted}`;
   const change = suggestedCommand([
     "holdfast",

@@ -171,7 +171,7 @@ test("an export imports with its dates, bigints, keys and lifetimes", LONG, asyn
 
   expect(
     await output(folder, `get date:1970-01-01T00:00:00.005Z ${2n ** 70n} --index at --dataset copy`),
-  ).toContain(`big: ${2n ** 70n}n`);
+  ).toContain(`"big":"${2n ** 70n}"`);
   const db = await openHere(folder);
   const [users, copy] = [await db.collection("users"), await db.collection("copy")];
   expect(await all(copy.scan())).toStrictEqual(await all(users.scan()));

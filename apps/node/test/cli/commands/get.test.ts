@@ -26,7 +26,7 @@ test.for([
   ["items", 200],
   ["items", 600],
   ["records", 200],
-] as const)("get never shows half of a batch: %s, %i keys", async ([kind, count]) => {
+] as const)("get never shows half of a batch: %s, %i keys", { tags: "long" }, async ([kind, count]) => {
   const folder = await newFolder();
   const db = await openHere(folder);
   const items = kind === "items" ? await db.dataset(kind) : await db.collection(kind);

@@ -86,12 +86,21 @@ test("a date leaves the command line as JSON, and an import restores it", async 
     "holdfast:types": { "/at": "Date", "/ids": "Set", "/ids/0": "bigint" },
   });
   expect(await printed("scan", "--json")).toBe(`${line}{"key":"b","value":"true"}\n`);
-  expect(await printed("export", "-")).toBe(await printed("scan", "--json"));
-  expect(await printed("export", "-", "--skip-damage")).toBe(await printed("scan", "--json"));
+  const exported = (await printed("scan", "--json")).replace("}\n", ',"holdfast:values":"json"}\n');
+  expect(await printed("export", "-")).toBe(exported);
+  expect(await printed("export", "-", "--skip-damage")).toBe(exported);
   expect(await printed("scan", "--keys-only", "--json")).toBe('{"key":"a"}\n{"key":"b"}\n');
   expect(await copy.load(line)).toMatchObject({ code: 0, stderr: "" });
   expect(await (await copy.reopen()).get("a")).toEqual(value);
   expect(await load('{"key":"Yg==","value":"wcE=","encoding":"base64"}')).toMatchObject({ code: 2 });
+});
+
+test("get gives an imported date as JSON before any program has opened the copy", async () => {
+  const [source, copy] = [await folderWith({ a: new Date(0) }), await folderWith({})];
+
+  await copy.load(await source.printed("export", "-"));
+
+  expect(await copy.printed("get", "a")).toBe('"1970-01-01T00:00:00.000Z"');
 });
 
 test("a structured value that an earlier release has written in base64 still imports", async () => {
