@@ -84,7 +84,7 @@ test("export and import give the same records, indexes and finished migrations",
   expect(await copy.check()).toMatchObject({ entriesCount: 3, problemsCount: 0 });
   const lines = (await readFile(`${shop.folder}.file`, "utf8")).trim().split("\n");
   expect(lines.map((line) => Object.keys(JSON.parse(line)))).toEqual([
-    ["key", "value", "encoding", "holdfast:collection"],
+    ["key", "value", "holdfast:types", "holdfast:collection"],
     ["key", "value"],
   ]);
 });

@@ -101,7 +101,7 @@ test.each([
   ["a name that is too long", `{"${"n".repeat(2 ** 20 + 1)}":1}`, "{}", "too much for a table"],
   [
     "too many fields",
-    JSON.stringify({ ...Array.from({ length: 16_384 }, () => 0) }),
+    JSON.stringify(Object.fromEntries(new Uint8Array(16_384).entries())),
     "{}",
     "too much for a table",
   ],
