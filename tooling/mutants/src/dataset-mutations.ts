@@ -18,7 +18,7 @@ export const DATASET_MUTATIONS: readonly Mutation[] = [
   {
     rule: "read-confirms-dataset",
     omission: "a read does not check that its dataset still exists",
-    edits: [{ file: READS, text: "life?.isCertain !== false && lifetimes", replacement: "lifetimes" }],
+    edits: [{ file: READS, text: "life?.isCertain !== false &&", replacement: "" }],
   },
   {
     rule: "destroy-leaves-mark",
