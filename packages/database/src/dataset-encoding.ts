@@ -3,31 +3,34 @@
  * every program opens `main`, also one that only takes locks and leaves the items to scripts.
  */
 import { HoldfastError } from "@holdfast/environment";
-import { type Codec, type Dataset, portOf } from "@holdfast/item-store/internal";
+import { type Dataset, type DatasetIdentity, portOf } from "@holdfast/item-store/internal";
 import type { ValueEncoding } from "@holdfast/volume-node";
 import {
   ENCODING_PROPERTY,
   EncodingRecord,
   HandleEncoding,
+  type Lasting,
   type RecordedEncoding,
   VALUES_PROPERTY,
 } from "@holdfast/volume-node/light";
-import type { DatasetParts, ItemsParts } from "./transaction-types.ts";
+import type { Scope } from "./scope.ts";
+
+interface Parts {
+  readonly scope: Scope;
+  readonly dataset: Lasting<Dataset>;
+  readonly identity: DatasetIdentity;
+}
 
 /** The encoding of one handle. */
 export class DatasetEncoding<T = unknown> {
   readonly codec: HandleEncoding<T>;
-  readonly #parts: DatasetParts;
+  readonly #parts: Parts;
   /** The encoding that commands are to learn. Undefined if they know it, or cannot check it. */
   readonly #forCommands: RecordedEncoding | undefined;
   #isTelling = false;
 
   /** @param user - The user properties of the dataset. */
-  constructor(
-    parts: DatasetParts,
-    named: ValueEncoding<T> | undefined,
-    user: Readonly<Record<string, string>>,
-  ) {
+  constructor(parts: Parts, named: ValueEncoding<T> | undefined, user: Readonly<Record<string, string>>) {
     const { scope, identity } = parts;
     const { found } = scope.shared;
     const record = new EncodingRecord(identity.name, user);
@@ -81,11 +84,4 @@ export class DatasetEncoding<T = unknown> {
       scope.shared.member.log?.info(facts, "commands do not know the encoding of this dataset yet");
     }
   }
-}
-
-/** The parts of a handle that an adapter uses. It has the encoding that it names, and no checks. */
-export function uncheckedParts<T>(parts: ItemsParts<T>): ItemsParts<T> {
-  // The cast is safe: `recorded` was made for the same handle as `encoding`.
-  const encoding = (parts.recorded?.codec.named as Codec<T> | undefined) ?? parts.encoding;
-  return { ...parts, encoding, recorded: undefined, checks: undefined };
 }

@@ -43,7 +43,6 @@ import { changesOf, INCREMENT_OPTIONS, type ItemChange, keyOf, keysOf, timedOpti
 import { scanOrRefusal, streamOfCall } from "./calls/call-errors.ts";
 import { type CallReporter, type Counting, reportCalls } from "./calls/call-reporter.ts";
 import { withinCall } from "./calls/within-call.ts";
-import { uncheckedParts } from "./dataset-encoding.ts";
 import { lastingWatch } from "./lasting-watch.ts";
 import {
   COUNT_OPTIONS,
@@ -69,6 +68,7 @@ import {
   type Joining,
   type Transaction,
 } from "./transaction-types.ts";
+import { uncheckedParts } from "./unchecked-parts.ts";
 import { type ExpiringCount, ownValueOf, type TimedCount, type Updating, Writes } from "./writes.ts";
 
 /** Which changes to watch. */
