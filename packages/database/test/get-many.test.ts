@@ -49,3 +49,15 @@ test("getMany does not show half of another member's batch", async () => {
   expect([...torn]).toEqual([]);
   expect(haveSeenChanges).not.toContain(false);
 });
+
+test("long reads of a client at once do not exceed the memory of its transactions", async () => {
+  const folder = await newFolder();
+  const db = await openHere(folder, { encoding: "bytes" });
+  await db.batch(KEYS.map((key) => ({ key, value: new Uint8Array(60_000) })));
+  await using volume = await openPatientVolume(join(folder, "volume.hf"));
+  const dataset = await (await clientHere(volume)).dataset();
+
+  const results = await Promise.all(Array.from({ length: 12 }, () => dataset.getMany(KEYS)));
+
+  expect(new Set(results.flat().map((value) => value?.length))).toEqual(new Set([60_000]));
+});

@@ -59,7 +59,11 @@ export class RemoteItems {
     // One answer is of one moment. Values that need several are read in a transaction.
     const { values } = own.length <= PAGE_ITEMS_MAX ? await ask(own) : { values: [] };
     if (values.length === own.length) return [...values];
-    return await transact(this.#connection, (partOf) => partOf(source.dataset).getMany(own), signal);
+    const connection = this.#connection;
+    return await connection.longReads.run(
+      () => transact(connection, (partOf) => partOf(source.dataset).getMany(own), signal),
+      signal,
+    );
   }
 
   pages(options?: ScanOptions): AsyncGenerator<readonly Entry[], void, void> {
