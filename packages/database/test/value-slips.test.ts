@@ -105,3 +105,12 @@ test("a getter that leads in a circle ends the search", async () => {
 
   await expect(db.put("circle", circle)).rejects.toThrow("value.next is a cycle");
 });
+
+test("a job does not fail because its handler returns Promise.all of calls without results", async () => {
+  const mail = await (await openHere(":memory:")).queue("mail", { keepCompleted: { count: 1 } });
+  await mail.add(1, { id: "job" });
+
+  mail.work(() => Promise.all([Promise.resolve(), Promise.resolve()]));
+
+  await expect.poll(() => mail.get("job"), { timeout: 60_000 }).toMatchObject({ result: [null, null] });
+});

@@ -97,7 +97,8 @@ export function errorOf({
 }
 
 function boundedTextOf(value: unknown, name: string, bytesMax: number): string {
-  const text = jsonOf(name, value);
+  // A handler often returns `Promise.all` of calls without results. That must not fail its job after the effect.
+  const text = jsonOf(name, value, { takesGaps: true });
   const sizeBytes = Buffer.byteLength(text);
   if (sizeBytes > bytesMax)
     throw new RangeError(`${name} must have at most ${bytesMax} bytes as JSON, not ${sizeBytes}`);

@@ -28,13 +28,19 @@ const DEPTH_MAX = 500;
 
 const BYTE_ORDER_MARK = 0xfeff;
 
+/** What JSON may change. */
+export interface JsonRules {
+  /** If true, `undefined` in an array becomes null. */
+  readonly takesGaps?: boolean;
+}
+
 /**
  * The JSON of a value.
  * @throws TypeError, which calls the value `name`, if JSON cannot hold it; {@link ValueTooLongError} if no volume can.
  */
-export function jsonOf(name: string, value: unknown): string {
+export function jsonOf(name: string, value: unknown, rules: JsonRules = {}): string {
   checkAwaited(name, value);
-  const pass = checked(new Pass(name, false), value);
+  const pass = checked(new Pass(name, false, rules), value);
   let text: string | undefined;
   try {
     text = JSON.stringify(value);
@@ -44,7 +50,8 @@ export function jsonOf(name: string, value: unknown): string {
   }
   if (text === undefined) throw wrongType(name, "a value that JSON can hold", value);
   // A second pass calls the getters and each `toJSON` if the text suggests a loss.
-  if (pass.hasSkippedCode && /\{\}|null|"Buffer"|"0":/.test(text)) checked(new Pass(name, true), value);
+  if (pass.hasSkippedCode && /\{\}|null|"Buffer"|"0":/.test(text))
+    checked(new Pass(name, true, rules), value);
   return text;
 }
 
@@ -72,10 +79,12 @@ class Pass {
   readonly #path: (string | number)[];
   readonly #ancestors: object[] = [];
   readonly #callsCode: boolean;
+  readonly #takesGaps: boolean;
   /** A lower bound for the length of the JSON text. */
   #bytes = 0;
 
-  constructor(name: string, callsCode: boolean) {
+  constructor(name: string, callsCode: boolean, { takesGaps = false }: JsonRules) {
+    this.#takesGaps = takesGaps;
     this.#path = [name];
     this.#callsCode = callsCode;
   }
@@ -127,7 +136,7 @@ class Pass {
   }
 
   #visitPart(step: string | number, part: unknown): void {
-    if (part === null || typeof part === "boolean") return;
+    if (part === null || typeof part === "boolean" || (part === undefined && this.#takesGaps)) return;
     this.#path.push(step);
     this.visit(part);
     this.#path.pop();
