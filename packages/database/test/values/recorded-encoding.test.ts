@@ -125,3 +125,27 @@ test.each(["openVolume", "a client"])(
     await expect(dataset.as("json").put("a", 1)).rejects.toMatchObject(REFUSED);
   },
 );
+
+test("one write of text into a dataset of an earlier release does not turn its numbers into text", async () => {
+  const folder = await newFolder();
+  await place.succeed(["init", folder]);
+  await place.succeed(["put", folder, "count", "5"]);
+  await place.succeed(["dataset", "set", folder, "main", "--property", "holdfast:encoding=json"]);
+
+  await (await openHere(folder, { encoding: "text" })).put("note", "hello");
+
+  expect(await (await openHere(folder)).get("count")).toBe(5);
+});
+
+test("a view that learns of another encoding too late says so, and fails no write to another dataset", async () => {
+  const folder = await newFolder();
+  const db = await openHere(folder, { encoding: "text" });
+  await using volume = await openPatientVolume(join(folder, "volume.hf"));
+  const [late, other] = [(await volume.dataset()).as("json"), (await volume.createDataset("other")).as()];
+  await db.put("version", "1.10");
+
+  expect(await Promise.allSettled([late.put("a", 1), other.put("a", 1)])).toMatchObject([
+    { reason: { message: expect.stringContaining("may be stored in the wrong encoding") } },
+    { status: "fulfilled" },
+  ]);
+});

@@ -122,6 +122,7 @@ export class VolumeChecks implements Surroundings {
       return this.#view(
         Object(as(codec)),
         new CallChecks(this, { of: "dataset", independent, inEncoding: (call) => codec.mistakeIn(call) }),
+        record,
       );
     });
     replace(dataset, "at", (at) => (...given) => {
@@ -181,7 +182,7 @@ export class VolumeChecks implements Surroundings {
     return this.#encodings.behind(work());
   }
 
-  #view(view: object, checks: CallChecks): object {
+  #view(view: object, checks: CallChecks, record: EncodingRecord): object {
     this.#ofViews.set(view, checks);
     for (const call of ["put", "batch", "compareAndSet"])
       replace(
@@ -189,7 +190,7 @@ export class VolumeChecks implements Surroundings {
         call,
         (write) =>
           (...given) =>
-            this.#encodings.behind(write(...given)),
+            this.#encodings.behind(write(...given), record),
       );
     replace(
       view,

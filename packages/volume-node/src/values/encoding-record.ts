@@ -7,7 +7,7 @@
 import { hasCode, type SignalOptions } from "@holdfast/environment/internal";
 import type { Dataset } from "@holdfast/item-store";
 import { isShortOfSpace } from "@holdfast/item-store/internal";
-import { VALUES_PROPERTY } from "../recorded-encoding.ts";
+import { ENCODING_PROPERTY, VALUES_PROPERTY } from "../recorded-encoding.ts";
 
 /** The encodings as a dataset records them. "json" stands for "structured" too. */
 export type Family = "json" | "text" | "bytes" | "codec";
@@ -52,13 +52,13 @@ export class EncodingRecord {
   /** Records an encoding, unless the dataset has a record by now. */
   async record(dataset: RecordedDataset, { family, isNamed, signal }: FirstWrite): Promise<void> {
     const [hasItems, { user, isReceiving, isReadOnly, isPlaceholder }] = await Promise.all([
-      !isNamed && dataset.count({ limit: 1, signal }).then((count) => count > 0),
+      dataset.count({ limit: 1, signal }).then((count) => count > 0),
       dataset.info({ signal }),
     ]);
     this.#learn(user);
     // A dataset with one of these flags refuses the write.
     if (this.#isRecorded || isReceiving || isReadOnly || isPlaceholder) return;
-    if (hasItems) return void (this.isUnsettled = false);
+    if (hasItems && (!isNamed || isContradicted(family, user))) return void (this.isUnsettled = false);
     const added = { [VALUES_PROPERTY]: family };
     try {
       await dataset.setProperties({ user: added }, { signal });
@@ -81,4 +81,11 @@ export class EncodingRecord {
     this.family = FAMILIES.find((family) => family === recorded);
     [this.#isRecorded, this.isUnsettled] = [true, false];
   }
+}
+
+/** True if the property that binds commands tells of items in another encoding. A record would make default handles misread those. */
+function isContradicted(family: Family, user: Readonly<Record<string, string>>): boolean {
+  const told = user[ENCODING_PROPERTY];
+  if (told === undefined) return false;
+  return told === "json" || told === "text" ? told !== family : family === "json" || family === "text";
 }

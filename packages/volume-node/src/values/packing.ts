@@ -116,7 +116,7 @@ export class Packing {
     if (isThenable(value)) checkAwaited(placeOf(this.#path), value);
     if (kind !== "Object") throw this.#refusal(`of the type ${described(kind)}`);
     if (!isLiteral && hasHiddenFields(value))
-      throw this.#refusal("an instance with a private state", TO_JSON);
+      throw this.#refusal("an instance with a private state or without fields", TO_JSON);
     return this.#fields(Object.entries(value));
   }
 

@@ -4,6 +4,7 @@
  * Their handles pass each call on at once, which is what keeps the order of the calls. So a first write cannot wait for the record of its
  * encoding. The record is set beside that write, and the write resolves after both.
  */
+import { isError } from "@holdfast/environment/internal";
 import type { Codec } from "@holdfast/item-store/internal";
 import { outsideBodies } from "../mistakes/watched-bodies.ts";
 import type { EncodingRecord, RecordedDataset } from "./encoding-record.ts";
@@ -47,16 +48,26 @@ export class ViewEncodings {
     };
   }
 
-  /** Resolves with `result`, but after the records that are being set. */
-  behind<R>(result: R): R | Promise<Awaited<R>> {
+  /** Resolves with `result`, but after the record of its dataset, or else after all records that are being set. */
+  behind<R>(result: R, record?: EncodingRecord): R | Promise<Awaited<R>> {
     if (this.#recordings.size === 0) return result;
-    return Promise.all([result, ...this.#recordings.values()]).then(([own]) => own);
+    const recordings = record === undefined ? [...this.#recordings.values()] : [this.#recordings.get(record)];
+    return Promise.all([result, ...recordings.filter((one) => one !== undefined)]).then(([own]) => own);
   }
 
   #begin(record: EncodingRecord, recording: Promise<void>): void {
-    const ended = recording.finally(() => this.#recordings.delete(record));
+    const ended = recording.catch(failAfterSending).finally(() => this.#recordings.delete(record));
     this.#recordings.set(record, ended);
     // The write that waits for it reports its error.
     void Promise.allSettled([ended]);
   }
+}
+
+/** Elsewhere a refused encoding means that nothing was written. */
+function failAfterSending(error: unknown): never {
+  if (!isError(error) || Reflect.get(error, "code") !== "mistake.encoding") throw error;
+  throw new TypeError(
+    `a write may be stored in the wrong encoding, because another handle has just recorded its own: ${error.message}`,
+    { cause: error },
+  );
 }
