@@ -72,10 +72,10 @@ describe("what JSON cannot carry is refused, and the former value stays", () => 
     ["NaN", Number.NaN],
     ["a Map", new Map([["a", 1]])],
   ])("%s", async (_, value) => {
-    const db = await openHere(":memory:");
+    const db = await openHere(":memory:", { encoding: "json" });
     await db.put("a", 1);
 
-    await expect(db.put("a", value)).rejects.toThrow("a value that JSON can hold");
+    await expect(db.put("a", value)).rejects.toThrow(/^value .*JSON (?:can hold|stores as)/);
     await expect(db.batch([{ key: "a", value }])).rejects.toThrow(TypeError);
     await expect(db.transaction((transaction) => transaction.put("a", value))).rejects.toThrow(TypeError);
 

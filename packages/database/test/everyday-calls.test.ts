@@ -162,7 +162,9 @@ test('"structured" reads counters and JSON, and names the field that it cannot h
     { born: 1815 },
   ]);
   await expect(same.put("k", { list: [() => {}] })).rejects.toThrow(/value\.list\[0\].* is a function/);
-  await expect(same.put("k", { url: new URL("file:///a") })).rejects.toThrow(/value\.url.*URL/);
+  await expect(same.put("k", { query: new URLSearchParams("a=1") })).rejects.toThrow(
+    /value\.query.*URLSearchParams/,
+  );
   await expect(same.put("k", new Date(Number.NaN))).rejects.toThrow(/invalid Date/);
   await expect(same.put("k", { late: Promise.resolve() })).rejects.toThrow(
     /value\.late must not be a promise/,

@@ -178,7 +178,7 @@ test(
 
 test("the size that a reader names does not limit the writers of its thread", async () => {
   const folder = await filled();
-  const db = await openHere<Uint8Array>(folder, { encoding: "bytes" });
+  const db = await openHere<Uint8Array>(folder);
   await openHere(folder, { readOnly: true, maxSizeBytes: 16 * 2 ** 20 });
 
   await db.put("large", new Uint8Array(12 * 2 ** 20));

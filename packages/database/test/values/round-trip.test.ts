@@ -131,7 +131,7 @@ test(`a value comes back as it was stored, or is refused with its path (seed ${S
   await place.succeed(["restore", `${folder}.backup`, `${restored}/`]);
   await place.succeed(["init", imported]);
   for (const which of [[], ["--collection", "records"]]) {
-    const { stdout } = await place.run(["export", folder, ...which]);
+    const { stdout } = await place.run(["export", folder, "-", ...which]);
     expect(await place.run(["import", imported, "-", ...which], { input: stdout })).toMatchObject({
       code: 0,
     });
