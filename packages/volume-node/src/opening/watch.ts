@@ -38,6 +38,7 @@ export function watchOpening(url: string, log: Logger | undefined, awaited: () =
 }
 
 function slowLooks(): number {
-  const [load = 0] = loadavg();
+  // Deno gives the load only with a permission of its own.
+  const [load = 0] = "deno" in process.versions ? [] : loadavg();
   return Math.min(SLOW_LOOKS_MAX, SLOW_LOOKS * Math.max(1, load / availableParallelism()));
 }
