@@ -4,6 +4,7 @@ import {
   type DatasetProperties,
   IDS_PER_CALL_MAX,
   skipIds,
+  VALUES_PROPERTY,
 } from "@holdfast/item-store/internal";
 import { VolumeSpace, VolumeStatfs } from "@holdfast/volume/internal";
 import { bool, type Kind, openMessage, optional, uint53, uint64 } from "@holdfast/wire-format/internal";
@@ -154,13 +155,19 @@ export const setProperties: Call<Named & { changes: PropertyChanges }, DatasetIn
   isBulk: true,
   request: openMessage("SetProperties", { ...NAMED, changes: PropertyChanges }),
   reply: Info,
-  needs: ({ name }) => [toManage("dataset", name)],
+  needs: ({ name, changes }) => [(isRecordOfEncoding(changes) ? toWrite : toManage)("dataset", name)],
   async run({ name, id, changes }, { client }) {
     const dataset = await client.openings.present(name, id);
     await dataset.setProperties(propertiesOf(changes));
     return await dataset.info();
   },
 };
+
+/** True for what the first write of a view sends. */
+function isRecordOfEncoding({ isReadOnly, isPlaceholder, user }: PropertyChanges): boolean {
+  const isAlone = (isReadOnly ?? isPlaceholder) === undefined && Object.keys(user).length === 1;
+  return isAlone && user[VALUES_PROPERTY] !== undefined;
+}
 
 /** Makes a replica writable. The caller checks first whether it is complete. */
 export const promote: Call<Named, object> = {

@@ -63,7 +63,7 @@ export class EncodingRecord {
     try {
       await dataset.setProperties({ user: added }, { signal });
     } catch (error) {
-      // Values are written without a record if the dataset has all the properties that it may have, or a client's key may set none.
+      // Values are written without a record if the dataset has all the properties that it may have, or a member of 0.6 denies a client the property.
       // A full volume refuses properties while journals still take writes, so there the write itself decides.
       if (
         !isShortOfSpace(error) &&
