@@ -1,5 +1,5 @@
-import { type Dataset, ScanExpiredError } from "@holdfast/item-store";
-import { expect, test } from "vitest";
+import { Dataset, ScanExpiredError } from "@holdfast/item-store";
+import { expect, onTestFinished, test, vi } from "vitest";
 import type { HoldfastLevel } from "../src/index.ts";
 import { closing, newVolume, patientLevel } from "./rig.ts";
 
@@ -13,32 +13,34 @@ function generation(value: string): { type: "put"; key: string; value: string }[
 }
 
 /** Two databases of different members, with the generation "old". */
-async function pair(): Promise<{ db: HoldfastLevel; other: HoldfastLevel; dataset: Dataset }> {
+async function pair(): Promise<{ db: HoldfastLevel; other: HoldfastLevel }> {
   const { url, volume } = await newVolume();
   const dataset = await volume.dataset();
   const [db, other] = [closing(patientLevel(dataset)), closing(patientLevel(url))];
   await Promise.all([db.open(), other.batch(generation("old"))]);
-  return { db, other, dataset };
+  return { db, other };
 }
 
 /** Lets the next `count` scans expire after their first page, and counts the open ones. */
-function observe(dataset: Dataset, count = 0): { openCount: number; readCount: number } {
-  const pages = dataset.pages.bind(dataset);
+function observe(count = 0): { openCount: number; readCount: number } {
+  const pages = Reflect.get(Dataset.prototype, "pages");
   const scans = { openCount: 0, readCount: 0, expiringCount: count };
-  Object.assign(dataset, {
-    async *pages(...call: Parameters<typeof pages>) {
-      scans.openCount += 1;
-      try {
-        for await (const page of pages(...call)) {
-          scans.readCount += page.length;
-          yield page;
-          if (scans.expiringCount-- > 0) throw new ScanExpiredError();
-        }
-      } finally {
-        scans.openCount -= 1;
+  const spy = vi.spyOn(Dataset.prototype, "pages").mockImplementation(async function* (
+    this: Dataset,
+    ...call
+  ) {
+    scans.openCount += 1;
+    try {
+      for await (const page of pages.apply(this, call)) {
+        scans.readCount += page.length;
+        yield page;
+        if (scans.expiringCount-- > 0) throw new ScanExpiredError();
       }
-    },
+    } finally {
+      scans.openCount -= 1;
+    }
   });
+  onTestFinished(() => spy.mockRestore());
   return scans;
 }
 
@@ -82,8 +84,8 @@ test("after a seek an iterator shows a new moment, without the later writes of i
 });
 
 test("an iterator whose scan has expired keeps failing until it seeks", async () => {
-  const { db, dataset } = await pair();
-  observe(dataset, 1);
+  const { db } = await pair();
+  observe(1);
   const iterator = db.keys();
 
   for (let attempt = 0; attempt < 2; attempt += 1)
@@ -94,17 +96,17 @@ test("an iterator whose scan has expired keeps failing until it seeks", async ()
 });
 
 test("clear goes on when its scans expire", async () => {
-  const { db, dataset } = await pair();
-  observe(dataset, 2);
+  const { db } = await pair();
+  observe(2);
 
   await db.clear();
 
-  expect(await dataset.count()).toBe(0);
+  expect(await db.keys().all()).toEqual([]);
 });
 
 test("an iterator that gives one entry reads a short page, also after a seek", async () => {
-  const { db, dataset } = await pair();
-  const scans = observe(dataset);
+  const { db } = await pair();
+  const scans = observe();
   const iterator = db.keys();
 
   await iterator.next();
@@ -115,8 +117,8 @@ test("an iterator that gives one entry reads a short page, also after a seek", a
 });
 
 test("an iterator frees its scan when it seeks or closes", async () => {
-  const { db, dataset } = await pair();
-  const scans = observe(dataset);
+  const { db } = await pair();
+  const scans = observe();
   const iterator = db.keys();
 
   await iterator.next();

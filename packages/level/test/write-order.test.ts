@@ -3,8 +3,9 @@
  */
 import { EventEmitter, once } from "node:events";
 import { setImmediate as nextTurn } from "node:timers/promises";
+import { Dataset } from "@holdfast/item-store";
 import { importMutants } from "@holdfast/mutants";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import * as level from "../src/index.ts";
 import { closing, newVolume, puts } from "./rig.ts";
 
@@ -60,8 +61,9 @@ test("a clear that fails lets the calls behind it go on", async () => {
   const db = closing(new level.HoldfastLevel(dataset));
   await db.open();
   const failure = new Error("the device is gone");
-  const failing = { pages: () => ({ next: () => Promise.reject(failure) }) };
-  Object.assign(dataset, failing);
+  using _pages = vi
+    .spyOn(Dataset.prototype, "pages")
+    .mockReturnValue(Object({ next: () => Promise.reject(failure) }));
 
   const [cleared, written] = await Promise.allSettled([db.clear(), db.put("a", "1")]);
 
@@ -75,12 +77,13 @@ test("the clear of a sublevel does not delay writes to another one", async () =>
   await Promise.all([cache.put("a", "1"), people.open()]);
   const gate = new EventEmitter();
   const mayRead = once(gate, "open");
-  const pages = dataset.pages.bind(dataset);
-  Object.assign(dataset, {
-    async *pages(...call: Parameters<typeof pages>) {
-      await mayRead;
-      yield* pages(...call);
-    },
+  const pages = Reflect.get(Dataset.prototype, "pages");
+  using delayed = vi.spyOn(Dataset.prototype, "pages").mockImplementation(async function* (
+    this: Dataset,
+    ...call
+  ) {
+    await mayRead;
+    yield* pages.apply(this, call);
   });
 
   const cleared = cache.clear();
@@ -88,6 +91,7 @@ test("the clear of a sublevel does not delay writes to another one", async () =>
   gate.emit("open");
   await cleared;
 
+  expect(delayed).toHaveBeenCalled();
   expect(await db.keys().all()).toEqual(["!people!ada"]);
 });
 
