@@ -18,7 +18,7 @@ async function* valuesOf<T>(db: Database<T>): AsyncGenerator<readonly [string, T
 
 async function filled(place: "memory" | "segments", encoding: Codec<Uint8Array> | "bytes") {
   const folder = await newFolder();
-  const writer = await openPatiently(folder, { encoding: "bytes" });
+  const writer = await openPatiently(folder, { encoding });
   await writer.batch(KEYS.map((key) => ({ key, value: valueOf(key) })));
   if (place === "segments") await writer.close();
   const db = await openHere<Uint8Array>(folder, { encoding });

@@ -79,7 +79,7 @@ test.each<[string, stored: object, given: object, field: string | undefined]>([
     { id: 2, x: rich(), home: { id: 1, x: 2 } },
     undefined,
   ],
-  ["removes a field", { x: 1, y: 1 }, { x: 1, y: undefined }, undefined],
+  ["removes a field", { x: 1, y: 1 }, { x: 1 }, undefined],
   ["reorders an unknown object", { x: { a: 1, b: 2 } }, { x: { b: 2, a: 1 } }, undefined],
   ["changes a field", { x: 1 }, { x: 2 }, "x"],
   ["changes a type", { x: 1 }, { x: 1n }, "x"],

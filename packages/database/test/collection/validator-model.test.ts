@@ -44,6 +44,14 @@ function emptied(record: Value): Value {
   return record;
 }
 
+/** The record without its undefined fields, which are not stored. */
+function defined(value: Value): Value {
+  if (Array.isArray(value)) return value.map(defined);
+  if (typeof value !== "object" || value instanceof Date) return value;
+  const fields = Object.entries(value).filter(([, part]) => part !== undefined);
+  return Object.fromEntries(fields.map(([name, part]) => [name, defined(part)]));
+}
+
 /** The record as a newer release would write it, with a further field in each object. */
 function widened(value: Value): Value {
   if (Array.isArray(value)) return value.map(widened);
@@ -78,13 +86,13 @@ async function play({ open }: typeof subject, library: "zod" | "valibot" | "arkt
     const schema: RecordSchema = library === "arktype" ? drawn.arktype() : drawn[library];
     const parse = async (input: Value): Promise<Value> => {
       const result = await schema["~standard"].validate(structuredClone(input));
-      return result.issues === undefined ? result.value : undefined;
+      return result.issues === undefined ? defined(result.value) : undefined;
     };
     const validator = seed % 3 === 0 ? inPlace(schema) : schema;
     const records = await db.collection<Value>("records", { validator });
     for (let count = 0; count < CALLS_COUNT; count += 1) {
-      const input = drawn.input();
-      const parsed = await parse(input);
+      const input = defined(drawn.input());
+      const parsed = (await parse(input)) ?? input;
       const known = choices.one([input, parsed, parsed, parsed, { ...parsed, count: "many" }]);
       const [given, before] = choices.one([
         [known, await plain.get("key")],

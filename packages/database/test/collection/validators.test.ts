@@ -86,7 +86,7 @@ test.each<[string, RecordSchema<Value>, object]>([
       bytes: z.instanceof(Uint8Array),
       like: z.any(),
     }),
-    { at: new Date(0), big: 1n, none: Number.NaN, bytes: Buffer.from("a"), like: /a/g, gone: undefined },
+    { at: new Date(0), big: 1n, none: Number.NaN, bytes: Buffer.from("a"), like: /a/g },
   ],
   [
     "a set whose checks end in another order",
