@@ -55,10 +55,11 @@ test("a new release names the old processes, and upgrades only without them", { 
 
   expect(await next(folder, COUNT)).toMatch(refusal);
   expect(await next(folder, READ)).toMatch(refusal);
-  expect(await next(copy, COUNT)).toBe("2");
   expect(await old.increment("count")).toBe(2);
   await old.close();
 
+  // The copy lists members whose process lives on. It has the address of their server too, which would have refused it.
+  expect(await next(copy, COUNT)).toBe("2");
   expect(await next(folder, READ)).toBe("2");
   await (await openHere(folder)).close();
   expect(await next(folder, COUNT)).toBe("3");
