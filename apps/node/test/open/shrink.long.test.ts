@@ -111,7 +111,7 @@ test("a shrunk folder has its items, snapshots, objects, queues, ids and setting
 
 test("content that does not fit the first size gets a larger file", async () => {
   const folder = await bloatedFolder();
-  const db = await openPatiently(folder, { encoding: "bytes" });
+  const db = await openPatiently(folder);
   for (const name of ["a", "b", "c"]) {
     await db.put("long", randomBytes(3 * MIB));
     await db.snapshot(name);
