@@ -37,7 +37,7 @@ const HOUR_MS = 3_600_000;
 
 const TEXTS = ["", "7", "Köln \u{1F600}", `\uFEFF${"name;city\n".repeat(30)}`];
 const PLAIN = [...TEXTS, 0, 5, 1.5, null, { count: 5, list: [1, { b: 2, a: 1 }] }];
-const RICH = [new Date(1815), new Map([[1n, new Set(["a"])]]), { absent: undefined }, Uint8Array.of(0, 255)];
+const RICH = [new Date(1815), new Map([[1n, new Set(["a"])]]), [undefined], Uint8Array.of(0, 255)];
 
 export const slot: fc.Arbitrary<number> = fc.constantFrom(0, 0, 1, 2);
 export const key: fc.Arbitrary<string> = fc.constantFrom("ka", ...KEYS);
@@ -56,7 +56,7 @@ function viewOf(world: World, handle: Handle, part: Part, text: string): View {
     model,
     own: (value) =>
       encoding === "bytes" && typeof value === "string" ? new TextEncoder().encode(value) : value,
-    itemOf: (value) => ({ value, isStructured }),
+    itemOf: (value) => ({ value, isStructured: RICH.some((rich) => rich === value) }),
     excuses: (keys) =>
       !isStructured && keys.some((name) => model.get(name)?.isStructured) ? [UNREADABLE] : [],
     expect: (call, expected, excuses) => world.expect(text, call, expected, excuses),

@@ -29,6 +29,8 @@ export async function tryChangingFolders(
 ): Promise<void> {
   const template = workplace.path(`template-${firstProgram}`);
   await makeTemplate(holdfast, template);
+  // Handles write "texts" in two encodings.
+  await workplace.succeed(["dataset", "set", template, "texts", "--property", "holdfast:values=any"]);
   const surroundings = { holdfast, workplace, other: new OtherProcess(), template };
   const settings = { seed, numRuns: programsCount, endOnFailure: !shrinks, includeErrorInReport: true };
   const property = fc.asyncProperty(program, (steps) => play(surroundings, steps));

@@ -64,12 +64,14 @@ export class World {
     const { readOnly } = options;
     // Killed processes and replaced files cause warnings.
     const db = await this.surroundings.holdfast.open(this.folder, {
+      // The functions of transactions call these handles on purpose.
+      independent: true,
       readOnly,
       volume: { log: SILENT_LOGGER },
     });
     db.on("lost", () => (this.wasEvicted = true));
-    const values = await db.dataset("values", { encoding: options.values });
-    const texts = await db.dataset("texts", { encoding: options.texts });
+    const values = await db.dataset("values", { encoding: options.values, independent: true });
+    const texts = await db.dataset("texts", { encoding: options.texts, independent: true });
     const players = await openPlayers(db);
     return (this.handles[slot] = { options, db, items: { values, texts }, players });
   }
