@@ -101,6 +101,8 @@ async function storyOf(way: Volume | RemoteVolume): Promise<unknown> {
   return JSON.parse(
     JSON.stringify(told, (name, value: unknown) => {
       if (["id", "guid", "creation", "createdMs"].includes(name)) return typeof value;
+      // After a promotion, ids follow the clock.
+      if (name === "nextId" && Number(value) > 2 ** 35) return "of the clock";
       return typeof value === "bigint" ? `${value}n` : value;
     }),
   );
