@@ -195,7 +195,7 @@ export class CollectionIndex<
     const begin = async (items: Reads): Promise<BegunScan> => {
       for (;;) {
         const index = await this.#index(items);
-        const span = spanOfIndex(index, range);
+        const span = spanOfIndex(this.#access.name, index, range);
         const entries = scanSpan(items, span);
         const first = await take(entries, Math.min(limit, SCAN_PAGE_COUNT));
         // A rebuild may have replaced the index, and deleted its entries, before this scan began.
@@ -274,7 +274,7 @@ export class CollectionIndex<
   }
 
   #spanOf(index: Index, range: IndexRange<readonly unknown[]>): ItemRanges {
-    const span = spanOfIndex(index, range);
+    const span = spanOfIndex(this.#access.name, index, range);
     if (this.#access.attempt !== undefined) checkNoneWaits(this.#access, (entry) => spanHas(span, entry));
     return span;
   }

@@ -2,7 +2,7 @@
  * Turns the range of a query into ranges of item keys.
  *
  * A cursor is treated as one more bound, and the narrower of two bounds applies. So even a forged cursor cannot lead out
- * of the query's range.
+ * of the query's range. Its checksum covers the order that it belongs to, because in another one it would mark an arbitrary place.
  */
 import { Buffer } from "node:buffer";
 import { hash } from "node:crypto";
@@ -27,6 +27,9 @@ import type { CursorOptions, IndexRange, RecordRange } from "./types.ts";
  */
 export interface ItemRanges extends Pick<RecordRange, "limit" | "reverse"> {
   readonly base: string;
+  readonly collection: string;
+  /** Absent for the records in key order. */
+  readonly index?: Index;
   readonly ranges: readonly RecordRange[];
 }
 
@@ -49,8 +52,8 @@ export function rangeOfRecords(given: RecordRange): RecordRange {
   return { prefix: RECORDS + prefix, from, to, after, before, limit, reverse, signal };
 }
 
-export function spanOfRecords(given: RecordRange): ItemRanges {
-  return { base: RECORDS, ranges: [rangeOfRecords(given)], reverse: given.reverse };
+export function spanOfRecords(collection: string, given: RecordRange): ItemRanges {
+  return { base: RECORDS, collection, ranges: [rangeOfRecords(given)], reverse: given.reverse };
 }
 
 /**
@@ -58,7 +61,11 @@ export function spanOfRecords(given: RecordRange): ItemRanges {
  *
  * @throws TypeError or RangeError for a range that does not fit the index.
  */
-export function spanOfIndex(index: Index, given: IndexRange<readonly unknown[]>): ItemRanges {
+export function spanOfIndex(
+  collection: string,
+  index: Index,
+  given: IndexRange<readonly unknown[]>,
+): ItemRanges {
   const { prefix: values = [], startsWith, limit, reverse, signal } = given;
   if (!Array.isArray(values))
     throw wrongType("prefix", "an array of whole values (startsWith finds the beginning of a text)", values);
@@ -73,8 +80,9 @@ export function spanOfIndex(index: Index, given: IndexRange<readonly unknown[]>)
   ];
   // No entry can have so long a prefix. It may be a search that a person typed, so the result is empty rather than an
   // error.
-  if (Buffer.byteLength(prefix) >= USER_KEY_BYTES_MAX) return { base, ranges: [] };
-  if (bounds.length === 0) return { base, ranges: [{ prefix, reverse, signal }], limit, reverse };
+  if (Buffer.byteLength(prefix) >= USER_KEY_BYTES_MAX) return { base, collection, index, ranges: [] };
+  if (bounds.length === 0)
+    return { base, collection, index, ranges: [{ prefix, reverse, signal }], limit, reverse };
   const ranges = [
     ...bounds.flatMap((name) => excludedByBound(index, given, name)),
     ...otherTypes(index, given),
@@ -84,7 +92,7 @@ export function spanOfIndex(index: Index, given: IndexRange<readonly unknown[]>)
       [[fixed, fixed + ABOVE]],
     )
     .map(([low, high]) => ({ prefix, from: low, before: high, reverse, signal }));
-  return { base, ranges, limit, reverse };
+  return { base, collection, index, ranges, limit, reverse };
 }
 
 /** The values of a bound, from the index's first field on. A single value is taken for the field after the prefix. */
@@ -126,10 +134,10 @@ export function readPage(
   span: ItemRanges,
   { limit, cursor }: CursorOptions,
 ): MaybePromise<{ readonly found: Item[]; readonly cursor: string | undefined }> {
-  const { ranges, reverse } = afterCursor(span, cursor ?? "");
+  const { ranges, reverse } = afterCursor(span, cursor);
   return andThen(readRanges(items, reverse === true ? ranges.toReversed() : ranges, limit + 1), (found) => {
     const last = found.splice(limit).length > 0 ? found.at(-1) : undefined;
-    return { found, cursor: last && cursorOf(last.key.slice(span.base.length)) };
+    return { found, cursor: last && cursorOf(span, last.key) };
   });
 }
 
@@ -232,23 +240,40 @@ function without([low, high]: Interval, [gapLow, gapHigh]: Interval): Interval[]
   return sides.filter(([from, before]) => isBelow(from, before));
 }
 
+/** The cursor of the page that follows this item. */
+function cursorOf({ base, collection, index }: ItemRanges, itemKey: string): string {
+  // An index that was dropped may return under its name with another order.
+  const descending = index?.fields.map((_, at) => index.fieldOptions?.[at]?.descending === true);
+  return encodeCursor(
+    JSON.stringify([collection, index?.name, index?.fields, descending]),
+    itemKey.slice(base.length),
+  );
+}
+
 /** Encodes a cursor with a checksum. Without it, "undefined", a page number or a truncated link would silently give a wrong page. */
-function cursorOf(rest: string): string {
+function encodeCursor(order: string, rest: string): string {
   return (
-    hash("sha256", rest, "base64url").slice(0, CHECK_LENGTH) +
+    hash("sha256", order + rest, "base64url").slice(0, CHECK_LENGTH) +
     Buffer.from(utf8.encode(rest)).toString("base64url")
   );
 }
 
 function afterCursor(span: ItemRanges, cursor: unknown): ItemRanges {
-  if (cursor === "") return span;
+  if ((cursor ?? "") === "") return span;
   const rest =
     typeof cursor === "string" && cursor.length <= CURSOR_LENGTH_MAX
       ? Buffer.from(cursor.slice(CHECK_LENGTH), "base64url").toString()
       : "";
   const key = span.base + rest;
-  if (cursorOf(rest) !== cursor || Buffer.byteLength(key) > USER_KEY_BYTES_MAX)
-    throw invalidCursor("cursor", outOfRange("cursor", "the cursor of an earlier page", cursor));
+  // Programs and links keep the cursors of releases up to 0.6, whose checksum covers no order.
+  const isOwn = cursorOf(span, key) === cursor || encodeCursor("", rest) === cursor;
+  if (!isOwn || Buffer.byteLength(key) > USER_KEY_BYTES_MAX) {
+    const order = span.index === undefined ? "the records" : `the index "${span.index.name}"`;
+    throw invalidCursor(
+      "cursor",
+      outOfRange("cursor", `the cursor of an earlier page of ${order} of "${span.collection}"`, cursor),
+    );
+  }
   const narrowed = (range: RecordRange): RecordRange =>
     span.reverse === true
       ? { ...range, before: lower(key, range.before) }

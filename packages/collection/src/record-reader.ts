@@ -115,7 +115,7 @@ export class RecordReader<T = unknown, Indexes extends KnownIndexes = IndexDecla
   page(options: RecordRange & CursorOptions): Promise<RecordPage<T>> {
     return this.#read("page", options, async (items) => {
       const own = pageOptionsOf(options, RECORD_PAGE);
-      const { found, cursor } = await readPage(items, spanOfRecords(own), own);
+      const { found, cursor } = await readPage(items, spanOfRecords(this.name, own), own);
       return { items: found.map((item) => this.#recordOf(item)), cursor };
     });
   }

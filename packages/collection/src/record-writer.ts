@@ -99,7 +99,7 @@ export class RecordWriter<
     return this.#access.call("deleteRange", options, () => {
       const range = deletionOptionsOf(options, RECORD_RANGE);
       return deleteInSteps(this.#access, this.#declaration, rangeOfRecords(range), async (items, page) => {
-        const { found, cursor } = await readPage(items, spanOfRecords(range), page);
+        const { found, cursor } = await readPage(items, spanOfRecords(this.name, range), page);
         return { items: found.map(({ key }) => ({ key: recordKeyOf(key) })), cursor };
       });
     });

@@ -1,7 +1,9 @@
 import { newFolder } from "@holdfast/workplace";
 import { expect, test } from "vitest";
 import { all, evictable, openHere } from "../stage.ts";
-import { keysOf, manyUsers, openUsers, type Users, usersOf } from "./users.ts";
+import { INDEXES, keysOf, manyUsers, openUsers, type User, type Users, usersOf } from "./users.ts";
+
+const CURSOR_INVALID = { code: "ERR_HOLDFAST_CURSOR_INVALID" };
 
 async function league(): Promise<Users> {
   const { users } = await openUsers();
@@ -76,32 +78,68 @@ test("a field with values of several types takes a bound of each", async () => {
   expect(keysOf(await all(shirts.by("size").scan({ from: 38, to: "XL" })))).toBe("38 XL");
 });
 
-test("a foreign or edited cursor never leaves the range", async () => {
+test("a cursor of another range, or an edited one, never leaves the range", async () => {
   const users = await league();
   const rank = users.by("rank");
-  const foreign = [
-    await rank.page({ limit: 1 }),
-    await rank.page({ limit: 1, reverse: true }),
-    await users.page({ limit: 1 }),
-  ];
 
-  for (const cursor of foreign.map((page) => page.cursor))
+  for (const other of [{ limit: 1 }, { limit: 1, reverse: true }])
     for (const reverse of [false, true]) {
-      const { items } = await rank.page({
-        prefix: ["red"],
-        after: -1,
-        before: 10,
-        limit: 9,
-        cursor,
-        reverse,
-      });
-      expect(keysOf(items)).toMatch(/^[cd ]*$/);
+      const [byRank, byKey] = [await rank.page(other), await users.page(other)];
+      const range = { prefix: ["red"], after: -1, before: 10, limit: 9, reverse } as const;
+      expect(keysOf((await rank.page({ ...range, cursor: byRank.cursor })).items)).toMatch(/^[cd ]*$/);
       expect(
-        keysOf((await users.page({ after: "b", before: "e", limit: 9, cursor, reverse })).items),
+        keysOf(
+          (await users.page({ after: "b", before: "e", limit: 9, cursor: byKey.cursor, reverse })).items,
+        ),
       ).toMatch(/^[cd ]*$/);
     }
-  for (const cursor of ["<b>", "undefined", "2", "____", foreign[0]?.cursor?.slice(0, -2)])
+  for (const cursor of [
+    "<b>",
+    "undefined",
+    "2",
+    "____",
+    (await rank.page({ limit: 1 })).cursor?.slice(0, -2),
+  ])
     await expect(rank.page({ limit: 1, cursor })).rejects.toThrow(RangeError);
+});
+
+test("a cursor of another index or collection is an error, and not an empty last page", async () => {
+  const { db, users } = await openUsers();
+  const guests = await db.collection<User, typeof INDEXES>("guests", { indexes: INDEXES });
+  await Promise.all([users, guests].map((each) => each.batch(manyUsers(3))));
+  const orders = [users, guests].flatMap((each) => [each, each.by("rank"), each.by("email")]);
+
+  for (const giver of orders) {
+    const { cursor } = await giver.page({ limit: 1 });
+    expect(keysOf((await giver.page({ limit: 9, cursor })).items)).toBe("00001 00002");
+    for (const other of orders.filter((each) => each !== giver))
+      await expect(other.page({ limit: 9, cursor })).rejects.toMatchObject(CURSOR_INVALID);
+  }
+  const { cursor } = await users.page({ limit: 1 });
+  await expect(users.by("rank").page({ limit: 1, cursor })).rejects.toThrow('the index "rank" of "users"');
+});
+
+test.each([[["points"]], [["team", { path: "points", descending: true }]]] as const)(
+  "a cursor does not fit an index that has returned under its name with another order (%#)",
+  async (fields) => {
+    const { db, users } = await openUsers();
+    await users.batch(manyUsers(3));
+    const { cursor } = await users.by("rank").page({ limit: 1 });
+    await users.dropIndex("rank");
+
+    const later = await db.collection("users", { indexes: { rank: { fields } } });
+
+    await expect(later.by("rank").page({ limit: 1, cursor })).rejects.toMatchObject(CURSOR_INVALID);
+  },
+);
+
+test("the cursors that release 0.6 and this one hand out stay valid", async () => {
+  const users = await league();
+
+  for (const cursor of ["ypeBYQ", "2xWHYQ"])
+    expect(keysOf((await users.page({ limit: 2, cursor })).items)).toBe("b c");
+  for (const cursor of ["SWCJdGJsdWUAbmMwMTQwMDAwMDAwMDAwMDA9OmE", "BHOBdGJsdWUAbmMwMTQwMDAwMDAwMDAwMDA9OmE"])
+    expect(keysOf((await users.by("rank").page({ limit: 2, cursor })).items)).toBe("b c");
 });
 
 test("a query that cannot be meant is refused instead of finding nothing", async () => {
