@@ -13,7 +13,7 @@ import { reporters } from "./reporters.ts";
 import { SlowestFiles } from "./slow-files.ts";
 
 /** These stand among the tests of real processes, but only compute, on volumes in memory. */
-const IN_MEMORY = ["packages/level/test/{abstract-suite,model,write-order}.test.ts"];
+const IN_MEMORY = ["packages/level/test/{abstract-suite,model,rules,write-order}.test.ts"];
 
 const ON_NODE =
   "backup|block-device|database|dataset-endpoints|fences|fuse|host|http|level|origins|platform-node|records|replication-jobs|text|volume-node";

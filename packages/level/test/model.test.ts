@@ -2,11 +2,10 @@
  * Random calls that overlap, against a map with history. `SEED=7 STEPS=100000` runs others, and more.
  */
 import { setImmediate as nextTurn } from "node:timers/promises";
-import type { Dataset } from "@holdfast/item-store";
-import { importMutants } from "@holdfast/mutants";
-import { expect, test } from "vitest";
-import * as level from "../src/index.ts";
-import { closing, newVolume } from "./rig.ts";
+import { Dataset } from "@holdfast/item-store";
+import { expect, test, vi } from "vitest";
+import { HoldfastLevel } from "../src/index.ts";
+import { closing, delayCalls, newVolume } from "./rig.ts";
 
 const SEED = Number(process.env["SEED"] ?? 1);
 const STEPS = Number(process.env["STEPS"] ?? 150);
@@ -18,29 +17,21 @@ const BOUNDS = [...KEYS, `\x01${"\x03".repeat(1500)}`, "\x04"];
 
 type State = ReadonlyMap<string, string>;
 
-/** A dataset whose calls are delayed at random, and whose cache often misses. */
-async function slowDataset(below: (count: number) => number): Promise<Dataset> {
-  const { volume } = await newVolume();
-  const [plain, slow] = [await volume.dataset(), await volume.dataset()];
-  const delayed =
-    (call: (...args: never[]) => Promise<unknown>) =>
-    async (...args: never[]) => {
-      for (let turns = below(30); turns > 0; turns -= 1) await nextTurn();
-      return await call.apply(plain, args);
-    };
-  for (const name of ["batch", "snapshot", "transaction"] as const)
-    Object.assign(slow, { [name]: delayed(plain[name]) });
-  return Object.assign(slow, {
-    tryGet: (key: string) => (below(30) === 0 ? undefined : plain.tryGet(key)),
-    tryGetMany: (keys: string[]) => (below(3) === 0 ? undefined : plain.tryGetMany(keys)),
-  });
-}
-
-async function play({ HoldfastLevel }: typeof level, steps: number): Promise<void> {
+async function play(): Promise<void> {
   let seed = SEED;
   const below = (count: number): number => (seed = (seed * 48_271) % 0x7fff_ffff) % count;
   const oneOf = (keys: readonly string[]): string => keys[below(keys.length)] ?? "";
-  const db = closing(new HoldfastLevel(await slowDataset(below)));
+  const db = closing(new HoldfastLevel(await (await newVolume()).volume.dataset()));
+  using _delays = delayCalls(async () => {
+    for (let turns = below(30); turns > 0; turns -= 1) await nextTurn();
+  });
+  const tryGetMany = Reflect.get(Dataset.prototype, "tryGetMany");
+  using _misses = vi.spyOn(Dataset.prototype, "tryGetMany").mockImplementation(function (
+    this: Dataset,
+    keys,
+  ) {
+    return below(3) === 0 ? undefined : tryGetMany.call(this, keys);
+  });
   await db.open();
   const states: State[] = [new Map()];
   let answered = 0;
@@ -87,7 +78,7 @@ async function play({ HoldfastLevel }: typeof level, steps: number): Promise<voi
     await snapshot?.close();
   }
 
-  let left = steps;
+  let left = STEPS;
   const lanes = Array.from({ length: 4 }, async () => {
     while (left-- > 0) await [write, getMany, iterate][below(3)]?.();
   });
@@ -96,15 +87,5 @@ async function play({ HoldfastLevel }: typeof level, steps: number): Promise<voi
 }
 
 test(`each read shows one moment, with all answered writes and no later call (seed ${SEED})`, async () => {
-  await expect(play(level, STEPS)).resolves.toBeUndefined();
-});
-
-test("without any one rule of the order of calls, a read shows no moment", async () => {
-  const rules = ["level-images", "level-view-waits", "level-snapshot-first", "level-reads-first"];
-  const without = await importMutants<typeof level>(new URL("../src/index.ts", import.meta.url), rules, {
-    sharesPackages: true,
-  });
-
-  for (const rule of rules)
-    await expect(play(without(rule), 3000), `without ${rule}`).rejects.toThrow("no moment has");
+  await expect(play()).resolves.toBeUndefined();
 });

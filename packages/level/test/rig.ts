@@ -2,9 +2,10 @@ import { randomUUID } from "node:crypto";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { Dataset } from "@holdfast/item-store";
 import { makeVolume, type Volume } from "@holdfast/volume-node";
 import { openPatientVolume, withTimes } from "@holdfast/volume-node/test/patient-volume";
-import { onTestFinished } from "vitest";
+import { onTestFinished, vi } from "vitest";
 import { HoldfastLevel, type HoldfastLevelOptions } from "../src/index.ts";
 
 export const MIB = 1024 * 1024;
@@ -45,4 +46,35 @@ export function puts(count: number, value: string): { type: "put"; key: string; 
     key: `k${String(index).padStart(6, "0")}`,
     value,
   }));
+}
+
+/** The calls by which a database reaches its dataset, and the end of a scan. */
+export type DelayedCall = "batch" | "getMany" | "snapshot" | "pages" | "end of pages";
+
+/** Makes those calls wait. It changes the class, because a database makes a handle of its own from the dataset that it is given. */
+export function delayCalls(delay: (call: DelayedCall) => Promise<void>): Disposable {
+  const spies = (["batch", "getMany", "snapshot"] as const).map((call) => {
+    const plain = Reflect.get(Dataset.prototype, call);
+    return vi.spyOn(Dataset.prototype, call).mockImplementation(async function (
+      this: Dataset,
+      ...given: unknown[]
+    ) {
+      await delay(call);
+      return await Reflect.apply(plain, this, given);
+    });
+  });
+  const pages = Reflect.get(Dataset.prototype, "pages");
+  const ofPages = vi.spyOn(Dataset.prototype, "pages").mockImplementation(async function* (
+    this: Dataset,
+    options,
+  ) {
+    await delay("pages");
+    yield* pages.call(this, options);
+    await delay("end of pages");
+  });
+  return {
+    [Symbol.dispose]: () => {
+      for (const spy of [...spies, ofPages]) spy.mockRestore();
+    },
+  };
 }

@@ -4,15 +4,14 @@
 import { EventEmitter, once } from "node:events";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { Dataset } from "@holdfast/item-store";
-import { importMutants } from "@holdfast/mutants";
 import { expect, test, vi } from "vitest";
-import * as level from "../src/index.ts";
+import { HoldfastLevel } from "../src/index.ts";
 import { closing, newVolume, puts } from "./rig.ts";
 
 const SEED = Number(process.env["SEED"] ?? 1);
 const KEYS = "abcdefgh".split("");
 
-async function newLevel({ HoldfastLevel }: typeof level = level): Promise<level.HoldfastLevel> {
+async function newLevel(): Promise<HoldfastLevel> {
   const db = closing(new HoldfastLevel((await newVolume()).volume));
   await db.open();
   return db;
@@ -46,7 +45,7 @@ test("two clears with a limit delete different keys", async () => {
 
 test("calls keep their order while the database opens, and closing waits for all of them", async () => {
   const { volume } = await newVolume();
-  const db = closing(new level.HoldfastLevel(volume));
+  const db = closing(new HoldfastLevel(volume));
   const early = [db.put("a", "1"), db.clear(), db.put("b", "2"), db.put("c", "3")];
   await db.open();
 
@@ -58,7 +57,7 @@ test("calls keep their order while the database opens, and closing waits for all
 
 test("a clear that fails lets the calls behind it go on", async () => {
   const dataset = await (await newVolume()).volume.dataset();
-  const db = closing(new level.HoldfastLevel(dataset));
+  const db = closing(new HoldfastLevel(dataset));
   await db.open();
   const failure = new Error("the device is gone");
   using _pages = vi
@@ -72,7 +71,7 @@ test("a clear that fails lets the calls behind it go on", async () => {
 
 test("the clear of a sublevel does not delay writes to another one", async () => {
   const dataset = await (await newVolume()).volume.dataset();
-  const db = closing(new level.HoldfastLevel(dataset));
+  const db = closing(new HoldfastLevel(dataset));
   const [cache, people] = [db.sublevel("cache"), db.sublevel("people")];
   await Promise.all([cache.put("a", "1"), people.open()]);
   const gate = new EventEmitter();
@@ -95,11 +94,11 @@ test("the clear of a sublevel does not delay writes to another one", async () =>
   expect(await db.keys().all()).toEqual(["!people!ada"]);
 });
 
-async function play(module: typeof level): Promise<void> {
+async function play(): Promise<void> {
   let seed = SEED;
   const below = (count: number): number => (seed = (seed * 48_271) % 0x7fff_ffff) % count;
   const anyKey = (): string => KEYS[below(KEYS.length)] ?? "";
-  const db = await newLevel(module);
+  const db = await newLevel();
   const model = new Map<string, string>();
   const sorted = (): [string, string][] => [...model].toSorted(([left], [right]) => (left < right ? -1 : 1));
 
@@ -130,17 +129,7 @@ async function play(module: typeof level): Promise<void> {
 }
 
 test(`random writes and clears that overlap take effect in their order (seed ${SEED})`, async () => {
-  await expect(play(level)).resolves.toBeUndefined();
-});
-
-test("without either rule between writes and clears, the order is another", async () => {
-  const rules = ["level-clear-waits", "level-clear-first"];
-  const without = await importMutants<typeof level>(new URL("../src/index.ts", import.meta.url), rules, {
-    sharesPackages: true,
-  });
-
-  for (const rule of rules)
-    await expect(play(without(rule)), `without ${rule}`).rejects.toThrow("not the order");
+  await expect(play()).resolves.toBeUndefined();
 });
 
 test("reads, iterators and snapshots see the earlier writes that were not awaited, and no later one", async () => {
