@@ -268,6 +268,7 @@ export type {
   IndexDeclarations,
   IndexField,
   FieldOptions,
+  FilterOptions,
   DeletionOptions,
   WritableIndex,
   IndexInfo,

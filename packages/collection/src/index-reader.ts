@@ -14,11 +14,13 @@ import type { Declared } from "./declared.ts";
 import { checkDeclared, type Index, named, readIndexes, readyIndex } from "./definitions.ts";
 import { entriesOf, hasEntry } from "./entries.ts";
 import { IndexError } from "./errors.ts";
+import { countMatches, isMatch, pageOfMatches, readLimitOf, type Stretch, withinOneCall } from "./filter.ts";
 import { decodeRecord, ownerOf, RECORDS, VALUES_END } from "./layout.ts";
 import { type OpenScan, openScan } from "./open-scans.ts";
-import { INDEX_PAGE, INDEX_RANGE, pageOptionsOf } from "./options.ts";
+import { INDEX_PAGE, INDEX_QUERY, INDEX_RANGE, pageOptionsOf } from "./options.ts";
 import type { Item, QueryReads, ReadAccess, Reads } from "./ports.ts";
 import {
+  afterCursor,
   beginningOf,
   countSpan,
   type ItemRanges,
@@ -27,7 +29,14 @@ import {
   spanHas,
   spanOfIndex,
 } from "./ranges.ts";
-import type { CursorOptions, IndexRange, IndexValue, KeyedRecord, RecordPage } from "./types.ts";
+import type {
+  CursorOptions,
+  FilterOptions,
+  IndexRange,
+  IndexValue,
+  KeyedRecord,
+  RecordPage,
+} from "./types.ts";
 import { checkTypes, type Query } from "./value-types.ts";
 
 /** A scan holds this many records at a time. */
@@ -41,6 +50,31 @@ interface BegunScan {
   readonly first: readonly Item[];
 }
 
+/** The range of a scan, which may begin after a cursor. */
+interface ScanRange extends IndexRange<readonly unknown[]> {
+  readonly limit: number;
+  readonly cursor?: CursorOptions["cursor"];
+  /** How many records the caller may well be content with. The reads of a snapshot begin with so many, and double. */
+  readonly likelyCount?: number;
+}
+
+type Stretches<R> = AsyncGenerator<Stretch<R>, void, void>;
+type PagedStretch<R> = Stretch<R> & Pick<RecordPage, "cursor">;
+type Loaded<R> = Omit<Stretch<R>, "span">;
+
+/** Makes the results of a scan from its entries. */
+interface Loader<R> {
+  /** For entries that `items` has just read. */
+  now(items: QueryReads, index: Index, entries: readonly Item[], scan?: OpenScan): MaybePromise<Loaded<R>>;
+  /** For entries of an earlier moment. */
+  later(scan: BegunScan, entries: readonly Item[], options: SignalOptions): MaybePromise<Loaded<R>>;
+}
+
+const KEYS: Loader<string> = {
+  now: (_items, _index, entries) => keysOf(entries),
+  later: (_scan, entries) => keysOf(entries),
+};
+
 /** The records of a collection in the order of one index. */
 export class CollectionIndex<
   T = unknown,
@@ -49,6 +83,11 @@ export class CollectionIndex<
   readonly #access: ReadAccess;
   readonly #name: string;
   readonly #declared: readonly Declared[];
+  readonly #records: Loader<KeyedRecord<T>> = {
+    now: (items, index, entries, scan) => this.#recordsOf(items, index, entries, scan),
+    later: (scan, entries, options) =>
+      this.#access.read((items) => this.#recordsWithin(items, scan, entries), options),
+  };
 
   /** @internal */
   constructor(access: ReadAccess, name: string, declared: readonly Declared[]) {
@@ -73,7 +112,7 @@ export class CollectionIndex<
       return andThen(Buffer.byteLength(key) > USER_KEY_BYTES_MAX ? undefined : items.get(key), (value) =>
         value === undefined
           ? andThen(this.#checkTypes(items, { index, range: { prefix }, isEmpty: true }), () => [])
-          : this.#recordsOf(items, index, [{ key, value }]),
+          : andThen(this.#recordsOf(items, index, [{ key, value }]), ({ results }) => results),
       );
     };
     return this.#call("get", () =>
@@ -82,49 +121,57 @@ export class CollectionIndex<
   }
 
   /** Reads some records of a range. */
-  page(options: IndexRange<Values> & CursorOptions): Promise<RecordPage<T>>;
-  page(options: IndexRange<readonly unknown[]> & CursorOptions): Promise<RecordPage<T>> {
+  page(options: IndexRange<Values> & FilterOptions<T> & CursorOptions): Promise<RecordPage<T>>;
+  page(options: IndexRange<readonly unknown[]> & FilterOptions<T> & CursorOptions): Promise<RecordPage<T>> {
     return this.#call("page", () => {
       const own = pageOptionsOf(options, INDEX_PAGE);
-      return this.#query((items, index) => this.#page(items, index, own), { signal: own.signal });
+      const { filter, limit, signal } = own;
+      if (filter === undefined)
+        return this.#query((items, index) => this.#page(items, index, own), { signal });
+      return this.#judge({ ...own, limit: Infinity, likelyCount: 2 * (limit + 1) }, (stretches) =>
+        pageOfMatches(stretches, { filter, limit }),
+      );
     });
   }
 
   /** Iterates over a range as it was when the iteration began. It does not block writers. */
-  scan(options?: IndexRange<Values>): AsyncGenerator<KeyedRecord<T>, void, void>;
-  async *scan(options?: IndexRange<readonly unknown[]>): AsyncGenerator<KeyedRecord<T>, void, void> {
-    const { takeMoment, attempt } = this.#access;
-    if (attempt !== undefined) return yield* this.#scanInTransaction(optionsOf(options, INDEX_RANGE));
-    const { limit = Infinity, ...range } = optionsOf(options, INDEX_RANGE);
-    const { signal } = range;
-    // The first page is read by a single query. Most scans end there, which is cheaper than holding a read snapshot.
-    const firstCount = Math.min(limit, SCAN_PAGE_COUNT);
-    const first = await this.#call("scan", () =>
-      this.#query((items, index) => this.#page(items, index, { ...range, limit: firstCount }), { signal }),
-    );
-    if (first.cursor === undefined || firstCount === limit) return yield* first.items;
-    if (takeMoment === undefined) return yield* this.#scanEntries(range, limit);
-    const moment = await takeMoment({ signal });
-    try {
-      let cursor: string | undefined = "";
-      for (let leftCount = limit; leftCount > 0 && cursor !== undefined;) {
-        const next = { ...range, cursor, limit: Math.min(leftCount, SCAN_PAGE_COUNT) };
-        const page: RecordPage<T> = await moment.read((items) => this.pageIn(items, next), { signal });
-        ({ cursor } = page);
-        leftCount -= page.items.length;
-        yield* page.items;
+  scan(options?: IndexRange<Values> & FilterOptions<T>): AsyncGenerator<KeyedRecord<T>, void, void>;
+  async *scan(
+    options?: IndexRange<readonly unknown[]> & FilterOptions<T>,
+  ): AsyncGenerator<KeyedRecord<T>, void, void> {
+    const { filter, limit = Infinity, ...range } = optionsOf(options, INDEX_QUERY);
+    let count = 0;
+    for await (const { results } of this.#stretches(
+      "scan",
+      { ...range, limit: readLimitOf({ filter, limit }) },
+      this.#records,
+    ))
+      for (const record of results) {
+        if (filter !== undefined && !isMatch(filter, record)) continue;
+        yield record;
+        if ((count += 1) === limit) return;
       }
-    } finally {
-      moment.release();
-    }
   }
 
-  /** The number of records that a scan would give. It reads each of their entries, but no record. */
-  count(options?: IndexRange<Values>): Promise<number>;
-  count(options?: IndexRange<readonly unknown[]>): Promise<number> {
+  /** Like `scan`, but it gives only the keys of the records, and reads no record. */
+  keys(options?: IndexRange<Values>): AsyncGenerator<string, void, void>;
+  async *keys(options?: IndexRange<readonly unknown[]>): AsyncGenerator<string, void, void> {
+    const { limit = Infinity, ...range } = optionsOf(options, INDEX_RANGE);
+    for await (const { results } of this.#stretches("keys", { ...range, limit }, KEYS)) yield* results;
+  }
+
+  /** The number of records that a scan would give. It reads each of their entries. Without a filter, it reads no record. */
+  count(options?: IndexRange<Values> & FilterOptions<T>): Promise<number>;
+  count(options?: IndexRange<readonly unknown[]> & FilterOptions<T>): Promise<number> {
     const access = this.#access;
     return this.#call("count", async () => {
-      const range = optionsOf(options, INDEX_RANGE);
+      const { filter, ...range } = optionsOf(options, INDEX_QUERY);
+      if (filter !== undefined) {
+        const filtering = { filter, limit: range.limit ?? Infinity };
+        return await this.#judge({ ...range, limit: readLimitOf(filtering) }, (stretches) =>
+          countMatches(stretches, filtering),
+        );
+      }
       // The count uses no transaction, which would read the range twice and delay writers. It is repeated if the index
       // was replaced meanwhile.
       return await access.loosely(async (items) => {
@@ -146,35 +193,69 @@ export class CollectionIndex<
     return andThen(this.#index(items), (index) => this.#page(items, index, range));
   }
 
+  /** Gives `judge` the records of a range, for a filtered page or count. */
+  #judge<R>(range: ScanRange, judge: (stretches: Stretches<KeyedRecord<T>>) => Promise<R>): Promise<R> {
+    return withinOneCall(this.#access, (steps) => {
+      const index = new CollectionIndex<T>(steps, this.#name, this.#declared);
+      return judge(index.#stretches("scan", range, index.#records));
+    });
+  }
+
+  /** Scans a range in the way that this access allows. */
+  async *#stretches<R>(call: string, range: ScanRange, load: Loader<R>): Stretches<R> {
+    const { takeMoment, attempt } = this.#access;
+    if (attempt !== undefined) return yield* this.#scanInTransaction(call, range, load);
+    const { limit, likelyCount = SCAN_PAGE_COUNT, signal } = range;
+    // The first page is read by a single query. Most scans end there, which is cheaper than holding a read snapshot.
+    const firstCount = Math.min(limit, SCAN_PAGE_COUNT);
+    const first = await this.#call(call, () =>
+      this.#query((items, index) => this.#stretch(items, index, { ...range, limit: firstCount }, load), {
+        signal,
+      }),
+    );
+    if (first.cursor === undefined || firstCount === limit) return yield first;
+    if (takeMoment === undefined) return yield* this.#scanEntries(call, range, load);
+    const moment = await takeMoment({ signal });
+    try {
+      let cursor: string | undefined = range.cursor ?? "";
+      for (let [leftCount, count] = [limit, likelyCount]; leftCount > 0 && cursor !== undefined; count *= 2) {
+        const next = { ...range, cursor, limit: Math.min(leftCount, count, SCAN_PAGE_COUNT) };
+        const stretch: PagedStretch<R> = await moment.read(
+          (items) => andThen(this.#index(items), (index) => this.#stretch(items, index, next, load)),
+          { signal },
+        );
+        ({ cursor } = stretch);
+        leftCount -= stretch.results.length;
+        yield stretch;
+      }
+    } finally {
+      moment.release();
+    }
+  }
+
   /**
    * Each record that a transaction reads can cause a conflict. So the scan reads one record first, and doubles that
    * number as the loop goes on.
    */
-  async *#scanInTransaction(
-    range: IndexRange<readonly unknown[]>,
-  ): AsyncGenerator<KeyedRecord<T>, void, void> {
+  async *#scanInTransaction<R>(call: string, range: ScanRange, load: Loader<R>): Stretches<R> {
     const access = this.#access;
-    let open: { index: Index; entries: AsyncGenerator<Item, void, void>; scan: OpenScan } | undefined;
-    const readSome = async (
-      items: Reads,
-      count: number,
-    ): Promise<{ records: KeyedRecord<T>[]; isLast: boolean }> => {
+    let open: (Omit<BegunScan, "first"> & { scan: OpenScan }) | undefined;
+    const readSome = async (items: Reads, count: number): Promise<Stretch<R> & { isLast: boolean }> => {
       if (open === undefined) {
         const index = await this.#index(items);
-        open = { index, entries: scanSpan(items, this.#spanOf(index, range)), scan: openScan(access) };
+        const span = afterCursor(this.#spanOf(index, range), range.cursor);
+        open = { index, span, entries: scanSpan(items, span), scan: openScan(access) };
       }
-      const { index, entries, scan } = open;
+      const { index, span, entries, scan } = open;
       const found = await take(entries, count);
       if (count === 1) await this.#checkTypes(items, { index, range, found, isEmpty: found.length === 0 });
-      return { records: await this.#recordsOf(items, index, found, scan), isLast: found.length < count };
+      return { ...(await load.now(items, index, found, scan)), span, isLast: found.length < count };
     };
     try {
       for (let count = 1; ; count = Math.min(2 * count, SCAN_PAGE_COUNT)) {
-        const { records, isLast } = await this.#call("scan", () =>
-          access.read((items) => readSome(items, count)),
-        );
-        yield* records;
-        if (isLast) return;
+        const stretch = await this.#call(call, () => access.read((items) => readSome(items, count)));
+        yield stretch;
+        if (stretch.isLast) return;
       }
     } finally {
       open?.scan.close();
@@ -187,16 +268,17 @@ export class CollectionIndex<
    * so no concurrent write makes a record appear twice. The records are read page by page, and a record that has left
    * the range by then is skipped.
    */
-  async *#scanEntries(
-    range: IndexRange<readonly unknown[]>,
-    limit: number,
-  ): AsyncGenerator<KeyedRecord<T>, void, void> {
+  async *#scanEntries<R>(
+    call: string,
+    { limit, cursor, ...range }: ScanRange,
+    load: Loader<R>,
+  ): Stretches<R> {
     const [access, { signal }] = [this.#access, range];
     const begin = async (items: Reads): Promise<BegunScan> => {
       for (;;) {
         const index = await this.#index(items);
-        const span = spanOfIndex(this.#access.name, index, range);
-        const entries = scanSpan(items, span);
+        const span = spanOfIndex(access.name, index, range);
+        const entries = scanSpan(items, afterCursor(span, cursor));
         const first = await take(entries, Math.min(limit, SCAN_PAGE_COUNT));
         // A rebuild may have replaced the index, and deleted its entries, before this scan began.
         const [now] = await Promise.allSettled([this.#index(items)]);
@@ -205,15 +287,13 @@ export class CollectionIndex<
         if (now.status === "rejected") throw now.reason;
       }
     };
-    const scan = await this.#call("scan", () => access.loosely(begin, { signal }));
+    const scan = await this.#call(call, () => access.loosely(begin, { signal }));
     try {
       for (let [found, leftCount] = [scan.first, limit]; found.length > 0;) {
         const page = found;
-        const records = await this.#call("scan", () =>
-          access.read((items) => this.#recordsWithin(items, scan, page), { signal }),
-        );
-        yield* records;
-        leftCount -= records.length;
+        const loaded = await this.#call(call, () => load.later(scan, page, { signal }));
+        yield { ...loaded, span: scan.span };
+        leftCount -= loaded.results.length;
         found = await take(scan.entries, Math.min(leftCount, SCAN_PAGE_COUNT));
       }
     } finally {
@@ -229,23 +309,26 @@ export class CollectionIndex<
     items: Reads,
     { index, span }: BegunScan,
     entries: readonly Item[],
-  ): Promise<KeyedRecord<T>[]> {
+  ): Promise<Loaded<KeyedRecord<T>>> {
     const keys = entries.map(({ value }) => ownerOf(value));
     const values = await items.getMany(keys.map((key) => RECORDS + key));
     const doubted: Item[] = [];
-    const records = entries.flatMap((entry, at) => {
+    const places: string[] = [];
+    const results = entries.flatMap((entry, at) => {
       const [key = "", bytes] = [keys[at], values[at]];
       // The cast relies on the program, which declares the type of its records.
       const record = bytes && { key, value: decodeRecord(this.#access, key, bytes) as T };
       const own = record && entriesOf(index, record);
       if (!Array.isArray(own) || !own.includes(entry.key)) doubted.push(entry);
-      return record && Array.isArray(own) && own.some((each) => spanHas(span, each)) ? [record] : [];
+      if (!record || !Array.isArray(own) || !own.some((each) => spanHas(span, each))) return [];
+      places.push(entry.key);
+      return [record];
     });
     // Index entries that do not match their records may be damage. They are examined only if the index is still
     // current: once a rebuild has replaced it, writers no longer maintain its entries.
     if (doubted.length > 0 && (await this.#index(items)).id === index.id)
       await this.#checkEnded(items, index, doubted);
-    return records;
+    return { results, places };
   }
 
   #call<R>(name: string, work: () => MaybePromise<R>): Promise<R> {
@@ -284,10 +367,23 @@ export class CollectionIndex<
     index: Index,
     range: IndexRange<readonly unknown[]> & CursorOptions,
   ): MaybePromise<RecordPage<T>> {
-    return andThen(readPage(items, this.#spanOf(index, range), range), ({ found, cursor }) => {
+    return andThen(this.#stretch(items, index, range, this.#records), ({ results, cursor }) => ({
+      items: results,
+      cursor,
+    }));
+  }
+
+  #stretch<R>(
+    items: QueryReads,
+    index: Index,
+    range: ScanRange,
+    load: Loader<R>,
+  ): MaybePromise<PagedStretch<R>> {
+    const span = this.#spanOf(index, range);
+    return andThen(readPage(items, span, range), ({ found, cursor }) => {
       const checked = this.#checkTypes(items, { index, range, found, isEmpty: found.length === 0 });
       return andThen(checked, () =>
-        andThen(this.#recordsOf(items, index, found), (records) => ({ items: records, cursor })),
+        andThen(load.now(items, index, found), ({ results, places }) => ({ span, results, places, cursor })),
       );
     });
   }
@@ -298,20 +394,24 @@ export class CollectionIndex<
     index: Index,
     entries: readonly Item[],
     scan?: OpenScan,
-  ): MaybePromise<KeyedRecord<T>[]> {
+  ): MaybePromise<Loaded<KeyedRecord<T>>> {
     const keys = entries.map(({ value }) => ownerOf(value));
     return andThen(items.getMany(keys.map((key) => RECORDS + key)), (values) => {
-      const records: KeyedRecord<T>[] = [];
+      const results: KeyedRecord<T>[] = [];
+      const places: string[] = [];
       const doubted: Item[] = [];
       entries.forEach((entry, at) => {
         const key = keys[at] ?? "";
         const bytes = scan?.replaced.get(key) ?? values[at];
         // The cast relies on the program, which declares the type of its records.
         const record = bytes && { key, value: decodeRecord(this.#access, key, bytes) as T };
-        if (record !== undefined && hasEntry(index, record, entry.key)) records.push(record);
-        else doubted.push(entry);
+        if (record !== undefined && hasEntry(index, record, entry.key)) {
+          results.push(record);
+          places.push(entry.key);
+        } else doubted.push(entry);
       });
-      return doubted.length === 0 ? records : andThen(this.#checkEnded(items, index, doubted), () => records);
+      const loaded = { results, places };
+      return doubted.length === 0 ? loaded : andThen(this.#checkEnded(items, index, doubted), () => loaded);
     });
   }
 
@@ -332,6 +432,10 @@ export class CollectionIndex<
       );
     });
   }
+}
+
+function keysOf(entries: readonly Item[]): Loaded<string> {
+  return { results: entries.map(({ value }) => ownerOf(value)), places: entries.map(({ key }) => key) };
 }
 
 async function take(items: AsyncGenerator<Item, void, void>, count: number): Promise<Item[]> {

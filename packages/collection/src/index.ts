@@ -11,6 +11,7 @@ export type {
   CursorOptions,
   DeletionOptions,
   FieldOptions,
+  FilterOptions,
   IndexDeclaration,
   IndexDeclarations,
   IndexField,

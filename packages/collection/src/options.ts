@@ -15,10 +15,12 @@ import {
   wrongType,
 } from "@holdfast/environment/internal";
 import { checkLifetime, hasValidEnd } from "@holdfast/item-store/internal";
+import { checkFilter } from "./filter.ts";
 import type {
   CollectionWorkOptions,
   CursorOptions,
   DeletionOptions,
+  FilterOptions,
   IndexRange,
   PutRecordOptions,
   RecordChange,
@@ -84,9 +86,20 @@ export const WORK_OPTIONS: OptionChecks<CollectionWorkOptions> = {
 
 const PAGE = { limit: integerIn(1, RECORDS_MAX), cursor: checkedLater };
 
-export const RECORD_PAGE: OptionChecks<RecordRange & CursorOptions> = { ...RECORD_RANGE, ...PAGE };
-export const INDEX_PAGE: OptionChecks<IndexRange<readonly unknown[]> & CursorOptions> = {
+export const RECORD_QUERY: OptionChecks<RecordRange & FilterOptions> = {
+  ...RECORD_RANGE,
+  filter: checkFilter,
+};
+export const INDEX_QUERY: OptionChecks<IndexRange<readonly unknown[]> & FilterOptions> = {
   ...INDEX_RANGE,
+  filter: checkFilter,
+};
+export const RECORD_PAGE: OptionChecks<RecordRange & FilterOptions & CursorOptions> = {
+  ...RECORD_QUERY,
+  ...PAGE,
+};
+export const INDEX_PAGE: OptionChecks<IndexRange<readonly unknown[]> & FilterOptions & CursorOptions> = {
+  ...INDEX_QUERY,
   ...PAGE,
 };
 

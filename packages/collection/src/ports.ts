@@ -87,6 +87,8 @@ export interface ReadAccess extends Subject {
    * where only a single scan is consistent.
    */
   readonly takeMoment?: ((options: SignalOptions) => Promise<LastingReads>) | undefined;
+  /** Runs several reads as one call that `close` waits for. Absent where `close` does not count reads. */
+  readonly asOneCall?: <R>(work: (steps: ReadAccess) => Promise<R>) => Promise<R>;
 }
 
 /** What the database needs to know to order a write, and to let it share a commit. */

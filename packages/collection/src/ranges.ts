@@ -241,7 +241,7 @@ function without([low, high]: Interval, [gapLow, gapHigh]: Interval): Interval[]
 }
 
 /** The cursor of the page that follows this item. */
-function cursorOf({ base, collection, index }: ItemRanges, itemKey: string): string {
+export function cursorOf({ base, collection, index }: ItemRanges, itemKey: string): string {
   // An index that was dropped may return under its name with another order.
   const descending = index?.fields.map((_, at) => index.fieldOptions?.[at]?.descending === true);
   return encodeCursor(
@@ -258,7 +258,8 @@ function encodeCursor(order: string, rest: string): string {
   );
 }
 
-function afterCursor(span: ItemRanges, cursor: unknown): ItemRanges {
+/** The part of a span that follows a cursor. */
+export function afterCursor(span: ItemRanges, cursor: unknown): ItemRanges {
   if ((cursor ?? "") === "") return span;
   const rest =
     typeof cursor === "string" && cursor.length <= CURSOR_LENGTH_MAX

@@ -9,14 +9,24 @@ import {
 import type { ItemLifetime } from "@holdfast/item-store";
 import type { Declared } from "./declared.ts";
 import { infosOf, named, readIndexes } from "./definitions.ts";
+import {
+  countMatches,
+  isMatch,
+  JUDGED_COUNT_MAX,
+  pageOfMatches,
+  readLimitOf,
+  type Stretch,
+  withinOneCall,
+} from "./filter.ts";
 import { CollectionIndex } from "./index-reader.ts";
 import type { WritableIndex } from "./index-writer.ts";
 import { decodeRecord, itemKeyOf, recordKeyOf } from "./layout.ts";
-import { pageOptionsOf, RECORD_PAGE, RECORD_RANGE } from "./options.ts";
+import { pageOptionsOf, RECORD_PAGE, RECORD_QUERY } from "./options.ts";
 import type { Item, ReadAccess, Reads } from "./ports.ts";
-import { rangeOfRecords, readPage, spanOfRecords } from "./ranges.ts";
+import { afterCursor, rangeOfRecords, readPage, scanSpan, spanOfRecords } from "./ranges.ts";
 import type {
   CursorOptions,
+  FilterOptions,
   IndexDeclarations,
   IndexInfo,
   KeyedRecord,
@@ -99,32 +109,54 @@ export class RecordReader<T = unknown, Indexes extends KnownIndexes = IndexDecla
   }
 
   /** Iterates over the records in key order, as they were when the iteration began. */
-  async *scan(options?: RecordRange): AsyncGenerator<KeyedRecord<T>, void, void> {
-    const { first, rest } = await this.#read("scan", options, async (items) => {
-      const scan = items.scan(rangeOfRecords(optionsOf(options, RECORD_RANGE)));
-      return { first: await scan.next(), rest: scan };
+  async *scan(options?: RecordRange & FilterOptions<T>): AsyncGenerator<KeyedRecord<T>, void, void> {
+    const { first, rest, filter, limit } = await this.#read("scan", options, async (items) => {
+      const { filter, limit = Infinity, ...range } = optionsOf(options, RECORD_QUERY);
+      const scan = items.scan(rangeOfRecords({ ...range, limit: readLimitOf({ filter, limit }) }));
+      return { first: await scan.next(), rest: scan, filter, limit };
     });
     try {
-      for (let step = first; step.done !== true; step = await rest.next()) yield this.#recordOf(step.value);
+      for (let [step, count] = [first, 0]; step.done !== true; step = await rest.next()) {
+        const record = this.#recordOf(step.value);
+        if (filter !== undefined && !isMatch(filter, record)) continue;
+        yield record;
+        if ((count += 1) === limit) return;
+      }
     } finally {
       await rest.return();
     }
   }
 
   /** Reads some records in key order. */
-  page(options: RecordRange & CursorOptions): Promise<RecordPage<T>> {
-    return this.#read("page", options, async (items) => {
-      const own = pageOptionsOf(options, RECORD_PAGE);
-      const { found, cursor } = await readPage(items, spanOfRecords(this.name, own), own);
-      return { items: found.map((item) => this.#recordOf(item)), cursor };
+  page(options: RecordRange & FilterOptions<T> & CursorOptions): Promise<RecordPage<T>> {
+    const access = this.#access;
+    return access.call("page", options, () => {
+      const { filter, ...own } = pageOptionsOf(options, RECORD_PAGE);
+      if (filter !== undefined)
+        return withinOneCall(access, (steps) =>
+          pageOfMatches(this.#stretches(steps, { ...own, limit: JUDGED_COUNT_MAX + 1 }), {
+            filter,
+            limit: own.limit,
+          }),
+        );
+      return access.direct(async (items) => {
+        const { found, cursor } = await readPage(items, spanOfRecords(this.name, own), own);
+        return { items: found.map((item) => this.#recordOf(item)), cursor };
+      });
     });
   }
 
   /** The number of records that a scan would find. It takes as long as that scan. */
-  count(options?: RecordRange): Promise<number> {
-    return this.#read("count", options, (items) =>
-      items.count(rangeOfRecords(optionsOf(options, RECORD_RANGE))),
-    );
+  count(options?: RecordRange & FilterOptions<T>): Promise<number> {
+    const access = this.#access;
+    return access.call("count", options, () => {
+      const { filter, ...range } = optionsOf(options, RECORD_QUERY);
+      if (filter === undefined) return access.direct((items) => items.count(rangeOfRecords(range)));
+      const filtering = { filter, limit: range.limit ?? Infinity };
+      return withinOneCall(access, (steps) =>
+        countMatches(this.#stretches(steps, { ...range, limit: readLimitOf(filtering) }), filtering),
+      );
+    });
   }
 
   /** The stored indexes, also those that this handle has not declared. */
@@ -142,6 +174,23 @@ export class RecordReader<T = unknown, Indexes extends KnownIndexes = IndexDecla
 
   #read<R>(call: string, options: object | undefined, body: (items: Reads) => Promise<R>): Promise<R> {
     return this.#access.call(call, options, () => this.#access.direct(body));
+  }
+
+  async *#stretches(
+    access: ReadAccess,
+    range: RecordRange & Pick<CursorOptions, "cursor">,
+  ): AsyncGenerator<Stretch<KeyedRecord<T>>, void, void> {
+    const span = { ...afterCursor(spanOfRecords(this.name, range), range.cursor), limit: range.limit };
+    const { first, rest } = await access.direct(async (items) => {
+      const scan = scanSpan(items, span);
+      return { first: await scan.next(), rest: scan };
+    });
+    try {
+      for (let step = first; step.done !== true; step = await rest.next())
+        yield { span, results: [this.#recordOf(step.value)], places: [step.value.key] };
+    } finally {
+      await rest.return();
+    }
   }
 
   #recordOf(item: Item): KeyedRecord<T> {

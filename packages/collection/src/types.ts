@@ -161,6 +161,12 @@ export interface RecordPage<T = unknown> {
   readonly cursor: string | undefined;
 }
 
+/** A condition on the records of a range. */
+export interface FilterOptions<T = unknown> {
+  /** Selects the records for which this synchronous function is true. `limit` counts these matches. A page stops after 10,000 records, so it may be short or empty, and still have a cursor. */
+  readonly filter?: ((record: T, key: string) => boolean | undefined) | undefined;
+}
+
 /** Which page to read. */
 export interface CursorOptions {
   /** The maximum number of records, from 1 to 10,000. */

@@ -150,6 +150,9 @@ const RECORD_READS: Rows<ReturnType<Users["at"]>> = {
   lifetime: async (users) => (await users.lifetime(FIRST)) !== undefined,
   page: async (users) => (await users.page(PAGE)).items.length === COUNT,
   count: async (users) => (await users.count()) === COUNT,
+  "page with a filter": async (users) =>
+    (await users.page({ ...PAGE, filter: () => true })).items.length === COUNT,
+  "count with a filter": async (users) => (await users.count({ filter: () => true })) === COUNT,
   indexes: async (users) => (await users.indexes()).length === 1,
   "scan, which ends whole or fails": (users) => wholeOrClosed(users.scan()),
 };
@@ -172,6 +175,10 @@ const QUERIES: Rows<ReturnType<ReturnType<Users["at"]>["by"]>> = {
   page: async (index) => (await index.page(PAGE)).items.length === COUNT,
   count: async (index) => (await index.count()) === COUNT,
   "scan, which ends whole or fails": (index) => wholeOrClosed(index.scan()),
+  "page with a filter": async (index) =>
+    (await index.page({ ...PAGE, filter: () => true })).items.length === COUNT,
+  "count with a filter": async (index) => (await index.count({ filter: () => true })) === COUNT,
+  "keys, which ends whole or fails": (index) => wholeOrClosed(index.keys()),
 };
 
 table("a database", {

@@ -18,7 +18,12 @@ const deletion = argument("options", { all: true }, "object");
 const signal = argument("signal", undefined, "undefined", "signal");
 const flag = (option: string): Argument => argument(option, true, "boolean", "undefined");
 const text = (option: string): Argument => argument(option, "text", "text", "undefined");
-const order = [argument("limit", 1, "count"), flag("reverse"), signal];
+const order = [
+  argument("limit", 1, "count"),
+  flag("reverse"),
+  argument("filter", undefined, "undefined", "function"),
+  signal,
+];
 
 function methodsOf(
   title: string,
@@ -61,6 +66,7 @@ testRefusals({
   }),
   ...methodsOf("CollectionIndex", byName, {
     scan: [options],
+    keys: [options],
     page: [paging],
     count: [options],
     deleteRange: [deletion],

@@ -52,6 +52,7 @@ export function handleAccess(collection: CollectionParts): Store & WriteAccess {
   const items = new Items(subject.name, parts);
   const { scope, dataset } = parts;
   const [runner, writes] = [new Runner(parts), new Writes(parts)];
+  let steps: ReadAccess | undefined;
   return {
     ...subject,
     call: plainCalls(collection),
@@ -88,6 +89,8 @@ export function handleAccess(collection: CollectionParts): Store & WriteAccess {
         release: () => moment?.release(),
       };
     },
+    asOneCall: (work) =>
+      scope.call(() => work((steps ??= handleAccess({ ...collection, parts: withinCall(parts) })))),
     write: (body, { keys, kind, sizeBytes, signal }) =>
       writes.update(keys, body, {
         sizeBytes,
@@ -169,7 +172,12 @@ export function snapshotAccess({ subject, parts, checks }: CollectionParts, name
   const access = fixedAccess({ subject, checks }, (body) => parts.scope.call(async () => await body(steps)));
   // `direct` serves scans of a snapshot's records, which go on after their call has returned. So it uses the reads that
   // `close` counts one by one as running calls.
-  return { ...access, direct: (body) => body(reads) };
+  return {
+    ...access,
+    direct: (body) => body(reads),
+    asOneCall: (work) =>
+      parts.scope.call(() => work(fixedAccess({ subject, checks }, async (body) => await body(steps)))),
+  };
 }
 
 function readsOfPast(subject: Subject, past: PastItems<Uint8Array>): Reads {

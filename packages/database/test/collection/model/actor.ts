@@ -16,6 +16,9 @@ export type Pass =
   | { readonly migration: string }
   | "rebuild";
 
+/** A filter cannot be sent to a process, so a query lists the seats that it matches. */
+export type Query = Range & { readonly wanted?: readonly bigint[] | undefined };
+
 export type Actor = ReturnType<typeof actorOf>;
 
 /** Processes get this function as text, so it uses no outer name. */
@@ -38,6 +41,10 @@ export function actorOf({ open }: Subject, die: () => void) {
     return await users.migrate(pass.migration, change, options);
   };
   const by = (index: string) => users.by(index) as CollectionIndex<User>;
+  const filtered = <R extends Query>({ wanted, ...range }: R) => ({
+    ...range,
+    filter: wanted && ((user: User) => wanted.includes(user.seat)),
+  });
   const write = (
     to: Pick<typeof users, "put" | "delete">,
     { key, value, ...lifetime }: RecordChange<User>,
@@ -67,13 +74,21 @@ export function actorOf({ open }: Subject, die: () => void) {
     has: (key: string) => users.has(key),
     dropIndex: (name: string) => users.dropIndex(name),
     find: (index: string, values: readonly Value[]) => by(index).get(values),
-    count: (index: string, range: Range) => by(index).count(range),
-    async scan(index: string, range: Range) {
+    count: (index: string, range: Query) => by(index).count(filtered(range)),
+    async scan(index: string, range: Query) {
       const records: KeyedRecord<User>[] = [];
-      for await (const record of by(index).scan(range)) records.push(record);
+      for await (const record of by(index).scan(filtered(range))) records.push(record);
       return records;
     },
-    page: (index: string, range: Range & { limit: number; cursor: string }) => by(index).page(range),
+    async keys(index: string, range: Range) {
+      const keys: string[] = [];
+      for await (const key of by(index).keys(range)) keys.push(key);
+      return keys;
+    },
+    page: (index: string, range: Query & { limit: number; cursor: string }) =>
+      by(index).page(filtered(range)),
+    pageByKey: (range: Pick<Query, "wanted" | "reverse"> & { limit: number; cursor: string }) =>
+      users.page(filtered(range)),
     async content() {
       const records = new Map<string, unknown>();
       for await (const { key, value } of users.scan())

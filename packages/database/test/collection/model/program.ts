@@ -34,6 +34,7 @@ export async function runProgram(seed: number, newPeer: () => Peer): Promise<voi
       await repeat(() => world.write(world.anyPeer()));
       await world.deleteSome(...choices.one([...world.content.indexes]));
       for (const [name, index] of world.content.indexes) await world.query(name, index);
+      await world.queryByKey();
     }
     await world.compareAll();
   } finally {

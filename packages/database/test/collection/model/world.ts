@@ -114,8 +114,15 @@ export class World {
 
   async query(index: string, definition: Definition): Promise<void> {
     const { choices, content } = this;
-    const range = choices.range(definition);
-    const expected = select(content, definition, range);
+    const bounds = choices.range(definition);
+    const inRange = select(content, definition, bounds);
+    await agree(
+      `the keys of ${index}`,
+      this.anyPeer().call("keys", index, bounds),
+      inRange.map(({ key }) => key),
+    );
+    const range = { ...bounds, wanted: choices.below(2) === 0 ? undefined : this.#someSeats() };
+    const expected = inRange.filter(({ value }) => range.wanted?.includes(value.seat) ?? true);
     await agree(`a count by ${index}`, this.anyPeer().call("count", index, range), expected.length);
     const limit = 1 + Math.floor(expected.length / (1 + choices.below(4)));
     const walk = async (cursor: string | undefined): Promise<unknown[]> => {
@@ -133,6 +140,26 @@ export class World {
       `a look-up by ${index}`,
       this.anyPeer().call("find", index, prefix),
       select(content, definition, { prefix })[0],
+    );
+  }
+
+  async queryByKey(): Promise<void> {
+    const range = { wanted: this.#someSeats(), limit: 5 + this.choices.below(40) };
+    const walk = async (cursor: string | undefined): Promise<unknown[]> => {
+      if (cursor === undefined) return [];
+      const page = await this.anyPeer().call("pageByKey", { ...range, cursor });
+      return [...page.items, ...(await walk(page.cursor))];
+    };
+    const expected = Array.from(this.content.records, ([key, { value }]) => ({ key, value }))
+      .filter(({ value }) => range.wanted.includes(value.seat))
+      .sort((one, other) => (one.key < other.key ? -1 : 1));
+    await agree("the filtered records", walk(""), expected);
+  }
+
+  #someSeats(): bigint[] {
+    const rarity = 1 + this.choices.below(8);
+    return Array.from(this.content.records.values(), ({ value }) => value.seat).filter(
+      () => this.choices.below(rarity) === 0,
     );
   }
 
