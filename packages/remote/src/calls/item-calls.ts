@@ -1,5 +1,5 @@
 /* The calls on single items, and batches. */
-import type { Dataset } from "@holdfast/item-store";
+import { type Dataset, portOf } from "@holdfast/item-store/internal";
 import { array, bool, openMessage, optional, toHex, uint53 } from "@holdfast/wire-format/internal";
 import { MESSAGE_ITEMS_MAX } from "../limits.ts";
 import {
@@ -17,7 +17,7 @@ import {
 } from "../messages/item-messages.ts";
 import { anyNumber, Nothing } from "../messages/kinds.ts";
 import { toRead, toWrite } from "../rights.ts";
-import { changesOf, ownedBy, readAtOneMoment } from "../state/item-work.ts";
+import { changesOf, ownedBy, readAtOneMoment, readFrom, readValues } from "../state/item-work.ts";
 import type { Call } from "./call.ts";
 
 /** Values that a deletion has in memory at a time. */
@@ -36,17 +36,40 @@ export const getValue: Call<{ source: Source; key: Uint8Array }, { value: Uint8A
   }),
 };
 
-/** Reads several values at one moment, as many as fit a page. */
-export const getValues: Call<{ source: Source; keys: readonly Uint8Array[] }, Values> = {
+/** Asks for values. A member of 0.6 skips the optional fields, and reads each part by itself. */
+export interface ValuesRequest {
+  readonly source: Source;
+  readonly keys: readonly Uint8Array[];
+  /** In the first call of a read that must show one moment: the number of its keys that follow these. */
+  readonly laterCount?: number | undefined;
+  /** In the further calls: the handle of the first. */
+  readonly moment?: number | undefined;
+}
+
+/** Reads several values at one moment, as many as fit a page. If more must follow, the moment stays open under the call's handle. */
+export const getValues: Call<ValuesRequest, Values> = {
   command: 206,
   kind: "read",
   isBulk: true,
-  request: openMessage("GetValues", { source: Source, keys: ItemKeys }),
+  request: openMessage<ValuesRequest>("GetValues", {
+    source: Source,
+    keys: ItemKeys,
+    laterCount: optional(uint53),
+    moment: optional(uint53),
+  }),
   reply: Values,
   needs: ({ source }) => [toRead("dataset", source.dataset.name)],
-  async run({ source, keys }, { client, signal }) {
+  async run({ source, keys, laterCount, moment }, execution) {
+    const { client, signal } = execution;
     const items = await client.openings.items(source);
-    return await readAtOneMoment(items, keys, signal);
+    if (!("transaction" in items) || portOf(items).live === undefined)
+      return await readValues(keys, (group) => items.getMany(group, { signal }));
+    if (moment !== undefined) return await readFrom(client.scans.momentOf(moment), keys, signal);
+    if ((laterCount ?? 0) === 0) {
+      const page = await readAtOneMoment(items, keys, signal);
+      if (laterCount === undefined || page.values.length === keys.length) return page;
+    }
+    return await readFrom(await client.openMoment(items, execution), keys, signal);
   },
 };
 

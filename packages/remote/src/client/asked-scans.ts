@@ -7,13 +7,16 @@
 import { checkLive, type Clock, copyBytes, hasCode, onAbort, sleep } from "@holdfast/environment/internal";
 import type { Entry } from "@holdfast/item-store";
 import { SCAN_PATIENCE_MS } from "../limits.ts";
-import type { PageRange, ScanPage } from "../messages/item-messages.ts";
+import type { PageRange, ScanPage, Values } from "../messages/item-messages.ts";
 import { BoundedSemaphore } from "./bounded-semaphore.ts";
 
+/** One answer of a `getMany`. */
+export type ValuePage = Values & Pick<ScanPage, "isLast">;
+
 /** A scan that a member has begun. */
-export interface BegunScan {
-  readonly first: ScanPage;
-  readonly next: () => Promise<ScanPage>;
+export interface BegunScan<Page = ScanPage> {
+  readonly first: Page;
+  readonly next: () => Promise<Page>;
   /** Frees what the member keeps. It must not refer to this object, or that would never be collected. */
   readonly close: () => void;
 }
@@ -51,7 +54,7 @@ export class AskedScans {
     let { range } = order;
     while (range.limit > 0) {
       try {
-        for await (const { entries } of this.#answers({ ...order, range })) {
+        for await (const { entries } of this.#answers(() => order.begin(range), order.signal)) {
           const final = entries.at(-1);
           if (final === undefined) return;
           // The consumer owns the entries after the yield.
@@ -70,7 +73,7 @@ export class AskedScans {
     for (;;) {
       let total = 0;
       try {
-        for await (const { count } of this.#answers(order)) {
+        for await (const { count } of this.#answers(() => order.begin(order.range), order.signal)) {
           total += count;
           onProgress?.(total);
         }
@@ -81,17 +84,36 @@ export class AskedScans {
     }
   }
 
-  async *#answers(order: ScanOrder): AsyncGenerator<ScanPage, void, void> {
-    const scan = await this.#begin(order);
+  /** All values of a `getMany`. An interrupted one starts over. */
+  async values(
+    begin: () => Promise<BegunScan<ValuePage>>,
+    signal: AbortSignal | undefined,
+  ): Promise<(Uint8Array | undefined)[]> {
+    for (;;) {
+      const all: (Uint8Array | undefined)[] = [];
+      try {
+        for await (const { values } of this.#answers(begin, signal)) all.push(...values);
+        return all;
+      } catch (error) {
+        if (!hasCode(error, "ERR_HOLDFAST_SCAN_INTERRUPTED")) throw error;
+      }
+    }
+  }
+
+  async *#answers<Page extends Pick<ScanPage, "isLast">>(
+    begin: () => Promise<BegunScan<Page>>,
+    signal: AbortSignal | undefined,
+  ): AsyncGenerator<Page, void, void> {
+    const scan = await this.#begin(begin, signal);
     if (scan.first.isLast) return yield scan.first;
-    const close = closerOf(scan.close, order.signal);
+    const close = closerOf(scan.close, signal);
     ABANDONED.register(scan, close, scan);
     try {
       let answer = scan.first;
       while (!answer.isLast) {
         this.#stalledMs = undefined;
         yield answer;
-        checkLive(order.signal, "the scan");
+        checkLive(signal, "the scan");
         this.#askingCount += 1;
         answer = await scan.next().finally(() => (this.#askingCount -= 1));
       }
@@ -105,16 +127,16 @@ export class AskedScans {
   }
 
   /** The wait for a place is limited, because the open scans may be waiting for this one. */
-  async #begin({ begin, range, signal }: ScanOrder): Promise<BegunScan> {
-    const attempt = (): Promise<BegunScan | undefined> =>
-      begin(range).catch((error: unknown) => {
+  async #begin<Scan>(begin: () => Promise<Scan>, signal: AbortSignal | undefined): Promise<Scan> {
+    const attempt = (): Promise<Scan | undefined> =>
+      begin().catch((error: unknown) => {
         if (!hasCode(error, "ERR_HOLDFAST_CLIENT_LIMIT")) throw error;
         if (this.#askingCount > 0) this.#stalledMs = undefined;
         this.#stalledMs ??= this.#clock.now();
         if (this.#clock.now() - this.#stalledMs >= SCAN_PATIENCE_MS) throw error;
         return undefined;
       });
-    const insist = async (): Promise<BegunScan> => {
+    const insist = async (): Promise<Scan> => {
       for (;;) {
         const scan = await attempt();
         if (scan !== undefined) return scan;

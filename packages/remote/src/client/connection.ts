@@ -53,8 +53,6 @@ export class Connection {
   readonly calls: CallQueue;
   readonly locks: RelayedLocks;
   readonly transactions: BoundedSemaphore = new BoundedSemaphore(TRANSACTIONS_MAX);
-  /** Long reads of many keys take turns, because all transactions of a client share one limit of memory. */
-  readonly longReads: BoundedSemaphore = new BoundedSemaphore(1);
   readonly scans: AskedScans;
   readonly uploads: BoundedSemaphore = new BoundedSemaphore(UPLOADS_MAX);
   readonly watches: Quota = new Quota(WATCHES_MAX, "watches of one client");

@@ -9,7 +9,6 @@ import {
   scanOptionsOf,
 } from "@holdfast/item-store/internal";
 import { getValue, getValues } from "../calls/item-calls.ts";
-import { PAGE_ITEMS_MAX } from "../limits.ts";
 import type { PageRange, Source, Values } from "../messages/item-messages.ts";
 import { firstRange } from "../messages/page-range.ts";
 import { askValues } from "./ask-values.ts";
@@ -17,12 +16,10 @@ import type { AskedScans, BegunScan, ScanOrder } from "./asked-scans.ts";
 import type { CallQueue } from "./call-queue.ts";
 import type { Connection } from "./connection.ts";
 import { ownKey, ownKeys } from "./item-arguments.ts";
-import { transact } from "./remote-transaction.ts";
-import { scanThrough } from "./scan-through.ts";
+import { scanThrough, valuesThrough } from "./scan-through.ts";
 
 /** The calls of a `Snapshot` that read items. */
 export class RemoteItems {
-  readonly #connection: Connection;
   readonly #calls: CallQueue;
   readonly #scans: AskedScans;
   readonly #isSnapshot: boolean;
@@ -34,7 +31,6 @@ export class RemoteItems {
     connection: Connection,
     source: Source | ((signal: AbortSignal | undefined) => Promise<Source>),
   ) {
-    this.#connection = connection;
     this.#calls = connection.calls;
     this.#scans = connection.scans;
     this.#isSnapshot = typeof source === "function";
@@ -56,14 +52,8 @@ export class RemoteItems {
     const ask = (part: readonly Uint8Array[]): Promise<Values> =>
       this.#calls.ask(getValues, { source, keys: part }, { signal });
     if (this.#isSnapshot || own.length === 0) return await askValues(own, ask);
-    // One answer is of one moment. Values that need several are read in a transaction.
-    const { values } = own.length <= PAGE_ITEMS_MAX ? await ask(own) : { values: [] };
-    if (values.length === own.length) return [...values];
-    const connection = this.#connection;
-    return await connection.longReads.run(
-      () => transact(connection, (partOf) => partOf(source.dataset).getMany(own), signal),
-      signal,
-    );
+    const read = { dataset: source.dataset, keys: own };
+    return await this.#scans.values(() => valuesThrough(this.#calls, read, signal), signal);
   }
 
   pages(options?: ScanOptions): AsyncGenerator<readonly Entry[], void, void> {

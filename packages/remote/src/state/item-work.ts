@@ -1,9 +1,8 @@
 /* Code that is shared by calls inside and outside of transactions. */
 import {
   type Dataset,
+  type DatasetMoment,
   type LifetimeOptions,
-  portOf,
-  type Snapshot,
   type VolumeChange,
 } from "@holdfast/item-store/internal";
 import { PAGE_BYTES } from "../limits.ts";
@@ -33,16 +32,23 @@ export async function readValues(
 
 /** Like {@link readValues}, outside of a transaction. */
 export async function readAtOneMoment(
-  items: Dataset | Snapshot,
+  items: Dataset,
   keys: readonly Uint8Array[],
   signal: AbortSignal | undefined,
 ): Promise<Values> {
-  if (!("transaction" in items) || portOf(items).live === undefined)
-    return await readValues(keys, (group) => items.getMany(group, { signal }));
   const values =
     keys.length <= GROUP_KEYS_MAX ? await items.getMany(keys, { signal }) : items.tryGetMany(keys);
   if (values !== undefined) return await readValues(keys, async (group) => values.splice(0, group.length));
   return await items.transaction((part) => readValues(keys, (group) => part.getMany(group)), { signal });
+}
+
+/** Like {@link readValues}, from a moment that is held. */
+export function readFrom(
+  moment: DatasetMoment,
+  keys: readonly Uint8Array[],
+  signal: AbortSignal | undefined,
+): Promise<Values> {
+  return moment.read((items) => readValues(keys, async (group) => await items.getMany(group, signal)));
 }
 
 /** The changes of writes, as the member's volume takes them. */

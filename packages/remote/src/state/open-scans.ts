@@ -1,8 +1,9 @@
 /*
  * The member's side of scans through a socket. A scan keeps its point in time only while its generator lives, so the member keeps the generator between
- * two answers. A scan that fits into one answer is never kept, and no limit applies to it.
+ * two answers. A scan that fits into one answer is never kept, and no limit applies to it. A `getMany` of several answers
+ * keeps a moment too, so it counts as a scan.
  */
-import type { Entry } from "@holdfast/item-store";
+import type { DatasetMoment, Entry } from "@holdfast/item-store/internal";
 import { overLimit } from "../errors.ts";
 import { MEMBER_SCANS_MAX, SCANS_MAX, type StepSize } from "../limits.ts";
 import type { ScanPage } from "../messages/item-messages.ts";
@@ -21,7 +22,9 @@ export interface ScanPool {
 }
 
 interface OpenScan {
-  readonly answers: AsyncGenerator<ScanPage, void, void>;
+  readonly answers?: AsyncGenerator<ScanPage, void, void>;
+  /** In place of `answers`, for a `getMany`. */
+  readonly moment?: DatasetMoment;
   isCounted: boolean;
 }
 
@@ -52,7 +55,7 @@ export class OpenScans {
   /** The next answer. The last one, and an error, close the scan. */
   async next(handle: number): Promise<ScanPage> {
     const scan = this.#scans.get(handle);
-    if (scan === undefined) throw unknownScan(handle);
+    if (scan?.answers === undefined) throw unknownScan(handle);
     try {
       const { value: answer } = await scan.answers.next();
       if (answer === undefined || this.#scans.get(handle) !== scan) throw unknownScan(handle);
@@ -65,6 +68,24 @@ export class OpenScans {
     }
   }
 
+  /** Keeps a moment until {@link close}. @throws ClientError `ERR_HOLDFAST_CLIENT_LIMIT` if too many scans are open, and releases it. */
+  hold(handle: number, moment: DatasetMoment): void {
+    const scan = { moment, isCounted: false };
+    try {
+      this.#admit(scan);
+    } catch (error) {
+      moment.release();
+      throw error;
+    }
+    this.#scans.set(handle, scan);
+  }
+
+  momentOf(handle: number): DatasetMoment {
+    const moment = this.#scans.get(handle)?.moment;
+    if (moment === undefined) throw unknownScan(handle);
+    return moment;
+  }
+
   has(handle: number): boolean {
     return this.#scans.has(handle);
   }
@@ -75,7 +96,8 @@ export class OpenScans {
     if (scan === undefined) return;
     this.#scans.delete(handle);
     if (scan.isCounted) this.#add(-1);
-    await scan.answers.return();
+    scan.moment?.release();
+    await scan.answers?.return();
   }
 
   /** A client always gets one place, whatever the others take. */

@@ -1,6 +1,14 @@
 /* What a member keeps for the session of one client. */
-import { type Clock, onAbort } from "@holdfast/environment/internal";
-import type { Dataset, Entry, ItemOwner, Snapshot } from "@holdfast/item-store";
+import { type Clock, invariant, onAbort } from "@holdfast/environment/internal";
+import {
+  type Dataset,
+  type DatasetMoment,
+  type Entry,
+  type ItemOwner,
+  portOf,
+  type Snapshot,
+  takeMoment,
+} from "@holdfast/item-store/internal";
 import type { OpenObject } from "@holdfast/object-store";
 import { overLimit } from "../errors.ts";
 import {
@@ -146,6 +154,15 @@ export class ServedClient {
     });
     if (!first.isLast) onAbort(signal, () => void this.scans.close(handle));
     return first;
+  }
+
+  /** Takes a moment of a member's dataset. It stays open until the call is dropped. */
+  async openMoment(items: Dataset, { handle, signal }: Opener): Promise<DatasetMoment> {
+    const moment = await takeMoment(portOf(items), signal);
+    invariant(moment !== undefined, "a member's dataset has moments");
+    this.scans.hold(handle, moment);
+    onAbort(signal, () => void this.scans.close(handle));
+    return moment;
   }
 
   /** True if the call with this number has left something open. */

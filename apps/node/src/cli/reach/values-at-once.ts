@@ -1,6 +1,6 @@
 /* Reads the values of several keys at one moment, so that a command never shows half of a batch. */
 import { nodeClock } from "@holdfast/platform-node";
-import { getValues, PAGE_ITEMS_MAX, transactThrough } from "@holdfast/remote/internal";
+import { AskedScans, valuesThrough } from "@holdfast/remote/internal";
 import type { CommandAccess } from "@holdfast/volume-node/light";
 
 type Values = readonly (Uint8Array | undefined)[];
@@ -24,11 +24,6 @@ export async function valuesAtOnce(
     // A process may have opened the volume meanwhile.
     if (isFixed()) return values;
   }
-  const dataset = { name: source };
-  // One answer is of one moment. Values that need several answers are read in a transaction.
-  if (keys.length <= PAGE_ITEMS_MAX) {
-    const { values } = await access.call(getValues, { source: { dataset, snapshot: undefined }, keys });
-    if (values.length === keys.length) return values;
-  }
-  return await transactThrough(access, nodeClock, (partOf) => partOf(dataset).getMany(keys));
+  const read = { dataset: { name: source }, keys };
+  return await new AskedScans(nodeClock).values(() => valuesThrough(access, read, undefined), undefined);
 }
