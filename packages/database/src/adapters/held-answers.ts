@@ -14,7 +14,10 @@ export interface SessionRequest {
   readonly session?: unknown;
 }
 
-/** Runs `change`, and holds back the responses to these requests until it has ended. */
+/**
+ * Runs `change`, and holds back the responses to these requests until it has ended. If it fails, a response that has begun is destroyed:
+ * its status is fixed, and would report a login or a logout that did not happen.
+ */
 export async function holdingAnswers<R>(
   requests: readonly SessionRequest[],
   change: () => Promise<R>,
@@ -22,6 +25,9 @@ export async function holdingAnswers<R>(
   const releases = requests.map(hold);
   try {
     return await change();
+  } catch (error) {
+    for (const { res } of requests) if (res?.headersSent === true) res.destroy();
+    throw error;
   } finally {
     for (const release of releases) release();
   }

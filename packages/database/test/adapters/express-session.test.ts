@@ -61,7 +61,46 @@ function endingAt(expires: Date | string | null): SessionData {
   return { cookie: { originalMaxAge: HOUR_MS, expires: expires as Date }, count: 1 };
 }
 
+/** "/login" stores `extra` beside the user. */
+function loginWith(store: Store, extra: unknown): Promise<string> {
+  const app = express().use(session({ secret: "test", resave: false, saveUninitialized: false, store }));
+  app.get("/login", (request, response) => {
+    Object.assign(request.session, { user: "ada", extra });
+    if (request.query["save"] === undefined) response.json("welcome");
+    else request.session.save((error) => response.json(error ? "try again" : "welcome"));
+  });
+  app.get(
+    "/me",
+    (request, response) =>
+      void response.json(["user", "extra"].map((name) => Reflect.get(request.session, name))),
+  );
+  return serve(app);
+}
+
 describe("holdfast/express-session", () => {
+  test("a login with values that JSON changes is kept, as the built-in store keeps it", async () => {
+    const extra = { challenge: Buffer.from("a"), score: Number.NaN, gaps: [undefined] };
+    const sessionIn = async (store: Store): Promise<unknown> => {
+      const [url, visit] = [await loginWith(store, extra), browser()];
+      await visit(`${url}/login`);
+      return await visit(`${url}/me`);
+    };
+
+    const kept = await sessionIn(closedLater(new HoldfastStore(":memory:")));
+
+    expect(kept).toEqual(await sessionIn(new MemoryStore()));
+    expect(kept).toContain("ada");
+  });
+
+  test("a login that cannot be saved is not answered as a success, and a program that saves it may answer itself", async () => {
+    const db = await openHere(":memory:");
+    await db.dataset("express-session", { limitBytes: 4096 });
+    const url = await loginWith(closedLater(new HoldfastStore(db)), "x".repeat(10_000));
+
+    await expect(fetch(`${url}/login`)).rejects.toThrow("fetch failed");
+    expect(await browser()(`${url}/login?save`)).toBe("try again");
+  });
+
   test.each([{}, { maxAge: HOUR_MS }])(
     "answers as the built-in store does, with the cookie %j",
     async (cookie) => {

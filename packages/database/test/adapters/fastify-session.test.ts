@@ -26,6 +26,11 @@ async function appWith(store: fastifySession.SessionStore) {
     cookie: { secure: false },
   });
   app.get("/login", async (request) => (request.session.user = "ada"));
+  app.get("/extra", async ({ session }) => {
+    Object.assign(session, { user: "grace", challenge: Buffer.from("a"), score: Number.NaN });
+    return "welcome";
+  });
+  app.get("/long", async ({ session }) => void (session.user = "x".repeat(10_000)));
   app.get("/me", async (request) => request.session.user ?? "nobody");
   app.get("/logout", async (request) => request.session.destroy().then(() => "bye"));
   app.get("/regenerate", async (request) => request.session.regenerate().then(() => "new"));
@@ -97,4 +102,13 @@ test("a change that is made while a save is in flight is stored", async () => {
   await get("/rename");
 
   expect(await get("/me")).toBe("grace");
+});
+
+test("a login with values that JSON changes is kept, and one that cannot be saved is answered with an error", async () => {
+  const db = await openHere(":memory:");
+  await db.dataset("fastify-session", { limitBytes: 4096 });
+  const { get } = await appWith(closedLater(new HoldfastStore(db)));
+
+  expect([await get("/extra"), await get("/me")]).toEqual(["welcome", "grace"]);
+  expect(JSON.parse(await get("/long"))).toMatchObject({ statusCode: 500 });
 });
