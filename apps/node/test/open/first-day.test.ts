@@ -48,6 +48,25 @@ test("put stores JSON, a string with --string, and anything with --raw", async (
   expect((await runHere(["incr", folder, "ff", "--key-encoding", "hex"])).code).toBe(2);
 });
 
+test.each([[[]], [["--collection", "tokens"]]])(
+  "--if-equals matches a value with types as get shows it: %j",
+  async (where) => {
+    const folder = await newFolder();
+    const db = await openHere(folder);
+    const items = where.length === 0 ? db : await db.collection("tokens");
+    await items.put("a", { at: new Date(0), by: "ada" });
+    await items.put("b", { id: 2n ** 60n });
+    const codeOf = async (key: string, expected: string): Promise<unknown> =>
+      (await runHere(["put", folder, key, '{"n":1}', "--if-equals", expected, ...where])).code;
+
+    expect(await codeOf("a", '{"by":"ada","at":"1971-01-01T00:00:00.000Z"}')).toBe(7);
+    expect(await codeOf("a", '{"by":"ada","at":"1970-01-01T00:00:00.000Z"}')).toBe(0);
+    expect(await codeOf("b", (await runHere(["get", folder, "b", ...where])).stdout.trim())).toBe(0);
+
+    expect(await items.getMany(["a", "b"])).toEqual([{ n: 1 }, { n: 1 }]);
+  },
+);
+
 test("put takes any text where programs read text, or have only taken locks", async () => {
   const [text, locks] = [await usedFolder({ encoding: "text" }), await newFolder()];
   const db = await openPatiently(locks);

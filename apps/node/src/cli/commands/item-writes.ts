@@ -5,7 +5,7 @@ import { checkItem, compareAndSet, deleteKeys, increment, type SentChange } from
 import { nameOfKey, UsageError } from "@holdfast/text";
 import { type CommandAccess, writtenDataset } from "@holdfast/volume-node/light";
 import { ConditionError, ExitCode, exitCodeFor } from "../exit-codes.ts";
-import { itemCheckOf, jsonExpectationOf, type ValueForm, valueInForm } from "../input/readable-items.ts";
+import { conditionCheckOf, itemCheckOf, type ValueForm, valueInForm } from "../input/readable-items.ts";
 import { readValue, valueBytesMaxOf } from "../input/value-input.ts";
 import { toExportedKey } from "../options/record-format.ts";
 import { print } from "../output/output.ts";
@@ -150,8 +150,13 @@ async function changeIf(
     const swap = async (bytes: Uint8Array | undefined): Promise<boolean> =>
       (await access.call(compareAndSet, { dataset: writtenDataset(dataset), expected: bytes, change })).isSet;
     if (await swap(expected)) return true;
-    const expectation = expected && (await jsonExpectationOf(access, { dataset, form }, expected));
-    return (await expectation?.swapIn({ get: () => access.get(dataset, change.key), swap })) ?? false;
+    if (expected === undefined) return false;
+    const isMetBy = await conditionCheckOf(access, { dataset, form }, expected);
+    for (;;) {
+      const stored = await access.get(dataset, change.key);
+      if (stored === undefined || !isMetBy(stored)) return false;
+      if (await swap(stored)) return true;
+    }
   });
   if (!isSet) throw unmet(change.key, expected);
 }

@@ -1,11 +1,11 @@
 /* Keeps a command from writing an item that the programs of its dataset cannot read: one such item would make each of their scans fail. */
 import { STRUCTURED } from "@holdfast/database/light";
 import { utf8 } from "@holdfast/environment";
-import { Expectation } from "@holdfast/item-store/internal";
+import { Expectation, isCollection } from "@holdfast/item-store/internal";
 import { describeDatasets } from "@holdfast/remote/internal";
 import { UsageError } from "@holdfast/text";
 import { type CommandAccess, problemOfItem, recordedEncodingOf } from "@holdfast/volume-node/light";
-import { structuredValueOf } from "../output/structured-text.ts";
+import { infoOf, readerFor, structuredValueOf } from "../output/structured-text.ts";
 
 /** "checked": as given, if programs can read it. "string": as a string of JSON. "raw": as given, in any case. */
 export type ValueForm = "checked" | "string" | "raw";
@@ -66,18 +66,26 @@ export function itemCheckFor(dataset: string, properties: Properties): (item: It
 }
 
 /**
- * Prepares the expected value of a conditional write for comparison as decoded JSON, as the dataset's programs compare
- * it. Undefined if the bytes must be compared instead.
+ * Tells whether a stored value meets the condition of a write. A value with types counts as the JSON that `get` shows. JSON is compared
+ * by what it decodes to, as the dataset's programs compare it.
  */
-export async function jsonExpectationOf(
-  access: Pick<CommandAccess, "call">,
-  target: Target,
+export async function conditionCheckOf(
+  access: CommandAccess,
+  { dataset, form }: Target,
   expected: Uint8Array,
-): Promise<Expectation<unknown> | undefined> {
-  if (LONG_NUMBER.test(Buffer.from(expected).toString())) return undefined;
-  return recordedEncodingOf(await propertiesIn(access, target)) === "json"
-    ? new Expectation(STRUCTURED, expected)
-    : undefined;
+): Promise<(stored: Uint8Array) => boolean> {
+  const isSame = (bytes: Uint8Array): boolean => Buffer.compare(bytes, expected) === 0;
+  if (form === "raw") return isSame;
+  const info = await infoOf(access, dataset);
+  const read = readerFor(info);
+  const isJson = info !== undefined && (isCollection(info) || recordedEncodingOf(info.user) === "json");
+  const isExact = !isJson || LONG_NUMBER.test(Buffer.from(expected).toString());
+  const expectation = new Expectation(STRUCTURED, expected);
+  return (stored) => {
+    const typed = read.typed(stored);
+    const shown = typed === undefined ? stored : utf8.encode(typed.json);
+    return isExact ? isSame(shown) : expectation.isMetBy(shown);
+  };
 }
 
 /** The dataset's properties, which decide what may be written. With `--raw` they are ignored, so none are returned. */
