@@ -53,14 +53,16 @@ export interface ObjectInfo {
   readonly filledBytes: number;
 }
 
-/** The bytes of an object, also as a `Blob`. Strings are stored as UTF-8. An iterable may reuse its buffer when it is asked for the next chunk. */
+/** The bytes of an object, also as a `Blob` or a `Request`. Strings are stored as UTF-8. An iterable may reuse its buffer when it is asked for the next chunk. */
 export type ObjectSource =
   | Uint8Array
   | string
   | Iterable<Uint8Array | string>
   | AsyncIterable<Uint8Array | string>
   // A `Blob` or a `File`. The type of its stream is open, because not all declarations of `ReadableStream` are iterable.
-  | { readonly size: number; stream(): object };
+  | { readonly size: number; stream(): object }
+  // A `Request`.
+  | { readonly method: string; readonly bodyUsed: boolean; readonly body: object | null };
 
 /** The progress of a transfer. */
 export interface ObjectProgress {

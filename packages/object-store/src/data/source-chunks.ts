@@ -11,17 +11,30 @@ interface ServerRequest {
   resume(): unknown;
 }
 
+type WebRequest = Extract<ObjectSource, { readonly bodyUsed: boolean }>;
+
 /** Accepts a source that is neither text nor bytes. @throws TypeError */
 export function checkChunkedSource(source: unknown): void {
-  if (typeof source === "object" && source !== null && (isIterable(source) || has(source, "stream"))) return;
-  throw wrongType("source", "a string, a Uint8Array, a Blob or an iterable of strings and bytes", source);
+  if (
+    typeof source === "object" &&
+    source !== null &&
+    (isIterable(source) || has(source, "stream") || isWebRequest(source))
+  )
+    return;
+  throw wrongType(
+    "source",
+    "a string, a Uint8Array, a Blob, a Request or an iterable of strings and bytes",
+    source,
+  );
 }
 
 /** The chunks of a source. Closing them early closes the source, unless that is a request which still needs its answer. */
 export function chunksOfSource(source: ObjectSource): Chunks {
   if (typeof source === "string" || ArrayBuffer.isView(source)) return [source];
   if (isServerRequest(source)) return bodyOf(source);
-  // The stream of a Blob is iterable in all supported runtimes.
+  // The body of a Request, like the stream of a Blob, is iterable in all supported runtimes.
+  if (isWebRequest(source))
+    return source.body === null ? [] : webBodyOf(source.body as AsyncIterable<Uint8Array>);
   return isIterable(source) ? source : (source.stream() as Chunks);
 }
 
@@ -32,6 +45,24 @@ async function* bodyOf(request: ServerRequest): AsyncGenerator<Uint8Array | stri
   } finally {
     request.resume();
   }
+}
+
+/** Cancelling the body would reset the connection too. */
+async function* webBodyOf(body: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, void> {
+  const chunks = body[Symbol.asyncIterator]();
+  const discardRest = async (): Promise<void> => {
+    while ((await chunks.next()).done !== true);
+  };
+  try {
+    for (let step = await chunks.next(); step.done !== true; step = await chunks.next()) yield step.value;
+  } finally {
+    // The write has its outcome already, and a sender that gives up now does not change it.
+    void Promise.allSettled([discardRest()]);
+  }
+}
+
+function isWebRequest(source: object): source is WebRequest {
+  return typeof Reflect.get(source, "method") === "string" && "bodyUsed" in source;
 }
 
 function isServerRequest(source: object): source is ServerRequest {
