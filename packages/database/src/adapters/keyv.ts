@@ -67,16 +67,17 @@ const SHARED_STORE =
  * const cache = new Keyv(new KeyvHoldfast("./data"));
  */
 export class KeyvHoldfast extends EventEmitter {
-  /** Keyv reads both fields. */
-  readonly opts: { readonly dialect: string; readonly url: string } = { dialect: "holdfast", url: "" };
+  readonly #opts = { dialect: "holdfast", url: "" };
   readonly #items: OwnItems<Stored>;
   #namespace: string | undefined;
   #isOfKeyv6 = false;
   /**
-   * Keyv does not announce itself. Version 5 adds an error listener and then assigns its namespace. Version 6 reads `capabilities` and then
-   * adds the listener, but may assign no namespace. This is the first of the two steps, until the second follows.
+   * Keyv does not announce itself. Version 5 adds an error listener, assigns its namespace once, and then reads `opts`; a program may do the
+   * first two as well. Version 6 reads `capabilities` and then adds the listener. This is the latest step of an unfinished sequence.
    */
-  #firstStep: "listener" | "capabilities" | undefined;
+  #step: "listener" | "namespace" | "capabilities" | undefined;
+  /** Restored if the Keyv that has replaced it is refused. */
+  #formerNamespace: string | undefined;
   #hasKeyv = false;
 
   constructor(options: KeyvHoldfastOptions);
@@ -99,7 +100,7 @@ export class KeyvHoldfast extends EventEmitter {
    */
   get capabilities(): undefined {
     this.#isOfKeyv6 = true;
-    this.#firstStep = "capabilities";
+    this.#step = "capabilities";
     return undefined;
   }
 
@@ -109,8 +110,17 @@ export class KeyvHoldfast extends EventEmitter {
   }
 
   set namespace(namespace: string | undefined) {
-    if (this.#firstStep === "listener") this.#admitKeyv();
-    this.#namespace = namespace;
+    if (!this.#isOfKeyv6) this.#step = this.#step === "listener" ? "namespace" : undefined;
+    [this.#formerNamespace, this.#namespace] = [this.#namespace, namespace];
+  }
+
+  /** Keyv reads both fields. */
+  get opts(): { readonly dialect: string; readonly url: string } {
+    if (this.#step === "namespace") {
+      if (this.#hasKeyv) this.#namespace = this.#formerNamespace;
+      this.#admitKeyv();
+    }
+    return this.#opts;
   }
 
   /** Undefined for a miss. */
@@ -210,12 +220,12 @@ export class KeyvHoldfast extends EventEmitter {
   }
 
   #noteErrorListener(): void {
-    if (this.#firstStep === "capabilities") this.#admitKeyv();
-    else if (!this.#isOfKeyv6) this.#firstStep = "listener";
+    if (this.#step === "capabilities") this.#admitKeyv();
+    else if (!this.#isOfKeyv6) this.#step = "listener";
   }
 
   #admitKeyv(): void {
-    this.#firstStep = undefined;
+    this.#step = undefined;
     if (this.#hasKeyv) throw new TypeError(SHARED_STORE);
     this.#hasKeyv = true;
   }

@@ -179,6 +179,19 @@ test("the iterator of createKeyv does not overtake a set that was not awaited", 
   expect(first?.value).toEqual(["a", 1]);
 });
 
+test("a Keyv may change its namespace after the program has added an error listener to its store", async () => {
+  const store = closedLater(new KeyvHoldfast(":memory:"));
+  const keyv = new Keyv({ store });
+
+  store.on("error", () => {});
+  keyv.namespace = "users";
+  await keyv.set("ada", 1815);
+
+  expect([store.namespace, await keyv.get("ada")]).toEqual(["users", 1815]);
+  expect(() => new Keyv({ store })).toThrow("give each Keyv a store of its own");
+  expect(store.namespace).toBe("users");
+});
+
 test("a second Keyv on one store is refused, and the first keeps its entries and may change its namespace", async () => {
   const store = closedLater(new KeyvHoldfast(":memory:")).on("error", () => {});
   const users = new Keyv({ store, namespace: "users" });
