@@ -4,9 +4,9 @@
  * Each of them is a scan of its whole range, whose records are judged after they were read. So the filter never runs within reads that may be
  * repeated: it gets each record once, and delays no writer.
  */
-import { types } from "node:util";
-import { checkFunction, type MaybePromise } from "@holdfast/environment/internal";
+import type { MaybePromise } from "@holdfast/environment/internal";
 import { isThenable } from "@holdfast/item-store/internal";
+import { notSynchronous } from "./options.ts";
 import type { ReadAccess } from "./ports.ts";
 import { cursorOf, type ItemRanges } from "./ranges.ts";
 import type { FilterOptions, KeyedRecord, RecordPage } from "./types.ts";
@@ -29,11 +29,6 @@ interface Filtering<T> {
   readonly filter: NonNullable<FilterOptions<T>["filter"]>;
   /** The most matches. */
   readonly limit: number;
-}
-
-export function checkFilter(name: string, filter: unknown): void {
-  checkFunction(name, filter);
-  if (types.isAsyncFunction(filter)) throw notSynchronous(name);
 }
 
 export function isMatch<T>(filter: Filtering<T>["filter"], { key, value }: KeyedRecord<T>): boolean {
@@ -90,10 +85,4 @@ export function withinOneCall<R>(access: ReadAccess, work: (steps: ReadAccess) =
 
 async function runStep<R>(_name: string, _options: unknown, work: () => MaybePromise<R>): Promise<R> {
   return await work();
-}
-
-function notSynchronous(name: string): TypeError {
-  return new TypeError(
-    `${name} must be synchronous, because a promise would match every record: read what it needs before the query`,
-  );
 }

@@ -15,7 +15,6 @@ import {
   wrongType,
 } from "@holdfast/environment/internal";
 import { checkLifetime, hasValidEnd } from "@holdfast/item-store/internal";
-import { checkFilter } from "./filter.ts";
 import type {
   CollectionWorkOptions,
   CursorOptions,
@@ -171,6 +170,18 @@ export function checkSchema(name: string, schema: unknown): void {
   const standard: object = Object(Reflect.get(Object(schema), "~standard"));
   if (Reflect.get(standard, "version") !== 1 || typeof Reflect.get(standard, "validate") !== "function")
     throw wrongType(name, "a Standard Schema, such as one of Zod or Valibot", schema);
+}
+
+/** The refusal of a filter that returns a promise. */
+export function notSynchronous(name: string): TypeError {
+  return new TypeError(
+    `${name} must be synchronous, because a promise would match every record: read what it needs before the query`,
+  );
+}
+
+function checkFilter(name: string, filter: unknown): void {
+  checkFunction(name, filter);
+  if (types.isAsyncFunction(filter)) throw notSynchronous(name);
 }
 
 /**
