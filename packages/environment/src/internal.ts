@@ -3,6 +3,7 @@
  * change.
  */
 export * from "./arguments/arguments.ts";
+export { pooledCopy } from "./arguments/byte-pool.ts";
 export { isMisspelling } from "./arguments/option-names.ts";
 export * from "./arguments/options.ts";
 export * from "./arrays/concat-bytes.ts";
