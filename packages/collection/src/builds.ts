@@ -8,7 +8,7 @@
 import type { SignalOptions } from "@holdfast/environment";
 import { jsonOf } from "@holdfast/environment/internal";
 import type { Declared } from "./declared.ts";
-import { checkDeclared, type Index, infosOf, named, readIndexes, writeIndexes } from "./definitions.ts";
+import { checkDeclared, type Index, named, readIndexes, writeIndexes } from "./definitions.ts";
 import { IndexError, NotIndexableError, NotUniqueError } from "./errors.ts";
 import { fillIndexes } from "./fill.ts";
 import { GARBAGE, newId, positionKeysOf } from "./layout.ts";
@@ -118,6 +118,13 @@ export async function dropIndexes(
   return hasDropped;
 }
 
+export function checkIndexesCount(indexes: readonly Declared[]): void {
+  if (new Set(indexes.map(({ name }) => name)).size > INDEXES_MAX)
+    throw new RangeError(
+      `a collection can have at most ${INDEXES_MAX} indexes: remove unused ones with dropIndex()`,
+    );
+}
+
 /** Adds the definitions of a new build. Resolves with all indexes, old and new. */
 async function beginBuild(items: Writes, added: readonly Declared[]): Promise<readonly Index[]> {
   const build = newId();
@@ -125,10 +132,7 @@ async function beginBuild(items: Writes, added: readonly Declared[]): Promise<re
     ...(await readIndexes(items)),
     ...added.map(({ mixedTypes: _ofHandle, ...index }) => ({ ...index, id: newId(), build })),
   ];
-  if (infosOf(indexes).length > INDEXES_MAX)
-    throw new RangeError(
-      `a collection can have at most ${INDEXES_MAX} indexes: remove unused ones with dropIndex()`,
-    );
+  checkIndexesCount(indexes);
   if (added.length > 0) await writeIndexes(items, indexes);
   return indexes;
 }

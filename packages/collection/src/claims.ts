@@ -112,6 +112,13 @@ function waitingIn({ run }: NonNullable<Subject["attempt"]>, collection: string)
   return waiting;
 }
 
-function refusalOf({ name: collection }: Subject, { index, key, otherKey }: Refused): NotUniqueError {
-  return new NotUniqueError({ collection, index: index.name, key, field: index.fields.join(", "), otherKey });
+export function refusalOf(
+  { name: collection }: Subject,
+  { index, key, otherKey }: Refused,
+  options?: { readonly isPassing: boolean },
+): NotUniqueError {
+  return new NotUniqueError(
+    { collection, index: index.name, key, field: index.fields.join(", "), otherKey },
+    options,
+  );
 }

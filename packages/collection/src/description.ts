@@ -14,21 +14,17 @@ import {
   optionsOf,
   utf8,
 } from "@holdfast/environment/internal";
-import { parseJson } from "@holdfast/item-store/internal";
 import { type Declared, declaredOf } from "./declared.ts";
 import { checkDeclared, type Index, named, storedIn } from "./definitions.ts";
 import { itemKeyOf, MIGRATIONS, recordKeyOf, RECORDS } from "./layout.ts";
+import { type Begun, begunIn, type MigrationPosition, readBegun, renewEdition } from "./migration-list.ts";
 import { checkName, INDEXES_MAX, MIGRATIONS_MAX } from "./options.ts";
-import type { Position } from "./pass.ts";
 import type { Item, Reads, Subject, Writes } from "./ports.ts";
-
-/** How far each migration has come, by the migration's name. */
-export type Migrations = ReadonlyMap<string, Position>;
 
 /** The validated index declarations and migration positions that an export carries beside its records. */
 export interface Description {
   readonly indexes: readonly Declared[];
-  readonly migrations: Migrations;
+  readonly migrations: Begun;
 }
 
 /** How the migrations of a collection differ from those of an import. */
@@ -56,7 +52,7 @@ export function describeIndexes(definitions: Uint8Array | undefined): object {
 /** The positions of the migrations, from their stored items. In the result, `after` is the key of a record, and not of its item. */
 export function describeMigrations(items: readonly Item[]): object {
   return Object.fromEntries(
-    Array.from(migrationsIn(items), ([name, { after, ...rest }]) => [
+    Array.from(begunIn(items), ([name, { after, ...rest }]) => [
       name,
       { ...rest, after: after && recordKeyOf(after) },
     ]),
@@ -91,10 +87,8 @@ export function isNameTaken(subject: Subject, indexes: readonly Index[], declare
   }
 }
 
-export async function compareMigrations(items: Reads, wanted: Migrations): Promise<MigrationsMismatch> {
-  const stored: Item[] = [];
-  for await (const item of items.scan({ prefix: MIGRATIONS })) stored.push(item);
-  const own = migrationsIn(stored);
+export async function compareMigrations(items: Reads, wanted: Begun): Promise<MigrationsMismatch> {
+  const own = await readBegun(items);
   return {
     hasRecords: (await items.count({ prefix: RECORDS, limit: 1 })) > 0,
     differing: [...wanted.keys()].filter((name) => reachOf(own.get(name)) !== reachOf(wanted.get(name))),
@@ -106,32 +100,40 @@ export async function compareMigrations(items: Reads, wanted: Migrations): Promi
  * Replaces the stored positions of a collection's migrations by `wanted`, if the collection has no records. In either
  * case it resolves with how the stored positions differed from `wanted`.
  */
-export async function adoptMigrations(items: Writes, wanted: Migrations): Promise<MigrationsMismatch> {
+export async function adoptMigrations(items: Writes, wanted: Begun): Promise<MigrationsMismatch> {
   const mismatch = await compareMigrations(items, wanted);
   if (mismatch.hasRecords) return mismatch;
   for (const name of mismatch.surplus) items.delete(MIGRATIONS + name);
   for (const [name, position] of wanted) items.put(MIGRATIONS + name, jsonOf(position));
+  if (wanted.size + mismatch.surplus.length > 0) renewEdition(items);
   return mismatch;
 }
 
-function migrationsIn(items: readonly Item[]): Migrations {
-  // The cast is safe: only this package writes the items that store how far each migration has come.
-  return new Map(items.map(({ key, value }) => [key.slice(MIGRATIONS.length), parseJson(value) as Position]));
-}
-
 /** The key of the last item that a migration has converted, or true if it is finished. */
-function reachOf(position: Position | undefined): string | true | undefined {
+function reachOf(position: MigrationPosition | undefined): string | true | undefined {
   return position?.isDone === true || position?.after;
 }
 
-function positionOf(name: string, given: Position, keyPrefix: string): Position {
+function positionOf(name: string, given: MigrationPosition, keyPrefix: string): MigrationPosition {
   checkName("the name of a migration", name);
   const place = `migrations.${name}`;
-  const checks = { doneCount: integerIn(0, Number.MAX_SAFE_INTEGER), isDone: checkBoolean, after: checkKey };
-  const { doneCount = 0, isDone = false, after } = optionsOf<Partial<Position>>(given, checks, place);
+  const checks = {
+    doneCount: integerIn(0, Number.MAX_SAFE_INTEGER),
+    isDone: checkBoolean,
+    after: checkKey,
+    order: integerIn(0, MIGRATIONS_MAX - 1),
+  };
+  const {
+    doneCount = 0,
+    isDone = false,
+    after,
+    order,
+  } = optionsOf<Partial<MigrationPosition>>(given, checks, place);
   if (isDone === (after !== undefined))
     throw new TypeError(`${place} needs either "isDone": true, or the last migrated key as "after"`);
-  return after === undefined ? { doneCount, isDone } : { after: itemKeyOf(keyPrefix + after), doneCount };
+  return after === undefined
+    ? { doneCount, isDone, order }
+    : { after: itemKeyOf(keyPrefix + after), doneCount, order };
 }
 
 function checkKey(name: string, key: unknown): void {

@@ -11,7 +11,7 @@ import { type Claim, claimsOf, moveEntries } from "./claims.ts";
 import { type Index, named, readIndexes, writeIndexes } from "./definitions.ts";
 import { NotUniqueError } from "./errors.ts";
 import { ENTRIES, newId, positionKeysOf, readJson, RECORDS } from "./layout.ts";
-import { type PassStep, type Position, runPass, shippedBytesOf } from "./pass.ts";
+import { type Pass, type PassStep, type Position, runPass, shippedBytesOf } from "./pass.ts";
 import type { Reads, Store, Writes } from "./ports.ts";
 import type { CollectionWorkOptions } from "./types.ts";
 
@@ -31,20 +31,24 @@ export async function fillIndexes(
     onProgress?.({ task: "build", names, doneCount: reportedCount });
   };
   const stepOf =
-    (isBlind: boolean) =>
-    async (items: Writes, { doneCount }: Position) => {
-      const own = await indexesOfBuild(items, build);
+    (isBlind: boolean): Pass["stepIn"] =>
+    async (items) => {
+      const position = (await readJson<Position>(items, isBlind ? blindKey : checkedKey)) ?? { doneCount: 0 };
+      const own = position.isDone === true ? [] : await indexesOfBuild(items, build);
       // An index build's pass without duplicate checks (the blind one) stops once a pass with such checks has begun,
       // because it could overwrite entries that this other pass relies on. A build that release 0.4 left
       // unfinished has only the checking pass.
-      if (isBlind && (!mayBeCounted(own) || (await items.get(checkedKey)) !== undefined)) return undefined;
-      if (own.length === 0) return undefined;
+      if (isBlind && (!mayBeCounted(own) || (await items.get(checkedKey)) !== undefined)) return { position };
+      if (own.length === 0) return { position };
       names = own.map(({ name }) => name);
-      return stepOver(store, items, { build, own, isBlind, isFirst: doneCount === 0 });
+      return {
+        position,
+        step: stepOver(store, items, { build, own, isBlind, isFirst: position.doneCount === 0 }),
+      };
     };
-  reportedCount = await runPass(store, { positionKey: blindKey, stepIn: stepOf(true), report, signal });
+  reportedCount = await runPass(store, { stepIn: stepOf(true), report, signal });
   if (await finishByCount(store, build, { signal })) return;
-  await runPass(store, { positionKey: checkedKey, stepIn: stepOf(false), report, signal });
+  await runPass(store, { stepIn: stepOf(false), report, signal });
 }
 
 interface Step {
@@ -70,7 +74,9 @@ function stepOver(store: Store, items: Writes, { build, own, isBlind, isFirst }:
       }
       return sizeBytes;
     },
-    async write(isLast) {
+    async write(reached) {
+      const [[checkedKey, blindKey], isLast] = [positionKeysOf(build), reached.isDone === true];
+      items.put(isBlind ? blindKey : checkedKey, jsonOf(reached));
       // Whether this transaction of an index build reads each unique entry to check for a duplicate. A blind pass
       // normally leaves that to a later comparison of counts. It checks in its first transaction if counting cannot
       // work, or if that transaction covers all records, which saves a commit.
@@ -84,9 +90,7 @@ function stepOver(store: Store, items: Writes, { build, own, isBlind, isFirst }:
       // This transaction has met a record that has no index entry or may expire, so comparing the counts of records and
       // entries could not prove uniqueness. The build therefore switches to the pass that checks each entry for a
       // duplicate, which starts after any records that are checked already.
-      const [checkedKey, blindKey] = positionKeysOf(build);
-      const position = isChecked ? await readJson<Position>(items, blindKey) : { doneCount: 0 };
-      items.put(checkedKey, jsonOf(position));
+      items.put(checkedKey, jsonOf(isChecked ? reached : { doneCount: 0 }));
     },
   };
 }

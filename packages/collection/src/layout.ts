@@ -3,7 +3,9 @@
  *
  *   KEY                   VALUE
  *   b BUILD [?]           how far the checked or the blind pass of a build has come
+ *   c                     present while a migration makes progress
  *   d                     the definitions of the indexes
+ *   e                     the edition: a random text that changes whenever a migration begins or ends
  *   g                     present while dropped indexes may still have entries
  *   i INDEX VALUES : KEY  the key of the record. A unique index leaves out KEY, so duplicates meet in one item
  *   m NAME                how far a migration has come
@@ -14,6 +16,9 @@ import { randomBytes } from "node:crypto";
 import { checkText, utf8 } from "@holdfast/environment/internal";
 import {
   COLLECTION_DEFINITIONS,
+  COLLECTION_EDITION,
+  COLLECTION_MIGRATING,
+  COLLECTION_MIGRATIONS,
   DecodingError,
   KeyTooLongError,
   parseJson,
@@ -25,7 +30,9 @@ const BUILDS = "b";
 export const DEFINITIONS: string = COLLECTION_DEFINITIONS;
 export const GARBAGE = "g";
 export const ENTRIES = "i";
-export const MIGRATIONS = "m";
+export const EDITION: string = COLLECTION_EDITION;
+export const MIGRATING: string = COLLECTION_MIGRATING;
+export const MIGRATIONS: string = COLLECTION_MIGRATIONS;
 export const RECORDS = "r";
 
 /** Follows the values in the key of an entry. */

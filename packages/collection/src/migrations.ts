@@ -1,130 +1,164 @@
-/*
- * Runs migrations: a single one by `migrate`, or the list that a handle runs before it builds its indexes. A migration
- * stores its position under its name.
- */
-import {
-  checkFunction,
-  integerIn,
-  objectWith,
-  optionsOf,
-  type SignalOptions,
-  wrongType,
-} from "@holdfast/environment/internal";
-import { parseJson } from "@holdfast/item-store/internal";
-import type { Declaration } from "./declaration.ts";
+/* Applies all pending migrations together, in one pass that writes only the records that change. */
+import { Buffer } from "node:buffer";
+import { jsonOf } from "@holdfast/environment/internal";
+import { isThenable } from "@holdfast/item-store/internal";
 import { readIndexes } from "./definitions.ts";
-import { MIGRATIONS } from "./layout.ts";
-import { nameRecord } from "./migration-errors.ts";
-import { checkedLater, checkName, MIGRATIONS_MAX } from "./options.ts";
-import { type Packed, type Packer, returnedBy } from "./packer.ts";
-import { type PassStep, type Position, runPass } from "./pass.ts";
-import type { Store, WriteAccess, Writes } from "./ports.ts";
-import type { CollectionMigration, CollectionWorkOptions } from "./types.ts";
+import { InvalidRecordError, MigrationFailedError, MigrationPendingError } from "./errors.ts";
+import { decodeRecord, MIGRATING, MIGRATIONS, RECORDS } from "./layout.ts";
+import {
+  type Migration,
+  type Pending,
+  pendingOf,
+  readBegun,
+  renewEdition,
+  storeOrder,
+} from "./migration-list.ts";
+import { checkReturned, copyOf, type Packed, type Packer } from "./packer.ts";
+import { type Pass, type PassedRecord, type Position, runPass } from "./pass.ts";
+import type { Store, Subject, Writes } from "./ports.ts";
+import type { CollectionWorkOptions } from "./types.ts";
 import { applyChanges, type Change } from "./upkeep.ts";
-import { packerOf } from "./validator.ts";
-import { warnOnce } from "./warnings.ts";
+import { checkUnknown } from "./validator.ts";
 
-/** A migration whose name and function have been validated. */
-export interface Migration {
-  readonly name: string;
-  readonly change: (record: never, key: string) => unknown;
+/** The list of a program, and the check that the results of its migrations must pass. */
+export interface Migrating {
+  readonly migrations: readonly Migration[];
+  readonly packer: Packer;
+}
+
+interface Run extends Migrating, CollectionWorkOptions {
+  /** Asked once the migrations have begun. If it resolves with the number of the records, none of them needs a change. */
+  readonly countIfUnchanged?: (() => Promise<number | undefined>) | undefined;
 }
 
 /** An estimate of the bytes that one index entry, or the record's own key, adds to a commit. */
 const ENTRY_BYTES = 160;
 
-/** A checked copy of the option `migrations`. */
-export function migrationsOf(given: readonly CollectionMigration[] = []): readonly Migration[] {
-  if (!Array.isArray(given)) throw wrongType("migrations", "an array of { name, change }", given);
-  integerIn(0, MIGRATIONS_MAX)("migrations.length", given.length);
-  const names = new Set<string>();
-  return Array.from(given, (migration: Migration, at) => {
-    const place = `migrations[${at}]`;
-    objectWith()(place, migration);
-    const { name, change } = optionsOf(migration, { name: checkedLater, change: checkedLater }, place);
-    checkName(`${place}.name`, name);
-    checkFunction(`${place}.change`, change);
-    if (names.has(name))
-      throw new RangeError(
-        `${place} repeats the name "${name}", and would never run: give it a name of its own`,
-      );
-    names.add(name);
-    return { name, change };
-  });
-}
+/** A migration that makes no step for this long counts as abandoned. */
+const STEP_WAIT_MS = 15_000;
 
-/** Those of the migrations that no process has finished. */
-export async function unfinishedOf(
-  store: Store,
-  migrations: readonly Migration[],
-  { signal }: SignalOptions,
-): Promise<readonly Migration[]> {
-  if (migrations.length === 0) return migrations;
-  const keys = migrations.map(({ name }) => MIGRATIONS + name);
-  const values = await store.read((items) => items.getMany(keys), { signal });
-  // The cast is safe: only this package writes the items that store how far each migration has come.
-  const positions = values.map((bytes) => bytes && (parseJson(bytes) as Position));
-  const unfinished = migrations.filter((_, at) => positions[at]?.isDone !== true);
-  const [first] = unfinished;
-  const lastBegun = positions.findLastIndex((position) => position !== undefined);
-  if (first !== undefined && migrations.indexOf(first) < lastBegun) {
-    const text = `the migration "${first.name}" of "${store.name}" runs after "${migrations[lastBegun]?.name}", which has run already, although the list has it earlier: add new migrations at the end`;
-    warnOnce("migration.late", text);
-  }
-  return unfinished;
+/** Those of the pending migrations that a record has not passed yet. */
+export function dueFor(pending: readonly Pending[], key: string): readonly Pending[] {
+  return pending.filter(({ position }) => isBefore(position.after, RECORDS + key));
 }
 
 /**
- * Runs migrations in their order. Only the results of the last one are checked by `packer`, because earlier ones produce
- * the shapes of earlier releases of the program.
+ * The record that the migrations make of a stored one, once the validator has accepted it.
+ *
+ * @throws {@link MigrationFailedError}, {@link InvalidRecordError}; {@link MigrationPendingError} for a retired migration.
  */
-export async function runMigrations(
-  store: Store & WriteAccess,
-  { migrations, packer }: { readonly migrations: readonly Migration[]; readonly packer: Packer },
-  options: CollectionWorkOptions,
-): Promise<void> {
-  for (const migration of migrations) {
-    const own = migration === migrations.at(-1) ? packer : packerOf(store, undefined);
-    // The stored indexes are maintained. The declared ones are not required yet, because they may be on fields that a
-    // migration has still to add.
-    const declaration = { indexes: [], packer: own, dropped: new Set<string>() };
-    await store.call("migrate", undefined, () => runMigration(store, { migration, declaration }, options));
+export async function migrated(
+  subject: Subject,
+  { key, bytes, value }: PassedRecord,
+  due: readonly Migration[],
+  packer: Packer,
+): Promise<Packed> {
+  let record = value;
+  let packed: ReturnType<Packer> | undefined;
+  for (const migration of due) {
+    const { name, change } = migration;
+    if (change === undefined)
+      throw new MigrationPendingError({ collection: subject.name, migration: name }, { isRetired: true });
+    try {
+      // The cast relies on the program, which declares the type of its records.
+      const returned = change(record as never, key);
+      record = checkReturned(isThenable(returned) ? await returned : returned);
+      // The next function gets what it would have read if this result had been stored.
+      if (migration !== due.at(-1)) record = copyOf(subject, record);
+      else packed = packer(key, record);
+    } catch (cause) {
+      throw failureOf(subject, { name, key }, cause);
+    }
   }
+  const { unknown, ...result } =
+    packed instanceof Promise
+      ? await packed.catch((cause: unknown) => {
+          throw failureOf(subject, { name: due.at(-1)?.name ?? "", key }, cause);
+        })
+      : (packed ?? { bytes, value, unknown: undefined });
+  if (unknown !== undefined) checkUnknown(subject, key, unknown, decodeRecord(subject, key, bytes));
+  return result;
 }
 
-/** Resolves with the number of records, once this process or another one has migrated them all. */
-export function runMigration(
-  store: Store,
-  { migration, declaration }: { readonly migration: Migration; readonly declaration: Declaration },
-  { onProgress, signal }: CollectionWorkOptions,
-): Promise<number> {
-  const { name, change } = migration;
-  const stepIn = async (items: Writes): Promise<PassStep> => {
-    const changes: Change[] = [];
+/** Resolves once this process or another one has finished the migrations. */
+export async function runMigrations(store: Store, run: Run): Promise<void> {
+  const { migrations, onProgress, signal } = run;
+  let names: readonly string[] = [];
+  const stepIn: Pass["stepIn"] = async (items) => {
+    const begun = await readBegun(items);
+    const pending = pendingOf(store, migrations, begun);
+    const [position = { doneCount: 0 }] = pending
+      .map((migration) => migration.position)
+      .sort(
+        (one, other) => Number(isBefore(other.after, one.after)) - Number(isBefore(one.after, other.after)),
+      );
+    if (pending.length === 0) return { position };
+    names = pending.map(({ name }) => name);
+    const isLevel = pending.every((migration) => migration.position.after === position.after);
     const entriesBytes = ENTRY_BYTES * (await readIndexes(items)).length;
-    return {
-      visit: async ({ key, bytes, value, expiresAtMs }) => {
-        const run = async (): Promise<Packed> =>
-          await declaration.packer(key, await returnedBy((old) => change(old, key), value));
-        const record = await run().catch((error: unknown) => {
-          nameRecord(store, error, { name, key });
-          throw error;
-        });
-        changes.push({ key, record, expiresAtMs });
-        return ENTRY_BYTES + bytes.length + record.bytes.length + entriesBytes;
-      },
-      async write() {
-        await applyChanges(store, items, changes, declaration).catch((error: unknown) => {
-          nameRecord(store, error, { name });
-          throw error;
-        });
-      },
+    const changes: Change[] = [];
+    const visit = async (stored: PassedRecord): Promise<number> => {
+      const { key, bytes, expiresAtMs } = stored;
+      const record = await migrated(store, stored, isLevel ? pending : dueFor(pending, key), run.packer);
+      if (Buffer.compare(record.bytes, bytes) === 0) return bytes.length;
+      // The functions may have changed the value that they were given.
+      const value = entriesBytes === 0 ? undefined : decodeRecord(store, key, bytes);
+      changes.push({ key, record, expiresAtMs, before: { key, bytes, value, expiresAtMs } });
+      return ENTRY_BYTES + bytes.length + record.bytes.length + entriesBytes;
     };
+    const write = async (reached: Position): Promise<void> => {
+      storeOrder(items, migrations, begun);
+      if (pending.some(({ name }) => !begun.has(name))) renewEdition(items);
+      storePositions(store, items, pending, reached);
+      await applyChanges(store, items, changes);
+    };
+    return { position, step: { visit, write } };
   };
-  return runPass(store, {
-    positionKey: MIGRATIONS + name,
-    stepIn,
-    report: (doneCount) => onProgress?.({ task: "migration", names: [name], doneCount }),
-    signal,
-  });
+  const report = (doneCount: number): void => onProgress?.({ task: "migration", names, doneCount });
+  const shortcut = async (): Promise<void> => {
+    const doneCount = await run.countIfUnchanged?.();
+    if (doneCount === undefined) return;
+    await store.transact(
+      async (items) => {
+        const begun = await readBegun(items);
+        const pending = pendingOf(store, migrations, begun).filter(({ name }) => begun.has(name));
+        storePositions(store, items, pending, { doneCount, isDone: true });
+      },
+      { signal },
+    );
+    report(doneCount);
+  };
+  await runPass(store, { stepIn, report, afterFirstStep: shortcut, signal });
+}
+
+/** The validator's refusal of this record stays what it is. Any other error comes from the program's function. */
+function failureOf(subject: Subject, { name, key }: Record<"name" | "key", string>, cause: unknown): Error {
+  const isRefusal =
+    cause instanceof InvalidRecordError && cause.facts.collection === subject.name && cause.facts.key === key;
+  return isRefusal
+    ? cause
+    : new MigrationFailedError({ collection: subject.name, migration: name, key }, cause);
+}
+
+/** Moves each migration to `reached`, unless it has come further already. */
+function storePositions(
+  subject: Subject,
+  items: Writes,
+  pending: readonly Pending[],
+  reached: Position,
+): void {
+  for (const { name, position } of pending) {
+    const isBehind = reached.isDone === true || isBefore(position.after, reached.after);
+    items.put(MIGRATIONS + name, jsonOf(isBehind ? { ...reached, order: position.order } : position));
+  }
+  if (reached.isDone !== true)
+    return items.put(MIGRATING, "true", { expiresAtMs: Math.ceil(subject.wallMs()) + STEP_WAIT_MS });
+  items.delete(MIGRATING);
+  renewEdition(items);
+}
+
+/** Compares the keys of items as the store does. Undefined stands before all keys. */
+function isBefore(one: string | undefined, other: string | undefined): boolean {
+  if (one === undefined || other === undefined) return other !== undefined;
+  return Buffer.compare(Buffer.from(one), Buffer.from(other)) < 0;
 }

@@ -20,23 +20,28 @@ export type Packer = (key: string, value: unknown) => MaybePromise<Packed>;
 
 /** Encodes a record without running a validator. */
 export function packedOf({ codec }: Subject, value: unknown): Packed {
-  checkAwaited("the record", value);
-  if (!hasFields(value)) throw wrongType("a record", "an object with fields", value);
+  checkRecord(value);
   const { encoded, copy } = codec.encodeWithCopy?.(value) ?? { encoded: codec.encode(value) };
   const bytes = sealedBytes("value", encoded);
   return { bytes, value: copy ?? codec.decode(bytes) };
 }
 
-/** Calls the function of an update or a migration with a copy of a record, which it may change. */
-export async function returnedBy(change: (copy: never) => unknown, copy: unknown): Promise<unknown> {
-  // The cast relies on the program, which declares the type of its records.
-  const returned: unknown = await change(copy as never);
+/** What a reader would get if this record were stored. */
+export function copyOf(subject: Subject, value: unknown): unknown {
+  checkRecord(value);
+  return subject.codec.plainCopyOf?.(value) ?? packedOf(subject, value).value;
+}
+
+/** Checks the result of the function of an update or a migration. */
+export function checkReturned(returned: unknown): unknown {
   if (returned === undefined)
     throw new TypeError("the function has returned undefined: it must return the new record");
   return returned;
 }
 
-/** True for an object that is no array, date, map or the like. */
-function hasFields(value: unknown): boolean {
-  return typeof value === "object" && value !== null && kindOf(value) === "Object";
+/** A record is an object, but no array, date, map or the like. */
+function checkRecord(value: unknown): void {
+  checkAwaited("the record", value);
+  if (typeof value !== "object" || value === null || kindOf(value) !== "Object")
+    throw wrongType("a record", "an object with fields", value);
 }

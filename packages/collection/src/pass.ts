@@ -5,19 +5,12 @@
  * briefly, and any process can resume after a kill. A process that sees another one advance the position waits, and
  * takes over when the position stops moving.
  */
-import {
-  hasCode,
-  jsonOf,
-  KIB,
-  type MaybePromise,
-  MIB,
-  type SignalOptions,
-} from "@holdfast/environment/internal";
+import { hasCode, KIB, type MaybePromise, MIB, type SignalOptions } from "@holdfast/environment/internal";
 import { monotonicMs, setTimeout } from "@holdfast/environment/real-time";
 import { SHIPPED_BYTES_MAX } from "@holdfast/item-store/internal";
 import type { Claim } from "./claims.ts";
 import type { StoredRecord } from "./entries.ts";
-import { decodeRecord, readJson, recordKeyOf, RECORDS } from "./layout.ts";
+import { decodeRecord, recordKeyOf, RECORDS } from "./layout.ts";
 import type { Store, Writes } from "./ports.ts";
 
 /**
@@ -61,21 +54,16 @@ export interface PassStep {
    * adds to the transaction.
    */
   visit(record: PassedRecord): MaybePromise<number>;
-  /**
-   * Writes what `visit` has collected for this transaction's records. `isLast` is true if they include the collection's
-   * last record.
-   */
-  write(isLast: boolean): Promise<void>;
+  /** Writes what `visit` has collected for this transaction's records, and the position after them. */
+  write(reached: Position): Promise<void>;
 }
 
 export interface Pass extends SignalOptions {
-  readonly positionKey: string;
-  /**
-   * Prepares one transaction (step) of a pass over all records. Resolves with undefined if the pass is no longer
-   * needed.
-   */
-  stepIn(items: Writes, position: Position): Promise<PassStep | undefined>;
+  /** Reads the stored position, and prepares the next step. There is none if the pass has ended, or is not needed any more. */
+  stepIn(items: Writes): Promise<{ readonly position: Position; readonly step?: PassStep | undefined }>;
   report(doneCount: number): void;
+  /** Called once, when a step has committed that was not the last. */
+  readonly afterFirstStep?: (() => Promise<void>) | undefined;
 }
 
 interface Outcome {
@@ -106,20 +94,19 @@ export function runPass(store: Store, pass: Pass): Promise<number> {
 }
 
 async function runSteps(store: Store, pass: Pass): Promise<number> {
-  const { positionKey, signal } = pass;
+  const { signal } = pass;
+  let { afterFirstStep } = pass;
   let known: Position | undefined;
   let [limit, runsCount]: [number, number] = [FIRST_COUNT, 0];
   const attempt = async (items: Writes): Promise<Outcome> => {
     // Each retry of this transaction after a conflict takes a quarter as many records, because a retry may block the
     // writers that it conflicted with.
     if ((runsCount += 1) > 1) limit = Math.ceil(limit / 4);
-    const position = (await readJson<Position>(items, positionKey)) ?? { doneCount: 0 };
-    const step = position.isDone === true ? undefined : await pass.stepIn(items, position);
+    const { position, step } = await pass.stepIn(items);
     if (step === undefined) return { position: { ...position, isDone: true } };
     if (known !== undefined && known.after !== position.after) return { position };
     const outcome = await advance(store, items, { step, position, limit });
-    items.put(positionKey, jsonOf(outcome.position));
-    await step.write(outcome.position.isDone === true);
+    await step.write(outcome.position);
     return outcome;
   };
   for (;;) {
@@ -144,6 +131,8 @@ async function runSteps(store: Store, pass: Pass): Promise<number> {
     const isOwn = outcome.nextLimit !== undefined;
     if (isOwn || known.isDone !== true) pass.report(known.doneCount);
     if (known.isDone === true) return known.doneCount;
+    await afterFirstStep?.();
+    afterFirstStep = undefined;
     if (isOwn) await store.afterStep?.(outcome.shippedBytes ?? 0, { signal });
     else await new Promise<void>((resolve) => void setTimeout(resolve, PATIENCE_MS));
   }

@@ -44,6 +44,8 @@ export interface LastingReads {
 export interface RecordCodec extends Codec<unknown> {
   /** Encodes a record. `copy` is what `decode` would make of the result, if that is known without decoding. */
   encodeWithCopy?(value: unknown): { readonly encoded: Bytes; readonly copy?: unknown };
+  /** What encoding and decoding would make of a record, if that is known without them. */
+  plainCopyOf?(value: unknown): unknown;
 }
 
 /** The facts about a collection that are the same for a handle, a transaction and a snapshot. */

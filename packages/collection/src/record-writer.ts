@@ -21,7 +21,7 @@ import {
   timedOptionsOf,
   UPDATE_OPTIONS,
 } from "./options.ts";
-import { type Packed, packedOf, type Packer, returnedBy } from "./packer.ts";
+import { checkReturned, type Packed, packedOf, type Packer } from "./packer.ts";
 import type { WriteAccess, WritePlan, Writes } from "./ports.ts";
 import { rangeOfRecords, readPage, spanOfRecords } from "./ranges.ts";
 import { RecordReader } from "./record-reader.ts";
@@ -130,8 +130,9 @@ export class RecordWriter<
         const [stored] = await readRecords(access, items, [{ key }]);
         if (stored === undefined && initial === undefined) return undefined;
         const run = async (): Promise<Packed> => {
-          const copy = (stored ?? packedOf(access, initial)).value;
-          return await this.#declaration.packer(key, await returnedBy(change, copy));
+          // The cast relies on the program, which declares the type of its records.
+          const copy = (stored ?? packedOf(access, initial)).value as T;
+          return await this.#declaration.packer(key, checkReturned(await change(copy)));
         };
         // An error of the program's function must not fail the other updates that share this transaction.
         const [result] = await Promise.allSettled([access.confine(run)]);

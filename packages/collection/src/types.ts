@@ -232,27 +232,62 @@ export interface RecordChange<T> extends RecordLifetime {
   readonly value?: T;
 }
 
-/** One change of the shape of all records. */
-export interface CollectionMigration {
-  /** The migration's name. The database remembers it, so that the migration runs only once. */
+/** One change of the shape of all records. It has either `change`, `upcoming` or `retired`. */
+export type CollectionMigration = {
+  /** The migration's name. The database remembers it and its place in the list, so that the migration runs only once. */
   readonly name: string;
-  /** Returns the new record. It may be called again for a step that did not commit. */
-  // oxlint-disable-next-line typescript/no-explicit-any -- the shapes of earlier releases need have no type any more
-  change(record: Record<string, any>, key: string): object | Promise<object>;
+} & (
+  | {
+      /** Returns the new record. It is called several times for each record, so it must keep no state. */
+      // oxlint-disable-next-line typescript/no-explicit-any -- the shapes of earlier releases need have no type any more
+      change(record: Record<string, any>, key: string): object | Promise<object>;
+    }
+  | {
+      /** A later release will run it. This program reads both shapes, and writes only the new one. */
+      readonly upcoming: true;
+    }
+  | {
+      /** Its function is deleted, so it must have finished, unless the collection is empty. */
+      readonly retired: true;
+    }
+);
+
+/** What a dry run has found: the work that the same call without `dryRun` would do. */
+export interface CollectionRehearsal {
+  /** The names of the migrations that would run. */
+  readonly migrations: readonly string[];
+  /** The names of the indexes that would be built. */
+  readonly indexes: readonly string[];
+  /** The number of records that were tried. It is 0 if there is no work. */
+  readonly recordsCount: number;
+  /** The number of records that the migrations would change. */
+  readonly changedCount: number;
 }
 
-/** How far a build or a migration has come. */
+/** One problem that a rehearsal has found. It has the code, the facts and the message of its error. */
+export interface RecordProblem {
+  readonly code: string;
+  readonly key: string;
+  readonly message: string;
+  readonly migration?: string;
+  readonly index?: string;
+  readonly field?: string;
+  /** The record that has the same unique value. */
+  readonly otherKey?: string;
+}
+
+/** How far a rehearsal, a build or a migration has come. */
 export interface CollectionProgress {
-  readonly task: "build" | "migration";
-  /** The names of the indexes, or that of the migration. */
+  readonly task: "rehearsal" | "build" | "migration";
+  /** The names of the migrations or of the indexes. A rehearsal has both. */
   readonly names: readonly string[];
-  /** The number of records that all processes together have processed, also before a restart. */
+  /** The number of processed records. For a build or a migration, it counts those of all processes, also before a restart. */
   readonly doneCount: number;
 }
 
 /** The options of work on all records, such as a build or a migration. */
 export interface CollectionWorkOptions extends SignalOptions {
-  /** Called after each of the short transactions into which the work is divided. */
+  /** Called after each of the short transactions into which the work is divided, and after each 10,000 records of a rehearsal. */
   readonly onProgress?: ((progress: CollectionProgress) => void) | undefined;
 }
 

@@ -19,6 +19,8 @@ export interface Change extends PutRecordOptions {
   readonly record?: (Omit<Packed, "bytes"> & { readonly bytes: Bytes }) | undefined;
   /** If true, the key must not have a record. */
   readonly isNew?: boolean | undefined;
+  /** The stored record, if the transaction has read it already. Either all changes of a call have it, or none. */
+  readonly before?: (StoredRecord & Packed) | undefined;
 }
 
 type Moves = Readonly<Record<"given" | "wanted", Claim[]>>;
@@ -43,11 +45,11 @@ export async function applyChanges(
   const indexes = await readIndexes(items);
   if (declaration !== undefined) checkKept(subject, indexes, declaration);
   const latest = changes.length === 1 ? changes : lastOfEachKey(changes);
-  const stored = await readRecords(subject, items, latest);
+  const stored = latest[0]?.before === undefined ? await readRecords(subject, items, latest) : undefined;
   const moves: Moves = { given: [], wanted: [] };
   let replacedBytes = 0;
   for (const [at, change] of latest.entries()) {
-    const before = stored[at];
+    const before = change.before ?? stored?.[at];
     const after = writeRecord(subject, items, change, before);
     replacedBytes += before?.bytes.length ?? 0;
     const firstWanted = moves.wanted.length;

@@ -1,5 +1,5 @@
 /* The handle that `open` returns: the dataset "main", and the calls on the whole location. */
-import type { IndexDeclarations } from "@holdfast/collection";
+import type { CollectionRehearsal, IndexDeclarations } from "@holdfast/collection";
 import { type Mistake, refusalOf } from "@holdfast/item-store/internal";
 import { unlessCode } from "@holdfast/platform-node/internal";
 import { type DatabaseStatus, type ValueEncoding, type Volume } from "@holdfast/volume-node";
@@ -17,7 +17,7 @@ import type { QueueOptions } from "./queue/options.ts";
 import { openQueue, type Queue } from "./queue/queue.ts";
 import { saveBackup, type SavedBackup, type SaveOptions } from "./backup.ts";
 import { CallReporter, reportCalls } from "./calls/call-reporter.ts";
-import type { Collection, CollectionOptions } from "./collection/types.ts";
+import type { Collection, CollectionOptions, DryRunOptions } from "./collection/types.ts";
 import type { DatabaseLock, Lead } from "./database-lock.ts";
 import { destroyWithLedger } from "./destroy-dataset.ts";
 import { flush } from "./flush.ts";
@@ -97,10 +97,15 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
     return new Items(name, parts, new CallReporter(this.#scope.shared, { collection: name }));
   }
 
+  /** Rehearses the pending migrations and the new indexes, and writes nothing. It fails as the same call without `dryRun` would. */
+  collection<
+    Value = Record<string, unknown>,
+    const Indexes extends IndexDeclarations<Value> = IndexDeclarations<Value>,
+  >(name: string, options: DryRunOptions<Value, Indexes>): Promise<CollectionRehearsal>;
   /**
    * Opens a collection of records, and creates it if it does not exist. Resolves when the listed migrations have run, and the declared indexes are built.
    *
-   * @throws {@link NotUniqueError} or {@link NotIndexableError} if a stored record does not fit a new index. No index is added then.
+   * @throws if the list of migrations does not agree with the data, or a record does not pass the rehearsal. Nothing is written then.
    */
   collection<
     Value = Record<string, unknown>,

@@ -4,7 +4,10 @@ export { TreeCorruptError } from "@holdfast/btree";
 export {
   IndexError,
   InvalidRecordError,
+  MigrationFailedError,
+  MigrationListError,
   MigrationPendingError,
+  MigrationStoppedError,
   NotIndexableError,
   NotUniqueError,
 } from "@holdfast/collection/errors";

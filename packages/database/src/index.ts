@@ -2,7 +2,7 @@ export type { ItemChange } from "./arguments.ts";
 export type { SavedBackup, SaveOptions } from "./backup.ts";
 export { connect, type RemoteVolume } from "./client/remote-volume.ts";
 export type { RemoteCollection, RemoteTransaction } from "./client/types.ts";
-export type { Collection, CollectionOptions } from "./collection/types.ts";
+export type { Collection, CollectionOptions, DryRunOptions } from "./collection/types.ts";
 export type { DatabaseLock, Lead } from "./database-lock.ts";
 export type { Database, DatabaseListener } from "./database.ts";
 export { type ErrorCode, isHoldfastError, type OperatingError } from "./error-code.ts";

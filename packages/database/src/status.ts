@@ -1,7 +1,7 @@
 /* The status of a database. It always answers: if the server or the disk does not, that is the status. */
 import { deferred, withAnySignal } from "@holdfast/environment/internal";
 import type { DatabaseStatus, Volume } from "@holdfast/volume-node";
-import { healthOf, readQueues, sourceOfMember, unknownHealth } from "@holdfast/volume-node/light";
+import { healthOf, readContents, sourceOfMember, unknownHealth } from "@holdfast/volume-node/light";
 import type { SharedVolume } from "./shared-volume.ts";
 
 /** An election or a recovery usually ends within this many milliseconds. */
@@ -21,7 +21,7 @@ export async function statusOf(
     const health = healthOf(
       status,
       found.url,
-      await readQueues(sourceOfMember(volume, signal), shared.wallMs()),
+      await readContents(sourceOfMember(volume, signal), shared.wallMs()),
     );
     const problem = lasting.waits?.problem;
     return problem === undefined

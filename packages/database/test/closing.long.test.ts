@@ -196,6 +196,9 @@ table("a database", {
           indexes: { both: { fields: ["text", "rank"] } },
         }),
       ),
+    "collection as a dry run": async (db) =>
+      (await db.collection("users", { indexes: { text: { fields: ["rank"] } }, dryRun: true }))
+        .recordsCount === COUNT,
     queue: (db) => done(db.queue("new")),
     objects: (db) => done(db.objects("new")),
     datasets: async (db) => (await db.datasets()).includes("plain"),
@@ -234,7 +237,6 @@ table("a collection", {
     ...RECORD_READS,
     ...RECORD_WRITES,
     ...SNAPSHOTS,
-    migrate: async (users) => (await users.migrate("same", (user) => user)) === COUNT,
     rebuild: (users) => done(users.rebuild()),
     dropIndex: (users) => users.dropIndex("rank"),
     check: async (users) => (await users.check()).recordsCount === COUNT,
@@ -503,7 +505,6 @@ test("a collection and a snapshot refuse later calls, also while another handle 
 
   const calls = [
     usersOf(db),
-    users.migrate("late", (user) => user),
     users.rebuild(),
     users.dropIndex("rank"),
     users.check(),
@@ -526,11 +527,15 @@ test.each([1, 2])(
     const db = await openPatiently(folder);
     if (count === 2) await openHere(folder);
     const [impatience, closed] = [new AbortController(), deferred<void>()];
-    const migrated = (await usersOf(db)).migrate("slow", async (user) => {
+    const passed = new Set<string>();
+    const slowly = async (user: User, key: string): Promise<User> => {
+      // The first call for a record is that of the rehearsal.
+      if (!passed.has(key)) return (passed.add(key), user);
       impatience.abort();
       await closed.promise;
       return user;
-    });
+    };
+    const migrated = db.collection("users", { migrations: [{ name: "slow", change: slowly }] });
     const outcome = Promise.allSettled([migrated]);
 
     await expect(db.close({ signal: impatience.signal })).rejects.toMatchObject({
@@ -539,7 +544,8 @@ test.each([1, 2])(
     closed.resolve();
 
     expect(await outcome).toMatchObject([{ reason: { code: CLOSED } }]);
-    expect(await (await usersOf(await openHere(folder))).migrate("slow", (user) => user)).toBe(COUNT);
+    const migrations = [{ name: "slow", change: (user: User) => user }];
+    expect(await (await (await openHere(folder)).collection("users", { migrations })).count()).toBe(COUNT);
   },
 );
 

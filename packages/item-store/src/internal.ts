@@ -146,6 +146,9 @@ export type { PartOptions, TransactionPart } from "./types/transaction-part.ts";
 export type { DatasetStore } from "./datasets/dataset-store.ts";
 export {
   COLLECTION_DEFINITIONS,
+  COLLECTION_EDITION,
+  COLLECTION_MIGRATING,
+  COLLECTION_MIGRATIONS,
   COLLECTION_PROPERTIES,
   collectionRefusal,
   isCollection,

@@ -61,6 +61,7 @@ export {
 } from "./monitoring/figures.ts";
 export { fullnessWarnings } from "./monitoring/fullness.ts";
 export { healthOf, unknownHealth } from "./monitoring/health.ts";
+export { readContents } from "./monitoring/migrations.ts";
 export {
   type CacheOverview,
   type Claimant,

@@ -39,12 +39,13 @@ export const COLLECTION_MUTATIONS: readonly Mutation[] = [
   },
   {
     rule: "collection-pass-resumes",
-    omission: "a migration or a build begins anew after a kill",
+    omission: "a migration begins anew after a kill",
     edits: [
       {
-        file: `${SOURCES}/pass.ts`,
-        text: "(await readJson<Position>(items, positionKey))",
-        replacement: "known",
+        file: `${SOURCES}/migrations.ts`,
+        text: "const pending = pendingOf(store, migrations, begun);",
+        replacement:
+          "const pending = pendingOf(store, migrations, begun).map((migration) => names.length > 0 ? migration : { ...migration, position: { ...migration.position, after: undefined, doneCount: 0 } });",
       },
     ],
   },

@@ -58,7 +58,6 @@ testRefusals({
     batch: [argument("changes", []), options],
     update: [key, change, options],
     setLifetime: [key, argument("options", {}, "object")],
-    migrate: [name, change, options],
     dropIndex: [name, options],
     rebuild: [options],
     check: [options],
@@ -77,6 +76,7 @@ testRefusals({
     argument("indexes", {}, "undefined", "object"),
     argument("onProgress", undefined, "undefined", "function"),
     flag("create"),
+    flag("dryRun"),
     signal,
   ]),
   ...optionsOf(

@@ -84,6 +84,7 @@ describe.each(["0.5.0", "0.6.0"])("in the collections of release %s", (release) 
 async function expectUsers(db: Database): Promise<void> {
   const users = await db.collection<User, typeof USER_INDEXES>("users", {
     indexes: USER_INDEXES,
+    migrations: [{ name: "add-level", change: () => expect.unreachable("a finished migration runs again") }],
     onProgress: () => expect.unreachable("a stored index is built again"),
   });
   const rank = users.by("rank");
@@ -97,7 +98,6 @@ async function expectUsers(db: Database): Promise<void> {
   expect(keysOf((await rank.page({ prefix: ["red"], cursor, limit: 9 })).items)).toEqual(["ada", "alan"]);
   expect(await users.lifetime("grace")).toMatchObject({ expiresAtMs: FAR_END_MS });
 
-  await users.migrate("add-level", () => expect.unreachable("a finished migration runs again"));
   await expect(users.put("twin", { email: "ada@example.org" })).rejects.toMatchObject({
     code: "ERR_HOLDFAST_NOT_UNIQUE",
   });
@@ -122,12 +122,16 @@ async function expectValues(db: Database): Promise<void> {
 
 /** The migration must not pass a record again that the release has passed. */
 async function expectPassesToEnd(db: Database): Promise<void> {
-  const orders = await db.collection<Order>("orders", { indexes: { cents: { fields: ["cents"] } } });
-  expect(new Set((await all(orders.scan())).map(({ value }) => value.passes))).toEqual(new Set([0, 1]));
+  const stored = await all((await db.collection<Order>("orders")).scan());
+  expect(new Set(stored.map(({ value }) => value.passes))).toEqual(new Set([0, 1]));
+  expect((await db.status()).problems).toContainEqual(expect.stringContaining("The migration pass of"));
+  const indexes = { cents: { fields: ["cents"] } } as const;
+  await expect(db.collection("orders", { indexes })).rejects.toMatchObject({ facts: { migration: "pass" } });
 
-  expect(await orders.migrate("pass", (order) => ({ ...order, passes: order.passes + 1 }))).toBe(
-    ORDERS_COUNT,
-  );
+  const orders = await db.collection<Order>("orders", {
+    indexes,
+    migrations: [{ name: "pass", change: (order) => ({ ...order, passes: order["passes"] + 1 }) }],
+  });
 
   expect((await all(orders.by("cents").scan())).map(({ value }) => value)).toEqual(
     Array.from({ length: ORDERS_COUNT }, (_, cents) => ({ cents, passes: 1 })),

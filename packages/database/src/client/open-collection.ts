@@ -1,5 +1,5 @@
 /* Opens a collection of a client. */
-import { RecordWriter } from "@holdfast/collection/internal";
+import type { CollectionRehearsal, RecordWriter } from "@holdfast/collection";
 import { checkText, hasCode, signalOf } from "@holdfast/environment/internal";
 import { COLLECTION_PROPERTIES, type DatasetInfo, isCollection } from "@holdfast/item-store/internal";
 import { unlessCode } from "@holdfast/platform-node/internal";
@@ -14,7 +14,7 @@ import { CallChecks, type Surroundings } from "@holdfast/volume-node/light";
 import { streamOfCall } from "../calls/call-errors.ts";
 import { subjectOf } from "../collection/called-store.ts";
 import { type Boundary, plainCalls } from "../collection/calls.ts";
-import { AS_ENCODED, type DatasetCalls, openingOf, openOver } from "../collection/handle.ts";
+import { AS_ENCODED, type DatasetCalls, dryRunOver, openingOf, openOver } from "../collection/handle.ts";
 import type { CollectionOptions } from "../collection/types.ts";
 import { plainRefusal } from "../open-dataset.ts";
 import { CallLine } from "../order/call-line.ts";
@@ -40,14 +40,14 @@ export async function openCollection(
   client: Client,
   name: string,
   options: CollectionOptions | undefined,
-): Promise<RemoteCollection<unknown>> {
+): Promise<RemoteCollection<unknown> | CollectionRehearsal> {
   checkText("name", name);
   const own = openingOf(options);
   const isReadOnly = !client.connection.rights.allows(toWrite("dataset", name));
-  const info = await openDataset(client, name, {
-    create: (own.create ?? true) && !isReadOnly,
-    signal: own.signal,
-  });
+  const { dryRun = false, create = true, signal } = own;
+  const opening = openDataset(client, name, { create: create && !isReadOnly && !dryRun, signal });
+  const info = await (dryRun && create ? unlessCode(opening, "ERR_HOLDFAST_DATASET_UNKNOWN") : opening);
+  if (info === undefined) return await dryRunOver(undefined, own);
   if (!isCollection(info)) throw plainRefusal(name);
   const dataset = new RemoteDataset(client.connection, { name, id: info.id });
   const parts = {
@@ -58,6 +58,7 @@ export async function openCollection(
     reporter: client.reporter,
   };
   const store = handleAccess(parts);
+  if (dryRun) return await dryRunOver(store, own);
   const accessors = {
     store,
     steps: store,
@@ -68,10 +69,10 @@ export async function openCollection(
     items: datasetCallsOf(client, parts),
     at: (snapshot: string) => snapshotAccess(parts, snapshot),
   };
-  const { handle, declaration } = await openOver(accessors, { ...own, isReadOnly });
+  const { handle, writerOver } = await openOver(accessors, { ...own, isReadOnly });
   const joinable: ClientJoinable<RecordWriter> = {
     [JOIN_CLIENT]: (transaction, later) =>
-      new RecordWriter(transactionAccess(parts, transaction.in(dataset), later), declaration),
+      writerOver(transactionAccess(parts, transaction.in(dataset), later)),
   };
   return Object.assign(handle, joinable);
 }

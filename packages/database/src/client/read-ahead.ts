@@ -6,7 +6,8 @@
  * fetched together. A wrong guess costs only time, because the real run reads whatever is still missing.
  */
 import type { Writes } from "@holdfast/collection/internal";
-import { COLLECTION_DEFINITIONS, type ItemLifetime } from "@holdfast/item-store/internal";
+import type { ItemLifetime } from "@holdfast/item-store/internal";
+import { HEADER } from "../collection/called-store.ts";
 
 /**
  * The most dry runs by which writes find the items to prefetch. The first finds the records and their new index
@@ -19,7 +20,8 @@ export async function readAhead(
   items: Writes,
   bodies: readonly ((items: Writes) => Promise<unknown>)[],
 ): Promise<Writes> {
-  const values = new Map([[COLLECTION_DEFINITIONS, await items.get(COLLECTION_DEFINITIONS)]]);
+  const values = new Map<string, Uint8Array | undefined>();
+  for (const key of HEADER) values.set(key, await items.get(key));
   const lifetimes = new Map<string, ItemLifetime | undefined>();
   for (let count = 0, isGuessed = true; isGuessed && count < REHEARSALS_MAX; count += 1) {
     const wanted = { values: new Set<string>(), lifetimes: new Set<string>() };

@@ -1,5 +1,5 @@
 /* The client that programs get. It adds collections to that of the package `remote`, which runs without Node.js. */
-import type { IndexDeclarations } from "@holdfast/collection";
+import type { CollectionRehearsal, IndexDeclarations } from "@holdfast/collection";
 import {
   checkFunction,
   endsWithin,
@@ -19,7 +19,7 @@ import {
 import type { DatasetOptions } from "@holdfast/volume-node";
 import { CallChecks, clientPorts, datasetOptionsOf, VolumeChecks } from "@holdfast/volume-node/light";
 import { outcomeOfCall } from "../calls/call-errors.ts";
-import type { CollectionOptions } from "../collection/types.ts";
+import type { CollectionOptions, DryRunOptions } from "../collection/types.ts";
 import { LaterWork } from "../later-work.ts";
 import { CallLine } from "../order/call-line.ts";
 import { withRepairs } from "../remedies.ts";
@@ -78,6 +78,11 @@ export class RemoteVolume extends DatasetsVolume {
     options?: SignalOptions,
   ) => this.#checks.call("batch", changes, () => super.batch(changes, options));
 
+  /** Rehearses the pending migrations and the new indexes, and writes nothing. It fails as the same call without `dryRun` would. */
+  collection<
+    Value = Record<string, unknown>,
+    const Indexes extends IndexDeclarations<Value> = IndexDeclarations<Value>,
+  >(name: string, options: DryRunOptions<Value, Indexes>): Promise<CollectionRehearsal>;
   /** Opens a collection as `Database.collection` does. A key that may only read creates nothing, runs no migration, and builds no index. */
   collection<
     Value = Record<string, unknown>,

@@ -3,6 +3,7 @@ import type { Item, Reads, Store, Subject, Writes } from "@holdfast/collection/i
 import { cancellable, checkLive, type SignalOptions } from "@holdfast/environment/internal";
 import {
   COLLECTION_DEFINITIONS,
+  COLLECTION_EDITION,
   decodeKey,
   type Entry,
   type ItemLifetime,
@@ -23,6 +24,9 @@ export interface ByteReads extends Pick<TransactionPart, "get" | "getMany" | "sc
  * cause 64 changes of index entries.
  */
 const UNSENT_CHANGES_MAX = 4096;
+
+/** The items that each call reads first. A transaction fetches them once, and together. */
+export const HEADER: readonly string[] = [COLLECTION_DEFINITIONS, COLLECTION_EDITION];
 
 export function subjectOf(name: string): Subject {
   return { name, codec: RECORD_CODEC, wallMs: () => nodeClock.wallMs() };
@@ -69,7 +73,7 @@ export function readsOver(items: ByteReads): Reads {
 export function writesOver(part: TransactionPart): Writes {
   let keys: string[] = [];
   let values: ReturnType<TransactionPart["getMany"]> | undefined;
-  let definitions: ReturnType<Reads["get"]> | undefined;
+  const header = new Map<string, ReturnType<Reads["get"]>>();
   let changesCount = 0;
   const send = (): ReturnType<TransactionPart["getMany"]> => {
     const sent = keys;
@@ -81,8 +85,14 @@ export function writesOver(part: TransactionPart): Writes {
     values ??= Promise.resolve().then(send);
     return (await values)[at];
   };
+  const getKept = (key: string): ReturnType<Reads["get"]> => {
+    if (!HEADER.includes(key)) return get(key);
+    for (const own of HEADER) if (!header.has(own)) header.set(own, get(own));
+    void Promise.allSettled(header.values());
+    return header.get(key) ?? get(key);
+  };
   const noteChange = (key: string): void => {
-    if (key === COLLECTION_DEFINITIONS) definitions = undefined;
+    header.delete(key);
     changesCount += 1;
     // A client buffers a transaction's changes until its next read. After every so many changes, a dummy read sends
     // them to the member. Its result is ignored: if the member refuses the changes, the commit fails.
@@ -93,11 +103,7 @@ export function writesOver(part: TransactionPart): Writes {
     ...readsOver(part),
     async get(key, { signal } = {}) {
       checkLive(signal, "the read");
-      return await cancellable(
-        key === COLLECTION_DEFINITIONS ? (definitions ??= get(key)) : get(key),
-        signal,
-        "the read",
-      );
+      return await cancellable(getKept(key), signal, "the read");
     },
     put(key, value, options) {
       part.put(key, value, options);

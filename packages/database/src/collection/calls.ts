@@ -19,7 +19,7 @@ export const WRITES: ReadonlySet<string> = new Set([
  * The calls that run transactions of their own. They are allowed inside a transaction's function, because a transaction
  * offers no equivalent, and a program may open a collection there at its first use.
  */
-const UPKEEP: ReadonlySet<string> = new Set(["migrate", "rebuild", "dropIndex", "check"]);
+const UPKEEP: ReadonlySet<string> = new Set(["rebuild", "dropIndex", "check"]);
 
 /** What the calls of one collection pass. */
 export interface Boundary {

@@ -1,38 +1,50 @@
 /* Makes the handle of a collection from the accessors of its items, for a member and for a client. */
-import type { CollectionWorkOptions } from "@holdfast/collection";
-import { MigrationPendingError } from "@holdfast/collection/errors";
+import type { CollectionRehearsal, CollectionWorkOptions } from "@holdfast/collection";
 import {
-  checkDeclared,
+  applyRelease,
+  type CheckedRead,
+  checkRelease,
   checkSchema,
   checkStoredArrays,
   type Declaration,
   declaredOf,
-  declareIndexes,
   decodeRecord,
+  ListGuard,
   migrationsOf,
   packerOf,
   type ReadAccess,
-  readIndexes,
   recordKeyOf,
   RecordReader,
   Records,
   RECORDS,
+  RecordWriter,
   redeclarer,
-  runMigrations,
+  type Release,
   type Store,
-  unfinishedOf,
+  tryRelease,
   WORK_OPTIONS,
   type WriteAccess,
 } from "@holdfast/collection/internal";
-import { checkBoolean, type OptionChecks, optionsOf, signalOf } from "@holdfast/environment/internal";
+import {
+  checkBoolean,
+  hasCode,
+  type OptionChecks,
+  optionsOf,
+  signalOf,
+} from "@holdfast/environment/internal";
 import { type Codec, DecodedWatcher, type Watcher, type WatchEvent } from "@holdfast/item-store/internal";
+import { outsideBodies } from "@holdfast/volume-node/light";
 import { type KeyWatchOptions, WATCH_OPTIONS } from "../items.ts";
 import { checkedLater, DURABILITY_OPTIONS } from "../options.ts";
 import { repeatAfter } from "../remedies.ts";
 import type { JOIN } from "../transaction-types.ts";
+import { AdmittedWatcher } from "./admitted-watcher.ts";
 import type { Collection, CollectionOptions } from "./types.ts";
 
-const COLLECTION_OPTIONS: OptionChecks<CollectionOptions> = {
+type Given = CollectionOptions & { readonly dryRun?: boolean | undefined };
+
+const COLLECTION_OPTIONS: OptionChecks<Given> = {
+  dryRun: checkBoolean,
   validator: checkSchema,
   migrations: checkedLater,
   indexes: checkedLater,
@@ -73,25 +85,38 @@ interface Accessors {
 }
 
 /** The options for opening a collection, after validation. */
-interface Opening extends Omit<CollectionOptions, "indexes" | "migrations"> {
+interface Opening extends Omit<Given, "indexes" | "migrations"> {
   readonly indexes: ReturnType<typeof declaredOf>;
-  readonly migrations: ReturnType<typeof migrationsOf>;
+  /** Undefined for a handle that declares nothing. Like a command, it reads and writes records of any shape. */
+  readonly migrations: Release["migrations"];
 }
 
-/**
- * A newly opened collection: its handle, still without the method by which it joins a transaction, and its declared
- * indexes and checks, which its writers within transactions will share.
- */
+/** A newly opened collection: its handle, still without the method by which it joins a transaction, and its writer there. */
 interface Opened {
   readonly handle: Records & Omit<Collection<unknown>, keyof Records | typeof JOIN>;
-  readonly declaration: Declaration;
+  readonly writerOver: (access: WriteAccess) => RecordWriter;
 }
 
 /** Checks all options before anything is created. */
 export function openingOf(options: CollectionOptions | undefined): Opening {
   if (Object(options).schema !== undefined) throw new TypeError(NO_SCHEMA);
-  const own = optionsOf(options, COLLECTION_OPTIONS);
-  return { ...own, indexes: declaredOf(own.indexes), migrations: migrationsOf(own.migrations) };
+  const own = optionsOf<Given>(options, COLLECTION_OPTIONS);
+  const isBare = [own.indexes, own.validator, own.migrations].every((option) => option === undefined);
+  return {
+    ...own,
+    indexes: declaredOf(own.indexes),
+    migrations: isBare ? undefined : migrationsOf(own.migrations),
+  };
+}
+
+/** Rehearses what an opening would do. Without `steps` the collection does not exist yet, so nothing can go wrong. */
+export async function dryRunOver(
+  steps: Accessors["steps"] | undefined,
+  own: Opening,
+): Promise<CollectionRehearsal> {
+  if (steps !== undefined) return await outsideBodies(() => tryRelease(steps, releaseOf(steps, own)));
+  const migrations = (own.migrations ?? []).flatMap(({ name, upcoming }) => (upcoming === true ? [] : name));
+  return { migrations, indexes: own.indexes.map(({ name }) => name), recordsCount: 0, changedCount: 0 };
 }
 
 /** Runs the migrations and builds the indexes that the collection lacks, unless the handle only reads. */
@@ -99,21 +124,17 @@ export async function openOver(
   accessors: Accessors,
   own: Opening & { readonly isReadOnly: boolean },
 ): Promise<Opened> {
-  const [{ steps: store }, { indexes, isReadOnly }] = [accessors, own];
-  const packer = packerOf(store, own.validator);
-  const prepare = async (options: CollectionWorkOptions): Promise<void> => {
-    const migrations = await unfinishedOf(store, own.migrations, options);
-    // The declared indexes are checked before the migrations, so that a call that fails on them has changed no record.
-    if (isReadOnly || migrations.length > 0)
-      for (const index of await store.read(readIndexes, options)) checkDeclared(store, index, indexes);
-    if (isReadOnly && migrations[0] !== undefined)
-      throw new MigrationPendingError({ collection: store.name, migration: migrations[0].name });
-    if (isReadOnly) return;
-    await runMigrations(store, { migrations, packer }, options);
-    await declareIndexes(store, indexes, options);
-  };
+  const { steps } = accessors;
+  const release = releaseOf(steps, own);
+  const { indexes, migrations, packer } = release;
+  const prepare = ({ onProgress, signal }: CollectionWorkOptions): Promise<void> =>
+    outsideBodies(() =>
+      (own.isReadOnly ? checkRelease : applyRelease)(steps, { ...release, onProgress, signal }),
+    );
   await prepare(own);
-  await checkStoredArrays(store, indexes, own);
+  await checkStoredArrays(steps, indexes, own);
+  const guard = migrations && new ListGuard(steps, migrations);
+  await steps.direct(async (items) => await guard?.check(items));
   const redeclare = redeclarer(accessors.unordered);
   const declaration: Declaration = {
     indexes,
@@ -121,26 +142,54 @@ export async function openOver(
     dropped: new Set(),
     onMissing: (refusal, needed) => repeatAfter(refusal, redeclare(needed)),
   };
-  return { handle: handleOf(accessors, declaration, prepare), declaration };
+  return {
+    handle: handleOf(accessors, { declaration, guard }, prepare),
+    writerOver: (access) => new RecordWriter(guard?.writing(access) ?? access, declaration),
+  };
+}
+
+function releaseOf(
+  store: WriteAccess,
+  { indexes, migrations, validator, onProgress, signal }: Opening,
+): Release {
+  return { indexes, migrations, packer: packerOf(store, validator), onProgress, signal };
 }
 
 function handleOf(
   { store, steps, asOneCall, items, at }: Accessors,
-  declaration: Declaration,
+  { declaration, guard }: { readonly declaration: Declaration; readonly guard: ListGuard | undefined },
   prepare: (options: CollectionWorkOptions) => Promise<void>,
 ): Opened["handle"] {
+  // Resolves with false if the database is closing, which ends a watch without an error.
+  const admit = async (): Promise<boolean> => {
+    for (;;)
+      try {
+        await store.direct(async (reads) => await guard?.check(reads));
+        return true;
+      } catch (error) {
+        if (hasCode(error, "ERR_HOLDFAST_CLOSED")) return false;
+        if (!hasCode(error, "ERR_HOLDFAST_CLIENT_UNREACHABLE")) throw error;
+      }
+  };
   const ofDataset: Omit<Opened["handle"], keyof Records> = {
     watch(options) {
       const { prefix = "", ...rest } = optionsOf(options, WATCH_OPTIONS);
-      return new DecodedWatcher(items.watch({ ...rest, prefix: RECORDS + prefix }), (event) => {
-        const key = recordKeyOf(event.key);
-        return { ...event, key, value: event.value && decodeRecord(store, key, event.value) };
-      });
+      const watcher = items.watch({ ...rest, prefix: RECORDS + prefix });
+      return new DecodedWatcher(
+        guard === undefined ? watcher : new AdmittedWatcher(watcher, admit),
+        (event) => {
+          const key = recordKeyOf(event.key);
+          return { ...event, key, value: event.value && decodeRecord(store, key, event.value) };
+        },
+      );
     },
     snapshot: (name, options) => items.snapshot(name, options),
     snapshots: (options) => items.snapshots(options),
     destroySnapshot: (name, options) => items.destroySnapshot(name, options),
-    at: (snapshot) => new RecordReader(at(snapshot), declaration.indexes),
+    at(snapshot) {
+      const access = at(snapshot);
+      return new RecordReader(guard?.ofPast().reading(access) ?? access, declaration.indexes);
+    },
     rollback: (snapshot, options) =>
       asOneCall(async () => {
         await items.rollback(snapshot, options);
@@ -151,5 +200,12 @@ function handleOf(
     ...steps,
     call: (name, options, work) => steps.call(name, options, () => asOneCall(async () => await work())),
   };
-  return Object.assign(new Records(store, declaration, upkeep), ofDataset);
+  const thenCheck: CheckedRead = (read, check) =>
+    asOneCall(async () => {
+      const result = await read();
+      await steps.direct(check);
+      return result;
+    });
+  const checked = guard?.writing(store, thenCheck) ?? store;
+  return Object.assign(new Records(checked, declaration, upkeep), ofDataset);
 }

@@ -1,7 +1,8 @@
 /* Opens a collection of a database. A program that has no collection never loads this file. */
-import { RecordWriter } from "@holdfast/collection/internal";
+import type { CollectionRehearsal, RecordWriter } from "@holdfast/collection";
 import { checkText } from "@holdfast/environment/internal";
 import type { Durability } from "@holdfast/item-store/internal";
+import { unlessCode } from "@holdfast/platform-node/internal";
 import { CallChecks } from "@holdfast/volume-node/light";
 import { CallReporter } from "../calls/call-reporter.ts";
 import { withinCall } from "../calls/within-call.ts";
@@ -10,7 +11,7 @@ import { openCollectionParts } from "../open-dataset.ts";
 import type { Scope } from "../scope.ts";
 import { JOIN, type Joinable } from "../transaction-types.ts";
 import { handleAccess, snapshotAccess, transactionAccess, unorderedStore } from "./access.ts";
-import { AS_ENCODED, openingOf, openOver } from "./handle.ts";
+import { AS_ENCODED, dryRunOver, openingOf, openOver } from "./handle.ts";
 import { RECORD_CODEC } from "./record-codec.ts";
 import type { Collection, CollectionOptions } from "./types.ts";
 
@@ -19,12 +20,19 @@ export async function openCollection(
   home: { readonly scope: Scope; readonly durability: Durability },
   name: string,
   options: CollectionOptions | undefined,
-): Promise<Collection<unknown>> {
+): Promise<Collection<unknown> | CollectionRehearsal> {
   checkText("name", name);
   const { scope, durability } = home;
   const { shared } = scope;
   const own = openingOf(options);
-  const opened = await openCollectionParts(withinCall(home).scope, name, { durability, ...own });
+  const { dryRun = false, create = true } = own;
+  const opening = openCollectionParts(withinCall(home).scope, name, {
+    durability,
+    ...own,
+    create: create && !dryRun,
+  });
+  const opened = await (dryRun && create ? unlessCode(opening, "ERR_HOLDFAST_DATASET_UNKNOWN") : opening);
+  if (opened === undefined) return await dryRunOver(undefined, own);
   const parts = { ...opened, scope, encoding: AS_ENCODED };
   const subject = { name, codec: RECORD_CODEC, wallMs: () => shared.wallMs() };
   const reporter = new CallReporter(shared, { collection: name });
@@ -41,9 +49,10 @@ export async function openCollection(
     items: new Items(name, { ...parts, checks }, reporter),
     at: (snapshot: string) => snapshotAccess(collection, snapshot),
   };
-  const { handle, declaration } = await openOver(accessors, { ...own, isReadOnly: scope.isReadOnly });
+  if (dryRun) return await dryRunOver(accessors.steps, own);
+  const { handle, writerOver } = await openOver(accessors, { ...own, isReadOnly: scope.isReadOnly });
   const joinable: Joinable<RecordWriter> = {
-    [JOIN]: (joining) => new RecordWriter(transactionAccess(collection, joining, handle), declaration),
+    [JOIN]: (joining) => writerOver(transactionAccess(collection, joining, handle)),
   };
   return Object.assign(handle, joinable);
 }

@@ -3,6 +3,7 @@
  * copy of the record, which saves decoding it for the indexes. And it prefers MessagePack also for a plain record whose JSON would be much
  * longer or slower.
  */
+import { types } from "node:util";
 import type { RecordCodec } from "@holdfast/collection/internal";
 import { KIB, seal, SEALED_BYTES_MIN, sealedBytes } from "@holdfast/environment/internal";
 import type { Bytes } from "@holdfast/item-store/internal";
@@ -30,6 +31,10 @@ export const RECORD_CODEC: RecordCodec = {
   isBorrowing: true,
   encode: (value) => encodeRecord(value).encoded,
   encodeWithCopy: encodeRecord,
+  plainCopyOf(value) {
+    const packing = new Packing();
+    return decodedFormOf(packing.packable(value), packing);
+  },
 };
 
 function encodeRecord(value: unknown): { readonly encoded: Bytes; readonly copy?: unknown } {
@@ -41,7 +46,8 @@ function encodeRecord(value: unknown): { readonly encoded: Bytes; readonly copy?
     return { encoded };
   }
   const packedLength = packing.leastBytes <= JSON_LENGTH_MAX ? packedLengthOf(packable) : Number.NaN;
-  if (Number.isNaN(packedLength)) return { encoded: packedBytes(packable, packing) };
+  if (Number.isNaN(packedLength))
+    return { encoded: packedBytes(packable, packing), copy: decodedFormOf(packable, packing) };
   const text = JSON.stringify(packable);
   // `copy` stands in for the result of decoding the record. A value that has the same object at several paths cannot,
   // because decoding gives a separate object for each path.
@@ -54,6 +60,18 @@ function encodeRecord(value: unknown): { readonly encoded: Bytes; readonly copy?
   const encoded = sealedBytes("value", text);
   encodedRecords.set(encoded, packable);
   return { encoded };
+}
+
+/** A result of `Packing`, if decoding would give the same: it has only values of JSON and dates, and no object twice. */
+function decodedFormOf(packable: unknown, { hasRepeatedObject }: Packing): unknown {
+  return !hasRepeatedObject && needsNoExtension(packable) ? packable : undefined;
+}
+
+function needsNoExtension(value: unknown): boolean {
+  if (typeof value !== "object" || value === null) return true;
+  if (Array.isArray(value)) return value.every(needsNoExtension);
+  const isPlain = Object.getPrototypeOf(value) === Object.prototype;
+  return isPlain ? Object.values(value).every(needsNoExtension) : types.isDate(value);
 }
 
 function copyOfJson(value: unknown): unknown {

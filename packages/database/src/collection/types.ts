@@ -21,12 +21,21 @@ export interface CollectionOptions<T = unknown, Indexes = IndexDeclarations<T>>
   extends CollectionWorkOptions, DurabilityOptions, IndependenceOptions {
   /** Gives the type of the records, and validates each write of this handle. A record is stored as it is given, or refused, also for an unknown field. */
   readonly validator?: RecordSchema<unknown, T> | undefined;
-  /** The unfinished migrations run in this order, before new indexes are built. The results of the last one must pass the validator. */
+  /** All migrations of the collection, oldest first. The unfinished ones are rehearsed, and then run together. Their result must pass the validator. */
   readonly migrations?: readonly CollectionMigration[] | undefined;
   /** The indexes that this program needs. Missing ones are built, and others stay. */
   readonly indexes?: Indexes | undefined;
   /** If false, a missing collection is not created. Default true. */
   readonly create?: boolean | undefined;
+}
+
+/** The options that only try a release. */
+export interface DryRunOptions<T = unknown, Indexes = IndexDeclarations<T>> extends CollectionOptions<
+  T,
+  Indexes
+> {
+  /** The call ends after the rehearsal, and writes nothing. */
+  readonly dryRun: true;
 }
 
 /** A dataset of records whose indexes the database keeps. */

@@ -1,7 +1,7 @@
 /* Builds and migrations. The model test has them beside other processes and kills. */
 import { expect, test } from "vitest";
 import { all, openHere } from "../stage.ts";
-import { INDEXES, manyUsers, openUsers, type User, usersOf } from "./users.ts";
+import { INDEXES, manyUsers, migrateUsers, openUsers, type User, usersOf } from "./users.ts";
 
 async function unindexed(count: number) {
   const db = await openHere(":memory:");
@@ -81,15 +81,19 @@ test("a rollback to the time before an index builds that index again", async () 
 });
 
 test("a migration resumes after an error, and rewrites each record once for all its callers", async () => {
-  const { users } = await openUsers();
-  await users.batch(manyUsers(600));
+  const { db, older } = await unindexed(600);
+  await usersOf(db);
+  let callsCount = 0;
   const migrate = (badKey?: string) =>
-    users.migrate("bonus", (user, key) =>
-      key === badKey ? Promise.reject(new Error("bad")) : { ...user, points: Number(user.points) + 1000 },
+    migrateUsers(db, (user, key) =>
+      key === badKey && (callsCount += 1) > 1
+        ? Promise.reject(new Error("bad"))
+        : { ...user, points: Number(user.points) + 1000 },
     );
-  await expect(migrate("00300")).rejects.toThrow("bad");
+  await expect(migrate("00300")).rejects.toThrow(/has stopped after \d+ records.*bad/);
 
-  expect([...(await Promise.all([migrate(), migrate()])), await migrate()]).toEqual([600, 600, 600]);
+  await Promise.all([migrate(), migrate()]);
+  await migrate();
 
-  expect(await users.by("rank").count({ prefix: ["red"], from: 1000, before: 1600 })).toBe(600);
+  expect(await older.by("rank").count({ prefix: ["red"], from: 1000, before: 1600 })).toBe(600);
 });

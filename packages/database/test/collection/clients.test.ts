@@ -179,7 +179,8 @@ test("a collection commits together with the datasets of a transaction, or not a
 });
 
 test("a client has validators, migrations and snapshots", async () => {
-  const { client, users } = await opened("past");
+  const { client } = await opened("past");
+  const users = await client.collection("past");
   await users.put("ada", ADA);
   void users.put("bob", { email: "bob@x" });
   await users.snapshot("one");
@@ -193,7 +194,9 @@ test("a client has validators, migrations and snapshots", async () => {
     facts: { field: "isAdmin" },
   });
   await checked.update("ada", (user) => ({ ...user }));
-  expect(await users.migrate("teams", (user) => ({ ...user, team: "blue", points: 0 }))).toBe(2);
+  const migrations = [{ name: "teams", change: (user: object) => ({ ...user, team: "blue", points: 0 }) }];
+  expect(await client.collection("past", { migrations, dryRun: true })).toMatchObject({ changedCount: 2 });
+  await client.collection("past", { migrations });
 
   expect(await users.by("rank").count({ prefix: ["blue"] })).toBe(2);
   expect(keysOf(await all(users.at("one").by("rank").scan()))).toBe("ada");

@@ -2,7 +2,7 @@
 import { deferred } from "@holdfast/environment/internal";
 import { expect, test } from "vitest";
 import { all, openHere } from "../stage.ts";
-import { keysOf, manyUsers, openUsers, type User, usersOf } from "./users.ts";
+import { INDEXES, keysOf, manyUsers, migrateUsers, openUsers, type User, usersOf } from "./users.ts";
 
 const [EARLY, LATE] = [new Date("2019-01-01"), new Date("2030-01-01")];
 const MIDDLE = new Date("2026-01-01");
@@ -151,7 +151,9 @@ test("a transaction and a migration do not write without a declared index either
   await expect(
     one.db.transaction((tx) => void tx.in(one.users).put("eve", { email: "299@example.org" })),
   ).rejects.toMatchObject(refusal);
-  await expect(other.users.migrate("same", () => ({ email: "a" }))).rejects.toMatchObject(refusal);
+  await expect(migrateUsers(other.db, () => ({ email: "a" }), { indexes: INDEXES })).rejects.toMatchObject(
+    refusal,
+  );
 });
 
 test("a write fails while its declared index cannot be built again, and works once the duplicate is gone", async () => {

@@ -5,7 +5,7 @@ import { newFolder } from "@holdfast/workplace";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { Growth } from "../../src/growth.ts";
 import { evictable, openHere } from "../stage.ts";
-import { INDEXES, manyUsers, type User } from "./users.ts";
+import { INDEXES, manyUsers, migrateUsers, type User } from "./users.ts";
 
 const ADA = { email: "ada@x", team: "red", points: 9 };
 
@@ -32,7 +32,7 @@ test.each(["build", "migration", "removal"])(
   "a %s waits for lagging merges, and writers do not",
   async (work) => {
     const db = await openHere(await newFolder());
-    const users = await db.collection<User>("users", { indexes: work === "removal" ? INDEXES : {} });
+    const users = await db.collection<User>("users", work === "removal" ? { indexes: INDEXES } : {});
     await users.batch(manyUsers(100));
     const lag = lagMerges();
     const events: string[] = [];
@@ -41,7 +41,7 @@ test.each(["build", "migration", "removal"])(
       work === "build"
         ? db.collection<User>("users", { indexes: INDEXES })
         : work === "migration"
-          ? users.migrate("same", (user) => user)
+          ? migrateUsers(db, (user) => ({ ...user, team: "blue" }))
           : users.dropIndex("email")
     ).then(() => events.push("done"));
     await Promise.race([lag.begun, working]);
@@ -69,12 +69,12 @@ test("a build goes on if its member is evicted while it waits for merges", async
 });
 
 test("writers do not run out of space behind a migration, because the folder hears how much it writes", async () => {
-  const users = await (await openHere(await newFolder())).collection<User>("users");
-  await users.batch(manyUsers(200));
+  const db = await openHere(await newFolder());
+  await (await db.collection<User>("users")).batch(manyUsers(200));
   const wrote = vi.spyOn(Growth.prototype, "wrote");
   onTestFinished(() => wrote.mockRestore());
 
-  await users.migrate("notes", (user) => ({ ...user, note: "x".repeat(10_000) }));
+  await migrateUsers(db, (user) => ({ ...user, note: "x".repeat(10_000) }));
 
   const heardBytes = wrote.mock.calls.reduce((sum, [, sizeBytes]) => sum + sizeBytes, 0);
   expect(heardBytes).toBeGreaterThan(1_500_000);

@@ -1,5 +1,5 @@
 /* The collection that most tests use. */
-import type { Collection, Database, OpenOptions } from "../../src/index.ts";
+import type { CollectionOptions, Collection, Database, OpenOptions } from "../../src/index.ts";
 import { openHere } from "../stage.ts";
 
 export interface User {
@@ -28,6 +28,15 @@ export async function openUsers(
 }
 
 /** Users of the red team, whose keys sort as their points. */
+/** Opens "users" with a list of one migration. */
+export function migrateUsers(
+  db: Pick<Database, "collection">,
+  change: (user: User, key: string) => object | Promise<object>,
+  options?: CollectionOptions<User>,
+) {
+  return db.collection<User>("users", { migrations: [{ name: "only", change }], ...options });
+}
+
 export function manyUsers(count: number): { key: string; value: User }[] {
   return Array.from({ length: count }, (_, points) => ({
     key: String(points).padStart(5, "0"),

@@ -24,8 +24,7 @@ interface Target {
   readonly db: Database;
   readonly records: Collection<Value>;
   readonly validator: RecordSchema;
-  /** No other call has it. */
-  readonly name: string;
+  readonly plain: Collection<Value>;
 }
 
 const WRITES: readonly ((record: Value, target: Target) => Promise<unknown>)[] = [
@@ -33,9 +32,18 @@ const WRITES: readonly ((record: Value, target: Target) => Promise<unknown>)[] =
   (value, { records }) => records.batch([{ key: "key" }, { key: "key", value }]),
   (record, { records }) => records.update("key", () => record),
   (record, { records }) => records.update("key", (old) => Object.assign(emptied(old), record)),
-  (record, { records, name }) => records.migrate(name, () => record),
-  (record, { db, validator, name }) =>
-    db.collection("records", { validator, migrations: [{ name, change: () => record }] }),
+  async (record, { db, plain, validator }) => {
+    // The migration is undone afterwards, so that the other handles need not list it.
+    await plain.snapshot("before");
+    try {
+      await db.collection("records", { validator, migrations: [{ name: "only", change: () => record }] });
+      const stored = await plain.get("key");
+      await plain.rollback("before");
+      await plain.put("key", stored);
+    } finally {
+      await plain.destroySnapshot("before");
+    }
+  },
   (record, { db, records }) => db.transaction((tx) => tx.in(records).put("key", record)),
 ];
 
@@ -108,7 +116,7 @@ async function play({ open }: typeof subject, library: "zod" | "valibot" | "arkt
         db,
         records,
         validator,
-        name: `${seed}-${count}`,
+        plain,
       });
       const code = await write.then(
         () => undefined,

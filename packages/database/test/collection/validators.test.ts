@@ -190,7 +190,8 @@ test.each([
 
     const [done, refused] = [{ status: "fulfilled" }, Array.from({ length: 7 }, () => ({ reason }))];
     expect(outcomes).toMatchObject([done, ...refused, done]);
-    await expect(users.migrate("wrong", () => wrong)).rejects.toMatchObject(reason);
+    const migrations = [{ name: "wrong", change: () => wrong }];
+    await expect(db.collection(users.name, { validator, migrations })).rejects.toMatchObject(reason);
     expect(await users.by("email").page({ limit: 5 })).toEqual({
       items: [{ key: "ada", value: { email: "ada@x" } }],
     });

@@ -68,7 +68,12 @@ test("a contended transaction commits although each of its runs uses such handle
     await arrive();
     await dataset.increment("logins");
     await collection.add({ user: "ada" });
-    await collection.migrate(`step-${(runsCount += 1)}`, (session) => session);
+    runsCount += 1;
+    const migrations = Array.from({ length: runsCount }, (_, at) => ({
+      name: `${at}`,
+      change: () => ({ at }),
+    }));
+    await (await db.collection("steps", { migrations, independent: true })).add({});
     tx.put("stock", stock - 1);
   });
 
@@ -99,8 +104,12 @@ test("a collection that is opened and migrated at its first use may be first use
   await db.put("level", 1);
   await (await db.collection("users")).put("ada", { user: "ada" });
   const start = async () => {
-    const users = await db.collection("users", { indexes });
-    await users.migrate("add-level", async (user) => ({ ...user, level: await db.get("level") }));
+    const users = await db.collection("users", {
+      indexes,
+      migrations: [
+        { name: "add-level", change: async (user) => ({ ...user, level: await db.get("level") }) },
+      ],
+    });
     await users.rebuild();
     await users.dropIndex("former");
     await users.check();

@@ -18,6 +18,15 @@ export function isCollection({
 /** The key of the item that defines a collection's indexes. A writer that has not read it cannot maintain them. */
 export const COLLECTION_DEFINITIONS = "d";
 
+/** The key of the item that changes whenever a migration of a collection begins or ends. */
+export const COLLECTION_EDITION = "e";
+
+/** The key of an item that exists while a migration of a collection makes progress. */
+export const COLLECTION_MIGRATING = "c";
+
+/** The prefix of the items that store how far each migration of a collection has come. */
+export const COLLECTION_MIGRATIONS = "m";
+
 /** The changes of user properties that make a dataset plain. */
 export const PLAIN_PROPERTIES: Readonly<Record<string, undefined>> = { [KIND]: undefined };
 

@@ -21,7 +21,8 @@ import type {
   QueuesOverview,
   SpaceOverview,
 } from "./overview.ts";
-import { readQueues, sourceOfMember } from "./queues.ts";
+import { readContents } from "./migrations.ts";
+import { sourceOfMember } from "./queues.ts";
 import { RateHistory } from "./rates.ts";
 import { type Counted, type CountPause, Recount } from "./recount.ts";
 import { reused } from "./reused.ts";
@@ -167,7 +168,7 @@ export class Monitor {
 
 async function countQueues(member: Member): Promise<Counted<QueuesOverview>> {
   const timeMs = wallClockMs();
-  const { queues, problems } = await readQueues(sourceOfMember(member), timeMs);
+  const { queues, problems } = await readContents(sourceOfMember(member), timeMs);
   const listed = queues.slice(0, INVENTORY_ROWS_MAX);
   return { figures: { timeMs, count: queues.length, listed }, warnings: problems };
 }

@@ -149,7 +149,7 @@ function holdProblems(queues: readonly QueueStatus[], nowMs: number): readonly s
 }
 
 /** True for an error from damaged or foreign items in a queue's dataset. Such an error must not hide the rest of a status. */
-function isOfRecords(error: unknown): error is Error {
+export function isOfRecords(error: unknown): error is Error {
   if (error instanceof HoldfastError)
     return error.category === "corruption" || error.code === "ERR_HOLDFAST_DECODING";
   return isError(error) && ["SyntaxError", "TypeError"].includes(error.name);

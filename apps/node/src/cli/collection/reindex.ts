@@ -1,8 +1,9 @@
 /* `holdfast reindex`: rebuilds, adds or drops the indexes of collections, while other processes may go on writing. */
 import type { CollectionProgress } from "@holdfast/collection";
+import { RecordError } from "@holdfast/collection/errors";
 import {
   declaredOf,
-  declareIndexes,
+  addIndexes,
   dropIndexes,
   readIndexes,
   rebuildIndexes,
@@ -77,7 +78,10 @@ export function runReindex(command: ReindexCommand): Promise<void> {
         { collections },
         infos.length === 0 ? [`${url} has no collections`] : collections.map(lineOf),
       );
-    for (const { message } of others) printWarning(isJson, message);
+    const problems = failures.flatMap((error) =>
+      error instanceof RecordError ? (error.problems?.slice(1) ?? []) : [],
+    );
+    for (const { message } of [...others, ...problems]) printWarning(isJson, message);
     if (failure !== undefined) throw failure;
   });
 }
@@ -88,8 +92,8 @@ async function build(
   { added, isJson, isQuiet }: ReindexCommand & { readonly added: ReturnType<typeof addedBy> },
 ): Promise<Built> {
   const [store, progress] = [commandStore(access, info), new Progress({ mayRedraw: !isJson })];
-  const onProgress = ({ doneCount: records }: CollectionProgress): void => {
-    if (isQuiet) return;
+  const onProgress = ({ task, doneCount: records }: CollectionProgress): void => {
+    if (isQuiet || task === "rehearsal") return;
     progress.show(
       isJson
         ? toJson({ progress: { collection: info.name, records } })
@@ -97,9 +101,7 @@ async function build(
     );
   };
   const building =
-    added === undefined
-      ? rebuildIndexes(store, { onProgress })
-      : declareIndexes(store, added, { onProgress });
+    added === undefined ? rebuildIndexes(store, { onProgress }) : addIndexes(store, added, { onProgress });
   await building.finally(() => progress.end());
   for (const { name } of added ?? []) await warnIfEmpty(store, name, isJson);
   return { name: info.name, indexes: (added ?? (await store.read(readIndexes))).map(({ name }) => name) };

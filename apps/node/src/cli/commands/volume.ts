@@ -17,7 +17,7 @@ import {
   isUnfinishedCopy,
   makeVolumeBy,
   noticeLog,
-  readQueues,
+  readContents,
 } from "@holdfast/volume-node/light";
 import { longWaitText, type MemberStatus, type StatusReply } from "@holdfast/volume/internal";
 import { sourceOfAccess } from "../reach/queue-source.ts";
@@ -95,7 +95,7 @@ export async function runStatus(
     const warnings = warningsOf(status, url);
     const source = sourceOfAccess(access);
     const { infos } = await access.call(describeDatasets, { name: undefined, recursive: true });
-    const { queues, problems } = await readQueues({ ...source, datasets: () => Promise.resolve(infos) });
+    const { queues, problems } = await readContents({ ...source, datasets: () => Promise.resolve(infos) });
     const isUnfinished = infos.some((info) => info.name === "main" && isUnfinishedCopy(info));
     const whole = healthOf(status, url, {
       queues,

@@ -29,12 +29,16 @@ interface Shop extends AsyncDisposable {
 const place = useWorkplace();
 const LONG = { tags: "long" };
 const INDEXES = { sku: { fields: ["sku"], unique: true }, price: { fields: ["price", "at"] } } as const;
-const toCents = (product: Product): Product => ({ ...product, price: product.price * 100 });
+const CENTS = {
+  name: "cents",
+  change: (product: Product): Product => ({ ...product, price: product.price * 100 }),
+};
 
 async function shopNamed(name: string): Promise<Shop> {
   const folder = join(place.directory, name);
   const db = await openHere(folder);
-  const products = await db.collection<Product>("products", { indexes: INDEXES });
+  await db.collection<Product>("products", { indexes: INDEXES });
+  const products = await db.collection<Product>("products");
   await products.put("lamp", { sku: "L", price: 7, at: new Date(5) });
   await products.put("rug", { sku: "R", price: 9 });
   const run = (line: string): Promise<Result> => {
@@ -51,8 +55,7 @@ async function shopNamed(name: string): Promise<Shop> {
       return await run(`import FILE-source ${flags}`);
     },
     async prices(collection) {
-      const records = await db.collection<Product>(collection);
-      await records.migrate("cents", toCents);
+      const records = await db.collection<Product>(collection, { migrations: [CENTS] });
       return (await all(records.scan())).map(({ value }) => value.price);
     },
     [Symbol.asyncDispose]: () => db.close(),
@@ -91,16 +94,17 @@ test("export and import give the same records, indexes and finished migrations",
 
 test("the export of a snapshot has its indexes and migrations, also if it skips damage", LONG, async () => {
   await using shop = await shopNamed("past");
-  await shop.products.migrate("early", (product) => product);
+  const early = { name: "early", change: (product: Product) => product };
+  await shop.db.collection("products", { migrations: [early] });
   await shop.products.snapshot("one");
-  await shop.prices("products");
+  await shop.db.collection("products", { migrations: [early, CENTS] });
   await shop.products.dropIndex("price");
 
   for (const flag of ["", " --skip-damage"]) {
     const { stdout } = await shop.run(`export - --collection products --at one${flag}`);
     expect(JSON.parse(stdout.split("\n")[0] ?? "")["holdfast:collection"]).toEqual({
       indexes: { sku: INDEXES.sku, price: { ...INDEXES.price, unique: false } },
-      migrations: { early: { doneCount: 2, isDone: true } },
+      migrations: { early: { doneCount: 2, isDone: true, order: 0 } },
     });
   }
 });
@@ -129,6 +133,26 @@ test("an export does not have an index that was added after its moment, nor lack
   expect(found[0]?.description).toEqual({ indexes: { n: { fields: ["n"], later: true } }, migrations: {} });
 });
 
+test("an import keeps the order of the migrations, and an open handle that does not list them stops", async () => {
+  await using shop = await shopNamed("order");
+  const [ten, two] = [
+    { ...CENTS, name: "10" },
+    { ...CENTS, name: "2" },
+  ];
+  await shop.db.collection("products", { migrations: [ten, two] });
+  await shop.run("export FILE --collection products");
+  const older = await shop.db.collection("copy", { migrations: [] });
+
+  await shop.run("import FILE --collection copy");
+
+  const refusal = { code: "ERR_HOLDFAST_MIGRATION_LIST", facts: { migration: "10" } };
+  await expect(older.get("rug")).rejects.toMatchObject(refusal);
+  await expect(shop.db.collection("copy", { migrations: [two, ten] })).rejects.toMatchObject(refusal);
+  expect(await (await shop.db.collection("copy", { migrations: [ten, two] })).get("rug")).toMatchObject({
+    price: 90_000,
+  });
+});
+
 test("an empty collection keeps its indexes and migrations", LONG, async () => {
   await using shop = await shopNamed("empty");
   await shop.products.batch([{ key: "lamp" }, { key: "rug" }]);
@@ -146,9 +170,14 @@ test("an empty collection keeps its indexes and migrations", LONG, async () => {
 test("an unfinished migration goes on where it was, also behind a prefix", LONG, async () => {
   await using shop = await shopNamed("unfinished");
   await shop.products.batch(Array.from({ length: 300 }, (_, at) => ({ key: `k${at}`, value: { price: 1 } })));
-  const failing = (product: Product, key: string): Product | Promise<Product> =>
-    key === "rug" ? Promise.reject(new Error("stopped")) : toCents(product);
-  await expect(shop.products.migrate("cents", failing)).rejects.toThrow("stopped");
+  const stop = new AbortController();
+  await expect(
+    shop.db.collection("products", {
+      migrations: [CENTS],
+      signal: stop.signal,
+      onProgress: () => stop.abort(),
+    }),
+  ).rejects.toThrow("cancelled");
   await shop.run("export FILE --collection products");
   expect(await readFile(`${shop.folder}.file`, "utf8")).toContain('"after":"k');
 

@@ -13,7 +13,7 @@ import type { Definition, Range, User, Value } from "./content.ts";
 /** Work that passes all records. */
 export type Pass =
   | { readonly indexes: Record<string, Definition> }
-  | { readonly migration: string }
+  | { readonly migration: "bonus" }
   | "rebuild";
 
 /** A filter cannot be sent to a process, so a query lists the seats that it matches. */
@@ -27,18 +27,22 @@ export function actorOf({ open }: Subject, die: () => void) {
   let users: Collection<User>;
   const run = async (pass: Pass, options: CollectionWorkOptions): Promise<unknown> => {
     if (pass === "rebuild") return await users.rebuild(options);
-    if ("indexes" in pass)
-      return (users =
-        (await db?.collection<User>("users", {
-          indexes: pass.indexes as IndexDeclarations<User>,
-          ...options,
-        })) ?? users);
     const change = (user: User): User => ({
       ...user,
       points: user.points + 3,
-      migrations: [...user.migrations, pass.migration],
+      migrations: [...user.migrations, "bonus"],
     });
-    return await users.migrate(pass.migration, change, options);
+    const declared =
+      "indexes" in pass
+        ? {
+            indexes: pass.indexes as IndexDeclarations<User>,
+            migrations: [{ name: "bonus", upcoming: true } as const],
+          }
+        : { migrations: [{ name: pass.migration, change }] };
+    const opened = await db?.collection<User>("users", { ...declared, ...options });
+    // A peer keeps the indexes that it has declared.
+    if ("indexes" in pass) users = opened ?? users;
+    return opened;
   };
   const by = (index: string) => users.by(index) as CollectionIndex<User>;
   const filtered = <R extends Query>({ wanted, ...range }: R) => ({

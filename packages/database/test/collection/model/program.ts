@@ -75,7 +75,7 @@ async function build(world: World): Promise<void> {
 }
 
 async function migrate(world: World): Promise<void> {
-  const pass = { migration: "bonus" };
+  const pass = { migration: "bonus" } as const;
   await interrupt(world, pass, () => world.score(world.old));
   const { records } = world.content;
   for (const [key, { value, expiresAtMs }] of records)
