@@ -7,7 +7,7 @@ export { declaredOf } from "./declared.ts";
 export { elementsAt, valueAt } from "./field-paths.ts";
 export { folded } from "./folding.ts";
 export { checkSchema, WORK_OPTIONS } from "./options.ts";
-export { type CheckedRead, ListGuard } from "./list-guard.ts";
+export { ListGuard } from "./list-guard.ts";
 export { migrationsOf } from "./migration-list.ts";
 export { addIndexes, applyRelease, checkRelease, type Release, tryRelease } from "./release.ts";
 export type * from "./ports.ts";

@@ -10,9 +10,6 @@ import type { QueryReads, ReadAccess, Reads, Subject, WriteAccess } from "./port
 
 const NO_EDITION = new Uint8Array(0);
 
-/** Runs a read and its check as one call, so that `close` waits for both. The check must not see an older state than the read. */
-export type CheckedRead = <R>(read: () => Promise<R>, check: (items: Reads) => Promise<void>) => Promise<R>;
-
 /** The check of one handle, which its transactions share. */
 export class ListGuard {
   readonly #subject: Subject;
@@ -38,16 +35,12 @@ export class ListGuard {
     return andThen(items.get(EDITION), (edition) => this.#see(items, edition));
   }
 
-  /** An access whose reads are checked. @param run - Needed unless all reads see one state, as in a snapshot or a transaction. */
-  reading<Access extends ReadAccess>(access: Access, run?: CheckedRead): Access {
-    const { query, takeMoment, attempt } = access;
-    const together =
-      (items: Reads): CheckedRead =>
-      async (read, check) =>
-        // The calls of a transaction exclude each other, so its check must be a part of the call.
-        (await Promise.all([read(), attempt === undefined ? access.read(check) : check(items)]))[0];
+  /** An access whose reads are checked. */
+  reading<Access extends ReadAccess>(access: Access): Access {
+    const { query, takeMoment, asOneCall } = access;
     const own: Partial<ReadAccess> = {
-      direct: (body) => access.direct((items) => body(this.#checkedReads(items, run ?? together(items)))),
+      direct: (body) => access.direct((items) => body(this.#checkedReads(access, items))),
+      ...(asOneCall && { asOneCall: (work) => asOneCall((steps) => work(this.reading(steps))) }),
       loosely: (body, options) => access.loosely(async (items) => await this.#before(body)(items), options),
       read: (body, options) => access.read(this.#before(body), options),
       ...(query && { query: (body, options) => query(this.#before(body), options) }),
@@ -65,13 +58,13 @@ export class ListGuard {
   }
 
   /** An access whose reads and writes are checked. A write conflicts with a migration that begins before its commit. */
-  writing<Access extends WriteAccess>(access: Access, run?: CheckedRead): Access {
+  writing<Access extends WriteAccess>(access: Access): Access {
     const own: Partial<WriteAccess> = {
       write: (body, plan) => access.write((items) => Promise.resolve(this.#before(body)(items)), plan),
       inSteps: (work, range) =>
         access.inSteps((transact) => work((body, options) => transact(this.#before(body), options)), range),
     };
-    return { ...this.reading(access, run), ...own };
+    return { ...this.reading(access), ...own };
   }
 
   #before<Items extends QueryReads, R>(
@@ -93,10 +86,18 @@ export class ListGuard {
    * Reads that share no moment. A migration changes the edition no later than its first record, so the edition is read
    * together with the records, or after them.
    */
-  #checkedReads(items: Reads, run: CheckedRead): Reads {
-    const checked = <R>(read: () => Promise<R>): Promise<R> =>
-      run(read, async (later) => await this.check(later));
+  #checkedReads({ asOneCall }: ReadAccess, items: Reads): Reads {
+    const check = async (later: Reads): Promise<void> => await this.check(later);
+    const checked = <R>(read: () => Promise<R>): Promise<R> => {
+      const both = async (steps?: ReadAccess): Promise<R> => {
+        const result = await read();
+        await (steps === undefined ? check(items) : steps.direct(check));
+        return result;
+      };
+      return asOneCall === undefined ? both() : asOneCall(both);
+    };
     const getMany: Reads["getMany"] = async (keys, options) => {
+      // The first check takes a second read, which `close` must wait for too.
       if (this.#agreed === undefined) return await checked(() => items.getMany(keys, options));
       const values = await items.getMany([...keys, EDITION], options);
       const seen = this.#see(items, values.pop());

@@ -45,7 +45,12 @@ export const COLLECTION_MUTATIONS: readonly Mutation[] = [
         file: `${SOURCES}/migrations.ts`,
         text: "const pending = pendingOf(store, migrations, begun);",
         replacement:
-          "const pending = pendingOf(store, migrations, begun).map((migration) => names.length > 0 ? migration : { ...migration, position: { ...migration.position, after: undefined, doneCount: 0 } });",
+          "const pending = pendingOf(store, migrations, begun).map((migration) => run.isDone ? migration : { ...migration, position: { ...migration.position, after: undefined, doneCount: 0 } });",
+      },
+      {
+        file: `${SOURCES}/migrations.ts`,
+        text: "=> onProgress?.(",
+        replacement: "=> (run.isDone = true) && onProgress?.(",
       },
     ],
   },
@@ -150,8 +155,8 @@ export const COLLECTION_MUTATIONS: readonly Mutation[] = [
     edits: [
       {
         file: `${SOURCES}/ranges.ts`,
-        text: "index.fieldOptions?.[at]?.descending === true",
-        replacement: "false",
+        text: "!== (index.fieldOptions?.[at]?.descending === true)",
+        replacement: "",
       },
     ],
   },

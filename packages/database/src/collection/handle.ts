@@ -2,7 +2,6 @@
 import type { CollectionRehearsal, CollectionWorkOptions } from "@holdfast/collection";
 import {
   applyRelease,
-  type CheckedRead,
   checkRelease,
   checkSchema,
   checkStoredArrays,
@@ -200,12 +199,5 @@ function handleOf(
     ...steps,
     call: (name, options, work) => steps.call(name, options, () => asOneCall(async () => await work())),
   };
-  const thenCheck: CheckedRead = (read, check) =>
-    asOneCall(async () => {
-      const result = await read();
-      await steps.direct(check);
-      return result;
-    });
-  const checked = guard?.writing(store, thenCheck) ?? store;
-  return Object.assign(new Records(checked, declaration, upkeep), ofDataset);
+  return Object.assign(new Records(guard?.writing(store) ?? store, declaration, upkeep), ofDataset);
 }
