@@ -115,31 +115,36 @@ export class HoldfastStore extends Store {
   /** Replaces the whole session, or only touches it if its request has not changed it. A session that was destroyed or has expired since it was loaded is not stored again. */
   set(id: string, session: SessionData, callback?: StoreCallback): Promise<void> {
     return answer(callback, async () => {
-      const text = recordTextOf(id, session);
-      const life = lifeOf(session, this.#ttlMs);
-      const key = this.#keys.itemKeyOf(id);
-      const replace = async (item: Transaction<string>): Promise<void> => {
-        if (await item.has(key)) item.put(key, text, life);
-      };
-      const isCopy = this.#storedIds.get(session) === id;
-      const readSettings = this.#readSettings.get(session);
-      const save = (items: Items<string>, { isChanged }: { readonly isChanged: boolean }): Promise<void> => {
-        if (!isCopy) return items.put(key, text, life);
-        if (isChanged || readSettings === undefined)
-          return items.update(key, replace, { sizeBytes: text.length });
-        return this.#touch(items, id, session);
-      };
       // A session object that the middleware has made refers to its HTTP request. Any other object is plain data that a
       // program stores itself, perhaps repeatedly, so it is not tied to a request or an id.
-      const request = Reflect.get(session, "req") as SessionRequest | undefined;
-      const isOfRequest = request?.session === session;
+      const request = Reflect.get(Object(session), "req") as SessionRequest | undefined;
+      const isOfRequest = request !== undefined && request?.session === session;
       if (isOfRequest) this.#requests.add(id, request);
-      const settings = settingsOf(session);
-      await holdingAnswers(isOfRequest ? [request] : [], () =>
-        this.#copies.save(session, (copy) => this.#items.use((items) => save(items, copy))),
-      );
+      // A session that is refused fails its response as any other failed save does.
+      const settings = await holdingAnswers(isOfRequest ? [request] : [], async () => {
+        const text = recordTextOf(id, session);
+        const life = lifeOf(session, this.#ttlMs);
+        const key = this.#keys.itemKeyOf(id);
+        const replace = async (item: Transaction<string>): Promise<void> => {
+          if (await item.has(key)) item.put(key, text, life);
+        };
+        const isCopy = this.#storedIds.get(session) === id;
+        const readSettings = this.#readSettings.get(session);
+        const save = (
+          items: Items<string>,
+          { isChanged }: { readonly isChanged: boolean },
+        ): Promise<void> => {
+          if (!isCopy) return items.put(key, text, life);
+          if (isChanged || readSettings === undefined)
+            return items.update(key, replace, { sizeBytes: text.length });
+          return this.#touch(items, id, session);
+        };
+        const savedSettings = settingsOf(session);
+        await this.#copies.save(session, (copy) => this.#items.use((items) => save(items, copy)));
+        return savedSettings;
+      });
       if (isOfRequest) this.#storedIds.set(session, id);
-      if (isOfRequest || readSettings !== undefined) this.#readSettings.set(session, settings);
+      if (isOfRequest || this.#readSettings.has(session)) this.#readSettings.set(session, settings);
     });
   }
 

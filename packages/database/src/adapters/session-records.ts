@@ -1,7 +1,7 @@
 /* Code shared by the stores for express-session and @fastify/session. Each session is one item, which expires with its cookie. */
 import { callbackify } from "node:util";
-import { type Check, numberIn, wrongType } from "@holdfast/environment/internal";
-import { checkAwaited } from "@holdfast/item-store/internal";
+import { type Check, numberIn } from "@holdfast/environment/internal";
+import { jsonOf } from "@holdfast/item-store/internal";
 import type { Transaction } from "../transaction-types.ts";
 import type { KeySpace } from "./key-space.ts";
 import type { OwnItems } from "./own-items.ts";
@@ -27,12 +27,9 @@ const METADATA = "__fastifySessionMetadata";
 
 type Generated = (StoredSession & { readonly [METADATA]?: { readonly generation?: string } }) | null;
 
-/** The value of a session's item. Both middlewares define a session by its JSON, so a field that JSON changes is not refused. */
+/** The value of a session's item. */
 export function recordTextOf(id: string, session: StoredSession): string {
-  checkAwaited("session", session);
-  const text: string | undefined = JSON.stringify(session);
-  if (text === undefined) throw wrongType("session", "a value that JSON can hold", session);
-  return `{"id":${JSON.stringify(id)},"session":${text}}`;
+  return `{"id":${JSON.stringify(id)},"session":${jsonOf("session", session)}}`;
 }
 
 /** Parses the value of a session's item. */

@@ -67,7 +67,7 @@ function loginWith(store: Store, extra: unknown): Promise<string> {
   app.get("/login", (request, response) => {
     Object.assign(request.session, { user: "ada", extra });
     if (request.query["save"] === undefined) response.json("welcome");
-    else request.session.save((error) => response.json(error ? "try again" : "welcome"));
+    else request.session.save((error) => response.json(error ? `try again: ${error.message}` : "welcome"));
   });
   app.get(
     "/me",
@@ -78,18 +78,27 @@ function loginWith(store: Store, extra: unknown): Promise<string> {
 }
 
 describe("holdfast/express-session", () => {
-  test("a login with values that JSON changes is kept, as the built-in store keeps it", async () => {
-    const extra = { challenge: Buffer.from("a"), score: Number.NaN, gaps: [undefined] };
-    const sessionIn = async (store: Store): Promise<unknown> => {
-      const [url, visit] = [await loginWith(store, extra), browser()];
-      await visit(`${url}/login`);
-      return await visit(`${url}/me`);
-    };
+  test.for(
+    [Buffer.from("a"), Number.NaN, new Map([[1, 2]]), new Set([1]), [undefined]].map((lost) => ({ lost })),
+  )(
+    "a login with a field that JSON would lose is refused with its path, and not answered as a success: $lost",
+    async ({ lost }) => {
+      const url = await loginWith(closedLater(new HoldfastStore(":memory:")), { lost });
 
-    const kept = await sessionIn(closedLater(new HoldfastStore(":memory:")));
+      await expect(fetch(`${url}/login`)).rejects.toThrow("fetch failed");
+      expect(await browser()(`${url}/login?save`)).toMatch(/^try again: .*session\.extra\.lost/);
+    },
+  );
 
-    expect(kept).toEqual(await sessionIn(new MemoryStore()));
-    expect(kept).toContain("ada");
+  test("a date in a session comes back as text", async () => {
+    const [url, visit] = [
+      await loginWith(closedLater(new HoldfastStore(":memory:")), new Date(0)),
+      browser(),
+    ];
+
+    await visit(`${url}/login`);
+
+    expect(await visit(`${url}/me`)).toEqual(["ada", "1970-01-01T00:00:00.000Z"]);
   });
 
   test("a login that cannot be saved is not answered as a success, and a program that saves it may answer itself", async () => {
@@ -98,7 +107,7 @@ describe("holdfast/express-session", () => {
     const url = await loginWith(closedLater(new HoldfastStore(db)), "x".repeat(10_000));
 
     await expect(fetch(`${url}/login`)).rejects.toThrow("fetch failed");
-    expect(await browser()(`${url}/login?save`)).toBe("try again");
+    expect(await browser()(`${url}/login?save`)).toMatch(/^try again/);
   });
 
   test.each([{}, { maxAge: HOUR_MS }])(

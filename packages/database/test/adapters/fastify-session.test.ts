@@ -27,7 +27,7 @@ async function appWith(store: fastifySession.SessionStore) {
   });
   app.get("/login", async (request) => (request.session.user = "ada"));
   app.get("/extra", async ({ session }) => {
-    Object.assign(session, { user: "grace", challenge: Buffer.from("a"), score: Number.NaN });
+    Object.assign(session, { user: "grace", challenge: Buffer.from("a") });
     return "welcome";
   });
   app.get("/long", async ({ session }) => void (session.user = "x".repeat(10_000)));
@@ -104,11 +104,15 @@ test("a change that is made while a save is in flight is stored", async () => {
   expect(await get("/me")).toBe("grace");
 });
 
-test("a login with values that JSON changes is kept, and one that cannot be saved is answered with an error", async () => {
+test("a session with a field that JSON would lose, or that cannot be saved, is answered with an error", async () => {
   const db = await openHere(":memory:");
   await db.dataset("fastify-session", { limitBytes: 4096 });
   const { get } = await appWith(closedLater(new HoldfastStore(db)));
 
-  expect([await get("/extra"), await get("/me")]).toEqual(["welcome", "grace"]);
+  expect(JSON.parse(await get("/extra"))).toMatchObject({
+    statusCode: 500,
+    message: expect.stringContaining("session.challenge"),
+  });
+  expect(await get("/me")).toBe("ada");
   expect(JSON.parse(await get("/long"))).toMatchObject({ statusCode: 500 });
 });
