@@ -11,6 +11,7 @@ import {
   HandleEncoding,
   type Lasting,
   type RecordedEncoding,
+  recordedOf,
   VALUES_PROPERTY,
 } from "@holdfast/volume-node/light";
 import type { Scope } from "./scope.ts";
@@ -52,11 +53,11 @@ export class DatasetEncoding<T = unknown> {
     return dataset;
   }
 
-  /** Undefined if the encoded values of the handle may be committed. Otherwise it resolves when they may. */
+  /** For a write that began while the handle was guessing. Undefined if it may be committed. Otherwise it resolves when it may. */
   beforeCommit(signal: AbortSignal | undefined): Promise<void> | undefined {
     if (!this.codec.isUnconfirmed) return undefined;
     const { scope, dataset } = this.#parts;
-    const confirm = (items: Dataset): Promise<void> => this.codec.confirm(items, { signal });
+    const confirm = (items: Dataset): Promise<void> => this.codec.confirm(recordedOf(items), { signal });
     return scope.shared.recording.run(() => scope.shared.change(dataset, confirm, signal));
   }
 

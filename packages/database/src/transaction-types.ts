@@ -63,6 +63,8 @@ export interface DatasetParts {
   readonly durability: Durability;
   /** Present for a handle of a program, which keeps to the encoding that its dataset has recorded. */
   readonly recorded?: DatasetEncoding | undefined;
+  /** True for the values of a write that were encoded before the handle knew that record. */
+  readonly isGuessed?: boolean;
 }
 
 /** The internal state of a dataset's handle, including the codec of its values and its size limit. */

@@ -189,7 +189,8 @@ class RunOfBody {
     const { scope, dataset, identity, line, limit, encoding } = parts;
     const { now } = dataset;
     parts.onDecodedUse?.();
-    if (parts.recorded?.codec.mayNeedRecord === true) (this.encodings ??= new Set()).add(parts.recorded);
+    if (parts.recorded !== undefined && (parts.isGuessed === true || parts.recorded.codec.isGuessing))
+      (this.encodings ??= new Set()).add(parts.recorded);
     const present =
       now?.membership === bound.membership
         ? now.value

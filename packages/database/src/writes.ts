@@ -85,6 +85,8 @@ interface QueuedWrite {
 /** A write that reads nothing. */
 interface BlindWrite extends QueuedWrite {
   readonly changes: readonly Change[];
+  /** True if its values were encoded before the handle knew the record of the encoding. */
+  readonly isGuessed: boolean;
 }
 
 /** An increment. */
@@ -309,7 +311,8 @@ export class Writes<T> {
     write: (items: Transaction<Bytes>) => R | Promise<R>,
   ): Promise<R> {
     const sizeBytes = this.#itemBytes + (value?.length ?? 0);
-    const step = this.#stepOf(sizeBytes, value === undefined, (within) => write(within(this.#encoded)));
+    const encoded = this.#encodedOf(this.#parts.recorded?.codec.isGuessing === true);
+    const step = this.#stepOf(sizeBytes, value === undefined, (within) => write(within(encoded)));
     const forced = this.#forced;
     if (forced !== undefined) return this.#enter([key], forced, step, signal);
     // The cast is safe: the result of a step is that of its `apply`.
@@ -342,13 +345,18 @@ export class Writes<T> {
       sizeBytes += this.#itemBytes + (value?.length ?? 0);
       isDeletion &&= value === undefined;
     }
+    const isGuessed = !isDeletion && this.#parts.recorded?.codec.isGuessing === true;
     const apply = (within: Within): void => {
-      const items = within(this.#encoded);
+      const items = within(this.#encodedOf(isGuessed));
       for (const { key, value, ...life } of changes)
         if (value === undefined) items.delete(key);
         else items.put(key, value, lifeOf(life));
     };
-    return { parts: this.#parts, sizeBytes, isDeletion, apply, changes };
+    return { parts: this.#parts, sizeBytes, isDeletion, apply, changes, isGuessed };
+  }
+
+  #encodedOf(isGuessed: boolean): ItemsParts<Bytes> {
+    return isGuessed ? { ...this.#encoded, isGuessed } : this.#encoded;
   }
 
   #stepOf(sizeBytes: number, isDeletion: boolean, apply: QueuedWrite["apply"]): QueuedWrite {
@@ -414,8 +422,8 @@ function affinityOf(keys: readonly string[], { isDeletion }: QueuedWrite): numbe
 function commitBatch(steps: readonly BlindWrite[], signal: AbortSignal | undefined): Promise<void> {
   const [first] = steps;
   if (first === undefined) return Promise.resolve();
-  for (const { parts } of steps) {
-    const recording = parts.recorded?.beforeCommit(signal);
+  for (const { parts, isGuessed } of steps) {
+    const recording = isGuessed ? parts.recorded?.beforeCommit(signal) : undefined;
     if (recording !== undefined) return recording.then(() => commitBatch(steps, signal));
   }
   const write: Work<Dataset, Promise<void>> = (dataset, membership) => {

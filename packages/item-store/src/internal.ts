@@ -102,7 +102,8 @@ export { partSignalOf, readWith } from "./datasets/part-options.ts";
 export { openCursor, partOf } from "./datasets/transaction-part.ts";
 export type { VolumeTransaction } from "./datasets/volume-transaction.ts";
 export { planOf, scanOptionsOf, type ScanPlan } from "./handles/scan-options.ts";
-export { begun, Dataset, skipIds } from "./datasets/dataset.ts";
+export { addProperties, begun, Dataset, skipIds } from "./datasets/dataset.ts";
+export { type GatedCodec, VALUE_GATE } from "./values/value-gate.ts";
 export type {
   Bytes,
   Change,

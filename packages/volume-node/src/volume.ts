@@ -1,7 +1,7 @@
 /* The calls of an open volume. */
 import type { OpenedBlockDevice } from "@holdfast/block-device";
 import type { CheckOptions, CheckReport } from "@holdfast/check";
-import { optionsOf, signalOf, type SignalOptions } from "@holdfast/environment";
+import { cancellable, optionsOf, signalOf, type SignalOptions } from "@holdfast/environment/internal";
 import type {
   AnyChange,
   BatchChanges,
@@ -51,6 +51,7 @@ import { checkedBackup, type VolumeBackupOptions } from "./checked-backup.ts";
 import { checkOpenDevice } from "./checking/check-volume.ts";
 import { GROW_OPTIONS, type GrowOptions, type GrowReport } from "./growing/grow-options.ts";
 import { type DatasetOptions, datasetOptionsOf, VolumeChecks } from "./mistakes/volume-checks.ts";
+import { recordedOf } from "./values/encoding-record.ts";
 import { Monitor } from "./monitoring/monitor.ts";
 import type { Overview } from "./monitoring/overview.ts";
 import type { RepairOptions, RepairReport } from "./repairing/repair-types.ts";
@@ -147,13 +148,13 @@ export class Volume implements AsyncDisposable {
     const isMain = found.name === MAIN_DATASET_NAME;
     if (isMain) this.#isMainPlain ||= !isCollection(await found.info({ signal }));
     const dataset = isMain && !this.#isMainPlain ? asCollection(found) : found;
-    return (await this.#checks?.dataset(dataset, { independent, signal })) ?? dataset;
+    return (await this.#checks?.dataset(dataset, recordedOf, { independent, signal })) ?? dataset;
   }
 
   /** Creates a dataset. @throws {@link DatasetError} `ERR_HOLDFAST_DATASET_EXISTS` */
   async createDataset(name: string, options?: CreateDatasetOptions): Promise<Dataset> {
     const dataset = await this.#member.createDataset(name, options);
-    return (await this.#checks?.dataset(dataset)) ?? dataset;
+    return (await this.#checks?.dataset(dataset, recordedOf)) ?? dataset;
   }
 
   /** The datasets with their properties, each directly before those below it. @throws {@link DatasetError} when `under` is unknown. */
@@ -191,15 +192,15 @@ export class Volume implements AsyncDisposable {
   /** Permanently deletes a dataset and all its items. Its space is freed in the background. @throws {@link DatasetError} when it is unknown. */
   destroyDataset(name: string, options?: DestroyDatasetOptions): Promise<void> {
     const destroy = (): Promise<void> => this.#member.destroyDataset(name, options);
-    return this.#checks?.call("destroyDataset", undefined, destroy) ?? destroy();
+    return this.#checks?.call("destroyDataset", options, destroy) ?? destroy();
   }
 
   /** Like {@link Dataset.transaction}, over several datasets: `transaction.in(dataset)` reads and writes in one of them. */
   transaction<T>(run: (transaction: VolumeTransaction) => Promise<T>, options?: SignalOptions): Promise<T> {
     const checks = this.#checks;
     if (checks === undefined) return this.#member.transaction(run, options);
-    const body = checks.watched(run, (transaction) => checks.across(transaction));
-    return checks.call("transaction", undefined, () => this.#member.transaction(body, options));
+    const body = checks.watched(run, (transaction) => checks.across(transaction), options);
+    return checks.call("transaction", options, () => this.#member.transaction(body, options));
   }
 
   /** Applies changes to several datasets atomically. */
@@ -210,8 +211,9 @@ export class Volume implements AsyncDisposable {
     options?: SignalOptions,
   ): Promise<void>;
   batch(changes: readonly AnyChange[], options?: SignalOptions): Promise<void> {
-    const write = (): Promise<void> => this.#member.batch(changes, options);
-    return this.#checks?.call("batch", changes, write) ?? write();
+    const write = (own: readonly AnyChange[], given?: SignalOptions): Promise<void> =>
+      this.#member.batch(own, given);
+    return this.#checks?.batch(changes, options, write) ?? write(changes, options);
   }
 
   /** Names of all datasets, in order. */
@@ -225,7 +227,8 @@ export class Volume implements AsyncDisposable {
     name: string,
     options?: SnapshotOptions,
   ): Promise<readonly SnapshotInfo[]> {
-    return this.#member.snapshot(datasets, name, options);
+    const take = (): Promise<readonly SnapshotInfo[]> => this.#member.snapshot(datasets, name, options);
+    return this.#checks?.inTurn(take, options) ?? take();
   }
 
   /** Opens a store of objects of any size, and creates it unless `create` is false. @throws {@link ObjectError} */
@@ -409,6 +412,9 @@ export class Volume implements AsyncDisposable {
 
   async #close(options: CloseOptions): Promise<void> {
     try {
+      const passed = this.#checks?.held.passed;
+      // Leaving reports a cancellation.
+      if (passed !== undefined) await Promise.allSettled([cancellable(passed, options.signal, "closing")]);
       await this.#leave(options);
     } finally {
       this.#stopTelemetry?.();

@@ -1,26 +1,28 @@
 import { NoSpaceError } from "@holdfast/volume/internal";
 import { expect, test } from "vitest";
 import { EncodingRecord, type RecordedDataset } from "../src/values/encoding-record.ts";
-import { ViewEncodings } from "../src/values/view-encodings.ts";
+import { ViewEncoding } from "../src/values/view-encodings.ts";
 
 const FLAGS = { isReadOnly: false, isPlaceholder: false, isReceiving: false, isRestoring: false };
 
-/** The outcome of a first write that is stored, while the record of its encoding fails. */
+/** The outcome of a first write, while the record of its encoding fails. */
 async function firstWrite(error: Error): Promise<string> {
   const dataset: RecordedDataset = {
     info: async () => ({ name: "main", id: 1n, createdMs: 0, nextId: 1n, user: {}, ...FLAGS }),
     count: async () => 0,
-    setProperties: () => Promise.reject(error),
+    addProperties: () => Promise.reject(error),
   };
-  const views = new ViewEncodings("volume.hf");
-  views.codecOf(dataset, new EncodingRecord("main", {}), "text").encode("1.10");
-  return await views.behind("stored");
+  const record = new EncodingRecord("main", {});
+  const encoding = new ViewEncoding("text", { dataset, record, location: "volume.hf" });
+  encoding.encode("1.10");
+  await encoding.beforeCommit(undefined);
+  return "goes on";
 }
 
 test.each(["ERR_HOLDFAST_NO_SPACE", "ERR_HOLDFAST_SPACE_QUARANTINED"] as const)(
-  "a first write that a full volume has stored does not fail with %s",
+  "a first write goes on if a full volume refuses its record with %s",
   async (code) => {
-    expect(await firstWrite(new NoSpaceError(1, "properties", code))).toBe("stored");
+    expect(await firstWrite(new NoSpaceError(1, "properties", code))).toBe("goes on");
   },
 );
 

@@ -11,13 +11,19 @@ import { nodeClock } from "@holdfast/platform-node";
 import {
   Connection,
   type ConnectOptions,
-  type RemoteDataset,
+  RemoteDataset,
   type RemoteTransaction as DatasetsTransaction,
   RemoteVolume as DatasetsVolume,
   settingsOf,
 } from "@holdfast/remote/internal";
 import type { DatasetOptions } from "@holdfast/volume-node";
-import { CallChecks, clientPorts, datasetOptionsOf, VolumeChecks } from "@holdfast/volume-node/light";
+import {
+  CallChecks,
+  clientPorts,
+  datasetOptionsOf,
+  type RecordedDataset,
+  VolumeChecks,
+} from "@holdfast/volume-node/light";
 import { outcomeOfCall } from "../calls/call-errors.ts";
 import type { CollectionOptions, DryRunOptions } from "../collection/types.ts";
 import { LaterWork } from "../later-work.ts";
@@ -62,21 +68,24 @@ export class RemoteVolume extends DatasetsVolume {
 
   override async dataset(name?: string, options?: DatasetOptions): Promise<RemoteDataset> {
     const { independent, signal } = datasetOptionsOf(options);
-    return await this.#checks.dataset(await super.dataset(name, { signal }), { independent, signal });
+    return await this.#checks.dataset(await super.dataset(name, { signal }), recordedOf, {
+      independent,
+      signal,
+    });
   }
 
   override async createDataset(...call: Parameters<DatasetsVolume["createDataset"]>): Promise<RemoteDataset> {
-    return await this.#checks.dataset(await super.createDataset(...call));
+    return await this.#checks.dataset(await super.createDataset(...call), recordedOf);
   }
 
   override destroyDataset(...call: Parameters<DatasetsVolume["destroyDataset"]>): Promise<void> {
-    return this.#checks.call("destroyDataset", undefined, () => super.destroyDataset(...call));
+    return this.#checks.call("destroyDataset", call[1], () => super.destroyDataset(...call));
   }
 
   override batch: DatasetsVolume["batch"] = (
     changes: Parameters<DatasetsVolume["batch"]>[0],
     options?: SignalOptions,
-  ) => this.#checks.call("batch", changes, () => super.batch(changes, options));
+  ) => this.#checks.batch(changes, options, (own, given) => super.batch(own, given));
 
   /** Rehearses the pending migrations and the new indexes, and writes nothing. It fails as the same call without `dryRun` would. */
   collection<
@@ -102,9 +111,9 @@ export class RemoteVolume extends DatasetsVolume {
     const checks = this.#checks;
     const body = (inner: DatasetsTransaction): Promise<T> => {
       const later = new LaterWork();
-      return later.behind(() => checks.run(run, transactionOf({ inner, later, checks })));
+      return later.behind(() => checks.run(run, transactionOf({ inner, later, checks }), options));
     };
-    return checks.call("transaction", undefined, async () => {
+    return checks.call("transaction", options, async () => {
       checkFunction("run", run);
       const signal = signalOf(options);
       const transact = (): Promise<T> => super.transaction(body, { signal });
@@ -117,15 +126,18 @@ export class RemoteVolume extends DatasetsVolume {
   ): ReturnType<DatasetsVolume["snapshot"]> {
     // A validator's write would wait for this call, and this call for that write.
     new CallChecks(this.#checks, { of: "volume" }).unconfined("snapshot");
-    return await this.#afterWrites(() => super.snapshot(...call));
+    return await this.#checks.inTurn(() => this.#afterWrites(() => super.snapshot(...call)), call[2]);
   }
 
   /** Also finishes the writes to collections that were begun. */
   override async close(options?: SignalOptions): Promise<void> {
     const signal = signalOf(options);
-    const written = this.#client?.line.afterWrites(async () => {}, undefined);
-    if (written !== undefined)
-      await endsWithin(written, { clock: nodeClock, ms: this.#connectTimeoutMs, signal });
+    const begun = [
+      this.#checks.held.passed,
+      this.#client?.line.afterWrites(async () => {}, undefined),
+    ].filter((one) => one !== undefined);
+    if (begun.length > 0)
+      await endsWithin(Promise.all(begun), { clock: nodeClock, ms: this.#connectTimeoutMs, signal });
     await super.close(options);
   }
 
@@ -136,6 +148,14 @@ export class RemoteVolume extends DatasetsVolume {
   #afterWrites<R>(work: () => Promise<R>, signal?: AbortSignal): Promise<R> {
     return this.#client === undefined ? work() : this.#client.line.afterWrites(work, signal);
   }
+}
+
+function recordedOf(dataset: RemoteDataset): RecordedDataset {
+  return {
+    info: (options) => dataset.info(options),
+    count: (options) => dataset.count(options),
+    addProperties: (user, signal) => RemoteDataset.addProperties(dataset, user, signal),
+  };
 }
 
 function clientOf(volume: RemoteVolume, connection: Connection, surroundings: VolumeChecks): Client {
@@ -162,9 +182,10 @@ function transactionOf({
     return joined.get(collection);
   };
   const within = (items: Parameters<DatasetsTransaction["in"]>[0] | ClientJoinable<unknown>): unknown =>
-    isCollection(items) ? join(items) : checks.part(inner.in(items), items);
+    isCollection(items) ? join(items) : checks.part(inner.in(items), items, transaction);
   // The cast is safe: each overload passes its argument to a function of the same type.
-  return { in: within as RemoteTransaction["in"] };
+  const transaction: RemoteTransaction = { in: within as RemoteTransaction["in"] };
+  return transaction;
 }
 
 function isCollection(items: unknown): items is ClientJoinable<unknown> {

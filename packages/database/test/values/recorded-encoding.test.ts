@@ -1,8 +1,9 @@
 /* A dataset knows its encoding, so that no handle misreads it. Each opening here has a membership and handles of its own. */
+import { EventEmitter, once } from "node:events";
 import { join } from "node:path";
 import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { newFolder, useWorkplace } from "@holdfast/workplace";
-import { expect, test } from "vitest";
+import { describe, expect, onTestFinished, test } from "vitest";
 import type { OpenOptions } from "../../src/index.ts";
 import { all, clientHere, openHere, rawText } from "../stage.ts";
 
@@ -137,15 +138,149 @@ test("one write of text into a dataset of an earlier release does not turn its n
   expect(await (await openHere(folder)).get("count")).toBe(5);
 });
 
-test("a view that learns of another encoding too late says so, and fails no write to another dataset", async () => {
-  const folder = await newFolder();
-  const db = await openHere(folder, { encoding: "text" });
-  await using volume = await openPatientVolume(join(folder, "volume.hf"));
-  const [late, other] = [(await volume.dataset()).as("json"), (await volume.createDataset("other")).as()];
-  await db.put("version", "1.10");
+test.each([undefined, 1_000_000])(
+  "a default handle whose first writes lose to another encoding goes on in that one (limit: %s)",
+  async (limitBytes) => {
+    const db = await openHere(":memory:");
+    const late = await db.dataset("notes", { limitBytes });
+    await (await db.dataset("notes", { encoding: "text", limitBytes })).put("version", "1.10");
 
-  expect(await Promise.allSettled([late.put("a", 1), other.put("a", 1)])).toMatchObject([
-    { reason: { message: expect.stringContaining("may be stored in the wrong encoding") } },
-    { status: "fulfilled" },
-  ]);
+    const early = await Promise.allSettled([
+      late.put("a", "1"),
+      late.put("a", "2"),
+      late.compareAndSet("b", undefined, "3"),
+      late.delete("c"),
+    ]);
+    await late.put("d", "1.20");
+    await late.compareAndSet("e", undefined, "1.30");
+    await late.transaction((tx) => tx.put("f", "1.40"));
+
+    const refused = { reason: REFUSED };
+    expect(early).toMatchObject([refused, refused, refused, { status: "fulfilled" }]);
+    expect((await all(late.scan())).map(({ value }) => value)).toEqual(["1.20", "1.30", "1.40", "1.10"]);
+  },
+);
+
+describe.each(["openVolume", "a client"])("a view of %s", (kind) => {
+  /** A volume or client, and another member that opens "main" as text. */
+  async function newStage() {
+    const folder = await newFolder();
+    const db = await openHere(folder, { encoding: "text" });
+    const volume = await openPatientVolume(join(folder, "volume.hf"));
+    onTestFinished(() => volume.close());
+    return { db, volume, owner: kind === "openVolume" ? volume : await clientHere(volume) };
+  }
+
+  test("does not misread a value whose encoding was recorded after its opening", async () => {
+    const { db, owner } = await newStage();
+    const open = async () => await owner.dataset();
+    const view = async () => (await open()).as();
+    const [byGet, byMany, byScan, bySnapshot] = [await view(), await view(), await view(), await open()];
+    const [getting, scanning, across, json] = [await view(), await view(), await view(), await open()];
+    await using byEvent = (await view()).watch();
+    await using byPage = (await view()).watch();
+    await Promise.all([byEvent.ready, byPage.ready]);
+
+    await db.put("version", "1.10");
+    await bySnapshot.snapshot("now");
+
+    const entries = [{ key: "version", value: "1.10" }];
+    expect(await byGet.get("version")).toBe("1.10");
+    expect(await byMany.getMany(["missing", "version"])).toEqual([undefined, "1.10"]);
+    expect(await all(byScan.scan())).toEqual(entries);
+    expect(await bySnapshot.at("now").as().get("version")).toBe("1.10");
+    expect(await getting.transaction((tx) => tx.get("version"))).toBe("1.10");
+    expect(await scanning.transaction((tx) => all(tx.scan()))).toEqual(entries);
+    expect(await owner.transaction((tx) => tx.in(across).getMany(["version"]))).toEqual(["1.10"]);
+    expect((await byEvent.next()).value).toMatchObject({ value: "1.10" });
+    expect((await byPage.pages()[Symbol.asyncIterator]().next()).value).toMatchObject(entries);
+    await expect(json.as("json").get("version")).rejects.toMatchObject({ cause: REFUSED });
+  });
+
+  test("stores no write in another encoding than was recorded after its opening, and fails no other write", async () => {
+    const { db, owner } = await newStage();
+    const view = async () => (await owner.dataset()).as("json");
+    const [a, b, c, d, e] = [await view(), await view(), await view(), await view(), await view()];
+    const [f, plain] = [await view(), (await owner.dataset()).as()];
+    const other = (await owner.createDataset("other")).as();
+    await db.put("version", "1.10");
+
+    const outcomes = await Promise.allSettled([
+      a.put("a", 1),
+      a.put("a", 2),
+      b.batch([{ key: "b", value: 1 }]),
+      c.compareAndSet("c", undefined, 1),
+      d.transaction(async (tx) => tx.put("d", 1)),
+      owner.transaction(async (tx) => tx.in(e).put("e", 1)),
+      owner.batch([{ dataset: f, key: "f", value: 1 }]),
+      plain.put("g", "1"),
+      other.put("a", 1),
+    ]);
+    await plain.put("h", "1.20");
+
+    const refusals = Array.from({ length: 8 }, () => ({ reason: REFUSED }));
+    expect(outcomes).toMatchObject([...refusals, { status: "fulfilled" }]);
+    expect(await all(db.scan())).toEqual([
+      { key: "h", value: "1.20" },
+      { key: "version", value: "1.10" },
+    ]);
+  });
+
+  test("keeps the order and the arguments of the calls behind its first write", async () => {
+    const { db, owner } = await newStage();
+    const [view, bytes] = [(await owner.dataset()).as("text"), await owner.dataset()];
+    const reused = Buffer.from("bytes");
+
+    const calls = [
+      view.put("a", "first"),
+      view.put("b", "first"),
+      view.put("c", "first"),
+      view.put("d", "first"),
+      bytes.put("a", reused),
+      owner.batch([{ dataset: bytes, key: "b", value: reused }]),
+      view.delete("c"),
+      // Only a client promises to finish the writes that were begun.
+      kind === "a client" ? owner.close() : Promise.resolve(),
+    ];
+    reused.fill(0x78);
+    await Promise.all(calls);
+
+    expect(await db.getMany(["a", "b", "c", "d"])).toEqual(["bytes", "bytes", undefined, "first"]);
+  });
+
+  test("cancels a write that waits for the record, and goes on", async () => {
+    const { db, owner } = await newStage();
+    const [view, cancelling] = [(await owner.dataset()).as("text"), new AbortController()];
+
+    const calls = [view.put("a", "1"), view.put("b", "2", { signal: cancelling.signal }), view.put("c", "3")];
+    cancelling.abort();
+
+    expect(await Promise.allSettled(calls)).toMatchObject([
+      { status: "fulfilled" },
+      { reason: { code: "ERR_HOLDFAST_CANCELLED" } },
+      { status: "fulfilled" },
+    ]);
+    expect(await db.getMany(["a", "b", "c"])).toEqual(["1", undefined, "3"]);
+  });
+
+  test("is refused if another process records its encoding between its check and its record", async () => {
+    const { db, owner } = await newStage();
+    const dataset = await owner.dataset();
+    const [gate, info] = [new EventEmitter(), dataset.info.bind(dataset)];
+    const [checked, mayRecord] = [once(gate, "checked"), once(gate, "record")];
+    dataset.info = async (options) => {
+      const found = await info(options);
+      gate.emit("checked");
+      await mayRecord;
+      return found;
+    };
+
+    const written = Promise.allSettled([dataset.as("json").put("a", 1)]);
+    await checked;
+    await db.put("version", "1.10");
+    gate.emit("record");
+
+    expect(await written).toMatchObject([{ reason: REFUSED }]);
+    expect([await db.count(), (await info()).user["holdfast:values"]]).toEqual([1, "text"]);
+  });
 });

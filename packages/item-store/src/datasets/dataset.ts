@@ -78,6 +78,18 @@ export async function skipIds(
   return await directory.editor().allocateIds(opened, count, signal);
 }
 
+/** Atomically sets those user properties that the dataset lacks, and describes the result. */
+export async function addProperties(
+  dataset: Dataset,
+  user: NonNullable<DatasetProperties["user"]>,
+  signal: AbortSignal | undefined,
+): Promise<DatasetInfo> {
+  const own = propertiesOf("properties", { user });
+  const { directory, opened } = directoryCallOf(portOf(dataset), { signal });
+  await directory.editor().setProperties({ ...opened, keepsPresent: true }, own, signal);
+  return await dataset.info({ signal });
+}
+
 /**
  * A named, ordered map from keys to values.
  *

@@ -32,6 +32,7 @@ import { isWaiting, type ScanAttempt } from "../scans/short-scan.ts";
 import type { Bytes, Change, Entry } from "../types/items.ts";
 import type { ItemLifetime } from "../types/lifetimes.ts";
 import type { Durability, Operation } from "../types/operation.ts";
+import type { ValueGate } from "../values/value-gate.ts";
 import { type DatasetExistence, duringAll } from "./existence.ts";
 import { readEach, readInIsolation } from "./get-many.ts";
 import { ownOperations } from "./own-operations.ts";
@@ -55,12 +56,6 @@ export interface DatasetIdentity {
   readonly name: string;
   /** The kind of the dataset's handles, which decides what they may do with its items. "plain" by default. */
   readonly kind?: HandleKind;
-}
-
-/** Holds back the first value that a handle finds, until the handle knows how to decode it. */
-export interface ValueGate {
-  isClosed(): boolean;
-  open(signal: AbortSignal | undefined): Promise<void>;
 }
 
 type Store = (RestingStore & Partial<Pick<LiveStore, "copyOf">>) | LiveStore;

@@ -33,8 +33,9 @@ export interface DatasetEditor {
   ): Promise<void>;
   /** Destroys a dataset. The call fails if the name no longer refers to the dataset with this id. */
   destroy(dataset: OpenedDataset, options: DestroyDatasetOptions): Promise<void>;
+  /** With `keepsPresent`, a user property that exists keeps its value. */
   setProperties(
-    dataset: OpenedDataset,
+    dataset: OpenedDataset & { readonly keepsPresent?: boolean },
     properties: DatasetProperties,
     signal: AbortSignal | undefined,
   ): Promise<void>;

@@ -50,12 +50,21 @@ export function decodeEntry<T>(codec: Codec<T>, entry: Entry): EncodedEntry<T> {
     : { ...entry, key, value };
 }
 
-export function decodeWatcher<T>(codec: Codec<T>, watcher: Watcher): Watcher<WatchEvent<string, T>> {
-  return new DecodedWatcher(watcher, ({ key, value, position }) => ({
-    key: decodeKey(key),
-    value: decodeValue(codec, key, value),
-    position,
-  }));
+/** @param settled - Resolves when a value may be decoded. Undefined if it may now. */
+export function decodeWatcher<T>(
+  codec: Codec<T>,
+  watcher: Watcher,
+  settled?: () => Promise<void> | undefined,
+): Watcher<WatchEvent<string, T>> {
+  return new DecodedWatcher(
+    watcher,
+    ({ key, value, position }) => ({
+      key: decodeKey(key),
+      value: decodeValue(codec, key, value),
+      position,
+    }),
+    settled,
+  );
 }
 
 export function decodeKey(key: Uint8Array): string {

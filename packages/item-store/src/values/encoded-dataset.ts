@@ -26,6 +26,7 @@ import { Expectation, type Expected, UnwritableExpectation } from "./expectation
 import { putOptionsOf } from "../lifetimes/lifetime-arguments.ts";
 import { checkAwaited } from "./slips.ts";
 import type { ByteCalls, ByteTypes, ItemCalls } from "./item-calls.ts";
+import { type GatedCodec, VALUE_GATE, type ValueGate } from "./value-gate.ts";
 import type { PartOptions, TransactionPart } from "../types/transaction-part.ts";
 
 /**
@@ -105,6 +106,12 @@ interface EncodedTypes<T> {
   readonly transaction: EncodedTransaction<T>;
 }
 
+/** The reads of a dataset or of a transaction, whose options are `O`. */
+interface Reads<O> {
+  get(key: Bytes, options: O): Promise<Uint8Array | undefined>;
+  getMany(keys: readonly Bytes[], options: O): Promise<(Uint8Array | undefined)[]>;
+}
+
 /** Assigned in the class's static block, because only code within the class can reach a view's private fields. */
 let within: typeof partOfView;
 let inBytes: (
@@ -115,7 +122,8 @@ let inBytes: (
 /** A view of a {@link Dataset} with values in one encoding. Reading a value in another encoding rejects with `ERR_HOLDFAST_DECODING`. */
 export class EncodedDataset<T> implements ItemCalls<EncodedTypes<T>> {
   readonly #items: ByteItems;
-  readonly #codec: Codec<T>;
+  readonly #codec: GatedCodec<T>;
+  readonly #gate: ValueGate | undefined;
 
   static {
     within = (view, partOf) => view.#within(partOf(view.#items));
@@ -137,17 +145,19 @@ export class EncodedDataset<T> implements ItemCalls<EncodedTypes<T>> {
   constructor(items: ByteItems, encoding: Encoding<T>) {
     this.#items = items;
     this.#codec = codecOf(encoding);
+    this.#gate = this.#codec[VALUE_GATE];
   }
 
   get(key: string, options?: SignalOptions): Promise<T | undefined> {
+    if (this.#gate?.isClosed() === true) return this.#get(this.#items, key, options);
     return (
       this.#items.view?.(key, (lent) => decodeLent(this.#codec, key, lent), options) ??
-      this.#get(key, options)
+      this.#get(this.#items, key, options)
     );
   }
 
-  async getMany(keys: readonly string[], options?: SignalOptions): Promise<(T | undefined)[]> {
-    return decodeValues(this.#codec, keys, await this.#items.getMany(keys, options));
+  getMany(keys: readonly string[], options?: SignalOptions): Promise<(T | undefined)[]> {
+    return this.#getMany(this.#items, keys, options);
   }
 
   async put(key: string, value: T, options?: PutOptions): Promise<void> {
@@ -203,13 +213,14 @@ export class EncodedDataset<T> implements ItemCalls<EncodedTypes<T>> {
 
   scan(options?: ScanOptions): AsyncGenerator<EncodedEntry<T>, void, void> {
     const pages = this.#items.pages?.(options);
-    if (pages === undefined) return this.#entries(this.#items.scan(options));
-    return itemsOf(pages, (entry) => decodeEntry(this.#codec, entry));
+    if (pages === undefined) return this.#entries(this.#items.scan(options), options);
+    const gated = this.#gate?.isClosed() === true ? this.#gatedPages(pages, options) : pages;
+    return itemsOf(gated, (entry) => decodeEntry(this.#codec, entry));
   }
 
   watch(options?: WatchOptions): Watcher<WatchEvent<string, T>> {
     if (this.#items.watch === undefined) throw new TypeError("these items do not support watches");
-    return decodeWatcher(this.#codec, this.#items.watch(options));
+    return decodeWatcher(this.#codec, this.#items.watch(options), () => this.#settled(options));
   }
 
   async transaction<R>(
@@ -221,17 +232,32 @@ export class EncodedDataset<T> implements ItemCalls<EncodedTypes<T>> {
     return await this.#items.transaction((inner) => run(this.#within(inner)), options);
   }
 
-  async #get(key: string, options: SignalOptions | undefined): Promise<T | undefined> {
-    return decodeValue(this.#codec, key, await this.#items.get(key, options));
+  async #get<O>(from: Reads<O>, key: string, options: O): Promise<T | undefined> {
+    const value = await from.get(key, options);
+    const settling = value && this.#settled(options);
+    if (settling !== undefined) await settling;
+    return decodeValue(this.#codec, key, value);
+  }
+
+  async #getMany<O>(from: Reads<O>, keys: readonly string[], options: O): Promise<(T | undefined)[]> {
+    const values = await from.getMany(keys, options);
+    const settling = values.some((value) => value !== undefined) ? this.#settled(options) : undefined;
+    if (settling !== undefined) await settling;
+    return decodeValues(this.#codec, keys, values);
+  }
+
+  /** Call it after a value was found, and before it is decoded. @param options - Those of the read, which has checked them. */
+  #settled(options: unknown): Promise<void> | undefined {
+    return this.#gate?.isClosed() === true ? this.#gate.open(Object(options).signal) : undefined;
   }
 
   #within(inner: TransactionPart): EncodedTransaction<T> {
     return {
-      get: async (key, options) => decodeValue(this.#codec, key, await inner.get(key, options)),
-      getMany: async (keys, options) => decodeValues(this.#codec, keys, await inner.getMany(keys, options)),
+      get: (key, options) => this.#get(inner, key, options),
+      getMany: (keys, options) => this.#getMany(inner, keys, options),
       put: (key, value, options) => inner.put(key, this.#encode(value), options),
       delete: (key, options) => inner.delete(key, options),
-      scan: (options) => this.#entries(inner.scan(options)),
+      scan: (options) => this.#entries(inner.scan(options), options),
       count: (options) => inner.count(options),
       deleteRange: (options) => inner.deleteRange(options),
       increment: (key, by, options) => inner.increment(key, by, options),
@@ -239,8 +265,25 @@ export class EncodedDataset<T> implements ItemCalls<EncodedTypes<T>> {
     };
   }
 
-  async *#entries(entries: AsyncIterable<Entry>): AsyncGenerator<EncodedEntry<T>, void, void> {
-    for await (const entry of entries) yield decodeEntry(this.#codec, entry);
+  async *#entries(
+    entries: AsyncIterable<Entry>,
+    options: ScanOptions | undefined,
+  ): AsyncGenerator<EncodedEntry<T>, void, void> {
+    for await (const entry of entries) {
+      const settling = this.#settled(options);
+      if (settling !== undefined) await settling;
+      yield decodeEntry(this.#codec, entry);
+    }
+  }
+
+  async *#gatedPages(
+    pages: AsyncIterable<readonly Entry[]>,
+    options: ScanOptions | undefined,
+  ): AsyncGenerator<readonly Entry[], void, void> {
+    for await (const page of pages) {
+      if (page.length > 0) await this.#settled(options);
+      yield page;
+    }
   }
 
   #given(value: T | undefined): Bytes | undefined {

@@ -9,16 +9,23 @@ export class DecodedWatcher<Event, Key = Uint8Array> implements Watcher<Event> {
   readonly ready: Promise<string>;
   readonly #inner: Watcher<WatchEvent<Key>>;
   readonly #decode: (event: WatchEvent<Key>) => Event;
+  readonly #settled: (() => Promise<void> | undefined) | undefined;
   /**
    * The position of a change that could not be decoded. It overrides that of the inner watcher, which is already at the
    * end of the page.
    */
   #stoppedAt: string | undefined;
 
-  constructor(inner: Watcher<WatchEvent<Key>>, decode: (event: WatchEvent<Key>) => Event) {
+  /** @param settled - Resolves when a value may be decoded. Undefined if it may now. */
+  constructor(
+    inner: Watcher<WatchEvent<Key>>,
+    decode: (event: WatchEvent<Key>) => Event,
+    settled?: () => Promise<void> | undefined,
+  ) {
     this.ready = inner.ready;
     this.#inner = inner;
     this.#decode = decode;
+    this.#settled = settled;
   }
 
   get position(): string | undefined {
@@ -30,7 +37,10 @@ export class DecodedWatcher<Event, Key = Uint8Array> implements Watcher<Event> {
   }
 
   async next(): Promise<IteratorResult<Event, void>> {
+    const before = this.position;
     const step = await this.#inner.next();
+    const settling = step.done === true ? undefined : step.value.value && this.#settled?.();
+    if (settling !== undefined) await this.#waitAt(before, settling);
     return step.done === true ? step : { done: false, value: this.#decode(step.value) };
   }
 
@@ -44,7 +54,11 @@ export class DecodedWatcher<Event, Key = Uint8Array> implements Watcher<Event> {
   }
 
   async *pages(): AsyncGenerator<readonly Event[], void, void> {
+    let before = this.position;
     for await (const page of this.#inner.pages()) {
+      const settling = page.some(({ value }) => value !== undefined) ? this.#settled?.() : undefined;
+      if (settling !== undefined) await this.#waitAt(before, settling);
+      before = this.position;
       const events: Event[] = [];
       try {
         for (const event of page) events.push(this.#decode(event));
@@ -61,5 +75,12 @@ export class DecodedWatcher<Event, Key = Uint8Array> implements Watcher<Event> {
 
   close(): void {
     this.#inner.close();
+  }
+
+  /** If the wait fails, the position stays before the changes that were not reported. */
+  async #waitAt(position: string | undefined, settling: Promise<void>): Promise<void> {
+    this.#stoppedAt = position ?? (await this.ready);
+    await settling;
+    this.#stoppedAt = undefined;
   }
 }

@@ -103,7 +103,11 @@ export class ServerDirectory implements DatasetDirectory, DatasetEditor {
     );
   }
 
-  setProperties(dataset: OpenedDataset, properties: DatasetProperties, signal: Signal): Promise<void> {
+  setProperties(
+    dataset: OpenedDataset & Pick<SetPropertiesRequest, "keepsPresent">,
+    properties: DatasetProperties,
+    signal: Signal,
+  ): Promise<void> {
     const fields = { ...dataset, ...changesOf(properties) };
     return this.#rehearsed(
       DatasetCommand.setProperties,

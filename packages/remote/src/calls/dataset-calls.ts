@@ -1,5 +1,6 @@
 /* The calls on datasets as a whole: their names, properties, ids and space. */
 import {
+  addProperties,
   type DatasetInfo,
   type DatasetProperties,
   IDS_PER_CALL_MAX,
@@ -148,16 +149,27 @@ export const allocateIds: Call<{ dataset: DatasetName; count: number; pooled: bo
     },
   };
 
+interface PropertiesRequest extends Named {
+  readonly changes: PropertyChanges;
+  /** True: only those user properties are set that the dataset lacks. A member of 0.6 replaces them. */
+  readonly keepsPresent?: boolean | undefined;
+}
+
 /** Changes properties, and describes the result. */
-export const setProperties: Call<Named & { changes: PropertyChanges }, DatasetInfo> = {
+export const setProperties: Call<PropertiesRequest, DatasetInfo> = {
   command: 34,
   kind: "write",
   isBulk: true,
-  request: openMessage("SetProperties", { ...NAMED, changes: PropertyChanges }),
+  request: openMessage<PropertiesRequest>("SetProperties", {
+    ...NAMED,
+    changes: PropertyChanges,
+    keepsPresent: optional(bool),
+  }),
   reply: Info,
   needs: ({ name, changes }) => [(isRecordOfEncoding(changes) ? toWrite : toManage)("dataset", name)],
-  async run({ name, id, changes }, { client }) {
+  async run({ name, id, changes, keepsPresent }, { client }) {
     const dataset = await client.openings.present(name, id);
+    if (keepsPresent === true) return await addProperties(dataset, changes.user, undefined);
     await dataset.setProperties(propertiesOf(changes));
     return await dataset.info();
   },

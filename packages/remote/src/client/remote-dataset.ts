@@ -120,6 +120,16 @@ export class RemoteDataset implements ItemCalls<ByteTypes> {
     throw wrongType(what, "a dataset of this client", dataset);
   }
 
+  /** Atomically sets those user properties that the dataset lacks, and describes the result. */
+  static addProperties(
+    dataset: RemoteDataset,
+    user: NonNullable<DatasetProperties["user"]>,
+    signal: AbortSignal | undefined,
+  ): Promise<DatasetInfo> {
+    const request = { ...dataset.#dataset, changes: sentProperties({ user }), keepsPresent: true };
+    return dataset.#ask(setProperties, request, signal);
+  }
+
   /** A view of the same items with text keys, and values in this encoding. */
   as(encoding: "text"): EncodedDataset<string>;
   as(encoding: "bytes"): EncodedDataset<Uint8Array>;

@@ -9,6 +9,7 @@ import {
   type NamedDataset,
   type PromoteRequest,
   type PropertyChanges,
+  type SetPropertiesRequest,
   tokenEpochAtLeast,
   userPropertiesOf,
 } from "@holdfast/volume/internal";
@@ -28,12 +29,14 @@ export async function livingDataset(tree: DatasetTree, { id, name }: OpenedDatas
 export async function setProperties(
   trees: VolumeTrees,
   dataset: NamedDataset,
-  changes: PropertyChanges,
+  changes: PropertyChanges & Pick<SetPropertiesRequest, "keepsPresent">,
 ): Promise<void> {
   const { datasets } = trees;
   const { isReadOnly = dataset.isReadOnly, isPlaceholder = dataset.isPlaceholder, user } = changes;
   await datasets.put({ ...dataset, isReadOnly, isPlaceholder });
   for (const { name, value } of user) {
+    if (changes.keepsPresent === true && (await datasets.properties.get([dataset.id, name])) !== undefined)
+      continue;
     if (value === undefined) await datasets.properties.delete([dataset.id, name]);
     else await datasets.properties.put([dataset.id, name], utf8.encode(value));
   }

@@ -12,10 +12,12 @@ import {
   type SignalOptions,
 } from "@holdfast/environment/internal";
 import type { ChangesOptions, Dataset } from "@holdfast/item-store";
+import { changeInBytes, type Mistake } from "@holdfast/item-store/internal";
 import { nodeClock } from "@holdfast/platform-node";
 import { EncodingRecord, type RecordedDataset } from "../values/encoding-record.ts";
 import type { ValueEncoding } from "../values/encodings.ts";
-import { type ViewCodec, ViewEncodings } from "../values/view-encodings.ts";
+import { HeldCalls } from "../values/held-calls.ts";
+import { type ViewedDataset, ViewEncoding } from "../values/view-encodings.ts";
 import { arrivesTwice } from "./bypasses.ts";
 import { CallChecks, type IndependenceOptions, type Surroundings } from "./call-checks.ts";
 import { WatchedBodies } from "./watched-bodies.ts";
@@ -27,6 +29,11 @@ type Method = (...given: unknown[]) => unknown;
 
 /** How a call reports an error, and the position of its argument that has a range or lifetimes, if it has one. */
 type Shape = readonly [result: "promise" | "iterator" | "value", position?: number];
+
+interface View {
+  readonly checks: CallChecks;
+  readonly encoding: ViewEncoding;
+}
 
 type Shapes = Partial<Record<keyof Dataset, Shape>>;
 
@@ -82,24 +89,35 @@ export class VolumeChecks implements Surroundings {
   readonly bodies: WatchedBodies = new WatchedBodies();
   readonly clock: Surroundings["clock"] = nodeClock;
   readonly #own: CallChecks = new CallChecks(this, { of: "volume" });
-  readonly #encodings: ViewEncodings;
-  /** The checks of each view, for its calls in transactions. */
-  readonly #ofViews: WeakMap<object, CallChecks> = new WeakMap();
+  readonly held: HeldCalls = new HeldCalls();
+  readonly #location: string;
+  /** What each view needs for its calls in transactions and batches. */
+  readonly #views: WeakMap<object, View> = new WeakMap();
+  /** For each running transaction, the encodings that were guessing when it began to use them. */
+  readonly #guessed: WeakMap<object, Set<ViewEncoding>> = new WeakMap();
 
   /** @param location - For the commands in refusals. */
   constructor(location: string) {
-    this.#encodings = new ViewEncodings(location);
+    this.#location = location;
   }
 
-  async dataset<Handle extends RecordedDataset>(
+  /** @param recordedOf - Returns the calls that the record of the encoding needs. */
+  async dataset<Handle extends object>(
     dataset: Handle,
+    recordedOf: (dataset: Handle) => RecordedDataset,
     { independent, signal }: DatasetOptions = {},
   ): Promise<Handle> {
-    const { name, user } = await dataset.info({ signal });
-    const record = new EncodingRecord(name, user);
+    const [{ held }, recorded] = [this, recordedOf(dataset)];
+    const { name, user } = await recorded.info({ signal });
+    const viewed: ViewedDataset = {
+      // The calls that are held wait for this count.
+      dataset: { ...recorded, count: (options) => held.pass(() => recorded.count(options)) },
+      record: new EncodingRecord(name, user),
+      location: this.#location,
+    };
     // The cast is safe: the codec checks the encoding.
-    const codecOf = (named: unknown): ViewCodec =>
-      this.#encodings.codecOf(dataset, record, named as ValueEncoding<unknown>);
+    const codecOf = (named: unknown): ViewEncoding =>
+      new ViewEncoding(named as ValueEncoding<unknown>, viewed);
     const checks = new CallChecks(this, { of: "dataset", independent });
     const plain = (call: string, options: unknown): void => checks.plain(call, options);
     replace(
@@ -107,23 +125,30 @@ export class VolumeChecks implements Surroundings {
       "transaction",
       (transaction) => (run, options) =>
         transaction(
-          this.watched(run, (part) => this.part(part)),
+          this.watched(run, (part) => this.part(part), options),
           options,
         ),
     );
-    checkCalls(dataset, OF_DATASET, plain);
+    checkCalls(dataset, OF_DATASET, plain, held);
+    replace(
+      dataset,
+      "snapshot",
+      (snapshot) =>
+        (...given) =>
+          held.isFree ? snapshot(...given) : held.hold(snapshot, given),
+    );
     // The bounds `from` and `to` of changes are snapshots, and not keys.
     checkCalls(dataset, OF_CHANGES, (call, options) => {
       const { prefix, after }: Partial<ChangesOptions> = Object(options);
       checks.given(call, { prefix, after });
     });
     replace(dataset, "as", (as) => (named) => {
-      const codec = codecOf(named);
-      return this.#view(
-        Object(as(codec)),
-        new CallChecks(this, { of: "dataset", independent, inEncoding: (call) => codec.mistakeIn(call) }),
-        record,
-      );
+      const encoding = codecOf(named);
+      const inEncoding = (call: string): Mistake | undefined => encoding.mistakeIn(call);
+      return this.#view(Object(as(encoding)), {
+        checks: new CallChecks(this, { of: "dataset", independent, inEncoding }),
+        encoding,
+      });
     });
     replace(dataset, "at", (at) => (...given) => {
       const snapshot = this.#withArguments(Object(at(...given)), RANGE_READS);
@@ -135,35 +160,46 @@ export class VolumeChecks implements Surroundings {
       "clone",
       (clone) =>
         async (...given) =>
-          await this.dataset(Object(await clone(...given))),
+          await this.dataset(Object(await clone(...given)), recordedOf),
     );
     return dataset;
   }
 
-  /** The calls of a transaction in one dataset or view. @param items - That dataset or view. */
-  part<Part extends object>(part: Part, items?: unknown): Part {
-    const checks = this.#ofViews.get(Object(items)) ?? this.#own;
+  /**
+   * The calls of a transaction in one dataset or view.
+   * @param items - That dataset or view.
+   * @param transaction - The argument of the transaction's function.
+   */
+  part<Part extends object>(part: Part, items?: unknown, transaction: object = part): Part {
+    const view = this.#views.get(Object(items));
+    if (view?.encoding.isGuessing === true)
+      this.#guessed.set(transaction, (this.#guessed.get(transaction) ?? new Set()).add(view.encoding));
+    const checks = view?.checks ?? this.#own;
     return checkCalls(part, OF_TRANSACTION, (call, options) => checks.given(call, options));
   }
 
   /** Calls the function of a transaction, and watches it. Its commit waits for the records of the encodings that it has used. */
-  async run<A, R>(body: (transaction: A) => R | Promise<R>, transaction: A): Promise<R> {
-    return await this.#encodings.behind(await this.bodies.run(body, transaction));
+  async run<A extends object, R>(
+    body: (transaction: A) => R | Promise<R>,
+    transaction: A,
+    options: unknown,
+  ): Promise<R> {
+    return await this.#confirmed(await this.bodies.run(body, transaction), transaction, options);
   }
 
   /**
    * The body of a transaction, which is watched, and gets its argument through `checked`. What is no function is returned as it is, for
    * the transaction to refuse.
    */
-  watched<Body>(run: Body, checked: (transaction: object) => object): Body {
+  watched<Body>(run: Body, checked: (transaction: object) => object, options: unknown): Body {
     if (typeof run !== "function") return run;
     // The casts are safe: the function has the same parameter and result as `run`.
-    return ((transaction: object) => this.run(run as Method, checked(transaction))) as Body;
+    return ((transaction: object) => this.run(run as Method, checked(transaction), options)) as Body;
   }
 
   /** A transaction over several datasets. */
   across<Across extends object>(transaction: Across): Across {
-    replace(transaction, "in", (within) => (items) => this.part(Object(within(items)), items));
+    replace(transaction, "in", (within) => (items) => this.part(Object(within(items)), items, transaction));
     return transaction;
   }
 
@@ -172,32 +208,69 @@ export class VolumeChecks implements Surroundings {
     return this.#withArguments(access, OF_ACCESS);
   }
 
-  /** Runs a call of the volume itself, unless it is a mistake. */
+  /** Runs a call of the volume itself in its turn, unless it is a mistake. */
   call<R>(call: string, options: unknown, work: () => Promise<R>): Promise<R> {
     try {
-      this.#own.plain(call, options);
+      this.#own.plain(call);
     } catch (error) {
       return rejection(error);
     }
-    return this.#encodings.behind(work());
+    return this.inTurn(work, options);
   }
 
-  #view(view: object, checks: CallChecks, record: EncodingRecord): object {
-    this.#ofViews.set(view, checks);
+  /** Runs `work` after the calls that are held. @param options - Those of its call, for their signal. */
+  inTurn<R>(work: () => Promise<R>, options: unknown): Promise<R> {
+    return this.held.isFree ? work() : this.held.hold<[unknown], Promise<R>>(work, [options]);
+  }
+
+  /** Like {@link call}, for a batch over datasets and views. */
+  batch<Changes, Options>(
+    changes: Changes,
+    options: Options,
+    write: (changes: Changes, options: Options) => Promise<void>,
+  ): Promise<void> {
+    try {
+      this.#own.plain("batch", changes);
+      if (!Array.isArray(changes)) return write(changes, options);
+      const guessing = new Set<ViewEncoding>();
+      for (const change of changes) {
+        const encoding = this.#views.get(change?.dataset)?.encoding;
+        if (encoding?.isGuessing === true) guessing.add(encoding);
+      }
+      if (guessing.size === 0 && this.held.isFree) return write(changes, options);
+      // The cast is safe: a batch takes the changes of views and of datasets alike.
+      const encoded = changes.map((change) =>
+        this.#views.has(change?.dataset) ? changeInBytes(change) : change,
+      ) as Changes;
+      return this.held.guessing([...guessing], () => this.held.hold(write, [encoded, options]));
+    } catch (error) {
+      return rejection(error);
+    }
+  }
+
+  async #confirmed<R>(result: R, transaction: object, options: unknown): Promise<R> {
+    for (const encoding of this.#guessed.get(transaction) ?? [])
+      await encoding.beforeCommit(Object(options).signal);
+    return result;
+  }
+
+  #view(view: object, { checks, encoding }: View): object {
+    this.#views.set(view, { checks, encoding });
     for (const call of ["put", "batch", "compareAndSet"])
       replace(
         view,
         call,
         (write) =>
           (...given) =>
-            this.#encodings.behind(write(...given), record),
+            encoding.isGuessing ? this.held.guessing([encoding], () => write(...given)) : write(...given),
       );
-    replace(
-      view,
-      "transaction",
-      (transaction) => (run, options) =>
-        transaction(typeof run === "function" ? (part: object) => run(this.part(part, view)) : run, options),
-    );
+    replace(view, "transaction", (transaction) => (run, options) => {
+      if (typeof run !== "function") return transaction(run, options);
+      return transaction(
+        async (part: object) => await this.#confirmed(await run(this.part(part, view)), part, options),
+        options,
+      );
+    });
     return checkCalls(view, OF_VIEW, (call, options) => checks.plain(call, options));
   }
 
@@ -206,11 +279,12 @@ export class VolumeChecks implements Surroundings {
   }
 }
 
-/** Makes each call of the table that the handle has run `check` first. */
+/** Makes each call of the table that the handle has run `check` first, and then wait for the calls that are `held`. */
 function checkCalls<Handle extends object>(
   handle: Handle,
   shapes: Shapes,
   check: (call: string, options: unknown) => void,
+  held?: HeldCalls,
 ): Handle {
   for (const [call, [result, position]] of Object.entries(shapes))
     replace(handle, call, (method) => (...given) => {
@@ -220,7 +294,12 @@ function checkCalls<Handle extends object>(
         if (result === "value") throw error;
         return result === "promise" ? rejection(error) : failing(error);
       }
-      return method(...given);
+      if (held === undefined || result === "value" || held.isFree) return method(...given);
+      const made = held.hold(method, given);
+      if (result === "promise") return made;
+      // The first step of the loop reports the error.
+      void Promise.allSettled([made]);
+      return stepsOf(made);
     });
   return handle;
 }
@@ -240,6 +319,10 @@ function rejection(error: unknown): Promise<never> {
   const rejected = Promise.reject(error);
   if (arrivesTwice(error)) void Promise.allSettled([rejected]);
   return rejected;
+}
+
+async function* stepsOf(steps: Promise<unknown>): AsyncGenerator<unknown, void, void> {
+  yield* Object(await steps);
 }
 
 async function* failing(error: unknown): AsyncGenerator<never, void, void> {

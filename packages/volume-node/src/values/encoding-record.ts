@@ -5,15 +5,30 @@
  * there were records, or from a command.
  */
 import { hasCode, type SignalOptions } from "@holdfast/environment/internal";
-import type { Dataset } from "@holdfast/item-store";
-import { isShortOfSpace } from "@holdfast/item-store/internal";
+import type { Dataset, DatasetInfo } from "@holdfast/item-store";
+import { addProperties, isShortOfSpace } from "@holdfast/item-store/internal";
 import { ENCODING_PROPERTY, VALUES_PROPERTY } from "../recorded-encoding.ts";
 
 /** The encodings as a dataset records them. "json" stands for "structured" too. */
 export type Family = "json" | "text" | "bytes" | "codec";
 
 /** The calls on a member's or a client's dataset that the record needs. */
-export type RecordedDataset = Pick<Dataset, "info" | "setProperties" | "count">;
+export interface RecordedDataset extends Pick<Dataset, "info" | "count"> {
+  /** Atomically sets those user properties that the dataset lacks, and describes the result. */
+  addProperties(
+    user: Readonly<Record<string, string>>,
+    signal: AbortSignal | undefined,
+  ): Promise<DatasetInfo>;
+}
+
+/** Those calls of a member's dataset. */
+export function recordedOf(dataset: Dataset): RecordedDataset {
+  return {
+    info: (options) => dataset.info(options),
+    count: (options) => dataset.count(options),
+    addProperties: (user, signal) => addProperties(dataset, user, signal),
+  };
+}
 
 /** The first write of a handle. */
 export interface FirstWrite extends SignalOptions {
@@ -44,24 +59,22 @@ export class EncodingRecord {
   }
 
   /** Reads the record again, after a value was found. */
-  async settle(dataset: RecordedDataset, options?: SignalOptions): Promise<void> {
+  async settle(dataset: Pick<RecordedDataset, "info">, options?: SignalOptions): Promise<void> {
     this.#learn((await dataset.info(options)).user);
     this.isUnsettled = false;
   }
 
   /** Records an encoding, unless the dataset has a record by now. */
   async record(dataset: RecordedDataset, { family, isNamed, signal }: FirstWrite): Promise<void> {
-    const [hasItems, { user, isReceiving, isReadOnly, isPlaceholder }] = await Promise.all([
-      dataset.count({ limit: 1, signal }).then((count) => count > 0),
-      dataset.info({ signal }),
-    ]);
+    // The items come first: the record of an item that is counted is then seen too.
+    const hasItems = (await dataset.count({ limit: 1, signal })) > 0;
+    const { user, isReceiving, isReadOnly, isPlaceholder } = await dataset.info({ signal });
     this.#learn(user);
     // A dataset with one of these flags refuses the write.
     if (this.#isRecorded || isReceiving || isReadOnly || isPlaceholder) return;
     if (hasItems && (!isNamed || isContradicted(family, user))) return void (this.isUnsettled = false);
-    const added = { [VALUES_PROPERTY]: family };
     try {
-      await dataset.setProperties({ user: added }, { signal });
+      this.#learn((await dataset.addProperties({ [VALUES_PROPERTY]: family }, signal)).user);
     } catch (error) {
       // Values are written without a record if the dataset has all the properties that it may have, or a member of 0.6 denies a client the property.
       // A full volume refuses properties while journals still take writes, so there the write itself decides.
@@ -70,9 +83,7 @@ export class EncodingRecord {
         !hasCode(error, "ERR_HOLDFAST_DATASET_LIMIT", "ERR_HOLDFAST_CLIENT_DENIED")
       )
         throw error;
-      return;
     }
-    this.#learn(added);
   }
 
   #learn(user: Readonly<Record<string, string>>): void {

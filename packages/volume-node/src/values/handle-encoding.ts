@@ -55,14 +55,14 @@ export class HandleEncoding<T> implements Codec<T> {
     return encodingOf(this.#named ?? "structured");
   }
 
-  /** True if {@link confirm} must come before the next commit. */
+  /** True if {@link confirm} must come before the commit of a write that began while the handle was guessing. */
   get isUnconfirmed(): boolean {
     return this.#unconfirmed !== undefined;
   }
 
-  /** False once no write of this handle has to wait for the record. */
-  get mayNeedRecord(): boolean {
-    return this.#unconfirmed !== undefined || (!this.#hasConfirmed && !this.record.isRecorded);
+  /** True while the handle encodes without knowing the record. Only a write that begins in that time can be in the wrong encoding. */
+  get isGuessing(): boolean {
+    return !this.#hasConfirmed && !this.record.isRecorded;
   }
 
   encode(value: T): Bytes {

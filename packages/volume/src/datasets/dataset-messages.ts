@@ -177,13 +177,20 @@ export const DestroyDatasetRequest: MessageCodec<DestroyDatasetRequest> = openMe
 );
 
 /** Changes properties. */
-export interface SetPropertiesRequest extends RecallingOperation, OpenedDataset, PropertyChanges {}
+export interface SetPropertiesRequest extends RecallingOperation, OpenedDataset, PropertyChanges {
+  /** True: a user property that exists keeps its value. A server of 0.6 replaces it. */
+  readonly keepsPresent?: boolean | undefined;
+}
 
-export const SetPropertiesRequest: MessageCodec<SetPropertiesRequest> = openMessage("SetPropertiesRequest", {
-  ...ON_DATASET,
-  isRehearsal: bool,
-  ...PROPERTIES,
-});
+export const SetPropertiesRequest: MessageCodec<SetPropertiesRequest> = openMessage<SetPropertiesRequest>(
+  "SetPropertiesRequest",
+  {
+    ...ON_DATASET,
+    isRehearsal: bool,
+    ...PROPERTIES,
+    keepsPresent: optional(bool),
+  },
+);
 
 /** Promotes a dataset. */
 export interface PromoteRequest extends Operation, OpenedDataset {

@@ -26,15 +26,18 @@ export async function adoptEncoding(
   { url, dataset, form, isDryRun }: Target,
   { encoding, where }: { readonly encoding: string; readonly where: string },
 ): Promise<Properties> {
-  const user = (await infoOf(access, dataset))?.user ?? {};
+  let user = (await infoOf(access, dataset))?.user ?? {};
   const wanted = form === "string" ? "json" : encoding;
   if (!(VALUES_PROPERTY in user) && (await firstItems(access, dataset, { limit: 1 }))?.length === 0) {
     const added = { [VALUES_PROPERTY]: wanted };
     const changes = { isReadOnly: undefined, isPlaceholder: undefined, user: added };
-    const recording = isDryRun ? Promise.resolve() : access.call(setProperties, { name: dataset, changes });
+    const recording = isDryRun
+      ? Promise.resolve(undefined)
+      : access.call(setProperties, { name: dataset, changes, keepsPresent: true });
     // Programs read JSON by default, so such values may be imported without the right to record that.
-    await (wanted === "json" ? unlessCode<unknown>(recording, "ERR_HOLDFAST_CLIENT_DENIED") : recording);
-    return { ...user, ...added };
+    const info = await (wanted === "json" ? unlessCode(recording, "ERR_HOLDFAST_CLIENT_DENIED") : recording);
+    // A program may have recorded its own encoding meanwhile.
+    user = info?.user ?? { ...user, ...added };
   }
   const own = user[VALUES_PROPERTY] ?? recordedEncodingOf(user);
   // Bytes hold every value, and a record of another name binds no program.
