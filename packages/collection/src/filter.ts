@@ -6,9 +6,10 @@
  */
 import type { MaybePromise } from "@holdfast/environment/internal";
 import { isThenable } from "@holdfast/item-store/internal";
+import { cursorOf } from "./cursors.ts";
 import { notSynchronous } from "./options.ts";
 import type { ReadAccess } from "./ports.ts";
-import { cursorOf, type ItemRanges } from "./ranges.ts";
+import type { ItemRanges } from "./ranges.ts";
 import type { FilterOptions, KeyedRecord, RecordPage } from "./types.ts";
 
 /** A filtered page judges at most this many records, so that it costs no more than the largest plain page. */

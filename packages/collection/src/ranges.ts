@@ -2,34 +2,20 @@
  * Turns the range of a query into ranges of item keys.
  *
  * A cursor is treated as one more bound, and the narrower of two bounds applies. So even a forged cursor cannot lead out
- * of the query's range. Its checksum covers the order that it belongs to, because in another one it would mark an arbitrary place.
+ * of the query's range.
  */
 import { Buffer } from "node:buffer";
-import { hash } from "node:crypto";
-import {
-  andThen,
-  invalidCursor,
-  outOfRange,
-  type MaybePromise,
-  wrongType,
-  utf8,
-} from "@holdfast/environment/internal";
+import { andThen, type MaybePromise, wrongType, utf8 } from "@holdfast/environment/internal";
 import { USER_KEY_BYTES_MAX } from "@holdfast/item-store/internal";
+import { cursorOf, itemKeyIn, type Order } from "./cursors.ts";
 import type { Index } from "./definitions.ts";
 import { ABOVE, ENTRIES, RECORDS } from "./layout.ts";
 import type { Item, QueryReads, Reads } from "./ports.ts";
 import { encoded, encodedBeginning, INDEXABLE } from "./sortable.ts";
 import type { CursorOptions, IndexRange, RecordRange } from "./types.ts";
 
-/**
- * Ranges of item keys, in ascending order. All keys begin with `base`. Cursors omit `base`, so they stay valid when a
- * rebuild changes the id of the index.
- */
-export interface ItemRanges extends Pick<RecordRange, "limit" | "reverse"> {
-  readonly base: string;
-  readonly collection: string;
-  /** Absent for the records in key order. */
-  readonly index?: Index;
+/** Ranges of item keys, in ascending order. */
+export interface ItemRanges extends Order, Pick<RecordRange, "limit"> {
   readonly ranges: readonly RecordRange[];
 }
 
@@ -39,9 +25,6 @@ type BoundName = "from" | "to" | "after" | "before";
 type Interval = readonly [from: string, before: string];
 
 export const BOUNDS: readonly BoundName[] = ["from", "to", "after", "before"];
-
-const CURSOR_LENGTH_MAX = 1400;
-const CHECK_LENGTH = 4;
 
 /** Converts a range of record keys to the range of dataset keys under which those records are stored. */
 export function rangeOfRecords(given: RecordRange): RecordRange {
@@ -136,8 +119,8 @@ export function readPage(
 ): MaybePromise<{ readonly found: Item[]; readonly cursor: string | undefined }> {
   const { ranges, reverse } = afterCursor(span, cursor);
   return andThen(readRanges(items, reverse === true ? ranges.toReversed() : ranges, limit + 1), (found) => {
-    const last = found.splice(limit).length > 0 ? found.at(-1) : undefined;
-    return { found, cursor: last && cursorOf(span, last.key) };
+    const [[next], last] = [found.splice(limit), found.at(-1)];
+    return { found, cursor: next && last && cursorOf(span, last.key, next.key) };
   });
 }
 
@@ -240,41 +223,10 @@ function without([low, high]: Interval, [gapLow, gapHigh]: Interval): Interval[]
   return sides.filter(([from, before]) => isBelow(from, before));
 }
 
-/** The cursor of the page that follows this item. */
-export function cursorOf({ base, collection, index }: ItemRanges, itemKey: string): string {
-  // An index that was dropped may return under its name with another order.
-  const descending = index?.fields.map((_, at) => index.fieldOptions?.[at]?.descending === true);
-  return encodeCursor(
-    JSON.stringify([collection, index?.name, index?.fields, descending]),
-    itemKey.slice(base.length),
-  );
-}
-
-/** Encodes a cursor with a checksum. Without it, "undefined", a page number or a truncated link would silently give a wrong page. */
-function encodeCursor(order: string, rest: string): string {
-  return (
-    hash("sha256", order + rest, "base64url").slice(0, CHECK_LENGTH) +
-    Buffer.from(utf8.encode(rest)).toString("base64url")
-  );
-}
-
 /** The part of a span that follows a cursor. */
 export function afterCursor(span: ItemRanges, cursor: unknown): ItemRanges {
   if ((cursor ?? "") === "") return span;
-  const rest =
-    typeof cursor === "string" && cursor.length <= CURSOR_LENGTH_MAX
-      ? Buffer.from(cursor.slice(CHECK_LENGTH), "base64url").toString()
-      : "";
-  const key = span.base + rest;
-  // Programs and links keep the cursors of releases up to 0.6, whose checksum covers no order.
-  const isOwn = cursorOf(span, key) === cursor || encodeCursor("", rest) === cursor;
-  if (!isOwn || Buffer.byteLength(key) > USER_KEY_BYTES_MAX) {
-    const order = span.index === undefined ? "the records" : `the index "${span.index.name}"`;
-    throw invalidCursor(
-      "cursor",
-      outOfRange("cursor", `the cursor of an earlier page of ${order} of "${span.collection}"`, cursor),
-    );
-  }
+  const key = itemKeyIn(span, cursor);
   const narrowed = (range: RecordRange): RecordRange =>
     span.reverse === true
       ? { ...range, before: lower(key, range.before) }

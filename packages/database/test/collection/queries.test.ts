@@ -1,3 +1,5 @@
+import { Buffer } from "node:buffer";
+import { hash } from "node:crypto";
 import { newFolder } from "@holdfast/workplace";
 import { expect, test } from "vitest";
 import { all, evictable, openHere } from "../stage.ts";
@@ -109,12 +111,14 @@ test("a cursor of another index or collection is an error, and not an empty last
   await Promise.all([users, guests].map((each) => each.batch(manyUsers(3))));
   const orders = [users, guests].flatMap((each) => [each, each.by("rank"), each.by("email")]);
 
-  for (const giver of orders) {
-    const { cursor } = await giver.page({ limit: 1 });
-    expect(keysOf((await giver.page({ limit: 9, cursor })).items)).toBe("00001 00002");
-    for (const other of orders.filter((each) => each !== giver))
-      await expect(other.page({ limit: 9, cursor })).rejects.toMatchObject(CURSOR_INVALID);
-  }
+  for (const giver of orders)
+    for (const reverse of [false, true]) {
+      const { cursor } = await giver.page({ limit: 1, reverse });
+      const { items } = await giver.page({ limit: 9, reverse, cursor });
+      expect(keysOf(items)).toBe(reverse ? "00001 00000" : "00001 00002");
+      for (const other of orders.filter((each) => each !== giver))
+        await expect(other.page({ limit: 9, reverse, cursor })).rejects.toMatchObject(CURSOR_INVALID);
+    }
   const { cursor } = await users.page({ limit: 1 });
   await expect(users.by("rank").page({ limit: 1, cursor })).rejects.toThrow('the index "rank" of "users"');
 });
@@ -136,11 +140,62 @@ test.each([[["points"]], [["team", { path: "points", descending: true }]]] as co
 test("the cursors that release 0.6 and this one hand out stay valid", async () => {
   const users = await league();
 
-  for (const cursor of ["ypeBYQ", "2xWHYQ"])
+  for (const cursor of ["ypeBYQ", "S5znYQAAdHFRTu-_vw"])
     expect(keysOf((await users.page({ limit: 2, cursor })).items)).toBe("b c");
-  for (const cursor of ["SWCJdGJsdWUAbmMwMTQwMDAwMDAwMDAwMDA9OmE", "BHOBdGJsdWUAbmMwMTQwMDAwMDAwMDAwMDA9OmE"])
+  for (const cursor of [
+    "SWCJdGJsdWUAbmMwMTQwMDAwMDAwMDAwMDA9OmE",
+    "wbjCdGJsdWUAbmMwMTQwMDAwMDAwMDAwMDA9OmEAAFRjOHjvv78",
+  ])
     expect(keysOf((await users.by("rank").page({ limit: 2, cursor })).items)).toBe("b c");
 });
+
+/** Release 0.6 verifies the checksum, and takes all the rest as its bound. */
+function boundOf06(cursor: string): Buffer {
+  const bound = Buffer.from(cursor.slice(4), "base64url");
+  expect(hash("sha256", bound.toString(), "base64url").slice(0, 4) + bound.toString("base64url")).toBe(
+    cursor,
+  );
+  expect(bound.length).toBeLessThan(1024);
+  return bound;
+}
+
+test.each([false, true])(
+  "paging goes on in a process of 0.6 during a rolling restart (reverse: %s)",
+  async (reverse) => {
+    const records = await (await openHere(":memory:")).collection("records");
+    const ends = [
+      "",
+      "\0",
+      "\0\0",
+      "\0\0\0",
+      "\0b",
+      "\x01",
+      "\uD7FF",
+      "\uE000",
+      "😀",
+      "\u{10FFFF}",
+      "\u{10FFFF}\u{10FFFF}",
+    ];
+    const keys = [...ends.map((end) => `a${end}`), "b", "c".repeat(1023), "d"];
+    await records.batch(keys.map((key) => ({ key, value: {} })));
+    if (reverse) keys.reverse();
+
+    let cursor: string | undefined;
+    for (const [at, key] of keys.entries()) {
+      const page = await records.page({ limit: 1, reverse, cursor });
+      expect(keysOf(page.items)).toBe(key);
+      ({ cursor } = page);
+      if (cursor === undefined) continue;
+      const bound = boundOf06(cursor);
+      expect(keys.filter((each) => Buffer.from(each).compare(bound) === (reverse ? -1 : 1))).toEqual(
+        keys.slice(at + 1),
+      );
+      const back = await records.page({ limit: 99, reverse: !reverse, cursor });
+      expect(back.items.map((item) => item.key)).toEqual(keys.slice(0, at).toReversed());
+    }
+    expect(cursor).toBeUndefined();
+  },
+);
 
 test("a query that cannot be meant is refused instead of finding nothing", async () => {
   const users = await league();

@@ -1,0 +1,93 @@
+/*
+ * The cursors of pages (docs/internals/formats/collections.md).
+ *
+ * A cursor has a tag of its order, because in another order it would mark an arbitrary place. Release 0.6 takes the key
+ * and the tag together as its bound. So the tag is attached in such a way that this text sorts directly behind the key.
+ */
+import { Buffer } from "node:buffer";
+import { hash } from "node:crypto";
+import { invalidCursor, outOfRange, utf8 } from "@holdfast/environment/internal";
+import { USER_KEY_BYTES_MAX } from "@holdfast/item-store/internal";
+import type { Index } from "./definitions.ts";
+
+/** The order in which a query reads items. */
+export interface Order {
+  /** All item keys begin with it. Cursors omit it, so they stay valid when a rebuild changes the id of the index. */
+  readonly base: string;
+  readonly collection: string;
+  /** Absent for the records in key order. */
+  readonly index?: Index;
+  readonly reverse?: boolean | undefined;
+}
+
+const CURSOR_LENGTH_MAX = 1400;
+const CHECK_LENGTH = 4;
+
+/** The two forms of a place with a tag. U+FFFF is a noncharacter, which no text for people has. */
+// oxlint-disable-next-line no-control-regex
+const TAGGED = /^(?<head>.*)(?:\0\0|(?<lowered>.)\u{10FFFF})(?<tag>[\w-]{4})\uFFFF$/su;
+
+/** The cursor of the page that follows an item. It has no tag if that would make it too long, or lead it past `nextKey`. */
+export function cursorOf(order: Order, itemKey: string, nextKey?: string): string {
+  const { base, reverse } = order;
+  const key = itemKey.slice(base.length);
+  const beside = reverse === true ? justBelow(key) : `${key}\0\0`;
+  const place = `${beside}${tagOf(order)}\uFFFF`;
+  const bound = Buffer.from(base + place);
+  const hasRoom =
+    beside !== undefined &&
+    bound.length <= USER_KEY_BYTES_MAX &&
+    (nextKey === undefined || bound.compare(Buffer.from(nextKey)) === (reverse === true ? 1 : -1));
+  return encodePlace(hasRoom ? place : key);
+}
+
+/** The key of the item at which a cursor stands. @throws RangeError `ERR_HOLDFAST_CURSOR_INVALID` */
+export function itemKeyIn(order: Order, cursor: unknown): string {
+  const { base, collection, index } = order;
+  const place =
+    typeof cursor === "string" && cursor.length <= CURSOR_LENGTH_MAX
+      ? Buffer.from(cursor.slice(CHECK_LENGTH), "base64url").toString()
+      : "";
+  const { head = place, lowered, tag } = TAGGED.exec(place)?.groups ?? {};
+  const last = lowered === undefined ? "" : shifted(lowered, 1);
+  if (
+    encodePlace(place) === cursor &&
+    Buffer.byteLength(base + place) <= USER_KEY_BYTES_MAX &&
+    last !== undefined &&
+    (tag === undefined || tag === tagOf(order))
+  )
+    return base + head + last;
+  const what = index === undefined ? "the records" : `the index "${index.name}"`;
+  throw invalidCursor(
+    "cursor",
+    outOfRange("cursor", `the cursor of an earlier page of ${what} of "${collection}"`, cursor),
+  );
+}
+
+/** Without the checksum, "undefined", a page number or a truncated link would silently give a wrong page. */
+function encodePlace(place: string): string {
+  return checkOf(place) + Buffer.from(utf8.encode(place)).toString("base64url");
+}
+
+function tagOf({ collection, index }: Order): string {
+  // An index that was dropped may return under its name with another order.
+  const descending = index?.fields.map((_, at) => index.fieldOptions?.[at]?.descending === true);
+  return checkOf(JSON.stringify([collection, index?.name, index?.fields, descending]));
+}
+
+function checkOf(text: string): string {
+  return hash("sha256", text, "base64url").slice(0, CHECK_LENGTH);
+}
+
+function justBelow(key: string): string | undefined {
+  const last = Array.from(key.slice(-2)).at(-1) ?? "";
+  const lowered = shifted(last, -1);
+  return lowered === undefined ? undefined : `${key.slice(0, -last.length)}${lowered}\u{10FFFF}`;
+}
+
+/** The character with the next or the previous code, if there is one. */
+function shifted(character: string, step: 1 | -1): string | undefined {
+  const code = (character.codePointAt(0) ?? 0) + step;
+  const isCharacter = (code >= 0 && code < 0xd8_00) || (code > 0xdf_ff && code <= 0x10_ff_ff);
+  return isCharacter ? String.fromCodePoint(code) : undefined;
+}
