@@ -8,7 +8,14 @@ import type { Declared } from "./declared.ts";
 import { checkDeclared, named, readIndexes } from "./definitions.ts";
 import { MigrationStoppedError } from "./errors.ts";
 import { MIGRATING, newId } from "./layout.ts";
-import { checkFinished, type Migration, pendingOf, readBegun, storeOrder } from "./migration-list.ts";
+import {
+  checkFinished,
+  type Migration,
+  pendingOf,
+  readBegun,
+  renewEdition,
+  storeOrder,
+} from "./migration-list.ts";
 import { type Migrating, runMigrations } from "./migrations.ts";
 import { packedOf } from "./packer.ts";
 import type { Store } from "./ports.ts";
@@ -137,6 +144,8 @@ async function recordOrder(
         const begun = await readBegun(items);
         pendingOf(store, list, begun);
         storeOrder(items, list, begun);
+        // Earlier releases stored no edition, so open handles would not notice a rollback to one of their snapshots.
+        renewEdition(items);
       },
       { signal },
     );
