@@ -9,6 +9,7 @@ import {
   RemoteDataset,
   type RemoteVolume,
   toWrite,
+  watchItems,
 } from "@holdfast/remote/internal";
 import { CallChecks, type Surroundings } from "@holdfast/volume-node/light";
 import { streamOfCall } from "../calls/call-errors.ts";
@@ -67,6 +68,16 @@ export async function openCollection(
     asOneCall: <R>(work: () => Promise<R>) => work(),
     unordered: unorderedStore(parts),
     items: datasetCallsOf(client, parts),
+    async watchHead() {
+      // A watch would count against the client's limit.
+      const request = {
+        dataset: { name, id: info.id },
+        prefix: new Uint8Array(0),
+        from: undefined,
+        waitMs: 0,
+      };
+      return (await client.connection.calls.ask(watchItems, request, {})).position;
+    },
     at: (snapshot: string) => snapshotAccess(parts, snapshot),
   };
   const { handle, writerOver } = await openOver(accessors, { ...own, isReadOnly });

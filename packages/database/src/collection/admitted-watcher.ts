@@ -3,15 +3,17 @@ import type { Watcher, WatchEvent } from "@holdfast/item-store/internal";
 
 type Event = WatchEvent<string>;
 
+/** Asked after changes have arrived. It throws to refuse them. If it resolves with false, the watch ends without an error. */
+export type Admit = (events: readonly Event[]) => Promise<boolean>;
+
 export class AdmittedWatcher implements Watcher<Event> {
   readonly ready: Promise<string>;
   readonly #inner: Watcher<Event>;
-  readonly #admit: () => Promise<boolean>;
+  readonly #admit: Admit;
   /** The position after the last delivered change, while a later one is held back. */
   #heldAt: string | undefined;
 
-  /** @param admit - Asked after changes have arrived. If it resolves with false, the watch ends without an error. */
-  constructor(inner: Watcher<Event>, admit: () => Promise<boolean>) {
+  constructor(inner: Watcher<Event>, admit: Admit) {
     this.ready = inner.ready;
     this.#inner = inner;
     this.#admit = admit;
@@ -28,13 +30,15 @@ export class AdmittedWatcher implements Watcher<Event> {
   async next(): Promise<IteratorResult<Event, void>> {
     const before = this.position;
     const step = await this.#inner.next();
-    return step.done === true || (await this.#isAdmitted(before)) ? step : { done: true, value: undefined };
+    return step.done === true || (await this.#isAdmitted([step.value], before))
+      ? step
+      : { done: true, value: undefined };
   }
 
   async *pages(): AsyncGenerator<readonly Event[], void, void> {
     let before = this.position;
     for await (const page of this.#inner.pages()) {
-      if (!(await this.#isAdmitted(before))) return;
+      if (!(await this.#isAdmitted(page, before))) return;
       before = this.position;
       yield page;
     }
@@ -52,11 +56,11 @@ export class AdmittedWatcher implements Watcher<Event> {
     this.#inner.close();
   }
 
-  async #isAdmitted(before: string | undefined): Promise<boolean> {
+  async #isAdmitted(events: readonly Event[], before: string | undefined): Promise<boolean> {
     let isAdmitted = false;
     this.#heldAt = before ?? (await this.ready);
     try {
-      return (isAdmitted = await this.#admit());
+      return (isAdmitted = await this.#admit(events));
     } finally {
       if (isAdmitted) this.#heldAt = undefined;
       else this.#inner.close();

@@ -24,19 +24,14 @@ import {
   WORK_OPTIONS,
   type WriteAccess,
 } from "@holdfast/collection/internal";
-import {
-  checkBoolean,
-  hasCode,
-  type OptionChecks,
-  optionsOf,
-  signalOf,
-} from "@holdfast/environment/internal";
+import { checkBoolean, type OptionChecks, optionsOf, signalOf } from "@holdfast/environment/internal";
 import { type Codec, DecodedWatcher, type Watcher, type WatchEvent } from "@holdfast/item-store/internal";
 import { outsideBodies } from "@holdfast/volume-node/light";
 import { type KeyWatchOptions, WATCH_OPTIONS } from "../items.ts";
 import { checkedLater, DURABILITY_OPTIONS } from "../options.ts";
 import { repeatAfter } from "../remedies.ts";
 import type { JOIN } from "../transaction-types.ts";
+import { admissionOf } from "./admission.ts";
 import { AdmittedWatcher } from "./admitted-watcher.ts";
 import type { Collection, CollectionOptions } from "./types.ts";
 
@@ -80,6 +75,8 @@ interface Accessors {
   /** Bypasses the call order, for work that pending writes wait for. */
   readonly unordered: Store;
   readonly items: DatasetCalls;
+  /** The position at which a watch would begin now. */
+  readonly watchHead: () => Promise<string>;
   readonly at: (snapshot: string) => ReadAccess;
 }
 
@@ -155,27 +152,18 @@ function releaseOf(
 }
 
 function handleOf(
-  { store, steps, asOneCall, items, at }: Accessors,
+  { store, steps, asOneCall, items, watchHead, at }: Accessors,
   { declaration, guard }: { readonly declaration: Declaration; readonly guard: ListGuard | undefined },
   prepare: (options: CollectionWorkOptions) => Promise<void>,
 ): Opened["handle"] {
-  // Resolves with false if the database is closing, which ends a watch without an error.
-  const admit = async (): Promise<boolean> => {
-    for (;;)
-      try {
-        await store.direct(async (reads) => await guard?.check(reads));
-        return true;
-      } catch (error) {
-        if (hasCode(error, "ERR_HOLDFAST_CLOSED")) return false;
-        if (!hasCode(error, "ERR_HOLDFAST_CLIENT_UNREACHABLE")) throw error;
-      }
-  };
   const ofDataset: Omit<Opened["handle"], keyof Records> = {
     watch(options) {
       const { prefix = "", ...rest } = optionsOf(options, WATCH_OPTIONS);
       const watcher = items.watch({ ...rest, prefix: RECORDS + prefix });
       return new DecodedWatcher(
-        guard === undefined ? watcher : new AdmittedWatcher(watcher, admit),
+        guard === undefined
+          ? watcher
+          : new AdmittedWatcher(watcher, admissionOf(guard.reading(store), watchHead)),
         (event) => {
           const key = recordKeyOf(event.key);
           return { ...event, key, value: event.value && decodeRecord(store, key, event.value) };

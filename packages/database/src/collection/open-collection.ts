@@ -7,6 +7,7 @@ import { CallChecks } from "@holdfast/volume-node/light";
 import { CallReporter } from "../calls/call-reporter.ts";
 import { withinCall } from "../calls/within-call.ts";
 import { Items } from "../items.ts";
+import { lastingWatch } from "../lasting-watch.ts";
 import { openCollectionParts } from "../open-dataset.ts";
 import type { Scope } from "../scope.ts";
 import { JOIN, type Joinable } from "../transaction-types.ts";
@@ -47,6 +48,10 @@ export async function openCollection(
     asOneCall: <R>(work: () => Promise<R>) => scope.call(work),
     unordered: unorderedStore(collection),
     items: new Items(name, { ...parts, checks }, reporter),
+    async watchHead() {
+      const watcher = lastingWatch(parts, {});
+      return await watcher.ready.finally(() => watcher.close());
+    },
     at: (snapshot: string) => snapshotAccess(collection, snapshot),
   };
   if (dryRun) return await dryRunOver(accessors.steps, own);

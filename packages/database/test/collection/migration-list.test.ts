@@ -197,6 +197,37 @@ describe.each(["member", "client"])("the open handle of a %s", (kind) => {
     },
   );
 
+  test("delivers no change of a migration that was rolled back while its watcher lagged", async () => {
+    const { db, bare, user } = await opened();
+    await bare.snapshot("before");
+    const lagging = (await user.collection("things", { indexes })).watch();
+    // This watcher leaves the changes in the memory of the member.
+    await using prompt = (await user.collection("things")).watch();
+    await Promise.all([lagging.ready, prompt.ready]);
+    await db.collection("things", { migrations: [step("a")] });
+    await prompt.next();
+
+    await bare.rollback("before");
+
+    await expect(lagging.next()).rejects.toMatchObject({
+      code: "ERR_HOLDFAST_WATCH_EXPIRED",
+      facts: { reason: "ended" },
+    });
+  });
+
+  test("delivers the changes that later ones have overwritten, until an unknown migration begins", async () => {
+    const { db, bare, user } = await opened();
+    const watcher = (await user.collection("things", { indexes })).watch();
+    await watcher.ready;
+    for (const steps of "1234") await bare.put("key", { steps });
+    for (const steps of "123") expect((await watcher.next()).value).toMatchObject({ value: { steps } });
+
+    await db.collection("things", { migrations: [step("a")] });
+
+    expect((await watcher.next()).value).toMatchObject({ value: { steps: "4" } });
+    await expect(watcher.next()).rejects.toMatchObject(UNLISTED);
+  });
+
   test("ends its watch without an error when it closes", async () => {
     const { bare, user } = await opened();
     const watcher = (await user.collection("things", { indexes })).watch();
