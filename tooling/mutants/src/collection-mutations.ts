@@ -55,6 +55,184 @@ export const COLLECTION_MUTATIONS: readonly Mutation[] = [
     ],
   },
   {
+    rule: "list-has-all-begun",
+    omission: "a list may end before the migrations that have begun",
+    edits: [
+      {
+        file: `${SOURCES}/migration-list.ts`,
+        text: "list[order]?.name !== name",
+        replacement: "order < list.length && list[order]?.name !== name",
+      },
+    ],
+  },
+  {
+    rule: "list-keeps-order",
+    omission: "a list may have its migrations in another order",
+    edits: [
+      {
+        file: `${SOURCES}/migration-list.ts`,
+        text: "list[order]?.name !== name",
+        replacement: "!names.has(name)",
+      },
+    ],
+  },
+  {
+    rule: "list-retires-finished",
+    omission: "a retired migration that has not run counts as finished",
+    edits: [
+      {
+        file: `${SOURCES}/migrations.ts`,
+        text: "if (change === undefined)",
+        replacement: "if (change === undefined) continue; else if (false)",
+      },
+    ],
+  },
+  {
+    rule: "list-guards-reads",
+    omission: "an open handle reads records of an unknown shape",
+    edits: [
+      { file: `${SOURCES}/list-guard.ts`, text: "this.#checkedReads(access, items)", replacement: "items" },
+    ],
+  },
+  {
+    rule: "list-guards-queries",
+    omission: "an open handle finds records of an unknown shape by an index",
+    edits: [
+      {
+        file: `${SOURCES}/list-guard.ts`,
+        text: "query(this.#before(body), options)",
+        replacement: "query(body, options)",
+      },
+    ],
+  },
+  {
+    rule: "list-guards-writes",
+    omission: "an open handle writes after an unknown migration has begun",
+    edits: [
+      {
+        file: `${SOURCES}/list-guard.ts`,
+        text: "this.#before(body)(items)), plan",
+        replacement: "body(items)), plan",
+      },
+    ],
+  },
+  {
+    rule: "list-guards-watches",
+    omission: "a watcher delivers records of an unknown shape",
+    edits: [
+      {
+        file: "packages/database/src/collection/handle.ts",
+        text: "guard === undefined",
+        replacement: "true",
+      },
+    ],
+  },
+  {
+    rule: "watch-heeds-rollback",
+    omission: "a watcher delivers the changes of a migration that was rolled back",
+    edits: [
+      {
+        file: "packages/database/src/collection/admission.ts",
+        text: "logOf(now) !== logOf(last.position)",
+        replacement: "false",
+      },
+    ],
+  },
+  {
+    rule: "edition-marks-begin",
+    omission: "open handles notice a migration only when it ends",
+    edits: [
+      {
+        file: `${SOURCES}/migrations.ts`,
+        text: "pending.some(({ name }) => !begun.has(name))",
+        replacement: "false",
+      },
+    ],
+  },
+  {
+    rule: "edition-marks-end",
+    omission: "open handles do not notice a rollback into a migration",
+    edits: [
+      {
+        file: `${SOURCES}/migrations.ts`,
+        text: "items.delete(MIGRATING);",
+        replacement: "return items.delete(MIGRATING);",
+      },
+    ],
+  },
+  {
+    rule: "rehearsal-validates",
+    omission: "the rehearsal leaves out the validator",
+    edits: [
+      {
+        file: `${SOURCES}/rehearsal.ts`,
+        text: "migrated(stage, stored, due, packer)",
+        replacement:
+          "migrated(stage, stored, due, (key, value) => ({ value, bytes: stage.codec.encode(value) }))",
+        namesFrom: `${SOURCES}/packer.ts`,
+      },
+    ],
+  },
+  {
+    rule: "rehearsal-finds-duplicates",
+    omission: "the rehearsal accepts two equal unique values",
+    edits: [
+      {
+        file: `${SOURCES}/rehearsal.ts`,
+        text: "!taken.add(claim.entry)",
+        replacement: "!taken.add(claim.entry) && false",
+      },
+    ],
+  },
+  {
+    rule: "rehearsal-finds-passing-duplicates",
+    omission: "the rehearsal accepts a new unique value that a later record still has",
+    edits: [{ file: `${SOURCES}/rehearsal.ts`, text: "taken.mayHave(claim.entry)", replacement: "false" }],
+  },
+  {
+    rule: "digest-sees-writes",
+    omission: "the pass is skipped although a record was written since the rehearsal",
+    edits: [{ file: `${SOURCES}/rehearsal.ts`, text: 'again.digest("hex") === seen', replacement: "true" }],
+  },
+  {
+    rule: "digest-sees-changes",
+    omission: "the pass is skipped although the rehearsal has changed a record",
+    edits: [
+      {
+        file: `${SOURCES}/rehearsal.ts`,
+        text: "outcome.isChanged ? undefined : digest &&",
+        replacement: "digest &&",
+      },
+    ],
+  },
+  {
+    rule: "pass-skips-passed",
+    omission: "a longer list repeats the unfinished migration on the records that have passed it",
+    edits: [
+      {
+        file: `${SOURCES}/migrations.ts`,
+        text: "isLevel ? pending : dueFor(pending, key)",
+        replacement: "pending",
+      },
+    ],
+  },
+  {
+    rule: "pass-keeps-positions",
+    omission: "a longer list moves the unfinished migration back",
+    edits: [{ file: `${SOURCES}/migrations.ts`, text: "jsonOf(isBehind ?", replacement: "jsonOf(true ?" }],
+  },
+  {
+    rule: "pass-writes-changes",
+    omission: "the pass writes the records that do not change",
+    edits: [
+      {
+        file: `${SOURCES}/migrations.ts`,
+        text: "Buffer.compare(record.bytes, bytes) === 0",
+        replacement: "false",
+      },
+    ],
+  },
+  {
     rule: "validator-only-judges",
     omission: "the validator's result is stored",
     edits: [

@@ -1,0 +1,328 @@
+/*
+ * Plays the events of an app's life, and compares each outcome and the stored state with the oracle.
+ *
+ * The length of a step of the pass depends on the clock. So after a stopped pass the oracle takes one fact from the
+ * store, the key that the pass has reached. It predicts the records and the other positions from that.
+ */
+import { join } from "node:path";
+import { isDeepStrictEqual, inspect } from "node:util";
+import type { Store } from "@holdfast/collection/internal";
+import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
+import { newFolder } from "@holdfast/workplace";
+import { timeOptions } from "@holdfast/workplace/times";
+import { onTestFinished } from "vitest";
+import { storeOver, subjectOf } from "../../../src/collection/called-store.ts";
+import type { Collection } from "../../../src/index.ts";
+import type { Subject } from "../../order/world.ts";
+import { all, openHere } from "../../stage.ts";
+import { actorHere, actorInProcess, type Remote } from "../remote-actors.ts";
+import { type App, appOf, type Outcome, type Start } from "./app.ts";
+import { END, Oracle } from "./oracle.ts";
+import { changed, INDEXES, type Release, type Thing } from "./releases.ts";
+
+export type Peer = Remote<App>;
+
+/** A release that has started, and still runs. */
+export interface Running {
+  readonly id: number;
+  readonly peer: Peer;
+  readonly release: Release;
+  watch: "open" | "rolled back" | "ended";
+}
+
+export interface Manner extends Omit<Start, "id" | "release" | "pauses"> {
+  readonly peer?: number | undefined;
+  /** Happens after the rehearsal has taken its moment. It may add problems only with `spoil`. */
+  readonly meanwhile?: (() => Promise<unknown>) | undefined;
+}
+
+export const READS = ["get", "getWithin", "page", "scan", "query", "scanIndex"] as const;
+export const WRITES = ["put", "putWithin", "update", "delete"] as const;
+
+/** More than two steps of a pass, which take at most 16 and 24 records. */
+export const RECORDS_COUNT = 60;
+
+export const keyOf = (at: number): string => `k${String(at).padStart(2, "0")}`;
+
+export function peerInProcess(): Peer {
+  const parts = `{ die, change: ${changed.toString()}, indexes: ${JSON.stringify(INDEXES)} }`;
+  return actorInProcess(`(${appOf.toString()})(holdfast, ${parts})`);
+}
+
+export function peerHere(holdfast: Subject): Peer {
+  const die = (): never => {
+    throw new Error("only a process can be killed");
+  };
+  return actorHere(appOf(holdfast, { die, change: changed, indexes: INDEXES }));
+}
+
+export class Life {
+  oracle: Oracle = new Oracle();
+  running: Running[] = [];
+  readonly snapshots: Map<string, Oracle> = new Map();
+  /** The kinds of outcomes that have occurred. */
+  readonly seen: Set<string> = new Set();
+  readonly #log: string[] = [];
+  readonly #peers: Peer[] = [];
+  readonly #newPeer: () => Promise<Peer>;
+  readonly #bare: Collection<Thing>;
+  readonly #raw: Store;
+  #count = 0;
+
+  private constructor(bare: Collection<Thing>, raw: Store, newPeer: () => Promise<Peer>) {
+    [this.#bare, this.#raw, this.#newPeer] = [bare, raw, newPeer];
+  }
+
+  /** Two processes, and records whose serials are neighbours. */
+  static async begin(makePeer: () => Peer): Promise<Life> {
+    const folder = await newFolder();
+    const bare = await (await openHere(folder)).collection<Thing>("things");
+    const volume = await openPatientVolume(join(folder, "volume.hf"));
+    onTestFinished(() => volume.close());
+    const dataset = await volume.dataset("things");
+    const raw = storeOver(subjectOf("things"), (run) => dataset.transaction(run));
+    const life = new Life(bare, raw, async () => {
+      const peer = makePeer();
+      onTestFinished(async () => void (await peer.kill()));
+      await peer.call("open", folder, timeOptions());
+      return peer;
+    });
+    life.#peers.push(await life.#newPeer(), await life.#newPeer());
+    for (let at = 0; at < RECORDS_COUNT; at += 1)
+      life.oracle.records.set(keyOf(at), { steps: [], knows: [], serial: at, group: at % 3 });
+    await bare.batch(life.oracle.pairs().map(([key, value]) => ({ key, value })));
+    return life;
+  }
+
+  async start(release: Release, { peer: at = 0, meanwhile, ...manner }: Manner = {}): Promise<Running> {
+    const [id, peer] = [(this.#count += 1), this.#peers[at] as Peer];
+    const running: Running = { id, peer, release, watch: "open" };
+    this.#log.push(`start ${JSON.stringify({ id, at, ...release, ...manner })}`);
+    const refusal = this.oracle.refusalOfStart(release);
+    const call = (pauses: boolean) => peer.call("start", { id, release, pauses, ...manner });
+    if (refusal !== undefined || manner.dryRun === true) {
+      await this.#changingNothing(() => call(false), refusal ?? { work: this.oracle.workOf(release) });
+      return running;
+    }
+    let outcome = await this.#watchingWrites(release, () => call(meanwhile !== undefined), manner);
+    if (outcome.isPaused) {
+      await meanwhile?.();
+      this.#log.push(`resume ${id}`);
+      outcome = await this.#watchingWrites(release, () => peer.call("resume"), manner);
+    }
+    if (outcome.code === undefined) this.running.push(running);
+    if (outcome.code === "SIGKILL") {
+      this.running = this.running.filter((each) => each.peer !== peer);
+      this.#peers[at] = await this.#newPeer();
+    }
+    return running;
+  }
+
+  async read({ id, peer, release }: Running, way: (typeof READS)[number], at: number = 0): Promise<void> {
+    const [key, group, pairs] = [keyOf(at), at % 3, this.oracle.pairs()];
+    const isQuery = way === "query" || way === "scanIndex";
+    if (isQuery && !this.oracle.indexes.has("group")) return;
+    this.#log.push(`${way} ${id} ${key}`);
+    const found = await (isQuery ? peer.call(way, id, group) : peer.call(way, id, key)).catch(codeOf);
+    const ofGroup = pairs.filter(([, thing]) => thing.group === group);
+    const expected = {
+      get: this.oracle.records.get(key),
+      getWithin: this.oracle.records.get(key),
+      page: pairs.filter(([each]) => each >= key).slice(0, 5),
+      scan: pairs,
+      query: ofGroup,
+      scanIndex: ofGroup,
+    };
+    this.#same("a read", found, this.oracle.refusalOfCall(release) ?? expected[way]);
+  }
+
+  async write(
+    { id, peer, release }: Running,
+    way: (typeof WRITES)[number],
+    at: number = 0,
+    group: number = at % 3,
+  ): Promise<void> {
+    const refusal = this.oracle.refusalOfCall(release);
+    // A write would build the index that a rollback has removed. The model of indexes covers that.
+    if (refusal === undefined && this.oracle.added(release).length > 0) return;
+    const [key, knows] = [keyOf(at), release.list.map(({ name }) => name)];
+    const thing = { steps: [], knows, serial: this.#newSerial(), group };
+    this.#log.push(`${way} ${id} ${key}`);
+    this.#same("a write", await peer.call(way, id, key, thing).catch(codeOf), refusal);
+    this.seen.add(`write ${refusal}`);
+    if (refusal !== undefined) return;
+    const { records } = this.oracle;
+    const steps = records.get(key)?.steps;
+    if (way === "delete") records.delete(key);
+    else if (way !== "update") records.set(key, thing);
+    else if (steps !== undefined) records.set(key, { ...thing, steps });
+  }
+
+  /** Lets a watcher catch up with all changes since its last turn. */
+  async watch(running: Running): Promise<void> {
+    const { id, peer, release, watch } = running;
+    if (watch === "ended") return;
+    this.#log.push(`watch ${id}`);
+    const { things, code } = await peer.call("watch", id, await this.#mark());
+    const unknown = things.filter(({ steps }) =>
+      steps.some((step) => !release.list.some(({ name }) => name === step)),
+    );
+    this.#same("the unknown shapes that a watcher delivers", unknown, []);
+    // The log of a small database is short, so a watcher that has rested for long may have lost its place.
+    if (watch === "open" && code !== "trimmed")
+      this.#same("the end of a watch", code, this.oracle.refusalOfCall(release));
+    else this.#same("whether a rollback ends a watch", code !== undefined, true);
+    if (code !== undefined) running.watch = "ended";
+  }
+
+  /** A tool writes a record that the validator refuses, after all others. */
+  spoil(): Promise<void> {
+    return this.#putBare([["z", { steps: [], knows: [], serial: this.#newSerial(), group: 0, isBad: true }]]);
+  }
+
+  /** A tool corrects what faulty functions have left. */
+  mend(): Promise<void> {
+    const flawed = this.oracle.pairs().filter(([, { isBad, serial }]) => isBad || !Number.isInteger(serial));
+    return this.#putBare(
+      flawed.map(([key, { isBad: _bad, ...thing }]) => [key, { ...thing, serial: this.#newSerial() }]),
+    );
+  }
+
+  async snapshot(): Promise<string> {
+    const name = `s${(this.#count += 1)}`;
+    this.#log.push(`snapshot ${name}`);
+    await this.#bare.snapshot(name);
+    this.snapshots.set(name, this.oracle.copy());
+    return name;
+  }
+
+  /** Through a tool, or through a handle, which then runs its release again. */
+  async rollback(name: string, by?: Running): Promise<void> {
+    this.#log.push(`rollback ${name} ${by?.id}`);
+    this.oracle = (this.snapshots.get(name) as Oracle).copy();
+    for (const later of this.snapshots.keys())
+      if (Number(later.slice(1)) > Number(name.slice(1))) {
+        this.snapshots.delete(later);
+        await this.#bare.destroySnapshot(later);
+      }
+    for (const each of this.running) if (each.watch === "open") each.watch = "rolled back";
+    if (by === undefined) await this.#bare.rollback(name);
+    else {
+      const refusal = this.oracle.refusalOfStart(by.release);
+      this.#same("a rollback", await by.peer.call("rollback", by.id, name), refusal ?? {});
+      if (refusal === undefined) this.#finish(by.release);
+    }
+    await this.compare();
+  }
+
+  async compare(): Promise<void> {
+    const pairs = (await all(this.#bare.scan())).map(({ key, value }) => [key, value] as const);
+    const twice = pairs.filter(([, { steps }]) => new Set(steps).size < steps.length);
+    this.#same("the records that have passed a migration twice", twice, []);
+    this.#same("the records", pairs, this.oracle.pairs());
+    this.#same("the migrations", [...(await this.#positions())], [...this.oracle.begun]);
+    this.#same(
+      "the indexes",
+      new Set((await this.#bare.indexes()).map(({ name }) => name)),
+      this.oracle.indexes,
+    );
+    this.#same("the problems of the indexes", (await this.#bare.check()).problems, []);
+  }
+
+  async #changingNothing(call: () => Promise<Outcome>, expected: Outcome): Promise<void> {
+    const stored = () => this.#raw.transact((items) => all(items.scan({})));
+    const before = await stored();
+    this.#same("a start that writes nothing", await call(), expected);
+    this.#same("the stored bytes", await stored(), before);
+    this.seen.add(expected.code ?? "dry run");
+  }
+
+  /** Runs a start whose rehearsal passes, or the rest of it. */
+  async #watchingWrites(release: Release, call: () => Promise<Outcome>, manner: Manner): Promise<Outcome> {
+    await using watcher = this.#bare.watch();
+    await watcher.ready;
+    const outcome = await call().catch((error: unknown): Outcome => ({ code: codeOf(error) }));
+    if (outcome.isPaused) return outcome;
+    const expected = await this.#follow(release, outcome, manner);
+    const [lastKey, written]: [string, string[]] = [await this.#mark(), []];
+    for await (const { key } of watcher) {
+      if (key === lastKey) break;
+      if (!key.startsWith("~")) written.push(key);
+    }
+    await this.compare();
+    this.#same("the written records", written.sort(), expected);
+    this.seen.add(outcome.code ?? "started");
+    return outcome;
+  }
+
+  /** Brings the oracle to the end of a pass, and returns the keys that the pass must have written. */
+  async #follow(release: Release, outcome: Outcome, { stopsAt, isKilled }: Manner): Promise<string[]> {
+    // Only what has happened since the rehearsal can be in the way.
+    const late = this.oracle.refusalOfStart(release);
+    const stop = stopsAt === undefined ? undefined : isKilled ? "SIGKILL" : "ERR_HOLDFAST_CANCELLED";
+    if (late === undefined && (stop === undefined || outcome.code !== stop)) {
+      this.#same("a start", outcome, {});
+      return this.#finish(release);
+    }
+    if (late !== undefined && late.problems === undefined) {
+      this.#same("a start that a later release has overtaken", outcome, late);
+      return [];
+    }
+    const reached = (await this.#positions()).get(this.oracle.pending(release).at(-1)?.name ?? "") ?? "";
+    if (late !== undefined)
+      this.#same("a pass that meets a spoiled record", outcome, {
+        code: reached === "" ? late.code : "ERR_HOLDFAST_MIGRATION_STOPPED",
+      });
+    return this.oracle.migrate(release, reached);
+  }
+
+  #finish(release: Release): string[] {
+    const written = this.oracle.migrate(release, END);
+    for (const name of release.indexes ?? []) this.oracle.indexes.add(name);
+    return written;
+  }
+
+  /** The last key that each migration has passed, in their stored order. */
+  async #positions(): Promise<Map<string, string>> {
+    const items = await this.#raw.transact((own) => all(own.scan({ prefix: "m" })));
+    const positions = items.map(({ key, value }) => ({
+      name: key.slice(1),
+      ...JSON.parse(new TextDecoder().decode(value)),
+    }));
+    positions.sort((one, other) => one.order - other.order);
+    return new Map(positions.map(({ name, after, isDone }) => [name, isDone ? END : after.slice(1)]));
+  }
+
+  /** Deletes a new record, so that a watcher knows when it has caught up. */
+  async #mark(): Promise<string> {
+    const key = `~${(this.#count += 1)}`;
+    await this.#bare.put(key, { steps: [], knows: [], serial: this.#newSerial(), group: 0 });
+    await this.#bare.delete(key);
+    return key;
+  }
+
+  async #putBare(pairs: readonly (readonly [string, Thing])[]): Promise<void> {
+    this.#log.push(`a tool puts ${JSON.stringify(pairs)}`);
+    await this.#bare.batch(pairs.map(([key, value]) => ({ key, value })));
+    for (const [key, thing] of pairs) this.oracle.records.set(key, thing);
+  }
+
+  /** No shifts bring it near another one. */
+  #newSerial(): number {
+    return 1e6 * (this.#count += 1);
+  }
+
+  #same(what: string, found: unknown, expected: unknown): void {
+    if (isDeepStrictEqual(found, expected)) return;
+    const [one, other] = [found, expected].map((value) =>
+      inspect(value, { depth: 4, breakLength: Infinity, compact: true }),
+    );
+    throw new Error(
+      `${what} differs from the model:\n${one}\nand not\n${other}\nafter\n${this.#log.join("\n")}`,
+    );
+  }
+}
+
+function codeOf(error: unknown): string {
+  return Object(error).code ?? inspect(error);
+}
