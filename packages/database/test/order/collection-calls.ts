@@ -213,7 +213,25 @@ function anyQuery(): fc.Arbitrary<Call> {
         (model) => ranked(model, from).slice(0, 2),
       ),
       transaction(name, from),
+      dryRun(from),
     ),
+  );
+}
+
+/** It tries a further migration, which changes the players from these points on. It sees all earlier writes, and leaves no trace. */
+function dryRun(from: number): Call {
+  const change = (player: Player): Player => (player.points >= from ? { ...player, points: 100 } : player);
+  const migrations = [{ name: "points", retired: true } as const, { name: "bonus", change }];
+  return call(
+    "is awaited",
+    `dryRun(from ${from})`,
+    (_players, options, { db }) => db.collection("players", { migrations, dryRun: true, ...options }),
+    (model) => ({
+      migrations: ["bonus"],
+      indexes: [],
+      recordsCount: model.size,
+      changedCount: ranked(model, from).length,
+    }),
   );
 }
 

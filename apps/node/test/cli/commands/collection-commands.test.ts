@@ -1,7 +1,11 @@
 /* Commands on the records of a collection, and the guard against plain writes. */
+import { once } from "node:events";
 import { open, readFile, writeFile } from "node:fs/promises";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { all, openHere } from "@holdfast/database/test/stage";
+import { createStatusHandler } from "@holdfast/http";
 import { hostingOf } from "@holdfast/remote/internal";
 import { serveCommands } from "@holdfast/volume-node/test/local-stage";
 import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
@@ -313,4 +317,55 @@ test("backups and replicas of a collection are collections", LONG, async () => {
 
   for (const url of [`${folder}-1.hf`, `${folder}-2.hf`, `${folder}-3.hf`, folder])
     expect(await checked(url)).toMatchObject(ONLY_ADA);
+});
+
+test("reindex prints all duplicates of a new unique index, and adds nothing", async () => {
+  const others = { bob: { team: "red" }, cy: { team: "blue" }, di: { team: "blue" }, ed: { team: "red" } };
+  const { url } = await made("duplicates", others);
+
+  const { code, stderr } = await run(url, "reindex users --add team --unique");
+
+  const named = stderr
+    .trim()
+    .split("\n")
+    .map((line) =>
+      line
+        .match(/"(?:ada|bob|cy|di|ed)"/g)
+        ?.sort()
+        .join(" "),
+    );
+  expect({ code, named: named.filter((keys) => keys !== undefined).sort() }).toEqual({
+    code: 7,
+    named: ['"ada" "bob"', '"ada" "ed"', '"cy" "di"'],
+  });
+  expect(await output(url, "reindex users")).toBe('indexed "users" by email, rank');
+});
+
+test("status and the status page report a migration that was abandoned, until a release finishes it", async () => {
+  const others = Object.fromEntries(Array.from({ length: 40 }, (_, at) => [`u${at}`, {}]));
+  const { folder } = await made("abandoned", others);
+  const db = await openHere(folder);
+  const seen = new Set<string>();
+  // The rehearsal passes, and the pass fails at the last record.
+  const change = (user: object, key: string): object => {
+    if (key === "u9" && seen.has(key)) throw new Error("spoiled");
+    seen.add(key);
+    return { ...user, level: 1 };
+  };
+  const start = () => db.collection("users", { migrations: [{ name: "level", change }] });
+  const reports = async (): Promise<unknown[]> => {
+    // A new handler has no figures from an earlier look.
+    const server = createServer(createStatusHandler(db));
+    await once(server.listen(0, "127.0.0.1"), "listening");
+    onTestFinished(() => void server.close());
+    const page = await (await fetch(`http://127.0.0.1:${(server.address() as AddressInfo).port}/`)).text();
+    const texts = [await output(folder, "status"), page];
+    return texts.map((text) => text.includes("migration level of the collection users is unfinished"));
+  };
+
+  await expect(start()).rejects.toMatchObject({ code: "ERR_HOLDFAST_MIGRATION_STOPPED" });
+  expect(await reports()).toEqual([true, true]);
+
+  await db.collection("users", { migrations: [{ name: "level", change: (user) => user }] });
+  expect(await reports()).toEqual([false, false]);
 });
