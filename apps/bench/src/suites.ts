@@ -22,6 +22,7 @@ import { measureOpen } from "./open/open-suite.ts";
 import { measureBacklog } from "./queue/backlog-suite.ts";
 import { measureKept } from "./queue/kept-suite.ts";
 import { measureQueue } from "./queue/queue-suite.ts";
+import { measureRelease } from "./release/release-suite.ts";
 import { measureReplication } from "./replication/replication-suite.ts";
 import { measureSessions } from "./sessions/sessions-suite.ts";
 import { measureSegments } from "./segments/segments-suite.ts";
@@ -56,6 +57,7 @@ export type SuiteName =
   | "load"
   | "batches"
   | "collections"
+  | "release"
   | "mixes"
   | "functions"
   | "shop"
@@ -89,6 +91,7 @@ export const SUITES: Readonly<Record<SuiteName, (sizes: Sizes) => Promise<readon
   load: ({ load }) => measureLoad(load),
   batches: ({ batches }) => measureBatches(batches),
   collections: ({ collections }) => measureCollections(collections),
+  release: ({ release }) => measureRelease(release),
   mixes: ({ mixes }) => measureMixes(mixes),
   functions: ({ functions }) => measureFunctions(functions),
   shop: ({ shop }) => measureShop(shop),
@@ -125,6 +128,7 @@ export const SUITE_NAMES: readonly SuiteName[] = [
   "load",
   "batches",
   "collections",
+  "release",
   "mixes",
   "functions",
   "shop",

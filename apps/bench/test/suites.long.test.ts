@@ -84,6 +84,7 @@ const TINY: Sizes = {
     hasSqlite: false,
     command: inject("command"),
   },
+  release: { count: 200, rounds: 1, hasSqlite: false, command: inject("command") },
   mixes: {
     rounds: 1,
     keysCount: 30,
@@ -151,6 +152,7 @@ const PEERS: Readonly<Record<SuiteName, readonly string[]>> = {
   load: ["classic-level"],
   batches: [],
   collections: ["the limit"],
+  release: [],
   mixes: ["lmdb"],
   functions: [],
   backup: ["no backup", "a backup file"],

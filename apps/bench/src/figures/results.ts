@@ -13,6 +13,7 @@ export const RUNS: ReadonlyMap<string, string> = new Map([
   ["load", "load"],
   ["batches", "batches"],
   ["collections", "collections"],
+  ["release", "release --quick"],
   ["queue", "queue"],
   ["kept", "kept"],
   ["large", "large --quick"],
