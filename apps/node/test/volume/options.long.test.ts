@@ -162,7 +162,7 @@ async function faultsOf(
       continue;
     }
     const unknown = [
-      ...(method === "repair" ? [] : ["dryRun"]),
+      ...(method === "repair" || method === "collection" ? [] : ["dryRun"]),
       "olderThan",
       "onlyIf",
       ...(FINAL.test(method) ? ["comment"] : []),
