@@ -6,7 +6,7 @@ import { withSwitches } from "../src/switches.ts";
 
 const ROOT = new URL("../../../", import.meta.url);
 const COMMENTS = /\/\*[^]*?\*\/|(?<!:)\/\/.*/g;
-const LITERALS = ["true", "false", "undefined", "Infinity"];
+const KEYWORDS = ["true", "false", "undefined", "Infinity", "continue"];
 
 const EDITS = MUTATIONS.flatMap(({ rule, edits }) =>
   edits.map((edit) => ({ rule, edit, source: readFileSync(new URL(edit.file, ROOT), "utf8") })),
@@ -28,7 +28,7 @@ test("a replacement uses only names that occur in the files of its mutation", ()
   const stale = EDITS.flatMap(({ rule, edit }) => {
     const names = EDITS.filter((other) => other.rule === rule).flatMap(({ source }) => namesIn(source));
     const lent = edit.namesFrom === undefined ? "" : readFileSync(new URL(edit.namesFrom, ROOT), "utf8");
-    const known = new Set([...LITERALS, ...names, ...namesIn(lent)]);
+    const known = new Set([...KEYWORDS, ...names, ...namesIn(lent)]);
     return namesIn(edit.replacement)
       .filter((name) => !known.has(name))
       .map((name) => `${rule}: ${name}`);
