@@ -3,10 +3,11 @@ import {
   type Cancel,
   cancellable,
   hasCode,
+  HoldfastError,
   jsonOf,
   type Logger,
-  onAbort,
   signalWithin,
+  SILENT_LOGGER,
   utf8,
   withAnySignal,
   withoutSecrets,
@@ -19,19 +20,22 @@ import { nodeClock, unlessCode } from "@holdfast/platform-node/internal";
 import type { Volume } from "@holdfast/volume-node";
 import { backupPartsOf, flushBackup } from "@holdfast/volume-node/internal";
 import { locationOf } from "@holdfast/volume-node/light";
-import { BACKUP_CLOSE_MS, type BackupOffer } from "@holdfast/volume/internal";
+import { BACKUP_CLOSE_MS, type BackupOffer, type BackupStop } from "@holdfast/volume/internal";
 import type { Bucket } from "./buckets/bucket.ts";
 import { parseClaim } from "./format/claim-names.ts";
+import { parseMoment } from "./format/names.ts";
 import type { BucketAccess } from "./format/piece-file.ts";
 import { targetOf } from "./format/target.ts";
-import { identityOf, isBesideOriginal, parseState } from "./history/sender-state.ts";
-import { writeHeartbeats } from "./history/heartbeats.ts";
+import { stepsSince } from "./history/changes.ts";
+import { listClaims, OwnerAnswersError } from "./history/claims.ts";
+import { release, TIMES } from "./history/questions.ts";
+import { parseState, type SenderState, updateState } from "./history/sender-state.ts";
 import { surveyAddress } from "./history/survey.ts";
 import { isEndOf, takeOver } from "./history/take-over.ts";
-import { hasBackup } from "./restoring/has-backup.ts";
-import { START_CHECK_MS, Ownership } from "./sending/ownership.ts";
+import { BehindError } from "./sending/conflicts.ts";
+import { Keeper } from "./sending/keeper.ts";
+import { Ownership } from "./sending/ownership.ts";
 import { Sender } from "./sending/sender.ts";
-import { isBehind } from "./sending/standing.ts";
 
 /** How a volume is backed up. */
 export interface BackupSettings extends Pick<BucketAccess, "onBytes"> {
@@ -45,12 +49,26 @@ export interface BackupSettings extends Pick<BucketAccess, "onBytes"> {
   readonly closeTimeoutMs?: number | undefined;
   /** The name of the claim with which this thread has restored the volume. */
   readonly claim?: string | undefined;
+  /** True if a volume that is refused may be restored again, provided that the backup has all its writes. */
+  readonly handOver?: boolean | undefined;
+  /** Called when the database has stopped taking writes. */
+  readonly onStop?: (() => void) | undefined;
   readonly log: Logger;
+}
+
+/** The result of a start that is refused, although the volume may be replaced by a restore. */
+export interface Outdated {
+  readonly refusal: BackupError;
+  /** Checks again that the backup has all writes of the volume. */
+  readonly isStillInBackup: (volume: Volume, signal: AbortSignal | undefined) => Promise<boolean>;
 }
 
 const EVERY_MS = 1000;
 
-/** An outage delays the first start with an address by at most this time. */
+/** The processes of a database get the address, and give it up, one after another. */
+const LOCK = "holdfast:backup";
+
+/** An address that does not answer for this long counts as unreachable at a start. */
 const CHECK_TIMEOUT_MS = 5000;
 
 /** Writing this file shows that the credentials may write. */
@@ -67,11 +85,13 @@ export class ContinuousBackup {
   readonly #ownership: Ownership;
   /** True once the check of a new address has written to the bucket. */
   #hasWritten = false;
+  #stop: BackupStop | undefined;
   #active:
     | {
         readonly volume: Volume;
         readonly parts: BackupParts<Member>;
         readonly sender: Sender;
+        readonly keeper: Keeper | undefined;
         readonly stop: AbortController;
       }
     | undefined;
@@ -117,53 +137,103 @@ export class ContinuousBackup {
   }
 
   /**
-   * If another database may have taken the backup's address over, waits for one attempt to send, which warns and
-   * updates the status. Call it after {@link start}.
+   * Gets the address, unless another process of the database has it, and then starts to send.
    *
-   * @param isNew - True if the volume has just been created. It then waits too: if the program died between claiming
-   * the address and sending its first moment, restores would refuse.
+   * @param isNew - True if the volume has just been created. The call then waits for its first moment: if the program
+   * died between claiming the address and sending that, restores would refuse.
+   * @throws `ERR_HOLDFAST_BACKUP_CONFLICT` if another database answers, or if the backup has a change that the volume lacks.
    */
-  async checkOwner(volume: Volume, signal: AbortSignal | undefined, isNew: boolean = false): Promise<void> {
-    const state = parseState((await (await backupPartsOf(volume)).continuous.record(signal))?.state);
-    const access = this.#access(signal ?? new AbortController().signal);
-    if ((isNew && this.#hasWritten) || (await this.#ownership.isInQuestion(access, state)))
+  async begin(
+    volume: Volume,
+    signal: AbortSignal | undefined,
+    isNew: boolean = false,
+  ): Promise<Outdated | undefined> {
+    await this.checkAddress(volume, signal);
+    const lock = await volume.lock(LOCK, { signal });
+    try {
+      const isFirst = (await volume.status({ signal })).backup?.hasSender !== true;
+      const refusal = isFirst ? await this.#admit(volume, signal) : undefined;
+      if (refusal !== undefined && this.#settings.handOver !== true) throw refusal;
+      if (refusal !== undefined && !(await this.#isInBackup(volume, signal))) throw refusal;
+      if (refusal !== undefined)
+        return { refusal, isStillInBackup: (again, own) => this.#isInBackup(again, own) };
+      await this.start(volume);
+    } finally {
+      await lock.release();
+    }
+    const { copy } = await stateOf(volume, signal);
+    // A copy warns at once that it is not backed up.
+    if ((isNew && this.#hasWritten) || copy === "declared")
       await Promise.allSettled([flushBackup(volume, "all", signalWithin(CHECK_TIMEOUT_MS, signal))]);
+    return undefined;
   }
 
-  /**
-   * True if `open` has restored this database, no program has stored data in it, and the backup has more. False in an outage. Call it after
-   * {@link start}.
-   */
-  async isOutdated(volume: Volume, signal: AbortSignal | undefined): Promise<boolean> {
+  /** Resolves with the refusal, if there is one. A database that cannot reach the address goes on as it was. */
+  async #admit(volume: Volume, signal: AbortSignal | undefined): Promise<BackupError | undefined> {
+    const [{ continuous }, state] = [await backupPartsOf(volume), await stateOf(volume, signal)];
+    const look = this.#access(signalWithin(CHECK_TIMEOUT_MS, signal));
+    try {
+      await cancellable(listClaims(look), look.signal, "the look at the backup").catch((cause: unknown) => {
+        if (!look.signal.aborted || signal?.aborted === true) throw cause;
+        throw new BackupError("ERR_HOLDFAST_BACKUP_UNAVAILABLE", `${this.bucket.address} does not answer`, {
+          cause,
+        });
+      });
+      const access = this.#access(signal ?? new AbortController().signal);
+      const admitted = await this.#ownership.admit(access, state, { isLazy: this.#offer.everyMs === 0 });
+      await unlessCode(
+        updateState(continuous, () => admitted, signal),
+        "ERR_HOLDFAST_NO_SPACE",
+      );
+      return undefined;
+    } catch (error) {
+      if (error instanceof OwnerAnswersError || error instanceof BehindError) {
+        const known = { ...state, supersededMs: state.supersededMs ?? Math.floor(nodeClock.wallMs()) };
+        await unlessCode(
+          updateState(continuous, () => known, signal),
+          "ERR_HOLDFAST_NO_SPACE",
+        );
+        return error;
+      }
+      // A database that was refused before, and is not stopped, would confirm writes that no restore gives.
+      const wasRefused =
+        state.supersededMs !== undefined && state.stop === undefined && state.copy !== "declared";
+      if (!(error instanceof BackupError) || error.code === "ERR_HOLDFAST_BACKUP_CONFLICT" || wasRefused)
+        throw error;
+      return undefined;
+    }
+  }
+
+  /** True if the history that a restore gives has all writes of the volume. A round shows whether any are unsent. */
+  async #isInBackup(volume: Volume, signal: AbortSignal | undefined): Promise<boolean> {
     const { continuous } = await backupPartsOf(volume);
     const before = await continuous.record(signal);
     const state = parseState(before?.state);
-    if (before?.target !== this.#offer.target || !state.hasNoData || state.claim === undefined) return false;
-    if (state.copy !== undefined || (await isBesideOriginal(await identityOf(this.#settings.url), state)))
+    const moment = parseMoment(state.moment);
+    if (before?.target !== this.#offer.target || moment === undefined || state.supersededMs === undefined)
       return false;
-    const access = this.#access(signalWithin(CHECK_TIMEOUT_MS, signal));
+    await this.start(volume, { isKept: false });
     try {
-      const look = this.#access(signalWithin(START_CHECK_MS, signal));
-      if (!(await cancellable(hasBackup(look), look.signal, "the look at the backup"))) return false;
-      const { main } = await cancellable(surveyAddress(access), access.signal, "the look at the backup");
-      if (main === undefined || !isBehind(state, main)) return false;
-      // The unsent writes are flushed to the backup first. Only that shows whether a program has stored data in them.
-      await unlessCode(
-        flushBackup(volume, "all", signalWithin(CHECK_TIMEOUT_MS, signal)),
-        "ERR_HOLDFAST_BACKUP_CONFLICT",
-      );
-    } catch (error) {
-      // If the backup fails or times out here, the database does not count as outdated. The sender reports that
-      // failure.
-      if (
-        signal?.aborted !== true &&
-        (error instanceof BackupError || hasCode(error, "ERR_HOLDFAST_CANCELLED"))
-      )
-        return false;
-      throw error;
+      await unlessCode(flushBackup(volume, "all", signal), "ERR_HOLDFAST_BACKUP_CONFLICT");
+    } finally {
+      this.stop();
+      await continuous.withdraw(signal);
     }
     const after = await continuous.record(signal);
-    return after !== undefined && after.cut > before.cut && parseState(after.state).hasNoData === true;
+    if (after === undefined || after.cut <= before.cut || parseState(after.state).moment !== moment.name)
+      return false;
+    const access = this.#access(signal ?? new AbortController().signal);
+    const { main } = await surveyAddress(access);
+    return (
+      main?.history.name === state.history &&
+      main !== undefined &&
+      (await stepsSince(access, main, moment)) !== undefined
+    );
+  }
+
+  /** Undefined unless a write must first wait for a look at the address, as after a long pause of this process. */
+  whenCertain(): Promise<void> | undefined {
+    return this.#active?.keeper?.whenCertain();
   }
 
   /** True if this database has the last state of the history. */
@@ -197,38 +267,40 @@ export class ContinuousBackup {
     await continuous.reset(jsonOf(state), signal);
   }
 
-  /** Offers this membership as the sender. Idempotent. */
-  async start(volume: Volume): Promise<void> {
+  /** Offers this membership as the sender. Idempotent. @param options.isKept - False for a single round that answers no question. */
+  async start(volume: Volume, { isKept = true }: { readonly isKept?: boolean } = {}): Promise<void> {
     const parts = await backupPartsOf(volume);
     if (this.#active?.volume === volume) return;
     this.stop();
-    const [{ url, log, onBytes }, stop] = [this.#settings, new AbortController()];
+    const [{ url, onBytes }, stop] = [this.#settings, new AbortController()];
     const access = { ...this.#access(stop.signal), onBytes };
-    const sender = new Sender({
-      parts,
-      url,
-      ownership: this.#ownership,
-      flush: () => flushBackup(volume, "all", stop.signal),
-      log,
-      offer: this.#offer,
-      access,
-    });
-    this.#active = { volume, parts, sender, stop };
-    parts.continuous.setSender(sender);
-    const owner = async (): Promise<string | undefined> => {
-      const { hasNoData, claim } = parseState((await parts.continuous.record(stop.signal))?.state);
-      return hasNoData && parseClaim(claim)?.owner;
+    const log = isKept ? this.#settings.log : SILENT_LOGGER;
+    const [link, ownership, offer] = [parts.continuous, this.#ownership, this.#offer];
+    const common = { ownership, access, log, flush: () => flushBackup(volume, "all", stop.signal) };
+    const sender = new Sender({ ...common, parts, url, offer });
+    link.setSender(sender);
+    const onLook = (reason: BackupStop | undefined): void => {
+      if (reason !== undefined && this.#stop === undefined) this.#settings.onStop?.();
+      this.#stop = reason;
     };
-    const claimedMs = parseClaim(this.#settings.claim)?.timeMs;
-    onAbort(stop.signal, writeHeartbeats(access, { owner, claimedMs, log }));
+    const keeping = {
+      link,
+      onLook,
+      target: offer.target,
+      lookMs: lookMsOf(offer),
+      isLazy: offer.everyMs === 0,
+    };
+    const keeper = isKept ? new Keeper({ ...common, ...keeping }) : undefined;
+    this.#active = { volume, parts, sender, keeper, stop };
   }
 
   /** Acts as the sender until the bucket has the writes of all members, and merges and pruning are done. @throws {@link BackupError} */
   async sendOnce(volume: Volume, signal: AbortSignal): Promise<void> {
-    await this.start(volume);
+    await this.begin(volume, signal);
     try {
       await flushBackup(volume, "for a program", signal);
       await cancellable(Promise.resolve(this.#active?.sender.settled()), signal, "merging");
+      await this.leave(signal);
     } finally {
       this.stop();
     }
@@ -251,7 +323,8 @@ export class ContinuousBackup {
     } catch (error) {
       // No second warning is needed. This database is superseded: its writes are in the bucket, and the sender has
       // already warned that a restore leaves them out.
-      if (hasCode(error, "ERR_HOLDFAST_BACKUP_CONFLICT") && sender.hasReportedConflict) return;
+      if (hasCode(error, "ERR_HOLDFAST_BACKUP_CONFLICT") && (sender.hasReportedConflict || this.#stop))
+        return;
       const facts = limit.aborted ? { closeTimeoutMs } : { err: error };
       return log.warn(
         { event: "backup.rest-unsent", ...facts },
@@ -261,24 +334,71 @@ export class ContinuousBackup {
       cancel?.();
     }
     // The next sender repeats a merge that is cut short.
-    if (member === "leaves") await Promise.allSettled([cancellable(sender.settled(), limit, "merging")]);
+    if (member === "stays") return;
+    await Promise.allSettled([cancellable(sender.settled(), limit, "merging")]);
+    await this.leave(signal);
+  }
+
+  /**
+   * Stops sending. The last sender of a database releases the claim if all is sent, so that the next start need not ask.
+   * If that fails, that start only waits for an answer.
+   */
+  async leave(given: AbortSignal | undefined): Promise<void> {
+    if (this.#active === undefined) return;
+    const [{ volume, parts }, signal] = [this.#active, signalWithin(CHECK_TIMEOUT_MS, given)];
+    try {
+      const lock = await volume.lock(LOCK, { signal });
+      try {
+        // Another process may have left since the last round, and a new server counts everything as unsent.
+        await flushBackup(volume, "own", signal);
+        this.stop();
+        const isLast = await parts.continuous.withdraw(signal);
+        const state = await stateOf(volume, signal);
+        const claim = isLast && state.supersededMs === undefined ? parseClaim(state.claim) : undefined;
+        this.#ownership.held = undefined;
+        if (claim !== undefined) await release(this.#access(signal), claim);
+      } finally {
+        await lock.release();
+      }
+    } catch (err) {
+      if (!(err instanceof HoldfastError) && !signal.aborted) throw err;
+      this.#settings.log.info(
+        { event: "backup.unreleased", err },
+        "the address of the backup was not released",
+      );
+    }
   }
 
   /** Stops offering this member to the server as the backup's sender, and cancels all transfers. */
   stop(): void {
     this.#active?.parts.continuous.setSender(undefined);
     this.#active?.stop.abort();
+    this.#active?.keeper?.stop();
     this.#active = undefined;
   }
 
-  #access(signal: AbortSignal): BucketAccess {
+  #access(signal: AbortSignal): BucketAccess & { readonly waitMs: number } {
     const { url } = this.#settings;
     const location =
       locationOf(url) === url
         ? withoutSecrets(devicePath(url) === url ? resolve(url) : url)
         : resolve(locationOf(url)) + sep;
-    return { bucket: this.bucket, signal, location };
+    return { bucket: this.bucket, signal, location, waitMs: waitMsOf(this.#offer) };
   }
+}
+
+/** A longer interval of the backup stretches both times of a question. */
+function lookMsOf({ everyMs }: Pick<BackupOffer, "everyMs">): number {
+  return TIMES.lookMs * Math.max(1, everyMs / 5000);
+}
+
+/** How long others must wait for an answer of a database with this interval. */
+export function waitMsOf({ everyMs = EVERY_MS }: Pick<BackupSettings, "everyMs">): number {
+  return TIMES.waitMs * Math.max(1, everyMs / 5000);
+}
+
+async function stateOf(volume: Volume, signal: AbortSignal | undefined): Promise<SenderState> {
+  return parseState((await (await backupPartsOf(volume)).continuous.record(signal))?.state);
 }
 
 /**

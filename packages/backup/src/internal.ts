@@ -9,5 +9,6 @@ export * from "./format/names.ts";
 export * from "./format/piece-file.ts";
 export * from "./restoring/backup-stream.ts";
 export { Chains, listTail } from "./history/chains.ts";
+export { TIMES } from "./history/questions.ts";
 export { surveyAddress } from "./history/survey.ts";
 export { dueMerge, MERGED_COUNT, writeMerged } from "./sending/merging.ts";

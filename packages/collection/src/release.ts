@@ -42,6 +42,7 @@ const UNWRITABLE = [
   "ERR_HOLDFAST_NO_SPACE",
   "ERR_HOLDFAST_DATASET_FULL",
   "ERR_HOLDFAST_DATASET_READ_ONLY",
+  "ERR_HOLDFAST_SUPERSEDED",
 ] as const;
 
 /** For a handle that only reads. @throws unless the collection needs no migration, and agrees with the declaration. */

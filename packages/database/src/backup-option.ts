@@ -31,6 +31,8 @@ export interface ContinuousBackupOptions {
   readonly closeTimeoutMs?: number | undefined;
   /** If true, a missing folder is restored, but nothing is ever written to the address. It is for staging and laptops. Default false. */
   readonly restoreOnly?: boolean | undefined;
+  /** If true, a database that owns the address is asked to stop and send its last writes. Only the start command of a service sets it. Default false. */
+  readonly handOver?: boolean | undefined;
 }
 
 type BackupCode = typeof backupCode;
@@ -43,6 +45,7 @@ const CHECKS: OptionChecks<ContinuousBackupOptions> = {
   keepMs: numberIn(0, Infinity),
   closeTimeoutMs: numberIn(0, Infinity),
   restoreOnly: checkBoolean,
+  handOver: checkBoolean,
 };
 
 /** The backup that one call of `open` asks for. Its bucket holds no connection before its first request. */
@@ -71,6 +74,10 @@ export class BackupOption {
   ): Promise<BackupOption> {
     const isAddress = typeof given !== "object" || given === null || "href" in given;
     const options = isAddress ? { address: given } : optionsOf<ContinuousBackupOptions>(given, CHECKS);
+    if ("handOver" in options && options.handOver === true && options.restoreOnly === true)
+      throw new TypeError(
+        "backup.handOver cannot be combined with restoreOnly, which never owns the address",
+      );
     const address = addressOf(isAddress ? "backup" : "backup.address", options.address);
     const code: BackupCode = await import("@holdfast/backup");
     return new BackupOption(code, await code.openBucket(address, { database: String(location) }), {
@@ -113,8 +120,14 @@ export class BackupOption {
     if (sends) await bucket.prepare();
     this.#restoredMs = await this.#code
       .withMoment(
-        { bucket, signal, log: this.#options.log, location: join(dirname(draft), sep) },
-        { claims: sends },
+        {
+          bucket,
+          signal,
+          log: this.#options.log,
+          location: join(dirname(draft), sep),
+          waitMs: this.#code.waitMsOf(this.#options),
+        },
+        sends ? { claims: true, wish: this.#options.handOver === true ? "stop" : "status" } : {},
         async ({ read, senderState, claim, timeMs }) => {
           this.#claim = claim;
           await restoreVolumeBy({ read, ...(sends && { senderState }), isDraft: true, maxSizeBytes }, draft, {
@@ -157,17 +170,22 @@ export class BackupOption {
     };
     this.#options.log.warn(
       facts,
-      "the database was missing, or had no data of its own, and has been restored from its backup",
+      "the database was missing or outdated, and has been restored from its backup",
     );
   }
 
   /** The backup of the volume at `url`; undefined if the address is only read. */
-  backupOf(url: string): ContinuousBackup | undefined {
+  backupOf(url: string, onStop: () => void): ContinuousBackup | undefined {
     if (this.#options.restoreOnly === true) {
       this.bucket.close();
       return undefined;
     }
-    return new this.#code.ContinuousBackup(this.bucket, { ...this.#options, url, claim: this.#claim });
+    return new this.#code.ContinuousBackup(this.bucket, {
+      ...this.#options,
+      url,
+      claim: this.#claim,
+      onStop,
+    });
   }
 }
 

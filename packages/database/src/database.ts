@@ -265,7 +265,7 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
       : this.#locks.leader(name, second);
   }
 
-  /** Adds a listener for the event "lost" or "rejoined". */
+  /** Adds a listener for the event "lost", "rejoined" or "superseded". */
   on<Event extends keyof DatabaseEvents>(
     event: Event,
     listener: DatabaseListener<Event>,

@@ -33,6 +33,7 @@ export {
   DatasetDestroyedError,
   DatasetError,
   DatasetReadOnlyError,
+  SupersededError,
   DatasetStateError,
   DecodingError,
   JournalDamagedError,

@@ -24,8 +24,10 @@ export class HandleEvents {
     const { replaces } = optionsOf<ReplacingOptions>(options, { replaces: checkReplaces });
     // "error" is never emitted, but programs listen to it by habit. Any other name is a typo.
     if (event === "error") return;
-    if (event !== "lost" && event !== "rejoined")
-      throw new RangeError(`a database has the events "lost" and "rejoined", not ${JSON.stringify(event)}`);
+    if (event !== "lost" && event !== "rejoined" && event !== "superseded")
+      throw new RangeError(
+        `a database has the events "lost", "rejoined" and "superseded", not ${JSON.stringify(event)}`,
+      );
     if (scope.isClosed) return;
     const hear = (...facts: readonly unknown[]): void => {
       if (verb === "once") stop();

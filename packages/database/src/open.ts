@@ -1,5 +1,6 @@
 /* The entry point for most programs: a database that creates itself, grows and rejoins automatically. */
 import { hasCode, optionsOf } from "@holdfast/environment/internal";
+import { queueMicrotask } from "@holdfast/environment/real-time";
 import {
   capPathOf,
   FIRST_SIZE_BYTES,
@@ -15,7 +16,7 @@ import { type FoundVolume, MEMORY } from "./location.ts";
 import { MAIN, openItems } from "./open-dataset.ts";
 import { openWithRoom } from "./opening-room.ts";
 import { OPEN_OPTIONS, type OpenOptions } from "./options.ts";
-import { leaveIfOutdated, type Renewal } from "./outdated-folder.ts";
+import { leaveOutdated, type Renewal } from "./outdated-folder.ts";
 import { Scope } from "./scope.ts";
 import { SharedVolume } from "./shared-volume.ts";
 
@@ -122,11 +123,12 @@ async function openFound<T>(
       await shared.lasting.repeat((volume) => volume.statfs(), signal);
     if (!found.isNew) await refuseUnfinished(shared, signal);
     const main = await openItems(scope, MAIN, options);
-    const wanted = backup?.backupOf(found.url);
-    const continuous = wanted && (await shared.startBackup(wanted, signal));
-    const mayBeOutdated = continuous !== undefined && !found.isNew && !shared.isServing;
-    if (mayBeOutdated && (await leaveIfOutdated(scope, { found, backup: continuous, renewal, signal })))
+    const wanted = backup?.backupOf(found.url, () => queueMicrotask(() => shared.events.emit("superseded")));
+    const outdated = wanted && (await shared.startBackup(wanted, signal));
+    if (outdated !== undefined) {
+      await leaveOutdated(scope, { ...outdated, found, renewal, signal });
       return undefined;
+    }
     shared.isServing = true;
     return new Database(main, options.encoding);
   } catch (error) {

@@ -1,5 +1,5 @@
 /*
- * Moves aside a folder's volume that has no program data and is behind its backup, so that `open` restores it again.
+ * Moves aside a folder's volume whose writes are all in the backup of another owner, so that `open` restores it again.
  *
  * No write is lost. This process first creates a draft (a temporary entry in the folder), and then checks that it is the
  * only member. Any member that joins later deletes all drafts before it writes. The volume is moved by way of the draft,
@@ -7,7 +7,7 @@
  */
 import { lstat, mkdir } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import type { ContinuousBackup } from "@holdfast/backup";
+import type { Outdated } from "@holdfast/backup";
 import { isOnNetwork } from "@holdfast/block-device/internal";
 import { sleep } from "@holdfast/environment/internal";
 import { rename, rm } from "@holdfast/host/internal";
@@ -24,39 +24,36 @@ import { VolumeFile } from "./volume-file.ts";
 export interface Renewal {
   /**
    * The deadline for the other members to leave an outdated volume, so that it can be restored anew. Those that stay
-   * longer are not just starting, so the volume is kept.
+   * longer are not just starting, so the opening is refused.
    */
   untilMs?: number;
 }
 
-interface Opening {
+interface Opening extends Outdated {
   readonly found: FoundVolume;
-  readonly backup: ContinuousBackup;
   readonly renewal: Renewal;
   readonly signal: AbortSignal | undefined;
 }
 
 /** How long to wait for the other processes to leave, and for one of them to remove the volume. */
-const ALONE_MS = 5000;
+const ALONE_MS = 60_000;
 const REMOVAL_MS = 2500;
 const POLL_EVERY_MS = 50;
 
 /**
- * Closes the scope if the folder's volume is behind its backup, so that the volume can be moved aside. Resolves with
- * true in that case, and the caller then opens the location again.
+ * Closes the scope, and moves the volume aside or waits until another process has. The caller then opens the location again.
+ *
+ * @throws the refusal if the volume cannot be replaced.
  */
-export async function leaveIfOutdated(
+export async function leaveOutdated(
   scope: Scope,
-  { found, backup, renewal, signal }: Opening,
-): Promise<boolean> {
-  const [{ lasting }, { url, folder }] = [scope.shared, found];
-  const isOutdated = (): Promise<boolean> =>
-    lasting.repeat((volume) => backup.isOutdated(volume, signal), signal);
-  if (folder === undefined || nodeClock.now() > (renewal.untilMs ?? Infinity) || !(await isOutdated()))
-    return false;
+  { found, refusal, isStillInBackup, renewal, signal }: Opening,
+): Promise<void> {
+  const [{ lasting, isServing }, { url, folder }] = [scope.shared, found];
+  if (folder === undefined || isServing || nodeClock.now() > (renewal.untilMs ?? Infinity)) throw refusal;
   // An outdated volume is not replaced if its file is a symbolic link, or is on a network file system. There, other
   // hosts may not see the temporary entry (draft) that makes the replacement safe.
-  if (!(await lstat(join(folder, VOLUME_NAME))).isFile() || (await isOnNetwork(url))) return false;
+  if (!(await lstat(join(folder, VOLUME_NAME))).isFile() || (await isOnNetwork(url))) throw refusal;
   const [file, draft] = [new VolumeFile(url), newDraftPath(dirname(url))];
   const untilMs = (renewal.untilMs ??= nodeClock.now() + ALONE_MS);
   try {
@@ -65,9 +62,11 @@ export async function leaveIfOutdated(
       await mkdir(draft, { recursive: true });
       company = await lasting.repeat((volume) => companyOf(volume, signal), signal);
       if (company !== "first") break;
-      if (nodeClock.now() > untilMs) return false;
+      if (nodeClock.now() > untilMs) throw refusal;
     }
-    if (company === "alone" && !(await isOutdated())) return false;
+    // A process that has left meanwhile may have written.
+    if (company === "alone" && !(await lasting.repeat((volume) => isStillInBackup(volume, signal), signal)))
+      throw refusal;
     await scope.close({ signal });
     if (company === "alone" && !SharedVolume.has(found)) await unlessCode(moveAside(url, draft), "ENOENT");
   } finally {
@@ -75,7 +74,6 @@ export async function leaveIfOutdated(
   }
   for (const endMs = nodeClock.now() + REMOVAL_MS; file.isInPlace() && nodeClock.now() < endMs;)
     await sleep(nodeClock, POLL_EVERY_MS, signal);
-  return true;
 }
 
 async function moveAside(url: string, draft: string): Promise<void> {

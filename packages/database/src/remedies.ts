@@ -122,6 +122,8 @@ export async function change<T, R>(
   try {
     for (;;) {
       const { value, membership } = handle.now ?? (await handle.current(signal));
+      const doubt = membership.beforeWrite?.();
+      if (doubt !== undefined) await cancellable(doubt, signal, "the write");
       const fromBytes = membership.volume.sizeBytes;
       try {
         const result = await work(value, membership);

@@ -1,7 +1,7 @@
 /* The one membership that all handles of this thread on one location share. */
 import { EventEmitter } from "node:events";
 import { isDeepStrictEqual } from "node:util";
-import type { ContinuousBackup } from "@holdfast/backup";
+import type { ContinuousBackup, Outdated } from "@holdfast/backup";
 import { hasCode, Mutex, SILENT_LOGGER } from "@holdfast/environment/internal";
 import { queueMicrotask } from "@holdfast/environment/real-time";
 import type { CallMeter } from "@holdfast/item-store/internal";
@@ -42,6 +42,8 @@ export interface DatabaseEvents {
   lost: [error: Error];
   /** This process is a member again. Write its ephemeral items again now. */
   rejoined: [];
+  /** Another database takes over the address of the backup, so this one takes no writes. */
+  superseded: [];
 }
 
 /** The options that one handle requests. */
@@ -80,6 +82,7 @@ export class SharedVolume implements Instruments {
   readonly #thread: ServerThread = new ServerThread();
   #growth: Growth | undefined;
   #backup: ContinuousBackup | undefined;
+  readonly #starting: Mutex = new Mutex();
   #isOfOpen = false;
   /** The highest level of access (reading, membership or writing) that any handle has needed. It is never lowered. */
   #need: Need = "reading";
@@ -154,7 +157,9 @@ export class SharedVolume implements Instruments {
         // membership.
         queueMicrotask(() => this.events.emit("lost", error));
       },
-      onJoined: ({ volume }) => {
+      onJoined: (membership) => {
+        const { volume } = membership;
+        membership.beforeWrite = this.#whenCertain;
         this.telemetry ??= api && new CallTelemetry(api, { label: labelOf(volume), fsid: volume.fsid });
         if (volume.isReadOnly) return;
         this.meter = meterOf(volume);
@@ -251,20 +256,36 @@ export class SharedVolume implements Instruments {
     if (volume?.isReadOnly === false) noteRelaxed(volume);
   }
 
-  /** Lets this and each later membership send a continuous backup. The first handle's settings count. @throws TypeError for a second address. */
-  async startBackup(wanted: ContinuousBackup, signal: AbortSignal | undefined): Promise<ContinuousBackup> {
-    if (this.#backup === undefined)
-      await this.lasting.repeat((volume) => wanted.checkAddress(volume, signal), signal);
-    const backup = (this.#backup ??= wanted);
-    if (backup.bucket.address !== wanted.bucket.address)
-      throw new TypeError(
-        `this process already backs the database up to ${backup.bucket.address}: a database has one address`,
-      );
-    await this.lasting.repeat((volume) => backup.start(volume), signal);
-    if (backup === wanted)
-      await this.lasting.repeat((volume) => backup.checkOwner(volume, signal, this.found.isNew), signal);
-    return backup;
+  /**
+   * Gets the address, and lets this and each later membership send a continuous backup. The first handle's settings count.
+   *
+   * @throws TypeError for a second address.
+   */
+  startBackup(wanted: ContinuousBackup, signal: AbortSignal | undefined): Promise<Outdated | undefined> {
+    return this.#starting.run(async () => {
+      const { address } = (this.#backup ?? wanted).bucket;
+      if (address !== wanted.bucket.address)
+        throw new TypeError(
+          `this process already backs the database up to ${address}: a database has one address`,
+        );
+      if (this.#backup !== undefined) return undefined;
+      try {
+        const outdated = await this.lasting.repeat(
+          (volume) => wanted.begin(volume, signal, this.found.isNew),
+          signal,
+        );
+        if (outdated !== undefined) return outdated;
+        this.#backup = wanted;
+        await this.lasting.repeat((volume) => wanted.start(volume), signal);
+        return undefined;
+      } finally {
+        if (this.#backup === undefined) wanted.stop();
+      }
+    });
   }
+
+  /** Undefined unless a write must wait until the database knows that it still owns the address of its backup. */
+  readonly #whenCertain = (): Promise<void> | undefined => this.#backup?.whenCertain();
 
   /** The size that the volume has, or may grow to. */
   async capacityBytes(): Promise<number> {

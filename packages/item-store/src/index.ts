@@ -7,7 +7,12 @@ export type {
   DatasetChange,
   ViewChange,
 } from "./datasets/any-dataset.ts";
-export { DatasetReadOnlyError, type DatasetStateCode, DatasetStateError } from "./errors/dataset-errors.ts";
+export {
+  DatasetReadOnlyError,
+  type DatasetStateCode,
+  DatasetStateError,
+  SupersededError,
+} from "./errors/dataset-errors.ts";
 export type {
   CreateDatasetOptions,
   AllocateIdsOptions,

@@ -73,6 +73,8 @@ export interface Service extends Partial<ServiceHooks> {
   memberRemoved?(rid: bigint, how: Removal): void;
   /** May take over a new connection whose first bytes show that it is not a session. */
   divert?(stream: ByteStream, first: Uint8Array): ByteStreamHandlers | undefined;
+  /** Wraps the requests of all services, and may refuse them. At most one service has this hook. */
+  readonly pass?: ((command: number, handle: () => Promise<Uint8Array>) => Promise<Uint8Array>) | undefined;
   /** A change of the number of votes is committed. */
   votesChanged?(): void;
   /** Resolves when the upkeep that a leaving server waits for has ended; undefined if there is no such upkeep. */
@@ -95,6 +97,7 @@ export class Services implements Service, ServiceHooks {
   readonly commands: ReadonlyMap<number, Handler>;
   readonly directCommands: ReadonlyMap<number, DirectHandler>;
   readonly openCommands: ReadonlySet<number>;
+  readonly pass: Service["pass"];
 
   constructor(services: readonly Service[]) {
     this.#services = services;
@@ -102,6 +105,7 @@ export class Services implements Service, ServiceHooks {
     const direct = services.flatMap(({ directCommands = [] }) => [...directCommands]);
     const numbers = [...plain, ...direct].map(([command]) => command);
     invariant(new Set(numbers).size === numbers.length, "each command belongs to one service");
+    this.pass = services.find(({ pass }) => pass !== undefined)?.pass;
     this.commands = new Map(plain);
     this.directCommands = new Map(direct);
     this.openCommands = new Set(services.flatMap(({ openCommands = [] }) => [...openCommands]));
@@ -118,8 +122,10 @@ export class Services implements Service, ServiceHooks {
    */
   handle(rid: bigint, command: number, body: Uint8Array): Promise<Uint8Array> {
     const handler = this.commands.get(command);
-    if (handler !== undefined) return settling(() => handler(rid, body));
-    return Promise.reject(new RefusedError(Refusal.unknownCommand, `there is no command ${command}`));
+    if (handler === undefined)
+      return Promise.reject(new RefusedError(Refusal.unknownCommand, `there is no command ${command}`));
+    const handle = (): Promise<Uint8Array> => settling(() => handler(rid, body));
+    return this.pass?.(command, handle) ?? handle();
   }
 
   memberEntered(rid: bigint): void {

@@ -6,8 +6,8 @@ const LASTING_CODES = ["ERR_HOLDFAST_BACKUP_REFUSED", "ERR_HOLDFAST_BACKUP_CONFL
 
 /**
  * Waits until the continuous backup has the earlier writes of this member, or of all. Any member may send them. "for a
- * program" covers all members too, and says that an application relies on the result: a newly restored database is then
- * backed up as final and not as provisional, even if nothing was written since.
+ * program" covers all members too, and says that an application relies on the result, so a step may be sent even without a
+ * change.
  *
  * @throws {@link BackupError}
  */

@@ -56,6 +56,14 @@ export const BackupCommand = {
    */
   reserve: 270,
   resume: 271,
+  /** A sender asks whether it is its turn to look for questions at the address. */
+  look: 272,
+  /** Changes the senders' state outside an order. */
+  replace: 273,
+  /** A sender takes its offer back. */
+  withdraw: 274,
+  /** It is refused while the volume takes no writes, and does nothing otherwise. */
+  mayWrite: 275,
 } as const;
 
 /** Entries in one {@link ChangesPage}. A dataset with its properties may take 40 KiB. */
@@ -149,6 +157,44 @@ export const StoredBackup: MessageCodec<StoredBackup> = openMessage("StoredBacku
   record: optional(BackupRecord),
 });
 
+/** A sender looks for questions at this interval. */
+export interface LookRequest {
+  readonly everyMs: number;
+}
+
+export const LookRequest: MessageCodec<LookRequest> = openMessage("LookRequest", { everyMs: uint53 });
+
+/** The answer to {@link LookRequest}. */
+export interface LookReply extends StoredBackup {
+  readonly isTurn: boolean;
+  /** True if the same member has had the last turn. */
+  readonly isAgain: boolean;
+}
+
+export const LookReply: MessageCodec<LookReply> = openMessage("LookReply", {
+  record: optional(BackupRecord),
+  isTurn: bool,
+  isAgain: bool,
+});
+
+/** Replaces the senders' state if it is still `before`. The answer is a {@link BackupVerdict} on that. */
+export interface ReplaceStateRequest {
+  readonly before: string;
+  readonly after: string;
+}
+
+export const ReplaceStateRequest: MessageCodec<ReplaceStateRequest> = openMessage("ReplaceStateRequest", {
+  before: utf8Text(BACKUP_STATE_BYTES_MAX),
+  after: utf8Text(BACKUP_STATE_BYTES_MAX),
+});
+
+/** The answer to `replace`, and to `withdraw`, where it tells whether the sender was the last. */
+export interface BackupVerdict {
+  readonly isSo: boolean;
+}
+
+export const BackupVerdict: MessageCodec<BackupVerdict> = openMessage("BackupVerdict", { isSo: bool });
+
 /** Tells a sender to send one moment. Its requests repeat the random number `order`, so a replaced sender is refused. */
 export interface SendOrder extends StoredBackup {
   readonly order: bigint;
@@ -160,8 +206,8 @@ export interface SendOrder extends StoredBackup {
    */
   readonly mustList: boolean;
   /**
-   * True if an application waits for this sending, and will rely on it. The state of a restored database is then no
-   * longer sent as provisional, even if nothing was written since, so a later restore does not skip it.
+   * True if an application waits for this sending, and will rely on it. A step is then sent even without a change, if
+   * a late step of another database could otherwise displace the last one.
    */
   readonly isForProgram?: boolean | undefined;
 }
@@ -426,6 +472,8 @@ export interface ContinuousBackupStatus {
   readonly hasSender: boolean;
   /** What the last attempt to send has reported. */
   readonly problem?: BackupProblem | undefined;
+  /** Present while the database takes no writes, because it does not own the address: "handing", "handed", "lost" or "replaced". */
+  readonly stop?: string | undefined;
 }
 
 export const ContinuousBackupStatus: MessageCodec<ContinuousBackupStatus> =
@@ -436,6 +484,7 @@ export const ContinuousBackupStatus: MessageCodec<ContinuousBackupStatus> =
     isLate: bool,
     hasSender: bool,
     problem: optional(BackupProblem),
+    stop: optional(string(16)),
   });
 
 /** The formats of these messages. */
@@ -452,4 +501,8 @@ export const BACKUP_MESSAGE_FORMATS: readonly Format[] = [
   SaveBackupRequest,
   ReserveIdsRequest,
   ResumeBackupRequest,
+  LookRequest,
+  LookReply,
+  ReplaceStateRequest,
+  BackupVerdict,
 ];

@@ -104,6 +104,7 @@ export const Refusal = {
   living: 0x10d,
   unknownMember: 0x10e,
   serves: 0x10f,
+  superseded: 0x110,
   otherReign: 0x150,
   upgraded: 0x151,
   deviceTooShort: 0x1c0,

@@ -120,7 +120,7 @@ async function live(volume: Volume, member: string, settings: Settings): Promise
     }
   };
   const runAll = async (): Promise<void> => {
-    await backup?.checkAddress(volume, over.signal);
+    await backup?.begin(volume, over.signal);
     await backup?.start(volume);
     const workload = await Workload.open(volume, member, notebookOf(member));
     reader ??= { name, position: await workload.books.feedPosition() };

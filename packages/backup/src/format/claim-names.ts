@@ -43,28 +43,6 @@ export function parseClaim(name: string = ""): Claim | undefined {
     : { name, number: COUNTDOWN - Number(rank), timeMs: Number(timeMs), owner };
 }
 
-/**
- * A new owner that has no data to send writes this each minute, so that the former owner does not take the address back.
- * `timeMs` is by the writer's clock.
- */
-export type OwnerHeartbeat = Pick<Claim, "owner" | "timeMs">;
-
-/** The folder of the owners' heartbeats. Its stored name is short for "signs of life". */
-export const HEARTBEATS = "signs/";
-
-/** The times in the names of heartbeats count down from here, so that the newest are listed first. */
-const TIME_MAX = 10 ** 15 - 1;
-
-export function heartbeatKey({ owner, timeMs }: OwnerHeartbeat): string {
-  return `${HEARTBEATS}${String(TIME_MAX - timeMs).padStart(15, "0")}-${owner}`;
-}
-
-/** Parses the key of an owner's heartbeat file; undefined for any other key. */
-export function parseHeartbeat(key: string): OwnerHeartbeat | undefined {
-  const [, rank, owner] = /^signs\/(\d{15})-([\da-f]{8})$/.exec(key) ?? [];
-  return owner === undefined ? undefined : { owner, timeMs: TIME_MAX - Number(rank) };
-}
-
 /** The key of a claim's end marker, which is written before any higher claim. */
 export function endKey(claim: number): string {
   return `ended/${claim}`;

@@ -78,8 +78,8 @@ const HISTORY =
 const PROVISIONAL_TAG = "00000000";
 
 /** A moment with a new name. It has an owner exactly if its number belongs to a claim. */
-export function newMoment({ number, timeMs, owner }: Omit<Moment, "name">, kind?: "provisional"): Moment {
-  const tag = kind === undefined ? randomBytes(4).toString("hex") : PROVISIONAL_TAG;
+export function newMoment({ number, timeMs, owner }: Omit<Moment, "name">): Moment {
+  const tag = randomBytes(4).toString("hex");
   return {
     number,
     timeMs,
@@ -89,7 +89,7 @@ export function newMoment({ number, timeMs, owner }: Omit<Moment, "name">, kind?
 }
 
 /**
- * True for a moment of a restored database in which no program has stored data yet. Such a moment does not displace the
+ * True for a moment that release 0.5 or 0.6 has sent for a restored database without data of a program. Such a moment does not displace the
  * former owner of the backup, and a restore skips it if another database has sent data since.
  */
 export function isProvisional(moment: Moment | undefined): boolean {

@@ -27,6 +27,8 @@ export interface BucketAccess {
    * The path or URL of the database that writes to the bucket, in the form that `holdfast restore` takes as its target.
    */
   readonly location?: string | undefined;
+  /** How long a claimant must wait for an answer of the database, which its claims state. */
+  readonly waitMs?: number | undefined;
   /** Called with the length of each transfer. */
   readonly onBytes?: ((sizeBytes: number) => void) | undefined;
 }

@@ -10,13 +10,7 @@ import { listClaims, putNote } from "./claims.ts";
 import type { HistoryEnd } from "./survey.ts";
 
 /**
- * The longest overlap that is expected in a deploy. A superseded database that still writes after this time may be the
- * one that people use.
- */
-export const OVERLAP_MS: number = 10 * 60_000;
-
-/**
- * A branch is kept for this long, and a rival counts for this long after its last write, whatever `keepMs` is. So a
+ * A branch is kept for this long, whatever `keepMs` is. So a
  * mistake of Friday evening can be corrected on Monday.
  */
 export const GRACE_MS: number = 3 * 86_400_000;

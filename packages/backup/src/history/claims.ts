@@ -8,11 +8,13 @@
 import { randomInt } from "node:crypto";
 import { hostname } from "node:os";
 import { Readable } from "node:stream";
-import { sleep, utf8 } from "@holdfast/environment/internal";
+import { signalWithin, sleep, utf8 } from "@holdfast/environment/internal";
 import { BackupError } from "@holdfast/member";
 import { nodeClock } from "@holdfast/platform-node";
 import { type Claim, CLAIM_MAX, CLAIMS, endKey, newClaim, parseClaim } from "../format/claim-names.ts";
 import type { BucketAccess } from "../format/piece-file.ts";
+import { describe, readClaim } from "./origins.ts";
+import { ask, release, ring, TALKS, TIMES, type Wish } from "./questions.ts";
 
 /** The number of newest claims to a backup's address that a listing reads, and that pruning keeps. */
 const RECENT_COUNT = 64;
@@ -39,18 +41,40 @@ export async function listClaims(
   return claims;
 }
 
+/** Whom a claimant asks, and for what. Without a wish it asks nobody, because a person has chosen it. */
+export interface Asking {
+  readonly wish: Wish | undefined;
+  /** False for a claim that is known to have no other database behind it. */
+  readonly needsAnswer?: (claim: Claim) => boolean;
+}
+
 /** The database that claims. Its claim must exceed `above`, even if the bucket has lost its claims. */
-export interface Claimant {
+export interface Claimant extends Asking {
   readonly owner: string;
   readonly above: number;
 }
 
-/** Claims the address from whichever database has it. */
-export async function takeClaim(access: BucketAccess, claimant: Claimant): Promise<Claim> {
-  for (let attempt = 1; attempt <= ATTEMPTS_MAX; attempt += 1) {
-    const claim = await tryClaim(access, await listClaims(access), claimant);
-    if (claim !== undefined) return claim;
-    await sleep(nodeClock, randomInt(attempt * PAUSE_MS), access.signal);
+/** Another database has answered that it uses the address. */
+export class OwnerAnswersError extends BackupError {
+  static override readonly name: string = "OwnerAnswersError";
+
+  constructor(address: string, owner: string) {
+    super(
+      "ERR_HOLDFAST_BACKUP_CONFLICT",
+      `another database ${owner} is running, and owns ${address}. For a copy, as on a laptop, pass backup: { address, restoreOnly: true }. To replace that database, stop it first, or pass backup: { address, handOver: true } in the start command of the service`,
+    );
+  }
+}
+
+/** Repeats an attempt to claim until it has a result. */
+export async function untilClaimed<R>(
+  access: BucketAccess,
+  attempt: () => Promise<R | undefined>,
+): Promise<R> {
+  for (let count = 1; count <= ATTEMPTS_MAX; count += 1) {
+    const result = await attempt();
+    if (result !== undefined) return result;
+    await sleep(nodeClock, randomInt(count * PAUSE_MS), access.signal);
   }
   throw new BackupError(
     "ERR_HOLDFAST_BACKUP_UNAVAILABLE",
@@ -58,11 +82,66 @@ export async function takeClaim(access: BucketAccess, claimant: Claimant): Promi
   );
 }
 
+/** Claims the address, once its owner has released it or has been silent. @throws {@link OwnerAnswersError} */
+export function takeClaim(access: BucketAccess, claimant: Claimant): Promise<Claim> {
+  return untilClaimed(access, async () => await claimAbove(access, await listClaims(access), claimant));
+}
+
+/** One attempt of {@link takeClaim}. Undefined if a claim has appeared that is not among the `known` ones. */
+export async function claimAbove(
+  access: BucketAccess,
+  known: readonly Claim[],
+  claimant: Claimant,
+): Promise<Claim | undefined> {
+  const silent = await awaitVacancy(access, known, claimant);
+  const claim = silent === "changed" ? undefined : await tryClaim(access, known, claimant);
+  // A database that was only paused, or was not asked, learns by the bell that it has lost the address.
+  if (claim !== undefined && silent !== "changed")
+    for (const former of silent)
+      if (former.owner !== claim.owner || claimant.needsAnswer?.(former) === true)
+        await ring(access, former.owner);
+  return claim;
+}
+
+/**
+ * Waits until the databases of the highest claims have released them, or have been silent. Resolves with the claims
+ * that are not released, or with "changed" if there is a new one to ask about.
+ *
+ * @throws {@link OwnerAnswersError}
+ */
+export async function awaitVacancy(
+  access: BucketAccess,
+  known: readonly Claim[],
+  { wish, needsAnswer = () => true }: Asking,
+): Promise<readonly Claim[] | "changed"> {
+  // Two claims have one number if a claimant has lost a race, and has died before it could release its own.
+  const highest = known.filter(({ number }) => number === known[0]?.number);
+  const isHighest = async (): Promise<boolean> => (await listClaims(access))[0]?.number === known[0]?.number;
+  const silent: Claim[] = [];
+  for (const claim of highest) {
+    let answer: Awaited<ReturnType<typeof ask>> = "wait";
+    while (answer === "wait") {
+      if (wish === undefined || !needsAnswer(claim)) answer = "silent";
+      else answer = await ask(access, claim, { wish, isHighest });
+      if (answer === "wait" && !(await isHighest())) return "changed";
+    }
+    if (answer === "busy")
+      throw new OwnerAnswersError(access.bucket.address, describe(await readClaim(access, claim)));
+    if (answer === "silent") silent.push(claim);
+  }
+  return silent;
+}
+
+/** Releases a claim that was not used. If that fails too, the next claimant only has to wait for an answer. */
+export async function giveUp(access: BucketAccess, claim: Claim): Promise<void> {
+  await Promise.allSettled([release({ ...access, signal: signalWithin(TIMES.lookMs) }, claim)]);
+}
+
 /**
  * Claims the backup's address with the number after the `known` claims. Undefined if another claim has appeared
  * meanwhile. Of two simultaneous claimants at least one sees the other, so no number is used twice.
  */
-export async function tryClaim(
+async function tryClaim(
   access: BucketAccess,
   known: readonly Claim[],
   { owner, above }: Claimant,
@@ -80,7 +159,10 @@ export async function tryClaim(
   const claim = newClaim({ number: ended + 1, timeMs: Math.floor(nodeClock.wallMs()), owner });
   await putNote(access, CLAIMS + claim.name);
   const listed = await listClaims(access);
-  if (listed.some(({ number, name }) => number > highest && name !== claim.name)) return undefined;
+  if (listed.some(({ number, name }) => number > highest && name !== claim.name)) {
+    await giveUp(access, claim);
+    return undefined;
+  }
   if (listed.some(({ name }) => name === claim.name)) return claim;
   throw new BackupError(
     "ERR_HOLDFAST_BACKUP_REFUSED",
@@ -96,17 +178,24 @@ export async function mayHaveEnded(access: BucketAccess, { number }: Claim): Pro
 }
 
 /**
- * The keys of the claims below a number that may be deleted; the most recent claims are kept. End markers are never
+ * The keys of the claims below a number that may be deleted, with the questions to their databases; the most recent claims are kept. End markers are never
  * deleted, because a suspended machine may resume after any time, and must then find its marker.
  */
 export async function oldClaimKeys(access: BucketAccess, below: number): Promise<readonly string[]> {
   if (below <= 1) return [];
-  const old = (await listClaims(access, 0)).slice(RECENT_COUNT).filter(({ number }) => number < below);
-  return old.map(({ name }) => CLAIMS + name);
+  const claims = await listClaims(access, 0);
+  const old = claims.slice(RECENT_COUNT).filter(({ number }) => number < below);
+  const keys = old.map(({ name }) => CLAIMS + name);
+  const owners = new Set(claims.slice(0, claims.length - old.length).map(({ owner }) => owner));
+  for (const owner of new Set(old.map((claim) => claim.owner)))
+    if (!owners.has(owner))
+      for await (const { key } of access.bucket.list(`${TALKS}${owner}/`, access)) keys.unshift(key);
+  return keys;
 }
 
-/** Writes a *note*: a file whose key carries the information. Its text is only for people. */
-export async function putNote({ bucket, signal, location = "" }: BucketAccess, key: string): Promise<void> {
-  const text = `${NOTE}host: ${hostname()}\nlocation: ${location.includes("\n") ? "" : location}\n`;
+/** Writes a *note*: a file whose key carries the information. Its text tells who has written it, and how long to wait for an answer. */
+export async function putNote(access: BucketAccess, key: string): Promise<void> {
+  const { bucket, signal, location = "", waitMs = TIMES.waitMs } = access;
+  const text = `${NOTE}wait: ${Math.ceil(waitMs)} ms\nhost: ${hostname()}\nlocation: ${location.includes("\n") ? "" : location}\n`;
   await bucket.put(key, Readable.from([utf8.encode(text)]), signal);
 }

@@ -8,6 +8,8 @@ import { resolve } from "node:path";
 import { devicePath } from "@holdfast/block-device/internal";
 import { jsonOf } from "@holdfast/environment/internal";
 import { unlessCode } from "@holdfast/platform-node/internal";
+import type { BackupParts, Member } from "@holdfast/member/internal";
+import type { BackupStop } from "@holdfast/volume/internal";
 import type { Link } from "../format/names.ts";
 
 /** The file of a volume. A disk or an export has neither field. */
@@ -35,39 +37,20 @@ export interface SenderState extends FileIdentity {
   /** The name of the database's last claim. The database had all confirmed writes when that claim was written. */
   readonly claim?: string | undefined;
   /**
-   * Present if the database did not own the backup's address at its last attempt to send: the time since which it has
-   * been running without owning it.
+   * Present while the database knows that it does not own the address: the time at which it learnt that.
    */
   readonly supersededMs?: number | undefined;
-  /** The last activity that the database has seen of the successors that have claimed the address but sent no data. */
-  readonly heard?: Heard | undefined;
-  /**
-   * True once the database has been started while another one owned the address, and has written. Only the first such
-   * start is excused as the accidental boot of an old disk.
-   */
-  readonly hasBooted?: true | undefined;
-  /**
-   * True from a restore until a program stores data. Meanwhile the volume's backups do not displace the former owner of
-   * the address for good.
-   */
-  readonly hasNoData?: true | undefined;
-  /** True if the sender's last listing has shown a rival: another history that would make a restore refuse. */
-  readonly hasRival?: true | undefined;
+  /** Present while the server refuses all writes for that reason, or because the database is handing the address over. */
+  readonly stop?: BackupStop | undefined;
   readonly sent?: Sent | undefined;
   /**
    * Set if this database is a known copy of another one. It is "declared" after an opening with `isCopy` or a restore
-   * of a chosen moment, and "separate" once the copy has a history of its own in the backup.
+   * of a chosen moment, and "separate" once the copy has an address of its own.
    */
   readonly copy?: "declared" | "separate" | undefined;
   /** The last `keepMs` that a sender was given. Senders without one use it, so that they do not shorten the history. */
   readonly keepMs?: number | undefined;
 }
-
-/**
- * Tells how long the databases that have claimed the address after this one have been silent: a hash of the times of
- * their claims and heartbeats, and the local time since which it has been unchanged.
- */
-export type Heard = readonly [hash: string, sinceMs: number];
 
 /** The number of a base, and the bytes of the steps and objects that were sent since. */
 export type Sent = readonly [base: number, sizeBytes: number];
@@ -78,6 +61,27 @@ const PATH_BYTES_MAX = 400;
 /** The state in a volume's record. */
 export function parseState(text: string | undefined): SenderState {
   return text ? JSON.parse(text) : {};
+}
+
+/** The way to the state in a volume. */
+export type StateLink = Pick<BackupParts<Member>["continuous"], "record" | "replace" | "look">;
+
+/**
+ * Changes the state outside a round, and ends a round that is running. Resolves with the new state, or with undefined
+ * if `change` declines or a server of release 0.6 cannot store it.
+ */
+export async function updateState(
+  link: StateLink,
+  change: (state: SenderState) => SenderState | undefined,
+  signal: AbortSignal | undefined,
+): Promise<SenderState | undefined> {
+  for (;;) {
+    const before = (await link.record(signal))?.state ?? "";
+    const state = change(parseState(before));
+    if (state === undefined || jsonOf(state) === before) return state;
+    const outcome = await link.replace({ before, after: jsonOf(state) }, signal);
+    if (outcome !== "changed") return outcome === "stored" ? state : undefined;
+  }
 }
 
 /** The path and inode of a volume's file. The device number is left out, because it may change with each mount. */
@@ -91,16 +95,6 @@ export async function identityOf(url: string): Promise<FileIdentity> {
     inode: String(facts.ino),
     path: Buffer.byteLength(jsonOf(path)) > PATH_BYTES_MAX ? undefined : path,
   };
-}
-
-/**
- * True if the file in which the state was written still exists at its path, and `file` is another one, and so a copy. A
- * mounted file system snapshot has the same inode, so the devices are compared too.
- */
-export async function isBesideOriginal(file: FileIdentity, { inode, path }: FileIdentity): Promise<boolean> {
-  if (path === undefined || (file.inode === inode && (file.path ?? path) === path)) return false;
-  const [own, original] = await Promise.all([file.path, path].map(factsOf));
-  return String(original?.ino) === inode && (file.inode !== inode || own?.dev !== original?.dev);
 }
 
 async function factsOf(path: string | undefined): Promise<BigIntStats | undefined> {

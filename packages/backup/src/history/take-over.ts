@@ -22,7 +22,11 @@ export async function takeOver(
   isOfRestore: boolean,
 ): Promise<SenderState> {
   const above = claimOf((await surveyAddress(access)).main?.newest);
-  const { name: claim } = await takeClaim(access, { owner: newOwner(), above });
+  const { name: claim } = await takeClaim(access, {
+    owner: newOwner(),
+    above,
+    wish: undefined,
+  });
   const { main, histories } = await surveyAddress(access);
   if (isOfRestore && claimOf(main?.stored) > (parseClaim(former.claim)?.number ?? 0))
     throw new BackupError(

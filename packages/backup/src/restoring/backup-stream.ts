@@ -7,7 +7,6 @@ import { ChainCursor } from "../format/chain-cursor.ts";
 import { type BackupEntry, keyOf, Section, tailOf } from "../format/entries.ts";
 import { type Piece, shortHash } from "../format/names.ts";
 import { type BucketAccess, DamagedFileError } from "../format/piece-file.ts";
-import type { ItemName } from "../history/ending-items.ts";
 import type { MomentCatalog } from "./moment-outline.ts";
 import { ObjectRanges } from "./object-ranges.ts";
 
@@ -18,20 +17,11 @@ interface Reading {
   readonly last: Piece;
 }
 
-/**
- * Callbacks for reading a moment from the bucket. `onCatalog` is called before the first bytes, and `onEnding` for each
- * item that has an expiry time.
- */
-interface Listeners {
-  readonly onCatalog?: (catalog: MomentCatalog) => void;
-  readonly onEnding?: ((item: ItemName, endMs: number) => void) | undefined;
-}
-
-/** The backup of the moment that a chain leads to. @throws {@link DamagedFileError} */
+/** The backup of the moment that a chain leads to. It calls `onCatalog` before the first bytes. @throws {@link DamagedFileError} */
 export async function* backupStream(
   access: BucketAccess,
   chain: readonly Piece[],
-  { onCatalog, onEnding }: Listeners = {},
+  onCatalog?: (catalog: MomentCatalog) => void,
 ): AsyncGenerator<Uint8Array, void, void> {
   const [cursor, last] = [new ChainCursor(access, chain), chain.at(-1)];
   if (last === undefined) throw new RangeError("a chain needs a base");
@@ -44,7 +34,7 @@ export async function* backupStream(
     const datasets = Array.from(catalog.datasets, ([id, info]) => ({
       info,
       snapshot: { name: "moment", guid: shortHash(`${last.to.name} ${id}`, 32) },
-      dataset: { info: () => Promise.resolve(info), changePages: () => itemsOf(cursor, id, onEnding) },
+      dataset: { info: () => Promise.resolve(info), changePages: () => itemsOf(cursor, id) },
     }));
     const info: BackupInfo = {
       ...volume,
@@ -79,16 +69,11 @@ export async function* backupStream(
 async function* itemsOf(
   cursor: ChainCursor,
   dataset: bigint,
-  onEnding: Listeners["onEnding"],
 ): AsyncGenerator<readonly BackupEntry[], void, void> {
-  for await (const page of cursor.under(keyOf(Section.item, [dataset]))) {
-    const items = page
+  for await (const page of cursor.under(keyOf(Section.item, [dataset])))
+    yield page
       .filter(({ value }) => value !== undefined)
       .map(({ key, value, expiresAtMs }) => ({ key: tailOf(key), value, expiresAtMs }));
-    for (const { key, expiresAtMs } of items)
-      if (expiresAtMs !== undefined) onEnding?.({ dataset, key }, expiresAtMs);
-    yield items;
-  }
 }
 
 /** The bytes of an object. A renamed object was sent again, so its stored ranges may overlap. */

@@ -5,8 +5,9 @@ import { type Claim, claimOf, newOwner } from "../format/claim-names.ts";
 import type { History } from "../format/names.ts";
 import type { BucketAccess } from "../format/piece-file.ts";
 import { lastBranches, listBranches, noteBranch } from "../history/branches.ts";
-import { takeClaim } from "../history/claims.ts";
+import { awaitVacancy, listClaims, OwnerAnswersError, takeClaim } from "../history/claims.ts";
 import { lineageOf } from "../history/lineage.ts";
+import type { Wish } from "../history/questions.ts";
 import { findRivals } from "../history/rivals.ts";
 import { type HistoryEnd, surveyAddress } from "../history/survey.ts";
 import { claimFailed } from "./claim-failed.ts";
@@ -20,6 +21,8 @@ export interface MomentChoice {
   readonly history?: string | undefined;
   /** True if the restore claims the address before it reads. Otherwise the restore writes nothing there. */
   readonly claims?: boolean | undefined;
+  /** What such a restore asks of the owner first. Without it, it takes the address at once. */
+  readonly wish?: Wish | undefined;
 }
 
 /** Where a restore reads. */
@@ -41,7 +44,13 @@ export async function chooseHistory(
   choice: MomentChoice,
   log: Logger,
 ): Promise<ChosenHistory | undefined> {
-  const before = await surveyAddress(access);
+  const { wish } = choice;
+  let before = await surveyAddress(access);
+  // The owner may still be sending its first moment.
+  if (before.main === undefined && wish !== undefined) {
+    await awaitVacancy(access, await listClaims(access), { wish }).catch(unlessAnswered);
+    before = await surveyAddress(access);
+  }
   if (before.main === undefined || choice.history === undefined) await checkWhole(access, before);
   if (before.main === undefined) return undefined;
   const { conflict, leftOut } = await findRivals(access, before, choice.atMs);
@@ -60,7 +69,9 @@ export async function chooseHistory(
   if (choice.history === undefined && conflict !== undefined) throw conflict;
   const claim =
     choice.claims === true
-      ? await takeClaim(access, { owner: newOwner(), above: claimOf(before.main.newest) }).catch(claimFailed)
+      ? await takeClaim(access, { owner: newOwner(), above: claimOf(before.main.newest), wish }).catch(
+          unlessAnswered,
+        )
       : undefined;
   const { main = before.main, histories } = claim === undefined ? before : await surveyAddress(access);
   if (chosen !== undefined) {
@@ -77,6 +88,11 @@ export async function chooseHistory(
   if (claim !== undefined) for (const id of unnoted) await noteBranch(access, id);
   warnOf([...leftOut.map(({ id }) => id), ...noted, ...unnoted]);
   return { main, lineage: lineageOf(main.history, histories), claim };
+}
+
+function unlessAnswered(error: unknown): never {
+  if (error instanceof OwnerAnswersError) throw error;
+  return claimFailed(error);
 }
 
 /** The refusal of an id that the address does not have. */

@@ -2,8 +2,7 @@
 import { type Cancel, type Logger, SILENT_LOGGER } from "@holdfast/environment";
 import { jsonOf } from "@holdfast/environment/internal";
 import { BackupError } from "@holdfast/member";
-import { nodeClock } from "@holdfast/platform-node";
-import { unlessCode } from "@holdfast/platform-node/internal";
+import { backgroundClock, nodeClock, unlessCode } from "@holdfast/platform-node/internal";
 import type { MomentOutline } from "@holdfast/volume-node/internal";
 import { readVolumeFacts } from "../format/catalog.ts";
 import { type Claim, claimOf } from "../format/claim-names.ts";
@@ -12,12 +11,12 @@ import { type BucketAccess, DamagedFileError } from "../format/piece-file.ts";
 import { targetOf } from "../format/target.ts";
 import { branchTest } from "../history/branches.ts";
 import { Chains, listAll, listLevel, listTail, momentsOf } from "../history/chains.ts";
-import { noteEnd } from "../history/ending-items.ts";
+import { giveUp } from "../history/claims.ts";
 import { lastInherited } from "../history/lineage.ts";
 import type { SenderState } from "../history/sender-state.ts";
-import { writeHeartbeats } from "../history/heartbeats.ts";
+import { Listener, TIMES } from "../history/questions.ts";
 import { backupStream } from "./backup-stream.ts";
-import { chooseHistory, type MomentChoice } from "./choose-history.ts";
+import { chooseHistory, type ChosenHistory, type MomentChoice } from "./choose-history.ts";
 import { findMoment } from "./find-moment.ts";
 import { outlineOf } from "./moment-outline.ts";
 
@@ -57,7 +56,17 @@ export async function withMoment<T>(
     if (chosen !== undefined) await findMoment(access, chosen, choice);
   }
   for (let attempt = 1; attempt <= ATTEMPTS_MAX; attempt += 1) {
-    const result = await attemptMoment(access, choice, use);
+    const restoredMs = Math.floor(nodeClock.wallMs());
+    const chosen = await chooseHistory(access, choice, access.log);
+    if (chosen === undefined) return undefined;
+    const stopAnswering = chosen.claim && answerFor(access, chosen.claim);
+    let result: T | typeof OUTDATED = OUTDATED;
+    try {
+      result = await attemptMoment(access, { choice, chosen, restoredMs }, use);
+    } finally {
+      stopAnswering?.();
+      if (result === OUTDATED && chosen.claim !== undefined) await giveUp(access, chosen.claim);
+    }
     if (result !== OUTDATED) return result;
   }
   throw new BackupError(
@@ -68,12 +77,9 @@ export async function withMoment<T>(
 
 async function attemptMoment<T>(
   access: BucketAccess & { readonly log: Logger },
-  choice: MomentChoice,
+  { choice, chosen, restoredMs }: { choice: MomentChoice; chosen: ChosenHistory; restoredMs: number },
   use: (moment: FoundMoment) => Promise<T>,
-): Promise<T | undefined | typeof OUTDATED> {
-  const restoredMs = Math.floor(nodeClock.wallMs());
-  const chosen = await chooseHistory(access, choice, access.log);
-  if (chosen === undefined) return undefined;
+): Promise<T | typeof OUTDATED> {
   const [{ lineage, main }, claim] = [chosen, chosen.claim?.name];
   const { history, moment, pieces } = await findMoment(access, chosen, choice);
   // Since this restore claimed the backup's address, another database has sent the found moment under a higher claim.
@@ -91,7 +97,6 @@ async function attemptMoment<T>(
     history: history.name,
     moment: moment.name,
     lastNumber: moment.number,
-    hasNoData: true,
     // A database that is restored from a chosen moment counts as a copy, and gets the address only by a take-over. After
     // a restore to an earlier time, the later moments stay restorable.
     ...(!isNewest && { copy: "declared" }),
@@ -115,15 +120,10 @@ async function attemptMoment<T>(
     try {
       const result = await use({
         timeMs: moment.timeMs,
-        read: (onOutline) =>
-          backupStream(access, chain, {
-            onCatalog: (catalog) => onOutline?.(outlineOf(catalog, heir)),
-            onEnding:
-              chosen.claim && ((item, endMs) => noteEnd(access.bucket, item, { endMs, nowMs: restoredMs })),
-          }),
+        read: (onOutline) => backupStream(access, chain, (catalog) => onOutline?.(outlineOf(catalog, heir))),
         senderState,
         claim,
-      }).finally(chosen.claim && writeHeartbeatsOf(access, chosen.claim));
+      });
       for (const err of damage)
         access.log.warn(
           { event: "backup.file-bypassed", err },
@@ -160,12 +160,26 @@ async function attemptMoment<T>(
   );
 }
 
-/** Writes heartbeats during a restore, which may take longer than the former owner waits before it takes the address back. */
-function writeHeartbeatsOf(
-  access: BucketAccess & { readonly log: Logger },
-  { owner, timeMs }: Claim,
-): Cancel {
-  return writeHeartbeats(access, { owner: () => Promise.resolve(owner), claimedMs: timeMs, log: access.log });
+/** A database answers from its claim on. One that is asked to stop while it restores does so once it runs. */
+function answerFor(access: BucketAccess & { readonly log: Logger }, claim: Claim): Cancel {
+  const listener = new Listener();
+  let [cancel, isOver]: [Cancel | undefined, boolean] = [undefined, false];
+  const look = async (): Promise<void> => {
+    await listener
+      .look(access, claim, async (wish) => (wish === "status" ? "busy" : "wait"))
+      .catch((err: unknown) =>
+        access.log.info({ event: "backup.look-failed", err }, "a question may have gone unanswered"),
+      );
+    if (!isOver) lookLater();
+  };
+  const lookLater = (): void => {
+    cancel = backgroundClock.at(backgroundClock.now() + TIMES.lookMs, () => void look());
+  };
+  lookLater();
+  return () => {
+    isOver = true;
+    cancel?.();
+  };
 }
 
 /** The `keepMs` in the newest readable piece. Damaged pieces are skipped: the restore reports one only if it needs that piece. */

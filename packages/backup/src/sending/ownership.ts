@@ -2,21 +2,27 @@
  * One thread's ownership of an address. The thread confirms steps only under a claim that it has written itself. The
  * claim that is stored in the volume is not enough, because a clone of the disk has that claim too.
  */
-import { cancellable, hasCode, signalWithin, sleep } from "@holdfast/environment/internal";
-import { nodeClock } from "@holdfast/platform-node";
+import { hostname } from "node:os";
 import { type Claim, claimOf, MOMENTS_PER_CLAIM, newOwner, parseClaim } from "../format/claim-names.ts";
-import { markKey } from "../format/names.ts";
+import { markKey, parseMoment } from "../format/names.ts";
 import type { BucketAccess } from "../format/piece-file.ts";
 import { branchId, lastBranches, noteBranch } from "../history/branches.ts";
-import { listClaims, mayHaveEnded, putNote, tryClaim } from "../history/claims.ts";
-import { identityOf, type SenderState } from "../history/sender-state.ts";
-import { HEARTBEAT_EVERY_MS, WAKE_MS } from "../history/heartbeats.ts";
+import { isUnchangedSince } from "../history/changes.ts";
+import {
+  claimAbove,
+  giveUp,
+  listClaims,
+  mayHaveEnded,
+  OwnerAnswersError,
+  putNote,
+  untilClaimed,
+} from "../history/claims.ts";
+import { readClaim } from "../history/origins.ts";
+import { isReleased, listTalk } from "../history/questions.ts";
+import type { SenderState } from "../history/sender-state.ts";
 import { hasLaterBase } from "../history/survey.ts";
-import { findPosition, isAside, type Position } from "./position.ts";
-import { successorsOf } from "./standing.ts";
-
-/** The time-out of the check for a higher claim at a start. An outage delays the start by at most this time. */
-export const START_CHECK_MS = 1000;
+import { BehindError } from "./conflicts.ts";
+import { findPosition, type Position } from "./position.ts";
 
 /**
  * Aborts an attempt to send when a new claim to the backup's address has appeared. The next attempt finds out which
@@ -28,15 +34,31 @@ class NewClaimError extends Error {
   }
 }
 
+/** How a database gets the address before it takes writes. */
+export interface Admission {
+  /** If true, a database whose own claim is the highest claims only when it has something to send. */
+  readonly isLazy?: boolean;
+  /** A claim whose database has just been asked, and was silent. */
+  readonly silent?: Claim | undefined;
+}
+
+/** A database's state, and its position at the last listing. */
+interface Sight {
+  readonly state: SenderState;
+  readonly found: Position;
+}
+
+interface Claiming extends Sight {
+  readonly needsAnswer: (claim: Claim) => boolean;
+  /** True if the database takes writes. It then answers also for a claim whose attempt has failed, and does not release it. */
+  readonly isRunning?: boolean;
+}
+
 /** The claims of one thread for one volume. */
 export class Ownership {
   /** The name of the last claim that this thread has written. */
   held: string | undefined;
   readonly #url: string;
-  readonly #startedMs: number = Math.floor(nodeClock.wallMs());
-  #wasOwner = false;
-  /** The wall clock minus the monotonic clock, at the start or after the last suspend that was noticed. A change reveals a suspend. */
-  #offsetMs: number = offsetMs();
   /** The id of the last branch for which this thread has written a note. */
   #branch: string | undefined;
 
@@ -45,53 +67,39 @@ export class Ownership {
     this.held = held;
   }
 
-  /**
-   * Finds where in the bucket this volume's next file goes, and whether the volume owns the address; see
-   * {@link findPosition}.
-   */
-  async locate(access: BucketAccess, state: SenderState): Promise<Position> {
-    const seeker = { url: this.#url, wasOwner: this.#wasOwner, startedMs: this.#startedMs };
-    let position = await findPosition(access, state, seeker);
-    const takesBack =
-      position.standing === "owner" && successorsOf({ state, claims: position.claims }).length > 0;
-    if (takesBack && Math.abs(offsetMs() - this.#offsetMs) > HEARTBEAT_EVERY_MS) {
-      // This machine was suspended, and the database that has claimed the address since may have been too. That
-      // database gets time to write a heartbeat before this one takes the address back.
-      await sleep(nodeClock, 2.5 * WAKE_MS, access.signal);
-      this.#offsetMs = offsetMs();
-      position = await findPosition(access, state, seeker);
-    }
-    this.#wasOwner ||= position.standing === "owner";
-    return position;
+  locate(access: BucketAccess, state: SenderState): Promise<Position> {
+    return findPosition(access, state, this.#url);
   }
 
   /**
-   * The check at a start: true if the database may have lost its address, or has a rival. It needs one GET. If that
-   * request fails, the result is false, and the next write reports the outage.
+   * Gets the address for a database that starts, or that has lost it. Resolves with the state that the volume must store.
+   *
+   * @throws {@link OwnerAnswersError}, {@link BehindError}
    */
-  async isInQuestion(access: BucketAccess, state: SenderState): Promise<boolean> {
-    const claim = parseClaim(state.claim);
-    if (state.supersededMs !== undefined || state.hasRival || state.copy === "declared") return true;
-    if (state.inode !== undefined && state.inode !== (await identityOf(this.#url)).inode) return true;
-    if (state.history === undefined) return false;
-    const limited = { ...access, signal: signalWithin(START_CHECK_MS, access.signal) };
-    try {
-      const look =
-        claim === undefined
-          ? listClaims(limited).then((claims) => claims.length > 0)
-          : mayHaveEnded(limited, claim);
-      const hasEnded = await cancellable(look, limited.signal, "the look for a higher claim");
-      this.#wasOwner ||= !hasEnded;
-      return hasEnded;
-    } catch (error) {
-      access.signal.throwIfAborted();
-      if (
-        limited.signal.aborted ||
-        hasCode(error, "ERR_HOLDFAST_BACKUP_UNAVAILABLE", "ERR_HOLDFAST_BACKUP_REFUSED")
-      )
-        return false;
-      throw error;
-    }
+  admit(access: BucketAccess, given: SenderState, { isLazy, silent }: Admission): Promise<SenderState> {
+    const hadLost = (given.supersededMs ?? given.stop) !== undefined;
+    return untilClaimed(access, async () => {
+      const [state, found] = await this.#catchUp(access, {
+        ...given,
+        supersededMs: undefined,
+        stop: undefined,
+      });
+      if (found.standing === "copy") return given;
+      const [highest] = found.claims;
+      const isOwn = highest !== undefined && (await this.#isOfThisFile(access, highest, { state, found }));
+      const isKept = isOwn && !hadLost && highest.name === state.claim;
+      if (isKept && (isLazy === true || !isReleased(await listTalk(access, highest.owner), highest)))
+        return { ...state, ...found.file };
+      const needsAnswer = (claim: Claim): boolean =>
+        claim.name !== silent?.name && !(isOwn && claim === highest);
+      return await this.#claim(access, { state, found, needsAnswer }, async (claim) => {
+        const [after, position] = await this.#catchUp(access, state);
+        // A number without a moment makes the next round send a step, even an empty one. So no late step of the database
+        // that had the address in between can displace this one's.
+        const lastNumber = after.lastNumber && after.lastNumber + Number(hadLost);
+        return { position, result: { ...after, ...found.file, claim: claim.name, lastNumber } };
+      });
+    });
   }
 
   /**
@@ -100,19 +108,17 @@ export class Ownership {
    */
   async secure(access: BucketAccess, state: SenderState, found: Position): Promise<Position> {
     const isUsedUp = ((state.lastNumber ?? 0) + 1) % MOMENTS_PER_CLAIM === 0;
-    const isHeld =
-      found.claim !== undefined &&
-      found.claim.name === this.held &&
-      !isBelow(found.claim, found.claims) &&
-      !isUsedUp;
-    const position = found.standing !== "owner" || isHeld ? found : await this.#claim(access, state, found);
-    const { history, survey, claim } = position;
-    const branch = branchId(history, { number: (claim?.number ?? 0) * MOMENTS_PER_CLAIM });
-    if (isAside(position) && branch !== this.#branch) {
+    const isHeld = found.claim?.name === this.held && found.claim?.number === (found.claims[0]?.number ?? 0);
+    const position =
+      found.standing !== "owner" || (isHeld && !isUsedUp) ? found : await this.#renew(access, state, found);
+    const { history, survey, claim, standing } = position;
+    if (claim === undefined) return position;
+    const branch = branchId(history, { number: claim.number * MOMENTS_PER_CLAIM });
+    if (standing === "behind" && branch !== this.#branch) {
       await noteBranch(access, branch);
       this.#branch = branch;
     }
-    if (claim === undefined || survey.claimed.has(history.id)) return position;
+    if (survey.claimed.has(history.id)) return position;
     await putNote(access, markKey(history));
     return { ...position, survey: { ...survey, claimed: new Set([...survey.claimed, history.id]) } };
   }
@@ -135,31 +141,87 @@ export class Ownership {
     if ((await listClaims(access))[0]?.number !== claim.number) throw new NewClaimError(access);
   }
 
-  async #claim(access: BucketAccess, state: SenderState, { claims, survey }: Position): Promise<Position> {
-    const owner = parseClaim(state.claim)?.owner ?? newOwner();
-    const above = Math.max(claimOf(survey.main?.newest), claimOf({ number: state.lastNumber ?? 0 }));
-    const claim = await tryClaim(access, claims, { owner, above });
-    if (claim === undefined) throw new NewClaimError(access);
-    // The claim is written, so the bucket is listed again: another sender may have confirmed a step (an incremental
-    // backup file) since the last listing.
-    const position = await this.locate(access, state);
-    if (position.standing !== "owner") return position;
-    const { main } = position.survey;
-    if (main !== undefined && (await hasLaterBase(access, main))) throw new NewClaimError(access);
-    // A branch (the moments of a superseded database) is recorded by a small note file, which `holdfast restore` does
-    // not write. The notes are written now, because only the branches of the last change of owner can be found without
-    // them.
-    if (main !== undefined && state.claim === undefined)
-      for (const id of await lastBranches(access, main)) await noteBranch(access, id);
-    this.held = claim.name;
-    return { ...position, claim };
+  /** Claims within a round. Only a database that has never had the address finds another one to ask. */
+  async #renew(access: BucketAccess, state: SenderState, found: Position): Promise<Position> {
+    const needsAnswer = ({ owner }: Claim): boolean => owner !== this.#ownerOf(state);
+    try {
+      const renewed = await this.#claim(
+        access,
+        { state, found, needsAnswer, isRunning: true },
+        async (claim) => {
+          const position = await this.locate(access, state);
+          return { position, result: { ...position, claim } };
+        },
+      );
+      if (renewed === undefined) throw new NewClaimError(access);
+      return renewed;
+    } catch (error) {
+      if (!(error instanceof OwnerAnswersError)) throw error;
+      return await this.locate(access, { ...state, supersededMs: 0 });
+    }
   }
-}
 
-function offsetMs(): number {
-  return nodeClock.wallMs() - nodeClock.now();
-}
+  /**
+   * Asks, claims, and then reads the bucket again, because another sender may have confirmed a step meanwhile. Undefined
+   * if the bucket has changed so that the attempt must be repeated.
+   */
+  async #claim<R>(
+    access: BucketAccess,
+    { state, found, needsAnswer, isRunning }: Claiming,
+    readAgain: (claim: Claim) => Promise<{ readonly position: Position; readonly result: R }>,
+  ): Promise<R | undefined> {
+    const above = Math.max(claimOf(found.survey.main?.newest), claimOf({ number: state.lastNumber ?? 0 }));
+    const owner = this.#ownerOf(state) ?? newOwner();
+    const claim = await claimAbove(access, found.claims, { owner, above, wish: "status", needsAnswer });
+    if (claim === undefined) return undefined;
+    this.held = claim.name;
+    let isKept = false;
+    try {
+      const { position, result } = await readAgain(claim);
+      const { main } = position.survey;
+      if (position.standing !== "owner" || (main !== undefined && (await hasLaterBase(access, main))))
+        return undefined;
+      // A branch (the moments of a superseded database) is recorded by a small note file, which `holdfast restore` does
+      // not write. The notes are written now, because only the branches of the last change of owner can be found without
+      // them.
+      if (main !== undefined && state.claim === undefined)
+        for (const id of await lastBranches(access, main)) await noteBranch(access, id);
+      isKept = true;
+      return result;
+    } finally {
+      if (!isKept && !isRunning) await giveUp(access, claim);
+    }
+  }
 
-function isBelow({ number }: Claim, [highest]: readonly Claim[]): boolean {
-  return number < (highest?.number ?? 0);
+  /**
+   * Finds the position. If only steps without a change follow the database's last moment, the newest becomes its own.
+   *
+   * @throws {@link BehindError}
+   */
+  async #catchUp(access: BucketAccess, state: SenderState): Promise<readonly [SenderState, Position]> {
+    const found = await this.locate(access, state);
+    const [{ main }, moment] = [found.survey, parseMoment(state.moment)];
+    if (found.standing !== "behind") return [state, found];
+    const isSame =
+      main?.newest !== undefined &&
+      main.history.name === state.history &&
+      moment !== undefined &&
+      (await isUnchangedSince(access, main, moment));
+    if (!isSame) throw new BehindError(access, found.other, this.#url);
+    const { name, number } = main.newest;
+    return await this.#catchUp(access, { ...state, moment: name, lastNumber: number });
+  }
+
+  /** True if this very file has written the claim, so that nobody else can be running under it. */
+  async #isOfThisFile(access: BucketAccess, claim: Claim, { state, found }: Sight): Promise<boolean> {
+    if (claim.name === this.held) return true;
+    if (claim.owner !== this.#ownerOf(state) || (state.inode ?? found.file.inode) !== found.file.inode)
+      return false;
+    const { host, location } = await readClaim(access, claim);
+    return host === hostname() && location === access.location;
+  }
+
+  #ownerOf(state: SenderState): string | undefined {
+    return parseClaim(state.claim ?? this.held)?.owner;
+  }
 }

@@ -1,38 +1,20 @@
 /* Compares a volume's state with its bucket, to find the history that it writes to and the pieces that its next step builds on. */
-import { nodeClock } from "@holdfast/platform-node";
 import { type Claim, claimOf, parseClaim } from "../format/claim-names.ts";
 import { type History, isSide, newHistory, parseHistory, parseMoment, type Piece } from "../format/names.ts";
 import type { BucketAccess } from "../format/piece-file.ts";
-import { lastFork, OVERLAP_MS } from "../history/branches.ts";
+import { lastFork } from "../history/branches.ts";
 import { Chains, listAll, listTail } from "../history/chains.ts";
 import { listClaims } from "../history/claims.ts";
-import { describe, originOf, originOfClaim } from "../history/origins.ts";
-import { findRivals } from "../history/rivals.ts";
-import {
-  type FileIdentity,
-  identityOf,
-  isBesideOriginal,
-  type SenderState,
-  type Sent,
-} from "../history/sender-state.ts";
-import { listHeartbeats } from "../history/heartbeats.ts";
+import { describe, readClaim } from "../history/origins.ts";
+import { type FileIdentity, identityOf, type SenderState, type Sent } from "../history/sender-state.ts";
 import { endOf, type HistoryEnd, type Survey, surveyAddress } from "../history/survey.ts";
 import { foreignError } from "./conflicts.ts";
-import {
-  absenceOf,
-  heardOf,
-  ownClaim,
-  type Run,
-  type Situation,
-  type Standing,
-  standingOf,
-  successorsOf,
-} from "./standing.ts";
+import { ownClaim, type Situation, type Standing, standingOf, successorOf } from "./standing.ts";
 
 /** The history, claim and chain to which the next piece is added. */
 interface Place {
   readonly history: History;
-  /** The claim that numbers the moments. A side history has none. */
+  /** The claim that numbers the moments. A database without the address has none if it cannot send its last writes. */
   readonly claim: Claim | undefined;
   /** The pieces that lead to the last moment that was sent. If it is empty, the next piece must be a base. */
   chain: readonly Piece[];
@@ -41,7 +23,7 @@ interface Place {
 }
 
 /** A volume's relation to its bucket: where its next piece goes, and whether it owns the address. */
-export interface Position extends Place, Pick<SenderState, "supersededMs" | "heard" | "hasBooted"> {
+export interface Position extends Place {
   readonly survey: Survey;
   readonly claims: readonly Claim[];
   readonly file: FileIdentity;
@@ -51,15 +33,8 @@ export interface Position extends Place, Pick<SenderState, "supersededMs" | "hea
    * backup's address.
    */
   readonly other?: string | undefined;
-  /** Present if a restore would refuse because of an earlier owner: the time at which that rival expires. */
-  rivalUntilMs?: number | undefined;
   /** The bytes sent since the chain's base. Present once this sender has sent a step from this position. */
   sent?: Sent | undefined;
-}
-
-/** The volume whose position in the bucket is looked up, and what its thread has seen since it started. */
-export interface Seeker extends Run {
-  readonly url: string;
 }
 
 type Findings = Situation & Survey;
@@ -69,73 +44,39 @@ type Findings = Situation & Survey;
  *
  * @throws {@link BackupError} `ERR_HOLDFAST_BACKUP_CONFLICT` if the bucket belongs to another database.
  */
-export async function findPosition(
-  access: BucketAccess,
-  state: SenderState,
-  seeker: Seeker,
-): Promise<Position> {
-  const { url } = seeker;
+export async function findPosition(access: BucketAccess, state: SenderState, url: string): Promise<Position> {
   const claims = await listClaims(access, parseClaim(state.claim)?.number);
   const [survey, file] = [await surveyAddress(access), await identityOf(url)];
-  const isKnownCopy = state.copy === "declared" || (await isBesideOriginal(file, state));
-  const heartbeats = successorsOf({ state, claims }).length === 0 ? [] : await listHeartbeats(access);
-  const found: Findings = {
-    ...survey,
-    state,
-    claims,
-    heartbeats,
-    isKnownCopy,
-    nowMs: Math.floor(nodeClock.wallMs()),
-  };
+  const found: Findings = { ...survey, state, claims };
   if (isForeign(found)) throw foreignError(access, await describeOther(access, found), url);
-  const [standing, { main }] = [standingOf(found), survey];
-  const absence = absenceOf(found, seeker);
-  const heard = standing === "contested" ? heardOf(found) : undefined;
-  const without = standing !== "owner" && { ...absence, other: await describeOther(access, found, standing) };
-  const common = { survey, claims, file, standing, heard, ...without };
-  const sinceMs = absence.supersededMs;
-  if (main === undefined || standing === "owner" || standing === "contested") {
-    const place = await mainPlace(access, found);
-    // Looks for a rival: another database whose writes would make a restore refuse. Only superseded databases are
-    // checked. A copy is a rival only while the owner sends nothing, and a new history of the owner ends any rivalry.
-    const histories = survey.histories.filter(
-      ({ link, number }) =>
-        link?.kind === "leaves" && place.history === main?.history && number >= main.history.number,
-    );
-    const { untilMs, rival } = await findRivals(access, { ...survey, histories });
-    return { other: rival, ...common, ...place, rivalUntilMs: untilMs };
-  }
-  const isOverlap = standing === "superseded" && Math.abs(found.nowMs - sinceMs) <= OVERLAP_MS;
-  const place =
-    (isOverlap ? await branchPlace(access, found, main) : undefined) ??
-    (await sidePlace(access, found, sinceMs));
-  if (place !== undefined) return { ...common, ...place };
-  const parent = listedOwn(found) ?? main.history;
-  const link = {
-    kind: standing === "copy" ? "copies" : "leaves",
-    parent: parent.id,
-    after: state.lastNumber ?? 0,
-  } as const;
+  const standing = standingOf(found);
+  const common = { survey, claims, file, standing };
+  const place = await mainPlace(access, found);
+  if (standing === "owner") return { ...common, ...place };
+  // Without the address, a database sends only under a claim that another database has outnumbered. Under the highest
+  // claim, a clone may be sending.
+  const branch =
+    standing === "behind" && survey.main ? await branchPlace(access, found, survey.main) : undefined;
+  const maySend = standing === "lost" ? successorOf(found) !== undefined : branch !== undefined;
   return {
     ...common,
-    history: newHistory(survey.histories, link, sinceMs),
-    claim: undefined,
-    chain: [],
-    bases: [],
+    ...(branch ?? place),
+    ...(!maySend && { claim: undefined }),
+    other: await describeOther(access, found, standing),
   };
 }
 
-/** True if the pieces of this position go to a branch or a side history, which a restore leaves out. */
-export function isAside({ standing }: Position): boolean {
-  return standing === "superseded" || standing === "copy";
-}
-
-/** Describes the other database for a message: the owner, or the successor that has no data yet. */
-async function describeOther(access: BucketAccess, found: Findings, standing?: Standing): Promise<string> {
-  const { main, claims } = found;
-  return standing === "contested" || main === undefined
-    ? describe(await originOfClaim(access, successorsOf(found)[0]), undefined)
-    : describe(await originOf(access, main, claims), main.newest);
+/** Describes the other database for a message: the one that has sent the last moment, or that has claimed since. */
+async function describeOther(
+  access: BucketAccess,
+  { main, claims }: Findings,
+  standing?: Standing,
+): Promise<string> {
+  if (standing === "lost" || main === undefined) return describe(await readClaim(access, claims[0]));
+  const claim = claims.find(
+    ({ number, owner }) => number === claimOf(main.stored) && owner === main.stored?.owner,
+  );
+  return describe(await readClaim(access, claim), main.newest);
 }
 
 function isForeign(found: Findings): boolean {
@@ -152,7 +93,7 @@ function listedOwn({ histories, state }: Findings): History | undefined {
 }
 
 async function mainPlace(access: BucketAccess, found: Findings): Promise<Place> {
-  const { state, histories, main, isKnownCopy } = found;
+  const { state, histories, main } = found;
   const [claim, listed, own] = [ownClaim(found), listedOwn(found), parseHistory(state.history)];
   if (listed !== undefined)
     return {
@@ -161,7 +102,7 @@ async function mainPlace(access: BucketAccess, found: Findings): Promise<Place> 
     };
   // A history that this volume has begun is reused even if the bucket does not list it, because the full copy from an
   // earlier attempt may still arrive.
-  const isBegun = own !== undefined && !isKnownCopy && !isSide(own.link);
+  const isBegun = own !== undefined && state.copy !== "declared" && !isSide(own.link);
   const history = isBegun ? own : newHistory(histories, main && state.link, state.restoredMs);
   return { history, claim, chain: [], bases: [] };
 }
@@ -190,27 +131,6 @@ async function branchPlace(
   const chain = new Chains(await listTail(access, history, moment.number)).to(moment);
   const base = main.tail.findLast(({ level }) => level === "base");
   return base !== undefined && chain[0]?.key === base.key ? { history, claim, chain, bases: [] } : undefined;
-}
-
-/**
- * Where a database continues its side history. Undefined if it has begun none, or if a copy of the database has written
- * to that history.
- */
-async function sidePlace(
-  access: BucketAccess,
-  { state, claimed, isKnownCopy }: Findings,
-  sinceMs: number,
-): Promise<Place | undefined> {
-  const own = parseHistory(state.history);
-  if (own === undefined || !isSide(own.link) || claimed.has(own.id) || isKnownCopy) return undefined;
-  // A superseded database does not continue a side history that it began before `sinceMs`. A restore takes the
-  // history's creation time as the time since which two databases have run at once, and would overestimate that
-  // overlap.
-  if (own.link?.kind === "leaves" && own.createdMs < sinceMs) return undefined;
-  const end = await endOf(access, own);
-  return (end.newest?.number ?? 0) > (state.lastNumber ?? 0)
-    ? undefined
-    : { claim: undefined, ...(await placeIn(access, end, state)) };
 }
 
 async function placeIn(

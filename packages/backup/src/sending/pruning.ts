@@ -2,27 +2,22 @@
 import { invariant } from "@holdfast/environment";
 import type { BucketEntry } from "../buckets/bucket.ts";
 import { barrierKey } from "../format/barrier.ts";
-import { claimOf, endKey, heartbeatKey } from "../format/claim-names.ts";
+import { claimOf, endKey } from "../format/claim-names.ts";
 import { type History, markKey, momentOfKey, type Piece } from "../format/names.ts";
 import { type BucketAccess, DamagedFileError } from "../format/piece-file.ts";
 import { blobsOf, listBlobs } from "../history/blobs.ts";
-import {
-  branchId,
-  branchKey,
-  firstStepOf,
-  listBranches,
-  OVERLAP_MS,
-  recentBranchSteps,
-} from "../history/branches.ts";
+import { branchId, branchKey, firstStepOf, listBranches, recentBranchSteps } from "../history/branches.ts";
 import { Chains, listAll } from "../history/chains.ts";
 import { oldClaimKeys } from "../history/claims.ts";
 import { lineageOf } from "../history/lineage.ts";
-import { listHeartbeats } from "../history/heartbeats.ts";
 import { endOf, surveyAddress } from "../history/survey.ts";
 import type { Position } from "./position.ts";
 
 /** A volume that was restored elsewhere may only be idle. Its history stays at least this long after its successor began. */
 const HISTORY_KEEP_MS = 30 * 86_400_000;
+
+/** A database of release 0.6 that wrote beside its successor for longer than this may have been the one in use. */
+const OVERLAP_MS = 10 * 60_000;
 
 /** The most backup files that are deleted concurrently. */
 const DELETIONS_MAX = 8;
@@ -104,7 +99,7 @@ async function deleteBefore(
 
 /**
  * The keys of the bookkeeping files that pruning deletes: old claims numbered below `below`, the notes of their
- * branches, and all heartbeats. A database that still needs a heartbeat writes a new one within a minute.
+ * branches, and the heartbeats that releases 0.5 and 0.6 wrote.
  */
 async function oldNoteKeys(
   access: BucketAccess,
@@ -113,7 +108,8 @@ async function oldNoteKeys(
 ): Promise<readonly string[]> {
   if (below <= 1) return [];
   const branches = (await listBranches(access, history)).filter(({ claim }) => claim < below);
-  const heartbeats = (await listHeartbeats(access)).map(heartbeatKey);
+  const heartbeats: string[] = [];
+  for await (const { key } of access.bucket.list("signs/", access)) heartbeats.push(key);
   return [...branches.map(({ key }) => key), ...heartbeats, ...(await oldClaimKeys(access, below))];
 }
 

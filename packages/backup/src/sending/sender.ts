@@ -6,7 +6,6 @@
  */
 import { isDeepStrictEqual } from "node:util";
 import {
-  type Cancel,
   HoldfastError,
   invariant,
   type Logger,
@@ -14,7 +13,7 @@ import {
   withAnySignal,
 } from "@holdfast/environment/internal";
 import { BackupError, type BackupParts, type BackupSender, type Member } from "@holdfast/member/internal";
-import { backgroundClock, nodeClock } from "@holdfast/platform-node/internal";
+import { nodeClock } from "@holdfast/platform-node/internal";
 import {
   BACKUP_PROBLEM_LENGTH_MAX,
   type BackupOffer,
@@ -43,13 +42,12 @@ import {
 import { type BucketAccess, DamagedFileError, writeEntries } from "../format/piece-file.ts";
 import { checkBlobs } from "../history/blobs.ts";
 import { GRACE_MS } from "../history/branches.ts";
-import { forgetEnds } from "../history/ending-items.ts";
-import { identityOf, parseState, type SenderState } from "../history/sender-state.ts";
-import { conflictOf, rivalryOf } from "./conflicts.ts";
+import { changesData } from "../history/changes.ts";
+import { parseState, type SenderState } from "../history/sender-state.ts";
+import { conflictOf } from "./conflicts.ts";
 import { dueMerge, sentAfter } from "./merging.ts";
 import type { Ownership } from "./ownership.ts";
-import { isAside, type Position } from "./position.ts";
-import { hasProgramData } from "./program-data.ts";
+import type { Position } from "./position.ts";
 import { type OrderContext, SourceMoment } from "./source-moment.ts";
 import { type PutBlob, StepEntries } from "./step-entries.ts";
 import { Upkeep } from "./upkeep.ts";
@@ -77,18 +75,6 @@ const CONFLICT = "ERR_HOLDFAST_BACKUP_CONFLICT";
 const CHECK_EVERY_MS = 60_000;
 
 /**
- * While another database has claimed the address but sent no data, the sender checks this often whether it may claim
- * again, even without writes.
- */
-const CONTESTED_CHECK_MS = 10_000;
-
-/**
- * Limit of the incremental files that a restored database sends before a program has stored data in it. They are not
- * merged, so a restore reads them all. After this many, the database counts as having data.
- */
-const PROVISIONAL_MAX = 1000;
-
-/**
  * An eviction, a new claim to the address or a destroyed dataset makes an attempt to send fail. The backup is reported
  * as failing only after this many such failures in a row.
  */
@@ -109,13 +95,6 @@ export class Sender implements BackupSender {
   #locatedIn: bigint | undefined;
   #checkAtMs = -Infinity;
   #listedWallMs = -Infinity;
-  #cancelCheck: Cancel | undefined;
-  /**
-   * True if the last completed attempt to send has found that another database has claimed the address, but has sent no
-   * data.
-   */
-  #wasContested = false;
-  #hasLooked = false;
   /** The end time of the last attempt to send that transferred at least `LONG_BYTES`. */
   #transfer: { readonly endMs: number } = { endMs: -Infinity };
   /** True if a piece of the chain is damaged. */
@@ -134,10 +113,10 @@ export class Sender implements BackupSender {
       clock: nodeClock,
       position: () => {
         const position = this.#position;
-        const mayChange = position !== undefined && (!isAside(position) || position.claim === undefined);
-        // Nothing is merged while the last moment is provisional (no program has stored data since the restore),
-        // because a merged file would hide the files of a former owner from a listing.
-        return mayChange && !isProvisional(position?.chain.at(-1)?.to) ? position : undefined;
+        // A merged file would hide the files of a former owner behind a provisional moment from a listing.
+        return position?.standing === "owner" && !isProvisional(position.chain.at(-1)?.to)
+          ? position
+          : undefined;
       },
       onError: (error) => this.#upkeepFailed(error),
     });
@@ -193,7 +172,6 @@ export class Sender implements BackupSender {
 
   async #execute(given: SendOrder, signal: AbortSignal): Promise<BackupOutcome> {
     const [{ order, record, keepMs, isForProgram }, { parts, access, url }] = [given, this.#parts];
-    this.#cancelCheck?.();
     const transfer = { sizeBytes: 0, endMs: Infinity };
     const onBytes = (sizeBytes: number): void => {
       access.onBytes?.(sizeBytes);
@@ -213,9 +191,6 @@ export class Sender implements BackupSender {
       )
         return {};
       this.#failuresCount += 1;
-      // The server orders another attempt only while writes are unsent. So while another database has claimed the
-      // address without sending data, the sender schedules its own next check.
-      if (this.#wasContested) this.#checkAt(nodeClock.now() + CONTESTED_CHECK_MS);
       this.#needsBase ||= error instanceof DamagedFileError;
       const isOfBucket = error instanceof BackupError && !(error instanceof DamagedFileError);
       // The bucket may be full. After a pruning, the server's next order tries again.
@@ -228,8 +203,6 @@ export class Sender implements BackupSender {
     // A single run of `holdfast backup` prunes even if it has nothing to send.
     if (given.mustList) await this.#makeRoom(given, this.#position);
     const conflict = this.#position && conflictOf(access, this.#position, url);
-    this.#wasContested = this.#position?.standing === "contested";
-    if (this.#wasContested) this.#checkAt(this.#checkAtMs);
     if (conflict !== undefined) return this.#report(conflict);
     if (this.#warnedOf !== undefined)
       this.#parts.log.info({ event: "backup.resumed" }, "the backup works again");
@@ -254,15 +227,9 @@ export class Sender implements BackupSender {
       : this.#upkeep.isPruningDue(position, room);
   }
 
-  #checkAt(timeMs: number): void {
-    // A rejection of the flush is ignored here, because the failed attempt to send is reported where it runs.
-    this.#cancelCheck = backgroundClock.at(timeMs, () => void Promise.allSettled([this.#parts.flush()]));
-  }
-
   /** A problem that needs a person's attention, although the writes reach the bucket. */
   #warning(): BackupProblem | undefined {
-    const [{ access, url }, { failure }] = [this.#parts, this.#upkeep];
-    if (this.#position?.rivalUntilMs !== undefined) return problemOf(rivalryOf(access, this.#position, url));
+    const { failure } = this.#upkeep;
     return failure === undefined
       ? undefined
       : problemOf(failure, "new writes arrive, but old files cannot be merged or deleted: ");
@@ -276,43 +243,29 @@ export class Sender implements BackupSender {
     // True if the bucket may have a later moment than the last one that is known to have arrived.
     const isInDoubt = !hasSent || state.lastNumber !== parseMoment(state.moment)?.number;
     const wasSuperseded = state.supersededMs !== undefined;
-    // The cached position in the bucket is dropped if a listing is required, or if the cache and the volume's state
-    // disagree on whether another database owns the address. Another sender of this volume may have got the address
-    // back.
-    if (mustList || wasSuperseded !== (this.#position?.supersededMs !== undefined))
-      this.#position = undefined;
+    // The cached position is dropped if it and the volume's state disagree on whether the database owns the address.
+    if (mustList || wasSuperseded === (this.#position?.standing === "owner")) this.#position = undefined;
     // Listing before the volume is read avoids taking a snapshot for each attempt during an outage.
-    const listsFirst =
-      mustList ||
-      isInDoubt ||
-      wasSuperseded ||
-      this.#failuresCount > 0 ||
-      (await this.#looksSuperseded(round));
-    const listed = listsFirst ? await this.#locate(round) : undefined;
-    const owned = listed?.standing === "owner" ? listed : undefined;
-    if (mustList && hasSent && owned !== undefined) await checkBlobs(round, owned.history, owned.chain);
-    // A changed `keepMs` is sent even without writes, except by a restored database. That one waits for its first
-    // write: until then its deploy may still fail, and it must not supersede the running database.
+    const isInQuestion = wasSuperseded || state.copy === "declared";
+    const listed =
+      mustList || isInDoubt || isInQuestion || this.#failuresCount > 0
+        ? await this.#locate(round)
+        : undefined;
+    if (listed !== undefined && listed.standing !== "owner")
+      return await this.#sendLast(round, listed, hasSent);
+    if (mustList && hasSent && listed !== undefined) await checkBlobs(round, listed.history, listed.chain);
     const hasNewSetting = state.restoredMs === undefined && state.keepMs !== parseState(record?.state).keepMs;
-    // Files that were sent while another database had claimed the address count as confirmed only once this database
-    // has claimed it again, and has sent a further file.
-    const isUnconfirmed = wasSuperseded && owned !== undefined;
-    const mustCount = round.isForProgram === true && !wasSuperseded && mayBePassedBy(state);
-    const mustSend = isInDoubt || isUnconfirmed || mustCount || hasNewSetting;
+    const mustSend = isInDoubt || (round.isForProgram === true && mayBePassedBy(state)) || hasNewSetting;
     if (
       hasSent &&
-      owned?.chain.length !== 0 &&
+      listed?.chain.length !== 0 &&
       (await this.#sendStep(round, mustSend ? "always" : "if changed"))
     )
       return;
-    const [found, source] = [await this.#locate(round), await SourceMoment.take(round, "whole")];
-    // A database that was restored with `--at` or `--history` and has not sent yet would need a full copy. None is sent
-    // while it does not own the address and counts as having no data from a program. Such a folder is never replaced by
-    // an automatic restore in `open`, so skipping the copy loses nothing.
-    const isChosen = !hasSent && state.copy === "declared" && state.moment !== undefined;
-    if (isChosen && mayPass(state, found)) return await this.#pass(round, source, found);
     const position = await this.#secure(round);
-    if (hasSent && state.moment !== undefined && position.standing === "owner" && position.chain.length === 0)
+    if (position.standing !== "owner") return await this.#sendLast(round, position, hasSent);
+    const source = await SourceMoment.take(round, "whole");
+    if (hasSent && state.moment !== undefined && position.chain.length === 0)
       this.#parts.log.warn(
         { event: "backup.files-missing" },
         "files of the last moment are missing from the backup, so a full copy is sent; check that nothing else deletes there",
@@ -322,13 +275,23 @@ export class Sender implements BackupSender {
   }
 
   /**
-   * True if another database may own the backup's address. Only the first call checks, so that a database on an
-   * outdated disk warns before its first write.
+   * The round of a database without the address. It sends the writes that it has confirmed under its old claim, if it
+   * can. Otherwise they count as sent, and the state forgets its last moment, so that no later step builds on that.
    */
-  async #looksSuperseded(round: Round): Promise<boolean> {
-    if (this.#hasLooked) return false;
-    this.#hasLooked = true;
-    return await this.#parts.ownership.isInQuestion(round, round.state);
+  async #sendLast(round: Round, found: Position, hasSent: boolean): Promise<void> {
+    const { state } = round;
+    const source = await SourceMoment.take(round, hasSent ? "changes" : "whole");
+    const kept = { ...state, ...absenceOf(state, found) };
+    if (found.standing === "copy" || !hasSent || found.chain.length === 0) {
+      const isEmpty = hasSent && !source.facts.listsAll && (await new StepEntries(source, []).isEmpty());
+      return await source.save({ ...kept, moment: isEmpty ? state.moment : undefined }, "sent");
+    }
+    const sent = source.facts.listsAll ? await sentCatalog(round, found.chain) : [];
+    const entries = (): StepEntries => new StepEntries(source, sent);
+    if (!(await changesData(round, found.chain, entries().pages(refuseBlob))))
+      return await source.save(kept, "sent");
+    if (found.claim === undefined) return await source.save({ ...kept, moment: undefined }, "sent");
+    await this.#put(round, await this.#secure(round), { source, entries: entries() });
   }
 
   /**
@@ -346,35 +309,13 @@ export class Sender implements BackupSender {
     const sent = source.facts.listsAll ? await sentCatalog(round, (await this.#locate(round)).chain) : [];
     const entries = new StepEntries(source, sent);
     if (when === "if changed" && stored === undefined && (await entries.isEmpty())) {
-      // A restored volume records its path and inode even before its first piece, so that a copy of it can be
-      // recognised.
-      const file = round.state.inode === undefined ? await identityOf(this.#parts.url) : {};
-      const { supersededMs = round.state.supersededMs, heard = round.state.heard } = this.#position ?? {};
-      // `hasRival` (a competing database would make a restore refuse) is updated only if this attempt has listed the
-      // bucket, because another sender may have listed it more recently.
-      const rivalry = this.#locatedIn === round.order &&
-        this.#position && { hasRival: hasRival(this.#position) };
-      await source.save({ ...round.state, ...file, ...rivalry, supersededMs, heard }, "sent");
+      await source.save(round.state, "sent");
       return true;
     }
-    const found = await this.#locate(round);
-    if (mayPass(round.state, found) && !(await hasProgramData(round, source, entries))) {
-      await this.#pass(round, source, found);
-      return true;
-    }
-    if (found.chain.length === 0) return false;
     const position = await this.#secure(round);
-    if (position.chain.length === 0) return false;
+    if (position.standing !== "owner" || position.chain.length === 0) return false;
     await this.#put(round, position, { source, entries, stored });
     return true;
-  }
-
-  /**
-   * Records a moment as sent although no file is written to the bucket. The stored state forgets the previous moment,
-   * so that no later incremental file builds on it.
-   */
-  #pass({ state }: Round, source: SourceMoment, { file, supersededMs }: Position): Promise<void> {
-    return source.save({ ...file, ...state, moment: undefined, supersededMs }, "sent");
   }
 
   async #put(
@@ -392,19 +333,8 @@ export class Sender implements BackupSender {
   ): Promise<void> {
     const [{ history, claim }, { keepMs = GRACE_MS }] = [position, round.state];
     const from = position.chain.at(-1)?.to;
-    const hasNoData =
-      round.state.hasNoData === true &&
-      !(round.isForProgram === true && position.standing === "owner") &&
-      from !== undefined &&
-      claim !== undefined &&
-      position.chain.length < PROVISIONAL_MAX &&
-      !(await hasProgramData(round, source, entries));
-    if (!hasNoData) forgetEnds(round.bucket);
-    const state = sendingState({ ...round.state, hasNoData: hasNoData || undefined }, position);
-    const to = newMoment(
-      { number: state.lastNumber, timeMs: source.facts.createdMs, owner: claim?.owner },
-      state.hasNoData && "provisional",
-    );
+    const state = sendingState(round.state, position);
+    const to = newMoment({ number: state.lastNumber, timeMs: source.facts.createdMs, owner: claim?.owner });
     invariant(to.number > (from?.number ?? 0), "a step leads to a later moment");
     if (!isDeepStrictEqual(state, stored)) await source.save(state, "sending");
     if (from === undefined) this.#needsBase = false;
@@ -413,7 +343,6 @@ export class Sender implements BackupSender {
     const piece = { ...place, ...(await writeEntries(round, pieceKey(history, place), pages)) };
     invariant(position.chain.at(-1)?.to.name === from?.name, "a chain keeps its end while a step is sent");
     await this.#parts.ownership.confirm(round, position, () => this.#hasListedLately());
-    if (to.timeMs > (position.rivalUntilMs ?? 0)) position.rivalUntilMs = undefined;
     const files = [piece, ...(this.#blobs?.sent.values() ?? [])];
     const sent = (position.sent = sentAfter(state.sent, position.chain, files));
     // The volume records that this moment was sent. That record may be committed later, and so be lost in a crash, only
@@ -423,10 +352,7 @@ export class Sender implements BackupSender {
       from !== undefined &&
       this.#upkeep.running === undefined &&
       dueMerge([...position.chain, piece], keepMs, position) === undefined;
-    await source.save(
-      { ...state, moment: to.name, hasRival: hasRival(position), sent },
-      mayBeLost ? "sent for now" : "sent",
-    );
+    await source.save({ ...state, moment: to.name, sent }, mayBeLost ? "sent for now" : "sent");
     this.#blobs = undefined;
     position.chain = [...position.chain, piece];
     if (from === undefined) position.bases = [...position.bases, piece];
@@ -456,6 +382,8 @@ export class Sender implements BackupSender {
   /** The position in memory, if this sender has sent the last moment and has listed the bucket lately. */
   #current(round: Round): Position | undefined {
     const known = this.#position;
+    if (known?.standing === "copy" && round.state.copy === "declared" && this.#hasListedLately())
+      return known;
     const isCurrent =
       round.state.moment !== undefined &&
       known?.chain.at(-1)?.to.name === round.state.moment &&
@@ -478,8 +406,7 @@ export class Sender implements BackupSender {
     const known = this.#locatedIn === round.order ? this.#position : this.#current(round);
     if (known !== undefined) return known;
     const position = await this.#parts.ownership.locate(round, round.state);
-    const pauseMs = position.standing === "contested" ? CONTESTED_CHECK_MS : CHECK_EVERY_MS;
-    [this.#locatedIn, this.#checkAtMs] = [round.order, nodeClock.now() + pauseMs];
+    [this.#locatedIn, this.#checkAtMs] = [round.order, nodeClock.now() + CHECK_EVERY_MS];
     this.#listedWallMs = nodeClock.wallMs();
     return (this.#position = position);
   }
@@ -525,28 +452,31 @@ export function sendingState(
     moment: position.chain.at(-1)?.to.name,
     lastNumber: nextNumber(state, position),
     claim: position.claim?.name,
-    supersededMs: position.supersededMs,
-    heard: position.heard,
-    hasBooted: position.hasBooted,
-    hasRival: hasRival(position),
-    hasNoData: state.hasNoData,
+    ...absenceOf(state, position),
     sent: state.sent,
     copy: state.copy && "separate",
     keepMs: state.keepMs,
   };
 }
 
-/**
- * True if nothing needs to be sent: the database does not own the address, and no program has stored data in it since
- * its restore. A full copy beside the owner's would compete with it, and could make restores refuse.
- */
-export function mayPass({ hasNoData }: SenderState, position: Position): boolean {
-  return hasNoData === true && isAside(position) && position.chain.length === 0;
+/** What the volume records of a database without the address. Only a copy still takes writes. */
+function absenceOf(
+  { supersededMs, stop }: SenderState,
+  { standing }: Position,
+): Pick<SenderState, "supersededMs" | "stop"> {
+  if (standing === "owner") return { stop };
+  const sinceMs = supersededMs ?? Math.floor(nodeClock.wallMs());
+  // A database that knew it before this round has been stopped, or refused at its start.
+  return { supersededMs: sinceMs, stop: standing === "copy" || supersededMs !== undefined ? stop : "lost" };
+}
+
+function refuseBlob(): never {
+  throw new Error("a changed object is found before its data is read");
 }
 
 /**
  * True if another database could take the backup's address without having this database's last moment. That is so if
- * the moment has no data from a program yet. It is also so if a third claim to the address lies between the one under
+ * the moment is provisional. It is also so if a third claim to the address lies between the one under
  * which the moment was sent and this database's latest: that claimant may not have read the moment.
  */
 export function mayBePassedBy({ moment, claim }: SenderState): boolean {
@@ -556,10 +486,6 @@ export function mayBePassedBy({ moment, claim }: SenderState): boolean {
 
 function withoutTimes({ message }: BackupProblem): string {
   return message.replaceAll(/last write \S+/g, "");
-}
-
-function hasRival({ rivalUntilMs }: Position): true | undefined {
-  return rivalUntilMs !== undefined || undefined;
 }
 
 /**

@@ -59,11 +59,6 @@ export class StepEntries {
     this.#data.sort((a, b) => a.head.store - b.head.store || a.head.id - b.head.id);
   }
 
-  /** True if the moment has other objects than the one before it, or lacks one of its datasets or stores. */
-  get changesContent(): boolean {
-    return this.#catalog.some(({ key, value }) => key[0] === Section.object || value === undefined);
-  }
-
   /** True if the moment equals the one before it. */
   async isEmpty(): Promise<boolean> {
     if (this.#catalog.length > 0) return false;

@@ -133,7 +133,7 @@ export class Upkeep {
     const nowMs = position?.chain.at(-1)?.to.timeMs;
     // Nothing is pruned while another database has claimed the address but sent no data: its next upload builds on the
     // files from which it was restored.
-    if (position?.standing === "contested") return;
+    if (position?.standing !== "owner") return;
     // Nothing is pruned after a merge has found damage: until a new base has arrived, the old files may be the only
     // ones from which a restore can bypass the damaged file.
     if (position === undefined || nowMs === undefined || error instanceof DamagedFileError) return;

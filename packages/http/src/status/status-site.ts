@@ -26,6 +26,8 @@ import { queueQueryOf, type QueueView, viewQueue } from "./queue-view.ts";
 export interface ShownVolume extends Pick<Volume, "fsid" | "hasEnded"> {
   overview(options?: SignalOptions): ReturnType<Volume["overview"]>;
   statfs(options?: SignalOptions): ReturnType<Volume["statfs"]>;
+  /** Tells the probes whether the database has lost the address of its backup. */
+  status?(options?: SignalOptions): ReturnType<Volume["status"]>;
   /** Opens a dataset. Only the status page of a job queue needs this method. */
   dataset?(name: string, options?: SignalOptions): ReturnType<Volume["dataset"]>;
 }
@@ -72,6 +74,8 @@ const READY_WAIT_MS = 900;
 /** The most requests that may wait for the server at the same time. */
 const WAITING_MAX = 256;
 
+const SUPERSEDED = "Another database has taken over the backup, so this one takes no writes.";
+const REPLACED = "Another database has changed the backup and has ended, so this one must be started anew.";
 const ENDED = "This process is no longer a member of the volume.";
 
 /** Answers the HTTP requests of one status handler: the status page, the metrics and the probes. */
@@ -83,7 +87,11 @@ export class StatusSite {
   readonly #log: Logger;
   readonly #diskFailure: () => unknown;
   readonly #probe = reused(
-    () => this.#ask(READY_WAIT_MS, (volume, signal) => volume.statfs({ signal })),
+    () =>
+      this.#ask(READY_WAIT_MS, async (volume, signal) => {
+        if (volume.status === undefined) return void (await volume.statfs({ signal }));
+        return (await volume.status({ signal })).backup?.stop;
+      }),
     () => 0,
   );
   readonly #look = reused(
@@ -143,6 +151,8 @@ export class StatusSite {
     const path = pathsBelow(this.#basePath, target).find((one) => PATHS.has(one));
     if (path === "healthz") {
       if (this.#volume()?.hasEnded === true) return [503, TEXT, `${ENDED}\n`];
+      if (this.#waitingCount < WAITING_MAX && (await this.#wait(this.#probe)) === "replaced")
+        return [503, TEXT, `${REPLACED}\n`];
       // The liveness probe passes even while the disk fails, because restarting the process would not mend the disk.
       return [200, TEXT, `${this.#diskRefusal()?.message ?? "ok"}\n`];
     }
@@ -151,6 +161,7 @@ export class StatusSite {
       // A failing disk fails the readiness probe even if the server has answered, because this member cannot write.
       const refusal = this.#diskRefusal() ?? probed;
       if (refusal instanceof HttpRefusal) throw refusal;
+      if (refusal === "lost" || refusal === "replaced") throw new HttpRefusal(503, SUPERSEDED);
       return [200, TEXT, "ok\n"];
     }
     checkHost(target.authority, this.#allowedHosts);

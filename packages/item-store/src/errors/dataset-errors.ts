@@ -40,6 +40,25 @@ export class DatasetReadOnlyError extends HoldfastError<
   }
 }
 
+/** The database does not own the address of its backup any more, so no restore would have a write. The call wrote nothing. */
+export class SupersededError extends HoldfastError<"ERR_HOLDFAST_SUPERSEDED", Record<string, never>> {
+  static override readonly name: string = "SupersededError";
+
+  constructor() {
+    super(
+      "ERR_HOLDFAST_SUPERSEDED",
+      "conflict",
+      'this database takes no writes, because another database takes over the address of its backup: write to that one. If this one is to go on, run "holdfast backup" on it with --take-over or --forget',
+      {},
+    );
+  }
+}
+
+/** True if a write was refused because its dataset, or the whole volume, takes none. */
+export function isWriteBan(error: unknown): boolean {
+  return error instanceof DatasetReadOnlyError || error instanceof SupersededError;
+}
+
 /** Codes of {@link DatasetStateError}. */
 export type DatasetStateCode =
   | "ERR_HOLDFAST_DATASET_NOT_EMPTY"

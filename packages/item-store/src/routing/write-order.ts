@@ -6,7 +6,7 @@
  * together, in one message and one slot. Buffers that have a range in common are emptied one after the other.
  */
 import { CancelledError, checkLive, unlessAborted } from "@holdfast/environment/internal";
-import { DatasetReadOnlyError } from "../errors/dataset-errors.ts";
+import { isWriteBan } from "../errors/dataset-errors.ts";
 import { CommitQueueFullError } from "../errors/store-errors.ts";
 import type { Operation } from "../types/operation.ts";
 import { familyOf } from "../keys/lock-ranges.ts";
@@ -134,7 +134,7 @@ export class WriteOrder {
       } catch (error) {
         // When several writes were to be shipped together, two errors fail only the first: a cancellation, which
         // happens only before sending, and a read-only dataset, which the other writes may not touch.
-        const isOwn = error instanceof CancelledError || error instanceof DatasetReadOnlyError;
+        const isOwn = error instanceof CancelledError || isWriteBan(error);
         for (const write of isOwn ? [first] : shipped) this.#take(buffer, write).reject(error);
       }
     }

@@ -9,7 +9,7 @@
 import { type Aborter, type Cancel, checkLive, makeAborter, onAbort } from "@holdfast/environment/internal";
 import { type Lifetime, StaleSegmentError } from "@holdfast/segment/internal";
 import { compareBytes, equalBytes, type Key } from "@holdfast/wire-format/internal";
-import { DatasetDestroyedError, DatasetReadOnlyError, writeBanOf } from "../errors/dataset-errors.ts";
+import { DatasetDestroyedError, isWriteBan, writeBanOf } from "../errors/dataset-errors.ts";
 import { MAIN_DATASET } from "../keys/dataset-names.ts";
 import { existenceOf } from "../handles/existence.ts";
 import type { ItemTable } from "../memtable/item-table.ts";
@@ -242,7 +242,7 @@ export class Reaper {
         await deleteEnded(keys, { store, life, ends, signal });
       } catch (error) {
         if (error instanceof DatasetDestroyedError) continue;
-        if (!(error instanceof DatasetReadOnlyError)) this.#warn(error);
+        if (!isWriteBan(error)) this.#warn(error);
         this.#postpone(id);
       }
     }

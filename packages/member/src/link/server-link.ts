@@ -13,6 +13,7 @@ import {
   isError,
 } from "@holdfast/environment/internal";
 import { RECLAIM_LOCKS_MAX, ReclaimRequest } from "@holdfast/lock-protocol/internal";
+import { SupersededError } from "@holdfast/item-store";
 import {
   rethrow,
   CALL_ABORTED,
@@ -526,6 +527,7 @@ export class ServerLink {
     const refusal = error.facts.error;
     if (refusal === Refusal.noSpace || refusal === Refusal.quarantined) this.#options.onShortage?.();
     if (refusal === Refusal.noSpace) return new NoSpaceError(0, "this operation");
+    if (refusal === Refusal.superseded) return new SupersededError();
     if (refusal === Refusal.quarantined)
       return new NoSpaceError(0, "this operation", "ERR_HOLDFAST_SPACE_QUARANTINED", this.#options.url);
     // Once this member has begun to leave, an "evicted" or aborted answer to another request only means that the server

@@ -534,7 +534,7 @@ export class MemberParts {
       call: link.call,
       commandLock: Command.lock,
       commandLockUnlessServed: Command.lockUnlessServed,
-      checkWritable: (range) => this.directory.checkWritable(range),
+      checkWritable: (range) => this.directory.checkWritable(range).then(() => this.backup.checkWritable()),
       goneError: () => this.#goneError(),
       obstacle: () => this.longWaits.text,
       holdTimeMs: HOLD_TIME_MS,

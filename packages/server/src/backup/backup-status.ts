@@ -1,5 +1,5 @@
 /* The status of a continuous backup. */
-import { BACKUP_CLOSE_MS, type ContinuousBackupStatus, problemIn } from "@holdfast/volume/internal";
+import { BACKUP_CLOSE_MS, conflictIn, type ContinuousBackupStatus, stopIn } from "@holdfast/volume/internal";
 import type { VolumeTrees } from "../commits/volume-trees.ts";
 
 /** A backup is late when its lag exceeds its interval by this much. A restart of all processes takes less. */
@@ -28,11 +28,12 @@ export async function backupStatusAtRest(
   const record = await datasets.backup.read();
   if (!record?.target) return undefined;
   const { target, everyMs, unsentSinceMs: sinceMs } = record;
-  const problem = (await datasets.backup.failureOf(record)) ?? problemIn(record);
+  const problem = (await datasets.backup.failureOf(record)) ?? conflictIn(record);
   return {
     address: await datasets.backup.addressOf(target),
     ...lagOf({ everyMs, sinceMs }, nowMs),
     hasSender: false,
     ...(problem && { problem }),
+    ...(stopIn(record) && { stop: stopIn(record) }),
   };
 }

@@ -7,6 +7,7 @@ import {
   BackupOutcome,
   type BackupProblem,
   type BackupRecord,
+  BackupVerdict,
   BeginMomentRequest,
   CHANGES_PER_PAGE,
   ChangesPage,
@@ -15,12 +16,15 @@ import {
   type ContinuousBackupStatus,
   EMPTY_BODY,
   FlushBackupRequest,
+  LookReply,
+  LookRequest,
   NoSpaceError,
-  problemIn,
   Refusal,
+  ReplaceStateRequest,
   ReserveIdsRequest,
   ResumeBackupRequest,
   SaveBackupRequest,
+  stopIn,
   StoredBackup,
   wallTime,
   WriteNotice,
@@ -36,6 +40,7 @@ import { reservations, resumption } from "./continuation.ts";
 import { Moments, type TakenMoment } from "./moments.ts";
 import { type Sender, Senders } from "./senders.ts";
 import { UnsentChanges } from "./unsent-changes.ts";
+import { WriteStop } from "./write-stop.ts";
 
 /**
  * The record that changes were sent waits this long to share a commit with the next sending. If a crash loses that
@@ -57,7 +62,13 @@ export class ContinuousBackupService implements Service {
     [BackupCommand.awaitUnsent, (rid) => this.#awaitUnsent(rid)],
     [BackupCommand.reserve, (rid, body) => this.#reserve(rid, ReserveIdsRequest.decode(body))],
     [BackupCommand.resume, (_rid, body) => this.#resume(ResumeBackupRequest.decode(body))],
+    [BackupCommand.look, (rid, body) => this.#look(rid, LookRequest.decode(body))],
+    [BackupCommand.replace, (_rid, body) => this.#replace(ReplaceStateRequest.decode(body))],
+    [BackupCommand.withdraw, (rid) => this.#withdraw(rid)],
+    [BackupCommand.mayWrite, () => Promise.resolve(EMPTY_BODY)],
   ]);
+  readonly pass: WriteStop["pass"] = (command, handle) => this.#stop.pass(command, handle);
+  readonly #stop: WriteStop;
   readonly #context: ServiceContext;
   readonly #unsent: UnsentChanges = new UnsentChanges();
   readonly #writers: Writers;
@@ -81,6 +92,7 @@ export class ContinuousBackupService implements Service {
   constructor(context: ServiceContext) {
     this.#context = context;
     this.#writers = new Writers(context);
+    this.#stop = new WriteStop(context, this.#writers);
     this.#moments = new Moments(context, this.#writers, this.#unsent);
     this.#senders = new Senders(context);
     this.#schedule = new BackupSchedule(context, {
@@ -132,7 +144,8 @@ export class ContinuousBackupService implements Service {
       ...lag,
       address: sender?.offer.address ?? this.#address,
       hasSender: sender !== undefined,
-      problem: this.#schedule.problem ?? problemIn(this.#record),
+      problem: this.#schedule.problem ?? conflictIn(this.#record),
+      stop: stopIn(this.#record),
     };
   }
 
@@ -147,6 +160,7 @@ export class ContinuousBackupService implements Service {
   async #load(trees: VolumeTrees): Promise<void> {
     const [{ backup }, unsent] = [trees.datasets, this.#unsent];
     this.#record = await backup.read();
+    this.#stop.set(stopIn(this.#record) !== undefined);
     this.#address = this.#record && (await backup.addressOf(this.#record.target));
     this.#schedule.problem = this.#record && (await backup.failureOf(this.#record));
     unsent.noteUnknownWrites(trees.state.cut);
@@ -238,6 +252,7 @@ export class ContinuousBackupService implements Service {
     return this.#mutex.run(async () => {
       await committer.mutate(({ datasets }) => datasets.backup.write(record));
       this.#record = record;
+      this.#stop.set(stopIn(record) !== undefined);
       this.#senders.cancel();
       this.#schedule.problem = undefined;
       await commitEdits(committer, await committer.read(baseRemovals));
@@ -245,6 +260,38 @@ export class ContinuousBackupService implements Service {
       this.#changed();
       return EMPTY_BODY;
     });
+  }
+
+  async #look(rid: bigint, { everyMs }: LookRequest): Promise<Uint8Array> {
+    return LookReply.encode({ ...this.#senders.turnOf(rid, everyMs), record: await this.#readRecord() });
+  }
+
+  /** A running order has the former state, and so is ended. The answer tells that a stop of the writes holds. */
+  async #replace({ before, after }: ReplaceStateRequest): Promise<Uint8Array> {
+    const { committer } = this.#context;
+    const isSo = await this.#mutex.run(async () => {
+      await committer.commitStaged();
+      const former = await this.#readRecord();
+      if ((former?.state ?? "") !== before) return former?.state === after;
+      const record = { target: "", everyMs: 0, cut: 0, ...former, state: after };
+      await committer.mutate(({ datasets }) => datasets.backup.write(record));
+      this.#record = record;
+      this.#stop.set(stopIn(record) !== undefined);
+      this.#senders.cancel();
+      if (conflictIn(record) === undefined && conflictIn(former) !== undefined)
+        this.#schedule.problem = undefined;
+      return true;
+    });
+    await this.#stop.settled;
+    return BackupVerdict.encode({ isSo });
+  }
+
+  async #withdraw(rid: bigint): Promise<Uint8Array> {
+    this.#senders.remove(rid);
+    this.#schedule.review();
+    // A member repeats its offer before it reports to a new server.
+    await Promise.all([this.#loaded, this.#writers.known()]);
+    return BackupVerdict.encode({ isSo: this.#senders.candidates(undefined).length === 0 });
   }
 
   async #reserve(rid: bigint, request: ReserveIdsRequest): Promise<Uint8Array> {
@@ -289,8 +336,10 @@ export class ContinuousBackupService implements Service {
     return { ...outcome, problem, isSent: isSent && outcome !== undefined };
   }
 
-  #begin({ order, ...wish }: BeginMomentRequest): Promise<Uint8Array> {
-    return this.#mutex.run(async () =>
+  async #begin({ order, ...wish }: BeginMomentRequest): Promise<Uint8Array> {
+    // So the moment of a stopped volume has every write that is ever confirmed.
+    await this.#stop.settled;
+    return await this.#mutex.run(async () =>
       BackupMoment.encode(await this.#moments.take({ ...this.#senders.holderOf(order), ...wish })),
     );
   }
@@ -307,6 +356,7 @@ export class ContinuousBackupService implements Service {
       const moment = this.#momentOf(order);
       const commit = mayWait && !this.#schedule.isAwaited ? "with the next" : "now";
       await (isSent ? this.#moments.confirm(moment, state, commit) : this.#amend({ state }));
+      this.#stop.set(stopIn({ state }) !== undefined);
       if (commit !== "now") this.#commitSoon();
       return EMPTY_BODY;
     });

@@ -9,6 +9,7 @@ import {
   BackupOutcome,
   type BackupRecord,
   decodeIfValid,
+  type LookReply,
   Refusal,
   SendOrder,
 } from "@holdfast/volume/internal";
@@ -39,6 +40,7 @@ export class Senders {
   readonly #offers: Map<bigint, BackupOffer> = new Map();
   #order: Order | undefined;
   #silenceMs = SILENCE_MS;
+  #looker: { readonly rid: bigint; readonly lateMs: number } | undefined;
 
   constructor(context: Pick<ServiceContext, "sessions" | "roster" | "clock" | "random">) {
     this.#context = context;
@@ -51,6 +53,15 @@ export class Senders {
   remove(rid: bigint): void {
     this.#offers.delete(rid);
     if (this.#order?.rid === rid) this.cancel();
+    if (this.#looker?.rid === rid) this.#looker = undefined;
+  }
+
+  /** Lets one sender look for questions, so that an idle database makes one request in each interval. Another one takes over when it is late. */
+  turnOf(rid: bigint, everyMs: number): Omit<LookReply, "record"> {
+    const [isAgain, nowMs] = [this.#looker?.rid === rid, this.#context.clock.now()];
+    const isTurn = isAgain || nowMs >= (this.#looker?.lateMs ?? -Infinity);
+    if (isTurn) this.#looker = { rid, lateMs: nowMs + 1.5 * everyMs };
+    return { isTurn, isAgain };
   }
 
   /**

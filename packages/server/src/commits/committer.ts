@@ -29,6 +29,8 @@ const RESIGNED_ADDRESS = "";
 
 /** Serialises changes of the volume's metadata and commits them in groups. */
 export class Committer {
+  /** True while the volume takes no writes, because it does not own the address of its backup. */
+  bansAll = false;
   /**
    * Grows the volume beyond a data area of `dataBlocks`, so that running scans keep their blocks. Resolves with false
    * if it cannot. Undefined if the volume does not grow by itself.
@@ -51,9 +53,9 @@ export class Committer {
     return this.#committed;
   }
 
-  /** True if the {@link committed} state bans writes to a dataset. */
+  /** True if the {@link committed} state bans writes to a dataset, or if {@link bansAll} is set. */
   isBanned(dataset: bigint): boolean {
-    return this.#options.trees.datasets.bans.committed.has(dataset);
+    return this.bansAll || this.#options.trees.datasets.bans.committed.has(dataset);
   }
 
   /** The datasets whose writes are logged as of the {@link committed} state. */

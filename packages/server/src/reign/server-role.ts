@@ -40,6 +40,7 @@ import {
   sessionIdentityOf,
   type VolumeLayout,
   VolumeState,
+  stopIn,
 } from "@holdfast/volume/internal";
 import { AddressWatch } from "./address-watch.ts";
 import { loanFor, repay } from "./borrowing.ts";
@@ -342,6 +343,7 @@ export class ServerRole {
     this.#parts.geometry.follow(committer.committed.addedBlocks);
     const members = await this.#parts.committer.read((trees) => trees.members.list());
     await committer.read((trees) => trees.datasets.bans.load());
+    committer.bansAll = stopIn(await committer.read((trees) => trees.datasets.backup.read())) !== undefined;
     await committer.read((trees) => trees.datasets.watched.load());
     const away = await committer.read((trees) => trees.members.away());
     const times = await committer.read((trees) => trees.members.times());

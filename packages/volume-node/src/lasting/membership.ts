@@ -7,6 +7,8 @@ import type { Volume } from "../volume.ts";
 /** The period from one join to the next eviction or close. */
 export class Membership {
   readonly volume: Volume;
+  /** Returns a promise if a write must wait for it. */
+  beforeWrite: (() => Promise<void> | undefined) | undefined;
   readonly #knowsOutcomes: boolean;
   #isLeft = false;
   #isCloseDue = false;

@@ -33,7 +33,7 @@ export interface BackupRecord {
   readonly cut: number;
   /** After a failure, or without a sender: the time of the oldest write that was not sent. */
   readonly unsentSinceMs?: number | undefined;
-  /** The senders' own state. Only they interpret it, apart from {@link problemIn}. */
+  /** The senders' own state. Only they interpret it, apart from {@link conflictIn} and {@link stopIn}. */
   readonly state: string;
 }
 
@@ -61,18 +61,18 @@ export function conflictIn(record: BackupRecord | undefined): Problem | undefine
 }
 
 /**
- * The problem that the backup's record alone shows, for a status: another database has taken the backup's address, or
- * an earlier owner keeps sending to it. In the second case, this database's waits for its backup still succeed.
+ * Why a volume takes no writes.
+ * - "handing": another database has asked for the address, and this one sends its last writes.
+ * - "handed": it has released the address, and nobody has claimed it yet.
+ * - "lost": another database has claimed the address.
+ * - "replaced": that one has changed the data and is gone, so this one can never go on.
  */
-export function problemIn(record: BackupRecord | undefined): Problem | undefined {
-  if (!record?.state || JSON.parse(record.state).hasRival !== true) return conflictIn(record);
-  return (
-    conflictIn(record) ?? {
-      code: "ERR_HOLDFAST_BACKUP_CONFLICT",
-      message:
-        'a restore would refuse, because an earlier owner has kept sending to the address of the backup: if people use this database, stop the other, and run "holdfast backup" with --take-over',
-    }
-  );
+export type BackupStop = "handing" | "handed" | "lost" | "replaced";
+
+/** Why the volume takes no writes, if a sender has recorded that. A declared copy takes them anyway. */
+export function stopIn(record: Pick<BackupRecord, "state"> | undefined): BackupStop | undefined {
+  const { stop, copy } = record?.state ? JSON.parse(record.state) : { stop: undefined, copy: undefined };
+  return copy === "declared" ? undefined : stop;
 }
 
 /** A change that is not a write of items. */

@@ -98,6 +98,7 @@ export function runSendEvery(command: SendCommand, everyMs: number): Promise<voi
       });
       await useAndLeave(lasting, isJson, async () => {
         await lasting.repeat((volume) => prepare(backup, volume, { ...command, signal }), signal);
+        await lasting.repeat((volume) => backup.begin(volume, signal), signal);
         isPrepared = true;
         await lasting.repeat((volume) => backup.start(volume), signal);
         try {
@@ -113,6 +114,7 @@ export function runSendEvery(command: SendCommand, everyMs: number): Promise<voi
           if (!signal.aborted) throw error;
         }
         await sendRest(lasting, command);
+        await backup.leave(undefined);
       });
     }),
   );
@@ -156,7 +158,6 @@ async function prepare(
   if (typeof takesOver === "object" && !(await backup.isEndOf(volume, takesOver.history, signal)))
     throw takesOver.refusal;
   if (takesOver !== false) await backup.takeOver(volume, signal, takesOver === "restored");
-  await backup.checkAddress(volume, signal);
 }
 
 /**

@@ -1,0 +1,76 @@
+/* Tells a change of the data from a step that is empty, or only deletes what has ended anyway. */
+import { nodeClock } from "@holdfast/platform-node";
+import { ChainCursor } from "../format/chain-cursor.ts";
+import { keyOf, type Pages, Section } from "../format/entries.ts";
+import { mergePieces } from "../format/merge.ts";
+import { type Moment, type Piece } from "../format/names.ts";
+import type { BucketAccess } from "../format/piece-file.ts";
+import { Chains, listAll } from "./chains.ts";
+import type { HistoryEnd } from "./survey.ts";
+
+/** More deletions count as a change, which bounds the memory. */
+const DELETIONS_MAX = 100_000;
+
+/** True if the entries of a step change what a restore of `chain` gives now. */
+export async function changesData(
+  access: BucketAccess,
+  chain: readonly Piece[],
+  step: Pages,
+): Promise<boolean> {
+  const deleted = new Set<string>();
+  for await (const page of step)
+    for (const { key, value } of page) {
+      if (key[0] === Section.volume) continue;
+      if (key[0] !== Section.item || value !== undefined || deleted.size === DELETIONS_MAX) return true;
+      deleted.add(textOf(key));
+    }
+  if (deleted.size === 0 || chain.length === 0) return deleted.size > 0;
+  const [cursor, nowMs] = [new ChainCursor(access, chain), nodeClock.wallMs()];
+  try {
+    for await (const page of cursor.under(keyOf(Section.item)))
+      for (const { key, value, expiresAtMs = Infinity } of page)
+        if (value !== undefined && expiresAtMs > nowMs && deleted.has(textOf(key))) return true;
+    return false;
+  } finally {
+    await cursor.close();
+  }
+}
+
+/**
+ * The steps from a moment to the newest one of its history. Undefined if that does not descend from it, or if the steps
+ * are pruned. `chain` leads to the given moment.
+ */
+export async function stepsSince(
+  access: BucketAccess,
+  { history, newest }: HistoryEnd,
+  moment: Moment,
+): Promise<{ readonly chain: readonly Piece[]; readonly steps: readonly Piece[] } | undefined> {
+  const pieces = await listAll(access, history);
+  const leading = new Map(pieces.filter(({ level }) => level === "0").map((step) => [step.to.name, step]));
+  const steps: Piece[] = [];
+  for (let name = newest?.name; name !== moment.name;) {
+    const step = leading.get(name ?? "");
+    if (step === undefined) return undefined;
+    steps.push(step);
+    name = step.from?.name;
+  }
+  return { chain: new Chains(pieces).to(moment), steps: steps.reverse() };
+}
+
+/** True if the newest moment of a history has the same data as an earlier one. */
+export async function isUnchangedSince(
+  access: BucketAccess,
+  end: HistoryEnd,
+  moment: Moment,
+): Promise<boolean> {
+  const since = await stepsSince(access, end, moment);
+  // Each step is read only until it shows a change, which the first one mostly does.
+  async function* entries(): Pages {
+    for (const step of since?.steps ?? []) yield* mergePieces(access, [step]);
+  }
+  return since !== undefined && !(await changesData(access, since.chain, entries()));
+}
+
+function textOf(key: Uint8Array): string {
+  return Buffer.from(key).toString("latin1");
+}

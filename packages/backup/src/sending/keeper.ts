@@ -1,0 +1,222 @@
+/*
+ * Keeps the address for a running database (docs/internals/protocols/continuous-backup.md#questions): it answers
+ * questions, hands the address over, notices its loss, and takes it back. Each sender has a keeper, and the server gives
+ * one of them the turn.
+ */
+import { type Cancel, HoldfastError, type Logger, signalWithin } from "@holdfast/environment/internal";
+import { backgroundClock, nodeClock } from "@holdfast/platform-node/internal";
+import type { BackupStop } from "@holdfast/volume/internal";
+import { type Claim, parseClaim } from "../format/claim-names.ts";
+import type { BucketAccess } from "../format/piece-file.ts";
+import { awaitVacancy, listClaims, OwnerAnswersError } from "../history/claims.ts";
+import { type Answer, isReleased, Listener, release, TIMES, type Wish } from "../history/questions.ts";
+import { parseState, type SenderState, type StateLink, updateState } from "../history/sender-state.ts";
+import { BehindError } from "./conflicts.ts";
+import type { Ownership } from "./ownership.ts";
+import { successorOf } from "./standing.ts";
+
+/** The member that keeps an address. */
+export interface KeeperParts {
+  readonly link: StateLink;
+  readonly ownership: Ownership;
+  /** The bucket, and the signal that stops the keeper. */
+  readonly access: BucketAccess & { readonly waitMs: number };
+  readonly target: string;
+  readonly lookMs: number;
+  /** True for a single run of a command, which claims only when it has something to send. */
+  readonly isLazy: boolean;
+  /** Sends all unsent writes. It rejects if that fails, or if the database does not own the address. */
+  readonly flush: () => Promise<void>;
+  /** Called at each look, with the reason for which the database takes no writes, if there is one. */
+  readonly onLook: ((stop: BackupStop | undefined) => void) | undefined;
+  readonly log: Logger;
+}
+
+/** A database that has handed over looks this often, so that it is soon unready once its successor has claimed. */
+const HANDED_LOOK_MS = 500;
+
+/** A pause of this share of the wait may have left a question without an answer. */
+const PAUSE_SHARE = 5 / 6;
+
+/** The keeper of one membership. */
+export class Keeper {
+  readonly #parts: KeeperParts;
+  readonly #listener: Listener = new Listener();
+  #cancelTimer: Cancel | undefined;
+  #awake = { ms: nodeClock.now(), wallMs: nodeClock.wallMs() };
+  #doubt: Promise<void> | undefined;
+  /** The look and the long work that are running. A look must not wait for a transfer, or for another owner's answer. */
+  readonly #running: Map<"look" | "work", Promise<void>> = new Map();
+
+  constructor(parts: KeeperParts) {
+    this.#parts = parts;
+    this.#tick();
+  }
+
+  /** Ends the looks. The signal of the access ends the one that runs. */
+  stop(): void {
+    this.#cancelTimer?.();
+  }
+
+  /** Undefined unless this process was paused for so long that it may have lost the address. It then resolves after a look at the claims. */
+  whenCertain(): Promise<void> | undefined {
+    const { access, lookMs, link } = this.#parts;
+    const pauseMs = Math.max(
+      nodeClock.now() - this.#awake.ms,
+      Math.abs(nodeClock.wallMs() - this.#awake.wallMs),
+    );
+    if (pauseMs < Math.max(PAUSE_SHARE * access.waitMs, 2 * lookMs)) return this.#doubt;
+    this.#awake = { ms: nodeClock.now(), wallMs: nodeClock.wallMs() };
+    const look = async (): Promise<void> => {
+      const limited = { ...access, signal: signalWithin(TIMES.waitMs / 3, access.signal) };
+      await this.#checkClaims(limited, parseState((await link.record(access.signal))?.state));
+    };
+    return (this.#doubt ??= this.#tried(look).finally(() => (this.#doubt = undefined)));
+  }
+
+  #tick(afterMs?: number): void {
+    this.#cancelTimer?.();
+    if (this.#parts.access.signal.aborted) return;
+    this.#cancelTimer = backgroundClock.at(backgroundClock.now() + (afterMs ?? this.#parts.lookMs), () =>
+      this.#tick(),
+    );
+    if (afterMs !== undefined) return;
+    void this.whenCertain();
+    this.#awake = { ms: nodeClock.now(), wallMs: nodeClock.wallMs() };
+    this.#begin("look", () => this.#look());
+  }
+
+  #begin(kind: "look" | "work", work: () => Promise<void>): void {
+    if (!this.#running.has(kind))
+      this.#running.set(
+        kind,
+        this.#tried(work).finally(() => this.#running.delete(kind)),
+      );
+  }
+
+  /** A failure of the bucket or of the membership is only logged. The next look tries again, and a round reports a lasting one. */
+  async #tried(work: () => Promise<void>): Promise<void> {
+    const { access, log } = this.#parts;
+    try {
+      await work();
+    } catch (error) {
+      if (access.signal.aborted) return;
+      const level = error instanceof HoldfastError ? "info" : "warn";
+      log[level](
+        { event: "backup.look-failed", err: error },
+        "the look at the address of the backup has failed",
+      );
+    }
+  }
+
+  async #look(): Promise<void> {
+    const { link, access, target, lookMs, isLazy, onLook } = this.#parts;
+    const { turn, record } = await link.look(lookMs, access.signal);
+    const state = parseState(record?.state);
+    const [claim, stop] = [parseClaim(state.claim), state.copy === "declared" ? undefined : state.stop];
+    onLook?.(stop);
+    if (turn !== "again") this.#listener.forget();
+    if (turn === "none" || (record?.target || target) !== target || state.copy === "declared") return;
+    if (stop === "handed") this.#tick(Math.min(HANDED_LOOK_MS, lookMs));
+    if (stop === "handing") this.#begin("work", () => this.#handOver());
+    else if (state.supersededMs !== undefined) return this.#begin("work", () => this.#takeBack(state));
+    if (claim === undefined) return;
+    const talk = await this.#listener.look(access, claim, (wish) => this.#answer(wish));
+    if (talk === undefined || (await this.#checkClaims(access, state)) === "lost") return;
+    // The address could not be reached at the start, so the claim of the last run is still the highest.
+    if (isReleased(talk, claim) && stop === undefined && !isLazy)
+      this.#begin("work", () => this.#admit(state));
+  }
+
+  async #answer(wish: Wish): Promise<Answer> {
+    const isStopping = (state: SenderState): SenderState => ({ ...state, stop: state.stop ?? "handing" });
+    if (wish === "status" || !(await this.#update(isStopping))) return "busy";
+    this.#begin("work", () => this.#handOver());
+    return "wait";
+  }
+
+  /** The server has stopped the writes, so one round sends all that was confirmed. If it fails, the database goes on. */
+  async #handOver(): Promise<void> {
+    const { access, flush, log } = this.#parts;
+    const whileHanding = (change: SenderState) => (state: SenderState) =>
+      state.stop === "handing" ? { ...state, ...change } : undefined;
+    this.#parts.onLook?.("handing");
+    try {
+      await flush();
+    } catch (error) {
+      await this.#update(whileHanding({ stop: undefined }));
+      throw error;
+    }
+    // This is stored first, so that the database never takes writes under a released claim.
+    const handed = await this.#update(whileHanding({ stop: "handed", supersededMs: wallMs() }));
+    const claim = parseClaim(handed?.claim);
+    if (claim === undefined) return;
+    await release(access, claim);
+    log.warn(
+      { event: "backup.handed-over" },
+      "another database has asked for the address of the backup, so this one takes no more writes",
+    );
+    this.#tick(HANDED_LOOK_MS);
+  }
+
+  /** Stops the writes if another database has claimed the address. A round then sends the last ones, and names that database. */
+  async #checkClaims(access: BucketAccess, state: SenderState): Promise<"lost" | undefined> {
+    const claims = await listClaims(access, parseClaim(state.claim)?.number);
+    const isLost = state.copy !== "declared" && successorOf({ state, claims }) !== undefined;
+    if (isLost) await this.#setStop(state, "lost");
+    // A higher claim of the same database may be that of a clone, which only a round can tell.
+    if (claims[0]?.name !== state.claim) void Promise.allSettled([this.#parts.flush()]);
+    return isLost ? "lost" : undefined;
+  }
+
+  async #takeBack(state: SenderState): Promise<void> {
+    const { access, ownership } = this.#parts;
+    const claims = await listClaims(access);
+    const isUnclaimed = claims[0]?.name === state.claim;
+    if (
+      state.stop === "handed" &&
+      isUnclaimed &&
+      Math.abs(wallMs() - (state.supersededMs ?? 0)) < access.waitMs
+    )
+      return;
+    if (state.stop === undefined || (state.stop === "handed" && !isUnclaimed))
+      await this.#setStop(state, "lost");
+    try {
+      const needsAnswer = ({ name }: Claim): boolean => name !== ownership.held;
+      const vacancy = await awaitVacancy(access, claims, { wish: "status", needsAnswer });
+      if (vacancy !== "changed") await this.#admit(state, claims[0]);
+    } catch (error) {
+      if (!(error instanceof OwnerAnswersError || error instanceof BehindError)) throw error;
+      await this.#setStop(state, error instanceof BehindError ? "replaced" : "lost");
+    }
+  }
+
+  async #admit(before: SenderState, silent?: Claim): Promise<void> {
+    const { access, ownership, flush, log } = this.#parts;
+    const admitted = await ownership.admit(access, before, { silent });
+    const isSame = ({ moment, lastNumber, claim }: SenderState): boolean =>
+      moment === before.moment && lastNumber === before.lastNumber && claim === before.claim;
+    if (!(await this.#update((state) => (isSame(state) ? admitted : undefined)))) return;
+    if (before.supersededMs !== undefined)
+      log.warn(
+        { event: "backup.taken-back" },
+        "no other database uses the address of the backup, so this one takes writes again",
+      );
+    await flush();
+  }
+
+  async #setStop({ claim }: SenderState, stop: BackupStop): Promise<void> {
+    const stopped = await this.#update((state) =>
+      state.claim === claim ? { ...state, stop, supersededMs: state.supersededMs ?? wallMs() } : undefined,
+    );
+    if (stopped !== undefined) this.#parts.onLook?.(stop);
+  }
+
+  #update(change: (state: SenderState) => SenderState | undefined): Promise<SenderState | undefined> {
+    return updateState(this.#parts.link, change, this.#parts.access.signal);
+  }
+}
+
+function wallMs(): number {
+  return Math.floor(nodeClock.wallMs());
+}

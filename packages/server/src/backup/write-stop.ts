@@ -1,0 +1,72 @@
+/*
+ * Stops all writes of a volume that has handed over or lost the address of its backup, because no restore would have them.
+ *
+ * Items are stopped as those of a read-only dataset are: no WRITE lock is granted, and the granted ones are taken back.
+ * The other changes are requests to the server.
+ */
+import { DATASET_ZONE, partOfLock } from "@holdfast/item-store/internal";
+import { ObjectCommand } from "@holdfast/object-store/internal";
+import { BackupCommand, DatasetCommand, ReceiveCommand, Refusal } from "@holdfast/volume/internal";
+import { unpackKey } from "@holdfast/wire-format/internal";
+import { RefusedError } from "../refusals.ts";
+import type { ServiceContext } from "../service.ts";
+import type { Writers } from "../snapshots/writers.ts";
+
+/** The requests that change what a backup holds. */
+const CHANGES: ReadonlySet<number> = new Set([
+  BackupCommand.mayWrite,
+  ...(["create", "rename", "destroy", "setProperties", "promote", "allocateIds"] as const).map(
+    (name) => DatasetCommand[name],
+  ),
+  ...(["putStore", "dropStore", "record", "publish", "delete", "adopt"] as const).map(
+    (name) => ObjectCommand[name],
+  ),
+  ...(["beginStream", "beginRestore", "accept"] as const).map((name) => ReceiveCommand[name]),
+]);
+
+/** The stop of one server. */
+export class WriteStop {
+  /** Resolves when no write that began before the stop can take effect any more. */
+  settled: Promise<unknown> = Promise.resolve();
+  readonly #context: ServiceContext;
+  readonly #writers: Writers;
+  readonly #running: Set<Promise<unknown>> = new Set();
+  #isSet = false;
+
+  constructor(context: ServiceContext, writers: Writers) {
+    this.#context = context;
+    this.#writers = writers;
+  }
+
+  set(isSet: boolean): void {
+    this.#context.committer.bansAll = isSet;
+    if (isSet && !this.#isSet) {
+      this.settled = Promise.all([this.#recall(), Promise.allSettled(this.#running)]);
+      // It fails only when the reign ends.
+      void Promise.allSettled([this.settled]);
+    }
+    this.#isSet = isSet;
+  }
+
+  /** Runs a request, or refuses it. */
+  pass(command: number, handle: () => Promise<Uint8Array>): Promise<Uint8Array> {
+    if (!CHANGES.has(command)) return handle();
+    if (this.#context.committer.bansAll)
+      return Promise.reject(new RefusedError(Refusal.superseded, "the backup has another owner"));
+    const running = handle().finally(() => this.#running.delete(running));
+    this.#running.add(running);
+    return running;
+  }
+
+  async #recall(): Promise<void> {
+    const { locks, datasets } = this.#context;
+    await this.#writers.known();
+    const written = new Set<bigint>();
+    for (const { range } of locks.writeLocks()) {
+      const { zone, first } = unpackKey((partOfLock(range)?.whole ?? range).start);
+      if (zone === DATASET_ZONE) written.add(first);
+    }
+    // One after another, because a transaction over several datasets may hold one lock while it waits for the next.
+    for (const dataset of written) await datasets.bar(dataset, () => Promise.resolve());
+  }
+}
