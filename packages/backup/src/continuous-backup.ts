@@ -149,18 +149,20 @@ export class ContinuousBackup {
     isNew: boolean = false,
   ): Promise<Outdated | undefined> {
     await this.checkAddress(volume, signal);
-    const lock = await volume.lock(LOCK, { signal });
-    try {
+    const outdated = await inTurn(volume, signal, async (): Promise<Outdated | undefined> => {
       const isFirst = (await volume.status({ signal })).backup?.hasSender !== true;
       const refusal = isFirst ? await this.#admit(volume, signal) : undefined;
       if (refusal !== undefined && this.#settings.handOver !== true) throw refusal;
       if (refusal !== undefined && !(await this.#isInBackup(volume, signal))) throw refusal;
       if (refusal !== undefined)
-        return { refusal, isStillInBackup: (again, own) => this.#isInBackup(again, own) };
+        return {
+          refusal,
+          isStillInBackup: (again, own) => inTurn(again, own, () => this.#isInBackup(again, own)),
+        };
       await this.start(volume);
-    } finally {
-      await lock.release();
-    }
+      return undefined;
+    });
+    if (outdated !== undefined) return outdated;
     const { copy } = await stateOf(volume, signal);
     // A copy warns at once that it is not backed up.
     if ((isNew && this.#hasWritten) || copy === "declared")
@@ -347,8 +349,7 @@ export class ContinuousBackup {
     if (this.#active === undefined) return;
     const [{ volume, parts }, signal] = [this.#active, signalWithin(CHECK_TIMEOUT_MS, given)];
     try {
-      const lock = await volume.lock(LOCK, { signal });
-      try {
+      await inTurn(volume, signal, async () => {
         // Another process may have left since the last round, and a new server counts everything as unsent.
         await flushBackup(volume, "own", signal);
         this.stop();
@@ -357,9 +358,7 @@ export class ContinuousBackup {
         const claim = isLast && state.supersededMs === undefined ? parseClaim(state.claim) : undefined;
         this.#ownership.held = undefined;
         if (claim !== undefined) await release(this.#access(signal), claim);
-      } finally {
-        await lock.release();
-      }
+      });
     } catch (err) {
       if (!(err instanceof HoldfastError) && !signal.aborted) throw err;
       this.#settings.log.info(
@@ -395,6 +394,15 @@ function lookMsOf({ everyMs }: Pick<BackupOffer, "everyMs">): number {
 /** How long others must wait for an answer of a database with this interval. */
 export function waitMsOf({ everyMs = EVERY_MS }: Pick<BackupSettings, "everyMs">): number {
   return TIMES.waitMs * Math.max(1, everyMs / 5000);
+}
+
+async function inTurn<R>(
+  volume: Volume,
+  signal: AbortSignal | undefined,
+  work: () => Promise<R>,
+): Promise<R> {
+  const lock = await volume.lock(LOCK, { signal });
+  return await work().finally(() => lock.release());
 }
 
 async function stateOf(volume: Volume, signal: AbortSignal | undefined): Promise<SenderState> {

@@ -128,13 +128,18 @@ export class BackupOption {
           waitMs: this.#code.waitMsOf(this.#options),
         },
         sends ? { claims: true, wish: this.#options.handOver === true ? "stop" : "status" } : {},
-        async ({ read, senderState, claim, timeMs }) => {
-          this.#claim = claim;
-          await restoreVolumeBy({ read, ...(sends && { senderState }), isDraft: true, maxSizeBytes }, draft, {
-            label: FOLDER_LABEL,
-            signal,
-          });
-          return timeMs;
+        async (found) => {
+          const { read, senderState, finish } = found;
+          await restoreVolumeBy(
+            { read, ...(sends && { senderState, finish }), isDraft: true, maxSizeBytes },
+            draft,
+            {
+              label: FOLDER_LABEL,
+              signal,
+            },
+          );
+          this.#claim = found.claim;
+          return found.timeMs;
         },
       )
       .catch((error: unknown) => {

@@ -6,7 +6,7 @@
  */
 import { statfs } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { hasCode } from "@holdfast/environment/internal";
+import { hasCode, isOutOfSpace, messageOf } from "@holdfast/environment/internal";
 import { link, rename, rm } from "@holdfast/host/internal";
 import { formatSize } from "@holdfast/text";
 import {
@@ -63,6 +63,11 @@ export async function prepareFolder(path: string, creation: Creation): Promise<b
       restores: backup !== undefined,
       create: (draft) => create(draft, file, creation),
       signal,
+    }).catch((error: unknown) => {
+      const lacksRoom = isOutOfSpace(error) || hasCode(error, "ERR_HOLDFAST_LOCATION");
+      if (!hasFormer || !lacksRoom) throw error;
+      const advice = `${messageOf(error)}. The file ${join(path, FORMER_NAME)} is the former state of this database, and the backup has all its writes: delete it to make room`;
+      throw new LocationError(path, "unusable", new Error(advice, { cause: error }));
     });
     if (isNew) await rm(join(path, FORMER_NAME), { force: true });
     if (isNew) backup?.reportRestore();

@@ -92,7 +92,11 @@ async function openLocation<T>(
       if (database !== undefined) return database;
       break;
     } catch (error) {
-      const isReplaced = isFound && hasCode(error, "ERR_HOLDFAST_LOCATION", "ERR_HOLDFAST_DEVICE_REPLACED");
+      // Another process may have moved an outdated volume aside, at any point of this opening.
+      const isMoved =
+        backup !== undefined && [error, Object(error).cause].some((each) => hasCode(each, "ENOENT"));
+      const isReplaced =
+        isMoved || (isFound && hasCode(error, "ERR_HOLDFAST_LOCATION", "ERR_HOLDFAST_DEVICE_REPLACED"));
       // Opening is retried if the volume's file was replaced meanwhile, as by `shrink` or a restore. That is safe,
       // because the caller has not seen the old data.
       if (!isReplaced || attempt === ATTEMPTS_MAX) throw error;

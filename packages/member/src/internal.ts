@@ -6,7 +6,7 @@ export { readBackup } from "./backup/backup-reader.ts";
 export { VolumeCopy } from "./restoring/volume-copy.ts";
 export { formatFilled } from "./restoring/format-filled.ts";
 export type { Continuation } from "./restoring/continuation.ts";
-export { restoreBackup } from "./restoring/restore-backup.ts";
+export { type RestoreEnd, restoreBackup } from "./restoring/restore-backup.ts";
 export { VolumeEndpointError } from "./endpoint/endpoint-error.ts";
 export * from "./endpoint/endpoint-options.ts";
 export type { NamedLocks } from "./locks/named-locks.ts";

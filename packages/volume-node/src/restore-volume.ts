@@ -13,7 +13,14 @@ import {
   type SignalOptions,
   wrongType,
 } from "@holdfast/environment/internal";
-import { type BackupInfo, type Continuation, readBackup, restoreBackup } from "@holdfast/member/internal";
+import {
+  type BackupInfo,
+  type Continuation,
+  type Member,
+  readBackup,
+  restoreBackup,
+  type RestoreEnd,
+} from "@holdfast/member/internal";
 import { FileError, formatSize } from "@holdfast/text";
 import { FOLDER_LABEL, layoutFor } from "@holdfast/volume/internal";
 import { FIRST_SIZE_BYTES, inSteps } from "./growing/growth-room.ts";
@@ -70,6 +77,8 @@ export interface RestoreSource {
   readonly read: (onOutline: (outline: MomentOutline) => void) => AsyncIterable<Uint8Array>;
   /** The state with which the new volume continues its backup. */
   readonly senderState?: string | undefined;
+  /** Called when the volume is filled, to add later writes. */
+  readonly finish?: ((member: Member) => Promise<RestoreEnd>) | undefined;
   /** True if `url` is the draft of a folder's volume, which no other process uses. It is emptied first. */
   readonly isDraft?: boolean | undefined;
   /** The size limit of a new folder. By default it is the limit that is recorded in the folder. */
@@ -126,7 +135,7 @@ function aboveCapError(url: string, capBytes: number, cause: unknown): FileError
 }
 
 async function restoreOnce(
-  { read, senderState, isDraft = false, maxSizeBytes }: RestoreSource,
+  { read, senderState, finish, isDraft = false, maxSizeBytes }: RestoreSource,
   url: string,
   options: RestoreVolumeOptions,
   attempt: Attempt,
@@ -157,7 +166,7 @@ async function restoreOnce(
       {
         format: (device, format) =>
           restoreBackup(
-            { ...backup, senderState, continuation },
+            { ...backup, senderState, continuation, finish },
             { ...format, ...terms },
             makerPorts(device),
           ),

@@ -6,6 +6,7 @@
 import {
   checkLive,
   hasCode,
+  isOutOfSpace,
   HoldfastError,
   messageOf,
   onAbort,
@@ -72,8 +73,11 @@ export async function onDisk<T>(
     const code = hasCode(cause, "EACCES", "EPERM", "EROFS", "ENOTDIR", "ELOOP", "ENAMETOOLONG")
       ? "ERR_HOLDFAST_BACKUP_REFUSED"
       : "ERR_HOLDFAST_BACKUP_UNAVAILABLE";
-    const reason = hasCode(cause, "ENOENT") ? "it does not exist; is its disk mounted?" : messageOf(cause);
-    const Failure = hasCode(cause, "ENOSPC", "EDQUOT") ? NoRoomError : BackupError;
+    const said = isOutOfSpace(cause)
+      ? `its disk or its quota is full (${messageOf(cause)})`
+      : messageOf(cause);
+    const reason = hasCode(cause, "ENOENT") ? "it does not exist; is its disk mounted?" : said;
+    const Failure = isOutOfSpace(cause) ? NoRoomError : BackupError;
     throw new Failure(code, `${lead}: ${reason}`, { cause });
   } finally {
     queued.delete(timer);

@@ -18,8 +18,8 @@ const WORK = "the request to the bucket";
 
 const INSUFFICIENT_STORAGE = 507;
 
-/** Servers refuse a write beyond a quota with 400 or 403 and a code of their own, which ends the message. */
-const ABOUT_QUOTA = /\(\w*(?:Quota|StorageFull|StorageLimit|InsufficientStorage)\w*\)$/;
+/** Servers refuse a write beyond a quota with 400 or 403 and a code of their own, which ends the message. Garage and Backblaze B2 say it only in words. */
+const ABOUT_QUOTA = /\(\w*(?:Quota|StorageFull|StorageLimit|InsufficientStorage)\w*\)$|; the bucket is full:/;
 
 /** Runs `send` until it succeeds, is refused, or the retry policy gives up. */
 export async function request<T>(call: S3Call, send: (sending: Sending) => Promise<T>): Promise<T> {

@@ -5,7 +5,7 @@ import { keyOf, type Pages, Section } from "../format/entries.ts";
 import { mergePieces } from "../format/merge.ts";
 import { type Moment, type Piece } from "../format/names.ts";
 import type { BucketAccess } from "../format/piece-file.ts";
-import { Chains, listAll } from "./chains.ts";
+import { Chains, listLevel, listTail } from "./chains.ts";
 import type { HistoryEnd } from "./survey.ts";
 
 /** More deletions count as a change, which bounds the memory. */
@@ -38,15 +38,16 @@ export async function changesData(
 
 /**
  * The steps from a moment to the newest one of its history. Undefined if that does not descend from it, or if the steps
- * are pruned. `chain` leads to the given moment.
+ * are pruned.
  */
 export async function stepsSince(
   access: BucketAccess,
   { history, newest }: HistoryEnd,
   moment: Moment,
-): Promise<{ readonly chain: readonly Piece[]; readonly steps: readonly Piece[] } | undefined> {
-  const pieces = await listAll(access, history);
-  const leading = new Map(pieces.filter(({ level }) => level === "0").map((step) => [step.to.name, step]));
+): Promise<readonly Piece[] | undefined> {
+  const leading = new Map<string, Piece>();
+  for await (const step of listLevel(access, history, { level: "0", after: moment.number }))
+    leading.set(step.to.name, step);
   const steps: Piece[] = [];
   for (let name = newest?.name; name !== moment.name;) {
     const step = leading.get(name ?? "");
@@ -54,7 +55,7 @@ export async function stepsSince(
     steps.push(step);
     name = step.from?.name;
   }
-  return { chain: new Chains(pieces).to(moment), steps: steps.reverse() };
+  return steps.reverse();
 }
 
 /** True if the newest moment of a history has the same data as an earlier one. */
@@ -63,12 +64,14 @@ export async function isUnchangedSince(
   end: HistoryEnd,
   moment: Moment,
 ): Promise<boolean> {
-  const since = await stepsSince(access, end, moment);
+  const steps = await stepsSince(access, end, moment);
+  if (steps === undefined) return false;
+  const chain = new Chains(await listTail(access, end.history, moment.number)).to(moment);
   // Each step is read only until it shows a change, which the first one mostly does.
   async function* entries(): Pages {
-    for (const step of since?.steps ?? []) yield* mergePieces(access, [step]);
+    for (const step of steps ?? []) yield* mergePieces(access, [step]);
   }
-  return since !== undefined && !(await changesData(access, since.chain, entries()));
+  return !(await changesData(access, chain, entries()));
 }
 
 function textOf(key: Uint8Array): string {

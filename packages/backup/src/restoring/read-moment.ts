@@ -1,24 +1,25 @@
 /* Reads the moment that was asked for, or fails and names the newest earlier one that can be read. It never gives another moment. */
-import { type Cancel, type Logger, SILENT_LOGGER } from "@holdfast/environment";
+import { type Logger, SILENT_LOGGER } from "@holdfast/environment";
 import { jsonOf } from "@holdfast/environment/internal";
-import { BackupError } from "@holdfast/member";
-import { backgroundClock, nodeClock, unlessCode } from "@holdfast/platform-node/internal";
+import { BackupError, type Member, type RestoreEnd } from "@holdfast/member/internal";
+import { nodeClock, unlessCode } from "@holdfast/platform-node/internal";
 import type { MomentOutline } from "@holdfast/volume-node/internal";
 import { readVolumeFacts } from "../format/catalog.ts";
-import { type Claim, claimOf } from "../format/claim-names.ts";
+import { claimOf } from "../format/claim-names.ts";
 import { type History, isBlobKey, isoTime, type Moment, momentOfKey, type Piece } from "../format/names.ts";
 import { type BucketAccess, DamagedFileError } from "../format/piece-file.ts";
 import { targetOf } from "../format/target.ts";
 import { branchTest } from "../history/branches.ts";
 import { Chains, listAll, listLevel, listTail, momentsOf } from "../history/chains.ts";
-import { giveUp } from "../history/claims.ts";
+import { stepsSince } from "../history/changes.ts";
 import { lastInherited } from "../history/lineage.ts";
 import type { SenderState } from "../history/sender-state.ts";
-import { Listener, TIMES } from "../history/questions.ts";
 import { backupStream } from "./backup-stream.ts";
 import { chooseHistory, type ChosenHistory, type MomentChoice } from "./choose-history.ts";
 import { findMoment } from "./find-moment.ts";
-import { outlineOf } from "./moment-outline.ts";
+import { addSteps } from "./last-steps.ts";
+import { type MomentCatalog, outlineOf } from "./moment-outline.ts";
+import { RestoreClaim } from "./restore-claim.ts";
 
 /** A moment that was found in a continuous backup, and that can be read as the bytes of an ordinary backup file. */
 export interface FoundMoment {
@@ -27,6 +28,8 @@ export interface FoundMoment {
   readonly read: (onOutline?: (outline: MomentOutline) => void) => AsyncIterable<Uint8Array>;
   /** The state with which a volume that is restored from it continues the backup. */
   readonly senderState: string;
+  /** Present for a draft. It must be called once the volume is filled, and changes `timeMs` and `claim`. */
+  readonly finish?: (member: Member) => Promise<RestoreEnd>;
   /** The name of the claim that this restore has written. */
   readonly claim: string | undefined;
 }
@@ -35,6 +38,18 @@ export interface FoundMoment {
 const ATTEMPTS_MAX = 8;
 
 const OUTDATED = Symbol("outdated");
+
+/** The last steps of the owner cannot be added to a draft, so the restore begins again. */
+class DraftOutdatedError extends Error {}
+
+/** One attempt to restore. A draft is read before its claim. */
+interface Attempt {
+  readonly choice: MomentChoice;
+  readonly chosen: ChosenHistory;
+  readonly restoredMs: number;
+  readonly claim: RestoreClaim;
+  readonly isDraft?: boolean;
+}
 
 /**
  * Runs `use` with the chosen moment of a backup. `use` runs again if a file turns out to be damaged and other files
@@ -57,15 +72,22 @@ export async function withMoment<T>(
   }
   for (let attempt = 1; attempt <= ATTEMPTS_MAX; attempt += 1) {
     const restoredMs = Math.floor(nodeClock.wallMs());
-    const chosen = await chooseHistory(access, choice, access.log);
-    if (chosen === undefined) return undefined;
-    const stopAnswering = chosen.claim && answerFor(access, chosen.claim);
+    const claim = new RestoreClaim(access, choice);
     let result: T | typeof OUTDATED = OUTDATED;
     try {
-      result = await attemptMoment(access, { choice, chosen, restoredMs }, use);
+      const early = (await claim.needsDraft()) ? await chooseHistory(access, {}, SILENT_LOGGER) : undefined;
+      if (early !== undefined)
+        result = await attemptMoment(
+          access,
+          { choice, chosen: early, restoredMs, claim, isDraft: true },
+          use,
+        );
+      const chosen = await claim.choose();
+      if (chosen === undefined) return undefined;
+      if (result === OUTDATED)
+        result = await attemptMoment(access, { choice, chosen, restoredMs, claim }, use);
     } finally {
-      stopAnswering?.();
-      if (result === OUTDATED && chosen.claim !== undefined) await giveUp(access, chosen.claim);
+      await claim.end({ isUsed: result !== OUTDATED });
     }
     if (result !== OUTDATED) return result;
   }
@@ -77,10 +99,10 @@ export async function withMoment<T>(
 
 async function attemptMoment<T>(
   access: BucketAccess & { readonly log: Logger },
-  { choice, chosen, restoredMs }: { choice: MomentChoice; chosen: ChosenHistory; restoredMs: number },
+  { choice, chosen, restoredMs, claim, isDraft = false }: Attempt,
   use: (moment: FoundMoment) => Promise<T>,
 ): Promise<T | typeof OUTDATED> {
-  const [{ lineage, main }, claim] = [chosen, chosen.claim?.name];
+  const { lineage, main } = chosen;
   const { history, moment, pieces } = await findMoment(access, chosen, choice);
   // Since this restore claimed the backup's address, another database has sent the found moment under a higher claim.
   // The restore starts again: otherwise the restored database would number its moments within that claim, and displace
@@ -97,13 +119,14 @@ async function attemptMoment<T>(
     history: history.name,
     moment: moment.name,
     lastNumber: moment.number,
+    restoredMs,
     // A database that is restored from a chosen moment counts as a copy, and gets the address only by a take-over. After
     // a restore to an earlier time, the later moments stay restorable.
     ...(!isNewest && { copy: "declared" }),
     ...(!isNewest &&
       choice.history === undefined && { link: { kind: "copies", parent: main.history.id, after } }),
   };
-  const senderState = jsonOf({ ...start, claim, restoredMs, keepMs } satisfies SenderState);
+  const senderState = jsonOf({ ...start, claim: claim.name, keepMs } satisfies SenderState);
   const damage: DamagedFileError[] = [];
   for (let chain = new Chains(pieces).to(moment); ; chain = []) {
     if (chain.length === 0)
@@ -117,12 +140,24 @@ async function attemptMoment<T>(
             claimNumber: chosen.claim?.number ?? claimOf(moment) + 1,
           }
         : undefined;
+    let [catalog, timeMs]: [MomentCatalog | undefined, number] = [undefined, moment.timeMs];
+    const finish = async (member: Member): Promise<RestoreEnd> => {
+      const end = await finishDraft(access, { claim, start, moment }, { member, catalog: heir && catalog });
+      timeMs = end.createdMs;
+      return end;
+    };
     try {
       const result = await use({
-        timeMs: moment.timeMs,
-        read: (onOutline) => backupStream(access, chain, (catalog) => onOutline?.(outlineOf(catalog, heir))),
+        read: (onOutline) =>
+          backupStream(access, chain, (found) => onOutline?.(outlineOf((catalog = found), heir))),
         senderState,
-        claim,
+        ...(isDraft && { finish }),
+        get timeMs() {
+          return timeMs;
+        },
+        get claim() {
+          return claim.name;
+        },
       });
       for (const err of damage)
         access.log.warn(
@@ -131,6 +166,7 @@ async function attemptMoment<T>(
         );
       return result;
     } catch (error) {
+      if (error instanceof DraftOutdatedError) return OUTDATED;
       if (!(error instanceof DamagedFileError)) throw error;
       damage.push(error);
     }
@@ -160,26 +196,35 @@ async function attemptMoment<T>(
   );
 }
 
-/** A database answers from its claim on. One that is asked to stop while it restores does so once it runs. */
-function answerFor(access: BucketAccess & { readonly log: Logger }, claim: Claim): Cancel {
-  const listener = new Listener();
-  let [cancel, isOver]: [Cancel | undefined, boolean] = [undefined, false];
-  const look = async (): Promise<void> => {
-    await listener
-      .look(access, claim, async (wish) => (wish === "status" ? "busy" : "wait"))
-      .catch((err: unknown) =>
-        access.log.info({ event: "backup.look-failed", err }, "a question may have gone unanswered"),
-      );
-    if (!isOver) lookLater();
+/**
+ * Claims the address for a draft, and adds the steps that its owner has sent since the draft's moment.
+ *
+ * @throws {@link DraftOutdatedError}
+ */
+async function finishDraft(
+  access: BucketAccess,
+  { claim, start, moment }: { claim: RestoreClaim; start: SenderState; moment: Moment },
+  draft: { readonly member: Member; readonly catalog: MomentCatalog | undefined },
+): Promise<RestoreEnd> {
+  const { main, claim: own } = (await claim.choose()) ?? {};
+  const { member, catalog } = draft;
+  const steps =
+    main !== undefined && main.history.name === start.history
+      ? await stepsSince(access, main, moment)
+      : undefined;
+  const later = steps && catalog && (await addSteps(access, { member, catalog }, steps));
+  const newest = main?.newest;
+  if (later === undefined || own === undefined || newest === undefined || claimOf(newest) > own.number)
+    throw new DraftOutdatedError();
+  const state = {
+    ...start,
+    moment: newest.name,
+    lastNumber: newest.number,
+    claim: own.name,
+    keepMs: later.volume.keepMs,
   };
-  const lookLater = (): void => {
-    cancel = backgroundClock.at(backgroundClock.now() + TIMES.lookMs, () => void look());
-  };
-  lookLater();
-  return () => {
-    isOver = true;
-    cancel?.();
-  };
+  const { continuation } = outlineOf(later, { ...targetOf(access.bucket), claimNumber: own.number });
+  return { senderState: jsonOf(state), continuation, createdMs: newest.timeMs };
 }
 
 /** The `keepMs` in the newest readable piece. Damaged pieces are skipped: the restore reports one only if it needs that piece. */

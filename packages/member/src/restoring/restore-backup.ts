@@ -19,12 +19,19 @@ import { formatFilled } from "./format-filled.ts";
  */
 const SNAPSHOT = "restored";
 
+/** The moment of a continuous backup that a restored volume holds in the end. */
+export interface RestoreEnd extends Pick<RestoredBackup, "senderState" | "continuation"> {
+  readonly createdMs: number;
+}
+
 /** A backup to restore. */
 export interface RestoredBackup extends OpenBackup {
   /** When restoring a continuous backup: the sender's state, with which the new volume continues that backup. */
   readonly senderState?: string | undefined;
   /** If this is undefined, the new volume's continuous backup begins with a full copy. */
   readonly continuation?: Continuation | undefined;
+  /** Called when the volume is filled. It may add later writes, and may change the claim and the ids. */
+  readonly finish?: ((member: Member) => Promise<RestoreEnd>) | undefined;
 }
 
 /** Formats `ports.device` and fills it. Everything on it is lost. */
@@ -50,7 +57,7 @@ export async function restoreBackup(
 }
 
 async function fill(parts: BackupParts<Member>, backup: RestoredBackup, wallMs: number): Promise<void> {
-  const [{ objects, continuous }, { signal, senderState: state, continuation }] = [parts, backup];
+  const [{ objects, continuous }, { signal, continuation }] = [parts, backup];
   if (continuation !== undefined)
     await continuous.reserve({ ...continuation, entries: reservedIds(continuation, wallMs) }, signal);
   const ids = continuation && objectIds(continuation);
@@ -79,9 +86,23 @@ async function fill(parts: BackupParts<Member>, backup: RestoredBackup, wallMs: 
     dataset: (dataset, items) => restoreDataset(parts, { ...dataset, items }, backup),
   });
   for (const { name, settings } of saved) await objects.putStore(name, settings, { signal });
+  const later = await backup.finish?.(parts.member);
+  if (later?.continuation !== undefined) {
+    const infos = new Map((await parts.member.datasetInfos({ signal })).map((info) => [info.id, info]));
+    const entries = reservedIds(later.continuation, wallMs).flatMap(({ dataset }) => {
+      const {
+        isReadOnly = false,
+        isPlaceholder = false,
+        isReceiving = false,
+      } = infos.get(dataset?.id ?? 0n) ?? {};
+      return dataset === undefined ? [] : { dataset: { ...dataset, isReadOnly, isPlaceholder, isReceiving } };
+    });
+    await continuous.reserve({ ...later.continuation, entries }, signal);
+  }
+  const { senderState: state, continuation: end, createdMs } = later ?? { ...backup, ...backup.info };
   if (state === undefined) return;
-  if (continuation === undefined) await continuous.reset(state, signal);
-  else await continuous.resume({ ...continuation, state, createdMs: backup.info.createdMs }, signal);
+  if (end === undefined) await continuous.reset(state, signal);
+  else await continuous.resume({ ...end, state, createdMs }, signal);
 }
 
 async function restoreDataset(
