@@ -14,7 +14,7 @@ import { nodeClock } from "@holdfast/platform-node";
 import { type Claim, CLAIM_MAX, CLAIMS, endKey, newClaim, parseClaim } from "../format/claim-names.ts";
 import type { BucketAccess } from "../format/piece-file.ts";
 import { describe, readClaim } from "./origins.ts";
-import { ask, release, ring, TALKS, TIMES, type Wish } from "./questions.ts";
+import { ask, release, ring, TALKS, TIMES, type Wish, WITHDRAWAL_MS } from "./questions.ts";
 
 /** The number of newest claims to a backup's address that a listing reads, and that pruning keeps. */
 const RECENT_COUNT = 64;
@@ -134,7 +134,7 @@ export async function awaitVacancy(
 
 /** Releases a claim that was not used. If that fails too, the next claimant only has to wait for an answer. */
 export async function giveUp(access: BucketAccess, claim: Claim): Promise<void> {
-  await Promise.allSettled([release({ ...access, signal: signalWithin(TIMES.lookMs) }, claim)]);
+  await Promise.allSettled([release({ ...access, signal: signalWithin(WITHDRAWAL_MS) }, claim)]);
 }
 
 /**

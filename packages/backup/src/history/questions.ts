@@ -33,6 +33,9 @@ export interface Talk {
   readonly bell: number;
 }
 
+/** The limit for withdrawing a question or an unused claim, which is done also after a cancellation. */
+export const WITHDRAWAL_MS = 5000;
+
 export const TALKS = "talks/";
 
 const TEXT = utf8.encode("Databases ask the owner of this backup by the names of these files.\n");
@@ -86,7 +89,7 @@ export async function ask(
     }
   } finally {
     // A question that is left could stop the owner for nothing, so it is withdrawn also after a cancellation.
-    const lasting = { ...access, signal: AbortSignal.timeout(TIMES.lookMs) };
+    const lasting = { ...access, signal: AbortSignal.timeout(WITHDRAWAL_MS) };
     await erase(lasting, owner, [`${wish}-${id}`, `busy-${id}`, `wait-${id}`]);
   }
 }
