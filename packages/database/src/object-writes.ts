@@ -4,7 +4,7 @@
  * An object changes by one commit. The next membership learns from the receipt whether that commit was made. If not, it writes bytes
  * again from their start, and continues a stream after the part that the server has recorded (docs/internals/protocols/recovery.md).
  */
-import { BLOCK_BYTES, checkLive, KIB, ownBytes } from "@holdfast/environment/internal";
+import { BLOCK_BYTES, cancellable, checkLive, KIB, ownBytes } from "@holdfast/environment/internal";
 import { UploadTrail } from "@holdfast/member/internal";
 import { unlessCode } from "@holdfast/platform-node/internal";
 import { NoSpaceError } from "@holdfast/volume";
@@ -97,9 +97,11 @@ export class ObjectWrites {
 
   #repeat<R>(work: Work<ObjectStore, Promise<R>>, signal: AbortSignal | undefined): Promise<R> {
     let hasBegun = false;
-    const attempt: typeof work = (store, membership) => {
+    const attempt: typeof work = async (store, membership) => {
+      const doubt = membership.beforeWrite?.();
+      if (doubt !== undefined) await cancellable(doubt, signal, "the write");
       hasBegun = true;
-      return work(store, membership);
+      return await work(store, membership);
     };
     return this.#stores.repeat(attempt, signal).catch((error: unknown) => {
       throw hasBegun ? afterAttempt(error) : error;
