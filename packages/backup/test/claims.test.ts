@@ -4,10 +4,10 @@ import { join } from "node:path";
 import { Readable } from "node:stream";
 import { expect, onTestFinished, test } from "vitest";
 import { newOwner } from "../src/format/claim-names.ts";
-import { listClaims, mayHaveEnded, oldClaimKeys, takeClaim, tryClaim } from "../src/history/claims.ts";
+import { claimAbove, listClaims, mayHaveEnded, oldClaimKeys, takeClaim } from "../src/history/claims.ts";
 import { openBucket } from "../src/index.ts";
 
-const claimant = (above = 0) => ({ owner: newOwner(), above });
+const claimant = (above = 0) => ({ owner: newOwner(), above, wish: undefined });
 
 async function emptyAddress() {
   const folder = await mkdtemp(join(tmpdir(), "holdfast-claims-"));
@@ -19,7 +19,7 @@ test.each([0, 7])("a claimant that has missed a claim gets no number, even above
   const access = await emptyAddress();
   await takeClaim(access, claimant());
 
-  expect(await tryClaim(access, [], claimant(above))).toBeUndefined();
+  expect(await claimAbove(access, [], claimant(above))).toBeUndefined();
 });
 
 test("a bucket whose listings are late is refused before anything is confirmed", async () => {
@@ -46,8 +46,9 @@ test(
     for (let count = 0; count < 70; count += 1) await takeClaim(access, claimant());
 
     expect((await listClaims(access)).at(-1)?.number).toBe(7);
-    expect(await oldClaimKeys(access, 70)).toHaveLength(6);
-    expect(await oldClaimKeys(access, 3)).toHaveLength(2);
+    // Each former owner has a claim and a bell.
+    expect(await oldClaimKeys(access, 70)).toHaveLength(2 * 6);
+    expect(await oldClaimKeys(access, 3)).toHaveLength(2 * 2);
     await expect(takeClaim(access, claimant(9_000_000))).rejects.toThrow("new address");
   },
 );

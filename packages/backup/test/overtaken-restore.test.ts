@@ -16,7 +16,11 @@ test("the slower of two deploys does not get the numbers of the other's confirme
   const history = newHistory([], undefined);
   // Only the names of the pieces matter.
   const deploy = async (from?: Moment): Promise<Moment> => {
-    const { number, owner, timeMs } = await takeClaim(access, { owner: newOwner(), above: 0 });
+    const { number, owner, timeMs } = await takeClaim(access, {
+      owner: newOwner(),
+      above: 0,
+      wish: undefined,
+    });
     const to = newMoment({ number: number * MOMENTS_PER_CLAIM + 1, owner, timeMs });
     await putNote(access, pieceKey(history, { level: from === undefined ? "base" : "0", from, to }));
     return to;

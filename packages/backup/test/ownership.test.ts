@@ -2,21 +2,14 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { Readable } from "node:stream";
 import { SILENT_LOGGER } from "@holdfast/environment";
 import { expect, onTestFinished, test } from "vitest";
 import { openBucket } from "../src/buckets/open-bucket.ts";
-import {
-  type Claim,
-  CLAIMS,
-  MOMENTS_PER_CLAIM,
-  newClaim,
-  newOwner,
-  heartbeatKey,
-} from "../src/format/claim-names.ts";
-import { markKey, type Moment, newHistory, newMoment, parseHistory, pieceKey } from "../src/format/names.ts";
+import { type Claim, CLAIMS, MOMENTS_PER_CLAIM, newClaim, newOwner } from "../src/format/claim-names.ts";
+import { markKey, type Moment, newHistory, newMoment, pieceKey } from "../src/format/names.ts";
 import { putNote } from "../src/history/claims.ts";
-import { findRivals } from "../src/history/rivals.ts";
-import { surveyAddress } from "../src/history/survey.ts";
+import { release } from "../src/history/questions.ts";
 import { chooseHistory } from "../src/restoring/choose-history.ts";
 import { Ownership } from "../src/sending/ownership.ts";
 
@@ -37,8 +30,8 @@ async function idleOwner() {
     return written;
   };
   const [history, own] = [newHistory([], undefined), await claim(1, 2 * HOUR_MS)];
-  const send = async (to: Moment, from?: Moment, target = history) => {
-    const key = pieceKey(target, { level: from ? "0" : "base", from, to });
+  const send = async (to: Moment, from?: Moment) => {
+    const key = pieceKey(history, { level: from ? "0" : "base", from, to });
     await putNote(access, key);
     return key;
   };
@@ -51,57 +44,28 @@ async function idleOwner() {
   return { access, ownership, state, moment, base, claim, send, earlier: await claim(2, HOUR_MS) };
 }
 
-test("a deploy that failed long ago does not make the old database take the address from the next deploy", async () => {
-  const { access, ownership, state, claim } = await idleOwner();
-  await claim(3, 0);
-
-  const { supersededMs } = await ownership.locate(access, state);
-
-  expect(await ownership.locate(access, { ...state, supersededMs })).toMatchObject({ standing: "contested" });
-});
-
-test("a deploy that failed long ago does not make restores refuse after the next short overlap", async () => {
-  const { access, ownership, state, moment, claim, send } = await idleOwner();
-  await send(momentOf(await claim(3, 0)));
-
-  const { history } = await ownership.locate(access, state);
-  await send(newMoment({ number: 1, timeMs: Date.now() }), undefined, history);
-
-  expect(history.link).toMatchObject({ kind: "leaves", after: moment.number });
-  expect(await findRivals(access, await surveyAddress(access))).toEqual({ leftOut: [history] });
-});
-
 test("a claimant does not displace a confirmed step that is merged and pruned between two of its listings", async () => {
   const { access, ownership, state, moment, base, send, earlier } = await idleOwner();
-  const [{ bucket, signal }, found, confirmed] = [
-    access,
-    await ownership.locate(access, state),
-    momentOf(earlier),
-  ];
-  const [step, list] = [await send(confirmed, moment), bucket.list.bind(bucket)];
+  const [{ bucket, signal }, confirmed] = [access, momentOf(earlier)];
+  const list = bucket.list.bind(bucket);
+  let step: string | undefined;
+  await release(access, earlier);
   bucket.list = async function* (folder, options) {
-    if (folder.endsWith("/0/") && options.after) {
+    // The other database confirms its step just before the new claim.
+    if (
+      folder === CLAIMS &&
+      step === undefined &&
+      (await Readable.from(list(CLAIMS, options)).toArray()).length === 3
+    )
+      step = await send(confirmed, moment);
+    if (step !== undefined && folder.endsWith("/0/") && options.after) {
       await send(confirmed);
       for (const key of [base, step]) await bucket.delete(key, signal);
     }
     yield* list(folder, options);
   };
 
-  await expect(ownership.secure(access, state, found)).rejects.toThrow("another sender has claimed");
-
-  expect(await ownership.locate(access, state)).toMatchObject({ standing: "superseded" });
-});
-
-test("a successor whose clock is far behind keeps the address while its heartbeats change", async () => {
-  const { access, ownership, state, claim } = await idleOwner();
-  const { owner } = await claim(3, 0);
-  const { heard: [hash = ""] = [] } = await ownership.locate(access, state);
-  const waiting = { ...state, heard: [hash, Date.now() - HOUR_MS] as const };
-  expect(await ownership.locate(access, waiting)).toMatchObject({ standing: "owner" });
-
-  await putNote(access, heartbeatKey({ owner, timeMs: 1 }));
-
-  expect(await ownership.locate(access, waiting)).toMatchObject({ standing: "contested" });
+  await expect(ownership.admit(access, state, {})).rejects.toThrow("lacks changes");
 });
 
 test("many restarts after a deploy do not make a restore name the former owner's steps as a branch", async () => {
@@ -121,19 +85,11 @@ test("many restarts after a deploy do not make a restore name the former owner's
   expect(named).toEqual([]);
 });
 
-test("a clone that supersedes its running original makes a restore refuse at once", async () => {
+test("an owner does not go on after a clone of its disk has sent a step", async () => {
   const { access, ownership, state, moment, send } = await idleOwner();
   const twin = newClaim({ number: 3, timeMs: Date.now(), owner: moment.owner ?? "" });
   await putNote(access, CLAIMS + twin.name);
   await send(momentOf(twin), moment);
 
-  const { history } = await ownership.locate(access, state);
-  await send(newMoment({ number: 1, timeMs: Date.now() }), undefined, history);
-
-  const { conflict } = await findRivals(access, await surveyAddress(access));
-  // The clone may be the dead one, so each has its own command.
-  expect(conflict?.message.match(/(?<=`holdfast restore [^`]* --history )\w+(?= --take-over`)/g)).toEqual([
-    parseHistory(state.history)?.id,
-    history.id,
-  ]);
+  expect(await ownership.locate(access, state)).toMatchObject({ standing: "behind", claim: undefined });
 });

@@ -36,7 +36,6 @@ async function historyOf(...moments: (readonly [to: Moment, from?: Moment])[]) {
     survey: { histories: [history], claimed: new Set(), main: undefined },
     claims: [],
     claim: undefined,
-    supersededMs: undefined,
     file: {},
     standing: "owner",
     chain: bases.slice(-1),

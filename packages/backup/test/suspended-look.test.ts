@@ -12,14 +12,14 @@ test("a machine that sleeps during its look does not confirm a step, although re
   onTestFinished(() => rm(folder, { recursive: true }));
   const { signal } = new AbortController();
   const access = { bucket: await openBucket(folder), signal };
-  const claim = await takeClaim(access, { owner: newOwner(), above: 0 });
+  const claim = await takeClaim(access, { owner: newOwner(), above: 0, wish: undefined });
   const ownership = new Ownership(join(folder, "volume.hf"), claim.name);
   const position = await ownership.locate(access, { claim: claim.name });
   let hasSlept = false;
   const bucket = Object.assign(await openBucket(folder), {
     remembersMissing: false,
     async read(...values: Parameters<typeof access.bucket.read>) {
-      await takeClaim(access, { owner: newOwner(), above: 0 });
+      await takeClaim(access, { owner: newOwner(), above: 0, wish: undefined });
       await access.bucket.delete(endKey(claim.number), signal);
       hasSlept = true;
       return await access.bucket.read(...values);

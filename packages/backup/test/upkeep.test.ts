@@ -40,7 +40,6 @@ test.each([
         survey: { histories: [history], claimed: new Set(), main: undefined },
         claims: [],
         claim: undefined,
-        supersededMs: undefined,
         file: {},
         standing: "owner",
         chain: bases.slice(-1),

@@ -4,11 +4,15 @@ import { dirname, join } from "node:path";
 import { text } from "node:stream/consumers";
 import { brotliDecompressSync } from "node:zlib";
 import { openBucket, verifyMoments } from "@holdfast/backup/internal";
+import { setTimes } from "@holdfast/database/test/backup/stage";
 import { all, openHere } from "@holdfast/database/test/stage";
 import { SILENT_LOGGER } from "@holdfast/environment";
 import { newFolder } from "@holdfast/workplace";
-import { describe, expect, test } from "vitest";
+import { beforeEach, describe, expect, test } from "vitest";
 import { runHere } from "../run-here.ts";
+
+// The owners of these backups are gone, and have released nothing.
+beforeEach(() => setTimes({ waitMs: 50, pollMs: 10 }));
 
 function fixture(name: string): Buffer {
   return brotliDecompressSync(readFileSync(new URL(`../fixtures/${name}.br`, import.meta.url)));
@@ -146,14 +150,9 @@ describe("in a backup of format 6 with a history of each kind", () => {
 
   test("the replaced database does not get the address back", async () => {
     const backup = await bucketWithout(/^$/, "0.3.0/histories.json");
-    const db = await openHere(await folderOf("0.3.0/replaced.hf"), {
-      backup,
-      volume: { log: SILENT_LOGGER },
-    });
+    const start = openHere(await folderOf("0.3.0/replaced.hf"), { backup, volume: { log: SILENT_LOGGER } });
 
-    await db.put("writer", "replaced");
-
-    await expect(db.flushBackup()).rejects.toMatchObject({ code: "ERR_HOLDFAST_BACKUP_CONFLICT" });
+    await expect(start).rejects.toMatchObject({ code: "ERR_HOLDFAST_BACKUP_CONFLICT" });
   });
 });
 
@@ -201,14 +200,12 @@ describe.each([
     ["replaced", "histories"],
   ])("the %s database does not get the address back", async (name, bucket) => {
     const backup = await bucketOf(bucket);
-    const db = await openHere(await folderOf(`${release}/${name}.hf`), {
+    const start = openHere(await folderOf(`${release}/${name}.hf`), {
       backup,
       volume: { log: SILENT_LOGGER },
     });
 
-    await db.put("writer", "stale");
-
-    await expect(db.flushBackup()).rejects.toMatchObject({ code: "ERR_HOLDFAST_BACKUP_CONFLICT" });
+    await expect(start).rejects.toMatchObject({ code: "ERR_HOLDFAST_BACKUP_CONFLICT" });
   });
 });
 

@@ -11,10 +11,10 @@ import { CONFLICT, DAY_MINUTES, send, sendLater } from "./later.ts";
 import { backedUp, contentOf } from "./stage.ts";
 
 test.each(["before", "after"])(
-  "an old container that writes %s the new one does not displace it, and its writes need no full copy",
+  "an old container that was cut off, and writes %s the new one, does not displace it, and its writes need no full copy",
   async (when) => {
-    const { db: old, address, files, reopen, restored, warnings } = await backedUp();
-    const fresh = await reopen(await newFolder());
+    const { db: old, address, files, seized, restored, warnings } = await backedUp();
+    const fresh = await seized();
     if (when === "after") await send(fresh, "order");
 
     await expect(send(old, "visit")).rejects.toMatchObject(CONFLICT);
@@ -37,8 +37,8 @@ test.each(["before", "after"])(
 );
 
 test("a deploy that has written nothing does not cost the writes of the service that runs on", async () => {
-  const { db, reopen, restored, warnings } = await backedUp();
-  await (await reopen(await newFolder())).close();
+  const { db, seized, restored, warnings } = await backedUp();
+  await (await seized()).close();
 
   await expect(send(db, "order")).rejects.toMatchObject(CONFLICT);
 
@@ -60,10 +60,11 @@ test.each([
     const sent: string[] = [];
 
     for (const name of ["clone", "original"]) {
-      const each = await reopen();
-      const [outcome] = await Promise.allSettled([send(each, name)]);
+      const [outcome] = await Promise.allSettled([
+        reopen().then((each) => send(each, name).finally(() => each.close())),
+      ]);
       if (outcome.status === "fulfilled") sent.push(name);
-      await each.close();
+      else expect(outcome.reason).toMatchObject(CONFLICT);
       await writeFile(file, original);
     }
 
@@ -100,30 +101,17 @@ test("a lost file of an object is sent again", async () => {
 });
 
 describe("with a moved clock", { tags: "long" }, () => {
-  test("a failed deploy does not leave the service superseded", async () => {
-    const stage = await backedUp();
-    await (await stage.reopen(await newFolder())).close();
-    await expect(send(stage.db, "early")).rejects.toMatchObject(CONFLICT);
-    await stage.db.close();
-
-    expect(await sendLater(stage, 6, "late")).toBe("sent");
-    expect(await (await stage.restored()).count()).toBe(2);
-  });
-
-  test("a disk that boots after ten days is left out, and makes a restore refuse once it goes on", async () => {
+  test("a disk that boots after ten days is refused, and does not stop later deploys", async () => {
     const stage = await backedUp();
     await stage.db.close();
-    const folder = await newFolder();
-    await sendLater({ ...stage, folder }, 0, "order");
+    await sendLater({ ...stage, folder: await newFolder() }, 0, "order");
 
-    expect(await sendLater(stage, 10 * DAY_MINUTES, "stale")).toBe(CONFLICT.code);
-    expect(await (await stage.restored()).getMany(["order", "stale"])).toEqual([true, undefined]);
+    expect(await sendLater(stage, 10 * DAY_MINUTES, "stale")).toBe(`not opened: ${CONFLICT.code}`);
 
-    await sendLater(stage, 10 * DAY_MINUTES + 11, "still");
-    await expect(stage.reopen(await newFolder())).rejects.toThrow(/--history \w+ .* --history \w+/);
-    const owner = await stage.reopen(folder);
-    await send(owner, "next");
-    expect((await owner.status()).problems).toContainEqual(expect.stringContaining("a restore would refuse"));
+    expect(await (await stage.reopen(await newFolder())).getMany(["order", "stale"])).toEqual([
+      true,
+      undefined,
+    ]);
   });
 
   test.each([365, -365])("one start that is %i days ahead does not spoil a restore by time", async (days) => {

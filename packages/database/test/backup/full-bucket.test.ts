@@ -108,7 +108,7 @@ test("a superseded database deletes nothing from a full bucket", { tags: "long" 
   await heir.close();
   const before = await stage.files();
 
-  await expect(sendOnce(stage, () => true)).rejects.toThrow("QuotaExceeded");
+  await expect(sendOnce(stage, () => true)).rejects.toThrow("lacks changes");
 
   expect(await stage.files()).toEqual(before);
 });
@@ -118,9 +118,9 @@ test.for([
   ["stays during another failure of writes", new BackupError("ERR_HOLDFAST_BACKUP_UNAVAILABLE", "down"), []],
   ["stays while the credentials are refused", new BackupError(FULL.code, "ExpiredToken"), []],
 ] as const)("a branch that is older than keepMs %s", { tags: "long" }, async ([, failure, warnings]) => {
-  const { db, address, files, reopen, restored } = await backedUp();
+  const { db, address, files, seized, restored } = await backedUp();
   const [[oldest = ""], folder] = [await files("base"), await newFolder()];
-  const heir = await reopen(folder);
+  const heir = await seized(folder);
   await expect(send(db, "visit")).rejects.toMatchObject(CONFLICT);
   await heir.put("large", randomBytes(1_200_000).toString("base64"));
   await heir.flushBackup();

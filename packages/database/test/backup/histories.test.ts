@@ -40,6 +40,7 @@ test.each([
 ])("a step that is %s is an error that names the moment before it", async (_, harm) => {
   const { db, files, reopen, restored } = await backedUp();
   await sendCounts(db, 3);
+  await db.close();
   const [first, second = ""] = await files("0");
   await harm(second);
   const [advice, target] = [`--at ${new Date(timeOf(first)).toISOString()}`, await newFolder()];
@@ -110,8 +111,6 @@ test("a restored database does not forget how long its moments are kept", async 
   const folder = await newFolder();
   const options = { backup: { address, everyMs: 86_400_000, closeTimeoutMs: Infinity } };
 
-  // Closing waits for the upkeep of the first base, so that the next step starts its own.
-  await (await openHere(folder, options)).close();
   const restored = await openHere(folder, options);
   await restored.flushBackup();
   await restored.put("last", 1);
@@ -137,13 +136,9 @@ test("another database is refused, and changes nothing", async () => {
 });
 
 test.each(["stays", "is deleted"])(
-  "a copy of the file leaves the history of an original that %s alone",
+  "a copy of the file goes on with the history of a closed original that %s, and deletes none of it",
   async (fate) => {
-    const { db, folder, files, reopen, restored } = await backedUp({
-      // A moved database is the owner, so it prunes.
-      keepMs: fate === "stays" ? 0 : undefined,
-      closeTimeoutMs: Infinity,
-    });
+    const { db, folder, files, reopen, restored } = await backedUp({ closeTimeoutMs: Infinity });
     await db.put("who", "original");
     await db.close();
     const [copy, before] = [await newFolder(), await files()];
@@ -153,15 +148,13 @@ test.each(["stays", "is deleted"])(
 
     const other = await reopen(copy);
     await other.put("who", "copy");
-    const history = await other.flushBackup().then(
-      () => undefined,
-      ({ message }) => /--history (\w+)/.exec(message)?.[1],
-    );
     await other.close();
 
-    expect(await (await restored()).get("who")).toBe(fate === "stays" ? "original" : "copy");
-    expect(await (await restored({ history })).get("who")).toBe("copy");
+    expect(await (await restored()).get("who")).toBe("copy");
     expect(await files()).toEqual(expect.arrayContaining(before));
+    expect(await reopen().then((again) => again.get("who"), String)).toMatch(
+      fate === "stays" ? "lacks changes" : "copy",
+    );
   },
 );
 

@@ -1,12 +1,15 @@
 /* Writes that wait for the backup, now or at a later time. */
+import { backgroundClock, nodeClock } from "@holdfast/platform-node/internal";
 import { Program } from "@holdfast/workplace";
-import { expect } from "vitest";
+import { expect, onTestFinished, vi } from "vitest";
 import type { Database } from "../../src/index.ts";
 
 export const CONFLICT: { code: string; message: unknown } = {
   code: "ERR_HOLDFAST_BACKUP_CONFLICT",
-  message: expect.stringMatching(/another database|an earlier owner|two databases/),
+  message: expect.stringMatching(/another database/),
 };
+
+export const SUPERSEDED: { code: string } = { code: "ERR_HOLDFAST_SUPERSEDED" };
 
 export const DAY_MINUTES: number = 24 * 60;
 
@@ -24,7 +27,8 @@ export async function sendLater(
   const program = new Program(
     folder,
     `process.removeAllListeners("warning");
-    const db = await open(folder, { backup: { address: ${JSON.stringify(address)}, closeTimeoutMs: Infinity } });
+    const db = await open(folder, { backup: { address: ${JSON.stringify(address)}, closeTimeoutMs: Infinity } })
+      .catch(({ code }) => { console.log("not opened:", code); process.exit(); });
     await db.put("${key}", true);
     const outcome = await db.flushBackup().then(() => "sent", (error) => error.code);
     await db.close();
@@ -32,4 +36,12 @@ export async function sendLater(
     { before: `const { now } = Date; Date.now = () => now() + ${minutes} * 60_000;` },
   );
   return await program.line();
+}
+
+/** Sets the wall clock of this process ahead, until the end of the test. */
+export function moveClock(minutes: number): void {
+  for (const clock of [nodeClock, backgroundClock]) {
+    const moved = vi.spyOn(clock, "wallMs").mockImplementation(() => Date.now() + minutes * 60_000);
+    onTestFinished(() => moved.mockRestore());
+  }
 }

@@ -1,19 +1,20 @@
 /* Ordinary steps around a deploy leave out no write that a flush has confirmed. */
-import { cp, readdir, truncate } from "node:fs/promises";
+import { cp, readdir, rm, stat, truncate } from "node:fs/promises";
+import { join } from "node:path";
 import { SILENT_LOGGER } from "@holdfast/environment";
 import { newFolder, Program } from "@holdfast/workplace";
 import { expect, test } from "vitest";
 import type { Database } from "../../src/index.ts";
 import { openHere } from "../stage.ts";
-import { CONFLICT, send, sendLater } from "./later.ts";
+import { CONFLICT, send } from "./later.ts";
 import { backedUp } from "./stage.ts";
 
 test.each(["its own", "sent earlier", "inherited"])(
   "a flushed pause is not lost to a session of the old container, if it is %s",
   async (kind) => {
-    const { db, reopen, restored } = await backedUp();
+    const { db, reopen, seized, restored } = await backedUp();
     const first = await newFolder();
-    let fresh = await reopen(first);
+    let fresh = await seized(first);
     await (await fresh.queue("mail")).pause();
     if (kind !== "its own") {
       await fresh.close();
@@ -28,10 +29,10 @@ test.each(["its own", "sent earlier", "inherited"])(
 );
 
 test("a flush without changes keeps an inherited write from an earlier deploy that lacks it", async () => {
-  const { db, reopen, restored } = await backedUp();
-  const earlier = await reopen(await newFolder());
+  const { db, seized, restored } = await backedUp();
+  const earlier = await seized();
   await expect(send(db, "visit")).rejects.toMatchObject(CONFLICT);
-  const fresh = await reopen(await newFolder());
+  const fresh = await seized();
 
   await fresh.flushBackup();
 
@@ -39,52 +40,26 @@ test("a flush without changes keeps an inherited write from an earlier deploy th
   expect(await (await restored()).getMany(["visit", "order"])).toEqual([true, undefined]);
 });
 
-test("the old container of a deploy is not offered a take-over", async () => {
-  const { db, reopen } = await backedUp();
-  const fresh = await reopen(await newFolder());
-  const refusal = (): Promise<unknown> => send(db, "session").catch(String);
-
-  const contested = await refusal();
-  await send(fresh, "order");
-  await db.close();
-  const again = await reopen();
-  const superseded = await send(again, "later").catch(String);
-
-  expect(contested).toMatch(/another database \(host .+, no write\) has started .* gets the address back/);
-  expect(superseded).toMatch(
-    /another database \(host .+, last write .+\) owns .* this one \(host .+, last write/,
-  );
-  expect([contested, superseded].join()).not.toContain("--take-over");
-});
-
-test("steps are merged while an idle second container lives, and that container can still send", async () => {
-  const { db, reopen, files, restored } = await backedUp({ keepMs: 0 });
-  const idle = await reopen(await newFolder());
-
-  for (const count of [1, 2]) await expect(send(db, `visit ${count}`)).rejects.toMatchObject(CONFLICT);
-  await db.close();
-  expect((await files("base")).length).toBeGreaterThan(1);
-
-  await send(idle, "order");
-  expect(await (await restored()).getMany(["order", "visit 1"])).toEqual([true, undefined]);
-});
-
 /** A pod that has stopped after its first start, and an order of the old one since. */
 async function behind(use: (pod: Database) => Promise<unknown> = async () => {}) {
   const [stage, folder] = [await backedUp(), await newFolder()];
+  await stage.db.close();
   await (await stage.reopen(folder)).close();
   const pod = await openHere(folder);
   await use(pod);
   await pod.close();
-  await expect(send(stage.db, "order")).rejects.toMatchObject(CONFLICT);
-  await stage.db.close();
-  return { stage, folder };
+  const old = await stage.reopen();
+  await send(old, "order");
+  await old.close();
+  return { stage, folder, restart: () => stage.reopen(folder, { handOver: true }) };
 }
 
-test("a pod that restarts on its disk does not serve the state of its first start", async () => {
-  const { stage, folder } = await behind((pod) => pod.queue("mail"));
+const LACKS = { ...CONFLICT, message: expect.stringContaining("lacks changes") };
 
-  const pods = await Promise.all([stage.reopen(folder), stage.reopen(folder)]);
+test("a pod that restarts on its disk with handOver does not serve the state of its first start", async () => {
+  const { stage, folder, restart } = await behind();
+
+  const pods = await Promise.all([restart(), restart()]);
 
   for (const pod of pods) expect(await pod.get("order")).toBe(true);
   await send(pods[0], "next");
@@ -92,52 +67,106 @@ test("a pod that restarts on its disk does not serve the state of its first star
   expect((await readdir(folder)).filter((name) => /draft|outdated/.test(name))).toEqual([]);
 });
 
-test("a folder with an unsent write of its own is not restored again", async () => {
-  const { stage, folder } = await behind((pod) => pod.put("own", true));
+test("a stale folder is refused at each start, and opens for reading, as a copy and without the option", async () => {
+  const { stage, folder } = await behind();
 
-  expect(await (await stage.reopen(folder)).getMany(["own", "order"])).toEqual([true, undefined]);
+  for (let count = 0; count < 2; count += 1) await expect(stage.reopen(folder)).rejects.toMatchObject(LACKS);
+
+  for (const options of [{ readOnly: true }, { backup: { address: stage.address, restoreOnly: true } }, {}]) {
+    const db = await openHere(folder, options);
+    expect(await db.count()).toBe(0);
+    await db.close();
+  }
+});
+
+test.each<[string, (pod: Database) => Promise<unknown>, (pod: Database) => Promise<unknown>]>([
+  ["item", (pod) => pod.put("own", true), (pod) => pod.get("own")],
+  [
+    "object",
+    async (pod) => await (await pod.objects("files")).put("own", "text"),
+    async (pod) => await (await pod.objects("files")).stat("own"),
+  ],
+  ["dataset", (pod) => pod.dataset("own"), async (pod) => (await pod.datasets()).includes("own")],
+])("a folder with an unsent %s is not restored again, not even at its next start", async (_, write, read) => {
+  const { folder, restart } = await behind(write);
+
+  for (let count = 0; count < 2; count += 1) await expect(restart()).rejects.toMatchObject(LACKS);
+
+  expect(await read(await openHere(folder))).toBeTruthy();
 });
 
 test("an unsent write is not taken for no data after the address has moved", async () => {
   const { stage, folder } = await behind((pod) => pod.put("own", true));
-  await send(await stage.reopen(await newFolder()), "later");
-  const moved = `${stage.address}-moved`;
-  await cp(stage.address, moved, { recursive: true });
+  const address = `${stage.address}-moved`;
+  await cp(stage.address, address, { recursive: true });
 
-  const pod = await openHere(folder, { backup: moved, volume: { log: SILENT_LOGGER } });
+  await expect(stage.reopen(folder, { address, handOver: true })).rejects.toMatchObject(LACKS);
 
-  expect(await pod.get("own")).toBe(true);
+  expect(await (await openHere(folder)).get("own")).toBe(true);
+});
+
+test("a folder whose last writes are only in a branch is not restored again", async () => {
+  const { db, folder, reopen, seized } = await backedUp();
+  const fresh = await seized();
+  await send(fresh, "order");
+  await expect(send(db, "own")).rejects.toMatchObject(CONFLICT);
+  await Promise.all([db.close(), fresh.close()]);
+
+  await expect(reopen(folder, { handOver: true })).rejects.toMatchObject(LACKS);
+
+  expect(await (await openHere(folder)).get("own")).toBe(true);
+});
+
+test("a folder that was only read keeps its data after another database has used its emptied address", async () => {
+  const { db, address, reopen } = await backedUp();
+  await send(db, "only copy");
+  await db.close();
+  const folder = await newFolder();
+  await (await reopen(folder)).close();
+  await rm(address, { recursive: true });
+  for (const key of ["a", "b", "c"]) {
+    const other = await reopen(await newFolder());
+    await send(other, key);
+    await other.close();
+  }
+
+  await expect(reopen(folder, { handOver: true })).rejects.toMatchObject(CONFLICT);
+
+  expect(await (await openHere(folder)).get("only copy")).toBe(true);
 });
 
 test("an outdated folder is not lost if its restore fails", async () => {
-  const { stage, folder } = await behind((pod) => pod.dataset("drafts"));
-  for (const step of await stage.files("0")) await truncate(step, 20);
+  const { stage, folder, restart } = await behind();
+  const { ino } = await stat(join(folder, "volume.hf"));
+  for (const base of await stage.files("base")) await truncate(base, 20);
 
-  await expect(stage.reopen(folder)).rejects.toMatchObject({ code: "ERR_HOLDFAST_BACKUP_DAMAGED" });
+  await expect(restart()).rejects.toMatchObject({ code: "ERR_HOLDFAST_BACKUP_DAMAGED" });
 
-  expect(await (await openHere(folder, { create: false })).datasets()).toContain("drafts");
+  await openHere(folder, { create: false });
+  expect(await stat(join(folder, "volume.hf"))).toMatchObject({ ino });
 });
 
 test("a folder that a handle has open is not restored again", async () => {
-  const { stage, folder } = await behind();
+  const { folder, restart } = await behind();
   const first = await openHere(folder, { volume: { log: SILENT_LOGGER } });
 
-  const second = await stage.reopen(folder);
+  await expect(restart()).rejects.toMatchObject(LACKS);
 
   await first.put("own", true);
-  expect(await second.getMany(["own", "order"])).toEqual([true, undefined]);
+  expect(await first.getMany(["own", "order"])).toEqual([true, undefined]);
 });
 
 test("a folder that another process has open is not restored again", { tags: "long" }, async () => {
-  const { stage, folder } = await behind();
+  const { folder, restart } = await behind();
   const other = new Program(
     folder,
     `const db = await open(folder); console.log("open"); await db.watch().next(); console.log("seen");`,
   );
   await other.line();
 
-  const pod = await stage.reopen(folder);
+  await expect(restart()).rejects.toMatchObject(LACKS);
 
+  const pod = await openHere(folder);
   await pod.put("own", true);
   expect([await pod.get("order"), await other.line()]).toEqual([undefined, "seen"]);
 });
@@ -147,25 +176,28 @@ test(
   { tags: "long" },
   async () => {
     const { stage, folder } = await behind();
-    expect(await sendLater(stage, 6, "late")).toBe("sent");
     const text = `process.removeAllListeners("warning");
-    const db = await open(folder, { backup: ${JSON.stringify(stage.address)} });
+    const db = await open(folder, { backup: { address: ${JSON.stringify(stage.address)}, handOver: true } });
     console.log(await db.count());
     await db.watch().next();`;
 
     const workers = Array.from({ length: 3 }, () => new Program(folder, text));
 
-    expect(await Promise.all(workers.map((worker) => worker.line()))).toEqual(["2", "2", "2"]);
+    expect(await Promise.all(workers.map((worker) => worker.line()))).toEqual(["1", "1", "1"]);
   },
 );
 
-test("a first start that crashes right after its opening does not block the next one", async () => {
-  const [first, second] = [await newFolder(), await newFolder()];
-  const address = `${first}-copies/`;
-  const text = `await open(folder, { backup: ${JSON.stringify(address)} }); process.kill(process.pid, "SIGKILL");`;
-  await new Program(first, text).exit();
+test(
+  "a first start that crashes right after its opening does not block the next one",
+  { tags: "long" },
+  async () => {
+    const [first, second] = [await newFolder(), await newFolder()];
+    const address = `${first}-copies/`;
+    const text = `await open(folder, { backup: ${JSON.stringify(address)} }); process.kill(process.pid, "SIGKILL");`;
+    await new Program(first, text).exit();
 
-  const db = await openHere(second, { backup: address, create: false, volume: { log: SILENT_LOGGER } });
+    const db = await openHere(second, { backup: address, create: false, volume: { log: SILENT_LOGGER } });
 
-  await expect(send(db, "order")).resolves.toBeUndefined();
-});
+    await expect(send(db, "order")).resolves.toBeUndefined();
+  },
+);

@@ -1,16 +1,16 @@
 /* Restores beside late PUTs, pruning and writes. */
 import { randomBytes } from "node:crypto";
-import { copyFile, mkdir, readFile, rename, rm, writeFile } from "node:fs/promises";
+import { copyFile, mkdir, readFile, rm, writeFile } from "node:fs/promises";
 import { basename, dirname } from "node:path";
 import { buffer } from "node:stream/consumers";
-import { openBucket, verifyMoments, withMoment } from "@holdfast/backup/internal";
+import { type Bucket, openBucket, verifyMoments, withMoment } from "@holdfast/backup/internal";
 import { SILENT_LOGGER } from "@holdfast/environment";
-import { backgroundClock, nodeClock } from "@holdfast/platform-node/internal";
+import { BackupError } from "@holdfast/member";
 import { newFolder } from "@holdfast/workplace";
 import { expect, onTestFinished, test, vi } from "vitest";
 import type { Database } from "../../src/index.ts";
 import { openHere } from "../stage.ts";
-import { backedUp } from "./stage.ts";
+import { answering, backedUp } from "./stage.ts";
 
 const PRUNING = { keepMs: 0, closeTimeoutMs: Infinity };
 
@@ -67,19 +67,15 @@ test("the first base of a lost machine lands late, and a restore does not silent
   expect(await (await restored({ history })).get("who")).toBe("next");
 });
 
-test("an original that restarts after its successor has written says so at once, and does not take the address back", async () => {
-  const { db, reopen, restored } = await backedUp();
+test("an original that restarts after its successor has written is refused, and does not take the address back", async () => {
+  const { db, files, reopen, restored } = await backedUp();
   await db.close();
   await finishWith(await reopen(await newFolder()), "successor");
+  const before = await files();
 
-  const stale = await reopen();
+  await expect(reopen()).rejects.toMatchObject({ code: "ERR_HOLDFAST_BACKUP_CONFLICT" });
 
-  await expect
-    .poll(async () => (await stale.status()).problems)
-    .toContainEqual(expect.stringContaining("only with --history"));
-  await stale.put("who", "original");
-  await expect(stale.flushBackup()).rejects.toMatchObject({ code: "ERR_HOLDFAST_BACKUP_CONFLICT" });
-  expect(await (await restored()).get("who")).toBe("successor");
+  expect([await files(), await (await restored()).get("who")]).toEqual([before, "successor"]);
 });
 
 test.each([
@@ -170,32 +166,32 @@ test("a restore of an earlier time does not undo a longer keepMs that an idle da
   expect(state).toMatchObject({ keepMs: 9e9 });
 });
 
-test("an idle database keeps trying to get its address back after an outage", { tags: "long" }, async () => {
-  const { db, address } = await backedUp();
-  const access = {
-    bucket: await openBucket(address),
-    signal: new AbortController().signal,
-    log: SILENT_LOGGER,
-  };
-  await withMoment(access, { claims: true }, async () => "a deploy that fails");
-  await db.put("who", "survivor");
-  await expect(db.flushBackup()).rejects.toMatchObject({ code: "ERR_HOLDFAST_BACKUP_CONFLICT" });
-  await rename(address, `${address}-away`);
-  const hasFailed = async () => (await db.status()).problems.join().includes("BACKUP_UNAVAILABLE");
-  const at = backgroundClock.at.bind(backgroundClock);
-  onTestFinished(() => void vi.restoreAllMocks());
-  // The checks after the next one follow each other at once.
-  vi.spyOn(backgroundClock, "at").mockImplementation((_timeMs, action) => at(nodeClock.now() + 100, action));
-  await expect.poll(hasFailed, { timeout: 60_000 }).toBe(true);
+test("an idle database keeps trying to get its address back after an outage", async () => {
+  const { db, address, seized, restored } = await answering();
+  const failed = await seized();
+  await expect.poll(async () => (await db.status()).backup?.stop).toBe("lost");
+  const bucket = await openBucket(address);
+  const list: Bucket["list"] = bucket.list.bind(bucket);
+  const lists = vi.spyOn<Bucket, "list">(Object.getPrototypeOf(bucket), "list");
+  onTestFinished(() => lists.mockRestore());
+  lists.mockImplementation((folder, options) => {
+    if (folder !== "claims/") return list(folder, options);
+    throw new BackupError("ERR_HOLDFAST_BACKUP_UNAVAILABLE", "down");
+  });
+  await failed.close();
+  lists.mockClear();
+  await expect.poll(() => lists.mock.calls.length).toBeGreaterThan(3);
 
-  vi.spyOn(nodeClock, "wallMs").mockImplementation(() => Date.now() + 3_600_000);
-  await rename(`${address}-away`, address);
+  lists.mockRestore();
 
-  await expect.poll(async () => (await db.status()).problems, { timeout: 60_000 }).toEqual([]);
+  await expect.poll(() => db.put("who", "survivor")).toBeUndefined();
+  await db.flushBackup();
+  expect(await (await restored()).get("who")).toBe("survivor");
 });
 
-test("a failed deploy with another keepMs sends no step, which would supersede the running database", async () => {
-  const { address, files } = await backedUp({ keepMs: 1e6 });
+test("a failed deploy with another keepMs sends no step, which would make the former folder outdated", async () => {
+  const { db, address, files } = await backedUp({ keepMs: 1e6 });
+  await db.close();
   const failed = await openHere(await newFolder(), { backup: { address, keepMs: 9e9 } });
 
   await failed.flushBackup();
@@ -204,16 +200,16 @@ test("a failed deploy with another keepMs sends no step, which would supersede t
   expect(await files("0")).toEqual([]);
 });
 
-test("a copy of a restored database that has only read does not take the address", async () => {
-  const { db, reopen } = await backedUp();
+test("a copy of a restored database that has only read does not take the address while that one runs", async () => {
+  const { db, reopen } = await answering();
   await db.close();
   const [original, folder] = [await newFolder(), await newFolder()];
   await (await reopen(original)).close();
   await mkdir(folder, { recursive: true });
   await copyFile(`${original}/volume.hf`, `${folder}/volume.hf`);
+  const owner = await reopen(original);
 
-  const copy = await reopen(folder);
-  await copy.put("who", "copy");
+  await expect(reopen(folder)).rejects.toThrow("is running");
 
-  await expect(copy.flushBackup()).rejects.toMatchObject({ code: "ERR_HOLDFAST_BACKUP_CONFLICT" });
+  await finishWith(owner, "original");
 });

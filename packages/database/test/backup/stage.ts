@@ -1,24 +1,48 @@
 /* A database with a folder as its bucket. */
 import { readdir } from "node:fs/promises";
-import { dirname, join } from "node:path";
+import { dirname, join, sep } from "node:path";
 import { buffer } from "node:stream/consumers";
-import { openBucket, withMoment } from "@holdfast/backup";
+import { type Bucket, openBucket, TIMES, withMoment } from "@holdfast/backup/internal";
 import { SILENT_LOGGER } from "@holdfast/environment";
+import { unlessCode } from "@holdfast/platform-node/internal";
 import { restoreVolumeBy } from "@holdfast/volume-node/internal";
 import { newFolder } from "@holdfast/workplace";
+import { onTestFinished, vi } from "vitest";
 import type { ContinuousBackupOptions, Database, OpenOptions } from "../../src/index.ts";
 import { all, openHere } from "../stage.ts";
 
-/** Only flushes send, so that a test knows its moments. */
+/** Only flushes send, so that a test knows its moments. Such a database does not look for questions either. */
 const NEVER_MS = 86_400_000;
+
+/** Sets the times of questions until the end of the test. A shorter wait is only for owners that are dead. */
+export function setTimes(times: Partial<typeof TIMES>): void {
+  const before = { ...TIMES };
+  Object.assign(TIMES, times);
+  onTestFinished(() => void Object.assign(TIMES, before));
+}
+
+/** A database that answers questions at once, and for whose answer others wait as long as a busy machine needs. */
+export function answering(...[settings, options]: Parameters<typeof backedUp>) {
+  setTimes({ lookMs: 50, pollMs: 20, waitMs: 300_000 });
+  return backedUp({ everyMs: 5000, ...settings }, options);
+}
 
 export async function backedUp(settings: Partial<ContinuousBackupOptions> = {}, options: OpenOptions = {}) {
   const folder = await newFolder();
   const address = join(dirname(folder), "copies");
   const warnings: string[] = [];
   const log = { ...SILENT_LOGGER, warn: (facts: object) => void warnings.push(Reflect.get(facts, "event")) };
-  const reopen = (location = folder) =>
-    openHere(location, { backup: { address, everyMs: NEVER_MS, ...settings }, volume: { log }, ...options });
+  const reopen = (location = folder, more: Partial<ContinuousBackupOptions> = {}) =>
+    openHere(location, {
+      backup: { address, everyMs: NEVER_MS, ...settings, ...more },
+      volume: { log },
+      ...options,
+    });
+  const accessTo = async () => ({
+    bucket: await openBucket(address),
+    signal: new AbortController().signal,
+    log,
+  });
   const db = await reopen();
   await db.flushBackup();
   return {
@@ -27,23 +51,27 @@ export async function backedUp(settings: Partial<ContinuousBackupOptions> = {}, 
     address,
     warnings,
     reopen,
-    /** The paths of the files whose path has this folder, in order, without the marks of histories. */
+    /** A restored database that has taken the address without an answer, as from an owner that is cut off. */
+    seized: async (given?: string) => {
+      const location = join(given ?? (await newFolder()), sep);
+      await withMoment({ ...(await accessTo()), location }, { claims: true }, ({ read, senderState }) =>
+        restoreVolumeBy({ read, senderState }, location, {}),
+      );
+      return await reopen(location);
+    },
+    /** The paths of the files whose path has this folder, in order, without the marks of histories and the files of questions. */
     files: async (level = "") => {
-      const entries = await readdir(address, { recursive: true, withFileTypes: true });
-      const paths = entries
-        .filter((entry) => entry.isFile())
-        .map(({ parentPath, name }) => join(parentPath, name));
-      return paths
-        .filter(
-          (path) => path.slice(address.length).includes(level && `/${level}/`) && !path.endsWith("/claimed"),
-        )
-        .sort();
+      const paths = await filesBelow(address);
+      const isShown = (key: string): boolean =>
+        key.includes(level && `/${level}/`) &&
+        !key.endsWith("/claimed") &&
+        (level === "talks" || !key.startsWith("/talks/"));
+      return paths.filter((path) => isShown(path.slice(address.length))).sort();
     },
     /** A restored database that sends nothing. */
     restored: async (choice: Parameters<typeof withMoment>[1] = {}) => {
       const target = await newFolder();
-      const access = { bucket: await openBucket(address), signal: new AbortController().signal, log };
-      await withMoment(access, choice, ({ read }) => restoreVolumeBy({ read }, `${target}/`, {}));
+      await withMoment(await accessTo(), choice, ({ read }) => restoreVolumeBy({ read }, `${target}/`, {}));
       return await openHere(target, { create: false });
     },
   };
@@ -57,4 +85,26 @@ export async function contentOf(db: Database): Promise<object> {
   for await (const { name, ...info } of files.list())
     content[`object ${name}`] = [info, (await buffer(files.stream(name))).toString("base64")];
   return content;
+}
+
+/** Calls `check` before each upload to a folder, until the end of the test. If it throws, the upload fails. */
+export async function onPut(address: string, check: (key: string) => void): Promise<void> {
+  const bucket = await openBucket(address);
+  const put: Bucket["put"] = bucket.put.bind(bucket);
+  const puts = vi.spyOn<Bucket, "put">(Object.getPrototypeOf(bucket), "put");
+  onTestFinished(() => puts.mockRestore());
+  puts.mockImplementation(async (key, ...rest) => {
+    check(key);
+    return await put(key, ...rest);
+  });
+}
+
+/** A running database may delete a folder meanwhile. */
+async function filesBelow(folder: string): Promise<string[]> {
+  const paths: string[] = [];
+  for (const entry of (await unlessCode(readdir(folder, { withFileTypes: true }), "ENOENT")) ?? [])
+    paths.push(
+      ...(entry.isDirectory() ? await filesBelow(join(folder, entry.name)) : [join(folder, entry.name)]),
+    );
+  return paths;
 }

@@ -159,7 +159,7 @@ async function compareWithRestored({ folder, handles: [{ holdfast, db }] }: Worl
   await (
     await holdfast.open(`${folder}-restored`, {
       encoding: "text",
-      backup: join(folder, "../copies"),
+      backup: { address: join(folder, "../copies"), restoreOnly: true },
       volume: timeOptions(),
     })
   ).close();

@@ -1,9 +1,8 @@
 import { randomBytes } from "node:crypto";
 import { existsSync } from "node:fs";
 import { rename, rm, truncate, writeFile } from "node:fs/promises";
-import { hostname } from "node:os";
 import { basename, dirname, join } from "node:path";
-import { backedUp } from "@holdfast/database/test/backup/stage";
+import { answering, backedUp } from "@holdfast/database/test/backup/stage";
 import { openHere } from "@holdfast/database/test/stage";
 import { SILENT_LOGGER } from "@holdfast/environment";
 import { listenHttp } from "@holdfast/http/internal";
@@ -32,6 +31,11 @@ async function json(...args: string[]) {
 async function failure(...args: string[]) {
   const result = await runHere([...args, "--json"]);
   return { exit: result.code, ...errorOf(result) };
+}
+
+/** The words of each command that an error suggests. */
+function commandsIn(message: string): string[][] {
+  return Array.from(message.matchAll(/`holdfast ([^`]+)`/g), ([, words = ""]) => words.split(" "));
 }
 
 /** The value of "n" after a restore. */
@@ -132,7 +136,7 @@ test("another database gets the address only by the command that the refusal pri
   const { folder } = await withoutOption(7);
 
   const { message } = await failure("backup", folder, address);
-  await json(...message.slice(message.lastIndexOf("holdfast backup ")).split(" ").slice(1));
+  await json(...commandsIn(message).flat());
 
   expect(await restored(address)).toBe(7);
   expect(await restored(address, "--history", (await json("moments", address)).histories[0].id)).toBe(3);
@@ -176,59 +180,57 @@ test("restore --take-over that is interrupted after the restore names the comman
   expect(await restored(address)).toBe(2);
 });
 
-/** The owner has n = 4, and a later copy n = 9. `refusal` is that of the copy's flush, and `message` that of a restore. */
-async function diverged() {
-  const { db, folder: original, address } = await withoutOption(3);
-  await db.close();
-  const folder = await newFolder();
-  await place.succeed(["backup", original, address], AN_HOUR_AGO);
-  await place.succeed(["restore", address, `${folder}/`], AN_HOUR_AGO);
-  await json("put", original, "n", "4");
-  await place.succeed(["backup", original, address], AN_HOUR_AGO);
-  const copy = await openHere(folder, { backup: address, volume: { log: SILENT_LOGGER } });
-  await copy.put("n", 9);
-  const refusal = await copy.flushBackup().then(String, String);
+/** The backup has n = 4, and a stale folder n = 9. `commands` are those of the error that has refused its start. */
+async function stale() {
+  const stage = await threeSteps();
+  await stage.db.close();
+  const heir = await stage.reopen(await newFolder());
+  await heir.put("n", 4);
+  await heir.close();
+  await json("put", stage.folder, "n", "9");
 
-  const { message } = await failure("restore", address, "--dry-run");
-  return { address, copy, refusal, message };
+  const message = await stage.reopen().then(() => "", String);
+  const commands = commandsIn(message);
+  expect(commands).toHaveLength(2);
+  return { ...stage, commands };
 }
 
-test(
-  "the command in the refusal of diverged histories lets an empty disk start",
-  { tags: "long" },
-  async () => {
-    const { address, copy, message } = await diverged();
-    await copy.close();
-    const [, command = "", folder = ""] = /holdfast (restore \S+ (\S+) .*?--take-over)/.exec(message) ?? [];
-    await rm(folder, { recursive: true });
+test.each([
+  ["the backup", 0, 5],
+  ["the folder", 1, 10],
+])("the error of a stale folder has a command that keeps the state of %s", async (_, index, n) => {
+  const { address, commands, reopen } = await stale();
 
-    await json(...command.split(" "));
+  await json(...(commands[index] ?? []));
 
-    const next = await openHere(await newFolder(), { backup: address });
-    expect(await next.increment("n")).toBe(5);
-    await next.flushBackup();
-  },
-);
+  const db = await reopen();
+  expect(await db.increment("n")).toBe(n);
+  await db.close();
+  expect(await restored(address)).toBe(n);
+  expect(await (await reopen(await newFolder())).get("n")).toBe(n);
+});
 
-test(
-  "the command of a refused start keeps a running database the owner, and refuses another one",
-  { tags: "long" },
-  async () => {
-    const { address, copy, message } = await diverged();
-    const [ofOwner = [], ofCopy = []] = Array.from(
-      message.matchAll(/`holdfast ([^`]+)`/g),
-      ([, words = ""]) => words.split(" "),
-    );
-    expect(message.split(`(host ${hostname()}, last write 2`)).toHaveLength(3);
-    expect(await failure(...ofOwner.with(2, ofCopy[2] ?? ""))).toMatchObject({
-      code: "ERR_HOLDFAST_VOLUME_EXISTS",
-    });
+test("the command does not send a stale folder", async () => {
+  const { folder, address, files } = await stale();
+  const before = await files();
 
-    await json(...ofCopy);
+  expect(await failure("backup", folder, address)).toMatchObject({ code: "ERR_HOLDFAST_BACKUP_CONFLICT" });
 
-    await copy.increment("n");
-    await copy.flushBackup();
-    expect(await restored(address)).toBe(10);
+  expect(await files()).toEqual(before);
+});
+
+test.each(["--take-over", "--forget"])(
+  "a database that has handed over takes writes again after %s",
+  async (flag) => {
+    const { db, folder, address, reopen } = await answering();
+    const fresh = await reopen(await newFolder(), { handOver: true });
+    await Promise.all([db.close(), fresh.put("n", 1)]);
+    await fresh.close();
+    expect((await failure("put", folder, "n", "2")).message).toContain(flag);
+
+    await json("backup", folder, ...(flag === "--forget" ? [] : [address]), flag);
+
+    await json("put", folder, "n", "2");
   },
 );
 
@@ -239,12 +241,13 @@ test("restore --take-over beside the old machine lacks no write that it has flus
 
   for (
     ;
-    await db.put("n", flushed + 1).then(() =>
-      db.flushBackup().then(
+    await db
+      .put("n", flushed + 1)
+      .then(() => db.flushBackup())
+      .then(
         () => true,
         () => false,
-      ),
-    );
+      );
   )
     flushed += 1;
   await takenOver;
@@ -276,8 +279,8 @@ test("a service on disposable disks moves to another address by the commands of 
 });
 
 test("a time before a take-over does not give the database that was discarded", async () => {
-  const { db, folder, address, reopen } = await threeSteps();
-  const failed = await reopen(await newFolder());
+  const { db, folder, address, seized } = await threeSteps();
+  const failed = await seized();
   await failed.put("n", 0);
   await failed.close();
   await db.put("n", 4);
@@ -297,13 +300,12 @@ test("a time before a take-over does not give the database that was discarded", 
 });
 
 test("a time before the take-over of a database without data does not give the one that was discarded", async () => {
-  const { db, address, reopen } = await threeSteps();
+  const { db, address, seized } = await threeSteps();
   const folder = await newFolder();
-  const kept = await reopen(folder);
-  await kept.queue("mail");
+  const kept = await seized(folder);
   await kept.close();
   await db.put("n", 4);
-  await expect(db.flushBackup()).rejects.toThrow("has started with");
+  await expect(db.flushBackup()).rejects.toThrow("another database");
   const time = new Date().toISOString();
 
   await json("backup", folder, address, "--take-over");
@@ -312,7 +314,7 @@ test("a time before the take-over of a database without data does not give the o
 });
 
 test.each(["--at", "--history"])(
-  "a folder from %s is a copy, and sends nothing while its program only reads",
+  "a folder from %s is a copy: it takes writes and sends nothing, until the command in its error is run",
   async (flag) => {
     const { db, address, reopen, files } = await threeSteps();
     const [folder, before, [{ id, ranges }]] = [
@@ -320,47 +322,23 @@ test.each(["--at", "--history"])(
       await files(),
       (await json("moments", address)).histories,
     ];
-    await json(
-      "restore",
-      address,
-      `${folder}/`,
-      flag,
-      flag === "--at" ? new Date(ranges.at(-1).lastMs - 1).toISOString() : id,
-    );
+    const choice = flag === "--at" ? new Date(ranges.at(-1).lastMs - 1).toISOString() : id;
+    await json("restore", address, `${folder}/`, flag, choice);
 
     let laptop = await reopen(folder);
-    await laptop.queue("mail");
-    await expect(laptop.flushBackup()).rejects.toThrow(/^this database is a copy: .* --take-over$/);
-    expect(await files()).toEqual(before);
-
     await laptop.put("n", 8);
-    await expect(laptop.flushBackup()).rejects.toThrow("--take-over");
+    await expect(laptop.flushBackup()).rejects.toThrow("this database is a copy");
     await laptop.close();
     laptop = await reopen(folder);
     await laptop.put("n", 9);
-    await expect(laptop.flushBackup()).rejects.toThrow(/^this database is a copy: .* --take-over$/);
-    await laptop.close();
+    const refusal = await laptop.flushBackup().then(String, String);
+    expect([await files(), await files("talks")]).toEqual([before, []]);
     await db.put("n", 4);
-    await db.flushBackup();
-    const { histories } = await json("moments", address);
-    expect([await restored(address), await restored(address, "--history", histories.at(-1).id)]).toEqual([
-      4, 9,
-    ]);
-  },
-);
+    await db.close();
+    expect(await restored(address)).toBe(4);
 
-test(
-  "both choices between an original and its later copy work, and a running copy can take over",
-  { tags: "long" },
-  async () => {
-    const { address, copy, refusal, message } = await diverged();
-    const values = [];
-    for (const choice of new Set(message.match(/--history \w+/g)))
-      values.push(await restored(address, ...choice.split(" ")));
-    expect(values).toEqual([4, 9]);
-
-    await json(...refusal.slice(refusal.lastIndexOf("holdfast backup ")).split(" ").slice(1));
-    await copy.flushBackup();
+    await json(...commandsIn(refusal).flat());
+    await laptop.flushBackup();
     expect(await restored(address)).toBe(9);
   },
 );
