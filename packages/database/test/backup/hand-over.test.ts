@@ -1,5 +1,6 @@
 /* A database that hands its address over, or loses it, confirms no write that a restore would lack. */
 import { execFile } from "node:child_process";
+import { truncate } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { promisify } from "node:util";
@@ -14,7 +15,7 @@ import { expect, inject, onTestFinished, test, vi } from "vitest";
 import type { Database } from "../../src/index.ts";
 import { all, clientHere, openHere } from "../stage.ts";
 import { CONFLICT, DAY_MINUTES, moveClock, send, SUPERSEDED } from "./later.ts";
-import { answering, backedUp, onPut } from "./stage.ts";
+import { answering, backedUp, contentOf, onPut } from "./stage.ts";
 
 const HAND_OVER = { handOver: true };
 
@@ -64,6 +65,67 @@ test("after a hand-over, the new container has all unsent writes, and the old on
     expect(await all((await each.objects("files")).list())).toMatchObject([{ name: "old", size: 4 }]);
   }
   expect(await fresh.datasets()).toEqual(await db.datasets());
+});
+
+/** Hands the address over, and lets the owner write between the newcomer's draft and its question. */
+async function afterDraft({ address, reopen }: Awaited<ReturnType<typeof answering>>, write: Write) {
+  let written: Promise<unknown> | undefined;
+  await onPut(address, async (key) => {
+    if (key.includes("/stop-")) await (written ??= write());
+  });
+  const fresh = await reopen(await newFolder(), HAND_OVER);
+  expect(written).toBeDefined();
+  return fresh;
+}
+
+test("the items, records, jobs and ids that follow the draft of a hand-over are in the new container and in its backup", async () => {
+  const stage = await answering();
+  const [{ db }, indexes] = [stage, { team: ["team"] }];
+  const [users, queue] = [await db.collection("users", { indexes }), await db.queue("mail")];
+  await fill(db);
+  await db.flushBackup();
+  let id = 0n;
+
+  const fresh = await afterDraft(stage, async () => {
+    await Promise.all([
+      db.delete("old"),
+      db.put("new", 1),
+      users.put("ada", { team: "engines" }),
+      queue.add({}),
+    ]);
+    id = await db.allocateIds(1000);
+  });
+
+  await send(fresh, "order");
+  for (const each of [fresh, await stage.restored()]) {
+    expect(await each.getMany(["old", "new", "order"])).toEqual([undefined, 1, true]);
+    expect(await (await each.collection("users", { indexes })).by("team").count()).toBe(1);
+    expect(await (await each.queue("mail")).counts()).toMatchObject({ waiting: 1 });
+    expect(await each.allocateIds(1)).toBeGreaterThanOrEqual(id + 1000n);
+  }
+  expect(await stage.files("base")).toHaveLength(1);
+});
+
+test("an object and a dataset that follow the draft of a hand-over are in the new container", async () => {
+  const stage = await answering();
+
+  const fresh = await afterDraft(stage, async () => {
+    await fill(stage.db);
+    await (await stage.db.dataset("new")).put("a", 1);
+  });
+
+  expect(await contentOf(fresh)).toEqual(await contentOf(stage.db));
+});
+
+test("a deploy whose restore fails does not stop the old container", async () => {
+  const { db, files, reopen } = await answering();
+  for (const base of await files("base")) await truncate(base, 20);
+
+  await expect(reopen(await newFolder(), HAND_OVER)).rejects.toMatchObject({
+    code: "ERR_HOLDFAST_BACKUP_DAMAGED",
+  });
+
+  expect([await files("talks"), await db.increment("orders")]).toEqual([[], 1]);
 });
 
 test("the old container emits one event, is unready beside its successor, and fails its liveness probe once that has written and ended", async () => {

@@ -88,13 +88,13 @@ export async function contentOf(db: Database): Promise<object> {
 }
 
 /** Calls `check` before each upload to a folder, until the end of the test. If it throws, the upload fails. */
-export async function onPut(address: string, check: (key: string) => void): Promise<void> {
+export async function onPut(address: string, check: (key: string) => Promise<void> | void): Promise<void> {
   const bucket = await openBucket(address);
   const put: Bucket["put"] = bucket.put.bind(bucket);
   const puts = vi.spyOn<Bucket, "put">(Object.getPrototypeOf(bucket), "put");
   onTestFinished(() => puts.mockRestore());
   puts.mockImplementation(async (key, ...rest) => {
-    check(key);
+    await check(key);
     return await put(key, ...rest);
   });
 }
