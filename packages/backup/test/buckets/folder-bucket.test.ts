@@ -18,6 +18,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { describe, expect, onTestFinished, test } from "vitest";
+import { mayBeFull } from "../../src/buckets/bucket.ts";
+import { onDisk } from "../../src/buckets/folder-calls.ts";
 import { type Bucket, openBucket } from "../../src/index.ts";
 import { testContract } from "./contract.ts";
 import {
@@ -157,4 +159,16 @@ describe.skipIf(process.platform === "win32")("with links, modes and pipes", () 
     onTestFinished(() => closeSync(writer));
     expect(await textOf(await bucketAt(folder), "file")).toBe("text");
   });
+});
+
+test.each([
+  [-122, true],
+  [-5, false],
+])("a folder whose disk fails with the number %i may be over its quota: %s", async (errno, expected) => {
+  // Node.js has no code for EDQUOT.
+  const failure = Object.assign(new Error(`Unknown system error ${errno}`), { errno, syscall: "write" });
+
+  const call = onDisk({ address: "copies/", silenceMs: 60_000, signal }, () => Promise.reject(failure));
+
+  expect(await call.catch(mayBeFull)).toBe(expected);
 });

@@ -327,6 +327,22 @@ test.for([
   expect(await put(bucket, "a/1").catch(mayBeFull)).toBe(expected);
 });
 
+test.each([
+  ["Garage", "Forbidden: Bucket size quota is reached, maximum total size of objects for this bucket: 1000."],
+  [
+    "Backblaze B2",
+    "Cannot upload files, storage cap exceeded. See the Caps & Alerts page to increase your cap.",
+  ],
+])("a full bucket of %s is not taken for a missing right", async (_, words) => {
+  const body = `<Error><Code>AccessDenied</Code><Message>${words.replace("&", "&amp;")}</Message></Error>`;
+  const { bucket } = await served(() => ({ status: 403, body }));
+
+  const error = await put(bucket, "a/1").catch((reason: unknown) => reason);
+
+  expect([mayBeFull(error), String(error)]).toEqual([true, expect.stringContaining(words)]);
+  expect(String(error)).not.toContain("credentials");
+});
+
 test("a code that is not one word is left out", async () => {
   const { bucket } = await served(() => failure(403, "Bad key made-up"));
 

@@ -80,7 +80,7 @@ async function afterDraft({ address, reopen }: Awaited<ReturnType<typeof answeri
 
 test("the items, records, jobs and ids that follow the draft of a hand-over are in the new container and in its backup", async () => {
   const stage = await answering();
-  const [{ db }, indexes] = [stage, { team: ["team"] }];
+  const [{ db }, indexes] = [stage, { team: { fields: ["team"] } } as const];
   const [users, queue] = [await db.collection("users", { indexes }), await db.queue("mail")];
   await fill(db);
   await db.flushBackup();
