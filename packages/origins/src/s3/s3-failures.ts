@@ -26,7 +26,7 @@ export interface Asking {
  */
 const CODE = /^(?=.*[a-z])[A-Z][\w.]{2,63}$/;
 
-/** A server's message that is safe to print. Only that of a refused write is shown, because some name a lack of room nowhere else. */
+/** A server's message may repeat the id of the key. So it is shown only if it names a lack of room, and is safe to print. */
 const PLAIN_WORDS = /^[\w ,.:;()&/'*-]{1,300}$/;
 
 /** How Garage and Backblaze B2 say that a bucket is full. */
@@ -98,13 +98,10 @@ function adviceOn(error: SdkError, code: string | undefined, right: string | und
     return error.$response?.statusCode === 400
       ? "; check the region, and whether the credentials have expired"
       : `; credentials are missing or not accepted${need}`;
-  const said =
-    right === "s3:PutObject" && PLAIN_WORDS.test(error.message) && error.message !== code
-      ? error.message
-      : "";
-  if (code === "AccessDenied" && ABOUT_ROOM.test(said)) return `; the bucket is full: "${said}"`;
   if (code === "AccessDenied")
-    return `; the credentials may lack a right${need}${said && `, and the server says "${said}"`}`;
+    return ABOUT_ROOM.test(error.message) && PLAIN_WORDS.test(error.message)
+      ? `; the bucket is full: "${error.message}"`
+      : `; the credentials may lack a right${need}`;
   if (wantsVirtualHost(error))
     return "; the bucket's name must be in the host name, which a dot in that name or an IP address as endpoint prevents";
   return ABOUT_CREDENTIALS.test(code) ? "; the credentials are invalid or have expired" : "";
