@@ -94,6 +94,29 @@ test.each(["0.5.0", "0.6.0"])(
   },
 );
 
+test.each([
+  ["0.3.0/bucket.json", "count", 34],
+  ["0.4.0/claims.json", "writer", "owner"],
+  ["0.5.0/deploys.json", "count", 34],
+  ["0.6.0/claims.json", "writer", "owner"],
+  ["0.6.0/deploys.json", "count", 34],
+])(
+  "the first deploy with handOver goes on with the backup %s, whose owner does not answer",
+  async (name, key, value) => {
+    const address = await bucketWithout(/^$/, name);
+    const db = await openHere(await newFolder(), { backup: { address, handOver: true } });
+
+    await db.put("order", 1);
+    await db.flushBackup();
+    await db.close();
+
+    expect(await (await openHere(await newFolder(), { backup: address })).getMany([key, "order"])).toEqual([
+      value,
+      1,
+    ]);
+  },
+);
+
 test("a restored database continues a chain of format 6, without the items of its destroyed dataset", async () => {
   const backup = await bucketWithout(/follows/);
   const bases = () =>
