@@ -13,7 +13,7 @@ import { sleep } from "@holdfast/environment/internal";
 import { rename, rm } from "@holdfast/host/internal";
 import { nodeClock, unlessCode } from "@holdfast/platform-node/internal";
 import type { Volume } from "@holdfast/volume-node";
-import { newDraftPath, VOLUME_NAME } from "@holdfast/volume-node/light";
+import { draftsIn, newDraftPath, VOLUME_NAME } from "@holdfast/volume-node/light";
 import { FORMER_NAME } from "./folder.ts";
 import type { FoundVolume } from "./location.ts";
 import type { Scope } from "./scope.ts";
@@ -72,8 +72,11 @@ export async function leaveOutdated(
   } finally {
     await rm(draft, { recursive: true, force: true });
   }
-  for (const endMs = nodeClock.now() + REMOVAL_MS; file.isInPlace() && nodeClock.now() < endMs;)
-    await sleep(nodeClock, POLL_EVERY_MS, signal);
+  // A process that joined again would keep the first one from being alone, so it waits while that one has its draft.
+  for (const leftMs = nodeClock.now(); file.isInPlace(); await sleep(nodeClock, POLL_EVERY_MS, signal)) {
+    const isMoving = (await draftsIn(dirname(url))).length > 0;
+    if (nodeClock.now() - leftMs > (isMoving ? ALONE_MS / 2 : REMOVAL_MS)) break;
+  }
 }
 
 async function moveAside(url: string, draft: string): Promise<void> {

@@ -52,6 +52,7 @@ interface Claiming extends Sight {
   readonly needsAnswer: (claim: Claim) => boolean;
   /** True if the database takes writes. It then answers also for a claim whose attempt has failed, and does not release it. */
   readonly isRunning?: boolean;
+  readonly isClone?: boolean;
 }
 
 /** The claims of one thread for one volume. */
@@ -87,12 +88,20 @@ export class Ownership {
       if (found.standing === "copy") return given;
       const [highest] = found.claims;
       const isOwn = highest !== undefined && (await this.#isOfThisFile(access, highest, { state, found }));
-      const isKept = isOwn && !hadLost && highest.name === state.claim;
-      if (isKept && (isLazy === true || !isReleased(await listTalk(access, highest.owner), highest)))
-        return { ...state, ...found.file };
+      // The claim of a killed process is not used again: an asker may just have found it silent.
+      const isKept =
+        isOwn &&
+        !hadLost &&
+        highest.name === state.claim &&
+        (isLazy === true ||
+          (highest.name === this.held && !isReleased(await listTalk(access, highest.owner), highest)));
+      if (isKept) return { ...state, ...found.file };
+      // A clone of the disk claims under a new id, so that its original knows that it has lost the address.
+      const last = isOwn ? undefined : found.claims.find(({ name }) => name === state.claim);
+      const isClone = last !== undefined && !(await this.#isOfThisFile(access, last, { state, found }));
       const needsAnswer = (claim: Claim): boolean =>
         claim.name !== silent?.name && !(isOwn && claim === highest);
-      return await this.#claim(access, { state, found, needsAnswer }, async (claim) => {
+      return await this.#claim(access, { state, found, needsAnswer, isClone }, async (claim) => {
         const [after, position] = await this.#catchUp(access, state);
         // A number without a moment makes the next round send a step, even an empty one. So no late step of the database
         // that had the address in between can displace this one's.
@@ -167,11 +176,11 @@ export class Ownership {
    */
   async #claim<R>(
     access: BucketAccess,
-    { state, found, needsAnswer, isRunning }: Claiming,
+    { state, found, needsAnswer, isRunning, isClone }: Claiming,
     readAgain: (claim: Claim) => Promise<{ readonly position: Position; readonly result: R }>,
   ): Promise<R | undefined> {
     const above = Math.max(claimOf(found.survey.main?.newest), claimOf({ number: state.lastNumber ?? 0 }));
-    const owner = this.#ownerOf(state) ?? newOwner();
+    const owner = (isClone === true ? undefined : this.#ownerOf(state)) ?? newOwner();
     const claim = await claimAbove(access, found.claims, { owner, above, wish: "status", needsAnswer });
     if (claim === undefined) return undefined;
     this.held = claim.name;
@@ -179,12 +188,14 @@ export class Ownership {
     try {
       const { position, result } = await readAgain(claim);
       const { main } = position.survey;
-      if (position.standing !== "owner" || (main !== undefined && (await hasLaterBase(access, main))))
-        return undefined;
+      const isOwner =
+        position.standing === "owner" ||
+        (isClone === true && position.standing === "lost" && position.claims[0]?.name === claim.name);
+      if (!isOwner || (main !== undefined && (await hasLaterBase(access, main)))) return undefined;
       // A branch (the moments of a superseded database) is recorded by a small note file, which `holdfast restore` does
       // not write. The notes are written now, because only the branches of the last change of owner can be found without
       // them.
-      if (main !== undefined && state.claim === undefined)
+      if (main !== undefined && (state.claim === undefined || isClone === true))
         for (const id of await lastBranches(access, main)) await noteBranch(access, id);
       isKept = true;
       return result;

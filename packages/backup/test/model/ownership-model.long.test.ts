@@ -1,68 +1,88 @@
 import { expect, test } from "vitest";
+import type { Rule } from "./protocol.ts";
 import { type Bounds, type Breach, search } from "./search.ts";
-import type { Rule } from "./world.ts";
 
-const DEPLOYS: Bounds = { claimsCount: 3, stepsCount: 4, restartsCount: 0, third: "restore" };
-const RESTARTS: Bounds = { ...DEPLOYS, stepsCount: 3, restartsCount: 1 };
-const CLONES: Bounds = { ...DEPLOYS, third: "clone" };
-/** The first owner can take the address back from two successors. */
-const RECLAIMS: Bounds = { ...DEPLOYS, claimsCount: 4, stepsCount: 3 };
+/** Any wait may end without an answer, so only flushed writes are promised. */
+const HASTY: Bounds = {
+  claimsCount: 3,
+  stepsCount: 3,
+  mishapsCount: 0,
+  third: "restore",
+  isPatient: false,
+  handOver: false,
+};
+const LONG_RUNS: Bounds = { ...HASTY, stepsCount: 4 };
+const RESTARTS: Bounds = { ...HASTY, mishapsCount: 1, third: "none", handOver: true };
+const CLONES: Bounds = { ...HASTY, third: "clone" };
 /** Each `restore --take-over` needs two claims. */
-const TAKE_OVERS: Bounds = { ...DEPLOYS, claimsCount: 4, third: "restore --take-over" };
-const CHOICES: Bounds = { ...RECLAIMS, third: "chosen moment", plays: "advice" };
-const PODS: Bounds = { ...DEPLOYS, plays: "pods" };
-const RESTARTED_PODS: Bounds = { ...PODS, claimsCount: 4, restartsCount: 1, third: "none" };
+const TAKE_OVERS: Bounds = { ...HASTY, claimsCount: 4, third: "restore --take-over" };
+const CHOICES: Bounds = { ...HASTY, third: "chosen moment" };
 
-/** `MODEL=4,3,0` sets the numbers of claims, steps and restarts. */
-function givenBounds(text: string): readonly Bounds[] {
-  const [claimsCount = 0, stepsCount = 0, restartsCount = 0] = text.split(",").map(Number);
-  return (["restore", "clone"] as const).map((third) => ({ claimsCount, stepsCount, restartsCount, third }));
-}
+const LAPTOPS: Bounds = { ...HASTY, mishapsCount: 1, isPatient: true };
+const DEPLOYS: Bounds = { ...LAPTOPS, mishapsCount: 0, handOver: true };
+const FAILED_DEPLOYS: Bounds = { ...DEPLOYS, claimsCount: 4, mishapsCount: 2, third: "none" };
+const RACES: Bounds = { ...LAPTOPS, claimsCount: 4, stepsCount: 1, mishapsCount: 0 };
+const DISK_COPIES: Bounds = { ...LAPTOPS, stepsCount: 2, third: "clone" };
 
-const LOST = "a confirmed write is lost";
+const LOST = "a flushed write is lost";
+const TWO = "two databases take writes";
+const MISSING = "a confirmed write is missing";
 const LOCKED_OUT = "the survivor is locked out";
-const DISPLACED = "a living successor is displaced";
+const DISCARDED = "a start discards a write";
 
 const MUTANTS: Readonly<Record<Rule, readonly [Bounds, Breach]>> = {
-  "a restore reads after its claim": [DEPLOYS, LOST],
-  "a restore claims again if it reads a later claim's step": [DEPLOYS, LOST],
-  "a claimant reads after its claim": [DEPLOYS, LOST],
-  "a sender looks after its step": [DEPLOYS, LOST],
-  "the end comes before the claim": [DEPLOYS, LOST],
-  "a claimant gives up a number that another has": [DEPLOYS, LOST],
+  "a restore reads after its claim": [HASTY, LOST],
+  "a restore claims again if it reads a later claim's step": [LONG_RUNS, LOST],
+  "a claimant reads after its claim": [HASTY, LOST],
+  "a sender looks after its step": [HASTY, LOST],
+  "the end comes before the claim": [HASTY, LOST],
+  "a claimant gives up a number that another has": [RACES, TWO],
   "a flush needs the sender's answer": [RESTARTS, LOST],
-  "a conflict is recorded in the volume": [DEPLOYS, LOST],
-  "a stale disk does not claim": [DEPLOYS, DISPLACED],
   "each thread writes its own claim": [CLONES, LOST],
-  "a restore takes the highest number": [DEPLOYS, LOST],
-  "taking the address back needs a step": [DEPLOYS, LOST],
-  "steps without data are provisional": [DEPLOYS, LOCKED_OUT],
-  "a successor shows that it lives": [DEPLOYS, DISPLACED],
-  "silence gives the address back": [DEPLOYS, LOCKED_OUT],
+  "a restore takes the highest number": [HASTY, LOST],
   "a folder from a chosen moment is a copy": [CHOICES, "a copy takes the address"],
   "a take-over ends the life as a copy": [CHOICES, "the advice does not keep the database"],
   "a restore for a take-over reads after its claim": [TAKE_OVERS, LOST],
   "its take-over fails if a later claim has data": [TAKE_OVERS, LOST],
-  "a flush makes chores count": [PODS, LOST],
-  "a flush sends a step after a provisional one": [PODS, LOST],
-  "an outdated folder is restored again": [
-    RESTARTED_PODS,
-    "a restarted folder without data lacks a confirmed write",
-  ],
+  "a claimant asks": [LAPTOPS, MISSING],
+  "it asks each claim with the highest number": [RACES, TWO],
+  "only handOver stops an owner": [LAPTOPS, "an owner is stopped without handOver"],
+  "a database answers while it starts": [LAPTOPS, MISSING],
+  "it also does while it sends its rest": [DEPLOYS, MISSING],
+  "an owner stops its writes before it sends its rest": [DEPLOYS, MISSING],
+  "it releases only when all is sent": [FAILED_DEPLOYS, MISSING],
+  "a draft gets the last steps": [DEPLOYS, MISSING],
+  "only the last member releases": [LAPTOPS, MISSING],
+  "a database without the address refuses writes": [DEPLOYS, TWO],
+  "it stays stopped after a restart in an outage": [FAILED_DEPLOYS, MISSING],
+  "an owner looks after a pause": [LAPTOPS, MISSING],
+  "a former owner takes the address back": [DEPLOYS, LOCKED_OUT],
+  "it asks first": [DEPLOYS, TWO],
+  "taking the address back needs a step": [RESTARTS, LOST],
+  "a folder that lacks a change is refused": [LAPTOPS, MISSING],
+  "empty steps are no change": [RESTARTS, LOCKED_OUT],
+  "a folder with unsent writes is not restored again": [RESTARTS, DISCARDED],
+  "neither is one of another branch": [RESTARTS, DISCARDED],
+  "a restart after a kill claims anew": [LAPTOPS, MISSING],
+  "a clone asks": [DISK_COPIES, MISSING],
+  "a clone claims under a new id": [DISK_COPIES, TWO],
 };
 
-const given = process.env["MODEL"];
+/** `MODEL=4,3,1` sets the numbers of claims, steps and mishaps. */
+function withinGiven(bounds: Bounds): Bounds {
+  const [claimsCount, stepsCount = 0, mishapsCount = 0] = process.env["MODEL"]?.split(",").map(Number) ?? [];
+  return claimsCount === undefined ? bounds : { ...bounds, claimsCount, stepsCount, mishapsCount };
+}
 
-test.each(
-  given === undefined
-    ? [DEPLOYS, RESTARTS, CLONES, RECLAIMS, TAKE_OVERS, CHOICES, PODS, RESTARTED_PODS]
-    : givenBounds(given),
-)("three databases keep both promises in each order of their requests: %j", (bounds) => {
-  const { statesCount, ...findings } = search(bounds);
+test.each([...new Set(Object.values(MUTANTS).map(([bounds]) => bounds))].map(withinGiven))(
+  "three databases keep each promise in each order of their requests: %j",
+  (bounds) => {
+    const { statesCount, ...findings } = search(bounds);
 
-  expect(findings).toEqual({});
-  expect(statesCount).toBeGreaterThan(5000);
-});
+    expect(findings).toEqual({});
+    expect(statesCount).toBeGreaterThan(1000);
+  },
+);
 
 for (const [rule, [bounds, breach]] of Object.entries(MUTANTS))
   test(`without the rule "${rule}", ${breach}`, () => {

@@ -1,40 +1,43 @@
-/* Visits each state of the model in the order of its distance from the start, and checks both promises there. */
+/* Visits each state of the model in the order of its distance from the start, and checks the promises there. */
+import { end, isRound, Protocol, type Rule } from "./protocol.ts";
 import {
   change,
-  choreOf,
+  changeDisk,
   databaseOf,
-  highest,
+  diskOf,
+  EMPTY,
   idOf,
-  isWithoutData,
+  isSuperseded,
   keyOf,
-  Protocol,
-  removeFolder,
-  restoreCopy,
-  type Rule,
-  showsLife,
+  leadsToNewest,
+  newestIn,
   START,
   type World,
 } from "./world.ts";
 
-/** They make the search finite. Deaths and pauses need no bound: a database may make no further move at any point. */
+/** What may happen. The counts make the search finite. */
 export interface Bounds {
   /** With the first one. A claim that is given up counts too. */
   readonly claimsCount: number;
   /** With the base. */
   readonly stepsCount: number;
-  readonly restartsCount: number;
+  /** Kills, pauses, failed rounds and changes of the sender. */
+  readonly mishapsCount: number;
   /** How the third database gets its data. */
   readonly third: "restore" | "clone" | "restore --take-over" | "chosen moment" | "none";
-  /** "pods" flush without data, and are restored again at a start. With "advice", a database without the address may take over. */
-  readonly plays?: "pods" | "advice";
+  /** True if each database that runs answers in time. Otherwise any wait may end without an answer. */
+  readonly isPatient: boolean;
+  readonly handOver: boolean;
 }
 
 export type Breach =
-  | "a confirmed write is lost"
+  | "a flushed write is lost"
+  | "two databases take writes"
+  | "a confirmed write is missing"
+  | "an owner is stopped without handOver"
+  | "a start discards a write"
   | "the survivor is locked out"
-  | "a living successor is displaced"
   | "a copy takes the address"
-  | "a restarted folder without data lacks a confirmed write"
   | "the advice does not keep the database";
 
 export interface Result {
@@ -50,151 +53,172 @@ interface Visit {
   readonly before: Visit | undefined;
 }
 
+type Moves = Generator<readonly [string, World | undefined]>;
+
 const ALL = [0, 1, 2] as const;
 
 export function search(bounds: Bounds, without?: Rule): Result {
-  const protocol = new Protocol(without);
+  const protocol = new Protocol(without, bounds.handOver);
   const queue: Visit[] = [{ world: START, move: "", before: undefined }];
-  const seen = new Set([keyOf(START)]);
+  const [seen, checked] = [new Set([keyOf(START)]), new Set<string>()];
   for (const visit of queue) {
-    const breach = breachIn(protocol, visit.world, bounds);
+    const breach = breachIn(protocol, visit.world, bounds, checked);
     if (breach !== undefined) return { statesCount: seen.size, breach, moves: movesTo(visit) };
     for (const self of ALL)
-      for (const [move, world] of movesOf(protocol, visit.world, self, bounds)) {
-        if (world === undefined || !isWithin(world, bounds)) continue;
-        if (seen.size < seen.add(keyOf(world)).size)
-          queue.push({ world, move: `${self} ${move}`, before: visit });
-      }
+      for (const moves of [movesOf, mishapsOf])
+        for (const [move, world] of moves(protocol, visit.world, self, bounds)) {
+          if (world === undefined || !isWithin(world, bounds)) continue;
+          if (seen.size < seen.add(keyOf(world)).size)
+            queue.push({ world, move: `${self} ${move}`, before: visit });
+        }
   }
   return { statesCount: seen.size };
 }
 
-/** A pause or a wrong clock makes a running database look silent, so each decision is made with and without their heartbeats. */
-function* movesOf(
-  protocol: Protocol,
-  world: World,
-  self: number,
-  { third, plays }: Bounds,
-): Generator<readonly [string, World | undefined]> {
-  const { disk, next, command, idsCount } = databaseOf(world, self);
-  if (disk !== undefined) yield ["restarts", protocol.restart(world, self)];
-  if (next !== "rest") {
-    yield [next, protocol.proceed(world, self, ALL)];
-    if (next === "read") yield ["read, without heartbeats", protocol.proceed(world, self, [])];
-  } else if (disk !== undefined && command !== undefined)
-    yield ["takes over", protocol.takeOver(world, self)];
-  else if (disk !== undefined) {
-    const written = change(world, self, { disk: { ...disk, writes: disk.writes | (1 << self) } });
-    yield ["flushes a write", protocol.begin(written, self, ALL)];
-    yield ["flushes a write, without heartbeats", protocol.begin(written, self, [])];
-    yield ["flushes a write, without a listing", protocol.beginUnlisted(written, self)];
-    yield ["does a chore", protocol.doChore(world, self, plays === "pods" ? choreOf(self) : 0)];
-    if (plays === "advice" && disk.isSuperseded && idsCount < 2)
-      yield ["follows the advice of its error", protocol.takeOver(world, self)];
-    if (plays !== "pods" || !isWithoutData(disk)) return;
-    yield ["flushes", protocol.begin(world, self, ALL)];
-    yield ["flushes, without heartbeats", protocol.begin(world, self, [])];
-    yield ["flushes, without a listing", protocol.beginUnlisted(world, self)];
-    if (protocol.isOutdated(world, self)) yield ["restarts, and is removed", removeFolder(world, self)];
-  } else if (self === 2 && third === "none") return;
-  else if (self === 2 && third === "restore --take-over")
-    yield ["restores to take over", protocol.restoreToTakeOver(world, self)];
-  else if (self === 2 && third === "chosen moment") {
+function* movesOf(protocol: Protocol, world: World, self: number, bounds: Bounds): Moves {
+  const [{ disk, life, task, next }, { isPatient, third }] = [databaseOf(world, self), bounds];
+  if (life === "paused") {
+    // An owner that wakes between the end of a wait and the claim has answered too late.
+    if (world.databases.every((each) => each.next !== "claim")) yield ["wakes", protocol.look(world, self)];
+    return;
+  }
+  // Without patience, a write matters only to the flush that follows it.
+  if (protocol.takesWrites(world, self) && (isPatient || task === undefined)) {
+    const written = changeDisk(world, self, { writes: (disk?.writes ?? 0) | (1 << self) });
+    const isNew = disk !== undefined && (disk.writes & (1 << self)) === 0;
+    if (isNew) yield ["writes", { ...written, confirmed: world.confirmed | (Number(isPatient) << self) }];
+  }
+  if (life === "on") yield ["looks", protocol.look(world, self)];
+  if (next === "ask") {
+    const answerers = protocol.answerersOf(world, self);
+    for (const owner of answerers) yield [`is answered by ${owner}`, protocol.answer(world, owner, self)];
+    if (answerers.length === 0 || !isPatient) yield ["has no answer", protocol.proceed(world, self)];
+  } else if (task !== undefined) yield [`${task}: ${next}`, protocol.proceed(world, self)];
+  else if (disk === undefined) yield* arrivalsOf(protocol, world, self, bounds);
+  else if (life === "off") yield ["starts", protocol.begin(world, self, "start")];
+  else {
+    yield ["flushes", protocol.begin(world, self, "flush")];
+    yield ["flushes without a listing", protocol.flushUnlisted(world, self)];
+    if (disk.stop === "handing") yield ["hands over", protocol.begin(world, self, "hand over")];
+    if (disk.stop === undefined && isPatient) yield ["closes", protocol.begin(world, self, "close")];
+    if (!isSuperseded(disk)) return;
+    yield ["takes back", protocol.begin(world, self, "take back")];
+    if (third === "chosen moment") yield ["follows the advice", protocol.begin(world, self, "take over")];
+  }
+}
+
+/** The ways in which an empty disk gets its data. */
+function* arrivalsOf(protocol: Protocol, world: World, self: number, { third }: Bounds): Moves {
+  if (self !== 2) yield ["restores", protocol.begin(world, self, "start")];
+  // The two empty disks are alike, so the first of them always begins.
+  else if (third === "restore" && (world.claims.length > 1 || databaseOf(world, 1).task !== undefined))
+    yield ["restores", protocol.begin(world, self, "start")];
+  else if (third === "restore --take-over")
+    yield ["restores to take over", protocol.begin(world, self, "restore")];
+  else if (third === "chosen moment")
     for (const step of world.steps) {
-      if (command === undefined) yield [`restores ${idOf(step)}`, restoreCopy(world, self, step)];
-      yield [`restores ${idOf(step)} to take over`, protocol.restoreToTakeOver(world, self, step)];
+      const disk = { ...diskOf(step, { number: 0, owner: 0, writer: self }), isCopy: true };
+      yield [`restores ${idOf(step)}`, change(world, self, { disk })];
+      yield [
+        `restores ${idOf(step)} to take over`,
+        protocol.begin(world, self, "restore a chosen moment", step),
+      ];
     }
-  } else if (self === 2 && third === "clone") {
+  else if (third === "clone")
     for (const original of [0, 1])
       yield [`clones ${original}`, change(world, self, { disk: databaseOf(world, original).disk })];
-  } else if (self === 1 || world.claims.length > 1 || databaseOf(world, 1).next !== "rest")
-    // The two empty disks are alike, so one of them always begins.
-    yield ["restores", protocol.begin(world, self, ALL)];
+}
+
+function* mishapsOf(protocol: Protocol, given: World, self: number, { isPatient }: Bounds): Moves {
+  const { disk, life, task, next } = databaseOf(given, self);
+  const world = { ...given, mishapsCount: given.mishapsCount + 1 };
+  // No promise covers the unsent writes of a database that cannot answer.
+  const excused = { ...world, confirmed: world.confirmed & ~((1 << self) & ~newestIn(world).writes) };
+  if (life !== "off" || task !== undefined)
+    yield ["is killed", change(end(excused, self), self, { life: "off", isHeld: false })];
+  // An owner that is cut off from the address does not answer in time. A refused folder does not start.
+  else if (disk !== undefined && disk.stop !== "replaced" && (!isPatient || isSuperseded(disk)))
+    yield ["starts in an outage", protocol.startInOutage(given, self)];
+  if (life !== "on") return;
+  if (task !== "close") yield ["changes its sender", protocol.changeSender(world, self)];
+  if (isRound(task) && next === "put") yield ["cannot send", protocol.fail(world, self)];
+  if (isPatient && task === undefined) yield ["pauses", change(excused, self, { life: "paused" })];
 }
 
 /** It counts the claims and the steps that are on their way. */
-function isWithin({ claims, steps, databases, restartsCount }: World, bounds: Bounds): boolean {
+function isWithin({ claims, steps, databases, mishapsCount }: World, bounds: Bounds): boolean {
   const claimantsCount = databases.filter(({ next }) => next === "claim").length;
   const sendersCount = databases.filter(({ next }) => next === "put").length;
   return (
     claims.length + claimantsCount <= bounds.claimsCount &&
     steps.length + sendersCount <= bounds.stepsCount &&
-    restartsCount <= bounds.restartsCount
+    mishapsCount <= bounds.mishapsCount &&
+    databases.every(({ disk }) => disk === undefined || disk.lastNumber % 100 < 8)
   );
 }
 
-function breachIn(protocol: Protocol, world: World, { plays }: Bounds): Breach | undefined {
-  const due = world.confirmed & ~world.givenUp;
-  if ((due & ~protocol.newest(world).writes) !== 0) return "a confirmed write is lost";
-  for (const self of ALL) {
-    // A database that dies in a round is at rest in the state after its restart.
-    const { disk, next, command } = databaseOf(world, self);
-    if (next !== "rest" || disk === undefined || command !== undefined) continue;
-    if (plays === "advice" && disk.isSuperseded && !isKeptByAdvice(protocol, world, self))
-      return "the advice does not keep the database";
-    if (disk.isCopy) {
-      if (databaseOf(protocol.begin(world, self, []), self).next !== "rest")
-        return "a copy takes the address";
-      continue;
-    }
-    if (
-      isWithoutData(disk) &&
-      (due & ~disk.writes) !== 0 &&
-      plays === "pods" &&
-      !protocol.isOutdated(world, self)
-    )
-      return "a restarted folder without data lacks a confirmed write";
-    if (isHeir(world, self) && !recovers(protocol, world, self)) return "the survivor is locked out";
-    if (hasLivingSuccessor(world, self) && protocol.begin(world, self, ALL).databases[self]?.next === "claim")
-      return "a living successor is displaced";
+/** @param checked - The states with a single database that are known to be good. */
+function breachIn(
+  protocol: Protocol,
+  world: World,
+  bounds: Bounds,
+  checked: Set<string>,
+): Breach | undefined {
+  const { writes } = newestIn(world);
+  if ((world.flushed & ~world.givenUp & ~writes) !== 0) return "a flushed write is lost";
+  if (bounds.isPatient) {
+    const writers = ALL.filter((self) => protocol.takesWrites(world, self));
+    if (writers.length > 1) return "two databases take writes";
+    // Without a database that takes writes or sends its rest, the backup must have each of them.
+    const holder = world.databases.find(
+      ({ disk, life, task }, self) =>
+        writers.includes(self) ||
+        (writers.length === 0 && life === "on" && (task === "close" || disk?.stop === "handing")),
+    );
+    if ((world.confirmed & ~(holder?.disk?.writes ?? writes)) !== 0) return "a confirmed write is missing";
+    if (!bounds.handOver && world.databases.some(({ disk }) => disk?.stop === "handing"))
+      return "an owner is stopped without handOver";
+  }
+  // The others may be dead. A database that is in a task comes to rest by a kill.
+  for (const [self, database] of world.databases.entries()) {
+    if (database.task !== undefined) continue;
+    const databases = ALL.map((each) => (each === self ? database : EMPTY));
+    const alone = { ...world, databases, confirmed: 0, flushed: 0, mishapsCount: 0 };
+    const breach = checked.size < checked.add(keyOf(alone)).size && breachAlone(protocol, alone, self);
+    if (breach) return breach;
   }
   return undefined;
 }
 
-/** True unless another database with data has sent under the same claim or a later one. Then the two have diverged, and a person chooses. */
-function isHeir(world: World, self: number): boolean {
-  const { disk } = databaseOf(world, self);
-  if (disk === undefined) return false;
-  return world.steps.every(
-    (step) =>
-      step.writer === self ||
-      step.claim < disk.claim.number ||
-      idOf(step) === idOf(disk.moment) ||
-      databaseOf(world, step.writer).disk?.hasNoData === true,
-  );
-}
-
-/** The others are dead. The survivor writes and flushes, and then a restore must give exactly its data. */
-function recovers(protocol: Protocol, start: World, self: number): boolean {
-  const { disk } = databaseOf(start, self);
-  const writes = (disk?.writes ?? 0) | (1 << self) | (1 << ALL.length);
-  const written = change({ ...start, confirmed: 0 }, self, { disk: disk && { ...disk, writes } });
-  const world = finish(protocol, protocol.begin(written, self, []), self);
-  return world.confirmed !== 0 && protocol.newest(world).writes === writes;
-}
-
-/** The others are stopped. The database takes over, and then recovers. */
-function isKeptByAdvice(protocol: Protocol, world: World, self: number): boolean {
-  return recovers(protocol, finish(protocol, protocol.takeOver(world, self), self), self);
-}
-
-/** The remaining requests of one database, without those of any other. */
-function finish(protocol: Protocol, start: World, self: number): World {
-  let world = start;
-  while (databaseOf(world, self).next !== "rest") world = protocol.proceed(world, self, []);
-  return world;
-}
-
-function hasLivingSuccessor(world: World, self: number): boolean {
-  const own = databaseOf(world, self).disk?.claim;
-  return world.databases.some(
-    (each) =>
-      own !== undefined &&
-      showsLife(each) &&
-      each.disk?.claim.owner !== own.owner &&
-      (each.disk?.claim.number ?? each.wanted) === highest(world) &&
-      own.number < highest(world),
-  );
+/** What a database does when it is the only one left. */
+function breachAlone(protocol: Protocol, start: World, self: number): Breach | undefined {
+  const { disk, life } = databaseOf(start, self);
+  if (disk === undefined || life === "paused" || disk.stop === "handing") return undefined;
+  const run = (from: World, task: "start" | "take back" | "flush" | "take over"): World => {
+    let world = protocol.begin(from, self, task);
+    while (databaseOf(world, self).task !== undefined) world = protocol.proceed(world, self);
+    return world;
+  };
+  /** It writes and flushes, and then a restore must give exactly its data. */
+  const isBackedUp = (world: World): boolean => {
+    const writes = disk.writes | (1 << self) | (1 << ALL.length);
+    const after = run({ ...changeDisk(world, self, { writes }), flushed: 0 }, "flush");
+    return protocol.takesWrites(world, self) && after.flushed !== 0 && newestIn(after).writes === writes;
+  };
+  let world = life === "off" ? run(start, "start") : run(start, "flush");
+  const after = databaseOf(world, self).disk;
+  if (after === undefined)
+    return (disk.writes & ~newestIn(world).writes) === 0 ? undefined : "a start discards a write";
+  if (disk.isCopy === true && world.claims.length > start.claims.length) return "a copy takes the address";
+  if (life === "on" && isSuperseded(after)) world = run(world, "take back");
+  if (isBackedUp(world)) return undefined;
+  const newest = newestIn(world);
+  const lacksNothing = newest.writes === after.moment.writes && leadsToNewest(world, after.moment);
+  if (lacksNothing && disk.isCopy !== true) return "the survivor is locked out";
+  world = run(world, "take over");
+  return isBackedUp(life === "off" ? run(world, "start") : world)
+    ? undefined
+    : "the advice does not keep the database";
 }
 
 function movesTo({ move, before }: Visit): readonly string[] {

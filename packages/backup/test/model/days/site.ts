@@ -1,9 +1,9 @@
 /*
- * A model of databases that share an address for days, with rivals, branches and pruning. A move is a whole round, a restore or a pruning,
+ * A model of databases that share an address for days, with branches, copies and pruning. A move is a whole round, a restore or a pruning,
  * which the product's own functions make in a bucket in memory. The model beside it covers the order of single requests.
  */
 import { Readable } from "node:stream";
-import { hasCode, type Logger, messageOf, SILENT_LOGGER } from "@holdfast/environment/internal";
+import { type Logger, messageOf, SILENT_LOGGER } from "@holdfast/environment/internal";
 import { unlessCode } from "@holdfast/platform-node/internal";
 import type { Bucket } from "../../../src/buckets/bucket.ts";
 import { CLAIMS, endKey, newClaim, parseClaim } from "../../../src/format/claim-names.ts";
@@ -13,23 +13,18 @@ import { Chains } from "../../../src/history/chains.ts";
 import { listClaims } from "../../../src/history/claims.ts";
 import { parseState, type SenderState } from "../../../src/history/sender-state.ts";
 import { surveyAddress } from "../../../src/history/survey.ts";
-import { isEndOf, takeOver } from "../../../src/history/take-over.ts";
+import { takeOver } from "../../../src/history/take-over.ts";
 import { chooseHistory, type MomentChoice } from "../../../src/restoring/choose-history.ts";
 import { findMoment } from "../../../src/restoring/find-moment.ts";
 import { withMoment } from "../../../src/restoring/read-moment.ts";
-import { conflictOf, rivalryOf } from "../../../src/sending/conflicts.ts";
+import { BehindError, conflictOf } from "../../../src/sending/conflicts.ts";
 import { Ownership } from "../../../src/sending/ownership.ts";
 import { findPosition, type Position } from "../../../src/sending/position.ts";
 import { pruneBefore } from "../../../src/sending/pruning.ts";
-import { mayBePassedBy, mayPass, sendingState } from "../../../src/sending/sender.ts";
-import { isBehind, type Run } from "../../../src/sending/standing.ts";
+import { sendingState } from "../../../src/sending/sender.ts";
 
 /** A mutant takes from the product's functions the fact or the file on which this rule depends. */
 export type Rule =
-  | "a superseded database that writes for long is a rival"
-  | "the first boot of an old disk begins that time anew"
-  | "a running original marks its clone"
-  | "a silent rival expires"
   | "a sender notes its branch"
   | "a restore looks for a branch at the last change of the owner"
   | "a start notes the branches that it finds"
@@ -39,17 +34,9 @@ export type Rule =
   | "a sender lists after a gap on the wall clock"
   | "a folder from --at is a copy"
   | "a folder from --history is a copy"
-  | "a database without data sends no full copy"
   | "the take-over of a restore fails if a later claim has data"
-  | "a flush makes chores count"
-  | "a flush sends a step after a provisional one"
-  | "it also does if that step is inherited"
-  | "an outdated folder is restored again"
-  | "a folder with data is never restored again"
-  | "the advice of a refusal takes over in place"
   | "a take-over continues the winner's own history"
-  | "a restore of a time leaves an ancestor where its heir did"
-  | "a restore names a side history that goes on after a take-over";
+  | "a restore of a time leaves an ancestor where its heir did";
 
 /** A set of writes. Each has a bit of its own. */
 export type Writes = number;
@@ -67,52 +54,32 @@ export interface Database extends Content {
   readonly isCopy?: boolean | undefined;
   /** The message with which its last round has ended, if any. */
   readonly conflict?: string | undefined;
-  readonly run: Run;
+  /** True once `open` has admitted it. */
+  readonly isRunning?: boolean;
   /** The claim that the running thread has written. */
   readonly held?: string | undefined;
   /** Its last listing, if it has owned the address since. */
   readonly listed?: { readonly position: Position; readonly timeMs: number } | undefined;
 }
 
-/** What a program has done before a round. A chore, such as a new schedule, is no data. */
-interface Work {
-  readonly change?: "data" | "chore";
-  /** True if the program waits for `flushBackup`. */
-  readonly isForProgram: boolean;
-}
-
 /** A write that was sent. */
 export interface Sent {
   readonly bit: Writes;
-  readonly writer: number;
   readonly timeMs: number;
   readonly isConfirmed: boolean;
-  /** True if a database without data has sent no data with it. */
-  readonly isChore: boolean;
   readonly isOfCopy: boolean;
   /** False if its round has failed, or its base was pruned before. The next round sends it again; without one, it is lost like any unsent write. */
   readonly hasArrived: boolean;
 }
 
-/** What a restore without a choice does. */
-export interface Restore {
-  /** Undefined if it refuses. */
-  readonly writes: Writes | undefined;
-  /** The ids in its refusal or its warnings. */
+/** What a restore without a choice gives. */
+export interface Restore extends Content {
+  /** The ids in its warnings. */
   readonly named: readonly string[];
-  readonly past?: Content["past"];
-  readonly refusal?: string;
-}
-
-/** The database and the history that a command names. */
-export interface Advice {
-  readonly self: number;
-  readonly history: string;
 }
 
 /** The volumes have no files, so that no copy lies beside its original. The number of the database follows. */
 const URL = "nbd://127.0.0.1/disk";
-const FLUSHED_WRITE: Work = { change: "data", isForProgram: true };
 const EMPTY: Content = { writes: 0, past: [] };
 const NOTHING = new Uint8Array(0);
 const { signal } = new AbortController();
@@ -120,14 +87,11 @@ const { signal } = new AbortController();
 /** A bucket and its databases. The caller makes the product's wall clock show `nowMs`. */
 export class Site {
   nowMs: number = 1e12;
-  databases: readonly (Database | undefined)[] = [
-    { ...EMPTY, state: {}, run: { wasOwner: false, startedMs: this.nowMs } },
-  ];
+  databases: readonly (Database | undefined)[] = [{ ...EMPTY, state: {} }];
   sent: readonly Sent[] = [];
   /** The writes of each resolved flush, except those that a person has given up since. */
   confirmed: Writes = 0;
   takenOverMs = 0;
-  #idsBeforeTakeOver: readonly string[] = [];
   #files: Map<string, Uint8Array> = new Map();
   #sortedKeys: readonly string[] | undefined;
   #contents: Map<string, Content> = new Map();
@@ -140,48 +104,28 @@ export class Site {
   copy(): Site {
     const copy = Object.assign(new Site(this.#without), this);
     [copy.#files, copy.#contents] = [new Map(this.#files), new Map(this.#contents)];
-    copy.#idsBeforeTakeOver = this.#idsBeforeTakeOver;
     return copy;
   }
 
-  /** One round of a database, by default for a flushed write. False if it does not exist. */
-  async flush(self: number, work: Work = FLUSHED_WRITE): Promise<boolean> {
+  /** A write, and the round that flushes it. False if the database does not exist, or takes no writes. */
+  async flush(self: number): Promise<boolean> {
+    if (this.databases[self]?.isRunning !== true && !(await this.boot(self))) return false;
     const database = this.databases[self];
-    if (database === undefined) return false;
-    const [{ state, run, held }, url] = [database, URL + self];
-    const seeker = { ...run, url, wasOwner: run.wasOwner && this.#has("a running original marks its clone") };
-    const known = this.#has("a superseded database that writes for long is a rival")
-      ? state
-      : { ...state, supersededMs: undefined };
-    const found = await findPosition(this.#access(), known, seeker);
-    const [isOwner, { supersededMs, heard }] = [found.standing === "owner", found];
-    const looked = { ...database, run: { ...run, wasOwner: run.wasOwner || isOwner } };
-    const passes = mayPass(state, found) && this.#has("a database without data sends no full copy");
-    if (work.change === undefined && !this.#mustSend(state, found, work)) {
-      this.#set(self, { ...looked, state: { ...state, supersededMs, heard } });
-      if (work.isForProgram && isOwner) this.confirmed |= database.writes;
-    } else if (passes && work.change !== "data") {
-      const writes = database.writes | this.#note(self, work, { isConfirmed: false, hasArrived: false });
-      this.#set(self, { ...looked, writes, state: { ...state, moment: undefined, supersededMs } });
-    } else {
-      const notes = this.#has(
-        isOwner
-          ? "the first claim after a restore by the command notes them too"
-          : "a sender notes its branch",
-      );
+    if (database === undefined || database.state.stop !== undefined) return false;
+    const [{ state, held }, url] = [database, URL + self];
+    const found = await findPosition(this.#access(), state, url);
+    const isOwner = found.standing === "owner";
+    if (isOwner || (found.standing !== "copy" && found.claim !== undefined && found.chain.length > 0)) {
       const ownership = new Ownership(url, held);
+      const notes = this.#has("a sender notes its branch");
       const position = await ownership.secure(this.#access({ notes, self }), state, found);
-      await this.#send(
-        self,
-        { ...looked, held: ownership.held, listed: { position, timeMs: this.nowMs } },
-        work,
-      );
+      await this.#send(self, { ...database, held: ownership.held, listed: { position, timeMs: this.nowMs } });
+    } else {
+      const writes = database.writes | this.#note(self, { isConfirmed: false, hasArrived: false });
+      const stop = found.standing === "copy" ? undefined : "lost";
+      this.#change(self, { writes, state: { ...state, moment: undefined, supersededMs: this.nowMs, stop } });
     }
-    const error =
-      found.rivalUntilMs !== undefined && isOwner
-        ? rivalryOf(this.#access(), found, url)
-        : conflictOf(this.#access(), found, url);
-    this.#change(self, { conflict: error?.message });
+    this.#change(self, { conflict: conflictOf(this.#access(), found, url)?.message });
     return true;
   }
 
@@ -189,45 +133,37 @@ export class Site {
   async flushUnlisted(self: number): Promise<boolean> {
     const database = this.databases[self];
     if (database?.listed === undefined) return false;
-    await this.#send(self, { ...database, listed: database.listed }, FLUSHED_WRITE);
+    await this.#send(self, { ...database, listed: database.listed });
     return true;
   }
 
-  /** A new process starts on the disk. */
-  boot(self: number): void {
+  /** As `open` on a disk with a volume, while no owner answers. False if it is refused. */
+  async boot(self: number): Promise<boolean> {
     const database = this.databases[self];
-    if (database === undefined) return;
-    const isNew = this.#has("the first boot of an old disk begins that time anew");
-    const run = isNew ? { wasOwner: false, startedMs: this.nowMs } : database.run;
-    const { state, writes, past, isCopy } = database;
-    this.#set(self, { state, writes, past, isCopy, run });
+    if (database === undefined) return false;
+    const [{ state, writes, past, isCopy }, ownership] = [database, new Ownership(URL + self, undefined)];
+    const notes = this.#has("the first claim after a restore by the command notes them too");
+    const access = this.#access({ notes, self });
+    // Each step of this model has a change, so none is read.
+    const { standing, other } = await ownership.locate(access, state);
+    const started =
+      standing === "behind"
+        ? { state, conflict: new BehindError(access, other, URL + self).message }
+        : { state: await ownership.admit(access, state, {}), held: ownership.held, isRunning: true };
+    this.#set(self, { writes, past, isCopy, ...started });
+    return standing !== "behind";
   }
 
-  /** As `open` on a disk with a volume. The disk stays empty if its volume is outdated and the restore is refused. */
-  async restart(self: number): Promise<boolean> {
-    const state = this.databases[self]?.state;
-    if (state === undefined) return false;
-    this.boot(self);
-    const { main } = await surveyAddress(this.#access());
-    const mayGo = state.hasNoData === true || !this.#has("a folder with data is never restored again");
-    if (!mayGo || state.claim === undefined || state.copy !== undefined) return true;
-    if (main === undefined || !isBehind(state, main) || !this.#has("an outdated folder is restored again"))
-      return true;
-    await this.flush(self, { isForProgram: false });
-    this.#set(self, undefined);
-    await this.deploy(self, true);
+  clone(self: number, original: number): boolean {
+    const database = this.databases[original];
+    if (database === undefined || this.databases[self] !== undefined) return false;
+    this.#set(self, { ...database, isRunning: false, listed: undefined });
     return true;
   }
 
-  clone(self: number, original: number): void {
-    this.#set(self, this.databases[original]);
-    this.boot(self);
-  }
-
-  /** An empty disk gets a moment, with a claim from `open` and `--take-over`. False if that is refused. */
+  /** An empty disk gets a moment, with a claim from `open` and `--take-over`. False if it is not empty. */
   async deploy(self: number, claims: boolean, choice: MomentChoice = {}): Promise<boolean> {
     if (this.databases[self] !== undefined) return false;
-    if (choice.history === undefined && (await this.restore(choice)).writes === undefined) return false;
     const notes = this.#has("a start notes the branches that it finds");
     const access = { ...this.#access({ notes, self }), log: SILENT_LOGGER };
     const given = parseState(
@@ -243,7 +179,7 @@ export class Site {
     this.#set(self, {
       ...this.#contentOf(parseMoment(given.moment)),
       state,
-      run: { wasOwner: false, startedMs: this.nowMs },
+      isRunning: claims,
       held: state.claim,
       isCopy: choice.atMs !== undefined || choice.history !== undefined,
     });
@@ -268,9 +204,8 @@ export class Site {
     // A restore of the newest moment gives up nothing.
     if (command === "backup" || database.isCopy === true) this.confirmed &= database.writes;
     this.takenOverMs = this.nowMs;
-    this.#idsBeforeTakeOver = (await surveyAddress(access)).histories.map(({ id }) => id);
-    this.#change(self, { state, held: state.claim, isCopy: false });
-    await this.flush(self, { isForProgram: true });
+    this.#change(self, { state, held: state.claim, isCopy: false, isRunning: true });
+    await this.flush(self);
     // The command is another process.
     this.#change(self, { held: database.held, listed: undefined });
     return true;
@@ -279,31 +214,10 @@ export class Site {
   /** Runs the command in the last error of a database. Returns the database that it names; undefined without a command. */
   async followConflict(self: number): Promise<number | undefined> {
     const [, disk] =
-      /run holdfast backup \S+disk(\d) model --take-over$/.exec(this.databases[self]?.conflict ?? "") ?? [];
+      /`holdfast backup \S+disk(\d) model --take-over`$/.exec(this.databases[self]?.conflict ?? "") ?? [];
     if (disk === undefined) return undefined;
     await this.takeOver(Number(disk), "backup");
     return Number(disk);
-  }
-
-  /** The commands in the refusal of a restore. */
-  async advice(): Promise<readonly Advice[]> {
-    const commands = ((await this.restore()).refusal ?? "").matchAll(
-      /`holdfast restore model \S+disk(\d) --history (\w+) --take-over`/g,
-    );
-    return Array.from(commands, ([, disk, history = ""]) => ({ self: Number(disk), history }));
-  }
-
-  /** Runs such a command. False if it fails. */
-  async followRefusal({ self, history }: Advice): Promise<boolean> {
-    const state = this.databases[self]?.state;
-    if (state !== undefined && this.#has("the advice of a refusal takes over in place"))
-      return (await isEndOf(this.#access(), state, history)) && (await this.takeOver(self, "backup"));
-    const target = state === undefined ? self : this.databases.length;
-    return (await this.deploy(target, true, { history })) && (await this.takeOver(target, "restore"));
-  }
-
-  loseDisk(self: number): void {
-    this.#set(self, undefined);
   }
 
   /** A database that takes itself for the owner merges its chain into a base, and keeps no older moment. False if it has no step. */
@@ -333,7 +247,7 @@ export class Site {
       this.#put(endKey(number), NOTHING);
       this.#put(CLAIMS + newClaim({ ...own, number: number + 1 }).name, NOTHING);
     }
-    this.boot(self);
+    this.#change(self, { held: undefined, listed: undefined });
     return await this.flush(self);
   }
 
@@ -344,24 +258,10 @@ export class Site {
 
   /** It changes nothing. */
   async restore(choice: Pick<MomentChoice, "atMs"> = {}): Promise<Restore> {
-    const [warned, { nowMs }]: [string[], Site] = [[], this];
-    const log = {
-      ...SILENT_LOGGER,
-      warn: (facts: object) => void warned.push(Reflect.get(facts, "history")),
-    };
+    const named: string[] = [];
+    const log = { ...SILENT_LOGGER, warn: (facts: object) => void named.push(Reflect.get(facts, "history")) };
     const peeks = this.#has("a restore looks for a branch at the last change of the owner");
-    const namesOld = this.#has("a restore names a side history that goes on after a take-over");
-    if (!this.#has("a silent rival expires")) this.nowMs = 0;
-    try {
-      const content = await this.#read(this.#access({ peeks }), choice, log);
-      return { ...content, named: warned.filter((id) => namesOld || !this.#idsBeforeTakeOver.includes(id)) };
-    } catch (error) {
-      if (!hasCode(error, "ERR_HOLDFAST_BACKUP_CONFLICT")) throw error;
-      const refusal = messageOf(error);
-      return { writes: undefined, named: refusal.match(/(?<=--history )\w+/g) ?? [], refusal };
-    } finally {
-      this.nowMs = nowMs;
-    }
+    return { ...(await this.#read(this.#access({ peeks }), choice, log)), named };
   }
 
   /** The writes that `--history` gives. */
@@ -379,39 +279,19 @@ export class Site {
     return this.#contentOf(new Chains(pieces).to(moment).at(-1)?.to);
   }
 
-  /** The reasons of `Sender` for a piece without a change. */
-  #mustSend(state: SenderState, { standing }: Position, { isForProgram }: Work): boolean {
-    const moment = parseMoment(state.moment);
-    if (moment === undefined || moment.number !== state.lastNumber) return true;
-    if (state.supersededMs !== undefined) return standing === "owner";
-    if (state.restoredMs !== undefined && !this.#has("it also does if that step is inherited")) return false;
-    return isForProgram && mayBePassedBy(state) && this.#has("a flush sends a step after a provisional one");
-  }
-
-  /** Returns the bit of the change; 0 without one. */
-  #note(self: number, { change }: Work, fate: Pick<Sent, "isConfirmed" | "hasArrived">): Writes {
-    const [bit, database] = [change === undefined ? 0 : 1 << this.sent.length, this.databases[self]];
-    const [isChore, isOfCopy] = [
-      change !== "data" && database?.state.hasNoData === true,
-      database?.isCopy === true,
-    ];
-    this.sent = [...this.sent, { ...fate, bit, writer: self, timeMs: this.nowMs, isChore, isOfCopy }];
+  /** Returns the bit of a new write. */
+  #note(self: number, fate: Pick<Sent, "isConfirmed" | "hasArrived">): Writes {
+    const [bit, isOfCopy] = [1 << this.sent.length, this.databases[self]?.isCopy === true];
+    this.sent = [...this.sent, { ...fate, bit, timeMs: this.nowMs, isOfCopy }];
     return bit;
   }
 
-  async #send(self: number, database: Database & { readonly listed: object }, work: Work): Promise<void> {
+  async #send(self: number, database: Database & { readonly listed: object }): Promise<void> {
     const [{ listed }, access] = [database, this.#access()];
     const { position } = listed;
     const [isOwner, from] = [position.standing === "owner", position.chain.at(-1)?.to];
-    const counts =
-      work.change === "data" || (work.isForProgram && isOwner && this.#has("a flush makes chores count"));
-    const mayWait = !counts && from !== undefined && position.claim !== undefined;
-    const hasNoData = mayWait ? database.state.hasNoData : undefined;
-    const state = sendingState({ ...database.state, hasNoData }, position);
-    const to = newMoment(
-      { number: state.lastNumber, timeMs: this.nowMs, owner: position.claim?.owner },
-      hasNoData && "provisional",
-    );
+    const state = sendingState(database.state, position);
+    const to = newMoment({ number: state.lastNumber, timeMs: this.nowMs, owner: position.claim?.owner });
     const place = { level: from === undefined ? "base" : "0", from, to } as const;
     const piece = { ...place, key: pieceKey(position.history, place), sizeBytes: 0 };
     this.#put(piece.key, NOTHING);
@@ -426,11 +306,10 @@ export class Site {
       );
     const isConfirmed = isSent && isOwner;
     const hasArrived = isSent && [...position.chain, piece].every(({ key }) => this.#files.has(key));
-    const writes =
-      database.writes | this.#note(self, work, { isConfirmed: isConfirmed && !hasNoData, hasArrived });
+    const writes = database.writes | this.#note(self, { isConfirmed, hasArrived });
     const content = { writes, past: [...database.past, { timeMs: this.nowMs, writes }] };
     this.#contents.set(to.name, content);
-    if (isConfirmed && work.isForProgram) this.confirmed |= writes;
+    if (isConfirmed) this.confirmed |= writes;
     this.#set(self, {
       ...database,
       ...content,
@@ -489,7 +368,7 @@ export class Site {
       delete: async (key) => this.#put(key, undefined),
       close() {},
     };
-    return { bucket, signal, location: URL + self };
+    return { bucket, signal, location: URL + self, waitMs: 0 };
   }
 }
 

@@ -1,0 +1,388 @@
+/*
+ * The rules of docs/internals/protocols/continuous-backup.md#claims and #questions. A move is one request to the bucket,
+ * with the work that follows it.
+ */
+import { claimOf, MOMENTS_PER_CLAIM } from "../../src/format/claim-names.ts";
+import type { Standing } from "../../src/sending/standing.ts";
+import {
+  change,
+  changeDisk,
+  type Claim,
+  databaseOf,
+  type Disk,
+  diskOf,
+  highest,
+  idOf,
+  isSuperseded,
+  leadsToNewest,
+  newestIn,
+  standingIn,
+  type Step,
+  type Task,
+  type World,
+  type Writes,
+} from "./world.ts";
+
+/** A rule that a mutant leaves out. */
+export type Rule =
+  | "a restore reads after its claim"
+  | "a restore claims again if it reads a later claim's step"
+  | "a claimant reads after its claim"
+  | "a sender looks after its step"
+  | "the end comes before the claim"
+  | "a claimant gives up a number that another has"
+  | "a flush needs the sender's answer"
+  | "each thread writes its own claim"
+  | "a restore takes the highest number"
+  | "a folder from a chosen moment is a copy"
+  | "a take-over ends the life as a copy"
+  | "a restore for a take-over reads after its claim"
+  | "its take-over fails if a later claim has data"
+  | "a claimant asks"
+  | "it asks each claim with the highest number"
+  | "only handOver stops an owner"
+  | "a database answers while it starts"
+  | "it also does while it sends its rest"
+  | "an owner stops its writes before it sends its rest"
+  | "it releases only when all is sent"
+  | "a draft gets the last steps"
+  | "only the last member releases"
+  | "a database without the address refuses writes"
+  | "it stays stopped after a restart in an outage"
+  | "an owner looks after a pause"
+  | "a former owner takes the address back"
+  | "it asks first"
+  | "taking the address back needs a step"
+  | "a folder that lacks a change is refused"
+  | "empty steps are no change"
+  | "a folder with unsent writes is not restored again"
+  | "neither is one of another branch"
+  | "a restart after a kill claims anew"
+  | "a clone asks"
+  | "a clone claims under a new id";
+
+/** The protocol, without one rule if it is a mutant. */
+export class Protocol {
+  readonly #without: Rule | undefined;
+  readonly #handOver: boolean;
+
+  constructor(without: Rule | undefined, handOver: boolean) {
+    this.#without = without;
+    this.#handOver = handOver;
+  }
+
+  /** The first request of a task. @param chosen - The moment of `--at` or `--history`. */
+  begin(world: World, self: number, task: Task, chosen?: Step): World {
+    return this.proceed(change(world, self, { task, step: chosen }), self);
+  }
+
+  /** The next request of a task. For "ask", that is the end of a wait without an answer. */
+  proceed(world: World, self: number): World {
+    const { disk, task, next, wanted, step = newestIn(world), life } = databaseOf(world, self);
+    const claim = this.#claimBy(world, self);
+    switch (next) {
+      case "begin":
+        return isRound(task) && disk ? this.#beginRound(world, self, disk) : this.#beginClaim(world, self);
+      case "ask":
+        return highest(world) < wanted ? this.#announce(world, self) : end(world, self);
+      case "claim": {
+        const claims = [...world.claims, claim].sort((a, b) => b.number - a.number || a.writer - b.writer);
+        return change({ ...world, claims }, self, { next: "list claims" });
+      }
+      case "list claims":
+        return world.claims.filter(({ number }) => number >= wanted).length > 1 &&
+          this.#has("a claimant gives up a number that another has")
+          ? end(release(world, claim), self)
+          : change(withEnd(world, wanted - 1), self, { next: "read" });
+      case "read":
+        return disk ? this.#readAgain(world, self, disk, claim) : this.#restore(world, self, claim);
+      case "put": {
+        const steps = [...world.steps, step];
+        if (this.#has("a restore takes the highest number")) steps.sort((a, b) => idOf(a) - idOf(b));
+        return change({ ...world, steps }, self, { next: "look" });
+      }
+      case "look": {
+        const sent = changeDisk(world, self, { moment: step });
+        if (disk === undefined || isSuperseded(disk)) return end(sent, self);
+        const hasEnded = (world.ends & (1 << claimOf(step))) !== 0 && highest(world) > claimOf(step);
+        return hasEnded && this.#has("a sender looks after its step")
+          ? this.fail(world, self)
+          : this.#succeed(sent, self);
+      }
+      case "release": {
+        const released = end(disk ? release(world, disk.claim) : world, self);
+        return change(released, self, { life: task === "close" ? "off" : life, isHeld: task !== "close" });
+      }
+    }
+  }
+
+  /** A flush that relies on an earlier listing, or on none if nothing is unsent. Undefined if it must list. */
+  flushUnlisted(world: World, self: number): World | undefined {
+    const { disk, isHeld } = databaseOf(world, self);
+    if (disk === undefined || isSuperseded(disk) || disk.isCopy || isInDoubt(disk)) return undefined;
+    const begun = change(world, self, { task: "flush" });
+    if (!isUnsent(disk)) return this.#succeed(begun, self);
+    return isHeld ? save(begun, self, disk) : undefined;
+  }
+
+  /** A round ends with an error. An owner that was to hand over then goes on, and one that closes tries again. */
+  fail(world: World, self: number): World {
+    const { task, disk } = databaseOf(world, self);
+    if (task === "close") return change(end(world, self), self, { task });
+    if (task !== "hand over" || disk?.stop !== "handing") return end(world, self);
+    return this.#has("it releases only when all is sent")
+      ? changeDisk(end(world, self), self, { stop: undefined })
+      : change(changeDisk(world, self, { stop: "handed" }), self, { next: "release", step: undefined });
+  }
+
+  takesWrites(world: World, self: number): boolean {
+    const { disk, life, task } = databaseOf(world, self);
+    if (disk === undefined || life !== "on" || task === "close") return false;
+    if (disk.stop === "handing") return !this.#has("an owner stops its writes before it sends its rest");
+    return disk.stop === undefined || !this.#has("a database without the address refuses writes");
+  }
+
+  /** The databases that will answer the question of this one. */
+  answerersOf(world: World, asker: number): readonly number[] {
+    const asked = world.claims.filter(({ number }) => number === databaseOf(world, asker).wanted - 1);
+    const open = asked
+      .slice(0, this.#has("it asks each claim with the highest number") ? undefined : 1)
+      .filter(({ isReleased }) => isReleased !== true);
+    return [...world.databases.keys()].filter((self) => {
+      const { disk, life, task, next } = databaseOf(world, self);
+      const isStarting = !isRound(task) && (next === "list claims" || next === "read");
+      const isSending = task === "close" || disk?.stop === "handing";
+      const isRunning = disk !== undefined && life === "on" && !isSuperseded(disk) && !disk.isCopy;
+      const answers = isStarting
+        ? life !== "paused" && this.#has("a database answers while it starts")
+        : isRunning && (!isSending || this.#has("it also does while it sends its rest"));
+      const owner = isStarting ? this.#claimBy(world, self).owner : disk?.claim.owner;
+      return self !== asker && answers && open.some((claim) => claim.owner === owner);
+    });
+  }
+
+  /** An owner reads a question. It is asked to stop only by a restore with `handOver`. */
+  answer(world: World, self: number, asker: number): World {
+    const mayStop = this.#handOver || !this.#has("only handOver stops an owner");
+    if (!mayStop || databaseOf(world, asker).disk !== undefined) return end(world, asker);
+    const { life, disk } = databaseOf(world, self);
+    return life === "on" && disk?.stop === undefined ? changeDisk(world, self, { stop: "handing" }) : world;
+  }
+
+  /** A bell, or the end of a pause, makes a database look at the claims. */
+  look(world: World, self: number): World {
+    const { disk, life } = databaseOf(world, self);
+    const looks = life === "on" || this.#has("an owner looks after a pause");
+    const isLost = looks && disk !== undefined && !isSuperseded(disk) && hasSuccessor(world, disk);
+    return change(isLost ? changeDisk(world, self, { stop: "lost" }) : world, self, { life: "on" });
+  }
+
+  /** The process that sends leaves or dies, and another process of the database takes its place. */
+  changeSender(world: World, self: number): World {
+    const { next, disk, task } = databaseOf(world, self);
+    const isYes = next === "look" && task === "flush" && !this.#has("a flush needs the sender's answer");
+    const left = disk && !this.#has("only the last member releases") ? release(world, disk.claim) : world;
+    return change(end(isYes ? flush(left, self) : left, self), self, { isHeld: false });
+  }
+
+  /** `open` cannot reach the address, so a folder goes on as it was. */
+  startInOutage(world: World, self: number): World {
+    const forgets = !this.#has("it stays stopped after a restart in an outage");
+    return change(forgets ? changeDisk(world, self, { stop: undefined }) : world, self, { life: "on" });
+  }
+
+  #beginRound(world: World, self: number, disk: Disk): World {
+    const standing = this.#standing(world, disk);
+    if (standing !== "owner") return this.#sendLast(world, self, disk, standing);
+    if (!isUnsent(disk)) return this.#succeed(world, self);
+    const mayUse = databaseOf(world, self).isHeld || !this.#has("each thread writes its own claim");
+    return mayUse && disk.claim.number === highest(world)
+      ? save(world, self, disk)
+      : this.#announce(world, self);
+  }
+
+  /** A database without the address sends its confirmed writes once more, under its old claim. */
+  #sendLast(world: World, self: number, disk: Disk, standing: Standing): World {
+    if (standing === "copy") return end(world, self);
+    const stopped = isSuperseded(disk) ? disk : { ...disk, stop: "lost" as const };
+    const newest = newestIn(world);
+    // Under a claim that nobody has outnumbered, a clone may be sending.
+    const maySend =
+      standing === "lost"
+        ? hasSuccessor(world, disk)
+        : newest.owner !== disk.claim.owner && claimOf(newest) > disk.claim.number;
+    if (disk.writes === disk.moment.writes || !maySend)
+      return change(end(world, self), self, { disk: stopped });
+    return save(world, self, stopped);
+  }
+
+  #succeed(world: World, self: number): World {
+    const { task, disk, life } = databaseOf(world, self);
+    const flushed = change(flush(world, self), self, { next: "release", wanted: 0, step: undefined });
+    if (task === "hand over" && disk?.stop === "handing")
+      return changeDisk(flushed, self, { stop: "handed" });
+    return task === "close" || life === "off" ? flushed : end(flushed, self);
+  }
+
+  #beginClaim(world: World, self: number): World {
+    const { disk: given, task, step } = databaseOf(world, self);
+    const asking = change(world, self, { next: "ask", wanted: highest(world) + 1 });
+    if (given === undefined) {
+      const rule: Rule =
+        task === "restore"
+          ? "a restore for a take-over reads after its claim"
+          : this.#handOver
+            ? "a draft gets the last steps"
+            : "a restore reads after its claim";
+      const early = change(asking, self, { step: step ?? (this.#has(rule) ? undefined : newestIn(world)) });
+      return task === "start" && this.#has("a claimant asks") ? early : this.#announce(early, self);
+    }
+    if (task !== "start" && task !== "take back") return this.#announce(world, self);
+    if (task === "take back" && !this.#has("a former owner takes the address back")) return end(world, self);
+    const standing = this.#standing(world, this.#caughtUp(world, given));
+    if (standing === "copy") return change(end(world, self), self, { life: "on" });
+    if (standing === "behind" && this.#has("a folder that lacks a change is refused"))
+      return this.#refuse(world, self, given);
+    const top = world.claims.filter(({ number }) => number === highest(world));
+    const isOwn = top.every(
+      ({ owner, writer }) => owner === given.claim.owner && (writer === self || !this.#has("a clone asks")),
+    );
+    const wasKilled = isOwn && given.stop === undefined && top[0]?.isReleased !== true;
+    if (wasKilled && !this.#has("a restart after a kill claims anew"))
+      return change(end(world, self), self, { life: "on" });
+    return isOwn || (task === "take back" && !this.#has("it asks first"))
+      ? this.#announce(world, self)
+      : asking;
+  }
+
+  /** The folder lacks a change. With `handOver`, a start restores it again if the backup has all its writes. */
+  #refuse(world: World, self: number, disk: Disk): World {
+    const isInBackup =
+      (disk.writes === disk.moment.writes ||
+        !this.#has("a folder with unsent writes is not restored again")) &&
+      (leadsToNewest(world, disk.moment) || !this.#has("neither is one of another branch"));
+    const isRenewed = this.#handOver && databaseOf(world, self).task === "start" && isInBackup;
+    return change(end(world, self), self, { disk: isRenewed ? undefined : { ...disk, stop: "replaced" } });
+  }
+
+  #restore(world: World, self: number, claim: Claim): World {
+    const { step: read = newestIn(world), task } = databaseOf(world, self);
+    if (claimOf(read) > claim.number && this.#has("a restore claims again if it reads a later claim's step"))
+      return end(release(world, claim), self);
+    const isCopy = task === "restore a chosen moment";
+    return change(end(isCopy ? giveUp(world, read.writes, claim) : world, self), self, {
+      disk: { ...diskOf(read, claim), isCopy },
+      isHeld: true,
+      ...(task === "start" ? { life: "on" } : { task: "end a restore" }),
+    });
+  }
+
+  /** The read after the claim of a database that exists. */
+  #readAgain(world: World, self: number, given: Disk, claim: Claim): World {
+    const { task } = databaseOf(world, self);
+    const held = change(world, self, { isHeld: true });
+    if (task === "end a restore" || task === "take over") {
+      const isOvertaken = task === "end a restore" && claimOf(newestIn(world)) > given.claim.number;
+      if (isOvertaken && this.#has("its take-over fails if a later claim has data")) return end(world, self);
+      const isCopy = given.isCopy === true && !this.#has("a take-over ends the life as a copy");
+      const decided = task === "take over" ? giveUp(held, given.writes, claim) : held;
+      return save(decided, self, { ...given, claim, stop: undefined, isCopy });
+    }
+    const disk = isRound(task) ? given : this.#caughtUp(world, given);
+    const found = this.#has("a claimant reads after its claim") ? this.#standing(world, disk) : "owner";
+    const standing = found === "lost" && !isRound(task) && highest(world) === claim.number ? "owner" : found;
+    const isTaken = standing === "behind" && !this.#has("a folder that lacks a change is refused");
+    if (standing !== "owner" && !isTaken)
+      return this.fail(isRound(task) ? world : release(world, claim), self);
+    if (isRound(task)) return save(held, self, { ...disk, claim });
+    const needsStep = given.stop !== undefined && this.#has("taking the address back needs a step");
+    const admitted = { ...disk, claim, lastNumber: disk.lastNumber + Number(needsStep) };
+    return change(end(held, self), self, { disk: admitted, life: "on" });
+  }
+
+  /** The disk as a claimant sees it. If only empty steps follow its last moment, the newest becomes its own. */
+  #caughtUp(world: World, given: Disk): Disk {
+    const [disk, newest] = [{ ...given, stop: undefined }, newestIn(world)];
+    const isSame = newest.writes === disk.moment.writes && leadsToNewest(world, disk.moment);
+    return this.#standing(world, disk) === "behind" && isSame && this.#has("empty steps are no change")
+      ? { ...disk, moment: newest, lastNumber: newest.number }
+      : disk;
+  }
+
+  #standing(world: World, disk: Disk): Standing {
+    return standingIn(world, {
+      ...disk,
+      isCopy: disk.isCopy === true && this.#has("a folder from a chosen moment is a copy"),
+    });
+  }
+
+  /** The claim that a database is writing. A restore and a take-over have a new id. */
+  #claimBy(world: World, self: number): Claim {
+    const { disk, task, wanted } = databaseOf(world, self);
+    const isClone =
+      !isRound(task) && disk?.claim.writer !== self && this.#has("a clone claims under a new id");
+    const isNew = disk === undefined || isClone || task === "end a restore" || task === "take over";
+    return { number: wanted, owner: isNew ? wanted * 3 + self : disk.claim.owner, writer: self };
+  }
+
+  /** An end has no effect until a higher claim exists, so it needs no move of its own. */
+  #announce(world: World, self: number): World {
+    const ended = this.#has("the end comes before the claim") ? withEnd(world, highest(world)) : world;
+    return change(ended, self, { next: "claim", wanted: highest(world) + 1 });
+  }
+
+  #has(rule: Rule): boolean {
+    return rule !== this.#without;
+  }
+}
+
+/** Ends the task of a database. */
+export function end(world: World, self: number): World {
+  return change(world, self, { task: undefined, next: "begin", wanted: 0, step: undefined });
+}
+
+export function isRound(task: Task): boolean {
+  return task === "flush" || task === "hand over" || task === "close";
+}
+
+function hasSuccessor({ claims: [top] }: World, { claim }: Disk): boolean {
+  return top?.owner !== claim.owner && top?.number !== claim.number;
+}
+
+/** Stores the number of the next step. */
+function save(world: World, self: number, disk: Disk): World {
+  const [{ writes, moment }, { owner }] = [disk, disk.claim];
+  const number = Math.max(disk.lastNumber, disk.claim.number * MOMENTS_PER_CLAIM + 1) + 1;
+  const step: Step = { number, owner, writer: self, writes, from: idOf(moment) };
+  return change(world, self, { next: "put", step, wanted: 0, disk: { ...disk, lastNumber: number } });
+}
+
+function release(world: World, { number, writer }: Claim): World {
+  const claims = world.claims.map((each) =>
+    each.number === number && each.writer === writer ? { ...each, isReleased: true } : each,
+  );
+  return { ...world, claims };
+}
+
+function withEnd(world: World, claim: number): World {
+  return { ...world, ends: world.ends | (1 << claim) };
+}
+
+function flush(world: World, self: number): World {
+  const { disk, step = disk?.moment } = databaseOf(world, self);
+  return { ...world, flushed: world.flushed | ((step?.writes ?? 0) & (1 << self)) };
+}
+
+/** A person keeps these writes, and so gives up the others that were sent under earlier claims. */
+function giveUp(world: World, kept: Writes, claim: Claim): World {
+  const sent = world.steps.reduce((all, step) => (claimOf(step) < claim.number ? all | step.writes : all), 0);
+  return { ...world, givenUp: world.givenUp | (sent & ~kept) };
+}
+
+function isInDoubt({ lastNumber, moment }: Disk): boolean {
+  return lastNumber !== moment.number;
+}
+
+function isUnsent(disk: Disk): boolean {
+  return disk.writes !== disk.moment.writes || isInDoubt(disk);
+}
