@@ -1,11 +1,11 @@
 /* A newcomer asks the owner of an address, unless that one has released it. */
 // Without patient times: a sender needs the built class of a volume, so its opening passes them itself.
 import { existsSync } from "node:fs";
-import { rm, writeFile } from "node:fs/promises";
+import { readFile, rename, rm, truncate, writeFile } from "node:fs/promises";
 import { hostname } from "node:os";
 import { basename, dirname, join } from "node:path";
 import { setTimeout } from "node:timers/promises";
-import { type Bucket, ContinuousBackup, openBucket } from "@holdfast/backup/internal";
+import { type Bucket, ContinuousBackup, openBucket, withMoment } from "@holdfast/backup/internal";
 import { SILENT_LOGGER } from "@holdfast/environment";
 import { BackupError } from "@holdfast/member";
 import { backgroundClock } from "@holdfast/platform-node/internal";
@@ -74,6 +74,50 @@ test("a folder that is up to date is refused while another one runs, and starts 
 
   await send(await reopen(), "order");
   expect(await (await restored()).get("order")).toBe(true);
+});
+
+test("a deploy that is still restoring answers, so a laptop does not take its address", async () => {
+  const { db, address, reopen } = await answering();
+  await db.close();
+  const access = {
+    bucket: await openBucket(address),
+    signal: new AbortController().signal,
+    log: SILENT_LOGGER,
+  };
+
+  const laptop = withMoment(
+    access,
+    { claims: true, wish: "status" },
+    async () => await reopen(await newFolder()),
+  );
+
+  await expect(laptop).rejects.toThrow("is running");
+});
+
+test("a deploy whose restore fails releases its claim, so the former folder starts without a question", async () => {
+  const stage = await backedUp();
+  await stage.db.close();
+  const [[base = ""], before] = [await stage.files("base"), await stage.files("claims")];
+  const bytes = await readFile(base);
+  await truncate(base, 20);
+  await expect(stage.reopen(await newFolder())).rejects.toMatchObject({
+    code: "ERR_HOLDFAST_BACKUP_DAMAGED",
+  });
+  await writeFile(base, bytes);
+
+  expect([(await stage.files("claims")).length, await isReleased(stage)]).toEqual([before.length + 1, true]);
+  await send(await stage.reopen(), "order");
+  expect(await wasAsked(stage)).toBe(false);
+});
+
+test("a folder that was refused does not start during an outage of the bucket", async () => {
+  const { db, address, reopen } = await answering();
+  await db.close();
+  await reopen(await newFolder());
+  await expect(reopen()).rejects.toThrow("is running");
+  await rename(address, `${address}-away`);
+
+  await expect(reopen()).rejects.toMatchObject({ code: "ERR_HOLDFAST_BACKUP_UNAVAILABLE" });
 });
 
 test("handOver is refused beside restoreOnly, before the owner is asked", async () => {
@@ -193,7 +237,8 @@ test.each([1, 3])(
       });
       await backup.begin(volume, undefined);
     }
-    await (await openHere(folder)).flushBackup();
+    const idle = await openHere(folder);
+    await idle.flushBackup();
     const read = vi.spyOn(bucket, "read");
     const bells = (): number => read.mock.calls.filter(([key]) => key.includes("/bell-")).length;
     const lookUntil = async (total: number): Promise<number> => {
@@ -205,6 +250,8 @@ test.each([1, 3])(
       return intervals;
     };
     const first = await lookUntil(1);
+    // The first look may have asked for a round.
+    await idle.flushBackup();
     const others = (["list", "folders", "put", "delete"] satisfies (keyof Bucket)[]).map((name) =>
       vi.spyOn(bucket, name),
     );

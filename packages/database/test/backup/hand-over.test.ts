@@ -1,7 +1,7 @@
 /* A database that hands its address over, or loses it, confirms no write that a restore would lack. */
 import { execFile } from "node:child_process";
-import { truncate } from "node:fs/promises";
-import { join } from "node:path";
+import { mkdir, rename, truncate, writeFile } from "node:fs/promises";
+import { basename, join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { promisify } from "node:util";
 import { openBucket, withMoment } from "@holdfast/backup/internal";
@@ -160,6 +160,39 @@ test("the old container takes writes and jobs again after a deploy that has fail
   await expect.poll(() => run).toHaveBeenCalledTimes(1);
   await send(db, "order");
   expect([await (await restored()).get("order"), (await db.status()).problems]).toEqual([true, []]);
+});
+
+test("the old container takes writes again if the new one dies between its question and its claim", async () => {
+  const { db, address, files, restored } = await answering();
+  const [claim = ""] = await files("claims");
+  const talk = join(address, "talks", basename(claim).split("-")[2] ?? "");
+  await mkdir(talk, { recursive: true });
+  // A question is heard only after a first look, which this one proves.
+  for (const [bell, question] of ["status-0a", "stop-0b"].entries()) {
+    for (const name of [question, `bell-${bell + 1}`]) await writeFile(join(talk, name), "");
+    await expect
+      .poll(async () => (await files("talks")).join())
+      .toContain(bell === 0 ? "busy-0a" : "released-");
+  }
+  await expect(db.put("early", true)).rejects.toMatchObject(SUPERSEDED);
+
+  moveClock(6);
+
+  await expect.poll(() => send(db, "order")).toBeUndefined();
+  expect(await (await restored()).getMany(["early", "order"])).toEqual([undefined, true]);
+});
+
+test("an old container that restarts during an outage of the bucket reads, but takes no writes", async () => {
+  const { db, address, reopen } = await answering();
+  await db.put("first", true);
+  await reopen(await newFolder(), HAND_OVER);
+  await db.close();
+  await rename(address, `${address}-away`);
+
+  const again = await reopen();
+
+  expect(await again.get("first")).toBe(true);
+  await expect(again.put("late", true)).rejects.toMatchObject(SUPERSEDED);
 });
 
 test("the old container closes after a hand-over, also with ephemeral items, a lock and workers", async () => {
