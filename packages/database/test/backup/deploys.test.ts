@@ -57,18 +57,18 @@ test.each([
     const file = join(folder, "volume.hf");
     const original = await readFile(file);
     await (await openHere(folder, { volume })).close();
-    const sent: string[] = [];
+    const [sent, refusals]: [string[], unknown[]] = [[], []];
 
     for (const name of ["clone", "original"]) {
       const [outcome] = await Promise.allSettled([
         reopen().then((each) => send(each, name).finally(() => each.close())),
       ]);
       if (outcome.status === "fulfilled") sent.push(name);
-      else expect(outcome.reason).toMatchObject(CONFLICT);
+      else refusals.push(outcome.reason);
       await writeFile(file, original);
     }
 
-    expect(sent).toEqual(confirmed);
+    expect([sent, refusals]).toMatchObject([confirmed, [CONFLICT]]);
     expect(await (await restored()).getMany(sent)).toEqual([true]);
   },
 );

@@ -26,7 +26,7 @@ const WRITES: Readonly<Record<string, (db: Database) => Promise<Write> | Write>>
   put: (db) => () => db.put("new", 1),
   delete: (db) => () => db.delete("old"),
   increment: (db) => () => db.increment("old"),
-  transaction: (db) => () => db.transaction(async (tx) => await tx.put("new", 1)),
+  transaction: (db) => () => db.transaction((tx) => tx.put("new", 1)),
   allocateIds: (db) => () => db.allocateIds(1),
   "new dataset": (db) => () => db.dataset("new"),
   destroyDataset: (db) => db.dataset("doomed").then(() => () => db.destroyDataset("doomed")),
