@@ -195,7 +195,7 @@ export class ContinuousBackup {
           updateState(continuous, () => known, signal),
           "ERR_HOLDFAST_NO_SPACE",
         );
-        return error;
+        return new BackupError(error.code, error.message);
       }
       // A database that was refused before, and is not stopped, would confirm writes that no restore gives.
       const wasRefused =

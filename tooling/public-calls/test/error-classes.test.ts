@@ -12,9 +12,11 @@ const ELSEWHERE =
 
 /** Classes that reach no caller, with the reason. */
 const NOT_THROWN: Readonly<Record<string, string>> = {
+  BehindError: "it becomes a BackupError that refuses the start",
   ChangedExportError: "it is the cause of a DeviceError",
   ClaimFailedError: "it becomes a BackupError that names the way to the data",
   DamagedFileError: "it becomes a BackupError that names the newest intact moment",
+  DraftOutdatedError: "the restore catches it, and begins again",
   ForeignDocumentError: "it becomes an OriginError",
   InUseError: "only the command shrinks a folder, or repairs a journal",
   NbdProtocolError: "it is the cause of a DeviceError",
@@ -25,6 +27,7 @@ const NOT_THROWN: Readonly<Record<string, string>> = {
   NoRoomSignal: "the loop of a change catches it, and makes room",
   ObstructedError: "the request for a span answers with its obstacles",
   Objection: "the server answers with its number",
+  OwnerAnswersError: "it becomes a BackupError that refuses the start",
   ProblemError: "the server answers with its number",
   HttpRefusal: "it becomes an HTTP status",
   RefusedError: "the server answers with its number",

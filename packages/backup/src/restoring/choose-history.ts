@@ -91,7 +91,7 @@ export async function chooseHistory(
 }
 
 function unlessAnswered(error: unknown): never {
-  if (error instanceof OwnerAnswersError) throw error;
+  if (error instanceof OwnerAnswersError) throw new BackupError(error.code, error.message);
   return claimFailed(error);
 }
 

@@ -56,7 +56,7 @@ test("a laptop with the settings of production is refused, and learns the host, 
 
   const error = await reopen(laptop).catch((reason: unknown) => reason);
 
-  expect(error).toMatchObject(CONFLICT);
+  expect(error).toMatchObject({ ...CONFLICT, name: "BackupError" });
   for (const text of [`host ${hostname()}`, `path ${folder}`, "restoreOnly", "stop it first", "handOver"])
     expect(String(error)).toContain(text);
   expect([existsSync(join(laptop, "volume.hf")), await files()]).toEqual([false, before]);

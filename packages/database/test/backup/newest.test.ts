@@ -54,7 +54,7 @@ async function behind(use: (pod: Database) => Promise<unknown> = async () => {})
   return { stage, folder, restart: () => stage.reopen(folder, { handOver: true }) };
 }
 
-const LACKS = { ...CONFLICT, message: expect.stringContaining("lacks changes") };
+const LACKS = { ...CONFLICT, name: "BackupError", message: expect.stringContaining("lacks changes") };
 
 test("a pod that restarts on its disk with handOver does not serve the state of its first start", async () => {
   const { stage, folder, restart } = await behind();
