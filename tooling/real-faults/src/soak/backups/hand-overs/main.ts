@@ -86,7 +86,9 @@ await last.close();
 await seaweed.child.stop("SIGKILL");
 for (const [kind, times] of gaps) {
   const sorted = times.toSorted((a, b) => a - b);
-  say(`${kind}: ${times.length} times, ${sorted[times.length >> 1]} ms in the median, ${sorted.at(-1)} ms at most`);
+  say(
+    `${kind}: ${times.length} times, ${sorted[times.length >> 1]} ms in the median, ${sorted.at(-1)} ms at most`,
+  );
 }
 say(`${keys.length} puts have resolved, and ${missingCount} are missing`);
 if (missingCount > 0 || keys.length === 0) process.exitCode = 1;
