@@ -86,7 +86,11 @@ const BUSY_FIGURES: readonly Figure[] = [
 ];
 
 const IDLE_FIGURES: readonly Figure[] = [
-  { name: "requests", unit: "requests", of: ({ arrivals }) => arrivals.length },
+  {
+    name: "requests, without the looks for questions",
+    unit: "requests",
+    of: ({ arrivals }) => arrivals.filter(({ key }) => !key.startsWith("talks/")).length,
+  },
   {
     name: "wakes",
     unit: "wakes/s",

@@ -6,6 +6,7 @@ import { freePort } from "@holdfast/processes";
 
 /** A request whose body has arrived. */
 export interface Arrival {
+  /** For a listing, its prefix. */
   readonly key: string;
   readonly sizeBytes: number;
   /** Since 1970. */
@@ -26,7 +27,7 @@ export async function withCountingS3<T>(
   async function answer(request: IncomingMessage, response: ServerResponse): Promise<Buffer | string> {
     const { pathname, searchParams: query } = new URL(request.url ?? "", endpoint);
     const [key, body] = [pathname.slice("/bucket/".length), await buffer(request)];
-    arrivals.push({ key, sizeBytes: body.length, atMs: Date.now() });
+    arrivals.push({ key: query.get("prefix") ?? key, sizeBytes: body.length, atMs: Date.now() });
     response.setHeader("etag", '"tag"');
     if (request.method === "GET") return key === "" ? listing(files, query) : range(files.get(key), response);
     if (request.method === "POST") return "<Result><UploadId>id</UploadId><ETag>tag</ETag></Result>";
