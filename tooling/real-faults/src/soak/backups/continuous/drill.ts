@@ -1,8 +1,9 @@
 /* One seed: a service with a continuous backup meets a kill and one other fault. A restore must then give one moment (judge.ts). */
+import { rejects } from "node:assert/strict";
 import { copyFile, mkdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { hasCode, messageOf } from "@holdfast/environment/internal";
+import { messageOf } from "@holdfast/environment/internal";
 import { Dice } from "../dice.ts";
 import { type Fault, FaultyBucket, type Files } from "./faulty-bucket.ts";
 import { checkMoment } from "./judge.ts";
@@ -16,6 +17,8 @@ export interface DrillOptions extends SeedOptions {
 
 /** The process that restores, and that runs the copy. */
 const GUEST = "guest";
+
+const CONFLICT = { code: "ERR_HOLDFAST_BACKUP_CONFLICT" };
 
 const DAY_MS = 86_400_000;
 
@@ -164,7 +167,7 @@ export class Drill {
     await this.#restore();
   }
 
-  /** The copy is restored from the bucket, or made from the file. It prunes all that it can. */
+  /** The copy is restored from the bucket, or made from the file. It is refused unless it is declared, and then it sends nothing. */
   async #copy(): Promise<void> {
     const [service, folder] = [this.#service, join(this.#options.directory, "copy")];
     const [guest, isOfFile] = [service.actor(GUEST), this.#dice.oneIn(2)];
@@ -172,23 +175,20 @@ export class Drill {
     if (isOfFile || this.#dice.oneIn(2)) await service.close();
     await mkdir(folder);
     if (isOfFile) await copyFile(join(service.folder, "volume.hf"), join(folder, "volume.hf"));
-    else {
-      // A restoring `open` would be a deploy. The result of the command is a copy once its original has sent again.
-      await guest.call("restoreToKeep", folder);
-      await this.#work();
-    }
-    await guest.call("open", folder, { ...this.#backup, keepMs: 0 });
-    for (const value of ["first", "second"]) {
-      await guest.call("write", { type: "transaction", edits: [{ dataset: "main", key: "copy", value }] });
-      await guest.call("flush").catch((error: unknown) => {
-        if (!hasCode(error, "ERR_HOLDFAST_BACKUP_CONFLICT")) throw error;
+    else await guest.call("restoreToKeep", folder);
+    await this.#work();
+    const backup = { ...this.#backup, keepMs: 0 };
+    if (isOfFile && this.#dice.oneIn(2)) {
+      await guest.call("open", folder, backup, { isCopy: true });
+      await guest.call("write", {
+        type: "transaction",
+        edits: [{ dataset: "main", key: "copy", value: "own" }],
       });
-      if (value === "first") await this.#work();
-    }
-    await guest.call("close");
-    for (const [history, authors] of this.#bucket.authors)
-      if (authors.has(GUEST) && authors.size > 1)
-        throw new Error(`the copy and the original have both changed the history ${history}`);
+      await rejects(guest.call("flush"), CONFLICT);
+      await guest.call("close");
+      if (this.#bucket.lastAuthor === GUEST) throw new Error("a declared copy has changed a history");
+    } else await rejects(guest.call("open", folder, backup), CONFLICT);
+    await this.#work();
     await this.#restore();
   }
 

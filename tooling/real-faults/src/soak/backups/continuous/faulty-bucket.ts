@@ -27,12 +27,13 @@ export type Fault = <T>(execute: () => Promise<T>, caller: string) => Promise<T>
 export class FaultyBucket {
   /** The requests that match fail. */
   outage: RegExp | undefined;
+  /** The callers whose requests about questions fail, so that they answer none. */
+  readonly deaf: Set<string> = new Set();
   /** The next request that matches meets the fault, which clears the trap. */
   trap: { readonly pattern: RegExp; readonly fault: Fault } | undefined;
   /** Runs between a sender's last save and its answer. */
   onAnswer: ((caller: string) => Promise<void>) | undefined;
-  /** The callers that have written or deleted files, by the id of the history. */
-  readonly authors: Map<string, Set<string>> = new Map();
+  /** The last caller that has changed a history. */
   lastAuthor = "";
   /** The callers that have written or deleted any file. */
   readonly writers: Set<string> = new Set();
@@ -73,11 +74,8 @@ export class FaultyBucket {
   ): Promise<T> {
     const [request, { trap }] = [`${caller} ${call}`, this];
     if (this.outage?.test(request) === true) throw new Error("the bucket is down");
-    const history = /^(?:put|delete) (?:objects\/|histories\/\d+-\d+-)(\w+)/.exec(call)?.[1];
-    if (history !== undefined) {
-      this.authors.set(history, new Set(this.authors.get(history)).add(caller));
-      this.lastAuthor = caller;
-    }
+    if (this.deaf.has(caller) && call.includes(" talks/")) throw new Error("the request is lost");
+    if (/^(?:put|delete) (?:objects|histories)\//.test(call)) this.lastAuthor = caller;
     if (/^(?:put|delete) /.test(call)) {
       this.writers.add(caller);
       this.#note(request);

@@ -1,23 +1,16 @@
 /* A process of the service. Its calls of the bucket go to the drill. */
 import { type ClockMove, moveClocks } from "./machine-clock.ts";
+import { randomBytes } from "node:crypto";
 import { rm } from "node:fs/promises";
 import { buffer } from "node:stream/consumers";
 import { type Bucket, ContinuousBackup, openBucket, withMoment } from "@holdfast/backup";
-import { NoRoomError } from "@holdfast/backup/internal";
+import { NoRoomError, TIMES } from "@holdfast/backup/internal";
 import { cancellable, messageOf, SILENT_LOGGER } from "@holdfast/environment/internal";
-import { backupPartsOf, flushBackup, restoreVolumeBy } from "@holdfast/volume-node/internal";
-import {
-  BackupError,
-  type ContinuousBackupOptions,
-  type Database,
-  open,
-  openVolume,
-  restoreVolume,
-} from "holdfast";
+import { backupPartsOf, restoreVolumeBy } from "@holdfast/volume-node/internal";
+import { BackupError, type ContinuousBackupOptions, type Database, open, restoreVolume } from "holdfast";
 import { Calls, type Message } from "./calls.ts";
 import type { BucketCalls, DrillCalls } from "./faulty-bucket.ts";
-import { type Chore, doChore } from "./chores.ts";
-import { execute, type Facts, factsOf, type Write } from "./writes.ts";
+import { BALLAST, execute, type Facts, factsOf, type Write } from "./writes.ts";
 
 /** The result of a restore. */
 export interface Restored {
@@ -36,15 +29,12 @@ export interface ServiceCalls {
   ): Promise<void>;
   moveClocks(move: ClockMove): Promise<void>;
   problems(): Promise<readonly string[]>;
-  /** As `holdfast backup --take-over`, or as the end of `holdfast restore --take-over`. */
-  takeOver(file: string, address: string, command: "backup" | "restore"): Promise<void>;
-  /** As `holdfast restore`. With a history, it claims as for `--take-over`. */
-  restoreToKeep(folder: string, history?: string): Promise<void>;
-  chore(chore: Chore, release: string): Promise<void>;
+  /** As `holdfast restore`. */
+  restoreToKeep(folder: string): Promise<void>;
+  /** Replaces a large value that the model leaves out. */
+  addBallast(): Promise<void>;
   write(write: Write): Promise<void>;
   flush(): Promise<void>;
-  /** A round as after the interval. Unlike a flush, it leaves chores provisional. */
-  send(): Promise<void>;
   isServer(): Promise<boolean>;
   facts(): Promise<Facts>;
   close(): Promise<void>;
@@ -60,38 +50,28 @@ const timing = {
 };
 const volume = { usesServerThread: false, log: SILENT_LOGGER, timing, name: String(process.pid) };
 
+/** How often an owner looks for questions, whatever its interval. The wait for an answer keeps its length. */
+const LOOK_MS = 200;
+
 const NEVER = new AbortController().signal;
 
 let db: Database;
-let sending: Parameters<typeof flushBackup>[0];
 
 const service: ServiceCalls = {
   async open(folder, backup, more) {
     await divertBuckets();
+    Object.assign(TIMES, { lookMs: LOOK_MS / Math.max(1, (backup?.everyMs ?? 0) / 5000), pollMs: 50 });
     db = await open(folder, { ...(backup && { backup }), volume: { ...volume, ...more } });
   },
   moveClocks: async (move) => moveClocks(move),
   problems: async () => (await db.status()).problems,
-  async takeOver(url, address, command) {
-    await divertBuckets();
-    const bucket = await openBucket(address, { database: url });
-    const backup = new ContinuousBackup(bucket, { url, log: SILENT_LOGGER });
-    const opened = await openVolume(url, volume);
-    await backup
-      .takeOver(opened, NEVER, command === "restore")
-      .then(() => backup.sendOnce(opened, NEVER))
-      .finally(() => opened.close());
-  },
-  async restoreToKeep(folder, history) {
+  async restoreToKeep(folder) {
     const access = { bucket: await divertBuckets(), signal: NEVER, log: SILENT_LOGGER };
-    await withMoment(access, { history, claims: history !== undefined }, (found) =>
-      restoreVolumeBy(found, `${folder}/`, {}),
-    );
+    await withMoment(access, {}, (found) => restoreVolumeBy(found, `${folder}/`, {}));
   },
-  chore: async (chore, release) => void (await doChore(db, chore, release)),
+  addBallast: async () => await (await db.dataset(BALLAST)).put("all", randomBytes(200_000).toString("hex")),
   write: async (write) => void (await execute(db, write)),
   flush: () => db.flushBackup(),
-  send: () => flushBackup(sending, "all", NEVER),
   isServer: async () =>
     (await db.status()).processes.some(({ name, isServer }) => isServer && name === volume.name),
   facts: () => factsOf(db),
@@ -142,7 +122,6 @@ async function liesWithin(this: Bucket): Promise<boolean> {
 /** No request to the bucket lies between a sender's last save and its answer. So each sender asks the drill there. */
 const start = Reflect.get(ContinuousBackup.prototype, "start");
 ContinuousBackup.prototype.start = async function (opened) {
-  sending = opened;
   const { continuous } = await backupPartsOf(opened);
   continuous.setSender = (sender) =>
     Object.getPrototypeOf(continuous).setSender.call(

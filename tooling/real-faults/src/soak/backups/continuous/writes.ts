@@ -18,6 +18,9 @@ export type Write =
   /** `text` is the whole content after the write. */
   | { readonly type: "put" | "append"; readonly name: string; readonly text: string };
 
+/** A dataset that is no part of the facts. */
+export const BALLAST = "ballast";
+
 export const JOBS = "queues/mail";
 
 export async function execute(db: Database, write: Write): Promise<unknown> {
@@ -64,7 +67,7 @@ export function factsAfter(before: Facts, write: Write): Facts {
 /** All that a program finds in a database. */
 export async function factsOf(db: Database): Promise<Facts> {
   const facts = new Map<string, string>();
-  for (const name of (await db.datasets()).filter((each) => !/^(?:queues|chores)/.test(each))) {
+  for (const name of (await db.datasets()).filter((each) => each !== BALLAST && !each.startsWith("queues"))) {
     if (name !== "main") facts.set(`dataset ${name}`, "");
     // A scan that decodes may record the encoding, which is a write.
     for await (const { key, value } of (await db.dataset(name, { encoding: "bytes" })).scan())

@@ -2,9 +2,8 @@
 import { copyFile, mkdir, rename } from "node:fs/promises";
 import { join } from "node:path";
 import { hasCode, messageOf } from "@holdfast/environment/internal";
-import { unlessCode } from "@holdfast/platform-node/internal";
+import type { ContinuousBackupOptions } from "holdfast";
 import type { Actor } from "../continuous/actor.ts";
-import type { Chore } from "../continuous/chores.ts";
 import type { FaultyBucket } from "../continuous/faulty-bucket.ts";
 import type { SeedOptions } from "../continuous/run-seeds.ts";
 import { Writer } from "../continuous/writer.ts";
@@ -13,6 +12,7 @@ import type { Dice } from "../dice.ts";
 import type { Ledger } from "./ledger.ts";
 
 export const CONFLICT = "ERR_HOLDFAST_BACKUP_CONFLICT";
+const SUPERSEDED = "ERR_HOLDFAST_SUPERSEDED";
 export const UNAVAILABLE = "ERR_HOLDFAST_BACKUP_UNAVAILABLE";
 
 /** What a machine shares with the others. */
@@ -28,6 +28,8 @@ export interface MachineSite {
   borrow(machine: Machine): Actor;
   release(actor: Actor): void;
 }
+
+type Start = Pick<ContinuousBackupOptions, "handOver" | "restoreOnly"> & { readonly isCopy?: boolean };
 
 export class Machine {
   readonly name: string;
@@ -54,19 +56,16 @@ export class Machine {
     return join(this.folder, "volume.hf");
   }
 
-  get wallMs(): number {
-    return Date.now() + this.#site.passedMs + this.skewMs;
-  }
-
   get actor(): Actor {
     return (this.processes[0] ??= this.#site.borrow(this));
   }
 
   /** A start on an empty disk is a restore, and is judged as one. */
-  async start({ isCopy = false, ...more }: { isCopy?: boolean; restoreOnly?: true } = {}): Promise<void> {
+  async start({ isCopy = false, ...more }: Start = {}): Promise<void> {
     const { ledger, backup, options } = this.#site;
     const due = [...ledger.confirmed];
     options.note(`${this.name} starts with a clock error of ${this.skewMs} ms`);
+    this.hear();
     await this.setClocks(0);
     await this.#despiteFault(() => this.actor.call("open", this.folder, { ...backup, ...more }, { isCopy }));
     if (this.facts !== undefined) return;
@@ -74,10 +73,35 @@ export class Machine {
     ledger.check(this.facts, due);
   }
 
+  /** False if the start is refused with a conflict. */
+  async tryStart(options?: Start): Promise<boolean> {
+    try {
+      await this.start(options);
+      return true;
+    } catch (error) {
+      if (!hasCode(error, CONFLICT)) throw error;
+      this.#site.options.note(messageOf(error));
+      this.#site.options.count("refused starts");
+      this.deafen();
+      this.drop(this.actor);
+      return false;
+    }
+  }
+
+  /** It answers no question, and learns of a successor only by its next round. */
+  deafen(): void {
+    this.#site.bucket.deaf.add(this.name);
+  }
+
+  hear(): void {
+    this.#site.bucket.deaf.delete(this.name);
+  }
+
   /** Starts a further process on a disk with data. */
   async join(role: "sender" | "no sender"): Promise<Actor> {
     const actor = this.#site.borrow(this);
     this.processes.push(actor);
+    this.hear();
     await this.setClocks(0);
     await actor.call("open", this.folder, role === "sender" ? this.#site.backup : undefined);
     return actor;
@@ -95,22 +119,27 @@ export class Machine {
     await Promise.all([this.actor, ...this.processes.slice(1)].map((each) => each.call("moveClocks", move)));
   }
 
-  async doChore(chore: Chore): Promise<void> {
-    this.#site.options.count(`chores: ${chore}`);
-    await this.actor.call("chore", chore, this.name);
-  }
-
-  /** A random write, and its receipt. */
-  async write(): Promise<void> {
+  /** A random write, and its receipt. False if the database refuses one of them, which must then leave no trace. */
+  async write(): Promise<boolean> {
     const writer = new Writer("shop", this.#site.dice);
     writer.returnTo(this.facts ?? new Map(), 0);
-    await writer.write((write) => this.#execute(write), this.#site.dice.pick(["any", "any", "any", "blob"]));
-    const key = this.#site.ledger.newReceipt(this.name);
-    await this.#execute({ type: "transaction", edits: [{ dataset: "main", key, value: "paid" }] });
-    this.receipts.push(key);
+    try {
+      await writer.write(
+        (write) => this.#execute(write),
+        this.#site.dice.pick(["any", "any", "any", "blob"]),
+      );
+      const key = this.#site.ledger.newReceipt(this.name);
+      await this.#execute({ type: "transaction", edits: [{ dataset: "main", key, value: "paid" }] });
+      this.receipts.push(key);
+      return true;
+    } catch (error) {
+      if (!hasCode(error, SUPERSEDED)) throw error;
+      this.#site.options.count("refused writes");
+      return false;
+    }
   }
 
-  /** False if the flush is rejected with a conflict. The database must then be unhealthy. */
+  /** False if the flush is rejected with a conflict. */
   async flush(): Promise<boolean> {
     const { ledger, options } = this.#site;
     try {
@@ -120,8 +149,6 @@ export class Machine {
       this.conflict = messageOf(error);
       options.note(`${this.name}: ${this.conflict}`);
       options.count("rejected flushes");
-      if (await this.isHealthy())
-        throw new Error(`${this.name} is healthy without the address`, { cause: error });
       return false;
     }
     this.conflict = undefined;
@@ -131,17 +158,9 @@ export class Machine {
     return true;
   }
 
-  /** Sends its chores as the interval does. That confirms nothing, so a conflict is no failure. */
-  async send(): Promise<void> {
-    await unlessCode(
-      this.#despiteFault(() => this.actor.call("send")),
-      CONFLICT,
-    );
-  }
-
   async work(): Promise<boolean> {
-    await this.write();
-    return await this.flush();
+    const isWritten = await this.write();
+    return (await this.flush()) && isWritten;
   }
 
   async isHealthy(): Promise<boolean> {
@@ -151,6 +170,7 @@ export class Machine {
   async stop(): Promise<void> {
     this.#site.options.note(`${this.name} stops`);
     for (const actor of this.processes.toReversed()) await actor.call("close").then(() => this.drop(actor));
+    this.deafen();
   }
 
   /** For the bucket this is a kill, and it costs no new process. */
@@ -158,19 +178,6 @@ export class Machine {
     this.#site.bucket.outage = new RegExp(`^${this.name} `);
     await this.stop();
     this.#site.bucket.outage = undefined;
-  }
-
-  /** As `holdfast backup --take-over` on this stopped machine, or with a history as `holdfast restore --take-over` on its empty disk. */
-  async takeOver(history?: string): Promise<void> {
-    await this.setClocks(0);
-    if (history !== undefined) await this.actor.call("restoreToKeep", this.folder, history);
-    await this.actor.call(
-      "takeOver",
-      this.file,
-      this.#site.backup.address,
-      history === undefined ? "backup" : "restore",
-    );
-    this.drop(this.actor);
   }
 
   /** Copies the disk of this stopped machine. */
@@ -182,15 +189,19 @@ export class Machine {
     return clone;
   }
 
-  /** Afterwards its clones do not find their original, as on another host. */
+  /** Afterwards it counts as a clone of the disk that has written its claim. */
   async move(): Promise<void> {
     await rename(this.folder, (this.folder += "-moved"));
   }
 
   async #execute(write: Write): Promise<void> {
-    this.facts = factsAfter(this.facts ?? new Map(), write);
-    this.#site.ledger.states.push(this.facts);
-    await this.actor.call("write", write);
+    const [facts, { states }] = [factsAfter(this.facts ?? new Map(), write), this.#site.ledger];
+    states.push(facts);
+    await this.actor.call("write", write).catch((error: unknown) => {
+      states.splice(states.indexOf(facts), 1);
+      throw error;
+    });
+    this.facts = facts;
   }
 
   /** Each request that the drill has made fail excuses one failed call. */

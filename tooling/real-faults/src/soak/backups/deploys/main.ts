@@ -5,8 +5,8 @@ import { runSeeds } from "../continuous/run-seeds.ts";
 import type { Machine } from "./machine.ts";
 import { Store } from "./memory-files.ts";
 import { type Scene, SCENES } from "./scenes.ts";
-import { DAY_MS, Site } from "./site.ts";
-import { checkLeftOut, checkRestore, mustOwn, settle } from "./verdicts.ts";
+import { Site } from "./site.ts";
+import { checkLeftOut, checkRestore, mustOwn } from "./verdicts.ts";
 
 const { values } = parseArgs({
   options: {
@@ -39,15 +39,12 @@ async function playSeed(site: Site): Promise<void> {
   for (const scene of [openings[options.seed % openings.length] ?? openings[0], site.dice.pick(SCENES)])
     owner = await play(site, scene, owner);
   await owner.stop();
-  // Each error's advice has been followed, so the next deploy starts.
   await (await site.started()).stop();
 }
 
 async function play(site: Site, [name, scene]: Scene, former: Machine): Promise<Machine> {
   site.options.count(name);
-  const outcome = await scene(site, former);
-  const { loser, mustRefuse = false } = outcome;
-  let { owner } = outcome;
+  const { owner, loser } = await scene(site, former);
   if (site.hasWrongClocks) {
     site.options.count("jumps of a running clock");
     owner.skewMs = site.anySkewMs();
@@ -55,14 +52,8 @@ async function play(site: Site, [name, scene]: Scene, former: Machine): Promise<
   }
   await mustOwn(owner);
   await site.landLate();
-  const verdict = await checkRestore(site);
-  if (loser !== undefined) await checkLeftOut(site, verdict, loser);
-  // A rival counts as gone if the clocks of the owner and of the restore are three days ahead of it.
-  const mayLookGone =
-    site.mayHaveRival && site.hasWrongClocks && owner.skewMs > 3 * DAY_MS + (loser?.skewMs ?? -Infinity);
-  site.mayHaveRival = false;
-  if (verdict.refusal !== undefined || mayLookGone) owner = await settle(site, owner, verdict.refusal);
-  else if (mustRefuse) throw new Error("the restore has chosen between two databases that were both in use");
+  const restored = await checkRestore(site);
+  if (loser !== undefined) await checkLeftOut(site, restored, loser);
   if (!(await owner.isHealthy())) throw new Error(`${owner.name} owns the address, but is unhealthy`);
   return owner;
 }

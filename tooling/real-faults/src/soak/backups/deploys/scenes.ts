@@ -1,185 +1,174 @@
 /* What happens to a service. Each scene begins and ends with one running machine, which owns the address. */
+import { deepStrictEqual } from "node:assert/strict";
 import { readFile, writeFile } from "node:fs/promises";
 import { unlessCode } from "@holdfast/platform-node/internal";
 import { until } from "../../../until.ts";
-import { CHORES } from "../continuous/chores.ts";
 import type { Fault } from "../continuous/faulty-bucket.ts";
 import { type Machine, UNAVAILABLE } from "./machine.ts";
 import { interruptSender } from "./sender-faults.ts";
-import { DAY_MS, MINUTE_MS, type Racer, type Site } from "./site.ts";
-import { checkRestore, mustNotOwn, mustOwn } from "./verdicts.ts";
+import { DAY_MS, FOREVER_MS, MINUTE_MS, type Racer, type Site } from "./site.ts";
+import { checkRestore, mustNotOwn, mustNotStart, mustOwn, mustRefuseWrites } from "./verdicts.ts";
 
 /** The end of a scene. */
 export interface Outcome {
   readonly owner: Machine;
   /** A stopped machine to whose writes a restore must show the way. */
   readonly loser?: Machine;
-  readonly mustRefuse?: boolean;
 }
 
 export type Scene = readonly [name: string, play: (site: Site, owner: Machine) => Promise<Outcome>];
 
 export const SCENES: readonly [Scene, ...Scene[]] = [
-  ["starts during a step", startDuringStep],
-  ["steps during a start", stepDuringStart],
+  ["starts beside the owner", startBeside],
+  ["starts during a step of a silent owner", startDuringStep],
+  ["hand-overs under load", handOverUnderLoad],
   ["failed deploys", failedDeploy],
-  ["deploys long after a failed one", secondAttempt],
-  ["slow deploys", slowDeploy],
+  ["steps of a silent owner during a start", stepDuringStart],
+  ["hand-overs with a bad request", handOverWithFault],
+  ["pods that restart after a failed deploy", restartedPod],
+  ["deploys after a stop", deployAfterStop],
   ["double deploys", doubleDeploy],
   ["overtaken restores", overtakenRestore],
-  ["long overlaps", longOverlap],
   ["stale disks", staleDisk],
-  ["known copies", knownCopy],
+  ["declared copies", declaredCopy],
   ["clones on another host", twins],
   ["clones with the same inode and path", cloneInPlace],
   ["starts with restoreOnly", staging],
   ["restarts and moves", restart],
-  ["senders that end or pause", (site, owner) => senderFault(site, owner, false)],
-  ["superseded senders that end or pause", (site, old) => senderFault(site, old, true)],
+  ["senders that end or pause", senderFault],
+  ["superseded senders that end or pause", supersededSenderFault],
   ["suspends", suspend],
-  ["hosts that sleep during a deploy", suspendBoth],
-  ["quiet deploys", quietDeploy],
-  ["failed deploys that have run for a while", busyFailedDeploy],
-  ["old disks that stay in use", staleDiskInUse],
-  ["rehearsals on a clone", rehearsal],
   ["full buckets", fullBucket],
-  ["flushed chores", flushedChore],
-  ["pods that restart after a failed deploy", restartedPod],
 ];
 
-/** The manual's limits are 5 minutes for a successor that sends nothing, and 10 for an overlap. */
-const PAST_RECLAIM_MS = 6 * MINUTE_MS;
-const PAST_OVERLAP_MS = 11 * MINUTE_MS;
+/** A failed merge is repeated within this time. */
+const PAST_RETRY_MS = 11 * MINUTE_MS;
+
+const HAND_OVER = { handOver: true };
 
 const STEP = "put histories/.*/(0|base)/";
 const LOOK = "(read ended|list claims)/";
 const CLAIMING = ["put ended/", "put claims/", "put claims/", "list claims/", "list .*/0/"] as const;
 
-function starting(machine: Machine): Racer {
-  return { machine, run: () => machine.start(), requests: [...CLAIMING, "read histories/"] };
+function starting(machine: Machine, run: Racer["run"] = () => machine.start()): Racer {
+  return { machine, run, requests: [...CLAIMING, "read histories/", "put talks/"] };
 }
 
-function working(machine: Machine, requests: readonly string[]): Racer {
+function working(
+  machine: Machine,
+  requests: readonly string[] = ["(put|delete) (objects|histories)/"],
+): Racer {
   return { machine, run: () => machine.work(), requests: [STEP, STEP, LOOK, ...requests] };
 }
 
-async function startDuringStep(site: Site, old: Machine): Promise<Outcome> {
+function end(site: Site, machine: Machine): Promise<void> {
+  return site.dice.oneIn(2) ? machine.stop() : machine.die();
+}
+
+/** A laptop has the address of production, which answers also while one of its requests hangs. */
+async function startBeside(site: Site, owner: Machine): Promise<Outcome> {
+  await site.race(working(owner), () => mustNotStart(site.newMachine()));
+  return { owner };
+}
+
+async function deployAfterStop(site: Site, old: Machine): Promise<Outcome> {
+  await old.write();
+  await old.stop();
+  const { silencesCount } = site;
+  const owner = await site.started();
+  if (site.silencesCount > silencesCount)
+    throw new Error("a deploy has waited for a database that has closed");
+  deepStrictEqual(owner.facts, old.facts, "a deploy lacks a write of a database that has closed");
+  return { owner };
+}
+
+/** The owner writes without a flush until it is refused. */
+async function handOverUnderLoad(site: Site, old: Machine): Promise<Outcome> {
+  await old.write();
+  const [owner] = await Promise.all([
+    site.started(HAND_OVER),
+    until("the former owner refuses a write", async () => !(await old.write())),
+  ]);
+  return await handedOver(site, old, owner);
+}
+
+async function handOverWithFault(site: Site, old: Machine): Promise<Outcome> {
   const owner = site.newMachine();
-  await site.race(working(old, [STEP, "(put objects|delete)"]), async () => {
+  await old.write();
+  await site.race(
+    starting(owner, () => owner.start(HAND_OVER)),
+    () => old.write(),
+  );
+  return await handedOver(site, old, owner);
+}
+
+async function handedOver(site: Site, old: Machine, owner: Machine): Promise<Outcome> {
+  deepStrictEqual(owner.facts, old.facts, "the successor lacks a resolved write, or has a refused one");
+  await mustRefuseWrites(old);
+  await end(site, old);
+  return { owner };
+}
+
+/** The successor ends without a change. The survivor must get the address back without help. */
+async function failedDeploy(site: Site, owner: Machine): Promise<Outcome> {
+  const failed = site.newMachine();
+  if (site.dice.oneIn(2)) await failed.start(HAND_OVER);
+  else {
+    owner.deafen();
+    await site.race(starting(failed), () => owner.work());
+    await mustNotOwn(owner);
+    owner.hear();
+  }
+  await end(site, failed);
+  await until(`${owner.name} gets the address back`, () => owner.work());
+  return { owner };
+}
+
+/** The successor ends after a change. The former owner stays out, and its next start is a restore. */
+async function restartedPod(site: Site, owner: Machine): Promise<Outcome> {
+  const failed = await site.started(HAND_OVER);
+  await mustOwn(failed);
+  await end(site, failed);
+  await mustNotOwn(owner);
+  await mustRefuseWrites(owner);
+  await owner.stop();
+  await mustNotStart(owner);
+  return { owner: await restoredAgain(site, owner) };
+}
+
+/** Once the disk's last moment is pruned, nothing shows that the backup has all its writes. An empty disk then takes its place. */
+async function restoredAgain(site: Site, stale: Machine): Promise<Machine> {
+  stale.facts = undefined;
+  if (await stale.tryStart(HAND_OVER)) return stale;
+  if (site.backup.keepMs === FOREVER_MS)
+    throw new Error(`${stale.name} is refused, although the backup has all its writes`);
+  return await site.started(HAND_OVER);
+}
+
+async function startDuringStep(site: Site, loser: Machine): Promise<Outcome> {
+  const owner = site.newMachine();
+  loser.deafen();
+  await site.race(working(loser), async () => {
     await owner.start();
     if (site.dice.oneIn(2)) await mustOwn(owner);
   });
-  return await overlap(site, { owner, loser: old });
+  return await overlap(site, owner, loser);
 }
 
-async function stepDuringStart(site: Site, old: Machine): Promise<Outcome> {
+async function stepDuringStart(site: Site, loser: Machine): Promise<Outcome> {
   const owner = site.newMachine();
-  await site.race(starting(owner), () => old.work());
-  return await overlap(site, { owner, loser: old });
+  loser.deafen();
+  await site.race(starting(owner), () => loser.work());
+  return await overlap(site, owner, loser);
 }
 
-async function overlap(site: Site, { owner, loser }: Record<"owner" | "loser", Machine>): Promise<Outcome> {
-  for (let left = site.dice.below(3); left > 0; left -= 1) {
-    await loser.work();
-    if (site.dice.oneIn(2)) await site.pass(1.5 * MINUTE_MS);
-  }
-  await mustOwn(owner);
-  if (site.dice.oneIn(2)) await mustNotOwn(loser);
-  await (site.dice.oneIn(2) ? loser.stop() : loser.die());
-  return { owner, loser };
-}
-
-/** The survivor must get the address back without help, and without a further write. */
-async function failedDeploy(site: Site, owner: Machine): Promise<Outcome> {
-  const failed = site.newMachine();
-  await site.race(starting(failed), () => owner.work());
-  return await outlive(site, owner, failed);
-}
-
-/** The new release prepares the database, and stores nothing. Its steps may come between those of the owner. */
-async function busyFailedDeploy(site: Site, owner: Machine): Promise<Outcome> {
-  await owner.doChore("records");
-  await mustOwn(owner);
-  const failed = await site.started();
-  for (const chore of CHORES.filter(() => !site.dice.oneIn(3))) {
-    await failed.doChore(chore);
-    await site.race({ machine: failed, run: () => failed.send(), requests: [STEP, LOOK] }, async () => {
-      if (site.dice.oneIn(3)) await owner.work();
-    });
-  }
-  return await outlive(site, owner, failed);
-}
-
-/** A flush makes a chore count as data, so the former owner does not get the address back from a successor that is down. */
-async function flushedChore(site: Site, loser: Machine): Promise<Outcome> {
-  const owner = await site.started(loser.skewMs);
-  await owner.doChore("schedule");
-  if (site.dice.oneIn(2)) await owner.send();
-  if (!(await owner.flush())) throw new Error(`${owner.name} could not flush a chore: ${owner.conflict}`);
-  await owner.die();
-  await mustNotOwn(loser);
-  await site.pass(PAST_RECLAIM_MS);
-  await mustNotOwn(loser);
-  await loser.stop();
-  await owner.start();
-  return { owner, loser };
-}
-
-/** The disk of the failed deploy lacks the later writes, and has no data of its own. So its next start is a restore. */
-async function restartedPod(site: Site, old: Machine): Promise<Outcome> {
-  const owner = await site.started();
-  if (site.dice.oneIn(2)) await owner.doChore("schedule").then(() => owner.send());
-  await outlive(site, old, owner);
-  await old.stop();
-  owner.facts = undefined;
-  await owner.start();
-  return { owner };
-}
-
-async function outlive(site: Site, owner: Machine, failed: Machine): Promise<Outcome> {
-  await (site.dice.oneIn(2) ? failed.stop() : failed.die());
-  const isLate = site.dice.oneIn(2);
-  if (!isLate) await site.landLate();
-  await owner.work();
-  if (site.dice.oneIn(3)) await restart(site, owner);
-  // The drill moves no timers, so this stands for the look that a contested database takes every ten seconds.
-  await site.pass(MINUTE_MS / 4).then(() => owner.flush());
-  await site.pass(PAST_RECLAIM_MS);
-  if (!(await owner.flush())) throw new Error(`${owner.name} has not got the address back`);
-  return { owner };
-}
-
-/** The service is idle between the two deploys, so it learns of both at once. */
-async function secondAttempt(site: Site, old: Machine): Promise<Outcome> {
-  await (await site.started()).die();
-  await site.pass(60 * MINUTE_MS);
-  const owner = site.newMachine();
-  // An idle database can tell the age of a claim only from the claimant's clock.
-  owner.skewMs = old.skewMs;
-  await owner.start();
+async function overlap(site: Site, owner: Machine, loser: Machine): Promise<Outcome> {
+  if (site.dice.oneIn(2)) loser.hear();
   if (site.dice.oneIn(2)) await mustOwn(owner);
-  await old.work();
-  return await overlap(site, { owner, loser: old });
-}
-
-/** The successor stores nothing for eight minutes, and the former owner writes just before it is removed. */
-async function quietDeploy(site: Site, loser: Machine): Promise<Outcome> {
-  // Only a first look believes the successor's clock.
-  const isWatched = site.dice.oneIn(2);
-  const owner = await site.started(loser.skewMs);
-  if (site.dice.oneIn(2)) await owner.doChore(site.dice.pick(CHORES)).then(() => owner.send());
-  if (isWatched) await mustNotOwn(loser);
-  if (site.dice.oneIn(2)) {
-    // Only the process that has restored the disk knows of the claim.
-    await owner.join("sender");
-    await owner.actor.call("close").then(() => owner.drop(owner.actor));
-  }
-  for (let left = 2; left > 0; left -= 1) {
-    await site.pass(4 * MINUTE_MS);
-    await site.awaitSign(owner);
-  }
   await mustNotOwn(loser);
-  await loser.stop();
+  await mustRefuseWrites(loser);
+  await mustOwn(owner);
+  await end(site, loser);
   return { owner, loser };
 }
 
@@ -187,6 +176,7 @@ async function quietDeploy(site: Site, loser: Machine): Promise<Outcome> {
 async function suspend(site: Site, loser: Machine): Promise<Outcome> {
   const owner = site.newMachine();
   const sleep = async (): Promise<void> => {
+    loser.deafen();
     await site.pass(10 * DAY_MS, [loser]);
     await owner.start();
     await mustOwn(owner);
@@ -194,55 +184,42 @@ async function suspend(site: Site, loser: Machine): Promise<Outcome> {
     for (const key of site.store.files.keys()) if (key.startsWith("ended/")) site.store.files.delete(key);
     await loser.setClocks(0);
   };
-  if (site.dice.oneIn(3)) await sleep();
+  if (site.dice.oneIn(2)) await sleep();
   else {
     const pattern = new RegExp(`^${loser.name} ${site.dice.pick([STEP, LOOK, LOOK])}`);
     site.bucket.trap = { pattern, fault: (execute) => sleep().then(execute) };
     await mustNotOwn(loser);
   }
-  await mustNotOwn(loser);
-  await loser.stop();
-  // A wrong clock makes the overlap look long.
-  site.mayHaveRival ||= site.hasWrongClocks;
-  return { owner, loser };
-}
-
-/** The host of both containers sleeps during a deploy. The former owner wakes first. */
-async function suspendBoth(site: Site, loser: Machine): Promise<Outcome> {
-  const owner = await site.started(loser.skewMs);
-  await mustNotOwn(loser);
-  await site.pass(PAST_RECLAIM_MS, [owner, loser]);
-  await loser.setClocks(0);
-  const wake = (): Promise<void> => owner.setClocks(0).then(() => site.awaitSign(owner));
-  // The answer to its first listing is from before the successor's sign.
-  site.bucket.trap = {
-    pattern: new RegExp(`^${loser.name} list signs/`),
-    fault: (execute) => execute().finally(wake),
-  };
-  await mustNotOwn(loser);
-  site.bucket.trap = undefined;
+  await mustRefuseWrites(loser);
   await loser.stop();
   return { owner, loser };
 }
 
 /** The flush of another process must not take a missing answer for a confirmation. */
-async function senderFault(site: Site, old: Machine, isSuperseded: boolean): Promise<Outcome> {
-  const owner = await interruptSender(site, old, async () => {
-    if (!isSuperseded) return old;
-    const next = await site.started();
-    await mustOwn(next);
-    return next;
+async function senderFault(site: Site, owner: Machine): Promise<Outcome> {
+  await interruptSender(site, owner, async () => {});
+  await owner.stop();
+  await owner.start();
+  return { owner };
+}
+
+async function supersededSenderFault(site: Site, loser: Machine): Promise<Outcome> {
+  const owner = site.newMachine();
+  await interruptSender(site, loser, async () => {
+    loser.deafen();
+    await owner.start();
+    await mustOwn(owner);
   });
-  if (!isSuperseded) return { owner };
-  await mustNotOwn(old);
-  await old.stop();
-  return { owner, loser: old };
+  // Its only sender may have ended before the last writes were sent. A start with `handOver` sends them, and is refused.
+  await loser.stop();
+  await mustNotStart(loser, HAND_OVER);
+  return { owner, loser };
 }
 
 /** The bucket fills up while it keeps old moments. Once those have expired, the backup must go on without help. */
 async function fullBucket(site: Site, owner: Machine): Promise<Outcome> {
   const { store, backup } = site;
-  const grow = (): Promise<void> => owner.doChore("ballast");
+  const grow = (): Promise<void> => owner.actor.call("addBallast");
   for (let left = 6; left > 0; left -= 1) await grow().then(() => owner.flush());
   store.quotaBytes = store.usedBytes;
   await grow();
@@ -252,160 +229,99 @@ async function fullBucket(site: Site, owner: Machine): Promise<Outcome> {
     throw new Error(`${owner.name} is healthy, although its bucket is full`);
   if (backup.keepMs === MINUTE_MS) {
     site.options.count("full buckets with expired moments");
-    await site.pass(PAST_OVERLAP_MS);
+    await site.pass(PAST_RETRY_MS);
     await until("the full bucket is pruned", async () => (await flushes()) === true);
   }
   await checkRestore(site);
   store.quotaBytes = Infinity;
-  await site.pass(PAST_OVERLAP_MS);
+  await site.pass(PAST_RETRY_MS);
   await until("a failed merge is repeated", async () => (await owner.work()) && (await owner.isHealthy()));
   return { owner };
 }
 
-/** The successor's first write comes just when the former owner claims again. */
-async function slowDeploy(site: Site, old: Machine): Promise<Outcome> {
-  const next = await site.started();
-  await old.work();
-  await site.pass(PAST_RECLAIM_MS, [next]);
-  return await duel(site, [old, next]);
-}
-
+/** The first of two deploys hangs in a request, and does not answer the second. */
 async function doubleDeploy(site: Site, old: Machine): Promise<Outcome> {
   await old.write();
   await old.die();
-  const [one, other] = [site.newMachine(), site.newMachine()];
-  await site.race(starting(one), async () => {
-    await other.start();
-    if (site.dice.oneIn(2)) await other.work();
-  });
-  return await duel(site, [one, other]);
+  const [slow, quick] = [site.newMachine(), site.newMachine()];
+  await site.race(
+    starting(slow, () => slow.tryStart()),
+    () => overtake(site, slow, quick),
+  );
+  return await duel(site, slow, quick);
 }
 
-/** A restore has claimed the address. Before it reads, a second deploy starts and sends. Then both go on. */
+/** A restore has claimed the address. Before it reads, a second deploy starts. Then both go on. */
 async function overtakenRestore(site: Site, old: Machine): Promise<Outcome> {
   await old.stop();
   const [slow, quick] = [site.newMachine(), site.newMachine()];
-  const overtake = (): Promise<void> => quick.start().then(() => mustOwn(quick));
   const beforeReading: Fault = (execute) => {
     site.bucket.trap = {
       pattern: new RegExp(`^${slow.name} folders `),
-      fault: (list) => overtake().then(list),
+      fault: (list) => overtake(site, slow, quick).then(list),
     };
     return execute();
   };
   site.bucket.trap = { pattern: new RegExp(`^${slow.name} put claims/`), fault: beforeReading };
-  await slow.start();
-  site.mayHaveRival ||= site.hasWrongClocks;
-  for (const machine of [slow, quick, slow]) await machine.work();
-  await checkRestore(site);
-  return await duel(site, [slow, quick]);
+  await slow.tryStart();
+  return await duel(site, slow, quick);
 }
 
-/** Both have all confirmed writes, so either may win. Exactly one must. */
-async function duel(site: Site, [one, other]: readonly [Machine, Machine]): Promise<Outcome> {
-  const [first, second] = site.dice.oneIn(2) ? [one, other] : [other, one];
-  await site.race(working(first, CLAIMING), () => second.work());
+async function overtake(site: Site, slow: Machine, quick: Machine): Promise<void> {
+  slow.deafen();
+  await quick.start();
+  if (site.dice.oneIn(2)) await mustOwn(quick);
+  slow.hear();
+}
+
+/** The slow one is refused, or runs without the address. */
+async function duel(site: Site, slow: Machine, owner: Machine): Promise<Outcome> {
   await site.landLate();
-  // A wrong clock makes the overlap look long.
-  site.mayHaveRival ||= site.hasWrongClocks;
-  await Promise.all([one.setClocks(0), other.setClocks(0)]);
-  for (let round = 0; round < 2; round += 1) {
-    for (const [owner, loser] of [
-      [first, second],
-      [second, first],
-    ] as const) {
-      if (!(await owner.work())) continue;
-      await mustNotOwn(loser);
-      await loser.stop();
-      return { owner };
-    }
-    // The loser may have left the highest claim.
-    await site.pass(PAST_OVERLAP_MS);
-    site.mayHaveRival = true;
-  }
-  throw new Error(`neither ${one.name} nor ${other.name} gets the address`);
+  if (slow.processes.length === 0) return { owner };
+  return await overlap(site, owner, slow);
 }
 
-/** Staging has started with the address of production. */
-async function longOverlap(site: Site, loser: Machine): Promise<Outcome> {
-  const owner = await site.started();
-  await mustOwn(owner);
-  await mustNotOwn(loser);
-  await site.pass(PAST_OVERLAP_MS);
-  site.mayHaveRival = true;
-  await mustNotOwn(loser);
-  await loser.stop();
-  return { owner, loser, mustRefuse: true };
-}
-
-async function staleDisk(site: Site, loser: Machine): Promise<Outcome> {
-  if (site.dice.oneIn(2)) await loser.write();
-  await loser.die();
+/** A disk that lacks a change is refused. With `handOver` it is restored again, unless it has the only copy of a write. */
+async function staleDisk(site: Site, stale: Machine): Promise<Outcome> {
+  const hasUnsent = site.dice.oneIn(2);
+  if (hasUnsent) await stale.write();
+  await (hasUnsent ? stale.die() : stale.stop());
   const owner = await site.started();
   await mustOwn(owner);
   await site.pass(10 * DAY_MS);
-  await bootStale(loser);
-  return { owner, loser };
+  await mustNotStart(stale);
+  if (hasUnsent) {
+    await mustNotStart(stale, HAND_OVER);
+    return { owner, loser: stale };
+  }
+  return await handedOver(site, owner, await restoredAgain(site, stale));
 }
 
-/** The first boot was no mistake: people use that machine. */
-async function staleDiskInUse(site: Site, loser: Machine): Promise<Outcome> {
-  const { owner } = await staleDisk(site, loser);
-  await loser.start();
-  await site.pass(PAST_OVERLAP_MS);
-  site.mayHaveRival = true;
-  await mustNotOwn(loser);
-  await loser.stop();
-  return { owner, loser, mustRefuse: true };
-}
-
-/** A clone of the disk runs on another host, and stores data. Production goes on, so no restore may choose the clone in silence. */
-async function rehearsal(site: Site, loser: Machine): Promise<Outcome> {
-  await loser.stop();
-  const owner = await loser.clone();
-  await loser.move();
-  await loser.start();
-  await owner.start();
-  await mustOwn(owner);
-  site.mayHaveRival = true;
-  await mustNotOwn(loser);
-  await loser.stop();
-  return { owner, loser, mustRefuse: true };
-}
-
-async function bootStale(machine: Machine): Promise<void> {
-  await machine.start();
-  if (await machine.isHealthy()) throw new Error(`${machine.name} is healthy on a stale disk`);
-  await mustNotOwn(machine);
-  await machine.stop();
-}
-
-/** The copy is declared, or lies beside its original. That one may have been restored, and not have written since. */
-async function knownCopy(site: Site, old: Machine): Promise<Outcome> {
+/** The original may have been restored, and not have written since. */
+async function declaredCopy(site: Site, old: Machine): Promise<Outcome> {
   await old.stop();
   const owner = site.dice.oneIn(2) ? old : await site.started();
-  if (owner !== old) await owner.flush().then(() => owner.stop());
-  const [copy, isCopy] = [await owner.clone(), site.dice.oneIn(2)];
-  if (isCopy) await owner.move();
+  if (owner !== old) await owner.stop();
+  const copy = await owner.clone();
   await owner.start();
-  site.hasCopy = true;
-  await copy.start({ isCopy });
+  await copy.start({ isCopy: true });
   await mustNotOwn(copy);
   await restart(site, copy);
   await mustNotOwn(copy);
   await copy.stop();
+  if (site.bucket.lastAuthor === copy.name) throw new Error("a declared copy has changed a history");
   return { owner };
 }
 
+/** Whichever starts first has the address. */
 async function twins(site: Site, original: Machine): Promise<Outcome> {
   if (site.dice.oneIn(2)) await original.write();
   await original.die();
   const clone = await original.clone();
-  await original.move();
-  await original.start();
-  await clone.start();
-  site.mayHaveRival = true;
-  return await duel(site, [original, clone]);
+  const [owner, second] = site.dice.oneIn(2) ? [original, clone] : [clone, original];
+  await owner.start();
+  await mustNotStart(second);
+  return { owner };
 }
 
 /** The two disks take turns in one file. */
@@ -418,10 +334,10 @@ async function cloneInPlace(_site: Site, owner: Machine): Promise<Outcome> {
   const present = await readFile(owner.file);
   await writeFile(owner.file, await readFile(loser.file));
   loser.folder = owner.folder;
-  await bootStale(loser);
+  await mustNotStart(loser);
   await writeFile(owner.file, present);
   await owner.start();
-  return { owner, loser };
+  return { owner };
 }
 
 async function staging(site: Site, owner: Machine): Promise<Outcome> {
@@ -436,7 +352,7 @@ async function staging(site: Site, owner: Machine): Promise<Outcome> {
 }
 
 async function restart(site: Site, owner: Machine): Promise<Outcome> {
-  await (site.dice.oneIn(2) ? owner.stop() : owner.die());
+  await end(site, owner);
   if (site.dice.oneIn(2)) await owner.move();
   await owner.start();
   return { owner };

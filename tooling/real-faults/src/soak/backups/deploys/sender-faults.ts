@@ -9,8 +9,12 @@ import { checkRestore } from "./verdicts.ts";
 /** A round that lists the bucket and claims it has about this many requests. */
 const REQUESTS_COUNT = 20;
 
-/** Leaves the machine running with one process. Resolves with the result of `before`, which runs once all processes have started. */
-export async function interruptSender<T>(site: Site, machine: Machine, before: () => Promise<T>): Promise<T> {
+/** `before` runs once all processes have started. */
+export async function interruptSender(
+  site: Site,
+  machine: Machine,
+  before: () => Promise<void>,
+): Promise<void> {
   const { dice, options } = site;
   const fate = dice.pick(["killed", "closed", "paused"] as const);
   const isServer = dice.oneIn(3);
@@ -20,7 +24,7 @@ export async function interruptSender<T>(site: Site, machine: Machine, before: (
   if (isServer || fate === "paused" || dice.oneIn(2)) await machine.join("sender");
   if (isServer) machine.processes.reverse();
   if (dice.oneIn(2)) await machine.work();
-  const result = await before();
+  await before();
 
   let struck: Promise<void> | undefined;
   // Only the flush may fail, so the fault waits for it.
@@ -48,9 +52,6 @@ export async function interruptSender<T>(site: Site, machine: Machine, before: (
     sender.signal("SIGCONT");
     await machine.work();
   }
-  await machine.stop();
-  await machine.start();
-  return result;
 }
 
 async function strike(sender: Actor, fate: "killed" | "closed" | "paused"): Promise<void> {
@@ -65,7 +66,7 @@ function arm(
   isArmed: () => boolean,
   fault: () => Promise<void>,
 ): void {
-  const [isAfter, pattern] = [dice.oneIn(2), new RegExp(`^${name} `)];
+  const [isAfter, pattern] = [dice.oneIn(2), new RegExp(`^${name} (?!\\w+ talks/)`)];
   const strikeOnce = (): Promise<void> => {
     [bucket.trap, bucket.onAnswer] = [undefined, undefined];
     return fault();

@@ -1,8 +1,8 @@
 /* The machines of one seed, with their bucket and their time. */
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
+import { TIMES } from "@holdfast/backup/internal";
 import { Actor } from "../continuous/actor.ts";
-import { FaultyBucket, type Files } from "../continuous/faulty-bucket.ts";
+import { type DrillCalls, FaultyBucket, type Files } from "../continuous/faulty-bucket.ts";
 import type { SeedOptions } from "../continuous/run-seeds.ts";
 import { all } from "../continuous/service.ts";
 import { Dice } from "../dice.ts";
@@ -16,8 +16,8 @@ export const DAY_MS = 86_400_000;
 /** No clock of the drill jumps this far. */
 export const FOREVER_MS: number = 10_000 * DAY_MS;
 
-/** The names of signs count down from here. */
-const SIGN_TIME_MAX = 10 ** 15 - 1;
+/** It makes the interval about a day, so that only the drill begins rounds. The wait for an answer grows with it, so no running owner is late. */
+const STRETCH = 2 ** 14;
 
 /** A call of one machine, and the patterns of the requests at which it may be overtaken. */
 export interface Racer {
@@ -38,10 +38,10 @@ export class Site implements MachineSite {
   /** The machines of which a request has failed. */
   readonly disturbed: Set<Machine> = new Set();
   passedMs = 0;
-  /** True if a copy has a history. A restore compares its times with those of the owner. */
-  hasCopy = false;
-  /** True if a database may have written long after it lost the address. */
-  mayHaveRival = false;
+  /** The number of questions that have met silence. */
+  silencesCount = 0;
+  /** The id in each machine's last claim. */
+  readonly #ids: Map<Machine, string | undefined> = new Map();
   readonly #running: Map<Actor, Machine> = new Map();
   readonly #late: (() => Promise<unknown>)[] = [];
   #machinesCount = 0;
@@ -60,7 +60,11 @@ export class Site implements MachineSite {
     this.isS3 = this.dice.oneIn(2) || served !== undefined;
     if (!this.isS3 && this.dice.oneIn(2)) this.store.missed = new Set();
     options.count(this.isS3 ? "addresses of S3" : "addresses of folders");
-    this.backup = { address: join(options.directory, this.isS3 ? "s3" : "bucket"), everyMs: DAY_MS, keepMs };
+    this.backup = {
+      address: join(options.directory, this.isS3 ? "s3" : "bucket"),
+      everyMs: 5000 * STRETCH,
+      keepMs,
+    };
   }
 
   newMachine(): Machine {
@@ -70,10 +74,9 @@ export class Site implements MachineSite {
   }
 
   /** A deploy on an empty disk. */
-  async started(skewMs?: number): Promise<Machine> {
+  async started(options?: Parameters<Machine["start"]>[0]): Promise<Machine> {
     const machine = this.newMachine();
-    machine.skewMs = skewMs ?? machine.skewMs;
-    await machine.start();
+    await machine.start(options);
     return machine;
   }
 
@@ -86,7 +89,7 @@ export class Site implements MachineSite {
     const { actors, program } = this.options;
     let actor = [...actors.values()].find((each) => !each.isKilled && !this.#running.has(each));
     if (actor === undefined) actors.set(String(actors.size), (actor = new Actor(program)));
-    actor.connect(this.bucket.callsOf(machine.name));
+    actor.connect(this.#callsOf(machine));
     this.#running.set(actor, machine);
     return actor;
   }
@@ -101,13 +104,6 @@ export class Site implements MachineSite {
     this.passedMs += ms;
     for (const machine of new Set(this.#running.values()))
       if (!suspended.includes(machine)) await machine.setClocks(ms);
-  }
-
-  /** Waits until a successor has had the time to show that it lives. The scene judges the result, because release 0.4 writes no sign. */
-  async awaitSign(machine: Machine): Promise<void> {
-    const isFresh = (key: string): boolean =>
-      Math.abs(SIGN_TIME_MAX - Number(/^signs\/(\d+)/.exec(key)?.[1]) - machine.wallMs) < MINUTE_MS;
-    for (let left = 400; left > 0 && ![...this.store.files.keys()].some(isFresh); left -= 1) await sleep(50);
   }
 
   /** Runs `other` during one request of the racer, which may then fail. Without such a request, `other` runs afterwards. */
@@ -142,5 +138,31 @@ export class Site implements MachineSite {
   /** Executes the requests that have failed for their callers, and are still on their way. */
   async landLate(): Promise<void> {
     await all(this.#late.splice(0).map((land) => land()));
+  }
+
+  /** If nobody can answer a machine's question, the wait passes at once on its monotonic clock. */
+  #callsOf(machine: Machine): DrillCalls {
+    const calls = this.bucket.callsOf(machine.name);
+    const answers = (id: string): boolean =>
+      [...this.#ids].some(
+        ([other, own]) => own === id && other !== machine && !this.bucket.deaf.has(other.name),
+      );
+    let question: string | undefined;
+    return {
+      ...calls,
+      put: (key, bytes) => {
+        if (key.startsWith("claims/")) this.#ids.set(machine, key.split("-")[2]);
+        if (/^talks\/.*\/(status|stop)-/.test(key)) question = key;
+        return calls.put(key, bytes);
+      },
+      list: async (folder, after) => {
+        const files = await calls.list(folder, after);
+        const id = files.find(({ key }) => key === question)?.key.split("/")[1];
+        if (id === undefined || answers(id)) return files;
+        this.silencesCount += 1;
+        await machine.setClocks(TIMES.waitMs * STRETCH);
+        return files;
+      },
+    };
   }
 }
