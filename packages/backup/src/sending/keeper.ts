@@ -129,8 +129,8 @@ export class Keeper {
   }
 
   async #answer(wish: Wish): Promise<Answer> {
-    const isStopping = (state: SenderState): SenderState => ({ ...state, stop: state.stop ?? "handing" });
-    if (wish === "status" || !(await this.#update(isStopping))) return "busy";
+    if (wish === "status" || !(await this.#update((state) => ({ ...state, stop: state.stop ?? "handing" }))))
+      return "busy";
     this.#begin("work", () => this.#handOver());
     return "wait";
   }
@@ -138,8 +138,6 @@ export class Keeper {
   /** The server has stopped the writes, so one round sends all that was confirmed. If it fails, the database goes on. */
   async #handOver(): Promise<void> {
     const { access, flush, log } = this.#parts;
-    const whileHanding = (change: SenderState) => (state: SenderState) =>
-      state.stop === "handing" ? { ...state, ...change } : undefined;
     this.#parts.onLook?.("handing");
     try {
       await flush();
@@ -215,6 +213,10 @@ export class Keeper {
   #update(change: (state: SenderState) => SenderState | undefined): Promise<SenderState | undefined> {
     return updateState(this.#parts.link, change, this.#parts.access.signal);
   }
+}
+
+function whileHanding(change: SenderState): (state: SenderState) => SenderState | undefined {
+  return (state) => (state.stop === "handing" ? { ...state, ...change } : undefined);
 }
 
 function wallMs(): number {
