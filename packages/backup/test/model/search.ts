@@ -167,7 +167,7 @@ function breachIn(
   const { writes } = newestIn(world);
   if ((world.flushed & ~world.givenUp & ~writes) !== 0) return "a flushed write is lost";
   if (bounds.isPatient) {
-    const writers = ALL.filter((self) => protocol.takesWrites(world, self));
+    const writers: readonly number[] = ALL.filter((self) => protocol.takesWrites(world, self));
     if (writers.length > 1) return "two databases take writes";
     // Without a database that takes writes or sends its rest, the backup must have each of them.
     const holder = world.databases.find(
