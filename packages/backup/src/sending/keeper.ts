@@ -9,6 +9,7 @@ import type { BackupStop } from "@holdfast/volume/internal";
 import { type Claim, parseClaim } from "../format/claim-names.ts";
 import type { BucketAccess } from "../format/piece-file.ts";
 import { awaitVacancy, listClaims, OwnerAnswersError } from "../history/claims.ts";
+import { readClaim } from "../history/origins.ts";
 import { type Answer, isReleased, Listener, release, TIMES, type Wish } from "../history/questions.ts";
 import { parseState, type SenderState, type StateLink, updateState } from "../history/sender-state.ts";
 import { BehindError } from "./conflicts.ts";
@@ -45,11 +46,14 @@ export class Keeper {
   #cancelTimer: Cancel | undefined;
   #awake = { ms: nodeClock.now(), wallMs: nodeClock.wallMs() };
   #doubt: Promise<void> | undefined;
+  /** The times that the database's claim promises, where they are shorter than this member's own. */
+  #pace: { readonly claim?: string; readonly lookMs: number; readonly waitMs: number };
   /** The look and the long work that are running. A look must not wait for a transfer, or for another owner's answer. */
   readonly #running: Map<"look" | "work", Promise<void>> = new Map();
 
   constructor(parts: KeeperParts) {
     this.#parts = parts;
+    this.#pace = { lookMs: parts.lookMs, waitMs: parts.access.waitMs };
     this.#tick();
   }
 
@@ -60,12 +64,12 @@ export class Keeper {
 
   /** Undefined unless this process was paused for so long that it may have lost the address. It then resolves after a look at the claims. */
   whenCertain(): Promise<void> | undefined {
-    const { access, lookMs, link } = this.#parts;
+    const [{ access, link }, { lookMs, waitMs }] = [this.#parts, this.#pace];
     const pauseMs = Math.max(
       nodeClock.now() - this.#awake.ms,
       Math.abs(nodeClock.wallMs() - this.#awake.wallMs),
     );
-    if (pauseMs < Math.max(PAUSE_SHARE * access.waitMs, 2 * lookMs)) return this.#doubt;
+    if (pauseMs < Math.max(PAUSE_SHARE * waitMs, 2 * lookMs)) return this.#doubt;
     this.#awake = { ms: nodeClock.now(), wallMs: nodeClock.wallMs() };
     const look = async (): Promise<void> => {
       const limited = { ...access, signal: signalWithin(TIMES.waitMs / 3, access.signal) };
@@ -77,7 +81,7 @@ export class Keeper {
   #tick(afterMs?: number): void {
     this.#cancelTimer?.();
     if (this.#parts.access.signal.aborted) return;
-    this.#cancelTimer = backgroundClock.at(backgroundClock.now() + (afterMs ?? this.#parts.lookMs), () =>
+    this.#cancelTimer = backgroundClock.at(backgroundClock.now() + (afterMs ?? this.#pace.lookMs), () =>
       this.#tick(),
     );
     if (afterMs !== undefined) return;
@@ -110,13 +114,15 @@ export class Keeper {
   }
 
   async #look(): Promise<void> {
-    const { link, access, target, lookMs, isLazy, onLook } = this.#parts;
+    const [{ link, access, target, isLazy, onLook }, { lookMs }] = [this.#parts, this.#pace];
     const { turn, record } = await link.look(lookMs, access.signal);
     const state = parseState(record?.state);
     const [claim, stop] = [parseClaim(state.claim), state.copy === "declared" ? undefined : state.stop];
     onLook?.(stop);
     if (turn !== "again") this.#listener.forget();
-    if (turn === "none" || (record?.target || target) !== target || state.copy === "declared") return;
+    if ((record?.target || target) !== target || state.copy === "declared") return;
+    if (claim !== undefined && claim.name !== this.#pace.claim) await this.#followPace(claim);
+    if (turn === "none") return;
     if (stop === "handed") this.#tick(Math.min(HANDED_LOOK_MS, lookMs));
     if (stop === "handing") this.#begin("work", () => this.#handOver());
     else if (state.supersededMs !== undefined) return this.#begin("work", () => this.#takeBack(state));
@@ -126,6 +132,16 @@ export class Keeper {
     // The address could not be reached at the start, so the claim of the last run is still the highest.
     if (isReleased(talk, claim) && stop === undefined && !isLazy)
       this.#begin("work", () => this.#admit(state));
+  }
+
+  /** Askers wait as long as the claim states, and a process with a shorter interval may have written it. */
+  async #followPace(claim: Claim): Promise<void> {
+    const [{ access, lookMs, ownership }, before] = [this.#parts, this.#pace];
+    const isInTime = claim.name === ownership.held || lookMs <= TIMES.lookMs;
+    const { waitMs = TIMES.waitMs } = isInTime ? access : await readClaim(access, claim);
+    const share = Math.min(1, waitMs / access.waitMs);
+    this.#pace = { claim: claim.name, lookMs: share * lookMs, waitMs: share * access.waitMs };
+    if (this.#pace.lookMs < before.lookMs) this.#tick(this.#pace.lookMs);
   }
 
   async #answer(wish: Wish): Promise<Answer> {

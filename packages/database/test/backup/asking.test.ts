@@ -76,6 +76,25 @@ test("a folder that is up to date is refused while another one runs, and starts 
   expect(await (await restored()).get("order")).toBe(true);
 });
 
+test("a laptop is refused after a rolling restart to a process with a longer interval", async () => {
+  const { db, folder, address, reopen } = await answering();
+  const url = join(folder, "volume.hf");
+  const volume = await openVolume(url, timeOptions());
+  const slow = new ContinuousBackup(await openBucket(address), {
+    url,
+    everyMs: 86_400_000,
+    log: SILENT_LOGGER,
+  });
+  onTestFinished(async () => {
+    slow.stop();
+    await volume.close();
+  });
+  await slow.begin(volume, undefined);
+  await db.close();
+
+  await expect(reopen(await newFolder())).rejects.toThrow("is running");
+});
+
 test("a deploy that is still restoring answers, so a laptop does not take its address", async () => {
   const { db, address, reopen } = await answering();
   await db.close();
