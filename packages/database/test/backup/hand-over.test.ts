@@ -326,7 +326,7 @@ test(
       object: (key) => files.put(key, "text"),
       client: (key) => remote.put(key, "1"),
       command,
-    }).map(([name, write]) => writeUntilRefused(name, (key) => setTimeout(5).then(() => write(key)), begun));
+    }).map(([name, write]) => writeUntilRefused(name, (key) => setTimeout(50).then(() => write(key)), begun));
     const programs = Object.entries({
       sender: { backup: { address, everyMs: 10_000 } },
       plain: {},
@@ -337,7 +337,7 @@ test(
           folder,
           `process.removeAllListeners("warning");
         const [db, { setTimeout }] = [await open(folder, ${JSON.stringify(options)}), await import("node:timers/promises")];
-        const outcome = await (${String(writeUntilRefused)})("${name}", (key) => setTimeout(5).then(() => db.put(key, 1)), () => console.log("begun"));
+        const outcome = await (${String(writeUntilRefused)})("${name}", (key) => setTimeout(50).then(() => db.put(key, 1)), () => console.log("begun"));
         await db.close();
         console.log(JSON.stringify(outcome));`,
         ),
