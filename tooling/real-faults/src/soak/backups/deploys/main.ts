@@ -6,7 +6,7 @@ import type { Machine } from "./machine.ts";
 import { Store } from "./memory-files.ts";
 import { type Scene, SCENES } from "./scenes.ts";
 import { Site } from "./site.ts";
-import { checkLeftOut, checkRestore, mustOwn } from "./verdicts.ts";
+import { checkLeftOut, checkRestore, mustOwn, mustRecover } from "./verdicts.ts";
 
 const { values } = parseArgs({
   options: {
@@ -54,6 +54,7 @@ async function play(site: Site, [name, scene]: Scene, former: Machine): Promise<
   await site.landLate();
   const restored = await checkRestore(site);
   if (loser !== undefined) await checkLeftOut(site, restored, loser);
+  if (site.disturbed.delete(owner)) await mustRecover(site, owner);
   if (!(await owner.isHealthy())) throw new Error(`${owner.name} owns the address, but is unhealthy`);
   return owner;
 }

@@ -6,8 +6,15 @@ import { until } from "../../../until.ts";
 import type { Fault } from "../continuous/faulty-bucket.ts";
 import { type Machine, UNAVAILABLE } from "./machine.ts";
 import { interruptSender } from "./sender-faults.ts";
-import { DAY_MS, FOREVER_MS, MINUTE_MS, type Racer, type Site } from "./site.ts";
-import { checkRestore, mustNotOwn, mustNotStart, mustOwn, mustRefuseWrites } from "./verdicts.ts";
+import { DAY_MS, FOREVER_MS, MINUTE_MS, PAST_RETRY_MS, type Racer, type Site } from "./site.ts";
+import {
+  checkRestore,
+  mustNotOwn,
+  mustNotStart,
+  mustOwn,
+  mustRecover,
+  mustRefuseWrites,
+} from "./verdicts.ts";
 
 /** The end of a scene. */
 export interface Outcome {
@@ -40,9 +47,6 @@ export const SCENES: readonly [Scene, ...Scene[]] = [
   ["suspends", suspend],
   ["full buckets", fullBucket],
 ];
-
-/** A failed merge is repeated within this time. */
-const PAST_RETRY_MS = 11 * MINUTE_MS;
 
 const HAND_OVER = { handOver: true };
 
@@ -234,8 +238,7 @@ async function fullBucket(site: Site, owner: Machine): Promise<Outcome> {
   }
   await checkRestore(site);
   store.quotaBytes = Infinity;
-  await site.pass(PAST_RETRY_MS);
-  await until("a failed merge is repeated", async () => (await owner.work()) && (await owner.isHealthy()));
+  await mustRecover(site, owner);
   return { owner };
 }
 

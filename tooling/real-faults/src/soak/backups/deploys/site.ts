@@ -13,6 +13,9 @@ import { memoryFiles, type Store, withQuota } from "./memory-files.ts";
 export const MINUTE_MS = 60_000;
 export const DAY_MS = 86_400_000;
 
+/** A failed merge is repeated within this time. */
+export const PAST_RETRY_MS: number = 11 * MINUTE_MS;
+
 /** No clock of the drill jumps this far. */
 export const FOREVER_MS: number = 10_000 * DAY_MS;
 

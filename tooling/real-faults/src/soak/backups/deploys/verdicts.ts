@@ -1,8 +1,9 @@
 /* A restore is a state of one database with each flushed write, and names the histories that have what it leaves out. */
+import { until } from "../../../until.ts";
 import type { Restored } from "../continuous/service-process.ts";
 import { missingFrom } from "./ledger.ts";
 import type { Machine } from "./machine.ts";
-import { FOREVER_MS, type Site } from "./site.ts";
+import { FOREVER_MS, PAST_RETRY_MS, type Site } from "./site.ts";
 
 export async function checkRestore(site: Site): Promise<Restored> {
   const due = [...site.ledger.confirmed];
@@ -29,6 +30,12 @@ export async function checkLeftOut(site: Site, { facts, leftOut }: Restored, los
 
 export async function mustOwn(machine: Machine): Promise<void> {
   if (!(await machine.work())) throw new Error(`${machine.name} should own the address: ${machine.conflict}`);
+}
+
+/** An owner is unhealthy from a failed merge until its repetition. */
+export async function mustRecover(site: Site, owner: Machine): Promise<void> {
+  await site.pass(PAST_RETRY_MS);
+  await until("a failed merge is repeated", async () => (await owner.work()) && (await owner.isHealthy()));
 }
 
 export async function mustNotOwn(machine: Machine): Promise<void> {
