@@ -51,7 +51,9 @@ try {
   await judge(db)
     .then(() => db.flushBackup())
     .finally(() => db.close());
-  const restored = await open(join(site.directory, "restored"), { backup });
+  const restored = await open(join(site.directory, "restored"), {
+    backup: { address: backup, restoreOnly: true },
+  });
   await judge(restored).finally(() => restored.close());
   console.log("each order is stored, indexed and counted, and its job has run once; a restore has the same");
 } finally {
