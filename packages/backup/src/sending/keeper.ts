@@ -10,7 +10,15 @@ import { type Claim, parseClaim } from "../format/claim-names.ts";
 import type { BucketAccess } from "../format/piece-file.ts";
 import { awaitVacancy, listClaims, OwnerAnswersError } from "../history/claims.ts";
 import { readClaim } from "../history/origins.ts";
-import { type Answer, isReleased, Listener, release, TIMES, type Wish } from "../history/questions.ts";
+import {
+  type Answer,
+  isReleased,
+  Listener,
+  listTalk,
+  release,
+  TIMES,
+  type Wish,
+} from "../history/questions.ts";
 import { parseState, type SenderState, type StateLink, updateState } from "../history/sender-state.ts";
 import { BehindError } from "./conflicts.ts";
 import type { Ownership } from "./ownership.ts";
@@ -191,8 +199,13 @@ export class Keeper {
       state.stop === "handed" &&
       isUnclaimed &&
       Math.abs(wallMs() - (state.supersededMs ?? 0)) < access.waitMs
-    )
+    ) {
+      // The release may have failed, or the process that has handed over may have closed before it.
+      const [claim] = claims;
+      if (claim !== undefined && !isReleased(await listTalk(access, claim.owner), claim))
+        await release(access, claim);
       return;
+    }
     if (state.stop === undefined || (state.stop === "handed" && !isUnclaimed))
       await this.#setStop(state, "lost");
     try {

@@ -237,6 +237,19 @@ test("an owner that cannot send its last writes keeps the address, and hands it 
   expect([await fresh.get("order"), failuresCount > 3]).toEqual([true, true]);
 });
 
+test("a hand-over does not wait for silence if the first release of the claim is lost", async () => {
+  const { address, reopen } = await answering();
+  let releasesCount = 0;
+  await onPut(address, (key) => {
+    if (key.includes("/released-") && (releasesCount += 1) === 1)
+      throw new BackupError("ERR_HOLDFAST_BACKUP_UNAVAILABLE", "down");
+  });
+
+  await reopen(await newFolder(), HAND_OVER);
+
+  expect(releasesCount).toBeGreaterThan(1);
+});
+
 test("an owner that was cut off stops at its next step, and a restore names the writes that it had confirmed", async () => {
   const { db, seized, restored, warnings } = await backedUp();
   await send(await seized(), "order");
