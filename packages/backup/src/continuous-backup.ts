@@ -181,7 +181,7 @@ export class ContinuousBackup {
           cause,
         });
       });
-      const access = this.#access(signal ?? new AbortController().signal);
+      const access = { ...this.#access(signal ?? new AbortController().signal), log: this.#settings.log };
       const admitted = await this.#ownership.admit(access, state, { isLazy: this.#offer.everyMs === 0 });
       await unlessCode(
         updateState(continuous, () => admitted, signal),

@@ -1,6 +1,7 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { SILENT_LOGGER } from "@holdfast/environment";
 import { nodeClock } from "@holdfast/platform-node";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { newOwner } from "../src/format/claim-names.ts";
@@ -38,6 +39,17 @@ test.each([
   await look();
 
   expect(answerTo.mock.calls).toEqual(calls);
+});
+
+test("a start that may wait for hours says so", async () => {
+  const { access, claim } = await listening(3_600_000);
+  const stop = new AbortController();
+  const warn = vi.fn<(facts: object) => void>(() => stop.abort());
+  const asker = { ...access, signal: stop.signal, log: { ...SILENT_LOGGER, warn } };
+
+  await Promise.allSettled([ask(asker, claim, { wish: "status", isHighest: async () => true })]);
+
+  expect(warn.mock.calls[0]?.[0]).toEqual({ event: "backup.waiting", waitMs: 3_600_000 });
 });
 
 test("a deploy that is cancelled withdraws its question, which then stops nobody", async () => {

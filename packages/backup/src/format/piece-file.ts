@@ -4,7 +4,15 @@
  */
 import { pipeline, Readable, type Transform } from "node:stream";
 import { constants, createGunzip, createGzip } from "node:zlib";
-import { codeOf, copyBytes, isRangeError, KIB, messageOf, MIB } from "@holdfast/environment/internal";
+import {
+  codeOf,
+  copyBytes,
+  isRangeError,
+  KIB,
+  type Logger,
+  messageOf,
+  MIB,
+} from "@holdfast/environment/internal";
 import {
   BackupError,
   FrameReader,
@@ -29,6 +37,8 @@ export interface BucketAccess {
   readonly location?: string | undefined;
   /** How long a claimant must wait for an answer of the database, which its claims state. */
   readonly waitMs?: number | undefined;
+  /** Where a start reports a long wait. */
+  readonly log?: Logger | undefined;
   /** Called with the length of each transfer. */
   readonly onBytes?: ((sizeBytes: number) => void) | undefined;
 }

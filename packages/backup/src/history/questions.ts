@@ -74,6 +74,11 @@ export async function ask(
   const { owner } = claim;
   if (isReleased(await listTalk(access, owner), claim)) return "released";
   const [id, { waitMs = TIMES.waitMs }] = [randomBytes(6).toString("hex"), await readClaim(access, claim)];
+  if (waitMs > TIMES.waitMs)
+    access.log?.warn(
+      { event: "backup.waiting", waitMs },
+      'the owner of the backup sends so seldom that its answer may take long; if it is gone, "holdfast restore" with --take-over does not wait',
+    );
   try {
     await say(access, owner, `${wish}-${id}`);
     await ring(access, owner);
