@@ -11,7 +11,7 @@ import { type Facts, factsAfter, type Write } from "../continuous/writes.ts";
 import type { Dice } from "../dice.ts";
 import type { Ledger } from "./ledger.ts";
 
-export const CONFLICT = "ERR_HOLDFAST_BACKUP_CONFLICT";
+const CONFLICT = "ERR_HOLDFAST_BACKUP_CONFLICT";
 const SUPERSEDED = "ERR_HOLDFAST_SUPERSEDED";
 export const UNAVAILABLE = "ERR_HOLDFAST_BACKUP_UNAVAILABLE";
 
