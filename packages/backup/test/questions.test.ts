@@ -6,7 +6,16 @@ import { nodeClock } from "@holdfast/platform-node";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { newOwner } from "../src/format/claim-names.ts";
 import { putNote, takeClaim } from "../src/history/claims.ts";
-import { type Answer, ask, Listener, listTalk, ring, TALKS, type Wish } from "../src/history/questions.ts";
+import {
+  type Answer,
+  ask,
+  Listener,
+  listTalk,
+  release,
+  ring,
+  TALKS,
+  type Wish,
+} from "../src/history/questions.ts";
 import { openBucket } from "../src/index.ts";
 
 /** An owner that has looked once, and whose claim states this wait. */
@@ -50,6 +59,16 @@ test("a start that may wait for hours says so", async () => {
   await Promise.allSettled([ask(asker, claim, { wish: "status", isHighest: async () => true })]);
 
   expect(warn.mock.calls[0]?.[0]).toEqual({ event: "backup.waiting", waitMs: 3_600_000 });
+});
+
+test("a deploy does not wait for silence if the owner has released a later claim", async () => {
+  const { access, claim } = await listening(3_600_000);
+  const next = takeClaim(access, { owner: newOwner(), above: 0, wish: "stop" });
+  await expect.poll(async () => (await listTalk(access, claim.owner)).bell).toBe(1);
+
+  await release(access, await takeClaim(access, { owner: claim.owner, above: 0, wish: undefined }));
+
+  expect((await next).number).toBe(3);
 });
 
 test("a deploy that is cancelled withdraws its question, which then stops nobody", async () => {

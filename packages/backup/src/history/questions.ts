@@ -89,7 +89,8 @@ export async function ask(
       const talk = await listTalk(access, owner);
       if (isReleased(talk, claim)) return "released";
       if (talk.names.includes(`busy-${id}`)) return "busy";
-      if (talk.names.includes(`wait-${id}`)) return "wait";
+      // The owner's last round may have needed a new claim, which it has released in place of this one.
+      if (talk.names.some((name) => name === `wait-${id}` || releasedBy(name) > claim.number)) return "wait";
       if (isLast) return (await isHighest()) ? "silent" : "wait";
     }
   } finally {
@@ -138,9 +139,7 @@ export class Listener {
     this.#last = { owner, bell: talk?.bell ?? last?.bell ?? 0, atMs };
     if (talk === undefined || talk.bell === last?.bell) return undefined;
     const isOld = (name: string): boolean =>
-      name.startsWith("bell-")
-        ? bellOf(name) < talk.bell
-        : Number(/^released-(\d+)-/.exec(name)?.[1]) < claim.number;
+      name.startsWith("bell-") ? bellOf(name) < talk.bell : releasedBy(name) < claim.number;
     await erase(access, owner, talk.names.filter(isOld));
     return talk;
   }
@@ -152,6 +151,11 @@ function keyOf(owner: string, name: string): string {
 
 function releaseOf({ number, name }: Claim): string {
   return `released-${number}-${name.slice(-8)}`;
+}
+
+/** The number of the claim that a file releases; NaN for any other file. */
+function releasedBy(name: string): number {
+  return Number(/^released-(\d+)-/.exec(name)?.[1]);
 }
 
 function bellOf(name: string): number {
