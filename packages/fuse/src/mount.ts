@@ -138,7 +138,10 @@ async function mountBackend(
       nameCacheMs,
     };
     const mounted = new LiveMount({ directory, mounter, device, backend, defaults, knownFilesMax, log });
-    await mounted.start();
+    await cancellable(mounted.start(), signal, "mounting").catch(async (error: unknown) => {
+      await mounted.unmount({ graceMs: 0 });
+      throw error;
+    });
     return mounted;
   } catch (error) {
     device.close();

@@ -1,6 +1,6 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { mount } from "../src/index.ts";
 import { flatFiles, MountRig, needMounts } from "./mount-rig.ts";
 
@@ -28,6 +28,33 @@ test.for([
     code: "ERR_HOLDFAST_MOUNT_POINT",
     message: expect.stringContaining(reason),
   });
+});
+
+test("a mount whose first request never arrives ends at its signal, and frees the directory", async () => {
+  const rig = new MountRig();
+  const { execPath } = process;
+  onTestFinished(() => void (process.execPath = execPath));
+  process.execPath = join(rig.folder, "silent");
+  writeFileSync(process.execPath, "#!/bin/sh\nexec /bin/sleep 600\n", { mode: 0o755 });
+  const ending = new AbortController();
+  const mounting = mount(rig.directory, FILES, { signal: ending.signal });
+  await expect.poll(() => rig.isMounted).toBe(true);
+
+  ending.abort();
+
+  await expect(mounting).rejects.toMatchObject({ code: "ERR_HOLDFAST_CANCELLED" });
+  expect(rig.isMounted).toBe(false);
+});
+
+test("a mount needs neither dd nor cat, whose output may be held back", async ({ skip }) => {
+  const rig = new MountRig();
+  skip(process.geteuid?.() !== 0, "hiding a program takes root");
+  const script = join(rig.folder, "mount.sh");
+  writeFileSync(script, mountAnd(`console.log("mounted"); process.exit();`));
+
+  const hidden = "for name in dd cat; do mount --bind /dev/null $(command -v $name) || exit; done";
+
+  expect(await rig.run(`unshare --mount bash -c '${hidden}; . ${script}'`)).toBe("mounted");
 });
 
 test("a busy mount frees its directory at once, serves its users to their end, and leaves the next mount alone", async () => {
