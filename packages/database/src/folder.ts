@@ -4,13 +4,13 @@
  * A new volume is made as a draft with a unique name, and then linked to its final name. link(2) replaces nothing, so one of several
  * processes wins, and no process sees half a volume.
  */
-import { statfs } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { hasCode, isOutOfSpace, messageOf } from "@holdfast/environment/internal";
 import { link, rename, rm } from "@holdfast/host/internal";
 import { formatSize } from "@holdfast/text";
 import {
   FIRST_SIZE_BYTES,
+  freeSpaceOf,
   handOver,
   ignoreForGit,
   makeFolder,
@@ -129,10 +129,10 @@ async function isNamed(draft: string, file: string): Promise<boolean> {
 
 /** Checks the free disk space in advance, because the error of `makeVolume` would name the draft and advise a smaller size. */
 async function checkRoom(folder: string, sizeBytes: number): Promise<void> {
-  const { bavail, bsize, blocks } = await statfs(folder);
+  const { mostBytes, hasSize } = await freeSpaceOf(folder);
   // Only a volume of the default size is checked against the free space. A file system that reports no size (0 blocks)
   // is not checked.
-  if (sizeBytes !== FIRST_SIZE_BYTES || blocks === 0 || bavail * bsize >= sizeBytes) return;
-  const lack = `a new database needs ${formatSize(sizeBytes)}, and the file system has ${formatSize(bavail * bsize)} free`;
+  if (sizeBytes !== FIRST_SIZE_BYTES || !hasSize || mostBytes >= sizeBytes) return;
+  const lack = `a new database needs ${formatSize(sizeBytes)}, and the file system has ${formatSize(mostBytes)} free`;
   throw new LocationError(folder, "unusable", new Error(lack));
 }

@@ -40,6 +40,7 @@ export {
 } from "./files/volume-in-folder.ts";
 export { type WholeFile, writeWholeFile } from "./files/whole-file.ts";
 export { growDevice, type GrowTarget } from "./growing/grow-device.ts";
+export { freeSpaceOf } from "./growing/free-space.ts";
 export { FIRST_SIZE_BYTES, growthRoomOf, inSteps, seriesFrom } from "./growing/growth-room.ts";
 export { capPathOf, readCap, recordCap } from "./growing/size-cap.ts";
 export { volumeSizeOf } from "./growing/volume-size.ts";

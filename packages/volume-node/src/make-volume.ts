@@ -2,7 +2,7 @@
  * Makes a volume on a file or a device without destroying data by mistake. A target that is not empty is refused unless forced, and
  * nothing is written before all possible checks have passed.
  */
-import { stat, statfs } from "node:fs/promises";
+import { stat } from "node:fs/promises";
 import { dirname } from "node:path";
 import {
   createVolumeFile,
@@ -51,6 +51,7 @@ import { ignoreForGit } from "./files/folders.ts";
 import { findForeignData } from "./files/foreign-data.ts";
 import { makerOf, markFinished, markUnfinished } from "./files/unfinished-file.ts";
 import { findUser, warnOfUnseenWriters } from "./files/volume-users.ts";
+import { freeSpaceOf } from "./growing/free-space.ts";
 import { watchPorts } from "./watch-ports.ts";
 import { isThere, truncate } from "@holdfast/host/internal";
 
@@ -284,16 +285,16 @@ function checkPossible(
 /** Refuses a size beyond the free disk space. Otherwise zeros would fill the disk, and the writes of other programs would fail. */
 async function refuseLarge(url: string, place: Place, sizeBytes: bigint): Promise<void> {
   const directory = dirname(pathOf(url));
-  const room = await statfs(directory, { bigint: true }).catch((error: unknown) => {
+  const room = await freeSpaceOf(directory).catch((error: unknown) => {
     // Creating the file reports any problem with the path.
     if (isSystemError(error)) return undefined;
     throw error;
   });
   const addedBytes = sizeBytes - (place.type === "file" ? place.sizeBytes : 0n);
-  if (room === undefined || addedBytes <= room.bavail * room.bsize) return;
+  if (room === undefined || addedBytes <= room.mostBytes) return;
   throw new DeviceError(
     "ERR_HOLDFAST_DEVICE_OPEN",
-    `${url} of ${sizeBytes} bytes does not fit: ${directory} has ${room.bavail * room.bsize} bytes free; ask for less, or make room`,
+    `${url} of ${sizeBytes} bytes does not fit: ${directory} has ${room.mostBytes} bytes free; ask for less, or make room`,
     { device: url, offsetBytes: 0n, lengthBytes: 0 },
   );
 }

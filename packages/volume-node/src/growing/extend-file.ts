@@ -9,13 +9,13 @@ import {
   closeDescriptor,
   openDescriptor,
   statDescriptor,
-  statFileSystem,
   syncDescriptor,
   writeSome,
 } from "@holdfast/block-device/internal";
 import { checkLive, isError, MIB } from "@holdfast/environment/internal";
 import { formatSize } from "@holdfast/text";
 import { GrowRefusedError } from "@holdfast/volume";
+import { freeSpaceOf } from "./free-space.ts";
 import type { GrowOptions } from "./grow-options.ts";
 
 /** Zeros are appended in pieces of this size, each synced before the next. Otherwise a member's sync would wait for all pending zeros. */
@@ -53,10 +53,10 @@ async function appendZeros(
     const missing = async (): Promise<number> =>
       Math.max(0, sizeBytes - Number((await statDescriptor(file)).size));
     const totalBytes = await missing();
-    const { bavail, bsize } = await statFileSystem(path);
-    if (totalBytes > bavail * bsize)
+    const { mostBytes } = await freeSpaceOf(path);
+    if (totalBytes > mostBytes)
       throw new GrowRefusedError(
-        `${path} needs ${formatSize(totalBytes)} more, and its file system has ${formatSize(bavail * bsize)} free; make room there`,
+        `${path} needs ${formatSize(totalBytes)} more, and its file system has ${formatSize(mostBytes)} free; make room there`,
       );
     const zeros = lastZeros?.deref() ?? new Uint8Array(PIECE_BYTES);
     lastZeros = new WeakRef(zeros);

@@ -1,7 +1,8 @@
 /* How much the volume of a folder can still grow by itself. Its status counts that as room. */
-import { devicePath, realPath, statFileSystem, statPath } from "@holdfast/block-device/internal";
+import { devicePath, realPath, statPath } from "@holdfast/block-device/internal";
 import { MIB } from "@holdfast/environment/internal";
 import { FOLDER_LABEL } from "@holdfast/volume/internal";
+import { freeSpaceOf } from "./free-space.ts";
 import { capPathOf, readCap } from "./size-cap.ts";
 
 /** The size of a new volume, and the smallest growth. */
@@ -30,9 +31,9 @@ export function inSteps(bytes: number): number {
 export async function growthRoomOf(url: string, maxSizeBytes?: number): Promise<number> {
   const measure = async (): Promise<number> => {
     const path = await realPath(devicePath(url) ?? url);
-    const [{ size }, { bavail, bsize }] = await Promise.all([statPath(path), statFileSystem(path)]);
+    const [{ size }, { leastBytes }] = await Promise.all([statPath(path), freeSpaceOf(path)]);
     const capBytes = maxSizeBytes ?? (await readCap(capPathOf(path)));
-    return Math.floor(Math.min(capBytes - Number(size), bavail * bsize, Number.MAX_SAFE_INTEGER));
+    return Math.floor(Math.min(capBytes - Number(size), leastBytes, Number.MAX_SAFE_INTEGER));
   };
   // An error here would also prevent a growth, which then reports it.
   const [room] = await Promise.allSettled([measure()]);
