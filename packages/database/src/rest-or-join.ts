@@ -76,10 +76,13 @@ function openAtRest(url: string, options: OpenVolumeOptions): Promise<Volume | u
   return unlessCode(opened, "ERR_HOLDFAST_NO_REST");
 }
 
-/** Tells a handle that only reads why it needed write permission. */
+/** Tells a handle that only reads why it had to open the volume for writing. */
 function withReasonToJoin(error: unknown): unknown {
   if (!(error instanceof DeviceError) || !isWriteBarred(error)) return error;
-  const message = `a running or paused process has ${error.facts.device} open, and a reader needs write permission to join it: grant that, or let the process close the database`;
+  const lack = hasCode(error.cause, "ERR_ACCESS_DENIED")
+    ? "the permission model of Node.js lets no reader join it, whatever rights it has: run without --permission"
+    : "a reader needs write permission to join it: grant that";
+  const message = `a running or paused process has ${error.facts.device} open, and ${lack}, or let the process close the database`;
   return new DeviceError(error.code, message, error.facts, { cause: error.cause });
 }
 

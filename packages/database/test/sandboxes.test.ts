@@ -70,29 +70,39 @@ test.each(["EPERM", "EACCES"])("a folder opens where a sandbox refuses /sys with
   expect([await program.line(), await program.exit()]).toEqual(["1", 0]);
 });
 
+const WITH_PERMISSIONS = [
+  process.execPath,
+  process.allowedNodeEnvironmentFlags.has("--permission") ? "--permission" : "--experimental-permission",
+  "--no-warnings",
+  "--allow-fs-read=*",
+  "--allow-fs-write=*",
+  ...WORDS,
+];
+
 test("under the permission model a folder is refused with the reason, and can be read", async () => {
   const [folder, missing] = [await newFolder(), await newFolder()];
   const db = await openPatiently(folder);
   await db.put("ada", 1815);
   await db.close();
-  const flag = process.allowedNodeEnvironmentFlags.has("--permission")
-    ? "--permission"
-    : "--experimental-permission";
-  const command = [
-    process.execPath,
-    flag,
-    "--no-warnings",
-    "--allow-fs-read=*",
-    "--allow-fs-write=*",
-    ...WORDS,
-  ];
   const text = `await open(${JSON.stringify(missing)}).catch((error) => console.log(error.code, error.message));
     console.log(String(await (await open(folder, { readOnly: true })).get("ada")), String(await (await open(":memory:")).increment("a")));`;
 
-  const program = new Program(folder, text, { command });
+  const program = new Program(folder, text, { command: WITH_PERMISSIONS });
 
   expect(await program.line()).toMatch(/^ERR_HOLDFAST_DEVICE_OPEN .*permission model .* fdatasync/);
   expect([await program.line(), existsSync(missing)]).toEqual(["1815 1", false]);
+});
+
+test("a reader under the permission model is not told to grant a right that it has", async () => {
+  const folder = await newFolder();
+  await using db = await openPatiently(folder);
+  await db.put("ada", 1815);
+  const text = `await open(folder, { readOnly: true }).then((db) => db.get("ada")).catch((error) => console.log(error.message));`;
+
+  const message = await new Program(folder, text, { command: WITH_PERMISSIONS }).line();
+
+  expect(message).toMatch(/has .* open, and the permission model .* run without --permission/);
+  expect(message).not.toContain("grant");
 });
 
 test.skipIf(!MAY_UNSHARE)(
