@@ -17,7 +17,7 @@ async function serveCache(control: string) {
 test.each([
   [{}, "old", 200],
   [{ "cache-control": "max-age=3600" }, "old", 200],
-  [{ "cache-control": "max-age=0" }, "new", 200],
+  [{ "cache-control": "max-age=0" }, "new", 502],
   [{ "cache-control": "no-cache" }, "new", 502],
   [{ pragma: "no-cache" }, "new", 502],
 ])("a request with %j gets the %s version, and %i when the origin refuses", async (headers, text, status) => {

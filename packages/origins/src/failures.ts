@@ -6,6 +6,7 @@ import {
   type OriginFacts,
 } from "@holdfast/environment/internal";
 import { wallClockMs } from "@holdfast/environment/real-time";
+import { httpDate } from "./http-date.ts";
 import { hubErrorHeaders } from "./hub.ts";
 
 /** A server cannot stop a cache for longer than this with one answer. */
@@ -136,6 +137,6 @@ function pauseAskedFor({
   if (typeof after !== "string") return undefined;
   const ms = /^\d+$/.test(after)
     ? Number(after) * 1000
-    : Date.parse(after) - (Date.parse(String(date)) || wallClockMs());
+    : (httpDate(after) ?? NaN) - (httpDate(String(date)) ?? wallClockMs());
   return Number.isNaN(ms) ? undefined : Math.min(Math.max(ms, 0), RETRY_AFTER_MS_MAX);
 }

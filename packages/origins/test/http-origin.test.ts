@@ -50,6 +50,9 @@ for (const [kind, behave] of Object.entries<TestOrigin["behave"]>({
     };
   });
 
+/** An answer with this date has no age, however slow the machine is. */
+const AHEAD = "Wed, 01 Jan 2070 12:00:00 GMT";
+
 describe("requests", () => {
   test.each([[{}], [BARE]])("an object costs one HEAD and one GET: %j", async (behaviour) => {
     const { server, origin } = await start(behaviour);
@@ -176,13 +179,41 @@ describe("validators", () => {
     [{ "content-type": "text/html; charset=UTF-8" }, { contentType: "text/html; charset=UTF-8" }],
     [{ "content-type": "x".repeat(256) }, { contentType: undefined, freshMs: undefined }],
     [{ "last-modified": "Mon Jan  1 12:00:00 2024" }, { modifiedMs: Date.parse(NOON) }],
-    [{ "cache-control": "max-age=5, s-maxage=60", age: "10" }, { freshMs: 50_000 }],
+    [{ "cache-control": "max-age=5, s-maxage=60", age: "10", date: AHEAD }, { freshMs: 50_000 }],
     [{ "cache-control": "no-cache, max-age=5" }, { freshMs: 0 }],
-    [{ date: NOON, expires: LATER }, { freshMs: 7000 }],
+    [{ "cache-control": "max-age=60", age: "10, 20", date: AHEAD }, { freshMs: 50_000 }],
+    [{ "cache-control": "max-age=3600", date: NOON }, { freshMs: 0 }],
+    [{ date: NOON, expires: LATER }, { freshMs: 0 }],
+    [{ date: AHEAD, expires: "Wed, 01 Jan 2070 12:00:07 GMT" }, { freshMs: 7000 }],
+    [{ date: AHEAD, expires: "WEDNESDAY, 01-Jan-70 12:00:07 gmt" }, { freshMs: 7000 }],
+    [{ date: AHEAD, expires: "Wed Jan  1 12:00:07 2070" }, { freshMs: 7000 }],
+    [
+      { "cache-control": "max-age=60", vary: "Accept, *" },
+      { freshMs: 0, reuse: "fresh" },
+    ],
+    [{ vary: "*" }, { freshMs: 0, reuse: "fresh" }],
+    [{ vary: "Accept" }, { freshMs: undefined, reuse: undefined }],
+    [{ "last-modified": "3600" }, { modifiedMs: undefined }],
   ])("the headers %j describe the object", async (headers, expected) => {
     const { origin } = await start({ headers });
 
     expect(await origin.describe("a", signal)).toMatchObject(expected);
+  });
+
+  test.each([
+    "0",
+    "-1",
+    "3600",
+    "86400",
+    "in 3000",
+    "2070-01-01T12:00:00Z",
+    "Wed, 01 Jan 2070 12:00:00 EST",
+    "Wed, 01 Jan 2070 12:00:00",
+    "Sat, 31 Feb 2070 12:00:00 GMT",
+  ])("Expires: %s is no date, so the object is not trusted for years", async (expires) => {
+    const { origin } = await start({ headers: { expires } });
+
+    expect(await origin.describe("a", signal)).toMatchObject({ freshMs: 0 });
   });
 });
 

@@ -92,7 +92,9 @@ describe.each<[string, (url: string) => Origin]>([
     ['private="set-cookie, no-store", no-cache="x", max-age=5', 5000, undefined],
     ["max-age=soon", 0, undefined],
   ])("Cache-Control: %s allows %s ms, with the restriction %s", async (control, freshMs, reuse) => {
-    const server = await serve(() => ({ headers: { "cache-control": control } }));
+    // With this date the answer has no age, however slow the machine is.
+    const date = "Wed, 01 Jan 2070 12:00:00 GMT";
+    const server = await serve(() => ({ headers: { "cache-control": control, date } }));
     server.put("bucket/base/a", TEXT);
 
     expect(await open(server.url).describe("a", signal)).toMatchObject({ freshMs, reuse });

@@ -38,7 +38,8 @@ export function failureOf(error: unknown): FetchFailure {
     return { kind: "unavailable", message: shortened(withoutSecrets(String(error))) };
   const kind = error instanceof WrongDigestError ? "digest" : (KINDS[error.code] ?? "unavailable");
   const retryAfterMs = error instanceof OriginError ? wholeMs(error.facts.retryAfterMs) : undefined;
-  const failure = { kind, message: shortened(error.message), retryAfterMs };
+  const isAnswer = error instanceof OriginError && error.facts.status !== undefined;
+  const failure = { kind, message: shortened(error.message), retryAfterMs, ...(isAnswer && { isAnswer }) };
   const headers = error instanceof OriginError ? error.facts.headers : undefined;
   return typeof headers === "string" && headers.length <= ORIGIN_TEXT_BYTES_MAX
     ? { ...failure, headers }

@@ -1,5 +1,6 @@
-import { MIB } from "@holdfast/environment/internal";
+import { MIB, OriginError } from "@holdfast/environment/internal";
 import { expect, test } from "vitest";
+import { DEFAULT_FILL_LIMITS } from "../../src/filling/fill-limits.ts";
 import { collect, failure } from "../objects/store-rig.ts";
 import { digest, never, originError, withCache } from "./cache-rig.ts";
 
@@ -23,6 +24,71 @@ test.each([{}, { maxAgeMs: 1000 }])(
           "ORIGIN_DENIED",
         ]);
     }),
+);
+
+test("a cache does not go on serving an object that its origin now forbids, and keeps its bytes", () =>
+  withCache({}, async ({ origin, cache, join, sleep }) => {
+    const sum = origin.set("a", 10, { freshMs: 1000 });
+    const other = await join({ origin });
+    await cache.read("a");
+    origin.onDescribe = deny;
+
+    await sleep(1000);
+
+    for (const each of [cache, other.cache])
+      expect([await failure(each.read("a")), await failure(each.stat("a"))]).toEqual([
+        "ORIGIN_DENIED",
+        "ORIGIN_DENIED",
+      ]);
+    origin.onDescribe = () => {};
+    expect([digest(await cache.read("a")), origin.counts.reads]).toEqual([sum, 1]);
+    origin.onDescribe = never;
+    await sleep(1000);
+    expect(digest(await cache.read("a"))).toBe(sum);
+  }));
+
+test.each([never, () => Promise.reject(originError("UNAVAILABLE"))])(
+  "an outage does not bring back an object that the origin has refused, however slowly (%#)",
+  (trouble) =>
+    withCache({}, async ({ origin, join, sleep }) => {
+      const { cache } = await join({ origin }, { fillLimits: DEFAULT_FILL_LIMITS });
+      origin.set("a", 10, { freshMs: 0 });
+      await cache.read("a");
+      origin.onDescribe = () => sleep(5000).then(deny);
+      await cache.read("a");
+      await sleep(5000);
+      expect(await failure(cache.read("a"))).toBe("ORIGIN_DENIED");
+
+      origin.onDescribe = trouble;
+
+      const reading = cache.read("a");
+      expect(await Promise.race([reading, sleep(30_000).then(() => "waits")])).toBe("waits");
+      origin.onDescribe = () => {};
+      await reading;
+    }),
+);
+
+test.each([
+  [{}, "stale"],
+  [{ status: 403 }, "waits"],
+])("while the filler is away, a reader that is denied with %j: %s", (facts, outcome) =>
+  withCache({}, async ({ origin, cache, filler, sleep }) => {
+    origin.set("a", 10, { freshMs: 0 });
+    const ending = new AbortController();
+    const filling = cache.fill({ signal: ending.signal });
+    await cache.read("a");
+    ending.abort();
+    await filling;
+    await sleep(1000);
+    origin.onDescribe = () => Promise.reject(new OriginError("ERR_HOLDFAST_ORIGIN_DENIED", "no", facts));
+
+    const reading = cache.read("a").then(() => "stale");
+
+    expect(await Promise.race([reading, sleep(30_000).then(() => "waits")])).toBe(outcome);
+    origin.onDescribe = () => {};
+    await filler();
+    await reading;
+  }),
 );
 
 test.each([never, () => Promise.reject(originError("UNAVAILABLE"))])(
@@ -81,19 +147,22 @@ test("a reader's maximum age finds a new version and a new name", () =>
   }));
 
 test.each([
-  [{}, "ORIGIN_DENIED"],
+  [{}, "waits"],
   [{ maxAgeMs: Infinity }, "none"],
 ])(
-  "beside a reader that takes a stale version, one that refuses it gets, in a cache with %j: %s",
+  "beside a reader that takes a stale version, one that refuses it, in a cache with %j: %s",
   (options, outcome) =>
-    withCache(options, async ({ origin, cache }) => {
+    withCache(options, async ({ origin, cache, sleep }) => {
       origin.set("a", 10);
       await cache.read("a");
-      origin.onDescribe = deny;
+      origin.onDescribe = () => Promise.reject(originError("UNAVAILABLE"));
 
       const reads = [true, false].map((allowStale) => failure(cache.read("a", { maxAgeMs: 0, allowStale })));
 
-      expect(await Promise.all(reads)).toEqual(["none", outcome]);
+      const late = sleep(30_000).then(() => "waits");
+      expect(await Promise.all(reads.map((read) => Promise.race([read, late])))).toEqual(["none", outcome]);
+      origin.onDescribe = () => {};
+      await Promise.all([...reads, late]);
     }),
 );
 

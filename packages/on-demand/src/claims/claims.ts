@@ -5,6 +5,7 @@
  * P3: every claim ends, by a report, by the loss of its member or by its deadline, and its task is then planned again.
  * P4: the loss of a fetcher fails no reader.
  * P5: a report counts only if its sender still holds the claim.
+ * P10: a stale version is never the answer to the origin's refusal.
  *
  * A claim saves work and protects nothing: bytes that are fetched twice are recorded once. So nothing here is durable.
  */
@@ -81,6 +82,13 @@ export class Claims {
   /** Like {@link held}, without the bytes that have been recorded since the grant. */
   remaining(rid: bigint, claim: number): Claim | undefined {
     return this.#heldBy(rid, claim)?.task.toClaim(claim);
+  }
+
+  /** True if this member's failure means that the origin refuses the object. Where fillers have the credentials, others may just lack them. */
+  isRefusal(rid: bigint, { kind, isAnswer }: FetchFailure): boolean {
+    if (kind !== "denied") return kind === "invalid";
+    const { fillers } = this.#scheduler;
+    return fillers.size > 0 ? fillers.has(rid) : !this.#expectsFiller || isAnswer === true;
   }
 
   /** The current activity of the cache. */
@@ -388,12 +396,13 @@ export class Claims {
 
   #deny(task: Task, holder: Holder, failure: FetchFailure): void {
     task.denied.add(holder.rid);
+    if (this.isRefusal(holder.rid, failure)) for (const waiter of task.waiters) waiter.hasStale = false;
     this.#plan(task);
     if (this.#scheduler.candidates(task).length > 0) return;
-    this.#serveStale(task);
     // A filler that is absent may be restarting, and its death must not fail readers (P4).
     const isFillerAway = this.#expectsFiller && !holder.isFiller && this.#scheduler.fillers.size === 0;
-    if (!isFillerAway) this.#finish(task, { failure });
+    if (isFillerAway) this.#serveStale(task);
+    else this.#finish(task, { failure });
   }
 
   #failObject(object: number, failure: FetchFailure): void {

@@ -10,7 +10,8 @@ export interface Waiter extends Asker {
   /** The byte that it needs; 0 unless the task is a range. */
   readonly offset: number;
   readonly sinceMs: number;
-  readonly hasStale: boolean;
+  /** True while the reader may go on with its stale version. */
+  hasStale: boolean;
 }
 
 /** The member that works on a task. */

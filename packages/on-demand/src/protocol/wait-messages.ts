@@ -87,6 +87,8 @@ export interface FetchFailure {
   readonly retryAfterMs?: number | undefined;
   /** The `headers` fact of an `OriginError`. */
   readonly headers?: string | undefined;
+  /** True if the origin has answered with an HTTP status. A denial without one may only mean that the process cannot ask. */
+  readonly isAnswer?: boolean | undefined;
 }
 
 export const FetchFailure: MessageCodec<FetchFailure> = openMessage<FetchFailure>("FetchFailure", {
@@ -94,6 +96,7 @@ export const FetchFailure: MessageCodec<FetchFailure> = openMessage<FetchFailure
   message: failureText,
   retryAfterMs: optional(uint53),
   headers: optional(failureText),
+  isAnswer: optional(bool),
 });
 
 /** The reason why a wait has not ended yet. */

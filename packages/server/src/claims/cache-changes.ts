@@ -47,6 +47,19 @@ export async function enterDescription(
   });
 }
 
+/** P10: after the origin's refusal, a version is served only when the origin has confirmed it again, also during an outage. Its bytes stay. */
+export async function enterRefusal(
+  { tree }: ObjectChange,
+  { store, name }: { readonly store: number; readonly name: string },
+): Promise<void> {
+  const head = await tree.find(store, name);
+  if (head === undefined || noteOf(head).reuse !== undefined) return;
+  await tree.putHead({
+    ...head,
+    attributes: { ...head.attributes, note: ObjectNote.encode({ ...noteOf(head), reuse: "fresh" }) },
+  });
+}
+
 /** Records for later servers that the origin lacks a name. Does nothing if the volume is nearly full or the cache was dropped. */
 export async function enterMissing(
   change: ObjectChange,

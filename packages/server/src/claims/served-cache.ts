@@ -41,6 +41,7 @@ import {
   discard,
   enterDescription,
   enterMissing,
+  enterRefusal,
   forgetMissing,
   unlessFull,
 } from "./cache-changes.ts";
@@ -185,6 +186,13 @@ export class ServedCache {
         message: error.message,
       };
     }
+    if (failure !== undefined && isAboutName(claim) && this.driver.machine.isRefusal(rid, failure))
+      await unlessFull(
+        commitChange(objects, async (change) => {
+          if (this.driver.machine.held(rid, id.claim) !== undefined)
+            await enterRefusal(change, { store: this.#store, name: claim.name });
+        }),
+      );
     if (failure?.kind === "not-found" && isAboutName(claim))
       this.#missing.add(claim.name, failure, elapsedOn(clock));
     if (description !== undefined) this.#missing.remove(claim.name);
