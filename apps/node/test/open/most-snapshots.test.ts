@@ -115,9 +115,9 @@ test("replicate works without room for one more hold or bookmark", { tags: "long
     await Promise.all(namesUpTo(BOOKMARKS_MAX - 1).map((name) => main.bookmark("n0", name)));
   });
 
-  await succeed("replicate", folder, target);
+  await succeed("replicate", folder, target, "--snapshots", ".");
   await succeed("snapshot", "create", folder, "main@n1");
-  await succeed("replicate", folder, target);
+  await succeed("replicate", folder, target, "--snapshots", ".");
 
   expect(await snapshotsOf(target)).toEqual(["n0", "n1"]);
 });

@@ -64,7 +64,7 @@ export interface ReplicationJob {
   readonly snapshots: RegExp | undefined;
   /** Name prefix of the snapshots that each run makes first. Undefined: it makes none. */
   readonly snapshotPrefix: string | undefined;
-  /** True if the job has no snapshot option. A volume without snapshots then gets its first one. */
+  /** True if the job has no snapshot option. Between volumes, it then copies the present state. */
   readonly isSilentOnSnapshots: boolean;
   readonly hooks: JobHooks;
   readonly skipsTakenObjects: boolean;

@@ -13,7 +13,7 @@ import {
   suggestedCommand,
   type TransferStep,
 } from "@holdfast/environment";
-import { COPY_MARK, type CopyMark, messageOf } from "@holdfast/environment/internal";
+import { COPY_MARK, type CopyMark, hasCode, messageOf } from "@holdfast/environment/internal";
 import {
   type DatasetOutcome,
   keepUnfinishedAt,
@@ -37,6 +37,7 @@ import { jobWords } from "./job-words.ts";
 import { readKeyFile } from "../sides/key-file.ts";
 import type { SideOptions } from "../sides/open-side.ts";
 import { foreseePruning, pruneDataset, type Pruner, type SidePruning } from "./prune-dataset.ts";
+import { copyingPresent, ONLY_READING } from "./present-state.ts";
 import { renamingWarnings } from "./renamed-copies.ts";
 import { replicaNotes } from "./replica-notes.ts";
 import { type SideAddress, targetWithin } from "../sides/side-address.ts";
@@ -267,7 +268,7 @@ function isWithin(path: string, root: string | undefined): boolean {
 }
 
 class JobRun {
-  readonly #job: ReplicationJob;
+  #job: ReplicationJob;
   readonly #clock: Clock;
   readonly #patience: PatienceOptions;
   readonly #options: JobRunOptions;
@@ -303,11 +304,6 @@ class JobRun {
     this.#clock = clock;
     this.#patience = patience;
     this.#options = options;
-    const { snapshotPrefix } = job;
-    this.#snapshot =
-      snapshotPrefix === undefined || !options.makesSnapshots
-        ? undefined
-        : snapshotName(snapshotPrefix, clock.wallMs());
     this.#source = watchListing(source, (state) => (options.isDryRun ? this.#withForeseen(state) : state));
     this.#target = watchListing(target);
     keepUnfinishedAt(job.source, this.#source.endpoint);
@@ -333,6 +329,11 @@ class JobRun {
   async run({ id, mount }: FoundTarget): Promise<JobReport> {
     const { isDryRun, signal } = this.#options;
     const startedMs = this.#clock.now();
+    if (this.#volumes !== undefined && this.#job.isSilentOnSnapshots)
+      this.#job = copyingPresent(this.#job, await this.#chosenDatasets());
+    const { snapshotPrefix } = this.#job;
+    if (snapshotPrefix !== undefined && this.#options.makesSnapshots)
+      this.#snapshot = snapshotName(snapshotPrefix, this.#clock.wallMs());
     const created = await this.#prepareVolumes();
     await this.#meetTarget(created === undefined ? id : await this.#createdId(), mount);
     const met = this.#targets.current;
@@ -403,7 +404,8 @@ class JobRun {
       }
       const sent = await this.#send();
       const report = { ...sent, bytes: (bytes += sent.bytes) };
-      const mayBeLost = moment !== undefined && this.#volumes !== undefined && !signal.aborted;
+      const mayBeLost =
+        moment !== undefined && failure !== ONLY_READING && this.#volumes !== undefined && !signal.aborted;
       if (!mayBeLost || !(await isMomentLost(moment, this.#source.states, report.outcomes)))
         return { report, failure };
       if (attempt === MOMENT_ATTEMPTS_MAX || failure !== undefined)
@@ -527,16 +529,11 @@ class JobRun {
     ];
   }
 
-  /** Makes a first run work without preparation: takes a first snapshot of the source, creates a missing target, and grows a small one. */
+  /** Makes a first run work without preparation: creates a missing target, and grows a small one. */
   async #prepareVolumes(): Promise<JobReport["created"]> {
     const volumes = this.#volumes;
     if (volumes === undefined) return undefined;
     if (this.#job.snapshots !== undefined) checkSelection(this.#job, await this.#chosenDatasets());
-    if (
-      this.#job.isSilentOnSnapshots &&
-      (await this.#chosenDatasets()).every(({ versions }) => versions.length === 0)
-    )
-      this.#snapshot = snapshotName(DEFAULT_SNAPSHOT_PREFIX, this.#clock.wallMs());
     const warning = this.#options.isDryRun ? undefined : await growTarget(volumes, this.#patience);
     if (warning !== undefined) this.#options.warn?.(warning);
     if (volumes.target.identity !== undefined || this.#job.initial === "none") return undefined;
@@ -586,15 +583,7 @@ class JobRun {
     const isCompared = deletedObjects !== undefined || volume.lacks.length === 0;
     if (isGood && hasPruned && isCompared)
       await unlessStopped(this.#options.signal, () => sweepTarget(volumes, deletedObjects, this.#patience));
-    const isStale = ({ state, path, newest }: DatasetOutcome): boolean =>
-      state === "in-sync" &&
-      newest?.name.startsWith(DEFAULT_SNAPSHOT_PREFIX) === true &&
-      this.#source.states.get(path)?.isReplica !== true;
-    const stale =
-      isGood && this.#job.isSilentOnSnapshots && outcomes.some(isStale)
-        ? ["writes after the newest snapshot were not sent: add --snapshot to send them"]
-        : [];
-    const warnings = [...stale, ...objectWarnings(volumes, outcomes), ...volume.warnings];
+    const warnings = [...objectWarnings(volumes, outcomes), ...volume.warnings];
     const notes = replicaNotes(volumes, {
       outcomes,
       sources: this.#source.states,
@@ -622,6 +611,12 @@ class JobRun {
       report: (message) => this.#warnings.push(message),
       onRefused: (path, reason) => this.#refusals.set(path, reason),
       onTaken: this.#options.onSnapshots,
+    }).catch((error: unknown) => {
+      if (!this.#job.isSilentOnSnapshots || !hasCode(error, "ERR_HOLDFAST_REPLICATION_FORBIDDEN"))
+        throw error;
+      // The source's own snapshots are still sent.
+      this.#snapshot = undefined;
+      return ONLY_READING;
     });
   }
 

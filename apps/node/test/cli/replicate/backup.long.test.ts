@@ -57,14 +57,16 @@ test("a live volume is backed up, lost and restored as the page says", async () 
   expect(await contentOf(await live.dataset("users-restored"))).toEqual({ grace: "1906" });
 });
 
-test("the first call needs no snapshot and no target, and the second says what it did not send", async () => {
+test("the first call needs no snapshot and no target, and each further one copies the present state", async () => {
   const line = "holdfast replicate data.hf backup.hf";
   expect(await succeed(`${line} --dry-run`)).toContain("would be made as a volume");
   expect(existsSync(join(folder, "backup.hf"))).toBe(false);
 
   expect(await succeed(line, "holdfast get backup.hf ada")).toContain("1815");
 
-  expect(await type(line)).toMatchObject({ code: 0, stderr: expect.stringContaining("add --snapshot") });
+  await succeed("holdfast put data.hf ada 1852");
+  expect(await type(line)).toMatchObject({ code: 0, stderr: "" });
+  expect(await succeed("holdfast get backup.hf ada")).toContain("1852");
 });
 
 test("with --every the backup follows the source, both are pruned, and it takes writes only after its promotion", async () => {

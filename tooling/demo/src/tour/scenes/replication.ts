@@ -20,6 +20,7 @@ jobs:
     source: ${address.replace("://", "://vault@")}
     target: vault.hf
     key-file: vault.key
+    snapshot: false
     filter: { "shop<": true, "shop/tmp": false }
     mapping: { "shop<": office/shop }
 `;

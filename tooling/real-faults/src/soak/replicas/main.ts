@@ -125,7 +125,17 @@ async function startReplication(): Promise<void> {
     new Victim("receiver", ["replicate", "serve", "clients.yaml"], place),
     new Victim(
       "sender",
-      ["replicate", "source.hf", `tls://source@${host}`, "--key-file", "key", "--every", "2s"],
+      [
+        "replicate",
+        "source.hf",
+        `tls://source@${host}`,
+        "--key-file",
+        "key",
+        "--every",
+        "2s",
+        "--snapshots",
+        "^round-",
+      ],
       place,
     ),
   );

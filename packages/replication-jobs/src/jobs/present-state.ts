@@ -1,0 +1,28 @@
+/*
+ * A job between volumes that says nothing about snapshots copies the present state. Each run takes a snapshot for that, and keeps only the
+ * newest one on both sides, so that such a job never fills a volume.
+ */
+import type { DatasetState } from "@holdfast/environment";
+import { parseKeepRules } from "@holdfast/replication/internal";
+import type { ReplicationJob } from "./job.ts";
+
+/** Differs from the prefix of `--snapshot`, so that a run without options never prunes the history of another job. */
+const COPY_PREFIX = "holdfast-copy";
+
+/** Why a run fails although it has sent the snapshots of a source that it may only read. */
+export const ONLY_READING =
+  'the present state was not copied, because this client may not take a snapshot: to copy only the existing snapshots, add --snapshots . or "snapshot: false"';
+
+/**
+ * The job with the settings that copy the present state. A restore stays as it is, because replicas change only by snapshots.
+ *
+ * @param sources - The datasets that the job sends.
+ */
+export function copyingPresent(job: ReplicationJob, sources: readonly DatasetState[]): ReplicationJob {
+  const isRestore =
+    sources.some(({ isReplica }) => isReplica === true) &&
+    sources.every(({ isReplica, isVacant }) => isReplica === true || isVacant === true);
+  if (isRestore) return job;
+  const keep = parseKeepRules(["last:1"]);
+  return { ...job, snapshotPrefix: COPY_PREFIX, keepAtSource: keep, keepAtTarget: keep };
+}
