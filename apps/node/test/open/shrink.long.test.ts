@@ -1,6 +1,6 @@
 /* Space comes back. */
 import { createHash, randomBytes } from "node:crypto";
-import { chmodSync, cpSync, readdirSync, rmSync, statSync } from "node:fs";
+import { chmodSync, cpSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
@@ -97,7 +97,12 @@ test("a shrunk folder has its items, snapshots, objects, queues, ids and setting
 
   const { stdout, stderr } = await runHere(["shrink", folder]);
 
-  expect([stdout, stderr]).toEqual([`${folder} has shrunk from ${formerMib} MiB to 16 MiB\n`, ""]);
+  expect([...stdout.split("\n"), stderr]).toEqual([
+    `${folder} has shrunk from ${formerMib} MiB to 16 MiB`,
+    expect.stringMatching(/^note: what was deleted after a snapshot stays .*: main@monday, main@tuesday$/),
+    "",
+    "",
+  ]);
   expect(await contentOf(folder)).toEqual(before);
   expect(statSync(join(folder, "volume.hf")).mode & 0o777).toBe(0o640);
   expect((await runHere(["check", folder])).code).toBe(0);
@@ -107,6 +112,60 @@ test("a shrunk folder has its items, snapshots, objects, queues, ids and setting
   expect([await db.allocateIds(1), (await db.lock("a")).token > token]).toEqual([42n, true]);
   expect(await (await db.queue("mail")).counts()).toMatchObject({ waiting: 1, delayed: 1 });
   await db.put("long", "x".repeat(4 * MIB));
+});
+
+test("deleted data leaves the file, also if that does not get smaller", async () => {
+  const folder = await newFolder();
+  const db = await openPatiently(folder);
+  const tickets = await db.collection<{ email: string }>("tickets", {
+    indexes: { email: { fields: ["email"] } },
+  });
+  const [files, mail] = [await db.objects("files"), await db.queue("mail")];
+  await tickets.put("erased-record", { email: "erased-field" });
+  await tickets.delete("erased-record");
+  await db.batch([
+    { key: "erased-key", value: "erased-value" },
+    { key: "erased-range/1", value: 1 },
+    { key: "replaced", value: "erased-version" },
+    { key: "stays", value: "kept-value" },
+  ]);
+  await db.put("erased-session", "erased-by-time", { expiresMs: 100 });
+  await db.batch([{ key: "erased-key" }, { key: "replaced", value: "new" }]);
+  await db.deleteRange({ prefix: "erased-range/" });
+  await files.put("erased-name", "erased-content");
+  await files.delete("erased-name");
+  await mail.remove((await mail.add("erased-job")).id);
+  await expect.poll(() => db.get("erased-session")).toBeUndefined();
+  await db.close();
+  const content = (): string => readFileSync(join(folder, "volume.hf"), "latin1");
+  expect(content().match(/erased-[a-z]+/g)).not.toBeNull();
+
+  const { stdout } = await runHere(["shrink", folder]);
+
+  expect(stdout).toBe(`${folder} was rewritten, and has 16 MiB: its content needs that\n`);
+  expect([content().match(/erased-[a-z]+/g), content().includes("kept-value")]).toEqual([null, true]);
+});
+
+test("a folder that is full at its limit is rewritten within the limit, or says that it is not", async () => {
+  const folder = await newFolder();
+  const db = await openPatiently(folder, { maxSizeBytes: 40 * MIB });
+  const files = await db.objects("files");
+  await db.put("small", "erased-content");
+  const fill = async (): Promise<never> => {
+    for (let count = 0; ; count += 1) await files.put(`part-${count}`, Buffer.alloc(MIB));
+  };
+  await expect(fill()).rejects.toThrow(/no room/);
+  await db.delete("small");
+  await db.close();
+
+  const { code, stderr } = await runHere(["shrink", folder]);
+
+  const isErased = !readFileSync(join(folder, "volume.hf")).includes("erased-content");
+  expect([code, isErased, stderr.includes("with its deleted data")]).toBeOneOf([
+    [0, true, false],
+    [2, false, true],
+  ]);
+  expect(sizeOf(folder)).toBeLessThanOrEqual(40);
 });
 
 test("content that does not fit the first size gets a larger file", async () => {

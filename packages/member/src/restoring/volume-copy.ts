@@ -86,6 +86,13 @@ export class VolumeCopy {
     );
   }
 
+  /** The snapshots that the copy keeps, as `DATASET@NAME`. */
+  get snapshots(): readonly string[] {
+    return this.#histories.flatMap(({ info, snapshots }) =>
+      snapshots.slice(0, -1).map(({ name }) => `${info.name}@${name}`),
+    );
+  }
+
   /** Estimates the size of the current items and objects, excluding snapshots. */
   async estimateBytes(): Promise<number> {
     let bytes = 0;

@@ -1,6 +1,7 @@
 /* Copies a volume into a new file, which starts at the estimated minimum size and grows whenever the copy finds no room. */
 import { BLOCK_BYTES, hasCode, HoldfastError, invariant, OWNER_MODE } from "@holdfast/environment/internal";
 import type { Member, VolumeCopy } from "@holdfast/member/internal";
+import { formatSize, UsageError } from "@holdfast/text";
 import { formatVolume } from "@holdfast/volume";
 import { FIRST_SIZE_BYTES, inSteps } from "../growing/growth-room.ts";
 import { makeVolumeBy } from "../make-volume.ts";
@@ -15,17 +16,20 @@ const STEP_SHARE = 1 / 16;
 
 const SHORTAGES = ["ERR_HOLDFAST_NO_SPACE", "ERR_HOLDFAST_SPACE_FRAGMENTED", "ERR_HOLDFAST_VALUE_TOO_LONG"];
 
-/** Thrown to end a copy that would be no smaller than its original. */
-const NO_GAIN = new Error("the copy needs as much space as the original");
+/** The sizes that bound a draft. */
+export interface DraftLimits {
+  /** The size of the original. The draft passes it only if the content does not fit. */
+  readonly formerBytes: number;
+  /** At least `formerBytes`. */
+  readonly maxBytes: number;
+  readonly signal: AbortSignal;
+}
 
-/** Resolves with the size of the closed draft; undefined if it would need `maxBytes` or more. */
-export async function fillDraft(
-  path: string,
-  copy: VolumeCopy,
-  { maxBytes, signal }: { readonly maxBytes: number; readonly signal: AbortSignal },
-): Promise<number | undefined> {
-  const firstBytes = inSteps(OVERHEAD * (await copy.estimateBytes()));
-  if (firstBytes >= maxBytes) return undefined;
+/** Resolves with the size of the closed draft. @throws {@link UsageError} if the content needs more than `maxBytes`. */
+export async function fillDraft(path: string, copy: VolumeCopy, limits: DraftLimits): Promise<number> {
+  const { formerBytes, maxBytes, signal } = limits;
+  const neededBytes = Math.min(OVERHEAD * (await copy.estimateBytes()), formerBytes - FIRST_SIZE_BYTES + 1);
+  const firstBytes = sizeFor(neededBytes, maxBytes);
   const { label, votes, tokenEpoch } = copy.settings;
   // Format at the smallest size and then grow, as a folder does, because that gives the fewest term slots.
   await makeVolumeBy(
@@ -45,11 +49,8 @@ export async function fillDraft(
   try {
     invariant(members[0] !== undefined, "an opening for writing has a member");
     await volume.grow({ sizeBytes: firstBytes, signal });
-    await copy.into(await members[0].backupParts(), (step) => withGrowth(step, volume, { maxBytes, signal }));
+    await copy.into(await members[0].backupParts(), (step) => withGrowth(step, volume, limits));
     return volume.sizeBytes;
-  } catch (error) {
-    if (error === NO_GAIN) return undefined;
-    throw error;
   } finally {
     await volume.close();
   }
@@ -58,7 +59,7 @@ export async function fillDraft(
 async function withGrowth(
   step: () => Promise<unknown>,
   volume: Volume,
-  { maxBytes, signal }: { readonly maxBytes: number; readonly signal: AbortSignal },
+  { maxBytes, signal }: DraftLimits,
 ): Promise<void> {
   for (;;) {
     try {
@@ -66,8 +67,17 @@ async function withGrowth(
     } catch (error) {
       if (!(error instanceof HoldfastError) || !hasCode(error, ...SHORTAGES)) throw error;
     }
-    const sizeBytes = inSteps(volume.sizeBytes * (1 + STEP_SHARE) + BLOCK_BYTES);
-    if (sizeBytes >= maxBytes) throw NO_GAIN;
+    if (volume.sizeBytes + FIRST_SIZE_BYTES > maxBytes)
+      throw new UsageError(
+        `a copy of the content does not fit into ${formatSize(volume.sizeBytes)}, so the file stays as it is, with its deleted data: delete more, or raise maxSizeBytes`,
+      );
+    const sizeBytes = sizeFor(volume.sizeBytes * (1 + STEP_SHARE) + BLOCK_BYTES, maxBytes);
     await volume.grow({ sizeBytes, signal });
   }
+}
+
+/** A size in whole steps. The last one includes the rest up to the limit, which is too small for a growth of its own. */
+function sizeFor(neededBytes: number, maxBytes: number): number {
+  const sizeBytes = inSteps(neededBytes);
+  return sizeBytes > FIRST_SIZE_BYTES && sizeBytes + FIRST_SIZE_BYTES > maxBytes ? maxBytes : sizeBytes;
 }

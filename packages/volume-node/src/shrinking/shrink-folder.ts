@@ -1,5 +1,6 @@
 /*
- * Makes the volume of a folder smaller: its content is copied into a draft, which then takes its name.
+ * Rewrites the volume of a folder: its content is copied into a draft, which then takes its name. That happens also if the draft is no
+ * smaller, because only a new file is free of deleted data.
  *
  * Until that rename the volume is as it was, so a kill loses nothing. No write of another process is lost either: this process makes the
  * draft and then finds no other user, and each later member removes the draft before it writes (files/drafts.ts).
@@ -8,7 +9,7 @@ import type { Stats } from "node:fs";
 import { chmod, chown, lstat, mkdir, realpath, stat } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { devicePath, isOnNetwork, openBlockDevice } from "@holdfast/block-device/internal";
-import { checkLive, sleep } from "@holdfast/environment/internal";
+import { BLOCK_BYTES, checkLive, sleep } from "@holdfast/environment/internal";
 import { rename, rm } from "@holdfast/host/internal";
 import { type Member, VolumeCopy } from "@holdfast/member/internal";
 import { nodeClock } from "@holdfast/platform-node";
@@ -19,14 +20,17 @@ import { InUseError } from "../files/in-use-error.ts";
 import { handOver, unlessImpossible } from "../files/ownership.ts";
 import { locationOf, VOLUME_NAME } from "../files/volume-in-folder.ts";
 import { findUser } from "../files/volume-users.ts";
+import { capPathOf, readCap } from "../growing/size-cap.ts";
 import type { OpeningPlan } from "../opening/plan.ts";
 import type { Volume } from "../volume.ts";
 import { fillDraft } from "./fill-draft.ts";
 
-/** The sizes of the file before and after. They are equal if its content needs all of it. */
+/** The sizes of the file before and after. */
 export interface ShrinkReport {
   readonly formerSizeBytes: number;
   readonly sizeBytes: number;
+  /** The snapshots that were kept, as `DATASET@NAME`. They still have what was deleted after them. */
+  readonly snapshots: readonly string[];
 }
 
 /** How to shrink. */
@@ -52,7 +56,7 @@ export async function shrinkFolder(url: string, shrinking: Shrinking): Promise<S
   const draft = join(draftFolder, "draft.hf");
   const state = { hasDraft: false };
   try {
-    const sizeBytes = await withMember(shrinking, async (volume, member) => {
+    const report = await withMember(shrinking, async (volume, member) => {
       // Check after joining: the join removes any draft that a killed creator has left as a hard link to the volume.
       if ((await stat(path)).nlink > 1)
         throw new UsageError(`${url} has a hard link, which would keep the old file: remove that first`);
@@ -62,17 +66,19 @@ export async function shrinkFolder(url: string, shrinking: Shrinking): Promise<S
       // Every user who may change the folder must be able to remove the draft.
       await chmod(draftFolder, (await stat(folder)).mode & 0o7777).catch(unlessImpossible);
       await checkAlone(volume, url, shrinking.signal);
+      // The limit counts in whole blocks, as the size of a volume does.
+      const capBytes = Math.floor((await readCap(capPathOf(path))) / BLOCK_BYTES) * BLOCK_BYTES;
+      const maxBytes = Math.max(capBytes, volume.sizeBytes);
       const copy = await VolumeCopy.begin(await member.backupParts(), shrinking.signal);
-      return await fillDraft(draft, copy, { ...shrinking, maxBytes: volume.sizeBytes }).finally(() =>
-        copy.end(),
-      );
+      const limits = { formerBytes: volume.sizeBytes, maxBytes, signal: shrinking.signal };
+      const sizeBytes = await fillDraft(draft, copy, limits).finally(() => copy.end());
+      return { formerSizeBytes: former.size, sizeBytes, snapshots: copy.snapshots };
     });
-    if (sizeBytes === undefined) return { formerSizeBytes: former.size, sizeBytes: (await stat(path)).size };
     await giveAccessOf(former, draft);
     checkLive(shrinking.signal, "shrinking the database");
     await rename(draft, path);
     await syncFolder(folder);
-    return { formerSizeBytes: former.size, sizeBytes };
+    return report;
   } catch (cause) {
     const wasRemoved = state.hasDraft && (await statOf(draftFolder)) === undefined;
     throw wasRemoved ? new InUseError(locationOf(url), { cause, remedy: REMEDY }) : cause;

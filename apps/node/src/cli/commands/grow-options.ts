@@ -23,7 +23,9 @@ export function addGrowCommand(program: Command): void {
 /** Adds `shrink` to the program. */
 export function addShrinkCommand(program: Command): void {
   common(
-    program.command("shrink").description("make a folder that is not in use as small as its content allows"),
+    program
+      .command("shrink")
+      .description("make a folder that is not in use smaller, and free of deleted data"),
   ).action(async (url: string, flags: CommonOptions) =>
     (await import("./shrink.ts")).runShrink(url, reachOf(flags)),
   );

@@ -7,6 +7,9 @@ import { interruptible } from "../ending.ts";
 import { print } from "../output/output.ts";
 import { joinWith, type ReachOptions, superForCommand } from "../reach/reach.ts";
 
+/** The snapshots that one line names. */
+const NAMES_MAX = 5;
+
 /** Shrinks the volume of a folder, and prints both sizes. */
 export async function runShrink(url: string, reach: ReachOptions): Promise<void> {
   const found = await superForCommand(url, reach);
@@ -22,10 +25,16 @@ export async function runShrink(url: string, reach: ReachOptions): Promise<void>
       signal,
     }),
   );
-  const { formerSizeBytes, sizeBytes } = report;
+  const { formerSizeBytes, sizeBytes, snapshots } = report;
   await print(reach.isJson, { url, ...report }, [
     sizeBytes < formerSizeBytes
       ? `${locationOf(url)} has shrunk from ${formatSize(formerSizeBytes)} to ${formatSize(sizeBytes)}`
-      : `${locationOf(url)} has ${formatSize(sizeBytes)}, and its content needs that`,
+      : `${locationOf(url)} was rewritten, and has ${formatSize(sizeBytes)}: its content needs that`,
+    ...(snapshots.length === 0 ? [] : [snapshotsNote(snapshots)]),
   ]);
+}
+
+function snapshotsNote(snapshots: readonly string[]): string {
+  const more = snapshots.length > NAMES_MAX ? ` and ${snapshots.length - NAMES_MAX} more` : "";
+  return `note: what was deleted after a snapshot stays in the file as long as the snapshot: ${snapshots.slice(0, NAMES_MAX).join(", ")}${more}`;
 }
