@@ -20,6 +20,7 @@ const checkTime = numberIn(1, 0x7fff_ffff);
 const OPTIONS: OptionChecks<ObjectHandlerOptions> = {
   stores: listOf(checkText),
   root: checkText,
+  list: checkBoolean,
   rewriteLinks: checkBoolean,
   publicUrl: checkPublicUrl,
   allowedHosts: listOf(checkHostName),
@@ -30,16 +31,18 @@ const OPTIONS: OptionChecks<ObjectHandlerOptions> = {
 };
 
 /**
- * Makes a handler that serves the objects of a volume read-only, as `holdfast serve` does. It checks no credentials.
+ * Makes a handler that serves the objects of the named stores read-only, as `holdfast serve` does. It checks no credentials.
  *
  * @example
  * createServer(createObjectHandler(volume, { stores: ["models"] })).listen(8080, "127.0.0.1");
  */
-export function createObjectHandler(volume: StoreSource, given?: ObjectHandlerOptions): RequestListener {
+export function createObjectHandler(volume: StoreSource, given: ObjectHandlerOptions): RequestListener {
   objectWith("objects", "objectStores")("volume", volume);
   const options = optionsOf(given, OPTIONS);
   if (options.root !== undefined && options.stores !== undefined)
     throw new TypeError("options.root and options.stores exclude each other");
+  if (options.root === undefined && options.stores === undefined)
+    throw new TypeError("name the stores that every client may read, in options.stores or options.root");
   const own = {
     ...options,
     stores: structuredClone(options.stores),

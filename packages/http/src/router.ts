@@ -15,10 +15,12 @@ import { wantedFreshness } from "./wanted-freshness.ts";
 
 /** The stores to serve, and their paths. */
 export interface RouteOptions {
-  /** Serves only these stores, each at `/STORE/`. By default all stores are served. */
+  /** The stores to serve, each at `/STORE/`. Either this or `root` is required. */
   readonly stores?: readonly string[] | undefined;
   /** Serves only this store, at `/`. */
   readonly root?: string | undefined;
+  /** Lets clients list the served stores and the names in them. By default a client must know an object's name. */
+  readonly list?: boolean | undefined;
   /** In the HTML and JSON of caches, turns links to the origins of served caches into links to this server. */
   readonly rewriteLinks?: boolean | undefined;
   /** The URL at which clients reach the handler, for rewritten links. By default it is made from the `Host` header and the path at which Express has mounted the handler. */
@@ -31,7 +33,8 @@ export class HttpRouter {
   readonly #options: RouteOptions;
 
   constructor(source: StoreSource, options: RouteOptions) {
-    this.#stores = new ServedStores(source, options.root === undefined ? options.stores : [options.root]);
+    const { root, stores = [] } = options;
+    this.#stores = new ServedStores(source, root === undefined ? stores : [root]);
     this.#options = options;
   }
 
@@ -39,8 +42,10 @@ export class HttpRouter {
     // The links of a listing are relative to its folder.
     if (target.lacksSlash) return redirectToFolder(exchange, { ...target, path: target.mount });
     const name = this.#options.root ?? nameOf(target.path.split("/", 1).join(""));
-    if (name === "" && target.path === "")
+    if (name === "" && target.path === "") {
+      this.#checkMayList();
       return sendStores(exchange, await this.#stores.list(exchange.signal), target.query);
+    }
     try {
       await this.#routeInStore(exchange, target, name);
     } catch (error) {
@@ -59,18 +64,21 @@ export class HttpRouter {
     const path = await pathIn(store, given, exchange);
     const place: Place = { store, path, query: target.query, isAtRoot };
     const name = hubName(nameOf(await revisedPath(store, path)), target.query);
-    if (name === "" || (name.endsWith("/") && target.query.has("list"))) return sendFolder(exchange, place);
+    if (name === "" || (name.endsWith("/") && target.query.has("list"))) return this.#list(exchange, place);
+    const { list: mayList = false } = this.#options;
     let object: OpenObject | undefined;
     try {
       const options = { ...exchange.options, ...wantedFreshness(exchange.request.headers) };
-      object = await (name.endsWith("/") ? openIndex(store, name, options) : store.open(name, options));
+      object = await (mayList && name.endsWith("/")
+        ? openIndex(store, name, options)
+        : store.open(name, options));
     } catch (error) {
       if (!isMissingObject(error)) throw error;
-      if (name.endsWith("/")) return sendFolder(exchange, place);
-      if (await isFolderForBrowser(exchange, place)) return redirectToFolder(exchange, target);
+      if (name.endsWith("/")) return this.#list(exchange, place);
+      if (mayList && (await isFolderForBrowser(exchange, place))) return redirectToFolder(exchange, target);
       throw new HttpRefusal(404, "there is no such object", { cause: error });
     }
-    if (object === undefined) return sendFolder(exchange, place);
+    if (object === undefined) return this.#list(exchange, place);
     try {
       // Clients check these files against their sizes or digests.
       const isExact = isRegistryContent(name) || object.headers !== undefined;
@@ -84,6 +92,17 @@ export class HttpRouter {
     } finally {
       await object.close();
     }
+  }
+
+  #list(exchange: HttpExchange, place: Place): Promise<void> {
+    this.#checkMayList();
+    return sendFolder(exchange, place);
+  }
+
+  /** The answer is the same whether a folder exists or not, because its name may be a secret. */
+  #checkMayList(): void {
+    if (this.#options.list !== true)
+      throw new HttpRefusal(404, 'there is no such object, and listings need the server\'s option "list"');
   }
 
   /** Undefined unless the store is a cache of an HTTP origin. */

@@ -12,23 +12,22 @@ export interface StoreSource {
 /** Opens served stores, each once. */
 export class ServedStores {
   readonly #source: StoreSource;
-  readonly #names: readonly string[] | undefined;
+  readonly #names: readonly string[];
   readonly #opened: Map<string, ObjectStore> = new Map();
 
-  /** @param names - Undefined serves all stores, also later ones. */
-  constructor(source: StoreSource, names: readonly string[] | undefined) {
+  constructor(source: StoreSource, names: readonly string[]) {
     this.#source = source;
     this.#names = names;
   }
 
   async list(signal: AbortSignal): Promise<readonly ObjectStoreInfo[]> {
-    return (await this.#source.objectStores({ signal })).filter(({ name }) => this.#serves(name));
+    return (await this.#source.objectStores({ signal })).filter(({ name }) => this.#names.includes(name));
   }
 
   async open(name: string, signal: AbortSignal): Promise<ObjectStore> {
     const known = this.#opened.get(name);
     if (known !== undefined) return known;
-    if (!this.#serves(name)) throw new HttpRefusal(404, "there is no such store");
+    if (!this.#names.includes(name)) throw new HttpRefusal(404, "there is no such store");
     const store = await this.#source.objects(name, { create: false, signal }).catch((error: unknown) => {
       throw isRangeError(error) ? new HttpRefusal(404, "there is no such store") : error;
     });
@@ -39,9 +38,5 @@ export class ServedStores {
   /** After a store was dropped: its name may belong to a new one. */
   forget(name: string): void {
     this.#opened.delete(name);
-  }
-
-  #serves(name: string): boolean {
-    return this.#names?.includes(name) ?? true;
   }
 }

@@ -54,7 +54,8 @@ test.for([undefined, "files"])(
   "the links of a mounted object handler stay below its path (root %s)",
   async (root) => {
     await (await volume().objects("files")).put("a.txt", "text");
-    const url = await urlOf(express().use("/app/x", createObjectHandler(volume(), { root })));
+    const options = { root, stores: root === undefined ? ["files"] : undefined, list: true };
+    const url = await urlOf(express().use("/app/x", createObjectHandler(volume(), options)));
 
     const listing = await fetch(`${url}/app/x`, { headers: { accept: "text/html" } });
     const [, href = ""] = /href="([^"]*(?:files\/|a\.txt))"/.exec(await listing.text()) ?? [];
@@ -68,7 +69,9 @@ test("a mounted cache rewrites links to its own path", async () => {
     express().get("/page", (_, response) => void response.send(`<a href="${origin}/next">`)),
   );
   await volume().objects("web", { origin: `${origin}/` });
-  const url = await urlOf(express().use("/:user", createObjectHandler(volume(), { rewriteLinks: true })));
+  const url = await urlOf(
+    express().use("/:user", createObjectHandler(volume(), { stores: ["web"], rewriteLinks: true })),
+  );
 
   const page = await fetch(`${url}/o'hara/web/page`);
 

@@ -117,7 +117,7 @@ test.each([
 });
 
 test("a request creates no store, and finds one that was dropped and created again", async () => {
-  const site = await serve(volume());
+  const site = await serve(volume(), { stores: ["passing", "no store"] });
 
   for (const text of ["first", "second"]) {
     await (await volume().objects("passing")).put("name", text);
@@ -144,7 +144,7 @@ test.each([
 });
 
 test("middleware that keeps chunks finds them unchanged", async () => {
-  const handler = createObjectHandler(volume());
+  const handler = createObjectHandler(volume(), { stores: ["files"] });
   const kept: Uint8Array[] = [];
   const listener = await listenHttp(
     parseHttpAddress("0"),

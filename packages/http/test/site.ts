@@ -36,14 +36,16 @@ export function useVolume(): () => Volume {
   return () => volume;
 }
 
-/** Serves until the test ends. */
+/** Serves until the test ends: by default the stores that exist now, with listings. */
 export async function serve(volume: Volume, options: ObjectHandlerOptions = {}): Promise<Site> {
   const logged: object[] = [];
   const note = (facts: object): void => void logged.push(facts);
   const log = { ...SILENT_LOGGER, debug: note, warn: note };
+  const stores =
+    options.root === undefined ? (await volume.objectStores()).map(({ name }) => name) : undefined;
   const listener = await listenHttp(
     { host: "127.0.0.1", port: 0 },
-    createObjectHandler(volume, { log, ...options }),
+    createObjectHandler(volume, { log, stores, list: true, ...options }),
     log,
   );
   onTestFinished(() => listener.close(0));

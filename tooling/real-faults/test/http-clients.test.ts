@@ -188,7 +188,7 @@ test("skopeo pulls OCI and Docker images through a registry mirror", async (cont
 test("a browser shows names as text, and runs no script of an origin", async (context) => {
   need(context, "chromium");
   origin.put("<i>.html", "<p>still</p><script>document.body.textContent = 'ran'</script>");
-  const url = await serve({ pages: origin.url });
+  const url = await serve({ pages: origin.url }, "--list");
   const browse = `chromium --headless --disable-gpu --disable-quic --no-first-run --disable-background-networking --disable-component-update \
     --host-resolver-rules='MAP * ~NOTFOUND, EXCLUDE 127.0.0.1' ${process.getuid?.() === 0 ? "--no-sandbox" : ""} --user-data-dir=profile --dump-dom`;
 
@@ -240,9 +240,10 @@ async function run(script: string): Promise<string> {
 async function serve(caches: Readonly<Record<string, string>>, ...flags: readonly string[]): Promise<string> {
   for (const [name, address] of Object.entries(caches))
     await run(`holdfast cache create volume.hf ${name} --origin ${address}`);
+  const stores = flags.includes("--root") ? [] : Object.keys(caches);
   return (
     await startServer(
-      [process.execPath, MAIN, "serve", "volume.hf", "--http", "0", ...flags],
+      [process.execPath, MAIN, "serve", "volume.hf", ...stores, "--http", "0", ...flags],
       "stdout",
       /^serving (\S+)\s/m,
     )

@@ -32,7 +32,7 @@ holdfast mkfs origin.hf --size 32M
 seq 200000 > numbers
 holdfast object put origin.hf models llama.gguf numbers
 holdfast object put origin.hf models llama.json numbers
-holdfast serve origin.hf --http 127.0.0.1:8000 &`;
+holdfast serve origin.hf models --http 127.0.0.1:8000 &`;
 const WEB = { "https://example.org/": "http://127.0.0.1:8000/" };
 const DISK = { "/dev/vdb": "volume.hf" };
 const HAS_USING = Number.parseInt(process.versions.node, 10) >= 24;

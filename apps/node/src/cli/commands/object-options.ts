@@ -53,7 +53,7 @@ Example:
 
 const SERVE_HELP = `
 Example:
-  holdfast serve ./volume.hf --http 127.0.0.1:8080 &
+  holdfast serve ./volume.hf models --http 127.0.0.1:8080 &
   curl -O http://127.0.0.1:8080/models/llama.gguf
 
 It asks for no credentials: every client that reaches the address can read the served stores.`;
@@ -201,9 +201,10 @@ function addServices(add: AddCommand): void {
       (await import("./fill.ts")).runFill(serviceCommand(url, flags), store, flags),
     );
   const serve = add("serve", "serve objects over HTTP as /STORE/NAME, until SIGTERM")
-    .argument("[stores...]", "only these stores; default all")
+    .argument("[stores...]", "the stores that every client may read")
     .option("--http <address>", "HOST:PORT for clients; port 0 is any free one", "127.0.0.1:8080")
     .option("--root <store>", "serve only this store, as /NAME")
+    .option("--list", "let clients list the served stores and the names in them")
     .addOption(repeatable("--allow-host <name>", 'answer for this host name too, or for "*"'))
     .option("--rewrite-links", "in index pages of caches, turn links to origins into links to this server")
     .option("--public-url <url>", "where clients reach this server, if that is through a proxy")

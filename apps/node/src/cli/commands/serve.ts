@@ -9,6 +9,7 @@ import { runService, type ServiceCommand } from "../reach/lasting-service.ts";
 export interface ServeFlags {
   readonly http: string;
   readonly root?: string;
+  readonly list?: boolean;
   readonly allowHost: readonly string[];
   readonly rewriteLinks?: boolean;
   readonly publicUrl?: string;
@@ -23,9 +24,13 @@ export function runServe(
   stores: readonly string[],
   flags: ServeFlags,
 ): Promise<void> {
-  const { root, allowHost, rewriteLinks, publicUrl } = flags;
+  const { root, list, allowHost, rewriteLinks, publicUrl } = flags;
   if (root !== undefined && stores.length > 0)
     throw new UsageError("--root serves one store: name no others");
+  if (root === undefined && stores.length === 0)
+    throw new UsageError(
+      'name the stores that every client may read, as in "holdfast serve ./data public"; "holdfast object list URL" lists them',
+    );
   for (const name of allowHost) checkHostName("--allow-host", name);
   if (publicUrl !== undefined) checkPublicUrl("--public-url", publicUrl);
   const address = parseHttpAddress(flags.http);
@@ -33,6 +38,7 @@ export function runServe(
   const options = {
     root,
     stores: stores.length === 0 ? undefined : stores,
+    list,
     allowedHosts: address.host.includes(":") ? allowHost : [...allowHost, address.host],
     rewriteLinks,
     publicUrl,

@@ -153,7 +153,7 @@ test.each([
   ["cache drop URL files", 1, "is not a cache"],
   ["cache warm URL files", 2, "either names of objects or --prefix"],
   ["fill URL files --header a:b", 2, "need --origin"],
-  ["serve URL --http 127.0.0.1:99999", 2, "is not an HTTP address"],
+  ["serve URL files --http 127.0.0.1:99999", 2, "is not an HTTP address"],
   ["serve URL --http 0 --root typo --log-level silent", 3, '"typo"'],
 ])("holdfast %s ends with %i", async (line, code, message) => {
   const result = await runHere([...line.split(" ").map((word) => word.replace("URL", url)), "--json"]);
@@ -176,12 +176,25 @@ test("a long transfer tells its progress and rate", async () => {
   expect(stderr).toBe("name: 5 MiB of 20 MiB (25 %), 1 MiB/s, 15 s left\n");
 });
 
+test("serve without names publishes nothing, and lists a store only with --list", async () => {
+  const unnamed = await runHere(["serve", url, "--http", "0"]);
+  const statuses: number[] = [];
+  for (const flags of [[], ["--list"]]) {
+    const server = new MemberProcess(place.spawn(["serve", url, "files", "--http", "0", "--json", ...flags]));
+    statuses.push((await fetch(`${Reflect.get(await server.started, "url")}files/`)).status);
+    await server.end("SIGTERM");
+  }
+
+  expect(unnamed).toMatchObject({ code: 2, stderr: expect.stringContaining("name the stores") });
+  expect(statuses).toEqual([404, 200]);
+});
+
 test("serve tells its address, keeps its port, and ends in order", async () => {
-  const server = new MemberProcess(place.spawn(["serve", url, "--http", "0", "--json"]));
+  const server = new MemberProcess(place.spawn(["serve", url, "files", "--http", "0", "--json"]));
   const address: string = Reflect.get(await server.started, "url");
 
   const response = await fetch(`${address}files/large`, { headers: { range: "bytes=1-3" } });
-  const second = await runHere(["serve", url, "--http", address, "--json", "--log-level", "silent"]);
+  const second = await runHere(["serve", url, "files", "--http", address, "--json", "--log-level", "silent"]);
 
   expect(await response.text()).toBe("123");
   expect(errorOf(second).code).toBe("ERR_HOLDFAST_ADDRESS_IN_USE");
