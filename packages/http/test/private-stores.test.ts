@@ -29,7 +29,8 @@ test.for([
       "/uploads/passport.txt",
       ...paths.map((rest) => `${base}/${rest}`),
     ])
-      expect(await site.ask(path, { headers: { accept } }), path).toMatchObject({
+      expect({ path, ...(await site.ask(path, { headers: { accept } })) }).toMatchObject({
+        path,
         status: 404,
         text: expect.not.stringMatching(/9f3c|logo|public|uploads|private/),
       });

@@ -75,6 +75,7 @@ test.each([
   withCache({}, async ({ origin, cache, filler, sleep }) => {
     origin.set("a", 10, { freshMs: 0 });
     const ending = new AbortController();
+    // oxlint-disable-next-line unicorn/no-array-fill-with-reference-type -- a store is no array
     const filling = cache.fill({ signal: ending.signal });
     await cache.read("a");
     ending.abort();
