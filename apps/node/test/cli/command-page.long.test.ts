@@ -77,7 +77,7 @@ const FIELDS: readonly Fields[] = [
   ["backup URL --forget", "backup ./data --forget"],
   [["that is in use. `--json` has", "\n\n"], "check ./data"],
   [["run it again. `--json` gives", "\n"], "reindex ./data"],
-  [["shrinking-a-folder). `--json` gives", "; the sizes"], "shrink ./fresh"],
+  [["without deleted data. `--json` gives", ", the names of"], "shrink ./fresh"],
   [["- for a list,", "each owner"], "fence ./data --list"],
   [["do not depend on it. With `--json`:", "\n"], "tune ./restored.hf --votes 1"],
   [["With `--json`: `{url, fsid, generation,", "are unknown"], "renew ./restored.hf"],
