@@ -354,7 +354,6 @@ test("status and the status page report a migration that was abandoned, until a 
   };
   const start = () => db.collection("users", { migrations: [{ name: "level", change }] });
   const reports = async (): Promise<unknown[]> => {
-    // A new handler has no figures from an earlier look.
     const server = createServer(createStatusHandler(db));
     await once(server.listen(0, "127.0.0.1"), "listening");
     onTestFinished(() => void server.close());
@@ -364,8 +363,9 @@ test("status and the status page report a migration that was abandoned, until a 
   };
 
   await expect(start()).rejects.toMatchObject({ code: "ERR_HOLDFAST_MIGRATION_STOPPED" });
-  expect(await reports()).toEqual([true, true]);
+  await expect.poll(reports).toEqual([true, true]);
 
   await db.collection("users", { migrations: [{ name: "level", change: (user) => user }] });
-  expect(await reports()).toEqual([false, false]);
+  // The page shows its last count until the next one is due.
+  await expect.poll(reports).toEqual([false, false]);
 });
