@@ -2,9 +2,10 @@
 import { UsageError } from "@holdfast/text";
 import { DateCells, type DateOptions, looksLikeDate } from "./cell-dates.ts";
 import { type DecimalMark, NumberCells, wholeNumberOf, withAllDigits } from "./cell-numbers.ts";
-import { isRounded } from "./changed-numbers.ts";
+import { unwrapped } from "./extended-json.ts";
+import { isRounded } from "./json-loss.ts";
 import { jsonProblem } from "./json-problem.ts";
-import { fieldsOf, textOfString, withoutSpace } from "./json-text.ts";
+import { elementsOf, fieldsOf, textOfString, withoutSpace } from "./json-text.ts";
 import { looksLikeNull, nullAdvice } from "./null-words.ts";
 import { shortened, type SourceRecord } from "./source-record.ts";
 import { columnOf } from "./table-layout.ts";
@@ -71,6 +72,19 @@ const FULL_WIDTH = /[！-～]/g;
 /** Reading a longer bigint would take more than linear time, and no other number or date is this long. */
 const WORD_LENGTH_MAX = 1000;
 
+/** Types reach into this many arrays within each other. Each level reads the text again, and takes room on the stack. */
+const ARRAY_DEPTH_MAX = 16;
+
+/** A value within a record. */
+interface Part {
+  readonly record: SourceRecord;
+  readonly json: string;
+  /** Undefined for the whole record. */
+  readonly path: string | undefined;
+  /** The number of arrays around it. */
+  readonly depth: number;
+}
+
 /** The types of one import. */
 export class ColumnTypes {
   #columns: Map<string, Column> = new Map();
@@ -97,9 +111,15 @@ export class ColumnTypes {
     }
   }
 
-  /** The columns that have a type. After the first row they are spelled as in the header. */
+  /** The columns and paths that have a type. After the first row they are spelled as in the header. */
   get names(): readonly string[] {
     return [...this.#columns.keys()];
+  }
+
+  /** The columns that a table must have. A path into a cell of the type `json` is none. */
+  get columns(): readonly string[] {
+    const outer = this.names.filter((name) => this.#columns.get(name)?.type === "json");
+    return this.names.filter((name) => !outer.some((column) => name.startsWith(`${column}.`)));
   }
 
   get warnings(): readonly string[] {
@@ -122,46 +142,47 @@ export class ColumnTypes {
 
   /** Converts a record, or the value of one of its fields. @throws {@link UsageError} naming the record and the column. */
   convert(record: SourceRecord, json: string, field?: string): Typed {
+    const path = this.#spelled(record, field ?? "");
+    return this.#value({ record, json, path: field === undefined ? undefined : path, depth: 0 });
+  }
+
+  /** True if this field has a type. */
+  has(record: SourceRecord, field: string): boolean {
+    // This comes first, because it may replace the columns.
+    const path = this.#spelled(record, field);
+    return this.#columns.has(path);
+  }
+
+  /** A field of a key as JSON, as programs print its value. A date stays as it is written. Undefined if the field has no type. */
+  asKey(record: SourceRecord, written: string, field: string): string | undefined {
+    if (!this.has(record, field)) return undefined;
+    const { json, exact } = this.convert(record, written, field);
+    if (typeof exact === "bigint") return String(exact);
+    if (exact !== undefined || json === "true" || json === "false") return written;
+    return /^[-\d]/.test(json) ? String(Number(json)) : json;
+  }
+
+  /** The name as the header spells it. The first row gives all columns that spelling. */
+  #spelled(record: SourceRecord, field: string): string {
     if (record.columns !== undefined && !this.#hasHeader) {
       const renamed = new Map(Array.from(this.#columns, ([name, column]) => [spelled(record, name), column]));
       if (renamed.size < this.#columns.size)
         throw new RangeError("--types names one column in two spellings");
       [this.#columns, this.#hasHeader] = [renamed, true];
     }
-    return field === undefined
-      ? this.#object(record, json, "")
-      : this.#value(record, json, spelled(record, field));
+    return spelled(record, field);
   }
 
-  /** True if this field of a converted record has a type. */
-  has(record: SourceRecord, field: string): boolean {
-    return this.#columns.has(spelled(record, field));
-  }
-
-  #object(record: SourceRecord, given: string, prefix: string): Typed {
-    const fields = fieldsOf(given).map(({ name, text }) => ({
-      name,
-      ...this.#value(record, text, prefix + name),
-    }));
-    if (fields.length === 0) return { json: given };
-    const json = `{${fields.map((field) => `${JSON.stringify(field.name)}:${field.json}`).join()}}`;
-    if (fields.every(({ exact }) => exact === undefined)) return { json };
-    const entries = fields.map((field): [string, unknown] => [
-      field.name,
-      field.exact ?? JSON.parse(field.json),
-    ]);
-    return { json, exact: Object.fromEntries(entries) };
-  }
-
-  #value(record: SourceRecord, json: string, path: string): Typed {
-    const column = this.#columns.get(path);
-    if (column === undefined)
-      return json.startsWith("{") && this.names.some((name) => name.startsWith(`${path}.`))
-        ? this.#object(record, json, `${path}.`)
-        : { json };
+  #value(part: Part): Typed {
+    const { record, json, path } = part;
+    const column = path === undefined ? undefined : this.#columns.get(path);
+    if (column === undefined) return this.#inside(part);
     column.isSeen = true;
+    if (json === "null") return { json };
+    if (column.type !== "json" && json.startsWith("[")) return this.#array(part, (each) => this.#value(each));
+    let typed: Typed;
     try {
-      return json === "null" ? { json } : this.#cell(json, column);
+      typed = this.#cell(json, column);
     } catch (error) {
       if (!(error instanceof UsageError)) throw error;
       const place = `${record.where}, ${record.row === undefined ? "field" : "column"} ${JSON.stringify(path)}`;
@@ -169,11 +190,45 @@ export class ColumnTypes {
       const advice = looksLikeNull(text) ? `; ${nullAdvice(text, record)}` : "";
       throw new UsageError(`${place}: ${shortened(json, 60)} ${error.message}${advice}`);
     }
+    return column.type === "json" ? this.#inside({ ...part, json: typed.json }) : typed;
   }
 
-  #cell(json: string, column: Column): Typed {
+  /** Converts the fields below a value. A path leads through arrays. */
+  #inside(part: Part): Typed {
+    const { record, json, path, depth } = part;
+    const prefix = path === undefined ? "" : `${path}.`;
+    if (!/^[[{]/.test(json) || !this.names.some((name) => name.startsWith(prefix))) return { json };
+    if (json.startsWith("[")) return this.#array(part, (each) => this.#inside(each));
+    const fields = fieldsOf(json).map(({ name, text }) => ({
+      name,
+      ...this.#value({ record, json: text, path: prefix + name, depth }),
+    }));
+    const converted = `{${fields.map((field) => `${JSON.stringify(field.name)}:${field.json}`).join()}}`;
+    if (fields.every(({ exact }) => exact === undefined)) return { json: converted };
+    return {
+      json: converted,
+      exact: Object.fromEntries(fields.map((field) => [field.name, valueIn(field)])),
+    };
+  }
+
+  #array(part: Part, convert: (element: Part) => Typed): Typed {
+    if (part.depth >= ARRAY_DEPTH_MAX)
+      throw new UsageError(
+        `${part.record.where}: --types reaches into at most ${ARRAY_DEPTH_MAX} arrays within each other`,
+      );
+    const elements = elementsOf(part.json).map((json) => convert({ ...part, json, depth: part.depth + 1 }));
+    const json = `[${elements.map((element) => element.json).join()}]`;
+    return elements.every(({ exact }) => exact === undefined)
+      ? { json }
+      : { json, exact: elements.map(valueIn) };
+  }
+
+  #cell(given: string, column: Column): Typed {
     const { type, numbers } = column;
+    const { json, isDate } = type === "json" ? { json: given, isDate: false } : unwrapped(given);
     const isString = json.startsWith('"');
+    if (type === "date" && isDate && /^[-\d]/.test(json))
+      return { json: '""', exact: this.#dates.since1970(Number(json), 1) };
     if (type === "text") return { json: isString ? json : JSON.stringify(json) };
     const text = isString ? textOfString(json).trim() : json;
     if (text === "") return { json: "null" };
@@ -207,6 +262,10 @@ export class ColumnTypes {
 
 function spelled({ columns }: SourceRecord, name: string): string {
   return columns?.[columnOf(columns, name)] ?? name;
+}
+
+function valueIn({ json, exact }: Typed): unknown {
+  return exact ?? JSON.parse(json);
 }
 
 function booleanOf(word: string): boolean {

@@ -1,16 +1,20 @@
-/* Notices when imported records would be missing from an index, or would sort apart from its other values. */
+/*
+ * Refuses an imported record that queries of an index would miss, until `--types` or `--null` says what its field means. A field that
+ * is absent, or does not meet a condition, may be meant so, and gets a warning.
+ */
 import { isMisspelling } from "@holdfast/environment/internal";
+import { UsageError } from "@holdfast/text";
 import { looksLikeDate } from "./cell-dates.ts";
 import { looksLikeNull, nullAdvice } from "./null-words.ts";
-import { shortened, type SourceRecord } from "./source-record.ts";
+import { shortened, type SourceRecord, typesOption } from "./source-record.ts";
 
 /** An index of the collection that an import fills. */
 export interface FittedIndex {
   readonly name: string;
   /** The paths that the index reads: its key fields, and the fields of its `where` condition. */
   readonly paths: readonly FittedPath[];
-  /** A few records of the indexed collection, by key. They show which types the index already holds. */
-  readonly sample: ReadonlyMap<string, unknown>;
+  /** A few records of the indexed collection. They show which types the index already holds. */
+  readonly sample: readonly unknown[];
 }
 
 /** A path that an index reads. */
@@ -21,32 +25,27 @@ export interface FittedPath {
   readonly condition?: { readonly wanted: unknown };
 }
 
+/** What the user has said about the fields of the records. */
+export interface TypedFields {
+  /** The names that `--types` has. */
+  readonly names: readonly string[];
+  /** Stands before the path of a field in those names, if `--value` has taken the records from a field. */
+  readonly prefix: string;
+}
+
 type Kind = "text" | "numbers" | "dates" | "booleans";
 
 interface Field extends FittedPath {
   readonly steps: readonly string[];
   readonly index: string;
-  /**
-   * For a sample of the collection's existing records: the types of their values in this field. Records that the import
-   * has replaced are left out.
-   */
-  readonly held: Map<string, readonly Kind[]>;
-  readonly imported: Set<Kind>;
-  /** The number of imported non-empty strings, by the type that they look like. */
-  readonly looks: Record<Kind, number>;
+  /** The types that the index holds in this field, or the type of its condition. */
+  readonly held: readonly Kind[];
+  /** An imported type that the user has chosen, although the index holds another. */
+  other?: Kind;
   presentCount: number;
   missingCount: number;
   near?: string | undefined;
-  /** The first path that has text where the index looks for an array or an object. */
-  flat?: string;
-  /**
-   * True if an imported value of this field was an element of an array. The option `--types` does not convert those.
-   */
-  hasElements?: boolean;
-  /**
-   * An example and the number of this field's imported texts that are probably meant as null, or as the value in the
-   * index's `where` condition.
-   */
+  /** The first text that differs from the value of the condition only in case or in spaces, and the number of such texts. */
   almost?: Example & { count: number };
   /** `unmet` is the first record that does not meet the index's `where` condition. `isMet` is true if another record meets it. */
   unmet?: Example;
@@ -87,17 +86,21 @@ export class IndexFit {
     this.#indexes = indexes.map((index) => index.paths.map((path) => newField(path, index)));
   }
 
-  lookAt(key: string, value: unknown, record: SourceRecord): void {
+  /** @param typed - Undefined for the line of an export, whose types are those that a program has stored. @throws {@link UsageError} */
+  lookAt(value: unknown, record: SourceRecord, typed: TypedFields | undefined): void {
     this.#isTable = record.row !== undefined;
     for (const fields of this.#indexes) {
       const unmet = fields.filter((field) => !meets(value, field));
       for (const field of fields) {
-        field.held.delete(key);
         // A record that fails a partial index's `where` condition is not indexed, so its key fields may hold anything
         // and are not checked.
         if (field.condition === undefined && unmet.length > 0) continue;
         const places = placesOf(value, field);
-        for (const place of places) notePlace(field, place, record);
+        for (const place of places) {
+          const problem = typed && problemOf(field, { place, record, typed });
+          if (problem !== undefined) throw new UsageError(`${record.where}: ${problem}`);
+          notePlace(field, place, record);
+        }
         noteLack(field, places);
         if (unmet.includes(field))
           field.unmet ??= { value: places.find(({ lackedAt }) => lackedAt === undefined)?.value, record };
@@ -114,37 +117,20 @@ export class IndexFit {
     for (const path of paths) this.#trusted.add(path);
   }
 
-  /**
-   * Returns the warnings about imported values that do not fit the indexes. Each appears once, even if several indexes
-   * use its field.
-   *
-   * @param typed - The fields whose types the user has chosen.
-   */
-  warnings(typed: readonly string[]): readonly string[] {
+  /** Each appears once, even if several indexes use its field. */
+  get warnings(): readonly string[] {
     const found = new Map<string, string>();
-    for (const field of this.#indexes.flat()) {
-      const isTyped = typed.includes(field.path);
-      const warnings = this.#trusted.has(field.path)
-        ? { type: field.condition === undefined ? misfitOf(field) : undefined }
-        : this.#doubtsOf(field, isTyped);
-      for (const [topic, warning] of Object.entries(warnings))
+    for (const field of this.#indexes.flat())
+      for (const [topic, warning] of Object.entries(this.#doubtsOf(field)))
         if (warning !== undefined && !found.has(`${topic} ${field.path}`))
           found.set(`${topic} ${field.path}`, warning);
-    }
     return [...found.values()];
   }
 
-  #doubtsOf(field: Field, isTyped: boolean): Record<string, string | undefined> {
-    const { path, index, flat, condition } = field;
-    if (flat !== undefined && !(flat === path && isTyped))
-      return {
-        type: `"${flat}" is text, so the index "${index}" ${flat === path ? "takes it as one element" : `does not find "${path}" in it`}: write it as JSON, and add --types ${flat}=json${flat === path ? `, or ${path}=text if that is meant` : ""}`,
-      };
-    const lack = this.#lackOf(field);
-    // If the user has chosen the field's type, texts that look like null count as values and get no warning. A field of
-    // `where` still gets one, because the record would be missing from the index.
-    const almost = isTyped && condition === undefined ? undefined : almostOf(field);
-    const type = misfitOf(field) ?? (condition === undefined && !isTyped ? this.#lookOf(field) : undefined);
+  #doubtsOf(field: Field): Record<string, string | undefined> {
+    const type = field.other && misfitOf(field, field.other);
+    if (this.#trusted.has(field.path)) return field.condition === undefined ? { type } : {};
+    const [lack, almost] = [this.#lackOf(field), almostOf(field)];
     return { lack, almost, type, unmet: (lack ?? almost ?? type) === undefined ? unmetOf(field) : undefined };
   }
 
@@ -162,34 +148,21 @@ export class IndexFit {
       return `${effect}, because its path "${path}" means a nested field, and not a name with a dot`;
     return `${lack}, so ${effect}${near === undefined ? "" : `: rename ${JSON.stringify(shortened(near, 60))} if that is meant`}`;
   }
-
-  #lookOf({ path, index, held, looks }: Field): string | undefined {
-    const look = (["numbers", "dates"] as const).find((kind) => looks[kind] > looks.text);
-    // No warning is given for JSON if the collection already holds text in this field. A program that keeps its dates
-    // as text writes such JSON on purpose.
-    if (look === undefined || (!this.#isTable && [...held.values()].flat().includes("text")))
-      return undefined;
-    return `"${path}" looks like ${look}, but the index "${index}" sorts it as text: add --types ${path}=${TYPE_OF[look]}, or ${path}=text if that is meant`;
-  }
 }
 
 function newField(given: FittedPath, { name, sample }: FittedIndex): Field {
-  const field: Field = {
-    ...given,
-    steps: given.path.split("."),
-    index: name,
-    held: new Map(),
-    imported: new Set(),
-    looks: { text: 0, numbers: 0, dates: 0, booleans: 0 },
-    presentCount: 0,
-    missingCount: 0,
-  };
-  for (const [key, record] of sample)
-    field.held.set(
-      key,
-      placesOf(record, field).flatMap(({ value }) => kindOf(value) ?? []),
-    );
-  return field;
+  const steps = given.path.split(".");
+  const values =
+    given.condition === undefined
+      ? sample.flatMap((record) => placesOf(record, { ...given, steps }))
+      : [{ value: given.condition.wanted }];
+  // An empty cell of an earlier import does not show that the field is text.
+  const held = values.flatMap(({ value }) =>
+    given.condition === undefined && typeof value === "string" && looksLikeNull(value)
+      ? []
+      : (kindOf(value) ?? []),
+  );
+  return { ...given, steps, index: name, held, presentCount: 0, missingCount: 0 };
 }
 
 /** As in an index, a missing field is null, and a bigint equals its number. */
@@ -210,7 +183,7 @@ function knowsNull({ nulls, condition }: Field): boolean {
  * Finds the values that a record has at the path of an indexed field. If the path runs into a number, or into an array
  * that is not indexed by element (`each`), the result has no value, and the field does not count as missing.
  */
-function placesOf(record: unknown, { steps, each }: Field): readonly Place[] {
+function placesOf(record: unknown, { steps, each }: Pick<Field, "steps" | "each">): readonly Place[] {
   const places: Place[] = [];
   const follow = (value: unknown, at: number, isElement: boolean): void => {
     const step = steps[at];
@@ -227,26 +200,52 @@ function placesOf(record: unknown, { steps, each }: Field): readonly Place[] {
   return places;
 }
 
-function notePlace(field: Field, { value, isElement, lackedAt }: Place, record: SourceRecord): void {
-  const { steps, each, condition } = field;
-  const text = typeof value === "string" && !isElement ? value.trim() : undefined;
-  if (lackedAt !== undefined) {
-    if (text !== undefined && /^[[{]/.test(text)) field.flat ??= steps.slice(0, lackedAt).join(".");
-    return;
+/** Why a value cannot be stored before the user has said what it means, and how to say that. */
+function problemOf(
+  field: Field,
+  {
+    place,
+    record,
+    typed,
+  }: { readonly place: Place; readonly record: SourceRecord; readonly typed: TypedFields },
+): string | undefined {
+  const [{ value, isElement, lackedAt }, { index, held, steps }] = [place, field];
+  const path = lackedAt === undefined ? field.path : steps.slice(0, lackedAt).join(".");
+  const [name, kind] = [typed.prefix + path, kindOf(value)];
+  const text = typeof value === "string" ? value.trim() : undefined;
+  if (kind === undefined || typed.names.includes(name)) return undefined;
+  const subject = `"${path}" is ${text === undefined ? "" : "the text "}${shown(value)}`;
+  const advice = (type: string): string =>
+    `add ${typesOption(name, type)}, or ${typesOption(name, TYPE_OF[kind])} to store it as it is`;
+  if (lackedAt !== undefined)
+    return /^[[{]/.test(text ?? "")
+      ? `${subject}, so the index "${index}" does not find "${field.path}" in it: ${advice("json")}`
+      : undefined;
+  // A cell is never an array. In JSON, a text may be a single element on purpose.
+  if (field.each === true && !isElement && text !== undefined)
+    if (record.row !== undefined || /^\[|[,;|]/.test(text))
+      return `${subject}, so the index "${index}" takes it as one element: write it as JSON and ${advice("json")}`;
+  if (text !== undefined && knowsNull(field) && looksLikeNull(text))
+    return `${subject}, and not null, which the index "${index}" tells apart: ${nullAdvice(text, record)}; ${typesOption(name, "text")} stores it as it is`;
+  const [own] = held;
+  if (held.includes(kind) || field.condition?.wanted === null) return undefined;
+  const look = text === undefined ? kind : lookOf(text);
+  if (own !== undefined) {
+    const isCount = own === "dates" && look === "numbers";
+    return `${misfitOf(field, kind)}: ${advice(isCount ? "unix-seconds" : TYPE_OF[own])}`;
   }
-  const kind = kindOf(value);
-  if (kind !== undefined) field.imported.add(kind);
-  if (isElement) field.hasElements = true;
-  if (text === undefined) return;
-  // Text where the index expects an array is always suspect in a table, whose cells are never arrays. In JSON it may be
-  // a single element on purpose, so it is suspect only if it looks like a list.
-  if (each === true && (record.row !== undefined || /^\[|[,;|]/.test(text))) field.flat ??= field.path;
-  const wanted = condition?.wanted;
-  const isAlmost = knowsNull(field)
-    ? looksLikeNull(text)
-    : typeof wanted === "string" && value !== wanted && plain(text) === plain(wanted);
-  if (isAlmost) (field.almost ??= { value, record, count: 0 }).count += 1;
-  else if (text !== "") field.looks[lookOf(text)] += 1;
+  return look === kind
+    ? undefined
+    : `${subject}, which the index "${index}" would not find among ${look}: ${advice(TYPE_OF[look])}`;
+}
+
+function notePlace(field: Field, { value, lackedAt }: Place, record: SourceRecord): void {
+  const [kind, wanted] = [kindOf(value), field.condition?.wanted];
+  if (lackedAt !== undefined || kind === undefined) return;
+  if (field.held.length > 0 && !field.held.includes(kind)) field.other ??= kind;
+  if (typeof value === "string" && typeof wanted === "string")
+    if (value !== wanted && plain(value) === plain(wanted))
+      (field.almost ??= { value, record, count: 0 }).count += 1;
 }
 
 function noteLack(field: Field, places: readonly Place[]): void {
@@ -260,30 +259,18 @@ function noteLack(field: Field, places: readonly Place[]): void {
     field.near ??= Object.keys(first.value).find((name) => isNear(name, step) || isNear(name, field.path));
 }
 
-function misfitOf({ path, index, held, imported, looks, condition, hasElements }: Field): string | undefined {
-  const kinds = condition === undefined ? [...held.values()].flat() : [kindOf(condition.wanted)];
-  const [own] = kinds;
-  const other = [...imported].find((kind) => !kinds.includes(kind));
-  if (own === undefined || other === undefined) return undefined;
-  const isCount = own === "dates" && (other === "numbers" || looks.numbers > looks.dates);
-  const type = isCount ? `unix-seconds or ${path}=unix-milliseconds` : TYPE_OF[own];
+function misfitOf({ path, index, held, condition }: Field, kind: Kind): string {
   const effect =
     condition === undefined
-      ? `${own} in the index "${index}", and a query finds only one type`
+      ? `${held[0]} in the index "${index}", and a query finds only one type`
       : `the index "${index}" has only the records where it is ${shown(condition.wanted)}`;
-  return `"${path}" has ${other} in the source, but ${effect}: ${hasElements === true ? "convert the elements in the source" : `see --types ${path}=${type}`}`;
+  return `"${path}" has ${kind} in the source, but ${effect}`;
 }
 
-function almostOf(field: Field): string | undefined {
-  const { path, index, condition, almost } = field;
+function almostOf({ path, index, condition, almost }: Field): string | undefined {
   if (almost === undefined) return undefined;
-  const { value, record, count } = almost;
-  const wanted = shown(condition?.wanted ?? null);
-  const effect = condition === undefined ? "takes it as a value" : "neither finds nor checks such a record";
-  const advice = knowsNull(field)
-    ? nullAdvice(String(value), record)
-    : `if ${wanted} is meant, write it so in the source`;
-  return `"${path}" is text such as ${shown(value)}, and not ${wanted}, in ${count} ${count === 1 ? "record" : "records"}, first in ${record.where}, so the index "${index}" ${effect}: ${advice}`;
+  const [{ value, record, count }, wanted] = [almost, shown(condition?.wanted)];
+  return `"${path}" is text such as ${shown(value)}, and not ${wanted}, in ${count} ${count === 1 ? "record" : "records"}, first in ${record.where}, so the index "${index}" neither finds nor checks such a record: if ${wanted} is meant, write it so in the source`;
 }
 
 function unmetOf({ path, index, condition, unmet, isMet }: Field): string | undefined {
@@ -324,5 +311,6 @@ function kindOf(value: unknown): Kind | undefined {
 
 function lookOf(text: string): Kind {
   if (looksLikeDate(text)) return "dates";
+  if (/^(?:true|false)$/i.test(text)) return "booleans";
   return NUMBER.test(text) ? "numbers" : "text";
 }

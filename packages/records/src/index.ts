@@ -1,6 +1,6 @@
-export { changedNumberIn } from "./changed-numbers.ts";
 export { ColumnTypes, type TypeOptions } from "./column-types.ts";
-export { IndexFit } from "./index-fit.ts";
+export { IndexFit, type TypedFields } from "./index-fit.ts";
+export { type JsonLoss, lossIn, lossText } from "./json-loss.ts";
 export { fieldsOf } from "./json-text.ts";
 export { KeyTally } from "./key-tally.ts";
 export {
@@ -9,12 +9,14 @@ export {
   type SourceNotes,
   type SourceOptions,
   type SourceRecord,
+  typesOption,
 } from "./source-record.ts";
 export { recordsOf } from "./source-records.ts";
 export { Tallies } from "./tallies.ts";
 export {
   descriptionIn,
   encodingIn,
+  hasTextValue,
   type ImportedChange,
   isExportedItem,
   isPlaceholder,

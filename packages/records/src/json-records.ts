@@ -4,9 +4,14 @@ import { isAtContainer, type JsonMember, skipValue, takeValue, walkMembers } fro
 import { jsonProblem } from "./json-problem.ts";
 import { endOfRecord, readSequence } from "./json-sequence.ts";
 import { fieldsOf, textOfString, withoutSpace } from "./json-text.ts";
-import { nameList, type SourceNotes, type SourceOptions, type SourceRecord } from "./source-record.ts";
+import {
+  arrayHint,
+  nameList,
+  type SourceNotes,
+  type SourceOptions,
+  type SourceRecord,
+} from "./source-record.ts";
 import { endOfBlank, type Reading, type TextCursor } from "./text-cursor.ts";
-import { arrayHint } from "./to-change.ts";
 
 /** Names that are kept for a message. */
 const NAMES_MAX = 16;

@@ -54,6 +54,18 @@ export function fieldsOf(json: string): readonly JsonField[] {
   }
 }
 
+/** The elements of an array, as they are written. */
+export function elementsOf(json: string): readonly string[] {
+  const elements: string[] = [];
+  for (let at = endOfSpace(json, 1); at < json.length && json.charAt(at) !== "]";) {
+    const end = endOfValue(json, at) ?? json.length;
+    elements.push(json.slice(at, end));
+    // After the comma or the bracket.
+    at = endOfSpace(json, endOfSpace(json, end) + 1);
+  }
+  return elements;
+}
+
 /** Decodes a JSON string. */
 export function textOfString(json: string): string {
   return json.includes("\\") ? String(JSON.parse(json)) : json.slice(1, -1);

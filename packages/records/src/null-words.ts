@@ -1,4 +1,4 @@
-/* Text that may be meant as null. It decides only about warnings and advice: the user says what is null. */
+/* Text that may be meant as null. It decides only about refusals and advice: the user says what is null. */
 import type { SourceRecord } from "./source-record.ts";
 
 /** Matches the ways in which databases, spreadsheets and data frames write a null. */

@@ -1,4 +1,5 @@
 /* The options and results that the readers of all import formats share. */
+import { suggestedCommand } from "@holdfast/environment/internal";
 import { UsageError } from "@holdfast/text";
 import type { JsonField } from "./json-text.ts";
 
@@ -9,7 +10,7 @@ export type KeyRule =
    * object, whose name is the key.
    */
   | { readonly type: "exported" }
-  | { readonly type: "field"; readonly field: string; readonly value?: string | undefined }
+  | { readonly type: "field"; readonly fields: readonly string[]; readonly value?: string | undefined }
   /** The key is the prefix followed by the record's number, which counts from 0 and is padded to eight digits. */
   | { readonly type: "number"; readonly prefix: Buffer; readonly value?: string | undefined };
 
@@ -72,6 +73,24 @@ export function tooLong(
   return new UsageError(
     `${where} has more than ${recordLengthMax} characters, the limit for a record${hint}`,
   );
+}
+
+/** The fields of a key. Commas separate them, unless the source has a field of the whole name. */
+export function keyFieldsOf(given: readonly string[], has: (name: string) => boolean): readonly string[] {
+  if (!given.some((name) => name.includes(","))) return given;
+  return given.flatMap((name) =>
+    name.includes(",") && !has(name) ? name.split(",").map((part) => part.trim()) : name,
+  );
+}
+
+/** The end of a message that suggests `--at`, for a user who may have meant to import the elements of an array field. */
+export function arrayHint(field: string): string {
+  return `; --at ${JSON.stringify(field)} imports the elements of that array`;
+}
+
+/** The option that gives a field a type, as it is typed in a shell. */
+export function typesOption(path: string, type: string): string {
+  return suggestedCommand(["--types", `${path}=${type}`]);
 }
 
 /** Formats a list of names for a message: at most twelve, each quoted and shortened. */

@@ -3,9 +3,10 @@
  * that may be data. The delimiter detection of csv-parse always gives an answer, and knows no titles.
  */
 import { UsageError } from "@holdfast/text";
+import { looksLikeDate } from "./cell-dates.ts";
 import { newlinesIn } from "./source-text.ts";
 import { BOX_BAR, drawingOf, hasBar, isHeaderRule } from "./drawn-table.ts";
-import { nameList, type SourceOptions } from "./source-record.ts";
+import { keyFieldsOf, nameList, type SourceOptions } from "./source-record.ts";
 import { type Dialect, isBlank, type Row, rowsOf } from "./table-rows.ts";
 
 /** One possible interpretation of a table's first lines: its dialect, its header and its columns. */
@@ -16,7 +17,7 @@ export interface TableLayout {
   /** The header row, whose text includes the ruled line below it. The text is empty if the table has no header. */
   readonly header: Row;
   readonly line: number;
-  /** The names of the table's columns. A column without a name has "". */
+  /** The headings of the table's columns. They may repeat, and a column without one has "". */
   readonly names: readonly string[];
   /** The number of cells in a row. It is one more than the number of names if all rows end with a separator. */
   readonly width: number;
@@ -34,6 +35,9 @@ export interface TableSample {
 
 /** A number, a date or a time. */
 export const NUMBER: RegExp = /^[-+]?\d[\d.,:/-]*$/;
+
+/** An address of e-mail or of the web. */
+const ADDRESS = /\w@[\w-]+\.\w|^https?:\/\//;
 
 const SEPARATORS = [",", ";", "\t", "|", BOX_BAR];
 
@@ -70,12 +74,30 @@ export function layoutOf(sample: TableSample, options: SourceOptions): TableLayo
   return best;
 }
 
-/** The columns that the import needs. */
-export function wantedColumns({ rule, typedColumns = [] }: SourceOptions): readonly string[] {
+/** The columns that the import needs of a table with these. */
+export function wantedColumns(
+  { rule, typedColumns = [] }: SourceOptions,
+  names: readonly string[] = [],
+): readonly string[] {
   if (rule.type === "exported") return ["key", "value"];
-  return [rule.type === "field" ? rule.field : undefined, rule.value, ...typedColumns].filter(
-    (name) => name !== undefined,
-  );
+  const keys = rule.type === "field" ? keyFieldsOf(rule.fields, (name) => columnOf(names, name) >= 0) : [];
+  return [...keys, rule.value, ...typedColumns].filter((name) => name !== undefined);
+}
+
+/** A name of its own for each column: a repeated heading becomes `Labels_2`, and a missing one `column3`. No heading loses its name by that. */
+export function distinctNames(headings: readonly string[]): readonly string[] {
+  const taken = new Set(headings);
+  const counts = new Map<string, number>();
+  return headings.map((heading, index) => {
+    const stem = heading || `column${index + 1}`;
+    let count = counts.get(stem) ?? 0;
+    let name = stem;
+    if (count > 0 || (heading === "" && taken.has(stem)))
+      for (count = Math.max(count, 1); taken.has(name);) name = `${stem}_${(count += 1)}`;
+    if (heading !== "") counts.set(stem, Math.max(count, 1));
+    taken.add(name);
+    return name;
+  });
 }
 
 /** The column of this name, or the only one that differs from it in case or in the encoding of accents; else −1. */
@@ -87,7 +109,8 @@ export function columnOf(names: readonly string[], wanted: string): number {
 }
 
 function missingColumn(names: readonly string[], options: SourceOptions): string | undefined {
-  return wantedColumns(options).find((wanted) => columnOf(names, wanted) < 0);
+  const columns = distinctNames(names);
+  return wantedColumns(options, columns).find((wanted) => columnOf(columns, wanted) < 0);
 }
 
 function readWith(separator: string, sample: TableSample, options: SourceOptions): TableLayout {
@@ -183,16 +206,13 @@ function checkHeader({ header, names, line, dialect }: TableLayout, options: Sou
       rule.type === "exported"
         ? "name the column that is the key with --key, or number the rows with --number PREFIX"
         : `name one of them, or ${HEADER_HINT}`;
-    throw new UsageError(`${subject} has no column "${missing}", only ${nameList(names)}: ${hint}`);
-  }
-  const twice = names.toSorted().find((name, index, sorted) => name !== "" && name === sorted[index + 1]);
-  if (twice !== undefined)
     throw new UsageError(
-      `${subject} has the column ${nameList([twice])} twice: --header-line ${line} with --columns gives other names`,
+      `${subject} has no column "${missing}", only ${nameList(distinctNames(names))}: ${hint}`,
     );
-  const number = names.find((name) => NUMBER.test(name));
-  if (!isConfirmed && number !== undefined)
+  }
+  const value = names.find((name) => NUMBER.test(name) || looksLikeDate(name) || ADDRESS.test(name));
+  if (!isConfirmed && value !== undefined)
     throw new UsageError(
-      `line ${line} has ${nameList([number])}, so it may be data rather than a header: ${HEADER_HINT}`,
+      `line ${line} has ${nameList([value])}, so it may be data rather than a header: ${HEADER_HINT}`,
     );
 }

@@ -8,7 +8,14 @@ import {
   type SourceRecord,
   tooLong,
 } from "./source-record.ts";
-import { columnOf, layoutOf, NUMBER, type TableLayout, wantedColumns } from "./table-layout.ts";
+import {
+  columnOf,
+  distinctNames,
+  layoutOf,
+  NUMBER,
+  type TableLayout,
+  wantedColumns,
+} from "./table-layout.ts";
 import { isBlank, LINE, type Row, rowsOf, writtenCells } from "./table-rows.ts";
 import { endOfLine, type Reading, type TextCursor } from "./text-cursor.ts";
 
@@ -16,12 +23,13 @@ import { endOfLine, type Reading, type TextCursor } from "./text-cursor.ts";
 const SAMPLE_LINES = 100;
 const SAMPLE_LENGTH = 64 * 1024;
 
+const JOINED = `and the lines below it each look like a row, but quotes join them into one record: "--quote none" reads quotes as text, and --quote '"' confirms the one record`;
+
 /** Reads a CSV or similar table to the end of the source, and yields its rows as records. */
 export function* readTable(cursor: TextCursor, options: SourceOptions, notes: SourceNotes): Reading {
   const layout = yield* readHead(cursor, options, notes);
   const toRecord = recordMaker(layout, options);
   let last = { line: 0, label: "" };
-  let hasWarned = false;
   // psql and grid tables print the further lines of a long cell as rows whose other cells are empty.
   let mayContinue = layout.dialect.drawing?.isMarkdown === false;
   const withDashes = dashReader(layout);
@@ -33,12 +41,7 @@ export function* readTable(cursor: TextCursor, options: SourceOptions, notes: So
       const { line } = cursor;
       cursor.take(row.text.length);
       if (isBlank(row)) continue;
-      if (!hasWarned && cursor.line > line + 1 && joinsRows(row, layout)) {
-        hasWarned = true;
-        notes.warnings.push(
-          `quotes join line ${line} and the lines below it into one record, though each looks like a row: "--quote none" reads quotes as text`,
-        );
-      }
+      const isJoined = options.quote === undefined && cursor.line > line + 1 && joinsRows(row, layout);
       if (mayContinue && last.line > 0 && row.cells[0] === "") {
         mayContinue = false;
         notes.warnings.push(
@@ -46,7 +49,7 @@ export function* readTable(cursor: TextCursor, options: SourceOptions, notes: So
         );
       }
       last = { line, label: row.cells[0] ?? "" };
-      yield toRecord(row, line);
+      yield toRecord(isJoined ? { ...row, problem: row.problem ?? JOINED } : row, line);
     }
     if (isLast) break;
     if (cursor.length > cursor.recordLengthMax)
@@ -92,6 +95,10 @@ function* readHead(cursor: TextCursor, options: SourceOptions, notes: SourceNote
   const { title, header, names, dialect, line } = layout;
   for (const { text } of [...title, header]) cursor.take(text.length);
   const leftOut = title.filter((row) => !isBlank(row)).map(({ text }) => text.trim());
+  if (mayHaveData(title, options))
+    throw new UsageError(
+      `line ${line} looks like the header, but the text above it may be data: ${nameList(leftOut)}; "--header-line ${line}" leaves it out, and an earlier line or --separator keeps it`,
+    );
   if (leftOut.length > 0)
     notes.warnings.push(
       `line ${line} is taken as the header, and the text above it is left out: ${nameList(leftOut)}; --header-line confirms or corrects that`,
@@ -102,8 +109,16 @@ function* readHead(cursor: TextCursor, options: SourceOptions, notes: SourceNote
     notes.warnings.push(
       `the row below line ${line} looks like units or a second header, and is taken as a record`,
     );
-  notes.readAs = `a table with ${JSON.stringify(dialect.separator)} between the columns ${nameList(names.filter((name) => name !== ""))}`;
+  notes.readAs = `a table with ${JSON.stringify(dialect.separator)} between the columns ${nameList(distinctNames(names).filter((_name, index) => names[index] !== ""))}`;
   return layout;
+}
+
+/** Text above the header is left out only if it is no table, and if the user's columns or an empty row show where the header is. */
+function mayHaveData(title: readonly Row[], options: SourceOptions): boolean {
+  const rows = title.filter((row) => !isBlank(row) && !row.text.startsWith("# "));
+  const isShown = wantedColumns(options).length > 0 || title.slice(-1).every(isBlank);
+  if (!isShown) return rows.length > 0;
+  return rows.filter(({ cells }) => cells.filter((cell) => cell.trim() !== "").length > 1).length > 1;
 }
 
 function beginsWithDashes({ data: [first] }: TableLayout): boolean {
@@ -138,15 +153,15 @@ function* behindLine(cursor: TextCursor, offset: number): Reading<number> {
 }
 
 function recordMaker(layout: TableLayout, options: SourceOptions): (row: Row, line: number) => SourceRecord {
-  const [{ names, dialect }, { nullCells = [] }] = [layout, options];
-  const columns = names.flatMap((name, index) =>
-    name === "" ? [] : [{ name, index, label: `${JSON.stringify(name)}:` }],
-  );
-  const named = [...new Set(wantedColumns(options))].map((name) => ({ name, index: columnOf(names, name) }));
-  // A table in the form of an export needs only the columns "key" and "value". Its other columns are read too, so that
-  // the import can warn of them.
-  const others = options.rule.type === "exported" ? columns : [];
-  const wanted = named.concat(others.filter((column) => named.every(({ index }) => index !== column.index)));
+  const [{ dialect, width }, { nullCells = [] }] = [layout, options];
+  const headings = Array.from({ length: width }, (_, index) => layout.names[index] ?? "");
+  const names = distinctNames(headings);
+  const all = names.map((name, index) => ({ name, index, label: `${JSON.stringify(name)}:` }));
+  const named = [...new Set(wantedColumns(options, names))].map((name) => ({
+    name,
+    index: columnOf(names, name),
+  }));
+  const hasAllHeadings = !headings.includes("");
   return (row, line) => {
     const where = `line ${line}`;
     const problem = row.problem ?? problemOf(row, layout);
@@ -158,8 +173,16 @@ function recordMaker(layout: TableLayout, options: SourceOptions): (row: Row, li
         : writtenCells(row, dialect).map((cell, index) =>
             nullCells.includes(cell) ? null : row.cells[index],
           );
+    // Spreadsheets save many empty columns without a heading.
+    const columns = hasAllHeadings
+      ? all
+      : all.filter(({ index }) => headings[index] !== "" || (row.cells[index] ?? "").trim() !== "");
     const text = `{${columns.map(({ label, index }) => label + JSON.stringify(cells[index])).join()}}`;
-    const fields = wanted.map(({ name, index }) => ({ name, text: JSON.stringify(cells[index]) }));
+    // A table in the form of an export may have further columns, such as the expiry time.
+    const others = options.rule.type === "exported" ? columns : [];
+    const fields = named
+      .concat(others.filter((column) => named.every(({ index }) => index !== column.index)))
+      .map(({ name, index }) => ({ name, text: JSON.stringify(index < cells.length ? cells[index] : "") }));
     return { text, row: row.text, fields, columns: names, line, where };
   };
 }
@@ -174,9 +197,6 @@ function problemOf(row: Row, { names, width, header, line, dialect }: TableLayou
     const hint = cells.length > width ? `: a cell with ${JSON.stringify(separator)} in it needs ${need}` : "";
     return `has ${cells.length} ${cells.length === 1 ? "cell" : "cells"}, and the table has ${names.length} from line ${line} on${hint}`;
   }
-  const nameless = cells.findIndex((cell, index) => (names[index] ?? "") === "" && cell.trim() !== "");
-  if (nameless >= 0)
-    return `has a value in column ${nameless + 1}, which has no name in line ${line}: see --header-line and --columns`;
   if (cells.length < 2) return undefined;
   // A concatenated file may repeat the header after a byte order mark. The parser then takes the first cell's quotes as
   // text, so the whole line is compared instead of the cells.

@@ -12,42 +12,34 @@ interface Tally {
 /** The records that are imported, but perhaps not as the user expects. */
 export class Tallies {
   readonly #keys = new KeyTally();
-  /** Records with the key of an earlier record. They replace it. */
+  /** Records with the key of an earlier record. */
   readonly #repeated: Tally = { count: 0, first: "" };
-  /** Records of `{"key", "value"}` with further fields. These fields are not stored. */
-  readonly #shortened: Tally = { count: 0, first: "" };
   /** Records that have already expired, as all do whose time is given in seconds. No reader sees their items. */
   readonly #expired: Tally = { count: 0, first: "" };
 
-  /** The fields for `--json`. */
-  get counts(): { readonly repeatedKeys: number; readonly shortenedRecords: number } {
-    return { repeatedKeys: this.#repeated.count, shortenedRecords: this.#shortened.count };
+  get repeatedCount(): number {
+    return this.#repeated.count;
   }
 
-  /** For people. */
-  get warnings(): readonly string[] {
-    const [repeated, shortened, expired] = [this.#repeated, this.#shortened, this.#expired];
+  /** For people. @param replaces - Without it, a record that repeats a key has the same value, so nothing is lost. */
+  warnings(replaces: boolean): readonly string[] {
+    const [repeated, expired] = [this.#repeated, this.#expired];
     const least = this.#keys.isWhole ? "" : "at least ";
     return [
-      repeated.count > 0 &&
+      replaces &&
+        repeated.count > 0 &&
         `${least}${repeated.count} ${repeated.count === 1 ? "record" : "records"} had the key of an earlier one and took its place, first ${repeated.first}`,
-      shortened.count > 0 &&
-        `${recordsHave(shortened)} more fields than "key" and "value", which were not imported, first ${shortened.first}: "--key key" imports whole records`,
       expired.count > 0 &&
         `${recordsHave(expired)} expired already and cannot be read, first ${expired.first}: "expiresAtMs" counts milliseconds since 1970`,
     ].filter((warning) => warning !== false);
   }
 
   /** True if an earlier record had the key. */
-  lookAtKey(key: Uint8Array, where: string): boolean {
+  lookAt({ key, expiresAtMs }: ImportedChange, where: string): boolean {
+    if (expiresAtMs !== undefined && expiresAtMs <= wallClockMs()) note(this.#expired, where);
     const isRepeated = this.#keys.add(key);
     if (isRepeated) note(this.#repeated, where);
     return isRepeated;
-  }
-
-  lookAtFields({ expiresAtMs, leftOut }: ImportedChange, where: string): void {
-    if (expiresAtMs !== undefined && expiresAtMs <= wallClockMs()) note(this.#expired, where);
-    if (leftOut !== undefined) note(this.#shortened, `${JSON.stringify(leftOut)} in ${where}`);
   }
 }
 

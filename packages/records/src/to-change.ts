@@ -6,8 +6,10 @@ import { checkItem } from "@holdfast/remote/internal";
 import { isEncoded, UsageError } from "@holdfast/text";
 import type { ColumnTypes, Typed } from "./column-types.ts";
 import { DESCRIPTION_FIELD, ENCODING_FIELD, ENCODINGS, PLACEHOLDER, TYPES_FIELD } from "./export-form.ts";
-import { fieldsOf, type JsonField, textOfString, withoutSpace } from "./json-text.ts";
-import type { KeyRule, SourceRecord } from "./source-record.ts";
+import { textOfString, withoutSpace } from "./json-text.ts";
+import { fieldsIn, textAt, textOfField } from "./record-fields.ts";
+import { keyIn } from "./record-key.ts";
+import { arrayHint, type KeyRule, nameList, type SourceRecord } from "./source-record.ts";
 import { fromTypedJson } from "./typed-json.ts";
 
 const EXPORTED_FIELDS: ReadonlySet<string> = new Set([
@@ -35,12 +37,10 @@ export interface ImportedChange {
   readonly key: Buffer;
   readonly value: Buffer;
   readonly expiresAtMs?: number;
-  /** The first field of the record that is not stored, if there is one. */
-  readonly leftOut?: string;
   /** The first id that the exported dataset had not allocated. */
   readonly nextId?: bigint;
-  /** The value was a string or a cell: it is stored as a JSON string, or as its bare text. */
-  readonly stringForm?: "quoted" | "bare";
+  /** The value was a string or a cell: it is stored as a JSON string, as its bare text, or as the bytes that it encodes. */
+  readonly stringForm?: "quoted" | "bare" | "base64";
   /** The value to store in place of the JSON, which cannot hold its types. The caller checks its length, once it is encoded. */
   readonly exact?: unknown;
 }
@@ -54,6 +54,8 @@ export type ItemRule = KeyRule & {
    * has no type, and an export has the stored text already.
    */
   readonly keepsStrings?: boolean;
+  /** True if the user has said that all cells are text. */
+  readonly isAllText?: boolean;
   readonly types?: ColumnTypes | undefined;
 };
 
@@ -85,6 +87,11 @@ export function isExportedItem({ row, name, problem }: SourceRecord, { type }: K
   return type === "exported" && (row ?? name ?? problem) === undefined;
 }
 
+/** True if the "value" of such a record is a string. */
+export function hasTextValue(record: SourceRecord): boolean {
+  return fieldsIn(record).some(({ name, text }) => name === "value" && text.startsWith('"'));
+}
+
 /** The description of a collection in such a record, as JSON. @throws {@link UsageError} */
 export function descriptionIn(record: SourceRecord): string | undefined {
   if (!record.text.includes(DESCRIPTION_FIELD)) return undefined;
@@ -109,22 +116,18 @@ export function isPlaceholder(record: SourceRecord): boolean {
   );
 }
 
-/**
- * The end of a message that suggests `--at`, for a user who may have meant to import the elements of an array field.
- */
-export function arrayHint(field: string): string {
-  return `; --at ${JSON.stringify(field)} imports the elements of that array`;
-}
-
 function changeOf(record: SourceRecord, index: number, rule: ItemRule): ImportedChange {
   const { name, text, where } = record;
   switch (rule.type) {
     case "exported":
       return name === undefined
-        ? exportedChange(record)
-        : { key: encoded(name, where), ...storedValue(text, where, rule.keepsStrings) };
+        ? exportedChange(record, rule.types)
+        : {
+            key: encoded(textOfString(name), where),
+            ...(typedParts(record, text, rule.types) ?? storedValue(text, where, rule.keepsStrings)),
+          };
     case "field":
-      return { key: keyInField(record, rule.field), ...valueOf(record, rule.value, rule) };
+      return { key: encoded(keyIn(record, rule), where), ...valueOf(record, rule.value, rule) };
     case "number": {
       const number = Buffer.from(String(index).padStart(NUMBER_DIGITS, "0"));
       return { key: Buffer.concat([rule.prefix, number]), ...valueOf(record, rule.value, rule) };
@@ -134,12 +137,17 @@ function changeOf(record: SourceRecord, index: number, rule: ItemRule): Imported
 
 function valueOf(record: SourceRecord, field: string | undefined, { keepsStrings, types }: ItemRule): Value {
   if (field === undefined) return typedValue(types?.convert(record, record.text) ?? { json: record.text });
-  const value = textOfField(fieldsIn(record), field, record.where);
+  const value = textAt(record, field);
   if (value === undefined) throw new UsageError(`${record.where} has no field "${field}"`);
   const typed = types?.convert(record, value, field) ?? { json: value };
   if (typed.exact !== undefined) return typedValue(typed);
   const isCell = record.row !== undefined && types?.has(record, field) !== true;
   return storedValue(typed.json, record.where, !isCell && keepsStrings);
+}
+
+/** Converts the fields of a value that comes with its key. Undefined if no type is named, or the value has no parts. */
+function typedParts(record: SourceRecord, json: string, types: ColumnTypes | undefined): Value | undefined {
+  return types && /^[[{]/.test(json) ? typedValue(types.convert(record, withoutSpace(json))) : undefined;
 }
 
 function typedValue({ json, exact }: Typed): Value {
@@ -150,14 +158,10 @@ function storedValue(json: string, where: string, keepsStrings = false): Value {
   if (!json.startsWith('"')) return { value: Buffer.from(utf8.encode(withoutSpace(json))) };
   return keepsStrings
     ? { value: Buffer.from(utf8.encode(json)), stringForm: "quoted" }
-    : { value: encoded(json, where), stringForm: "bare" };
+    : { value: encoded(textOfString(json), where), stringForm: "bare" };
 }
 
-function fieldsIn({ fields, text }: SourceRecord): readonly JsonField[] {
-  return fields ?? fieldsOf(text);
-}
-
-function exportedChange(record: SourceRecord): ImportedChange {
+function exportedChange(record: SourceRecord, columnTypes: ColumnTypes | undefined): ImportedChange {
   const { where } = record;
   const fields = fieldsIn(record);
   const [key, value, encoding, end, nextId, types] = [...EXPORTED_FIELDS].map((name) =>
@@ -170,27 +174,38 @@ function exportedChange(record: SourceRecord): ImportedChange {
       `${where} has no "key" and "value": name the field that is the key with --key, or number the records with --number PREFIX; "--format object" reads an object of keys and values`,
     );
   const ids = record.row === undefined ? idsOf(nextId) : undefined;
-  // Finds a field of the record that Holdfast's own export would not write, so that it is reported as left out. That
-  // includes "nextId" and "readable" if they are not used as in an export, because other sources may give these names
-  // another meaning.
+  // Other sources may give the names "nextId" and "readable" another meaning than an export does.
   const other = fields.find(
-    ({ name }) =>
-      !EXPORTED_FIELDS.has(name) ||
-      (name === "nextId" && ids === undefined) ||
-      (name === "readable" && encoding === undefined),
+    ({ name, text }) =>
+      (record.row === undefined || text !== '""') &&
+      (!EXPORTED_FIELDS.has(name) ||
+        (name === "nextId" && ids === undefined) ||
+        (name === "readable" && encoding === undefined)),
   );
-  const rest = { ...(other && { leftOut: other.name }), ...lifetimeOf(end, where), ...ids };
+  if (other !== undefined)
+    throw new UsageError(
+      `${where} has ${nameList([other.name])} beside "key" and "value": "--key key" imports whole records, and "--key key --value value" leaves out the other fields`,
+    );
+  const rest = { ...lifetimeOf(end, where), ...ids };
   if (encoding === undefined) {
-    const stored = storedValue(value, where);
+    const typed = typedParts(record, value, columnTypes);
+    if (columnTypes !== undefined && value.startsWith('"'))
+      throw new UsageError(`${where}: its "value" is text, so --types needs --key or --number`);
+    const stored = typed ?? storedValue(value, where);
     const exact = types === undefined ? undefined : { exact: restored(stored.value, { types, where }) };
-    return { key: encoded(key, where), ...stored, ...exact, ...rest };
+    return { key: encoded(textOfString(key), where), ...stored, ...exact, ...rest };
   }
   if (types !== undefined)
     throw new UsageError(`${where} has both "encoding" and "${TYPES_FIELD}": keep only one`);
   const [keyText, valueText] = [textOfString(key), value.startsWith('"') ? textOfString(value) : "?"];
   if (encoding !== '"base64"' || !isEncoded(keyText, "base64") || !isEncoded(valueText, "base64"))
     throw new UsageError(`${where}: its "encoding" is not "base64", or its key or value is not valid base64`);
-  return { key: Buffer.from(keyText, "base64"), value: Buffer.from(valueText, "base64"), ...rest };
+  return {
+    key: Buffer.from(keyText, "base64"),
+    value: Buffer.from(valueText, "base64"),
+    stringForm: "base64",
+    ...rest,
+  };
 }
 
 function restored(
@@ -231,30 +246,11 @@ function lifetimeOf(
   return { expiresAtMs };
 }
 
-/** The key in a record's field. A number is taken as it is written, so 1.10 differs from 1.1, and a long number is not rounded. */
-function keyInField(record: SourceRecord, field: string): Buffer {
-  const [{ where }, fields] = [record, fieldsIn(record)];
-  const key = textOfField(fields, field, where) ?? "";
-  if (/^[-\d]/.test(key)) return Buffer.from(key);
-  if (key.startsWith('"') && key !== '""') return encoded(key, where);
-  const array = key === "" ? fields.find(({ text }) => /^\[\s*\{/.test(text)) : undefined;
-  const hint = array === undefined ? "" : arrayHint(array.name);
-  throw new UsageError(`${where} has no text or number in its field "${field}"${hint}`);
-}
-
-function textOfField(fields: readonly JsonField[], name: string, where: string): string | undefined {
-  const found = fields.filter((field) => field.name === name);
-  if (found.length > 1)
-    throw new UsageError(`${where} has the field "${name}" more than once: keep only one`);
-  return found[0]?.text;
-}
-
-/** A string of JSON as UTF-8. */
-function encoded(json: string, where: string): Buffer {
-  const text = textOfString(json);
-  if (LONE_SURROGATE.test(text))
+function encoded(text: string, where: string): Buffer {
+  const half = LONE_SURROGATE.exec(text)?.[0];
+  if (half !== undefined)
     throw new UsageError(
-      `${where} has half a character (${/\\u[dD][89a-fA-F][0-9a-fA-F]{2}/.exec(json)?.[0]} without its other half), which UTF-8 cannot encode: correct it`,
+      `${where} has half a character (${JSON.stringify(half).slice(1, -1)} without its other half), which UTF-8 cannot encode: correct it`,
     );
   return Buffer.from(utf8.encode(text));
 }

@@ -11,7 +11,7 @@ const PIECE_BYTES = [1, 7, 65_536];
 /** Longer sources come in the last of them alone. */
 const SHORT_BYTES = 4096;
 
-export const BY_ID: KeyRule = { type: "field", field: "id" };
+export const BY_ID: KeyRule = { type: "field", fields: ["id"] };
 export const NUMBERED: KeyRule = { type: "number", prefix: Buffer.from("n") };
 export const EXPORTED: KeyRule = { type: "exported" };
 

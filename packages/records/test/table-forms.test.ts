@@ -57,9 +57,44 @@ test.each(["Prices\n", "Prices, 2024\n", "Prices;\n;\n", "# made today\n# by a p
     const warnings = [expect.stringContaining(`line ${title.split("\n").length} is taken as the header`)];
 
     expect(await read(title + TABLE, BY_ID)).toEqual({ items: ITEMS, warnings });
-    expect(await read(title + TABLE, NUMBERED)).toEqual({ items: NUMBERED_ITEMS, warnings });
   },
 );
+
+test.each(["Prices;\n;\n", "# made today\n"])(
+  "with numbered rows, the title %j is left out too",
+  async (title) => {
+    expect(await read(title + TABLE, NUMBERED)).toEqual({
+      items: NUMBERED_ITEMS,
+      warnings: [expect.stringContaining("is taken as the header")],
+    });
+  },
+);
+
+test.each([
+  [`Prices\n${TABLE}`, NUMBERED],
+  ["note\nwater\nrake;sweep\nprune;tie\nsow;cover\n", NUMBERED],
+  ["id,tree\n1,alder\n\nid,tree,plot\n3,cedar,north\n4,elm,north\n5,fir,west\n6,oak,west\n", BY_ID],
+])("the first rows of %j are not dropped as a title", async (source, rule) => {
+  expect(await read(source, rule)).toEqual({ items: [], error: expect.stringContaining("may be data") });
+});
+
+test.each([
+  [
+    "Labels,Labels,Labels_2,Labels\na,b,c,d\n",
+    [{ Labels: "a", Labels_3: "b", Labels_2: "c", Labels_4: "d" }],
+  ],
+  [
+    "who,,column2,\na,b,c,\nw,,y,z\n",
+    [
+      { who: "a", column2_2: "b", column2: "c" },
+      { who: "w", column2: "y", column4: "z" },
+    ],
+  ],
+])("each value of %j gets a name of its own", async (source, records) => {
+  expect(await read(source, NUMBERED)).toEqual({
+    items: records.map((record, at) => `n0000000${at}=${JSON.stringify(record)}`),
+  });
+});
 
 test("cells keep their spaces, quotes and line ends, and lines are counted through them", async () => {
   const source = `id,text\r\n${"0,\r\n".repeat(100)}1," a\r\n""b"" "\r\n2,5" disk\r\n3, x \r\n4\r\n`;
@@ -138,7 +173,7 @@ test("bars within the cells of a plain table stay", async () => {
   const cell = "| id | text |\n|---|---|\n| 2 | b |";
 
   expect(await read(`id,text\n1,"${cell}"\n`, TEXTS)).toEqual({ items: [`1=${cell}`] });
-  expect(await read("id\n| a |\n", { type: "field", field: "id", value: "id" })).toEqual({
+  expect(await read("id\n| a |\n", { type: "field", fields: ["id"], value: "id" })).toEqual({
     items: ["| a |=| a |"],
   });
   expect(await read('id|text\n-|-\n1|" a|b"\n', TEXTS)).toEqual({ items: ["-=-", "1= a|b"] });
@@ -163,8 +198,8 @@ test.each([
   ['a,b\nx,"open\ny,"2"\n', "line 2 has a quote that does not end with its cell"],
   ["a,b;c\nx,y;z\n", 'line 1 can be split at "," or at ";"'],
   ["ada,1815\nalan,1912\n", 'line 1 has "1815", so it may be data'],
-  ["a,a\nx,y\n", 'line 1 has the column "a" twice'],
-  ["who,,what,\na,b,c,d\nw,x,y,z\n", "line 2 has a value in column 2, which has no name"],
+  ["ada,ada@example.org\nbo,bo@example.org\n", 'line 1 has "ada@example.org", so it may be data'],
+  ["ada,2027-01-31T12:00Z\nbo,2027-02-01T12:00Z\n", "so it may be data"],
   ["a,b\na,b\n", "line 2 repeats the header"],
   ["Not Found\n", "neither with JSON nor with the header of a table"],
   ['// note\n{"a":1,"b":2}\n{"a":3,"b":4}\n', "neither with JSON nor with the header of a table"],
@@ -187,11 +222,18 @@ test("a stray quote takes no other row with it", async () => {
   });
 });
 
-test("rows that two stray quotes join into one are pointed out", async () => {
-  expect((await read('id\ttext\n1\t"Heroes\n2\tb\n3\tsingle 12"\n4\td\n', TEXTS)).warnings).toEqual([
-    expect.stringContaining("quotes join line 2"),
-  ]);
-  expect((await read('id\ttext\n1\t"a\nb"\n', TEXTS)).warnings).toBeUndefined();
+test("rows that two stray quotes join into one are refused, until the user says what quotes mean", async () => {
+  const source = 'id\ttext\n1\t"Heroes\n2\tb\n3\tsingle 12"\n4\td\n';
+
+  expect(await read(source, TEXTS)).toEqual({
+    items: [],
+    error: expect.stringMatching(/line 2 .* quotes join/),
+  });
+  expect((await read(source, TEXTS, { quote: false })).items).toHaveLength(4);
+  expect(await read(source, TEXTS, { quote: '"' })).toEqual({
+    items: ["1=Heroes\n2\tb\n3\tsingle 12", "4=d"],
+  });
+  expect(await read('id\ttext\n1\t"a\nb"\n', TEXTS)).toEqual({ items: ["1=a\nb"] });
 });
 
 test.each([

@@ -102,7 +102,7 @@ export const writeItems: Call<{ writes: readonly Write[] }, object> = {
     if (only === undefined || writes.length > 1)
       await client.volume.batch(await client.inOrder(changesOf(writes, client)), { signal });
     else {
-      // The batches of an import pass here, and are not copied again.
+      // A batch for one dataset is not copied again.
       const changes = only.changes.map((change) => ownedBy(client, change));
       await (await client.inOrder(client.openings.dataset(only.dataset))).batch(changes, { signal });
     }

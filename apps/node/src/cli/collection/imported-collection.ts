@@ -14,7 +14,7 @@ import {
   RecordReader,
 } from "@holdfast/collection/internal";
 import { hasCode, HoldfastError } from "@holdfast/environment/internal";
-import { type ImportedChange, IndexFit, type SourceRecord } from "@holdfast/records";
+import { type ImportedChange, IndexFit, type SourceRecord, type TypedFields } from "@holdfast/records";
 import { DESCRIPTION_FIELD } from "@holdfast/records/export-form";
 import { UsageError } from "@holdfast/text";
 import { counted } from "@holdfast/volume-node/light";
@@ -61,16 +61,12 @@ export class ImportedCollection {
     return collection;
   }
 
-  /**
-   * The warnings to print about the import into the collection.
-   *
-   * @param typed - The fields whose types the user has chosen.
-   */
-  warnings(typed: readonly string[]): readonly string[] {
+  /** The warnings to print about the import into the collection. */
+  get warnings(): readonly string[] {
     const isUnchecked = this.#command.isDryRun && this.#hasIndexes;
     return [
       ...this.#warnings,
-      ...(this.#fit?.warnings(typed) ?? []),
+      ...(this.#fit?.warnings ?? []),
       ...(isUnchecked
         ? ["a dry run does not check whether the records fit the collection and its indexes"]
         : []),
@@ -78,21 +74,33 @@ export class ImportedCollection {
   }
 
   /**
-   * Notes how well an imported record fits the collection's indexes, for later warnings. In a dry run it also validates
-   * the record.
+   * Checks that an imported record is one, and that the collection's indexes will find it.
    *
+   * @param typed - Undefined for the line of an export.
    * @throws {@link UsageError} naming the record.
    */
-  lookAt({ key, value }: ImportedChange, record: SourceRecord): void {
+  lookAt({ key, value }: ImportedChange, record: SourceRecord, typed: TypedFields | undefined): void {
     if (this.#fit === undefined && !this.#command.isDryRun) return;
+    let parsed: unknown;
     try {
-      const [name, parsed] = [parseRecordKey(key), parseRecord(value)];
-      this.#fit?.lookAt(name, parsed.value, record);
+      parseRecordKey(key);
+      parsed = parseRecord(value).value;
     } catch (error) {
       if (!(error instanceof HoldfastError)) throw error;
       // A dry run reports an invalid record here. A real import reports it later, when it writes the record.
       if (this.#command.isDryRun) throw new UsageError(`${record.where}: ${error.message}`, { cause: error });
+      return;
     }
+    this.#fit?.lookAt(parsed, record, typed);
+  }
+
+  /** For the lines of an export that does not say which migrations they have passed. @throws {@link UsageError} if that matters. */
+  async checkUndescribed({ where }: SourceRecord): Promise<void> {
+    const [name] = (await this.#store?.read((items) => compareMigrations(items, new Map())))?.surplus ?? [];
+    if (name !== undefined)
+      throw new UsageError(
+        `${where}: the export does not say whether its records have passed the migration "${name}" of "${this.#command.dataset}": keep its first line first, or add --records-only if they have`,
+      );
   }
 
   /** Applies the indexes and migrations that a line of an export describes. A dry run only checks them. @throws {@link UsageError} */
@@ -145,11 +153,13 @@ export class ImportedCollection {
       throw new UsageError(
         `${where}: "${dataset}" has records, and the migration "${name}" has not come equally far there and in the export, so some records would pass it twice or never: let it finish in both, ${WAYS_OUT}`,
       );
+    if (hasRecords && surplus.length > 0)
+      throw new UsageError(
+        `${where}: the export is from before the migration "${surplus[0]}", which has run in "${dataset}" and would not return to its records: import it into a new collection, let your program migrate that, and export it from there; --records-only imports records that need no migration`,
+      );
     for (const other of surplus)
       this.#warnings.add(
-        hasRecords
-          ? `the imported records have not passed the migration "${other}", and it does not return to them, because it has run in "${dataset}"`
-          : `the imported records have not passed the migration "${other}", so it runs again: restart the programs that use "${dataset}"`,
+        `the imported records have not passed the migration "${other}", so it runs again: restart the programs that use "${dataset}"`,
       );
   }
 
@@ -169,15 +179,14 @@ export class ImportedCollection {
     const store = this.#store;
     if (store === undefined) return;
     const reader = new RecordReader(store, []);
-    const sampleOf = async (name: string): Promise<ReadonlyMap<string, unknown>> => {
+    const sampleOf = async (name: string): Promise<readonly unknown[]> => {
       try {
         const ends = [false, true].map((reverse) => reader.by(name).page({ limit: SAMPLE_COUNT, reverse }));
-        const records = (await Promise.all(ends)).flatMap(({ items }) => items);
-        return new Map(records.map(({ key, value }) => [key, value]));
+        return (await Promise.all(ends)).flatMap(({ items }) => items.map(({ value }) => value));
       } catch (error) {
         // An index that is damaged or still being built gives an empty sample of records. That must not fail the
         // import, which may be what repairs the damage.
-        if (isUnreadable(error) || hasCode(error, "ERR_HOLDFAST_INDEX_UNKNOWN")) return new Map();
+        if (isUnreadable(error) || hasCode(error, "ERR_HOLDFAST_INDEX_UNKNOWN")) return [];
         throw error;
       }
     };

@@ -20,6 +20,7 @@ import {
 } from "@holdfast/remote/internal";
 import type { AccessScan } from "@holdfast/volume-node";
 import { CommandAccess } from "@holdfast/volume-node/light";
+import type { Choice, Destination } from "../import/destination.ts";
 import { type CommandStore, commandStore } from "./command-store.ts";
 import { innerKey, outerItem, outerValue, parseRecord, parseRecordKey } from "./record-items.ts";
 
@@ -27,7 +28,7 @@ import { innerKey, outerItem, outerValue, parseRecord, parseRecordKey } from "./
 const STEP = { count: 200, bytes: MIB } as const;
 
 /** Lets the commands on items read and write the records of one collection. */
-export class RecordAccess extends CommandAccess {
+export class RecordAccess extends CommandAccess implements Destination {
   readonly #store: CommandStore;
   readonly #answers: Map<object, unknown> = new Map();
 
@@ -54,6 +55,14 @@ export class RecordAccess extends CommandAccess {
 
   override count(source: string, scan: AccessScan, onProgress: (count: number) => void): Promise<number> {
     return super.count(source, innerScan(scan), onProgress);
+  }
+
+  putAfterReading<T>(keys: readonly Buffer[], choose: Choice<T>): Promise<T> {
+    return this.#store.transact(async (items) => {
+      const choice = choose(await items.getMany(keys.map((key) => RECORDS + parseRecordKey(key))));
+      await this.#apply(items, choice.puts);
+      return choice;
+    });
   }
 
   #answer<Request, Reply>(

@@ -9,7 +9,7 @@ interface ImportFlags
   extends CommonOptions, FormOptions, Pick<SourceOptions, "format" | "at">, Omit<TypeOptions, "lists"> {
   readonly dataset: string;
   readonly collection?: string;
-  readonly key?: string;
+  readonly key: readonly string[];
   readonly number?: string;
   readonly prefix?: string;
   readonly value?: string;
@@ -21,6 +21,7 @@ interface ImportFlags
   readonly columns?: string;
   readonly null: readonly string[];
   readonly types: readonly string[];
+  readonly replace?: boolean;
   readonly recordsOnly?: boolean;
   readonly skipInvalid?: boolean;
   readonly skipped?: string;
@@ -37,6 +38,8 @@ Examples:
   holdfast import ./data people.csv --key id --prefix user/ --dry-run
   holdfast import ./data orders.csv --key id --collection orders --types total=number,at=date
   holdfast import ./data sqlite.csv --key id --collection users --null '' --types at=unix-seconds
+  holdfast import ./data lines.csv --key order,article --prefix line/ --replace
+  holdfast import ./data mongo.json --key '_id.$oid' --collection users --types joined=date
   holdfast import ./data world.json.gz --at cities --key name --skip-invalid`;
 
 /** Adds `import` to the program. */
@@ -49,12 +52,18 @@ export function addImportCommand(program: Command): void {
       "<file>",
     ),
   )
-    .option("--key <field>", "the field or column that is the key; the whole record is the value")
+    .option(
+      "--key <field>",
+      "the column, field or path that is the key, or several with commas; the whole record is the value",
+      (field, earlier: readonly string[]) => [...earlier, field],
+      [],
+    )
     .option(
       "--number <prefix>",
       "use this prefix and the record's number as the key; the whole record is the value",
     )
     .option("--prefix <text>", "put this before every key, e.g. user/")
+    .option("--replace", "overwrite other values that have the same keys; the last record of a key stays")
     .option("--value <field>", "store this field or column in place of the whole record")
     .addOption(
       new Option(
@@ -127,6 +136,7 @@ export function addImportCommand(program: Command): void {
         keyPrefix: flags.prefix === undefined ? undefined : Buffer.from(flags.prefix),
         form: formOf(flags),
         types: typeOptions(flags),
+        replaces: flags.replace === true,
         isRecordsOnly: flags.recordsOnly === true,
         batchCount: parseCount("--batch", flags.batch, { least: 1, most: BATCH_COUNT_MAX }),
         skipsInvalid: skipInvalid || skipped !== undefined,
@@ -170,7 +180,6 @@ function typeOptions(flags: ImportFlags): TypeOptions | undefined {
     if ((decimal ?? dateOrder ?? timeZone) === undefined) return undefined;
     throw new UsageError("--decimal, --date-order and --time-zone need --types");
   }
-  if ((flags.key ?? flags.number) === undefined) throw new UsageError("--types needs --key or --number");
   if (formOf(flags) === "string") throw new UsageError("--types and --string exclude each other");
   return { lists, decimal, dateOrder, timeZone };
 }
@@ -182,9 +191,8 @@ function character(option: string, word: string | undefined): string | undefined
 }
 
 function keyRule({ key, number, value }: ImportFlags): KeyRule {
-  if (key !== undefined && number !== undefined)
-    throw new UsageError("--key and --number exclude each other");
-  if (key !== undefined) return { type: "field", field: key, value };
+  if (key.length > 0 && number !== undefined) throw new UsageError("--key and --number exclude each other");
+  if (key.length > 0) return { type: "field", fields: key, value };
   if (number !== undefined) return { type: "number", prefix: Buffer.from(number), value };
   if (value !== undefined) throw new UsageError("--value needs --key or --number");
   return { type: "exported" };

@@ -6,9 +6,11 @@ import {
   descriptionIn,
   encodingIn,
   type ImportedChange,
+  hasTextValue,
   isExportedItem,
   isPlaceholder,
   type ItemRule,
+  KeyTally,
   recordsOf,
   shortened,
   type SourceNotes,
@@ -16,6 +18,7 @@ import {
   type SourceRecord,
   Tallies,
   toChange,
+  type TypedFields,
   type TypeOptions,
 } from "@holdfast/records";
 import { decodeSource } from "@holdfast/records/source-text";
@@ -23,10 +26,15 @@ import { tableLines, UsageError } from "@holdfast/text";
 import { type CommandAccess, writtenDataset } from "@holdfast/volume-node/light";
 import { sizesFor } from "@holdfast/volume/internal";
 import type { ImportedCollection } from "../collection/imported-collection.ts";
-import { Importer, type PendingChange } from "../import/importer.ts";
+import {
+  datasetDestination,
+  type Destination,
+  EMPTY_DESTINATION,
+  rehearsedDestination,
+} from "../import/destination.ts";
+import { Importer, keyTaken, type PendingChange } from "../import/importer.ts";
 import { skipIdsBelow } from "../import/next-id.ts";
 import { ProgramValues } from "../import/program-values.ts";
-import { ReplacedItems } from "../import/replaced-items.ts";
 import { skippedPathFor, SkippedRecords } from "../import/skipped-records.ts";
 import { adoptEncoding } from "../import/source-encoding.ts";
 import { openFileInput } from "../input/file-input.ts";
@@ -48,6 +56,8 @@ export interface ImportCommand extends SourceOptions, ItemsPlace {
   readonly keyPrefix: Buffer | undefined;
   readonly form: ValueForm;
   readonly types: TypeOptions | undefined;
+  /** True if a record may take the place of another value. */
+  readonly replaces: boolean;
   /** Leaves out the indexes and migrations of an export. */
   readonly isRecordsOnly: boolean;
   /** The number of records that the import writes in one transaction. */
@@ -62,9 +72,7 @@ export interface ImportCommand extends SourceOptions, ItemsPlace {
 /** What an import has learnt about its target dataset before it writes. */
 interface Target {
   readonly values: ProgramValues;
-  readonly replaced: ReplacedItems;
-  /** True if no key has the import's prefix. */
-  readonly isEmpty: boolean;
+  readonly destination: Destination;
   readonly collection: ImportedCollection | undefined;
 }
 
@@ -88,7 +96,7 @@ export class ImportEndedError extends HoldfastError<string, { readonly records: 
   }
 }
 
-/** A collection has refused a record. The error adds the record's position in the source. */
+/** A record was refused when it was written. The error adds the record's position in the source. */
 class RefusedRecordError extends HoldfastError<string, { readonly line: number }> {
   static override readonly name: string = "RefusedRecordError";
 
@@ -124,7 +132,7 @@ export async function runImport(command: ImportCommand, given: ReachOptions): Pr
       const run = new ImportRun(command, reach, { target, skipped, types });
       const [, { seconds }] = await withByteProgress("import", { ...command, isQuiet }, (report) => {
         const text = decodeSource(input.chunks(signal, report), command.encoding);
-        return command.isDryRun ? run.rehearse(text, access, signal) : run.store(text, access, signal);
+        return run.store(text, access, signal);
       }).finally(() => run.end());
       await run.report(access, seconds);
     },
@@ -143,7 +151,10 @@ class ImportRun {
   readonly #command: ImportCommand;
   readonly #skipped: SkippedRecords;
   readonly #notes: SourceNotes = { warnings: [] };
+  readonly #importer: Importer;
   readonly #tallies = new Tallies();
+  /** The keys of a dry run, each with its value. A real import finds its earlier records in the dataset. */
+  readonly #rehearsed = new KeyTally();
   readonly #sample: ExportedRecord[] = [];
   #count = 0;
   /** `isExport`: the source has lines in the form of an export. `isCollection`: one of those lines has described a collection. */
@@ -154,19 +165,23 @@ class ImportRun {
 
   constructor(command: ImportCommand, reach: ReachOptions, { target, skipped, types }: RunParts) {
     this.#target = target;
-    this.#rule = { ...command.rule, keyPrefix: command.keyPrefix, keepsStrings: target.values.isJson, types };
-    this.#command = { ...command, typedColumns: types?.names };
+    const [{ rule, keyPrefix, form }, { values }] = [command, target];
+    this.#rule = { ...rule, keyPrefix, keepsStrings: values.isJson, isAllText: form === "string", types };
+    this.#command = { ...command, typedColumns: types?.columns };
+    this.#importer = new Importer(target.destination, {
+      ...command,
+      isSame: (stored, value) => values.isSame(stored, value),
+      onRefused: (record, error) => this.#refuse(record, error),
+    });
     this.#longestBytes = valueBytesMaxOf(reach);
     if (reach.isFolder === true) this.#valueBytesMax = this.#longestBytes;
     this.#skipped = skipped;
   }
 
   async store(text: AsyncIterable<string>, access: CommandAccess, signal: AbortSignal): Promise<void> {
-    const importer = new Importer(access, {
-      ...this.#command,
-      replaced: this.#target.replaced,
-      onRefused: this.#target.collection && ((record, error) => this.#refuse(record, error)),
-    });
+    const [importer, { dataset, isDryRun }] = [this.#importer, this.#command];
+    // A dry run writes nothing, so this read of an arbitrary key makes it fail if the dataset does not exist.
+    if (isDryRun && this.#target.collection === undefined) await access.get(dataset, Uint8Array.of(0));
     try {
       for await (const record of recordsOf(text, this.#command, this.#notes, this.#longestBytes)) {
         if (record.text.length > SHORT_LENGTH) this.#valueBytesMax ??= await valueLimitOf(access);
@@ -184,11 +199,12 @@ class ImportRun {
           await this.#restore(description, record, signal);
         }
         const isItem = !this.#isPlaceholder(record);
+        if (!this.#seen.isExport && isItem && this.#isExportLine(record)) await this.#beginExport(record);
         const change = isItem ? this.#changeOf(record) : undefined;
         const nextId = (isItem ? change : toChange(record, 0, this.#rule))?.nextId;
         // The id counter is raised before the items are written. Otherwise an interrupted import could leave items that
         // a new id would overwrite.
-        if (nextId !== undefined) await skipIdsBelow(access, this.#command.dataset, nextId);
+        if (nextId !== undefined && !isDryRun) await skipIdsBelow(access, dataset, nextId);
         const adding = change && importer.add(change);
         if (adding !== undefined) await adding;
       }
@@ -198,44 +214,26 @@ class ImportRun {
         () => error,
         (failure: unknown) => (signal.aborted ? error : failure),
       );
-      throw ended instanceof HoldfastError ? new ImportEndedError(ended, importer.acknowledgedCount) : ended;
+      throw ended instanceof HoldfastError && !isDryRun
+        ? new ImportEndedError(ended, importer.acknowledgedCount)
+        : ended;
     }
-  }
-
-  async rehearse(text: AsyncIterable<string>, access: CommandAccess, signal: AbortSignal): Promise<void> {
-    const { replaced, collection } = this.#target;
-    // A dry run writes nothing, so this read of an arbitrary key makes it fail if the dataset does not exist.
-    if (collection === undefined) await access.get(this.#command.dataset, Uint8Array.of(0));
-    for await (const record of recordsOf(text, this.#command, this.#notes, this.#longestBytes)) {
-      if (record.text.length > SHORT_LENGTH) this.#valueBytesMax ??= await valueLimitOf(access);
-      const encoding = this.#encodingIn(record);
-      if (encoding !== undefined) await this.#adopt(access, encoding, record);
-      const description = this.#descriptionIn(record);
-      if (description !== undefined) await this.#restore(description, record, signal);
-      if (this.#isPlaceholder(record)) continue;
-      const change = this.#changeOf(record);
-      if (change !== undefined && this.#sample.length < SAMPLE_COUNT)
-        this.#sample.push(toExported(change, this.#reader(change)));
-      if (change?.mayReplace === true) replaced.rehearse(change.key);
-    }
-    await replaced.endRehearsal(this.#command.keyPrefix);
   }
 
   /** Reports the skipped records, even if the import has failed. */
   end(): void {
     this.#skipped.close();
-    const { values, collection } = this.#target;
-    const ofIndexes = collection?.warnings(this.#rule.types?.names ?? []) ?? [];
-    for (const warning of [...this.#notes.warnings, ...values.warnings, ...ofIndexes, ...this.#leftOut()])
+    const ofCollection = this.#target.collection?.warnings ?? [];
+    for (const warning of [...this.#notes.warnings, ...ofCollection, ...this.#leftOut()])
       printWarning(this.#command.isJson, warning);
     if (this.#skipped.count > 0) printWarning(this.#command.isJson, this.#skipped.text);
   }
 
   async report({ via }: CommandAccess, seconds: number): Promise<void> {
-    const { dataset, isJson, isDryRun } = this.#command;
+    const [{ dataset, isJson, isDryRun, replaces }, { replacedCount }] = [this.#command, this.#importer];
     const [records, skipped, { readAs }] = [this.#count, this.#skipped, this.#notes];
     if (records === 0 && skipped.count > 0) throw new UsageError("the source has no valid record");
-    const warnings = [...this.#tallies.warnings, ...(this.#rule.types?.warnings ?? [])];
+    const warnings = [...this.#tallies.warnings(replaces), ...(this.#rule.types?.warnings ?? [])];
     for (const warning of records === 0 ? ["the source has no records"] : warnings)
       printWarning(isJson, warning);
     const rate = Math.round(records / Math.max(seconds, 0.001));
@@ -247,8 +245,10 @@ class ImportRun {
       isJson,
       {
         records,
-        ...this.#tallies.counts,
-        replacedItems: this.#target.replaced.count,
+        repeatedKeys: this.#tallies.repeatedCount,
+        // Such a record is invalid, but scripts that follow the manual of 0.6 check the field.
+        shortenedRecords: 0,
+        replacedItems: replacedCount,
         skippedRecords: skipped.count,
         skippedPath: skipped.path,
         readAs,
@@ -261,7 +261,7 @@ class ImportRun {
       [
         skipped.count === 0 ? outcome : `${outcome}; skipped ${skipped.count}`,
         ...(readAs === undefined ? [] : [`read as ${readAs}`]),
-        ...replacedLines(this.#target.replaced.count, isDryRun),
+        ...replacedLines(replacedCount, isDryRun),
         ...this.#target.values.notes,
         ...(this.#target.collection?.notes ?? []),
         ...tableLines(this.#sample.map(({ key, value }) => ["", shortened(key, 40), shortened(value, 200)])),
@@ -281,13 +281,27 @@ class ImportRun {
   }
 
   async #adopt(access: CommandAccess, encoding: string, { where }: SourceRecord): Promise<void> {
-    this.#target.values.follow(await adoptEncoding(access, this.#command, { encoding, where }));
+    this.#target.values.follow(await adoptEncoding(access, this.#command, { encoding, where }), encoding);
   }
 
   #descriptionIn(record: SourceRecord): string | undefined {
-    if (!isExportedItem(record, this.#rule)) return undefined;
+    return isExportedItem(record, this.#rule) ? descriptionIn(record) : undefined;
+  }
+
+  /** An export has each value as text. A person writes an object there. */
+  #isExportLine(record: SourceRecord): boolean {
+    return isExportedItem(record, this.#rule) && hasTextValue(record);
+  }
+
+  async #beginExport(record: SourceRecord): Promise<void> {
     this.#seen.isExport = true;
-    return descriptionIn(record);
+    if (!this.#command.isRecordsOnly) await this.#target.collection?.checkUndescribed(record);
+  }
+
+  #typedFor(record: SourceRecord): TypedFields | undefined {
+    const { rule } = this.#command;
+    const prefix = rule.type === "exported" || rule.value === undefined ? "" : `${rule.value}.`;
+    return this.#isExportLine(record) ? undefined : { names: this.#rule.types?.names ?? [], prefix };
   }
 
   /**
@@ -295,7 +309,7 @@ class ImportRun {
    * --skip-invalid, because the migrations would be lost.
    */
   async #restore(description: string, record: SourceRecord, signal: AbortSignal): Promise<void> {
-    this.#seen.isCollection = true;
+    this.#seen.isExport = this.#seen.isCollection = true;
     if (!this.#command.isRecordsOnly) await this.#target.collection?.restore(description, record, signal);
   }
 
@@ -329,8 +343,8 @@ class ImportRun {
    * that a corrected source gives the other records the same keys.
    */
   #changeOf(record: SourceRecord): PendingChange | undefined {
-    const { rule, skipsInvalid } = this.#command;
-    let change: ImportedChange;
+    const { skipsInvalid } = this.#command;
+    let change: ImportedChange, isRepeated: boolean;
     try {
       change = this.#target.values.accept(
         toChange(record, this.#count + this.#skipped.count, this.#rule, this.#longestBytes),
@@ -341,17 +355,26 @@ class ImportRun {
         throw new UsageError(
           `${record.where}: ${new ValueTooLongError(change.value.length, bytesMax).message}`,
         );
-      this.#target.collection?.lookAt(change, record);
+      this.#target.collection?.lookAt(change, record, this.#typedFor(record));
+      isRepeated = this.#tallies.lookAt(change, record.where);
+      if (this.#command.isDryRun) this.#rehearse({ record, isRepeated, ...change });
     } catch (error) {
       if (!skipsInvalid || !(error instanceof UsageError)) throw error;
       this.#skipped.add(record, error.message);
       return undefined;
     }
-    // Keys that are made from record numbers never repeat.
-    const isRepeated = rule.type !== "number" && this.#tallies.lookAtKey(change.key, record.where);
-    this.#tallies.lookAtFields(change, record.where);
     this.#count += 1;
-    return { record, mayReplace: !isRepeated && !this.#target.isEmpty, ...change };
+    return { record, isRepeated, ...change };
+  }
+
+  #rehearse(change: PendingChange): void {
+    if (!this.#command.replaces) {
+      const pair = Buffer.concat([Buffer.from(`${change.key.length}:`), change.key, change.value]);
+      if (change.isRepeated && this.#rehearsed.isWhole && !this.#rehearsed.has(pair))
+        throw new UsageError(`${change.record.where}: ${keyTaken(change).message}`);
+      this.#rehearsed.add(pair);
+    }
+    if (this.#sample.length < SAMPLE_COUNT) this.#sample.push(toExported(change, this.#reader(change)));
   }
 }
 
@@ -360,15 +383,26 @@ async function targetOf(
   command: ImportCommand,
   { isFolder = false, collection }: ReachOptions & { readonly collection: FoundCollection | undefined },
 ): Promise<Target> {
-  const { form, keyPrefix: prefix } = command;
+  const { form, rule, keyPrefix: prefix } = command;
   const { name: dataset } = writtenDataset(command.dataset);
   const isMissing = collection !== undefined && collection.info === undefined;
   const properties = isMissing ? COLLECTION_PROPERTIES : await propertiesIn(access, command);
-  const inRange = isMissing ? [] : await firstItems(access, dataset, { ...(prefix && { prefix }), limit: 1 });
+  const rehearsed = async (): Promise<Destination> => {
+    const first = isMissing ? [] : await firstItems(access, dataset, { ...(prefix && { prefix }), limit: 1 });
+    if (first?.length === 0) return EMPTY_DESTINATION;
+    if (collection === undefined) return rehearsedDestination(access, dataset, Buffer.alloc(0));
+    return rehearsedDestination(
+      collection.access,
+      dataset,
+      (await import("../collection/record-items.ts")).innerKey(),
+    );
+  };
   return {
     values: new ProgramValues({
       dataset,
       form,
+      rule,
+      hasTypes: command.types !== undefined,
       properties,
       isFolder,
       isCollection: collection !== undefined,
@@ -378,15 +412,15 @@ async function targetOf(
       (await (
         await import("../collection/imported-collection.ts")
       ).ImportedCollection.open(collection, command)),
-    replaced: new ReplacedItems(access, dataset),
-    isEmpty: inRange?.length === 0,
+    destination: command.isDryRun
+      ? await rehearsed()
+      : (collection?.records ?? datasetDestination(access, dataset)),
   };
 }
 
 function replacedLines(count: number | undefined, isDryRun: boolean): readonly string[] {
   if (count === 0) return [];
-  if (count === undefined)
-    return ["replaced items are not counted: some cannot be read, or the keys are too many"];
+  if (count === undefined) return ["replaced items are not counted, because some cannot be read"];
   return [`${isDryRun ? "would replace" : "replaced"} ${count} existing ${count === 1 ? "item" : "items"}`];
 }
 

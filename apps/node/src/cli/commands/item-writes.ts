@@ -3,7 +3,7 @@ import { isUtf8 } from "node:buffer";
 import { HoldfastError } from "@holdfast/environment";
 import { checkItem, compareAndSet, deleteKeys, increment, type SentChange } from "@holdfast/remote/internal";
 import { nameOfKey, UsageError } from "@holdfast/text";
-import { type CommandAccess, writtenDataset } from "@holdfast/volume-node/light";
+import { type CommandAccess, problemOfItem, writtenDataset } from "@holdfast/volume-node/light";
 import { ConditionError, ExitCode, exitCodeFor } from "../exit-codes.ts";
 import { conditionCheckOf, itemCheckOf, type ValueForm, valueInForm } from "../input/readable-items.ts";
 import { readValue, valueBytesMaxOf } from "../input/value-input.ts";
@@ -65,10 +65,11 @@ export async function runPut(
   const change = { key, value, expiresMs: item.expiresMs };
   const check: CheckedReach["check"] = async (access, { hasRecords }) => {
     if (!hasRecords) return (await itemCheckOf(access, { dataset, form }))(change);
-    const number = (await import("@holdfast/records")).changedNumberIn({ value });
-    if (number !== undefined)
+    const { lossIn, lossText } = await import("@holdfast/records");
+    const loss = problemOfItem("json", change) === undefined ? lossIn(value.toString()) : undefined;
+    if (loss !== undefined)
       throw new UsageError(
-        `a record would get ${Number(number)} for ${number}: put it in quotes to keep it as text`,
+        `${lossText(loss)}: ${loss.number === undefined ? "keep only one" : "put it in quotes to keep it as text"}`,
       );
   };
   if (condition === undefined)

@@ -1,31 +1,43 @@
 /*
- * Puts a stream of items into a dataset: in batches, several at a time, and so that of two items with one key the
- * later one stays. A batch applies its changes in order. Batches under way are not ordered among each other, hence a
- * key that is under way waits.
+ * Puts a stream of records into a dataset, in batches. One batch is written while the next one is read, so of two records that
+ * conflict, the later one is refused. A record replaces another value only if the user has allowed that.
  */
 import { hasCode, HoldfastError } from "@holdfast/environment/internal";
-import type { ImportedChange, SourceRecord } from "@holdfast/records";
-import type { CommandAccess } from "@holdfast/volume-node/light";
-import type { ReplacedItems } from "./replaced-items.ts";
+import { wallClockMs } from "@holdfast/environment/real-time";
+import { type ImportedChange, shortened, type SourceRecord } from "@holdfast/records";
+import { UsageError } from "@holdfast/text";
+import { markedText } from "../output/item-text.ts";
+import { isUnreadable } from "../reach/present-items.ts";
+import type { Destination, Stored } from "./destination.ts";
 
 /** A change on its way to the dataset. */
 export interface PendingChange extends ImportedChange {
-  /** False if the dataset cannot have had the key, or if an earlier record had it. */
-  readonly mayReplace: boolean;
+  /** True if an earlier record had the key. */
+  readonly isRepeated: boolean;
   readonly record: SourceRecord;
 }
 
-/** Where and how to import. */
+/** How to import. */
 export interface ImporterOptions {
-  readonly dataset: string;
   /** Items in one transaction, at most. */
   readonly batchCount: number;
-  readonly replaced: ReplacedItems;
-  /** Given for a collection, which may refuse single records. The import goes on unless it throws. */
-  readonly onRefused: ((record: SourceRecord, error: HoldfastError) => void) | undefined;
+  readonly replaces: boolean;
+  readonly skipsInvalid: boolean;
+  /** True if programs read the same from both. */
+  readonly isSame: (stored: Uint8Array, value: Uint8Array) => boolean;
+  /** Gets each record that is not written. It must throw unless invalid records are skipped. */
+  readonly onRefused: (record: SourceRecord, error: HoldfastError) => void;
 }
 
-/** A collection has written nothing of a batch with one of these errors, and may take a part of it. */
+/** What becomes of a batch. */
+interface Verdict {
+  readonly puts: readonly PendingChange[];
+  readonly refused: readonly PendingChange[];
+  readonly acceptedCount: number;
+  readonly replacedCount: number;
+}
+
+/** Nothing of a batch is written with one of these errors, and a part of it may be taken. */
 const REFUSALS = [
   "ERR_HOLDFAST_NOT_UNIQUE",
   "ERR_HOLDFAST_NOT_INDEXABLE",
@@ -36,35 +48,36 @@ const REFUSALS = [
   "ERR_HOLDFAST_USAGE",
 ] as const;
 
-/** Batches under way at a time: the journal writes of several go together. */
-const BATCHES_IN_FLIGHT = 4;
-
 /** Bytes of one batch, unless it is a single item. */
 const BATCH_BYTES_MAX = 512 * 1024;
 
 /** Bytes that an item takes besides its key and value, at most. */
 const ITEM_OVERHEAD_BYTES = 64;
 
+/** The refusal of a record whose key has another value. */
+export function keyTaken({ key, isRepeated }: Pick<PendingChange, "key" | "isRepeated">): UsageError {
+  const name = JSON.stringify(shortened(markedText(key), 60));
+  return new UsageError(
+    isRepeated
+      ? `an earlier record has the key ${name} too, with another value: --key takes several columns, and --replace keeps the last record`
+      : `another value is stored under the key ${name}: --prefix keeps both, and --replace overwrites it`,
+  );
+}
+
 /** Imports into one dataset. */
 export class Importer {
-  readonly #access: CommandAccess;
-  readonly #dataset: string;
-  readonly #batchCount: number;
-  readonly #flying: Set<Promise<void>> = new Set();
-  readonly #keysUnderWay: Set<string> = new Set();
-  readonly #replaced: ReplacedItems;
+  readonly #destination: Destination;
+  readonly #options: ImporterOptions;
   #batch: PendingChange[] = [];
   #batchBytes = 0;
+  /** Settles when the batches that were sent have ended. After a failure, no further one is written. */
+  #written: Promise<void> = Promise.resolve();
   #acknowledgedCount = 0;
-  readonly #failures: unknown[] = [];
-  readonly #onRefused: ImporterOptions["onRefused"];
+  #replacedCount: number | undefined = 0;
 
-  constructor(access: CommandAccess, { dataset, batchCount, replaced, onRefused }: ImporterOptions) {
-    this.#onRefused = onRefused;
-    this.#replaced = replaced;
-    this.#access = access;
-    this.#dataset = dataset;
-    this.#batchCount = batchCount;
+  constructor(destination: Destination, options: ImporterOptions) {
+    this.#destination = destination;
+    this.#options = options;
   }
 
   /** Items that are durable. */
@@ -72,76 +85,104 @@ export class Importer {
     return this.#acknowledgedCount;
   }
 
+  /** Items that were there before the import, and that it has replaced. Undefined if some could not be read. */
+  get replacedCount(): number | undefined {
+    return this.#replacedCount;
+  }
+
   /** Adds an item. If it returns a promise, await it before the next call. @throws the error of a failed batch. */
   add(change: PendingChange): Promise<void> | undefined {
     const bytes = change.key.length + change.value.length + ITEM_OVERHEAD_BYTES;
-    const isFull = this.#batch.length >= this.#batchCount || this.#batchBytes + bytes > BATCH_BYTES_MAX;
-    const key = change.key.toString("latin1");
-    if (!isFull && !this.#keysUnderWay.has(key)) return this.#take(change, bytes);
-    return this.#addSlowly(change, key, bytes);
+    const isFull =
+      this.#batch.length >= this.#options.batchCount || this.#batchBytes + bytes > BATCH_BYTES_MAX;
+    const earlier = isFull ? this.#written : undefined;
+    if (isFull) this.#send();
+    this.#batch.push(change);
+    this.#batchBytes += bytes;
+    return earlier;
   }
 
-  /** Resolves when all added items are durable. @throws the error of a failed batch, after the others have ended. */
-  async finish(): Promise<void> {
+  /** Resolves when all added items are durable. @throws the error of a failed batch. */
+  finish(): Promise<void> {
     this.#send();
-    await this.settle();
+    return this.settle();
   }
 
   /** Resolves when all sent batches are durable. Does not send the current batch. @throws as {@link finish}. */
-  async settle(): Promise<void> {
-    await Promise.all(this.#flying);
-    if (this.#failures.length > 0) throw this.#failures[0];
-  }
-
-  async #addSlowly(change: PendingChange, key: string, bytes: number): Promise<void> {
-    this.#send();
-    // Of two records with one unique value, the later one must be refused.
-    if (this.#keysUnderWay.has(key) || this.#onRefused !== undefined) await this.settle();
-    if (this.#flying.size >= BATCHES_IN_FLIGHT) await Promise.race(this.#flying);
-    if (this.#failures.length > 0) throw this.#failures[0];
-    this.#take(change, bytes);
-  }
-
-  #take(change: PendingChange, bytes: number): undefined {
-    this.#batch.push(change);
-    this.#batchBytes += bytes;
-    return undefined;
+  settle(): Promise<void> {
+    return this.#written;
   }
 
   #send(): void {
     const batch = this.#batch;
     if (batch.length === 0) return;
     [this.#batch, this.#batchBytes] = [[], 0];
-    for (const { key } of batch) this.#keysUnderWay.add(key.toString("latin1"));
-    for (const { key, mayReplace } of batch) if (mayReplace) this.#replaced.add(key);
-    const flight = this.#replaced
-      .read()
-      .then(() => this.#write(batch))
-      .catch((error: unknown) => void this.#failures.push(error))
-      .finally(() => {
-        this.#flying.delete(flight);
-        for (const { key } of batch) this.#keysUnderWay.delete(key.toString("latin1"));
-      });
-    this.#flying.add(flight);
+    this.#written = this.#written.then(() => this.#write(batch));
+    // The next `add` or `finish` reports a failure.
+    this.#written.catch(() => {});
   }
 
   async #write(batch: readonly PendingChange[]): Promise<void> {
-    const items = batch.map(({ key, value, expiresAtMs }) =>
-      expiresAtMs === undefined ? { key, value } : { key, value, expiresAtMs },
-    );
+    let verdict: Verdict;
     try {
-      await this.#access.write(this.#dataset, items);
-      this.#acknowledgedCount += batch.length;
+      verdict = await this.#commit(batch);
     } catch (error) {
       const isRefusal = error instanceof HoldfastError && hasCode(error, ...REFUSALS);
       // With their entries, the records may be more changes than one call takes.
       const isTooMany = error instanceof RangeError && batch.length > 1;
-      if (this.#onRefused === undefined || !(isRefusal || isTooMany)) throw error;
+      if (!(isRefusal || isTooMany)) throw error;
       const [first] = batch;
-      if (isRefusal && first !== undefined && batch.length === 1) return this.#onRefused(first.record, error);
+      if (isRefusal && first !== undefined && batch.length === 1)
+        return this.#options.onRefused(first.record, error);
       const half = Math.ceil(batch.length / 2);
       await this.#write(batch.slice(0, half));
-      await this.#write(batch.slice(half));
+      return await this.#write(batch.slice(half));
     }
+    this.#acknowledgedCount += verdict.acceptedCount;
+    if (this.#replacedCount !== undefined) this.#replacedCount += verdict.replacedCount;
+    for (const change of verdict.refused) this.#options.onRefused(change.record, keyTaken(change));
+  }
+
+  async #commit(batch: readonly PendingChange[]): Promise<Verdict> {
+    const judge = (stored: Stored): Verdict => this.#judge(batch, stored);
+    try {
+      return await this.#destination.putAfterReading(
+        batch.map(({ key }) => key),
+        judge,
+      );
+    } catch (error) {
+      // An import may be what replaces damaged items.
+      if (!this.#options.replaces || !isUnreadable(error)) throw error;
+      this.#replacedCount = undefined;
+      return await this.#destination.putAfterReading([], judge);
+    }
+  }
+
+  #judge(batch: readonly PendingChange[], stored: Stored): Verdict {
+    const { replaces, skipsInvalid, isSame } = this.#options;
+    if (replaces) {
+      const replacedCount = batch.filter(
+        ({ isRepeated }, at) => !isRepeated && stored[at] !== undefined,
+      ).length;
+      return { puts: batch, refused: [], acceptedCount: batch.length, replacedCount };
+    }
+    const [puts, nowMs] = [new Map<string, PendingChange>(), wallClockMs()];
+    const refused: PendingChange[] = [];
+    let acceptedCount = 0;
+    for (const [at, change] of batch.entries()) {
+      const name = change.key.toString("latin1");
+      const present = puts.get(name)?.value ?? stored[at];
+      // Writing a record that has expired would delete the present value.
+      if ((change.expiresAtMs ?? Infinity) > nowMs) {
+        if (present !== undefined && !isSame(present, change.value)) {
+          refused.push(change);
+          if (skipsInvalid) continue;
+          break;
+        }
+        puts.set(name, change);
+      }
+      acceptedCount += 1;
+    }
+    return { puts: [...puts.values()], refused, acceptedCount, replacedCount: 0 };
   }
 }

@@ -1,5 +1,14 @@
-/* Makes sure that programs read an imported value as the source has it, and tells the user where they would not. */
-import { changedNumberIn, type ImportedChange, shortened, type SourceRecord } from "@holdfast/records";
+/* Makes sure that programs read an imported value as the source has it, and refuses it otherwise. */
+import { isDeepStrictEqual } from "node:util";
+import {
+  type ImportedChange,
+  type JsonLoss,
+  type KeyRule,
+  lossIn,
+  lossText,
+  type SourceRecord,
+  typesOption,
+} from "@holdfast/records";
 import { UsageError } from "@holdfast/text";
 import { problemOfItem, recordedEncodingOf, shownEncodingOf } from "@holdfast/volume-node/light";
 import { itemCheckFor, type Properties, type ValueForm, valueInForm } from "../input/readable-items.ts";
@@ -12,12 +21,9 @@ export interface ImportTarget {
   readonly properties: Properties;
   readonly isFolder: boolean;
   readonly isCollection: boolean;
+  readonly rule: KeyRule;
+  readonly hasTypes: boolean;
 }
-
-const DOUBTS = {
-  number: "a number that programs read differently",
-  text: "a cell that is not JSON",
-} as const;
 
 /** Checks the values of one import against the encoding in which programs read the dataset. */
 export class ProgramValues {
@@ -29,7 +35,8 @@ export class ProgramValues {
   readonly #target: ImportTarget;
   #isRecorded = false;
   #check: ReturnType<typeof itemCheckFor> = () => {};
-  readonly #doubts: Map<keyof typeof DOUBTS, { count: number; readonly first: string }> = new Map();
+  /** True once an export has said that its values are JSON. They come back as they were, whatever programs make of them. */
+  #isExportOfJson = false;
   #hasQuoted = false;
 
   constructor(target: ImportTarget) {
@@ -37,21 +44,14 @@ export class ProgramValues {
     this.follow(target.properties);
   }
 
-  /** Checks the further records against these properties of the dataset. */
-  follow(properties: Properties): void {
+  /** Checks the further records against these properties of the dataset. @param exported - The encoding that the source has named. */
+  follow(properties: Properties, exported?: string): void {
     const { dataset, form, isFolder, isCollection } = this.#target;
     this.#isRecorded = shownEncodingOf(properties) !== undefined;
     const isRead = this.#isRecorded ? recordedEncodingOf(properties) === "json" : isFolder || isCollection;
     this.isJson = form === "checked" && isRead;
+    this.#isExportOfJson = exported === "json";
     this.#check = itemCheckFor(dataset, form === "raw" ? {} : properties);
-  }
-
-  get warnings(): readonly string[] {
-    return Array.from(
-      this.#doubts,
-      ([kind, { count, first }]) =>
-        `${count === 1 ? "1 record has" : `${count} records have`} ${DOUBTS[kind]}, first ${first}`,
-    );
   }
 
   /** Remarks that the import prints with its result. */
@@ -74,10 +74,20 @@ export class ProgramValues {
           : given;
       if (this.isJson) this.#checkJson(change, record);
       else if (change.exact === undefined) this.#check(change);
+      // These values are decoded before they are stored, so `--raw` cannot keep their text.
+      if (!this.isJson && (change.exact !== undefined || this.#target.isCollection)) this.#checkLoss(change);
       return change.exact === undefined ? change : this.#structured(change);
     } catch (error) {
       throw error instanceof UsageError ? new UsageError(`${record.where}: ${error.message}`) : error;
     }
+  }
+
+  /** True if programs read the same from two values. */
+  isSame(stored: Uint8Array, value: Uint8Array): boolean {
+    if (Buffer.compare(stored, value) === 0) return true;
+    if (!this.isJson && !this.#target.isCollection) return false;
+    const known = exactValueOf(stored);
+    return known !== undefined && isDeepStrictEqual(known, exactValueOf(value));
   }
 
   #structured(change: ImportedChange): ImportedChange {
@@ -92,37 +102,60 @@ export class ProgramValues {
     return { ...change, value };
   }
 
-  #checkJson(change: ImportedChange, { where, row }: SourceRecord): void {
+  #checkJson(change: ImportedChange, { row }: SourceRecord): void {
     if (structuredValueOf(change.value) !== undefined) {
       this.#check({ key: change.key });
       return;
     }
     this.#check(change);
     this.#hasQuoted ||= change.stringForm === "quoted";
-    const isCell = row !== undefined && change.stringForm === "bare";
-    const number = changedNumberIn(change);
-    if (number === undefined && !isCell) return;
+    // A row without types has only text, under distinct names.
+    if (change.stringForm !== "bare")
+      return row === undefined || this.#target.hasTypes ? this.#checkLoss(change) : undefined;
+    if (this.#isExportOfJson) return;
     if (!this.#isRecorded && problemOfItem("json", change) !== undefined) {
-      if (isCell)
-        this.#doubt(
-          "text",
-          `${where}: programs read JSON by default, and --string stores cells as JSON strings`,
-        );
-    } else if (number !== undefined) {
-      const isWhole = change.value.toString().trim() === number;
-      const remedy = isWhole ? "add --string to store values as JSON strings" : "put it in quotes";
-      const problem = `programs that read JSON get ${Number(number)} for ${shortened(number, 40)}: ${remedy}, or add --raw to accept that`;
-      // The value has a number that JavaScript would round. That is an error only if the number is a whole table cell
-      // and the dataset has a recorded encoding. Other values get a warning: they may come from an export, which must
-      // always be importable.
-      if (isCell && isWhole && this.#isRecorded) throw new UsageError(problem);
-      this.#doubt("number", `${where}: ${problem}`);
+      // A dataset without a recorded encoding holds any text, so its export must come back.
+      if (row === undefined) return;
+      throw new UsageError(
+        'the cell is not JSON, which programs read by default: add --string to store it as a JSON string, or --raw for programs with the encoding "text"',
+      );
     }
+    // A text such as the version 1.10 would come back as another one.
+    const text = change.value.toString().trim();
+    if (/^[-\d]/.test(text) && String(Number(text)) !== text)
+      throw new UsageError(
+        `${lossText({ steps: [], number: text })}: add --string to store values as JSON strings, or --raw to accept that`,
+      );
+    this.#checkLoss(change);
   }
 
-  #doubt(kind: keyof typeof DOUBTS, first: string): void {
-    const doubt = this.#doubts.get(kind) ?? { count: 0, first };
-    doubt.count += 1;
-    this.#doubts.set(kind, doubt);
+  #checkLoss(change: ImportedChange): void {
+    const { value, stringForm } = change;
+    // Such values may be no JSON at all, which is decided elsewhere.
+    const isFree = stringForm === "bare" || stringForm === "base64";
+    if (isFree && problemOfItem("json", { key: new Uint8Array(), value }) !== undefined) return;
+    const loss = lossIn(value.toString());
+    if (loss !== undefined) throw new UsageError(`${lossText(loss)}: ${this.#remedyFor(loss, change)}`);
   }
+
+  #remedyFor({ steps, number }: JsonLoss, { stringForm }: ImportedChange): string {
+    const { rule, isCollection } = this.#target;
+    const raw = isCollection ? "" : ", or add --raw to accept that";
+    if (number === undefined) return `rename or remove one${raw}`;
+    const path = [(rule.type === "exported" ? undefined : rule.value) ?? [], steps].flat().join(".");
+    if (path === "" || stringForm !== undefined) return `put it in quotes${raw}`;
+    return `add ${typesOption(path, /[.e]/i.test(number) ? "real" : "bigint")}, or ${typesOption(path, "text")}`;
+  }
+}
+
+/** What programs read, or undefined if that is not all that the bytes say. */
+function exactValueOf(bytes: Uint8Array): unknown {
+  const structured = structuredValueOf(bytes);
+  if (
+    structured !== undefined ||
+    problemOfItem("json", { key: new Uint8Array(), value: bytes }) !== undefined
+  )
+    return structured;
+  const json = Buffer.from(bytes).toString();
+  return lossIn(json) === undefined ? JSON.parse(json) : undefined;
 }

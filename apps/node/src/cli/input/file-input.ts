@@ -1,7 +1,8 @@
 /* The input of `import` and `restore`: a file or a pipe, plain or compressed with gzip, as a stream. */
 import { createReadStream, type Stats } from "node:fs";
 import { access, constants, stat } from "node:fs/promises";
-import { addAbortSignal, pipeline } from "node:stream";
+import { addAbortSignal } from "node:stream";
+import { pipeline } from "node:stream/promises";
 import { createGunzip } from "node:zlib";
 import { HoldfastError } from "@holdfast/environment";
 import type { ObjectProgress } from "@holdfast/object-store";
@@ -86,8 +87,32 @@ async function* unpacked(chunks: AsyncGenerator<Uint8Array>, chunkSize: number):
     }
   }
   const isPacked = GZIP_MAGIC.equals(head.subarray(0, GZIP_MAGIC.length));
-  // An error of either stream reaches the reader of the last one.
-  yield* isPacked ? pipeline(all(), createGunzip({ chunkSize }), () => {}) : all();
+  yield* isPacked ? gunzipped(all(), chunkSize) : all();
+}
+
+/** Node.js takes a zero behind a part of gzip for padding, and drops all that follows. So the rest is checked here. */
+async function* gunzipped(chunks: AsyncIterable<Uint8Array>, chunkSize: number): AsyncGenerator<Uint8Array> {
+  let [readBytes, dataBytes] = [0, 0];
+  async function* counted(): AsyncGenerator<Uint8Array> {
+    for await (const chunk of chunks) {
+      const last = chunk.findLastIndex((byte) => byte !== 0);
+      if (last >= 0) dataBytes = readBytes + last + 1;
+      readBytes += chunk.length;
+      yield chunk;
+    }
+  }
+  const gunzip = createGunzip({ chunkSize });
+  const feeding = pipeline(counted(), gunzip);
+  // An error of either stream also reaches the reader below.
+  feeding.catch(() => {});
+  try {
+    yield* gunzip.iterator({ destroyOnReturn: false });
+    await feeding;
+  } finally {
+    gunzip.destroy();
+  }
+  if (dataBytes > gunzip.bytesWritten)
+    throw new Error("more data follows the zeros behind its gzip data: unpack each part by itself");
 }
 
 function gzipProblem(error: unknown): string | undefined {

@@ -24,6 +24,15 @@ export async function valuesAtOnce(
     // A process may have opened the volume meanwhile.
     if (isFixed()) return values;
   }
+  return await valuesOfMember(access, source, keys);
+}
+
+/** Reads through a member, which this process becomes if the volume is at rest. That pays for thousands of keys. */
+export async function valuesOfMember(
+  access: CommandAccess,
+  source: string,
+  keys: readonly Uint8Array[],
+): Promise<Values> {
   const read = { dataset: { name: source }, keys };
   return await new AskedScans(nodeClock).values(() => valuesThrough(access, read, undefined), undefined);
 }

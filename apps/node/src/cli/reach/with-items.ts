@@ -10,6 +10,7 @@ import { unlessCode } from "@holdfast/platform-node/internal";
 import { createDataset, describeDatasets } from "@holdfast/remote/internal";
 import { UsageError } from "@holdfast/text";
 import { type CommandAccess, writtenDataset } from "@holdfast/volume-node/light";
+import type { Destination } from "../import/destination.ts";
 import { type ReachOptions, withAccess } from "./reach.ts";
 
 /** A dataset or a snapshot of a volume. */
@@ -32,6 +33,8 @@ export interface FoundCollection {
   readonly info: DatasetInfo | undefined;
   /** The access to all its items. */
   readonly access: CommandAccess;
+  /** The access to its records, if it exists. */
+  readonly records?: Destination;
 }
 
 type Work<T> = (
@@ -59,11 +62,8 @@ export function withItems<T>(
     const info = await findCollection(access, place);
     if (info === undefined) return await work(access, { signal, hasRecords: false });
     const { RecordAccess } = await import("../collection/record-access.ts");
-    return await work(new RecordAccess(access, info), {
-      signal,
-      hasRecords: true,
-      collection: { info, access },
-    });
+    const records = new RecordAccess(access, info);
+    return await work(records, { signal, hasRecords: true, collection: { info, access, records } });
   };
   return withAccess(place.url, reach, run, use === "reading" || use === "rehearsing" ? "reading" : "any");
 }

@@ -200,9 +200,6 @@ test(
         stderr: expect.stringMatching(/"cents" has not come equally far.*--records-only/),
       });
     expect(await shop.prices("products")).toEqual([700, 900]);
-    expect((await shop.load(lineWith({}), "--collection products")).stderr).toMatch(
-      /not passed.*does not return/,
-    );
 
     await shop.prices("fresh");
     expect((await shop.load(lineWith({}), "--collection fresh")).stderr).toMatch(/"cents", so it runs again/);
@@ -214,6 +211,27 @@ test(
     expect(await shop.prices("bare")).toEqual([100]);
   },
 );
+
+test("an older export does not mix euros with cents, also without its first line", async () => {
+  await using shop = await shopNamed("older");
+  const { stdout } = await shop.run("export - --collection products");
+  await shop.prices("products");
+  await shop.products.delete("rug");
+
+  for (const flags of ["--dry-run", "--skip-invalid", "--replace"])
+    for (const source of [stdout, stdout.slice(stdout.indexOf("\n") + 1)])
+      expect(await shop.load(source, `--collection products ${flags}`)).toMatchObject({
+        code: 2,
+        stderr: expect.stringContaining('the migration "cents"'),
+      });
+  expect(await shop.prices("products")).toEqual([700]);
+
+  await shop.load(stdout, "--collection old");
+  await shop.prices("old");
+  const migrated = await shop.run("export - --collection old");
+  expect(await shop.load(migrated.stdout, "--collection products")).toMatchObject({ code: 0, stderr: "" });
+  expect(await shop.prices("products")).toEqual([700, 900]);
+});
 
 test("an import adds missing indexes, and keeps those of the collection", LONG, async () => {
   await using shop = await shopNamed("indexes");
@@ -301,23 +319,31 @@ test('after an import of CSV, "at least 200" does not return 9', async () => {
   ]);
 });
 
-test("an import warns of columns that an index misses or sorts as text", LONG, async () => {
-  await using shop = await shopNamed("warned");
-  const warnings = async (text: string, flags = ""): Promise<string[]> =>
-    (await shop.load(text, `--key id --collection products${flags}`)).stderr.split("\n").slice(0, -1);
+test(
+  "an import warns of columns that an index misses, and refuses those that it sorts as text",
+  LONG,
+  async () => {
+    await using shop = await shopNamed("warned");
+    const warnings = async (text: string, flags = ""): Promise<string[]> =>
+      (await shop.load(text, `--key id --collection products${flags}`)).stderr.split("\n").slice(0, -1);
 
-  expect(await warnings("id,SKU,price\na,A,9\n")).toEqual([
-    expect.stringMatching(/header has no column "sku".*rename "SKU"/),
-    expect.stringMatching(/"price" has text in the source, but numbers in the index.*price=number/),
-    expect.stringContaining('header has no column "at"'),
-  ]);
-  expect(await warnings('{"id":"b","sku":"B","price":1,"at":null}\n{"id":"c","Price":1}\n')).toEqual([
-    expect.stringMatching(/1 of 2 records have no field "price".*rename "Price"/),
-  ]);
-  const table = "id,sku,price,at\nlamp,12,7,2026-03-02\n";
-  expect(await warnings(table, " --types price=number")).toEqual([
-    expect.stringMatching(/"sku" looks like numbers.*sku=text/),
-    expect.stringMatching(/"at" looks like dates/),
-  ]);
-  expect(await warnings(table, " --types price=number,at=date,sku=text")).toEqual([]);
-});
+    expect(await warnings("id,sku,price\na,A,9\n")).toEqual([
+      expect.stringMatching(/line 2: "price" has text in the source, but numbers in the index.*price=number/),
+    ]);
+    expect(await warnings("id,SKU,price\na,A,9\n", " --types price=number")).toEqual([
+      expect.stringMatching(/header has no column "sku".*rename "SKU"/),
+      expect.stringContaining('header has no column "at"'),
+    ]);
+    expect(await warnings('{"id":"b","sku":"B","price":1,"at":null}\n{"id":"c","Price":1}\n')).toEqual([
+      expect.stringMatching(/1 of 2 records have no field "price".*rename "Price"/),
+    ]);
+    const table = "id,sku,price,at\nd,12,7,2026-03-02\n";
+    expect(await warnings(table, " --types price=number")).toEqual([
+      expect.stringMatching(/line 2: "at" .*--types at=date/),
+    ]);
+    expect(await warnings(table, " --types price=number,at=date")).toEqual([]);
+    expect(await warnings("id,sku,price,at\ne,E,7,\n", " --types price=text,at=date")).toEqual([
+      expect.stringMatching(/warning: "price" has text in the source/),
+    ]);
+  },
+);

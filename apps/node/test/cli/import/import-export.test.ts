@@ -59,10 +59,10 @@ test("a field is the key, and the line is kept to the letter", async () => {
   expect(await scan("field")).toBe(`12\t${line}\n`);
 });
 
-test("of two records with one key the later one stays, whatever is under way", { tags: "long" }, async () => {
+test("with --replace the later of two records stays, whatever is under way", { tags: "long" }, async () => {
   const lines = Array.from({ length: 3000 }, (_, index) => `{"key":"k${index % 7}","value":"${index}"}`);
 
-  const result = await importInto("twice", lines.join("\n"), "--batch", "5");
+  const result = await importInto("twice", lines.join("\n"), "--batch", "5", "--replace");
 
   expect(result).toMatchObject({
     code: 0,
@@ -80,25 +80,22 @@ test(
   async () => {
     const lines = Array.from({ length: 40_000 }, (_, index) => `{"key":"k","value":"${index}"}`);
 
-    expect(await importInto("repeated", lines.join("\n"))).toMatchObject({ code: 0 });
+    expect(await importInto("repeated", lines.join("\n"), "--replace")).toMatchObject({ code: 0 });
     expect(await scan("repeated")).toBe("k\t39999\n");
   },
 );
 
-test("fields beside key and value are not lost without a word", async () => {
+test("fields beside key and value are not lost", async () => {
   const source = '{"key":"a","value":1}\n{"key":"b","value":2,"ttl":60}\n{"unit":"s","key":"c","value":3}\n';
 
   const result = await importInto("shortened", source);
 
   expect(result).toMatchObject({
-    code: 0,
-    stderr: expect.stringContaining(
-      '2 records have more fields than \\"key\\" and \\"value\\", which were not imported, first \\"ttl\\" in line 2: \\"--key key\\" imports whole records',
-    ),
+    code: 2,
+    stderr: expect.stringMatching(/line 2 has \\"ttl\\" beside .*--key key\\" imports whole records/),
   });
-  expect(result.stderr).not.toContain("option.unknown");
-  expect(JSON.parse(result.stdout)).toMatchObject({ records: 3, shortenedRecords: 2 });
-  expect(await scan("shortened")).toBe("a\t1\nb\t2\nc\t3\n");
+  expect(await scan("shortened")).toBe("a\t1\n");
+  expect(await importInto("column", "key,value,unit\na,5,megabytes\n")).toMatchObject({ code: 2 });
   expect(await importInto("whole", source, "--key", "key")).toMatchObject({ code: 0, stderr: "" });
   expect(await scan("whole")).toContain('b\t{"key":"b","value":2,"ttl":60}\n');
 });
@@ -224,6 +221,25 @@ test("--skip-invalid hides neither a cut file nor a source without a valid recor
     stderr: expect.stringContaining("already exists"),
   });
   expect(await run("none.jsonl", "--dataset", "nothing")).toMatchObject({ code: 3 });
+});
+
+test("parts of gzip behind zeros are not dropped, and zeros at the end are padding", async () => {
+  const [first, zeros, second] = [gzipSync('{"id":1}\n'), Buffer.alloc(200_000), gzipSync('{"id":2}\n')];
+  const run = async (...parts: Buffer[]) => {
+    await writeFile(place.path("padded.gz"), Buffer.concat(parts));
+    return await place.run(["import", url, "padded.gz", "--key", "id", "--dry-run"]);
+  };
+
+  for (const padding of [zeros, zeros.subarray(0, 3)]) {
+    expect(await run(first, padding, second)).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining("more data follows"),
+    });
+    expect(await run(first, second, padding)).toMatchObject({
+      code: 0,
+      stdout: expect.stringContaining("would import 2 records"),
+    });
+  }
 });
 
 test("a small file that inflates to gigabytes is refused at its first record", async () => {

@@ -14,7 +14,7 @@ let count = 0;
 
 interface Users extends AsyncDisposable {
   readonly users: Collection;
-  /** Imports a text, and resolves with the lines of standard error. */
+  /** Imports a text, and resolves with its warnings or its refusal. */
   readonly load: (text: string, ...flags: string[]) => Promise<string[]>;
 }
 
@@ -28,7 +28,9 @@ async function usersWith(
     async load(text, ...flags) {
       await writeFile(`${folder}.source`, text);
       const words = ["import", folder, `${folder}.source`, "--key", "id", "--collection", "users", "--quiet"];
-      return (await runHere([...words, ...flags])).stderr.split("\n").slice(0, -1);
+      const { code, stderr } = await runHere([...words, "--replace", ...flags]);
+      const lines = stderr.split("\n").slice(0, -1);
+      return code === 0 ? lines : [`refused: ${lines.at(-1)}`];
     },
     [Symbol.asyncDispose]: () => db.close(),
   };
@@ -36,27 +38,25 @@ async function usersWith(
 
 const one = (pattern: RegExp): unknown[] => [expect.stringMatching(pattern)];
 
-test("an empty cell does not keep live users out of a unique index without a word", async () => {
+test("an empty cell does not keep live users out of a unique index", async () => {
   await using shop = await usersWith(LIVE);
   const table = "id,email,deletedAt\n1,ada,2026-01-01\n2,bo,\n3,ada,\n";
 
   expect(await shop.load(table)).toEqual(
-    one(
-      /"deletedAt" is text such as "", and not null, in 2 records, first in line 3.*"email".*add --null ''$/,
-    ),
+    one(/^refused.*line 3: "deletedAt" is the text "", and not null.*"email".*add --null '';/),
   );
   expect(await shop.load(table, "--null", "", "--null", "NULL")).toEqual([]);
   expect(await shop.users.by("email").count()).toBe(2);
   expect(await shop.load("id,email,deletedAt\n4,bo,\n", "--null=")).toEqual(one(/line 2.*NOT_UNIQUE/));
 });
 
-test("an import warns of each other way to miss a condition on null", LONG, async () => {
+test("an import names each other way to miss a condition on null", LONG, async () => {
   await using shop = await usersWith(LIVE);
 
   for (const [source, warning] of [
-    ["id,email,deletedAt\n1,ada,\\N\n", /add --null '\\N'$/],
-    ['"id","email","deletedAt"\n"1","ada",""\n', /--null '""' for a cell in quotes/],
-    ['{"id":1,"email":"ada","deletedAt":""}', /write null in the source/],
+    ["id,email,deletedAt\n1,ada,\\N\n", /^refused.*add --null '\\N';/],
+    ['"id","email","deletedAt"\n"1","ada",""\n', /^refused.*--null '""' for a cell in quotes/],
+    ['{"id":1,"email":"ada","deletedAt":""}', /^refused.*write null in the source/],
     ["id,email,deletedAt\n1,ada,0\n", /"email" gets no imported record.*is null, and line 2 has "0"/],
     ["id,email,deleted_at\n1,ada,x\n", /no column "deletedAt".*takes it as null.*rename "deleted_at"/],
     ['{"id":1,"email":"ada","DeletedAt":5}', /rename "DeletedAt"/],
@@ -65,19 +65,27 @@ test("an import warns of each other way to miss a condition on null", LONG, asyn
   expect(await shop.load('{"id":1,"email":"ada"}\n{"id":2,"Email":7,"deletedAt":5}')).toEqual([]);
 });
 
-test("a cell that only looks like the value of a condition causes a warning", LONG, async () => {
-  const indexes = { open: { fields: ["id"], where: { paid: false, state: "open" } } };
-  await using shop = await usersWith(indexes);
-  const typed = ["--types", "paid=boolean"];
+test(
+  "a cell that only looks like the value of a condition is refused, or causes a warning",
+  LONG,
+  async () => {
+    const indexes = { open: { fields: ["id"], where: { paid: false, state: "open" } } };
+    await using shop = await usersWith(indexes);
+    const typed = ["--types", "paid=boolean"];
 
-  expect(await shop.load("id,paid,state\na,false,open\n")).toEqual(one(/has text.*is false.*paid=boolean/));
-  expect(await shop.load('{"id":"a","paid":0,"state":"open"}')).toEqual(one(/has numbers.*paid=boolean/));
-  expect(await shop.load("id,paid,state\na,0,open\nb,0,Open\n", ...typed)).toEqual(
-    one(/"state" is text such as "Open", and not "open", in 1 record, first in line 3/),
-  );
-  expect(await shop.load("id,paid\na,0\n", ...typed)).toEqual(one(/no column "state".*neither finds/));
-  expect(await shop.load("id,paid,state\na,0,open\nb,1,done\n", ...typed)).toEqual([]);
-});
+    expect(await shop.load("id,paid,state\na,false,open\n")).toEqual(
+      one(/^refused.*has text.*is false.*paid=boolean/),
+    );
+    expect(await shop.load('{"id":"a","paid":0,"state":"open"}')).toEqual(
+      one(/^refused.*has numbers.*paid=boolean/),
+    );
+    expect(await shop.load("id,paid,state\na,0,open\nb,0,Open\n", ...typed)).toEqual(
+      one(/"state" is text such as "Open", and not "open", in 1 record, first in line 3/),
+    );
+    expect(await shop.load("id,paid\na,0\n", ...typed)).toEqual(one(/no column "state".*neither finds/));
+    expect(await shop.load("id,paid,state\na,0,open\nb,1,done\n", ...typed)).toEqual([]);
+  },
+);
 
 test("a bigint meets a condition on its number, as it does in the index", LONG, async () => {
   await using shop = await usersWith({ first: { fields: ["id"], where: { level: 1 } } });
@@ -91,32 +99,49 @@ test("a field with nulls is checked like any other, and its empty cells are name
   const parent = { path: "parent", nulls: true };
   await using shop = await usersWith({ parent: { fields: [parent] } });
 
-  expect(await shop.load("id,parent\na,\nb,a\n")).toEqual(one(/not null.*takes it as a value.*--null ''/));
+  expect(await shop.load("id,parent\na,\nb,a\n")).toEqual(one(/^refused.*not null.*--null ''/));
   expect(await shop.load("id,parent\na,\nb,a\n", "--types", "parent=text")).toEqual([]);
   expect(await shop.load("id,Parent\na,x\n")).toEqual(one(/takes it as null.*rename "Parent"/));
-  expect(await shop.load("id,parent\na,\nb,7\n", "--null", "")).toEqual(one(/looks like numbers/));
-  expect(await shop.load('{"id":"c","parent":7}')).toEqual(one(/has numbers in the source, but text/));
+  expect(await shop.load("id,parent\na,\nb,7\n", "--null", "")).toEqual([]);
+  expect(await shop.load('{"id":"c","parent":7}')).toEqual(
+    one(/^refused.*has numbers in the source, but text/),
+  );
   expect(await shop.load('{"id":"c"}')).toEqual([]);
 });
 
-test("a list in a cell does not become one element without a word", LONG, async () => {
+test("a list in a cell does not become one element", LONG, async () => {
   const fields = ["tags", "logins.host"].map((path) => ({ path, each: true }));
   await using shop = await usersWith(
     Object.fromEntries(fields.map((field, at) => [`i${at}`, { fields: [field] }])),
   );
   const table = 'id,tags,logins\na,"[""x"",""y""]","[{""host"":""h""}]"\n';
-  const flat = [
-    /"tags" is text.*one element.*tags=json/,
-    /"logins" is text.*"logins.host".*logins=json/,
-  ].flatMap(one);
 
-  expect(await shop.load(table)).toEqual(flat);
-  expect(await shop.load(JSON.stringify({ id: "a", tags: '["x"]', logins: "[]" }))).toEqual(flat);
+  for (const source of [table, JSON.stringify({ id: "a", tags: '["x"]', logins: "[]" })]) {
+    expect(await shop.load(source)).toEqual(one(/^refused.*"tags" is the text.*one element.*tags=json/));
+    expect(await shop.load(source, "--types", "tags=json")).toEqual(
+      one(/^refused.*"logins" is the text.*"logins.host".*logins=json/),
+    );
+  }
   expect(await shop.load(table, "--types", "tags=json,logins=json")).toEqual([]);
-  expect(await shop.load('{"id":"b","tags":[1],"logins":[{"Host":"h"}]}')).toEqual(
-    [/"tags" has numbers.*convert the elements/, /no field "logins.host".*rename "Host"/].flatMap(one),
+  const numbered = '{"id":"b","tags":[1],"logins":[{"Host":"h"}]}';
+  expect(await shop.load(numbered)).toEqual(one(/^refused.*"tags" has numbers.*tags=text/));
+  expect(await shop.load(numbered, "--types", "tags=text")).toEqual(
+    one(/no field "logins.host".*rename "Host"/),
   );
   expect(await shop.load('{"id":"b","tags":"x","logins":[]}\n{"id":"c","tags":["1","a,b"]}')).toEqual([]);
+});
+
+test.each([
+  ["id,points\na,30\n", "number", 30],
+  ['{"id":"a","points":"30"}', "number", 30],
+  ["id,points\na,2027-01-31\n", "date", new Date("2027-01-31")],
+  ["id,points\na,true\n", "boolean", true],
+])("queries do not miss %j in an index that is still empty", async (source, type, value) => {
+  await using shop = await usersWith({ points: { fields: ["points"] } });
+
+  expect(await shop.load(source)).toEqual(one(new RegExp(`^refused.*add --types points=${type}, or`)));
+  expect(await shop.load(source, "--types", `points=${type}`)).toEqual([]);
+  expect(await shop.users.by("points").count({ from: value, to: value })).toBe(1);
 });
 
 test("the CSV and the JSON of sqlite3 give the same records", async () => {

@@ -57,15 +57,15 @@ test("programs that read text get no quotes", async () => {
 test("no format changes a number in silence", async () => {
   const { load } = await folderWith({ used: true });
 
-  for (const [source, code] of [
-    ["key,value\na,1.10\n", 2],
-    [`key\tvalue\na\t${LONG_ID}\n`, 2],
-    [`{"a":{"id":${LONG_ID}}}`, 0],
-    ['{"key":"a","value":"1.10"}', 0],
-  ] as const)
+  for (const source of [
+    "key,value\na,1.10\n",
+    `key\tvalue\na\t${LONG_ID}\n`,
+    `{"a":{"id":${LONG_ID}}}`,
+    '{"key":"a","value":"1.10"}',
+  ])
     expect(await load(source, "--dry-run")).toMatchObject({
-      code,
-      stderr: expect.stringContaining("programs that read JSON get 1"),
+      code: 2,
+      stderr: expect.stringContaining("programs would get 1"),
     });
   expect(await load("key,value\na,12\n", "--dry-run")).toMatchObject({ code: 0, stderr: "" });
 });
@@ -212,7 +212,16 @@ test("an import follows ids that have jumped, and never sets them back", async (
 
 test("an import puts its prefix before the keys, and counts each replaced item once", async () => {
   const { load, printed } = await folderWith({ "2": 0, "user/1": 0 });
-  const call = ["id,n\n1,a\n2,b\n1,c\n2,d\n", "--key", "id", "--prefix", "user/", "--batch", "1"] as const;
+  const call = [
+    "id,n\n1,a\n2,b\n1,c\n2,d\n",
+    "--key",
+    "id",
+    "--prefix",
+    "user/",
+    "--batch",
+    "1",
+    "--replace",
+  ] as const;
 
   expect((await load(...call, "--dry-run")).stdout).toContain("would replace 1 existing item\n");
   const many = `id,n\n${Array.from({ length: 5000 }, (_, index) => `${5000 - index},a\n`).join("")}`;

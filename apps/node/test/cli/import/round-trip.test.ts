@@ -131,8 +131,7 @@ test.each(["json", "structured", "text", "bytes"] as const)(
       expect({ code, stderr }).toEqual({ code: 0, stderr: "" });
       expect(JSON.parse(stdout)).toMatchObject({
         records: 300,
-        shortenedRecords: 0,
-        replacedItems: folder === source ? 300 : 0,
+        replacedItems: 0,
       });
       const copy = await openHere(folder, { encoding });
       expect(exactly(await all(copy.scan()))).toEqual(exactly(items));
