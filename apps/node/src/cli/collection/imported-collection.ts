@@ -68,7 +68,7 @@ export class ImportedCollection {
       ...this.#warnings,
       ...(this.#fit?.warnings ?? []),
       ...(isUnchecked
-        ? ["a dry run does not check whether the records fit the collection and its indexes"]
+        ? ["a dry run does not check whether the records are unique, and can be indexed"]
         : []),
     ];
   }
