@@ -50,7 +50,7 @@ export function entriesOf(index: Index, { key, value }: KeyedRecord): string[] |
     const excessBytes =
       3 * entry.length > USER_KEY_BYTES_MAX ? Buffer.byteLength(entry) - USER_KEY_BYTES_MAX : 0;
     if (excessBytes <= 0) continue;
-    const reason = `${index.unique ? "" : "together with the key "}is ${excessBytes} bytes too long: index a hash or the beginning of a long text`;
+    const reason = `${index.unique ? "" : "together with the key "}is at least ${excessBytes} bytes too long: index a hash or the beginning of a long text`;
     return { field: index.fields.join(", "), reason };
   }
   return entries;

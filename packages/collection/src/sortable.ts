@@ -25,6 +25,12 @@ const NULL = "a";
 
 const TYPE_NAMES = { [NULL]: "null", b: "a boolean", d: "a Date", n: "a number", t: "text" };
 
+/**
+ * Only this many UTF-16 units of a text are encoded, so that a huge one costs nothing. They are too long for an entry even if folding
+ * composes every four of them, and as a bound they sort as the whole text does.
+ */
+const TEXT_UNITS_MAX = 8192;
+
 const MIRRORED_MAX = 4096;
 const SIGN = 0x80;
 const BITS = Buffer.alloc(8);
@@ -47,15 +53,15 @@ export function sortable(value: IndexValue): string {
 
 /** Encodes a value for a field with these options; undefined if the field cannot hold it. */
 export function encoded(value: unknown, options: FieldOptions | undefined): string | undefined {
-  if (options === undefined) return isIndexable(value) ? sortable(value) : undefined;
-  const own = options.ignoreCase === true && typeof value === "string" ? folded(value) : value;
+  const own = typeof value === "string" ? compared(value, options?.ignoreCase) : value;
+  if (options === undefined) return isIndexable(own) ? sortable(own) : undefined;
   const text = own === null && options.nulls === true ? NULL : isIndexable(own) ? sortable(own) : undefined;
   return options.descending === true && text !== undefined ? mirrored(text) : text;
 }
 
 /** The common prefix of the encodings of all strings that begin with `text`, in a field with these options. */
 export function encodedBeginning(text: string, { ignoreCase, descending }: FieldOptions = {}): string {
-  const beginning = textBeginning(ignoreCase === true ? folded(text) : text);
+  const beginning = textBeginning(compared(text, ignoreCase));
   return descending === true ? mirrored(beginning) : beginning;
 }
 
@@ -81,6 +87,11 @@ function mirrored(text: string): string {
   // The result is truncated to `MIRRORED_MAX` characters. A longer one would not fit an index entry anyway, and so many
   // arguments would overflow the stack.
   return String.fromCharCode(...(codes.length > MIRRORED_MAX ? codes.slice(0, MIRRORED_MAX) : codes));
+}
+
+function compared(text: string, ignoreCase: boolean | undefined): string {
+  const kept = text.length > TEXT_UNITS_MAX ? text.slice(0, TEXT_UNITS_MAX) : text;
+  return ignoreCase === true ? folded(kept) : kept;
 }
 
 function textBeginning(text: string): string {

@@ -1,6 +1,11 @@
 /* Writes records together with their entries. Every change of a record passes through here. */
 import { invariant } from "@holdfast/environment";
-import type { Bytes } from "@holdfast/item-store";
+import {
+  type Bytes,
+  itemSizeBytes,
+  JOURNAL_ENTRY_BYTES_MAX,
+  TransactionTooLargeError,
+} from "@holdfast/item-store/internal";
 import { type Claim, claimsOf, moveEntries } from "./claims.ts";
 import { checkKept, type Declaration } from "./declaration.ts";
 import { type Index, readIndexes } from "./definitions.ts";
@@ -34,7 +39,7 @@ interface Transition {
  * Applies changes, of which the last one for each key counts. After an error the transaction must not commit. Resolves with the size of
  * the records that were replaced or deleted.
  *
- * @throws {@link InvalidRecordError}, {@link NotIndexableError}, {@link NotUniqueError}, {@link IndexError}
+ * @throws {@link InvalidRecordError}, {@link NotIndexableError}, {@link NotUniqueError}, {@link IndexError}, {@link TransactionTooLargeError}
  */
 export async function applyChanges(
   subject: Subject,
@@ -47,14 +52,18 @@ export async function applyChanges(
   const latest = changes.length === 1 ? changes : lastOfEachKey(changes);
   const stored = latest[0]?.before === undefined ? await readRecords(subject, items, latest) : undefined;
   const moves: Moves = { given: [], wanted: [] };
-  let replacedBytes = 0;
+  let [replacedBytes, entriesBytes] = [0, 0];
   for (const [at, change] of latest.entries()) {
     const before = change.before ?? stored?.[at];
     const after = writeRecord(subject, items, change, before);
     replacedBytes += before?.bytes.length ?? 0;
-    const firstWanted = moves.wanted.length;
+    const [firstGiven, firstWanted] = [moves.given.length, moves.wanted.length];
     for (const index of indexes) addMoves(subject, index, { before, after }, moves);
     for (let own = firstWanted; own < moves.wanted.length; own += 1) assertOwner(moves.wanted[own], after);
+    // Small records may have millions of entries, which would fill the heap before the commit could refuse them.
+    entriesBytes += leastBytesOf(moves.given, firstGiven) + leastBytesOf(moves.wanted, firstWanted);
+    if (entriesBytes > JOURNAL_ENTRY_BYTES_MAX)
+      throw new TransactionTooLargeError(entriesBytes, JOURNAL_ENTRY_BYTES_MAX);
   }
   await moveEntries(subject, items, moves);
   return replacedBytes;
@@ -79,6 +88,17 @@ export async function readRecords(
       lifetime && { key, bytes, value: decodeRecord(subject, key, bytes), expiresAtMs: lifetime.expiresAtMs }
     );
   });
+}
+
+/**
+ * A lower bound of the journal's bytes for the claims from `first` on. Unique entries count half, because one record may take the entry
+ * that another gives up.
+ */
+function leastBytesOf(claims: readonly Claim[], first: number): number {
+  let bytes = 0;
+  for (let at = first, claim = claims[at]; claim !== undefined; claim = claims[(at += 1)])
+    bytes += Math.max(itemSizeBytes(undefined), claim.entry.length) >> Number(claim.index.unique);
+  return bytes;
 }
 
 function assertOwner(claim: Claim | undefined, record: StoredRecord | undefined): void {
