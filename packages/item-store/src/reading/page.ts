@@ -14,7 +14,7 @@ export const SCAN_PAGE_ITEMS_MAX = 1024;
 export const SCAN_PAGE_BYTES_MAX = 262_144;
 
 /** A page ends after this many skipped rows, so that the scan can yield to the event loop. */
-const OMITTED_ROWS_MAX = 8192;
+export const OMITTED_ROWS_MAX = 8192;
 
 /** Bytes of a buffer; a value longer than a quarter of it gets one of its own. */
 const BUFFER_BYTES = 65_536;
@@ -105,7 +105,7 @@ export class Page {
   }
 }
 
-/** The next page of a cursor that leaves deletions out. @param shows - False for a row to leave out too. */
+/** The next page of a cursor, without its deletions. @param shows - False for a row to leave out too. */
 export async function readPage(
   cursor: PositionedCursor,
   itemsMax: number,
@@ -119,7 +119,7 @@ export async function readPage(
       page.isLast = true;
       break;
     }
-    const isShown = shows?.(cursor.position) ?? true;
+    const isShown = cursor.position.valueLength >= 0 && (shows?.(cursor.position) ?? true);
     if (isShown === false || (isShown !== true && !(await isShown))) {
       if ((page.omittedCount += 1) === OMITTED_ROWS_MAX) break;
     } else if (values === "lent") page.lend(cursor.position);

@@ -98,13 +98,13 @@ export class Moment {
     this.stamp = when.overlay === undefined ? sources.cache.stamp : undefined;
   }
 
-  /** A cursor over the rows of `range`, without deletions. */
+  /** A cursor over the rows of `range`. It has the deletions too, so that a reader can count them as work, and pause. */
   cursor(range: KeyRange, isReverse: boolean): PositionedCursor {
     const { segments, renewal } = this.sources;
     const cursors: ItemCursor[] = [];
     for (const cursorOf of this.#tables) cursors.push(cursorOf(range, isReverse));
     segments.cursors(this.view, { range, isReverse, memory: (gap) => this.#inMemory(gap), renewal }, cursors);
-    return mergeCursors(cursors, { dropTombstones: true, isReverse, isByAge: true });
+    return mergeCursors(cursors, { dropTombstones: false, isReverse, isByAge: true });
   }
 
   /** The stored value of a key. */

@@ -17,7 +17,7 @@ import type { Entry } from "../types/items.ts";
 import { tryFollowedMoment } from "./followed-moment.ts";
 import { entryWith } from "../lifetimes/stored-value.ts";
 import { leadingKeys, runOf } from "../keys/lock-ranges.ts";
-import { Page, SCAN_PAGE_BYTES_MAX, SCAN_PAGE_ITEMS_MAX } from "../reading/page.ts";
+import { OMITTED_ROWS_MAX, Page, SCAN_PAGE_BYTES_MAX, SCAN_PAGE_ITEMS_MAX } from "../reading/page.ts";
 import { releaseAll } from "../writing/submit.ts";
 import { hasUserKeyAt, userKeyAt } from "../keys/user-key.ts";
 import { Moment } from "./moment.ts";
@@ -108,6 +108,7 @@ class Pass {
   readonly #options: PassOptions;
   readonly #entries: Entry[] = [];
   #rowCount = 0;
+  #deletionsCount = 0;
   #sizeBytes = 0;
   #copies: Page | undefined;
 
@@ -150,9 +151,10 @@ class Pass {
     return undefined;
   }
 
-  /** Adds a row to the result, unless it has expired. Returns false if the row forces a fallback to the paged scan. */
+  /** Adds a row to the result, unless it is deleted or has expired. Returns false if the row forces a fallback to the paged scan. */
   #take(position: ItemPosition): boolean {
     const { limit, rowsMax, isLent } = this.#options;
+    if (position.valueLength < 0) return (this.#deletionsCount += 1) < OMITTED_ROWS_MAX;
     this.#rowCount += 1;
     if (this.#rowCount > rowsMax || this.#sizeBytes >= SCAN_PAGE_BYTES_MAX) return false;
     const lifetime = lifetimeAt(position);
@@ -175,7 +177,7 @@ class Pass {
     const isDue = pace.isDueAfter({
       items,
       sizeBytes: this.#sizeBytes,
-      omittedCount: this.#rowCount - items.length,
+      omittedCount: this.#deletionsCount + this.#rowCount - items.length,
     });
     return isDue ? ports.clock.yield().then(() => items) : items;
   }

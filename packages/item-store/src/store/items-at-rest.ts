@@ -85,7 +85,7 @@ export class ItemsAtRest {
   async *scan(range: KeyRange, options: ScanOptions = {}): AsyncGenerator<readonly ScanItem[]> {
     const { isReverse = false, limit = Infinity, pageItemsMax = Infinity, signal } = options;
     const cursors = this.#segments.cursors(this.#options.manifest.view, { range, isReverse });
-    const cursor = mergeCursors(cursors, { dropTombstones: true, isReverse, isByAge: true });
+    const cursor = mergeCursors(cursors, { dropTombstones: false, isReverse, isByAge: true });
     for (let [missing, isFirst] = [limit, true]; missing > 0; isFirst = false) {
       checkLive(signal, "the scan");
       const read = (): Promise<Page> => readPage(cursor, Math.min(missing, pageItemsMax));
