@@ -4,11 +4,11 @@
  * The stream keeps a copy of the bytes that the server has not recorded yet, so that the next membership can write them again. A write
  * that is refused for lack of space cannot be retried, so the volume grows in advance.
  */
-import { KIB, MIB } from "@holdfast/environment/internal";
+import { BLOCK_BYTES, KIB, MIB } from "@holdfast/environment/internal";
 import { type ObjectSource, SourceReader } from "@holdfast/object-store";
 import { nodeClock } from "@holdfast/platform-node";
 
-/** The volume grows in advance by as many bytes as the stream has delivered so far, within these bounds. */
+/** The volume grows in advance by as many bytes as the stream has delivered so far, within these bounds. A shorter stream needs only its length. */
 const AHEAD_BYTES_MIN = 256 * KIB;
 const AHEAD_BYTES_MAX = 16 * MIB;
 
@@ -33,7 +33,7 @@ export class ObjectStream {
   #readBytes = 0;
   /** The read in flight, which may have begun under a former membership. A failed read is kept, so later calls fail too. */
   #reading: Promise<boolean> | undefined;
-  #aheadBytes = AHEAD_BYTES_MIN;
+  #aheadBytes = 0;
 
   constructor(source: ObjectSource) {
     this.#reader = new SourceReader(source, nodeClock, this.#closing.signal);
@@ -46,6 +46,8 @@ export class ObjectStream {
   ): AsyncGenerator<Uint8Array, void, void> {
     if (!this.#closing.signal.aborted) begun.add(this);
     let [doneBytes, roomBytes] = [offset, 0];
+    while (this.#readBytes < AHEAD_BYTES_MIN && (await (this.#reading ??= this.#read())));
+    const leastBytes = Math.min(AHEAD_BYTES_MIN, this.#readBytes + BLOCK_BYTES);
     while (doneBytes < this.#readBytes || (await (this.#reading ??= this.#read()))) {
       const start = doneBytes % PAGE_BYTES;
       const page = this.#pages.get(Math.floor(doneBytes / PAGE_BYTES));
@@ -53,7 +55,7 @@ export class ObjectStream {
       const chunk = page.subarray(start, start + this.#readBytes - doneBytes);
       doneBytes += chunk.length;
       if (doneBytes > roomBytes) {
-        this.#aheadBytes = Math.min(Math.max(doneBytes, AHEAD_BYTES_MIN), AHEAD_BYTES_MAX);
+        this.#aheadBytes = Math.min(Math.max(doneBytes, leastBytes), AHEAD_BYTES_MAX);
         roomBytes = doneBytes + this.#aheadBytes;
         await makeRoom(
           chunk.length + MARGIN * [...begun].reduce((sum, stream) => sum + stream.#aheadBytes, 0),

@@ -1,0 +1,82 @@
+/* Memory, disk and the event loop are used in proportion to the job, and input far beyond a limit is refused before the work. */
+import { execFile } from "node:child_process";
+import { stat } from "node:fs/promises";
+import { join } from "node:path";
+import { Readable } from "node:stream";
+import { promisify } from "node:util";
+import { HOLDFAST, newFolder } from "@holdfast/workplace";
+import { expect, test } from "vitest";
+import { openHere } from "./stage.ts";
+
+const MIB = 1024 * 1024;
+
+/** Runs calls on `db` in a process with a heap of 256 MiB, and resolves with the code of their error. */
+async function refusalOf(calls: string): Promise<string> {
+  const program = `
+    const { open } = await import(${JSON.stringify(HOLDFAST)});
+    const db = await open(":memory:");
+    console.log(await (async () => { ${calls} })().then(() => "no error", (error) => error.code));
+    process.exit();`;
+  const words = ["--max-old-space-size=256", "--input-type=module", "--eval", program];
+  return (await promisify(execFile)(process.execPath, words)).stdout.trim();
+}
+
+test.each(["ignoreCase", "descending"])(
+  "a huge text in an index with %s does not end the process",
+  async (option) => {
+    expect(
+      await refusalOf(`
+      const users = await db.collection("users", { indexes: { name: { fields: [{ path: "name", ${option}: true }] } } });
+      const name = "Ä".repeat(7_000_000);
+      await users.put("bo", { name: "Bo" });
+      if ((await users.by("name").count({ startsWith: name })) > 0) return;
+      await users.put("ada", { name });`),
+    ).toBe("ERR_HOLDFAST_NOT_INDEXABLE");
+  },
+);
+
+test("a batch with millions of index entries does not end the process", async () => {
+  expect(
+    await refusalOf(`
+      const posts = await db.collection("posts", { indexes: { tag: { fields: [{ path: "tags", each: true }] } } });
+      const tags = Array.from({ length: 300 }, (_, at) => "tag" + at);
+      await posts.batch(Array.from({ length: 10_000 }, (_, at) => ({ key: "post" + at, value: { tags } })));`),
+  ).toBe("ERR_HOLDFAST_TRANSACTION_TOO_LARGE");
+});
+
+test("reads behind deleted items do not block the event loop", async () => {
+  const db = await openHere(await newFolder());
+  const keyOf = (number: number): string => `log/${String(number).padStart(9, "0")}`;
+  for (let from = 0; from < 41_000; from += 1000)
+    await db.batch(Array.from({ length: 1000 }, (_, at) => ({ key: keyOf(from + at), value: at })));
+  // The snapshot keeps merges from dropping the deletions.
+  await db.snapshot("before");
+  await db.deleteRange({ prefix: "log/", before: keyOf(40_000) });
+  const oldest = async (): Promise<unknown> => (await db.page({ prefix: "log/", limit: 1 }))[0]?.key;
+  // From here on all blocks are cached, so no read waits for the disk.
+  await oldest();
+  let [turnsCount, isCounting] = [0, true];
+  const count = (): void => {
+    turnsCount += 1;
+    if (isCounting) setImmediate(count);
+  };
+  setImmediate(count);
+
+  for (let round = 0; round < 10; round += 1) expect(await oldest()).toBe(keyOf(40_000));
+  isCounting = false;
+
+  expect(turnsCount).toBeGreaterThan(10);
+});
+
+test("many short streams at once do not grow the folder to a hundred times their size", async () => {
+  const folder = await newFolder();
+  const uploads = await (await openHere(folder)).objects("uploads");
+  const thumbnail = Buffer.alloc(20 * 1024, 1);
+
+  await Promise.all(
+    Array.from({ length: 300 }, (_, at) => uploads.put(`t${at}`, Readable.from([thumbnail]))),
+  );
+
+  expect(await uploads.stat("t299")).toMatchObject({ size: thumbnail.length });
+  expect((await stat(join(folder, "volume.hf"))).size).toBeLessThanOrEqual(64 * MIB);
+});
