@@ -1,6 +1,9 @@
 import { DeviceError } from "@holdfast/environment";
+import { deviceWith } from "@holdfast/environment/internal";
+import { ManualClock, MemoryDevice } from "@holdfast/memory-ports";
 import { expect, test } from "vitest";
 import { DeviceFailure } from "../src/guards/device-failure.ts";
+import { StallWatch } from "../src/guards/stall-watch.ts";
 
 const [HINT, DATA] = [0n, 4096n];
 
@@ -69,3 +72,36 @@ test("a disk that does not answer has not failed", () => {
 
   expect(failure.error).toBeUndefined();
 });
+
+test.each([
+  { bad: [DATA], isFailed: false },
+  { bad: [DATA, HINT], isFailed: true },
+])(
+  "a member at rest takes unreadable blocks at $bad for a failed disk: $isFailed",
+  async ({ bad, isFailed }) => {
+    const [clock, disk] = [new ManualClock(), new MemoryDevice(8192)];
+    const read = async (offsetBytes: bigint, into: Uint8Array): Promise<void> => {
+      if (bad.includes(offsetBytes))
+        throw new DeviceError("ERR_HOLDFAST_DEVICE_READ", "EIO", {
+          device: "disk",
+          offsetBytes,
+          lengthBytes: 4096,
+        });
+      await disk.read(offsetBytes, into);
+    };
+    const watch: StallWatch = new StallWatch(deviceWith(disk, { read }), {
+      clock,
+      rests: true,
+      link: () => ({ isCountedIn: true, call: () => () => {} }),
+      isHint: () => false,
+      onFailure: () => {},
+      limitMs: () => 1000,
+      probe: () => watch.device.read(HINT, new Uint8Array(4096)),
+    });
+
+    await expect(watch.device.read(DATA, new Uint8Array(4096))).rejects.toThrow("EIO");
+    await clock.advance(1);
+
+    expect(watch.failure !== undefined).toBe(isFailed);
+  },
+);

@@ -3,7 +3,14 @@
  *
  * Time is counted in ticks, so a pause of the process is no stall. The timer runs only while requests are under way.
  */
-import { type BlockDevice, type Cancel, deviceWith, DONE, endsWithin } from "@holdfast/environment/internal";
+import {
+  type BlockDevice,
+  type Cancel,
+  deviceWith,
+  DONE,
+  endsWithin,
+  hasCode,
+} from "@holdfast/environment/internal";
 import { Command, StallNotice } from "@holdfast/volume/internal";
 import type { ServerLink } from "../link/server-link.ts";
 import { DeviceFailure, type FailureOptions } from "./device-failure.ts";
@@ -30,6 +37,8 @@ export interface StallWatchOptions extends Omit<FailureOptions, "hasServer"> {
   readonly rests: boolean;
   /** The time in milliseconds after which a device request counts as hung; see {@link StallNotice.limitMs}. */
   readonly limitMs: () => number;
+  /** Reads a block that every member needs. It tells a bad sector from a device that reads nothing. */
+  readonly probe: () => Promise<unknown>;
 }
 
 /** Tracks the pending device requests of one kind. */
@@ -40,9 +49,11 @@ class Progress {
   /** The number of device requests that have succeeded. */
   doneCount = 0;
   readonly failure: DeviceFailure;
+  readonly #onError: (error: unknown) => void;
 
-  constructor(failure: DeviceFailure) {
+  constructor(failure: DeviceFailure, onError = (error: unknown): void => failure.failed(error)) {
     this.failure = failure;
+    this.#onError = onError;
   }
 
   follow(request: Promise<void>): void {
@@ -61,7 +72,7 @@ class Progress {
   readonly #fail = (error: unknown): void => {
     this.pendingCount -= 1;
     this.ticksCount = 0;
-    this.failure.failed(error);
+    this.#onError(error);
   };
 
   tick(): void {
@@ -83,12 +94,13 @@ export class StallWatch {
   #stallsCount = 0;
   #isTelling = false;
   #isProbing = false;
+  #isJudging = false;
   #cancelTimer: Cancel | undefined;
 
   constructor(device: BlockDevice, options: StallWatchOptions) {
     this.#options = options;
     const judged = { ...options, hasServer: () => options.link().isCountedIn };
-    this.#requests = new Progress(new DeviceFailure(judged));
+    this.#requests = new Progress(new DeviceFailure(judged), (error) => this.#judge(error));
     this.#writes = new Progress(new DeviceFailure(judged));
     const watched = deviceWith(device, {
       read: (offsetBytes, into) => this.#follow(device.read(offsetBytes, into)),
@@ -137,6 +149,18 @@ export class StallWatch {
 
   get #ticksCount(): number {
     return Math.max(this.#requests.ticksCount, this.#writes.ticksCount);
+  }
+
+  /** A member that rests makes no other request, whose success would show that a failed read is only a bad sector. So it makes one. */
+  #judge(error: unknown): void {
+    const [{ link, probe, rests }, { failure }] = [this.#options, this.#requests];
+    if (!rests || !hasCode(error, "ERR_HOLDFAST_DEVICE_READ") || !link().isCountedIn)
+      return failure.failed(error);
+    if (this.#isJudging) return;
+    this.#isJudging = true;
+    void probe()
+      .catch((cause: unknown) => failure.failed(cause))
+      .finally(() => (this.#isJudging = false));
   }
 
   #followWrite(request: Promise<void>): Promise<void> {

@@ -204,6 +204,7 @@ export class MemberParts {
       clock: this.patience.clock,
       link: () => this.link,
       rests: given.rests ?? false,
+      probe: async () => await this.termStatus.read(this.link.term),
       limitMs: () => this.reign?.stallMs ?? timing.quorum.deviceStallMs + this.patience.slackMs,
     });
     const watched = withLossWatch(this.stalls.device, (error) => this.link.fail(error));
