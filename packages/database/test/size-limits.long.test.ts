@@ -54,7 +54,8 @@ test.each([
     await write(db, 0, dataMib * 512);
     await write(db, 0, dataMib * 256);
 
-    expect((await db.status()).problems).toEqual([]);
+    // The estimate of the room is low while merges hold space.
+    await expect.poll(async () => (await db.status()).problems).toEqual([]);
   },
 );
 

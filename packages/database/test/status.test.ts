@@ -3,7 +3,7 @@ import { createReadStream } from "node:fs";
 import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
 import { statusPage } from "@holdfast/http/internal";
-import { restoreVolume } from "@holdfast/volume-node";
+import { makeVolume, restoreVolume } from "@holdfast/volume-node";
 import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { newFolder, useWorkplace } from "@holdfast/workplace";
 import { expect, test } from "vitest";
@@ -29,6 +29,8 @@ test("the status of a new database is healthy, and is plain JSON", async () => {
     problems: [],
     sizeBytes: expect.any(Number),
     usedBytes: expect.any(Number),
+    roomBytes: expect.any(Number),
+    limitBytes: expect.any(Number),
     processes: [
       { name: "web", isServer: true, isConnected: true, durability: "strict", effectiveDurability: "strict" },
     ],
@@ -48,7 +50,7 @@ test("the status refuses unknown options, and obeys a signal", async () => {
   expect((await db.status()).location).toBe(":memory:");
 });
 
-test("evictions are recent errors, counted in one entry", async () => {
+test("evictions of one process are recent errors, counted in one entry", async () => {
   const { db, server, evict } = await evictable();
 
   for (const key of ["a", "b"]) {
@@ -60,11 +62,29 @@ test("evictions are recent errors, counted in one entry", async () => {
     .poll(async () => (await db.status()).recentErrors)
     .toContainEqual({
       event: "member.evicted",
-      message: expect.any(String),
+      message: "a member was evicted: evictable",
       count: 2,
       timeMs: expect.any(Number),
     });
   expect(statusPage(await server.overview())).toContain("<code>member.evicted</code>, 2 times");
+});
+
+test("each evicted process has its own entry, and many of them leave only the newest", async () => {
+  const url = "memory:evicted-processes?size=64M";
+  await makeVolume(url);
+  await using server = await openPatientVolume(url);
+
+  for (let number = 1; number <= 9; number += 1) {
+    const other = await openPatientVolume(url, { name: `web-${number}`, listen: false });
+    await server.fence(other.rid, { force: true, operator: "test" });
+    await other.close().catch(() => {});
+  }
+
+  const entries = async (): Promise<string[]> =>
+    ((await server.status()).recentErrors ?? []).map(({ message, count }) => `${message}, ${count}`);
+  await expect.poll(entries).toContain("a member was evicted: web-9, 1");
+  expect(await entries()).toContain("a member was evicted: web-8, 1");
+  expect(await entries()).toHaveLength(8);
 });
 
 test(

@@ -1,10 +1,12 @@
 /* The status of a folder asks for a person only when one is needed, and an opening that waits says why. */
+import { once } from "node:events";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
-import { SILENT_LOGGER } from "@holdfast/environment";
+import { deferred, SILENT_LOGGER } from "@holdfast/environment/internal";
+import { readQueues, sourceOfMember } from "@holdfast/volume-node/light";
 import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { keepDefaultTimes, newFolder, Program, useWorkplace } from "@holdfast/workplace";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { openHere, openPatiently } from "./stage.ts";
 
 const place = useWorkplace();
@@ -30,6 +32,50 @@ test("a process at a breakpoint is no problem, while others write and when they 
   expect(after.recentErrors.map(({ event }) => event)).not.toContain("quarantine.alarm");
   expect(printed[0]).toMatch(/^health {4}healthy\n[^]*lives on the server's host/);
   expect(printed.join("\n")).not.toMatch(/fence|full/);
+});
+
+test("a job whose worker was killed is a problem, and the commands say so", { tags: "long" }, async () => {
+  const folder = await newFolder();
+  const db = await openHere(folder);
+  await (await db.queue("mail")).add({}, { id: "welcome" });
+  const program = new Program(
+    folder,
+    `(await (await open(folder)).queue("mail")).work(() => new Promise(() => console.log("working")));
+     setInterval(() => {}, 1000);`,
+  );
+  await program.line();
+  expect((await db.status()).problems).toEqual([]);
+  await db.close();
+
+  program.child.kill("SIGKILL");
+  await once(program.child, "exit");
+
+  expect((await place.run(["status", folder])).stdout).toMatch(
+    /not healthy\n {2}An active job has no worker in the queue mail[^]*\(1 without a worker\)/,
+  );
+  expect(await place.succeed(["queue", "list", folder, "mail"])).toMatch(/welcome +active \(no worker\)/);
+  expect(await place.succeed(["queue", "show", folder, "mail", "welcome"])).toMatch(
+    /\nworker +none: .* has ended\n/,
+  );
+});
+
+test("a worker whose end nobody can see counts as gone a minute after its lease", async () => {
+  const folder = await newFolder();
+  const mail = await (await openHere(folder)).queue("mail");
+  await mail.add({});
+  const [begun, ended] = [deferred<void>(), deferred<void>()];
+  onTestFinished(() => ended.resolve());
+  mail.work(() => (begun.resolve(), ended.promise), { leaseMs: 3_600_000 });
+  await begun.promise;
+  await using volume = await openPatientVolume(join(folder, "volume.hf"));
+  const read = async (laterMs: number): Promise<unknown> =>
+    (await readQueues(sourceOfMember(volume), Date.now() + laterMs)).queues[0]?.abandoned;
+
+  expect([await read(0), await read(3_000_000), await read(3_600_000 + 61_000)]).toEqual([
+    undefined,
+    undefined,
+    1,
+  ]);
 });
 
 test("a folder without free blocks is full only if it cannot grow", async () => {

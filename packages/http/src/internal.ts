@@ -5,6 +5,7 @@ export { listenHttp, parseHttpAddress } from "./listener.ts";
 export { checkHostName, checkPublicUrl } from "./object-handler.ts";
 export { HttpRefusal } from "./refusal.ts";
 export { targetOf } from "./request-target.ts";
+export { checkToken, isToken } from "./status/access.ts";
 export { type Labels, type Metric, metricsText, type Sample } from "./status/metrics-text.ts";
 export { hashOf, time } from "./status/page/frame.ts";
 export { type Content, type Markup, markup } from "./status/page/markup.ts";

@@ -225,13 +225,18 @@ export function waitingSections(
   return { waiting: waiting.sort((one, other) => other.rank - one.rank), delayed };
 }
 
+/** The claims of the workers that hold jobs. */
+export async function listClaims(items: TextReads): Promise<readonly Claim[]> {
+  const { workers } = headOf((await items.getMany([HEAD_KEY]))[0]);
+  return (await items.getMany(workers.map(claimKey))).flatMap((text) => parsed<Claim>(text) ?? []);
+}
+
 async function sectionsOf(items: TextReads, state: JobState): Promise<readonly Section[]> {
   if (state === "failed") return [scanned(items, 0, FAILED_PREFIX, FAILED_PREFIX)];
   if (state === "completed") return [scanned(items, 0, COMPLETED_PREFIX, COMPLETED_PREFIX)];
-  const states = await items.getMany([HEAD_KEY, TAIL_KEY, LATER_KEY]);
-  if (state !== "active") return waitingSections(items, states)[state];
-  const claims = await items.getMany(headOf(states[0]).workers.map(claimKey));
-  const keys = claims.flatMap((text) => parsed<Claim>(text)?.keys ?? []).sort();
+  if (state !== "active")
+    return waitingSections(items, await items.getMany([HEAD_KEY, TAIL_KEY, LATER_KEY]))[state];
+  const keys = (await listClaims(items)).flatMap((claim) => claim.keys).sort();
   return [listed(items, 0, (from) => keys.filter((key) => key >= from))];
 }
 

@@ -6,7 +6,7 @@
  * A ticket is padded to the size of a failure with a short message. So a job's record never grows, and the job can change its state even
  * on a full database.
  */
-import { utf8 } from "@holdfast/environment";
+import { type ProcessIdentity, utf8 } from "@holdfast/environment";
 import { jsonOf } from "@holdfast/environment/internal";
 
 /** How long a job is kept after its end. It is deleted as soon as one of the two limits is reached. */
@@ -114,6 +114,11 @@ export interface StoredProcess {
   readonly startTime: string;
 }
 
+/** The identity that a stored process stands for. */
+export function identityOf(process: StoredProcess): ProcessIdentity {
+  return { ...process, namespace: BigInt(process.namespace), startTime: BigInt(process.startTime) };
+}
+
 /** The identity and lease of a worker, as stored in its claim. */
 export interface Claimant {
   readonly process: StoredProcess;
@@ -137,6 +142,8 @@ export interface Claimant {
 export interface Claim extends Claimant {
   /** The number of the worker's step that wrote this claim. */
   readonly step?: number | undefined;
+  /** When the claim was last renewed, in milliseconds since 1970. Only a status reads it: leases need no clocks that agree. Absent in earlier releases. */
+  readonly atMs?: number | undefined;
   /** True if that step reported outcomes of jobs that the worker no longer held. */
   readonly isDisowned?: true | undefined;
   /**

@@ -147,7 +147,7 @@ export async function step(items: ProcedureItems, request: StepRequest): Promise
   const isRenewalDue = request.isRenewalDue || work.claim?.skipped !== undefined;
   const isRenewed = (isRenewalDue && kept.length > 0) || progress.length + ended.length + taken.length > 0;
   const keys = [...kept, ...taken.map(({ key }) => key)];
-  if (isRenewed) work.setClaim({ ...claimant, step: number, isDisowned, keys });
+  if (isRenewed) work.setClaim({ ...claimant, step: number, atMs: items.nowMs, isDisowned, keys });
   const trimInMs = head.kept && (await work.retention.trim(head.kept));
   await work.save();
   const hasRoom = throttle.roomCount > 0;
@@ -175,7 +175,7 @@ export async function step(items: ProcedureItems, request: StepRequest): Promise
 /** Updates the heartbeat in a worker's claim. A worker may send this while its step is in flight. */
 export async function renew(items: ProcedureItems, { worker, beat }: Omit<Reclaim, "error">): Promise<null> {
   const claim = parsed<Claim>((await items.getMany([claimKey(worker)]))[0]);
-  if (claim !== undefined) items.put(claimKey(worker), jsonOf({ ...claim, beat }));
+  if (claim !== undefined) items.put(claimKey(worker), jsonOf({ ...claim, beat, atMs: items.nowMs }));
   items.useReserve();
   return null;
 }

@@ -114,6 +114,7 @@ export async function volumeStatusOf(
     freeBlocks: BigInt(trees.free.freeBlocks),
     reservedBlocks: BigInt(Math.min(trees.free.freeBlocks, sizesFor(totalBlocks).kept.data)),
     isFull: (await trees.roomFor("data")) - joinBlocks < WRITE_BLOCKS_MIN,
+    usableBlocks: await trees.usableBlocks(),
     itemBlocks: BigInt(used.items),
     snapshotBlocks: BigInt(view.groups.blocks),
     stagedBlocks: BigInt(view.stagedBlocks),

@@ -50,6 +50,7 @@ export type { Caller, Lasting, BoundHandle, Work } from "./lasting/lasting.ts";
 export { countSnapshots, LEFT_BEHIND, LEFT_BEHIND_NOTE } from "./left-behind.ts";
 export { isUnfinishedFile } from "./files/unfinished-file.ts";
 export { makeVolumeBy } from "./make-volume.ts";
+export { abandonedJobs } from "./monitoring/abandoned-jobs.ts";
 export { backupStateText } from "./monitoring/backup-health.ts";
 export { durabilityOf, durabilityText } from "./monitoring/durability.ts";
 export {
@@ -59,6 +60,8 @@ export {
   formatLatency,
   formatRate,
   formatShare,
+  namesText,
+  sizeText,
 } from "./monitoring/figures.ts";
 export { fullnessWarnings } from "./monitoring/fullness.ts";
 export { healthOf, unknownHealth } from "./monitoring/health.ts";
@@ -82,6 +85,7 @@ export {
   sourceOfMember,
 } from "./monitoring/queues.ts";
 export { reused } from "./monitoring/reused.ts";
+export { openTextOf, textOf } from "./monitoring/warning.ts";
 export { hungWarnings, warningsOf } from "./monitoring/warnings.ts";
 export { noticeLog, noticeOf } from "./notices.ts";
 export { hasExtension, type NamedPath, parsePath } from "./objects/file-names.ts";

@@ -541,6 +541,10 @@ export interface StatusReply {
   readonly replacedBlocks?: number | undefined;
   /** How much the volume of a folder can still grow by itself; absent if it cannot. */
   readonly growthBytes?: number | undefined;
+  /** The size to which the file of a folder can grow; absent for other volumes. */
+  readonly limitBytes?: number | undefined;
+  /** The free blocks that new data can get: those beyond the reserve that lie in whole chunks. Absent while a large volume has plenty. */
+  readonly usableBlocks?: number | undefined;
   /** Absent unless locks wait for a silent member with long timeouts. */
   readonly longWait?: LongWait | undefined;
   /** The duration of the server's requests to the device, in milliseconds; absent unless the device is slow. */
@@ -641,6 +645,8 @@ export const StatusReply: MessageCodec<StatusReply> = openMessage("StatusReply",
   release: string(RELEASE_BYTES_MAX),
   members: array(MemberStatus, MEMBERS_MAX),
   replacedBlocks: optional(uint53),
+  usableBlocks: optional(uint53),
+  limitBytes: optional(uint53),
 });
 
 /** The body of an answer that only reports success. */

@@ -28,6 +28,7 @@ describe.skipIf(!existsSync(CHROMIUM))("the status page (needs Chromium)", () =>
     for (const name of [MARKUP, "a".repeat(300), "b", "c"]) locks.push(await volume.lock(name));
     const handler = createStatusHandler(() => (outage === undefined ? volume : undefined), {
       basePath: "/status",
+      authorize: () => true,
     });
     const server = createServer((request, response) =>
       outage === "gone" ? response.destroy() : handler(request, response),
@@ -123,7 +124,9 @@ describe.skipIf(!existsSync(CHROMIUM))("the status page (needs Chromium)", () =>
       const mail = await db.queue("mail", { attempts: 1, keepCompleted: { count: 9 } });
       await mail.schedule(MARKUP, { cron: "@yearly", data: MARKUP });
       for (const id of [MARKUP, "w".repeat(256)]) await mail.add(MARKUP, { id });
-      const server = createServer(createStatusHandler(db, { basePath: "/status", showJobData: true }));
+      const server = createServer(
+        createStatusHandler(db, { basePath: "/status", showJobData: true, authorize: () => true }),
+      );
       await once(server.listen(0, "127.0.0.1"), "listening");
       onTestFinished(() => void server.close());
       await page.goto(`http://127.0.0.1:${(server.address() as AddressInfo).port}/status`);

@@ -43,7 +43,7 @@ function typed(command: string): string {
 function comparable(output: string): readonly string[] {
   return output
     .replaceAll(/\b[0-9a-f]{16}\b/g, "ID")
-    .replaceAll(/[\d.]+ (?:B|KiB|MiB) (?=free|used of|in quarantine|of the free space)/g, "SIZE ")
+    .replaceAll(/[\d.]+ (?:B|KiB|MiB) (?=free|used of|left for|in quarantine|of the free space)/g, "SIZE ")
     .replaceAll(/(?<=items |journals |to members |metadata )[\d.]+ (?:B|KiB|MiB)/g, "SIZE")
     .replaceAll(/in [\d.]+ s \(\d+\/s\)/g, "in TIME")
     .replaceAll(/(?<=process |election |terms +|level 0: |"time":|"pid":|"term":)\d+/g, "NUMBER")

@@ -133,6 +133,59 @@ test("a search by index finds values of each type, and says why it cannot", asyn
   }
 });
 
+test("dates in text are found by their period, and other text by advice", { tags: "long" }, async () => {
+  const folder = await newFolder();
+  const db = await openHere(folder);
+  const values = {
+    iso: [
+      "2025-12-31T23:59:59.999Z",
+      "2026-03-01T00:00:00.000Z",
+      "2026-03-31T09:30:15.000Z",
+      "2026-04-01T00:00:00.000Z",
+    ],
+    sql: ["2025-12-31 23:59:59", "2026-03-01 00:00:00", "2026-03-31 09:30:15", "2026-04-01 00:00:00"],
+    day: ["2025-12-31", "2026-03-01", "2026-03-31", "2026-04-01"],
+    zip: ["1000", "2026", "20261", "mango"],
+  };
+  const indexes = Object.fromEntries(Object.keys(values).map((name) => [name, { fields: [name, "at"] }]));
+  const orders = await db.collection("orders", { indexes });
+  for (const at of [0, 1, 2, 3])
+    await orders.put(`${at}`, {
+      at,
+      ...Object.fromEntries(Object.entries(values).map(([name, all]) => [name, all[at]])),
+    });
+  const url = await browse(folder);
+  const search = (index: string, field0: string, field1 = ""): Promise<Page> =>
+    load(`${url}?${new URLSearchParams({ dataset: "orders", index, field0, field1 }).toString()}`);
+  const periods = {
+    "2026-03": "12",
+    "2026": "123",
+    "..2026-03-31": "012",
+    "2026-03-31": "2",
+    "2026-03-15..2026-03": "2",
+    "2025..2026": "0123",
+    '"2026-03"': "",
+    "2026-05": "",
+  };
+  const times = {
+    "2026-03-31 09:30": "2",
+    "2026-03-31T09:30:15Z": "2",
+    "2026-03-31T09:31..": "3",
+    "2026-03-31 09:31..": "3",
+  };
+
+  for (const index of ["iso", "sql", "day"])
+    for (const [text, keys] of Object.entries({ ...periods, ...(index !== "day" && times) }))
+      expect([index, text, (await search(index, text)).keys.join("")]).toEqual([index, text, keys]);
+
+  expect((await search("iso", "2026-03")).words).toContain('iso is text with a date within "2026-03"');
+  expect((await search("iso", "2026-03", "1")).words).toContain("give it one exact value");
+  expect((await search("day", "2026-03-01", "1")).keys).toEqual(["1"]);
+  expect((await search("zip", "2026")).keys).toEqual(["1"]);
+  for (const text of ["man", "1..man"])
+    expect((await search("zip", text)).words).toContain("man* finds them");
+});
+
 test("records are a table with the indexed fields first, and rare fields share a column", async () => {
   const folder = await newFolder();
   const db = await openHere(folder);
@@ -414,7 +467,7 @@ test("only the printed address shows items, and the status handler shows none", 
 
   const listener = await listenHttp(
     { host: "127.0.0.1", port: 0 },
-    createStatusHandler(db, { showJobData: true }),
+    createStatusHandler(db, { showJobData: true, authorize: () => true }),
     SILENT_LOGGER,
   );
   onTestFinished(() => listener.close(0));

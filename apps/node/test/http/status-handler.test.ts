@@ -7,7 +7,7 @@ import { text } from "node:stream/consumers";
 import { SILENT_LOGGER } from "@holdfast/environment";
 import { listenHttp } from "@holdfast/http/internal";
 import { volumePair } from "@holdfast/replication-jobs/test/volume-pair";
-import { warningsOf } from "@holdfast/volume-node/light";
+import { textOf, warningsOf } from "@holdfast/volume-node/light";
 import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { useWorkplace } from "@holdfast/workplace";
 import { expect, onTestFinished, test } from "vitest";
@@ -17,6 +17,7 @@ type Ask = (path: string, options?: RequestOptions) => Promise<[status: number, 
 
 const workplace = useWorkplace();
 const PATIENT = { interval: 300 };
+const ADMITTED = { authorize: () => true };
 const hasPromtool = spawnSync("sh", ["-c", "command -v promtool"]).status === 0;
 
 async function serve(...args: Parameters<typeof createStatusHandler>): Promise<Ask> {
@@ -64,7 +65,7 @@ async function busyPair(): ReturnType<typeof volumePair> {
 
 test("the metrics of an idle member have the calls of another one, and the manual lists each metric", async () => {
   const { server, other } = await twoMembers();
-  const ask = await serve(other);
+  const ask = await serve(other, ADMITTED);
   await ask("/metrics");
 
   await (await server.dataset()).put("a", "1");
@@ -85,7 +86,7 @@ test("both sides of a replication show its lag, and a cache shows its use but no
   const { source, target } = await busyPair();
   const [sent] = await (await source.dataset()).snapshots();
   const mark = { dataset: "main", createdMs: sent?.createdMs };
-  const ask = await serve(source);
+  const ask = await serve(source, ADMITTED);
 
   const [, json] = await ask("/status.json");
 
@@ -95,6 +96,9 @@ test("both sides of a replication show its lag, and a cache shows its use but no
   });
   expect(json).not.toContain("private");
   expect((await ask("/"))[1]).toContain("1 snapshot behind");
+  expect((await (await serve(source))("/status.json"))[1]).not.toContain(
+    `"${JSON.parse(json).holdings.marks[0].job}"`,
+  );
   await expect.poll(async () => (await target.overview()).holdings?.marks, PATIENT).toEqual([mark]);
 });
 
@@ -204,13 +208,16 @@ test("what needs an operator stands at the top of the page, and is counted in a 
     ...status,
     members: status.members.map((member) => ({ ...member, isConnected: member.isVoter })),
     freeBlocks: status.reservedBlocks,
+    grantedBlocks: 0n,
     isQuarantineAlarming: true,
     termsUsed: status.termsMax,
   };
   expect(warningsOf(status, locks)).toEqual([]);
-  expect(warningsOf(troubled, { ...locks, recoveryMs: 1 }).join(" ")).toMatch(
-    /^1 member is not.*a tenth.*quarantine.*terms.*no named lock/,
-  );
+  expect(
+    warningsOf(troubled, { ...locks, recoveryMs: 1 })
+      .map(textOf)
+      .join(" "),
+  ).toMatch(/^1 member is not connected: other.*a tenth.*quarantine.*terms.*no named lock/);
 
   await server.tune({ votes: 2, force: true });
   const ask = await serve(server);

@@ -5,14 +5,8 @@
 import { statSync } from "node:fs";
 import { randomBytes } from "node:crypto";
 import { devicePath } from "@holdfast/block-device/internal";
-import {
-  type Cancel,
-  hexId,
-  type MemberSocket,
-  type ProcessIdentity,
-  SILENT_LOGGER,
-} from "@holdfast/environment/internal";
-import type { Claimant, StoredProcess } from "@holdfast/job-queue/internal";
+import { type Cancel, hexId, type MemberSocket, SILENT_LOGGER } from "@holdfast/environment/internal";
+import { type Claimant, identityOf, type StoredProcess } from "@holdfast/job-queue/internal";
 import { backgroundClock, createNodeTransport, nodeProcesses } from "@holdfast/platform-node/internal";
 import { type HostEvidence, hostEvidence } from "@holdfast/volume-node/light";
 import type { SharedVolume } from "../shared-volume.ts";
@@ -131,8 +125,4 @@ export class Presence {
 /** 16 hexadecimal digits. */
 export function randomName(): string {
   return randomBytes(8).toString("hex");
-}
-
-function identityOf(process: StoredProcess): ProcessIdentity {
-  return { ...process, namespace: BigInt(process.namespace), startTime: BigInt(process.startTime) };
 }

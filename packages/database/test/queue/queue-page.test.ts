@@ -10,7 +10,7 @@ import { drained, queueIn } from "./stage.ts";
 type Get = (query: string) => Promise<{ readonly status: number; readonly text: string }>;
 
 async function serve(db: Database, options?: StatusHandlerOptions): Promise<Get> {
-  const server = createServer(createStatusHandler(db, options));
+  const server = createServer(createStatusHandler(db, { ...options, authorize: () => true }));
   await once(server.listen(0, "127.0.0.1"), "listening");
   onTestFinished(() => void server.close());
   return async (query) => {
@@ -67,8 +67,25 @@ test("the page stays small with many jobs, long data and many schedules, and its
     ids.slice(50, 100),
     ids.slice(100),
   ]);
-  expect(pages[0]).toMatch(/too long for this page[^]*These are the first 50\./);
+  expect(pages[0]).toMatch(/Show the long value[^]*These are the first 50\./);
   expect(pages.filter((page) => page.length > 50_000)).toEqual([]);
+});
+
+test("a list tells a long result from none, and the page of a job has its long values", async () => {
+  const { db, mail } = await queueIn(":memory:", { keepCompleted: { count: 9 } });
+  for (const id of ["long & large", "none"]) await mail.add(0, { id });
+  mail.work(({ id }) => (id === "none" ? undefined : `${"r".repeat(20_000)}end`));
+  await drained(mail);
+  const get = await serve(db, { showJobData: true });
+
+  const { text } = await get("?queue=mail");
+  const [, link = ""] = /href="([^"]+)">Show the long value/.exec(text) ?? [];
+
+  expect(text).toMatch(/Show the long value[^]*>none<[^]*<small>none</);
+  expect((await get(link.replaceAll("&#38;", "&"))).text).toContain("rrrend");
+  expect((await (await serve(db))(link.replaceAll("&#38;", "&"))).text).not.toContain("rrrend");
+  for (const id of ["other", "", "x".repeat(5000)])
+    expect((await get(`?queue=mail&job=${id}`)).text).toContain("no such job");
 });
 
 test("a wrong queue, state or cursor is refused with its cause, and creates nothing", async () => {

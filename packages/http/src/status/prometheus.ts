@@ -87,6 +87,7 @@ function ofSpace({ space, levels, holdings, writtenBytes = {} }: Overview): read
     ["volume_size_bytes", "Size of the data area.", space.totalBytes],
     ["volume_free_bytes", "Free space.", space.freeBytes],
     ["volume_reserved_bytes", "Free space that is kept for deletions and compaction.", space.reservedBytes],
+    ["volume_room_bytes", "New data that still fits, with the growth of a folder.", space.roomBytes],
     [
       "volume_growth_bytes",
       "How much the volume of a folder can still grow by itself.",

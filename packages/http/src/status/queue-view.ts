@@ -1,18 +1,23 @@
-/* Reads what the page of one queue shows. The cost does not grow with the number of jobs, or with the size of their data. */
+/* Reads what the page of one queue shows. The cost of a list does not grow with the number of jobs, or with the size of their data. */
 import { hasCode } from "@holdfast/environment/internal";
 import { wallClockMs } from "@holdfast/environment/real-time";
 import type { TextReads } from "@holdfast/item-store/internal";
 import {
+  type Completion,
+  completedKey,
+  findJob,
+  ID_LENGTH_MAX,
   JOB_STATES,
   type JobPage,
   type JobState,
   listJobs,
   listSchedules,
+  parsed,
   QUEUES_DATASET,
   type Schedule,
 } from "@holdfast/job-queue/internal";
 import type { QueueStatus } from "@holdfast/volume-node";
-import { type QueueSource, readQueue } from "@holdfast/volume-node/light";
+import { abandonedJobs, type QueueSource, readQueue } from "@holdfast/volume-node/light";
 import { HttpRefusal } from "../refusal.ts";
 
 /** What a request for a queue's status page asks for, and what it is allowed to see. */
@@ -24,7 +29,10 @@ export interface QueueQuery {
    */
   readonly state: JobState | undefined;
   readonly cursor: string | undefined;
-  readonly showJobData: boolean;
+  /** The id of the one job to show, with its long values. */
+  readonly job: string | undefined;
+  /** Everybody may see counts. "jobs" adds ids, errors, progress and schedules, and "data" adds data, results and stacks. */
+  readonly shows: "counts" | "jobs" | "data";
 }
 
 /** The state of one queue at one time, as its page shows it. */
@@ -33,15 +41,22 @@ export interface QueueView extends QueueQuery {
   readonly queue: QueueStatus;
   /** The listed jobs, by state. A job's data and result are undefined if they may not be shown, or are too long. */
   readonly pages: readonly (JobPage & { readonly state: JobState })[];
+  /** The ids of the listed jobs whose result is too long for a list. */
+  readonly longResults: ReadonlySet<string>;
+  /** For the id of each active job without a worker, what has become of that. */
+  readonly abandoned: ReadonlyMap<string, string>;
   readonly schedules: readonly Schedule[];
   readonly hasMoreSchedules: boolean;
 }
 
 /**
- * The most characters that are shown of one value. Together with the limits below, it keeps a page small enough to be
- * fetched each second.
+ * The most characters of one value, in a list and on the page of one job. Together with the limits below, they keep a page small enough
+ * to be fetched each second.
  */
-export const VALUE_LENGTH_MAX = 2000;
+export const VALUE_LENGTH_MAX: Readonly<Record<"listed" | "alone", number>> = {
+  listed: 10_000,
+  alone: 1_000_000,
+};
 
 const FIRST_JOBS_MAX = 5;
 const PAGE_JOBS_MAX = 50;
@@ -54,11 +69,16 @@ export const SHOWN_STATES: readonly JobState[] = ["failed", "active", "waiting",
  * Parses the query string of a queue's status page.
  * @throws {@link HttpRefusal} for an unknown state, or a cursor without a state.
  */
-export function queueQueryOf(query: URLSearchParams): Omit<QueueQuery, "showJobData"> {
+export function queueQueryOf(query: URLSearchParams): Omit<QueueQuery, "shows"> {
   const state = JOB_STATES.find((each) => each === query.get("state"));
   if (state === undefined && (query.has("state") || query.has("cursor")))
     throw new HttpRefusal(400, `state must be one of ${JOB_STATES.join(", ")}`);
-  return { name: query.get("queue") ?? "", state, cursor: query.get("cursor") ?? undefined };
+  return {
+    name: query.get("queue") ?? "",
+    state,
+    cursor: query.get("cursor") ?? undefined,
+    job: query.get("job") ?? undefined,
+  };
 }
 
 /** @throws {@link HttpRefusal} for an unknown queue or cursor. */
@@ -77,25 +97,45 @@ export async function viewQueue(readsOf: QueueSource["readsOf"], query: QueueQue
 }
 
 async function viewOf(items: TextReads, query: QueueQuery): Promise<QueueView> {
-  const { name, state, cursor, showJobData } = query;
+  const { name, state, job, shows } = query;
   const nowMs = wallClockMs();
-  const [states, limit] = state === undefined ? [SHOWN_STATES, FIRST_JOBS_MAX] : [[state], PAGE_JOBS_MAX];
-  // Jobs whose retention has expired are still listed, just as they are still counted. Without a worker to delete them,
-  // there could be millions to skip.
-  const request = { cursor, limit, lengthMax: showJobData ? VALUE_LENGTH_MAX : 0 };
-  const [queue, pages, schedules] = await Promise.all([
+  const isOpen = shows === "counts";
+  const [queue, pages, abandoned, schedules] = await Promise.all([
     readQueue(items, name, nowMs),
-    Promise.all(
-      states.map(async (each) => ({ state: each, ...(await listJobs(items, { ...request, state: each })) })),
-    ),
-    state === undefined ? listSchedules(items, SCHEDULES_MAX + 1) : [],
+    isOpen ? [] : job === undefined ? readLists(items, query) : readJob(items, job),
+    isOpen ? new Map<string, string>() : abandonedJobs(items, nowMs),
+    !isOpen && (state ?? job) === undefined ? listSchedules(items, SCHEDULES_MAX + 1) : [],
   ]);
   return {
     ...query,
     timeMs: nowMs,
     queue,
     pages,
+    longResults: shows === "data" ? await longResultsIn(items, pages) : new Set(),
+    abandoned,
     schedules: schedules.slice(0, SCHEDULES_MAX),
     hasMoreSchedules: schedules.length > SCHEDULES_MAX,
   };
+}
+
+function readLists(items: TextReads, { state, cursor, shows }: QueueQuery): Promise<QueueView["pages"]> {
+  const [states, limit] = state === undefined ? [SHOWN_STATES, FIRST_JOBS_MAX] : [[state], PAGE_JOBS_MAX];
+  // Jobs whose retention has expired are still listed, just as they are still counted. Without a worker to delete them,
+  // there could be millions to skip.
+  const request = { cursor, limit, lengthMax: shows === "data" ? VALUE_LENGTH_MAX.listed : 0 };
+  return Promise.all(
+    states.map(async (each) => ({ state: each, ...(await listJobs(items, { ...request, state: each })) })),
+  );
+}
+
+async function readJob(items: TextReads, id: string): Promise<QueueView["pages"]> {
+  const job = id.length > ID_LENGTH_MAX ? undefined : await findJob(items, id);
+  return job === undefined ? [] : [{ state: job.state, jobs: [job] }];
+}
+
+async function longResultsIn(items: TextReads, pages: QueueView["pages"]): Promise<ReadonlySet<string>> {
+  const jobs = pages.find(({ state }) => state === "completed")?.jobs ?? [];
+  const ids = jobs.filter(({ result }) => result === undefined).map(({ id }) => id);
+  const texts = await items.getMany(ids.map(completedKey));
+  return new Set(ids.filter((_, index) => parsed<Completion>(texts[index])?.resultLength !== undefined));
 }

@@ -2,6 +2,7 @@
 import type { RequestListener } from "node:http";
 import {
   checkBoolean,
+  checkFunction,
   checkText,
   objectWith,
   type OptionChecks,
@@ -9,6 +10,7 @@ import {
   outOfRange,
 } from "@holdfast/environment/internal";
 import { checkHostName, listOf } from "../object-handler.ts";
+import { checkToken } from "./access.ts";
 import { type ShownVolume, type StatusHandlerOptions, StatusSite } from "./status-site.ts";
 
 /** A handle returned by `open`. */
@@ -23,13 +25,15 @@ const OPTIONS: OptionChecks<StatusHandlerOptions> = {
     if (!/^(?:\/[\w.~-]+)*\/?$/.test(value)) throw outOfRange(name, 'a path such as "/holdfast"', value);
   },
   allowedHosts: listOf(checkHostName),
+  token: checkToken,
+  authorize: checkFunction,
   showJobData: checkBoolean,
   log: objectWith("debug", "info", "warn", "error"),
 };
 
 /**
  * Makes a handler that answers as `holdfast run --http` does: `/`, `/metrics`, `/healthz`, `/readyz`, `/status.json` and `/grafana.json`. It
- * changes nothing, and checks no credentials.
+ * changes nothing. Everybody gets the probes, the figures, and the names of queues and datasets. All other text needs `token` or `authorize`.
  *
  * @param volume - A database, a volume, or a function that returns the current volume, or undefined while it is being opened.
  * @example

@@ -15,12 +15,14 @@ import { readsOfDataset, reused } from "@holdfast/volume-node/light";
 import { checkHost } from "../host-check.ts";
 import { HttpRefusal } from "../refusal.ts";
 import { type RequestTarget, targetOf } from "../request-target.ts";
+import { isAdmitted, type StatusAccess } from "./access.ts";
 import { grafanaDashboard } from "./grafana.ts";
+import { openOverview } from "./open-overview.ts";
 import { CONTENT_SECURITY_POLICY, outagePage } from "./page/frame.ts";
 import { statusPage } from "./page/page.ts";
 import { queuePage } from "./page/queue-page.ts";
 import { prometheusText } from "./prometheus.ts";
-import { queueQueryOf, type QueueView, viewQueue } from "./queue-view.ts";
+import { type QueueQuery, queueQueryOf, type QueueView, viewQueue } from "./queue-view.ts";
 
 /** The part of a volume that a status handler uses. */
 export interface ShownVolume extends Pick<Volume, "fsid" | "hasEnded"> {
@@ -33,12 +35,12 @@ export interface ShownVolume extends Pick<Volume, "fsid" | "hasEnded"> {
 }
 
 /** How to serve the status. */
-export interface StatusHandlerOptions {
+export interface StatusHandlerOptions extends StatusAccess {
   /** The prefix of all paths, such as "/holdfast". It may be left out if a framework removes it, as `app.use` of Express does. */
   readonly basePath?: string | undefined;
   /** Host names to answer for beside IP addresses and "localhost"; "*" allows all. The probes answer for every name. */
   readonly allowedHosts?: readonly string[] | undefined;
-  /** True shows the data, results and stack traces of jobs to everyone who can open the page. Default false. */
+  /** True shows the data, results and stack traces of jobs to those whom `token` or `authorize` admits. Default false. */
   readonly showJobData?: boolean | undefined;
   /** The logger to which the status handler reports failures, as warnings. */
   readonly log?: Logger | undefined;
@@ -83,6 +85,7 @@ export class StatusSite {
   readonly #volume: () => ShownVolume | undefined;
   readonly #basePath: string;
   readonly #allowedHosts: readonly string[];
+  readonly #access: StatusAccess;
   readonly #showJobData: boolean;
   readonly #log: Logger;
   readonly #diskFailure: () => unknown;
@@ -103,11 +106,20 @@ export class StatusSite {
 
   constructor(
     volume: () => ShownVolume | undefined,
-    { basePath = "", allowedHosts = [], showJobData = false, log = SILENT_LOGGER, diskFailure }: SiteOptions,
+    {
+      basePath = "",
+      allowedHosts = [],
+      showJobData = false,
+      log = SILENT_LOGGER,
+      diskFailure,
+      token,
+      authorize,
+    }: SiteOptions,
   ) {
     this.#volume = volume;
     this.#basePath = basePath.replace(/\/$/, "");
     this.#allowedHosts = allowedHosts;
+    this.#access = { token, authorize };
     this.#showJobData = showJobData;
     this.#log = log;
     this.#diskFailure = diskFailure;
@@ -138,6 +150,7 @@ export class StatusSite {
       "Content-Length": Buffer.byteLength(text),
       "Cache-Control": "no-store",
       "Content-Security-Policy": CONTENT_SECURITY_POLICY,
+      "Referrer-Policy": "no-referrer",
       "X-Content-Type-Options": "nosniff",
       ...(status === 405 && { Allow: "GET, HEAD" }),
     });
@@ -148,7 +161,8 @@ export class StatusSite {
     const target = targetOf(request);
     if (request.method !== "GET" && request.method !== "HEAD")
       throw new HttpRefusal(405, "this server is read-only");
-    const path = pathsBelow(this.#basePath, target).find((one) => PATHS.has(one));
+    const { path, token } =
+      routeOf(pathsBelow(this.#basePath, target), this.#access.token !== undefined) ?? {};
     if (path === "healthz") {
       if (this.#volume()?.hasEnded === true) return [503, TEXT, `${ENDED}\n`];
       if (this.#waitingCount < WAITING_MAX && (await this.#wait(this.#probe)) === "replaced")
@@ -165,18 +179,23 @@ export class StatusSite {
       return [200, TEXT, "ok\n"];
     }
     checkHost(target.authority, this.#allowedHosts);
-    if (path === "" && target.query.has("queue"))
-      return pageOf(await this.#wait(() => this.#lookAtQueue(target.query)), queuePage);
-    if (path === "") return pageOf(await this.#wait(this.#look), statusPage);
-    if (path === "status.json") return jsonOf(await this.#wait(this.#look));
-    if (path === "metrics") return metricsOf(await this.#wait(this.#look), this.#fsid);
+    if (path === undefined)
+      throw new HttpRefusal(404, "there are /, /metrics, /healthz, /readyz, /status.json and /grafana.json");
     if (path === "grafana.json")
       return [200, JSON_TYPE, `${JSON.stringify(grafanaDashboard(), undefined, 2)}\n`];
-    throw new HttpRefusal(404, "there are /, /metrics, /healthz, /readyz, /status.json and /grafana.json");
+    const isOpen = !(await isAdmitted(request, token, this.#access));
+    if (path === "" && target.query.has("queue")) {
+      const shows = isOpen ? "counts" : this.#showJobData ? "data" : "jobs";
+      const query = { ...queueQueryOf(target.query), shows } as const;
+      return pageOf(await this.#wait(() => this.#lookAtQueue(query)), queuePage);
+    }
+    const whole = await this.#wait(this.#look);
+    const look = isOpen && !(whole instanceof HttpRefusal) ? openOverview(whole) : whole;
+    if (path === "") return pageOf(look, (overview) => statusPage(overview, { isOpen }));
+    return path === "status.json" ? jsonOf(look) : metricsOf(look, this.#fsid);
   }
 
-  #lookAtQueue(given: URLSearchParams): Promise<QueueView | HttpRefusal> {
-    const query = { ...queueQueryOf(given), showJobData: this.#showJobData };
+  #lookAtQueue(query: QueueQuery): Promise<QueueView | HttpRefusal> {
     return this.#ask(OVERVIEW_WAIT_MS, (volume, signal) =>
       viewQueue(async (name) => {
         if (volume.dataset === undefined)
@@ -261,6 +280,17 @@ function pathsBelow(basePath: string, { mount, path }: RequestTarget): readonly 
       (index) => `${whole}/`.startsWith(`${basePath}/`, index) && index + basePath.length >= mount.length,
     )
     .map((index) => whole.slice(index + basePath.length + 1));
+}
+
+/** The known path among `paths`. A token stands before it, so that relative links keep it. */
+function routeOf(paths: readonly string[], hasToken: boolean): { path: string; token?: string } | undefined {
+  const plain = paths.find((path) => PATHS.has(path));
+  if (plain !== undefined) return { path: plain };
+  for (const whole of hasToken ? paths : []) {
+    const [, token, path = ""] = /^([^/]{16,})(?:\/(.*))?$/.exec(whole) ?? [];
+    if (token !== undefined && PATHS.has(path)) return { path, token };
+  }
+  return undefined;
 }
 
 function pageOf<T>(look: T | HttpRefusal, draw: (look: T) => string): Answer {

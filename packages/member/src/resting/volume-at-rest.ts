@@ -311,7 +311,7 @@ export class VolumeAtRest {
         name,
       })),
     };
-    return await withGrowth(status, this.#ports.growthRoom);
+    return await withGrowth(status, this.#ports.growthRoom, Number(this.#layout.blockCount * 4096n));
   }
 
   /** Reports the space used by each dataset, snapshot and object store. The parts add up to the size of the volume. */

@@ -7,8 +7,14 @@ import type { StatusReply } from "@holdfast/volume";
 /** Resolves with the bytes by which the volume can still grow by itself. */
 export type GrowthRoom = () => Promise<number>;
 
-/** The status, with the room that a growth would give. */
-export async function withGrowth(status: StatusReply, room: GrowthRoom | undefined): Promise<StatusReply> {
-  const growthBytes = (await room?.()) ?? 0;
-  return growthBytes === 0 ? status : { ...status, isFull: false, growthBytes };
+/** The status, with the room that a growth would give to a file of `sizeBytes`. */
+export async function withGrowth(
+  status: StatusReply,
+  room: GrowthRoom | undefined,
+  sizeBytes: number,
+): Promise<StatusReply> {
+  if (room === undefined) return status;
+  const growthBytes = await room();
+  const limitBytes = Math.min(sizeBytes + growthBytes, Number.MAX_SAFE_INTEGER);
+  return { ...status, limitBytes, ...(growthBytes > 0 && { isFull: false, growthBytes }) };
 }

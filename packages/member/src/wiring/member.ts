@@ -394,7 +394,7 @@ export class Member {
     const status = StatusReply.decode(await this.#parts.link.request(Command.status, EMPTY_BODY, signal));
     const named = await withDatasetNames(status, this.#parts.directory, this.#parts.clock);
     const { completeStatus, growthRoom } = this.#parts.options;
-    return await withGrowth(completeStatus?.(named) ?? named, growthRoom);
+    return await withGrowth(completeStatus?.(named) ?? named, growthRoom, this.sizeBytes);
   }
 
   /**

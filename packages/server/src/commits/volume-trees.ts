@@ -102,6 +102,9 @@ const GRANT_AHEAD_NODES = 8;
  */
 const PLENTY_SHARE = 8;
 
+/** 1 GiB of free space has at most 4,096 runs of whole chunks, which a status can count. */
+const COUNTED_FREE_BLOCKS_MAX = 1 << 18;
+
 /** Blocks reserved for a server's last commit: more than returning its extents can dirty. */
 const RESIGNING_BLOCKS = 24;
 
@@ -411,6 +414,13 @@ export class VolumeTrees {
     if (hasFewSplinters && freeBlocks - keptBlocks > 2 * plenty)
       return Math.floor(freeBlocks - keptBlocks - plenty);
     return Math.max(0, (await this.free.wholeBlocks()) - keptBlocks);
+  }
+
+  /** The exact room for new data. Undefined if there is plenty, and counting it would read much of a large tree. */
+  async usableBlocks(): Promise<number | undefined> {
+    const isLarge = this.free.freeBlocks > COUNTED_FREE_BLOCKS_MAX;
+    if (isLarge && (await this.roomFor("data")) >= this.#data.lengthBlocks / PLENTY_SHARE) return undefined;
+    return Math.max(0, (await this.free.wholeBlocks()) - this.#options.sizes.kept.data);
   }
 
   /**

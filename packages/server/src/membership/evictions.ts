@@ -68,6 +68,8 @@ export interface EvictionsOptions {
   readonly ownMember: Promise<void>;
   /** Step 4: called when the member is removed and its locks may be released. */
   readonly onDone: (rid: bigint) => void;
+  /** The deputy of a member, or the principal of a deputy. */
+  readonly partnerOf?: (rid: bigint) => bigint | undefined;
   /** Called when an eviction has to wait for space, or for the server's own member. */
   readonly onStalled?: (rid: bigint) => void;
   /** True if fencing would free no quarantined blocks, because the processes that own them are alive on this host. */
@@ -126,6 +128,7 @@ export class Evictions {
   readonly #looking: Mutex = new Mutex();
   /** By evicted member, the number that identifies the damaged journal entries whose loss an operator has accepted. */
   readonly #accepted: Map<bigint, number> = new Map();
+  #partnerOfLast: bigint | undefined;
   #lookCount = 0;
   #hasOwn = false;
   readonly #replays: Semaphore = new Semaphore(REPLAYS_MAX);
@@ -256,7 +259,7 @@ export class Evictions {
   }
 
   async #reclaim(rid: bigint): Promise<void> {
-    const { committer, log, onDone } = this.#options;
+    const { committer, onDone } = this.#options;
     const record = await committer.read((trees) => trees.members.get(rid));
     if (record !== undefined) {
       invariant(record.isEvicted, "a member is marked as evicted before its journal is replayed");
@@ -265,17 +268,24 @@ export class Evictions {
       await this.#quarantineGrants(rid);
       for (const dataset of await this.#remove(rid, record, replayed)) this.#options.onReplaced?.(dataset);
       this.#logLoss(rid, replayed);
-      const { itemCount, segments } = replayed;
-      log.warn(
-        { event: "member.evicted", rid, items: itemCount, segments: segments.length },
-        "a member was evicted",
-      );
+      this.#logEviction(rid, record, replayed);
     }
     // The member leaves the set of evictions that wait for space, even if its record was already gone. Only the first
     // member in that set logs the warning for all, so a stale entry would suppress it.
     this.#waiting.delete(rid);
     this.#accepted.delete(rid);
     onDone(rid);
+  }
+
+  /** A process that serves in a thread is two members. Its end is one event for an operator, so only the first of them warns. */
+  #logEviction(rid: bigint, { name }: MemberRecord, { itemCount, segments }: Replayed): void {
+    const { log, partnerOf } = this.#options;
+    const isSecond = rid === this.#partnerOfLast;
+    if (!isSecond) this.#partnerOfLast = partnerOf?.(rid) ?? this.#partnerOfLast;
+    log[isSecond ? "info" : "warn"](
+      { event: "member.evicted", rid, memberName: name, items: itemCount, segments: segments.length },
+      "a member was evicted",
+    );
   }
 
   /**

@@ -166,6 +166,7 @@ export class Membership implements Service {
       term: options.leadership.term,
       ownMember: this.#ownMember.promise,
       onDone: (rid) => this.#evicted(rid),
+      partnerOf: (rid) => this.roster.timesOf(rid)?.deputy ?? this.roster.principalOf(rid),
       onStalled: (rid) => this.fencing.stalled(rid),
       isQuarantineOfLiving: () => this.fencing.isQuarantineOfLiving,
       onReplaced: (dataset) => options.services.datasetReplaced(dataset),

@@ -1,6 +1,6 @@
 /* Rates and latencies for people, on the page and in the terminal. A dash stands for a figure that was not measured. */
 import type { CallKind } from "@holdfast/item-store";
-import { formatDuration } from "@holdfast/text";
+import { formatDuration, formatSize } from "@holdfast/text";
 
 /** Figures older than this are shown with their age. */
 const CURRENT_MS_MAX = 5000;
@@ -44,4 +44,30 @@ export function counted(count: number, noun: string): string {
 export function ageText({ timeMs }: { readonly timeMs: number }, nowMs: number): readonly string[] {
   const ageMs = nowMs - timeMs;
   return ageMs > CURRENT_MS_MAX ? [`These figures are ${formatDuration(ageMs)} old.`] : [];
+}
+
+/** The most names in one sentence. */
+const NAMES_MAX = 3;
+
+/** The first names of a list, and the number of the others. */
+export function namesText(names: readonly string[]): string {
+  const restCount = names.length - NAMES_MAX;
+  return names.slice(0, NAMES_MAX).join(", ") + (restCount > 0 ? ` and ${restCount} more` : "");
+}
+
+/** What follows the used bytes: the size, the room for new data, and the limit of a folder. */
+export function sizeText({
+  sizeBytes,
+  roomBytes,
+  limitBytes,
+}: {
+  readonly sizeBytes: number;
+  readonly roomBytes?: number | undefined;
+  readonly limitBytes?: number | undefined;
+}): string {
+  return [
+    `used of ${formatSize(sizeBytes)}`,
+    ...(limitBytes === undefined ? [] : [`limit ${formatSize(limitBytes)}`]),
+    ...(roomBytes === undefined ? [] : [`${formatSize(roomBytes)} left for new data`]),
+  ].join(", ");
 }

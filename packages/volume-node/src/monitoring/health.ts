@@ -1,9 +1,15 @@
 /* The health of a database, as `db.status()` and `holdfast status` report it. */
 import { BLOCK_BYTES, withoutSecrets } from "@holdfast/environment";
-import type { ContinuousBackupStatus, RecentError, StatusReply } from "@holdfast/volume/internal";
+import {
+  type ContinuousBackupStatus,
+  type RecentError,
+  roomBlocksOf,
+  type StatusReply,
+} from "@holdfast/volume/internal";
 import { locationOf } from "../files/volume-in-folder.ts";
 import { durabilityOf, type ProcessDurability } from "./durability.ts";
 import type { QueuesStatus, QueueStatus } from "./queues.ts";
+import { textOf } from "./warning.ts";
 import { problemsOf } from "./warnings.ts";
 
 /** The state of a database. It is plain JSON; times are milliseconds since 1970. */
@@ -18,6 +24,10 @@ export interface DatabaseStatus {
   readonly sizeBytes: number;
   /** The part of `sizeBytes` that is not free. */
   readonly usedBytes: number;
+  /** About this much new data still fits, with the growth of a folder. Free space that is reserved or in small pieces does not count. */
+  readonly roomBytes: number;
+  /** The size to which the file of a folder can grow, within `maxSizeBytes` and the free space of the disk. Absent for other volumes. */
+  readonly limitBytes?: number;
   /** The processes that have the database open. */
   readonly processes: readonly ProcessStatus[];
   /** When the last backup was completed; absent if none is recorded. */
@@ -43,7 +53,7 @@ export interface ProcessStatus extends ProcessDurability {
 /** The health from a server's status, or of a volume that no process has open. */
 export function healthOf(status: StatusReply, url: string, jobs?: QueuesStatus): DatabaseStatus {
   const { totalBlocks, freeBlocks, server, lastBackupMs, recentErrors = [] } = status;
-  const problems = [...problemsOf(status, url), ...(jobs?.problems ?? [])];
+  const problems = [...problemsOf(status, url), ...(jobs?.problems ?? [])].map(textOf);
   // If the volume has no server, its recorded members are processes that were killed, so none is listed.
   const members = server === 0n ? [] : status.members;
   return {
@@ -52,6 +62,8 @@ export function healthOf(status: StatusReply, url: string, jobs?: QueuesStatus):
     problems,
     sizeBytes: Number(totalBlocks) * BLOCK_BYTES,
     usedBytes: Number(totalBlocks - freeBlocks) * BLOCK_BYTES,
+    roomBytes: roomBlocksOf(status) * BLOCK_BYTES,
+    ...(status.limitBytes !== undefined && { limitBytes: status.limitBytes }),
     processes: members.map((member) => ({
       name: member.name,
       isServer: member.rid === server,
@@ -74,6 +86,7 @@ export function unknownHealth(url: string, problem: string): DatabaseStatus {
     problems: [problem],
     sizeBytes: 0,
     usedBytes: 0,
+    roomBytes: 0,
     processes: [],
     recentErrors: [],
   };

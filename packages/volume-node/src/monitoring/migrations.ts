@@ -8,6 +8,7 @@ import {
   type TextReads,
 } from "@holdfast/item-store/internal";
 import { isOfRecords, type QueueSource, type QueuesStatus, readQueues } from "./queues.ts";
+import { quoting, type Warning, withCause } from "./warning.ts";
 
 /** The names of migrations are ASCII. */
 const POSITIONS = {
@@ -23,20 +24,29 @@ export async function readContents(source: QueueSource, nowMs?: number): Promise
   return { queues, problems: [...(await migrationProblems(source, infos)), ...problems] };
 }
 
-async function migrationProblems(source: QueueSource, infos: readonly DatasetInfo[]): Promise<string[]> {
-  const problems: string[] = [];
+async function migrationProblems(source: QueueSource, infos: readonly DatasetInfo[]): Promise<Warning[]> {
+  const problems: Warning[] = [];
   // No program can run a migration on a replica, or on another dataset that refuses writes.
   for (const { name } of infos.filter((info) => isCollection(info) && !info.isReceiving && !info.isReadOnly))
     try {
       const migration = await abandonedIn(await source.readsOf(name));
       if (migration !== undefined)
         problems.push(
-          `The migration ${migration} of the collection ${name} is unfinished, and no process runs it, so the records have two shapes: start a release that has its function.`,
+          quoting(
+            { given: `The migration ${migration}`, standIn: "A migration" },
+            (subject) =>
+              `${subject} of the collection ${name} is unfinished, and no process runs it, so the records have two shapes: start a release that has its function.`,
+          ),
         );
     } catch (error) {
       if (hasCode(error, "ERR_HOLDFAST_DATASET_UNKNOWN", "ERR_HOLDFAST_DATASET_DESTROYED")) continue;
       if (!isOfRecords(error)) throw error;
-      problems.push(`The migrations of the collection ${name} cannot be read: ${error.message}`);
+      problems.push(
+        withCause(
+          error.message,
+          (cause) => `The migrations of the collection ${name} cannot be read: ${cause}`,
+        ),
+      );
     }
   return problems;
 }

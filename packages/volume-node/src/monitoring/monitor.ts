@@ -7,7 +7,7 @@ import type { ListedLock, LockList } from "@holdfast/lock-protocol";
 import type { Member } from "@holdfast/member";
 import type { ClusterActivity, MemberStatus, StatusReply } from "@holdfast/volume";
 import { backgroundClock } from "@holdfast/platform-node/internal";
-import { FOLDER_LABEL, INVENTORY_ROWS_MAX } from "@holdfast/volume/internal";
+import { FOLDER_LABEL, INVENTORY_ROWS_MAX, roomBlocksOf } from "@holdfast/volume/internal";
 import { backupOverviewOf } from "./backup-health.ts";
 import { durabilityOf } from "./durability.ts";
 import { countHoldings } from "./holdings.ts";
@@ -26,6 +26,7 @@ import { sourceOfMember } from "./queues.ts";
 import { RateHistory } from "./rates.ts";
 import { type Counted, type CountPause, Recount } from "./recount.ts";
 import { reused } from "./reused.ts";
+import { openTextOf, textOf } from "./warning.ts";
 import { warningsOf } from "./warnings.ts";
 import { givenLabel } from "../files/volume-in-folder.ts";
 
@@ -57,7 +58,7 @@ export class Monitor {
   readonly #queues = new Recount("Queues", QUEUES_PAUSE, () => countQueues(this.#member));
   #elections: readonly Election[] = [];
 
-  /** @param url - The URL of the member's device. The page asks for no credentials, so it shows only the end of a path. */
+  /** @param url - The URL of the member's device. The page shows only the end of a path. */
   constructor(member: Member, url: string) {
     this.#member = member;
     const path = devicePath(url);
@@ -91,6 +92,7 @@ export class Monitor {
     const { release, votes, termsUsed, termsMax, levels } = status;
     const { segmentsCount = 0, objectsCount = 0, lostItemsCount = 0 } = status.damage ?? {};
     const [holdings, queues] = [this.#holdings.latest, this.#queues.latest];
+    const warnings = warningsOf(status, locks).concat(holdings.warnings, queues.warnings);
     return {
       timeMs,
       fsid: hexId(member.fsid),
@@ -100,7 +102,8 @@ export class Monitor {
       lastBackupMs: status.lastBackupMs,
       ...(status.backup && { backup: backupOverviewOf(status.backup) }),
       recentErrors: status.recentErrors ?? [],
-      warnings: warningsOf(status, locks).concat(holdings.warnings, queues.warnings),
+      warnings: warnings.map(textOf),
+      openWarnings: warnings.map(openTextOf),
       ...(status.damage && { damage: { segmentsCount, objectsCount, lostItemsCount } }),
       server: {
         name: names.get(status.server) ?? hexId(status.server),
@@ -137,6 +140,7 @@ export class Monitor {
     this.#elections = this.#member.monitoring.servers.map(({ term, rid, metMs }) => ({
       term: Number(term),
       server: names.get(rid) ?? known.get(Number(term)) ?? hexId(rid),
+      rid: hexId(rid),
       metMs,
     }));
   }
@@ -209,6 +213,8 @@ function spaceOf(status: StatusReply): SpaceOverview {
     freeBytes: bytesOf(status.freeBlocks),
     reservedBytes: bytesOf(status.reservedBlocks),
     ...(status.growthBytes !== undefined && { growthBytes: status.growthBytes }),
+    roomBytes: roomBlocksOf(status) * BLOCK_BYTES,
+    ...(status.limitBytes !== undefined && { limitBytes: status.limitBytes }),
     usedBytes: {
       items: bytesOf(status.itemBlocks - status.snapshotBlocks - status.stagedBlocks),
       snapshots: bytesOf(status.snapshotBlocks),

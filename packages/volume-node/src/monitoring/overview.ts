@@ -22,6 +22,8 @@ export interface Overview {
   readonly recentErrors?: readonly RecentError[];
   /** Problems that need an operator, in sentences. */
   readonly warnings: readonly string[];
+  /** The same problems without any text that a program has given, apart from the names of queues and datasets. */
+  readonly openWarnings: readonly string[];
   /** The numbers of damaged segments and objects that members have found, and an upper bound of lost items. Absent without damage. */
   readonly damage?: Readonly<Record<"segmentsCount" | "objectsCount" | "lostItemsCount", number>> | undefined;
   readonly server: ServerOverview;
@@ -74,6 +76,7 @@ export interface Election {
   readonly term: number;
   /** The winner's name, or its rid if it had left before the first sample. */
   readonly server: string;
+  readonly rid: string;
   readonly metMs: number;
 }
 
@@ -146,6 +149,10 @@ export interface SpaceOverview {
   readonly reservedBytes: number;
   /** How much the volume of a folder can still grow by itself; absent if it cannot. */
   readonly growthBytes?: number;
+  /** About this much new data still fits, with that growth. */
+  readonly roomBytes: number;
+  /** The size to which the file of a folder can grow; absent for other volumes. */
+  readonly limitBytes?: number;
   readonly usedBytes: Readonly<
     Record<
       "items" | "snapshots" | "staged" | "objects" | "journals" | "granted" | "metadata" | "quarantine",

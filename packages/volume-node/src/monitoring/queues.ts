@@ -16,20 +16,25 @@ import {
 } from "@holdfast/job-queue/internal";
 import type { Member } from "@holdfast/member";
 import { timeText } from "@holdfast/text";
+import { abandonedJobs } from "./abandoned-jobs.ts";
+import { namesText } from "./figures.ts";
+import { textOf, type Warning, withCause } from "./warning.ts";
 
 /** A queue and its jobs. */
 export interface QueueStatus extends QueueSummary {
   readonly name: string;
   /** The time of the oldest tick that has waited for a worker for more than a minute. Absent if there is none, or the queue is paused. */
   readonly overdueSinceMs?: number;
+  /** The number of active jobs whose worker has ended or has long been silent. Absent if there are none. */
+  readonly abandoned?: number;
 }
 
 /** The queues of a volume. */
 export interface QueuesStatus {
   /** Sorted by the number of failed jobs, and then by the age of the oldest waiting job. */
   readonly queues: readonly QueueStatus[];
-  /** A sentence for each queue that cannot be read, one for overdue schedules, and one for very long holds. */
-  readonly problems: readonly string[];
+  /** A sentence for each queue that cannot be read, and one each for jobs without a worker, overdue schedules and very long holds. */
+  readonly problems: readonly Warning[];
 }
 
 /** Read access to the datasets of a volume. */
@@ -79,7 +84,7 @@ export async function readQueues(source: QueueSource, nowMs: number = wallClockM
   const left = (await source.datasets())
     .filter(({ name }) => name.startsWith(prefix) && !name.includes("/", prefix.length))
     .values();
-  const [queues, overdue, problems]: [QueueStatus[], QueueStatus[], string[]] = [[], [], []];
+  const [queues, workable, unreadable]: [QueueStatus[], QueueStatus[], Warning[]] = [[], [], []];
   const readSome = async (): Promise<void> => {
     for (const { name: dataset, isReceiving, isReadOnly } of left) {
       const name = dataset.slice(prefix.length);
@@ -87,11 +92,11 @@ export async function readQueues(source: QueueSource, nowMs: number = wallClockM
         const queue = await readQueue(await source.readsOf(dataset), name, nowMs);
         queues.push(queue);
         // No worker can run on a replica, or on another dataset that refuses writes.
-        if (queue.overdueSinceMs !== undefined && !isReceiving && !isReadOnly) overdue.push(queue);
+        if (!isReceiving && !isReadOnly) workable.push(queue);
       } catch (error) {
         if (hasCode(error, "ERR_HOLDFAST_DATASET_UNKNOWN", "ERR_HOLDFAST_DATASET_DESTROYED")) continue;
         if (!isOfRecords(error)) throw error;
-        problems.push(`The queue ${name} cannot be read: ${error.message}`);
+        unreadable.push(withCause(error.message, (cause) => `The queue ${name} cannot be read: ${cause}`));
       }
     }
   };
@@ -99,15 +104,23 @@ export async function readQueues(source: QueueSource, nowMs: number = wallClockM
   queues.sort(
     (a, b) => b.failed - a.failed || b.oldestWaitingMs - a.oldestWaitingMs || (a.name < b.name ? -1 : 1),
   );
+  workable.sort((a, b) => (a.name < b.name ? -1 : 1));
   return {
     queues,
-    problems: problems.toSorted().concat(overdueProblems(overdue), holdProblems(queues, nowMs)),
+    problems: [
+      ...unreadable.sort((a, b) => (textOf(a) < textOf(b) ? -1 : 1)),
+      ...abandonedProblems(workable.filter(({ abandoned }) => abandoned !== undefined)),
+      ...overdueProblems(workable.filter(({ overdueSinceMs }) => overdueSinceMs !== undefined)),
+      ...holdProblems(queues, nowMs),
+    ],
   };
 }
 
 /** Reads the status of one queue, which takes a few items. */
 export async function readQueue(items: TextReads, name: string, nowMs: number): Promise<QueueStatus> {
-  const queue = { name, ...(await summaryOf(items, nowMs)) };
+  const summary = await summaryOf(items, nowMs);
+  const abandoned = summary.active === 0 ? 0 : (await abandonedJobs(items, nowMs)).size;
+  const queue = { name, ...summary, ...(abandoned > 0 && { abandoned }) };
   const fromMs = parsed<Ticks>((await items.getMany([TICKS_KEY]))[0])?.fromMs ?? Infinity;
   if (!isOverdue(queue, { tickMs: fromMs, nowMs })) return queue;
   // `fromMs` is only a lower bound, because its schedule may have been removed. Look up the real next tick.
@@ -128,9 +141,15 @@ export function isOverdue(
   return !isPaused && nowMs - tickMs > OVERDUE_MS_MAX;
 }
 
+function abandonedProblems(queues: readonly QueueStatus[]): readonly string[] {
+  if (queues.length === 0) return [];
+  const names = `${queues.length === 1 ? "queue" : "queues"} ${namesText(queues.map(({ name }) => name))}`;
+  return [`An active job has no worker in the ${names}: start a worker, which takes the job back.`];
+}
+
 /** At most one sentence, because thousands of queues may have lost their workers together. */
 function overdueProblems(queues: readonly QueueStatus[]): readonly string[] {
-  const [first] = queues.toSorted((a, b) => (a.name < b.name ? -1 : 1));
+  const [first] = queues;
   if (first?.overdueSinceMs === undefined) return [];
   const since = timeText(first.overdueSinceMs);
   const others = queues.length === 1 ? "" : ` In all, ${queues.length} queues have overdue schedules.`;

@@ -1,11 +1,12 @@
 /* Caches a part of an overview whose cost grows with the volume. It is recounted on request, but throttled to a small share of the time. */
 import { HoldfastError } from "@holdfast/environment";
 import { reused } from "./reused.ts";
+import type { Warning } from "./warning.ts";
 
 /** The result of one count. It has no figures if the count has failed. */
 export interface Counted<Figures> {
   readonly figures?: Figures;
-  readonly warnings: readonly string[];
+  readonly warnings: readonly Warning[];
 }
 
 /** The pause after a count is `factor` times its duration, within these bounds. */

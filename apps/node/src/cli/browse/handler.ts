@@ -2,10 +2,9 @@
  * Decides which requests of `holdfast browse` get a page. The secret access token is the URL's path, so relative links
  * keep it. A cookie would not do: browsers send it to all ports of a host.
  */
-import { timingSafeEqual } from "node:crypto";
 import type { IncomingMessage, RequestListener } from "node:http";
 import { isRangeError, messageOf, Mutex } from "@holdfast/environment/internal";
-import { checkHost, hashOf, HttpRefusal, targetOf } from "@holdfast/http/internal";
+import { checkHost, hashOf, HttpRefusal, isToken, targetOf } from "@holdfast/http/internal";
 import { browsePage } from "./page.ts";
 import { readView } from "./read-view.ts";
 import { BROWSE_STYLE } from "./style.ts";
@@ -58,8 +57,7 @@ export function browseHandler({ title, token, visit }: Site): RequestListener {
 function admit(request: IncomingMessage, token: string): Query {
   const { authority, path, query } = targetOf(request);
   checkHost(authority, [], "open the address that the command has printed");
-  const [given, wanted] = [Buffer.from(path.replace(/\/$/, "")), Buffer.from(token)];
-  if (given.length !== wanted.length || !timingSafeEqual(given, wanted))
+  if (!isToken(path.replace(/\/$/, ""), token))
     throw new HttpRefusal(
       403,
       'open the whole address that "holdfast browse" has printed; it changes with each start',

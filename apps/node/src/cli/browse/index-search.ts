@@ -66,6 +66,8 @@ const TYPES: readonly ValueType[] = [
 
 const QUOTED = /^(?:"[^"]*"|'[^']*')$/;
 const SPAN = /^("[^"]*" *|'[^']*' *|[^"']*?)\.\.(.*)$/;
+/** Text that begins with a word lies between that word and the word with this character after it. */
+const LAST = "\u{10FFFF}";
 const DATE = /^(\d{4}(?:-\d\d(?:-\d\d(?:[T ]\d\d:\d\d(?::\d\d(?:\.\d{3})?)?)?)?)?)(?:Z| UTC)?$/;
 
 /** A sentence for the web page that says which records an index contains, and in which order. */
@@ -94,7 +96,7 @@ export async function searchOf(
   const given = terms.slice(0, terms.findLastIndex(({ text }) => text !== "") + 1);
   const [prefix, notes]: [Value[], string[]] = [[], []];
   for (const term of given) {
-    const { range, note } = await choose(term, (probe) => has({ ...probe, prefix }));
+    const { range, note } = await choose(term, (probe) => has({ ...probe, prefix }), term === given.at(-1));
     notes.push(note);
     if (term === given.at(-1)) return { range: { ...range, prefix }, notes };
     if (term.text === "" || !isExact(range))
@@ -106,22 +108,37 @@ export async function searchOf(
   return { range: {}, notes };
 }
 
-async function choose(term: Term, has: Probe): Promise<{ readonly range: Range; readonly note: string }> {
+async function choose(
+  term: Term,
+  has: Probe,
+  isLast: boolean,
+): Promise<{ readonly range: Range; readonly note: string }> {
   const { field, text, nulls } = term;
-  const readings = [...(nulls === true && text === "null" ? [NULL] : []), ...readingsOf(text)];
+  const readings = nulls === true && text === "null" ? [NULL] : [];
+  for (const reading of readingsOf(text)) {
+    // A field before the last needs one exact value, which a day may be.
+    const isPlain =
+      reading.type !== TEXT || (!isLast && isExact(reading.range) && (await has(reading.range)));
+    readings.push(isPlain ? reading : { type: TEXT, range: await withDates(reading.range, text, has) });
+  }
   const [match, ...others] = await filter(readings, ({ range }) => !isSwapped(range, term) && has(range));
   if (match !== undefined) {
     const also = others.map(
       ({ type }) =>
         ` Other records match as ${type.name}: ${type === TEXT ? "put the value in quotes" : "add a month"} to see them.`,
     );
-    return { range: match.range, note: sentenceOf(field, match) + also.join("") };
+    return {
+      range: match.range,
+      note:
+        sentenceOf(field, match) + also.join("") + (isExact(match.range) ? "" : await adviceOf(match, has)),
+    };
   }
   const held = await filter(TYPES, ({ all: [from, to] }) => has({ from, to }));
   const reading = readings.find(({ type }) => type === NULL.type || held.length === 0 || held.includes(type));
   if (reading !== undefined && isSwapped(reading.range, term))
     throw new RangeError(`Write the low end of ${field} first.`);
-  if (reading !== undefined) return { range: reading.range, note: sentenceOf(field, reading) };
+  if (reading !== undefined)
+    return { range: reading.range, note: sentenceOf(field, reading) + (await adviceOf(reading, has)) };
   throw new RangeError(
     `The values of ${field} have the type ${held.map(({ name }) => name).join(" or ")}, and ${text} does not.`,
   );
@@ -129,20 +146,56 @@ async function choose(term: Term, has: Probe): Promise<{ readonly range: Range; 
 
 function readingsOf(text: string): Reading[] {
   if (text.endsWith("*")) return [{ type: TEXT, range: { startsWith: textOf(text.slice(0, -1)) } }];
-  const [, low = text, high = text] = SPAN.exec(text) ?? [];
   return TYPES.flatMap((type) => {
-    const [first, final] = [low.trim(), high.trim()].map((word) =>
-      word === "" ? type.all : type.parse(word),
-    );
+    const [first, final] = wordsOf(text).map((word) => (word === "" ? type.all : type.parse(word)));
     return first === undefined || final === undefined
       ? []
       : [{ type, range: { from: first[0], to: final[1] } }];
   });
 }
 
+function wordsOf(text: string): readonly [low: string, high: string] {
+  const [, low = text, high = text] = SPAN.exec(text) ?? [];
+  return [low.trim(), high.trim()];
+}
+
+/** Programs often store dates as ISO text. An end that is a date then stands for its whole period, as it does among dates. */
+async function withDates(range: Range, text: string, has: Probe): Promise<Range> {
+  const [low, high] = wordsOf(text);
+  const [first, final] = [await storedBeginning(low, has), await storedBeginning(high, has)];
+  // A year or a month alone is text too, and sorts before its days.
+  const from = first?.replace(/-$/, "");
+  return { ...range, ...(from !== undefined && { from }), ...(final !== undefined && { to: final + LAST }) };
+}
+
+/** How the stored texts within this date begin. Undefined if the word is no date, or the index has no such text. */
+async function storedBeginning(word: string, has: Probe): Promise<string | undefined> {
+  const given = DATE.exec(word)?.[1];
+  if (given === undefined) return undefined;
+  if (given.length <= "0000-00".length)
+    return (await has({ startsWith: `${given}-` })) ? `${given}-` : undefined;
+  const [day, time = ""] = given.split(/[T ]/);
+  for (const between of ["T", " "])
+    if (await has({ startsWith: day + between })) return time === "" ? day : day + between + time;
+  return undefined;
+}
+
+/** Tells of the texts that a person may expect, but that lie beyond the high end. */
+async function adviceOf({ range }: Reading, has: Probe): Promise<string> {
+  const { to } = range;
+  if (typeof to !== "string" || to.endsWith(LAST) || !(await has({ from: `${to}\u0001`, to: to + LAST })))
+    return "";
+  return ` Longer texts that begin with ${literal(to)} are left out: ${to}* finds them.`;
+}
+
 function sentenceOf(field: string, { type, range }: Reading): string {
   const { from, to, startsWith } = range;
   if (startsWith !== undefined) return `${field} begins with ${literal(startsWith)}.`;
+  if (typeof to === "string" && to.endsWith(LAST)) {
+    const end = to.slice(0, -LAST.length).replace(/-$/, "");
+    const period = from === end ? "within" : `${from === "" ? "" : `from ${literal(from)} `}up to the end of`;
+    return `${field} is text with a date ${period} ${literal(end)}, as it is written.`;
+  }
   if (from === null) return `${field} is ${literal(from)}.`;
   if (isExact(range)) return `${field} is the ${type.name} ${literal(from)}.`;
   return `${field} is a ${type.name}${from === type.all[0] ? "" : ` from ${literal(from)}`}${to === type.all[1] ? "" : ` up to ${literal(to)}`}.`;

@@ -139,7 +139,7 @@ function readJobs(volume: Volume, { source, query }: Search, signal: AbortSignal
   return viewQueue(async (name) => readsOfDataset(await volume.dataset(name, { signal }), signal), {
     ...queueQueryOf(new URLSearchParams(Object.entries(query))),
     name: source.name.slice(QUEUES.length),
-    showJobData: true,
+    shows: "data",
   });
 }
 

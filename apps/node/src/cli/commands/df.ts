@@ -6,6 +6,7 @@ import { fullnessWarnings, superOf } from "@holdfast/volume-node/light";
 import {
   blockCountOf,
   type DatasetSpace,
+  roomBlocksOf,
   type StatusReply,
   unconfirmedBlocks,
   type VolumeSpace,
@@ -123,7 +124,7 @@ function totalLines(
     row(
       "free",
       space.freeBytes,
-      `${formatSize(space.reservedBytes)} of it kept for deletions and compaction`,
+      `${formatSize(space.reservedBytes)} of it kept for deletions and compaction; ${formatSize(roomBlocksOf(status) * BLOCK_BYTES)} left for new data${status.growthBytes === undefined ? "" : ", with growth"}`,
     ),
     row("volume", space.sizeBytes),
   ]);

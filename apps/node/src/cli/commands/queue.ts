@@ -18,8 +18,15 @@ import {
 } from "@holdfast/job-queue/internal";
 import { changeQueue, pauseQueue, QUEUE_IDS_MAX, unscheduleQueue } from "@holdfast/remote/internal";
 import { NotFoundError, tableOr, UsageError } from "@holdfast/text";
-import { type CommandAccess, counted, limitTexts, readQueues } from "@holdfast/volume-node/light";
-import { jobLines, jobTable, scheduleTable } from "../output/job-text.ts";
+import {
+  abandonedJobs,
+  type CommandAccess,
+  counted,
+  limitTexts,
+  readQueues,
+  textOf,
+} from "@holdfast/volume-node/light";
+import { jobLines, jobTable, scheduleTable, type ShownJob } from "../output/job-text.ts";
 import { print, printWarning } from "../output/output.ts";
 import { limitLines, QUEUE_HEAD, queueRow } from "../output/queue-text.ts";
 import { sourceOfAccess } from "../reach/queue-source.ts";
@@ -57,7 +64,7 @@ export function runQueueList(
   return withReadAccess(url, reach, async (access) => {
     if (name === undefined) {
       const { queues, problems } = await readQueues(sourceOfAccess(access));
-      for (const problem of problems) printWarning(reach.isJson, problem);
+      for (const problem of problems) printWarning(reach.isJson, textOf(problem));
       const sorted = queues.toSorted((a, b) => (a.name < b.name ? -1 : 1));
       const lines = tableOr("no queues", QUEUE_HEAD, sorted.map(queueRow));
       return await print(reach.isJson, { queues: sorted }, [...lines, ...limitLines(sorted)]);
@@ -69,7 +76,10 @@ export function runQueueList(
         state: each,
         ...(await listJobs(items, { state: each, cursor, limit, nowMs: wallClockMs() })),
       });
-    const jobs = pages.flatMap((page) => page.jobs);
+    const jobs = await withWorkers(
+      items,
+      pages.flatMap((page) => page.jobs),
+    );
     const unfinished = pages.filter((page) => page.cursor !== undefined);
     const cursors = Object.fromEntries(unfinished.map((page) => [page.state, page.cursor]));
     const isOverview = state === undefined && !reach.isJson;
@@ -90,7 +100,8 @@ export function runQueueShow({ url, name, reach }: QueueTarget, id: string): Pro
   checkIds([id]);
   return withReadAccess(url, reach, async (access) => {
     const items = await readsOf(access, name);
-    const job = (await findJob(items, id, wallClockMs())) ?? (await findUnindexed(items, id));
+    const found = (await findJob(items, id, wallClockMs())) ?? (await findUnindexed(items, id));
+    const [job] = await withWorkers(items, found === undefined ? [] : [found]);
     if (job === undefined)
       throw new NotFoundError(
         `the queue "${name}" has no job ${JSON.stringify(id)}, or it is done and not kept`,
@@ -169,6 +180,12 @@ export function runQueueUnschedule({ url, name, reach }: QueueTarget, schedule: 
       `removed schedule ${JSON.stringify(schedule)}`,
     ]);
   });
+}
+
+async function withWorkers(items: TextReads, jobs: readonly JobInfo[]): Promise<readonly ShownJob[]> {
+  if (!jobs.some(({ state }) => state === "active")) return jobs;
+  const fates = await abandonedJobs(items, wallClockMs());
+  return jobs.map((job) => (job.state === "active" ? { ...job, abandoned: fates.get(job.id) } : job));
 }
 
 function datasetOf(name: string): string {

@@ -1,6 +1,7 @@
 /* `holdfast run --http`. It listens before the process is a member, so that probes get an answer while it waits for a server. */
+import { randomBytes } from "node:crypto";
 import type { Logger } from "@holdfast/environment";
-import { checkHostName, listenHttp, parseHttpAddress, StatusSite } from "@holdfast/http/internal";
+import { checkHostName, checkToken, listenHttp, parseHttpAddress, StatusSite } from "@holdfast/http/internal";
 import type { Volume } from "@holdfast/volume-node";
 import type { HttpCommand, RunningMember, RunService } from "./running-member.ts";
 
@@ -17,12 +18,15 @@ const GRACE_MS = 1000;
 export async function listenForStatus(command: HttpCommand, log: Logger): Promise<StatusListener> {
   const address = parseHttpAddress(command.address);
   for (const name of command.allowedHosts) checkHostName("--allow-host", name);
+  const token = process.env["HOLDFAST_STATUS_TOKEN"] || randomBytes(16).toString("hex");
+  checkToken("HOLDFAST_STATUS_TOKEN", token);
   let shown: RunningMember | undefined;
   // There is no volume to show after a membership has ended. This process then reopens the volume, or exits.
   const volume = (): Volume | undefined =>
     shown?.membership.volume.hasEnded === false ? shown.membership.volume : undefined;
   const site = new StatusSite(volume, {
     allowedHosts: [...command.allowedHosts, address.host],
+    token,
     showJobData: command.showJobData,
     log,
     diskFailure: () => shown?.membership.diskFailure,
@@ -35,7 +39,10 @@ export async function listenForStatus(command: HttpCommand, log: Logger): Promis
   const { url } = listener;
   log.info({ event: "http.listening", url }, "the status page is served");
   if (!listener.isLoopback)
-    log.warn({ event: "http.exposed", url }, "other hosts can read the status without credentials");
+    log.warn(
+      { event: "http.exposed", url },
+      "other hosts can read the figures of the status without credentials",
+    );
   return {
     async show(member) {
       shown = member;
@@ -43,7 +50,9 @@ export async function listenForStatus(command: HttpCommand, log: Logger): Promis
       const close = async (): Promise<void> => {
         shown = undefined;
       };
-      return { facts: { http: url }, line: `its status page is ${url}`, close };
+      // Logs are passed on, so only the output has the token.
+      const http = `${url}${token}/`;
+      return { facts: { http }, line: `its status page is ${http}`, close };
     },
     close: () => listener.close(GRACE_MS),
   };

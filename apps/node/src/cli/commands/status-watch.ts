@@ -152,6 +152,8 @@ function healthIn({ warnings, space, members, lastBackupMs, backup, recentErrors
     problems: warnings,
     sizeBytes: space.totalBytes,
     usedBytes: space.totalBytes - space.freeBytes,
+    roomBytes: space.roomBytes,
+    limitBytes: space.limitBytes,
     processes: members.map(({ state, ...member }) => ({
       ...member,
       isConnected: state === "connected" || state === "slow",

@@ -18,6 +18,7 @@ import {
   makeVolumeBy,
   noticeLog,
   readContents,
+  textOf,
 } from "@holdfast/volume-node/light";
 import { longWaitText, type MemberStatus, type StatusReply } from "@holdfast/volume/internal";
 import { sourceOfAccess } from "../reach/queue-source.ts";
@@ -145,7 +146,7 @@ function warningsOf(status: StatusReply, url: string): readonly string[] {
     ...fullnessWarnings(status, url),
     ...(longWait === undefined ? [] : [longWaitText(longWait, url)]),
     ...(slowDeviceMs === undefined ? [] : [slow]),
-    ...hungWarnings(status),
+    ...hungWarnings(status).map(textOf),
   ];
 }
 

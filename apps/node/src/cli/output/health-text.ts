@@ -1,7 +1,7 @@
 /* The first lines of a status. Scripts find the later lines by their first words, so these lines begin with different words. */
 import { formatDuration, formatSize, timeText } from "@holdfast/text";
 import type { DatabaseStatus, Overview, ProcessDurability, ProcessStatus } from "@holdfast/volume-node";
-import { backupStateText, durabilityText } from "@holdfast/volume-node/light";
+import { backupStateText, durabilityText, sizeText } from "@holdfast/volume-node/light";
 import { queuesLines } from "./queue-text.ts";
 
 /** The parts of a {@link DatabaseStatus} that the lines show. */
@@ -9,6 +9,8 @@ export interface Health extends Pick<
   DatabaseStatus,
   "problems" | "sizeBytes" | "usedBytes" | "recentErrors" | "queues"
 > {
+  readonly roomBytes?: number | undefined;
+  readonly limitBytes?: number | undefined;
   readonly processes: readonly (Pick<ProcessStatus, "isConnected"> & Partial<ProcessDurability>)[];
   readonly lastBackupMs?: number | undefined;
   readonly backup?: (NonNullable<Overview["backup"]> & { readonly address?: string | undefined }) | undefined;
@@ -16,13 +18,13 @@ export interface Health extends Pick<
 
 /** Health, size, processes, queues, backup and errors. */
 export function healthLines(health: Health, nowMs: number): readonly string[] {
-  const { problems, sizeBytes, usedBytes, processes, lastBackupMs, backup, recentErrors } = health;
+  const { problems, usedBytes, processes, lastBackupMs, backup, recentErrors } = health;
   const ago = (timeMs: number): string => `${formatDuration(Math.max(0, nowMs - timeMs))} ago`;
   const missingCount = processes.filter(({ isConnected }) => !isConnected).length;
   return [
     `health    ${problems.length === 0 ? "healthy" : "not healthy"}`,
     ...problems.map((problem) => `  ${problem}`),
-    `size      ${formatSize(usedBytes)} used of ${formatSize(sizeBytes)}`,
+    `size      ${formatSize(usedBytes)} ${sizeText(health)}`,
     `processes ${processes.length || "none"}${missingCount === 0 ? "" : `, ${missingCount} not connected`}`,
     ...durabilityLines(processes),
     ...queuesLines(health.queues ?? []),

@@ -18,6 +18,7 @@ export const QUEUE_HEAD: readonly string[] = [
 const NOTES: readonly (readonly [word: string, applies: (queue: QueueStatus) => boolean])[] = [
   ["paused", ({ isPaused }) => isPaused],
   ["held", ({ limits }) => limits?.heldUntilMs !== undefined],
+  ["without a worker", ({ abandoned }) => abandoned !== undefined],
 ];
 
 /** The row of a queue in that table. */

@@ -354,7 +354,7 @@ test("status and the status page report a migration that was abandoned, until a 
   };
   const start = () => db.collection("users", { migrations: [{ name: "level", change }] });
   const reports = async (): Promise<unknown[]> => {
-    const server = createServer(createStatusHandler(db));
+    const server = createServer(createStatusHandler(db, { authorize: () => true }));
     await once(server.listen(0, "127.0.0.1"), "listening");
     onTestFinished(() => void server.close());
     const page = await (await fetch(`http://127.0.0.1:${(server.address() as AddressInfo).port}/`)).text();

@@ -21,7 +21,12 @@ test("run --http answers probes while it waits for a server, and status --watch 
   expect(await probes()).toEqual([200, 503]);
 
   const server = await workplace.member(url, ["--name", "red\u001B[31m"]);
-  expect(await member.started).toMatchObject({ http });
+  const printed = String(Reflect.get(await member.started, "http"));
+  expect(printed.replace(http, "")).toMatch(/^[\da-f]{32}\/$/);
+  const hasName = async (base: string): Promise<boolean> =>
+    (await (await fetch(`${base}status.json`)).text()).includes('"red\\u001b');
+  await expect.poll(() => hasName(printed)).toBe(true);
+  expect(await hasName(http)).toBe(false);
   expect(await probes()).toEqual([200, 200]);
 
   const watch = workplace.spawn(["status", url, "--watch"]);

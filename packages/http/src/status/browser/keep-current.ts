@@ -19,7 +19,10 @@ export async function keepCurrent(patch: (shown: ChildNode, fresh: ChildNode) =>
     async load(): Promise<Document> {
       const url = location.origin + location.pathname + location.search;
       const response = await fetch(url, { signal: AbortSignal.timeout(WAIT_MS) });
-      return new DOMParser().parseFromString(await response.text(), "text/html");
+      const fresh = new DOMParser().parseFromString(await response.text(), "text/html");
+      // A refusal is plain text.
+      if (response.status === 403) fresh.body.id = "state";
+      return fresh;
     },
 
     show(fresh: Document | undefined): void {
@@ -42,6 +45,9 @@ export async function keepCurrent(patch: (shown: ChildNode, fresh: ChildNode) =>
         const first = section.parentElement?.querySelector<HTMLElement>("section[tabindex]:not([hidden])");
         first?.focus({ preventScroll: true });
       } else if (focused?.isConnected === false) section?.focus({ preventScroll: true });
+      // A node that has moved has lost the focus.
+      else if (focused instanceof HTMLElement && focused !== document.activeElement)
+        focused.focus({ preventScroll: true });
     },
   };
 

@@ -8,7 +8,10 @@ import {
   durabilityText,
   formatLatency,
   formatRate,
+  type MemberOverview,
   type MemberRates,
+  namesText,
+  sizeText,
 } from "@holdfast/volume-node/light";
 import { type Markup, markup } from "./markup.ts";
 import { bar, list } from "./pictures.ts";
@@ -18,6 +21,14 @@ const MEMBERS_SHOWN_MAX = 100;
 
 /** Of the holders of one lock, and of its waiters. */
 const CLAIMANTS_SHOWN_MAX = 4;
+
+/** The banner of a volume without problems. A member that is not connected is then one whose process lives on the server's host. */
+export function servedText({ members }: Overview): string {
+  const names = members.filter((member) => !isConnected(member)).map(({ name }) => name);
+  return names.length === 0
+    ? "The volume is served, and all members are connected."
+    : `The volume is served. ${namesText(names)} ${names.length === 1 ? "is" : "are"} paused or slow, which needs no action.`;
+}
 
 /** The figures at the top. */
 export function summary({
@@ -30,12 +41,16 @@ export function summary({
   recentErrors = [],
   timeMs,
 }: Overview): Markup {
-  const connected = members.filter(({ state }) => state === "connected" || state === "slow").length;
+  const connected = members.filter(isConnected).length;
   const [newest] = recentErrors;
   const backupState = backup && backupStateText(backup);
   const tiles: readonly (readonly [string, string, string])[] = [
     ["Health", warnings.length === 0 ? "Healthy" : "Not healthy", counted(warnings.length, "problem")],
-    ["Size", formatSize(space.totalBytes - space.freeBytes), `used of ${formatSize(space.totalBytes)}`],
+    [
+      "Size",
+      formatSize(space.totalBytes - space.freeBytes),
+      sizeText({ ...space, sizeBytes: space.totalBytes }),
+    ],
     ["Processes", `${connected} of ${members.length}`, `connected; ${server.name} serves`],
     lastBackupMs === undefined
       ? ["Last backup", "None", backupState ?? "recorded"]
@@ -56,7 +71,7 @@ export function summary({
 export function errorsSection({ recentErrors = [], timeMs: nowMs }: Overview): Markup | undefined {
   if (recentErrors.length === 0) return undefined;
   const rows = recentErrors.map(
-    ({ timeMs, event, message, count }) => markup`<li class="pair">
+    ({ timeMs, event, message, count }) => markup`<li class="pair" data-key="${event} ${message}">
       <span>${message} <small><code>${event}</code>${count > 1 && `, ${count} times`}</small></span>
       <span>${ago(timeMs, nowMs)}</span>
     </li>`,
@@ -78,7 +93,7 @@ export function membersSection({ members }: Overview): Markup {
       rates,
       cachedBytes,
       ...member
-    }) => markup`<li class="${role === "server" && "serving"}">
+    }) => markup`<li class="${role === "server" && "serving"}" data-key="${rid}">
       <div class="pair"><h3><bdi>${name}</bdi></h3> <span class="badge ${state === "connected" ? "good" : "warning"}">${state}</span></div>
       <p><small><b>${role}</b> · <code>${rid}</code></small></p>
       ${member.durability === "relaxed" && markup`<p><small>durability: ${durabilityText(member)}</small></p>`}
@@ -104,7 +119,7 @@ export function electionsSection({ elections, server, timeMs }: Overview): Marku
     lengthMs: (elections[index - 1]?.metMs ?? timeMs) - election.metMs,
   }));
   const rows = reigns.map(
-    ({ election, style }) => markup`<li class="pair">
+    ({ election, style }) => markup`<li class="pair" data-key="${election.term}">
       <span class="swatch ${style}"><bdi>${election.server}</bdi> <small>term ${election.term}</small></span>
       <span>${formatDuration(timeMs - election.metMs)} ago</span>
     </li>`,
@@ -117,14 +132,16 @@ export function electionsSection({ elections, server, timeMs }: Overview): Marku
 
 /** Each lock with its queue. */
 export function locksSection({ locks }: Overview): Markup | undefined {
-  if (locks.listed.length === 0) return undefined;
+  if (locks.holdersCount + locks.waitersCount === 0) return undefined;
   const rows = locks.listed.map(
-    ({ name, holders, waiters }) => markup`<li>
+    ({ name, holders, waiters }) => markup`<li data-key="${name}">
       <h3><bdi>${name}</bdi></h3>
       <ol class="queue">${queue(holders, "holds")}${queue(waiters, "waits")}</ol>
     </li>`,
   );
-  return markup`<p class="note">${counted(locks.holdersCount, "holder")} and ${counted(locks.waitersCount, "waiter")}; the longest wait comes first.</p>
+  const counts = `${counted(locks.holdersCount, "holder")} and ${counted(locks.waitersCount, "waiter")}`;
+  if (rows.length === 0) return markup`<p class="note">${counts}.</p>`;
+  return markup`<p class="note">${counts}; the longest wait comes first.</p>
     ${list(rows, { of: "locks", first: 3 })}`;
 }
 
@@ -138,6 +155,10 @@ function queue(claimants: readonly Claimant[], verb: "holds" | "waits"): Markup 
         markup`<li class="${style}"><b><bdi>${member}</bdi></b> ${verb} ${formatDuration(forMs)}${mode === "shared" && ", shared"}</li>`,
     );
   return markup`${shown}${restCount > 0 && markup`<li class="${style}">and ${restCount} more</li>`}`;
+}
+
+function isConnected({ state }: MemberOverview): boolean {
+  return state === "connected" || state === "slow";
 }
 
 /** The clocks of two hosts may differ. */

@@ -24,6 +24,9 @@ export const CONTENT_SECURITY_POLICY: string = [
   "frame-ancestors 'none'",
 ].join("; ");
 
+/** What a visitor reads in place of the text that a program has given. */
+export const OPEN_NOTE: Markup = markup`This page shows only figures. Jobs, messages and the names of locks, processes and stores need the address that <code>holdfast run</code> prints, or the option <code>token</code> or <code>authorize</code> of <code>createStatusHandler</code>.`;
+
 /** The page of a member that has no figures. */
 export function outagePage(reason: string): string {
   return pageOf({ name: "status", tone: "bad", state: reason, facts: false, main: false });

@@ -6,9 +6,10 @@ import {
   errorsSection,
   locksSection,
   membersSection,
+  servedText,
   summary,
 } from "./cluster-sections.ts";
-import { card, pageOf, time } from "./frame.ts";
+import { card, OPEN_NOTE, pageOf, time } from "./frame.ts";
 import { type Markup, markup } from "./markup.ts";
 import { queuesSection } from "./queue-section.ts";
 import {
@@ -56,8 +57,11 @@ const FOLDER_SECTIONS: readonly Section[] = [
   ["levels", "Levels", "third", levelsSection],
 ];
 
-/** The page of a cluster that answers. */
-export function statusPage(overview: Overview): string {
+/** The page of a cluster that answers. `isOpen` says that the overview lacks the program's text. */
+export function statusPage(
+  overview: Overview,
+  { isOpen = false }: { readonly isOpen?: boolean } = {},
+): string {
   const { label, location, fsid, warnings, server, timeMs } = overview;
   const cards = (overview.isFolder === true ? FOLDER_SECTIONS : SECTIONS).map(([id, title, width, draw]) => ({
     id,
@@ -75,9 +79,9 @@ export function statusPage(overview: Overview): string {
   return pageOf({
     name: [label, location].filter(Boolean).join(" · ") || fsid,
     tone: warnings.length === 0 ? "good" : "warning",
-    state: warnings.join(" ") || "The volume is served, and all members are connected.",
+    state: warnings.join(" ") || servedText(overview),
     facts: markup`Volume <code>${fsid}</code> · release ${server.release} · figures of ${time(timeMs)}`,
-    main: markup`${summary(overview)}
+    main: markup`${summary(overview)}${isOpen && markup`<p><small>${OPEN_NOTE}</small></p>`}
       <nav aria-label="Sections">${links}</nav>${sections}`,
   });
 }

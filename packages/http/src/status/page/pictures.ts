@@ -78,7 +78,7 @@ export function bar(...parts: readonly (readonly [style: string, share: number])
 
 /** An entry for {@link list}. */
 export function barRow({ name, note = false, figure, share }: BarRow): Markup {
-  return markup`<li>
+  return markup`<li data-key="${name}">
     <p class="pair"><span><bdi>${name}</bdi> <small>${note}</small></span> <b>${figure}</b></p>
     ${bar(["blue", share])}
   </li>`;

@@ -4,7 +4,7 @@ import { formatDuration } from "@holdfast/text";
 import type { QueueStatus } from "@holdfast/volume-node";
 import { counted, isOverdue, limitTexts, shortened, timingText } from "@holdfast/volume-node/light";
 import { type QueueView, SHOWN_STATES, VALUE_LENGTH_MAX } from "../queue-view.ts";
-import { card, pageOf, time } from "./frame.ts";
+import { card, OPEN_NOTE, pageOf, time } from "./frame.ts";
 import { type Content, type Markup, markup } from "./markup.ts";
 import { list } from "./pictures.ts";
 
@@ -16,11 +16,24 @@ const TITLES: Readonly<Record<JobState, string>> = {
   completed: "Completed",
 };
 
+/** A longer value is folded, so that it does not push the other jobs off the screen. */
+const UNFOLDED_LENGTH_MAX = 4000;
+
+/** A free worker takes a due job at once, but a deploy may leave a queue without workers for this long. */
+const UNTAKEN_MS_MAX = 60_000;
+
+const NOTES: Readonly<Record<QueueView["shows"], Content>> = {
+  counts: OPEN_NOTE,
+  jobs: markup`Data and results are hidden. The option <code>showJobData</code> or <code>--show-job-data</code> shows them.`,
+  data: markup`The id of a job leads to its own page, which also has its long values.`,
+};
+
 /** The link to a queue's status page. It has only a query string, so that it works below any path. */
 export function queueLink(query: {
   readonly queue: string;
   readonly state?: JobState;
   readonly cursor?: string;
+  readonly job?: string;
 }): string {
   return `?${new URLSearchParams(query).toString()}`;
 }
@@ -36,35 +49,42 @@ export function queueParts(
   view: QueueView,
   home: Content,
 ): Readonly<Record<"tone" | "state" | "facts" | "main", Content>> {
-  const { name, queue, state, showJobData } = view;
+  const { name, queue, state, job, shows, pages } = view;
   const counts = SHOWN_STATES.map(
     (each) =>
       markup`<div><dt><a href="${queueLink({ queue: name, state: each })}">${TITLES[each]}</a></dt><dd><b class="large">${queue[each] ?? 0}</b></dd></div>`,
   );
-  const note = showJobData
-    ? markup`Data and results of more than ${VALUE_LENGTH_MAX} characters are left out. <code>holdfast queue show</code> prints a whole job.`
-    : markup`Data and results are hidden. The option <code>showJobData</code> or <code>--show-job-data</code> shows them.`;
+  const troubles = troublesOf(queue);
+  const isGone = shows !== "counts" && job !== undefined && pages.length === 0;
   return {
-    tone: queue.isPaused || queue.overdueSinceMs !== undefined || queue.failed > 0 ? "warning" : "good",
-    state: stateText(queue),
+    tone: troubles.length > 0 || queue.failed > 0 ? "warning" : "good",
+    state: [...troubles, ...factsOf(queue)].join(" "),
     facts: markup`${counted(queue.done, "job")} done so far${queue.oldestWaitingMs > 0 && ` · the oldest due job has waited for ${formatDuration(queue.oldestWaitingMs)}`} · figures of ${time(view.timeMs)}`,
-    main: markup`<nav aria-label="Pages">${home}${state !== undefined && markup`<a href="${queueLink({ queue: name })}">All states and schedules</a>`}</nav>
+    main: markup`<nav aria-label="Pages">${home}${(state ?? job) !== undefined && markup`<a href="${queueLink({ queue: name })}">All states and schedules</a>`}</nav>
       <dl class="summary">${counts}</dl>
-      <p><small>${note}</small></p>
-      ${view.pages.map((page) => jobsCard(page, view))}${state === undefined && schedulesCard(view)}`,
+      <p><small>${NOTES[shows]}</small></p>${isGone && markup`<p class="empty">The queue has no such job, or it is done and not kept.</p>`}
+      ${pages.map((page) => jobsCard(page, view))}${shows !== "counts" && (state ?? job) === undefined && schedulesCard(view)}`,
   };
 }
 
-function stateText(queue: QueueStatus): string {
+function troublesOf(queue: QueueStatus): readonly string[] {
+  const { isPaused, abandoned, overdueSinceMs, active, limits, oldestWaitingMs } = queue;
+  const isUntaken = !isPaused && limits === undefined && active === 0 && oldestWaitingMs > UNTAKEN_MS_MAX;
+  return [
+    isPaused && "The queue is paused.",
+    abandoned !== undefined &&
+      `${counted(abandoned, "active job")} ${abandoned === 1 ? "has" : "have"} no worker. The next worker takes ${abandoned === 1 ? "it" : "them"} back.`,
+    isUntaken && "No worker takes the jobs that are due.",
+    overdueSinceMs !== undefined && "A schedule is overdue, because no worker has added its job.",
+  ].filter((text) => text !== false);
+}
+
+function factsOf(queue: QueueStatus): readonly string[] {
   const limits = limitTexts(queue);
   return [
-    queue.isPaused && "The queue is paused.",
-    queue.overdueSinceMs !== undefined && "A schedule is overdue, because no worker has added its job.",
     `The queue has ${queue.failed === 0 ? "no failed jobs" : counted(queue.failed, "failed job")}.`,
-    limits.length > 0 && `Limits: ${limits.join(", ")}.`,
-  ]
-    .filter(Boolean)
-    .join(" ");
+    ...(limits.length > 0 ? [`Limits: ${limits.join(", ")}.`] : []),
+  ];
 }
 
 function jobsCard({ state, jobs, cursor }: QueueView["pages"][number], view: QueueView): Markup {
@@ -80,34 +100,40 @@ function jobsCard({ state, jobs, cursor }: QueueView["pages"][number], view: Que
   });
 }
 
-function jobRow(job: JobInfo, { showJobData }: QueueView): Markup {
+function jobRow(job: JobInfo, view: QueueView): Markup {
   const { id, state, attempts, priority, error, errorName, errorCode, causes = [], stack } = job;
   const endedAtMs = job.finishedAtMs ?? job.failedAtMs;
-  const open = [
-    error !== undefined &&
-      field(
-        state === "failed" ? "Error" : "Last error",
-        markup`<span class="failures">${lines(error)}</span>`,
-      ),
-    errorName !== undefined && field("Error name", lines(errorName)),
-    errorCode !== undefined && field("Error code", lines(String(errorCode))),
+  const link = queueLink({ queue: view.name, job: id });
+  const elsewhere = markup`<a href="${link}">Show the long value</a>`;
+  const json = (value: unknown): Content | undefined =>
+    value === undefined ? undefined : jsonValue(JSON.stringify(value), view);
+  const fate = state === "active" ? view.abandoned.get(id) : undefined;
+  const noResult = job.isResultLost ? "not stored, for lack of space" : "none";
+  const fields = [
+    field("Worker", fate && markup`<span class="failures">The job has no worker: ${fate}.</span>`),
+    field(
+      state === "failed" ? "Error" : "Last error",
+      error === undefined ? undefined : markup`<span class="failures">${lines(error)}</span>`,
+    ),
+    field("Error name", errorName),
+    field("Error code", errorCode),
     causes.map((cause) => field("Cause", lines(cause))),
-    jsonField("Progress", JSON.stringify(job.progress)),
+    field("Progress", json(job.progress)),
   ];
-  const guarded = showJobData && [
-    jsonField("Data", JSON.stringify(job.data)) ||
-      field("Data", markup`<small>too long for this page</small>`),
+  const guarded = view.shows === "data" && [
+    field("Data", json(job.data) ?? elsewhere),
     state === "completed" &&
-      (jsonField("Result", JSON.stringify(job.result)) ||
-        field("Result", markup`<small>none, or too long for this page</small>`)),
-    stack !== undefined &&
       field(
-        "Stack",
-        markup`<details><summary>Show the trace</summary><code>${lines(stack)}</code></details>`,
+        "Result",
+        json(job.result) ?? (view.longResults.has(id) ? elsewhere : markup`<small>${noResult}</small>`),
       ),
+    field(
+      "Stack",
+      stack && markup`<details><summary>Show the trace</summary><code>${lines(stack)}</code></details>`,
+    ),
   ];
   const note = markup`${endedAtMs === undefined ? "due" : state} ${time(endedAtMs ?? job.dueAtMs)} · ${counted(attempts, "attempt")}${priority !== 0 && ` · priority ${priority}`}`;
-  return row(id, note, [open, guarded]);
+  return row({ key: id, title: markup`<a href="${link}">${id}</a>`, note }, [fields, guarded]);
 }
 
 function schedulesCard(view: QueueView): Markup {
@@ -123,30 +149,39 @@ function schedulesCard(view: QueueView): Markup {
   });
 }
 
-function scheduleRow(schedule: Schedule, { queue, timeMs, showJobData }: QueueView): Markup {
+function scheduleRow(schedule: Schedule, view: QueueView): Markup {
   const { name, nextAtMs, text } = schedule;
-  const isLate = isOverdue(queue, { tickMs: nextAtMs, nowMs: timeMs });
-  return row(
-    name,
-    markup`next tick ${time(nextAtMs)} ${isLate && markup`<span class="badge warning">overdue</span>`}`,
-    [field("Ticks", timingText(schedule)), showJobData && jsonField("Data", text)],
-  );
+  const isLate = isOverdue(view.queue, { tickMs: nextAtMs, nowMs: view.timeMs });
+  const note = markup`next tick ${time(nextAtMs)} ${isLate && markup`<span class="badge warning">overdue</span>`}`;
+  return row({ key: name, title: name, note }, [
+    field("Ticks", timingText(schedule)),
+    view.shows === "data" && field("Data", jsonValue(text, view)),
+  ]);
 }
 
-function row(name: string, note: Markup, fields: Content): Markup {
-  return markup`<li><div><h3><bdi>${name}</bdi></h3><small>${note}</small></div><dl>${fields}</dl></li>`;
+function row(
+  { key, title, note }: Readonly<Record<"key" | "title" | "note", Content>>,
+  fields: Content,
+): Markup {
+  return markup`<li data-key="${key}"><div><h3><bdi>${title}</bdi></h3><small>${note}</small></div><dl>${fields}</dl></li>`;
 }
 
-function field(name: string, value: Content): Markup {
-  return markup`<dt>${name}</dt><dd>${value}</dd>`;
+function field(name: string, value: Content | undefined): Content {
+  return value !== undefined && markup`<dt>${name}</dt><dd data-key="${name}">${value}</dd>`;
 }
 
-function jsonField(name: string, json: string | undefined): Markup | false {
-  return json !== undefined && field(name, markup`<code>${lines(json)}</code>`);
+function jsonValue(json: string, { job }: QueueView): Markup {
+  const lengthMax = VALUE_LENGTH_MAX[job === undefined ? "listed" : "alone"];
+  const cut =
+    json.length > lengthMax &&
+    markup` <small>This is only the beginning. <code>holdfast queue</code> with <code>--json</code> prints all of it.</small>`;
+  const value = markup`<code>${shortened(json, lengthMax)}</code>${cut}`;
+  return job !== undefined || json.length <= UNFOLDED_LENGTH_MAX
+    ? value
+    : markup`<details><summary>Show ${counted(json.length, "character")}</summary>${value}</details>`;
 }
 
+/** A worker has cut the text of an error before it was stored. */
 function lines(text: string): Content {
-  return shortened(text, VALUE_LENGTH_MAX)
-    .split("\n")
-    .map((line, index) => [index > 0 && markup`<br>`, line]);
+  return text.split("\n").map((line, index) => [index > 0 && markup`<br>`, line]);
 }

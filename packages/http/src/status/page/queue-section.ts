@@ -1,7 +1,7 @@
 /* The queues of jobs. */
 import { formatDuration } from "@holdfast/text";
 import type { Overview, QueueStatus } from "@holdfast/volume-node";
-import { ageText, limitTexts } from "@holdfast/volume-node/light";
+import { ageText, counted, limitTexts } from "@holdfast/volume-node/light";
 import { type Markup, markup } from "./markup.ts";
 import { list } from "./pictures.ts";
 import { queueLink } from "./queue-page.ts";
@@ -18,10 +18,11 @@ function queueRow(queue: QueueStatus): Markup {
   const { name, isPaused, overdueSinceMs, waiting, oldestWaitingMs, delayed, active, failed, done } = queue;
   const notes = [
     isPaused && "paused",
+    queue.abandoned !== undefined && `${counted(queue.abandoned, "job")} without a worker`,
     overdueSinceMs !== undefined && "a schedule is overdue",
     ...limitTexts(queue),
   ];
-  return markup`<li>
+  return markup`<li data-key="${name}">
       <p class="pair"><span><a href="${queueLink({ queue: name })}"><bdi>${name}</bdi></a> <small>${notes.filter(Boolean).join(", ")}</small></span> <b>${failed === 0 ? "no" : failed} failed ${failed === 1 ? "job" : "jobs"}</b></p>
       <small>${waiting} waiting${oldestWaitingMs > 0 && `, the oldest for ${formatDuration(oldestWaitingMs)}`}. ${active} active, ${delayed} delayed, ${done} done.</small>
     </li>`;

@@ -21,15 +21,17 @@ const SCALE_MIN = { segments: 8, lagMs: 60_000 };
 
 /** The volume by use. */
 export function spaceSection({
-  space: { usedBytes, totalBytes, freeBytes, reservedBytes, growthBytes },
+  space: { usedBytes, totalBytes, freeBytes, reservedBytes, roomBytes, growthBytes },
 }: Overview): Markup {
+  const usableBytes = Math.max(0, Math.min(freeBytes - reservedBytes, roomBytes - (growthBytes ?? 0)));
   const parts = [
     ...USES.map(([use, title, style]) => ({ title, style, bytes: usedBytes[use] })).filter(
       ({ bytes }) => bytes > 0,
     ),
-    { title: "Free", style: "track", bytes: freeBytes },
+    { title: "Reserved, or in small pieces", style: "faint", bytes: freeBytes - usableBytes },
+    { title: "Free for new data", style: "track", bytes: usableBytes },
   ];
-  return markup`<p class="note">${formatSize(reservedBytes)} of the free space are kept for deletions and compaction.${growthBytes !== undefined && ` The database grows by itself, by up to ${formatSize(growthBytes)}.`}</p>
+  return markup`<p class="note">${formatSize(reservedBytes)} are reserved for deletions and compaction.${growthBytes !== undefined && ` The database grows by itself, by up to ${formatSize(growthBytes)}.`}</p>
     <div class="thick">${bar(...parts.map(({ style, bytes }) => [style, bytes / totalBytes] as const))}</div>
     <ul class="legend">${parts.map(
       ({ title, style, bytes }) =>
@@ -84,7 +86,7 @@ export function replicationSection({ holdings, timeMs }: Overview): Markup | und
 export function cachesSection({ holdings, members, space, timeMs }: Overview): Markup | undefined {
   if (holdings === undefined || holdings.caches.length === 0) return undefined;
   const rows = holdings.caches.map(
-    ({ name, usedBytes, limitBytes, ...counts }) => markup`<li>
+    ({ name, usedBytes, limitBytes, ...counts }) => markup`<li data-key="${name}">
       <p class="pair"><bdi>${name}</bdi> <b>${formatSize(usedBytes)}${limitBytes !== undefined && ` of ${formatSize(limitBytes)}`}</b></p>
       ${bar(["blue", usedBytes / (limitBytes ?? usedBytes + space.freeBytes)])}
       <small>${counted(counts.objectsCount, "object")}, ${counts.fetchingCount} being fetched, ${counts.waitingCount} waiting.

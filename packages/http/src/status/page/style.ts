@@ -90,6 +90,7 @@ section, .summary > div { padding: .9rem 1rem; border: 1px solid var(--line); bo
 .blue { --ink: var(--blue); } .green { --ink: var(--green); } .orange { --ink: var(--orange); }
 .violet { --ink: var(--violet); } .cyan { --ink: var(--cyan); } .pink { --ink: var(--pink); }
 .red { --ink: var(--red); } .grey { --ink: var(--grey); } .track { --ink: var(--track); }
+.faint { --ink: color-mix(in srgb, var(--grey) 40%, var(--track)); }
 .bar { display: block; width: 100%; height: .4rem; margin: .15rem 0; border-radius: .25rem; background: var(--track); }
 .bar rect { fill: var(--ink); }
 .thick .bar { height: 1.5rem; margin-bottom: .8rem; }

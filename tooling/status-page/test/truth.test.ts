@@ -1,0 +1,207 @@
+/* The pages tell a person what has happened. */
+import { randomBytes } from "node:crypto";
+import { once } from "node:events";
+import { existsSync } from "node:fs";
+import { mkdtemp, rm } from "node:fs/promises";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { type Child, start, Transcript } from "@holdfast/processes";
+// Without patient times: the tests stop and kill processes, and wait for states that any number of elections lead to.
+import { createStatusHandler, type Database, open } from "holdfast";
+import type { Page } from "playwright-core";
+import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { CHROMIUM, findingsOf, launchBrowser } from "../src/browser.ts";
+import { COMMAND } from "../src/shop.ts";
+
+const TOKEN = "made-up-token-of-this-test";
+const PATIENT = { interval: 250 };
+
+async function newFolder(): Promise<string> {
+  const parent = await mkdtemp(join(tmpdir(), "holdfast-truth-"));
+  onTestFinished(() => rm(parent, { recursive: true, force: true, maxRetries: 3 }));
+  return join(parent, "data");
+}
+
+async function opened(...given: Parameters<typeof open>): Promise<Database> {
+  const db = await open(...given);
+  onTestFinished(() => db.close());
+  return db;
+}
+
+/** Starts Node.js, and waits for its first line. */
+async function started(
+  ...words: readonly string[]
+): Promise<{ readonly child: Child; readonly line: string }> {
+  const child = start([process.execPath, ...words], { stdio: ["ignore", "pipe", "inherit"] });
+  onTestFinished(async () => void (await child.stop("SIGKILL")));
+  return { child, line: await new Transcript(child.process.stdout).firstLine() };
+}
+
+async function program(folder: string, name: string, body: string): Promise<Child> {
+  const source = `const { open } = await import(${JSON.stringify(import.meta.resolve("holdfast"))});
+    const db = await open(process.argv[1], { volume: { name: "${name}" } });
+    setInterval(() => {}, 1000);
+    ${body}`;
+  return (await started("--input-type=module", "--eval", source, folder)).child;
+}
+
+async function addressOf(db: Database): Promise<string> {
+  const server = createServer(createStatusHandler(db, { token: TOKEN, showJobData: true }));
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  onTestFinished(() => void server.close());
+  return `http://127.0.0.1:${(server.address() as AddressInfo).port}/${TOKEN}/`;
+}
+
+/** A database whose queue "mail" has a failed job for each entry. */
+async function withFailedJobs(jobs: Readonly<Record<string, string>>): Promise<Database> {
+  const db = await opened(":memory:");
+  const mail = await db.queue("mail", { attempts: 1 });
+  for (const [id, data] of Object.entries(jobs)) await mail.add(data, { id });
+  mail.work(({ id }) => Promise.reject(new Error(`${id} has bounced`))).on("failed", () => {});
+  await expect.poll(async () => (await mail.counts()).failed).toBe(Object.keys(jobs).length);
+  return db;
+}
+
+describe.skipIf(!existsSync(CHROMIUM))("the pages tell the truth (needs Chromium)", { tags: "long" }, () => {
+  let page: Page;
+  const textsOf = (selector: string) => (): Promise<string[]> => page.locator(selector).allInnerTexts();
+  const textOf = (selector: string) => async (): Promise<string> => (await textsOf(selector)()).join("\n");
+
+  beforeAll(async () => {
+    const browser = await launchBrowser();
+    page = await browser.newPage();
+    page.setDefaultTimeout(0);
+    return () => browser.close();
+  });
+
+  test("a job whose only worker was killed has no worker, until another one takes it", async () => {
+    const folder = await newFolder();
+    const db = await opened(folder);
+    const mail = await db.queue("mail", { backoffMs: 0 });
+    await mail.add({}, { id: "welcome" });
+    const body = `(await db.queue("mail")).work(() => new Promise(() => console.log("working")));`;
+    const worker = await program(folder, "worker", body);
+    const url = await addressOf(db);
+    await page.goto(`${url}?queue=mail`);
+    await expect.poll(textOf("#state.good"), PATIENT).toBe("The queue has no failed jobs.");
+
+    await worker.stop("SIGKILL");
+
+    await expect.poll(textOf("#state.warning"), PATIENT).toContain("1 active job has no worker.");
+    await expect
+      .poll(textOf("#active li"), PATIENT)
+      .toMatch(/welcome[^]*no worker: the process \S+ has ended/);
+    await page.getByRole("link", { name: "Status of the database" }).click();
+    await expect.poll(textOf("#state.warning"), PATIENT).toContain("no worker in the queue mail");
+    mail.work(() => {}).on("failed", () => {});
+    await expect.poll(textOf("#state.good"), PATIENT).toContain("is served");
+  });
+
+  test("a database that fills up warns before writes fail, and shows its size beside its limit", async () => {
+    const db = await opened(await newFolder(), { maxSizeBytes: 64 << 20, encoding: "bytes" });
+    let count = 0;
+    const write = (): Promise<unknown> => db.put(`${(count += 1)}`, randomBytes(200_000));
+    await page.goto(await addressOf(db));
+    await expect
+      .poll(textOf(".summary"), PATIENT)
+      .toMatch(/Healthy[^]*limit 64 MiB, [\d.]+ MiB left for new data/);
+
+    while (!(await db.status()).problems.join().includes("left for new data")) await write();
+    expect(count).toBeGreaterThan(100);
+    await write();
+    await expect(async () => {
+      for (;;) await write();
+    }).rejects.toMatchObject({ code: "ERR_HOLDFAST_NO_SPACE" });
+
+    await expect.poll(textOf("#state.warning"), PATIENT).toMatch(/is full|left for new data/);
+    await expect
+      .poll(textOf("#space"), PATIENT)
+      .toMatch(/Free for new data\s+(?:[\d.]+ (?:B|KiB)|[0-6](?:\.\d)? MiB)/);
+  });
+
+  test("a stopped writer is named beside the count of processes", async () => {
+    const folder = await newFolder();
+    await page.goto(await addressOf(await opened(folder)));
+    const writer = await program(folder, "billing", `await db.put("a", 1); console.log("written");`);
+
+    writer.signal("SIGSTOP");
+
+    await expect
+      .poll(textOf("body"), PATIENT)
+      .toMatch(/billing is paused or slow[^]*1 of 2|member was evicted: billing/);
+    expect((await textOf("body")()).replace(/\s+/g, " ")).not.toMatch(/all members are connected.* 1 of 2/);
+  });
+
+  test("a killed writer has one entry that names it, also if it served in a thread", async () => {
+    const folder = await newFolder();
+    const body = `setInterval(() => db.increment("n"), 50); console.log("writing");`;
+    const writer = await program(folder, "billing", body);
+    const db = await opened(folder);
+    await page.goto(await addressOf(db));
+    const deputyOf = async (): Promise<unknown> => {
+      await db.increment("n");
+      return JSON.parse((await started(COMMAND, "status", folder, "--json")).line).members.find(
+        ({ name }: { name: string }) => name === "billing",
+      )?.deputy;
+    };
+    await expect.poll(deputyOf, PATIENT).toBeDefined();
+
+    await writer.stop("SIGKILL");
+
+    await expect
+      .poll(async () => (await db.increment("n"), await textOf(".summary")()), PATIENT)
+      .toContain("1 of 1");
+    await expect
+      .poll(
+        async () => (await textsOf("#errors li")()).filter((text) => text.includes("evicted: billing")),
+        PATIENT,
+      )
+      .toEqual([expect.not.stringContaining("times")]);
+  });
+
+  test("a search of dates in text finds the month, and the last day of a range", async () => {
+    const folder = await newFolder();
+    const orders = await (
+      await opened(folder)
+    ).collection("orders", { indexes: { byDay: { fields: ["placed"] } } });
+    for (const day of ["02-28", "03-01", "03-31", "04-01"])
+      await orders.put(day, { placed: `2026-${day}T09:30:00.000Z` });
+    const { url } = JSON.parse((await started(COMMAND, "browse", folder, "--json", "--wait", "600")).line);
+    await page.goto(`${url}?dataset=orders&index=byDay`);
+
+    for (const search of ["2026-03", "2026-03-01..2026-03-31"]) {
+      await page.getByLabel("placed").fill(search);
+      await Promise.all([page.waitForEvent("load"), page.getByRole("button", { name: "Search" }).click()]);
+      expect(await textsOf("tbody a")()).toEqual(["03-01", "03-31"]);
+    }
+  });
+
+  test("a failed job shows its data, and a link leads to data of any usual length", async () => {
+    const [medium, long] = [`${"m".repeat(2300)}end`, `${"l".repeat(200_000)}end`];
+    await page.goto(`${await addressOf(await withFailedJobs({ long, medium }))}?queue=mail`);
+
+    expect(await textOf("#failed")()).toContain(medium);
+    expect(await findingsOf(page)).toEqual([]);
+    await page.getByRole("link", { name: "Show the long value" }).click();
+    await expect.poll(async () => (await textOf("#failed")()).includes(long), PATIENT).toBe(true);
+  });
+
+  test("an opened trace stays with its job when the job above it is removed, or a new one comes", async () => {
+    const db = await withFailedJobs({ b: "", c: "", d: "" });
+    const mail = await db.queue("mail", { attempts: 1 });
+    await page.goto(`${await addressOf(db)}?queue=mail`);
+    await page.getByText("Show the trace").nth(1).click();
+
+    for (const [change, ids] of [
+      [() => mail.remove("b"), ["c", "d"]],
+      [() => mail.add("", { id: "a" }), ["a", "c", "d"]],
+    ] as const) {
+      await change();
+      await expect.poll(textsOf("#failed h3"), PATIENT).toEqual(ids);
+      expect(await textsOf("[open]")()).toEqual([expect.stringContaining("c has bounced")]);
+      expect(await textsOf("li:has(:focus) h3")()).toEqual(["c"]);
+    }
+  });
+});
