@@ -8,8 +8,8 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type Child, start, Transcript } from "@holdfast/processes";
-// Without patient times: the tests stop and kill processes, and wait for states that any number of elections lead to.
-import { createStatusHandler, type Database, open } from "holdfast";
+// Without patient times: this package has no workplace, so the processes get `VOLUME`.
+import { createStatusHandler, type Database, open, type OpenOptions } from "holdfast";
 import type { Page } from "playwright-core";
 import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { CHROMIUM, findingsOf, launchBrowser } from "../src/browser.ts";
@@ -18,14 +18,19 @@ import { COMMAND } from "../src/shop.ts";
 const TOKEN = "made-up-token-of-this-test";
 const PATIENT = { interval: 250 };
 
+/** A stall of a busy machine must not evict a process. A kill or a stop shows at once. */
+const VOLUME = {
+  timing: { session: { peerTimeoutMs: 8000 }, quorum: { electionTimeoutMs: 4000, deviceStallMs: 30_000 } },
+};
+
 async function newFolder(): Promise<string> {
   const parent = await mkdtemp(join(tmpdir(), "holdfast-truth-"));
   onTestFinished(() => rm(parent, { recursive: true, force: true, maxRetries: 3 }));
   return join(parent, "data");
 }
 
-async function opened(...given: Parameters<typeof open>): Promise<Database> {
-  const db = await open(...given);
+async function opened(location: string, options?: OpenOptions): Promise<Database> {
+  const db = await open(location, { ...options, volume: VOLUME });
   onTestFinished(() => db.close());
   return db;
 }
@@ -41,7 +46,7 @@ async function started(
 
 async function program(folder: string, name: string, body: string): Promise<Child> {
   const source = `const { open } = await import(${JSON.stringify(import.meta.resolve("holdfast"))});
-    const db = await open(process.argv[1], { volume: { name: "${name}" } });
+    const db = await open(process.argv[1], { volume: ${JSON.stringify({ ...VOLUME, name })} });
     setInterval(() => {}, 1000);
     ${body}`;
   return (await started("--input-type=module", "--eval", source, folder)).child;
@@ -100,7 +105,7 @@ describe.skipIf(!existsSync(CHROMIUM))("the pages tell the truth (needs Chromium
   });
 
   test("a database that fills up warns before writes fail, and shows its size beside its limit", async () => {
-    const db = await opened(await newFolder(), { maxSizeBytes: 64 << 20, encoding: "bytes" });
+    const db = await opened(await newFolder(), { maxSizeBytes: 64 << 20 });
     let count = 0;
     const write = (): Promise<unknown> => db.put(`${(count += 1)}`, randomBytes(200_000));
     await page.goto(await addressOf(db));

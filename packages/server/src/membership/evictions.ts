@@ -68,8 +68,6 @@ export interface EvictionsOptions {
   readonly ownMember: Promise<void>;
   /** Step 4: called when the member is removed and its locks may be released. */
   readonly onDone: (rid: bigint) => void;
-  /** The deputy of a member, or the principal of a deputy. */
-  readonly partnerOf?: (rid: bigint) => bigint | undefined;
   /** Called when an eviction has to wait for space, or for the server's own member. */
   readonly onStalled?: (rid: bigint) => void;
   /** True if fencing would free no quarantined blocks, because the processes that own them are alive on this host. */
@@ -128,7 +126,8 @@ export class Evictions {
   readonly #looking: Mutex = new Mutex();
   /** By evicted member, the number that identifies the damaged journal entries whose loss an operator has accepted. */
   readonly #accepted: Map<bigint, number> = new Map();
-  #partnerOfLast: bigint | undefined;
+  /** The other member of a process whose eviction has begun. */
+  #partner: bigint | undefined;
   #lookCount = 0;
   #hasOwn = false;
   readonly #replays: Semaphore = new Semaphore(REPLAYS_MAX);
@@ -169,6 +168,14 @@ export class Evictions {
   /** From now on, evictions that have nothing to write do not wait for the server's own member. */
   goOnAlone(): void {
     this.#mayBegin.resolve();
+  }
+
+  /**
+   * Notes the deputy or the principal of a member whose eviction begins. The end of their process is one event for an operator, so the
+   * partner's eviction will be no warning.
+   */
+  notePartner(partner: bigint): void {
+    this.#partner = partner;
   }
 
   /** Lets a member's eviction continue without the damaged entries that `mark` identifies. Undefined withdraws that consent. */
@@ -277,12 +284,8 @@ export class Evictions {
     onDone(rid);
   }
 
-  /** A process that serves in a thread is two members. Its end is one event for an operator, so only the first of them warns. */
   #logEviction(rid: bigint, { name }: MemberRecord, { itemCount, segments }: Replayed): void {
-    const { log, partnerOf } = this.#options;
-    const isSecond = rid === this.#partnerOfLast;
-    if (!isSecond) this.#partnerOfLast = partnerOf?.(rid) ?? this.#partnerOfLast;
-    log[isSecond ? "info" : "warn"](
+    this.#options.log[rid === this.#partner ? "info" : "warn"](
       { event: "member.evicted", rid, memberName: name, items: itemCount, segments: segments.length },
       "a member was evicted",
     );

@@ -166,7 +166,6 @@ export class Membership implements Service {
       term: options.leadership.term,
       ownMember: this.#ownMember.promise,
       onDone: (rid) => this.#evicted(rid),
-      partnerOf: (rid) => this.roster.timesOf(rid)?.deputy ?? this.roster.principalOf(rid),
       onStalled: (rid) => this.fencing.stalled(rid),
       isQuarantineOfLiving: () => this.fencing.isQuarantineOfLiving,
       onReplaced: (dataset) => options.services.datasetReplaced(dataset),
@@ -560,6 +559,8 @@ export class Membership implements Service {
   /** Step 1 of an eviction (evictions.ts), then steps 2 and 3, which end in `#evicted`. */
   async #evict(rid: bigint): Promise<void> {
     const { sessions, services } = this.#options;
+    const partner = this.roster.timesOf(rid)?.deputy ?? this.roster.principalOf(rid);
+    if (partner !== undefined && !this.roster.isBarred(partner)) this.#evictions.notePartner(partner);
     // Bar it first: a report of locks that is in flight is then refused, by the roster or by the mark.
     this.roster.bar(rid);
     this.#evicting.add(rid);
