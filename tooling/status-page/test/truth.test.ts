@@ -20,7 +20,13 @@ const PATIENT = { interval: 250 };
 
 /** A stall of a busy machine must not evict a process. A kill or a stop shows at once. */
 const VOLUME = {
-  timing: { session: { peerTimeoutMs: 8000 }, quorum: { electionTimeoutMs: 4000, deviceStallMs: 30_000 } },
+  timing: {
+    recoveryMs: 4000,
+    leaseMs: 1900,
+    ownLeaseMs: 1900,
+    session: { peerTimeoutMs: 4000, greetingTimeoutMs: 3000 },
+    quorum: { electionTimeoutMs: 4000, deviceStallMs: 30_000 },
+  },
 };
 
 async function newFolder(): Promise<string> {
