@@ -42,6 +42,49 @@ test(
   },
 );
 
+test(
+  "the snapshots of plain runs do not pile up in the backup of another job",
+  { tags: "long" },
+  async () => {
+    const { source, target, run } = await volumePair();
+    const main = await source.dataset();
+    await run();
+
+    for (const day of ["1", "2", "3"]) {
+      await main.snapshot(`holdfast-copy_2027010${day}_000000_000`);
+      expect((await run()).isGood).toBe(true);
+    }
+
+    expect(await snapshotsIn(target)).toEqual([
+      "holdfast",
+      "holdfast",
+      "holdfast",
+      "holdfast-copy",
+      "holdfast",
+    ]);
+  },
+);
+
+test.each([
+  { first: {}, isKept: true },
+  { first: PLAIN, isKept: false },
+])(
+  "plain runs keep a deleted object only in a backup with a history: $isKept",
+  { tags: "long" },
+  async ({ first, isKept }) => {
+    const { source, target, run } = await volumePair();
+    const files = await source.objects("files");
+    await files.put("a", "text");
+    await run(first);
+    await files.delete("a");
+
+    await run(PLAIN);
+    await run(PLAIN);
+
+    expect((await (await target.objects("files", { create: false })).stat("a")) !== undefined).toBe(isKept);
+  },
+);
+
 test("a client that may only read gets the snapshots, and fails unless it has asked for no more", async () => {
   const { source, target, run } = await volumePair();
   const main = await source.dataset();

@@ -231,7 +231,10 @@ export function snapshotName(prefix: string, nowMs: number): string {
 }
 
 /** True for a snapshot that this job made, or that matches its `snapshots` pattern. No other snapshot is ever destroyed. */
-export function isOwnSnapshot({ snapshotPrefix, snapshots }: ReplicationJob, name: string): boolean {
+export function isOwnSnapshot(
+  { snapshotPrefix, snapshots }: Pick<ReplicationJob, "snapshotPrefix" | "snapshots">,
+  name: string,
+): boolean {
   if (snapshotPrefix === undefined) return snapshots?.test(name) ?? false;
   return (
     name.startsWith(`${snapshotPrefix}_`) && /^\d{8}_\d{6}_\d{3}$/.test(name.slice(snapshotPrefix.length + 1))

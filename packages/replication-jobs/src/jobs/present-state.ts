@@ -4,7 +4,7 @@
  */
 import type { DatasetState } from "@holdfast/environment";
 import { parseKeepRules } from "@holdfast/replication/internal";
-import type { ReplicationJob } from "./job.ts";
+import { isOwnSnapshot, type ReplicationJob } from "./job.ts";
 
 /** Differs from the prefix of `--snapshot`, so that a run without options never prunes the history of another job. */
 const COPY_PREFIX = "holdfast-copy";
@@ -22,7 +22,16 @@ export function copyingPresent(job: ReplicationJob, sources: readonly DatasetSta
   const isRestore =
     sources.some(({ isReplica }) => isReplica === true) &&
     sources.every(({ isReplica, isVacant }) => isReplica === true || isVacant === true);
-  if (isRestore) return job;
+  return isRestore ? job : keepingOneCopy(job);
+}
+
+/** The job with the rules that keep only the newest snapshot of the present state. */
+export function keepingOneCopy(job: ReplicationJob): ReplicationJob {
   const keep = parseKeepRules(["last:1"]);
   return { ...job, snapshotPrefix: COPY_PREFIX, keepAtSource: keep, keepAtTarget: keep };
+}
+
+/** True for the name of such a snapshot. */
+export function isCopySnapshot(name: string): boolean {
+  return isOwnSnapshot({ snapshotPrefix: COPY_PREFIX, snapshots: undefined }, name);
 }

@@ -37,7 +37,7 @@ import { jobWords } from "./job-words.ts";
 import { readKeyFile } from "../sides/key-file.ts";
 import type { SideOptions } from "../sides/open-side.ts";
 import { foreseePruning, pruneDataset, type Pruner, type SidePruning } from "./prune-dataset.ts";
-import { copyingPresent, ONLY_READING } from "./present-state.ts";
+import { copyingPresent, isCopySnapshot, keepingOneCopy, ONLY_READING } from "./present-state.ts";
 import { renamingWarnings } from "./renamed-copies.ts";
 import { replicaNotes } from "./replica-notes.ts";
 import { type SideAddress, targetWithin } from "../sides/side-address.ts";
@@ -577,7 +577,12 @@ class JobRun {
     const { deletedObjects, discards: _discards, ...told } = volume;
     const isGood = datasets.every((dataset) => dataset.isGood);
     const prunings = datasets.flatMap((dataset) => dataset.prunings).filter(({ side }) => side === "target");
-    const hasPruned = prunings.some(({ decisions }) => decisions.some(({ isKept }) => !isKept));
+    const pruned = prunings.flatMap(({ decisions }) => decisions.filter(({ isKept }) => !isKept));
+    // Snapshots of the present state go without a rule of the user. So they free no object while the target keeps a history.
+    const hasHistory = [...this.#target.states.values()].some((state) =>
+      snapshotsOf(state).some(({ name }) => !isCopySnapshot(name)),
+    );
+    const hasPruned = pruned.some(({ snapshot }) => !hasHistory || !isCopySnapshot(snapshot.name));
     // Objects are freed at the target only if the comparison of the stores has not failed, because a failed one does
     // not prove that the source has deleted any object.
     const isCompared = deletedObjects !== undefined || volume.lacks.length === 0;
@@ -670,6 +675,14 @@ class JobRun {
     };
     for (const outcome of outcomes)
       if (GOOD.has(outcome.state) || isAtLimit(outcome)) this.#prune(outcome, pruner);
+    // The snapshots by which other jobs copy the present state are sent like all others, and no rule of this job prunes them.
+    if (this.#job.snapshots !== undefined || isCopySnapshot(this.#snapshot ?? "")) return;
+    const ofCopies = { ...pruner, job: { ...keepingOneCopy(this.#job), keepAtSource: [] } };
+    for (const outcome of outcomes) {
+      const present = this.#target.states.get(outcome.targetPath)?.versions ?? [];
+      if (GOOD.has(outcome.state) && present.some(({ name }) => isCopySnapshot(name)))
+        this.#prune(outcome, ofCopies);
+    }
   }
 
   /** Prunes one dataset at a time, while others are still being sent. */
