@@ -4,7 +4,8 @@ import { DEFAULT_FILL_LIMITS } from "../../src/filling/fill-limits.ts";
 import { collect, failure } from "../objects/store-rig.ts";
 import { digest, never, originError, withCache } from "./cache-rig.ts";
 
-const deny = (): Promise<never> => Promise.reject(originError("DENIED"));
+const deny = (): Promise<never> =>
+  Promise.reject(new OriginError("ERR_HOLDFAST_ORIGIN_DENIED", "no", { status: 403 }));
 
 test.each([{}, { maxAgeMs: 1000 }])(
   "an object that must be revalidated is not served after access was withdrawn (%j)",
@@ -25,6 +26,19 @@ test.each([{}, { maxAgeMs: 1000 }])(
         ]);
     }),
 );
+
+test("a process that cannot ask the origin does not take the stale version from the others", () =>
+  withCache({}, async ({ origin, cache, sleep }) => {
+    const sum = origin.set("a", 10, { freshMs: 1000 });
+    await cache.read("a");
+    await sleep(1000);
+    origin.onDescribe = () => Promise.reject(originError("DENIED"));
+    expect(await failure(cache.read("a"))).toBe("ORIGIN_DENIED");
+
+    origin.onDescribe = never;
+
+    expect(digest(await cache.read("a"))).toBe(sum);
+  }));
 
 test("a cache does not go on serving an object that its origin now forbids, and keeps its bytes", () =>
   withCache({}, async ({ origin, cache, join, sleep }) => {

@@ -186,7 +186,9 @@ export class ServedCache {
         message: error.message,
       };
     }
-    if (failure !== undefined && isAboutName(claim) && this.driver.machine.isRefusal(rid, failure))
+    // Trouble of one process, such as a missing certificate, must not cost the others their stale version.
+    const denial = failure?.kind === "denied" && failure.isAnswer === true ? failure : undefined;
+    if (denial !== undefined && isAboutName(claim) && this.driver.machine.isRefusal(rid, denial))
       await unlessFull(
         commitChange(objects, async (change) => {
           if (this.driver.machine.held(rid, id.claim) !== undefined)
