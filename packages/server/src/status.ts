@@ -105,6 +105,7 @@ export async function volumeStatusOf(
   const used = await spaceUse(trees, view, layout.dataBlock);
   const totalBlocks = BigInt(trees.dataBlocks);
   const usage = termUsage(region, term, terms);
+  const usableBlocks = await trees.usableBlocks();
   return {
     term,
     termsMax: usage.max,
@@ -114,7 +115,7 @@ export async function volumeStatusOf(
     freeBlocks: BigInt(trees.free.freeBlocks),
     reservedBlocks: BigInt(Math.min(trees.free.freeBlocks, sizesFor(totalBlocks).kept.data)),
     isFull: (await trees.roomFor("data")) - joinBlocks < WRITE_BLOCKS_MIN,
-    usableBlocks: await trees.usableBlocks(),
+    usableBlocks: usableBlocks && Math.max(0, usableBlocks - joinBlocks),
     itemBlocks: BigInt(used.items),
     snapshotBlocks: BigInt(view.groups.blocks),
     stagedBlocks: BigInt(view.stagedBlocks),
