@@ -291,7 +291,7 @@ describe("a long value", () => {
     }
 
     await run(process.execPath, [MAIN, "export", folder, `${folder}.jsonl`]);
-    await run(process.execPath, [MAIN, "import", other, `${folder}.jsonl`]);
+    await run(process.execPath, [MAIN, "import", other, `${folder}.jsonl`, "--raw"]);
 
     const db = await openHere<Uint8Array>(other, { encoding: "bytes" });
     const entries = await all(db.scan());

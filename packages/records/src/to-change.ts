@@ -6,6 +6,7 @@ import { checkItem } from "@holdfast/remote/internal";
 import { isEncoded, UsageError } from "@holdfast/text";
 import type { ColumnTypes, Typed } from "./column-types.ts";
 import { DESCRIPTION_FIELD, ENCODING_FIELD, ENCODINGS, PLACEHOLDER, TYPES_FIELD } from "./export-form.ts";
+import { jsonProblem } from "./json-problem.ts";
 import { textOfString, withoutSpace } from "./json-text.ts";
 import { fieldsIn, textAt, textOfField } from "./record-fields.ts";
 import { keyIn } from "./record-key.ts";
@@ -124,7 +125,8 @@ function changeOf(record: SourceRecord, index: number, rule: ItemRule): Imported
         ? exportedChange(record, rule.types)
         : {
             key: encoded(textOfString(name), where),
-            ...(typedParts(record, text, rule.types) ?? storedValue(text, where, rule.keepsStrings)),
+            ...((text.startsWith('"') ? undefined : typedParts(record, text, rule.types)) ??
+              storedValue(text, where, rule.keepsStrings)),
           };
     case "field":
       return { key: encoded(keyIn(record, rule), where), ...valueOf(record, rule.value, rule) };
@@ -145,9 +147,12 @@ function valueOf(record: SourceRecord, field: string | undefined, { keepsStrings
   return storedValue(typed.json, record.where, !isCell && keepsStrings);
 }
 
-/** Converts the fields of a value that comes with its key. Undefined if no type is named, or the value has no parts. */
-function typedParts(record: SourceRecord, json: string, types: ColumnTypes | undefined): Value | undefined {
-  return types && /^[[{]/.test(json) ? typedValue(types.convert(record, withoutSpace(json))) : undefined;
+/** Converts the fields of a value that comes with its key, also as text. Undefined if no type is named, or the value has no parts. */
+function typedParts(record: SourceRecord, value: string, types: ColumnTypes | undefined): Value | undefined {
+  if (types === undefined) return undefined;
+  const text = value.startsWith('"') ? textOfString(value).trim() : value;
+  const hasParts = /^[[{]/.test(text) && jsonProblem({ ...record, text }) === undefined;
+  return hasParts ? typedValue(types.convert(record, withoutSpace(text))) : undefined;
 }
 
 function typedValue({ json, exact }: Typed): Value {
@@ -188,10 +193,8 @@ function exportedChange(record: SourceRecord, columnTypes: ColumnTypes | undefin
     );
   const rest = { ...lifetimeOf(end, where), ...ids };
   if (encoding === undefined) {
-    const typed = typedParts(record, value, columnTypes);
-    if (columnTypes !== undefined && value.startsWith('"'))
-      throw new UsageError(`${where}: its "value" is text, so --types needs --key or --number`);
-    const stored = typed ?? storedValue(value, where);
+    const stored =
+      typedParts(record, value, types === undefined ? columnTypes : undefined) ?? storedValue(value, where);
     const exact = types === undefined ? undefined : { exact: restored(stored.value, { types, where }) };
     return { key: encoded(textOfString(key), where), ...stored, ...exact, ...rest };
   }

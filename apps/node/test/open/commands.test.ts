@@ -67,7 +67,7 @@ test(
 
     await place.succeed(["put", source.path, "film", "-"], { input: LONG });
     await place.succeed(["export", source.path, place.path("long.jsonl")]);
-    await place.succeed(["import", target.path, place.path("long.jsonl")]);
+    await place.succeed(["import", target.path, place.path("long.jsonl"), "--raw"]);
 
     expect((await place.succeed(["get", target.path, "film"])) === LONG).toBe(true);
     expect((await (await openHere(target.folder, { encoding: "text" })).get("film")) === LONG).toBe(true);
@@ -82,7 +82,7 @@ test("commands do not grow a database beyond the maxSizeBytes that a program gav
 
   const refused = [
     await place.run(["put", folder, "film", "-"], { input: LONG }),
-    await place.run(["import", path, place.path("film.jsonl")]),
+    await place.run(["import", path, place.path("film.jsonl"), "--raw"]),
   ];
 
   for (const { stderr } of refused) expect(stderr).toMatch(/maxSizeBytes is 16 MiB.*volume\.hf\.max-size/);

@@ -67,9 +67,7 @@ export class ImportedCollection {
     return [
       ...this.#warnings,
       ...(this.#fit?.warnings ?? []),
-      ...(isUnchecked
-        ? ["a dry run does not check whether the records are unique, and can be indexed"]
-        : []),
+      ...(isUnchecked ? ["a dry run does not check whether the records are unique, and can be indexed"] : []),
     ];
   }
 

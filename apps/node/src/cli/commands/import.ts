@@ -298,10 +298,13 @@ class ImportRun {
     if (!this.#command.isRecordsOnly) await this.#target.collection?.checkUndescribed(record);
   }
 
-  #typedFor(record: SourceRecord): TypedFields | undefined {
+  #typedFor({ exact }: ImportedChange, record: SourceRecord): TypedFields | undefined {
     const { rule } = this.#command;
     const prefix = rule.type === "exported" || rule.value === undefined ? "" : `${rule.value}.`;
-    return this.#isExportLine(record) ? undefined : { names: this.#rule.types?.names ?? [], prefix };
+    const hasOwnTypes = this.#seen.isCollection || (exact !== undefined && this.#rule.types === undefined);
+    return hasOwnTypes && this.#isExportLine(record)
+      ? undefined
+      : { names: this.#rule.types?.names ?? [], prefix };
   }
 
   /**
@@ -355,7 +358,7 @@ class ImportRun {
         throw new UsageError(
           `${record.where}: ${new ValueTooLongError(change.value.length, bytesMax).message}`,
         );
-      this.#target.collection?.lookAt(change, record, this.#typedFor(record));
+      this.#target.collection?.lookAt(change, record, this.#typedFor(change, record));
       isRepeated = this.#tallies.lookAt(change, record.where);
       if (this.#command.isDryRun) this.#rehearse({ record, isRepeated, ...change });
     } catch (error) {

@@ -25,6 +25,9 @@ export interface ImportTarget {
   readonly hasTypes: boolean;
 }
 
+const TEXT_REMEDY =
+  'add --string to store values as JSON strings, or --raw for programs with the encoding "text" or "bytes"';
+
 /** Checks the values of one import against the encoding in which programs read the dataset. */
 export class ProgramValues {
   /**
@@ -109,23 +112,21 @@ export class ProgramValues {
     }
     this.#check(change);
     this.#hasQuoted ||= change.stringForm === "quoted";
+    const isAsGiven = change.stringForm === "bare" || change.stringForm === "base64";
     // A row without types has only text, under distinct names.
-    if (change.stringForm !== "bare")
-      return row === undefined || this.#target.hasTypes ? this.#checkLoss(change) : undefined;
+    if (!isAsGiven) return row === undefined || this.#target.hasTypes ? this.#checkLoss(change) : undefined;
     if (this.#isExportOfJson) return;
-    if (!this.#isRecorded && problemOfItem("json", change) !== undefined) {
-      // A dataset without a recorded encoding holds any text, so its export must come back.
-      if (row === undefined) return;
+    const problem = this.#isRecorded ? undefined : problemOfItem("json", change);
+    if (problem !== undefined)
       throw new UsageError(
-        'the cell is not JSON, which programs read by default: add --string to store it as a JSON string, or --raw for programs with the encoding "text"',
+        problem === "json"
+          ? `the value is not JSON, which programs read by default: ${TEXT_REMEDY}`
+          : `the ${problem} is not text, and programs read JSON by default: add --raw for programs with the encoding "bytes"`,
       );
-    }
     // A text such as the version 1.10 would come back as another one.
     const text = change.value.toString().trim();
     if (/^[-\d]/.test(text) && String(Number(text)) !== text)
-      throw new UsageError(
-        `${lossText({ steps: [], number: text })}: add --string to store values as JSON strings, or --raw to accept that`,
-      );
+      throw new UsageError(`${lossText({ steps: [], number: text })}: ${TEXT_REMEDY}`);
     this.#checkLoss(change);
   }
 

@@ -15,6 +15,7 @@ async function targetOf(kind: string) {
   const items = kind === "dataset" ? await db.dataset("things") : await db.collection("things");
   let count = 0;
   return {
+    db,
     items,
     stored: async () =>
       Object.fromEntries(
@@ -170,15 +171,32 @@ describe.each(["dataset", "collection"])("in a %s", (kind) => {
   });
 });
 
-test("a cell that programs cannot read is refused in a new folder", async () => {
-  const folder = await newFolder();
-  await runHere(["init", folder]);
-  await writeFile(`${folder}.csv`, "key,value\ngreeting,hello\n");
+test.each(["key,value\ngreeting,hello\n", '{"key":"greeting","value":"hello"}'])(
+  "text that programs cannot read is refused in a new folder: %j",
+  async (source) => {
+    const folder = await newFolder();
+    await runHere(["init", folder]);
+    await writeFile(`${folder}.source`, source);
 
-  expect(await runHere(["import", folder, `${folder}.csv`])).toMatchObject(refusal(/not JSON.*--string/));
-  expect(await runHere(["import", folder, `${folder}.csv`, "--string"])).toMatchObject(QUIET);
-  expect(await (await openHere(folder)).get("greeting")).toBe("hello");
-});
+    expect(await runHere(["import", folder, `${folder}.source`])).toMatchObject(
+      refusal(/not JSON.*--string/),
+    );
+    expect(await runHere(["import", folder, `${folder}.source`, "--string"])).toMatchObject(QUIET);
+    expect(await (await openHere(folder)).get("greeting")).toBe("hello");
+  },
+);
+
+test.each(['key,value\na,"{""n"":""5""}"\n', String.raw`{"key":"a","value":"{\"n\":\"5\"}"}`])(
+  "an index does not miss a record that comes as text: %j",
+  async (source) => {
+    await using target = await targetOf("collection");
+    await target.db.collection("things", { indexes: { n: { fields: ["n"] } } });
+
+    expect(await target.load(source)).toMatchObject(refusal(/add --types n=number/));
+    expect((await target.load(source, "--types n=number")).code).toBe(0);
+    expect(await target.stored()).toEqual({ a: { n: 5 } });
+  },
+);
 
 test("a column with a comma in its name is one part of a key", async () => {
   await using target = await targetOf("dataset");

@@ -183,8 +183,8 @@ test("bytes that look like a value with types stay bytes", async () => {
   const [recorded, unrecorded, last] = [await folderWith({}), await folderWith({}), await folderWith({})];
 
   await recorded.load(exported);
-  await unrecorded.load(exported.replace(',"holdfast:values":"bytes"', ""));
-  await last.load(await unrecorded.printed("export", "-"));
+  await unrecorded.load(exported.replace(',"holdfast:values":"bytes"', ""), "--raw");
+  await last.load(await unrecorded.printed("export", "-"), "--raw");
 
   expect(exported).not.toContain("holdfast:types");
   expect(await recorded.printed("export", "-")).toBe(exported);
