@@ -37,6 +37,19 @@ test("what was written is read, by the writer, before and after a flush", async 
   expect(store.stats()).toMatchObject({ memtableBytes: 0, recordedEpoch: 1n, journalEpoch: 2n });
 });
 
+test("a stepwise scan gets past more deleted rows than a page skips", async () => {
+  const { store } = openMember(new Server(), 11n);
+  for (let from = 0; from < 9000; from += 500)
+    await store.transact(Array.from({ length: 500 }, (_, at) => ({ key: key(`a${from + at}`) })));
+  await store.transact([put("b", "1")]);
+
+  const values: unknown[] = [];
+  for await (const page of store.scanStepwise(datasetRange(DATASET)))
+    values.push(...page.map(({ value }) => fromText(value)));
+
+  expect(values).toEqual(["1"]);
+});
+
 test("a warm read needs no promise; a cold one says so", async () => {
   const server = new Server();
   const { store } = openMember(server, 11n, { readCacheBytesMax: 0 });

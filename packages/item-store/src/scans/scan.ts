@@ -156,7 +156,9 @@ export async function firstPage(
     }
     try {
       const walk = new Walk(moment, reach, scan);
-      const items = await walk.next(itemsMax);
+      let items = await walk.next(itemsMax);
+      // Such a caller goes on behind the last item, so it would meet the same deleted rows for ever.
+      if (use === "single") while (items.length === 0 && !walk.isOver) items = await walk.next(itemsMax);
       const hasAllLocks = lockCount >= allCount;
       if (items.length >= limit || (hasAllLocks && walk.isOver)) {
         if (await taker.isExact(moment)) return { items };

@@ -86,12 +86,13 @@ export class ItemsAtRest {
     const { isReverse = false, limit = Infinity, pageItemsMax = Infinity, signal } = options;
     const cursors = this.#segments.cursors(this.#options.manifest.view, { range, isReverse });
     const cursor = mergeCursors(cursors, { dropTombstones: false, isReverse, isByAge: true });
-    for (let [missing, isFirst] = [limit, true]; missing > 0; isFirst = false) {
+    for (let [missing, isFirst] = [limit, true]; missing > 0;) {
       checkLive(signal, "the scan");
       const read = (): Promise<Page> => readPage(cursor, Math.min(missing, pageItemsMax));
       const page = await (isFirst ? this.#confirmed(read) : this.#inSameMoment(read));
       if (this.#pace.isDueAfter(page)) await this.#options.clock.yield();
       missing -= page.items.length;
+      isFirst &&= page.items.length === 0;
       if (page.items.length > 0) yield page.items;
       if (page.isLast) return;
     }
