@@ -129,6 +129,23 @@ test("a slow scan fails, and mixes no moments, when the volume needs the space o
   await expect(scanBesideMerge(server, [])).rejects.toMatchObject({ code: "ERR_HOLDFAST_SCAN_EXPIRED" });
 });
 
+test("a scan does not loop at a lost segment behind many deleted rows", { tags: "long" }, async () => {
+  const server = new Server();
+  const { store } = openMember(server, 11n, { readCacheBytesMax: 0, blockCacheBytesMax: 0 });
+  const writeAll = async (value: Uint8Array | undefined): Promise<void> => {
+    for (let from = 10_000; from < 30_000; from += 500)
+      await store.transact(Array.from({ length: 500 }, (_, at) => ({ key: key(`k${from + at}`), value })));
+  };
+  await writeAll(text("1"));
+  await store.flush();
+  await server.compact();
+  const lost = server.manifest.refs.at(-1)?.extent ?? { start: 0n, lengthBlocks: 0 };
+  await writeAll(undefined);
+  server.device.bytes.fill(0xee, Number(lost.start) * 4096, (Number(lost.start) + lost.lengthBlocks) * 4096);
+
+  await expect(contents(store, WHOLE)).rejects.toMatchObject({ code: "ERR_HOLDFAST_MANIFEST_DAMAGED" });
+});
+
 test("after a scan the absence of keys in its lock ranges is known without a read", async () => {
   const { server, member } = await filled();
   const reader = openMember(server, 12n, { blockCacheBytesMax: 0 });

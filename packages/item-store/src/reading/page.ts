@@ -42,6 +42,8 @@ export class Page {
   sizeBytes = 0;
   /** Rows that were left out. */
   omittedCount = 0;
+  /** The key of the last row, if the page has ended because it has left out too many. */
+  omittedUpTo: Uint8Array | undefined;
   /** True if this is the last page of the scan. */
   isLast = false;
   readonly #bufferBytes: number;
@@ -121,7 +123,9 @@ export async function readPage(
     }
     const isShown = cursor.position.valueLength >= 0 && (shows?.(cursor.position) ?? true);
     if (isShown === false || (isShown !== true && !(await isShown))) {
-      if ((page.omittedCount += 1) === OMITTED_ROWS_MAX) break;
+      if ((page.omittedCount += 1) < OMITTED_ROWS_MAX) continue;
+      page.omittedUpTo = copyKeyAt(cursor.position);
+      break;
     } else if (values === "lent") page.lend(cursor.position);
     else page.add(cursor.position);
   }

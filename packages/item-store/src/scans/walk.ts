@@ -65,7 +65,8 @@ export class Walk {
     const page = await readPage(cursor, itemsMax, this.#shows, this.#options.values);
     this.#cursor = cursor;
     sources.check();
-    const last = page.items.at(-1)?.key;
+    // A retry must begin behind the omitted rows. Otherwise it succeeds on them, and meets the same stale segment for ever.
+    const last = page.omittedUpTo ?? page.items.at(-1)?.key;
     if (page.isLast) this.#keep(page, left);
     else if (last !== undefined) this.#keep(page, passed(left, last, isReverse));
     // Computed before the page is given out: the consumer may change its keys.
