@@ -2,6 +2,7 @@
 import type { Cancel, SignalOptions, MaybePromise } from "@holdfast/environment/internal";
 import type { Bytes, Codec, EncodedEntry, ItemLifetime } from "@holdfast/item-store/internal";
 import type { RecordRange } from "./types.ts";
+import type { WriteSize } from "@holdfast/item-store/internal";
 
 /** An item of the dataset: a record, an entry of an index, or the definitions. */
 export type Item = EncodedEntry<Uint8Array>;
@@ -61,6 +62,8 @@ export interface Subject {
 
 /** One run of a program's transaction. */
 export interface Attempt {
+  /** The size of the records that the body has given, and that wait for their turn. */
+  readonly waiting: WriteSize;
   /**
    * Identifies one execution of a transaction's body. All handles of collections within that execution have the same
    * object.

@@ -6,6 +6,7 @@ import {
   SIGNAL_OPTIONS,
   type SignalOptions,
 } from "@holdfast/environment/internal";
+import { leastWriteBytes, WriteSize } from "@holdfast/item-store/internal";
 import type { Declaration } from "./declaration.ts";
 import { deleteInSteps } from "./deletion.ts";
 import type { CollectionIndex } from "./index-reader.ts";
@@ -185,9 +186,16 @@ export class RecordWriter<
   ): Promise<void> {
     const access = this.#access;
     const keys = given.map(({ key }) => itemKeyOf(key));
-    const records = given.map((change) =>
-      "value" in change ? this.#declaration.packer(change.key, change.value) : undefined,
-    );
+    // In a transaction, the records of all calls that still wait for their turn count together.
+    const waiting = access.attempt?.waiting ?? new WriteSize();
+    let ownBytes = 0;
+    const records = given.map((change) => {
+      const record = "value" in change ? this.#declaration.packer(change.key, change.value) : undefined;
+      const bytes = leastWriteBytes({ value: isKnown(record) ? record?.bytes : undefined });
+      waiting.add(bytes);
+      ownBytes += bytes;
+      return record;
+    });
     const changesWith = (packed: readonly (Packed | undefined)[]): Change[] =>
       given.map(({ key, expiresMs, expiresAtMs, keepLifetime, isNew }, at) => {
         return { key, record: packed[at], expiresMs, expiresAtMs, keepLifetime, isNew };
@@ -201,9 +209,11 @@ export class RecordWriter<
     const checked = Promise.allSettled([changes]);
     const body = async (items: Writes): Promise<void> => {
       const [result] = await checked;
+      waiting.check();
       if (result.status === "fulfilled") await this.#apply(items, result.value);
     };
     await access.write(body, { keys, signal, ...weightOf(records) });
+    waiting.remove(ownBytes);
     await changes;
   }
 }

@@ -2,9 +2,9 @@
 import { invariant } from "@holdfast/environment";
 import {
   type Bytes,
+  farTooLarge,
   itemSizeBytes,
   JOURNAL_ENTRY_BYTES_MAX,
-  TransactionTooLargeError,
 } from "@holdfast/item-store/internal";
 import { type Claim, claimsOf, moveEntries } from "./claims.ts";
 import { checkKept, type Declaration } from "./declaration.ts";
@@ -62,8 +62,7 @@ export async function applyChanges(
     for (let own = firstWanted; own < moves.wanted.length; own += 1) assertOwner(moves.wanted[own], after);
     // Small records may have millions of entries, which would fill the heap before the commit could refuse them.
     entriesBytes += leastBytesOf(moves.given, firstGiven) + leastBytesOf(moves.wanted, firstWanted);
-    if (entriesBytes > JOURNAL_ENTRY_BYTES_MAX)
-      throw new TransactionTooLargeError(entriesBytes, JOURNAL_ENTRY_BYTES_MAX);
+    if (entriesBytes > JOURNAL_ENTRY_BYTES_MAX) throw farTooLarge(entriesBytes);
   }
   await moveEntries(subject, items, moves);
   return replacedBytes;

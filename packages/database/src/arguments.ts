@@ -68,29 +68,25 @@ export function timedOptionsOf<T extends CountOptions>(
 }
 
 /**
- * Validates and copies the changes of a batch. An explicit `value: undefined` is refused, so that a variable that is
+ * Validates and copies one change of a batch. An explicit `value: undefined` is refused, so that a variable that is
  * undefined by mistake cannot delete a key.
  */
-export function changesOf<T>(changes: readonly ItemChange<T>[]): readonly EncodedChange<T>[] {
-  if (!Array.isArray(changes)) throw wrongType("changes", "an array", changes);
-  return Array.from(changes, (change: ItemChange<T>, index) => {
-    const name = `changes[${index}]`;
-    const { key, value, expiresMs, expiresAtMs, ephemeral } = knownFieldsOf<ItemChange<T>>(
-      change,
-      CHANGE_FIELDS,
-      name,
+export function changeOf<T>(change: ItemChange<T>, name: string): EncodedChange<T> {
+  const { key, value, expiresMs, expiresAtMs, ephemeral } = knownFieldsOf<ItemChange<T>>(
+    change,
+    CHANGE_FIELDS,
+    name,
+  );
+  if (ephemeral !== undefined) checkBoolean(`${name}.ephemeral`, ephemeral);
+  checkText(`${name}.key`, key);
+  if (value === undefined && "value" in change)
+    throw new TypeError(
+      `${name}.value is undefined, which cannot be stored: omit the field to delete the key`,
     );
-    if (ephemeral !== undefined) checkBoolean(`${name}.ephemeral`, ephemeral);
-    checkText(`${name}.key`, key);
-    if (value === undefined && "value" in change)
-      throw new TypeError(
-        `${name}.value is undefined, which cannot be stored: omit the field to delete the key`,
-      );
-    const own = { key, value, expiresMs, expiresAtMs: timeMsOf(expiresAtMs), ephemeral };
-    checkEnd(name, own);
-    if (value === undefined && !isPermanent(own)) checkChangeFields(name, { ...own, value: undefined });
-    return own;
-  });
+  const own = { key, value, expiresMs, expiresAtMs: timeMsOf(expiresAtMs), ephemeral };
+  checkEnd(name, own);
+  if (value === undefined && !isPermanent(own)) checkChangeFields(name, { ...own, value: undefined });
+  return own;
 }
 
 function checkEnd(name: string, timed: Timed<ItemLifetimeOptions>): void {

@@ -30,6 +30,7 @@ import {
   decodeWatcher,
   type Durability,
   type EncodedEntry,
+  encodeChanges,
   encodeWith,
   type Entry,
   expectationOf,
@@ -39,7 +40,7 @@ import {
   type Watcher,
   type WatchEvent,
 } from "@holdfast/item-store/internal";
-import { changesOf, INCREMENT_OPTIONS, type ItemChange, keyOf, keysOf, timedOptionsOf } from "./arguments.ts";
+import { changeOf, INCREMENT_OPTIONS, type ItemChange, keyOf, keysOf, timedOptionsOf } from "./arguments.ts";
 import { scanOrRefusal, streamOfCall } from "./calls/call-errors.ts";
 import { type CallReporter, type Counting, reportCalls } from "./calls/call-reporter.ts";
 import { withinCall } from "./calls/within-call.ts";
@@ -207,8 +208,8 @@ export class Items<T = unknown> {
   /** Applies all changes atomically. A change without the field `value` deletes its key. */
   batch(changes: readonly ItemChange<T>[], options?: SignalOptions): Promise<void> {
     return this.#call("batch", "write", changes, () => {
-      const own = changesOf(changes);
-      const encoded = own.map(({ key, value, expiresMs, expiresAtMs, ephemeral }) => {
+      const encoded = encodeChanges(changes, (change, index) => {
+        const { key, value, expiresMs, expiresAtMs, ephemeral } = changeOf(change, `changes[${index}]`);
         const bytes = this.#given(value);
         return {
           key,

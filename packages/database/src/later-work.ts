@@ -1,7 +1,10 @@
 import { Mutex } from "@holdfast/environment";
+import { WriteSize } from "@holdfast/item-store/internal";
 
 /** Writes within a transaction that must read first, such as adding a job. As with `put`, the body need not await them. */
 export class LaterWork {
+  /** The size of the records and jobs that were given, and that the store's transaction does not have yet. */
+  readonly waiting: WriteSize = new WriteSize();
   readonly #mutex: Mutex = new Mutex();
   readonly #endings: (() => Promise<void>)[] = [];
   readonly #joined: Promise<PromiseSettledResult<void>[]>[] = [];
@@ -54,6 +57,7 @@ export class LaterWork {
   async behind<R>(body: () => R | Promise<R>): Promise<R> {
     try {
       const result = await body();
+      this.waiting.check();
       for (const work of this.#joined) {
         const [outcome] = await work;
         if (outcome?.status === "rejected") throw outcome.reason;

@@ -163,3 +163,4 @@ export { mistakeInCounting } from "./mistakes/counting.ts";
 export { mistakeInDuration, mistakeInLifetime } from "./mistakes/lifetimes.ts";
 export { type Mistake, refusalOf } from "./mistakes/mistake.ts";
 export { type GivenRange, mistakeInRange } from "./mistakes/ranges.ts";
+export { encodeChanges, farTooLarge, leastWriteBytes, WriteSize } from "./writing/write-size.ts";

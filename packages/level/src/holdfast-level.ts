@@ -2,6 +2,7 @@
  * The database. Methods with an underscore are those that abstract-level calls, with encoded keys and values, while it is open.
  */
 import { type Bytes, type Change, Dataset } from "@holdfast/item-store";
+import { encodeChanges } from "@holdfast/item-store/internal";
 import { ClosedError } from "@holdfast/volume";
 import { Volume } from "@holdfast/volume-node";
 import {
@@ -148,6 +149,8 @@ export class HoldfastLevel<K = string, V = string> extends AbstractLevel<Buffer 
 
   #write(call: string, operations: readonly Operation[], options: SyncOptions): Promise<unknown> {
     const changes: Change[] = [];
+    // A batch is counted before its values are copied, because they may all be one large buffer.
+    if (this.#isAtomic && operations.length > 1) encodeChanges(operations, (operation) => operation);
     for (const operation of operations) {
       const key = storedKey(operation.key);
       if (operation.type === "put") changes.push({ key, value: bufferOf(operation.value) });

@@ -146,7 +146,11 @@ export function joinedAccess(
     mutex.run(async () => await body(items));
   return {
     ...subject,
-    attempt: { run: later, atEnd: (check) => later.addEnding(() => serialized(check)) },
+    attempt: {
+      run: later,
+      waiting: later.waiting,
+      atEnd: (check) => later.addEnding(() => serialized(check)),
+    },
     call(name, options, work) {
       if (!WRITES.has(name)) return checked(name, options, work);
       later.checkOpen();

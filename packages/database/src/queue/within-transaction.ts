@@ -1,5 +1,5 @@
 /* Adds and removes jobs within the transaction of a user. It runs the code that the server runs for that, on the items of that transaction. */
-import { procedureItemsOf, type ProcedureItems } from "@holdfast/item-store/internal";
+import { leastWriteBytes, procedureItemsOf, type ProcedureItems } from "@holdfast/item-store/internal";
 import { type Change, Changes, indexQueue, lacksIndex } from "@holdfast/job-queue/internal";
 import type { LaterWork } from "../later-work.ts";
 import type { DatasetParts, Transaction } from "../transaction-types.ts";
@@ -9,6 +9,9 @@ interface Part {
   readonly items: ProcedureItems;
   readonly changes: Changes;
 }
+
+/** The record of a job is padded to at least this size. */
+const RECORD_BYTES_MIN = 300;
 
 /** All handles of one queue share their changes within one attempt of a transaction. */
 const partsOfRuns: WeakMap<LaterWork, Map<bigint, Part>> = new WeakMap();
@@ -25,8 +28,17 @@ export function changeWithin(
   const parts = partsOfRuns.get(later) ?? new Map<bigint, Part>();
   const { items, changes } = parts.get(queue.identity.id) ?? partOf(transaction, queue.scope.shared.wallMs());
   partsOfRuns.set(later, parts.set(queue.identity.id, { items, changes }));
+  // Records of jobs are written only after the body, too late to stop one that adds far too many.
+  const sizeBytes = "add" in change ? RECORD_BYTES_MIN + leastWriteBytes({ value: change.add.text }) : 0;
+  later.checkOpen();
+  later.waiting.add(sizeBytes);
   const begin = async (): Promise<boolean> => {
-    if (!(await lacksIndex(items, [change]))) return await changes.make(change);
+    later.waiting.check();
+    if (!(await lacksIndex(items, [change]))) {
+      const isMade = await changes.make(change);
+      if (!isMade) later.waiting.remove(sizeBytes);
+      return isMade;
+    }
     await indexQueue(askOf(queue));
     // The result does not matter: this attempt has read the old index state, so it will conflict. The retry finds the
     // index.

@@ -1,7 +1,7 @@
 /*
  * Turns the changes of a batch into operations of the store.
  */
-import { objectWith, wrongType } from "@holdfast/environment/internal";
+import { objectWith } from "@holdfast/environment/internal";
 import type { Operation } from "../types/operation.ts";
 import { checkChangeFields, checkLifetime, isPermanent } from "../lifetimes/lifetime-arguments.ts";
 import { changeInBytes } from "../values/encoded-dataset.ts";
@@ -10,6 +10,7 @@ import { bytesOf, type DatasetPort, portIn, PORTS, writeDuring } from "../handle
 import type { Change } from "../types/items.ts";
 import type { DatasetExistence } from "../handles/existence.ts";
 import type { DatasetStore } from "./dataset-store.ts";
+import { encodeChanges } from "../writing/write-size.ts";
 
 /** Applies all changes atomically. */
 export async function batchAcross(
@@ -17,9 +18,8 @@ export async function batchAcross(
   changes: readonly AnyChange[],
   signal: AbortSignal | undefined,
 ): Promise<void> {
-  if (!Array.isArray(changes)) throw wrongType("changes", "an array", changes);
   const lives = new Set<DatasetExistence>();
-  const operations = Array.from(changes, (given: AnyChange, index) => {
+  const operations = encodeChanges(changes, (given, index) => {
     const name = `changes[${index}]`;
     objectWith()(name, given);
     const change = changeInBytes(given);

@@ -67,6 +67,7 @@ import type { DatasetStore } from "./dataset-store.ts";
 import { transactAcross } from "./transact-across.ts";
 import { namesMark } from "../keys/collection-mark.ts";
 import { checkMarkKept } from "./kept-mark.ts";
+import { encodeChanges } from "../writing/write-size.ts";
 
 /** Like {@link Dataset.allocateIds}, for any count. An import must catch up with a dataset whose ids have jumped after a restore. */
 export async function skipIds(
@@ -316,9 +317,7 @@ export class Dataset implements ItemCalls<ByteTypes> {
 
   /** Applies all changes atomically. */
   async batch(changes: readonly Change[], options?: SignalOptions): Promise<void> {
-    if (!Array.isArray(changes)) throw wrongType("changes", "an array", changes);
-    // The changes are converted by `Array.from`, because `map` would skip the holes of a sparse array.
-    const operations = Array.from(changes, (change: Change, index) =>
+    const operations = encodeChanges(changes, (change, index) =>
       operationOf(this.#port, `changes[${index}]`, change),
     );
     await this.#port.write(operations, signalOf(options));

@@ -73,7 +73,7 @@ export class TransactionTooLargeError extends HoldfastError<
     super(
       "ERR_HOLDFAST_TRANSACTION_TOO_LARGE",
       "usage",
-      `a transaction takes at most ${maxBytes} bytes of journal, this one takes ${lengthBytes}: split it`,
+      `a transaction takes at most ${maxBytes} bytes of journal, this one takes ${lengthBytes} or more: split it`,
       { lengthBytes, maxBytes },
     );
   }

@@ -3,11 +3,13 @@
  * one: two increments of one key add up, and a get after a put sees that put.
  */
 import { Mutex } from "@holdfast/environment";
+import { WriteSize } from "../writing/write-size.ts";
 
 /** Orders the calls of one attempt. It adds no overhead while no write is pending. */
 export class CallOrder {
   #mutex: Mutex | undefined;
   #waitingCount = 0;
+  #waitingSize: WriteSize | undefined;
   #failure: { readonly error: unknown } | undefined;
 
   /** True if no earlier call of the transaction's body is still waiting to make its writes. */
@@ -39,17 +41,24 @@ export class CallOrder {
   }
 
   /** Runs `write` after the earlier calls of the transaction's body have made their writes. */
-  write(write: () => void): void {
+  write(write: () => void, sizeBytes: number): void {
     if (this.isIdle) write();
-    else this.writeAfterReading(async () => write());
+    else this.writeAfterReading(async () => write(), sizeBytes);
   }
 
   /**
    * Queues a call of the transaction's body that reads and then writes, like {@link alone}. Nobody awaits it, so its
    * error fails the transaction.
+   *
+   * @throws {@link TransactionTooLargeError} if the waiting writes alone exceed the limit of a transaction.
    */
-  writeAfterReading(call: () => Promise<void>): void {
-    this.alone(call).catch((error: unknown) => (this.#failure ??= { error }));
+  writeAfterReading(call: () => Promise<void>, sizeBytes: number = 0): void {
+    const size = (this.#waitingSize ??= new WriteSize());
+    size.add(sizeBytes);
+    this.alone(() => {
+      size.remove(sizeBytes);
+      return call();
+    }).catch((error: unknown) => (this.#failure ??= { error }));
   }
 
   /**
@@ -62,5 +71,6 @@ export class CallOrder {
     do await this.#mutex?.run(async () => {});
     while (!this.isIdle);
     if (this.#failure !== undefined) throw this.#failure.error;
+    this.#waitingSize?.check();
   }
 }

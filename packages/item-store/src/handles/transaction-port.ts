@@ -19,15 +19,15 @@ import {
 } from "@holdfast/environment/internal";
 import { hasLifetime, readLifetime } from "@holdfast/segment/internal";
 import { equalBytes, type Key } from "@holdfast/wire-format/internal";
-import { TransactionTooLargeError } from "../errors/store-errors.ts";
 import { itemSizeBytes, JOURNAL_ENTRY_BYTES_MAX } from "../journal/journal-format.ts";
 import { COLLECTION_DEFINITIONS } from "../keys/collection-mark.ts";
 import { storedEntryOf, storedValueOf, userValueOf } from "../lifetimes/stored-value.ts";
 import { countOf, sumOf } from "../transactions/counter-steps.ts";
 import type { TransactionCursor } from "../transactions/range-cursor.ts";
-import type { TrustingTransaction } from "../transactions/transaction.ts";
+import { TRANSACTION_READS_MAX, type TrustingTransaction } from "../transactions/transaction.ts";
 import type { Bytes, Entry, ItemRangeOptions, ScanItem, ScanOptions } from "../types/items.ts";
 import type { ItemLifetime, PutOptions, WriteOptions } from "../types/lifetimes.ts";
+import { farTooLarge, leastWriteBytes } from "../writing/write-size.ts";
 import { CallOrder } from "./call-order.ts";
 import { bytesOf, copyOf, type DatasetPort } from "./dataset-port.ts";
 import { type DatasetExistence, duringAll } from "./existence.ts";
@@ -144,7 +144,13 @@ export class TransactionPort {
   getMany(keys: readonly Bytes[], signal: Signal): MaybePromise<Value[]> {
     this.#port.checkReadable();
     checkLive(signal, "the read");
-    const values = readEach(this.#port.keysOf(keys), ([, own]) => this.#view(own, copyOf));
+    // A list that may exceed the limit of reads is converted key by key. Only texts cannot change meanwhile.
+    const values =
+      Array.isArray(keys) &&
+      keys.length > TRANSACTION_READS_MAX &&
+      keys.every((key) => typeof key === "string")
+        ? readEach([...keys], (key) => this.#view(this.#port.keys.key(key), copyOf))
+        : readEach(this.#port.keysOf(keys), ([, own]) => this.#view(own, copyOf));
     return unlessCancelled(values, signal);
   }
 
@@ -162,18 +168,20 @@ export class TransactionPort {
     const { lifetimes, durability } = this.#port;
     const wrapped = lifetimes.wrap(bytesOf("value", value), options);
     const stored = wrapped === value ? sealedBytes("value", value) : wrapped;
-    if (options.keepLifetime !== true) return order.write(() => inner.put(own, stored, durability));
+    const sizeBytes = leastWriteBytes({ key: own, value: stored });
+    if (options.keepLifetime !== true)
+      return order.write(() => inner.put(own, stored, durability), sizeBytes);
     order.writeAfterReading(async () => {
       const before = await this.#read(own);
       const kept = hasLifetime(before) ? readLifetime(before) : undefined;
       inner.put(own, before === undefined ? stored : storedValueOf(userValueOf(stored), kept), durability);
-    });
+    }, sizeBytes);
   }
 
   delete(key: Bytes): void {
     const own = this.#writable(key);
     const { inner, order } = this.#attempt;
-    order.write(() => inner.del(own, this.#port.durability));
+    order.write(() => inner.del(own, this.#port.durability), leastWriteBytes({ key: own }));
   }
 
   increment(key: Bytes, by: number, options: WriteOptions): Promise<number> {
@@ -206,8 +214,7 @@ export class TransactionPort {
           keys.push(copyBytes(key));
           sizeBytes += itemSizeBytes(undefined, key);
         }
-        if (sizeBytes > JOURNAL_ENTRY_BYTES_MAX)
-          throw new TransactionTooLargeError(sizeBytes, JOURNAL_ENTRY_BYTES_MAX);
+        if (sizeBytes > JOURNAL_ENTRY_BYTES_MAX) throw farTooLarge(sizeBytes);
         range.onProgress?.(keys.length);
       });
       // Deletes only after the scan has succeeded, so that a failed call has deleted nothing.

@@ -30,6 +30,13 @@ export function keyName(key: Key): string {
   return String.fromCharCode.apply(undefined, codes);
 }
 
+/** The inverse of {@link keyName}. */
+export function bytesOfName(name: string): Uint8Array {
+  const bytes = new Uint8Array(name.length);
+  for (let index = 0; index < name.length; index += 1) bytes[index] = name.charCodeAt(index);
+  return bytes;
+}
+
 /** The {@link rangeName} of each lock range that shares a key with `range`. */
 export function rangeNames(range: KeyRange): readonly string[] {
   const [family, { first, last }] = [familyNameOf(range.start), runOf(range)];

@@ -2,11 +2,25 @@
 import { partitionPoint } from "@holdfast/environment/internal";
 import type { KeyRange } from "@holdfast/wire-format";
 import type { Operation } from "../types/operation.ts";
-import { keyName } from "../keys/key-names.ts";
+import { bytesOfName, keyName } from "../keys/key-names.ts";
+import { HEAP_ARRAY_BYTES_MAX } from "../reading/page.ts";
+import { leastWriteBytes, WriteSize } from "../writing/write-size.ts";
+
+/**
+ * Beyond this many keys, short writes are kept as text until the commit. As arrays they take ten times their size in the
+ * journal, and would fill a small heap before they reach the limit of a transaction.
+ */
+const UNPACKED_COUNT_MAX = 65_536;
+
+/** A write without its key, and with the bytes of its value as characters. */
+interface PackedWrite extends Pick<Operation, "isRelaxed"> {
+  readonly text: string | undefined;
+}
 
 /** The last write of each key. Keys are sorted only when a scan needs that. */
 export class WriteSet {
-  readonly #byName: Map<string, Operation> = new Map();
+  readonly #byName: Map<string, Operation | PackedWrite> = new Map();
+  readonly #size: WriteSize = new WriteSize();
   /** The names of the keys in sorted order, which is also the order of the keys. */
   #sorted: string[] = [];
   #unsorted: string[] = [];
@@ -20,27 +34,37 @@ export class WriteSet {
   /**
    * The writes to commit: the last one for each key, in the order of the keys' first writes. After {@link keepEach},
    * all writes in call order.
+   *
+   * @throws {@link TransactionTooLargeError} if a write was refused.
    */
   get all(): readonly Operation[] {
-    return this.#each ?? [...this.#byName.values()];
+    this.#size.check();
+    return this.#each ?? [...this.byName.values()];
   }
 
   /** From now on a write that is replaced is committed too, so that watches report it. */
   keepEach(): void {
-    this.#each ??= [...this.#byName.values()];
+    this.#each ??= [...this.byName.values()];
   }
 
   get byName(): ReadonlyMap<string, Operation> {
     this.#catchUp();
-    return this.#byName;
+    if (this.#byName.size > UNPACKED_COUNT_MAX)
+      for (const [name, write] of this.#byName) this.#byName.set(name, unpacked(name, write));
+    // The cast is safe: no packed write is left.
+    return this.#byName as ReadonlyMap<string, Operation>;
   }
 
   get(name: string): Operation | undefined {
-    return this.byName.get(name);
+    this.#catchUp();
+    const write = this.#byName.get(name);
+    return write && unpacked(name, write);
   }
 
+  /** @throws {@link TransactionTooLargeError} if no volume could take the writes. */
   set(write: Operation): void {
     if (this.#each === undefined) return this.#name(write);
+    this.#size.add(leastWriteBytes(write));
     this.#each.push(write);
     this.#unnamedCount += 1;
   }
@@ -50,7 +74,7 @@ export class WriteSet {
     this.#catchUp();
     this.#sort();
     const [from, to] = [this.#placeOf(keyName(start)), this.#placeOf(`${keyName(end)}\0`)];
-    return this.#sorted.slice(from, to).flatMap((name) => this.#byName.get(name) ?? []);
+    return this.#sorted.slice(from, to).flatMap((name) => this.get(name) ?? []);
   }
 
   #catchUp(): void {
@@ -62,13 +86,16 @@ export class WriteSet {
   #name(write: Operation): void {
     const name = keyName(write.key);
     const before = this.#byName.get(name);
+    if (this.#each === undefined) {
+      if (before !== undefined) this.#size.remove(leastWriteBytes(unpacked(name, before)));
+      this.#size.add(leastWriteBytes(write));
+    }
     if (before === undefined) this.#unsorted.push(name);
     // A relaxed write that replaces a strict write of the same key becomes strict, because any strict write makes its
     // whole transaction durable (W22).
-    this.#byName.set(
-      name,
-      before && write.isRelaxed === true ? { ...write, isRelaxed: before.isRelaxed } : write,
-    );
+    const last = before && write.isRelaxed === true ? { ...write, isRelaxed: before.isRelaxed } : write;
+    const isLarge = this.#each === undefined && this.#byName.size > UNPACKED_COUNT_MAX;
+    this.#byName.set(name, isLarge ? packed(last) : last);
   }
 
   /**
@@ -86,4 +113,15 @@ export class WriteSet {
   #placeOf(name: string): number {
     return partitionPoint(this.#sorted.length, (at) => (this.#sorted[at] ?? name) < name);
   }
+}
+
+function packed(write: Operation): Operation | PackedWrite {
+  const { value, isRelaxed } = write;
+  return (value?.length ?? 0) > HEAP_ARRAY_BYTES_MAX ? write : { text: value && keyName(value), isRelaxed };
+}
+
+function unpacked(name: string, write: Operation | PackedWrite): Operation {
+  if ("key" in write) return write;
+  const { text, isRelaxed } = write;
+  return { key: bytesOfName(name), value: text === undefined ? undefined : bytesOfName(text), isRelaxed };
 }

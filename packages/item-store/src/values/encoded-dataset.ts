@@ -28,6 +28,7 @@ import { checkAwaited } from "./slips.ts";
 import type { ByteCalls, ByteTypes, ItemCalls } from "./item-calls.ts";
 import { type GatedCodec, VALUE_GATE, type ValueGate } from "./value-gate.ts";
 import type { PartOptions, TransactionPart } from "../types/transaction-part.ts";
+import { encodeChanges } from "../writing/write-size.ts";
 
 /**
  * The calls on items as bytes, which an encoded view of a dataset wraps. The view only reads the values from `pages`,
@@ -169,8 +170,7 @@ export class EncodedDataset<T> implements ItemCalls<EncodedTypes<T>> {
   }
 
   async batch(changes: readonly EncodedChange<T>[], options?: SignalOptions): Promise<void> {
-    if (!Array.isArray(changes)) throw wrongType("changes", "an array", changes);
-    const encoded = Array.from(changes, (change: EncodedChange<T>, index) => {
+    const encoded = encodeChanges(changes, (change, index) => {
       objectWith()(`changes[${index}]`, change);
       return { ...change, key: change.key, value: this.#given(change.value) };
     });

@@ -133,6 +133,7 @@ class Pass {
       if (typeof part === "string") this.#bytes += part.length;
       else if (!Number.isFinite(part)) this.#visitPart(name, part);
     }
+    if (this.#bytes > LONG_VALUE_BYTES_MAX) this.#stop(fields);
   }
 
   #visitPart(step: string | number, part: unknown): void {
@@ -144,7 +145,9 @@ class Pass {
 
   #visitPrimitive(value: unknown): void {
     const type = typeof value;
-    if (type === "bigint") this.suspicion ??= `${placeOf(this.#path)} is a bigint`;
+    if (typeof value === "string" && value.length > LONG_VALUE_BYTES_MAX)
+      this.refusal ??= new ValueTooLongError(value.length, LONG_VALUE_BYTES_MAX, placeOf(this.#path));
+    else if (type === "bigint") this.suspicion ??= `${placeOf(this.#path)} is a bigint`;
     else if (type === "number" && !Number.isFinite(value))
       this.#lose(`is ${String(value)}, which JSON stores as null`);
     // At the top level, `jsonOf` rejects undefined, a function and a symbol.

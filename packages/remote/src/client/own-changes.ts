@@ -4,15 +4,17 @@ import {
   type Change,
   checkChangeFields,
   checkLifetime,
+  encodeChanges,
   type LifetimeOptions,
 } from "@holdfast/item-store/internal";
 import { checkItem } from "../check-item.ts";
-import type { SentChange, SentLifetime } from "../messages/item-messages.ts";
+import { checkChangesCount, type SentChange, type SentLifetime } from "../messages/item-messages.ts";
 
 /** The argument `changes` of a batch. */
 export function ownChanges(changes: readonly Change[]): readonly SentChange[] {
   if (!Array.isArray(changes)) throw wrongType("changes", "an array", changes);
-  return Array.from(changes, (change: Change, index) => ownChange(`changes[${index}]`, change));
+  checkChangesCount(changes.length);
+  return encodeChanges(changes, (change: Change, index) => ownChange(`changes[${index}]`, change));
 }
 
 /** The argument `name`. */

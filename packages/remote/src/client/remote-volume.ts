@@ -19,6 +19,8 @@ import {
   type BatchChanges,
   type Change,
   changeInBytes,
+  leastWriteBytes,
+  WriteSize,
   checkDatasetName,
   checkSnapshotDatasets,
   checkSnapshotName,
@@ -69,7 +71,7 @@ import { dropStore, listStores, openStore } from "../calls/store-calls.ts";
 import { readStatus } from "../calls/volume-calls.ts";
 import { forMembers } from "../errors.ts";
 import { NAME_LENGTH_MAX } from "../limits.ts";
-import { checkWrites } from "../messages/item-messages.ts";
+import { checkChangesCount } from "../messages/item-messages.ts";
 import { type Grants, toWrite } from "../rights.ts";
 import { Connection } from "./connection.ts";
 import { ownChange } from "./own-changes.ts";
@@ -202,6 +204,8 @@ export class RemoteVolume implements AsyncDisposable {
   ): Promise<void>;
   async batch(changes: readonly AnyChange[], options?: SignalOptions): Promise<void> {
     if (!Array.isArray(changes)) throw wrongType("changes", "an array", changes);
+    checkChangesCount(changes.length);
+    const size = new WriteSize();
     const writes = Array.from(changes, (given: AnyChange, index) => {
       const name = `changes[${index}]`;
       objectWith()(name, given);
@@ -209,12 +213,12 @@ export class RemoteVolume implements AsyncDisposable {
       // key.
       const { dataset, key, value, expiresMs, expiresAtMs, ephemeral, ...others } = changeInBytes(given);
       const change = ownChange(name, { ...others, key, value, expiresMs, expiresAtMs, ephemeral });
+      size.add(leastWriteBytes(change));
       return {
         dataset: RemoteDataset.nameIn(this.#connection, `${name}.dataset`, dataset),
         changes: [change],
       };
     });
-    checkWrites(writes);
     await this.#connection.calls.ask(writeItems, { writes }, { signal: signalOf(options) });
   }
 

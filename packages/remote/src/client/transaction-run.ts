@@ -5,7 +5,7 @@
  * catches the error. Each call is queued before it returns, so the member gets the calls in their order.
  */
 import { type Clock, copyBytes } from "@holdfast/environment/internal";
-import { type Entry, keyName } from "@holdfast/item-store/internal";
+import { type Entry, keyName, leastWriteBytes, WriteSize } from "@holdfast/item-store/internal";
 import type { Call } from "../calls/call.ts";
 import {
   commitTransaction,
@@ -16,7 +16,7 @@ import {
   stageWrites,
 } from "../calls/transaction-calls.ts";
 import {
-  checkWrites,
+  checkChangesCount,
   type CursorMark,
   type DatasetName,
   type PageRange,
@@ -46,6 +46,9 @@ export class TransactionRun {
   /** Scans that have ended in the client, and whose end the member has not yet been told. */
   readonly #leftScans: Set<CursorMark> = new Set();
   #cursorCount = 0;
+  /** The number and the size of the changes in `#writes`. */
+  #keptCount = 0;
+  #keptSize: WriteSize = new WriteSize();
   /** Settles when the member has all writes that were sent ahead. */
   #staged: Promise<unknown> | undefined;
   #hasWritten = false;
@@ -79,7 +82,13 @@ export class TransactionRun {
     if (change.keepLifetime === true && this.#kept(dataset, change.key) !== undefined) this.#stage();
     const write = this.#writes.get(dataset.id) ?? { dataset, changes: new Map<string, SentChange>() };
     this.#writes.set(dataset.id, write);
-    write.changes.set(keyName(change.key), change);
+    const name = keyName(change.key);
+    const before = write.changes.get(name);
+    if (before === undefined) this.#keptCount += 1;
+    else this.#keptSize.remove(leastWriteBytes(before));
+    checkChangesCount(this.#keptCount);
+    this.#keptSize.add(leastWriteBytes(change));
+    write.changes.set(name, change);
   }
 
   /** Makes a call that sees all writes so far. */
@@ -145,7 +154,6 @@ export class TransactionRun {
     if (!this.#hasWritten) return await this.confirm();
     this.#isEnded = true;
     const writes = this.#takeWrites();
-    checkWrites(writes);
     if (this.#staged !== undefined) await this.#staged;
     return (await this.#calls.ask(commitTransaction, { ...this.#ending(), writes }, this.#options)).isDone;
   }
@@ -164,17 +172,18 @@ export class TransactionRun {
 
   #stage(): void {
     if (this.#writes.size === 0) return;
-    const send = async (writes: readonly Write[]): Promise<object> => {
-      checkWrites(writes);
-      return await this.#ask(stageWrites, { writes });
-    };
-    this.#staged = send(this.#takeWrites());
+    const send = async (): Promise<object> => await this.#ask(stageWrites, { writes: this.#takeWrites() });
+    this.#staged = send();
     // If sending the buffered writes fails, the transaction's later calls and its commit throw that error, so it is not
     // lost here.
     this.#staged.catch(() => {});
   }
 
+  /** @throws the refusal of a write that the body has caught. */
   #takeWrites(): readonly Write[] {
+    checkChangesCount(this.#keptCount);
+    this.#keptSize.check();
+    [this.#keptCount, this.#keptSize] = [0, new WriteSize()];
     const writes = Array.from(this.#writes.values(), ({ dataset, changes }) => ({
       dataset,
       changes: [...changes.values()],

@@ -182,7 +182,11 @@ export const CursorMarks: Kind<readonly CursorMark[]> = array(
 
 /** @throws RangeError if the writes have too many changes for one turn. */
 export function checkWrites(writes: readonly Write[]): void {
-  const count = writes.reduce((sum, { changes }) => sum + changes.length, 0);
+  checkChangesCount(writes.reduce((sum, { changes }) => sum + changes.length, 0));
+}
+
+/** @throws RangeError if so many changes are too many for one turn. */
+export function checkChangesCount(count: number): void {
   if (count > CHANGES_MAX)
     throw new RangeError(`a client can make at most ${CHANGES_MAX} changes at once, not ${count}`);
 }

@@ -12,7 +12,7 @@ import {
   type SignalOptions,
 } from "@holdfast/environment/internal";
 import type { ChangesOptions, Dataset } from "@holdfast/item-store";
-import { changeInBytes, type Mistake } from "@holdfast/item-store/internal";
+import { changeInBytes, encodeChanges, type Mistake } from "@holdfast/item-store/internal";
 import { nodeClock } from "@holdfast/platform-node";
 import { EncodingRecord, type RecordedDataset } from "../values/encoding-record.ts";
 import type { ValueEncoding } from "../values/encodings.ts";
@@ -239,7 +239,7 @@ export class VolumeChecks implements Surroundings {
       }
       if (guessing.size === 0 && this.held.isFree) return write(changes, options);
       // The cast is safe: a batch takes the changes of views and of datasets alike.
-      const encoded = changes.map((change) =>
+      const encoded = encodeChanges(changes, (change) =>
         this.#views.has(change?.dataset) ? changeInBytes(change) : change,
       ) as Changes;
       return this.held.guessing([...guessing], () => this.held.hold(write, [encoded, options]));

@@ -69,6 +69,7 @@ export class Packing {
   /** @throws TypeError for an unsupported value; {@link ValueTooLongError} for a value that is too long for any volume. */
   packable(value: unknown): unknown {
     if (typeof value === "string") {
+      this.#checkLength(value.length);
       this.leastBytes += value.length;
       if (value.length >= LONG_TEXT_LENGTH) this.#longTextBytes += value.length;
       return LONE_SURROGATE.test(value) ? extension(Type.text, JSON.stringify(value)) : value;
@@ -144,6 +145,7 @@ export class Packing {
   }
 
   #binary(kind: string, bytes: Uint8Array): unknown {
+    this.#checkLength(bytes.length);
     this.leastBytes += bytes.length;
     return kind === "Uint8Array" ? bytes : extension(Type.binary, [kind, bytes]);
   }

@@ -1,0 +1,183 @@
+/*
+ * Each limit of the manual, passed ten times over in a process with a heap of 256 MiB. The call gets its refusal, stores nothing, and the
+ * database works afterwards. The process gets each call as text, so a call uses only its argument.
+ */
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { type Child, startModule } from "@holdfast/processes";
+import type { Volume } from "@holdfast/volume-node";
+import { HOLDFAST } from "@holdfast/workplace";
+import { timeOptions } from "@holdfast/workplace/times";
+import { afterAll, expect, test } from "vitest";
+import type { Collection, Database, Queue, RemoteVolume } from "../src/index.ts";
+
+/** What `beyond-limits.mjs` gives to each call. */
+interface Stage {
+  readonly db: Database;
+  /** A collection with indexes on `name` and on each of `tags`. */
+  readonly posts: Collection;
+  readonly mail: Queue;
+  readonly files: Awaited<ReturnType<Database["objects"]>>;
+  readonly level: {
+    put(key: string, value: string): Promise<void>;
+    batch(operations: readonly object[]): Promise<void>;
+    batch(): { put(key: string, value: string): unknown; write(): Promise<void> };
+  };
+  readonly volume: Volume;
+  readonly client: RemoteVolume;
+  /** Opens a database of its own, for a call that fills a table before it is refused. */
+  readonly fresh: () => Promise<Database>;
+  readonly MIB: number;
+  readonly text: (length: number) => string;
+  /** Lists what `make` gives for each of `count` different keys. */
+  readonly many: <T>(count: number, make: (key: string) => T) => T[];
+  /** Calls `call` with each of `count` different keys, and waits for nothing. */
+  readonly loop: (count: number, call: (key: string) => unknown) => void;
+  /** Like `loop`, but waits for each call. */
+  readonly inTurn: (count: number, call: (key: string) => unknown) => Promise<void>;
+  /** Like `loop`, but lets the event loop turn after each 1,000 calls. Rejects with the first error. */
+  readonly inWaves: (count: number, call: (key: string) => Promise<unknown>) => Promise<void>;
+}
+
+type Row = readonly [limit: string, refusal: RegExp, call: (stage: Stage) => unknown];
+
+const KEY = /^ERR_HOLDFAST_KEY_TOO_LONG: a key must have 1 to 1024 bytes/;
+const VALUE = /^ERR_HOLDFAST_VALUE_TOO_LONG: a value has at most 16777216 bytes/;
+const SHORT_VALUE = /^ERR_HOLDFAST_VALUE_TOO_LONG: a value has at most 1048576 bytes/;
+const WRITES = /^ERR_HOLDFAST_TRANSACTION_TOO_LARGE: a transaction takes at most 33554368 bytes/;
+const READS = /^RangeError: a transaction can read at most 65536 keys and ranges/;
+const CHANGES = /^RangeError: a client can make at most 8192 changes/;
+
+// oxfmt-ignore
+const ROWS: readonly Row[] = [
+  ["a key", KEY, ({ db, text }) => db.put(text(10_240), 1)],
+  ["a key that is read", KEY, ({ db, text }) => db.getMany(["a", text(10_240)])],
+  ["a key in a batch", KEY, ({ db, text }) => db.batch([{ key: "a", value: 1 }, { key: text(10_240), value: 1 }])],
+  ["a value of text", VALUE, ({ db, text, MIB }) => db.put("a", text(160 * MIB))],
+  ["a value of bytes", VALUE, ({ db, MIB }) => db.put("a", new Uint8Array(160 * MIB))],
+  ["a value that repeats a text", VALUE, ({ db, many, text, MIB }) => db.put("a", many(160, () => text(MIB)))],
+  ["a value that repeats an object", VALUE, ({ db, many }) => db.put("a", Array(4000).fill(many(4000, (key) => ({ key }))))],
+  ["a value that repeats numbers", VALUE, ({ db }) => db.put("a", Array(3000).fill(Array(3000).fill(Math.PI)))],
+  ["a value of escaped characters", VALUE, ({ db, MIB }) => db.put("a", "\0".repeat(15 * MIB))],
+  ["a value in a set", VALUE, ({ db, many, MIB }) => db.put("a", new Set(many(160, () => new Uint8Array(MIB))))],
+  ['a value in "json"', VALUE, async ({ db, text, MIB }) => (await db.dataset("json", { encoding: "json" })).put("a", text(160 * MIB))],
+  ['a field in "json"', VALUE, async ({ db, text, MIB }) => (await db.dataset("json", { encoding: "json" })).put("a", { a: text(160 * MIB) })],
+  ['a value in "text"', VALUE, async ({ db, text, MIB }) => (await db.dataset("text", { encoding: "text" })).put("a", text(160 * MIB))],
+  ["a value to swap in", VALUE, ({ db, text, MIB }) => db.compareAndSet("a", undefined, text(160 * MIB))],
+  ["levels of nesting", /^TypeError: .* nested deeper than 64/, ({ db, many }) => db.put("a", many(640, String).reduce<unknown>((inner) => [inner], new Date()))],
+  ["a counter", /^RangeError: by must be .* to 9007199254740991/, ({ db }) => db.increment("a", 10 * 2 ** 53)],
+  ["a batch that repeats a text", WRITES, ({ db, many, text, MIB }) => db.batch(many(320, (key) => ({ key, value: text(MIB) })))],
+  ["a batch that repeats a buffer", WRITES, ({ db, many, MIB }) => { const value = Buffer.alloc(MIB); return db.batch(many(320, (key) => ({ key, value }))); }],
+  ["a batch of short values", WRITES, ({ db, many, text }) => db.batch(many(320_000, (key) => ({ key, value: text(1000) })))],
+  ["a batch that repeats a deletion", WRITES, ({ db }) => db.batch(Array(7_700_000).fill(Object.freeze({ key: "a" })))],
+  ["a transaction of long values", WRITES, ({ db, loop, text, MIB }) => db.transaction((tx) => loop(320, (key) => tx.put(key, text(MIB))))],
+  ["a transaction of short values", WRITES, ({ db, loop, text }) => db.transaction((tx) => loop(2_400_000, (key) => tx.put(key, text(100))))],
+  ["a transaction of numbers", WRITES, ({ db, loop }) => db.transaction((tx) => loop(7_700_000, (key) => tx.put(key, 1)))],
+  ["a transaction of deletions", WRITES, ({ db, loop }) => db.transaction((tx) => loop(7_700_000, (key) => tx.delete(key)))],
+  ["a transaction behind a pending write", WRITES, ({ db, loop, text }) => db.transaction((tx) => { void tx.increment("a"); loop(320_000, (key) => tx.put(key, text(1000))); })],
+  ["a transaction that catches its refusal", WRITES, ({ db, loop, text, MIB }) => db.transaction(async (tx) => { try { loop(320, (key) => tx.put(key, text(MIB))); } catch { await tx.get("key0"); } })],
+  ["keys that a transaction reads", READS, ({ db, inTurn }) => db.transaction((tx) => inTurn(655_360, (key) => tx.get(key)))],
+  ["keys that a transaction reads at once", READS, ({ db, many }) => db.transaction((tx) => tx.getMany(many(655_360, String)))],
+  ["ranges that a transaction reads", READS, ({ db, inTurn }) => db.transaction((tx) => inTurn(655_360, (prefix) => tx.count({ prefix })))],
+  ["the limit of a dataset", /^ERR_HOLDFAST_DATASET_FULL: .* limit of 10000/, async ({ db, text }) => (await db.dataset("small", { limitBytes: 10_000 })).put("a", text(100_000))],
+  ["a part of a dataset's name", /^RangeError: .* 255/, ({ db, text }) => db.dataset(text(2550))],
+  ["parts of a dataset's name", /^RangeError: .* 32/, ({ db, many }) => db.dataset(many(320, () => "a").join("/"))],
+  ["a snapshot's name", /^RangeError: name must be 1 to 160/, ({ db, text }) => db.snapshot(text(1600))],
+  ["snapshots", /^ERR_HOLDFAST_SNAPSHOT_LIMIT: .* at most 256 snapshots/, async ({ fresh, inTurn }) => { const db = await fresh(); await inTurn(2560, (name) => db.snapshot(name)); }],
+  ["a lock's name", /^RangeError: .* 1 to 1024 bytes/, ({ db, text }) => db.lock(text(10_240))],
+  ["calls that wait for a lock", /^ERR_HOLDFAST_LOCK_TABLE_FULL: .* wait for 10000/, async ({ fresh, inWaves }) => { const db = await fresh(); await db.lock("a"); await inWaves(100_000, () => db.lock("a")); }],
+  ["locks that a process holds", /^ERR_HOLDFAST_LOCK_TABLE_FULL: .* hold 100000/, async ({ fresh, inTurn, many }) => { const db = await fresh(); await inTurn(1000, (prefix) => Promise.all(many(1000, (name) => db.lock(prefix + name)))); }],
+  ["watched datasets", /^ERR_HOLDFAST_DATASET_LIMIT: .* 256/, async ({ fresh, inTurn }) => { const db = await fresh(); await inTurn(2560, async (name) => (await db.dataset(name)).watch().ready); }],
+
+  ["a record's key", /^ERR_HOLDFAST_KEY_TOO_LONG: .* 1 to 1023 bytes/, ({ posts, text }) => posts.put(text(10_230), {})],
+  ["a record", VALUE, ({ posts, text, MIB }) => posts.put("a", { body: text(160 * MIB) })],
+  ["an indexed value", /^ERR_HOLDFAST_NOT_INDEXABLE: .* too long/, ({ posts, text }) => posts.put("a", { name: text(10_000) })],
+  ["indexed elements", /^ERR_HOLDFAST_NOT_INDEXABLE: .* more than 1000 distinct/, ({ posts, many }) => posts.put("a", { tags: many(10_000, String) })],
+  ["indexes", /^RangeError: .* at most 32 indexes/, ({ db, many }) => db.collection("other", { indexes: Object.fromEntries(many(320, (name) => [name, { fields: [name] }])) })],
+  ["fields of an index", /^RangeError: .* from 1 to 16/, ({ db, many }) => db.collection("other", { indexes: { a: { fields: many(160, String) } } })],
+  ["fields with each", /^RangeError: .* only one may have it/, ({ db, many }) => db.collection("other", { indexes: { a: { fields: many(10, (path) => ({ path, each: true })) } } })],
+  ["paths of where", /^RangeError: .* from 0 to 16/, ({ db, many }) => db.collection("other", { indexes: { a: { fields: ["a"], where: Object.fromEntries(many(160, (path) => [path, 1])) } } })],
+  ["migrations", /^RangeError: .* from 0 to 4096/, ({ db, many }) => db.collection("other", { migrations: many(40_960, (name) => ({ name, change: (record) => record })) })],
+  ["records in a page", /^RangeError: .* from 1 to 10000/, ({ posts }) => posts.page({ limit: 100_000 })],
+  ["records in a batch", /^RangeError: .* at most 10000/, ({ posts, many }) => posts.batch(many(100_000, (key) => ({ key, value: {} })))],
+  ["bytes in a batch of records", WRITES, ({ posts, many, text, MIB }) => posts.batch(many(320, (key) => ({ key, value: { body: text(MIB) } })))],
+  ["records in a transaction", WRITES, ({ db, posts, inTurn, text }) => db.transaction((tx) => inTurn(32_000, (key) => tx.in(posts).put(key, { body: text(10_000) })))],
+  ["records that a transaction does not await", WRITES, ({ db, posts, loop, text }) => db.transaction((tx) => loop(32_000, (key) => tx.in(posts).put(key, { body: text(10_000) })))],
+
+  ["a queue's name", /^RangeError: .* followed by up to 199/, ({ db, text }) => db.queue(text(2000))],
+  ["a job's id", /^RangeError: .* 1 to 256 characters/, ({ mail, text }) => mail.add(1, { id: text(2560) })],
+  ["a job's data", VALUE, ({ mail, text, MIB }) => mail.add({ body: text(160 * MIB) })],
+  ["a job's priority", /^RangeError: .* from -100 to 100/, ({ mail }) => mail.add(1, { priority: 1000 })],
+  ["jobs in a transaction", WRITES, ({ db, mail, inTurn, text }) => db.transaction((tx) => inTurn(32_000, () => tx.in(mail).add(text(10_000))))],
+  ["jobs that a transaction does not await", WRITES, ({ db, mail, loop, text }) => db.transaction((tx) => loop(32_000, () => tx.in(mail).add(text(10_000))))],
+  ["jobs whose refusal a transaction catches", WRITES, ({ db, mail, loop, text, MIB }) => db.transaction(async (tx) => { try { loop(320, () => tx.in(mail).add(text(MIB))); } catch { await tx.get("a"); } })],
+  ["small jobs in a transaction", WRITES, ({ db, mail, inTurn }) => db.transaction((tx) => inTurn(600_000, () => tx.in(mail).add(1)))],
+  ["jobs in a page", /^RangeError: .* from 1 to 10000/, ({ mail }) => mail.list("waiting", { limit: 100_000 })],
+  ["a worker's concurrency", /^RangeError: .* from 1 to 1000,/, ({ mail }) => mail.work(() => {}, { concurrency: 10_000 })],
+  ["a schedule's name", /^RangeError: .* 1 to 200 characters/, ({ mail, text }) => mail.schedule(text(2000), { everyMs: 1000 })],
+  ["a job's result", /^ERR_HOLDFAST_JOB_FAILED: .* at most 1048576 bytes/, async ({ fresh, text, MIB }) => { const queue = await (await fresh()).queue("a", { keepCompleted: { count: 1 } }); queue.work(() => text(10 * MIB)); await queue.waitUntilFinished((await queue.add(1)).id); }],
+  ["a job's progress", /^ERR_HOLDFAST_JOB_FAILED: .* at most 8192 bytes/, async ({ fresh, text }) => { const queue = await (await fresh()).queue("a", { attempts: 1, keepCompleted: { count: 1 } }); queue.work((job) => job.updateProgress(text(81_920))); await queue.waitUntilFinished((await queue.add(1)).id); }],
+
+  ["an object's name", /^RangeError: .* 1 to 1024 bytes/, ({ files, text }) => files.put(text(10_240), "a")],
+  ["an object's content type", /^RangeError: .* 1 to 255 bytes/, ({ files, text }) => files.put("a", "a", { contentType: text(10_240) })],
+  ["a store's name", /^RangeError: .* 1 to 128 bytes/, ({ db, text }) => db.objects(text(1280))],
+  ["stores", /^ERR_HOLDFAST_OBJECT_LIMIT: .* at most 512 stores/, async ({ fresh, inTurn }) => { const db = await fresh(); await inTurn(5120, (name) => db.objects(name)); }],
+  ["the limit of a store", /^ERR_HOLDFAST_OBJECT_STORE_FULL: .* exceed the store's limit/, async ({ db, MIB }) => (await db.objects("small", { limitBytes: MIB })).put("a", new Uint8Array(10 * MIB))],
+  ["open objects", /^ERR_HOLDFAST_OBJECT_LIMIT: .* 32768 open objects/, async ({ fresh, inTurn, many }) => { const files = await (await fresh()).objects("a"); await files.put("a", new Uint8Array(1000)); const kept: unknown[] = []; await inTurn(1280, async () => kept.push(await Promise.all(many(256, () => files.open("a"))))); }],
+
+  ["a key of Level", KEY, ({ level, text }) => level.put(text(10_240), "a")],
+  ["a value of Level", VALUE, ({ level, text, MIB }) => level.put("a", text(160 * MIB))],
+  ["a batch of Level", WRITES, ({ level, many, text }) => level.batch(many(320_000, (key) => ({ type: "put", key, value: text(1000) })))],
+  ["a chained batch of Level", WRITES, ({ level, loop, text, MIB }) => { const batch = level.batch(); loop(320, (key) => batch.put(key, text(MIB))); return batch.write(); }],
+
+  ["a value of a volume", SHORT_VALUE, async ({ volume, MIB }) => (await volume.dataset()).put("a", new Uint8Array(10 * MIB))],
+  ["a batch of a volume's dataset", WRITES, async ({ volume, many, text }) => (await volume.dataset()).batch(many(320_000, (key) => ({ key, value: text(1000) })))],
+  ["a batch of a volume's view", WRITES, async ({ volume, many, text }) => (await volume.dataset()).as().batch(many(320_000, (key) => ({ key, value: text(1000) })))],
+  ["a batch of a volume", WRITES, async ({ volume, many, text }) => { const dataset = (await volume.dataset()).as(); await volume.batch(many(320_000, (key) => ({ dataset, key, value: text(1000) }))); }],
+  ["a transaction of a volume", WRITES, async ({ volume, loop, text }) => (await volume.dataset()).transaction(async (tx) => loop(320_000, (key) => tx.put(key, text(1000))))],
+  ["waiting writes of a volume", /^ERR_HOLDFAST_COMMIT_QUEUE_FULL: .* 67108864/, async ({ volume, many, MIB }) => { const [items, value] = [await volume.createDataset("flooded"), new Uint8Array(MIB / 2)]; await Promise.all(many(1280, () => items.put("a", value))); }],
+  ["holds of a snapshot", /^ERR_HOLDFAST_SNAPSHOT_LIMIT: .* 16 holds/, async ({ volume, inTurn }) => { const items = await volume.createDataset("held"); await items.snapshot("a"); await inTurn(160, (tag) => items.hold("a", tag)); }],
+  ["bookmarks", /^ERR_HOLDFAST_SNAPSHOT_LIMIT: .* 1024 bookmarks/, async ({ volume, inTurn }) => { const items = await volume.createDataset("marked"); await items.snapshot("a"); await inTurn(10_240, (name) => items.bookmark("a", name)); }],
+  ["properties of a dataset", /^RangeError: .* at most 32 are allowed/, async ({ volume, many }) => (await volume.dataset()).setProperties({ user: Object.fromEntries(many(320, (name) => [name, "a"])) })],
+  ["a property's text", /^RangeError: .* more than 1024 bytes/, async ({ volume, text }) => (await volume.dataset()).setProperties({ user: { a: text(10_240) } })],
+  ["a property's name", /^RangeError: .* 1 to 128 letters/, async ({ volume, text }) => (await volume.dataset()).setProperties({ user: { [text(1280)]: "a" } })],
+  ["datasets in one snapshot", /^RangeError: .* at most 10000 names/, ({ volume, many }) => volume.snapshot(many(100_000, String), "a")],
+  ["locks that a caller holds", /^RangeError: .* at most 1024 locks/, ({ volume, many }) => volume.lock("a", { holding: many(10_240, () => 1n) })],
+
+  ["a client's key", KEY, async ({ client, text }) => (await client.dataset()).put(text(10_240), "a")],
+  ["a client's value", SHORT_VALUE, async ({ client, text, MIB }) => (await client.dataset()).put("a", text(10 * MIB))],
+  ["changes in a client's batch", CHANGES, async ({ client, many }) => (await client.dataset()).batch(many(81_920, (key) => ({ key, value: "a" })))],
+  ["bytes in a client's batch", WRITES, async ({ client, many, text, MIB }) => (await client.dataset()).as().batch(many(320, (key) => ({ key, value: text(MIB / 2) })))],
+  ["changes in a client's transaction", CHANGES, async ({ client, loop }) => (await client.dataset()).transaction(async (tx) => loop(81_920, (key) => tx.put(key, "a")))],
+  ["an endless transaction of a client", CHANGES, async ({ client, loop }) => (await client.dataset()).transaction(async (tx) => loop(Infinity, (key) => tx.put(key, "a")))],
+  ["a client's transaction that catches its refusal", CHANGES, async ({ client, loop }) => (await client.dataset()).transaction(async (tx) => { try { loop(81_920, (key) => tx.put(key, "a")); } catch { await tx.get("key0"); } })],
+  ["bytes in a client's transaction", WRITES, async ({ client, loop, text, MIB }) => (await client.dataset()).transaction(async (tx) => loop(320, (key) => tx.put(key, text(MIB / 2))))],
+  ["a client's watches", /^ERR_HOLDFAST_CLIENT_LIMIT: .* 32 watches/, async ({ client, many }) => { const items = await client.dataset(); await Promise.all(many(320, () => items.watch().ready)); }],
+  ["a client's locks", /^ERR_HOLDFAST_LOCK_TABLE_FULL: .* table is full/, ({ client, many }) => Promise.all(many(2560, (name) => client.lock(name)))],
+  ["a client's open objects", /^ERR_HOLDFAST_CLIENT_LIMIT: .* 256/, async ({ client, many }) => { const files = await client.objects("a"); await files.put("a", new Uint8Array(1000)); await Promise.all(many(2560, () => files.open("a"))); }],
+];
+
+let folder: string | undefined;
+let child: Child<string, string> | undefined;
+
+afterAll(async () => {
+  await child?.stop("SIGKILL");
+  if (folder !== undefined) await rm(folder, { recursive: true });
+});
+
+test.each(ROWS)("%s", async (_limit, refusal, call) => {
+  folder ??= await mkdtemp(join(tmpdir(), "limits-"));
+  // One process serves all rows, unless a row ends it.
+  child ??= startModule(
+    new URL("beyond-limits.mjs", import.meta.url),
+    [HOLDFAST, await mkdtemp(join(folder, "stage-")), JSON.stringify(timeOptions())],
+    { flags: ["--max-old-space-size=256", "--disable-warning=HoldfastWarning"] },
+  );
+  const answer = await child.ask(String(call)).catch((error: unknown) => {
+    child = undefined;
+    throw error;
+  });
+
+  expect(answer).toMatch(refusal);
+});
