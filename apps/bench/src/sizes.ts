@@ -15,6 +15,7 @@ import type { LoadSizes } from "./load/load-suite.ts";
 import type { MixesSizes } from "./mixes/mixes-suite.ts";
 import type { ObjectsSizes } from "./objects/objects-suite.ts";
 import type { OpenSizes } from "./open/open-suite.ts";
+import type { FeaturesSizes } from "./features/features-suite.ts";
 import type { ReleaseSizes } from "./release/release-suite.ts";
 import type { ShopSizes } from "./shop/shop-suite.ts";
 import type { SnapshotsSizes } from "./snapshots/snapshots-suite.ts";
@@ -171,6 +172,7 @@ export interface Sizes {
   readonly batches: BatchesSizes;
   readonly collections: CollectionsSizes;
   readonly release: ReleaseSizes;
+  readonly features: FeaturesSizes;
   readonly mixes: MixesSizes;
   readonly functions: FunctionsSizes;
   readonly shop: ShopSizes;
@@ -230,6 +232,7 @@ export const FULL_SIZES: Sizes = {
   batches: { batchesCount: 100, rounds: 3, hasSqlite: true },
   collections: { counts: [100_000, 1_000_000], buildRounds: 3, rounds: 9, callsCount: 300, hasSqlite: true },
   release: { count: 100_000, rounds: 3, hasSqlite: true },
+  features: { count: 100_000, rounds: 3, quietMs: 1300, hasSqlite: true },
   open: { rounds: 11, settleMs: 10_000, idleMs: 20_000, hasSqlite: true },
   mixes: {
     rounds: 3,
@@ -314,6 +317,7 @@ export const QUICK_SIZES: Sizes = {
   batches: { batchesCount: 20, rounds: 1, hasSqlite: true },
   collections: { counts: [5000, 50_000], buildRounds: 1, rounds: 3, callsCount: 200, hasSqlite: true },
   release: { count: 100_000, rounds: 1, hasSqlite: true },
+  features: { count: 10_000, rounds: 3, quietMs: 1300, hasSqlite: true },
   open: { rounds: 5, settleMs: 10_000, idleMs: 5000, hasSqlite: true },
   mixes: {
     rounds: 1,

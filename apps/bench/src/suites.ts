@@ -6,6 +6,7 @@ import { measureCollections } from "./collections/collections-suite.ts";
 import { measureContention } from "./contention/contention-suite.ts";
 import type { Row } from "./contest.ts";
 import { measureFailover } from "./failover/failover-suite.ts";
+import { measureFeatures } from "./features/features-suite.ts";
 import { measureFunctions } from "./functions/functions-suite.ts";
 import { measureHosts } from "./hosts/hosts-suite.ts";
 import { measureItems } from "./items/items-suite.ts";
@@ -58,6 +59,7 @@ export type SuiteName =
   | "batches"
   | "collections"
   | "release"
+  | "features"
   | "mixes"
   | "functions"
   | "shop"
@@ -92,6 +94,7 @@ export const SUITES: Readonly<Record<SuiteName, (sizes: Sizes) => Promise<readon
   batches: ({ batches }) => measureBatches(batches),
   collections: ({ collections }) => measureCollections(collections),
   release: ({ release }) => measureRelease(release),
+  features: ({ features }) => measureFeatures(features),
   mixes: ({ mixes }) => measureMixes(mixes),
   functions: ({ functions }) => measureFunctions(functions),
   shop: ({ shop }) => measureShop(shop),
@@ -129,6 +132,7 @@ export const SUITE_NAMES: readonly SuiteName[] = [
   "batches",
   "collections",
   "release",
+  "features",
   "mixes",
   "functions",
   "shop",

@@ -84,6 +84,7 @@ const TINY: Sizes = {
     hasSqlite: false,
     command: inject("command"),
   },
+  features: { count: 200, rounds: 1, quietMs: 100, hasSqlite: false, command: inject("command") },
   release: { count: 200, rounds: 1, hasSqlite: false, command: inject("command") },
   mixes: {
     rounds: 1,
@@ -153,6 +154,7 @@ const PEERS: Readonly<Record<SuiteName, readonly string[]>> = {
   batches: [],
   collections: ["the limit"],
   release: [],
+  features: ["the limit"],
   mixes: ["lmdb"],
   functions: [],
   backup: ["no backup", "a backup file"],

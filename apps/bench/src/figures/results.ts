@@ -14,6 +14,7 @@ export const RUNS: ReadonlyMap<string, string> = new Map([
   ["batches", "batches"],
   ["collections", "collections"],
   ["release", "release --quick"],
+  ["features", "features --quick"],
   ["queue", "queue"],
   ["kept", "kept"],
   ["large", "large --quick"],
