@@ -5,7 +5,7 @@
  * An entry is written in the transaction that writes its item, and is found by the hash of the key, because a key may fill all 1,024 bytes.
  */
 import { Buffer } from "node:buffer";
-import { createHash } from "node:crypto";
+import { hash as digestOf } from "node:crypto";
 import type { Transaction } from "../transaction-types.ts";
 
 /** The size and the expiry of an item. */
@@ -108,5 +108,5 @@ function digitsOf(count: number): string {
 }
 
 function hashOf(key: string): string {
-  return createHash("sha256").update(key).digest("base64url").slice(0, HASH_LENGTH);
+  return digestOf("sha256", key, "base64url").slice(0, HASH_LENGTH);
 }

@@ -68,14 +68,16 @@ export class ItemLedger {
   async count(within: Within, keys: readonly string[], lane: number): Promise<Overdraft | undefined> {
     const { items, entries, room } = this.#viewOf(within);
     const former = await entries.getMany(keys);
-    let [grownBytes, writtenBytes] = [0, 0];
-    for (const [index, key] of keys.entries()) {
-      const after = stamped(await measure(items, key));
-      grownBytes += entries.replace(key, { before: former[index], after });
-      writtenBytes += after?.sizeBytes ?? 0;
-    }
+    const written: (Measure | undefined)[] = [];
+    for (const key of keys) written.push(await measure(items, key));
+    const writtenBytes = totalBytesOf(written);
+    const grownBytes = writtenBytes - totalBytesOf(former);
+    // The charge comes first, because a full dataset aborts many runs, and their entries would be written in vain.
     const shortage = await room.pay(lane, grownBytes);
-    return shortage && { ...shortage, writtenBytes, grownBytes };
+    if (shortage !== undefined) return { ...shortage, writtenBytes, grownBytes };
+    for (const [index, key] of keys.entries())
+      entries.replace(key, { before: former[index], after: stamped(written[index]) });
+    return undefined;
   }
 
   /**
@@ -199,4 +201,8 @@ function stamped(measured: Measure | undefined): Entry | undefined {
   if (measured === undefined) return undefined;
   lastStamp = Math.max(lastStamp + 1, Math.floor(nodeClock.wallMs()) * 1000);
   return { ...measured, stamp: lastStamp };
+}
+
+function totalBytesOf(measures: readonly (Measure | undefined)[]): number {
+  return measures.reduce((sum, measured) => sum + (measured?.sizeBytes ?? 0), 0);
 }
