@@ -7,7 +7,7 @@ import { checkIndexesCount, declareIndexes } from "./builds.ts";
 import type { Declared } from "./declared.ts";
 import { checkDeclared, named, readIndexes } from "./definitions.ts";
 import { MigrationStoppedError } from "./errors.ts";
-import { MIGRATING, newId } from "./layout.ts";
+import { GARBAGE, MIGRATING, newId } from "./layout.ts";
 import {
   checkFinished,
   type Migration,
@@ -33,6 +33,8 @@ interface Plan {
   readonly rehearsal: Rehearsal;
   readonly pending: ReturnType<typeof pendingOf>;
   readonly lacksOrder: boolean;
+  /** True if the entries of a dropped index remain. */
+  readonly hasGarbage: boolean;
 }
 
 const NOTHING: Findings = { recordsCount: 0, changedCount: 0 };
@@ -60,12 +62,13 @@ export async function tryRelease(stage: Stage, release: Release): Promise<Collec
 
 /** Resolves when the migrations have run, and the indexes are built. */
 export async function applyRelease(stage: Stage, release: Release): Promise<void> {
-  const { rehearsal, pending, lacksOrder } = await planOf(stage, release);
+  const { rehearsal, pending, lacksOrder, hasGarbage } = await planOf(stage, release);
   const { countIfUnchanged } = await findingsOf(stage, rehearsal);
   const [first] = pending;
   if (first === undefined) {
     if (lacksOrder) await recordOrder(stage, release.migrations ?? [], release);
-    return await declareIndexes(stage, release.indexes, release);
+    if (rehearsal.added.length > 0 || hasGarbage) await declareIndexes(stage, release.indexes, release);
+    return;
   }
   let { doneCount } = first.position;
   let isFinished = false;
@@ -99,8 +102,9 @@ export function addIndexes(
 
 async function planOf(store: Store, release: Release): Promise<Plan> {
   const { migrations, signal } = release;
-  const [stored, begun] = await store.read(
-    async (items) => [await readIndexes(items), migrations && (await readBegun(items))] as const,
+  const [stored, begun, garbage] = await store.read(
+    async (items) =>
+      [await readIndexes(items), migrations && (await readBegun(items)), await items.get(GARBAGE)] as const,
     { signal },
   );
   const pending = migrations && begun ? pendingOf(store, migrations, begun) : [];
@@ -126,6 +130,7 @@ async function planOf(store: Store, release: Release): Promise<Plan> {
     rehearsal,
     pending,
     lacksOrder: [...(begun?.values() ?? [])].some(({ order }) => order === undefined),
+    hasGarbage: garbage !== undefined,
   };
 }
 
