@@ -125,7 +125,10 @@ export class KeyvHoldfast extends EventEmitter {
 
   /** Undefined for a miss. */
   async get<Value>(key: string): Promise<Value | undefined> {
-    return (await this.getMany<Value>([key]))[0];
+    const itemKey = this.#keys.itemKeyOf(key);
+    const stored = await this.#items.use((items) => items.get(itemKey));
+    // The caller declares the type of its entries.
+    return stored?.value as Value | undefined;
   }
 
   /** The values in the order of the keys. */
