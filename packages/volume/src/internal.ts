@@ -8,6 +8,7 @@ export * from "./datasets/backup-table.ts";
 export * from "./datasets/base-table.ts";
 export * from "./datasets/dataset-records.ts";
 export * from "./datasets/dataset-tree.ts";
+export { IDS_END } from "./datasets/reserved-ids.ts";
 export * from "./datasets/tree-entry.ts";
 export * from "./datasets/tree-section.ts";
 export * from "./datasets/dataset-marks.ts";

@@ -263,6 +263,7 @@ function argumentsFor(seed: bigint, parsed: SimulateArguments): string {
     ...(parsed.hasLane ? ["--lane"] : []),
     ...(parsed.isForWatchers ? ["--watchers"] : []),
     ...(parsed.isForQueue ? ["--queue"] : []),
+    ...(parsed.hasIds ? ["--ids"] : []),
     ...(parsed.remoteCount > 0 ? [`--clients ${parsed.remoteCount}`] : []),
     ...(parsed.hasMixedTimes ? ["--mixed-times"] : []),
     ...(chaosMs === undefined ? [] : [`--chaos ${chaosMs}`]),

@@ -156,7 +156,7 @@ export class Dataset implements ItemCalls<ByteTypes> {
   /**
    * Allocates `count` consecutive ids, at most 2^32, and resolves with the first. The ids are greater than all earlier ids of the dataset, even after
    * a crash or a rollback. If the volume's file is restored from a copy, the ids allocated since that copy are allocated again. Each call costs one
-   * commit on the server, so allocate many ids at a time, or pass `pooled` if the ids need not increase.
+   * request to the server, so allocate many ids at a time, or pass `pooled` if the ids need not increase.
    *
    * @throws {@link DatasetReadOnlyError} `ERR_HOLDFAST_DATASET_READ_ONLY`.
    */

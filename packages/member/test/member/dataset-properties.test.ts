@@ -160,8 +160,9 @@ test("X8: ids rise across members and servers, and each dataset has its own", as
   );
   server.host.kill();
 
-  expect(await world.finish(far.allocateIds(2 ** 32))).toBe(21n);
-  expect(await world.finish(far.allocateIds(1))).toBe(21n + 2n ** 32n);
+  // The server had reserved ten further ids.
+  expect(await world.finish(far.allocateIds(2 ** 32))).toBe(31n);
+  expect(await world.finish(far.allocateIds(1))).toBe(31n + 2n ** 32n);
   expect(await world.finish(other.allocateIds(1))).toBe(1n);
   for (const count of [0, 1.5, 2 ** 32 + 1]) await expect(far.allocateIds(count)).rejects.toThrow("count");
 });

@@ -7,7 +7,7 @@
  */
 import { deferred, type Deferred, invariant, type Logger, Mutex } from "@holdfast/environment";
 import type { Leadership } from "@holdfast/quorum";
-import { VolumeState } from "@holdfast/volume";
+import { NoSpaceError, VolumeState } from "@holdfast/volume";
 import { ScanInTheWaySignal, type VolumeTrees } from "./volume-trees.ts";
 
 /** Options of {@link Committer}. */
@@ -157,9 +157,10 @@ export class Committer {
     }
   }
 
-  /** Makes the last commit of a resigning server, which publishes no address and returns unused blocks. Later changes fail with `error`. */
-  resign(error: unknown): Promise<void> {
-    return this.#mutex.run(async () => {
+  /** Makes the last commit of a resigning server, which publishes no address and returns unused blocks and ids. Later changes fail with `error`. */
+  async resign(error: unknown): Promise<void> {
+    await this.#returnIds();
+    await this.#mutex.run(async () => {
       this.#assertAlive();
       // Pending changes are committed first, because blocks that they have freed become available only after a commit.
       if (this.#options.trees.isDirty) await this.#commit();
@@ -172,6 +173,17 @@ export class Committer {
   /** Makes all work fail with `error` from now on. Idempotent. */
   stop(error: unknown): void {
     this.#failure ??= { error };
+  }
+
+  /** Lets the next server go on without a gap in the ids. */
+  async #returnIds(): Promise<void> {
+    try {
+      for (const id of this.#options.trees.datasets.reserving)
+        await this.stage(({ datasets }) => datasets.returnIds(id));
+    } catch (error) {
+      // On a full volume the gap stays, which is harmless. The resignation matters more.
+      if (!(error instanceof NoSpaceError)) throw error;
+    }
   }
 
   /** The commit that will hold every change made so far; started here if none is waiting. */

@@ -58,7 +58,7 @@ export class CatalogService implements Service {
       this.#change(SetPropertiesRequest, (...call) => this.#setProperties(...call)),
     ],
     [DatasetCommand.promote, this.#change(PromoteRequest, (...call) => this.#promote(...call))],
-    [DatasetCommand.allocateIds, this.#change(AllocateIdsRequest, (...call) => this.#allocateIds(...call))],
+    [DatasetCommand.allocateIds, this.#change(AllocateIdsRequest, (_rid, ids) => this.#allocateIds(ids))],
     [DatasetCommand.carryOver, (_rid, body) => this.#carryOver(CarryOverRequest.decode(body))],
     [DatasetCommand.statfs, () => this.#statfs()],
     [DatasetCommand.deletedBlocks, () => this.#deletedBlocks()],
@@ -176,8 +176,12 @@ export class CatalogService implements Service {
     return outcome;
   }
 
-  #allocateIds(rid: bigint, request: AllocateIdsRequest): Promise<Uint8Array> {
-    return this.#once(rid, request, ({ datasets }) => allocateIds(datasets, request));
+  /**
+   * X8: for reserved ids the commit is only its check, which shows that no successor has given greater ones. The result is not
+   * stored, since that would need a record: a repeated request gets new ids.
+   */
+  async #allocateIds(request: AllocateIdsRequest): Promise<Uint8Array> {
+    return done(await this.#context.committer.mutate(({ datasets }) => allocateIds(datasets, request)));
   }
 
   async #carryOver(request: CarryOverRequest): Promise<Uint8Array> {

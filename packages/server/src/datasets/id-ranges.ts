@@ -4,9 +4,7 @@
  * A copy knows neither the ids that its source gave later, nor the other copies. The wall clock is all that they share. So the copy goes on
  * at the time in microseconds, and the ids from there to the time of the next promotion are its own. They fit a `Number` until 2255.
  */
-
-/** Ids stay below this, so they fit signed columns of 64 bits. */
-export const IDS_END: bigint = 1n << 63n;
+import { IDS_END } from "@holdfast/volume/internal";
 
 /** The ids that are left to the source, whatever the clock shows. */
 const GAP_IDS = 1n << 35n;

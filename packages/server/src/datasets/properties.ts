@@ -6,6 +6,7 @@ import { type OpenedDataset, USER_PROPERTIES_MAX, writeBanOf } from "@holdfast/i
 import {
   type AllocateIdsRequest,
   type DatasetTree,
+  IDS_END,
   type NamedDataset,
   type PromoteRequest,
   type PropertyChanges,
@@ -14,7 +15,7 @@ import {
   userPropertiesOf,
 } from "@holdfast/volume/internal";
 import type { VolumeTrees } from "../commits/volume-trees.ts";
-import { firstIdOfCopy, IDS_END } from "./id-ranges.ts";
+import { firstIdOfCopy } from "./id-ranges.ts";
 import { checkRoomToGrow } from "./naming.ts";
 import { Objection } from "./objection.ts";
 
@@ -72,8 +73,8 @@ export async function allocateIds(tree: DatasetTree, request: AllocateIdsRequest
   const dataset = await livingDataset(tree, request);
   const ban = writeBanOf(dataset);
   if (ban !== undefined) throw new Objection(ban, dataset.name);
-  const nextId = dataset.nextId + BigInt(request.count);
-  if (nextId > IDS_END) throw new Objection("no-ids", dataset.name);
-  await tree.put({ ...dataset, nextId });
+  const count = BigInt(request.count);
+  if (dataset.nextId + count > IDS_END) throw new Objection("no-ids", dataset.name);
+  await tree.takeIds(dataset.id, count);
   return dataset.nextId;
 }

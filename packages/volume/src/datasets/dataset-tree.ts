@@ -5,7 +5,7 @@
  * `main` exists without a record, and a volume that uses nothing else has no such tree.
  */
 import type { BTree } from "@holdfast/btree";
-import { utf8 } from "@holdfast/environment";
+import { invariant, utf8 } from "@holdfast/environment";
 import { MAIN_DATASET, MAIN_DATASET_NAME, writeBanOf } from "@holdfast/item-store/internal";
 import { crc32c } from "@holdfast/wire-format/internal";
 import { BackupTable } from "./backup-table.ts";
@@ -13,6 +13,7 @@ import { BaseTable } from "./base-table.ts";
 import { DatasetLedger, DatasetRecord, NO_PARENT, PLAIN_DATASET } from "./dataset-records.ts";
 import { DatasetSection, type SectionKey, TreeSection } from "./tree-section.ts";
 import { DatasetMarks } from "./dataset-marks.ts";
+import { ReservedIds } from "./reserved-ids.ts";
 
 /** A dataset that exists. */
 export interface NamedDataset extends DatasetRecord {
@@ -48,6 +49,7 @@ export class DatasetTree {
   readonly #records: TreeSection;
   readonly #children: TreeSection;
   readonly #destroyed: TreeSection;
+  readonly #reserved: ReservedIds = new ReservedIds();
 
   constructor(tree: BTree) {
     this.#tree = tree;
@@ -114,7 +116,7 @@ export class DatasetTree {
     if (after < MAIN_DATASET && (await this.#records.get([MAIN_DATASET])) === undefined)
       yield { ...MAIN, name: MAIN_DATASET_NAME };
     for await (const { value } of this.#records.scan([], [after + 1n])) {
-      const dataset = await this.#named(DatasetRecord.decode(value));
+      const dataset = await this.#named(this.#reserved.exact(DatasetRecord.decode(value)));
       if (dataset !== undefined) yield dataset;
     }
   }
@@ -146,9 +148,30 @@ export class DatasetTree {
   /** Changes the properties of a dataset. A change that bans writes is made while the dataset is barred (X7). */
   async put(record: DatasetRecord): Promise<void> {
     await this.backup.note({ type: "dataset", id: record.id });
-    await this.#records.put([record.id], DatasetRecord.encode(record));
+    await this.#putExact(record);
     if (writeBanOf(record) === undefined) await this.bans.delete(record.id);
     else await this.bans.add(record.id);
+  }
+
+  /** Uses up the next ids of a dataset that has so many. The tree changes only if they were not reserved yet. */
+  async takeIds(id: bigint, count: bigint): Promise<void> {
+    const stored = await this.#stored(id);
+    invariant(stored !== undefined, "ids are taken from a dataset that exists");
+    const nextId = this.#reserved.take(stored, count);
+    if (nextId === stored.nextId) return;
+    await this.backup.note({ type: "dataset", id });
+    await this.#records.put([id], DatasetRecord.encode({ ...stored, nextId }));
+  }
+
+  /** The datasets that have reserved ids. */
+  get reserving(): readonly bigint[] {
+    return this.#reserved.datasets;
+  }
+
+  /** Leaves the reserved ids of a dataset to the next server. A backup need not learn of that. */
+  async returnIds(id: bigint): Promise<void> {
+    const exact = await this.#record(id);
+    if (exact !== undefined) await this.#putExact(exact);
   }
 
   /** Moves a dataset and its descendants to a free place outside its subtree. */
@@ -178,6 +201,7 @@ export class DatasetTree {
   async forget(id: bigint): Promise<void> {
     const record = await this.#record(id);
     if (record !== undefined) await this.#children.delete([...placeKey(record), id]);
+    this.#reserved.forget(id);
     await this.#records.delete([id]);
     await this.#destroyed.delete([id]);
   }
@@ -192,7 +216,17 @@ export class DatasetTree {
     await this.amendLedger({ namesVersion: (await this.ledger()).namesVersion + 1 });
   }
 
+  async #putExact(record: DatasetRecord): Promise<void> {
+    this.#reserved.forget(record.id);
+    await this.#records.put([record.id], DatasetRecord.encode(record));
+  }
+
   async #record(id: bigint): Promise<DatasetRecord | undefined> {
+    const stored = await this.#stored(id);
+    return stored && this.#reserved.exact(stored);
+  }
+
+  async #stored(id: bigint): Promise<DatasetRecord | undefined> {
     const value = await this.#records.get([id]);
     if (value !== undefined) return DatasetRecord.decode(value);
     return id === MAIN_DATASET ? MAIN : undefined;

@@ -37,11 +37,19 @@ export function parsePlan(text: string): RunPlan {
   if (typeof seed !== "string" || !/^\d{1,20}$/.test(seed))
     throw new PlanFormatError("seed must be a decimal string");
   if (!Array.isArray(faults)) throw new PlanFormatError("faults must be a list");
-  const { cache, hasLane = false, isFolder = false, silenceMs = 0, ...required } = recordOf(config, "config");
+  const {
+    cache,
+    hasLane = false,
+    isFolder = false,
+    hasIds = false,
+    silenceMs = 0,
+    ...required
+  } = recordOf(config, "config");
   if (cache !== undefined && !CACHE_MODES.some((mode) => mode === cache))
     throw new PlanFormatError(`config.cache must be ${CACHE_MODES.join(" or ")}`);
   checkShape(hasLane, false, "config.hasLane");
   checkShape(isFolder, false, "config.isFolder");
+  checkShape(hasIds, false, "config.hasIds");
   checkShape(silenceMs, 0, "config.silenceMs");
   checkShape(required, SAMPLE, "config");
   // The shape was compared with one that is drawn, name by name and type by type.

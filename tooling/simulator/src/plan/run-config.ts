@@ -123,6 +123,8 @@ export interface RunConfig {
   readonly isWatched: boolean;
   /** True: each member adds, removes and works on the jobs of one queue. */
   readonly hasQueue: boolean;
+  /** True: all members allocate ids. */
+  readonly hasIds?: boolean | undefined;
   readonly objects: ObjectsConfig;
   readonly snapshots: SnapshotsConfig;
   readonly transactions: TransactionsConfig;

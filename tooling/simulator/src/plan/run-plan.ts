@@ -40,6 +40,8 @@ export interface PlanWishes extends ConfigWishes {
   readonly isForWatchers?: boolean | undefined;
   /** True: the run has a queue of jobs, and little else. */
   readonly isForQueue?: boolean | undefined;
+  /** True: all members also allocate ids. */
+  readonly hasIds?: boolean | undefined;
   /** True: plain writes take the lane. */
   readonly hasLane?: boolean | undefined;
   /** True: the server serves whole datasets. */
@@ -77,8 +79,8 @@ const CLIENTS_BESIDE_TRANSACTIONS = 2;
 
 /** The run of a seed. */
 export function planRun(seed: bigint, wishes: PlanWishes): RunPlan {
-  const plan = drawRun(seed, wishes);
-  return wishes.isFolder === true ? { ...plan, config: { ...plan.config, isFolder: true } } : plan;
+  const [plan, { isFolder, hasIds }] = [drawRun(seed, wishes), wishes];
+  return { ...plan, config: { ...plan.config, ...(isFolder && { isFolder }), ...(hasIds && { hasIds }) } };
 }
 
 function drawRun(seed: bigint, wishes: PlanWishes): RunPlan {

@@ -63,6 +63,7 @@ import type {
   OpenOptions,
 } from "./cluster.ts";
 import { DatasetLoad } from "./dataset-load.ts";
+import { IdLoad } from "./id-load.ts";
 import { batch, countLaneCalls } from "./lane-calls.ts";
 import { timingOf } from "./member-timing.ts";
 import { RecordWatch } from "./record-watch.ts";
@@ -94,6 +95,7 @@ export class MemberCluster implements Cluster {
   #world: ClusterWorld | undefined;
   #judges: Judges | undefined;
   #datasets: DatasetLoad | undefined;
+  #idLoad: IdLoad | undefined;
   #lockLoad: LockLoad | undefined;
   #watchLoad: WatchLoad | undefined;
   #queueLoad: QueueLoad | undefined;
@@ -113,6 +115,7 @@ export class MemberCluster implements Cluster {
   useWorld(world: ClusterWorld): void {
     this.#world = world;
     this.#datasets = new DatasetLoad(world, () => this.#judges?.shadow.newest?.image.datasets ?? []);
+    this.#idLoad = new IdLoad(world);
     this.#lockLoad = new LockLoad(world);
     this.#watchLoad = new WatchLoad(world);
     this.#queueLoad = new QueueLoad(world);
@@ -298,7 +301,7 @@ export class MemberCluster implements Cluster {
     });
     process.rid = member.rid;
     if (this.#world !== undefined) countLaneCalls(member.store, this.#world.counters);
-    this.#datasets?.join(member, ports.clock);
+    for (const load of [this.#datasets, this.#idLoad]) load?.join(member, ports.clock);
     this.#lockLoad?.start({ process, clock: ports.clock, locks: member.namedLocks });
     for (const load of [this.#watchLoad, this.#queueLoad])
       load?.join({ member, process, clock: ports.clock });

@@ -39,6 +39,7 @@ export interface SimulateArguments {
   readonly isForRest: boolean;
   readonly isForWatchers: boolean;
   readonly isForQueue: boolean;
+  readonly hasIds: boolean;
   readonly hasMixedTimes: boolean;
   /** Clients without the disk that may write. */
   readonly remoteCount: number;
@@ -89,6 +90,7 @@ export const USAGE: string = `simulate [options]
   --rest            members rest, as those of open do; pauses and kills strike in long silences
   --watchers        watchers in every run, and little else
   --queue           a queue of jobs in every run, and little else
+  --ids             all members also allocate ids
   --clients N       N clients without the disk in every run, one more that may only read, and little else (0)
   --mixed-times     members with different times in every run (drawn by the seed)
   --chaos MS        length of the chaos, or of each long fault, in virtual milliseconds (drawn by the seed)
@@ -143,6 +145,7 @@ export function parseSimulateArguments(args: readonly string[]): SimulateArgumen
     hasLane: values.lane === true,
     isForWatchers: values.watchers === true,
     isForQueue: values.queue === true,
+    hasIds: values.ids === true,
     hasMixedTimes: values["mixed-times"] === true,
     remoteCount: parseCount("--clients", values.clients ?? "0", 0),
     isVerbose: values.verbose === true,
@@ -200,6 +203,7 @@ interface OptionValues {
   readonly json?: boolean | undefined;
   readonly watchers?: boolean | undefined;
   readonly queue?: boolean | undefined;
+  readonly ids?: boolean | undefined;
   readonly "mixed-times"?: boolean | undefined;
   readonly verbose?: boolean | undefined;
   readonly help?: boolean | undefined;
@@ -238,6 +242,7 @@ function readOptions(args: readonly string[]): OptionValues {
         json: { type: "boolean" },
         watchers: { type: "boolean" },
         queue: { type: "boolean" },
+        ids: { type: "boolean" },
         "mixed-times": { type: "boolean" },
         verbose: { type: "boolean" },
         help: { type: "boolean", short: "h" },

@@ -79,6 +79,7 @@ function runOnce(seed: bigint, options: SeedOptions): Promise<ScenarioResult> {
     cache,
     isForRest: options.arguments.isForRest,
     hasLane: options.arguments.hasLane,
+    hasIds: options.arguments.hasIds,
     chaosMs,
   });
 }
