@@ -161,14 +161,15 @@ export class NodeMemberSockets implements MemberSockets {
 
   /** The members that {@link answers} is true for. None if the folder cannot be listed. */
   async answering(): Promise<readonly bigint[]> {
-    const names = await readdir(this.#folder).catch((error: unknown) => {
-      if (!hasCode(error, "EACCES", "EPERM")) throw error;
-      return [];
-    });
     const rids: bigint[] = [];
-    for (const rid of new Set(names.flatMap((name) => this.#ridOf(name) ?? [])))
-      if (await this.answers(rid)) rids.push(rid);
+    for (const rid of await this.#listed()) if (await this.answers(rid)) rids.push(rid);
     return rids;
+  }
+
+  /** True if this member has a socket here, and no other has one. Each member makes its socket before it votes. */
+  async isOnly(rid: bigint): Promise<boolean> {
+    const rids = await this.#listed();
+    return rids.size === 1 && rids.has(rid);
   }
 
   async listen(rid: bigint, accept: (stream: ByteStream) => void): Promise<MemberSocket | undefined> {
@@ -228,6 +229,14 @@ export class NodeMemberSockets implements MemberSockets {
       const facts = { event: "member.socket-stays", folder: this.#folder, err: error };
       this.#log.info(facts, "sockets of dead members stay beside the volume");
     }
+  }
+
+  async #listed(): Promise<ReadonlySet<bigint>> {
+    const names = await readdir(this.#folder).catch((error: unknown) => {
+      if (!hasCode(error, "EACCES", "EPERM")) throw error;
+      return [];
+    });
+    return new Set(names.flatMap((name) => this.#ridOf(name) ?? []));
   }
 
   async #tolerating<T>({ path }: LastingSocketOptions, opening: Promise<T>): Promise<T | undefined> {

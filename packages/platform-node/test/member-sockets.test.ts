@@ -312,3 +312,17 @@ test("the error for a local socket that nobody listens on has no NUL and no padd
 
   await expect(dialling).rejects.toThrow(/connect (ECONNREFUSED$|ENOENT)/);
 });
+
+test("a member is the only one while it has a socket, and no other member has", async () => {
+  const sockets = await socketsOf();
+  const answers = [await sockets.isOnly(RID)];
+  const own = await sockets.listen(RID, () => {});
+  answers.push(await sockets.isOnly(RID));
+  const other = await sockets.listen(RID + 2n, () => {});
+  answers.push(await sockets.isOnly(RID));
+  await own?.close();
+  answers.push(await sockets.isOnly(RID));
+  await other?.close();
+
+  expect(answers).toEqual([false, true, false, false]);
+});

@@ -71,7 +71,14 @@ export type CampaignEvent =
       readonly random: number;
     }
   /** A voter that has just started has read that this term's server resigned. Other voters may be starting at the same time. */
-  | { readonly type: "vacant"; readonly term: bigint; readonly server: bigint; readonly random: number }
+  | {
+      readonly type: "vacant";
+      readonly term: bigint;
+      readonly server: bigint;
+      /** True if it is known that no other voter has started. */
+      readonly isAlone?: boolean | undefined;
+      readonly random: number;
+    }
   /** All hints that could be read, those of this voter included. */
   | { readonly type: "hints"; readonly hints: readonly Hint[]; readonly random: number }
   /** A reading of the term slots has found that terms up to this one are touched. */
@@ -394,15 +401,13 @@ export class Campaign {
     return [hint, { type: "read-hints" }];
   }
 
-  #takeVacancy(
-    event: { readonly term: bigint; readonly server: bigint; readonly random: number },
-    now: number,
-  ): readonly CampaignEffect[] {
+  #takeVacancy(event: Extract<CampaignEvent, { type: "vacant" }>, now: number): readonly CampaignEffect[] {
     const effects = this.#giveUpServer(event, now);
     if (effects.length === 0) return effects;
     this.#overServer = event.server;
+    if (event.isAlone === true) this.#notBefore = now;
     // Other new voters are usually seen by then.
-    this.#silentSince = now + event.random * this.#config.timing.backoffMinMs;
+    else this.#silentSince = now + event.random * this.#config.timing.backoffMinMs;
     return effects;
   }
 

@@ -268,6 +268,15 @@ describe("a voter that has just come to a volume whose server has resigned", () 
     expect(runsAfter([])).toBeLessThanOrEqual(10 + DEFAULT_QUORUM_TIMING.backoffMinMs);
   });
 
+  test.each([true, false])("runs at its first reading of the hints only if it is alone: %s", (isAlone) => {
+    const campaign = newCampaign(1);
+    campaign.handle({ type: "vacant", term: 7n, server: 0n, isAlone, random: 0.5 }, 10);
+
+    const effects = campaign.handle({ type: "hints", hints: [], random: 0.5 }, 10);
+
+    expect(effects.some(({ type }) => type === ATTEMPT)).toBe(isAlone);
+  });
+
   test("lets a voter with a smaller identity go first, but waits for no old hint of the server that left", () => {
     const campaign = (server: bigint): number | undefined => {
       const own = new Campaign(

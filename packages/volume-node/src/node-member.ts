@@ -167,6 +167,7 @@ async function join(volume: OpenedVolume, settings: MemberSettings, more: MoreOp
     longValues: settings.longValues,
     lockLeaseMs: settings.lockLeaseMs,
     rests: rest !== undefined && (rest.isPrivate || canBeWoken),
+    isAlone: async (rid) => rest?.isPrivate === true || (canBeWoken && (await sockets.isOnly(rid))),
     servesDatasets: restingFile !== undefined,
     watchWrites: restingFile === undefined ? undefined : watchWritesOf(restingFile),
     ...(listen === false ? {} : { listenAddress: listen }),

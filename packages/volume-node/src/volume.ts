@@ -386,7 +386,8 @@ export class Volume implements AsyncDisposable {
 
   /**
    * Writes back pending data, leaves the cluster, and hands over the server role. Idempotent. It waits for other members until
-   * `timing.closeMs` has passed or `signal` aborts. This process then leaves as if it had crashed, and no acknowledged write is lost.
+   * `timing.closeMs` has passed without progress, or `signal` aborts. This process then leaves as if it had crashed, and no acknowledged
+   * write is lost.
    *
    * @throws {@link CloseTimeoutError} `ERR_HOLDFAST_CLOSE_TIMEOUT`, {@link CancelledError}.
    */

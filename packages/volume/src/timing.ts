@@ -40,7 +40,7 @@ export interface MemberTiming {
   readonly watchMs: number;
   /** How long a leaving voter waits to become dispensable. After this time it leaves anyway. */
   readonly farewellMs: number;
-  /** Time limit for closing. */
+  /** The longest time without progress while closing. */
   readonly closeMs: number;
 }
 

@@ -56,10 +56,11 @@ class Progress {
     this.#onError = onError;
   }
 
-  follow(request: Promise<void>): void {
+  /** @param onLateSuccess - Called if the request succeeds, unless it has ended at once. */
+  follow(request: Promise<void>, onLateSuccess?: () => void): void {
     this.pendingCount += 1;
     if (request === DONE) this.#succeed();
-    else request.then(this.#succeed, this.#fail);
+    else request.then(onLateSuccess ? () => (onLateSuccess(), this.#succeed()) : this.#succeed, this.#fail);
   }
 
   readonly #succeed = (): void => {
@@ -84,6 +85,11 @@ class Progress {
 export class StallWatch {
   /** The wrapped device, whose requests are watched. */
   readonly device: BlockDevice;
+  /**
+   * The writes and flushes that have succeeded after a tick or more. While this number rises, a long wait is due to a slow device that
+   * works. Heartbeats do not count, and neither do quick writes for other members: both go on beside a wait that never ends.
+   */
+  slowWritesCount = 0;
   readonly #options: StallWatchOptions;
   readonly #requests: Progress;
   /**
@@ -104,7 +110,8 @@ export class StallWatch {
     this.#writes = new Progress(new DeviceFailure(judged));
     const watched = deviceWith(device, {
       read: (offsetBytes, into) => this.#follow(device.read(offsetBytes, into)),
-      write: (offsetBytes, bytes, options) => this.#followWrite(device.write(offsetBytes, bytes, options)),
+      write: (offsetBytes, bytes, options) =>
+        this.#followWrite(device.write(offsetBytes, bytes, options), options?.isExpendable),
       flush: () => this.#followWrite(device.flush()),
     });
     // Reads from the page cache need not be watched.
@@ -163,8 +170,12 @@ export class StallWatch {
       .finally(() => (this.#isJudging = false));
   }
 
-  #followWrite(request: Promise<void>): Promise<void> {
-    this.#writes.follow(request);
+  #followWrite(request: Promise<void>, isHeartbeat = false): Promise<void> {
+    const { clock } = this.#options;
+    const slowAt = clock.now() + STALL_TICK_MS;
+    this.#writes.follow(request, () => {
+      if (!isHeartbeat && clock.now() >= slowAt) this.slowWritesCount += 1;
+    });
     return this.#follow(request);
   }
 

@@ -1,6 +1,6 @@
 /*
  * Runs the steps of leaving, which wait for other processes. Each step has a name, so that logs and errors can say what is awaited.
- * One time limit covers all steps (F10 in docs/internals/protocols/sessions.md).
+ * The time limit begins anew with each sign of progress (docs/internals/protocols/leaving.md).
  */
 import {
   CancelledError,
@@ -11,7 +11,7 @@ import {
   onAbort,
 } from "@holdfast/environment/internal";
 
-/** Closing exceeded its time limit. */
+/** Closing has made no progress for its time limit. */
 export class CloseTimeoutError extends HoldfastError<
   "ERR_HOLDFAST_CLOSE_TIMEOUT",
   { readonly step: string; readonly waitedMs: number }
@@ -40,7 +40,12 @@ export interface LeavingStep {
 export interface LeavingLimits {
   readonly clock: Clock;
   readonly log: Logger;
+  /** The longest time without progress. */
   readonly waitMs: number;
+  /** See `StallWatch.slowWritesCount`. */
+  readonly slowWritesCount: () => number;
+  /** The id of the oldest request that the server should answer; undefined if there is none, and "no server" without a server. */
+  readonly awaited: () => number | "no server" | undefined;
   /** Cancels the wait. */
   readonly signal?: AbortSignal | undefined;
   /** Facts for the log about the server that this member waits for. */
@@ -50,10 +55,13 @@ export interface LeavingLimits {
 /** The time between log lines about a wait. */
 const REPORT_MS = 2000;
 
+/** The time between two looks for progress. */
+const LOOK_MS = 250;
+
 /**
  * Runs the steps in order.
  *
- * @throws {@link CloseTimeoutError} after `waitMs`; {@link CancelledError} when `signal` aborts. A running step then continues, and
+ * @throws {@link CloseTimeoutError} after `waitMs` without progress; {@link CancelledError} when `signal` aborts. A running step then continues, and
  *   its outcome is ignored.
  * @throws the error of a step.
  */
@@ -64,20 +72,30 @@ export async function leaveInOrder(steps: readonly LeavingStep[], limits: Leavin
   over.promise.catch(() => {});
   let current = "";
   const waitedMs = (): number => Math.round(clock.now() - since);
-  const cancelLimit = clock.at(since + waitMs, () => over.reject(new CloseTimeoutError(current, waitedMs())));
+  const hasMoved = watchProgress(limits);
+  let movedAt = since;
+  let cancelLimit = armLimit();
   const unwatch = onAbort(signal, () =>
     over.reject(new CancelledError("closing the volume", { cause: signal?.reason })),
   );
   let cancelReport = armReport();
   try {
     for (const { name, run } of steps) {
-      current = name;
+      [current, movedAt] = [name, clock.now()];
       await Promise.race([over.promise, run()]);
     }
   } finally {
     cancelLimit();
     cancelReport();
     unwatch();
+  }
+
+  function armLimit(): () => void {
+    return clock.at(Math.min(clock.now() + LOOK_MS, movedAt + waitMs), () => {
+      if (hasMoved()) movedAt = clock.now();
+      if (clock.now() < movedAt + waitMs) cancelLimit = armLimit();
+      else over.reject(new CloseTimeoutError(current, waitedMs()));
+    });
   }
 
   function armReport(): () => void {
@@ -89,4 +107,18 @@ export async function leaveInOrder(steps: readonly LeavingStep[], limits: Leavin
       cancelReport = armReport();
     });
   }
+}
+
+/**
+ * Returns a function that tells whether a slow write has ended, or a slow answer has come, since its last call. An answer is slow if two
+ * looks have found it missing. Quick answers do not count, because those to renewals of the lease go on beside a wait that never ends.
+ */
+function watchProgress({ slowWritesCount, awaited }: LeavingLimits): () => boolean {
+  let [writesCount, request, isSlow] = [slowWritesCount(), awaited(), false];
+  return () => {
+    const [nowCount, now] = [slowWritesCount(), awaited()];
+    const hasMoved = nowCount > writesCount || (isSlow && now !== request && now !== "no server");
+    [writesCount, request, isSlow] = [nowCount, now, now === request && typeof now === "number"];
+    return hasMoved;
+  };
 }

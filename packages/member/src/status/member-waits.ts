@@ -19,6 +19,8 @@ export interface MemberWaits {
   readonly log: Logger;
   /** The member's time limit for closing, in milliseconds. */
   readonly closeMs: number;
+  /** Rises while a slow disk makes progress. */
+  slowWritesCount(): number;
   hasJoined(): boolean;
   /** False before the member has joined, and once its membership has ended. */
   isMember(): boolean;

@@ -60,6 +60,8 @@ export interface ReignOptions extends Pick<
   readonly watchWrites?: WatchWrites | undefined;
   /** Voters that must agree before one campaigns; asked each time. */
   readonly votes: () => number;
+  /** Rises while a slow device makes progress. */
+  readonly slowWritesCount: () => number;
   /** Called when this process serves and the newest record names it. */
   readonly onServing: () => void;
   /** Called when a reign has ended by itself or by a hand-over. */
@@ -239,8 +241,8 @@ export class Reign {
    * Tells the voter, when this process has just started, that the newest record shows that the server of this term has
    * resigned.
    */
-  vacant(term: bigint, server: bigint): void {
-    this.#voter.vacant(term, server);
+  vacant(term: bigint, server: bigint, isAlone: boolean): void {
+    this.#voter.vacant(term, server, isAlone);
   }
 
   /**
@@ -370,12 +372,16 @@ export class Reign {
   }
 
   /**
-   * Waits for `work` up to the device's stall limit, so that a stalled device cannot prevent leaving. False if the time
-   * ran out.
+   * Waits for `work` until the device has made no progress for its stall limit, so that a stalled device cannot prevent
+   * leaving. False if the time ran out.
    */
   async #within(work: Promise<unknown>): Promise<boolean> {
     const { clock, log, rid } = this.#options.server;
-    if (await endsWithin(work, { clock, ms: this.#voter.stallMs })) return true;
+    const { slowWritesCount } = this.#options;
+    for (let count = -1; count < slowWritesCount();) {
+      count = slowWritesCount();
+      if (await endsWithin(work, { clock, ms: this.#voter.stallMs })) return true;
+    }
     log.warn(
       { event: "voter.stop-timed-out", rid },
       "the device does not answer: this voter leaves all the same",

@@ -4,6 +4,7 @@ import type { ItemStore } from "@holdfast/item-store/internal";
 import type { Patience, QuorumRegion } from "@holdfast/quorum/internal";
 import type { SharedListener } from "@holdfast/server/internal";
 import type { MemberTiming, SuperBlock, VolumeGeometry } from "@holdfast/volume/internal";
+import type { StallWatch } from "../guards/stall-watch.ts";
 import type { ServerLink } from "../link/server-link.ts";
 import type { OpenMemberOptions } from "./member-options.ts";
 import type { Reign } from "../voter/reign.ts";
@@ -23,6 +24,7 @@ export interface PartsContext {
   readonly geometry: VolumeGeometry;
   readonly region: QuorumRegion;
   readonly patience: Patience;
+  readonly stalls: Pick<StallWatch, "slowWritesCount">;
   /** Where this member listens; undefined when it does not vote. */
   readonly listener: SharedListener | undefined;
   readonly link: ServerLink;

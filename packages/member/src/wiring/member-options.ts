@@ -81,6 +81,8 @@ export interface OpenMemberOptions extends Required<SessionPorts>, FillingOption
    * its own socket and the server's are visible. Without `sockets`, the caller must ensure that no other process opens the device.
    */
   readonly rests?: boolean;
+  /** Resolves with true only if no other member has begun to open the volume. This one then runs for server without a random wait. */
+  readonly isAlone?: ((rid: bigint) => Promise<boolean>) | undefined;
   /** True if all members are on one host. As the server, this member then serves whole datasets; see docs/internals/protocols/served-ranges.md. */
   readonly servesDatasets?: boolean;
   /**

@@ -78,7 +78,7 @@ import { type FenceOptions, fenceOptionsOf, type TuneChange, tuneRequestOf } fro
 import type { Receiving } from "../receiving/receiving.ts";
 import { withDatasetNames } from "../status/served-names.ts";
 import { withGrowth } from "../space/with-growth.ts";
-import { waitsOf } from "./waits-of.ts";
+import { awaitedRequest, waitsOf } from "./waits-of.ts";
 
 /**
  * The most attempts to open. An opening starts again if it was disconnected until the server forgot or evicted it. Each attempt may
@@ -456,7 +456,7 @@ export class Member {
    * The call waits for a server. If too few voters would remain, a voter also waits for others to join or to leave. Both waits are bounded and
    * logged. Acknowledged writes survive every outcome. On a full volume they may stay in the journal, with a warning.
    *
-   * @throws {@link CloseTimeoutError} `ERR_HOLDFAST_CLOSE_TIMEOUT` after `timing.closeMs`; {@link CancelledError} when `signal`
+   * @throws {@link CloseTimeoutError} `ERR_HOLDFAST_CLOSE_TIMEOUT` after `timing.closeMs` without progress; {@link CancelledError} when `signal`
    *   aborts. The member then leaves without notifying the server, as in a crash.
    * @throws the error that ended the membership earlier.
    */
@@ -516,7 +516,15 @@ export class Member {
       // The steps of leaving are skipped after an eviction: one could hang on a write whose outcome only this process's
       // next member can determine.
       if (this.#parts.storePorts.awaitsReceipt) throw link.failure;
-      await leaveInOrder(steps, { clock, log, waitMs: timing.closeMs, signal, facts });
+      await leaveInOrder(steps, {
+        clock,
+        log,
+        waitMs: timing.closeMs,
+        slowWritesCount: () => this.#parts.stalls.slowWritesCount,
+        awaited: () => (link.isCountedIn ? awaitedRequest(link) : "no server"),
+        signal,
+        facts,
+      });
     } catch (error) {
       // If closing has exceeded its time limit, it does not wait for the release of the member's blocks either.
       if (error instanceof CloseTimeoutError) departure.giveUpRelease();

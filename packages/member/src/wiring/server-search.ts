@@ -164,7 +164,7 @@ export class ServerSearch {
     const isSaving = sparesCount >= SPARES_ENOUGH || grower?.mayGainSpares() !== true;
     this.spareHoldMs = isSaving ? spareHoldMs(state, limitMs) : 0;
     if (record.address === "") {
-      this.#foundVacant(record);
+      await this.#foundVacant(record);
       return undefined;
     }
     const mayBeCopy = options.isCopyOf?.(server) ?? (device.isLocal && server.isDeviceLocal);
@@ -258,8 +258,10 @@ export class ServerSearch {
    * Called when the newest record names no server. A member that has not joined yet campaigns at once, but only if one
    * vote is enough. With more votes, it takes time to tell live voters from departed ones.
    */
-  #foundVacant({ term, writer }: CommitRecord): void {
-    if (this.#parts.link.term === 0n && this.neededVotes <= 1) this.#parts.reign?.vacant(term, writer);
+  async #foundVacant({ term, writer }: CommitRecord): Promise<void> {
+    const { link, reign, options, rid } = this.#parts;
+    if (link.term !== 0n || this.neededVotes > 1) return;
+    reign?.vacant(term, writer, options.isAlone !== undefined && (await options.isAlone(rid)));
   }
 
   #warnOfCopy(address: string): void {

@@ -108,6 +108,7 @@ export class Voting {
       },
       region,
       votes: () => this.#search.neededVotes,
+      slowWritesCount: () => this.#parts.stalls.slowWritesCount,
       onServing: () => {
         link.seek();
         onServing();

@@ -122,8 +122,9 @@ export interface Voter {
    * Like {@link over}, for a voter that has just started and has read the last record of a resigned server. It need not wait for silence.
    *
    * @param server - The server that resigned.
+   * @param isAlone - True if it is known that no other voter has started. This one then runs without a random wait.
    */
-  vacant(term: bigint, server: bigint): void;
+  vacant(term: bigint, server: bigint, isAlone?: boolean): void;
   /** Reports that this member has started (true) or stopped (false) serving. */
   serving(isServing: boolean): void;
   /**
@@ -265,8 +266,8 @@ class VoterDriver implements Voter {
     this.#post({ type: "over", term, successor, random: this.#drawRandom() });
   }
 
-  vacant(term: bigint, server: bigint): void {
-    this.#post({ type: "vacant", term, server, random: this.#drawRandom() });
+  vacant(term: bigint, server: bigint, isAlone?: boolean): void {
+    this.#post({ type: "vacant", term, server, isAlone, random: this.#drawRandom() });
   }
 
   serving(isServing: boolean): void {

@@ -164,10 +164,13 @@ export class CallWaits implements WaitObserver {
     signal: AbortSignal | undefined,
     close: (signal: AbortSignal) => Promise<void>,
   ): Promise<void> {
-    const [ages, limit] = [new Ages(), new AbortController()];
-    let [waitedMs, failedMs] = [0, 0];
+    const limit = new AbortController();
+    let [ages, writesCount, waitedMs, failedMs] = [new Ages(), this.#member?.slowWritesCount(), 0, 0];
     const cancel = everyPoll(() => {
       const [member, { failure: cause }] = [this.#member, this];
+      // One answer of this process's own server may take many writes.
+      if (member?.slowWritesCount() !== writesCount)
+        [ages, writesCount] = [new Ages(), member?.slowWritesCount()];
       const oldest = ages.oldestOf(this.#standstills());
       [waitedMs, failedMs] = [waitedMs + POLL_MS.asked, cause === undefined ? 0 : failedMs + POLL_MS.asked];
       if (failedMs > this.#options.patienceMs + CLOSING_GRACE_MS) limit.abort(failed(cause));
