@@ -119,7 +119,8 @@ test("a commit is strict if any of its writes came through a strict handle", asy
     updates: `mixed((items) => items.increment("n", 1, { withLifetime: true }))`,
     transaction: `db.transaction((tx) => { tx.in(strict).put("t", 1); tx.put("t", index); })`,
     job: `db.transaction((tx) => { tx.put("t", index); return tx.in(queue).add(index); })`,
-    ids: `db.allocateIds(1)`,
+    // More than the server reserves in advance.
+    ids: `db.allocateIds(5000)`,
   });
 
   expect(relaxed).toEqual(["alone"]);
