@@ -19,6 +19,7 @@ import {
   isTypeError,
   KIB,
   ownBytes,
+  SEALED_BYTES_MIN,
   sealedBytes,
   settling,
   utf8,
@@ -572,7 +573,10 @@ function bytesOf(value: Bytes): Uint8Array {
   return typeof value === "string" ? ownBytes("value", value) : value;
 }
 
-/** Copies bytes, because the write begins later and a codec may reuse its array. */
+/**
+ * Copies bytes, because the write begins later and a codec may reuse its array. A long text becomes bytes at once, which
+ * lie outside the heap: the limit of waiting writes may be larger than that.
+ */
 export function ownValueOf(value: Bytes): Bytes {
-  return typeof value === "string" ? value : sealedBytes("value", value);
+  return typeof value === "string" && value.length < SEALED_BYTES_MIN ? value : sealedBytes("value", value);
 }

@@ -9,7 +9,7 @@ import { type Child, startModule } from "@holdfast/processes";
 import type { Volume } from "@holdfast/volume-node";
 import { HOLDFAST } from "@holdfast/workplace";
 import { timeOptions } from "@holdfast/workplace/times";
-import { afterAll, expect, test } from "vitest";
+import { afterAll, describe, test } from "vitest";
 import type { Collection, Database, Queue, RemoteVolume } from "../src/index.ts";
 
 /** What `beyond-limits.mjs` gives to each call. */
@@ -79,7 +79,7 @@ const ROWS: readonly Row[] = [
   ["a transaction that catches its refusal", WRITES, ({ db, loop, text, MIB }) => db.transaction(async (tx) => { try { loop(320, (key) => tx.put(key, text(MIB))); } catch { await tx.get("key0"); } })],
   ["keys that a transaction reads", READS, ({ db, inTurn }) => db.transaction((tx) => inTurn(655_360, (key) => tx.get(key)))],
   ["keys that a transaction reads at once", READS, ({ db, many }) => db.transaction((tx) => tx.getMany(many(655_360, String)))],
-  ["ranges that a transaction reads", READS, ({ db, inTurn }) => db.transaction((tx) => inTurn(655_360, (prefix) => tx.count({ prefix })))],
+  ["texts that wait to be written", /^ERR_HOLDFAST_COMMIT_QUEUE_FULL: /, async ({ db, inTurn, text, MIB }) => { const stop = new AbortController(); await inTurn(2560, () => { stop.signal.throwIfAborted(); db.put("a", text(4 * MIB), { signal: stop.signal }).catch((error: unknown) => stop.abort(error)); }).finally(() => db.delete("a")); }],
   ["the limit of a dataset", /^ERR_HOLDFAST_DATASET_FULL: .* limit of 10000/, async ({ db, text }) => (await db.dataset("small", { limitBytes: 10_000 })).put("a", text(100_000))],
   ["a part of a dataset's name", /^RangeError: .* 255/, ({ db, text }) => db.dataset(text(2550))],
   ["parts of a dataset's name", /^RangeError: .* 32/, ({ db, many }) => db.dataset(many(320, () => "a").join("/"))],
@@ -158,26 +158,29 @@ const ROWS: readonly Row[] = [
   ["a client's open objects", /^ERR_HOLDFAST_CLIENT_LIMIT: .* 256/, async ({ client, many }) => { const files = await client.objects("a"); await files.put("a", new Uint8Array(1000)); await Promise.all(many(2560, () => files.open("a"))); }],
 ];
 
-let folder: string | undefined;
-let child: Child<string, string> | undefined;
+describe.concurrent.each([0, 1])("process %i", (part) => {
+  let folder: string | undefined;
+  let child: Child<string, string> | undefined;
 
-afterAll(async () => {
-  await child?.stop("SIGKILL");
-  if (folder !== undefined) await rm(folder, { recursive: true });
-});
-
-test.each(ROWS)("%s", async (_limit, refusal, call) => {
-  folder ??= await mkdtemp(join(tmpdir(), "limits-"));
-  // One process serves all rows, unless a row ends it.
-  child ??= startModule(
-    new URL("beyond-limits.mjs", import.meta.url),
-    [HOLDFAST, await mkdtemp(join(folder, "stage-")), JSON.stringify(timeOptions())],
-    { flags: ["--max-old-space-size=256", "--disable-warning=HoldfastWarning"] },
-  );
-  const answer = await child.ask(String(call)).catch((error: unknown) => {
-    child = undefined;
-    throw error;
+  afterAll(async () => {
+    await child?.stop("SIGKILL");
+    if (folder !== undefined) await rm(folder, { recursive: true });
   });
 
-  expect(answer).toMatch(refusal);
+  const rows = ROWS.filter((_, index) => index % 2 === part);
+  test.for(rows)("%s", { concurrent: false }, async ([_limit, refusal, call], { expect }) => {
+    folder ??= await mkdtemp(join(tmpdir(), "holdfast-limits-"));
+    // The process serves the next row too, unless this one ends it.
+    child ??= startModule(
+      new URL("beyond-limits.mjs", import.meta.url),
+      [HOLDFAST, await mkdtemp(join(folder, "stage-")), JSON.stringify(timeOptions())],
+      { flags: ["--max-old-space-size=256", "--disable-warning=HoldfastWarning"] },
+    );
+    const answer = await child.ask(String(call)).catch((error: unknown) => {
+      child = undefined;
+      throw error;
+    });
+
+    expect(answer).toMatch(refusal);
+  });
 });
