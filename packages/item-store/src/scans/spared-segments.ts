@@ -8,8 +8,11 @@ import { compareBytes, type KeyRange, rangesOverlap } from "@holdfast/wire-forma
 import type { StoreManifestView, StorePorts } from "../ports/store-ports.ts";
 import { hullOf } from "../keys/key-ranges.ts";
 
-/** Segments stay spared for this time after their last scan, so that a series of scans costs one message. */
-const LINGER_MS = 1000;
+/**
+ * Segments stay spared for this time after their last scan, so that scans in direct succession cost one message. It must
+ * be far shorter than a merge: a member is not told of merges, and a folder grows rather than reuse spared blocks (W28).
+ */
+const LINGER_MS = 10;
 
 /** Limit of the remembered warnings. There is one for each source line, and generated code may have any number of lines. */
 const WARNINGS_MAX = 100;
