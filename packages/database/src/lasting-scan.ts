@@ -45,11 +45,13 @@ interface Surroundings {
 export class LastingScan implements ScanWays {
   readonly #surroundings: Surroundings;
   readonly #range: ScanOptions;
+  readonly #values: ScanPlan["values"];
   #plan: ScanPlan | undefined;
   #turn: ReadTurn | undefined;
   #callers: (() => readonly string[]) | undefined;
 
-  constructor(surroundings: Surroundings, range: ScanOptions) {
+  constructor(surroundings: Surroundings, range: ScanOptions, values: ScanPlan["values"] = "lent") {
+    this.#values = values;
     this.#surroundings = surroundings;
     this.#range = range;
   }
@@ -163,7 +165,7 @@ export class LastingScan implements ScanWays {
   }
 
   #planIn(dataset: Dataset): ScanPlan {
-    return (this.#plan ??= planOf(portOf(dataset).keys, this.#range, "lent"));
+    return (this.#plan ??= planOf(portOf(dataset).keys, this.#range, this.#values));
   }
 }
 

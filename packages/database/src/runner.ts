@@ -88,7 +88,8 @@ export class Runner {
         const membership = dataset.now?.membership;
         try {
           let count = 0;
-          for await (const page of pagesOf(new LastingScan({ dataset, line }, range))) count += page.length;
+          const scan = new LastingScan({ dataset, line }, range, "counted");
+          for await (const page of pagesOf(scan)) count += page.length;
           return count;
         } catch (error) {
           // The count restarts if its read snapshot was reclaimed because this process lost its membership, as in a

@@ -250,7 +250,7 @@ export class Writes<T> {
     const { dataset } = this.#parts;
     const pages: Dataset["pages"] = (scan) =>
       // The cast is safe: `deleteRange` scans with the range options that it was given.
-      pagesOf(new LastingScan({ dataset }, scan as ItemRangeOptions));
+      pagesOf(new LastingScan({ dataset }, scan as ItemRangeOptions, "omitted"));
     const batch = (changes: readonly Change[]): Promise<void> => this.#deletePage(changes, options.signal);
     return this.alone(options, () => deleteRange({ pages, batch }, options), options.signal);
   }

@@ -1,5 +1,6 @@
 /* Memory, disk and the event loop are used in proportion to the job, and input far beyond a limit is refused before the work. */
 import { execFile } from "node:child_process";
+import { randomBytes } from "node:crypto";
 import { stat } from "node:fs/promises";
 import { join } from "node:path";
 import { Readable } from "node:stream";
@@ -19,6 +20,18 @@ async function refusalOf(calls: string): Promise<string> {
     process.exit();`;
   const words = ["--max-old-space-size=256", "--input-type=module", "--eval", program];
   return (await promisify(execFile)(process.execPath, words)).stdout.trim();
+}
+
+/** The turns that the event loop makes during some work. */
+async function turnsDuring(work: () => Promise<unknown>): Promise<number> {
+  let turnsCount = 0;
+  const count = (): void => {
+    turnsCount += 1;
+    next = setImmediate(count);
+  };
+  let next = setImmediate(count);
+  await work().finally(() => clearImmediate(next));
+  return turnsCount;
 }
 
 test.each(["ignoreCase", "descending"])(
@@ -55,17 +68,40 @@ test("reads behind deleted items do not block the event loop", async () => {
   const oldest = async (): Promise<unknown> => (await db.page({ prefix: "log/", limit: 1 }))[0]?.key;
   // From here on all blocks are cached, so no read waits for the disk.
   await oldest();
-  let [turnsCount, isCounting] = [0, true];
-  const count = (): void => {
-    turnsCount += 1;
-    if (isCounting) setImmediate(count);
-  };
-  setImmediate(count);
+  let turnsCount = 0;
 
-  for (let round = 0; round < 10; round += 1) expect(await oldest()).toBe(keyOf(40_000));
-  isCounting = false;
+  for (let round = 0; round < 10; round += 1) {
+    // An item among the deletions makes the next read pass all of them again.
+    await db.put(keyOf(0), 0);
+    await db.delete(keyOf(0));
+    turnsCount += await turnsDuring(async () => expect(await oldest()).toBe(keyOf(40_000)));
+  }
 
   expect(turnsCount).toBeGreaterThan(10);
+});
+
+test("a count of cached items does not block the event loop", async () => {
+  const db = await openHere(":memory:");
+  for (let from = 0; from < 40_000; from += 1000)
+    await db.batch(Array.from({ length: 1000 }, (_, at) => ({ key: `k${from + at}`, value: at })));
+  await db.count();
+
+  expect(await turnsDuring(async () => expect(await db.count()).toBe(40_000))).toBeGreaterThan(2);
+});
+
+test("a log that deleteRange trims does not grow the folder to six times its size", async () => {
+  const folder = await newFolder();
+  const db = await openHere(folder, { encoding: "bytes", durability: "relaxed" });
+  const value = randomBytes(4000);
+  const keyOf = (number: number): string => String(number).padStart(9, "0");
+
+  for (let end = 125; end <= 33_000; end += 125) {
+    await db.batch(Array.from({ length: 125 }, (_, at) => ({ key: keyOf(end - 125 + at), value })));
+    if (end > 7500 && end % 750 === 0) await db.deleteRange({ before: keyOf(end - 7500) });
+  }
+
+  expect(await db.count()).toBe(7500);
+  expect((await stat(join(folder, "volume.hf"))).size).toBeLessThanOrEqual(128 * MIB);
 });
 
 test("many short streams at once do not grow the folder to a hundred times their size", async () => {

@@ -299,15 +299,16 @@ export class Dataset implements ItemCalls<ByteTypes> {
     return await increment(this.#port, own, { by, lifetime, signal: given.signal });
   }
 
-  /** Counts the items that a scan with these options would return. Counting takes as long as that scan. */
+  /** Counts the items that a scan with these options would return. It reads the same rows as that scan, but builds no keys or values. */
   count(options?: ItemRangeOptions): Promise<number> {
-    return countRange(this, options);
+    return countRange(this.#port, options);
   }
 
   /** Deletes the items that a scan with these options returns, and resolves with their count. The call is not atomic: repeat it after a failure. */
   async deleteRange(options: ItemRangeOptions): Promise<number> {
     this.#port.checkPlain();
-    return await deleteRange(this, options);
+    const pages: Dataset["pages"] = (scan) => scanPagesOf(this.#port, scan, "omitted");
+    return await deleteRange({ pages, batch: (changes, given) => this.batch(changes, given) }, options);
   }
 
   /** Deletes one key. A missing key is not an error. */

@@ -227,7 +227,7 @@ export class DatasetPort {
         plan.range = moment && plan.range && rest(plan.range, page.at(-1)?.key, isReverse);
         plan.limit -= page.length;
         plan.moment = moment;
-        yield page.map(storedEntryOf);
+        yield plan.values === "counted" ? page : page.map(storedEntryOf);
       }
     } catch (error) {
       // Destroying a dataset also expires its scans. In that case the destruction is the more useful error.

@@ -46,20 +46,17 @@ export function scanPagesOf(
 }
 
 /** See `Dataset.count`. */
-export async function countRange(
-  items: Pick<ByteCalls, "pages">,
-  options: ItemRangeOptions | undefined,
-): Promise<number> {
+export async function countRange(port: DatasetPort, options: ItemRangeOptions | undefined): Promise<number> {
   const { onProgress, ...scan } = itemRangeOf(options);
   let count = 0;
-  for await (const page of items.pages(scan)) {
+  for await (const page of scanPagesOf(port, scan, "counted")) {
     count += page.length;
     onProgress?.(count);
   }
   return count;
 }
 
-/** See `Dataset.deleteRange`. */
+/** See `Dataset.deleteRange`. The pages need no values. */
 export async function deleteRange(
   items: Pick<ByteCalls, "pages" | "batch">,
   options: ItemRangeOptions,

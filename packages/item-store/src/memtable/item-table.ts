@@ -32,8 +32,12 @@ const ROW_PLACE = KEY_BYTES + 8;
 const ROW_LENGTHS = ROW_PLACE + 8;
 const ROW_HASH = ROW_LENGTHS + 4;
 
+let tablesCount = 0;
+
 /** An in-memory table of items. It finds the newest version of a key by hash, and sorts the items on demand. */
 export class ItemTable {
+  /** Names the table without keeping it in memory. */
+  readonly id: number = (tablesCount += 1);
   /** Rows written, older versions of a key included. */
   rowCount = 0;
   /** Rows without a value. */

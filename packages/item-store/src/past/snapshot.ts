@@ -72,7 +72,7 @@ export class Snapshot {
 
   /** Like {@link Dataset.count}. */
   count(options?: ItemRangeOptions): Promise<number> {
-    return countRange(this, options);
+    return countRange(this.#port, options);
   }
 
   /** Returns a view of the same items with string keys, and with values in the given encoding. */

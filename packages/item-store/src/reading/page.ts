@@ -16,6 +16,12 @@ export const SCAN_PAGE_BYTES_MAX = 262_144;
 /** A page ends after this many skipped rows, so that the scan can yield to the event loop. */
 export const OMITTED_ROWS_MAX = 8192;
 
+/** The maximum number of items in a page that is only counted. */
+const COUNTED_ITEMS_MAX = 4096;
+
+/** A page without values takes little memory, so it ends only after it has passed this many bytes of them, 8 MiB. */
+const PASSED_BYTES_MAX = 8_388_608;
+
 /** Bytes of a buffer; a value longer than a quarter of it gets one of its own. */
 const BUFFER_BYTES = 65_536;
 
@@ -34,16 +40,29 @@ export const HEAP_ARRAY_BYTES_MAX = 64;
 const EMPTY = new Uint8Array(0);
 const EMPTY_VIEW = new DataView(EMPTY.buffer);
 
+/**
+ * What a scan gives out of its items.
+ *
+ *   copied   keys and values that the caller owns
+ *   lent     values that the caller only reads, which saves copying them
+ *   omitted  keys with empty values
+ *   counted  {@link COUNTED} for each item. The last item of a page has a key behind which the scan can go on
+ */
+export type ScanValues = "copied" | "lent" | "omitted" | "counted";
+
+/** Stands for an item that is only counted. */
+export const COUNTED: ScanItem = { key: EMPTY, value: EMPTY };
+
 /** Gathers the items of one page. */
 export class Page {
   /** The items so far. */
   readonly items: ScanItem[] = [];
-  /** Bytes of their keys and values. */
+  /** Bytes of their keys and values, and of the values that were left out. */
   sizeBytes = 0;
   /** Rows that were left out. */
   omittedCount = 0;
-  /** The key of the last row, if the page has ended because it has left out too many. */
-  omittedUpTo: Uint8Array | undefined;
+  /** The key of the last row that was read, unless that is the key of the last item, or the page is the last. */
+  readUpTo: Uint8Array | undefined;
   /** True if this is the last page of the scan. */
   isLast = false;
   readonly #bufferBytes: number;
@@ -82,6 +101,13 @@ export class Page {
     this.sizeBytes += KEY_BYTES + tailLength + valueLength;
   }
 
+  /** Passes a row without its value, which counts as work all the same. @param item - Undefined to leave the row out. */
+  pass({ valueLength }: ItemPosition, item: ScanItem | undefined): void {
+    if (item === undefined) this.omittedCount += 1;
+    else this.items.push(item);
+    if (valueLength > 0) this.sizeBytes += valueLength;
+  }
+
   /** A copy of a value in the memory of this page. */
   copyValue({ values: source, valueOffset: offset, valueLength: length }: ItemPosition): Uint8Array {
     if (length > BULK_COPY_BYTES && length * 4 > this.#bufferBytes)
@@ -112,24 +138,33 @@ export async function readPage(
   cursor: PositionedCursor,
   itemsMax: number,
   shows?: (position: ItemPosition) => boolean | Promise<boolean>,
-  values: "copied" | "lent" = "copied",
+  values: ScanValues = "copied",
 ): Promise<Page> {
-  const countMax = Math.min(itemsMax, SCAN_PAGE_ITEMS_MAX);
+  const countMax = Math.min(itemsMax, values === "counted" ? COUNTED_ITEMS_MAX : SCAN_PAGE_ITEMS_MAX);
+  const bytesMax = hasValues(values) ? SCAN_PAGE_BYTES_MAX : PASSED_BYTES_MAX;
   const page = new Page(countMax);
-  while (page.items.length < countMax && page.sizeBytes < SCAN_PAGE_BYTES_MAX) {
+  let hasKey = true;
+  while (page.items.length < countMax && page.sizeBytes < bytesMax && page.omittedCount < OMITTED_ROWS_MAX) {
     if (!(cursor.nextSync() ?? (await cursor.next()))) {
       page.isLast = true;
-      break;
+      return page;
     }
-    const isShown = cursor.position.valueLength >= 0 && (shows?.(cursor.position) ?? true);
-    if (isShown === false || (isShown !== true && !(await isShown))) {
-      if ((page.omittedCount += 1) < OMITTED_ROWS_MAX) continue;
-      page.omittedUpTo = copyKeyAt(cursor.position);
-      break;
-    } else if (values === "lent") page.lend(cursor.position);
-    else page.add(cursor.position);
+    const { position } = cursor;
+    const answer = position.valueLength >= 0 && (shows?.(position) ?? true);
+    const isShown = typeof answer === "boolean" ? answer : await answer;
+    hasKey = isShown && values !== "counted";
+    if (!hasKey) page.pass(position, isShown ? COUNTED : undefined);
+    else if (values === "omitted") page.pass(position, { key: copyKeyAt(position), value: EMPTY });
+    else if (values === "lent") page.lend(position);
+    else page.add(position);
   }
+  if (!hasKey) page.readUpTo = copyKeyAt(cursor.position);
   return page;
+}
+
+/** True if the items of such a scan have their values. */
+export function hasValues(values: ScanValues | undefined): boolean {
+  return values !== "omitted" && values !== "counted";
 }
 
 function viewOf(source: DataView, offset: number, length: number): Uint8Array {

@@ -91,7 +91,8 @@ function momentAt(
   const tables = hasOthers
     ? [...sources.memtables.tables.map((table) => table.snapshot()), ...theirs]
     : theirs;
-  const overlay = { tables, hasOwnedRows: following.overlay.hasOwnedRows };
+  const origins = hasOthers ? undefined : following.overlay.tables;
+  const overlay = { tables, origins, hasOwnedRows: following.overlay.hasOwnedRows };
   return new Moment(sources, { nowMs, census, overlay }, read.signal);
 }
 

@@ -12,7 +12,7 @@ import {
 } from "@holdfast/segment/internal";
 import type { Key, KeyRange } from "@holdfast/wire-format";
 import type { Follower } from "../following/follower.ts";
-import type { MomentTable } from "../memtable/item-table.ts";
+import type { ItemTable, MomentTable } from "../memtable/item-table.ts";
 import type { CommitDeadlines } from "../lifetimes/deadlines.ts";
 import type { Lifetimes } from "../lifetimes/lifetimes.ts";
 import type { Census } from "../types/lifetimes.ts";
@@ -21,6 +21,7 @@ import type { ManifestRenewal } from "../flushing/manifest-renewal.ts";
 import type { Memtables } from "../flushing/memtables.ts";
 import type { HeldLocks, StoreManifestView, StorePorts } from "../ports/store-ports.ts";
 import type { ReadCache } from "../caching/read-cache.ts";
+import type { DeletedStretches, MomentRows } from "./deleted-stretches.ts";
 import type { ScanPace } from "./scan-pace.ts";
 import type { SegmentLookup } from "../reading/segment-lookup.ts";
 import type { Locking } from "../routing/spans.ts";
@@ -35,6 +36,7 @@ export interface MomentSources {
   readonly segments: SegmentLookup;
   readonly renewal: ManifestRenewal;
   readonly pace: ScanPace;
+  readonly stretches: DeletedStretches;
   readonly lifetimes: Lifetimes;
   readonly deadlines: CommitDeadlines;
   readonly spared: SparedSegments;
@@ -56,7 +58,12 @@ export interface MomentEnds {
    * For a read through the server's feed: all in-memory tables that the moment reads, in place of this member's
    * memtables.
    */
-  readonly overlay?: { readonly tables: readonly MomentTable[]; readonly hasOwnedRows: boolean };
+  readonly overlay?: {
+    readonly tables: readonly MomentTable[];
+    /** The tables from which `tables` are made, unless the moment reads different ones for different keys. */
+    readonly origins: readonly ItemTable[] | undefined;
+    readonly hasOwnedRows: boolean;
+  };
 }
 
 /** A consistent view of a store at one point in time. */
@@ -72,6 +79,7 @@ export class Moment {
   readonly stamp: number | undefined;
   readonly ends: MomentEnds;
   readonly #tables: readonly MomentTable[];
+  readonly #rows: MomentRows | undefined;
   #assumed: Set<bigint> | undefined;
   /**
    * Whether an owner of ephemeral items has ended, for the owners that the fetched list of live owners does not cover.
@@ -96,10 +104,22 @@ export class Moment {
     this.#tables = when.overlay?.tables ?? sources.memtables.tables.map((table) => table.snapshot());
     ({ view: this.view, version: this.version } = sources.ports.manifest());
     this.stamp = when.overlay === undefined ? sources.cache.stamp : undefined;
+    const origins = when.overlay === undefined ? sources.memtables.tables : when.overlay.origins;
+    this.#rows = origins && {
+      version: this.version,
+      tables: origins.map((table) => ({ table, rowCount: table.rowCount })),
+    };
   }
 
-  /** A cursor over the rows of `range`. It has the deletions too, so that a reader can count them as work, and pause. */
+  /** A cursor over the rows of `range`. It has the deletions that it passes too, so that a reader can count them as work, and pause. */
   cursor(range: KeyRange, isReverse: boolean): PositionedCursor {
+    const open = (left: KeyRange): PositionedCursor => this.#merged(left, isReverse);
+    return this.#rows === undefined
+      ? open(range)
+      : this.sources.stretches.cursor(this.#rows, range, isReverse, open);
+  }
+
+  #merged(range: KeyRange, isReverse: boolean): PositionedCursor {
     const { segments, renewal } = this.sources;
     const cursors: ItemCursor[] = [];
     for (const cursorOf of this.#tables) cursors.push(cursorOf(range, isReverse));

@@ -130,6 +130,7 @@ export async function firstPage(
     limit <= itemsMax && allCount > 1 && !isWhole ? sources.spans.widened(scan, 0, 1) : allCount;
   let singleCount = 1;
   let mayFollow = true;
+  let hasLostSegment = false;
   for (;;) {
     sources.check();
     const reach = leadingKeys(scan, lockCount);
@@ -157,8 +158,10 @@ export async function firstPage(
     try {
       const walk = new Walk(moment, reach, scan);
       let items = await walk.next(itemsMax);
-      // Such a caller goes on behind the last item, so it would meet the same deleted rows for ever.
-      if (use === "single") while (items.length === 0 && !walk.isOver) items = await walk.next(itemsMax);
+      // A caller of a single page goes on behind the last item, so it would meet the same deleted rows for ever. Another
+      // may be able to finish without sparing its segments, and tries that until it has lost one.
+      if (use === "single" || !hasLostSegment)
+        while (items.length === 0 && !walk.isOver) items = await walk.next(itemsMax);
       const hasAllLocks = lockCount >= allCount;
       if (items.length >= limit || (hasAllLocks && walk.isOver)) {
         if (await taker.isExact(moment)) return { items };
@@ -176,6 +179,7 @@ export async function firstPage(
       }
     } catch (error) {
       await taker.after(error, moment);
+      hasLostSegment = true;
     }
   }
 }

@@ -17,13 +17,19 @@ import type { Entry } from "../types/items.ts";
 import { tryFollowedMoment } from "./followed-moment.ts";
 import { entryWith } from "../lifetimes/stored-value.ts";
 import { leadingKeys, runOf } from "../keys/lock-ranges.ts";
-import { OMITTED_ROWS_MAX, Page, SCAN_PAGE_BYTES_MAX, SCAN_PAGE_ITEMS_MAX } from "../reading/page.ts";
+import {
+  COUNTED,
+  OMITTED_ROWS_MAX,
+  Page,
+  SCAN_PAGE_BYTES_MAX,
+  SCAN_PAGE_ITEMS_MAX,
+} from "../reading/page.ts";
 import { releaseAll } from "../writing/submit.ts";
 import { hasUserKeyAt, userKeyAt } from "../keys/user-key.ts";
 import { Moment } from "./moment.ts";
 import { callOf, type Scan, type ScanSources } from "./scan.ts";
 
-/** A scan without a small limit leaves the fast path after this many rows. The paged scan then reads them again. */
+/** A scan without a small limit leaves the fast path after this many rows, and a count after a page. The paged scan then reads them again. */
 const TRIAL_ROWS_MAX = 64;
 
 /** All items that users see; undefined if the scan must fall back to pages. */
@@ -55,10 +61,11 @@ export function tryShortScan(sources: ScanSources, scan: ShortScan): ScanAttempt
     ? tryFollowedMoment(sources, whole ?? lock, reach)
     : tryLockedMoment(sources, { scan, reach, lockCount });
   if (moment === undefined) return undefined;
+  const trialRows = scan.values === "counted" ? SCAN_PAGE_ITEMS_MAX : TRIAL_ROWS_MAX;
   const pass = new Pass(moment, moment.cursor(reach, isReverse), {
     limit,
-    rowsMax: isLimited ? limit + TRIAL_ROWS_MAX : Math.min(expectedItems, TRIAL_ROWS_MAX),
-    isLent: scan.values === "lent",
+    rowsMax: isLimited ? limit + TRIAL_ROWS_MAX : Math.min(expectedItems, trialRows),
+    values: scan.values,
     hasAllKeys,
   });
   return pass.run();
@@ -97,7 +104,7 @@ interface PassOptions {
   readonly limit: number;
   /** The maximum number of rows to visit, including expired ones. */
   readonly rowsMax: number;
-  readonly isLent: boolean;
+  readonly values: Scan["values"];
   /** True if the cursor covers the scan's whole range, and not only its first lock ranges. */
   readonly hasAllKeys: boolean;
 }
@@ -153,7 +160,7 @@ class Pass {
 
   /** Adds a row to the result, unless it is deleted or has expired. Returns false if the row forces a fallback to the paged scan. */
   #take(position: ItemPosition): boolean {
-    const { limit, rowsMax, isLent } = this.#options;
+    const { limit, rowsMax, values } = this.#options;
     if (position.valueLength < 0) return (this.#deletionsCount += 1) < OMITTED_ROWS_MAX;
     this.#rowCount += 1;
     if (this.#rowCount > rowsMax || this.#sizeBytes >= SCAN_PAGE_BYTES_MAX) return false;
@@ -161,12 +168,19 @@ class Pass {
     // The paged scan handles two kinds of rows: an ephemeral item, since only the server knows whether its owner lives,
     // and an item without a user key, which must be reported.
     if (lifetime?.owner !== undefined || !hasUserKeyAt(position)) return false;
+    this.#sizeBytes += position.valueLength;
     if (lifetime !== undefined && this.#moment.isAlive(lifetime) !== true) return true;
+    // The item at the limit keeps its key, which tells the caller how far the scan has read.
+    if (values === "counted" && this.#entries.length + 1 < limit) {
+      this.#entries.push(COUNTED);
+      return true;
+    }
     const key = userKeyAt(position);
-    const lent = isLent && position.isLasting === true ? valueAt(position) : undefined;
+    const lent =
+      (values ?? "copied") !== "copied" && position.isLasting === true ? valueAt(position) : undefined;
     const value = lent ?? (this.#copies ??= new Page(Math.min(limit, rowsMax))).copyValue(position);
     this.#entries.push(lifetime === undefined ? { key, value } : entryWith(key, value));
-    this.#sizeBytes += key.length + position.valueLength;
+    this.#sizeBytes += key.length;
     return true;
   }
 

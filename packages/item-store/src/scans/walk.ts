@@ -11,7 +11,7 @@ import { compareBytes, type KeyRange } from "@holdfast/wire-format/internal";
 import { ManifestDamagedError, ScanExpiredError } from "../errors/store-errors.ts";
 import { ROW_BYTES } from "../memtable/item-table.ts";
 import { type CachedRange, LOCK_PREFIX_BYTES } from "../keys/lock-ranges.ts";
-import { type Page, readPage } from "../reading/page.ts";
+import { COUNTED, hasValues, type Page, readPage, type ScanValues } from "../reading/page.ts";
 import type { ScanItem } from "../types/items.ts";
 import { hasUserKeyAt } from "../keys/user-key.ts";
 import { ALL_KEYS, passed, rest } from "../keys/key-ranges.ts";
@@ -22,8 +22,7 @@ export interface WalkOptions {
   readonly isReverse: boolean;
   /** If true, expired items and items without a valid user key are omitted. */
   readonly isLiving: boolean;
-  /** "lent": the caller only reads the values, which saves copying them. */
-  readonly values?: "copied" | "lent" | undefined;
+  readonly values?: ScanValues | undefined;
   /** Called for each item that is omitted because it has no valid user key. */
   readonly onKeyless?: ((valueBytes: number) => void) | undefined;
 }
@@ -44,7 +43,7 @@ export class Walk {
     this.moment = moment;
     this.#options = options;
     this.#left = range;
-    this.#keptBytesLeft = moment.sources.cache.scanBytesMax;
+    this.#keptBytesLeft = hasValues(options.values) ? moment.sources.cache.scanBytesMax : 0;
     this.#shows = options.isLiving ? (position) => this.#isShown(position) : undefined;
   }
 
@@ -66,8 +65,11 @@ export class Walk {
     this.#cursor = cursor;
     sources.check();
     // A retry must begin behind the omitted rows. Otherwise it succeeds on them, and meets the same stale segment for ever.
-    const last = page.omittedUpTo ?? page.items.at(-1)?.key;
-    if (page.isLast) this.#keep(page, left);
+    const last = page.readUpTo ?? page.items.at(-1)?.key;
+    if (this.#options.values === "counted") {
+      const key = page.readUpTo ?? (isReverse ? left.start : left.end);
+      if (page.items.length > 0) page.items[page.items.length - 1] = { ...COUNTED, key };
+    } else if (page.isLast) this.#keep(page, left);
     else if (last !== undefined) this.#keep(page, passed(left, last, isReverse));
     // Computed before the page is given out: the consumer may change its keys.
     this.#left = page.isLast ? undefined : rest(left, last, isReverse);

@@ -21,6 +21,7 @@ import { CallMeter } from "../metering/call-meter.ts";
 import type { StorePorts } from "../ports/store-ports.ts";
 import type { Lookup, ReadCache } from "../caching/read-cache.ts";
 import { Reads } from "../reading/reads.ts";
+import { DeletedStretches } from "../scans/deleted-stretches.ts";
 import { ScanPace } from "../scans/scan-pace.ts";
 import { type ScanSources, stepwisePages } from "../scans/scan.ts";
 import { SparedSegments } from "../scans/spared-segments.ts";
@@ -283,6 +284,7 @@ export class StoreParts {
       cache: this.cache,
       segments: this.segments,
       pace: this.#scanPace,
+      stretches: new DeletedStretches(),
       renewal: this.#renewal,
       lifetimes: this.lifetimes,
       deadlines: this.deadlines,
