@@ -1,4 +1,5 @@
 /* Transactions that are large, but within their limit. `limits.long.test.ts` has those beyond it. */
+import { newFolder, Program } from "@holdfast/workplace";
 import { expect, test } from "vitest";
 import { all, openHere } from "./stage.ts";
 
@@ -45,4 +46,18 @@ test("writes that a transaction has replaced, and jobs that exist, do not count 
   });
 
   expect([await db.count(), await pages.count(), (await mail.counts()).waiting]).toEqual([2, 1, 1]);
+});
+
+test("a transaction that runs again after its folder has grown does not hold its writes twice", async () => {
+  const program = new Program(
+    await newFolder(),
+    `const db = await open(folder);
+    await db.transaction((transaction) => {
+      for (let number = 0; number < 270_000; number += 1) transaction.put("key" + number, "x".repeat(64));
+    });
+    console.log(await db.has("key269999"));`,
+    { command: [process.execPath, "--max-old-space-size=256", "--input-type=module", "-e"] },
+  );
+
+  expect(await program.line()).toBe("true");
 });

@@ -52,7 +52,7 @@ export interface Given {
 export class Body implements TrustingTransaction, Watcher {
   overtakenAt: string | undefined;
   readonly reads: Map<string, PastRead> = new Map();
-  readonly writes: WriteSet = new WriteSet();
+  writes: WriteSet = new WriteSet();
   readonly alive: AliveTally;
   /** The key ranges that the scans of this attempt were asked to cover, however far they have read. */
   readonly scanned: KeyRange[] = [];
@@ -177,6 +177,11 @@ export class Body implements TrustingTransaction, Watcher {
     // Closing a scan's cursor is not awaited: it only releases segments that were protected from reuse, and cannot
     // fail.
     for (const cursor of this.#cursors) void cursor.close();
+  }
+
+  /** Lets go of the writes after the commit has ended. The stack of its error keeps this attempt alive during a retry. */
+  forgetWrites(): void {
+    this.writes = new WriteSet();
   }
 
   #find(key: Key, name: string): Operation | Promise<Operation> {

@@ -112,6 +112,7 @@ export async function runTransaction<T>(
         if (writes.length > 0) (lookAhead ??= new LookAhead(ports.clock)).failed(body.alive.seen, bodyMs);
       } finally {
         body.end();
+        body.forgetWrites();
         lasting?.release();
       }
       if (found !== NOTHING_FOUND) continue;
