@@ -29,6 +29,8 @@ export interface MergeOptions {
    * wherever rows may hold cuts in place of seqs.
    */
   readonly isByAge?: boolean;
+  /** True if no cursor has a key twice. The merge then copies only those keys that several cursors have. */
+  readonly hasDistinctKeys?: boolean;
 }
 
 /** A merge of cursors. */
@@ -78,10 +80,14 @@ class MergeCursor implements MergedCursor {
    * because most lock ranges of a scan are empty.
    */
   #shown: HeldKey | undefined;
+  readonly #hasDistinctKeys: boolean;
+  /** False if the key that the merge reached last has no older version. `#shown` is then out of date. */
+  #mayRepeat = false;
 
   constructor(cursors: readonly ItemCursor[], options: MergeOptions) {
     this.#dropTombstones = options.dropTombstones;
     this.#isByAge = options.isByAge === true;
+    this.#hasDistinctKeys = options.hasDistinctKeys === true;
     this.#sign = options.isReverse === true ? -1 : 1;
     for (const cursor of cursors)
       this.#unstarted.push({ cursor: positioned(cursor), age: this.#unstarted.length, position: NOWHERE });
@@ -112,8 +118,12 @@ class MergeCursor implements MergedCursor {
       // The source at the front has now been consumed, and must step first in the next call.
       this.#mustStep = true;
       const { position } = front;
-      if (this.#shown !== undefined && comparePositions(this.#shown.position, position) === 0) continue;
-      (this.#shown ??= new HeldKey()).copy(position);
+      const shown = this.#mayRepeat ? this.#shown : undefined;
+      if (shown !== undefined && comparePositions(shown.position, position) === 0) continue;
+      const second = this.#sources.length > 1 ? this.#sources[1] : undefined;
+      this.#mayRepeat =
+        !this.#hasDistinctKeys || (second !== undefined && comparePositions(second.position, position) === 0);
+      if (this.#mayRepeat) (this.#shown ??= new HeldKey()).copy(position);
       if (this.#dropTombstones && position.valueLength < 0) continue;
       this.position = position;
       return true;

@@ -17,6 +17,9 @@ const READ_AHEAD_BYTES = 262_144;
 /** Bytes that one read of a merge fetches at most. */
 const STREAM_READ_BYTES = 524_288;
 
+/** The blocks from the page cache that a passing walk puts into the block cache, so that a short one soon needs no read. */
+const PASSING_KEPT_BLOCKS = 2;
+
 /** Where a cursor gets its data blocks from. A block is valid until the next is asked for. */
 export interface BlockSource {
   /** For a forward walk that leaves blocks out: the first one from `number` on that it reads, if any. */
@@ -41,14 +44,20 @@ export class CachedBlocks implements BlockSource {
   /** The data blocks that the last read fetched. Each is verified when the cursor reaches it. */
   #run: BlockRun | undefined;
   #next: Promise<BlockRun | undefined> | undefined;
+  #keptLeft: number;
 
-  constructor(blocks: StoredBlocks) {
+  /** @param isPassing - See `BlockWalk`. */
+  constructor(blocks: StoredBlocks, isPassing: boolean = false) {
     this.#blocks = blocks;
+    this.#keptLeft = isPassing ? PASSING_KEPT_BLOCKS : Infinity;
   }
 
   peek(number: number): DataBlock | undefined {
     const block = this.#blocks.cached(number) ?? (this.#run && this.#fromRun(number));
-    return block ?? (this.#next === undefined ? this.#blocks.tryRead(number, this.#scratch) : undefined);
+    if (block !== undefined || this.#next !== undefined) return block;
+    if (this.#keptLeft === 0) return this.#blocks.tryReadOnce(number, this.#scratch);
+    this.#keptLeft -= 1;
+    return this.#blocks.tryRead(number, this.#scratch);
   }
 
   async load(number: number, limit: number): Promise<DataBlock> {

@@ -143,7 +143,7 @@ export class SegmentReader {
 
   /** Like {@link cursor}, for a range that is known to be valid and is not modified during the walk. */
   walk(walk: BlockWalk): PositionedCursor {
-    return new SegmentCursor(this.#index, new CachedBlocks(this.#blocks), walk);
+    return new SegmentCursor(this.#index, new CachedBlocks(this.#blocks, walk.isPassing), walk);
   }
 
   /** Iterates forward over the items in a range, with large reads that bypass the cache. Use it to merge whole segments. */

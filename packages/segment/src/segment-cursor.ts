@@ -21,6 +21,8 @@ export type PassBlock = (number: number, error: unknown) => Promise<DataBlock | 
 export interface BlockWalk {
   readonly range: KeyRange;
   readonly isReverse?: boolean;
+  /** True if the caller keeps nothing of the rows. Reading a block from the page cache again then costs less than caching it. */
+  readonly isPassing?: boolean | undefined;
   /** Lets the walk pass blocks that cannot be read. */
   readonly pass?: PassBlock | undefined;
 }

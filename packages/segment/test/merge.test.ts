@@ -81,7 +81,8 @@ test("a merge of any sources shows what a map of the newest versions holds, seq 
           }),
         );
 
-        const merged = await collect(mergeCursors(cursors, { dropTombstones, isReverse }));
+        const hasDistinctKeys = sources.flat().length % 2 === 0;
+        const merged = await collect(mergeCursors(cursors, { dropTombstones, isReverse, hasDistinctKeys }));
 
         const model = linesOf(modelOf(sources, dropTombstones));
         expect(merged).toEqual(isReverse ? model.toReversed() : model);

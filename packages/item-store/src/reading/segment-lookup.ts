@@ -27,6 +27,8 @@ export type MemoryRows = (range: KeyRange) => readonly ItemCursor[];
 export interface SegmentWalk {
   readonly range: KeyRange;
   readonly isReverse: boolean;
+  /** True if the caller only counts the rows, so that few blocks are worth caching. */
+  readonly isPassing?: boolean | undefined;
   readonly memory?: MemoryRows | undefined;
   /**
    * Told of each segment that the iteration reaches, so that it can refresh the manifest if the segment has many
@@ -117,15 +119,15 @@ export class SegmentLookup {
   }
 
   #cursorOf(ref: SegmentRef, view: StoreManifestView, walk: SegmentWalk): ReturnType<OpenCursor> {
-    const { range, isReverse, renewal } = walk;
+    const { range, isReverse, isPassing, renewal } = walk;
     renewal?.walked(ref);
     let made: ReturnType<DamagedSegments["passFor"]> | undefined;
     const pass: NonNullable<typeof made> = (number, error) =>
       (made ??= this.#passFor(ref, view, walk))(number, error);
     return (
-      this.#readers.find(ref)?.walk({ range, isReverse, pass }) ??
+      this.#readers.find(ref)?.walk({ range, isReverse, isPassing, pass }) ??
       this.#readers.open(ref).then(
-        (reader) => reader.walk({ range, isReverse, pass }),
+        (reader) => reader.walk({ range, isReverse, isPassing, pass }),
         (error: unknown) => pass(undefined, error).then(() => concatenateCursors([])),
       )
     );

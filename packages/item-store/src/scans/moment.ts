@@ -23,6 +23,7 @@ import type { HeldLocks, StoreManifestView, StorePorts } from "../ports/store-po
 import type { ReadCache } from "../caching/read-cache.ts";
 import type { DeletedStretches, MomentRows } from "./deleted-stretches.ts";
 import type { ScanPace } from "./scan-pace.ts";
+import type { ScanValues } from "../reading/page.ts";
 import type { SegmentLookup } from "../reading/segment-lookup.ts";
 import type { Locking } from "../routing/spans.ts";
 import type { SparedSegments } from "./spared-segments.ts";
@@ -112,19 +113,23 @@ export class Moment {
   }
 
   /** A cursor over the rows of `range`. It has the deletions that it passes too, so that a reader can count them as work, and pause. */
-  cursor(range: KeyRange, isReverse: boolean): PositionedCursor {
-    const open = (left: KeyRange): PositionedCursor => this.#merged(left, isReverse);
+  cursor(range: KeyRange, isReverse: boolean, values: ScanValues | undefined): PositionedCursor {
+    const open = (left: KeyRange): PositionedCursor => this.#merged(left, isReverse, values === "counted");
     return this.#rows === undefined
       ? open(range)
       : this.sources.stretches.cursor(this.#rows, range, isReverse, open);
   }
 
-  #merged(range: KeyRange, isReverse: boolean): PositionedCursor {
+  #merged(range: KeyRange, isReverse: boolean, isPassing: boolean): PositionedCursor {
     const { segments, renewal } = this.sources;
     const cursors: ItemCursor[] = [];
     for (const cursorOf of this.#tables) cursors.push(cursorOf(range, isReverse));
-    segments.cursors(this.view, { range, isReverse, memory: (gap) => this.#inMemory(gap), renewal }, cursors);
-    return mergeCursors(cursors, { dropTombstones: false, isReverse, isByAge: true });
+    segments.cursors(
+      this.view,
+      { range, isReverse, isPassing, memory: (gap) => this.#inMemory(gap), renewal },
+      cursors,
+    );
+    return mergeCursors(cursors, { dropTombstones: false, isReverse, isByAge: true, hasDistinctKeys: true });
   }
 
   /** The stored value of a key. */

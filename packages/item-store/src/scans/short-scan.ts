@@ -62,7 +62,7 @@ export function tryShortScan(sources: ScanSources, scan: ShortScan): ScanAttempt
     : tryLockedMoment(sources, { scan, reach, lockCount });
   if (moment === undefined) return undefined;
   const trialRows = scan.values === "counted" ? SCAN_PAGE_ITEMS_MAX : TRIAL_ROWS_MAX;
-  const pass = new Pass(moment, moment.cursor(reach, isReverse), {
+  const pass = new Pass(moment, moment.cursor(reach, isReverse, scan.values), {
     limit,
     rowsMax: isLimited ? limit + TRIAL_ROWS_MAX : Math.min(expectedItems, trialRows),
     values: scan.values,

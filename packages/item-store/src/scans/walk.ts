@@ -59,7 +59,7 @@ export class Walk {
     const { sources } = this.moment;
     const [left, { isReverse }] = [this.#left, this.#options];
     if (left === undefined) return [];
-    const cursor = this.#cursor ?? this.moment.cursor(left, isReverse);
+    const cursor = this.#cursor ?? this.moment.cursor(left, isReverse, this.#options.values);
     this.#cursor = undefined;
     const page = await readPage(cursor, itemsMax, this.#shows, this.#options.values);
     this.#cursor = cursor;
