@@ -30,6 +30,20 @@ export function bufferOf(data: Bytes): Buffer {
   return Buffer.from(typeof data === "string" ? utf8.encode(data) : data);
 }
 
+/** Shorter values take no more memory than their operations. */
+const SHARED_LENGTH_MIN = 1024;
+
+/** Copies the values of one batch. A long value that it repeats is copied once, so a batch far above the limit takes little memory until it is refused. */
+export function batchCopier(): (data: Bytes) => Buffer {
+  const copies = new Map<Bytes, Buffer>();
+  return (data) => {
+    if (data.length < SHARED_LENGTH_MIN) return bufferOf(data);
+    const copy = copies.get(data) ?? bufferOf(data);
+    copies.set(data, copy);
+    return copy;
+  };
+}
+
 /** The inverse of {@link storedKey}. */
 export function levelKey(key: Uint8Array, format: Format): Bytes {
   return inFormat(isZeros(key) ? key.subarray(1) : key, format);

@@ -2,7 +2,6 @@
  * The database. Methods with an underscore are those that abstract-level calls, with encoded keys and values, while it is open.
  */
 import { type Bytes, type Change, Dataset } from "@holdfast/item-store";
-import { encodeChanges } from "@holdfast/item-store/internal";
 import { ClosedError } from "@holdfast/volume";
 import { Volume } from "@holdfast/volume-node";
 import {
@@ -18,7 +17,7 @@ import { checkClearOptions, clearRange } from "./clear-range.ts";
 import { borrowed, type Connection, lasting } from "./connection.ts";
 import { Cursor, type CursorOptions } from "./cursor.ts";
 import { LevelLocationError } from "./errors.ts";
-import { bufferOf, canExist, type Format, inFormat, storedKey } from "./formats.ts";
+import { batchCopier, bufferOf, canExist, type Format, inFormat, storedKey } from "./formats.ts";
 import {
   importEntries,
   type ImportOptions,
@@ -149,11 +148,10 @@ export class HoldfastLevel<K = string, V = string> extends AbstractLevel<Buffer 
 
   #write(call: string, operations: readonly Operation[], options: SyncOptions): Promise<unknown> {
     const changes: Change[] = [];
-    // A batch is counted before its values are copied, because they may all be one large buffer.
-    if (this.#isAtomic && operations.length > 1) encodeChanges(operations, (operation) => operation);
+    const copyOf = operations.length > 1 ? batchCopier() : bufferOf;
     for (const operation of operations) {
       const key = storedKey(operation.key);
-      if (operation.type === "put") changes.push({ key, value: bufferOf(operation.value) });
+      if (operation.type === "put") changes.push({ key, value: copyOf(operation.value) });
       else if (canExist(key)) changes.push({ key });
     }
     return this.#calls.write(call, { changes, isAtomic: this.#isAtomic, isSync: Boolean(options.sync) });
