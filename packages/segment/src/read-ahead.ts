@@ -3,7 +3,7 @@
  */
 import type { DataBlock } from "./data-block.ts";
 import { borrowBuffer, powerOfTwoFor, returnBuffer } from "./spare-buffers.ts";
-import { type BlockRun, Scratch, type StoredBlocks } from "./stored-blocks.ts";
+import { type BlockRun, Scratch, SCRATCH_BYTES_MAX, type StoredBlocks } from "./stored-blocks.ts";
 
 /** The first read of a walk: a hundred small items, wherever in a block they begin. */
 const FIRST_READ_BYTES = 20_480;
@@ -24,8 +24,8 @@ const PASSING_KEPT_BLOCKS = 2;
 export interface BlockSource {
   /** For a forward walk that leaves blocks out: the first one from `number` on that it reads, if any. */
   firstFrom?(number: number): number | undefined;
-  /** Returns the data block if it is available without waiting for I/O. */
-  peek(number: number): DataBlock | undefined;
+  /** Returns the data block if it is available without waiting for I/O. `limit` is as for `load`. */
+  peek(number: number, limit: number): DataBlock | undefined;
   /** Fetches the block; the next ones to `limit` in the direction of the walk may be fetched with it. */
   load(number: number, limit: number): Promise<DataBlock>;
   /** The walk is over, and needs no block any more. */
@@ -45,6 +45,8 @@ export class CachedBlocks implements BlockSource {
   #run: BlockRun | undefined;
   #next: Promise<BlockRun | undefined> | undefined;
   #keptLeft: number;
+  /** The blocks that a passing walk has in its scratch memory. */
+  #passed: BlockRun | undefined;
 
   /** @param isPassing - See `BlockWalk`. */
   constructor(blocks: StoredBlocks, isPassing: boolean = false) {
@@ -52,10 +54,10 @@ export class CachedBlocks implements BlockSource {
     this.#keptLeft = isPassing ? PASSING_KEPT_BLOCKS : Infinity;
   }
 
-  peek(number: number): DataBlock | undefined {
+  peek(number: number, limit: number): DataBlock | undefined {
     const block = this.#blocks.cached(number) ?? (this.#run && this.#fromRun(number));
     if (block !== undefined || this.#next !== undefined) return block;
-    if (this.#keptLeft === 0) return this.#blocks.tryReadOnce(number, this.#scratch);
+    if (this.#keptLeft === 0) return this.#pass(number, limit);
     this.#keptLeft -= 1;
     return this.#blocks.tryRead(number, this.#scratch);
   }
@@ -75,6 +77,15 @@ export class CachedBlocks implements BlockSource {
           : undefined;
     }
     return this.#blocks.cached(number) ?? this.#fromRun(number) ?? (await this.#blocks.load(number));
+  }
+
+  /** Reads several blocks from the page cache at once, since the calls would cost more than the rows. */
+  #pass(number: number, limit: number): DataBlock | undefined {
+    if (!holds(this.#passed, number)) {
+      const last = lastWithin(this.#blocks, { number, limit }, SCRATCH_BYTES_MAX);
+      this.#passed = this.#blocks.tryReadRun(Math.min(number, last), Math.max(number, last), this.#scratch);
+    }
+    return this.#passed && this.#blocks.blockIn(this.#passed, number);
   }
 
   #read(number: number, limit: number): Promise<BlockRun> {

@@ -73,7 +73,7 @@ export class SegmentCursor implements PositionedCursor {
         this.#source.end?.();
         return false;
       }
-      const block = this.#source.peek(this.#nextBlock);
+      const block = this.#source.peek(this.#nextBlock, this.#isReverse ? this.#lowest : this.#highest);
       if (block === undefined) return undefined;
       this.#enter(block);
     }

@@ -13,8 +13,8 @@ import { StaleSegmentError } from "./errors.ts";
 import type { SegmentRef } from "./format.ts";
 import type { SegmentIndex } from "./segment-index.ts";
 
-/** The longest data block that is read synchronously from the page cache. For longer ones that is not worthwhile. */
-const SCRATCH_BYTES_MAX = 65_536;
+/** The longest synchronous read from the page cache. A longer one is not worthwhile. */
+export const SCRATCH_BYTES_MAX = 65_536;
 
 /** Data blocks `from` … `to` as they were read, not verified yet. */
 export interface BlockRun {
@@ -88,13 +88,14 @@ export class StoredBlocks {
 
   /** Like `tryRead`, but the block is never put into the block cache. */
   tryReadOnce(number: number, scratch: Scratch): DataBlock | undefined {
-    const { pageCache } = this.#device;
-    const start = this.#index.startOf(number);
-    const sizeBytes = this.#index.startOf(number + 1) - start;
-    if (pageCache === undefined || sizeBytes > SCRATCH_BYTES_MAX) return undefined;
-    const space = scratch.take(sizeBytes);
-    if (!pageCache.tryRead(this.#offsetBytes + BigInt(start), space.bytes)) return undefined;
-    return this.#verified(number, space);
+    const space = this.#tryFetch(number, number, scratch);
+    return space && this.#verified(number, space);
+  }
+
+  /** Reads blocks `from` … `to` if the page cache has them; the result is valid until `scratch` is used again. */
+  tryReadRun(from: number, to: number, scratch: Scratch): BlockRun | undefined {
+    const space = this.#tryFetch(from, to, scratch);
+    return space && { from, to, bytes: space.bytes };
   }
 
   /** Reads one block into the block cache; one read for all who ask at once. */
@@ -178,6 +179,14 @@ export class StoredBlocks {
     if (near === undefined || sizeBytes < LONG_BLOCK_BYTES || this.#cache.admits(sizeBytes))
       this.keep(number, block);
     return block;
+  }
+
+  #tryFetch(from: number, to: number, scratch: Scratch): FrameSpace | undefined {
+    const { pageCache } = this.#device;
+    const sizeBytes = this.sizeOf(from, to);
+    if (pageCache === undefined || sizeBytes > SCRATCH_BYTES_MAX) return undefined;
+    const space = scratch.take(sizeBytes);
+    return pageCache.tryRead(this.#offsetOf(from), space.bytes) ? space : undefined;
   }
 
   #offsetOf(number: number): bigint {
