@@ -35,11 +35,14 @@ const SHARED_LENGTH_MIN = 1024;
 
 /** Copies the values of one batch. A long value that it repeats is copied once, so a batch far above the limit takes little memory until it is refused. */
 export function batchCopier(): (data: Bytes) => Buffer {
-  const copies = new Map<Bytes, Buffer>();
+  const copies = new Map<Uint8Array | number, { readonly data: Bytes; readonly copy: Buffer }>();
   return (data) => {
     if (data.length < SHARED_LENGTH_MIN) return bufferOf(data);
-    const copy = copies.get(data) ?? bufferOf(data);
-    copies.set(data, copy);
+    // Only the last text of each length is kept. V8 hashes a long text by its length, so a map would compare them all.
+    const name = typeof data === "string" ? data.length : data;
+    const known = copies.get(name);
+    const copy = known?.data === data ? known.copy : bufferOf(data);
+    copies.set(name, { data, copy });
     return copy;
   };
 }
