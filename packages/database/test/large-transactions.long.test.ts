@@ -48,6 +48,25 @@ test("writes that a transaction has replaced, and jobs that exist, do not count 
   expect([await db.count(), await pages.count(), (await mail.counts()).waiting]).toEqual([2, 1, 1]);
 });
 
+test("a transaction that rewrites one key is not refused while its writes wait for an earlier call", async () => {
+  const db = await openHere(":memory:");
+  const body = "x".repeat(MIB);
+
+  const earlier = db.put("a", "earlier");
+  await db.transaction((transaction) => {
+    for (let round = 0; round < 40; round += 1) {
+      transaction.put("a", [round, body]);
+      transaction.put("b", [round, body], { keepLifetime: true });
+    }
+  });
+  await earlier;
+
+  expect(await db.getMany(["a", "b"])).toEqual([
+    [39, body],
+    [39, body],
+  ]);
+});
+
 test("a transaction that runs again after its folder has grown does not hold its writes twice", async () => {
   const program = new Program(
     await newFolder(),

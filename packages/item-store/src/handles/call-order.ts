@@ -3,13 +3,16 @@
  * one: two increments of one key add up, and a get after a put sees that put.
  */
 import { Mutex } from "@holdfast/environment";
-import { WriteSize } from "../writing/write-size.ts";
+import { keyName } from "../keys/key-names.ts";
+import type { Operation } from "../types/operation.ts";
+import { leastWriteBytes, WriteSize } from "../writing/write-size.ts";
 
 /** Orders the calls of one attempt. It adds no overhead while no write is pending. */
 export class CallOrder {
   #mutex: Mutex | undefined;
   #waitingCount = 0;
-  #waitingSize: WriteSize | undefined;
+  /** The last waiting write of each key, and the size of those writes. */
+  #waiting: { readonly writes: Map<string, Operation>; readonly size: WriteSize } | undefined;
   #failure: { readonly error: unknown } | undefined;
 
   /** True if no earlier call of the transaction's body is still waiting to make its writes. */
@@ -40,10 +43,10 @@ export class CallOrder {
     });
   }
 
-  /** Runs `write` after the earlier calls of the transaction's body have made their writes. */
-  write(write: () => void, sizeBytes: number): void {
-    if (this.isIdle) write();
-    else this.writeAfterReading(async () => write(), sizeBytes);
+  /** Runs `call`, which makes `write`, after the earlier calls of the transaction's body have made their writes. */
+  write(call: () => void, write: Operation): void {
+    if (this.isIdle) call();
+    else this.writeAfterReading(async () => call(), write);
   }
 
   /**
@@ -52,11 +55,10 @@ export class CallOrder {
    *
    * @throws {@link TransactionTooLargeError} if the waiting writes alone exceed the limit of a transaction.
    */
-  writeAfterReading(call: () => Promise<void>, sizeBytes: number = 0): void {
-    const size = (this.#waitingSize ??= new WriteSize());
-    size.add(sizeBytes);
+  writeAfterReading(call: () => Promise<void>, write?: Operation): void {
+    const uncount = write && this.#count(write);
     this.alone(() => {
-      size.remove(sizeBytes);
+      uncount?.();
       return call();
     }).catch((error: unknown) => (this.#failure ??= { error }));
   }
@@ -71,6 +73,23 @@ export class CallOrder {
     do await this.#mutex?.run(async () => {});
     while (!this.isIdle);
     if (this.#failure !== undefined) throw this.#failure.error;
-    this.#waitingSize?.check();
+    this.#waiting?.size.check();
+  }
+
+  /**
+   * Counts a waiting write until the returned function is called, or a later write of its key replaces it. The
+   * transaction counts in the same way, so its outcome does not depend on whether its writes had to wait.
+   */
+  #count(write: Operation): () => void {
+    const { writes, size } = (this.#waiting ??= { writes: new Map(), size: new WriteSize() });
+    const name = keyName(write.key);
+    const before = writes.get(name);
+    size.add(leastWriteBytes(write) - (before === undefined ? 0 : leastWriteBytes(before)));
+    writes.set(name, write);
+    return () => {
+      if (writes.get(name) !== write) return;
+      writes.delete(name);
+      size.remove(leastWriteBytes(write));
+    };
   }
 }

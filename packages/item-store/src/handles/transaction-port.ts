@@ -27,7 +27,7 @@ import type { TransactionCursor } from "../transactions/range-cursor.ts";
 import { TRANSACTION_READS_MAX, type TrustingTransaction } from "../transactions/transaction.ts";
 import type { Bytes, Entry, ItemRangeOptions, ScanItem, ScanOptions } from "../types/items.ts";
 import type { ItemLifetime, PutOptions, WriteOptions } from "../types/lifetimes.ts";
-import { farTooLarge, leastWriteBytes } from "../writing/write-size.ts";
+import { farTooLarge } from "../writing/write-size.ts";
 import { CallOrder } from "./call-order.ts";
 import { bytesOf, copyOf, type DatasetPort } from "./dataset-port.ts";
 import { type DatasetExistence, duringAll } from "./existence.ts";
@@ -168,20 +168,19 @@ export class TransactionPort {
     const { lifetimes, durability } = this.#port;
     const wrapped = lifetimes.wrap(bytesOf("value", value), options);
     const stored = wrapped === value ? sealedBytes("value", value) : wrapped;
-    const sizeBytes = leastWriteBytes({ key: own, value: stored });
-    if (options.keepLifetime !== true)
-      return order.write(() => inner.put(own, stored, durability), sizeBytes);
+    const write = { key: own, value: stored };
+    if (options.keepLifetime !== true) return order.write(() => inner.put(own, stored, durability), write);
     order.writeAfterReading(async () => {
       const before = await this.#read(own);
       const kept = hasLifetime(before) ? readLifetime(before) : undefined;
       inner.put(own, before === undefined ? stored : storedValueOf(userValueOf(stored), kept), durability);
-    }, sizeBytes);
+    }, write);
   }
 
   delete(key: Bytes): void {
     const own = this.#writable(key);
     const { inner, order } = this.#attempt;
-    order.write(() => inner.del(own, this.#port.durability), leastWriteBytes({ key: own }));
+    order.write(() => inner.del(own, this.#port.durability), { key: own });
   }
 
   increment(key: Bytes, by: number, options: WriteOptions): Promise<number> {
