@@ -186,6 +186,9 @@ kill $!`,
   },
   "programs/level.md": { standIns: { "npm install classic-level": "npm ls classic-level" } },
   "programs/objects.md": { given: "seq 200000 > numbers", args: "./data numbers | cmp - numbers" },
+  "programs/recipes.md": {
+    prints: ["t8,t7,t5,t4 t2,t1", "found [ 'b' ]", "ada 2 15 erased 1 kept 1", "ada,alan,grace"],
+  },
   "programs/scripts.md": {
     given: `${VOLUME}\nln -s /bin/true report.sh\nholdfast run volume.hf &`,
     standIns: { "rsync -a /srv/ /mnt/backup/": "true" },
