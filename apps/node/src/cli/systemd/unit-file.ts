@@ -1,4 +1,4 @@
-/* The unit that `holdfast unit` prints. docs/reference/command-line.md gives the reason for each setting. */
+/* The unit that `holdfast unit` prints. docs/internals/command.md gives the reason for each setting. */
 import { stat } from "node:fs/promises";
 import { isAbsolute, resolve } from "node:path";
 import { devicePath } from "@holdfast/block-device/internal";
