@@ -260,6 +260,10 @@ class OrderedStore extends KeyvHoldfast {
     Object.assign(this, { setMany: undefined });
   }
 
+  override get<Value>(key: string): Promise<Value | undefined> {
+    return Promise.resolve().then(() => super.get<Value>(key));
+  }
+
   override getMany<Value>(keys: readonly string[]): Promise<(Value | undefined)[]> {
     return Promise.resolve().then(() => super.getMany<Value>(keys));
   }
