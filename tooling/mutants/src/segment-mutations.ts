@@ -11,8 +11,8 @@ export const SEGMENT_MUTATIONS: readonly Mutation[] = [
     edits: [
       {
         file: "packages/segment/src/stored-blocks.ts",
-        text: "return this.#verified(number, space);",
-        replacement: "return openDataBlock(space.view, undefined, number);",
+        text: "return space && this.#verified(number, space);",
+        replacement: "return space && openDataBlock(space.view, undefined, number);",
       },
       {
         file: "packages/segment/src/data-block.ts",

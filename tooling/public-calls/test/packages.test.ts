@@ -434,6 +434,7 @@ describe("item-store", async () => {
     `
     PagedWatcher hasEndedAtSignal logKey parsePosition CallMeter addTallies byCallKind callsIn tallyBetween
     Catalog Dataset checkChangeFields mistakeInCounting mistakeInDuration mistakeInLifetime mistakeInRange refusalOf
+    WriteSize encodeChanges farTooLarge leastWriteBytes
     EntryBuilder ItemTable ItemsAtRest Journal LockRanges ReadCache TableCursor datasetOf
     entryItemsBytesMax entrySizeBlocks halfOfEpoch hasUserKey lostItemsOf lostItemsText shownKey itemSizeBytes lockRangeOf partHas partLockName partOfLock
     keysOfSpan leadingKeys placeOfLock
