@@ -24,18 +24,16 @@ const NEVER_LATE_SECONDS = 30;
 /** Runs the files of each project in stages. A stage begins with its slowest files, and continues in Vitest's order. */
 export class FileOrder extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    return (
-      (await super.sort(files.filter(mayHaveChosenTests)))
-        .map((file) => ({ file, stage: stageOf(file), seconds: recordedSeconds(file) }))
-        // A worker lives only while the next file is of its project, so projects stay together.
-        .toSorted(
-          (a, b) =>
-            a.file.project.name.localeCompare(b.file.project.name) ||
-            a.stage - b.stage ||
-            b.seconds - a.seconds,
-        )
-        .map(({ file }) => file)
-    );
+    return (await super.sort(files.filter(mayHaveChosenTests)))
+      .map((file) => ({ file, stage: stageOf(file), seconds: recordedSeconds(file) }))
+      // A worker lives only while the next file is of its project, so projects stay together.
+      .toSorted(
+        (a, b) =>
+          a.file.project.name.localeCompare(b.file.project.name) ||
+          a.stage - b.stage ||
+          b.seconds - a.seconds,
+      )
+      .map(({ file }) => file);
   }
 }
 

@@ -231,13 +231,11 @@ async function connect(
 }
 
 function checkArguments(location: unknown, { dataset, durability, sizeBytes }: HoldfastLevelOptions): void {
-  if (
-    !(
-      location instanceof Volume ||
-      location instanceof Dataset ||
-      (typeof location === "string" && location !== "")
-    )
-  )
+  if (!(
+    location instanceof Volume ||
+    location instanceof Dataset ||
+    (typeof location === "string" && location !== "")
+  ))
     throw new TypeError("location must be a path, a URL, a volume from openVolume or one of its datasets");
   if (location instanceof Dataset && dataset !== undefined)
     throw new TypeError("options.dataset needs a volume or a path, but location is a dataset");

@@ -24,9 +24,11 @@ export async function withDatasetNames(
     for (const { dataset } of status.served)
       if (!names.has(dataset)) names.set(dataset, (await directory.find(dataset, limit.signal))?.name ?? "");
   } catch (error) {
-    if (
-      !(error instanceof CancelledError || error instanceof StoreClosedError || error instanceof ClosedError)
-    )
+    if (!(
+      error instanceof CancelledError ||
+      error instanceof StoreClosedError ||
+      error instanceof ClosedError
+    ))
       throw error;
   } finally {
     cancelLimit();

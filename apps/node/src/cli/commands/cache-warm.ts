@@ -123,12 +123,10 @@ async function warmAll(
     outcome.size += size;
   };
   const noteFailure = (error: unknown): void => {
-    if (
-      !(
-        error instanceof OriginError ||
-        (error instanceof ObjectError && error.code !== "ERR_HOLDFAST_OBJECT_STORE_UNKNOWN")
-      )
-    )
+    if (!(
+      error instanceof OriginError ||
+      (error instanceof ObjectError && error.code !== "ERR_HOLDFAST_OBJECT_STORE_UNKNOWN")
+    ))
       throw error;
     if (outcome.failure !== undefined) printError(isJson, outcome.failure);
     outcome.failure = error;
