@@ -65,10 +65,8 @@ export function takeOver(accepted: Socket, target: ReadTarget): Socket | undefin
   owner._handle = null;
   // Without a connection it only counts itself out of its server.
   accepted.destroy();
-  const options: SocketConstructorOpts & { handle: Connection; onread: OnReadOpts } = {
-    handle,
-    onread: readInto(target, ACCEPTED_BUFFER),
-  };
+  // The declarations know only the documented kind of `handle`. A server of Node.js hands over a connection by the same option.
+  const options = { handle, onread: readInto(target, ACCEPTED_BUFFER) } as SocketConstructorOpts;
   return new Socket(options).pause();
 }
 

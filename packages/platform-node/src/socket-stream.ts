@@ -91,7 +91,9 @@ export class SocketStream implements ByteStream {
     }
     // A Buffer is a class of its own: code that gets now this, now that is compiled for both, and slow.
     else
-      this.#socket.on("data", (bytes) => take(new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length)));
+      this.#socket.on("data", (bytes: Buffer) =>
+        take(new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length)),
+      );
     this.#socket.resume();
   }
 

@@ -77,7 +77,10 @@ export class Hosts {
     const ask = async <T>(order: Order): Promise<T> => {
       input.write(`${JSON.stringify(order)}\n`);
       const { done, value } = await lines.next();
-      if (done) await this.#lab.until("the member ends", () => member.assertRunning() ?? false);
+      if (done) {
+        await this.#lab.until("the member ends", () => member.assertRunning() ?? false);
+        throw new Error("the member ended without an answer");
+      }
       // Both ends are this package's.
       return JSON.parse(value) as T;
     };

@@ -65,7 +65,7 @@ class Dial {
       tls === undefined
         ? connectSocket({ ...target, onread: { buffer, callback: (count) => this.#took(buffer, count) } })
         : connectSocket(target);
-    if (tls !== undefined) socket.on("data", (bytes) => this.#receive(bytes));
+    if (tls !== undefined) socket.on("data", (bytes: Buffer) => this.#receive(bytes));
     socket.setNoDelay(true);
     socket.setKeepAlive(true, KEEP_ALIVE_MS);
     this.#stream = socket;
