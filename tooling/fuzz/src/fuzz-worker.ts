@@ -41,7 +41,7 @@ async function run({ seed, first, step, count, targetName }: WorkerOrder): Promi
     verdicts.clear();
     if (finding !== undefined) break;
   }
-  process.disconnect();
+  process.disconnect?.();
 }
 
 function report(progress: Progress): void {

@@ -78,7 +78,7 @@ export class RequestFaults {
         else server.write(head);
       },
     });
-    client.on("data", (chunk) => requests.take(chunk));
+    client.on("data", (chunk: Buffer) => requests.take(chunk));
   }
 
   #meetBadSectors(head: Buffer): void {

@@ -4,8 +4,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import assembleReleasePlan from "@changesets/assemble-release-plan";
-import { read as readConfig } from "@changesets/config";
+import { assembleReleasePlan } from "@changesets/assemble-release-plan";
+import { readConfig } from "@changesets/config";
 import { expect, test } from "vitest";
 import { publishedPackages, STABLE_RECORD, stableEntries } from "../src/published.ts";
 
@@ -27,12 +27,18 @@ const INSTALLED = [
 ];
 
 const workspace = {
-  tool: "pnpm" as const,
-  root: packageAt(ROOT),
+  tool: { type: "pnpm" as const },
+  rootDir: ROOT,
+  rootPackage: packageAt(ROOT),
   packages: publishedPackages(ROOT).map(({ folder }) => packageAt(folder)),
 };
-const config = await readConfig(ROOT, workspace);
+const { config, errors, warnings } = await readConfig(ROOT, workspace);
+if (config === undefined) throw new Error(errors.join("\n"));
 const independent = withDependencies(INSTALLED.map((name) => `@holdfast/${name}`));
+
+test("changesets has no warning about its settings", () => {
+  expect(warnings).toEqual([]);
+});
 
 test.each([...independent])("a patch of %s releases holdfast, and no other standalone package", (name) => {
   const patch = { id: "patch", summary: "A patch.", releases: [{ name, type: "patch" as const }] };
