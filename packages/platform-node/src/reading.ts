@@ -5,7 +5,7 @@
  * exchange messages of some KiB, that is a seventh of all they do (decision 24). A socket that dials can be told
  * otherwise. One that was accepted can not, so its connection is taken over by one that we make.
  */
-import { type OnReadOpts, Socket, type SocketConstructorOpts } from "node:net";
+import { type BoundSocket, type OnReadOpts, Socket } from "node:net";
 
 /**
  * Where streams read that have no place of their own: what came is taken before anything else is read. One that was
@@ -66,7 +66,7 @@ export function takeOver(accepted: Socket, target: ReadTarget): Socket | undefin
   // Without a connection it only counts itself out of its server.
   accepted.destroy();
   // The declarations know only the documented kind of `handle`. A server of Node.js hands over a connection by the same option.
-  const options = { handle, onread: readInto(target, ACCEPTED_BUFFER) } as SocketConstructorOpts;
+  const options = { handle: handle as unknown as BoundSocket, onread: readInto(target, ACCEPTED_BUFFER) };
   return new Socket(options).pause();
 }
 
