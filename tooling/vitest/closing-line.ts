@@ -63,6 +63,6 @@ function chosenTests(part: Part): TestCase[] {
 function isChosen(test: TestCase): boolean {
   if (test.result().state !== "skipped") return true;
   const { tagsFilter, testNamePattern } = test.project.vitest.config;
-  if (testNamePattern?.test(test.fullName.replaceAll(" > ", " ")) === false) return false;
+  if (testNamePattern?.test(test.fullName) === false) return false;
   return tagsFilter?.[0] !== (test.tags.includes("long") ? "!long" : "long");
 }

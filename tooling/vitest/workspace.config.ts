@@ -42,21 +42,6 @@ const ISOLATED = ["packages/net-reliable/test/memory.test.ts"];
 /** Vitest would load these only to skip all their tests. */
 const NOT_LOADED = process.argv.includes("--tags-filter=!long") ? ["**/*.long.test.ts"] : [];
 
-/** The compiler's flags below are tuned for this version. Newer ones have another tier, and lack some of the flags. */
-const IS_NODE_20 = process.versions.node.startsWith("20.");
-
-/** Tests spread their time over thousands of functions. Many cheap compilations save a sixth of their processor time. */
-const OPTIMISE_CHEAPLY = IS_NODE_20
-  ? [
-      "--interrupt-budget=300000",
-      "--max-inlined-bytecode-size-cumulative=120",
-      "--no-turbo-loop-peeling",
-      "--no-lazy-feedback-allocation",
-      "--always-sparkplug",
-      "--no-concurrent-recompilation",
-    ]
-  : [];
-
 /** No processor is free for the collector's threads. These flags save 5 % of the processor time of simulated tests. */
 const COLLECT_SELDOM = [
   "--single-threaded-gc",
@@ -68,7 +53,7 @@ const COLLECT_SELDOM = [
 /** Tests provoke these warnings. Listeners still get them. */
 const QUIET = "--disable-warning=HoldfastWarning";
 
-const FLAGS = [...COLLECT_SELDOM, ...OPTIMISE_CHEAPLY, QUIET];
+const FLAGS = [...COLLECT_SELDOM, QUIET];
 
 /** Short tests of real processes wait half of the time. Long ones compute more, and further workers would only starve their members. */
 const EXTRA_WORKERS = process.argv.includes("--tags-filter=long") ? 1 : availableParallelism();
@@ -120,8 +105,6 @@ function project(test: TestProjectInlineConfiguration["test"]): TestProjectInlin
     plugins: [compiledSources],
     test: {
       isolate: false,
-      // Test files that have not changed are not transformed again.
-      experimental: { fsModuleCache: true },
       // One worker for each processor: each further one would optimise the same code again.
       maxWorkers: availableParallelism(),
       sequence: { groupOrder: 2 },

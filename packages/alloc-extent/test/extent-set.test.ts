@@ -104,7 +104,7 @@ test("an extent reads back from its bytes: start u64, length u64, little-endian"
   expect(Extent.decode(bytes)).toEqual(extent(0x0102, 3));
 });
 
-test("a set answers as an array of booleans does", () => {
+test("a set answers as an array of booleans does", async () => {
   const steps = fc.array(
     fc.record({ isAdd: fc.boolean(), start: fc.nat(BLOCKS - 1), length: fc.integer({ min: 1, max: 12 }) }),
     { maxLength: 60 },
@@ -132,5 +132,5 @@ test("a set answers as an array of booleans does", () => {
     }
   });
 
-  expect(() => fc.assert(property, { numRuns: 60 })).not.toThrow();
+  await expect(fc.assert(property, { numRuns: 60 })).resolves.toBeUndefined();
 });

@@ -213,7 +213,7 @@ function steps(): fc.Arbitrary<Step> {
 }
 
 test("every block is free, used or waiting, through allocations, frees, undone transactions, commits and crashes", async () => {
-  const property = fc.asyncProperty(fc.array(steps(), { maxLength: 50, size: "max" }), async (all) => {
+  const property = fc.property(fc.array(steps(), { maxLength: 50, size: "max" }), async (all) => {
     const space = new Checked();
     for (const step of all) {
       await step(space);

@@ -126,9 +126,6 @@ test("a terminated thread is not gone while its spare thread is in a system call
 });
 
 test("without the permission for threads, a write waits for the pool", async () => {
-  const flag = process.allowedNodeEnvironmentFlags.has("--permission")
-    ? "--permission"
-    : "--experimental-permission";
   const text = `
     const device = await openBlockDevice("volume");
     fill();
@@ -137,5 +134,7 @@ test("without the permission for threads, a write waits for the pool", async () 
     free();
     console.log(early, await written, threadCount);`;
 
-  expect(await printed(text, [flag, "--allow-fs-read=*", "--allow-fs-write=*"])).toBe("waiting written 0");
+  expect(await printed(text, ["--permission", "--allow-fs-read=*", "--allow-fs-write=*"])).toBe(
+    "waiting written 0",
+  );
 });

@@ -138,7 +138,7 @@ test("a tree holds what a sorted map holds, through snapshots, flushes and reope
     ] as fc.Arbitrary<Command>[],
     { size: "medium", maxCommands: 40 },
   );
-  const property = fc.asyncProperty(commands, async (run) => {
+  const property = fc.property(commands, async (run) => {
     const store = new BlockStore();
     const payloadBytesMax = 168;
     const tree = new BTree(NO_BLOCK, store, { payloadBytesMax });

@@ -221,7 +221,7 @@ test("a leaf that two branches share is refused, even when the cache holds it", 
   });
 });
 
-test("arbitrary bytes are a node or refused as corrupt, nothing else", () => {
+test("arbitrary bytes are a node or refused as corrupt, nothing else", async () => {
   const payloads = fc.oneof(
     fc.uint8Array({ maxLength: 200 }),
     fc
@@ -237,7 +237,7 @@ test("arbitrary bytes are a node or refused as corrupt, nothing else", () => {
         }),
       ),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(payloads, (payload) => {
       try {
         const node = decodeNode(payload, 1n);
@@ -269,7 +269,7 @@ test("whatever happens to a stored block, a read gives an error or the right dat
     kind: fc.constantFrom("flip", "lose", "misdirect"),
   });
   await fc.assert(
-    fc.asyncProperty(damages, async ({ victim, other, offset, bit, kind }) => {
+    fc.property(damages, async ({ victim, other, offset, bit, kind }) => {
       const address = addresses[victim] ?? 0n;
       const intact = store.blocks.get(address) ?? new Uint8Array(4096);
       const damaged = kind === "misdirect" ? store.blocks.get(addresses[other] ?? 0n) : intact.slice();

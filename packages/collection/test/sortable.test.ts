@@ -75,8 +75,8 @@ test.each<[string, fc.Arbitrary<IndexValue[]>]>([
   ["dates", fc.tuple(date)],
   ["text before other fields", fc.tuple(text, value)],
   ["mixed types", fc.array(value, { maxLength: 3 })],
-])(`encoded keys sort as their values do: %s (seed ${SEED})`, (_, values) => {
-  fc.assert(
+])(`encoded keys sort as their values do: %s (seed ${SEED})`, async (_, values) => {
+  await fc.assert(
     fc.property(values, values, (one, other) => {
       expect(Buffer.compare(bytesOf(one), bytesOf(other))).toBe(compareLists(one, other));
     }),
@@ -89,12 +89,12 @@ test.each<[string, fc.Arbitrary<IndexValue | null>]>([
   ["any text", fc.string({ unit: "binary", maxLength: 2 })],
   ["numbers", number],
   ["all types and null", fc.option(value)],
-])(`each field sorts in its declared direction: %s (seed ${SEED})`, (_, field) => {
+])(`each field sorts in its declared direction: %s (seed ${SEED})`, async (_, field) => {
   const columns = fc.array(fc.tuple(fc.boolean(), field, field, fc.boolean()), {
     minLength: 1,
     maxLength: 3,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(columns, (drawn) => {
       const fields = drawn.map(([descending, one, other, isEqual]) => ({
         descending,
@@ -120,8 +120,8 @@ test.each<[string, fc.Arbitrary<IndexValue | null>]>([
   );
 });
 
-test(`the beginning of a text finds exactly the texts with these first characters (seed ${SEED})`, () => {
-  fc.assert(
+test(`the beginning of a text finds exactly the texts with these first characters (seed ${SEED})`, async () => {
+  await fc.assert(
     fc.property(text, text, (whole, first) => {
       const begins = codePoints(first).every((point, at) => codePoints(whole)[at] === point);
 

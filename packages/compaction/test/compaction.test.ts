@@ -94,7 +94,7 @@ function itemsOf(writes: Extract<Step, { type: "record" }>["writes"], seq: bigin
 test("whatever is written and compacted, in any order and several jobs at once, readers see the newest versions", async () => {
   const allSteps = fc.array(step, { minLength: 60, maxLength: 120, size: "max" });
   await fc.assert(
-    fc.asyncProperty(allSteps, tightLimits, async (steps, limits) => {
+    fc.property(allSteps, tightLimits, async (steps, limits) => {
       const store = new Store();
 
       const model = await runSteps(store, steps, limits);

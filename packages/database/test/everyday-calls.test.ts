@@ -41,7 +41,7 @@ test("bounds that exclude their key combine with the others, in counts, transact
     Buffer.compare(Buffer.from(one), Buffer.from(other));
 
   await fc.assert(
-    fc.asyncProperty(fc.record({ from: bound, to: bound, after: bound, before: bound }), async (range) => {
+    fc.property(fc.record({ from: bound, to: bound, after: bound, before: bound }), async (range) => {
       const { from = "", to = "\u{10ffff}", after = "", before = "\u{10ffff}" } = range;
       const wanted = KEYS.filter(
         (key) =>
@@ -138,10 +138,10 @@ test('"structured" keeps dates, maps, sets, bigints and bytes', async () => {
     withMap: true,
     withSet: true,
     withTypedArray: true,
-    withUnicodeString: true,
+    stringUnit: "binary",
   });
   await fc.assert(
-    fc.asyncProperty(anything, async (any) => {
+    fc.property(anything, async (any) => {
       await db.put("any", [any]);
       expect(await db.get("any")).toEqual([any]);
     }),

@@ -72,7 +72,7 @@ test.each(["EPERM", "EACCES"])("a folder opens where a sandbox refuses /sys with
 
 const WITH_PERMISSIONS = [
   process.execPath,
-  process.allowedNodeEnvironmentFlags.has("--permission") ? "--permission" : "--experimental-permission",
+  "--permission",
   "--no-warnings",
   "--allow-fs-read=*",
   "--allow-fs-write=*",

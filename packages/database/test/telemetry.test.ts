@@ -3,7 +3,8 @@ import { callsIn } from "@holdfast/item-store/internal";
 import { meterOf } from "@holdfast/volume-node/internal";
 import type { Volume } from "@holdfast/volume-node";
 import { newFolder } from "@holdfast/workplace";
-import { context, metrics, propagation, SpanKind, SpanStatusCode, trace } from "@opentelemetry/api";
+import { context, metrics, SpanKind, SpanStatusCode, trace } from "@opentelemetry/api";
+import { AsyncLocalStorageContextManager } from "@opentelemetry/context-async-hooks";
 import {
   AggregationTemporality,
   InMemoryMetricExporter,
@@ -12,10 +13,10 @@ import {
 } from "@opentelemetry/sdk-metrics";
 import {
   InMemorySpanExporter,
-  NodeTracerProvider,
   type ReadableSpan,
   SimpleSpanProcessor,
-} from "@opentelemetry/sdk-trace-node";
+  TracerProvider,
+} from "@opentelemetry/sdk-trace";
 import { expect, onTestFinished, test } from "vitest";
 import { openLastingDataset } from "../src/index.ts";
 import { all, openHere } from "./stage.ts";
@@ -25,14 +26,17 @@ function startSdk(): {
   reader: PeriodicExportingMetricReader;
 } {
   const spans = new InMemorySpanExporter();
-  new NodeTracerProvider({ spanProcessors: [new SimpleSpanProcessor(spans)] }).register();
+  context.setGlobalContextManager(new AsyncLocalStorageContextManager());
+  trace.setGlobalTracerProvider(
+    new TracerProvider({ spanProcessors: [new SimpleSpanProcessor({ exporter: spans })] }),
+  );
   const reader = new PeriodicExportingMetricReader({
     exporter: new InMemoryMetricExporter(AggregationTemporality.CUMULATIVE),
   });
   metrics.setGlobalMeterProvider(new MeterProvider({ readers: [reader] }));
   onTestFinished(async () => {
     await reader.shutdown();
-    for (const api of [context, metrics, propagation, trace]) api.disable();
+    for (const api of [context, metrics, trace]) api.disable();
     Reflect.deleteProperty(globalThis, Symbol.for("opentelemetry.js.api.1"));
   });
   return {

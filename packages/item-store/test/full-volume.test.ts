@@ -299,7 +299,7 @@ function writeTable(server: Server, table: ItemTable): ReturnType<typeof writeSe
 
 test("an extent that just holds one value is enough for a segment of it", async () => {
   await fc.assert(
-    fc.asyncProperty(fc.integer({ min: 0, max: 65_536 }), async (lengthBytes) => {
+    fc.property(fc.integer({ min: 0, max: 65_536 }), async (lengthBytes) => {
       const server = new Server(1024 * 1024);
       // Its data block with header and row, the tail, the footer.
       server.runBlocksMax = Math.ceil((lengthBytes + 64) / 4096) + 2;

@@ -18,8 +18,8 @@ const write = fc.record({
   value: fc.option(fc.uint8Array({ maxLength: 8 }), { nil: undefined }),
 });
 
-test("a table is a sorted map: it finds the newest version and walks each key once, both ways", () => {
-  fc.assert(
+test("a table is a sorted map: it finds the newest version and walks each key once, both ways", async () => {
+  await fc.assert(
     fc.property(fc.array(write, { maxLength: 120 }), fc.nat(7), (writes, every) => {
       const table = new ItemTable();
       const model = new Map<string, [string, bigint, Uint8Array | undefined]>();

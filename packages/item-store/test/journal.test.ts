@@ -280,7 +280,7 @@ test("an entry that names another predecessor than the one before it does not fo
   expect(parsed.strayBlock).toBe(1);
 });
 
-test("no bytes make the parser throw, and what it accepts can be visited", () => {
+test("no bytes make the parser throw, and what it accepts can be visited", async () => {
   const header = fc.record({
     epoch: fc.bigInt(0n, 3n),
     index: fc.nat(2),
@@ -288,7 +288,7 @@ test("no bytes make the parser throw, and what it accepts can be visited", () =>
     itemCount: fc.nat(5),
     previous: fc.nat(1),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uint8Array({ minLength: 0, maxLength: 300 }), header, (noise, fields) => {
       const half = new Uint8Array(2 * BLOCK_BYTES);
       const whole = { magic: 0x314a4648, fsid: FSID, rid: RID, reserved: new Uint8Array(16), ...fields };

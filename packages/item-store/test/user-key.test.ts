@@ -15,8 +15,8 @@ import {
 
 const userBytes = fc.uint8Array({ minLength: 1, maxLength: 40 });
 
-test("keys sort as their user keys do, and give them back", () => {
-  fc.assert(
+test("keys sort as their user keys do, and give them back", async () => {
+  await fc.assert(
     fc.property(userBytes, userBytes, (a, b) => {
       const [first, second] = [userKey(5n, a), userKey(5n, b)];
       expect(Math.sign(compareBytes(first, second))).toBe(Math.sign(compareBytes(a, b)));
@@ -38,8 +38,8 @@ test("a user key that is empty or has more than 1,024 bytes is refused by name",
   expect(userKey(1n, new Uint8Array(21))).toHaveLength(32);
 });
 
-test("every key of a dataset, and no other, lies in the dataset's range", () => {
-  fc.assert(
+test("every key of a dataset, and no other, lies in the dataset's range", async () => {
+  await fc.assert(
     fc.property(fc.bigInt(0n, 2n ** 64n - 2n), userBytes, (dataset, bytes) => {
       const { start, end } = datasetRange(dataset);
       const made = userKey(dataset, bytes);
@@ -89,12 +89,12 @@ test("a range that leaves its dataset is refused", () => {
   expect(() => new LockRanges(() => 1).within({ start, end })).toThrow("one dataset");
 });
 
-test("text stands for its UTF-8 in a key, and a key of bytes is the same as that of the dataset's", () => {
+test("text stands for its UTF-8 in a key, and a key of bytes is the same as that of the dataset's", async () => {
   const keys = new DatasetKeys(0x0102_0304_0506_0708n);
   const expected = (bytes: Uint8Array): Uint8Array =>
     Uint8Array.of(2, 1, 2, 3, 4, 5, 6, 7, 8, 1, ...bytes, ...new Uint8Array(21 - bytes.length), bytes.length);
 
-  fc.assert(
+  await fc.assert(
     fc.property(fc.string({ unit: "grapheme", minLength: 1, maxLength: 5 }), (name) => {
       const bytes = new TextEncoder().encode(name);
       fc.pre(bytes.length <= 21);

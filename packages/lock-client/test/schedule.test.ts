@@ -18,8 +18,8 @@ const action = fc.constantFrom(
   "give-back",
 );
 
-test("in any order of events no demand is answered over a user's head, and the counts return to zero", () => {
-  fc.assert(
+test("in any order of events no demand is answered over a user's head, and the counts return to zero", async () => {
+  await fc.assert(
     fc.property(fc.array(fc.tuple(action, fc.nat(9)), { maxLength: 150 }), (actions) => {
       const owner = new Owner();
       for (const [name, which] of actions) owner.act(name, which);

@@ -16,8 +16,8 @@ const step = fc.record({
   action: fc.constantFrom("ask", "ask", "answer", "answer", "remove"),
 });
 
-test("in any order of requests, answers and departures no two holders conflict, and every request is answered", () => {
-  fc.assert(
+test("in any order of requests, answers and departures no two holders conflict, and every request is answered", async () => {
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 120 }), (steps) => {
       const world = new World();
       for (const { member, lock, mode, action } of steps) {

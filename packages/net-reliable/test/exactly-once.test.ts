@@ -187,9 +187,9 @@ function isRising(numbers: readonly number[]): boolean {
   return numbers.every((number, index) => index === 0 || number > (numbers[index - 1] ?? 0));
 }
 
-test("whatever the network does, each call is answered once, and no server processes a request twice or out of order", () => {
+test("whatever the network does, each call is answered once, and no server processes a request twice or out of order", async () => {
   let runsWithWaiting = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 150, size: "max" }), (steps) => {
       const world = new World();
 

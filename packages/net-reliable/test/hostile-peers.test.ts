@@ -269,12 +269,12 @@ test.each([
   expect(client.answers).toEqual(["one→0 one", "two→0 two", "three→0 three"]);
 });
 
-test("whatever bytes come instead of or after a greeting, only errors about the peer arise, and members go on", () => {
+test("whatever bytes come instead of or after a greeting, only errors about the peer arise, and members go on", async () => {
   const [client, server] = [new Client(5n), new Server(1n)];
   const member = new Link(client, server).pump();
   let asked = 0;
 
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.boolean(),
       fc.nat(400),

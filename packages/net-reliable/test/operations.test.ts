@@ -141,8 +141,8 @@ class World {
   }
 }
 
-test("M1, M2, N29: whatever the network does and whoever serves, each effect happens once, in order, and each caller gets its result once", () => {
-  fc.assert(
+test("M1, M2, N29: whatever the network does and whoever serves, each effect happens once, in order, and each caller gets its result once", async () => {
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 150, size: "max" }), (steps) => {
       const world = new World();
       for (const one of steps) world.run(one);

@@ -37,12 +37,12 @@ test("a side at rest keeps what it has not sent, behind what was acknowledged", 
   expect(sent).toEqual([32, 4016]);
 });
 
-test("the bytes that are said to wait are those that leave, whatever was acknowledged or begun again", () => {
+test("the bytes that are said to wait are those that leave, whatever was acknowledged or begun again", async () => {
   const step = fc.oneof(
     fc.nat(9000),
     fc.constantFrom("drain", "drain once", "acknowledge", "rewind", "trim", "clear"),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
       const outbox = new Outbox(() => undefined);
       for (const step of steps) {

@@ -1,5 +1,5 @@
 import { importMutants } from "@holdfast/mutants";
-import { array, assert, check, nat, property } from "fast-check";
+import { array, assert, nat, property } from "fast-check";
 import { describe, expect, test } from "vitest";
 import { play, type Story } from "./interleaving.ts";
 
@@ -16,17 +16,19 @@ const without = await importMutants<{ play: typeof play }>(new URL("interleaving
 ]);
 
 /** What the search says when a rule is left out; the tapes are always the same, and found within `numRuns` of them. */
-function findingWithout(rule: string, numRuns: number): string {
+function findingWithout(rule: string, numRuns: number): Promise<string> {
   const mutant = without(rule);
   const search = property(TAPE, (tape) => {
     mutant.play(tape);
   });
-  const result = check(search, { seed: 20, numRuns, endOnFailure: true });
-  return String(result.errorInstance);
+  return assert(search, { seed: 20, numRuns, endOnFailure: true }).then(
+    () => "nothing",
+    (error: Error) => String(error.cause),
+  );
 }
 
 describe("whatever is paused, torn, late or crashed", () => {
-  test("a term has one winner, acknowledged commits form one chain, and none is lost (Q1, Q19)", () => {
+  test("a term has one winner, acknowledged commits form one chain, and none is lost (Q1, Q19)", async () => {
     const total: Story = {
       elections: 0,
       commits: 0,
@@ -37,7 +39,7 @@ describe("whatever is paused, torn, late or crashed", () => {
       tornWrites: 0,
     };
 
-    assert(
+    await assert(
       property(TAPE, (tape) => {
         const story = play(tape);
         for (const key of Object.keys(total) as (keyof Story)[]) total[key] += story[key];
@@ -52,19 +54,19 @@ describe("whatever is paused, torn, late or crashed", () => {
 });
 
 describe("the search notices each rule that is left out", () => {
-  test("the check behind a record", () => {
-    expect(findingWithout("commit-check", 400)).toContain("acknowledged logs fork");
+  test("the check behind a record", async () => {
+    expect(await findingWithout("commit-check", 400)).toContain("acknowledged logs fork");
   });
 
-  test("the check looks past a term that was only claimed", () => {
-    expect(findingWithout("check-next-term-only", 2000)).toContain("acknowledged logs fork");
+  test("the check looks past a term that was only claimed", async () => {
+    expect(await findingWithout("check-next-term-only", 2000)).toContain("acknowledged logs fork");
   });
 
-  test("the splitter looks at Y before it sets it", () => {
-    expect(findingWithout("splitter", 400)).toMatch(/term \d was won by \d+ and by \d+/);
+  test("the splitter looks at Y before it sets it", async () => {
+    expect(await findingWithout("splitter", 400)).toMatch(/term \d was won by \d+ and by \d+/);
   });
 
-  test("a record never overwrites the one before it", () => {
-    expect(findingWithout("one-record-half", 1000)).toMatch(/fork|adopted/);
+  test("a record never overwrites the one before it", async () => {
+    expect(await findingWithout("one-record-half", 1000)).toMatch(/fork|adopted/);
   });
 });

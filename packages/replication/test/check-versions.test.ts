@@ -39,7 +39,7 @@ test.each([null, "x", {}, { toGuid: "a" }, { toGuid: "a", fromGuid: "", position
   },
 );
 
-test("rule 18: whatever a side says leads to a plan or to an error of its own kind", () => {
+test("rule 18: whatever a side says leads to a plan or to an error of its own kind", async () => {
   const oddVersion = fc.record(
     {
       kind: fc.oneof(fc.constantFrom("snapshot", "bookmark"), fc.anything()),
@@ -57,7 +57,7 @@ test("rule 18: whatever a side says leads to a plan or to an error of its own ki
     fc.anything(),
   );
 
-  fc.assert(
+  await fc.assert(
     fc.property(said, said, partial, fc.boolean(), (sender, receiver, kept, isLikeZfs) => {
       const input = {
         sender,

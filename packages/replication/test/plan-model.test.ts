@@ -279,7 +279,7 @@ test.each([
   ["from any snapshot, like btrfs", false],
 ])(
   `each plan can be done, and leads to what was wanted, where a receiver goes on %s (SEED=${seed})`,
-  (_, baseIsNewest) => {
+  async (_, baseIsNewest) => {
     const setting: fc.Arbitrary<Setting> = fc.record({
       initial: fc.constantFrom("newest" as const, "all" as const, "none" as const),
       intermediate: fc.constantFrom("all" as const, "none" as const),
@@ -288,7 +288,7 @@ test.each([
       filters: fc.boolean(),
     });
 
-    fc.assert(
+    await fc.assert(
       fc.property(setting, fc.array(happening, { maxLength: 40 }), (chosen, happenings) => {
         const world = new World(chosen);
         for (const next of happenings) world.happen(next);

@@ -53,7 +53,7 @@ function withoutPosition(cursor: ItemCursor): ItemCursor {
 
 test("long and short keys are found, walked between any bounds in both directions, and merged", async () => {
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       anyItems,
       anyItems,
       fc.record({ start: anyKey, end: anyKey }),

@@ -60,7 +60,7 @@ test("a merge of any sources shows what a map of the newest versions holds, seq 
     isPlain: fc.boolean(),
   });
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(source, { maxLength: 6 }),
       fc.boolean(),
       fc.boolean(),

@@ -79,7 +79,7 @@ test(
     );
     const device = new SparseDevice(300);
     await fc.assert(
-      fc.asyncProperty(mixture, fc.nat(60), fc.nat(60), async (parts, start, end) => {
+      fc.property(mixture, fc.nat(60), fc.nat(60), async (parts, start, end) => {
         device.erase();
         const items = parts
           .toSorted((a, b) => a.number - b.number)

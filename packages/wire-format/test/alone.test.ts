@@ -20,8 +20,8 @@ const values = fc
   .tuple(fc.constantFrom(0, 28, 31, 1030), fc.constantFrom(0, 0x80), ending)
   .map(([length, byte, end]) => Uint8Array.from([...Array<number>(length).fill(byte), ...end]));
 
-test("keys sort as the bytes that they were made of, and give those back", () => {
-  fc.assert(
+test("keys sort as the bytes that they were made of, and give those back", async () => {
+  await fc.assert(
     fc.property(values, values, (one, other) => {
       expect(isKey(toKey(one))).toBe(true);
       expect(fromKey(toKey(one))).toEqual(one);

@@ -52,7 +52,7 @@ describe("sealing", () => {
     expect(block).toHaveLength(4096);
   });
 
-  test("what was sealed is opened", () => {
+  test("what was sealed is opened", async () => {
     const u64 = fc.bigInt({ min: 0n, max: 2n ** 64n - 1n });
     const identity = fc.record({
       fsid: u64,
@@ -62,7 +62,7 @@ describe("sealing", () => {
       seq: u64,
       type: fc.nat(65_535),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(identity, fc.uint8Array({ maxLength: BLOCK_PAYLOAD_BYTES }), (given, payload) => {
         const { fsid, address, type } = given;
 

@@ -15,8 +15,8 @@ describe("CRC-32C", () => {
     expect(crc32c(Uint8Array.from(bytes))).toBe(expected);
   });
 
-  test("of any bytes, at any alignment, is what the definition gives bit by bit", () => {
-    fc.assert(
+  test("of any bytes, at any alignment, is what the definition gives bit by bit", async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 700 }), fc.nat(15), (bytes, shift) => {
         const moved = new Uint8Array(bytes.length + shift).subarray(shift);
         moved.set(bytes);
@@ -26,8 +26,8 @@ describe("CRC-32C", () => {
     );
   });
 
-  test("of any part of a view is that of the same bytes", () => {
-    fc.assert(
+  test("of any part of a view is that of the same bytes", async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 300 }), fc.nat(), fc.nat(15), (bytes, cut, shift) => {
         const moved = new Uint8Array(bytes.length + shift).subarray(shift);
         moved.set(bytes);
@@ -40,8 +40,8 @@ describe("CRC-32C", () => {
     );
   });
 
-  test("of a whole is that of its parts, one continuing the other", () => {
-    fc.assert(
+  test("of a whole is that of its parts, one continuing the other", async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 500 }), fc.nat(), (bytes, cut) => {
         const middle = cut % (bytes.length + 1);
 

@@ -14,16 +14,17 @@ import {
 const HEADER = { seq: 1, recvSeq: 2, id: 3, command: 4, error: 5, flags: 0 };
 
 describe("a frame parser", () => {
-  test("finds the same frames however the stream is cut", () => {
+  test("finds the same frames however the stream is cut", async () => {
     const bodies = fc.array(fc.uint8Array({ maxLength: 200 }), { maxLength: 12 });
-    fc.assert(
-      fc.property(bodies, fc.infiniteStream(fc.integer({ min: 0, max: 120 })), (given, cuts) => {
+    const lengths = fc.iterator(fc.integer({ min: 0, max: 120 }), { minLength: Infinity });
+    await fc.assert(
+      fc.property(bodies, lengths, (given, cuts) => {
         const stream = streamOf(given);
         const parser = new FrameParser();
         const found: { readonly seq: number; readonly body: readonly number[] }[] = [];
 
         for (let offset = 0; offset < stream.length;) {
-          const length = cuts.next().value;
+          const length = cuts.next().value ?? expect.unreachable();
           // Each chunk is overwritten afterwards, as a socket does with its buffer.
           const chunk = stream.slice(offset, offset + length);
           parser.push(chunk, ({ seq, body }) => {

@@ -51,16 +51,16 @@ describe("a frame", () => {
     );
   });
 
-  test("is decoded as it was encoded", () => {
-    fc.assert(
+  test("is decoded as it was encoded", async () => {
+    await fc.assert(
       fc.property(header, fc.uint8Array({ maxLength: 300 }), (given, body) => {
         expect(decodeFrame(encodeFrame(given, body))).toEqual({ ...given, body });
       }),
     );
   });
 
-  test("stands in its bytes as its layout declares", () => {
-    fc.assert(
+  test("stands in its bytes as its layout declares", async () => {
+    await fc.assert(
       fc.property(header, fc.uint8Array({ maxLength: 300 }), (given, body) => {
         const frame = encodeFrame(given, body);
 

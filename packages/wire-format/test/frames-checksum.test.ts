@@ -48,8 +48,8 @@ test("fewer than 1024 bytes are summed up by XXH32 alone", () => {
   expect(framesChecksum(space, 3, 1000)).toBe(xxhash32(space.view, 3, 1000));
 });
 
-test("WebAssembly and JavaScript give the same checksum", () => {
-  fc.assert(
+test("WebAssembly and JavaScript give the same checksum", async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 40_000, size: "max" }), fc.nat(20), (bytes, offset) => {
       const space = frameSpace(bytes);
       const start = Math.min(offset, bytes.length);
@@ -79,8 +79,8 @@ test("a process without addresses for WebAssembly's memory gets the same checksu
   expect(wideChecksum({ ...host, Memory })(space, 0, 5000)).toBe(inWebAssembly(space, 0, 5000));
 });
 
-test("a part of the bytes is summed up as the same bytes alone", () => {
-  fc.assert(
+test("a part of the bytes is summed up as the same bytes alone", async () => {
+  await fc.assert(
     fc.property(LONG_BYTES, fc.nat(20), (bytes, offset) => {
       const around = new Uint8Array(offset + bytes.length + 3).fill(0xee);
       around.set(bytes, offset);
@@ -90,8 +90,8 @@ test("a part of the bytes is summed up as the same bytes alone", () => {
   );
 });
 
-test("damage within one word of many bytes is always found", () => {
-  fc.assert(
+test("damage within one word of many bytes is always found", async () => {
+  await fc.assert(
     fc.property(LONG_BYTES, fc.nat(), fc.integer({ min: 1, max: 0xffff_ffff }), (bytes, place, flip) => {
       const damaged = frameSpace(bytes.slice());
       const offset = place % (bytes.length - (bytes.length % 4));
@@ -104,8 +104,8 @@ test("damage within one word of many bytes is always found", () => {
   );
 });
 
-test("words that changed places, and zeros at the end, are found", () => {
-  fc.assert(
+test("words that changed places, and zeros at the end, are found", async () => {
+  await fc.assert(
     fc.property(LONG_BYTES, fc.nat(), fc.nat(), (bytes, from, to) => {
       const swapped = bytes.slice();
       const source = 4 * (from % Math.floor(bytes.length / 4));

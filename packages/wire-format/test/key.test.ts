@@ -41,15 +41,15 @@ describe("packing", () => {
     expect(toHex(packed)).toBe("0201020304050607080111121314151617182122232425262728313233343536");
   });
 
-  test("what was packed is unpacked", () => {
-    fc.assert(
+  test("what was packed is unpacked", async () => {
+    await fc.assert(
       fc.property(fields, (value) => {
         expect(unpackKey(packKey(value))).toEqual(value);
       }),
     );
   });
 
-  test("the order of keys is the order of their fields", () => {
+  test("the order of keys is the order of their fields", async () => {
     // Few different values, so that the leading fields are often equal.
     const word = fc.constantFrom(0n, 1n, 255n, 256n, 2n ** 63n, 2n ** 64n - 1n);
     const close: fc.Arbitrary<KeyFields> = fc.record({
@@ -60,7 +60,7 @@ describe("packing", () => {
       third: word,
       fourth: fc.constantFrom(0, 255, 256, 2 ** 32, 2 ** 48 - 1),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(close, close, (a, b) => {
         expect(Math.sign(compareBytes(packKey(a), packKey(b)))).toBe(compareFields(a, b));
       }),
@@ -89,8 +89,8 @@ describe("packing", () => {
 });
 
 describe("order", () => {
-  test("the next key is greater with nothing in between, and the previous key leads back", () => {
-    fc.assert(
+  test("the next key is greater with nothing in between, and the previous key leads back", async () => {
+    await fc.assert(
       fc.property(key, (value) => {
         const before = value.slice();
         const next = keyAfter(value);
@@ -125,8 +125,8 @@ describe("order", () => {
 });
 
 describe("ranges", () => {
-  test("a range has both of its ends", () => {
-    fc.assert(
+  test("a range has both of its ends", async () => {
+    await fc.assert(
       fc.property(key, key, key, (a, b, c) => {
         const [start = a, middle = b, end = c] = [a, b, c].sort(compareBytes);
 

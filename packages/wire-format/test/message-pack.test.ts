@@ -28,8 +28,8 @@ function expectAsLibrary(value: unknown): void {
   expect(unpackData("Data", bytes)).toEqual(value);
 }
 
-test("values have the bytes that @msgpack/msgpack gives them, and come back from those", () => {
-  fc.assert(fc.property(data, expectAsLibrary), { numRuns: 500 });
+test("values have the bytes that @msgpack/msgpack gives them, and come back from those", async () => {
+  await fc.assert(fc.property(data, expectAsLibrary), { numRuns: 500 });
 });
 
 test("so do the numbers and the lengths at which a tag changes", () => {
@@ -39,7 +39,7 @@ test("so do the numbers and the lengths at which a tag changes", () => {
     expectAsLibrary(["x".repeat(length), new Uint8Array(length), Array.from({ length }, () => 1)]);
 });
 
-test("any bytes are refused with a code, or mean what they mean to the library", () => {
+test("any bytes are refused with a code, or mean what they mean to the library", async () => {
   const judge = (value: unknown, at: number, byte: number): boolean => {
     const bytes = packData(value);
     bytes[at % bytes.length] = byte;
@@ -53,5 +53,5 @@ test("any bytes are refused with a code, or mean what they mean to the library",
     return true;
   };
 
-  fc.assert(fc.property(data, fc.nat(), fc.nat(255), judge), { numRuns: 3000 });
+  await fc.assert(fc.property(data, fc.nat(), fc.nat(255), judge), { numRuns: 3000 });
 });

@@ -76,7 +76,7 @@ describe("a message", () => {
     );
   });
 
-  test("is decoded as it was encoded", () => {
+  test("is decoded as it was encoded", async () => {
     const u64 = fc.bigInt({ min: 0n, max: 2n ** 64n - 1n });
     const u32 = fc.nat(2 ** 32 - 1);
     // The unit "binary" draws from the same characters, but builds a table of them all that stays in memory.
@@ -93,7 +93,7 @@ describe("a message", () => {
       maybe: fc.option(u32, { nil: undefined }),
       parts: fc.array(fc.record({ id: u64, tag: u32 }), { maxLength: 2 }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(probe, (value) => {
         expect(Probe.decode(Probe.encode(value))).toEqual(value);
       }),
@@ -245,8 +245,8 @@ describe("bytes that are hostile", () => {
     expect(codeOf(() => One.decode(bytes))).toBe("ERR_HOLDFAST_MESSAGE_LIMIT");
   });
 
-  test("no bytes make the decoder throw anything but its own errors", () => {
-    fc.assert(
+  test("no bytes make the decoder throw anything but its own errors", async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 64 }), (bytes) => {
         expect(codeOf(() => Probe.decode(bytes))).toMatch(/^(accepted|ERR_HOLDFAST_MESSAGE_)/);
       }),

@@ -98,8 +98,8 @@ describe("a struct", () => {
     expect(Probe.sizeBytes).toBe(1 + 2 + 4 + 8 + 1 + 3 + 7 + 14 + 9 + 29);
   });
 
-  test("is decoded as it was encoded", () => {
-    fc.assert(
+  test("is decoded as it was encoded", async () => {
+    await fc.assert(
       fc.property(probe, (value) => {
         expect(Probe.decode(Probe.encode(value))).toEqual(value);
       }),

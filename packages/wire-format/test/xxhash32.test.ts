@@ -16,8 +16,8 @@ test.each([
   expect(hashOf(new TextEncoder().encode(text))).toBe(expected);
 });
 
-test("a part of a view is hashed as the same bytes alone", () => {
-  fc.assert(
+test("a part of a view is hashed as the same bytes alone", async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 100 }), fc.nat(20), (bytes, offset) => {
       const around = new Uint8Array(offset + bytes.length + 3).fill(0xee);
       around.set(bytes, offset);
@@ -27,8 +27,8 @@ test("a part of a view is hashed as the same bytes alone", () => {
   );
 });
 
-test("damage within one word is always found", () => {
-  fc.assert(
+test("damage within one word is always found", async () => {
+  await fc.assert(
     fc.property(
       fc.uint8Array({ minLength: 4, maxLength: 200 }),
       fc.nat(),

@@ -146,8 +146,8 @@ function registerHistory(seed: bigint, steps: number, isDamaged: boolean): Histo
   return builder.finish();
 }
 
-test("histories of a real register are linearizable, whatever their interleaving", () => {
-  assert(
+test("histories of a real register are linearizable, whatever their interleaving", async () => {
+  await assert(
     property(bigInt({ min: 0n, max: (1n << 64n) - 1n }), integer({ min: 1, max: 400 }), (seed, steps) => {
       expect(checkHistory(registerHistory(seed, steps, false))).toEqual([]);
     }),

@@ -23,8 +23,8 @@ describe("the plan of a run", () => {
     expect(planRun(7n, WISHES)).not.toEqual(planRun(8n, WISHES));
   });
 
-  test("comes back from its text as it was", () => {
-    assert(
+  test("comes back from its text as it was", async () => {
+    await assert(
       property(bigInt({ min: 0n, max: (1n << 64n) - 1n }), (seed) => {
         const plan = planRun(seed, WISHES);
 

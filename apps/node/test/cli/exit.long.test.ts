@@ -1,4 +1,4 @@
-/* On Node.js 24, `process.exit` waits for a thread of V8 that waits for a garbage collection of the main thread (nodejs/node#54918). */
+/* `process.exit` may wait for a thread of V8 that waits for a garbage collection of the main thread (nodejs/node#54918). */
 import { spawnSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { useWorkplace } from "@holdfast/workplace";
@@ -17,7 +17,7 @@ const PRELOAD = `
   process.on("beforeExit", () => require("node:fs").writeSync(1, "the event loop has ended"));
   process.on("exit", () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1000));`;
 
-test.runIf(Number.parseInt(process.versions.node, 10) >= 24).each([
+test.each([
   ["--version", 0],
   ["--mistyped", 2],
 ])("holdfast %s does not hang at its exit while a thread of V8 needs memory", (word, status) => {

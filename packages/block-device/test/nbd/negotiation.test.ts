@@ -206,7 +206,7 @@ describe("a negotiation", () => {
     );
   });
 
-  test("survives any bytes: it goes on or fails as a protocol error", () => {
+  test("survives any bytes: it goes on or fails as a protocol error", async () => {
     const valid = [
       greeting(),
       optionReply(STRUCTURED, ACK),
@@ -225,7 +225,7 @@ describe("a negotiation", () => {
       }),
     );
 
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(part, { maxLength: 8 }), fc.boolean(), (parts, isSecure) => {
         expect(refusal(() => negotiate(parts, isSecure))).toBeTypeOf("string");
       }),

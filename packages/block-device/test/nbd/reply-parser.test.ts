@@ -226,7 +226,7 @@ describe("a server that breaks the protocol is found out", () => {
     expect(bench.isFrameWhole).toBe(true);
   });
 
-  test("no bytes whatever reach other memory, answer twice or fail otherwise than as a protocol error", () => {
+  test("no bytes whatever reach other memory, answer twice or fail otherwise than as a protocol error", async () => {
     const cookie = fc.constantFrom("read", "write", "other");
     const parts = fc.array(
       fc.tuple(
@@ -247,7 +247,7 @@ describe("a server that breaks the protocol is found out", () => {
       { maxLength: 6 },
     );
 
-    fc.assert(
+    await fc.assert(
       fc.property(parts, fc.boolean(), fc.integer({ min: 1, max: 64 }), (all, isStructured, cut) => {
         const bench = new Bench(isStructured);
         const bytes = Buffer.concat(all.map((part) => attackBytes(bench, ...part)));

@@ -87,7 +87,7 @@ async function compare<Store>(
     maxLength: KEYS_COUNT,
   });
   let programsCount = 0;
-  const property = fc.asyncProperty(
+  const property = fc.property(
     keysOfProgram,
     fc.array(step, { maxLength: 40, size: "max" }),
     async (keys, steps) => {

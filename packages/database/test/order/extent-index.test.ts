@@ -12,7 +12,7 @@ const extent: fc.Arbitrary<TouchedKeys> = fc.oneof(
   fc.record({ low: name, high: name }),
 );
 
-test(`the index finds the call that a search through all calls finds (seed ${SEED})`, () => {
+test(`the index finds the call that a search through all calls finds (seed ${SEED})`, async () => {
   const step = fc.tuple(fc.constantFrom("add", "add", "add", "delete", "search"), extent, fc.nat());
   const agrees = fc.property(fc.array(step, { minLength: 50, maxLength: 300 }), (steps) => {
     const [index, calls] = [new ExtentIndex<Stamped>(), [] as Stamped[]];
@@ -27,7 +27,7 @@ test(`the index finds the call that a search through all calls finds (seed ${SEE
     return true;
   });
 
-  expect(() => fc.assert(agrees, { seed: SEED })).not.toThrow();
+  await expect(fc.assert(agrees, { seed: SEED })).resolves.toBeUndefined();
 });
 
 test("many counts and puts at once are not compared pair by pair", () => {

@@ -89,8 +89,14 @@ export async function tryPrograms(
     if (count % PROGRAMS_PER_FOLDER === 0) await calm.end().finally(() => (calm = undefined));
   };
   try {
-    const settings = { seed, numRuns: programsCount, endOnFailure: !shrinks, includeErrorInReport: true };
-    await fc.assert(fc.asyncProperty(fc.oneof(...programs), play), {
+    const settings = {
+      seed,
+      numRuns: programsCount,
+      endOnFailure: !shrinks,
+      noDefaultPlugins: true,
+      plugins: [fc.defaultReporter({ includeErrorInReport: true })],
+    };
+    await fc.assert(fc.property(fc.oneof(...programs), play), {
       ...settings,
       path: String(firstProgram),
     });

@@ -20,7 +20,7 @@ test.for([
     const db = await openHere(":memory:", { encoding });
     const keys = wellFormedText.filter((key) => key !== "");
 
-    const property = fc.asyncProperty(keys, values, async (key, value: unknown) => {
+    const property = fc.property(keys, values, async (key, value: unknown) => {
       await db.put(key, value);
       deepStrictEqual(await db.page({ from: key, to: key, limit: 1 }), [{ key, value }]);
       deepStrictEqual(await db.transaction((transaction) => transaction.get(key)), value);
@@ -37,7 +37,7 @@ test(`JSON in any layout is read and matched by both encodings (seed ${SEED})`, 
   const readers = [await db.dataset("main", { encoding: "json" }), db];
   const layout = fc.record({ start: fc.constantFrom("", "\ufeff", " "), indent: fc.nat(2) });
 
-  const property = fc.asyncProperty(jsonValue, jsonValue, layout, async (value, other, { start, indent }) => {
+  const property = fc.property(jsonValue, jsonValue, layout, async (value, other, { start, indent }) => {
     for (const items of readers) {
       await text.put("k", start + JSON.stringify(value, undefined, indent));
       deepStrictEqual(await items.get("k"), value);
@@ -53,7 +53,7 @@ test(`a key or a text with a lone surrogate is refused (seed ${SEED})`, PATIENT,
   const db = await openHere(":memory:", { encoding: "text" });
   const broken = anyText.filter((text) => /\p{Surrogate}/u.test(text));
 
-  const property = fc.asyncProperty(broken, async (text) => {
+  const property = fc.property(broken, async (text) => {
     await expect(db.put("k", text)).rejects.toThrow(/^value .*surrogates/);
     await expect(db.put(text, "")).rejects.toThrow(/^key .*surrogates/);
   });
@@ -104,7 +104,7 @@ describe.each(["json", "structured"])("with %s", (encoding) => {
     `an odd value in any place comes back, or its field is named (seed ${SEED}, %#)`,
     async (...odd) => {
       const nestings = fc.array(fc.constantFrom("[0, @]", "({ a: '', b: @ })"), { maxLength: 4 });
-      const places = fc.sample(nestings, { seed: SEED, numRuns: odd.length });
+      const places = await fc.sample(nestings, { seed: SEED, numRuns: odd.length });
       const values = odd.map((source, index) =>
         (places[index] ?? [])
           .reduce((inner, outer) => outer.replace("@", inner), `({ odd${index}: @ })`)

@@ -32,7 +32,7 @@ function storedOf(record: unknown): Uint8Array {
   return typeof stored === "string" ? new TextEncoder().encode(stored) : Uint8Array.from(stored);
 }
 
-test(`no record takes more than 1.3 times what release 0.4.0 stored (seed ${SEED})`, PATIENT, () => {
+test(`no record takes more than 1.3 times what release 0.4.0 stored (seed ${SEED})`, PATIENT, async () => {
   const property = fc.property(records, (record) => {
     const stored = storedOf(record);
     const formerBytes = [MARK, ...encode(new Packing().packable(record))].length;
@@ -41,10 +41,10 @@ test(`no record takes more than 1.3 times what release 0.4.0 stored (seed ${SEED
     deepStrictEqual(STRUCTURED.decode(stored), record);
   });
 
-  fc.assert(property, runs(2000));
+  await fc.assert(property, runs(2000));
 });
 
-test(`the copy that the indexes see is what readers get (seed ${SEED})`, PATIENT, () => {
+test(`the copy that the indexes see is what readers get (seed ${SEED})`, PATIENT, async () => {
   let copiesCount = 0;
   const property = fc.property(records, (record) => {
     const copy = RECORD_CODEC.encodeWithCopy?.(record).copy;
@@ -53,7 +53,7 @@ test(`the copy that the indexes see is what readers get (seed ${SEED})`, PATIENT
     deepStrictEqual(copy, STRUCTURED.decode(storedOf(record)));
   });
 
-  fc.assert(property, runs(1000));
+  await fc.assert(property, runs(1000));
   expect(copiesCount).toBeGreaterThan(0);
 });
 

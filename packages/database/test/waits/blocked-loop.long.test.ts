@@ -23,33 +23,28 @@ const PROGRAM = `
   process.send(await db.get("during"));
   await db.close();`;
 
-test.skipIf(!hasTools || !("uvMetricsInfo" in performance.nodeTiming))(
-  "a busy process does not stand still without a word when its disk hangs",
-  async () => {
-    const place = await mkdtemp(join(tmpdir(), "holdfast-blocked-"));
-    const disk = await folderDisk(place);
-    const child = start<never, number>(
-      [process.execPath, "--input-type=module", "-e", PROGRAM, disk.location],
-      { env: { ...process.env, ...disk.env }, stdio: ["ignore", "inherit", "pipe", "ipc"] },
-    );
-    onTestFinished(async () => {
-      await Promise.all([disk.end(), child.stop("SIGKILL")]);
-      await rm(place, { recursive: true, force: true });
-    });
-    let said = "";
-    child.process.stderr?.on("data", (text) => (said += text));
+test.skipIf(!hasTools)("a busy process does not stand still without a word when its disk hangs", async () => {
+  const place = await mkdtemp(join(tmpdir(), "holdfast-blocked-"));
+  const disk = await folderDisk(place);
+  const child = start<never, number>(
+    [process.execPath, "--input-type=module", "-e", PROGRAM, disk.location],
+    { env: { ...process.env, ...disk.env }, stdio: ["ignore", "inherit", "pipe", "ipc"] },
+  );
+  onTestFinished(async () => {
+    await Promise.all([disk.end(), child.stop("SIGKILL")]);
+    await rm(place, { recursive: true, force: true });
+  });
+  let said = "";
+  child.process.stderr?.on("data", (text) => (said += text));
 
-    await expect.poll(() => said).toMatch(/\[calls\.wait\] .*calls on .*data.* for the disk/);
-    await disk.mend();
+  await expect.poll(() => said).toMatch(/\[calls\.wait\] .*calls on .*data.* for the disk/);
+  await disk.mend();
 
-    expect(await child.next()).toBe(1);
-  },
-);
+  expect(await child.next()).toBe(1);
+});
 
-test.skipIf(!("uvMetricsInfo" in performance.nodeTiming))(
-  "the thread that watches a busy process does not open its standard output, whose writes would then fail",
-  async () => {
-    const program = `
+test("the thread that watches a busy process does not open its standard output, whose writes would then fail", async () => {
+  const program = `
     import { writeSync } from "node:fs";
     import { setImmediate as turn } from "node:timers/promises";
     import { open } from ${JSON.stringify(HOLDFAST)};
@@ -66,9 +61,8 @@ test.skipIf(!("uvMetricsInfo" in performance.nodeTiming))(
     await db.close();
     writeSync(1, seen.join());`;
 
-    const words = ["--input-type=module", "-e", program, await newFolder()];
-    const { stdout } = await promisify(execFile)(process.execPath, words);
+  const words = ["--input-type=module", "-e", program, await newFolder()];
+  const { stdout } = await promisify(execFile)(process.execPath, words);
 
-    expect(stdout).toBe("thread");
-  },
-);
+  expect(stdout).toBe("thread");
+});

@@ -72,8 +72,8 @@ const stream = fc.record({
 });
 
 describe("a direction", () => {
-  test("comes out whole, however its bytes are cut", () => {
-    fc.assert(
+  test("comes out whole, however its bytes are cut", async () => {
+    await fc.assert(
       fc.property(
         stream,
         fc.array(fc.integer({ min: 1, max: 40 }), { minLength: 1 }),
@@ -98,8 +98,8 @@ describe("a direction", () => {
     );
   });
 
-  test("is never taken for whole when it is cut short", () => {
-    fc.assert(
+  test("is never taken for whole when it is cut short", async () => {
+    await fc.assert(
       fc.property(
         stream,
         fc.double({ min: 0, max: 1, maxExcluded: true, noNaN: true }),
@@ -115,8 +115,8 @@ describe("a direction", () => {
     );
   });
 
-  test("is never taken for whole when a bit of it changes", () => {
-    fc.assert(
+  test("is never taken for whole when a bit of it changes", async () => {
+    await fc.assert(
       fc.property(stream, fc.nat(), ({ data, frameBytes }, bit) => {
         const side = new Side();
         const bytes = direction(data, frameBytes);

@@ -112,13 +112,13 @@ describe("frames", () => {
 describe("a sender", () => {
   test.each([true, false])(
     "never waits for a reader that has read everything (within a host: %s)",
-    (isLocal) => {
+    async (isLocal) => {
       const length = fc.oneof(
         fc.integer({ min: 1, max: 100 }),
         fc.integer({ min: 1, max: 100 * KIB }),
         fc.integer({ min: 1, max: 2 * MIB }),
       );
-      fc.assert(
+      await fc.assert(
         fc.property(
           fc.oneof(fc.integer({ min: 1, max: 2 * MIB }), fc.constant(STREAM_LOCAL_WINDOW_BYTES)),
           fc.array(length, { minLength: 1, maxLength: 8 }),
@@ -133,12 +133,12 @@ describe("a sender", () => {
     },
   );
 
-  test("within a host never waits for ever, when each frame is hardly longer than segments are", () => {
+  test("within a host never waits for ever, when each frame is hardly longer than segments are", async () => {
     const length = fc.oneof(
       fc.integer({ min: 32_710, max: 34_000 }),
       fc.integer({ min: 65_440, max: 66_400 }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.integer({ min: 261_900, max: 270_000 }),
         fc.array(length, { minLength: 60, maxLength: 120 }),

@@ -59,13 +59,13 @@ const length = fc.oneof(
 );
 
 describe("bytes in place", () => {
-  test("come out whole, whatever the frames, the reads and the reader's pace", () => {
+  test("come out whole, whatever the frames, the reads and the reader's pace", async () => {
     const plan = fc.record({
       lengths: fc.array(length, { minLength: 1, maxLength: 8 }),
       reads: fc.array(fc.integer({ min: 1, max: 300 * KIB }), { minLength: 1, maxLength: 8 }),
       pace: fc.array(fc.boolean(), { minLength: 1, maxLength: 8 }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(plan, ({ lengths, reads, pace }) => {
         const exchange = receiver(new StreamMemory(undefined));
         const { incoming } = exchange;

@@ -68,9 +68,9 @@ describe("the sum of a stream", () => {
     expect(sumOf(counting, portable)).toBe(4_263_453_785);
   });
 
-  test("is one in WebAssembly and in JavaScript, in any pieces", () => {
+  test("is one in WebAssembly and in JavaScript, in any pieces", async () => {
     const cuts = fc.array(fc.nat(2000), { maxLength: 6 });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(2000), fc.nat(), cuts, cuts, (length, seed, ours, theirs) => {
         const bytes = noise(length, seed);
 
@@ -79,8 +79,8 @@ describe("the sum of a stream", () => {
     );
   });
 
-  test("is what its description says", () => {
-    fc.assert(
+  test("is what its description says", async () => {
+    await fc.assert(
       fc.property(fc.nat(1000), fc.nat(), (length, seed) => {
         const bytes = noise(length, seed);
 
@@ -89,9 +89,9 @@ describe("the sum of a stream", () => {
     );
   });
 
-  test("is one for bytes in a slot and for bytes elsewhere", () => {
+  test("is one for bytes in a slot and for bytes elsewhere", async () => {
     const slot = streamMemory().takeSlot();
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(100), fc.nat(50_000), (start, length) => {
         const bytes = noise(length, 7);
         slot.set(bytes, start);
@@ -103,8 +103,8 @@ describe("the sum of a stream", () => {
     streamMemory().giveSlot(slot);
   });
 
-  test("changes with any run of damaged bits", () => {
-    fc.assert(
+  test("changes with any run of damaged bits", async () => {
+    await fc.assert(
       fc.property(fc.nat(), fc.nat(), fc.integer({ min: 1, max: 255 }), (seed, place, flip) => {
         const bytes = noise(600, seed);
         const before = sumOf(bytes);

@@ -21,7 +21,7 @@ import {
 describe("a request with a stream", () => {
   test("brings both bodies and both streams, whatever their pieces", () =>
     fc.assert(
-      fc.asyncProperty(
+      fc.property(
         pieces(),
         pieces(),
         fc.integer({ min: 1, max: 64 }),
@@ -188,7 +188,7 @@ describe("errors", () => {
 describe("a connection that breaks", () => {
   test("at any time is an error on both sides, and nothing is left of it", () =>
     fc.assert(
-      fc.asyncProperty(fc.integer({ min: 0, max: 40 }), async (cutAtMs) => {
+      fc.property(fc.integer({ min: 0, max: 40 }), async (cutAtMs) => {
         let atServer: unknown = "unfinished";
         let isSourceEnded = false;
         await using world = await World.open({
@@ -324,7 +324,7 @@ describe("stopping", () => {
 
   test("a signal may abort at any time, and nothing is left", () =>
     fc.assert(
-      fc.asyncProperty(fc.integer({ min: 0, max: 12 }), async (abortAtMs) => {
+      fc.property(fc.integer({ min: 0, max: 12 }), async (abortAtMs) => {
         await using world = await World.open({ handle: async () => ({ body, stream: waitingForever() }) });
         const control = new AbortController();
         const asking = world.client

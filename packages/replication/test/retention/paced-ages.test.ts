@@ -9,8 +9,8 @@ test.each([3, 10, 29, 45, 365, 399, 730])(
   },
 );
 
-test("a clock that is set, and later set right, costs no history", () => {
-  fc.assert(
+test("a clock that is set, and later set right, costs no history", async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: -800, max: 800 }), (days) => {
       expect(mostNightsLost([days, -days])).toBeLessThanOrEqual(3);
     }),

@@ -156,13 +156,13 @@ test("a grid that prunes after each snapshot keeps a history without large gaps"
   expect(versions.length).toBeLessThanOrEqual(6 + 45 + 13 + 3 + 1);
 });
 
-test("whatever the clocks say, protected, held, foreign and newest snapshots stay", () => {
+test("whatever the clocks say, protected, held, foreign and newest snapshots stay", async () => {
   const clock = fc.oneof(
     fc.integer({ min: 0, max: 100 }).map((hours) => NOW_MS + hours * HOUR_MS),
     fc.double({ noNaN: true, noDefaultInfinity: true }),
   );
 
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(clock, { minLength: 4, maxLength: 12 }), (times) => {
       const versions = times.map((createdMs, index): DatasetVersion => ({
         kind: "snapshot",

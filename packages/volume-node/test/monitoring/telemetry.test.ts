@@ -1,26 +1,30 @@
 import { randomUUID } from "node:crypto";
-import { context, metrics, propagation, SpanStatusCode, trace } from "@opentelemetry/api";
+import { context, metrics, SpanStatusCode, trace } from "@opentelemetry/api";
+import { AsyncLocalStorageContextManager } from "@opentelemetry/context-async-hooks";
 import {
   AggregationTemporality,
   InMemoryMetricExporter,
   MeterProvider,
   PeriodicExportingMetricReader,
 } from "@opentelemetry/sdk-metrics";
-import { InMemorySpanExporter, NodeTracerProvider, SimpleSpanProcessor } from "@opentelemetry/sdk-trace-node";
+import { InMemorySpanExporter, SimpleSpanProcessor, TracerProvider } from "@opentelemetry/sdk-trace";
 import { expect, onTestFinished, test } from "vitest";
 import { makeVolume } from "../../src/index.ts";
 import { openPatientVolume } from "../patient-volume.ts";
 
 test("a program with OpenTelemetry gets each call below its caller's span, and metrics, unless it declines", async () => {
   const spans = new InMemorySpanExporter();
-  new NodeTracerProvider({ spanProcessors: [new SimpleSpanProcessor(spans)] }).register();
+  context.setGlobalContextManager(new AsyncLocalStorageContextManager());
+  trace.setGlobalTracerProvider(
+    new TracerProvider({ spanProcessors: [new SimpleSpanProcessor({ exporter: spans })] }),
+  );
   const reader = new PeriodicExportingMetricReader({
     exporter: new InMemoryMetricExporter(AggregationTemporality.CUMULATIVE),
   });
   metrics.setGlobalMeterProvider(new MeterProvider({ readers: [reader] }));
   onTestFinished(async () => {
     await reader.shutdown();
-    for (const api of [context, metrics, propagation, trace]) api.disable();
+    for (const api of [context, metrics, trace]) api.disable();
     Reflect.deleteProperty(globalThis, Symbol.for("opentelemetry.js.api.1"));
   });
   const url = `memory:${randomUUID()}?size=32M`;

@@ -32,8 +32,14 @@ export async function tryChangingFolders(
   // Handles write "texts" in two encodings.
   await workplace.succeed(["dataset", "set", template, "texts", "--property", "holdfast:values=any"]);
   const surroundings = { holdfast, workplace, other: new OtherProcess(), template };
-  const settings = { seed, numRuns: programsCount, endOnFailure: !shrinks, includeErrorInReport: true };
-  const property = fc.asyncProperty(program, (steps) => play(surroundings, steps));
+  const settings = {
+    seed,
+    numRuns: programsCount,
+    endOnFailure: !shrinks,
+    noDefaultPlugins: true,
+    plugins: [fc.defaultReporter({ includeErrorInReport: true })],
+  };
+  const property = fc.property(program, (steps) => play(surroundings, steps));
   await fc
     .assert(property, { ...settings, path: String(firstProgram) })
     .finally(() => surroundings.other.kill());
