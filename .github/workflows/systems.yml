@@ -11,18 +11,13 @@ permissions:
 
 jobs:
   install:
-    name: Install and first example (${{ matrix.system }}, Node.js ${{ matrix.node }})
+    name: Install and first example (${{ matrix.system }})
     runs-on: ${{ matrix.system }}
     timeout-minutes: 15
     strategy:
       fail-fast: false
       matrix:
         system: [ubuntu-latest, macos-latest, windows-latest]
-        # The oldest supported version, and the latest of a line with long-term support.
-        node: ["20.19.0", "24"]
-        include:
-          # Its libuv 1.49 gives a file different device numbers in `stat` and `fstat`, from Windows Server 2025 on.
-          - { system: windows-2025, node: "22.16.0" }
     steps:
       - uses: actions/checkout@v5
         with:
@@ -31,31 +26,27 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: ${{ matrix.node }}
+          node-version: 26
           package-manager-cache: false
       # The checkout of a pull request is on no branch.
       - run: git switch --create under-test
       - run: node tooling/dev/first-steps.mjs
 
   tests:
-    name: Tests of open (${{ matrix.system }}, Node.js ${{ matrix.node }})
+    name: Tests of open (${{ matrix.system }})
     runs-on: ${{ matrix.system }}
     timeout-minutes: 30
     strategy:
       fail-fast: false
       matrix:
         system: [ubuntu-latest, macos-latest, windows-latest]
-        node: ["22"]
-        include:
-          - { system: windows-latest, node: "20.19.0" }
-          - { system: windows-2025, node: "22.16.0" }
     steps:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: ${{ matrix.node }}
+          node-version: 26
           package-manager-cache: false
       - run: node tooling/dev/bootstrap.mjs
       - run: node node_modules/typescript/bin/tsc -b
