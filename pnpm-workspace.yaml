@@ -1,7 +1,7 @@
 # pnpm stays at 10. Version 12 refuses two projects of one name, and the root must be named holdfast, like apps/node, for installations from a git URL.
 packages: [packages/*, apps/*, tooling/*, examples]
 engineStrict: true
-# Measurements compile better-sqlite3 when they need it. The script of protobufjs checks a version only.
+# better-sqlite3 brings its binaries. The script of protobufjs checks a version only.
 ignoredBuiltDependencies: [better-sqlite3, protobufjs]
 # The tools of tooling/dev, for scripts and editors. The root does not name them: npm would install them for whoever installs Holdfast from a git URL.
 publicHoistPattern:

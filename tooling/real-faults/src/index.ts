@@ -1,4 +1,4 @@
-export { builtSqlite } from "./built-sqlite.ts";
+export { sqliteModule } from "./sqlite-module.ts";
 export { contend, type ContendOptions } from "./contend/contend.ts";
 export { Judge, type Verdict } from "./contend/judge.ts";
 export { readNotes, writeNote } from "./contend/notes.ts";

@@ -1,7 +1,7 @@
 /* Batches: the time and the disk that three loads into a new folder take, beside better-sqlite3. */
 import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { builtSqlite, installPackage, moduleBeside } from "@holdfast/real-faults";
+import { installPackage, moduleBeside, sqliteModule } from "@holdfast/real-faults";
 import { type Row, rowOf } from "../contest.ts";
 import { startProgram } from "../programs.ts";
 import { withDirectory } from "../scratch.ts";
@@ -11,7 +11,7 @@ import type { Batches } from "./batches-process.ts";
 export interface BatchesSizes {
   readonly batchesCount: number;
   readonly rounds: number;
-  /** False leaves out better-sqlite3, which has to be compiled. */
+  /** False leaves out better-sqlite3. */
   readonly hasSqlite: boolean;
   /** The command as it is installed, beside the module; by default both are bundled first. */
   readonly command?: string | undefined;
@@ -45,7 +45,7 @@ export function measureBatches({
       const [ours, theirs]: [Cost[], Cost[]] = [[], []];
       for (let round = 0; round < rounds; round += 1) {
         ours.push(await costOf({ ...load, kind: "holdfast", module }));
-        if (hasSqlite) theirs.push(await costOf({ ...load, kind: PEER, module: builtSqlite() }));
+        if (hasSqlite) theirs.push(await costOf({ ...load, kind: PEER, module: sqliteModule() }));
       }
       const title = `${(batchesCount * shape.batchLength).toLocaleString("en")} ${name}`;
       const compared = (figure: string, unit: keyof Cost): Row =>

@@ -6,7 +6,7 @@
  */
 import { mkdir, mkdtemp, rm } from "node:fs/promises";
 import { join } from "node:path";
-import { builtSqlite, installPackage, moduleBeside } from "@holdfast/real-faults";
+import { installPackage, moduleBeside, sqliteModule } from "@holdfast/real-faults";
 import { type Row, rowOf } from "../contest.ts";
 import { type Program, startProgram } from "../programs.ts";
 import { withDirectory } from "../scratch.ts";
@@ -22,7 +22,7 @@ export interface CollectionsSizes {
   readonly rounds: number;
   /** The calls of each kind in one round. */
   readonly callsCount: number;
-  /** False leaves out better-sqlite3, which has to be compiled. */
+  /** False leaves out better-sqlite3. */
   readonly hasSqlite: boolean;
   /** The command as it is installed, beside the module; by default both are bundled first. */
   readonly command?: string | undefined;
@@ -52,7 +52,7 @@ export function measureCollections(sizes: CollectionsSizes): Promise<readonly Ro
     const stores: Pick<Side, "kind" | "module">[] = [
       { kind: "holdfast", module: moduleBeside(sizes.command ?? (await installPackage(directory))) },
     ];
-    if (sizes.hasSqlite) stores.push({ kind: PEER, module: builtSqlite() });
+    if (sizes.hasSqlite) stores.push({ kind: PEER, module: sqliteModule() });
     const sides: Side[] = [];
     for (const store of stores)
       for (const count of sizes.counts)

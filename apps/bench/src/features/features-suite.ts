@@ -3,7 +3,7 @@
  *
  * Each store and size has a new process in each round.
  */
-import { builtSqlite, installPackage, moduleBeside } from "@holdfast/real-faults";
+import { installPackage, moduleBeside, sqliteModule } from "@holdfast/real-faults";
 import type { Side } from "../collections/stores.ts";
 import { type Row, rowOf } from "../contest.ts";
 import { startProgram } from "../programs.ts";
@@ -15,7 +15,7 @@ export interface FeaturesSizes extends Pick<FeatureRun, "quietMs"> {
   /** The smaller number of items, a multiple of 200. The larger one is ten times that. */
   readonly count: number;
   readonly rounds: number;
-  /** False leaves out better-sqlite3, which has to be compiled. */
+  /** False leaves out better-sqlite3. */
   readonly hasSqlite: boolean;
   /** The command as it is installed, beside the module; by default both are bundled first. */
   readonly command?: string | undefined;
@@ -40,7 +40,7 @@ export function measureFeatures(sizes: FeaturesSizes): Promise<readonly Row[]> {
       { kind: "holdfast", module: moduleBeside(command ?? (await installPackage(directory))), quietMs },
     ];
     // SQLite has no background work to wait for.
-    if (hasSqlite) stores.push({ kind: PEER, module: builtSqlite(), quietMs: 0 });
+    if (hasSqlite) stores.push({ kind: PEER, module: sqliteModule(), quietMs: 0 });
     const samples: Sample[] = [];
     for (let round = 0; round < rounds; round += 1)
       for (const count of counts)

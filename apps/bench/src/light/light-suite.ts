@@ -2,7 +2,7 @@
  * Light: four new processes with 800 or 20 calls a second, beside better-sqlite3 and Redis. Most services never have more.
  * Relaxed: the same load, and single puts at full speed, where no store waits for the disk.
  */
-import { builtSqlite, installPackage, moduleBeside } from "@holdfast/real-faults";
+import { installPackage, moduleBeside, sqliteModule } from "@holdfast/real-faults";
 import { type Row, rowOf } from "../contest.ts";
 import { quantileOf } from "../mixes/histogram.ts";
 import { hasRedis } from "../peers/redis.ts";
@@ -22,7 +22,7 @@ export interface LightSizes extends Periods {
   readonly keysCount: number;
   /** The periods at 20 calls a second, if that rate is measured. */
   readonly rare?: Periods;
-  /** False leaves out better-sqlite3, which has to be compiled. */
+  /** False leaves out better-sqlite3. */
   readonly hasSqlite: boolean;
   /** The command as it is installed, beside the module; by default both are bundled first. */
   readonly command?: string | undefined;
@@ -91,7 +91,7 @@ function measureTrial(sizes: Trial): Promise<readonly Row[]> {
     const command = sizes.command ?? (await installPackage(directory));
     const sides = new Map<string, () => Promise<readonly Period[]>>();
     sides.set("ours", () => inFolder("holdfast", moduleBeside(command), sizes));
-    if (sizes.hasSqlite) sides.set(sqlite, () => inFolder("better-sqlite3", builtSqlite(), sizes));
+    if (sizes.hasSqlite) sides.set(sqlite, () => inFolder("better-sqlite3", sqliteModule(), sizes));
     if (hasRedis()) sides.set(redis, () => withRedisService(sizes, (service) => periodsOf(service, sizes)));
     else process.stderr.write("redis-server is not installed: Redis is left out\n");
     const runs: { side: string; periods: readonly Period[]; timers: readonly Period[] }[] = [];

@@ -8,7 +8,7 @@ import { cp, open, readdir } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
-import { builtSqlite, installPackage, moduleBeside } from "@holdfast/real-faults";
+import { installPackage, moduleBeside, sqliteModule } from "@holdfast/real-faults";
 import { type Program, startProgram } from "../programs.ts";
 import { type Row, rowOf, type Timeline } from "../contest.ts";
 import { withDirectory } from "../scratch.ts";
@@ -126,7 +126,7 @@ function loader(directory: string, sizes: MixesSizes): (store: StoreName, keys: 
 }
 
 async function moduleOf(store: StoreName, directory: string, sizes: MixesSizes): Promise<string> {
-  if (store === "better-sqlite3") return builtSqlite();
+  if (store === "better-sqlite3") return sqliteModule();
   // A profile of the workspace's modules names their files.
   if (store === "lmdb" || sizes.profileFolder !== undefined) return fileURLToPath(import.meta.resolve(store));
   const command = sizes.command ?? (await installPackage(directory));

@@ -5,7 +5,7 @@ import { readdir, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
-import { builtSqlite, installPackage, moduleBeside } from "@holdfast/real-faults";
+import { installPackage, moduleBeside, sqliteModule } from "@holdfast/real-faults";
 import { type Program, startProgram } from "../programs.ts";
 import { type Measure, measureRow, type Row } from "../contest.ts";
 import { withDirectory } from "../scratch.ts";
@@ -16,7 +16,7 @@ export interface OpenSizes {
   /** The pause between the last write and the look at an idle process, and the length of that look. */
   readonly settleMs: number;
   readonly idleMs: number;
-  /** False leaves out better-sqlite3, which has to be compiled. */
+  /** False leaves out better-sqlite3. */
   readonly hasSqlite: boolean;
   /** The command as it is installed, beside the module; by default both are bundled first. */
   readonly command?: string | undefined;
@@ -48,7 +48,7 @@ export function measureOpen(sizes: OpenSizes): Promise<readonly Row[]> {
     const command = sizes.command ?? (await installPackage(directory));
     const ours = { kind: "holdfast", module: moduleBeside(command) };
     const peers = [
-      ...(sizes.hasSqlite ? [{ kind: "better-sqlite3", module: builtSqlite() }] : []),
+      ...(sizes.hasSqlite ? [{ kind: "better-sqlite3", module: sqliteModule() }] : []),
       { kind: "lmdb", module: fileURLToPath(import.meta.resolve("lmdb")) },
     ];
     const idle = idleOf(sizes);

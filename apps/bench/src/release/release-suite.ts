@@ -5,7 +5,7 @@
  */
 import { mkdtemp } from "node:fs/promises";
 import { join } from "node:path";
-import { builtSqlite, installPackage, moduleBeside } from "@holdfast/real-faults";
+import { installPackage, moduleBeside, sqliteModule } from "@holdfast/real-faults";
 import type { Side } from "../collections/stores.ts";
 import { type Row, rowOf } from "../contest.ts";
 import { startProgram } from "../programs.ts";
@@ -18,7 +18,7 @@ export interface ReleaseSizes {
   /** The number of tickets, a multiple of 200. */
   readonly count: number;
   readonly rounds: number;
-  /** False leaves out better-sqlite3, which has to be compiled. */
+  /** False leaves out better-sqlite3. */
   readonly hasSqlite: boolean;
   /** The command as it is installed, beside the module; by default both are bundled first. */
   readonly command?: string | undefined;
@@ -43,7 +43,7 @@ export function measureRelease({ count, rounds, hasSqlite, command }: ReleaseSiz
   return withDirectory(async (directory) => {
     const module = moduleBeside(command ?? (await installPackage(directory)));
     const stores: Store[] = [{ kind: "holdfast", module, count }];
-    if (hasSqlite) stores.push({ kind: PEER, module: builtSqlite(), count });
+    if (hasSqlite) stores.push({ kind: PEER, module: sqliteModule(), count });
     const samples: Sample[] = [];
     for (let round = 0; round < rounds; round += 1) samples.push(...(await runRound(stores)));
     return FIGURES.flatMap(([figure, name, unit]) =>

@@ -3,7 +3,7 @@
  *
  * Five requests a second leave the machine nearly idle, so all stores run side by side and meet the same noise.
  */
-import { builtSqlite, installPackage, moduleBeside } from "@holdfast/real-faults";
+import { installPackage, moduleBeside, sqliteModule } from "@holdfast/real-faults";
 import { type Row, rowOf } from "../contest.ts";
 import { connectRedis, processorUsOfRedis, withRedis } from "../peers/redis.ts";
 import { withDirectory } from "../scratch.ts";
@@ -18,7 +18,7 @@ export interface ShopSizes extends Pick<Setting, "customersCount" | "datasetsCou
   /** The requests before those that are measured. */
   readonly warmUpCount: number;
   readonly requestsCount: number;
-  /** False leaves out better-sqlite3, which has to be compiled. */
+  /** False leaves out better-sqlite3. */
   readonly hasSqlite: boolean;
   /** The command as it is installed, beside the module; by default both are bundled first. */
   readonly command?: string | undefined;
@@ -70,7 +70,7 @@ export async function measureShop(sizes: ShopSizes): Promise<readonly Row[]> {
     const sides = [holdfastSide("ours", sizes.command ?? (await installPackage(directory)))];
     if (sizes.otherCommand !== undefined) sides.push(holdfastSide("the other checkout", sizes.otherCommand));
     if (sizes.hasSqlite)
-      sides.push({ name: "better-sqlite3", store: "better-sqlite3", module: builtSqlite() });
+      sides.push({ name: "better-sqlite3", store: "better-sqlite3", module: sqliteModule() });
     const all: Outcome[] = [];
     for (let round = 0; round < sizes.rounds; round += 1) all.push(...(await playRound(sides, sizes)));
     return all;

@@ -1,6 +1,6 @@
 /*
  * A run starts a thousand processes, and loading the library module by module takes most of their time. So they start from one script that
- * is compiled beforehand. It is CommonJS, because Node.js 20 takes no bytecode for modules.
+ * is compiled beforehand. It is CommonJS, because `vm.SourceTextModule`, which takes bytecode for modules, needs a flag.
  */
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";

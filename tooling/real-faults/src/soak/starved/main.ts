@@ -6,7 +6,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
-import { builtSqlite } from "../../built-sqlite.ts";
+import { sqliteModule } from "../../sqlite-module.ts";
 import { installPackage, moduleBeside } from "../../install-package.ts";
 import { areCountersExact, missedFloors, titleOf } from "./floors.ts";
 import { STORE_NAMES } from "./orders.ts";
@@ -40,7 +40,7 @@ for (const name of ["SIGINT", "SIGTERM"]) process.once(name, () => interruption.
 
 const directory = await mkdtemp(join(tmpdir(), "holdfast-starved-"));
 try {
-  const modules = { holdfast: await bundle(), sqlite: builtSqlite() };
+  const modules = { holdfast: await bundle(), sqlite: sqliteModule() };
   // All later processes inherit it.
   if (values.processor !== undefined)
     execFileSync("taskset", ["--all-tasks", "--cpu-list", "--pid", values.processor, String(process.pid)]);
