@@ -8,9 +8,7 @@ import { readFileSync, rmSync } from "node:fs";
 const root = new URL("../../", import.meta.url);
 const { packageManager, engines } = JSON.parse(read("package.json"));
 
-const [needMajor, needMinor] = engines.node.match(/\d+/g).map(Number);
-const [major, minor] = process.versions.node.split(".").map(Number);
-if (major < needMajor || (major === needMajor && minor < needMinor)) {
+if (Number.parseInt(process.versions.node, 10) < Number(/\d+/.exec(engines.node)[0])) {
   console.error(`Node.js ${engines.node} is needed; this is ${process.versions.node}.`);
   process.exit(1);
 }

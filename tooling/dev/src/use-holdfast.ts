@@ -38,7 +38,7 @@ export async function useHoldfast(machine: NewMachine, manager: "npm" | "pnpm"):
   const tools = ["typescript", "@types/node"].map((name) => `${name}@${devDependencies[name] ?? ""}`);
   await machine.run(manager, manager === "npm" ? "install" : "add", "--save-dev", ...tools);
   for (const [module, moduleResolution] of RESOLUTIONS) {
-    const how = ["--module", module, "--moduleResolution", moduleResolution, "--target", "es2022"];
+    const how = ["--module", module, "--moduleResolution", moduleResolution, "--target", "es2025"];
     const strictly = ["--strict", "--noEmit", "--skipLibCheck", "false", "--types", "node"];
     // Only the compiler's own declarations go unchecked.
     const files = ["--skipDefaultLibCheck", "first.mts", "level.mts", "required.cts"];

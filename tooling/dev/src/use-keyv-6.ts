@@ -1,7 +1,7 @@
-/* Keyv 6 declares Node.js 22, so the workspace cannot have it. It is tried where users have it: beside the installed package. */
+/* The workspace has Keyv 5, for its suite of tests. Keyv 6 is tried where users have it: beside the installed package. */
 import type { NewMachine } from "./new-machine.ts";
 
-const PACKAGES = ["keyv@6.2.0", "cache-manager@7.2.9"];
+const PACKAGES = ["keyv@6.3.0", "cache-manager@7.2.12"];
 
 const PROGRAM = `
 import assert from "node:assert/strict";

@@ -139,7 +139,7 @@ export class Stranger {
       "--strict",
       "--noEmit",
       "--target",
-      "es2022",
+      "es2025",
       "--types",
       "node",
       "--skipLibCheck",

@@ -4,7 +4,6 @@
  * The copy is one bundle of a module and of all workspace code that it imports, made from the TypeScript sources. It shares no class and no
  * state with the unchanged code, so `instanceof` fails between the two. Third-party packages are not copied.
  */
-import { statSync } from "node:fs";
 import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { isAbsolute, join } from "node:path";
@@ -62,8 +61,6 @@ export async function importMutants<Module>(
 }
 
 async function importCopy<Module>(entry: URL, changes: Plugin, options: CopyOptions = {}): Promise<Module> {
-  // Node.js 20 resolves no links while its latest `stat` is that of a pipe or socket, which a test of real processes may leave.
-  statSync(tmpdir());
   // Loaded on demand: most runs of the simulator break no rule.
   const { build } = await import("rolldown");
   const folder = await mkdtemp(join(tmpdir(), "holdfast-mutant-"));

@@ -4,8 +4,6 @@
 export interface App {
   /** What is installed beside Holdfast. */
   readonly packages: readonly string[];
-  /** The oldest Node.js that these accept. */
-  readonly nodeMajorMin?: number;
   /** True if the guide makes all packages `devDependencies`, which the build then bundles. */
   readonly savesAsDev?: boolean;
   readonly files: Readonly<Record<string, string>>;
@@ -84,8 +82,7 @@ export const APPS: Readonly<Record<string, App>> = {
   nitro: NITRO,
   nuxt: {
     ...NITRO,
-    packages: ["nuxt@4.7.1"],
-    nodeMajorMin: 22,
+    packages: ["nuxt@4.8.0"],
     files: {
       "nuxt.config.js": 'export default { compatibilityDate: "2025-07-15" };',
       "app/app.vue": "<template><p>Shop</p></template>",
@@ -96,13 +93,12 @@ export const APPS: Readonly<Record<string, App>> = {
   },
   sveltekit: {
     packages: [
-      "@sveltejs/kit@3.7.0",
-      "@sveltejs/adapter-node@6.0.6",
-      "@sveltejs/vite-plugin-svelte@7.4.0",
-      "svelte@5.63.1",
+      "@sveltejs/kit@3.7.1",
+      "@sveltejs/adapter-node@6.0.7",
+      "@sveltejs/vite-plugin-svelte@7.5.0",
+      "svelte@5.66.0",
       VITE,
     ],
-    nodeMajorMin: 22,
     savesAsDev: true,
     files: {
       "vite.config.js": `import adapter from "@sveltejs/adapter-node";
@@ -117,8 +113,7 @@ export const GET = async ({ url }) => Response.json(await answer(url));`,
     isSelfContained: true,
   },
   astro: {
-    packages: ["astro@7.5.3", "@astrojs/node@11.1.14"],
-    nodeMajorMin: 22,
+    packages: ["astro@7.5.8", "@astrojs/node@11.2.3"],
     files: {
       "astro.config.js": `import node from "@astrojs/node";
 export default { output: "server", adapter: node({ mode: "standalone" }) };`,
@@ -133,11 +128,10 @@ export const GET = async ({ url }) => Response.json(await answer(url));`,
       ...["react-router", "@react-router/dev", "@react-router/node", "@react-router/serve"].map(
         (name) => `${name}@8.5.5`,
       ),
-      "isbot@5.2.5",
+      "isbot@5.2.11",
       ...REACT,
       VITE,
     ],
-    nodeMajorMin: 22,
     files: {
       "vite.config.js": `import { reactRouter } from "@react-router/dev/vite";
 export default { plugins: [reactRouter()] };`,
@@ -152,11 +146,11 @@ export const loader = async ({ request }) => Response.json(await answer(request.
   },
   nestjs: {
     packages: [
-      "@nestjs/cli@12.0.15",
-      "@nestjs/common@12.7.2",
-      "@nestjs/core@12.7.0",
-      "@nestjs/platform-express@12.6.3",
-      "@types/node@20.19.43",
+      "@nestjs/cli@12.1.0",
+      "@nestjs/common@12.9.0",
+      "@nestjs/core@12.9.0",
+      "@nestjs/platform-express@12.9.0",
+      "@types/node@26.6.13",
       "reflect-metadata@0.2.2",
       "rxjs@7.8.2",
       "typescript@6.0.3",
@@ -165,7 +159,7 @@ export const loader = async ({ request }) => Response.json(await answer(request.
       "tsconfig.json": JSON.stringify({
         compilerOptions: {
           module: "nodenext",
-          target: "es2023",
+          target: "es2025",
           rootDir: "src",
           outDir: "dist",
           types: ["node"],

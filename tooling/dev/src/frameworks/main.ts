@@ -12,7 +12,7 @@ import { tryJest } from "./jest.ts";
 import { tryApp } from "./try-app.ts";
 import { runTrials } from "../run-trials.ts";
 
-interface Trial extends Pick<App, "packages" | "nodeMajorMin" | "savesAsDev"> {
+interface Trial extends Pick<App, "packages" | "savesAsDev"> {
   /** Resolves with what it has seen. */
   readonly run: (machine: NewMachine) => Promise<string>;
 }
@@ -30,12 +30,7 @@ await runTrials(TRIALS, async (machine, trial) => {
   return await trial.run(machine);
 });
 
-async function install(
-  machine: NewMachine,
-  { packages, nodeMajorMin = 0, savesAsDev = false }: Trial,
-): Promise<void> {
-  if (Number.parseInt(process.versions.node, 10) < nodeMajorMin)
-    throw new Error(`the framework needs Node.js ${nodeMajorMin} or later`);
+async function install(machine: NewMachine, { packages, savesAsDev = false }: Trial): Promise<void> {
   machine.write("package.json", '{ "private": true, "type": "module" }');
   const saving = savesAsDev ? "--save-dev" : "--save-prod";
   await machine.run("npm", "install", "--no-audit", saving, tarballOf(readManifest(".")), ...packages);

@@ -35,7 +35,6 @@ holdfast object put origin.hf models llama.json numbers
 holdfast serve origin.hf models --http 127.0.0.1:8000 &`;
 const WEB = { "https://example.org/": "http://127.0.0.1:8000/" };
 const DISK = { "/dev/vdb": "volume.hf" };
-const HAS_USING = Number.parseInt(process.versions.node, 10) >= 24;
 const FRAMEWORK = "it needs a framework, which npm run soak -- frameworks installs";
 const REGISTRIES = "it needs public registries; npm run faults has the same clients with local ones";
 
@@ -214,7 +213,6 @@ holdfast run volume.hf --json >member.json 2>member.log &
 until [ -s member.json ]; do sleep 0.05; done
 node -p 'require("./member.json").socket')"`,
     },
-    leftOut: HAS_USING ? {} : { "await using from": "it needs Node.js 24" },
   },
   "reference/queues.md": {
     given: `node --input-type=module -e 'const db = await (await import("holdfast")).open("./data");

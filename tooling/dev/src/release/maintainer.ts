@@ -3,12 +3,9 @@
  */
 import { execFileSync } from "node:child_process";
 import { existsSync, mkdirSync, readdirSync, symlinkSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { join } from "node:path";
 import { NewMachine } from "../new-machine.ts";
 import { installedFolders, ROOT } from "../workspace.ts";
-
-/** A release starts npm and pnpm 150 times. From version 22 on, Node.js keeps their compiled code. */
-const NEWEST_NODE = process.env["NEWEST_NODE"];
 
 /** Releases a copy of the files as they are here, committed or not. */
 export class Maintainer {
@@ -18,7 +15,7 @@ export class Maintainer {
 
   constructor(registry: string) {
     this.#registry = registry;
-    this.machine = new NewMachine(NEWEST_NODE === undefined ? [] : [dirname(NEWEST_NODE)], registry);
+    this.machine = new NewMachine([], registry);
   }
 
   /** Makes the clone, and the remote repository that it pushes to. */
@@ -100,6 +97,7 @@ export class Maintainer {
   }
 
   async #shell(commands: string): Promise<void> {
+    // A release starts npm and pnpm 150 times, so Node.js keeps their compiled code.
     const cache = join(this.machine.project, "../compiled");
     await this.machine.run("env", `NODE_COMPILE_CACHE=${cache}`, "sh", "-ec", commands);
   }
