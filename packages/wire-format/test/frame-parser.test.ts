@@ -24,7 +24,7 @@ describe("a frame parser", () => {
         const found: { readonly seq: number; readonly body: readonly number[] }[] = [];
 
         for (let offset = 0; offset < stream.length;) {
-          const length = cuts.next().value ?? expect.unreachable();
+          const length = cuts.next().value as number;
           // Each chunk is overwritten afterwards, as a socket does with its buffer.
           const chunk = stream.slice(offset, offset + length);
           parser.push(chunk, ({ seq, body }) => {

@@ -76,7 +76,11 @@ test("a program that ends without close sends its last writes", async () => {
 
 test("a database without writes needs no bucket, also after a restart", async () => {
   const { db, address, reopen, warnings } = await backedUp();
-  await Promise.all([db.put("a", 1), (await db.objects("files")).put("a", "1"), db.queue("mail")]);
+  await Promise.all([
+    db.put("a", 1),
+    db.objects("files").then((files) => files.put("a", "1")),
+    db.queue("mail"),
+  ]);
   await db.close();
   await rename(address, `${address}-away`);
 

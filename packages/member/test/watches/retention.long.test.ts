@@ -102,7 +102,8 @@ test("J8: deleting many long keys on a full volume does not hang, and its watche
       );
   };
   await expect(fill()).rejects.toMatchObject({ code: "ERR_HOLDFAST_NO_SPACE" });
-  const seen = Promise.allSettled([take(await begun(world, user.items.watch()), count)]);
+  const watch = await begun(world, user.items.watch());
+  const seen = Promise.allSettled([take(watch, count)]);
 
   expect(await world.finish(user.items.deleteRange({ prefix: "" }))).toBe(count);
 
