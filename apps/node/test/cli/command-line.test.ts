@@ -32,6 +32,7 @@ test.each([
   { args: ["get", "v", "k", "--frob"], message: "unknown option '--frob'" },
   { args: ["get", "v"], message: "missing required argument 'key'" },
   { args: ["put", "v", "k", "value", "more"], message: "too many arguments" },
+  { args: ["put", "v", "k", "my", "pass\nphrase"], message: 'but got 4; "holdfast put --help"' },
   { args: ["set", "v", "k", "1"], message: "unknown command 'set' (Did you mean put?)" },
   { args: ["object", "set"], message: "(Did you mean put?)" },
   { args: ["dataset", "delete"], message: "(Did you mean destroy?)" },

@@ -102,8 +102,12 @@ function mistakeOf(error: CommanderError, command: Command): UsageError {
   return new UsageError(`${message}; "${pathOf(command)} --help" ${hint}`, { cause: error });
 }
 
-/** The parser quotes an unknown option with the value that is joined to it, and that may be a password. */
+/**
+ * The parser quotes an unknown option with the value that is joined to it, and all arguments if there are too many. Any
+ * of these may be a password.
+ */
 function withoutValue({ code, message }: CommanderError, command: Command): string {
+  if (code === "commander.excessArguments") return message.replace(/(?<= but got \d+):.*/s, "");
   const [, word] = /^error: unknown option '(.*)'(?:\n\(Did you mean .*)?$/s.exec(message) ?? [];
   if (code !== "commander.unknownOption" || word === undefined) return message;
   const [name = ""] = /^--?[\w-]*/.exec(word) ?? [];
