@@ -87,7 +87,7 @@ export async function executeQueueRequest(items: ProcedureItems, text: string): 
   const reply = await HANDLERS[verb](items, input);
   const result = { reply: jsonOf(reply), isRepeatable: REPEATABLE_VERBS.has(verb) };
   if (verb !== "step") return result;
-  const { wantedCount }: StepRequest = input;
+  const { wantedCount } = input as StepRequest;
   const { taken } = reply as Step;
   return { ...result, wakeKeys: taken.length < wantedCount ? WAKING_IDLE : WAKING_ALL };
 }

@@ -203,6 +203,7 @@ export class HoldfastLevel<K = string, V = string> extends AbstractLevel<Buffer 
 }
 
 // The write methods of abstract-level, declared again so that they accept the option `sync`.
+// oxlint-disable-next-line no-unsafe-declaration-merging -- it only widens inherited methods
 export interface HoldfastLevel<K = string, V = string> {
   put(key: K, value: V): Promise<void>;
   put<Key = K, Value = V>(

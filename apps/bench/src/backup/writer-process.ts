@@ -16,7 +16,7 @@ const { open } = (await import(pathToFileURL(module).href)) as typeof Holdfast;
 const db = await open(folder, { backup });
 let [since, puts] = [totals(), new Histogram()];
 let timer: NodeJS.Timeout | undefined;
-process.on("message", (order) => void obey(String(order) as Order).then(() => say(JSON.stringify(look()))));
+process.on("message", (order: Order) => void obey(order).then(() => say(JSON.stringify(look()))));
 process.once("disconnect", () => {
   clearTimeout(timer);
   void db.close();

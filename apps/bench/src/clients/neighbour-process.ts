@@ -4,9 +4,9 @@ import { connect, HoldfastError, makeClientKey, type RemoteVolume } from "holdfa
 import { say } from "../parent.ts";
 import type { Order } from "./orders.ts";
 
-process.on("message", (line) => {
+process.on("message", (line: string) => {
   // Our own parent says it.
-  void obey(JSON.parse(String(line)) as Order).then((outcomes) => say(JSON.stringify(outcomes)));
+  void obey(JSON.parse(line) as Order).then((outcomes) => say(JSON.stringify(outcomes)));
 });
 say("ready");
 

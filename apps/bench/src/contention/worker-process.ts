@@ -50,8 +50,8 @@ const decoder = new TextDecoder();
 const [url = "", redisUrl] = process.argv.slice(2);
 const volume = await openVolume(url);
 const redis = redisUrl === undefined ? undefined : await connectRedis(redisUrl);
-process.on("message", (line) => {
-  obey(JSON.parse(String(line)) as Order).then(
+process.on("message", (line: string) => {
+  obey(JSON.parse(line) as Order).then(
     (outcome) => say(JSON.stringify(outcome)),
     (error: unknown) => {
       process.stderr.write(`${String(error)}\n`);

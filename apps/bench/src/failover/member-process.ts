@@ -65,9 +65,9 @@ interface Load {
 }
 let load: Load = idle();
 
-process.on("message", (message) => {
+process.on("message", (message: string) => {
   // The parent sends nothing but orders.
-  obey(JSON.parse(String(message)) as Order).then(
+  obey(JSON.parse(message) as Order).then(
     (answer) => say(JSON.stringify(answer)),
     (error: unknown) => {
       process.stderr.write(`${error instanceof Error ? (error.stack ?? error.message) : String(error)}\n`);

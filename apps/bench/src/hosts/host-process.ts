@@ -24,8 +24,8 @@ let callsCount = 0;
 let isLoaded = false;
 let running: Promise<unknown> = Promise.resolve();
 
-process.on("message", (line) => {
-  obey(JSON.parse(String(line)) as Order).then(
+process.on("message", (line: string) => {
+  obey(JSON.parse(line) as Order).then(
     () => say(JSON.stringify({ callsCount, processorUs: processorUs() })),
     fail,
   );

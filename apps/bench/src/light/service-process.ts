@@ -26,8 +26,8 @@ const keyOf = keysOf("session");
 const store = await openStore(setting);
 let since = newPeriod();
 let timer: NodeJS.Timeout | undefined;
-process.on("message", (order) => {
-  void obey(String(order) as Order).then((answer) => say(JSON.stringify(answer ?? "done")));
+process.on("message", (order: Order) => {
+  void obey(order).then((answer) => say(JSON.stringify(answer ?? "done")));
 });
 process.once("disconnect", () => {
   clearTimeout(timer);

@@ -10,8 +10,8 @@ import { type Locker, LOCKERS } from "./lockers.ts";
 const CLOSE_MS = 10_000;
 
 const lockers = new Map<string, Locker>();
-process.on("message", (line) => {
-  void takeTurns(JSON.parse(String(line))).then((turns) => say(JSON.stringify(turns)));
+process.on("message", (line: string) => {
+  void takeTurns(JSON.parse(line)).then((turns) => say(JSON.stringify(turns)));
 });
 say("ready");
 await parentGone();

@@ -11,9 +11,9 @@ const [url = ""] = process.argv.slice(2);
 const volume = await openVolume(url);
 const dataset = await volume.dataset();
 let writes = 0;
-process.on("message", (key) => {
+process.on("message", (key: string) => {
   writes += 1;
-  dataset.put(String(key), String(writes)).then(
+  dataset.put(key, String(writes)).then(
     () => say("written"),
     (error: unknown) => {
       process.stderr.write(`${String(error)}\n`);

@@ -13,8 +13,8 @@ const [name = "", bodyName, address = ""] = process.argv.slice(2);
 const contestant = await contestantOf(name);
 const bodies = bodiesOf(bodyNameOf(bodyName), contestant.isCopying);
 const client = await contestant.connect(address);
-process.on("message", (line) => {
-  const [outstanding = 0, durationMs = 0, rampMs = 0] = String(line).split(" ").map(Number);
+process.on("message", (line: string) => {
+  const [outstanding = 0, durationMs = 0, rampMs = 0] = line.split(" ").map(Number);
   const measured =
     outstanding === 0
       ? roundTripUs(client, bodies, durationMs)

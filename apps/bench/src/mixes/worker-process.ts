@@ -21,8 +21,8 @@ const store = await openStore(setting);
 /** They last from run to run, because a later run sees the values of an earlier one. */
 let runCalls: CheckedCalls | undefined;
 let runSeconds: SecondsCounter | undefined;
-process.on("message", (line) => {
-  void obey(JSON.parse(String(line)) as Order).then((answer) => say(JSON.stringify(answer)));
+process.on("message", (line: string) => {
+  void obey(JSON.parse(line) as Order).then((answer) => say(JSON.stringify(answer)));
 });
 process.once("disconnect", () => void store.close());
 say("open");

@@ -28,7 +28,7 @@ const LOOPS_COUNT = 8;
 const [kind = "", path = "", folder = ""] = process.argv.slice(2);
 const store = await openStore(await import(pathToFileURL(path).href));
 await store.put("first", { born: 1815 });
-process.on("message", (line) => void obey(String(line)).then((answer) => process.send?.(answer)));
+process.on("message", (line: string) => void obey(line).then((answer) => process.send?.(answer)));
 process.once("disconnect", () => void store.close());
 process.send?.(String(processorUs()));
 

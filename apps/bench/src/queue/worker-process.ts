@@ -40,10 +40,10 @@ const db = await open(folder);
 for (let index = 0; index < Number(idleCount); index += 1)
   (await db.queue(`idle-${index}`)).work(() => fail("an idle queue had a job"), { onError: fail });
 let closeWorker = (): Promise<void> => fail("no worker is open");
-process.on("message", (line) => {
+process.on("message", (line: string) => {
   if (line === MEMORY_QUESTION) say(String(process.memoryUsage.rss()));
   else if (line === CLOSE_ORDER) closeWorker().then(() => say("closed"), fail);
-  else obey(JSON.parse(String(line)) as Order).then(say, fail);
+  else obey(JSON.parse(line) as Order).then(say, fail);
 });
 say("ready");
 await parentGone();

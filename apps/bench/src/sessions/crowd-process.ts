@@ -10,8 +10,8 @@ import { tellIdleCosts } from "./idle-costs.ts";
 const [name = "", address = ""] = process.argv.slice(2);
 const contestant = await contestantOf(name);
 const clients: EchoClient[] = [];
-process.on("message", (line) => {
-  const [order, count] = String(line).split(" ");
+process.on("message", (line: string) => {
+  const [order, count] = line.split(" ");
   if (order === "connect") void connectAll(Number(count)).then(() => say("connected"));
 });
 tellIdleCosts();

@@ -19,8 +19,8 @@ const SETTLE_MS = 100;
 
 /** In the child: answers `memory` with a {@link Memory} in JSON, and `processor MS` with the share of a core, in percent. */
 export function tellIdleCosts(): void {
-  process.on("message", (line) => {
-    const [question, durationMs] = String(line).split(" ");
+  process.on("message", (line: string) => {
+    const [question, durationMs] = line.split(" ");
     if (question === "memory") void memory().then((costs) => say(JSON.stringify(costs)));
     else if (question === "processor")
       void processorPercent(Number(durationMs)).then((share) => say(String(share)));

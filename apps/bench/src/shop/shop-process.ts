@@ -12,7 +12,7 @@ const OPENERS = { holdfast: openHoldfast, "better-sqlite3": openSqlite, redis: o
 const setting = JSON.parse(process.argv[2] ?? "") as Setting;
 const customers = Array.from({ length: setting.customersCount }, (_, index) => customerOf(index));
 const store = await OPENERS[setting.store](setting);
-process.on("message", (line) => void obey(String(line)).then(say));
+process.on("message", (line: string) => void obey(line).then(say));
 process.once("disconnect", () => void store.close());
 say("open");
 

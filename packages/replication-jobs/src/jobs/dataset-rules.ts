@@ -46,9 +46,10 @@ export function readFilterRules(rules: FilterRules): FilterRules {
 /** The same for rules that say where datasets go. @throws ReplicationError that names the rule. */
 export function readMappingRules(rules: MappingRules): MappingRules {
   const plain = Object.fromEntries(
-    Object.entries(withPlainNames(rules)).map(([pattern, place]) => [
+    Object.entries(withPlainNames<unknown>(rules)).map(([pattern, place]) => [
       pattern,
-      typeof place === "string" ? plainName(place) : place,
+      // The parser below refuses what is no text.
+      typeof place === "string" ? plainName(place) : (place as string),
     ]),
   );
   parseDatasetMapping(plain);

@@ -2,7 +2,7 @@
  * The free space of a file system.
  *
  * statfs(2) counts blocks of `frsize` bytes. `bsize` is the best size of a transfer, which in a shared folder of Docker Desktop is 256 times
- * as much. Node.js gives `frsize` only since libuv 1.52, so where the two may differ, stat(1) is asked once.
+ * as much. Bun and Deno give no `frsize`, so where the two may differ, stat(1) is asked once there.
  */
 import type { StatsFs } from "node:fs";
 import { statFileSystem, statPath } from "@holdfast/block-device/internal";
@@ -47,7 +47,7 @@ export async function freeSpaceOf(path: string): Promise<FreeSpace> {
 
 async function blockBytesOf(
   path: string,
-  { type, bsize, frsize = 0 }: StatsFs & { readonly frsize?: number },
+  { type, bsize, frsize = 0 }: Omit<StatsFs, "frsize"> & { readonly frsize?: number },
 ): Promise<number | undefined> {
   if (frsize > 0) return frsize;
   // Only the statfs(2) of Linux has two sizes.

@@ -236,7 +236,9 @@ export class LastingVolume extends Lasting<Volume> {
         // service for which failures are final. Its other failures are usually user errors.
         const isPause = error instanceof EvictedError && !rejoining.isFailureFinal;
         if (!isPause && this.#fsid === undefined) throw error;
-        this.#trouble = isDeviceFenced(error) ? undefined : error;
+        // As a condition, the guard would leave `error` no type in the other branch.
+        const isFenced: boolean = isDeviceFenced(error);
+        this.#trouble = isFenced ? undefined : error;
         if (!rejoining.outlasts(error)) throw error;
         this.waits?.deviceFailed();
         await rejoining.pause(error, signal);
