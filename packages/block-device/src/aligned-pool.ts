@@ -32,12 +32,6 @@ export const DEFAULT_SLOT_CLASSES: readonly SlotClass[] = [
 
 const PAGE_BYTES = 65_536;
 
-/** Node.js 20 has what the declarations of ES2023 lack. */
-const ResizableBuffer = ArrayBuffer as new (
-  sizeBytes: number,
-  options: { readonly maxByteLength: number },
-) => ArrayBuffer;
-
 /** A fixed amount of page-aligned memory, lent out in slots. */
 export class AlignedPool {
   /** All of it; slots are ranges of this. */
@@ -143,5 +137,5 @@ function alignedMemory(pages: number): ArrayBuffer {
   } catch (error) {
     if (!isRangeError(error)) throw error;
   }
-  return new ResizableBuffer(pages * PAGE_BYTES, { maxByteLength: pages * PAGE_BYTES });
+  return new ArrayBuffer(pages * PAGE_BYTES, { maxByteLength: pages * PAGE_BYTES });
 }

@@ -30,7 +30,7 @@ export function usableMemoryBytes(): number {
 
 /** Reads the present state. @param root - The folder that has `proc` and `sys`. */
 export function containerMemory(root: string = "/"): ContainerMemory {
-  // Without a limit Node.js says undefined, 0 or 2^64, by its version.
+  // Without a limit the runtime says 0, or a number far above any memory.
   let usableBytes = Math.min(ifReadable(totalmem) ?? Infinity, process.constrainedMemory() || Infinity);
   let leftBytes = Infinity;
   for (const [limitBytes, freeBytes] of hardLimits(root)) {

@@ -12,12 +12,6 @@ import { canStartThread, checkRoomForThread, TEXT_THREAD } from "./room-for-thre
 /** After this long without work, the thread ends to free its memory. */
 const IDLE_MS = 10_000;
 
-/** Node.js 20 has growable shared buffers, but the type declarations of ES2023 lack them. */
-const GrowableBuffer = SharedArrayBuffer as new (
-  sizeBytes: number,
-  options: { readonly maxByteLength: number },
-) => SharedArrayBuffer;
-
 /** The thread's source. It sends the fields of an error itself, because `postMessage` would drop `code` and `errno`. */
 const PROGRAM = `
 const fs = process.getBuiltinModule("node:fs");
@@ -121,7 +115,7 @@ export class SpareThread {
   ): Promise<number> {
     const { length } = bytes;
     if (this.#memory === undefined || this.#memory.byteLength < length)
-      this.#memory = new GrowableBuffer(length, { maxByteLength: length });
+      this.#memory = new SharedArrayBuffer(length, { maxByteLength: length });
     if (name === "read") this.#into = bytes;
     else new Uint8Array(this.#memory, 0, length).set(bytes);
     return this.call(name, descriptor, this.#memory, length, position);

@@ -19,7 +19,7 @@ export async function* rewriteLinks(
   links: LinkMap,
 ): AsyncGenerator<Uint8Array, void, void> {
   const sources = [...links.keys()].sort((first, second) => second.length - first.length);
-  const pattern = new RegExp(sources.map((source) => source.replaceAll(/\W/g, "\\$&")).join("|"), "g");
+  const pattern = new RegExp(sources.map((source) => RegExp.escape(source)).join("|"), "g");
   const longest = sources[0]?.length ?? 0;
   let pending = "";
   for await (const chunk of chunks) {

@@ -12,7 +12,7 @@ import { derivePsk, dialWithPsk, objectionWithoutPsk, SHARED_IDENTITY } from "./
 /** A protocol's name has at most 255 bytes. */
 const NAME_BYTES = 250;
 
-/** Recent versions of Node.js offer a post-quantum key by default, which fills a packet without any padding. */
+/** Node.js offers a post-quantum key by default, which fills a packet without any padding. */
 const SMALL_KEY_CURVE = "prime256v1";
 
 /** Options of {@link tryHandshake}. */

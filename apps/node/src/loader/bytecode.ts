@@ -97,7 +97,7 @@ export class Bytecode {
     if (saved !== undefined) return saved.toString();
     const text = make();
     unlessRefused(() => {
-      if (this.#makeFolder()) writeChecked(file, seed, Buffer.from(new TextEncoder().encode(text)));
+      if (this.#makeFolder()) writeChecked(file, seed, Buffer.from(text));
     });
     return text;
   }

@@ -1,8 +1,8 @@
 /*
  * Tells from which function the current call comes. The mechanisms have different reach and cost:
  *
- *   AsyncContext    follows a function everywhere, also into its timers and sockets. On Node.js 20 it slows every promise of the process,
- *                   so it is switched off while no function is followed
+ *   AsyncContext    follows a function everywhere, also into its timers and sockets. Under `--no-async-context-frame` it slows
+ *                   every promise of the process, so it is switched off while no function is followed
  *   isCalledFrom    costs nothing until it is asked. But a runtime may omit the frames that await a call
  */
 import { AsyncLocalStorage } from "node:async_hooks";

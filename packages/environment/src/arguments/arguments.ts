@@ -133,9 +133,7 @@ export function seal(bytes: Uint8Array): Uint8Array {
 /** Accepts a string without lone surrogates. These have no UTF-8 form, so two different strings would get the same bytes. */
 export function checkText(name: string, value: unknown): asserts value is string {
   if (typeof value !== "string") throw wrongType(name, "a string", value);
-  // `isWellFormed` belongs to ES2024 and exists in every supported Node.js. The cast only supplies its type.
-  if (!(value as unknown as { isWellFormed(): boolean }).isWellFormed())
-    throw outOfRange(name, "text without unpaired surrogates", value);
+  if (!value.isWellFormed()) throw outOfRange(name, "text without unpaired surrogates", value);
 }
 
 /** Accepts a string of at most `lengthMax` UTF-16 units. */

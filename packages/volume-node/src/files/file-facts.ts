@@ -1,8 +1,8 @@
 /*
  * `stat` for files that may be a pipe or a socket.
  *
- * Node.js 20 keeps the latest result in one array. While that shows a pipe or a socket, `realpathSync` follows no links, so the next
- * `import()` loads linked packages a second time. These functions overwrite it with the result for a directory.
+ * Node.js keeps the latest result in one array. While that shows a pipe or a socket, `realpathSync` of 26.1 follows no links, so the
+ * next `import()` loads linked packages a second time. These functions overwrite it with the result for a directory.
  */
 import { fstatSync, type Stats, statSync } from "node:fs";
 

@@ -1,8 +1,8 @@
 /*
  * Follows a function through its promises.
  *
- * Node.js has promise hooks, which leave out the function's timers and sockets, and cost less than its `AsyncLocalStorage`. Bun and Deno
- * lack them. There `AsyncLocalStorage` is used, which follows the function into its timers too.
+ * Node.js has promise hooks, which leave out the function's timers and sockets. Bun and Deno lack them.
+ * There `AsyncLocalStorage` is used, which follows the function into its timers too.
  */
 import { AsyncLocalStorage } from "node:async_hooks";
 

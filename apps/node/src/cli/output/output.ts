@@ -80,12 +80,6 @@ export function writeTo(stream: NodeJS.WritableStream, text: string | Uint8Array
 /** The last output of a command waits this long for a slow reader. The exit must not wait for a reader that is gone. */
 const FINAL_OUTPUT_MS = 1000;
 
-/**
- * `process.exit` hangs for ever if a compiler thread of V8 is waiting for a garbage collection (nodejs/node#54918). Before Node.js 24,
- * the end of the event loop can hang in the same way.
- */
-const ENDS_BY_ITSELF = Number.parseInt(process.versions.node, 10) >= 24;
-
 /** An open handle, such as unread input, delays the exit by this time. */
 const OPEN_HANDLES_MS = 50;
 
@@ -96,7 +90,8 @@ const OPEN_HANDLES_MS = 50;
 export function endProcess(code: number): void {
   const end = (): void => {
     if (currentHost().isPosix) closeDeadTerminals();
-    if (!ENDS_BY_ITSELF) process.exit(code);
+    // `process.exit` hangs for ever if a compiler thread of V8 is waiting for a garbage collection (nodejs/node#54918), so the
+    // event loop gets the chance to end first.
     limit?.unref();
     process.exitCode = code;
     setTimeout(() => process.exit(code), OPEN_HANDLES_MS).unref();

@@ -111,7 +111,7 @@ export class DeputyMain {
     const { url, identity, fsid, usesPageCache, grower } = settings;
     const [log, { signal }] = [this.#log, this.#abort];
     const options = { log, usesPageCache, mayBlock: this.#mayBlock, oneHost: isOneHost(settings.member) };
-    const limit = AbortSignal.any([signal, signalWithin(OPEN_TIMEOUT_MS)]);
+    const limit = signalWithin(OPEN_TIMEOUT_MS, signal);
     const { device, fenceAgent } = await openFenced(settings, {
       open: async () => await expectDevice(await openBlockDevice(url, options), { url, identity }),
       log,
