@@ -83,8 +83,8 @@ const WAKING_IDLE = [TICKS_KEY, TAIL_KEY, LATER_KEY];
 /** Executes one request on the items of a queue. Every member uses this function as its store's procedure. */
 export async function executeQueueRequest(items: ProcedureItems, text: string): Promise<ProcedureResult> {
   // Only `askQueue` makes requests.
-  const [verb, input] = JSON.parse(text) as readonly [QueueVerb, never];
-  const reply = await HANDLERS[verb](items, input);
+  const [verb, input] = JSON.parse(text) as readonly [QueueVerb, unknown];
+  const reply = await HANDLERS[verb](items, input as never);
   const result = { reply: jsonOf(reply), isRepeatable: REPEATABLE_VERBS.has(verb) };
   if (verb !== "step") return result;
   const { wantedCount } = input as StepRequest;

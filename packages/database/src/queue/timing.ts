@@ -16,7 +16,7 @@ const CRON_TEXT = 'five fields of cron, such as "30 2 * * MON-FRI", or six with 
 
 const ZONE_TEXT = '"UTC", an offset such as "+01:00", or the name of a place such as "Europe/Berlin"';
 
-const OFFSET = /^[-+](?:[01]\d|2[0-3])(?::?[0-5]\d)?$/;
+const OFFSET = /^([-+])([01]\d|2[0-3])(?::?([0-5]\d))?$/;
 
 /** The timing that options ask for, and its first tick. @throws TypeError or RangeError with the cause. */
 export function timingOf(
@@ -88,7 +88,13 @@ function nextTickOf(timing: Timing): (afterMs: number) => number | undefined {
 
 /** As in Vixie cron, only a time with a wildcard or a step is skipped or repeated when the clocks change. */
 function cronOptionsOf(timezone: string): NonNullable<Parameters<typeof Cron.validate>[1]> {
-  return { timezone, mode: "5-or-6-parts", fixedTimeRule: "no-wildcard" };
+  // As a number, an offset needs no `Intl`, and the cron library refuses one that no place has.
+  const [, sign, hours, minutes = 0] = OFFSET.exec(timezone) ?? [];
+  const zone =
+    sign === undefined
+      ? { timezone }
+      : { utcOffset: (sign === "-" ? -1 : 1) * (60 * Number(hours) + Number(minutes)) };
+  return { ...zone, mode: "5-or-6-parts", fixedTimeRule: "no-wildcard" };
 }
 
 function multipleAfter(timeMs: number, everyMs: number): number {
