@@ -100,7 +100,7 @@ describe.each(WAYS)("%s", (kind) => {
       if (points === 150) throw failure;
       return false;
     };
-    const promising = (() => Promise.reject(failure)) as never;
+    const promising = (() => Promise.reject(failure)) as unknown as () => boolean;
 
     for (const orderOf of ORDERS)
       for (const query of [

@@ -9,9 +9,23 @@ const INTACT_BYTES_MAX = 200;
 
 const BYTE_ORDER_MARK = Buffer.from("\ufeff");
 
+/** The library refuses to read fields with these names, though it writes them, and stored values have them. */
+const REFUSED_NAMES = ["constructor", "prototype"];
+
+/** Each as a short string of MessagePack, so that the word within a text is not found. */
+const PACKED_REFUSED_NAMES = REFUSED_NAMES.map((name) =>
+  Buffer.from([0xa0 + name.length, ...Buffer.from(name)]),
+);
+
+/** Stands before a refused name while the library reads. No UTF-8 decodes to a lone surrogate. */
+const DISGUISE = "\ud800";
+
 const WHOLE_NAMES: NonNullable<DecoderOptions["keyDecoder"]> = {
   canBeCached: () => true,
-  decode: (bytes, offset, length) => utf8.decode(bytes.subarray(offset, offset + length)),
+  decode(bytes, offset, length) {
+    const name = utf8.decode(bytes.subarray(offset, offset + length));
+    return REFUSED_NAMES.includes(name) ? DISGUISE + name : name;
+  },
 };
 
 /** A MessagePack extension codec that decodes every extension as null, without reading its content. */
@@ -23,30 +37,40 @@ let decoder: Decoder | undefined;
 /** Decodes a value. The result may keep a reference to `bytes`. */
 export function unpack(bytes: Uint8Array): unknown {
   extensionCodec ??= readersOfExtensions();
-  const mayLoseMark =
-    bytes.length > INTACT_BYTES_MAX &&
-    Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).includes(BYTE_ORDER_MARK);
-  if (!mayLoseMark) return (decoder ??= new Decoder({ extensionCodec })).decode(bytes);
+  if (!mayBeMisread(bytes)) return (decoder ??= new Decoder({ extensionCodec })).decode(bytes);
   // The library may drop a string's leading U+FEFF, so the bytes are decoded twice. With `rawStrings` the strings are
   // intact but look like binary values; the normal decoding shows which are strings.
-  return withWholeStrings(
+  return restored(
     decode(bytes, { extensionCodec, keyDecoder: WHOLE_NAMES }),
     decode(bytes, { extensionCodec: NO_EXTENSIONS, keyDecoder: WHOLE_NAMES, rawStrings: true }),
   );
 }
 
+function mayBeMisread(bytes: Uint8Array): boolean {
+  const holds = (part: Buffer): boolean =>
+    Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).includes(part);
+  if (bytes.length > INTACT_BYTES_MAX && holds(BYTE_ORDER_MARK)) return true;
+  // Most values lack even the first byte, which is the cheaper search.
+  return PACKED_REFUSED_NAMES.some((name) => bytes.includes(name[0] as number) && holds(name));
+}
+
 /**
- * Restores strings that lost a leading U+FEFF: replaces each string in `value` by decoding the bytes at the same place
- * in `raw`, which is the same MessagePack read with raw strings.
+ * Restores disguised names, and strings that lost a leading U+FEFF: replaces each string in `value` by decoding the
+ * bytes at the same place in `raw`, which is the same MessagePack read with raw strings and without extensions.
  */
-function withWholeStrings(value: unknown, raw: unknown): unknown {
+function restored(value: unknown, raw: unknown): unknown {
   if (isBytes(raw)) return typeof value === "string" ? utf8.decode(raw) : value;
   if (typeof raw !== "object" || raw === null) return value;
   // The cast is safe: `value` and `raw` are two decodings of the same bytes, so their arrays and objects are in the
   // same places.
   const parts = value as Record<string, unknown>;
-  for (const [name, part] of Object.entries(raw)) parts[name] = withWholeStrings(parts[name], part);
-  return parts;
+  if (Array.isArray(raw)) return raw.map((part, index) => restored(parts[index], part));
+  return Object.fromEntries(
+    Object.entries(raw).map(([name, part]) => [
+      name.startsWith(DISGUISE) ? name.slice(1) : name,
+      restored(parts[name], part),
+    ]),
+  );
 }
 
 function readersOfExtensions(): ExtensionCodec {

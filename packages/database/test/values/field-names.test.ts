@@ -1,0 +1,32 @@
+/* Names of fields that the MessagePack library writes, but refuses to read. */
+import { inspect } from "node:util";
+import { expect, test } from "vitest";
+import { STRUCTURED } from "../../src/light.ts";
+import { openHere } from "../stage.ts";
+
+/** Shows the order of fields too, and is not misled by one that is named `constructor`. */
+function shown(value: unknown): string {
+  return inspect(value, { depth: Infinity, maxStringLength: Infinity });
+}
+
+test.each(["constructor", "prototype"])("a field named %s comes back in its place", async (name) => {
+  const db = await openHere(":memory:");
+  const fields = { before: new Date(0), [name]: { [name]: [1n, name] }, after: Uint8Array.of(1) };
+
+  for (const value of [
+    fields,
+    [new Map([[fields, new Set([fields])]])],
+    { ...fields, text: `\ufeff${"x".repeat(300)}` },
+    { ...fields, text: "x".repeat(100_000) },
+    { ...fields, odd: { [`\ud800${name}`]: 1, [name]: fields } },
+  ]) {
+    await db.put("key", value);
+    expect(shown(await db.get("key"))).toBe(shown(value));
+  }
+});
+
+test("such fields are read from the bytes that release 0.6 stores", () => {
+  const bytes = Buffer.from("\xc1\x82\xabconstructor\x01\xa9prototype\x02", "latin1");
+
+  expect(JSON.stringify(STRUCTURED.decode(bytes))).toBe('{"constructor":1,"prototype":2}');
+});
