@@ -301,16 +301,22 @@ describe("lock-protocol, lock-client, lock-server", () => {
   const config = argument("config", {});
   testRefusals({
     LockRange: { call: (given: typeof range.right) => new LockRange(given as LockRange), arguments: [range] },
-    LockClient: { call: (given: never) => new LockClient(given), arguments: [config] },
+    LockClient: {
+      call: (given: ConstructorParameters<typeof LockClient>[0]) => new LockClient(given),
+      arguments: [config],
+    },
     NamedLockClient: {
-      call: (given: never) => new NamedLockClient(given),
+      call: (given: ConstructorParameters<typeof NamedLockClient>[0]) => new NamedLockClient(given),
       arguments: [argument("options", {}, "object")],
     },
     NamedLockServer: {
-      call: (given: never) => new NamedLockServer(given),
+      call: (given: ConstructorParameters<typeof NamedLockServer>[0]) => new NamedLockServer(given),
       arguments: [argument("options", {}, "object")],
     },
-    LockServer: { call: (given: never) => new LockServer(given), arguments: [config] },
+    LockServer: {
+      call: (given: ConstructorParameters<typeof LockServer>[0]) => new LockServer(given),
+      arguments: [config],
+    },
   });
 });
 

@@ -1,7 +1,7 @@
 /*
  * The standalone packages have versions of their own. Changesets plans each patch here as `changeset version` would.
  */
-import { readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { assembleReleasePlan } from "@changesets/assemble-release-plan";
@@ -38,6 +38,18 @@ const independent = withDependencies(INSTALLED.map((name) => `@holdfast/${name}`
 
 test("changesets has no warning about its settings", () => {
   expect(warnings).toEqual([]);
+});
+
+test("the pending changesets name only published packages, or `changeset version` would refuse them", () => {
+  const published = new Set(workspace.packages.map(({ packageJson }) => packageJson.name));
+  const named = readdirSync(join(ROOT, ".changeset")).flatMap((file) =>
+    Array.from(
+      readFileSync(join(ROOT, ".changeset", file), "utf8").matchAll(/^"(.+)": (?:major|minor|patch)$/gm),
+      ([, name = ""]) => ({ file, name }),
+    ),
+  );
+
+  expect(named.filter(({ name }) => !published.has(name))).toEqual([]);
 });
 
 test.each([...independent])("a patch of %s releases holdfast, and no other standalone package", (name) => {

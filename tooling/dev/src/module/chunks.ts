@@ -58,7 +58,7 @@ const threadsThroughLoader: Plugin = {
   },
 };
 
-/** A script cannot import, and Node.js 22 cannot require an ES module before 22.12. So the command's own file imports for its scripts. */
+/** A script cannot import. So the command's own file imports for its scripts. */
 const importsThroughCommand: Plugin = {
   name: "imports-through-command",
   transform: {

@@ -91,7 +91,10 @@ export class WatchLoad {
         await this.#despiteFaults(this.#watch(seat, items));
       } while (!this.#isOver);
     };
-    await Promise.all([write(), watch(), this.#despiteFaults((await member.dataset()).watch().ready)]);
+    const watchDefault = async (): Promise<void> => {
+      await this.#despiteFaults((await member.dataset()).watch().ready);
+    };
+    await Promise.all([write(), watch(), watchDefault()]);
   }
 
   /** The main load judges which operating errors a member may have. */
