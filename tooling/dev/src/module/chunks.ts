@@ -84,6 +84,8 @@ export async function ownChunks(
     input: { ...Object.fromEntries(inputs), ...commands },
     plugins: [threadsThroughLoader, importsThroughCommand, ...plugins],
     external: [...BUNDLED, ...installed.map((name) => new RegExp(`^${name}(?:/|$)`))],
+    // This pass gives up with a warning, because the command imports all of `@holdfast/records` both early and late.
+    experimental: { chunkOptimization: { avoidRedundantChunkLoads: false } },
     output: { ...AS_SCRIPT, chunkFileNames: "_[name]-[hash].js" },
   });
   const library = reachedFrom(LIBRARY_INPUTS, chunks);
