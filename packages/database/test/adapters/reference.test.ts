@@ -119,7 +119,8 @@ async function compare<Store>(
 /** Calls a method that takes a callback. */
 function ask(store: object, name: string, ...words: unknown[]): Promise<unknown> {
   const method = Reflect.get(store, name) as () => void;
-  return Reflect.apply(promisify(method), store, words);
+  // The adapter's methods return a promise too, of which `promisify` would warn.
+  return promisify((callback: () => void) => void Reflect.apply(method, store, [...words, callback]))();
 }
 
 function sorted<T>(entries: Iterable<T>): T[] {
