@@ -1,5 +1,5 @@
+/// <reference lib="esnext.error" />
 import { HoldfastError } from "@holdfast/environment";
-import { isError } from "@holdfast/environment/internal";
 
 /** The database is missing, already exists, or is a LevelDB database. */
 export class LevelLocationError extends HoldfastError<
@@ -30,7 +30,7 @@ export function throwIfAborted(signal: AbortSignal | undefined): void {
 
 /** True if the error has one of these codes. */
 export function hasCode(error: unknown, ...codes: readonly string[]): boolean {
-  return isError(error) && "code" in error && codes.includes(String(error.code));
+  return Error.isError(error) && "code" in error && codes.includes(String(error.code));
 }
 
 /** True if the membership is over. */
@@ -45,6 +45,6 @@ export function isFull(error: unknown): boolean {
 
 /** True if a write does not fit one transaction, also on a volume that cannot grow for it. */
 export function isTooLarge(error: unknown): boolean {
-  const refusal = isFull(error) && isError(error) ? error.cause : error;
+  const refusal = isFull(error) && Error.isError(error) ? error.cause : error;
   return hasCode(refusal, "ERR_HOLDFAST_TRANSACTION_TOO_LARGE");
 }

@@ -1,7 +1,6 @@
 /*
  * Copies another Level database byte for byte, so its sublevels and encodings need not be known.
  */
-import { isError } from "@holdfast/environment/internal";
 import type { Change } from "@holdfast/item-store";
 import { hasCode, throwIfAborted } from "./errors.ts";
 import { canExist, storedKey } from "./formats.ts";
@@ -77,7 +76,7 @@ function withCulprit(error: unknown, entries: Entries): unknown {
   const [key] = hasCode(error, "ERR_HOLDFAST_VALUE_TOO_LONG")
     ? entries.reduce((longest, entry) => (entry[1].length > longest[1].length ? entry : longest))
     : (entries.find(([each]) => !canExist(storedKey(each))) ?? []);
-  if (key !== undefined && isError(error))
+  if (key !== undefined && Error.isError(error))
     error.message += ` (see the key that begins with ${JSON.stringify(key.toString("utf8", 0, SHOWN_KEY_BYTES))})`;
   return error;
 }
