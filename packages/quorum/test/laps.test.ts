@@ -2,7 +2,7 @@ import { importMutants } from "@holdfast/mutants";
 import { expect, test } from "vitest";
 import { playLaps } from "./laps.ts";
 
-/** `HOLDFAST_ELECTIONS=100000 npx vitest run --root packages/quorum test/laps.test.ts` plays a long search. */
+/** `HOLDFAST_ELECTIONS=100000 npm test --prefix packages/quorum -- test/laps.test.ts` plays a long search. */
 const ELECTIONS = Number(process.env["HOLDFAST_ELECTIONS"] ?? 1500);
 
 const RULES = [

@@ -1,4 +1,4 @@
-/* After a compatible change, add it to the record: `npx vitest run --root packages/remote recorded-messages --update`. */
+/* After a compatible change, add it to the record: `npm test --prefix packages/remote -- recorded-messages --update`. */
 import { existsSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import * as items from "@holdfast/item-store/internal";
