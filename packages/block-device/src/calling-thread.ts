@@ -23,7 +23,8 @@ export interface CallingThread {
 /** This thread; undefined if the runtime does not count its turns. Close it after use. */
 export function callingThread(): CallingThread | undefined {
   const { nodeTiming } = performance;
-  if ("bun" in process.versions || "deno" in process.versions) return undefined;
+  if ("bun" in process.versions || "deno" in process.versions || !("uvMetricsInfo" in nodeTiming))
+    return undefined;
   return {
     nowMs: monotonicMs,
     idleMs: () => nodeTiming.idleTime,
