@@ -628,9 +628,6 @@ importers:
       '@holdfast/platform-node':
         specifier: workspace:*
         version: link:../platform-node
-      '@holdfast/text':
-        specifier: workspace:*
-        version: link:../text
       '@holdfast/volume':
         specifier: workspace:*
         version: link:../volume

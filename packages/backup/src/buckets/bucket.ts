@@ -7,6 +7,8 @@ export interface BucketEntry {
   readonly sizeBytes: number;
 }
 
+export type Range = Readonly<Record<"start" | "length", number>>;
+
 /** The part of a folder that is listed. */
 export interface ListOptions {
   readonly after?: string | undefined;
@@ -38,11 +40,7 @@ export interface Bucket {
   /** Stores a file, whole and durably or not at all, with bounded memory. Resolves with its size. An error of `bytes` passes unchanged. */
   put(key: string, bytes: AsyncIterable<Uint8Array>, signal: AbortSignal): Promise<number>;
   /** Reads a range that begins within a file. The result is shorter at the end of the file, and undefined if there is no such file. */
-  read(
-    key: string,
-    range: { readonly start: number; readonly length: number },
-    signal: AbortSignal,
-  ): Promise<Uint8Array | undefined>;
+  read(key: string, range: Range, signal: AbortSignal): Promise<Uint8Array | undefined>;
   /** The files below `folder`, which ends with a slash, in the order of their keys. With `after`, only greater keys. */
   list(folder: string, options: ListOptions): AsyncIterable<BucketEntry>;
   /** The names of the folders directly below `folder` that have a file at any depth, in order. */

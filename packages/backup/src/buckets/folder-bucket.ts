@@ -7,11 +7,9 @@ import { absentMount, rm } from "@holdfast/host/internal";
 import { BackupError } from "@holdfast/member";
 import { unlessCode } from "@holdfast/platform-node/internal";
 import { locationOf, makeFolder } from "@holdfast/volume-node/light";
-import type { Bucket, BucketEntry } from "./bucket.ts";
+import type { Bucket, BucketEntry, ListOptions, Range } from "./bucket.ts";
 import { type FolderCall, onDisk } from "./folder-calls.ts";
 import { ABANDONED_MS, removeAbandonedParts, writeThroughPart } from "./folder-parts.ts";
-
-type Range = Parameters<Bucket["read"]>[1];
 
 /** The time-out of a call. A sleeping disk must have time to spin up. */
 const SILENCE_MS = 30_000;
@@ -70,10 +68,7 @@ export class FolderBucket implements Bucket {
     });
   }
 
-  async *list(
-    folder: string,
-    { after = "", signal }: Parameters<Bucket["list"]>[1],
-  ): AsyncGenerator<BucketEntry> {
+  async *list(folder: string, { after = "", signal }: ListOptions): AsyncGenerator<BucketEntry> {
     for (const key of await this.#keysIn(folder, signal)) {
       if (key.endsWith("/")) {
         if (key > after || after.startsWith(key)) yield* this.list(key, { after, signal });

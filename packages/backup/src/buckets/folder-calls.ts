@@ -45,10 +45,10 @@ export function inSlot<T>(work: () => Promise<T>, signal?: AbortSignal): Promise
   return slots.run(() => work().finally(restartTimers), signal);
 }
 
-/** Runs `work`, which makes one system call at a time. Its signal aborts when the caller no longer waits. */
+/** Runs `work`, which makes one system call at a time. */
 export async function onDisk<T>(
   { address, silenceMs, signal }: FolderCall,
-  work: (signal: AbortSignal) => Promise<T>,
+  work: () => Promise<T>,
 ): Promise<T> {
   const wait = new AbortController();
   const timer = setTimeout(() => wait.abort(), silenceMs);
@@ -56,7 +56,7 @@ export async function onDisk<T>(
   const lead = `cannot use the backup folder ${address}`;
   const begin = (): Promise<T> => {
     queued.delete(timer);
-    return work(wait.signal);
+    return work();
   };
   queued.add(timer);
   try {

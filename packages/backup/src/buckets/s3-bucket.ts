@@ -14,13 +14,11 @@ import {
   type S3Settings,
   type SdkError,
 } from "@holdfast/origins/internal";
-import type { Bucket, BucketEntry, ListOptions } from "./bucket.ts";
+import type { Bucket, BucketEntry, ListOptions, Range } from "./bucket.ts";
 import { Patience } from "./patience.ts";
 import { S3Listing } from "./s3-listing.ts";
 import { backupErrorOf, request, type S3Call } from "./s3-requests.ts";
 import { upload } from "./s3-upload.ts";
-
-type Range = Parameters<Bucket["read"]>[1];
 
 const SILENCE_MS = 10_000;
 

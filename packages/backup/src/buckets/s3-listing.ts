@@ -16,13 +16,10 @@ import {
   type S3Settings,
   withTransfer,
 } from "@holdfast/origins/internal";
-import type { BucketEntry } from "./bucket.ts";
+import type { BucketEntry, ListOptions } from "./bucket.ts";
 import { request, type S3Call } from "./s3-requests.ts";
 
-interface Start {
-  readonly after?: string | undefined;
-  readonly isPeek?: boolean | undefined;
-}
+type Start = Omit<ListOptions, "signal">;
 
 /** A server counts as sorting once it has listed this many names in order. That happens by chance once in 2 × 10¹³ times. */
 const PROOF_KEYS_COUNT = 16;
@@ -55,8 +52,7 @@ export class S3Listing {
     // long run of deleted entries, at which some servers stop early.
     if (this.#isAmazon || (this.#hasShownOrder && after.startsWith(folder)))
       return yield* this.#flat(call, folder, { after, isPeek });
-    const entries = [];
-    for await (const entry of entriesOf(this.#source(call, folder, { Delimiter: "/" }))) entries.push(entry);
+    const entries = await Array.fromAsync(entriesOf(this.#source(call, folder, { Delimiter: "/" })));
     if (this.#hasShownOrder && entries.some(({ type }) => type === "folder"))
       return yield* this.#inStrides(call, folder, { after, isPeek, names: entries.map(({ name }) => name) });
     for (const entry of entries) {

@@ -61,6 +61,10 @@ export function isLive({ datasets, stores }: Catalog, { key, value }: BackupEntr
   return (key[0] === Section.dataset || key[0] === Section.item ? datasets : stores).has(wordOf(key, 0));
 }
 
+export function propertiesOf(user: ChangedDataset["user"]): DatasetInfo["user"] {
+  return Object.fromEntries(user.map(({ name, value = "" }) => [name, value]));
+}
+
 /** Only a dataset that was moved below a younger one needs a further pass. */
 function withNames(datasets: readonly ChangedDataset[]): Catalog["datasets"] {
   const named = new Map<bigint, DatasetInfo & DatasetRecord>();
@@ -71,11 +75,7 @@ function withNames(datasets: readonly ChangedDataset[]): Catalog["datasets"] {
       if (record === undefined || named.has(id) || (parent === undefined && record.parent !== NO_PARENT))
         continue;
       const name = parent === undefined ? record.part : `${parent.name}/${record.part}`;
-      named.set(id, {
-        ...record,
-        name,
-        user: Object.fromEntries(user.map((each) => [each.name, each.value ?? ""])),
-      });
+      named.set(id, { ...record, name, user: propertiesOf(user) });
     }
   }
   return named;

@@ -19,7 +19,7 @@ export class ChainCursor {
   /** The entries whose keys begin with `prefix`. A page is valid until the next one is requested. */
   async *under(prefix: Uint8Array): AsyncGenerator<readonly BackupEntry[], void, void> {
     if (compareBytes(prefix, this.#prefix) <= 0) {
-      await this.close();
+      await this.#pages.return();
       [this.#pages, this.#rest] = [this.#open(), []];
     }
     this.#prefix = prefix;
@@ -33,7 +33,7 @@ export class ChainCursor {
     } while (this.#rest.length === 0);
   }
 
-  async close(): Promise<void> {
+  async [Symbol.asyncDispose](): Promise<void> {
     await this.#pages.return();
   }
 }

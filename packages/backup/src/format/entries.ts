@@ -115,6 +115,11 @@ export function tailOf(key: Uint8Array): Uint8Array {
   return key.subarray(1 + WORD_BYTES);
 }
 
+/** A key in the form that a `Map` or a `Set` compares by content. */
+export function textOf(key: Uint8Array): string {
+  return Buffer.from(key).toString("latin1");
+}
+
 /** Checks an entry of a file, so that its users can decode it. @throws RangeError or `MessageError` */
 export function checkEntry({ key, value }: BackupEntry): void {
   const shape = SHAPES[key[0] ?? SHAPES.length];

@@ -1,5 +1,5 @@
 /* Reads several pieces as one. It holds one page of each in memory. */
-import { Semaphore } from "@holdfast/environment/internal";
+import { partitionPoint, Semaphore } from "@holdfast/environment/internal";
 import { compareBytes } from "@holdfast/wire-format/internal";
 import type { BackupEntry } from "./entries.ts";
 import type { Piece } from "./names.ts";
@@ -70,12 +70,8 @@ function mergeRuns(runs: readonly (readonly BackupEntry[])[]): readonly BackupEn
 
 /** The number of entries before the first one that fails `test`. All later ones must fail it too. */
 export function countWhile(entries: readonly BackupEntry[], test: (key: Uint8Array) => boolean): number {
-  let [low, high] = [0, entries.length];
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    const key = entries[middle]?.key;
-    if (key !== undefined && test(key)) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return partitionPoint(entries.length, (index) => {
+    const key = entries[index]?.key;
+    return key !== undefined && test(key);
+  });
 }

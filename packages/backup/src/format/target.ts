@@ -1,4 +1,3 @@
-import { utf8 } from "@holdfast/environment";
 import { BACKUP_ADDRESS_LENGTH_MAX, BACKUP_TARGET_LENGTH } from "@holdfast/volume/internal";
 import type { Bucket } from "../buckets/bucket.ts";
 import { shortHash } from "./names.ts";
@@ -9,6 +8,6 @@ export function targetOf({ address }: Bucket): { readonly target: string; readon
     address.length > BACKUP_ADDRESS_LENGTH_MAX
       ? `${address.slice(0, BACKUP_ADDRESS_LENGTH_MAX - 1)}…`
       : address;
-  // Shortening the address may have split a surrogate pair. The round trip through UTF-8 makes the text well-formed.
-  return { target: shortHash(address, BACKUP_TARGET_LENGTH), address: utf8.decode(utf8.encode(shown)) };
+  // Shortening the address may have split a surrogate pair.
+  return { target: shortHash(address, BACKUP_TARGET_LENGTH), address: shown.toWellFormed() };
 }

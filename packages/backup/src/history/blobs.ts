@@ -11,9 +11,8 @@ export async function listBlobs(
   { bucket, signal }: BucketAccess,
   history: History,
 ): Promise<Map<string, BucketEntry>> {
-  const blobs = new Map<string, BucketEntry>();
-  for await (const entry of bucket.list(blobFolder(history), { signal })) blobs.set(entry.key, entry);
-  return blobs;
+  const blobs = await Array.fromAsync(bucket.list(blobFolder(history), { signal }));
+  return new Map(blobs.map((blob) => [blob.key, blob]));
 }
 
 /** The blobs that a piece refers to. It reads the whole piece. @throws `DamagedFileError` */
@@ -30,23 +29,18 @@ export async function checkBlobs(
   history: History,
   chain: readonly Piece[],
 ): Promise<void> {
-  const cursor = new ChainCursor(access, chain);
-  try {
-    const all = [...catalogOf(await readCatalogEntries(cursor)).stores.values()].flatMap(
-      ({ objects }) => objects,
-    );
-    const large = new Set(
-      all.flatMap(({ head }) => (head.attributes.size > INLINE_BYTES_MAX ? head.id : [])),
-    );
-    if (large.size === 0) return;
-    const stored = await listBlobs(access, history);
-    for await (const page of cursor.under(keyOf(Section.data)))
-      for (const { key, value } of page) {
-        const blob = large.has(Number(wordOf(key, 1))) ? value && ObjectData.decode(value).blob : undefined;
-        if (blob !== undefined && stored.get(blob.key)?.sizeBytes !== blob.sizeBytes)
-          throw new DamagedFileError(blob.key, "is missing or cut off");
-      }
-  } finally {
-    await cursor.close();
-  }
+  await using cursor = new ChainCursor(access, chain);
+  const { stores } = catalogOf(await readCatalogEntries(cursor));
+  const heads = stores.values().flatMap(({ objects }) => objects.map(({ head }) => head));
+  const large = new Set(
+    heads.filter(({ attributes }) => attributes.size > INLINE_BYTES_MAX).map(({ id }) => id),
+  );
+  if (large.size === 0) return;
+  const stored = await listBlobs(access, history);
+  for await (const page of cursor.under(keyOf(Section.data)))
+    for (const { key, value } of page) {
+      const blob = large.has(Number(wordOf(key, 1))) ? value && ObjectData.decode(value).blob : undefined;
+      if (blob !== undefined && stored.get(blob.key)?.sizeBytes !== blob.sizeBytes)
+        throw new DamagedFileError(blob.key, "is missing or cut off");
+    }
 }

@@ -1,10 +1,9 @@
 /* Tells a change of the data from a step that is empty, or only deletes what has ended anyway. */
 import { nodeClock } from "@holdfast/platform-node";
 import { ChainCursor } from "../format/chain-cursor.ts";
-import { keyOf, type Pages, Section } from "../format/entries.ts";
-import { mergePieces } from "../format/merge.ts";
+import { keyOf, type Pages, Section, textOf } from "../format/entries.ts";
 import { type Moment, type Piece } from "../format/names.ts";
-import type { BucketAccess } from "../format/piece-file.ts";
+import { type BucketAccess, readEntries } from "../format/piece-file.ts";
 import { Chains, listLevel, listTail } from "./chains.ts";
 import type { HistoryEnd } from "./survey.ts";
 
@@ -25,15 +24,12 @@ export async function changesData(
       deleted.add(textOf(key));
     }
   if (deleted.size === 0 || chain.length === 0) return deleted.size > 0;
-  const [cursor, nowMs] = [new ChainCursor(access, chain), nodeClock.wallMs()];
-  try {
-    for await (const page of cursor.under(keyOf(Section.item)))
-      for (const { key, value, expiresAtMs = Infinity } of page)
-        if (value !== undefined && expiresAtMs > nowMs && deleted.has(textOf(key))) return true;
-    return false;
-  } finally {
-    await cursor.close();
-  }
+  const nowMs = nodeClock.wallMs();
+  await using cursor = new ChainCursor(access, chain);
+  for await (const page of cursor.under(keyOf(Section.item)))
+    for (const { key, value, expiresAtMs = Infinity } of page)
+      if (value !== undefined && expiresAtMs > nowMs && deleted.has(textOf(key))) return true;
+  return false;
 }
 
 /**
@@ -45,9 +41,8 @@ export async function stepsSince(
   { history, newest }: HistoryEnd,
   moment: Moment,
 ): Promise<readonly Piece[] | undefined> {
-  const leading = new Map<string, Piece>();
-  for await (const step of listLevel(access, history, { level: "0", after: moment.number }))
-    leading.set(step.to.name, step);
+  const later = await Array.fromAsync(listLevel(access, history, { level: "0", after: moment.number }));
+  const leading = new Map(later.map((step) => [step.to.name, step]));
   const steps: Piece[] = [];
   for (let name = newest?.name; name !== moment.name;) {
     const step = leading.get(name ?? "");
@@ -69,11 +64,7 @@ export async function isUnchangedSince(
   const chain = new Chains(await listTail(access, end.history, moment.number)).to(moment);
   // Each step is read only until it shows a change, which the first one mostly does.
   async function* entries(): Pages {
-    for (const step of steps ?? []) yield* mergePieces(access, [step]);
+    for (const step of steps ?? []) yield* readEntries(access, step);
   }
   return !(await changesData(access, chain, entries()));
-}
-
-function textOf(key: Uint8Array): string {
-  return Buffer.from(key).toString("latin1");
 }

@@ -187,9 +187,8 @@ export async function oldClaimKeys(access: BucketAccess, below: number): Promise
   const old = claims.slice(RECENT_COUNT).filter(({ number }) => number < below);
   const keys = old.map(({ name }) => CLAIMS + name);
   const owners = new Set(claims.slice(0, claims.length - old.length).map(({ owner }) => owner));
-  for (const owner of new Set(old.map((claim) => claim.owner)))
-    if (!owners.has(owner))
-      for await (const { key } of access.bucket.list(`${TALKS}${owner}/`, access)) keys.unshift(key);
+  for (const owner of new Set(old.map((claim) => claim.owner)).difference(owners))
+    for await (const { key } of access.bucket.list(`${TALKS}${owner}/`, access)) keys.unshift(key);
   return keys;
 }
 

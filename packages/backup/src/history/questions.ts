@@ -41,9 +41,8 @@ export const TALKS = "talks/";
 const TEXT = utf8.encode("Databases ask the owner of this backup by the names of these files.\n");
 
 export async function listTalk({ bucket, signal }: BucketAccess, owner: string): Promise<Talk> {
-  const names: string[] = [];
-  for await (const { key } of bucket.list(keyOf(owner, ""), { signal }))
-    names.push(key.slice(keyOf(owner, "").length));
+  const folder = keyOf(owner, "");
+  const names = await Array.fromAsync(bucket.list(folder, { signal }), ({ key }) => key.slice(folder.length));
   return { names, bell: Math.max(0, ...names.map(bellOf)) };
 }
 

@@ -5,7 +5,7 @@ import { COLLECTION_DEFINITIONS, type Dataset, portOf, writeBanOf } from "@holdf
 import type { Member } from "@holdfast/member/internal";
 import { nodeClock } from "@holdfast/platform-node";
 import { ChangedDataset } from "@holdfast/volume/internal";
-import { readCatalogEntries } from "../format/catalog.ts";
+import { propertiesOf, readCatalogEntries } from "../format/catalog.ts";
 import { ChainCursor } from "../format/chain-cursor.ts";
 import { type BackupEntry, keyOf, Section, tailOf, VolumeFacts, wordOf } from "../format/entries.ts";
 import type { Piece } from "../format/names.ts";
@@ -18,7 +18,8 @@ export async function addSteps(
   { member, catalog }: { readonly member: Member; readonly catalog: MomentCatalog },
   steps: readonly Piece[],
 ): Promise<MomentCatalog | undefined> {
-  const [cursor, { signal }] = [new ChainCursor(access, steps), access];
+  const { signal } = access;
+  await using cursor = new ChainCursor(access, steps);
   try {
     const later = catalogAfter(catalog, await readCatalogEntries(cursor));
     for (const info of [...(later?.datasets.values() ?? [])].sort((a, b) => Number(a.id - b.id))) {
@@ -35,8 +36,6 @@ export async function addSteps(
   } catch (error) {
     if (hasCode(error, "ERR_HOLDFAST_TRANSACTION_TOO_LARGE")) return undefined;
     throw error;
-  } finally {
-    await cursor.close();
   }
 }
 
@@ -51,11 +50,7 @@ function catalogAfter(catalog: MomentCatalog, entries: readonly BackupEntry[]): 
     const known = key[0] === Section.dataset ? datasets.get(wordOf(key, 0)) : undefined;
     if (known === undefined || value === undefined) return undefined;
     const { record, user } = ChangedDataset.decode(value);
-    const now = {
-      ...known,
-      ...record,
-      user: Object.fromEntries(user.map((each) => [each.name, each.value ?? ""])),
-    };
+    const now = { ...known, ...record, user: propertiesOf(user) };
     if (!isDeepStrictEqual({ ...known, nextId: now.nextId }, now)) return undefined;
     datasets.set(known.id, now);
   }

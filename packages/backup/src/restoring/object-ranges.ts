@@ -43,7 +43,7 @@ export class ObjectRanges {
     }
   }
 
-  async close(): Promise<void> {
+  async [Symbol.asyncDispose](): Promise<void> {
     await this.#stored.return();
   }
 }

@@ -2,7 +2,7 @@
 import { ObjectHead } from "@holdfast/object-store/internal";
 import type { BucketEntry } from "../buckets/bucket.ts";
 import { sideBySide } from "../buckets/side-by-side.ts";
-import { ObjectData, Section, wordOf } from "../format/entries.ts";
+import { ObjectData, Section, textOf, wordOf } from "../format/entries.ts";
 import type { Piece } from "../format/names.ts";
 import { type BucketAccess, DamagedFileError, readEntries, verifyFile } from "../format/piece-file.ts";
 import { type Findings, type HistoryMoments, listMoments } from "./list-moments.ts";
@@ -98,8 +98,7 @@ async function readChanges(access: BucketAccess, piece: Piece): Promise<ObjectCh
   for await (const page of readEntries(access, piece))
     for (const { key, value } of page) {
       if (key[0] === Section.store && value === undefined) changes.droppedStores.add(Number(wordOf(key, 0)));
-      if (key[0] === Section.object)
-        changes.objects.set(Buffer.from(key).toString("latin1"), value && ObjectHead.decode(value));
+      if (key[0] === Section.object) changes.objects.set(textOf(key), value && ObjectHead.decode(value));
       const blob = key[0] === Section.data ? value && ObjectData.decode(value).blob : undefined;
       if (blob !== undefined) changes.blobs.push({ ...blob, object: Number(wordOf(key, 1)) });
     }

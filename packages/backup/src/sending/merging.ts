@@ -112,18 +112,10 @@ export async function writeMerged(
     "each input of a merge begins where the one before it ends",
   );
   invariant((level === "base") === (from === undefined), "only a merge that includes a base gives a base");
-  const cursor = new ChainCursor(access, inputs);
-  try {
-    const pages = neededEntries(cursor, level === "base" ? to.timeMs : undefined);
-    return {
-      level,
-      from,
-      to,
-      ...(await writeEntries(access, pieceKey(history, { level, from, to }), pages)),
-    };
-  } finally {
-    await cursor.close();
-  }
+  await using cursor = new ChainCursor(access, inputs);
+  const pages = neededEntries(cursor, level === "base" ? to.timeMs : undefined);
+  const place = { level, from, to };
+  return { ...place, ...(await writeEntries(access, pieceKey(history, place), pages)) };
 }
 
 /**

@@ -108,9 +108,8 @@ async function oldNoteKeys(
 ): Promise<readonly string[]> {
   if (below <= 1) return [];
   const branches = (await listBranches(access, history)).filter(({ claim }) => claim < below);
-  const heartbeats: string[] = [];
-  for await (const { key } of access.bucket.list("signs/", access)) heartbeats.push(key);
-  return [...branches.map(({ key }) => key), ...heartbeats, ...(await oldClaimKeys(access, below))];
+  const heartbeats = await Array.fromAsync(access.bucket.list("signs/", access));
+  return [...[...branches, ...heartbeats].map(({ key }) => key), ...(await oldClaimKeys(access, below))];
 }
 
 /**

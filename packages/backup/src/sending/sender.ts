@@ -504,7 +504,7 @@ function problemOf(error: unknown, prefix = ""): BackupProblem {
   };
 }
 
-function sentCatalog(access: BucketAccess, chain: readonly Piece[]): Promise<readonly BackupEntry[]> {
-  const cursor = new ChainCursor(access, chain);
-  return readCatalogEntries(cursor).finally(() => cursor.close());
+async function sentCatalog(access: BucketAccess, chain: readonly Piece[]): Promise<readonly BackupEntry[]> {
+  await using cursor = new ChainCursor(access, chain);
+  return await readCatalogEntries(cursor);
 }

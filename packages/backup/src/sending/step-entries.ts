@@ -12,6 +12,7 @@ import {
   ObjectData,
   type Pages,
   Section,
+  textOf,
   VolumeFacts,
 } from "../format/entries.ts";
 import type { SourceMoment } from "./source-moment.ts";
@@ -39,12 +40,12 @@ export class StepEntries {
   constructor(source: SourceMoment, sent: readonly BackupEntry[]) {
     this.#source = source;
     this.#items = itemPages(source);
-    const unmatched = new Map(sent.map((entry) => [idOf(entry), entry]));
+    const unmatched = new Map(sent.map((entry) => [textOf(entry.key), entry]));
     for (const change of source.changes) {
       const entry = catalogEntryOf(change);
       if (entry === undefined) continue;
-      const former = unmatched.get(idOf(entry))?.value;
-      unmatched.delete(idOf(entry));
+      const former = unmatched.get(textOf(entry.key))?.value;
+      unmatched.delete(textOf(entry.key));
       if (former !== undefined && entry.value !== undefined && compareBytes(former, entry.value) === 0)
         continue;
       this.#catalog.push(entry);
@@ -77,7 +78,7 @@ export class StepEntries {
         const value = ObjectData.encode(
           blobBytesOf(data) > 0
             ? { blob: await putBlob(data, blobPages(bytes, start)) }
-            : { bytes: await joined(bytes) },
+            : { bytes: Buffer.concat(await Array.fromAsync(bytes)) },
         );
         return [{ key: keyOf(Section.data, [head.store, head.id, start]), value }];
       },
@@ -129,14 +130,4 @@ async function* blobPages(chunks: AsyncIterable<Uint8Array>, start: number): Pag
     yield [{ key: keyOf(Section.blob, [offset]), value }];
     offset += value.length;
   }
-}
-
-async function joined(chunks: AsyncIterable<Uint8Array>): Promise<Uint8Array> {
-  const all: Uint8Array[] = [];
-  for await (const chunk of chunks) all.push(chunk);
-  return Buffer.concat(all);
-}
-
-function idOf({ key }: BackupEntry): string {
-  return Buffer.from(key).toString("latin1");
 }
