@@ -152,15 +152,15 @@ export class ContinuousBackup {
     const outdated = await inTurn(volume, signal, async (): Promise<Outdated | undefined> => {
       const isFirst = (await volume.status({ signal })).backup?.hasSender !== true;
       const refusal = isFirst ? await this.#admit(volume, signal) : undefined;
-      if (refusal !== undefined && this.#settings.handOver !== true) throw refusal;
-      if (refusal !== undefined && !(await this.#isInBackup(volume, signal))) throw refusal;
-      if (refusal !== undefined)
-        return {
-          refusal,
-          isStillInBackup: (again, own) => inTurn(again, own, () => this.#isInBackup(again, own)),
-        };
-      await this.start(volume);
-      return undefined;
+      if (refusal === undefined) {
+        await this.start(volume);
+        return undefined;
+      }
+      if (this.#settings.handOver !== true || !(await this.#isInBackup(volume, signal))) throw refusal;
+      return {
+        refusal,
+        isStillInBackup: (again, own) => inTurn(again, own, () => this.#isInBackup(again, own)),
+      };
     });
     if (outdated !== undefined) return outdated;
     const { copy } = await stateOf(volume, signal);
@@ -174,6 +174,11 @@ export class ContinuousBackup {
   async #admit(volume: Volume, signal: AbortSignal | undefined): Promise<BackupError | undefined> {
     const [{ continuous }, state] = [await backupPartsOf(volume), await stateOf(volume, signal)];
     const look = this.#access(signalWithin(CHECK_TIMEOUT_MS, signal));
+    const store = (next: SenderState): Promise<unknown> =>
+      unlessCode(
+        updateState(continuous, () => next, signal),
+        "ERR_HOLDFAST_NO_SPACE",
+      );
     try {
       await cancellable(listClaims(look), look.signal, "the look at the backup").catch((cause: unknown) => {
         if (!look.signal.aborted || signal?.aborted === true) throw cause;
@@ -181,20 +186,12 @@ export class ContinuousBackup {
           cause,
         });
       });
-      const access = { ...this.#access(signal ?? new AbortController().signal), log: this.#settings.log };
-      const admitted = await this.#ownership.admit(access, state, { isLazy: this.#offer.everyMs === 0 });
-      await unlessCode(
-        updateState(continuous, () => admitted, signal),
-        "ERR_HOLDFAST_NO_SPACE",
-      );
+      const access = { ...this.#access(signal), log: this.#settings.log };
+      await store(await this.#ownership.admit(access, state, { isLazy: this.#offer.everyMs === 0 }));
       return undefined;
     } catch (error) {
       if (error instanceof OwnerAnswersError || error instanceof BehindError) {
-        const known = { ...state, supersededMs: state.supersededMs ?? Math.floor(nodeClock.wallMs()) };
-        await unlessCode(
-          updateState(continuous, () => known, signal),
-          "ERR_HOLDFAST_NO_SPACE",
-        );
+        await store({ ...state, supersededMs: state.supersededMs ?? Math.floor(nodeClock.wallMs()) });
         return new BackupError(error.code, error.message);
       }
       // A database that was refused before, and is not stopped, would confirm writes that no restore gives.
@@ -224,13 +221,10 @@ export class ContinuousBackup {
     const after = await continuous.record(signal);
     if (after === undefined || after.cut <= before.cut || parseState(after.state).moment !== moment.name)
       return false;
-    const access = this.#access(signal ?? new AbortController().signal);
+    const access = this.#access(signal);
     const { main } = await surveyAddress(access);
-    return (
-      main?.history.name === state.history &&
-      main !== undefined &&
-      (await stepsSince(access, main, moment)) !== undefined
-    );
+    if (main === undefined || main.history.name !== state.history) return false;
+    return (await stepsSince(access, main, moment)) !== undefined;
   }
 
   /** Undefined unless a write must first wait for a look at the address, as after a long pause of this process. */
@@ -240,8 +234,7 @@ export class ContinuousBackup {
 
   /** True if this database has the last state of the history. */
   async isEndOf(volume: Volume, history: string, signal: AbortSignal): Promise<boolean> {
-    const record = await (await backupPartsOf(volume)).continuous.record(signal);
-    return await isEndOf(this.#access(signal), parseState(record?.state), history);
+    return await isEndOf(this.#access(signal), await stateOf(volume, signal), history);
   }
 
   /**
@@ -278,21 +271,14 @@ export class ContinuousBackup {
     const access = { ...this.#access(stop.signal), onBytes };
     const log = isKept ? this.#settings.log : SILENT_LOGGER;
     const [link, ownership, offer] = [parts.continuous, this.#ownership, this.#offer];
-    const common = { ownership, access, log, flush: () => flushBackup(volume, "all", stop.signal) };
-    const sender = new Sender({ ...common, parts, url, offer });
+    const common = { ownership, offer, access, log, flush: () => flushBackup(volume, "all", stop.signal) };
+    const sender = new Sender({ ...common, parts, url });
     link.setSender(sender);
     const onLook = (reason: BackupStop | undefined): void => {
       if (reason !== undefined && this.#stop === undefined) this.#settings.onStop?.();
       this.#stop = reason;
     };
-    const keeping = {
-      link,
-      onLook,
-      target: offer.target,
-      lookMs: lookMsOf(offer),
-      isLazy: offer.everyMs === 0,
-    };
-    const keeper = isKept ? new Keeper({ ...common, ...keeping }) : undefined;
+    const keeper = isKept ? new Keeper({ ...common, link, onLook, lookMs: lookMsOf(offer) }) : undefined;
     this.#active = { volume, parts, sender, keeper, stop };
   }
 
@@ -376,7 +362,7 @@ export class ContinuousBackup {
     this.#active = undefined;
   }
 
-  #access(signal: AbortSignal): BucketAccess & { readonly waitMs: number } {
+  #access(signal: AbortSignal = new AbortController().signal): BucketAccess & { readonly waitMs: number } {
     const { url } = this.#settings;
     const location =
       locationOf(url) === url

@@ -71,29 +71,19 @@ const MOMENT = /^(?:(\d{12})-(\d{1,15})-|c(\d{16})-(\d{1,15})-([\da-f]{8})-)[\da
 const HISTORY =
   /^(\d{6,9})-(\d{1,15})-([\da-f]{12})(?:\.(follows|copies|replaces|leaves)\.([\da-f]{12})\.(\d{1,16}))?$/;
 
-/**
- * Replaces the random part of a moment's name if the moment is provisional: no program has stored data since the
- * database was restored.
- */
-const PROVISIONAL_TAG = "00000000";
-
 /** A moment with a new name. It has an owner exactly if its number belongs to a claim. */
 export function newMoment({ number, timeMs, owner }: Omit<Moment, "name">): Moment {
   const tag = randomBytes(4).toString("hex");
-  return {
-    number,
-    timeMs,
-    owner,
-    name: `${padded(number)}-${timeMs}-${owner === undefined ? "" : `${owner}-`}${tag}`,
-  };
+  const name = `${padded(number)}-${timeMs}-${owner === undefined ? "" : `${owner}-`}${tag}`;
+  return { number, timeMs, owner, name };
 }
 
 /**
  * True for a moment that release 0.5 or 0.6 has sent for a restored database without data of a program. Such a moment does not displace the
- * former owner of the backup, and a restore skips it if another database has sent data since.
+ * former owner of the backup, and a restore skips it if another database has sent data since. Zeros replace the random part of its name.
  */
 export function isProvisional(moment: Moment | undefined): boolean {
-  return moment?.name.endsWith(`-${PROVISIONAL_TAG}`) === true;
+  return moment?.name.endsWith("-00000000") === true;
 }
 
 /** Parses the name of a moment; undefined for any other text. */
@@ -132,19 +122,11 @@ export function newHistory(
   link: Link | undefined,
   sinceMs: number = nodeClock.wallMs(),
 ): History {
-  const [number, createdMs, id] = [
-    (others.at(-1)?.number ?? 0) + 1,
-    Math.floor(sinceMs),
-    randomBytes(6).toString("hex"),
-  ];
+  const number = (others.at(-1)?.number ?? 0) + 1;
+  const [createdMs, id] = [Math.floor(sinceMs), randomBytes(6).toString("hex")];
   const suffix = link === undefined ? "" : `.${link.kind}.${link.parent}.${link.after}`;
-  return {
-    name: `${String(number).padStart(6, "0")}-${createdMs}-${id}${suffix}`,
-    number,
-    createdMs,
-    id,
-    link,
-  };
+  const name = `${String(number).padStart(6, "0")}-${createdMs}-${id}${suffix}`;
+  return { name, number, createdMs, id, link };
 }
 
 /** Parses the name of a history; undefined for any other text. */

@@ -5,7 +5,7 @@
 import { type Claim, claimOf, MOMENTS_PER_CLAIM } from "../format/claim-names.ts";
 import { type History, isProvisional, type Moment, type Piece } from "../format/names.ts";
 import type { BucketAccess } from "../format/piece-file.ts";
-import { firstKeptNumber, listLevel } from "./chains.ts";
+import { firstKeptNumber, firstPiece, listLevel } from "./chains.ts";
 import { listClaims, putNote } from "./claims.ts";
 import type { HistoryEnd } from "./survey.ts";
 
@@ -103,15 +103,6 @@ export function recentBranchSteps(pieces: readonly Piece[], nowMs: number): read
   return steps;
 }
 
-/** The first step (incremental file) that was sent under this claim to the address, or under a later claim. */
-export function firstStepOf(
-  access: BucketAccess,
-  history: History,
-  claim: number,
-): Promise<Piece | undefined> {
-  return stepAfter(access, history, { after: claim * MOMENTS_PER_CLAIM });
-}
-
 /**
  * The *fork* of the last change of owner: the step by which the database that sent the last data continued from an
  * earlier owner's moment. @param claims - Highest first.
@@ -122,7 +113,7 @@ export async function lastFork(
   claims: readonly Claim[],
 ): Promise<Piece | undefined> {
   const peek = (claim: number): Promise<Piece | undefined> =>
-    stepAfter(access, history, { after: claim * MOMENTS_PER_CLAIM, isPeek: true });
+    firstPiece(access, history, { level: "0", after: claim * MOMENTS_PER_CLAIM, isPeek: true });
   let fork = await peek(lastForeignClaim(stored, claims) + 1);
   // Several databases in a row may have claimed the address without storing any data, as failed deploys do. Their steps
   // are followed back to the last owner that stored data.
@@ -177,13 +168,4 @@ function rootsOf(steps: readonly Piece[]): ReadonlyMap<string, number> {
   for (const { from, to } of steps.toReversed())
     if (from !== undefined && isProvisional(to)) roots.set(to.name, roots.get(from.name) ?? from.number);
   return roots;
-}
-
-async function stepAfter(
-  access: BucketAccess,
-  history: History,
-  part: { readonly after: number; readonly isPeek?: boolean },
-): Promise<Piece | undefined> {
-  for await (const step of listLevel(access, history, { level: "0", ...part })) return step;
-  return undefined;
 }

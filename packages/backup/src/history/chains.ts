@@ -33,6 +33,12 @@ export async function* listLevel(
   }
 }
 
+/** The first piece of {@link listLevel}. */
+export async function firstPiece(...listing: Parameters<typeof listLevel>): Promise<Piece | undefined> {
+  for await (const piece of listLevel(...listing)) return piece;
+  return undefined;
+}
+
 /** All pieces of a history, up to the moment with the number `last`. */
 export async function listAll(
   access: BucketAccess,

@@ -41,17 +41,15 @@ export function lastInherited(history: History, lineage: readonly History[]): nu
   return lineage[lineage.indexOf(history) - 1]?.link?.after ?? Infinity;
 }
 
-function childrenOf({ id, number }: History, histories: readonly History[]): readonly History[] {
-  return histories.filter((other) => other.link?.parent === id && other.number > number);
-}
-
 function parentOf({ link, number }: History, histories: readonly History[]): History | undefined {
   return histories.find((other) => other.id === link?.parent && other.number < number);
 }
 
 /** The child that continues from the latest moment of its parent; the first one if several do. */
 function heirOf(parent: History, histories: readonly History[]): History | undefined {
-  const followers = childrenOf(parent, histories).filter(({ link }) => link?.kind === "follows");
+  const followers = histories.filter(
+    ({ link, number }) => link?.kind === "follows" && link.parent === parent.id && number > parent.number,
+  );
   return followers.sort((a, b) => (b.link?.after ?? 0) - (a.link?.after ?? 0))[0];
 }
 

@@ -50,6 +50,10 @@ export function isReleased({ names }: Talk, claim: Claim): boolean {
   return names.includes(releaseOf(claim));
 }
 
+export async function hasReleased(access: BucketAccess, claim: Claim): Promise<boolean> {
+  return isReleased(await listTalk(access, claim.owner), claim);
+}
+
 /** Tells later claimants that they need not ask. */
 export function release(access: BucketAccess, claim: Claim): Promise<void> {
   return say(access, claim.owner, releaseOf(claim));
@@ -71,7 +75,7 @@ export async function ask(
   { wish, isHighest }: { readonly wish: Wish; readonly isHighest: () => Promise<boolean> },
 ): Promise<Answer | "released" | "silent"> {
   const { owner } = claim;
-  if (isReleased(await listTalk(access, owner), claim)) return "released";
+  if (await hasReleased(access, claim)) return "released";
   const [id, { waitMs = TIMES.waitMs }] = [randomBytes(6).toString("hex"), await readClaim(access, claim)];
   if (waitMs > TIMES.waitMs)
     access.log?.warn(

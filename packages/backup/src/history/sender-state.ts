@@ -2,7 +2,6 @@
  * The state that a sender stores in its volume, as JSON. A copy of the volume has the same state, so the state records
  * the file that it was written in, by which a copy is recognised.
  */
-import type { BigIntStats } from "node:fs";
 import { stat } from "node:fs/promises";
 import { resolve } from "node:path";
 import { devicePath } from "@holdfast/block-device/internal";
@@ -89,15 +88,10 @@ export async function identityOf(url: string): Promise<FileIdentity> {
   const given = devicePath(url);
   if (given === undefined) return {};
   const path = resolve(given);
-  const facts = await factsOf(path);
-  if (facts === undefined) return {};
+  const facts = await unlessCode(stat(path, { bigint: true }), "ENOENT", "ENOTDIR", "EACCES");
+  if (facts?.isFile() !== true) return {};
   return {
     inode: String(facts.ino),
     path: Buffer.byteLength(jsonOf(path)) > PATH_BYTES_MAX ? undefined : path,
   };
-}
-
-async function factsOf(path: string | undefined): Promise<BigIntStats | undefined> {
-  const facts = path && (await unlessCode(stat(path, { bigint: true }), "ENOENT", "ENOTDIR", "EACCES"));
-  return facts && facts.isFile() ? facts : undefined;
 }

@@ -15,7 +15,7 @@ import {
   type Piece,
 } from "../format/names.ts";
 import type { BucketAccess } from "../format/piece-file.ts";
-import { listLevel, listTail, momentsOf } from "./chains.ts";
+import { firstPiece, listTail, momentsOf } from "./chains.ts";
 import { unclaimedMain } from "./lineage.ts";
 
 /** The newest moments of a history in the bucket, and the files that restore them. */
@@ -81,8 +81,7 @@ export async function endOf(access: BucketAccess, history: History): Promise<His
  * steps that were merged into a base, and pruned, in between.
  */
 export async function hasLaterBase(access: BucketAccess, { history, stored }: HistoryEnd): Promise<boolean> {
-  const bases = listLevel(access, history, { level: "base", after: stored?.number ?? 0 });
-  return (await bases.next().finally(() => bases.return())).done !== true;
+  return (await firstPiece(access, history, { level: "base", after: stored?.number ?? 0 })) !== undefined;
 }
 
 /**

@@ -10,7 +10,6 @@ import { lineageOf } from "../history/lineage.ts";
 import type { Wish } from "../history/questions.ts";
 import { findRivals } from "../history/rivals.ts";
 import { type HistoryEnd, surveyAddress } from "../history/survey.ts";
-import { claimFailed } from "./claim-failed.ts";
 import { checkWhole } from "./has-backup.ts";
 
 /** The moment that a restore asks for. */
@@ -38,6 +37,11 @@ export interface ChosenHistory {
   readonly claim?: Claim | undefined;
 }
 
+/** A restore could read the address, but could not write the claim with which it takes the address over. */
+export class ClaimFailedError extends BackupError {
+  static override readonly name: string = "ClaimFailedError";
+}
+
 /** Undefined if the bucket has no history. @throws {@link BackupError} `ERR_HOLDFAST_BACKUP_CONFLICT` if a person must choose. */
 export async function chooseHistory(
   access: BucketAccess,
@@ -48,7 +52,7 @@ export async function chooseHistory(
   let before = await surveyAddress(access);
   // The owner may still be sending its first moment.
   if (before.main === undefined && wish !== undefined) {
-    await awaitVacancy(access, await listClaims(access), { wish }).catch(unlessAnswered);
+    await awaitVacancy(access, await listClaims(access), { wish }).catch(claimFailed);
     before = await surveyAddress(access);
   }
   if (before.main === undefined || choice.history === undefined) await checkWhole(access, before);
@@ -70,7 +74,7 @@ export async function chooseHistory(
   const claim =
     choice.claims === true
       ? await takeClaim(access, { owner: newOwner(), above: claimOf(before.main.newest), wish }).catch(
-          unlessAnswered,
+          claimFailed,
         )
       : undefined;
   const { main = before.main, histories } = claim === undefined ? before : await surveyAddress(access);
@@ -90,9 +94,10 @@ export async function chooseHistory(
   return { main, lineage: lineageOf(main.history, histories), claim };
 }
 
-function unlessAnswered(error: unknown): never {
-  if (error instanceof OwnerAnswersError) throw new BackupError(error.code, error.message);
-  return claimFailed(error);
+/** Throws the error of a failed claim. An error of the bucket becomes a {@link ClaimFailedError} with the same code and message. */
+function claimFailed(cause: unknown): never {
+  if (cause instanceof OwnerAnswersError) throw new BackupError(cause.code, cause.message);
+  throw cause instanceof BackupError ? new ClaimFailedError(cause.code, cause.message, { cause }) : cause;
 }
 
 /** The refusal of an id that the address does not have. */

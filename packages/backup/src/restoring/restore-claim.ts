@@ -7,7 +7,7 @@ import { backgroundClock } from "@holdfast/platform-node/internal";
 import type { Claim } from "../format/claim-names.ts";
 import type { BucketAccess } from "../format/piece-file.ts";
 import { giveUp, listClaims } from "../history/claims.ts";
-import { isReleased, Listener, listTalk, TIMES } from "../history/questions.ts";
+import { hasReleased, Listener, TIMES } from "../history/questions.ts";
 import { surveyAddress } from "../history/survey.ts";
 import { chooseHistory, type ChosenHistory, type MomentChoice } from "./choose-history.ts";
 
@@ -31,8 +31,7 @@ export class RestoreClaim {
   /** True if an owner may be running that would have to stop. */
   async needsDraft(): Promise<boolean> {
     const [highest] = this.#choice.wish === "stop" ? await listClaims(this.#access) : [];
-    if (highest === undefined || isReleased(await listTalk(this.#access, highest.owner), highest))
-      return false;
+    if (highest === undefined || (await hasReleased(this.#access, highest))) return false;
     return (await surveyAddress(this.#access)).main !== undefined;
   }
 

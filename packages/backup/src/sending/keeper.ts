@@ -5,16 +5,16 @@
  */
 import { type Cancel, HoldfastError, type Logger, signalWithin } from "@holdfast/environment/internal";
 import { backgroundClock, nodeClock } from "@holdfast/platform-node/internal";
-import type { BackupStop } from "@holdfast/volume/internal";
+import type { BackupOffer, BackupStop } from "@holdfast/volume/internal";
 import { type Claim, parseClaim } from "../format/claim-names.ts";
 import type { BucketAccess } from "../format/piece-file.ts";
 import { awaitVacancy, listClaims, OwnerAnswersError } from "../history/claims.ts";
 import { readClaim } from "../history/origins.ts";
 import {
   type Answer,
+  hasReleased,
   isReleased,
   Listener,
-  listTalk,
   release,
   TIMES,
   type Wish,
@@ -30,14 +30,12 @@ export interface KeeperParts {
   readonly ownership: Ownership;
   /** The bucket, and the signal that stops the keeper. */
   readonly access: BucketAccess & { readonly waitMs: number };
-  readonly target: string;
+  readonly offer: BackupOffer;
   readonly lookMs: number;
-  /** True for a single run of a command, which claims only when it has something to send. */
-  readonly isLazy: boolean;
   /** Sends all unsent writes. It rejects if that fails, or if the database does not own the address. */
   readonly flush: () => Promise<void>;
   /** Called at each look, with the reason for which the database takes no writes, if there is one. */
-  readonly onLook: ((stop: BackupStop | undefined) => void) | undefined;
+  readonly onLook: (stop: BackupStop | undefined) => void;
   readonly log: Logger;
 }
 
@@ -122,13 +120,13 @@ export class Keeper {
   }
 
   async #look(): Promise<void> {
-    const [{ link, access, target, isLazy, onLook }, { lookMs }] = [this.#parts, this.#pace];
+    const [{ link, access, offer, onLook }, { lookMs }] = [this.#parts, this.#pace];
     const { turn, record } = await link.look(lookMs, access.signal);
     const state = parseState(record?.state);
     const [claim, stop] = [parseClaim(state.claim), state.copy === "declared" ? undefined : state.stop];
-    onLook?.(stop);
+    onLook(stop);
     if (turn !== "again") this.#listener.forget();
-    if ((record?.target || target) !== target || state.copy === "declared") return;
+    if ((record?.target || offer.target) !== offer.target || state.copy === "declared") return;
     if (claim !== undefined && claim.name !== this.#pace.claim) await this.#followPace(claim);
     if (turn === "none") return;
     if (stop === "handed") this.#tick(Math.min(HANDED_LOOK_MS, lookMs));
@@ -137,8 +135,9 @@ export class Keeper {
     if (claim === undefined) return;
     const talk = await this.#listener.look(access, claim, (wish) => this.#answer(wish));
     if (talk === undefined || (await this.#checkClaims(access, state)) === "lost") return;
-    // The address could not be reached at the start, so the claim of the last run is still the highest.
-    if (isReleased(talk, claim) && stop === undefined && !isLazy)
+    // The address could not be reached at the start, so the claim of the last run is still the highest. A single run
+    // of a command, which has no interval, claims only when it has something to send.
+    if (isReleased(talk, claim) && stop === undefined && offer.everyMs !== 0)
       this.#begin("work", () => this.#admit(state));
   }
 
@@ -162,7 +161,7 @@ export class Keeper {
   /** The server has stopped the writes, so one round sends all that was confirmed. If it fails, the database goes on. */
   async #handOver(): Promise<void> {
     const { access, flush, log } = this.#parts;
-    this.#parts.onLook?.("handing");
+    this.#parts.onLook("handing");
     try {
       await flush();
     } catch (error) {
@@ -202,8 +201,7 @@ export class Keeper {
     ) {
       // The release may have failed, or the process that has handed over may have closed before it.
       const [claim] = claims;
-      if (claim !== undefined && !isReleased(await listTalk(access, claim.owner), claim))
-        await release(access, claim);
+      if (claim !== undefined && !(await hasReleased(access, claim))) await release(access, claim);
       return;
     }
     if (state.stop === undefined || (state.stop === "handed" && !isUnclaimed))
@@ -236,7 +234,7 @@ export class Keeper {
     const stopped = await this.#update((state) =>
       state.claim === claim ? { ...state, stop, supersededMs: state.supersededMs ?? wallMs() } : undefined,
     );
-    if (stopped !== undefined) this.#parts.onLook?.(stop);
+    if (stopped !== undefined) this.#parts.onLook(stop);
   }
 
   #update(change: (state: SenderState) => SenderState | undefined): Promise<SenderState | undefined> {

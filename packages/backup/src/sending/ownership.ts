@@ -18,7 +18,7 @@ import {
   untilClaimed,
 } from "../history/claims.ts";
 import { readClaim } from "../history/origins.ts";
-import { isReleased, listTalk } from "../history/questions.ts";
+import { hasReleased } from "../history/questions.ts";
 import type { SenderState } from "../history/sender-state.ts";
 import { hasLaterBase } from "../history/survey.ts";
 import { BehindError } from "./conflicts.ts";
@@ -80,34 +80,29 @@ export class Ownership {
   admit(access: BucketAccess, given: SenderState, { isLazy, silent }: Admission): Promise<SenderState> {
     const hadLost = (given.supersededMs ?? given.stop) !== undefined;
     return untilClaimed(access, async () => {
-      const [state, found] = await this.#catchUp(access, {
-        ...given,
-        supersededMs: undefined,
-        stop: undefined,
-      });
+      const sight = await this.#catchUp(access, { ...given, supersededMs: undefined, stop: undefined });
+      const { state, found } = sight;
       if (found.standing === "copy") return given;
       const [highest] = found.claims;
-      const isOwn = highest !== undefined && (await this.#isOfThisFile(access, highest, { state, found }));
+      const isOwn = highest !== undefined && (await this.#isOfThisFile(access, highest, sight));
       // The claim of a killed process is not used again: an asker may just have found it silent.
       const isKept =
         isOwn &&
         !hadLost &&
         highest.name === state.claim &&
-        (isLazy === true ||
-          (highest.name === this.held && !isReleased(await listTalk(access, highest.owner), highest)));
+        (isLazy === true || (highest.name === this.held && !(await hasReleased(access, highest))));
       if (isKept) return { ...state, ...found.file };
       // A clone of the disk claims under a new id, so that its original knows that it has lost the address.
       const last = isOwn ? undefined : found.claims.find(({ name }) => name === state.claim);
-      const isClone = last !== undefined && !(await this.#isOfThisFile(access, last, { state, found }));
+      const isClone = last !== undefined && !(await this.#isOfThisFile(access, last, sight));
       const needsAnswer = (claim: Claim): boolean =>
         claim.name !== silent?.name && !(isOwn && claim === highest);
-      return await this.#claim(access, { state, found, needsAnswer, isClone }, async (claim) => {
-        const [after, position] = await this.#catchUp(access, state);
-        // A number without a moment makes the next round send a step, even an empty one. So no late step of the database
-        // that had the address in between can displace this one's.
-        const lastNumber = after.lastNumber && after.lastNumber + Number(hadLost);
-        return { position, result: { ...after, ...found.file, claim: claim.name, lastNumber } };
-      });
+      const after = await this.#claim(access, { state, found, needsAnswer, isClone });
+      if (after === undefined) return undefined;
+      // A number without a moment makes the next round send a step, even an empty one. So no late step of the database
+      // that had the address in between can displace this one's.
+      const lastNumber = after.state.lastNumber && after.state.lastNumber + Number(hadLost);
+      return { ...after.state, ...found.file, claim: after.claim.name, lastNumber };
     });
   }
 
@@ -154,16 +149,9 @@ export class Ownership {
   async #renew(access: BucketAccess, state: SenderState, found: Position): Promise<Position> {
     const needsAnswer = ({ owner }: Claim): boolean => owner !== this.#ownerOf(state);
     try {
-      const renewed = await this.#claim(
-        access,
-        { state, found, needsAnswer, isRunning: true },
-        async (claim) => {
-          const position = await this.locate(access, state);
-          return { position, result: { ...position, claim } };
-        },
-      );
+      const renewed = await this.#claim(access, { state, found, needsAnswer, isRunning: true });
       if (renewed === undefined) throw new NewClaimError(access);
-      return renewed;
+      return { ...renewed.found, claim: renewed.claim };
     } catch (error) {
       if (!(error instanceof OwnerAnswersError)) throw error;
       return await this.locate(access, { ...state, supersededMs: 0 });
@@ -174,11 +162,10 @@ export class Ownership {
    * Asks, claims, and then reads the bucket again, because another sender may have confirmed a step meanwhile. Undefined
    * if the bucket has changed so that the attempt must be repeated.
    */
-  async #claim<R>(
+  async #claim(
     access: BucketAccess,
     { state, found, needsAnswer, isRunning, isClone }: Claiming,
-    readAgain: (claim: Claim) => Promise<{ readonly position: Position; readonly result: R }>,
-  ): Promise<R | undefined> {
+  ): Promise<(Sight & { readonly claim: Claim }) | undefined> {
     const above = Math.max(claimOf(found.survey.main?.newest), claimOf({ number: state.lastNumber ?? 0 }));
     const owner = (isClone === true ? undefined : this.#ownerOf(state)) ?? newOwner();
     const claim = await claimAbove(access, found.claims, { owner, above, wish: "status", needsAnswer });
@@ -186,11 +173,12 @@ export class Ownership {
     this.held = claim.name;
     let isKept = false;
     try {
-      const { position, result } = await readAgain(claim);
-      const { main } = position.survey;
+      const after = isRunning
+        ? { state, found: await this.locate(access, state) }
+        : await this.#catchUp(access, state);
+      const [{ standing, claims }, { main }] = [after.found, after.found.survey];
       const isOwner =
-        position.standing === "owner" ||
-        (isClone === true && position.standing === "lost" && position.claims[0]?.name === claim.name);
+        standing === "owner" || (isClone === true && standing === "lost" && claims[0]?.name === claim.name);
       if (!isOwner || (main !== undefined && (await hasLaterBase(access, main)))) return undefined;
       // A branch (the moments of a superseded database) is recorded by a small note file, which `holdfast restore` does
       // not write. The notes are written now, because only the branches of the last change of owner can be found without
@@ -198,7 +186,7 @@ export class Ownership {
       if (main !== undefined && (state.claim === undefined || isClone === true))
         for (const id of await lastBranches(access, main)) await noteBranch(access, id);
       isKept = true;
-      return result;
+      return { ...after, claim };
     } finally {
       if (!isKept && !isRunning) await giveUp(access, claim);
     }
@@ -209,10 +197,10 @@ export class Ownership {
    *
    * @throws {@link BehindError}
    */
-  async #catchUp(access: BucketAccess, state: SenderState): Promise<readonly [SenderState, Position]> {
+  async #catchUp(access: BucketAccess, state: SenderState): Promise<Sight> {
     const found = await this.locate(access, state);
     const [{ main }, moment] = [found.survey, parseMoment(state.moment)];
-    if (found.standing !== "behind") return [state, found];
+    if (found.standing !== "behind") return { state, found };
     const isSame =
       main?.newest !== undefined &&
       main.history.name === state.history &&

@@ -95,11 +95,14 @@ function listedOwn({ histories, state }: Findings): History | undefined {
 async function mainPlace(access: BucketAccess, found: Findings): Promise<Place> {
   const { state, histories, main } = found;
   const [claim, listed, own] = [ownClaim(found), listedOwn(found), parseHistory(state.history)];
-  if (listed !== undefined)
-    return {
-      claim,
-      ...(await placeIn(access, main?.history === listed ? main : await endOf(access, listed), state)),
-    };
+  if (listed !== undefined) {
+    const { tail } = main?.history === listed ? main : await endOf(access, listed);
+    const moment = parseMoment(state.moment);
+    const pieces =
+      moment === undefined || new Chains(tail).reaches(moment) ? tail : await listAll(access, listed);
+    const bases = pieces.filter(({ level }) => level === "base");
+    return { history: listed, claim, chain: new Chains(pieces).to(moment), bases };
+  }
   // A history that this volume has begun is reused even if the bucket does not list it, because the full copy from an
   // earlier attempt may still arrive.
   const isBegun = own !== undefined && state.copy !== "declared" && !isSide(own.link);
@@ -131,19 +134,4 @@ async function branchPlace(
   const chain = new Chains(await listTail(access, history, moment.number)).to(moment);
   const base = main.tail.findLast(({ level }) => level === "base");
   return base !== undefined && chain[0]?.key === base.key ? { history, claim, chain, bases: [] } : undefined;
-}
-
-async function placeIn(
-  access: BucketAccess,
-  { history, tail }: HistoryEnd,
-  state: SenderState,
-): Promise<Omit<Place, "claim">> {
-  const moment = parseMoment(state.moment);
-  const pieces =
-    moment === undefined || new Chains(tail).reaches(moment) ? tail : await listAll(access, history);
-  return {
-    history,
-    chain: new Chains(pieces).to(moment),
-    bases: pieces.filter(({ level }) => level === "base"),
-  };
 }

@@ -2,12 +2,12 @@
 import { invariant } from "@holdfast/environment";
 import type { BucketEntry } from "../buckets/bucket.ts";
 import { barrierKey } from "../format/barrier.ts";
-import { claimOf, endKey } from "../format/claim-names.ts";
+import { claimOf, endKey, MOMENTS_PER_CLAIM } from "../format/claim-names.ts";
 import { type History, markKey, momentOfKey, type Piece } from "../format/names.ts";
 import { type BucketAccess, DamagedFileError } from "../format/piece-file.ts";
 import { blobsOf, listBlobs } from "../history/blobs.ts";
-import { branchId, branchKey, firstStepOf, listBranches, recentBranchSteps } from "../history/branches.ts";
-import { Chains, listAll } from "../history/chains.ts";
+import { branchId, branchKey, listBranches, recentBranchSteps } from "../history/branches.ts";
+import { Chains, firstPiece, listAll } from "../history/chains.ts";
 import { oldClaimKeys } from "../history/claims.ts";
 import { lineageOf } from "../history/lineage.ts";
 import { endOf, surveyAddress } from "../history/survey.ts";
@@ -83,7 +83,8 @@ async function deleteBefore(
   // If a superseded database has sent the full copy `floor`, the present owner may have continued from an earlier
   // moment. Its moments then still need the files before `floor`.
   const mayBeOnBranch = claimOf(floor.to) < claimOf(newest.to);
-  const fork = mayBeOnBranch ? await firstStepOf(access, history, claimOf(floor.to) + 1) : undefined;
+  const laterClaims = { level: "0", after: (claimOf(floor.to) + 1) * MOMENTS_PER_CLAIM } as const;
+  const fork = mayBeOnBranch ? await firstPiece(access, history, laterClaims) : undefined;
   if (fork?.from !== undefined && fork.from.number < floor.to.number) return;
   invariant(floor.level === "base", "old moments are deleted only behind a base");
   const needed = new Set(chain.map(({ key }) => key));

@@ -69,6 +69,14 @@ export interface SenderParts {
 /** The context of one attempt to send a moment (a *round*), which executes one order of the server. */
 type Round = OrderContext & BucketAccess & Pick<SendOrder, "isForProgram">;
 
+/** What a round sends. */
+interface Payload {
+  readonly source: SourceMoment;
+  readonly entries: StepEntries;
+  /** The state that the volume has stored with the moment, if any. */
+  readonly stored?: SenderState | undefined;
+}
+
 const CONFLICT = "ERR_HOLDFAST_BACKUP_CONFLICT";
 
 /** While it sends, a sender lists the bucket this often, to notice lost files and other writers. */
@@ -207,7 +215,10 @@ export class Sender implements BackupSender {
     if (this.#warnedOf !== undefined)
       this.#parts.log.info({ event: "backup.resumed" }, "the backup works again");
     this.#warnedOf = undefined;
-    return { warning: this.#warning() };
+    // A failure of the upkeep needs a person's attention, although the writes reach the bucket.
+    const { failure } = this.#upkeep;
+    const prefix = "new writes arrive, but old files cannot be merged or deleted: ";
+    return { warning: failure === undefined ? undefined : problemOf(failure, prefix) };
   }
 
   /**
@@ -225,14 +236,6 @@ export class Sender implements BackupSender {
     return this.#locatedIn === order
       ? await this.#upkeep.makeRoom(position, room)
       : this.#upkeep.isPruningDue(position, room);
-  }
-
-  /** A problem that needs a person's attention, although the writes reach the bucket. */
-  #warning(): BackupProblem | undefined {
-    const { failure } = this.#upkeep;
-    return failure === undefined
-      ? undefined
-      : problemOf(failure, "new writes arrive, but old files cannot be merged or deleted: ");
   }
 
   async #sendMoment(round: Round, { record, mustList }: SendOrder): Promise<void> {
@@ -318,19 +321,7 @@ export class Sender implements BackupSender {
     return true;
   }
 
-  async #put(
-    round: Round,
-    position: Position,
-    {
-      source,
-      entries,
-      stored,
-    }: {
-      readonly source: SourceMoment;
-      readonly entries: StepEntries;
-      readonly stored?: SenderState | undefined;
-    },
-  ): Promise<void> {
+  async #put(round: Round, position: Position, { source, entries, stored }: Payload): Promise<void> {
     const [{ history, claim }, { keepMs = GRACE_MS }] = [position, round.state];
     const from = position.chain.at(-1)?.to;
     const state = sendingState(round.state, position);

@@ -19,7 +19,8 @@ export interface UpkeepParts {
   readonly clock: Pick<Clock, "now" | "wallMs">;
   /**
    * The sender's place in the bucket, with the files that lead to its last moment. Undefined while they must not be
-   * merged or pruned, as after a failed upload, or while the history belongs to another database.
+   * merged or pruned: after a failed upload, or once another database has claimed the address, whose next upload builds
+   * on the files from which it was restored.
    */
   readonly position: () => Position | undefined;
   /**
@@ -131,9 +132,6 @@ export class Upkeep {
     });
     const position = this.#parts.position();
     const nowMs = position?.chain.at(-1)?.to.timeMs;
-    // Nothing is pruned while another database has claimed the address but sent no data: its next upload builds on the
-    // files from which it was restored.
-    if (position?.standing !== "owner") return;
     // Nothing is pruned after a merge has found damage: until a new base has arrived, the old files may be the only
     // ones from which a restore can bypass the damaged file.
     if (position === undefined || nowMs === undefined || error instanceof DamagedFileError) return;
