@@ -55,10 +55,8 @@ test.each([
   "steps of %i bytes on a base of %i, with %i bases kept, get a base after %i steps, however light their merged chain is",
   (sizeBytes, baseBytes, basesCount, expected) => {
     const base = piece("base", undefined, 1, baseBytes);
-    const [chain, bases] = [
-      [base, piece("1", base.to, 2, 300)],
-      Array.from({ length: basesCount }, () => base),
-    ];
+    const chain = [base, piece("1", base.to, 2, 300)];
+    const bases = Array.from({ length: basesCount }, () => base);
     let [sent, count]: [Sent | undefined, number] = [undefined, 0];
 
     for (; count < 5000 && dueMerge(chain, Infinity, { bases, sent }) === undefined; count += 1)

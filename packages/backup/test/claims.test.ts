@@ -1,38 +1,27 @@
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { Readable } from "node:stream";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
 import { newOwner } from "../src/format/claim-names.ts";
-import { claimAbove, listClaims, mayHaveEnded, oldClaimKeys, takeClaim } from "../src/history/claims.ts";
-import { openBucket } from "../src/index.ts";
-
-const claimant = (above = 0) => ({ owner: newOwner(), above, wish: undefined });
-
-async function emptyAddress() {
-  const folder = await mkdtemp(join(tmpdir(), "holdfast-claims-"));
-  onTestFinished(() => rm(folder, { recursive: true }));
-  return { bucket: await openBucket(folder), signal: new AbortController().signal };
-}
+import { claimAbove, listClaims, mayHaveEnded, oldClaimKeys } from "../src/history/claims.ts";
+import { emptyAddress, seize } from "./address.ts";
 
 test.each([0, 7])("a claimant that has missed a claim gets no number, even above %i", async (above) => {
   const access = await emptyAddress();
-  await takeClaim(access, claimant());
+  await seize(access);
 
-  expect(await claimAbove(access, [], claimant(above))).toBeUndefined();
+  expect(await claimAbove(access, [], { owner: newOwner(), above, wish: undefined })).toBeUndefined();
 });
 
 test("a bucket whose listings are late is refused before anything is confirmed", async () => {
   const access = await emptyAddress();
   access.bucket.list = () => Readable.from([]);
 
-  await expect(takeClaim(access, claimant())).rejects.toThrow("strong consistency");
+  await expect(seize(access)).rejects.toThrow("strong consistency");
 });
 
 test("of two databases that claim at once, exactly one does not find the end of its claim", async () => {
   const access = await emptyAddress();
 
-  const claims = await Promise.all([takeClaim(access, claimant()), takeClaim(access, claimant())]);
+  const claims = await Promise.all([seize(access), seize(access)]);
 
   claims.sort((a, b) => a.number - b.number);
   expect(await Promise.all(claims.map((claim) => mayHaveEnded(access, claim)))).toEqual([true, false]);
@@ -43,12 +32,12 @@ test(
   { tags: "long" },
   async () => {
     const access = await emptyAddress();
-    for (let count = 0; count < 70; count += 1) await takeClaim(access, claimant());
+    for (let count = 0; count < 70; count += 1) await seize(access);
 
     expect((await listClaims(access)).at(-1)?.number).toBe(7);
     // Each former owner has a claim and a bell.
     expect(await oldClaimKeys(access, 70)).toHaveLength(2 * 6);
     expect(await oldClaimKeys(access, 3)).toHaveLength(2 * 2);
-    await expect(takeClaim(access, claimant(9_000_000))).rejects.toThrow("new address");
+    await expect(seize(access, { above: 9_000_000 })).rejects.toThrow("new address");
   },
 );

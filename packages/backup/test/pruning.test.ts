@@ -1,16 +1,13 @@
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { Readable } from "node:stream";
 import { SILENT_LOGGER } from "@holdfast/environment";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
 import { type Moment, newHistory, newMoment, type Piece, pieceKey } from "../src/format/names.ts";
-import { writeEntries } from "../src/format/piece-file.ts";
+import { type BucketAccess, DamagedFileError, writeEntries } from "../src/format/piece-file.ts";
 import { listAll } from "../src/history/chains.ts";
-import { openBucket } from "../src/index.ts";
 import type { Position } from "../src/sending/position.ts";
 import { floorOf, pruneBefore } from "../src/sending/pruning.ts";
 import { Upkeep } from "../src/sending/upkeep.ts";
+import { emptyAddress } from "./address.ts";
 
 const DAY_MS = 86_400_000;
 
@@ -20,9 +17,7 @@ function moment(claim: number, index: number, timeMs = index): Moment {
 
 /** A history with empty pieces. One without a second moment is a base. */
 async function historyOf(...moments: (readonly [to: Moment, from?: Moment])[]) {
-  const folder = await mkdtemp(join(tmpdir(), "holdfast-pruning-"));
-  onTestFinished(() => rm(folder, { recursive: true }));
-  const access = { bucket: await openBucket(folder), signal: new AbortController().signal };
+  const access = await emptyAddress();
   const history = newHistory([], undefined);
   for (const [to, from] of moments)
     await writeEntries(
@@ -42,6 +37,26 @@ async function historyOf(...moments: (readonly [to: Moment, from?: Moment])[]) {
     bases,
   };
   return { access, position, count: async () => (await listAll(access, history)).length };
+}
+
+/** An upkeep with a clock of its own. `runUntil` starts it every 30 s. */
+function upkeepOf(access: BucketAccess, position: Position, keepMs: number) {
+  const errors: unknown[] = [];
+  let nowMs = 0;
+  const upkeep = new Upkeep({
+    access,
+    clock: { now: () => nowMs, wallMs: () => nowMs },
+    position: () => position,
+    log: SILENT_LOGGER,
+    onError: (error) => void errors.push(error),
+  });
+  const runUntil = async (endMs: number): Promise<void> => {
+    for (; nowMs < endMs; nowMs += 30_000) {
+      upkeep.start(keepMs);
+      await upkeep.running;
+    }
+  };
+  return { upkeep, errors, runUntil };
 }
 
 test.each([
@@ -99,25 +114,36 @@ test("a key that may not delete downloads no base, tries ever more rarely, and r
   const { access, position, count } = await historyOf([moment(1, 1)], [moment(1, 2)]);
   const [remove, refusal] = [access.bucket.delete.bind(access.bucket), new Error("AccessDenied")];
   access.bucket.delete = () => Promise.reject(refusal);
-  const seen = { nowMs: 0, bytes: 0, errors: 0 };
-  const upkeep = new Upkeep({
-    access: { ...access, onBytes: (bytes) => (seen.bytes += bytes) },
-    clock: { now: () => seen.nowMs, wallMs: () => seen.nowMs },
-    position: () => position,
-    log: SILENT_LOGGER,
-    onError: () => (seen.errors += 1),
-  });
-  const runUntil = async (endMs: number): Promise<void> => {
-    for (; seen.nowMs < endMs; seen.nowMs += 30_000) {
-      upkeep.start(0);
-      await upkeep.running;
-    }
-  };
+  let readBytes = 0;
+  const counted = { ...access, onBytes: (bytes: number) => (readBytes += bytes) };
+  const { upkeep, errors, runUntil } = upkeepOf(counted, position, 0);
 
   await runUntil(3_600_000);
-  expect([seen.bytes, seen.errors, upkeep.failure]).toEqual([0, 7, refusal]);
+  expect([readBytes, errors.length, upkeep.failure]).toEqual([0, 7, refusal]);
 
   access.bucket.delete = remove;
   await runUntil(7_200_000);
   expect([await count(), upkeep.failure]).toEqual([1, undefined]);
 });
+
+test.each([
+  ["one new base if the newest is damaged too", true],
+  ["no new base if the newest is intact", false],
+])(
+  "a damaged old base is reported once, asks for %s, and nothing is pruned behind it",
+  async (_, isNewestDamaged) => {
+    const { access, position } = await historyOf([moment(1, 1)], [moment(1, 2)], [moment(1, 3)]);
+    for (const { key } of position.bases.slice(0, isNewestDamaged ? 3 : 2))
+      await access.bucket.put(key, Readable.from([Buffer.from("damaged")]), access.signal);
+    const bases = await listAll(access, position.history);
+    const { errors, runUntil } = upkeepOf(access, { ...position, bases, chain: bases.slice(-1) }, 1);
+
+    await runUntil(180_000);
+
+    expect(errors).toMatchObject([
+      isNewestDamaged ? { key: bases[2]?.key } : { cause: { key: bases[1]?.key } },
+    ]);
+    expect(errors[0] instanceof DamagedFileError).toBe(isNewestDamaged);
+    expect(await listAll(access, position.history)).toEqual(bases);
+  },
+);

@@ -1,33 +1,16 @@
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { SILENT_LOGGER } from "@holdfast/environment";
 import { nodeClock } from "@holdfast/platform-node";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { newOwner } from "../src/format/claim-names.ts";
-import { putNote, takeClaim } from "../src/history/claims.ts";
-import {
-  type Answer,
-  ask,
-  Listener,
-  listTalk,
-  release,
-  ring,
-  TALKS,
-  type Wish,
-} from "../src/history/questions.ts";
-import { openBucket } from "../src/index.ts";
+import { putNote } from "../src/history/claims.ts";
+import { ask, Listener, listTalk, release, ring, TALKS } from "../src/history/questions.ts";
+import { emptyAddress, seize } from "./address.ts";
 
 /** An owner that has looked once, and whose claim states this wait. */
 async function listening(waitMs: number) {
-  const folder = await mkdtemp(join(tmpdir(), "holdfast-questions-"));
-  onTestFinished(() => rm(folder, { recursive: true }));
-  const access = { bucket: await openBucket(folder), signal: new AbortController().signal, waitMs };
-  const claim = await takeClaim(access, { owner: newOwner(), above: 0, wish: undefined });
-  const [listener, answerTo] = [
-    new Listener(),
-    vi.fn<(wish: Wish) => Promise<Answer>>().mockResolvedValue("wait"),
-  ];
+  const access = { ...(await emptyAddress()), waitMs };
+  const claim = await seize(access);
+  const listener = new Listener();
+  const answerTo = vi.fn<Parameters<Listener["look"]>[2]>().mockResolvedValue("wait");
   const look = () => listener.look(access, claim, answerTo);
   await look();
   return { access, claim, answerTo, look };
@@ -63,10 +46,10 @@ test("a start that may wait for hours says so", async () => {
 
 test("a deploy does not wait for silence if the owner has released a later claim", async () => {
   const { access, claim } = await listening(3_600_000);
-  const next = takeClaim(access, { owner: newOwner(), above: 0, wish: "stop" });
+  const next = seize(access, { wish: "stop" });
   await expect.poll(async () => (await listTalk(access, claim.owner)).bell).toBe(1);
 
-  await release(access, await takeClaim(access, { owner: claim.owner, above: 0, wish: undefined }));
+  await release(access, await seize(access, { owner: claim.owner }));
 
   expect((await next).number).toBe(3);
 });

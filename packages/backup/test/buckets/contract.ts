@@ -1,9 +1,8 @@
 /* What every bucket promises. */
 import { randomBytes } from "node:crypto";
-import { Readable } from "node:stream";
 import { expect, test } from "vitest";
 import type { Bucket } from "../../src/index.ts";
-import { CANCELLED, expectAllToFail, interrupted, keysOf, put, signal, textOf } from "./rig.ts";
+import { CANCELLED, expectAllToFail, forEachKey, interrupted, keysOf, put, signal, textOf } from "./rig.ts";
 
 interface Subject {
   readonly newBucket: () => Promise<Bucket>;
@@ -15,12 +14,8 @@ interface Subject {
 
 export function testContract({ newBucket, largeBytes, leftOversOf }: Subject): void {
   async function holding(keys: readonly string[]): Promise<Bucket> {
-    const [bucket, rest] = [await newBucket(), keys.toReversed().values()];
-    await Promise.all(
-      Array.from({ length: 8 }, async () => {
-        for (const key of rest) await put(bucket, key);
-      }),
-    );
+    const bucket = await newBucket();
+    await forEachKey(keys.toReversed(), (key) => put(bucket, key));
     return bucket;
   }
 
@@ -33,7 +28,7 @@ export function testContract({ newBucket, largeBytes, leftOversOf }: Subject): v
       await Promise.all([0, 3, 8, 12].map((start) => textOf(bucket, "a/1", { start, length: 4 }))),
     ).toEqual(["0123", "3456", "89", ""]);
     expect([await textOf(bucket, "a/2"), await textOf(bucket, "a/3")]).toEqual(["", undefined]);
-    expect(await Readable.from(bucket.list("a/", { signal })).toArray()).toEqual([
+    expect(await Array.fromAsync(bucket.list("a/", { signal }))).toEqual([
       { key: "a/1", sizeBytes: 10 },
       { key: "a/2", sizeBytes: 0 },
     ]);

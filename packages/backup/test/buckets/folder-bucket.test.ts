@@ -1,26 +1,14 @@
 import { execFileSync } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { closeSync, existsSync, openSync } from "node:fs";
-import {
-  chmod,
-  chown,
-  mkdir,
-  mkdtemp,
-  readdir,
-  rename,
-  rm,
-  stat,
-  symlink,
-  utimes,
-  writeFile,
-} from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { chmod, chown, mkdir, readdir, rename, rm, stat, symlink, utimes, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { mayBeFull } from "../../src/buckets/bucket.ts";
 import { onDisk } from "../../src/buckets/folder-calls.ts";
 import { type Bucket, openBucket } from "../../src/index.ts";
+import { scratch } from "../address.ts";
 import { testContract } from "./contract.ts";
 import {
   bucketAt,
@@ -36,12 +24,6 @@ import {
 } from "./rig.ts";
 
 const largeBytes = 4.5 * MIB;
-
-async function scratch(): Promise<string> {
-  const folder = await mkdtemp(join(tmpdir(), "holdfast-bucket-"));
-  onTestFinished(() => rm(folder, { recursive: true, force: true }));
-  return folder;
-}
 
 const newBucket = async (): Promise<Bucket> => await bucketAt(await scratch());
 const leftOversOf = async ({ address }: Bucket): Promise<string[]> =>

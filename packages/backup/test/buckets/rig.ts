@@ -1,4 +1,5 @@
 import { Readable } from "node:stream";
+import { Semaphore } from "@holdfast/environment/internal";
 import { AWS_SETTINGS } from "@holdfast/test-origin";
 import { afterEach, beforeEach, expect, onTestFinished, vi } from "vitest";
 import { type Bucket, openBucket } from "../../src/index.ts";
@@ -44,10 +45,17 @@ export async function textOf(
   return bytes && Buffer.from(bytes).toString();
 }
 
-export async function keysOf(bucket: Bucket, folder: string, after?: string): Promise<string[]> {
-  const keys = [];
-  for await (const { key } of bucket.list(folder, { after, signal })) keys.push(key);
-  return keys;
+export function keysOf(bucket: Bucket, folder: string, after?: string): Promise<string[]> {
+  return Array.fromAsync(bucket.list(folder, { after, signal }), ({ key }) => key);
+}
+
+/** Works on eight keys at a time. */
+export async function forEachKey(
+  keys: readonly string[],
+  work: (key: string) => Promise<unknown>,
+): Promise<void> {
+  const slots = new Semaphore(8);
+  await Promise.all(keys.map((key) => slots.run(() => work(key))));
 }
 
 /** Yields so many bytes, runs `midway`, and yields one more. */

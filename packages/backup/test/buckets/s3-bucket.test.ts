@@ -1,8 +1,7 @@
 /* The S3 bucket on a server that misbehaves. */
 import { createHash } from "node:crypto";
 import dns from "node:dns";
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { Readable } from "node:stream";
 import { inspect } from "node:util";
@@ -14,6 +13,7 @@ import { Patience } from "../../src/buckets/patience.ts";
 import { S3Bucket } from "../../src/buckets/s3-bucket.ts";
 import { partBytesOf, PARTS_MAX } from "../../src/buckets/s3-parts.ts";
 import { openBucket } from "../../src/index.ts";
+import { scratch } from "../address.ts";
 import {
   bucketAt,
   expectAllToFail,
@@ -350,17 +350,13 @@ test("a code that is not one word is left out", async () => {
 });
 
 test("a renewed file of credentials is read, and no call fails", async () => {
-  const folder = await mkdtemp(join(tmpdir(), "holdfast-keys-"));
-  onTestFinished(() => rm(folder, { recursive: true }));
+  const file = join(await scratch(), "keys");
   vi.stubEnv("AWS_ACCESS_KEY_ID", "");
-  vi.stubEnv("AWS_SHARED_CREDENTIALS_FILE", join(folder, "keys"));
+  vi.stubEnv("AWS_SHARED_CREDENTIALS_FILE", file);
   const { bucket, server } = await served(() => STORED);
 
   for (const id of ["made-up-old", "made-up-new"]) {
-    await writeFile(
-      join(folder, "keys"),
-      `[default]\naws_access_key_id=${id}\naws_secret_access_key=made-up\n`,
-    );
+    await writeFile(file, `[default]\naws_access_key_id=${id}\naws_secret_access_key=made-up\n`);
     server.behave = ({ headers }) =>
       headers.authorization?.includes(id) === true ? STORED : failure(400, "ExpiredToken");
 

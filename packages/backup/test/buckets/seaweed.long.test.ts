@@ -9,6 +9,7 @@ import { testContract } from "./contract.ts";
 import {
   bucketAt,
   expectAllToFail,
+  forEachKey,
   keysOf,
   MIB,
   put,
@@ -60,13 +61,9 @@ describe.skipIf(!hasSeaweed())("on SeaweedFS (needs weed on the PATH)", () => {
     await addVersionedBucket(endpoint, "versions");
     const bucket = await newBucket("versions");
     const keys = Array.from({ length: 1013 }, (_, index) => `h/1/base/${1000 + index}/x`);
-    const [kept, pruned] = [keys.slice(-3), keys.slice(0, -3).values()];
+    const [kept, pruned] = [keys.slice(-3), keys.slice(0, -3)];
     for (const key of kept) await put(bucket, key);
-    await Promise.all(
-      Array.from({ length: 8 }, async () => {
-        for (const key of pruned) await put(bucket, key).then(() => bucket.delete(key, signal));
-      }),
-    );
+    await forEachKey(pruned, (key) => put(bucket, key).then(() => bucket.delete(key, signal)));
 
     expect([await bucket.folders("h/", signal), await keysOf(bucket, "h/1/base/")]).toEqual([["1"], kept]);
   });

@@ -4,6 +4,7 @@
  */
 import { claimOf, MOMENTS_PER_CLAIM } from "../../src/format/claim-names.ts";
 import type { Standing } from "../../src/sending/standing.ts";
+import type { Rule } from "./rules.ts";
 import {
   change,
   changeDisk,
@@ -22,44 +23,6 @@ import {
   type World,
   type Writes,
 } from "./world.ts";
-
-/** A rule that a mutant leaves out. */
-export type Rule =
-  | "a restore reads after its claim"
-  | "a restore claims again if it reads a later claim's step"
-  | "a claimant reads after its claim"
-  | "a sender looks after its step"
-  | "the end comes before the claim"
-  | "a claimant gives up a number that another has"
-  | "a flush needs the sender's answer"
-  | "each thread writes its own claim"
-  | "a restore takes the highest number"
-  | "a folder from a chosen moment is a copy"
-  | "a take-over ends the life as a copy"
-  | "a restore for a take-over reads after its claim"
-  | "its take-over fails if a later claim has data"
-  | "a claimant asks"
-  | "it asks each claim with the highest number"
-  | "only handOver stops an owner"
-  | "a database answers while it starts"
-  | "it also does while it sends its rest"
-  | "an owner stops its writes before it sends its rest"
-  | "it releases only when all is sent"
-  | "a draft gets the last steps"
-  | "only the last member releases"
-  | "a database without the address refuses writes"
-  | "it stays stopped after a restart in an outage"
-  | "an owner looks after a pause"
-  | "a former owner takes the address back"
-  | "it asks first"
-  | "taking the address back needs a step"
-  | "a folder that lacks a change is refused"
-  | "empty steps are no change"
-  | "a folder with unsent writes is not restored again"
-  | "neither is one of another branch"
-  | "a restart after a kill claims anew"
-  | "a clone asks"
-  | "a clone claims under a new id";
 
 /** The protocol, without one rule if it is a mutant. */
 export class Protocol {

@@ -1,5 +1,6 @@
 /* Visits each state of the model in the order of its distance from the start, and checks the promises there. */
-import { end, isRound, Protocol, type Rule } from "./protocol.ts";
+import { end, isRound, Protocol } from "./protocol.ts";
+import type { Rule } from "./rules.ts";
 import {
   change,
   changeDisk,

@@ -1,7 +1,8 @@
 /* Plays each sequence of a scene's moves, the shortest first, and tries a restore after each move. */
 import { nodeClock } from "@holdfast/platform-node";
 import { TIMES } from "../../../src/history/questions.ts";
-import { type Content, type Rule, type Sent, Site } from "./site.ts";
+import type { Rule } from "./rules.ts";
+import { type Content, type Sent, Site } from "./site.ts";
 
 /** The manual's time for which a branch stays. A pause is a little longer. */
 const GRACE_MS = 3 * 86_400_000;
@@ -33,7 +34,7 @@ const ACTIONS = {
     site.databases[self]?.state.restoredMs !== undefined && takeOver(site, self, "restore"),
   "takes over": (site, self) => takeOver(site, self, "backup"),
   "follows the advice of its error": async (site, self) =>
-    (await site.followConflict(self)) !== undefined && checkKept(site, self),
+    (await site.followConflict(self)) && checkKept(site, self),
 } satisfies Record<string, (site: Site, self: number) => Promise<boolean | Breach>>;
 
 export type Move = readonly [pause: keyof typeof PAUSES_MS, self: number, action: keyof typeof ACTIONS];
@@ -57,18 +58,12 @@ export interface Result {
   readonly statesCount: number;
   readonly breach?: Breach;
   /** The shortest way to the breach, after the opening. */
-  readonly moves?: readonly string[];
-}
-
-/** A move, and its time. */
-interface Played {
-  readonly move: Move;
-  readonly timeMs: number;
+  readonly moves?: readonly Move[];
 }
 
 interface Visit {
   readonly site: Site;
-  readonly past: readonly Played[];
+  readonly past: readonly Move[];
   /** The breach that the last move has met. */
   readonly breach?: Breach | undefined;
 }
@@ -88,12 +83,7 @@ export async function search({ opening, moves, movesCount }: Scene, without?: Ru
         if (visit === undefined) continue;
         statesCount += 1;
         const [breach, way] = [visit.breach ?? (await breachIn(visit)), visit.past.slice(length)];
-        if (breach !== undefined)
-          return {
-            statesCount,
-            breach,
-            moves: way.map(({ move: [pause, ...rest] }) => pause + rest.join(" ")),
-          };
+        if (breach !== undefined) return { statesCount, breach, moves: way };
         if (way.length < movesCount) queue.push(visit);
       }
     return { statesCount };
@@ -109,11 +99,7 @@ async function play({ site: before, past }: Visit, move: Move): Promise<Visit | 
   Object.assign(nodeClock, { wallMs: () => site.nowMs });
   const outcome = await ACTIONS[action](site, self);
   if (outcome === false) return undefined;
-  return {
-    site,
-    past: [...past, { move, timeMs: site.nowMs }],
-    breach: outcome === true ? undefined : outcome,
-  };
+  return { site, past: [...past, move], breach: outcome === true ? undefined : outcome };
 }
 
 /** A take-over that fails has claimed all the same. */
@@ -152,7 +138,7 @@ async function breachIn({ site, past }: Visit): Promise<Breach | undefined> {
   if (site.sent.some(({ isOfCopy, isConfirmed }) => isOfCopy && isConfirmed))
     return "a copy takes the address";
   // A person who goes back in time keeps the later times of the other database.
-  const hasGoneBack = past.some(({ move: [, , action] }) => action.includes("--at"));
+  const hasGoneBack = past.some(([, , action]) => action.includes("--at"));
   if (takenOverMs > 0 && (await hasOtherPast(site, states, hasGoneBack ? states : site.sent)))
     return "a restore of a time gives another database";
   let given = writes;

@@ -22,21 +22,7 @@ import { Ownership } from "../../../src/sending/ownership.ts";
 import { findPosition, type Position } from "../../../src/sending/position.ts";
 import { pruneBefore } from "../../../src/sending/pruning.ts";
 import { sendingState } from "../../../src/sending/sender.ts";
-
-/** A mutant takes from the product's functions the fact or the file on which this rule depends. */
-export type Rule =
-  | "a sender notes its branch"
-  | "a restore looks for a branch at the last change of the owner"
-  | "a start notes the branches that it finds"
-  | "the first claim after a restore by the command notes them too"
-  | "pruning keeps a branch"
-  | "pruning keeps the ends of claims"
-  | "a sender lists after a gap on the wall clock"
-  | "a folder from --at is a copy"
-  | "a folder from --history is a copy"
-  | "the take-over of a restore fails if a later claim has data"
-  | "a take-over continues the winner's own history"
-  | "a restore of a time leaves an ancestor where its heir did";
+import type { Rule } from "./rules.ts";
 
 /** A set of writes. Each has a bit of its own. */
 export type Writes = number;
@@ -211,13 +197,12 @@ export class Site {
     return true;
   }
 
-  /** Runs the command in the last error of a database. Returns the database that it names; undefined without a command. */
-  async followConflict(self: number): Promise<number | undefined> {
+  /** Runs the command in the last error of a database. False without a command. */
+  async followConflict(self: number): Promise<boolean> {
     const [, disk] =
       /`holdfast backup \S+disk(\d) model --take-over`$/.exec(this.databases[self]?.conflict ?? "") ?? [];
-    if (disk === undefined) return undefined;
-    await this.takeOver(Number(disk), "backup");
-    return Number(disk);
+    if (disk !== undefined) await this.takeOver(Number(disk), "backup");
+    return disk !== undefined;
   }
 
   /** A database that takes itself for the owner merges its chain into a base, and keeps no older moment. False if it has no step. */
@@ -353,7 +338,9 @@ export class Site {
       remembersMissing: false,
       prepare: async () => {},
       put: async (key, bytes) => {
-        const content = /^(claims|branches)\/|\/base\//.test(key) ? await bytesOf(bytes) : NOTHING;
+        const content = /^(claims|branches)\/|\/base\//.test(key)
+          ? Buffer.concat(await Array.fromAsync(bytes))
+          : NOTHING;
         if (notes || !key.startsWith("branches/")) this.#put(key, content);
         return content.length;
       },
@@ -370,11 +357,4 @@ export class Site {
     };
     return { bucket, signal, location: URL + self, waitMs: 0 };
   }
-}
-
-/** Much faster than `buffer` of Node.js for a few bytes. */
-async function bytesOf(source: AsyncIterable<Uint8Array>): Promise<Uint8Array> {
-  const parts: Uint8Array[] = [];
-  for await (const part of source) parts.push(part);
-  return Buffer.concat(parts);
 }
