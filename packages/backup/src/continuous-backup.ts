@@ -8,12 +8,10 @@ import {
   type Logger,
   signalWithin,
   SILENT_LOGGER,
-  utf8,
   withAnySignal,
   withoutSecrets,
 } from "@holdfast/environment/internal";
 import { resolve, sep } from "node:path";
-import { Readable } from "node:stream";
 import { devicePath } from "@holdfast/block-device/internal";
 import { BackupError, type BackupParts, type Member } from "@holdfast/member/internal";
 import { nodeClock, unlessCode } from "@holdfast/platform-node/internal";
@@ -23,8 +21,7 @@ import { locationOf } from "@holdfast/volume-node/light";
 import { BACKUP_CLOSE_MS, type BackupOffer, type BackupStop } from "@holdfast/volume/internal";
 import type { Bucket } from "./buckets/bucket.ts";
 import { parseClaim } from "./format/claim-names.ts";
-import { parseMoment } from "./format/names.ts";
-import type { BucketAccess } from "./format/piece-file.ts";
+import { type BucketAccess, putText } from "./format/piece-file.ts";
 import { targetOf } from "./format/target.ts";
 import { stepsSince } from "./history/changes.ts";
 import { listClaims, OwnerAnswersError } from "./history/claims.ts";
@@ -114,14 +111,14 @@ export class ContinuousBackup {
    * @throws `ERR_HOLDFAST_BACKUP_REFUSED` or `ERR_HOLDFAST_BACKUP_CONFLICT`
    */
   async checkAddress(volume: Volume, signal: AbortSignal | undefined): Promise<void> {
-    const [{ continuous }, { bucket }] = [await backupPartsOf(volume), this];
+    const { continuous } = await backupPartsOf(volume);
     const record = await continuous.record(signal);
     if (record?.target === this.#offer.target) return;
     const access = this.#access(signalWithin(CHECK_TIMEOUT_MS, signal));
     const check = async (): Promise<void> => {
-      await bucket.prepare();
+      await this.bucket.prepare();
       await this.#ownership.locate(access, parseState(record?.state));
-      await bucket.put(PROBE_FILE.key, Readable.from([utf8.encode(PROBE_FILE.text)]), access.signal);
+      await putText(access, PROBE_FILE.key, PROBE_FILE.text);
     };
     try {
       await cancellable(check(), access.signal, "checking the address of the backup");
@@ -208,8 +205,11 @@ export class ContinuousBackup {
     const { continuous } = await backupPartsOf(volume);
     const before = await continuous.record(signal);
     const state = parseState(before?.state);
-    const moment = parseMoment(state.moment);
-    if (before?.target !== this.#offer.target || moment === undefined || state.supersededMs === undefined)
+    if (
+      before?.target !== this.#offer.target ||
+      state.moment === undefined ||
+      state.supersededMs === undefined
+    )
       return false;
     await this.start(volume, { isKept: false });
     try {
@@ -219,12 +219,11 @@ export class ContinuousBackup {
       await continuous.withdraw(signal);
     }
     const after = await continuous.record(signal);
-    if (after === undefined || after.cut <= before.cut || parseState(after.state).moment !== moment.name)
+    if (after === undefined || after.cut <= before.cut || parseState(after.state).moment !== state.moment)
       return false;
     const access = this.#access(signal);
     const { main } = await surveyAddress(access);
-    if (main === undefined || main.history.name !== state.history) return false;
-    return (await stepsSince(access, main, moment)) !== undefined;
+    return main !== undefined && (await stepsSince(access, main, state)) !== undefined;
   }
 
   /** Undefined unless a write must first wait for a look at the address, as after a long pause of this process. */
@@ -358,7 +357,6 @@ export class ContinuousBackup {
   stop(): void {
     this.#active?.parts.continuous.setSender(undefined);
     this.#active?.stop.abort();
-    this.#active?.keeper?.stop();
     this.#active = undefined;
   }
 

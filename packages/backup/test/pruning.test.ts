@@ -45,7 +45,7 @@ function upkeepOf(access: BucketAccess, position: Position, keepMs: number) {
   let nowMs = 0;
   const upkeep = new Upkeep({
     access,
-    clock: { now: () => nowMs, wallMs: () => nowMs },
+    clock: { now: () => nowMs },
     position: () => position,
     log: SILENT_LOGGER,
     onError: (error) => void errors.push(error),

@@ -1,9 +1,11 @@
 import { SILENT_LOGGER } from "@holdfast/environment";
 import { nodeClock } from "@holdfast/platform-node";
-import { expect, onTestFinished, test, vi } from "vitest";
+import { expect, test, vi } from "vitest";
 import { putNote } from "../src/history/claims.ts";
 import { ask, Listener, listTalk, release, ring, TALKS } from "../src/history/questions.ts";
 import { emptyAddress, seize } from "./address.ts";
+
+const isHighest = async () => true;
 
 /** An owner that has looked once, and whose claim states this wait. */
 async function listening(waitMs: number) {
@@ -23,8 +25,7 @@ test.each([
   const { access, claim, answerTo, look } = await listening(3_600_000);
   await putNote(access, `${TALKS}${claim.owner}/stop-0123456789ab`);
   await ring(access, claim.owner);
-  const clock = vi.spyOn(nodeClock, "wallMs").mockImplementation(() => Date.now() + pauseMs);
-  onTestFinished(() => clock.mockRestore());
+  using _clock = vi.spyOn(nodeClock, "wallMs").mockImplementation(() => Date.now() + pauseMs);
 
   await look();
   await ring(access, claim.owner);
@@ -39,7 +40,7 @@ test("a start that may wait for hours says so", async () => {
   const warn = vi.fn<(facts: object) => void>(() => stop.abort());
   const asker = { ...access, signal: stop.signal, log: { ...SILENT_LOGGER, warn } };
 
-  await Promise.allSettled([ask(asker, claim, { wish: "status", isHighest: async () => true })]);
+  await Promise.allSettled([ask(asker, claim, { wish: "status", isHighest })]);
 
   expect(warn.mock.calls[0]?.[0]).toEqual({ event: "backup.waiting", waitMs: 3_600_000 });
 });
@@ -58,7 +59,7 @@ test("a deploy that is cancelled withdraws its question, which then stops nobody
   const { access, claim, answerTo, look } = await listening(3_600_000);
   const stop = new AbortController();
   const asked = Promise.allSettled([
-    ask({ ...access, signal: stop.signal }, claim, { wish: "stop", isHighest: async () => true }),
+    ask({ ...access, signal: stop.signal }, claim, { wish: "stop", isHighest }),
   ]);
   await expect.poll(async () => (await listTalk(access, claim.owner)).bell).toBe(1);
 
@@ -72,10 +73,7 @@ test("a deploy that is cancelled withdraws its question, which then stops nobody
 test("an asker waits as long as the claim of the owner states, and not as long as its own would", async () => {
   const { access, claim } = await listening(1);
 
-  const answer = await ask({ ...access, waitMs: 3_600_000 }, claim, {
-    wish: "status",
-    isHighest: async () => true,
-  });
+  const answer = await ask({ ...access, waitMs: 3_600_000 }, claim, { wish: "status", isHighest });
 
   expect([answer, (await listTalk(access, claim.owner)).names]).toEqual(["silent", ["bell-1"]]);
 });

@@ -50,15 +50,10 @@ export interface Bucket {
   close(): void;
 }
 
-/** A failure whose cause is known to be a lack of space. */
+/**
+ * A failure whose cause is known to be a lack of space. Only that justifies an early deletion of a superseded database's
+ * moments (a branch); other refusals, such as expired credentials, do not.
+ */
 export class NoRoomError extends BackupError {
   static override readonly name: string = "NoRoomError";
-}
-
-/**
- * True if a write to the bucket has failed for lack of space. Only that justifies an early deletion of a superseded
- * database's moments (a branch); other refusals, such as expired credentials, do not.
- */
-export function mayBeFull(error: unknown): boolean {
-  return error instanceof NoRoomError;
 }

@@ -51,10 +51,8 @@ function takeSettled(sources: readonly Source[]): readonly BackupEntry[] {
 
 function mergeRuns(runs: readonly (readonly BackupEntry[])[]): readonly BackupEntry[] {
   if (runs.length < 2) return runs[0] ?? [];
-  const [older, newer] = [
-    mergeRuns(runs.slice(0, runs.length >> 1)),
-    mergeRuns(runs.slice(runs.length >> 1)),
-  ];
+  const half = runs.length >> 1;
+  const [older, newer] = [mergeRuns(runs.slice(0, half)), mergeRuns(runs.slice(half))];
   const merged: BackupEntry[] = [];
   let index = 0;
   for (const entry of newer) {

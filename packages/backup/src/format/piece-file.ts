@@ -66,6 +66,10 @@ const FRAME_BYTES = 64 * KIB;
  */
 const RANGE_BYTES = 2 * MIB;
 
+export async function putText({ bucket, signal }: BucketAccess, key: string, text: string): Promise<void> {
+  await bucket.put(key, Readable.from([Buffer.from(text)]), signal);
+}
+
 /** Stores entries under a key. */
 export async function writeEntries(
   { bucket, signal, onBytes }: BucketAccess,

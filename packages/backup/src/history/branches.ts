@@ -54,10 +54,8 @@ export async function listBranches(
  */
 export function branchTest(pieces: readonly Piece[], last: number = Infinity): (moment: Moment) => boolean {
   const steps = pieces.filter(({ level }) => level === "0").reverse();
-  const [lastData, passedBy] = [
-    steps.find(({ to }) => !isProvisional(to))?.to.number ?? 0,
-    new Set<string>(),
-  ];
+  const lastData = steps.find(({ to }) => !isProvisional(to))?.to.number ?? 0;
+  const passedBy = new Set<string>();
   /**
    * By the number of a former owner's claim to the address: the first step (incremental file) that the next owner has
    * sent.

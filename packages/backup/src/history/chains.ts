@@ -121,8 +121,3 @@ export class Chains {
     return this.#last.get(name)?.length ?? Infinity;
   }
 }
-
-/** The sum of the sizes of some files. */
-export function bytesOf(files: readonly Pick<Piece, "sizeBytes">[]): number {
-  return files.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
-}

@@ -2,9 +2,10 @@
 import { nodeClock } from "@holdfast/platform-node";
 import { ChainCursor } from "../format/chain-cursor.ts";
 import { keyOf, type Pages, Section, textOf } from "../format/entries.ts";
-import { type Moment, type Piece } from "../format/names.ts";
+import { parseMoment, type Piece } from "../format/names.ts";
 import { type BucketAccess, readEntries } from "../format/piece-file.ts";
 import { Chains, listLevel, listTail } from "./chains.ts";
+import type { SenderState } from "./sender-state.ts";
 import type { HistoryEnd } from "./survey.ts";
 
 /** More deletions count as a change, which bounds the memory. */
@@ -33,14 +34,16 @@ export async function changesData(
 }
 
 /**
- * The steps from a moment to the newest one of its history. Undefined if that does not descend from it, or if the steps
- * are pruned.
+ * The steps from a volume's last moment to the newest one of a history. Undefined if that does not descend from it, or
+ * if the steps are pruned.
  */
 export async function stepsSince(
   access: BucketAccess,
   { history, newest }: HistoryEnd,
-  moment: Moment,
+  state: SenderState,
 ): Promise<readonly Piece[] | undefined> {
+  const moment = parseMoment(state.moment);
+  if (moment === undefined || history.name !== state.history) return undefined;
   const later = await Array.fromAsync(listLevel(access, history, { level: "0", after: moment.number }));
   const leading = new Map(later.map((step) => [step.to.name, step]));
   const steps: Piece[] = [];
@@ -53,14 +56,14 @@ export async function stepsSince(
   return steps.reverse();
 }
 
-/** True if the newest moment of a history has the same data as an earlier one. */
+/** True if the newest moment of a history has the same data as a volume's last moment. */
 export async function isUnchangedSince(
   access: BucketAccess,
   end: HistoryEnd,
-  moment: Moment,
+  state: SenderState,
 ): Promise<boolean> {
-  const steps = await stepsSince(access, end, moment);
-  if (steps === undefined) return false;
+  const [steps, moment] = [await stepsSince(access, end, state), parseMoment(state.moment)];
+  if (steps === undefined || moment === undefined) return false;
   const chain = new Chains(await listTail(access, end.history, moment.number)).to(moment);
   // Each step is read only until it shows a change, which the first one mostly does.
   async function* entries(): Pages {

@@ -7,12 +7,11 @@
  */
 import { randomInt } from "node:crypto";
 import { hostname } from "node:os";
-import { Readable } from "node:stream";
-import { signalWithin, sleep, utf8 } from "@holdfast/environment/internal";
+import { signalWithin, sleep } from "@holdfast/environment/internal";
 import { BackupError } from "@holdfast/member";
 import { nodeClock } from "@holdfast/platform-node";
 import { type Claim, CLAIM_MAX, CLAIMS, endKey, newClaim, parseClaim } from "../format/claim-names.ts";
-import type { BucketAccess } from "../format/piece-file.ts";
+import { type BucketAccess, putText } from "../format/piece-file.ts";
 import { describe, readClaim } from "./origins.ts";
 import { ask, release, ring, TALKS, TIMES, type Wish, WITHDRAWAL_MS } from "./questions.ts";
 
@@ -194,7 +193,7 @@ export async function oldClaimKeys(access: BucketAccess, below: number): Promise
 
 /** Writes a *note*: a file whose key carries the information. Its text tells who has written it, and how long to wait for an answer. */
 export async function putNote(access: BucketAccess, key: string): Promise<void> {
-  const { bucket, signal, location = "", waitMs = TIMES.waitMs } = access;
+  const { location = "", waitMs = TIMES.waitMs } = access;
   const text = `${NOTE}wait: ${Math.ceil(waitMs)} ms\nhost: ${hostname()}\nlocation: ${location.includes("\n") ? "" : location}\n`;
-  await bucket.put(key, Readable.from([utf8.encode(text)]), signal);
+  await putText(access, key, text);
 }

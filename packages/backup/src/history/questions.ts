@@ -5,12 +5,11 @@
  * number. So an idle owner needs one GET to learn that nobody has asked.
  */
 import { randomBytes } from "node:crypto";
-import { Readable } from "node:stream";
-import { sleep, utf8 } from "@holdfast/environment/internal";
+import { sleep } from "@holdfast/environment/internal";
 import { BackupError } from "@holdfast/member";
 import { nodeClock } from "@holdfast/platform-node";
 import type { Claim } from "../format/claim-names.ts";
-import type { BucketAccess } from "../format/piece-file.ts";
+import { type BucketAccess, putText } from "../format/piece-file.ts";
 import { readClaim } from "./origins.ts";
 
 /** How often an owner looks for questions, and how long an asker waits for an answer, unless the owner's claim states a longer time. */
@@ -38,7 +37,7 @@ export const WITHDRAWAL_MS = 5000;
 
 export const TALKS = "talks/";
 
-const TEXT = utf8.encode("Databases ask the owner of this backup by the names of these files.\n");
+const TEXT = "Databases ask the owner of this backup by the names of these files.\n";
 
 export async function listTalk({ bucket, signal }: BucketAccess, owner: string): Promise<Talk> {
   const folder = keyOf(owner, "");
@@ -165,8 +164,8 @@ function bellOf(name: string): number {
   return Number(/^bell-(\d+)$/.exec(name)?.[1] ?? 0);
 }
 
-async function say({ bucket, signal }: BucketAccess, owner: string, name: string): Promise<void> {
-  await bucket.put(keyOf(owner, name), Readable.from([TEXT]), signal);
+function say(access: BucketAccess, owner: string, name: string): Promise<void> {
+  return putText(access, keyOf(owner, name), TEXT);
 }
 
 /** Deletes files in their order. A bucket may forbid that, and then they stay: an answered question and an old bell mean nothing. */

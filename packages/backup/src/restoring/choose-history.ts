@@ -78,20 +78,16 @@ export async function chooseHistory(
         )
       : undefined;
   const { main = before.main, histories } = claim === undefined ? before : await surveyAddress(access);
+  const lineage = lineageOf(chosen ?? main.history, histories);
   if (chosen !== undefined) {
     warnOf(leftOut.map((other) => other.id).filter((other) => other !== id));
-    return {
-      main,
-      lineage: lineageOf(chosen, histories),
-      branch: branch === undefined ? undefined : Number(branch),
-      claim,
-    };
+    return { main, lineage, branch: branch === undefined ? undefined : Number(branch), claim };
   }
   const noted = (await listBranches(access, main.history)).map(({ id }) => id);
   const unnoted = (await lastBranches(access, main)).filter((id) => !noted.includes(id));
   if (claim !== undefined) for (const id of unnoted) await noteBranch(access, id);
   warnOf([...leftOut.map(({ id }) => id), ...noted, ...unnoted]);
-  return { main, lineage: lineageOf(main.history, histories), claim };
+  return { main, lineage, claim };
 }
 
 /** Throws the error of a failed claim. An error of the bucket becomes a {@link ClaimFailedError} with the same code and message. */

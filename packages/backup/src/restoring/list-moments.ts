@@ -45,8 +45,12 @@ export async function listMoments(
   const listed: HistoryMoments[] = [];
   for (const history of histories) {
     const role = history === main.history ? "main" : lineage.includes(history) ? "ancestor" : "other";
-    const { lines, problems } = await linesOf(access, history, examine, lastInherited(history, lineage));
-    for (const [id, ranges] of lines)
+    const lookNow = async (): Promise<Look> =>
+      await look(await listAll(access, history), examine, lastInherited(history, lineage));
+    const first = await lookNow();
+    const final = first.problems.size === 0 ? first : await lookNow();
+    const problems = [...final.problems].filter((problem) => first.problems.has(problem));
+    for (const [id, ranges] of linesOf(history, first, final))
       listed.push(
         id === history.id
           ? { id, role, link: history.link, ranges, problems }
@@ -66,18 +70,7 @@ export function newestRestorableMs(histories: readonly HistoryMoments[]): number
  * The ranges of restorable and unrestorable moments, by the id of the history or of its branch (the moments of a
  * superseded database).
  */
-async function linesOf(
-  access: BucketAccess,
-  history: History,
-  examine: Examine,
-  lastNumber: number,
-): Promise<{
-  readonly lines: ReadonlyMap<string, readonly MomentRange[]>;
-  readonly problems: readonly string[];
-}> {
-  const lookNow = async (): Promise<Look> => await look(await listAll(access, history), examine, lastNumber);
-  const first = await lookNow();
-  const final = first.problems.size === 0 ? first : await lookNow();
+function linesOf(history: History, first: Look, final: Look): ReadonlyMap<string, readonly MomentRange[]> {
   const lines = new Map<string, MomentRange[]>([[history.id, []]]);
   for (const moment of final.moments) {
     const id = final.isOnBranch(moment) ? branchId(history, moment) : history.id;
@@ -90,7 +83,7 @@ async function linesOf(
       last.timesMs.push(moment.timeMs);
     else ranges.push({ isRestorable, timesMs: [moment.timeMs] });
   }
-  return { lines, problems: [...final.problems].filter((problem) => first.problems.has(problem)) };
+  return lines;
 }
 
 /** The moments and problems that one listing of a history shows. */

@@ -48,7 +48,7 @@ interface Attempt {
   readonly chosen: ChosenHistory;
   readonly restoredMs: number;
   readonly claim: RestoreClaim;
-  readonly isDraft?: boolean;
+  readonly isDraft: boolean;
 }
 
 /**
@@ -70,22 +70,18 @@ export async function withMoment<T>(
     const chosen = await chooseHistory(access, { ...choice, claims: false }, SILENT_LOGGER);
     if (chosen !== undefined) await findMoment(access, chosen, choice);
   }
-  for (let attempt = 1; attempt <= ATTEMPTS_MAX; attempt += 1) {
+  for (let count = 1; count <= ATTEMPTS_MAX; count += 1) {
     const restoredMs = Math.floor(nodeClock.wallMs());
     const claim = new RestoreClaim(access, choice);
+    const attempt = (chosen: ChosenHistory, isDraft: boolean): Promise<T | typeof OUTDATED> =>
+      attemptMoment(access, { choice, chosen, restoredMs, claim, isDraft }, use);
     let result: T | typeof OUTDATED = OUTDATED;
     try {
       const early = (await claim.needsDraft()) ? await chooseHistory(access, {}, SILENT_LOGGER) : undefined;
-      if (early !== undefined)
-        result = await attemptMoment(
-          access,
-          { choice, chosen: early, restoredMs, claim, isDraft: true },
-          use,
-        );
+      if (early !== undefined) result = await attempt(early, true);
       const chosen = await claim.choose();
       if (chosen === undefined) return undefined;
-      if (result === OUTDATED)
-        result = await attemptMoment(access, { choice, chosen, restoredMs, claim }, use);
+      if (result === OUTDATED) result = await attempt(chosen, false);
     } finally {
       await claim.end({ isUsed: result !== OUTDATED });
     }
@@ -99,7 +95,7 @@ export async function withMoment<T>(
 
 async function attemptMoment<T>(
   access: BucketAccess & { readonly log: Logger },
-  { choice, chosen, restoredMs, claim, isDraft = false }: Attempt,
+  { choice, chosen, restoredMs, claim, isDraft }: Attempt,
   use: (moment: FoundMoment) => Promise<T>,
 ): Promise<T | typeof OUTDATED> {
   const { lineage, main } = chosen;
@@ -108,10 +104,8 @@ async function attemptMoment<T>(
   // The restore starts again: otherwise the restored database would number its moments within that claim, and displace
   // the other database's confirmed ones.
   if (claimOf(moment) > (chosen.claim?.number ?? Infinity)) return OUTDATED;
-  const keepMs = await lastKeepMs(
-    access,
-    history === lineage[0] ? pieces : await listTail(access, lineage[0] ?? history),
-  );
+  const [youngest = history] = lineage;
+  const keepMs = await lastKeepMs(access, history === youngest ? pieces : await listTail(access, youngest));
   // The history may have grown since it was chosen.
   const after = Math.max(main.newest?.number ?? 0, history === main.history ? moment.number : 0);
   const isNewest = choice.atMs === undefined && choice.history === undefined;
@@ -133,16 +127,11 @@ async function attemptMoment<T>(
       chain = new Chains(intact(await listAll(access, history, moment.number), damage)).to(moment);
     if (chain.length === 0) break;
     // The restored volume continues the chain with steps only if no file was damaged. Otherwise it sends a new base.
-    const heir =
-      isNewest && damage.length === 0
-        ? {
-            ...targetOf(access.bucket),
-            claimNumber: chosen.claim?.number ?? claimOf(moment) + 1,
-          }
-        : undefined;
+    const claimNumber = chosen.claim?.number ?? claimOf(moment) + 1;
+    const heir = isNewest && damage.length === 0 ? { ...targetOf(access.bucket), claimNumber } : undefined;
     let [catalog, timeMs]: [MomentCatalog | undefined, number] = [undefined, moment.timeMs];
     const finish = async (member: Member): Promise<RestoreEnd> => {
-      const end = await finishDraft(access, { claim, start, moment }, { member, catalog: heir && catalog });
+      const end = await finishDraft(access, { claim, start }, { member, catalog: heir && catalog });
       timeMs = end.createdMs;
       return end;
     };
@@ -171,18 +160,11 @@ async function attemptMoment<T>(
       damage.push(error);
     }
   }
-  if (
-    await isPruned(access, history, {
-      moment,
-      atMs: chosen.branch === undefined ? (choice.atMs ?? Infinity) : 0,
-    })
-  )
-    return OUTDATED;
+  const atMs = chosen.branch === undefined ? (choice.atMs ?? Infinity) : 0;
+  if (await isPruned(access, history, { moment, atMs })) return OUTDATED;
   const [cause] = damage;
-  const earlier = await newestReadable(access, lineage.slice(lineage.indexOf(history)), {
-    before: moment.number,
-    damage,
-  });
+  const ancestry = lineage.slice(lineage.indexOf(history));
+  const earlier = await newestReadable(access, ancestry, { before: moment.number, damage });
   const way =
     earlier &&
     `--at ${isoTime(earlier.timeMs)}${choice.history === undefined ? "" : ` --history ${history.id}`}`;
@@ -203,15 +185,11 @@ async function attemptMoment<T>(
  */
 async function finishDraft(
   access: BucketAccess,
-  { claim, start, moment }: { claim: RestoreClaim; start: SenderState; moment: Moment },
-  draft: { readonly member: Member; readonly catalog: MomentCatalog | undefined },
+  { claim, start }: { claim: RestoreClaim; start: SenderState },
+  { member, catalog }: { readonly member: Member; readonly catalog: MomentCatalog | undefined },
 ): Promise<RestoreEnd> {
   const { main, claim: own } = (await claim.choose()) ?? {};
-  const { member, catalog } = draft;
-  const steps =
-    main !== undefined && main.history.name === start.history
-      ? await stepsSince(access, main, moment)
-      : undefined;
+  const steps = main && (await stepsSince(access, main, start));
   const later = steps && catalog && (await addSteps(access, { member, catalog }, steps));
   const newest = main?.newest;
   if (later === undefined || own === undefined || newest === undefined || claimOf(newest) > own.number)

@@ -2,9 +2,18 @@
 import { pathOperand, suggestedCommand } from "@holdfast/environment/internal";
 import { BackupError } from "@holdfast/member";
 import { locationOf } from "@holdfast/volume-node/light";
+import type { History, Piece } from "../format/names.ts";
 import type { BucketAccess } from "../format/piece-file.ts";
 import { branchId } from "../history/branches.ts";
-import type { Position } from "./position.ts";
+import type { Standing } from "./standing.ts";
+
+/** What a message tells of a database's position. */
+interface Place {
+  readonly standing: Standing;
+  readonly history: History;
+  readonly chain: readonly Piece[];
+  readonly other?: string | undefined;
+}
 
 /** The backup has a change that the volume lacks. */
 export class BehindError extends BackupError {
@@ -21,7 +30,7 @@ export class BehindError extends BackupError {
 }
 
 /** The error that tells why a restore may leave out this database's writes. Undefined if it owns the address. */
-export function conflictOf(access: BucketAccess, position: Position, url: string): BackupError | undefined {
+export function conflictOf(access: BucketAccess, position: Place, url: string): BackupError | undefined {
   const [{ address }, { standing, history, chain, other }] = [access.bucket, position];
   const last = chain.at(-1)?.to;
   if (standing === "owner") return undefined;

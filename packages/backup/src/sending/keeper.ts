@@ -3,9 +3,9 @@
  * questions, hands the address over, notices its loss, and takes it back. Each sender has a keeper, and the server gives
  * one of them the turn.
  */
-import { type Cancel, HoldfastError, type Logger, signalWithin } from "@holdfast/environment/internal";
+import { type Cancel, HoldfastError, onAbort, signalWithin } from "@holdfast/environment/internal";
 import { backgroundClock, nodeClock } from "@holdfast/platform-node/internal";
-import type { BackupOffer, BackupStop } from "@holdfast/volume/internal";
+import type { BackupStop } from "@holdfast/volume/internal";
 import { type Claim, parseClaim } from "../format/claim-names.ts";
 import type { BucketAccess } from "../format/piece-file.ts";
 import { awaitVacancy, listClaims, OwnerAnswersError } from "../history/claims.ts";
@@ -21,22 +21,18 @@ import {
 } from "../history/questions.ts";
 import { parseState, type SenderState, type StateLink, updateState } from "../history/sender-state.ts";
 import { BehindError } from "./conflicts.ts";
-import type { Ownership } from "./ownership.ts";
+import type { SenderParts } from "./sender.ts";
 import { successorOf } from "./standing.ts";
+import { stopwatch } from "./stopwatch.ts";
 
 /** The member that keeps an address. */
-export interface KeeperParts {
+export interface KeeperParts extends Pick<SenderParts, "ownership" | "offer" | "flush" | "log"> {
   readonly link: StateLink;
-  readonly ownership: Ownership;
   /** The bucket, and the signal that stops the keeper. */
   readonly access: BucketAccess & { readonly waitMs: number };
-  readonly offer: BackupOffer;
   readonly lookMs: number;
-  /** Sends all unsent writes. It rejects if that fails, or if the database does not own the address. */
-  readonly flush: () => Promise<void>;
   /** Called at each look, with the reason for which the database takes no writes, if there is one. */
   readonly onLook: (stop: BackupStop | undefined) => void;
-  readonly log: Logger;
 }
 
 /** A database that has handed over looks this often, so that it is soon unready once its successor has claimed. */
@@ -50,33 +46,25 @@ export class Keeper {
   readonly #parts: KeeperParts;
   readonly #listener: Listener = new Listener();
   #cancelTimer: Cancel | undefined;
-  #awake = { ms: nodeClock.now(), wallMs: nodeClock.wallMs() };
+  #sinceAwakeMs = stopwatch();
   #doubt: Promise<void> | undefined;
   /** The times that the database's claim promises, where they are shorter than this member's own. */
   #pace: { readonly claim?: string; readonly lookMs: number; readonly waitMs: number };
   /** The look and the long work that are running. A look must not wait for a transfer, or for another owner's answer. */
-  readonly #running: Map<"look" | "work", Promise<void>> = new Map();
+  readonly #running: Set<"look" | "work"> = new Set();
 
   constructor(parts: KeeperParts) {
     this.#parts = parts;
     this.#pace = { lookMs: parts.lookMs, waitMs: parts.access.waitMs };
+    onAbort(parts.access.signal, () => this.#cancelTimer?.());
     this.#tick();
-  }
-
-  /** Ends the looks. The signal of the access ends the one that runs. */
-  stop(): void {
-    this.#cancelTimer?.();
   }
 
   /** Undefined unless this process was paused for so long that it may have lost the address. It then resolves after a look at the claims. */
   whenCertain(): Promise<void> | undefined {
     const [{ access, link }, { lookMs, waitMs }] = [this.#parts, this.#pace];
-    const pauseMs = Math.max(
-      nodeClock.now() - this.#awake.ms,
-      Math.abs(nodeClock.wallMs() - this.#awake.wallMs),
-    );
-    if (pauseMs < Math.max(PAUSE_SHARE * waitMs, 2 * lookMs)) return this.#doubt;
-    this.#awake = { ms: nodeClock.now(), wallMs: nodeClock.wallMs() };
+    if (this.#sinceAwakeMs() < Math.max(PAUSE_SHARE * waitMs, 2 * lookMs)) return this.#doubt;
+    this.#sinceAwakeMs = stopwatch();
     const look = async (): Promise<void> => {
       const limited = { ...access, signal: signalWithin(TIMES.waitMs / 3, access.signal) };
       await this.#checkClaims(limited, parseState((await link.record(access.signal))?.state));
@@ -92,16 +80,14 @@ export class Keeper {
     );
     if (afterMs !== undefined) return;
     void this.whenCertain();
-    this.#awake = { ms: nodeClock.now(), wallMs: nodeClock.wallMs() };
+    this.#sinceAwakeMs = stopwatch();
     this.#begin("look", () => this.#look());
   }
 
   #begin(kind: "look" | "work", work: () => Promise<void>): void {
-    if (!this.#running.has(kind))
-      this.#running.set(
-        kind,
-        this.#tried(work).finally(() => this.#running.delete(kind)),
-      );
+    if (this.#running.has(kind)) return;
+    this.#running.add(kind);
+    void this.#tried(work).finally(() => this.#running.delete(kind));
   }
 
   /** A failure of the bucket or of the membership is only logged. The next look tries again, and a round reports a lasting one. */

@@ -10,7 +10,6 @@ import { ChainCursor } from "../format/chain-cursor.ts";
 import { type BackupEntry, keyOf, type Pages, Section, wordOf } from "../format/entries.ts";
 import { type History, type Level, type Piece, pieceKey, STEP_LEVELS } from "../format/names.ts";
 import { type BucketAccess, writeEntries } from "../format/piece-file.ts";
-import { bytesOf } from "../history/chains.ts";
 import type { Sent } from "../history/sender-state.ts";
 
 /** Consecutive pieces, and the level of the piece that replaces them in a chain. */
@@ -90,8 +89,8 @@ export function dueMerge(
       ? { inputs: chain, level: "base" }
       : { inputs: steps.slice(index + 1 - count, index + 1), level };
   }
-  const isOutweighed =
-    hasOutgrown(base, growth) || bytesOf(steps) > Math.max(base.sizeBytes, STEPS_BYTES_MIN);
+  const stepsBytes = steps.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
+  const isOutweighed = hasOutgrown(base, growth) || stepsBytes > Math.max(base.sizeBytes, STEPS_BYTES_MIN);
   // A base that is more than `keepMs` from the last step is replaced too. Pruning needs a later base, and does not use
   // one whose time lies in the future.
   return isOutweighed || Math.abs(last.to.timeMs - base.to.timeMs) > keepMs

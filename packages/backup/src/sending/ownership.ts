@@ -4,7 +4,7 @@
  */
 import { hostname } from "node:os";
 import { type Claim, claimOf, MOMENTS_PER_CLAIM, newOwner, parseClaim } from "../format/claim-names.ts";
-import { markKey, parseMoment } from "../format/names.ts";
+import { markKey } from "../format/names.ts";
 import type { BucketAccess } from "../format/piece-file.ts";
 import { branchId, lastBranches, noteBranch } from "../history/branches.ts";
 import { isUnchangedSince } from "../history/changes.ts";
@@ -199,13 +199,9 @@ export class Ownership {
    */
   async #catchUp(access: BucketAccess, state: SenderState): Promise<Sight> {
     const found = await this.locate(access, state);
-    const [{ main }, moment] = [found.survey, parseMoment(state.moment)];
+    const { main } = found.survey;
     if (found.standing !== "behind") return { state, found };
-    const isSame =
-      main?.newest !== undefined &&
-      main.history.name === state.history &&
-      moment !== undefined &&
-      (await isUnchangedSince(access, main, moment));
+    const isSame = main?.newest !== undefined && (await isUnchangedSince(access, main, state));
     if (!isSame) throw new BehindError(access, found.other, this.#url);
     const { name, number } = main.newest;
     return await this.#catchUp(access, { ...state, moment: name, lastNumber: number });

@@ -23,7 +23,7 @@ import {
   Refusal,
   type SendOrder,
 } from "@holdfast/volume/internal";
-import { type BucketEntry, mayBeFull } from "../buckets/bucket.ts";
+import { type BucketEntry, NoRoomError } from "../buckets/bucket.ts";
 import { LONG_BYTES } from "../buckets/patience.ts";
 import { readCatalogEntries } from "../format/catalog.ts";
 import { ChainCursor } from "../format/chain-cursor.ts";
@@ -50,6 +50,7 @@ import type { Ownership } from "./ownership.ts";
 import type { Position } from "./position.ts";
 import { type OrderContext, SourceMoment } from "./source-moment.ts";
 import { type PutBlob, StepEntries } from "./step-entries.ts";
+import { stopwatch } from "./stopwatch.ts";
 import { Upkeep } from "./upkeep.ts";
 
 /** The member that sends, and its target. */
@@ -61,13 +62,13 @@ export interface SenderParts {
   /** The bucket, and the signal that stops the sender. */
   readonly access: BucketAccess;
   readonly offer: BackupOffer;
-  /** Asks the server to order the sending of all unsent writes, and rejects if that sending fails. */
+  /** Asks the server to order the sending of all unsent writes, and rejects if that fails or the database does not own the address. */
   readonly flush: () => Promise<void>;
   readonly log: Logger;
 }
 
 /** The context of one attempt to send a moment (a *round*), which executes one order of the server. */
-type Round = OrderContext & BucketAccess & Pick<SendOrder, "isForProgram">;
+type Round = OrderContext & BucketAccess;
 
 /** What a round sends. */
 interface Payload {
@@ -101,8 +102,7 @@ export class Sender implements BackupSender {
   #position: Position | undefined;
   /** The id of the server's order during which the bucket was listed for `#position`. */
   #locatedIn: bigint | undefined;
-  #checkAtMs = -Infinity;
-  #listedWallMs = -Infinity;
+  #sinceListingMs = (): number => Infinity;
   /** The end time of the last attempt to send that transferred at least `LONG_BYTES`. */
   #transfer: { readonly endMs: number } = { endMs: -Infinity };
   /** True if a piece of the chain is damaged. */
@@ -179,7 +179,7 @@ export class Sender implements BackupSender {
   }
 
   async #execute(given: SendOrder, signal: AbortSignal): Promise<BackupOutcome> {
-    const [{ order, record, keepMs, isForProgram }, { parts, access, url }] = [given, this.#parts];
+    const [{ order, record, keepMs }, { parts, access, url }] = [given, this.#parts];
     const transfer = { sizeBytes: 0, endMs: Infinity };
     const onBytes = (sizeBytes: number): void => {
       access.onBytes?.(sizeBytes);
@@ -189,7 +189,7 @@ export class Sender implements BackupSender {
     try {
       const stored = parseState(record?.state);
       const state = { ...stored, keepMs: keepMs ?? stored.keepMs };
-      await this.#sendMoment({ ...access, onBytes, parts, order, signal, state, isForProgram }, given);
+      await this.#sendMoment({ ...access, onBytes, parts, order, signal, state }, given);
     } catch (error) {
       const position = this.#position;
       this.#position = undefined;
@@ -202,7 +202,7 @@ export class Sender implements BackupSender {
       this.#needsBase ||= error instanceof DamagedFileError;
       const isOfBucket = error instanceof BackupError && !(error instanceof DamagedFileError);
       // The bucket may be full. After a pruning, the server's next order tries again.
-      if (isOfBucket && (await this.#makeRoom(given, position, error))) return {};
+      if (isOfBucket && (await this.#makeRoom(given, position, error instanceof NoRoomError))) return {};
       return isOfBucket || this.#failuresCount >= DISTURBANCES_MAX ? this.#report(error) : {};
     } finally {
       transfer.endMs = nodeClock.now();
@@ -229,16 +229,17 @@ export class Sender implements BackupSender {
   async #makeRoom(
     { order, record, keepMs }: SendOrder,
     position: Position | undefined,
-    error?: unknown,
+    isFull = false,
   ): Promise<boolean> {
     if (position === undefined) return false;
-    const room = { keepMs: keepMs ?? parseState(record?.state).keepMs ?? GRACE_MS, isFull: mayBeFull(error) };
+    const retainedMs = keepMs ?? parseState(record?.state).keepMs ?? GRACE_MS;
+    const room = { nowMs: nodeClock.wallMs(), keepMs: retainedMs, isFull };
     return this.#locatedIn === order
       ? await this.#upkeep.makeRoom(position, room)
-      : this.#upkeep.isPruningDue(position, room);
+      : this.#upkeep.dueFloor(position, room) !== undefined;
   }
 
-  async #sendMoment(round: Round, { record, mustList }: SendOrder): Promise<void> {
+  async #sendMoment(round: Round, { record, mustList, isForProgram }: SendOrder): Promise<void> {
     const { state } = round;
     const isKnownTarget = record?.target === this.offer.target;
     if (!isKnownTarget || state.history === undefined) await round.bucket.prepare();
@@ -258,7 +259,7 @@ export class Sender implements BackupSender {
       return await this.#sendLast(round, listed, hasSent);
     if (mustList && hasSent && listed !== undefined) await checkBlobs(round, listed.history, listed.chain);
     const hasNewSetting = state.restoredMs === undefined && state.keepMs !== parseState(record?.state).keepMs;
-    const mustSend = isInDoubt || (round.isForProgram === true && mayBePassedBy(state)) || hasNewSetting;
+    const mustSend = isInDoubt || (isForProgram === true && mayBePassedBy(state)) || hasNewSetting;
     if (
       hasSent &&
       listed?.chain.length !== 0 &&
@@ -383,22 +384,15 @@ export class Sender implements BackupSender {
     return isCurrent ? known : undefined;
   }
 
-  /**
-   * True if the bucket was listed recently, by both the monotonic and the wall clock. The monotonic clock alone stands
-   * still while the machine is suspended.
-   */
   #hasListedLately(): boolean {
-    return (
-      nodeClock.now() < this.#checkAtMs && Math.abs(nodeClock.wallMs() - this.#listedWallMs) < CHECK_EVERY_MS
-    );
+    return this.#sinceListingMs() < CHECK_EVERY_MS;
   }
 
   async #locate(round: Round): Promise<Position> {
     const known = this.#locatedIn === round.order ? this.#position : this.#current(round);
     if (known !== undefined) return known;
     const position = await this.#parts.ownership.locate(round, round.state);
-    [this.#locatedIn, this.#checkAtMs] = [round.order, nodeClock.now() + CHECK_EVERY_MS];
-    this.#listedWallMs = nodeClock.wallMs();
+    [this.#locatedIn, this.#sinceListingMs] = [round.order, stopwatch()];
     return (this.#position = position);
   }
 
@@ -470,7 +464,7 @@ function refuseBlob(): never {
  * the moment is provisional. It is also so if a third claim to the address lies between the one under
  * which the moment was sent and this database's latest: that claimant may not have read the moment.
  */
-export function mayBePassedBy({ moment, claim }: SenderState): boolean {
+function mayBePassedBy({ moment, claim }: SenderState): boolean {
   const last = parseMoment(moment);
   return isProvisional(last) || (parseClaim(claim)?.number ?? 0) > claimOf(last) + 1;
 }

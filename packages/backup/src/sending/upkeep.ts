@@ -16,7 +16,7 @@ import { floorOf, pruneBefore, pruneHistories, type Retention, verifyBase } from
 /** What upkeep needs of its sender. */
 export interface UpkeepParts {
   readonly access: BucketAccess;
-  readonly clock: Pick<Clock, "now" | "wallMs">;
+  readonly clock: Pick<Clock, "now">;
   /**
    * The sender's place in the bucket, with the files that lead to its last moment. Undefined while they must not be
    * merged or pruned: after a failed upload, or once another database has claimed the address, whose next upload builds
@@ -30,9 +30,8 @@ export interface UpkeepParts {
   readonly log: Logger;
 }
 
-/** The settings for deleting expired backup files after an attempt to send that has uploaded nothing. */
-export interface Room {
-  readonly keepMs: number;
+/** The settings for deleting expired backup files. */
+export interface Room extends Retention {
   /**
    * True if the bucket was full. Then the branches are deleted too: no flush has confirmed their writes, and keeping
    * them would block all new writes.
@@ -91,9 +90,11 @@ export class Upkeep {
     this.running ??= this.#run(keepMs).finally(() => (this.running = undefined));
   }
 
-  /** True if pruning the expired backup files now could delete more than the last pruning did. */
-  isPruningDue(position: Position, room: Room): boolean {
-    return this.#dueFloor(position, { ...room, nowMs: this.#parts.clock.wallMs() }) !== undefined;
+  /** The base before which a pruning would delete now; undefined if it could delete no more than the last one did. */
+  dueFloor(position: Position, room: Room): Piece | undefined {
+    const floor = floorOf(position, room);
+    const givesUp = room.isFull === true && this.#branches.length > 0;
+    return floor?.key !== this.#floorKey || givesUp ? floor : undefined;
   }
 
   /**
@@ -104,15 +105,14 @@ export class Upkeep {
    */
   async makeRoom(found: Position, room: Room): Promise<boolean> {
     if (found.standing !== "owner" || this.running !== undefined) return false;
-    const { access, clock } = this.#parts;
-    const [position, retention] = [withChain(found), { ...room, nowMs: clock.wallMs() }];
+    const [{ access }, position] = [this.#parts, withChain(found)];
     // After a while, pruning up to the same full copy is tried again. A full bucket gets no later full copy, but the
     // files of a superseded database, which limited the last pruning, may have expired.
-    if (retention.nowMs - this.#floorMs > REVIEW_EVERY_MS) this.#floorKey = undefined;
+    if (room.nowMs - this.#floorMs > REVIEW_EVERY_MS) this.#floorKey = undefined;
     let hasPruned = false;
     await (this.running = this.#attempt(this.#prunings, async () => {
-      hasPruned = await this.#prune(position, retention);
-      if (!this.#hasPrunedHistories && (await pruneHistories(access, position, retention)))
+      hasPruned = await this.#prune(position, room);
+      if (!this.#hasPrunedHistories && (await pruneHistories(access, position, room)))
         hasPruned = this.#hasPrunedHistories = true;
     }).finally(() => (this.running = undefined)));
     // Pruning has freed space in the bucket, so a merge that may have failed for lack of it need not wait out its
@@ -134,7 +134,7 @@ export class Upkeep {
     const nowMs = position?.chain.at(-1)?.to.timeMs;
     // Nothing is pruned after a merge has found damage: until a new base has arrived, the old files may be the only
     // ones from which a restore can bypass the damaged file.
-    if (position === undefined || nowMs === undefined || error instanceof DamagedFileError) return;
+    if (position?.standing !== "owner" || nowMs === undefined || error instanceof DamagedFileError) return;
     await this.#attempt(this.#prunings, async () => {
       const isReviewDue = clock.now() >= this.#reviewAtMs;
       if (isReviewDue) this.#reviewAtMs = clock.now() + REVIEW_EVERY_MS;
@@ -163,18 +163,12 @@ export class Upkeep {
     }
   }
 
-  #dueFloor(position: Position, retention: Retention & Room): Piece | undefined {
-    const floor = floorOf(position, retention);
-    const givesUp = retention.isFull === true && this.#branches.length > 0;
-    return floor?.key !== this.#floorKey || givesUp ? floor : undefined;
-  }
-
   /**
    * Deletes the moments before the newest full copy that is older than `keepMs`. Resolves with false if no more could
    * be deleted than by the last pruning.
    */
-  async #prune(position: Position, retention: Retention & Room): Promise<boolean> {
-    const [floor, { nowMs }] = [this.#dueFloor(position, retention), retention];
+  async #prune(position: Position, room: Room): Promise<boolean> {
+    const [floor, { nowMs }] = [this.dueFloor(position, room), room];
     if (floor === undefined) return false;
     // In a full bucket, the files kept for superseded databases (branches) are deleted only by a second pruning up to
     // the same full copy, because the first one may free enough.

@@ -5,7 +5,7 @@ import { chmod, chown, mkdir, readdir, rename, rm, stat, symlink, utimes, writeF
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { mayBeFull } from "../../src/buckets/bucket.ts";
+import { NoRoomError } from "../../src/buckets/bucket.ts";
 import { onDisk } from "../../src/buckets/folder-calls.ts";
 import { type Bucket, openBucket } from "../../src/index.ts";
 import { scratch } from "../address.ts";
@@ -152,5 +152,5 @@ test.each([
 
   const call = onDisk({ address: "copies/", silenceMs: 60_000, signal }, () => Promise.reject(failure));
 
-  expect(await call.catch(mayBeFull)).toBe(expected);
+  expect(await call.catch((error: unknown) => error instanceof NoRoomError)).toBe(expected);
 });

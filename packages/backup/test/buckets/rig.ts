@@ -8,14 +8,9 @@ export const signal: AbortSignal = new AbortController().signal;
 export const MIB = 1 << 20;
 export const CANCELLED = { code: "ERR_HOLDFAST_CANCELLED" };
 
-export const refused = (text = ""): object => ({
-  code: "ERR_HOLDFAST_BACKUP_REFUSED",
-  message: expect.stringContaining(text),
-});
-export const unavailable = (text = ""): object => ({
-  code: "ERR_HOLDFAST_BACKUP_UNAVAILABLE",
-  message: expect.stringContaining(text),
-});
+const failing = (code: string, text: string): object => ({ code, message: expect.stringContaining(text) });
+export const refused = (text = ""): object => failing("ERR_HOLDFAST_BACKUP_REFUSED", text);
+export const unavailable = (text = ""): object => failing("ERR_HOLDFAST_BACKUP_UNAVAILABLE", text);
 
 /** For the tests of a file. */
 export function useOwnAwsSettings(): void {

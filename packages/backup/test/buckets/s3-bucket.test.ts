@@ -8,7 +8,7 @@ import { inspect } from "node:util";
 import { openClient, s3SettingsOf } from "@holdfast/origins/internal";
 import { AWS_SETTINGS, type Behaviour, startTestOrigin, type TestOrigin } from "@holdfast/test-origin";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { mayBeFull } from "../../src/buckets/bucket.ts";
+import { NoRoomError } from "../../src/buckets/bucket.ts";
 import { Patience } from "../../src/buckets/patience.ts";
 import { S3Bucket } from "../../src/buckets/s3-bucket.ts";
 import { partBytesOf, PARTS_MAX } from "../../src/buckets/s3-parts.ts";
@@ -324,7 +324,7 @@ test.for([
 ] as const)("%i %s may mean a full bucket: %s", { tags: "long" }, async ([status, code, expected]) => {
   const { bucket } = await served(() => failure(status, code));
 
-  expect(await put(bucket, "a/1").catch(mayBeFull)).toBe(expected);
+  expect(await put(bucket, "a/1").catch((error: unknown) => error instanceof NoRoomError)).toBe(expected);
 });
 
 test.each([
@@ -339,7 +339,7 @@ test.each([
 
   const error = await put(bucket, "a/1").catch((reason: unknown) => reason);
 
-  expect([mayBeFull(error), String(error)]).toEqual([true, expect.stringContaining(words)]);
+  expect([error instanceof NoRoomError, String(error)]).toEqual([true, expect.stringContaining(words)]);
   expect(String(error)).not.toContain("credentials");
 });
 
@@ -393,10 +393,9 @@ test.each([
       code !== "nothing" && name.startsWith("bucket/") ? failure(403, code) : STORED,
     );
     const { lookup } = dns;
-    const onLoopback = vi
+    using _onLoopback = vi
       .spyOn(dns, "lookup")
       .mockImplementation((_, ...rest) => Reflect.apply(lookup, dns, ["127.0.0.1", ...rest]));
-    onTestFinished(() => onLoopback.mockRestore());
     const address = `s3://bucket/app/?endpoint=http://localhost:${new URL(server.url).port}${more}`;
     const bucket = await bucketAt(address);
 

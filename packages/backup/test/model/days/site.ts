@@ -58,12 +58,6 @@ export interface Sent {
   readonly hasArrived: boolean;
 }
 
-/** What a restore without a choice gives. */
-export interface Restore extends Content {
-  /** The ids in its warnings. */
-  readonly named: readonly string[];
-}
-
 /** The volumes have no files, so that no copy lies beside its original. The number of the database follows. */
 const URL = "nbd://127.0.0.1/disk";
 const EMPTY: Content = { writes: 0, past: [] };
@@ -241,8 +235,8 @@ export class Site {
     for (let number = 1; number < below; number += 1) this.#put(endKey(number), undefined);
   }
 
-  /** It changes nothing. */
-  async restore(choice: Pick<MomentChoice, "atMs"> = {}): Promise<Restore> {
+  /** What a restore gives, and the ids that its warnings name. It changes nothing. */
+  async restore(choice: Pick<MomentChoice, "atMs"> = {}): Promise<Content & { named: string[] }> {
     const named: string[] = [];
     const log = { ...SILENT_LOGGER, warn: (facts: object) => void named.push(Reflect.get(facts, "history")) };
     const peeks = this.#has("a restore looks for a branch at the last change of the owner");
