@@ -1,9 +1,10 @@
 /* Ordinary steps around a deploy leave out no write that a flush has confirmed. */
+import fs from "node:fs";
 import { cp, readdir, rm, stat, truncate } from "node:fs/promises";
 import { join } from "node:path";
 import { SILENT_LOGGER } from "@holdfast/environment";
 import { newFolder, Program } from "@holdfast/workplace";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import type { Database } from "../../src/index.ts";
 import { openHere } from "../stage.ts";
 import { CONFLICT, send } from "./later.ts";
@@ -144,6 +145,23 @@ test("an outdated folder is not lost if its restore fails", async () => {
 
   await openHere(folder, { create: false });
   expect(await stat(join(folder, "volume.hf"))).toMatchObject({ ino });
+});
+
+test("on a disk with room for one copy, each start names the outdated file, and works once that is deleted", async () => {
+  const { folder, restart } = await behind();
+  const [former, { statfs }] = [join(folder, "volume.hf.outdated"), fs.promises];
+  const disk = vi
+    .spyOn(fs.promises, "statfs")
+    .mockImplementation(async (path) =>
+      Object.assign(await statfs(path), fs.existsSync(former) && { bavail: 0 }),
+    );
+  onTestFinished(() => disk.mockRestore());
+
+  for (let count = 0; count < 2; count += 1)
+    await expect(restart()).rejects.toThrow(`${former} is the former state of this database`);
+  await rm(former);
+
+  expect(await (await restart()).get("order")).toBe(true);
 });
 
 test("a folder that a handle has open is not restored again", async () => {
