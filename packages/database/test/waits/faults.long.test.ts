@@ -85,12 +85,14 @@ function outcomesOf(reports: readonly Report[], pattern: RegExp): [string, Outco
 /** The calls that neither have ended as their fault allows, nor wait after a warning. */
 function breachesOf(reports: readonly Report[], pattern: RegExp, fault: Fault): [string, Outcome][] {
   const cause = CAUSES[fault];
+  // A process opens an export of another size again by itself. If that is before its calls fail, they wait for the recovery.
+  const mayWait = cause === undefined || fault === "another size";
   return reports.flatMap((report) =>
     outcomesOf([report], pattern).filter(([key, { code, text = "" }]) => {
       if (code === "done") return false;
       if (code !== "waiting") return cause?.test(text) !== true;
       const warnings = report.warnings.filter((line) => /^calls\.wait .*for (the disk|.*server)/.test(line));
-      return cause !== undefined || key.endsWith("status") || warnings.length !== 1;
+      return !mayWait || key.endsWith("status") || warnings.length !== 1;
     }),
   );
 }
