@@ -43,6 +43,8 @@ class MemoryBudget {
     if (this.#takenBytes < REVIEW_BYTES) return this.shares;
     this.#takenBytes = 0;
     this.shares = memorySharesOf(containerMemory(), this.#heapBytes);
+    // This cannot wait: a loop of refused writes leaves their copies behind, and never gets to a microtask.
+    if (this.shares.isShort) limitGarbage(this.shares.garbageBytes);
     // The new limits are applied in a microtask, because the caller may be one of the caches that they resize.
     void Promise.resolve().then(() => this.#apply());
     return this.shares;
@@ -51,7 +53,6 @@ class MemoryBudget {
   #apply(): void {
     this.writes.bytesMax = this.shares.memtableBytes;
     if (this.shares.cacheBytes !== this.#caches.total.cacheBytes) this.#caches.resize(this.shares);
-    if (this.shares.isShort) limitGarbage(this.shares.garbageBytes);
   }
 }
 

@@ -1,7 +1,7 @@
 /*
  * Bounds the dead buffers and long strings of a thread while memory is short.
  *
- * V8 starts a full collection only when buffers have grown by 64 MiB, in each thread and whatever the container's limit. Four processes
+ * V8 starts a full collection only when buffers have grown by 64 MiB or more, in each thread and whatever the container's limit. Four processes
  * would fill half a gigabyte that way.
  */
 import { getHeapSpaceStatistics, getHeapStatistics } from "node:v8";
