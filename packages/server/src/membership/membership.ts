@@ -261,7 +261,7 @@ export class Membership implements Service {
     const { former, isBehindOutage, leadership, services } = this.#options;
     const evicted = [...members].filter(([, record]) => record.isEvicted).map(([rid]) => rid);
     for (const rid of evicted) {
-      this.roster.bar(rid);
+      this.#bar(rid);
       this.#evicting.add(rid);
     }
     const byAge = [...members].toSorted(([, one], [, other]) => one.number - other.number);
@@ -559,10 +559,8 @@ export class Membership implements Service {
   /** Step 1 of an eviction (evictions.ts), then steps 2 and 3, which end in `#evicted`. */
   async #evict(rid: bigint): Promise<void> {
     const { sessions, services } = this.#options;
-    const partner = this.roster.timesOf(rid)?.deputy ?? this.roster.principalOf(rid);
-    if (partner !== undefined && !this.roster.isBarred(partner)) this.#evictions.notePartner(partner);
     // Bar it first: a report of locks that is in flight is then refused, by the roster or by the mark.
-    this.roster.bar(rid);
+    this.#bar(rid);
     this.#evicting.add(rid);
     this.#markingCount += 1;
     await this.#evictions.mark(rid, this.fencing.evidenceOf(rid));
@@ -571,6 +569,13 @@ export class Membership implements Service {
     // Reassign its compactions now: its results are no longer accepted, and the replay may need the space that they free.
     services.memberGone(rid);
     await this.#evictions.finish(rid);
+  }
+
+  /** Bars a member whose eviction this server begins or takes over. The roster then forgets its deputy, so that is noted first. */
+  #bar(rid: bigint): void {
+    const partner = this.roster.timesOf(rid)?.deputy ?? this.roster.principalOf(rid);
+    if (partner !== undefined && !this.roster.isBarred(partner)) this.#evictions.notePartner(partner);
+    this.roster.bar(rid);
   }
 
   /** Step 4: releases the member's locks, then its blocks. It is separate because a replay that lacks space ends in a later retry. */
