@@ -106,7 +106,7 @@ export {
 export { ClientError, MemberError, MemberGoneError, RemoteError, SessionEndedError } from "@holdfast/remote";
 export { ReopeningError } from "@holdfast/volume-node";
 export { BlockError, FrameError, MessageError } from "@holdfast/wire-format";
-export { FullError, LocationError, TooManyDatabasesError } from "./errors.ts";
+export { FullError, LocationError, TooManyDatabasesError } from "./opening/errors.ts";
 export { DatasetFullError } from "./limits/errors.ts";
 export { DelayedError, RateLimitError, UnrecoverableError } from "./queue/handler-errors.ts";
 export { JobFailedError, JobUnavailableError } from "./queue/job-errors.ts";

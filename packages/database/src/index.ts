@@ -1,23 +1,23 @@
-export type { ItemChange } from "./arguments.ts";
-export type { SavedBackup, SaveOptions } from "./backup.ts";
+export type { ItemChange } from "./items/arguments.ts";
+export type { SavedBackup, SaveOptions } from "./backup/backup.ts";
 export { connect, type RemoteVolume } from "./client/remote-volume.ts";
 export type { RemoteCollection, RemoteTransaction } from "./client/types.ts";
 export type { Collection, CollectionOptions, DryRunOptions } from "./collection/types.ts";
-export type { DatabaseLock, Lead } from "./database-lock.ts";
-export type { Database, DatabaseListener } from "./database.ts";
-export { type ErrorCode, isHoldfastError, type OperatingError } from "./error-code.ts";
-export { LocationError } from "./errors.ts";
-export type { Items, KeyWatchOptions } from "./items.ts";
+export type { DatabaseLock, Lead } from "./locks/database-lock.ts";
+export type { Database, DatabaseListener } from "./handle/database.ts";
+export { type ErrorCode, isHoldfastError, type OperatingError } from "./calls/error-code.ts";
+export { LocationError } from "./opening/errors.ts";
+export type { Items, KeyWatchOptions } from "./items/items.ts";
 export {
   type LastingDataset,
   type LastingDatasetOptions,
   openLastingDataset,
   uncheckedDataset,
-} from "./lasting-dataset.ts";
+} from "./opening/lasting-dataset.ts";
 export { DatasetFullError } from "./limits/errors.ts";
-export type { LeadOptions, TakeLockOptions } from "./locks.ts";
-export type { Objects, ObjectsOptions } from "./objects.ts";
-export { open } from "./open.ts";
+export type { LeadOptions, TakeLockOptions } from "./locks/locks.ts";
+export type { Objects, ObjectsOptions } from "./objects/objects.ts";
+export { open } from "./opening/open.ts";
 export type {
   CountOptions,
   DurabilityOptions,
@@ -31,9 +31,9 @@ export type {
   SetOptions,
   TimedCountOptions,
   WhenFull,
-} from "./options.ts";
+} from "./calls/options.ts";
 export { type CallKeys, CallLine, type ReadTurn, WriteLanes } from "./order/call-line.ts";
-export type { PastItems } from "./past.ts";
+export type { PastItems } from "./items/past.ts";
 export type { WorkerEvents } from "./queue/announcer.ts";
 export type { JobEvents } from "./queue/event-streams.ts";
 export {
@@ -58,7 +58,7 @@ export type {
 } from "./queue/options.ts";
 export type { FailedJob, Queue, QueueTransaction } from "./queue/queue.ts";
 export type { QueueWorker } from "./queue/worker.ts";
-export type { DatabaseEvents } from "./shared-volume.ts";
-export type { DatasetUsage, ItemsHandle, Joinable, Transaction } from "./transaction-types.ts";
-export type { ExpiringCount, TimedCount } from "./writes.ts";
-export type { ContinuousBackupOptions } from "./backup-option.ts";
+export type { DatabaseEvents } from "./opening/shared-volume.ts";
+export type { DatasetUsage, ItemsHandle, Joinable, Transaction } from "./transactions/transaction-types.ts";
+export type { ExpiringCount, TimedCount } from "./items/writes.ts";
+export type { ContinuousBackupOptions } from "./backup/backup-option.ts";

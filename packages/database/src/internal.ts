@@ -1,5 +1,5 @@
-export { obeyCap, openGrowing } from "./command-growth.ts";
-export { Growth, LONGEST_SHARE } from "./growth.ts";
+export { obeyCap, openGrowing } from "./growth/command-growth.ts";
+export { Growth, LONGEST_SHARE } from "./growth/growth.ts";
 export { isLedgerName } from "./limits/ledger-name.ts";
-export { readVolume } from "./read-volume.ts";
-export { withRoom } from "./remedies.ts";
+export { readVolume } from "./opening/read-volume.ts";
+export { withRoom } from "./calls/remedies.ts";

@@ -4,7 +4,7 @@ import { mkdir, realpath, symlink, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { newFolder } from "@holdfast/workplace";
 import { expect, test } from "vitest";
-import { checkOutsideBuildOutput } from "../src/build-output.ts";
+import { checkOutsideBuildOutput } from "../src/opening/build-output.ts";
 import { openHere, openPatiently } from "./stage.ts";
 
 /** A project with these empty files. */

@@ -7,7 +7,7 @@ import { Opening } from "@holdfast/volume-node/light";
 import { newFolder, Program, useDefaultTimes } from "@holdfast/workplace";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { type Database, open } from "../src/index.ts";
-import { Growth } from "../src/growth.ts";
+import { Growth } from "../src/growth/growth.ts";
 import { openHere } from "./stage.ts";
 
 // The defaults must carry crowds, also beside a paused process.

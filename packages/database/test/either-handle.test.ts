@@ -1,7 +1,7 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { expect, expectTypeOf, test } from "vitest";
 import type { Database, Items, ItemsHandle, PastItems, Transaction } from "../src/index.ts";
-import { JoinedFunctions } from "../src/joined-functions.ts";
+import { JoinedFunctions } from "../src/transactions/joined-functions.ts";
 import { all, openHere } from "./stage.ts";
 
 const newDatabase = (): Promise<Database<number>> => openHere<number>(":memory:");

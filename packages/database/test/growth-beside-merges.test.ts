@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Volume } from "@holdfast/volume-node";
 import { expect, test, vi } from "vitest";
-import { Growth } from "../src/growth.ts";
+import { Growth } from "../src/growth/growth.ts";
 
 const MIB = 1024 * 1024;
 

@@ -7,7 +7,7 @@ import { execFile } from "node:child_process";
 import { newFolder } from "@holdfast/workplace";
 import { timeOptions } from "@holdfast/workplace/times";
 import { expect, inject, onTestFinished, test } from "vitest";
-import { Growth } from "../src/growth.ts";
+import { Growth } from "../src/growth/growth.ts";
 import type { Database, OpenOptions } from "../src/index.ts";
 import { openHere } from "./stage.ts";
 

@@ -11,7 +11,7 @@ import { claimFile } from "@holdfast/volume-node/light";
 import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { HOLDFAST, newFolder, Program } from "@holdfast/workplace";
 import { describe, expect, inject, onTestFinished, test } from "vitest";
-import { Growth } from "../src/growth.ts";
+import { Growth } from "../src/growth/growth.ts";
 import type { Database } from "../src/index.ts";
 import { all, openHere, openPatiently } from "./stage.ts";
 

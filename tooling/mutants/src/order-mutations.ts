@@ -1,8 +1,8 @@
 import type { Mutation } from "./mutation.ts";
 
-const READS = "packages/database/src/runner.ts";
-const SCANS = "packages/database/src/lasting-scan.ts";
-const WRITES = "packages/database/src/writes.ts";
+const READS = "packages/database/src/calls/runner.ts";
+const SCANS = "packages/database/src/items/lasting-scan.ts";
+const WRITES = "packages/database/src/items/writes.ts";
 
 /** Mutations of the order of calls under `open` (W16, W21). The tests in packages/database/test/order catch them. */
 export const ORDER_MUTATIONS: readonly Mutation[] = [
@@ -49,7 +49,7 @@ export const ORDER_MUTATIONS: readonly Mutation[] = [
     omission: "a transaction does not wait for the earlier calls on its keys",
     edits: [
       {
-        file: "packages/database/src/transaction.ts",
+        file: "packages/database/src/transactions/transaction.ts",
         text: 'this.#waitForEarlier(line, { extent, kind: access === "read" ? READING : undefined });',
         replacement: "",
       },
@@ -58,14 +58,16 @@ export const ORDER_MUTATIONS: readonly Mutation[] = [
   {
     rule: "order-snapshot",
     omission: "a snapshot does not wait for earlier writes",
-    edits: [{ file: "packages/database/src/past.ts", text: "line.read({}, ", replacement: "line.read([], " }],
+    edits: [
+      { file: "packages/database/src/items/past.ts", text: "line.read({}, ", replacement: "line.read([], " },
+    ],
   },
   {
     rule: "order-backup",
     omission: "a backup does not wait for earlier writes",
     edits: [
       {
-        file: "packages/database/src/backup.ts",
+        file: "packages/database/src/backup/backup.ts",
         text: "shared.line.afterWrites(checkAndSave, options.signal)",
         replacement: "checkAndSave()",
       },
@@ -76,7 +78,7 @@ export const ORDER_MUTATIONS: readonly Mutation[] = [
     omission: "plain calls wait for an earlier transaction, whose body may wait for them",
     edits: [
       {
-        file: "packages/database/src/items.ts",
+        file: "packages/database/src/items/items.ts",
         text: "transact(this.#parts, run, signalOf(options))",
         replacement: "this.#writes.alone({}, () => transact(this.#parts, run, undefined), undefined)",
       },

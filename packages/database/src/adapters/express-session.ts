@@ -7,8 +7,8 @@
  */
 import { checkText, numberIn, type OptionChecks } from "@holdfast/environment/internal";
 import { type SessionData, Store } from "express-session";
-import type { Items } from "../items.ts";
-import type { Transaction } from "../transaction-types.ts";
+import type { Items } from "../items/items.ts";
+import type { Transaction } from "../transactions/transaction-types.ts";
 import { holdingAnswers, RunningRequests, type SessionRequest } from "./held-answers.ts";
 import { KeySpace } from "./key-space.ts";
 import { OwnItems } from "./own-items.ts";

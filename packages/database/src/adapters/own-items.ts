@@ -9,9 +9,9 @@
 import { unlessCode } from "@holdfast/platform-node/internal";
 import { ClosedError } from "@holdfast/volume";
 import { outsideBodies } from "@holdfast/volume-node/light";
-import type { Database } from "../database.ts";
-import type { Items } from "../items.ts";
-import { open } from "../open.ts";
+import type { Database } from "../handle/database.ts";
+import type { Items } from "../items/items.ts";
+import { open } from "../opening/open.ts";
 import { isLocation, mayBeSame, type Source } from "./source.ts";
 
 interface Opened<T> {

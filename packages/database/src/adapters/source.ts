@@ -2,8 +2,8 @@
 import { resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { checkText, type OptionChecks, optionsOf, wrongType } from "@holdfast/environment/internal";
-import type { Database } from "../database.ts";
-import { DURABILITY_OPTIONS, type DurabilityOptions } from "../options.ts";
+import type { Database } from "../handle/database.ts";
+import { DURABILITY_OPTIONS, type DurabilityOptions } from "../calls/options.ts";
 
 /** A handle returned by `open`, or a promise of one. */
 export type SourceHandle = Database | PromiseLike<Database>;

@@ -2,7 +2,7 @@
  * `close` refuses new calls, and waits for the pending ones. So a call is counted once, from its start to its end, and its later steps
  * must not count as new calls.
  */
-import type { Scope } from "../scope.ts";
+import type { Scope } from "../handle/scope.ts";
 
 /**
  * A copy of a handle's parts for the inner steps of a call that `close` already waits for. The steps must end with that

@@ -21,10 +21,10 @@ import type { RemoteDataset } from "@holdfast/remote";
 import { fixedAccess, joinedAccess } from "../collection/access.ts";
 import { readsOver, storeOver, writesOver } from "../collection/called-store.ts";
 import { type Boundary, plainCalls } from "../collection/calls.ts";
-import type { LaterWork } from "../later-work.ts";
+import type { LaterWork } from "../transactions/later-work.ts";
 import { type CallLine, WriteLanes } from "../order/call-line.ts";
-import { withRepairs } from "../remedies.ts";
-import { maySplit } from "../writes.ts";
+import { withRepairs } from "../calls/remedies.ts";
+import { maySplit } from "../items/writes.ts";
 import { readAhead } from "./read-ahead.ts";
 
 /** An open collection of a client. */

@@ -17,9 +17,9 @@ import { subjectOf } from "../collection/called-store.ts";
 import { type Boundary, plainCalls } from "../collection/calls.ts";
 import { AS_ENCODED, type DatasetCalls, dryRunOver, openingOf, openOver } from "../collection/handle.ts";
 import type { CollectionOptions } from "../collection/types.ts";
-import { plainRefusal } from "../open-dataset.ts";
+import { plainRefusal } from "../items/open-dataset.ts";
 import { CallLine } from "../order/call-line.ts";
-import { replaceAt } from "../replacing.ts";
+import { replaceAt } from "../handle/replacing.ts";
 import {
   type ClientParts,
   handleAccess,

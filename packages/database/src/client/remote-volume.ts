@@ -26,9 +26,9 @@ import {
 } from "@holdfast/volume-node/light";
 import { outcomeOfCall } from "../calls/call-errors.ts";
 import type { CollectionOptions, DryRunOptions } from "../collection/types.ts";
-import { LaterWork } from "../later-work.ts";
+import { LaterWork } from "../transactions/later-work.ts";
 import { CallLine } from "../order/call-line.ts";
-import { withRepairs } from "../remedies.ts";
+import { withRepairs } from "../calls/remedies.ts";
 import type { Client } from "./open-collection.ts";
 import { type ClientJoinable, JOIN_CLIENT, type RemoteCollection, type RemoteTransaction } from "./types.ts";
 

@@ -2,8 +2,8 @@
 import type { IndexDeclarations, KnownIndexes, RecordWriter } from "@holdfast/collection";
 import type { RemoteTransaction as DatasetsTransaction } from "@holdfast/remote";
 import type { Collection } from "../collection/types.ts";
-import type { LaterWork } from "../later-work.ts";
-import type { JOIN } from "../transaction-types.ts";
+import type { LaterWork } from "../transactions/later-work.ts";
+import type { JOIN } from "../transactions/transaction-types.ts";
 
 /** The method that `in` of a client's transaction calls. */
 export const JOIN_CLIENT: unique symbol = Symbol("join a client's transaction");

@@ -20,14 +20,14 @@ import {
 } from "@holdfast/item-store/internal";
 import { optionalToAwait } from "../calls/call-errors.ts";
 import { withinCall } from "../calls/within-call.ts";
-import { Items } from "../items.ts";
-import { storeRangeOf } from "../key-bounds.ts";
-import type { LaterWork } from "../later-work.ts";
-import { lastingSnapshot, PastItems } from "../past.ts";
-import { ANY_KEYS, Runner } from "../runner.ts";
-import { transactWithin } from "../transaction.ts";
-import type { ItemsParts, Joining } from "../transaction-types.ts";
-import { Writes } from "../writes.ts";
+import { Items } from "../items/items.ts";
+import { storeRangeOf } from "../items/key-bounds.ts";
+import type { LaterWork } from "../transactions/later-work.ts";
+import { lastingSnapshot, PastItems } from "../items/past.ts";
+import { ANY_KEYS, Runner } from "../calls/runner.ts";
+import { transactWithin } from "../transactions/transaction.ts";
+import type { ItemsParts, Joining } from "../transactions/transaction-types.ts";
+import { Writes } from "../items/writes.ts";
 import { itemOf, lifetimeByPage, readsOver } from "./called-store.ts";
 import { type Boundary, innerCalls, plainCalls, WRITES } from "./calls.ts";
 

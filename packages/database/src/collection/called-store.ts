@@ -10,7 +10,7 @@ import {
   type TransactionPart,
 } from "@holdfast/item-store/internal";
 import { nodeClock } from "@holdfast/platform-node";
-import { storeRangeOf } from "../key-bounds.ts";
+import { storeRangeOf } from "../items/key-bounds.ts";
 import { RECORD_CODEC } from "./record-codec.ts";
 
 /** The reads of a dataset or a snapshot, with keys and values in bytes. */

@@ -27,10 +27,10 @@ import {
 import { checkBoolean, type OptionChecks, optionsOf, signalOf } from "@holdfast/environment/internal";
 import { type Codec, DecodedWatcher, type Watcher, type WatchEvent } from "@holdfast/item-store/internal";
 import { outsideBodies } from "@holdfast/volume-node/light";
-import { type KeyWatchOptions, WATCH_OPTIONS } from "../items.ts";
-import { checkedLater, DURABILITY_OPTIONS } from "../options.ts";
-import { repeatAfter } from "../remedies.ts";
-import type { JOIN } from "../transaction-types.ts";
+import { type KeyWatchOptions, WATCH_OPTIONS } from "../items/items.ts";
+import { checkedLater, DURABILITY_OPTIONS } from "../calls/options.ts";
+import { repeatAfter } from "../calls/remedies.ts";
+import type { JOIN } from "../transactions/transaction-types.ts";
 import { admissionOf } from "./admission.ts";
 import { AdmittedWatcher } from "./admitted-watcher.ts";
 import type { Collection, CollectionOptions } from "./types.ts";

@@ -12,9 +12,9 @@ import type {
 import type { SignalOptions } from "@holdfast/environment";
 import type { SnapshotInfo, Watcher, WatchEvent } from "@holdfast/item-store/internal";
 import type { IndependenceOptions } from "@holdfast/volume-node";
-import type { KeyWatchOptions } from "../items.ts";
-import type { DurabilityOptions } from "../options.ts";
-import type { Joinable } from "../transaction-types.ts";
+import type { KeyWatchOptions } from "../items/items.ts";
+import type { DurabilityOptions } from "../calls/options.ts";
+import type { Joinable } from "../transactions/transaction-types.ts";
 
 /** How to open a collection. */
 export interface CollectionOptions<T = unknown, Indexes = IndexDeclarations<T>>

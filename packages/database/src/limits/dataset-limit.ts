@@ -2,9 +2,9 @@
 import { randomInt } from "node:crypto";
 import { Mutex } from "@holdfast/environment";
 import { nodeClock } from "@holdfast/platform-node";
-import type { WhenFull } from "../options.ts";
-import { NoRoomSignal } from "../remedies.ts";
-import type { DatasetUsage, ItemsParts, Limit, Within } from "../transaction-types.ts";
+import type { WhenFull } from "../calls/options.ts";
+import { NoRoomSignal } from "../calls/remedies.ts";
+import type { DatasetUsage, ItemsParts, Limit, Within } from "../transactions/transaction-types.ts";
 import { DatasetFullError } from "./errors.ts";
 import type { ItemLedger, Need, Overdraft } from "./ledger.ts";
 import { freeBytesOf, LANES_COUNT, type Pool } from "./room.ts";

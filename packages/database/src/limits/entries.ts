@@ -6,7 +6,7 @@
  */
 import { Buffer } from "node:buffer";
 import { hash as digestOf } from "node:crypto";
-import type { Transaction } from "../transaction-types.ts";
+import type { Transaction } from "../transactions/transaction-types.ts";
 
 /** The size and the expiry of an item. */
 export interface Measure {

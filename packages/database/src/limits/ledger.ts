@@ -7,8 +7,8 @@
 import { hasCode } from "@holdfast/environment/internal";
 import type { TransactionAttempt } from "@holdfast/item-store/internal";
 import { nodeClock } from "@holdfast/platform-node";
-import { transactWithin } from "../transaction.ts";
-import type { ItemsParts, Transaction, Within } from "../transaction-types.ts";
+import { transactWithin } from "../transactions/transaction.ts";
+import type { ItemsParts, Transaction, Within } from "../transactions/transaction-types.ts";
 import { ageRowOf, agree, Entries, type Entry, type Measure, measure } from "./entries.ts";
 import { freeBytesOf, Room, type Shortage } from "./room.ts";
 

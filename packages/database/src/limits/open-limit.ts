@@ -2,13 +2,13 @@
 import { hasCode } from "@holdfast/environment/internal";
 import { type Codec, isDatasetName } from "@holdfast/item-store/internal";
 import { encodingOf } from "@holdfast/volume-node/light";
-import { type ItemsOptions } from "../options.ts";
+import { type ItemsOptions } from "../calls/options.ts";
 import { CallLine } from "../order/call-line.ts";
-import { Scope } from "../scope.ts";
+import { Scope } from "../handle/scope.ts";
 import { DatasetLimit, type LimitRequest } from "./dataset-limit.ts";
 import { ledgerNameOf } from "./ledger-name.ts";
 import { ItemLedger } from "./ledger.ts";
-import type { DatasetParts, Limit } from "../transaction-types.ts";
+import type { DatasetParts, Limit } from "../transactions/transaction-types.ts";
 
 /** A dataset that is open, and how to open another one. */
 export interface LimitedDataset {

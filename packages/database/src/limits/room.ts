@@ -8,8 +8,8 @@
  * A lane that is short takes from the pool. If that is short too, the credit of all lanes returns first. So a write is refused only if it
  * does not fit, and no write exceeds the limit.
  */
-import type { WhenFull } from "../options.ts";
-import type { Transaction } from "../transaction-types.ts";
+import type { WhenFull } from "../calls/options.ts";
+import type { Transaction } from "../transactions/transaction-types.ts";
 
 /** The limit, and the bytes taken from it. */
 export interface Pool {

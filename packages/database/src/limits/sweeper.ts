@@ -4,7 +4,7 @@
  * Pages are read outside of transactions, so they conflict with no writer. They are only hints: the ledger's transactions read each key
  * again.
  */
-import { Items } from "../items.ts";
+import { Items } from "../items/items.ts";
 import { agree, BY_AGE, BY_END, endRowAfter, entriesOf, type Measure, sizeBytesOf } from "./entries.ts";
 import type { IndexRow, ItemLedger, Need } from "./ledger.ts";
 

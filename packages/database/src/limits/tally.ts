@@ -4,7 +4,7 @@
  * If they do not fit, the run is aborted with a `NoRoomSignal`. Room is made outside of the transaction, and the body runs again.
  */
 import { andThen, type MaybePromise } from "@holdfast/environment/internal";
-import type { Limit, Within } from "../transaction-types.ts";
+import type { Limit, Within } from "../transactions/transaction-types.ts";
 
 /** Chooses the lane (counter shard) for each attempt of one transaction. */
 export class TallyLanes {

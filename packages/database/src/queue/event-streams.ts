@@ -1,8 +1,8 @@
 /* The streams of a queue's events, as programs get them. */
 import { hasEndedAtSignal } from "@holdfast/item-store/internal";
 import type { JobEvent } from "@holdfast/job-queue/internal";
-import { replacePredecessor } from "../replacing.ts";
-import type { DatasetParts } from "../transaction-types.ts";
+import { replacePredecessor } from "../handle/replacing.ts";
+import type { DatasetParts } from "../transactions/transaction-types.ts";
 import type { Follower } from "./follower.ts";
 import type { JobEventsOptions } from "./options.ts";
 import type { QueueFollower } from "./queue-follower.ts";

@@ -16,9 +16,9 @@ import {
 } from "@holdfast/job-queue/internal";
 import { nodeClock } from "@holdfast/platform-node";
 import { unlessCode } from "@holdfast/platform-node/internal";
-import { Items } from "../items.ts";
+import { Items } from "../items/items.ts";
 import { WriteLanes } from "../order/call-line.ts";
-import type { ItemsParts } from "../transaction-types.ts";
+import type { ItemsParts } from "../transactions/transaction-types.ts";
 import { Alarm } from "./alarm.ts";
 import { keysOfJob } from "./job-keys.ts";
 import { askOf } from "./requests.ts";

@@ -2,7 +2,7 @@
 import { checkLive } from "@holdfast/environment/internal";
 import { decodedEvent, type JobEvent, parsed, type StoredEvent } from "@holdfast/job-queue/internal";
 import { ClosedError } from "@holdfast/volume";
-import type { Scope } from "../scope.ts";
+import type { Scope } from "../handle/scope.ts";
 import type { Feed, Sight, Subscriber } from "./feed.ts";
 import { Inbox } from "./inbox.ts";
 import { JobFailedError, type JobName, JobUnavailableError } from "./job-errors.ts";

@@ -1,7 +1,7 @@
 /* Buffers the events of a follower until its consumer reads them, and ends the consumer's loop. */
 import { type Cancel, CancelledError, checkLive, onAbort } from "@holdfast/environment/internal";
 import { nodeClock } from "@holdfast/platform-node";
-import type { Scope } from "../scope.ts";
+import type { Scope } from "../handle/scope.ts";
 import { Alarm } from "./alarm.ts";
 
 /** The inbox of one follower. */

@@ -31,9 +31,9 @@ import {
   SCHEDULE_NAME_LENGTH_MAX,
 } from "@holdfast/job-queue/internal";
 import type { IndependenceOptions } from "@holdfast/volume-node";
-import { checkedLater, DURABILITY_OPTIONS, type DurabilityOptions } from "../options.ts";
-import type { Transaction } from "../transaction-types.ts";
-import { checkReplaces, type ReplacingOptions } from "../replacing.ts";
+import { checkedLater, DURABILITY_OPTIONS, type DurabilityOptions } from "../calls/options.ts";
+import type { Transaction } from "../transactions/transaction-types.ts";
+import { checkReplaces, type ReplacingOptions } from "../handle/replacing.ts";
 
 /** How a job is run, retried and remembered. */
 export interface JobRules {

@@ -9,7 +9,7 @@ import { type Cancel, hexId, type MemberSocket, SILENT_LOGGER } from "@holdfast/
 import { type Claimant, identityOf, type StoredProcess } from "@holdfast/job-queue/internal";
 import { backgroundClock, createNodeTransport, nodeProcesses } from "@holdfast/platform-node/internal";
 import { type HostEvidence, hostEvidence } from "@holdfast/volume-node/light";
-import type { SharedVolume } from "../shared-volume.ts";
+import type { SharedVolume } from "../opening/shared-volume.ts";
 
 /** The delay before the sockets of dead processes are removed. By then the workers of a new process have checked them. */
 const TIDY_AFTER_MS = 60_000;

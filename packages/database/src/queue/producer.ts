@@ -21,9 +21,9 @@ import {
   dataTextOf,
 } from "@holdfast/job-queue/internal";
 import { nodeClock } from "@holdfast/platform-node";
-import { SHORTAGES } from "../errors.ts";
+import { SHORTAGES } from "../opening/errors.ts";
 import { WriteLanes } from "../order/call-line.ts";
-import type { ItemsParts } from "../transaction-types.ts";
+import type { ItemsParts } from "../transactions/transaction-types.ts";
 import { keysOfJob } from "./job-keys.ts";
 import { askOf } from "./requests.ts";
 import { itemsWithinCall } from "./within-call.ts";

@@ -3,7 +3,7 @@ import { cancellable, MIB } from "@holdfast/environment/internal";
 import { WatchExpiredError } from "@holdfast/item-store";
 import { decodedEvent, type JobEvent, type StoredEvent } from "@holdfast/job-queue/internal";
 import { nodeClock } from "@holdfast/platform-node";
-import type { Scope } from "../scope.ts";
+import type { Scope } from "../handle/scope.ts";
 import type { Feed, Subscriber } from "./feed.ts";
 import { Inbox } from "./inbox.ts";
 

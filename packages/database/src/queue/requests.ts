@@ -1,7 +1,7 @@
 /* Sends the requests of a queue for `open`. They are retried after a rejoin, or after the volume has grown. */
 import { type Ask, askQueue, REPEATABLE_VERBS } from "@holdfast/job-queue/internal";
-import { change } from "../remedies.ts";
-import type { DatasetParts } from "../transaction-types.ts";
+import { change } from "../calls/remedies.ts";
+import type { DatasetParts } from "../transactions/transaction-types.ts";
 
 /** The assumed size of the writes of a request. */
 export const USUAL_BYTES: number = 4096;

@@ -5,7 +5,7 @@
 import { hasCode } from "@holdfast/environment/internal";
 import type { Ended } from "@holdfast/job-queue/internal";
 import { nodeClock } from "@holdfast/platform-node";
-import { SHORTAGES } from "../errors.ts";
+import { SHORTAGES } from "../opening/errors.ts";
 
 /** The part of a request that depends on the free space. */
 export interface Fitted {

@@ -1,8 +1,8 @@
 /* Adds and removes jobs within the transaction of a user. It runs the code that the server runs for that, on the items of that transaction. */
 import { leastWriteBytes, procedureItemsOf, type ProcedureItems } from "@holdfast/item-store/internal";
 import { type Change, Changes, indexQueue, lacksIndex } from "@holdfast/job-queue/internal";
-import type { LaterWork } from "../later-work.ts";
-import type { DatasetParts, Transaction } from "../transaction-types.ts";
+import type { LaterWork } from "../transactions/later-work.ts";
+import type { DatasetParts, Transaction } from "../transactions/transaction-types.ts";
 import { askOf } from "./requests.ts";
 
 interface Part {

@@ -2,10 +2,10 @@
 import { slowdownOf } from "@holdfast/item-store/internal";
 import { type Ask, QUEUES_DATASET } from "@holdfast/job-queue/internal";
 import { unlessCode } from "@holdfast/platform-node/internal";
-import { Items } from "../items.ts";
-import { openOwnItems } from "../open-dataset.ts";
+import { Items } from "../items/items.ts";
+import { openOwnItems } from "../items/open-dataset.ts";
 import { CallLine } from "../order/call-line.ts";
-import type { ItemsParts } from "../transaction-types.ts";
+import type { ItemsParts } from "../transactions/transaction-types.ts";
 import { askOf, USUAL_BYTES } from "./requests.ts";
 
 /**

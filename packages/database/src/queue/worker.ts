@@ -23,8 +23,8 @@ import {
   type StepRequest,
 } from "@holdfast/job-queue/internal";
 import { nodeClock } from "@holdfast/platform-node";
-import { replacePredecessor } from "../replacing.ts";
-import type { ItemsParts } from "../transaction-types.ts";
+import { replacePredecessor } from "../handle/replacing.ts";
+import type { ItemsParts } from "../transactions/transaction-types.ts";
 import { Alarm, DUE_WAIT_MS_MAX } from "./alarm.ts";
 import { Announcer, type Finished, type WorkerEvents } from "./announcer.ts";
 import { Attempts } from "./attempts.ts";

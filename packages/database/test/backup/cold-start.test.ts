@@ -4,7 +4,7 @@ import { dirname, join } from "node:path";
 import { claimFile, draftsIn } from "@holdfast/volume-node/light";
 import { newFolder } from "@holdfast/workplace";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { createInTurn } from "../../src/creation-turn.ts";
+import { createInTurn } from "../../src/opening/creation-turn.ts";
 import { openHere } from "../stage.ts";
 import { backedUp } from "./stage.ts";
 

@@ -3,7 +3,7 @@ import { deferred } from "@holdfast/environment";
 import { ItemStore } from "@holdfast/item-store";
 import { newFolder } from "@holdfast/workplace";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { Growth } from "../../src/growth.ts";
+import { Growth } from "../../src/growth/growth.ts";
 import { evictable, openHere } from "../stage.ts";
 import { INDEXES, manyUsers, migrateUsers, type User } from "./users.ts";
 

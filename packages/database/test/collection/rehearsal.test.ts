@@ -6,7 +6,7 @@ import { newFolder } from "@holdfast/workplace";
 import { expect, onTestFinished, test, vi } from "vitest";
 import * as z from "zod";
 import type { CollectionOptions } from "../../src/index.ts";
-import { Items } from "../../src/items.ts";
+import { Items } from "../../src/items/items.ts";
 import { all, openHere } from "../stage.ts";
 import type { Value } from "./model/schemas.ts";
 import { withRawItems } from "./raw-items.ts";

@@ -12,9 +12,9 @@ const EXCEPTIONS: ReadonlySet<string> = new Set([
   "packages/volume-node/src/monitoring/find-telemetry.ts",
   "packages/origins/src/s3/sdk.ts",
   // It imports during `open`, and the installed package has that code in memory.
-  "packages/database/src/backup-option.ts",
+  "packages/database/src/backup/backup-option.ts",
   // The same holds for the code of collections.
-  "packages/database/src/database.ts",
+  "packages/database/src/handle/database.ts",
   "packages/database/src/client/remote-volume.ts",
   // Only the command decodes files of text.
   "packages/records/src/source-text.ts",

@@ -1,12 +1,12 @@
 /* A database whose clock a test moves. `open` allows that only for a private one, which can be neither shared nor opened again. */
 import type { Cancel } from "@holdfast/environment";
 import { timeOptions } from "@holdfast/workplace/times";
-import { Database } from "../../../src/database.ts";
-import { findVolume, MEMORY } from "../../../src/location.ts";
-import { MAIN, openItems } from "../../../src/open-dataset.ts";
-import { ProgramClock } from "../../../src/program-clock.ts";
-import { Scope } from "../../../src/scope.ts";
-import { SharedVolume } from "../../../src/shared-volume.ts";
+import { Database } from "../../../src/handle/database.ts";
+import { findVolume, MEMORY } from "../../../src/opening/location.ts";
+import { MAIN, openItems } from "../../../src/items/open-dataset.ts";
+import { ProgramClock } from "../../../src/opening/program-clock.ts";
+import { Scope } from "../../../src/handle/scope.ts";
+import { SharedVolume } from "../../../src/opening/shared-volume.ts";
 
 export interface Site extends AsyncDisposable {
   /** It stays open between programs, which saves the start of a server. */

@@ -1,0 +1,137 @@
+/* An object store of a database: strict options, and calls that the handle's `close` waits for. */
+import {
+  checkBoolean,
+  checkFunction,
+  checkSignal,
+  keepOutcome,
+  type OptionChecks,
+  optionsOf,
+  SIGNAL_OPTIONS,
+  type SignalOptions,
+} from "@holdfast/environment/internal";
+import type { AppendOptions, ObjectStore, OpenObject, PutOptions } from "@holdfast/object-store";
+import { lastingStore, openStores } from "@holdfast/volume-node/light";
+import { CallReporter, reportCalls } from "../calls/call-reporter.ts";
+import { closerOf, closeWithScope, steps } from "../handle/dropped.ts";
+import { ObjectWrites } from "./object-writes.ts";
+import { checkedLater } from "../calls/options.ts";
+import type { Scope } from "../handle/scope.ts";
+
+/** Named objects of any size, such as uploaded files. A write resolves when it is durable. */
+export type Objects = Pick<
+  ObjectStore,
+  "name" | "put" | "append" | "stat" | "list" | "listFolder" | "open" | "read" | "stream" | "delete" | "usage"
+>;
+
+/** How to open an object store. */
+export interface ObjectsOptions extends SignalOptions {
+  /** If false, a missing store is not created. Default true. */
+  readonly create?: boolean | undefined;
+  /** The most bytes that the store may hold; `Infinity` removes the limit. It is kept on the volume. */
+  readonly limitBytes?: number | undefined;
+}
+
+const STORE: OptionChecks<ObjectsOptions> = {
+  create: checkBoolean,
+  limitBytes: checkedLater,
+  signal: checkSignal,
+};
+const FETCH = { onWait: checkFunction, signal: checkSignal };
+const OPEN = { ...FETCH, version: checkedLater, maxAgeMs: checkedLater, allowStale: checkBoolean };
+const RANGE = { ...FETCH, start: checkedLater, end: checkedLater, allocate: checkFunction };
+const READ = { ...OPEN, ...RANGE };
+const FOLDER = {
+  ...FETCH,
+  after: checkedLater,
+  limit: checkedLater,
+  cached: checkBoolean,
+  onPartial: checkFunction,
+  onLeftOut: checkFunction,
+};
+const LIST = { ...FOLDER, prefix: checkedLater };
+const DELETE = { ifVersion: checkedLater, signal: checkSignal };
+const APPEND: OptionChecks<AppendOptions> = {
+  ...DELETE,
+  size: checkedLater,
+  contentType: checkedLater,
+  onProgress: checkFunction,
+  onCommit: checkFunction,
+};
+const PUT: OptionChecks<PutOptions> = { ...APPEND, sha256: checkedLater, ifAbsent: checkBoolean };
+
+/** See `Database.objects`. */
+export async function openObjects(
+  scope: Scope,
+  name: string,
+  given: ObjectsOptions | undefined,
+): Promise<Objects> {
+  const options = optionsOf(given, STORE);
+  if (options.limitBytes !== undefined) scope.checkWritable();
+  const stores = await scope.call(() =>
+    openStores(
+      scope.shared.lasting,
+      name,
+      scope.isReadOnly ? { ...options, create: false } : options,
+      (work) => (volume, membership) => scope.shared.withRoom(volume, 0, () => work(volume, membership)),
+    ),
+  );
+  const store = lastingStore(stores, name);
+  const writes = new ObjectWrites(scope.shared, stores);
+  const reporter = new CallReporter(scope.shared, { collection: name });
+  const stepsOf = <T>(call: string, begin: () => AsyncIterator<T>): AsyncGenerator<T, void, void> =>
+    reporter.steps(call, steps(scope, keepOutcome(begin)));
+  const objects: Objects = {
+    name,
+    put: (object, source, options) => scope.write(() => writes.put(object, source, optionsOf(options, PUT))),
+    append: (object, source, options) =>
+      scope.write(() => writes.append(object, source, optionsOf(options, APPEND))),
+    delete: (object, options) => scope.write(() => writes.delete(object, optionsOf(options, DELETE))),
+    stat: (object, options) => scope.call(() => store.stat(object, optionsOf(options, FETCH))),
+    read: (object, options) => scope.call(() => store.read(object, optionsOf(options, READ))),
+    usage: (options) => scope.call(() => store.usage(optionsOf(options, SIGNAL_OPTIONS))),
+    list: (options) => stepsOf("list", () => store.list(optionsOf(options, LIST))),
+    listFolder: (prefix, options) =>
+      stepsOf("listFolder", () => store.listFolder(prefix, optionsOf(options, FOLDER))),
+    stream: (object, options) => stepsOf("stream", () => store.stream(object, optionsOf(options, READ))),
+    open: (object, options) =>
+      scope.call(async () => owned(scope, reporter, await store.open(object, optionsOf(options, OPEN)))),
+  };
+  return reportCalls(objects, () => reporter, {
+    other: ["put", "append", "delete", "stat", "read", "usage", "open"],
+  });
+}
+
+/** Wraps an open object so that it closes with its handle, or when it and all its methods and streams are garbage-collected. */
+function owned(scope: Scope, reporter: CallReporter, object: OpenObject): OpenObject {
+  const reads = new Set<Promise<unknown>>();
+  const end = closerOf(scope, object);
+  // `reads` serves to detect garbage collection: all methods and pending reads refer to it, and the scope does not.
+  const forget = closeWithScope(scope, reads, end);
+  const close = (): Promise<void> => {
+    forget();
+    return end();
+  };
+  const reading = <T>(work: () => Promise<T>): Promise<T> => {
+    const read = scope.call(work);
+    reads.add(read);
+    return read.finally(() => reads.delete(read));
+  };
+  return {
+    ...object,
+    read: (offset, into, options) =>
+      reporter.run("read", "other", () =>
+        reading(() => object.read(offset, into, optionsOf(options, FETCH))),
+      ),
+    stream: (options) =>
+      reporter.steps(
+        "stream",
+        steps(
+          scope,
+          keepOutcome(() => object.stream(optionsOf(options, RANGE))),
+          reading,
+        ),
+      ),
+    close,
+    [Symbol.asyncDispose]: close,
+  };
+}

@@ -1,0 +1,226 @@
+/* The parts of `open` that `holdfast/level` uses: the folder, its growth, the exit, and rejoining. */
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import {
+  checkBoolean,
+  checkFunction,
+  checkSignal,
+  checkText,
+  Mutex,
+  objectWith,
+  type OptionChecks,
+  optionsOf,
+} from "@holdfast/environment/internal";
+import {
+  type Change,
+  collectionRefusal,
+  type Dataset,
+  type DatasetIdentity,
+  type DatasetScanOptions as ScanOptions,
+  type Durability,
+  type Entry,
+  pagesOf,
+  portOf,
+  scanOptionsOf,
+  withDurability,
+  writeByLane,
+} from "@holdfast/item-store/internal";
+import type { OpenVolumeOptions, Volume } from "@holdfast/volume-node";
+import { FIRST_SIZE_BYTES, type Lasting, VOLUME_NAME } from "@holdfast/volume-node/light";
+import { scanOrRefusal } from "../calls/call-errors.ts";
+import { CallReporter } from "../calls/call-reporter.ts";
+import { LocationError } from "./errors.ts";
+import { LastingScan } from "../items/lasting-scan.ts";
+import { openWithRoom } from "./opening-room.ts";
+import { type FoundVolume, MEMORY } from "./location.ts";
+import { checkedLater } from "../calls/options.ts";
+import { CallLine } from "../order/call-line.ts";
+import { change } from "../calls/remedies.ts";
+import { SharedVolume } from "./shared-volume.ts";
+
+/** How to open a {@link LastingDataset}. */
+export interface LastingDatasetOptions {
+  /** If false, a missing volume is not created. Default true. */
+  readonly create?: boolean | undefined;
+  /** The first size of a volume that is made in a folder. */
+  readonly sizeBytes?: number | undefined;
+  /** Handles of one process with equal options share a membership. `signal` concerns only this opening, and `onLost` only this handle. */
+  readonly volume?: Omit<OpenVolumeOptions, "keepsAlive"> | undefined;
+  /** Called before the volume is opened, with true if this call has made it. It may throw to refuse the volume. */
+  readonly onFound?: ((isNew: boolean) => void) | undefined;
+}
+
+/** A dataset that stays usable across memberships. Only calls in progress keep the process alive. */
+export interface LastingDataset {
+  /** Undefined while this process is not a member. */
+  readonly dataset: Dataset | undefined;
+  /** The call order that all handles of this dataset share. The methods below do not enter it; the caller must do so. */
+  readonly line: CallLine;
+  /** Runs an idempotent read, and retries it if the membership is lost. */
+  read<R>(work: (dataset: Dataset) => Promise<R>): Promise<R>;
+  /** A scan that continues at the same point in time under the next membership. Its values are views of caches: do not write to them. */
+  pages(options: ScanOptions): AsyncGenerator<readonly Entry[], void, void>;
+  /** Runs work that makes one write of about `sizeBytes`, after the earlier writes of this handle. The volume of a folder grows for it. It is strict by default. */
+  write<R>(work: (dataset: Dataset) => Promise<R>, sizeBytes: number, durability?: Durability): Promise<R>;
+  /**
+   * Like {@link write} with `dataset.batch(changes)`, but on the fast path. The changes have no fields but `key` and
+   * `value`, and must stay unchanged.
+   */
+  batch(changes: readonly Change[], sizeBytes: number, durability?: Durability): Promise<void>;
+  /** For an adapter whose calls share commits: counts and traces one such call. From then on, `write` and `batch` are not counted themselves. */
+  reportWrite<R>(call: string, work: () => Promise<R>): Promise<R>;
+  /** Closes the handle without waiting for calls in flight. If closing fails, the handle stays open. */
+  close(): Promise<void>;
+}
+
+const OPTIONS: OptionChecks<LastingDatasetOptions> = {
+  create: checkBoolean,
+  sizeBytes: checkedLater,
+  volume: objectWith(),
+  onFound: checkFunction,
+};
+
+/**
+ * For adapters that need a dataset itself, as `holdfast/level` does. Programs use `open`.
+ *
+ * @param location - A folder, a volume's path or URL, or ":memory:".
+ * @param openDataset - Called for each membership.
+ * @throws as `open`.
+ */
+export async function openLastingDataset(
+  location: string,
+  openDataset: (volume: Volume) => Promise<Dataset>,
+  given?: LastingDatasetOptions,
+): Promise<LastingDataset> {
+  checkText("location", location);
+  checkFunction("openDataset", openDataset);
+  const { create, sizeBytes = FIRST_SIZE_BYTES, volume, onFound } = optionsOf(given, OPTIONS);
+  const { signal, onLost, ...member } = volume ?? {};
+  if (signal !== undefined) checkSignal("volume.signal", signal);
+  if (onLost !== undefined) checkFunction("volume.onLost", onLost);
+  // Level stored its data in a folder of this name up to 0.3. An empty database in its place would look like a loss.
+  if (location === MEMORY && existsSync(join(MEMORY, VOLUME_NAME)))
+    throw new LocationError(MEMORY, "ambiguous");
+  const listener = (error: Error): void => onLost?.(error);
+  const openPlain = async (joined: Volume): Promise<Dataset> => {
+    const dataset = await openDataset(joined);
+    if (portOf(dataset).holdsCollection) throw collectionRefusal(dataset.name);
+    return dataset;
+  };
+  const open = async (found: FoundVolume): Promise<LastingDataset> => {
+    onFound?.(found.isNew);
+    const handle = new Handle(() => {
+      const shared = SharedVolume.takeEqual(found, member);
+      shared.events.on("lost", listener);
+      return { shared, listener, dataset: shared.lasting.derive(openPlain) };
+    });
+    try {
+      await handle.open(signal);
+      return handle;
+    } catch (error) {
+      // Opening has failed, and that error is thrown. An error from this cleanup would be less useful, and is ignored.
+      await Promise.allSettled([handle.release()]);
+      throw error;
+    }
+  };
+  return await openWithRoom(location, { create, sizeBytes, signal }, open);
+}
+
+/** Another handle of a program's dataset, with durable writes and without the checks for mistakes. */
+export function uncheckedDataset(dataset: Dataset): Dataset {
+  return withDurability(dataset, "strict");
+}
+
+interface Share {
+  readonly shared: SharedVolume;
+  readonly listener: (error: Error) => void;
+  readonly dataset: Lasting<Dataset>;
+  /** A handle of the same dataset with relaxed durability. It is created at the first relaxed write. */
+  relaxed?: Lasting<Dataset>;
+}
+
+function relaxedOf({ shared, dataset }: Share): Lasting<Dataset> {
+  shared.noteRelaxed();
+  return dataset.derive((strict) => Promise.resolve(withDurability(strict, "relaxed")));
+}
+
+class Handle implements LastingDataset {
+  readonly #take: () => Share;
+  readonly #writing: Mutex = new Mutex();
+  #share: Share;
+  #identity: DatasetIdentity | undefined;
+  #sharesCommits = false;
+  #closing: Promise<void> | undefined;
+
+  constructor(take: () => Share) {
+    this.#take = take;
+    this.#share = take();
+  }
+
+  get dataset(): Dataset | undefined {
+    return this.#share.dataset.now?.value;
+  }
+
+  get line(): CallLine {
+    return new CallLine(this.#share.shared.line, this.#identity?.id);
+  }
+
+  async open(signal: AbortSignal | undefined): Promise<void> {
+    this.#identity = await this.#share.dataset.repeat(
+      async (dataset) => ({ id: portOf(dataset).id, name: dataset.name }),
+      signal,
+    );
+  }
+
+  read<R>(work: (dataset: Dataset) => Promise<R>): Promise<R> {
+    return this.#reporter.run("read", "other", () => this.#share.dataset.repeat(work, undefined));
+  }
+
+  pages(options: ScanOptions): AsyncGenerator<readonly Entry[], void, void> {
+    const pages = scanOrRefusal(() =>
+      pagesOf(new LastingScan({ dataset: this.#share.dataset }, scanOptionsOf(options))),
+    );
+    return this.#reporter.isTraced ? this.#reporter.steps("scan", pages) : pages;
+  }
+
+  write<R>(work: (dataset: Dataset) => Promise<R>, sizeBytes: number, durability?: Durability): Promise<R> {
+    const share = this.#share;
+    const { shared } = share;
+    const dataset = durability === "relaxed" ? (share.relaxed ??= relaxedOf(share)) : share.dataset;
+    const changing = { kind: "write", growth: shared.growth, sizeBytes, signal: undefined } as const;
+    // The keys that `work` writes are unknown, so all writes are serialized.
+    const write = (): Promise<R> => this.#writing.run(() => change(dataset, work, changing));
+    return this.#sharesCommits ? write() : this.#reporter.run("write", "write", write);
+  }
+
+  reportWrite<R>(call: string, work: () => Promise<R>): Promise<R> {
+    this.#sharesCommits = true;
+    return this.#reporter.run(call, "write", work);
+  }
+
+  batch(changes: readonly Change[], sizeBytes: number, durability?: Durability): Promise<void> {
+    return this.write(
+      (dataset) => writeByLane(portOf(dataset), changes, () => dataset.batch(changes)),
+      sizeBytes,
+      durability,
+    );
+  }
+
+  close(): Promise<void> {
+    return (this.#closing ??= this.release().catch((error: unknown) => {
+      this.#share = this.#take();
+      this.#closing = undefined;
+      throw error;
+    }));
+  }
+
+  release(): Promise<void> {
+    const { shared, listener } = this.#share;
+    shared.events.off("lost", listener);
+    return shared.release();
+  }
+
+  get #reporter(): CallReporter {
+    return new CallReporter(this.#share.shared, { collection: this.#identity?.name });
+  }
+}

@@ -1,0 +1,361 @@
+/* The one membership that all handles of this thread on one location share. */
+import { EventEmitter } from "node:events";
+import { isDeepStrictEqual } from "node:util";
+import type { ContinuousBackup, Outdated } from "@holdfast/backup";
+import { hasCode, Mutex, SILENT_LOGGER } from "@holdfast/environment/internal";
+import { queueMicrotask } from "@holdfast/environment/real-time";
+import type { CallMeter } from "@holdfast/item-store/internal";
+import { type CloseOptions, Receipts } from "@holdfast/member";
+import { nodeClock } from "@holdfast/platform-node";
+import type { Volume } from "@holdfast/volume-node";
+import {
+  CallTelemetry,
+  findTelemetry,
+  labelOf,
+  meterOf,
+  noteRelaxed,
+  openByPlan,
+  ServerThread,
+  type TelemetryApi,
+} from "@holdfast/volume-node/internal";
+import {
+  type Lasting,
+  LastingVolume,
+  type OpeningPlan,
+  WatchedBodies,
+  type Work,
+} from "@holdfast/volume-node/light";
+import type { Instruments } from "../calls/call-reporter.ts";
+import { ExitWatch } from "./exit.ts";
+import { flushForOthers, flushIfMember } from "../handle/flush.ts";
+import { Growth } from "../growth/growth.ts";
+import type { FoundVolume } from "./location.ts";
+import type { MemberOptions } from "../calls/options.ts";
+import { CallLine } from "../order/call-line.ts";
+import { change, withRoom } from "../calls/remedies.ts";
+import { type Need, restOrJoin, type RestOrJoin } from "./rest-or-join.ts";
+import { VolumeFile } from "./volume-file.ts";
+
+/** Events of a database's membership. */
+export interface DatabaseEvents {
+  /** This process was evicted. Its locks and ephemeral items have ended. */
+  lost: [error: Error];
+  /** This process is a member again. Write its ephemeral items again now. */
+  rejoined: [];
+  /** Another database takes over the address of the backup, so this one takes no writes. */
+  superseded: [];
+}
+
+/** The options that one handle requests. */
+export interface HandleOptions {
+  readonly member: MemberOptions | undefined;
+  readonly maxSizeBytes: number | undefined;
+  readonly readOnly: boolean;
+}
+
+/** While the device fails, a call waits this long for it to recover. */
+const PATIENCE_MS = 10_000;
+
+const inUse: Set<SharedVolume> = new Set();
+
+/** A volume with the handles that use it. */
+export class SharedVolume implements Instruments {
+  readonly found: FoundVolume;
+  readonly lasting: LastingVolume;
+  readonly events: EventEmitter<DatabaseEvents> = new EventEmitter<DatabaseEvents>().setMaxListeners(0);
+  readonly member: MemberOptions;
+  readonly receipts: Receipts = new Receipts();
+  /** The order of all calls of this thread on the location, also under another membership. */
+  readonly line: CallLine;
+  /** The running functions of this thread's transactions. */
+  readonly bodies: WatchedBodies = new WatchedBodies();
+  /** Lets the handles of this thread record the encodings of their datasets one after another. */
+  readonly recording: Mutex = new Mutex();
+  /** True once `open` has given a program a handle. */
+  isServing = false;
+  /** The pending calls of all handles. */
+  callsCount = 0;
+  meter: CallMeter | undefined;
+  telemetry: CallTelemetry | undefined;
+  readonly #exit: ExitWatch;
+  readonly #file: VolumeFile;
+  readonly #thread: ServerThread = new ServerThread();
+  #growth: Growth | undefined;
+  #backup: ContinuousBackup | undefined;
+  readonly #starting: Mutex = new Mutex();
+  #isOfOpen = false;
+  /** The highest level of access (reading, membership or writing) that any handle has needed. It is never lowered. */
+  #need: Need = "reading";
+  #handlesCount = 0;
+  #hasJoined = false;
+  #hasRelaxed = false;
+
+  private constructor(found: FoundVolume, member: MemberOptions) {
+    this.found = found;
+    this.member = member;
+    this.line = SharedVolume.#at(found)[0]?.line ?? new CallLine();
+    this.#file = new VolumeFile(found.url);
+    const { receipts } = this;
+    const succession: OpeningPlan = {
+      receipts,
+      threadKeeper: {
+        thread: this.#thread,
+        withRoom: (volume, open) => this.withRoom(volume, 0, open),
+        grown: async () => await this.#growth?.settled(),
+      },
+    };
+    let api: TelemetryApi | undefined;
+    this.lasting = new LastingVolume({
+      open: async (opening, observed) => {
+        // Looks for the OpenTelemetry API. The logger is silent, because opening the volume repeats this lookup and
+        // logs any failure.
+        if (member.usesTelemetry !== false) api ??= await findTelemetry(SILENT_LOGGER);
+        this.#file.check();
+        const options = {
+          longValues: true,
+          usesServerThread: true,
+          pollMaxUs: 0,
+          ...member,
+          ...opening,
+          keepsAlive: false,
+        };
+        if (found.free !== undefined)
+          return await openByPlan(found.url, options, {
+            ...observed,
+            rest: { isPrivate: true },
+            receipts,
+            wallMs: this.wallMs,
+          });
+        const { url } = found;
+        const join: RestOrJoin["join"] = (given) => {
+          const plan = { ...succession, ...given, ...observed, rest: { isPrivate: false } };
+          this.#file.check();
+          // Each handle that may write has checked the mount. One that reads may join anyway.
+          const own = { ...options, unsafeMount: true };
+          return this.#growth?.open(url, own, plan) ?? openByPlan(url, own, plan);
+        };
+        try {
+          return await restOrJoin({ url, options, need: () => this.#need, hasJoined: this.#hasJoined, join });
+        } catch (error) {
+          const isOther = opening.fsid !== undefined && hasCode(error, "ERR_HOLDFAST_VOLUME_FSID");
+          throw isOther ? this.#file.overwritten() : error;
+        }
+      },
+      close: async (membership, options) => {
+        if (this.#backup !== undefined) await this.#backup.sendRest("leaves", options?.signal);
+        this.#backup?.stop();
+        await membership.close(options);
+      },
+      receipts,
+      rejoining: { role: "program", outlastsEvictions: true, log: member.log ?? SILENT_LOGGER },
+      patienceMs: PATIENCE_MS,
+      hasCalls: () => this.callsCount > 0,
+      backlog: () => this.line.earlierCalls(),
+      onLost: (error) => {
+        if (hasCode(error, "ERR_HOLDFAST_DEVICE_REPLACED")) this.#file.lost();
+        // The event is emitted in a microtask, so that a listener that throws cannot break the handling of the lost
+        // membership.
+        queueMicrotask(() => this.events.emit("lost", error));
+      },
+      onJoined: (membership) => {
+        const { volume } = membership;
+        membership.beforeWrite = this.#whenCertain;
+        this.telemetry ??= api && new CallTelemetry(api, { label: labelOf(volume), fsid: volume.fsid });
+        if (volume.isReadOnly) return;
+        this.meter = meterOf(volume);
+        this.meter.delegate();
+        if (this.#hasJoined) queueMicrotask(() => this.events.emit("rejoined"));
+        this.#hasJoined = true;
+        // The new membership offers itself as the backup's sender. That fails only if the membership has already ended,
+        // so the error is ignored.
+        void Promise.allSettled([this.#backup?.start(volume)]);
+        if (this.#hasRelaxed) noteRelaxed(volume);
+        else this.#exit.flushAtExit(this.#file, "strict");
+        // A process that has joined once always rejoins, even if it only reads. Its open scans can resume under a new
+        // membership, but not on a volume that is read without one.
+        this.needMembership();
+      },
+    });
+    this.#exit = new ExitWatch(this.lasting);
+  }
+
+  /**
+   * Counts one more handle of `open`. They all share one membership.
+   * @throws TypeError if the handle's options differ from those of that membership.
+   */
+  static take(
+    found: FoundVolume,
+    { member, maxSizeBytes = Infinity, readOnly }: HandleOptions,
+  ): SharedVolume {
+    const first = SharedVolume.#at(found).find((shared) => shared.#isOfOpen);
+    if (first !== undefined && member !== undefined && !isAlike(member, first.member))
+      throw new TypeError(
+        'this process has the location open with other "volume" options: give them to the first open, and share its handle',
+      );
+    const shared = SharedVolume.takeEqual(
+      found,
+      first === undefined ? (member ?? {}) : first.member,
+      readOnly ? "reading" : "writing",
+    );
+    shared.#isOfOpen = true;
+    if (shared.#growth !== undefined && !readOnly)
+      shared.#growth.maxSizeBytes = Math.min(shared.#growth.maxSizeBytes, maxSizeBytes);
+    return shared;
+  }
+
+  /** Adds a handle to the membership that has exactly these options, which is created if needed. */
+  static takeEqual(
+    found: FoundVolume,
+    member: MemberOptions,
+    purpose: "reading" | "writing" = "writing",
+  ): SharedVolume {
+    const shared =
+      SharedVolume.#at(found).find((other) => isDeepStrictEqual(member, other.member)) ??
+      new SharedVolume(found, member);
+    inUse.add(shared);
+    shared.#handlesCount += 1;
+    if (purpose === "writing") shared.#raise("writing");
+    if (found.grows) shared.#growth ??= new Growth();
+    return shared;
+  }
+
+  /** The number of memberships of this thread. */
+  static get count(): number {
+    return inUse.size;
+  }
+
+  /** True if a further handle of that location would share a membership. */
+  static has(found: FoundVolume): boolean {
+    return SharedVolume.#at(found).length > 0;
+  }
+
+  /**
+   * The memberships on this location. Those whose file was deleted or replaced are skipped, since the path now names
+   * another volume.
+   */
+  static #at({ url }: FoundVolume): readonly SharedVolume[] {
+    return [...inUse].filter((shared) => shared.found.url === url && shared.#file.isInPlace());
+  }
+
+  /** The time by which items expire and jobs are due, in milliseconds since 1970. */
+  readonly wallMs = (): number => (this.found.clock ?? nodeClock).wallMs();
+
+  /**
+   * Makes this process join the volume, even if its handles only read. Such handles still do not join a volume of an
+   * earlier format.
+   */
+  needMembership(): void {
+    if (this.#need === "reading") this.#raise("membership");
+  }
+
+  /** Notes that a handle has chosen relaxed durability. */
+  noteRelaxed(): void {
+    this.#hasRelaxed = true;
+    this.#exit.flushAtExit(this.#file, "relaxed");
+    const volume = this.lasting.now?.value;
+    if (volume?.isReadOnly === false) noteRelaxed(volume);
+  }
+
+  /**
+   * Gets the address, and lets this and each later membership send a continuous backup. The first handle's settings count.
+   *
+   * @throws TypeError for a second address.
+   */
+  startBackup(wanted: ContinuousBackup, signal: AbortSignal | undefined): Promise<Outdated | undefined> {
+    return this.#starting.run(async () => {
+      const { address } = (this.#backup ?? wanted).bucket;
+      if (address !== wanted.bucket.address)
+        throw new TypeError(
+          `this process already backs the database up to ${address}: a database has one address`,
+        );
+      if (this.#backup !== undefined) return undefined;
+      try {
+        const outdated = await this.lasting.repeat(
+          (volume) => wanted.begin(volume, signal, this.found.isNew),
+          signal,
+        );
+        if (outdated !== undefined) return outdated;
+        this.#backup = wanted;
+        await this.lasting.repeat((volume) => wanted.start(volume), signal);
+        return undefined;
+      } finally {
+        if (this.#backup === undefined) wanted.stop();
+      }
+    });
+  }
+
+  /** Undefined unless a write must wait until the database knows that it still owns the address of its backup. */
+  readonly #whenCertain = (): Promise<void> | undefined => this.#backup?.whenCertain();
+
+  /** The size that the volume has, or may grow to. */
+  async capacityBytes(): Promise<number> {
+    if (this.#growth !== undefined) return this.#growth.maxSizeBytes;
+    const { totalBlocks, blockBytes } = await this.lasting.repeat((volume) => volume.statfs(), undefined);
+    return Number(totalBlocks) * blockBytes;
+  }
+
+  /** Undefined unless the volume grows by itself. */
+  get growth(): Growth | undefined {
+    return this.#growth;
+  }
+
+  /** Runs an idempotent change. It is retried after a rejoin, or after growing the volume if space runs out. */
+  change<T, R>(handle: Lasting<T>, work: Work<T, Promise<R>>, signal: AbortSignal | undefined): Promise<R> {
+    return change(handle, work, { kind: "repeatable", growth: this.#growth, signal });
+  }
+
+  /** Runs work that needs about `sizeBytes` within one membership. If space runs out, grows the volume and retries. */
+  withRoom<R>(volume: Volume, sizeBytes: number, work: () => Promise<R>): Promise<R> {
+    return withRoom(volume, work, { growth: this.#growth, sizeBytes, signal: undefined });
+  }
+
+  /** Makes acknowledged writes durable, and counts one handle less. The last one ends the membership. */
+  async release(options?: CloseOptions): Promise<void> {
+    const { now } = this.lasting;
+    try {
+      // Acknowledged writes are flushed only if other handles keep the membership open. After the last handle or an
+      // eviction, the commit that ends the membership flushes the file.
+      if (this.#handlesCount > 1 && now !== undefined)
+        await (this.#hasRelaxed ? flushIfMember : flushForOthers)(now, options?.signal).finally(
+          this.lasting.hold(),
+        );
+      if (this.#handlesCount > 1 && this.#backup !== undefined)
+        await this.#backup.sendRest("stays", options?.signal);
+    } finally {
+      await this.#countDown(options);
+    }
+  }
+
+  async #countDown(options: CloseOptions | undefined): Promise<void> {
+    this.#handlesCount -= 1;
+    if (this.#handlesCount > 0) return;
+    inUse.delete(this);
+    this.lasting.hold();
+    try {
+      await this.lasting.close(options);
+    } finally {
+      // The server's thread is closed explicitly, because it is still running if the last membership was lost and not
+      // closed in order.
+      await this.#thread.close(options?.signal);
+      this.#backup?.bucket.close();
+      this.#exit.close();
+      this.found.free?.();
+    }
+  }
+
+  #raise(need: Need): void {
+    this.#need = need;
+    this.lasting.now?.membership.outdateIfResting();
+  }
+}
+
+/**
+ * Compares options, and treats all loggers as equal. A framework may run the user's module once for each of its
+ * bundles, and each run makes a logger of its own. The first one gets the events.
+ */
+function isAlike(one: MemberOptions, other: MemberOptions): boolean {
+  return isDeepStrictEqual(
+    { ...one, log: one.log === undefined },
+    { ...other, log: other.log === undefined },
+  );
+}
