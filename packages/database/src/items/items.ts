@@ -119,12 +119,12 @@ export class Items<T = unknown> {
     this.#writes = new Writes(parts);
   }
 
-  /** For adapters, whose calls a program cannot correct: the same handle without the checks for mistakes. It records no encoding, so that a program can read their items in its own. @internal */
+  /** See `adapterItemsOf`. @internal */
   unchecked(): Items<T> {
     return new Items(this.name, uncheckedParts(this.#parts), this.#reporter);
   }
 
-  /** For adapters: runs several calls as one that `close` waits for. @internal */
+  /** See `AdapterItems`. @internal */
   asOneCall<R>(work: (items: Items<T>) => Promise<R>): Promise<R> {
     const items = (this.#withinCall ??= new Items(this.name, withinCall(this.#parts), this.#reporter));
     return this.#parts.scope.call(() => work(items));
@@ -275,12 +275,12 @@ export class Items<T = unknown> {
     });
   }
 
-  /** The current time of the clock by which items expire, in milliseconds since 1970. @internal */
+  /** See `AdapterItems`. @internal */
   wallMs(): number {
     return this.#parts.scope.shared.wallMs();
   }
 
-  /** For adapters: reads and writes one key in one step, in the order of the calls. `update` may run several times. @internal */
+  /** See `AdapterItems`. @internal */
   update<R>(key: string, update: (item: Transaction<T>) => Promise<R>, updating: Updating = {}): Promise<R> {
     const begin = (): Promise<R> => settling(() => this.#writes.update([key], update, updating));
     return this.#reporter?.run("update", "transaction", begin) ?? begin();
