@@ -466,6 +466,9 @@ importers:
         specifier: 'catalog:'
         version: 2.9.1
     devDependencies:
+      '@holdfast/adapters':
+        specifier: workspace:*
+        version: link:../../packages/adapters
       '@holdfast/backup':
         specifier: workspace:*
         version: link:../../packages/backup
@@ -566,6 +569,94 @@ importers:
       holdfast:
         specifier: workspace:*
         version: link:../apps/node
+
+  packages/adapters:
+    dependencies:
+      '@holdfast/database':
+        specifier: workspace:*
+        version: link:../database
+      '@holdfast/environment':
+        specifier: workspace:*
+        version: link:../environment
+      '@holdfast/item-store':
+        specifier: workspace:*
+        version: link:../item-store
+      '@holdfast/platform-node':
+        specifier: workspace:*
+        version: link:../platform-node
+      '@holdfast/volume':
+        specifier: workspace:*
+        version: link:../volume
+      '@holdfast/volume-node':
+        specifier: workspace:*
+        version: link:../volume-node
+    devDependencies:
+      '@fastify/cookie':
+        specifier: 'catalog:'
+        version: 11.1.6
+      '@fastify/session':
+        specifier: 'catalog:'
+        version: 11.2.2
+      '@holdfast/memory-ports':
+        specifier: workspace:*
+        version: link:../../tooling/memory-ports
+      '@holdfast/tsconfig':
+        specifier: workspace:*
+        version: link:../../tooling/tsconfig
+      '@holdfast/workplace':
+        specifier: workspace:*
+        version: link:../../tooling/workplace
+      '@keyv/test-suite':
+        specifier: 'catalog:'
+        version: 2.1.2(@opentelemetry/api@1.10.0)(@types/node@26.6.13)(@vitest/coverage-v8@5.1.2)(keyv@5.6.0)(vite@8.4.6(@types/node@26.6.13)(jiti@2.7.0)(yaml@2.9.1))
+      '@types/express':
+        specifier: 'catalog:'
+        version: 5.0.6
+      '@types/express-session':
+        specifier: 'catalog:'
+        version: 1.19.0
+      '@types/node':
+        specifier: 'catalog:'
+        version: 26.6.13
+      cache-manager:
+        specifier: 'catalog:'
+        version: 7.2.12
+      express:
+        specifier: 'catalog:'
+        version: 5.3.0
+      express-rate-limit:
+        specifier: 'catalog:'
+        version: 8.7.6(express@5.3.0)
+      express-session:
+        specifier: 'catalog:'
+        version: 1.19.0
+      fast-check:
+        specifier: 'catalog:'
+        version: 5.0.1
+      fastify:
+        specifier: 'catalog:'
+        version: 5.12.10
+      keyv:
+        specifier: 'catalog:'
+        version: 5.6.0
+      socket.io:
+        specifier: 'catalog:'
+        version: 4.8.4
+      socket.io-adapter:
+        specifier: 'catalog:'
+        version: 2.5.9
+      socket.io-client:
+        specifier: 'catalog:'
+        version: 4.8.4
+      typescript:
+        specifier: 'catalog:'
+        version: 7.1.2
+      unstorage:
+        specifier: 'catalog:'
+        version: 1.17.6
+      vitest:
+        specifier: 'catalog:'
+        version: 5.1.2(@opentelemetry/api@1.10.0)(@types/node@26.6.13)(@vitest/coverage-v8@5.1.2)(vite@8.4.6(@types/node@26.6.13)(jiti@2.7.0)(yaml@2.9.1))
 
   packages/alloc-extent:
     dependencies:
@@ -939,9 +1030,6 @@ importers:
       '@holdfast/workplace':
         specifier: workspace:*
         version: link:../../tooling/workplace
-      '@keyv/test-suite':
-        specifier: 'catalog:'
-        version: 2.1.2(@opentelemetry/api@1.10.0)(@types/node@26.6.13)(@vitest/coverage-v8@5.1.2)(keyv@5.6.0)(vite@8.4.6(@types/node@26.6.13)(jiti@2.7.0)(yaml@2.9.1))
       '@msgpack/msgpack':
         specifier: 'catalog:'
         version: 3.1.5
@@ -996,9 +1084,6 @@ importers:
       socket.io-adapter:
         specifier: 'catalog:'
         version: 2.5.9
-      socket.io-client:
-        specifier: 'catalog:'
-        version: 4.8.4
       typescript:
         specifier: 'catalog:'
         version: 7.1.2
@@ -9864,7 +9949,7 @@ snapshots:
       lodash.isstring: 4.0.1
       lodash.once: 4.1.1
       ms: 2.1.3
-      semver: 7.8.5
+      semver: 7.8.6
 
   jsprim@2.0.2:
     dependencies:

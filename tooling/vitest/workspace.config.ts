@@ -16,7 +16,7 @@ import { SlowestFiles } from "./slow-files.ts";
 const IN_MEMORY = ["packages/level/test/{abstract-suite,model,rules,write-order}.test.ts"];
 
 const ON_NODE =
-  "backup|block-device|database|dataset-endpoints|fences|fuse|host|http|level|origins|platform-node|records|replication-jobs|text|volume-node";
+  "adapters|backup|block-device|database|dataset-endpoints|fences|fuse|host|http|level|origins|platform-node|records|replication-jobs|text|volume-node";
 
 /** These start processes. They have workers of their own, because a fork takes longer the more memory its parent has. */
 const REAL = [

@@ -13,11 +13,7 @@ import { KEY, serve, volumeOfFile } from "@holdfast/volume-node/test/remote/stag
 import { newFolder } from "@holdfast/workplace";
 import type { SessionData } from "express-session";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import { HoldfastStore as LimitStore } from "../src/adapters/express-rate-limit.ts";
-import { HoldfastStore as SessionStore } from "../src/adapters/express-session.ts";
-import { HoldfastStore as FastifyStore } from "../src/adapters/fastify-session.ts";
-import { KeyvHoldfast } from "../src/adapters/keyv.ts";
-import { holdfastDriver } from "../src/adapters/unstorage.ts";
+import { holdfastDriver, FastifyStore, LimitStore, SessionStore, KeyvHoldfast } from "./adapters.ts";
 import {
   type ActiveJob,
   type Collection,

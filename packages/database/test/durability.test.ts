@@ -6,7 +6,7 @@ import { makeVolume } from "@holdfast/volume-node";
 import { keepDefaultTimes, newFolder, Program, useWorkplace } from "@holdfast/workplace";
 import { expect, test } from "vitest";
 import type { Database } from "../src/index.ts";
-import { imported } from "./adapters/stage.ts";
+import { imported } from "./adapters.ts";
 import { evictable, openHere, openPatiently } from "./stage.ts";
 
 const place = useWorkplace();

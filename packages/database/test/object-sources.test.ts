@@ -4,7 +4,7 @@ import { Agent, request as send, type IncomingMessage } from "node:http";
 import { Readable } from "node:stream";
 import express from "express";
 import { expect, onTestFinished, test } from "vitest";
-import { serve } from "./adapters/stage.ts";
+import { serve } from "./adapters.ts";
 import { openHere } from "./stage.ts";
 
 const MIB = 2 ** 20;

@@ -4,8 +4,7 @@ import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { newFolder } from "@holdfast/workplace";
 import type { SessionData } from "express-session";
 import { describe, expect, test } from "vitest";
-import { HoldfastStore } from "../src/adapters/express-session.ts";
-import { createKeyv, KeyvHoldfast } from "../src/adapters/keyv.ts";
+import { createKeyv, SessionStore, KeyvHoldfast } from "./adapters.ts";
 import { openHere } from "./stage.ts";
 
 const ADA = { born: 1815 };
@@ -54,7 +53,7 @@ describe.each<[string, unknown]>([
 
   test("in a session or a cache, and is no job", async () => {
     const db = await openHere(":memory:");
-    const [mail, sessions, cache] = [await db.queue("mail"), new HoldfastStore(db), createKeyv(db)];
+    const [mail, sessions, cache] = [await db.queue("mail"), new SessionStore(db), createKeyv(db)];
     await sessions.set("ada", ADA as unknown as SessionData);
     await cache.set("ada", ADA);
 

@@ -96,7 +96,7 @@ function readDeclarations(): Declarations {
     const [scope, name, ...subpath] = specifier.split("/");
     const folder = folders.get(name === undefined ? specifier : `${scope}/${name}`);
     if (folder !== undefined) return `${basename(folder)}/${subpath.join("/") || "index"}.js`;
-    if (specifier in peerDependencies && !importer.includes("/adapters/"))
+    if (specifier in peerDependencies && !/(?:^|\/)adapters\//.test(importer))
       throw new Error(`${importer} imports the optional ${specifier}, which only an adapter may do`);
     if (isDependency(specifier)) return undefined;
     throw new Error(`${importer} imports ${specifier}, which is not installed with the package`);

@@ -75,7 +75,7 @@ The adapters follow at the end: ${ADAPTERS.map((name) => `[\`holdfast/${name}\`]
 export function referenceOf(root: string): string {
   const main = join(root, "apps/node/dist/index.d.ts");
   const pathOf = (adapter: string): string =>
-    join(root, "packages/database/dist/adapters", `${adapter.replace(".", "-")}.d.ts`);
+    join(root, "packages/adapters/dist", `${adapter.replace(".", "-")}.d.ts`);
   const program = ts.createProgram([main, ...ADAPTERS.map(pathOf)], COMPILER_OPTIONS);
   const page = new Page(program.getTypeChecker(), ELSEWHERE);
   const reached = page.reachedFrom(exportsOf(program, main).filter(({ name }) => ROOT_NAMES.has(name)));

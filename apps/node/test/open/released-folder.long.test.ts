@@ -2,11 +2,11 @@
  * The records that a release kept in a folder mean the same today, and work goes on with them. `fixtures/make-folder.mjs` and
  * `make-records.mjs` say what they are.
  */
-import { HoldfastStore as LimitStore } from "@holdfast/database/adapters/express-rate-limit";
-import { HoldfastStore as SessionStore } from "@holdfast/database/adapters/express-session";
-import { HoldfastStore as FastifyStore } from "@holdfast/database/adapters/fastify-session";
-import { createKeyv } from "@holdfast/database/adapters/keyv";
-import { holdfastDriver } from "@holdfast/database/adapters/unstorage";
+import { HoldfastStore as LimitStore } from "@holdfast/adapters/express-rate-limit";
+import { HoldfastStore as SessionStore } from "@holdfast/adapters/express-session";
+import { HoldfastStore as FastifyStore } from "@holdfast/adapters/fastify-session";
+import { createKeyv } from "@holdfast/adapters/keyv";
+import { holdfastDriver } from "@holdfast/adapters/unstorage";
 import { all } from "@holdfast/database/test/stage";
 import { describe, expect, onTestFinished, test } from "vitest";
 import type { ActiveJob } from "../../src/index.ts";

@@ -2,7 +2,7 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import { deferred } from "@holdfast/environment/internal";
 import { newFolder, Program } from "@holdfast/workplace";
 import { expect, test } from "vitest";
-import { KeyvHoldfast } from "../../src/adapters/keyv.ts";
+import { KeyvHoldfast } from "../adapters.ts";
 import type { Database } from "../../src/index.ts";
 import { all, openHere } from "../stage.ts";
 

@@ -5,7 +5,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, onTestFinished, test } from "vitest";
 import type { Items, Transaction } from "../../src/index.ts";
-import { createKeyv } from "../../src/adapters/keyv.ts";
+import { createKeyv } from "../adapters.ts";
 import { all, evictable, openHere } from "../stage.ts";
 import { outsideRequests } from "./outside-requests.ts";
 

@@ -1,8 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { newFolder, Program } from "@holdfast/workplace";
 import { describe, expect, test } from "vitest";
-import { HoldfastStore } from "../../src/adapters/express-session.ts";
-import { KeyvHoldfast } from "../../src/adapters/keyv.ts";
+import { SessionStore, KeyvHoldfast } from "../adapters.ts";
 import type { Database } from "../../src/index.ts";
 import { openHere } from "../stage.ts";
 import { drained, NO_JOBS, until } from "./stage.ts";
@@ -119,7 +118,7 @@ describe("a database that is full", () => {
 
   test("sessions are destroyed, and entries of a cache are deleted and cleared", async () => {
     const db = await smallDatabase();
-    const [sessions, cache] = [new HoldfastStore(db), new KeyvHoldfast(db)];
+    const [sessions, cache] = [new SessionStore(db), new KeyvHoldfast(db)];
     await sessions.set("ada", { cookie: { originalMaxAge: null } });
     await cache.setMany(["a", "b", "c"].map((key) => ({ key, value: key })));
     await fillUp(db);

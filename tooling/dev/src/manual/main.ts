@@ -39,8 +39,8 @@ const OTHER_PACKAGES = [
     "keyv",
     "socket.io",
     "unstorage",
-    "zod",
-  ].map((name) => `packages/database/node_modules/${name}`),
+  ].map((name) => `packages/adapters/node_modules/${name}`),
+  "packages/database/node_modules/zod",
 ];
 const NAMESPACES = [
   ...(process.getuid?.() === 0 ? [] : ["--map-root-user"]),

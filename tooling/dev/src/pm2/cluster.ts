@@ -34,7 +34,7 @@ export class Cluster {
   /** Installs everything, and starts nothing. */
   static async install(machine: NewMachine): Promise<Cluster> {
     const frameworks = FRAMEWORKS.map(
-      (name) => `${name}@${readManifest(`packages/database/node_modules/${name}`).version}`,
+      (name) => `${name}@${readManifest(`packages/adapters/node_modules/${name}`).version}`,
     );
     await machine.run("npm", "install", tarballOf(readManifest(".")), PM2, ...frameworks);
     // Without this file pm2 asks for its newest version at its first start too.

@@ -2,6 +2,7 @@
 import { type Finding, lineAt, type SourceFile, withoutComments } from "../tree.ts";
 
 const PRIVATE_PACKAGES = [
+  "adapters",
   "backup",
   "database",
   "fences",

@@ -4,4 +4,4 @@ export {
   HoldfastStore,
   type HoldfastStoreOptions,
   type LimiterOptions,
-} from "@holdfast/database/adapters/express-rate-limit";
+} from "@holdfast/adapters/express-rate-limit";

@@ -4,4 +4,4 @@ export {
   type HoldfastStoreOptions,
   type ListedSession,
   type StoreCallback,
-} from "@holdfast/database/adapters/express-session";
+} from "@holdfast/adapters/express-session";

@@ -4,4 +4,4 @@ export {
   type HoldfastStoreOptions,
   type StoreCallback,
   type StoredSession,
-} from "@holdfast/database/adapters/fastify-session";
+} from "@holdfast/adapters/fastify-session";

@@ -5,4 +5,4 @@ export {
   KeyvHoldfast,
   type KeyvHoldfastEntry,
   type KeyvHoldfastOptions,
-} from "@holdfast/database/adapters/keyv";
+} from "@holdfast/adapters/keyv";

@@ -3,4 +3,4 @@ export {
   createAdapter,
   default,
   type HoldfastAdapterOptions,
-} from "@holdfast/database/adapters/socket-io";
+} from "@holdfast/adapters/socket-io";

@@ -4,4 +4,4 @@ export {
   holdfastDriver,
   type HoldfastDriverOptions,
   type WriteOptions,
-} from "@holdfast/database/adapters/unstorage";
+} from "@holdfast/adapters/unstorage";

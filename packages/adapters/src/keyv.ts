@@ -8,9 +8,8 @@ import { EventEmitter } from "node:events";
 import { checkText, numberIn, type OptionChecks } from "@holdfast/environment/internal";
 import { checkAwaited } from "@holdfast/item-store/internal";
 import { Keyv } from "keyv";
-import type { Items } from "../items/items.ts";
-import { checkLimit, type ItemLifetimeOptions } from "../calls/options.ts";
-import type { Transaction } from "../transactions/transaction-types.ts";
+import type { ItemLifetimeOptions, Transaction } from "@holdfast/database";
+import { checkLimit, type AdapterItems } from "@holdfast/database/internal";
 import { KeySpace } from "./key-space.ts";
 import { likeKeyv5 } from "./keyv-6.ts";
 import { OwnItems } from "./own-items.ts";
@@ -331,7 +330,7 @@ export function createKeyv(
 }
 
 /** Deletes an entry. True if there was one. */
-function take(items: Items<Stored>, key: string): Promise<boolean> {
+function take(items: AdapterItems<Stored>, key: string): Promise<boolean> {
   const deleteIfFound = async (item: Transaction<Stored>): Promise<boolean> => {
     const isFound = await item.has(key);
     if (isFound) item.delete(key);

@@ -3,9 +3,9 @@ import fastifyCookie from "@fastify/cookie";
 import fastifySession from "@fastify/session";
 import fastify from "fastify";
 import { expect, onTestFinished, test } from "vitest";
-import { HoldfastStore as ExpressStore } from "../../src/adapters/express-session.ts";
-import { HoldfastStore } from "../../src/adapters/fastify-session.ts";
-import { openHere } from "../stage.ts";
+import { HoldfastStore as ExpressStore } from "../src/express-session.ts";
+import { HoldfastStore } from "../src/fastify-session.ts";
+import { openHere } from "@holdfast/database/test/stage";
 import { closedLater } from "./stage.ts";
 
 declare module "fastify" {

@@ -11,14 +11,21 @@ import * as fc from "fast-check";
 import { Keyv } from "keyv";
 import { createStorage, normalizeKey, type Storage } from "unstorage";
 import { afterEach, expect, test, vi } from "vitest";
-import type { Database } from "../../src/index.ts";
-import { HoldfastStore as LimitStore } from "../../src/adapters/express-rate-limit.ts";
-import { HoldfastStore as SessionStore } from "../../src/adapters/express-session.ts";
-import { HoldfastStore as FastifyStore } from "../../src/adapters/fastify-session.ts";
-import { createKeyv } from "../../src/adapters/keyv.ts";
-import { holdfastDriver } from "../../src/adapters/unstorage.ts";
-import { openHere } from "../stage.ts";
-import { anyText, jsonValue, PATIENT, runs, SEED, structuredValue } from "../values/arbitraries.ts";
+import type { Database } from "@holdfast/database";
+import { HoldfastStore as LimitStore } from "../src/express-rate-limit.ts";
+import { HoldfastStore as SessionStore } from "../src/express-session.ts";
+import { HoldfastStore as FastifyStore } from "../src/fastify-session.ts";
+import { createKeyv } from "../src/keyv.ts";
+import { holdfastDriver } from "../src/unstorage.ts";
+import { openHere } from "@holdfast/database/test/stage";
+import {
+  anyText,
+  jsonValue,
+  PATIENT,
+  runs,
+  SEED,
+  structuredValue,
+} from "@holdfast/database/test/values/arbitraries";
 
 /** The words of a call, and how to make it. `key` gives one of the keys of the program. */
 interface Call<Store> {

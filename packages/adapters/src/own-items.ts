@@ -9,14 +9,13 @@
 import { unlessCode } from "@holdfast/platform-node/internal";
 import { ClosedError } from "@holdfast/volume";
 import { outsideBodies } from "@holdfast/volume-node/light";
-import type { Database } from "../handle/database.ts";
-import type { Items } from "../items/items.ts";
-import { open } from "../opening/open.ts";
+import { type Database, type Items, open } from "@holdfast/database";
+import { type AdapterItems, adapterItemsOf } from "@holdfast/database/internal";
 import { isLocation, mayBeSame, type Source } from "./source.ts";
 
 interface Opened<T> {
   readonly db: Database;
-  readonly items: Items<T>;
+  readonly items: AdapterItems<T>;
 }
 
 /** Says which dataset of which database an adapter uses, and how to open it. */
@@ -34,7 +33,7 @@ export class OwnItems<T> {
   readonly #home: Home<T>;
   readonly #calls: Set<Promise<unknown>> = new Set();
   #opening: Promise<Opened<T>> | undefined;
-  #items: Items<T> | undefined;
+  #items: AdapterItems<T> | undefined;
   #closing: Promise<void> | undefined;
 
   constructor(home: Home<T>) {
@@ -47,7 +46,7 @@ export class OwnItems<T> {
   }
 
   /** Runs a call that `close` waits for. `work` makes its call of the dataset before it awaits anything. */
-  async use<R>(work: (items: Items<T>) => Promise<R>): Promise<R> {
+  async use<R>(work: (items: AdapterItems<T>) => Promise<R>): Promise<R> {
     if (this.#closing !== undefined) throw new ClosedError();
     const earlier = waiting.size === 0 ? [] : this.#earlier();
     const call =
@@ -61,7 +60,7 @@ export class OwnItems<T> {
   }
 
   /** Like {@link use}, for work of several steps. The `close` of the database waits for all of them. */
-  useInSteps<R>(work: (items: Items<T>) => Promise<R>): Promise<R> {
+  useInSteps<R>(work: (items: AdapterItems<T>) => Promise<R>): Promise<R> {
     return this.use((items) => items.asOneCall(work));
   }
 
@@ -92,7 +91,10 @@ export class OwnItems<T> {
     );
   }
 
-  async #later<R>(work: (items: Items<T>) => Promise<R>, earlier: readonly Promise<unknown>[]): Promise<R> {
+  async #later<R>(
+    work: (items: AdapterItems<T>) => Promise<R>,
+    earlier: readonly Promise<unknown>[],
+  ): Promise<R> {
     const opening = this.#opened();
     // Errors of earlier calls are ignored here, because their own callers receive them.
     const begun = Promise.allSettled([opening, ...earlier]).then(async () => {
@@ -120,8 +122,7 @@ export class OwnItems<T> {
     const db = await (isLocation(source) ? open(source) : source);
     try {
       const items = await outsideBodies(() => this.#home.open(db));
-      // The adapter's calls skip the checks for programming mistakes.
-      this.#items = items.unchecked();
+      this.#items = adapterItemsOf(items);
       return { db, items: this.#items };
     } catch (error) {
       // Opening has failed, and that error is thrown. An error from this cleanup would be less useful, and is ignored.

@@ -1,11 +1,11 @@
 import type { SessionData } from "express-session";
 import { createStorage } from "unstorage";
 import { expect, test } from "vitest";
-import { HoldfastStore as LimitStore } from "../../src/adapters/express-rate-limit.ts";
-import { HoldfastStore as SessionStore } from "../../src/adapters/express-session.ts";
-import { KeyvHoldfast } from "../../src/adapters/keyv.ts";
-import driver from "../../src/adapters/unstorage.ts";
-import { openHere } from "../stage.ts";
+import { HoldfastStore as LimitStore } from "../src/express-rate-limit.ts";
+import { HoldfastStore as SessionStore } from "../src/express-session.ts";
+import { KeyvHoldfast } from "../src/keyv.ts";
+import driver from "../src/unstorage.ts";
+import { openHere } from "@holdfast/database/test/stage";
 
 test("adapters work on a database with another encoding, also from the body of a transaction", async () => {
   const db = await openHere(":memory:", { encoding: "structured" });

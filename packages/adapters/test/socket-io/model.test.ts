@@ -1,8 +1,8 @@
 /* `SEED=7` runs other programs, and `PROGRAMS=10000` more of them. Each program has its own seed, which repeats it with `PROGRAMS=1`. */
 import { describe, expect, test } from "vitest";
-import { createAdapter } from "../../../src/adapters/socket-io.ts";
-import { PROGRAM_PARTS } from "../../program-parts.ts";
-import { openHere } from "../../stage.ts";
+import { createAdapter } from "../../src/socket-io.ts";
+import { PROGRAM_PARTS } from "@holdfast/database/test/program-parts";
+import { openHere } from "@holdfast/database/test/stage";
 import { patientFolder } from "../stage.ts";
 import { programOf } from "./program.ts";
 import { withoutInit } from "./stage.ts";

@@ -1,7 +1,7 @@
 /* Runs a program, and records all that its clients and its calls get. */
 import type { Namespace, Server, Socket } from "socket.io";
 import type { Socket as Client } from "socket.io-client";
-import type { AdapterFactory } from "../../../src/adapters/socket-io.ts";
+import type { AdapterFactory } from "../../src/socket-io.ts";
 import { type Call, NAMESPACES, type Round } from "./program.ts";
 import { ANSWER_MS, listen, type Listening, managerOf, nextEvent } from "./stage.ts";
 

@@ -2,8 +2,8 @@ import express from "express";
 import { newFolder } from "@holdfast/workplace";
 import session, { type CookieOptions, MemoryStore, type SessionData, type Store } from "express-session";
 import { describe, expect, test } from "vitest";
-import DefaultStore, { HoldfastStore } from "../../src/adapters/express-session.ts";
-import { all, openHere } from "../stage.ts";
+import DefaultStore, { HoldfastStore } from "../src/express-session.ts";
+import { all, openHere } from "@holdfast/database/test/stage";
 import { closedLater, imported, serve, startWorker } from "./stage.ts";
 
 declare module "express-session" {

@@ -5,7 +5,7 @@
  * share a commit.
  */
 import { type Cancel, checkText, numberIn, type OptionChecks } from "@holdfast/environment/internal";
-import type { Transaction } from "../transactions/transaction-types.ts";
+import type { Transaction } from "@holdfast/database";
 import { type Limiter, takePrefix } from "./default-prefix.ts";
 import { KeySpace } from "./key-space.ts";
 import { OwnItems } from "./own-items.ts";

@@ -1,8 +1,8 @@
 /* unstorage with its real package. */
 import { createStorage, type Storage } from "unstorage";
 import { expect, onTestFinished, test } from "vitest";
-import { holdfastDriver, type HoldfastDriverOptions } from "../../src/adapters/unstorage.ts";
-import { openHere } from "../stage.ts";
+import { holdfastDriver, type HoldfastDriverOptions } from "../src/unstorage.ts";
+import { openHere } from "@holdfast/database/test/stage";
 
 function storageWith(options: HoldfastDriverOptions): Storage {
   const storage = createStorage({ driver: holdfastDriver(options) });

@@ -7,8 +7,8 @@
  */
 import { checkText, numberIn, type OptionChecks } from "@holdfast/environment/internal";
 import { type SessionData, Store } from "express-session";
-import type { Items } from "../items/items.ts";
-import type { Transaction } from "../transactions/transaction-types.ts";
+import type { Transaction } from "@holdfast/database";
+import type { AdapterItems } from "@holdfast/database/internal";
 import { holdingAnswers, RunningRequests, type SessionRequest } from "./held-answers.ts";
 import { KeySpace } from "./key-space.ts";
 import { OwnItems } from "./own-items.ts";
@@ -131,7 +131,7 @@ export class HoldfastStore extends Store {
         const isCopy = this.#storedIds.get(session) === id;
         const readSettings = this.#readSettings.get(session);
         const save = (
-          items: Items<string>,
+          items: AdapterItems<string>,
           { isChanged }: { readonly isChanged: boolean },
         ): Promise<void> => {
           if (!isCopy) return items.put(key, text, life);
@@ -215,7 +215,7 @@ export class HoldfastStore extends Store {
     return session;
   }
 
-  async #touch(items: Items<string>, id: string, session: SessionData): Promise<void> {
+  async #touch(items: AdapterItems<string>, id: string, session: SessionData): Promise<void> {
     const [key, life, settings] = [
       this.#keys.itemKeyOf(id),
       lifeOf(session, this.#ttlMs),

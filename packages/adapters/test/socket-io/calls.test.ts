@@ -1,7 +1,7 @@
 /* The calls of Socket.IO, with its real packages. */
 import { expect, test } from "vitest";
-import { createAdapter } from "../../../src/adapters/socket-io.ts";
-import { openHere } from "../../stage.ts";
+import { createAdapter } from "../../src/socket-io.ts";
+import { openHere } from "@holdfast/database/test/stage";
 import { ANSWER_MS, connect, countsOf, nextEvent, startWorker, type Worker } from "./stage.ts";
 
 /** Three servers on one handle, with a client each. */

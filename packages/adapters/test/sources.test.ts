@@ -6,8 +6,8 @@ import { pathToFileURL } from "node:url";
 import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { newFolder, Program } from "@holdfast/workplace";
 import { describe, expect, test } from "vitest";
-import { HoldfastStore } from "../../src/adapters/express-rate-limit.ts";
-import { openHere, openPatiently } from "../stage.ts";
+import { HoldfastStore } from "../src/express-rate-limit.ts";
+import { openHere, openPatiently } from "@holdfast/database/test/stage";
 import { closedLater, imported } from "./stage.ts";
 
 /** Stores with one prefix share their counters. */

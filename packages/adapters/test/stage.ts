@@ -6,7 +6,7 @@ import { pathToFileURL } from "node:url";
 import { HOLDFAST, newFolder, Program } from "@holdfast/workplace";
 import type { Express } from "express";
 import { onTestFinished } from "vitest";
-import { openHere } from "../stage.ts";
+import { openHere } from "@holdfast/database/test/stage";
 
 /** An expression for a program's text that imports a package, or a subpath of this one. */
 export function imported(name: string): string {

@@ -2,8 +2,8 @@
 import { resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { checkText, type OptionChecks, optionsOf, wrongType } from "@holdfast/environment/internal";
-import type { Database } from "../handle/database.ts";
-import { DURABILITY_OPTIONS, type DurabilityOptions } from "../calls/options.ts";
+import type { Database, DurabilityOptions } from "@holdfast/database";
+import { DURABILITY_OPTIONS } from "@holdfast/database/internal";
 
 /** A handle returned by `open`, or a promise of one. */
 export type SourceHandle = Database | PromiseLike<Database>;

@@ -5,7 +5,7 @@ import type { AddressInfo } from "node:net";
 import { Server, type ServerOptions } from "socket.io";
 import { Manager, type Socket } from "socket.io-client";
 import { onTestFinished } from "vitest";
-import type { AdapterFactory } from "../../../src/adapters/socket-io.ts";
+import type { AdapterFactory } from "../../src/socket-io.ts";
 
 /** Longer than any answer takes on a busy machine. */
 export const ANSWER_MS = 60_000;

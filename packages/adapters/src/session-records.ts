@@ -2,7 +2,7 @@
 import { callbackify } from "node:util";
 import { type Check, numberIn } from "@holdfast/environment/internal";
 import { jsonOf } from "@holdfast/item-store/internal";
-import type { Transaction } from "../transactions/transaction-types.ts";
+import type { Transaction } from "@holdfast/database";
 import type { KeySpace } from "./key-space.ts";
 import type { OwnItems } from "./own-items.ts";
 import type { SessionCopies } from "./session-copies.ts";

@@ -4,8 +4,8 @@ import { setImmediate } from "node:timers/promises";
 import { newFolder } from "@holdfast/workplace";
 import { Server } from "socket.io";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { createAdapter } from "../../../src/adapters/socket-io.ts";
-import { evictable, openHere } from "../../stage.ts";
+import { createAdapter } from "../../src/socket-io.ts";
+import { evictable, openHere } from "@holdfast/database/test/stage";
 import { patientFolder } from "../stage.ts";
 import { ANSWER_MS, connect, countsOf, listen, startWorker, withoutInit } from "./stage.ts";
 

@@ -1,8 +1,7 @@
 /* A driver for unstorage, the storage of Nuxt and Nitro. It imports nothing of that package. */
 import { isUtf8 } from "node:buffer";
 import { checkText, isBytes, numberIn, type OptionChecks, utf8 } from "@holdfast/environment/internal";
-import type { Items } from "../items/items.ts";
-import type { ItemLifetimeOptions } from "../calls/options.ts";
+import type { ItemLifetimeOptions, Items } from "@holdfast/database";
 import { AdapterWatch } from "./adapter-watch.ts";
 import { KeySpace } from "./key-space.ts";
 import { OwnItems } from "./own-items.ts";

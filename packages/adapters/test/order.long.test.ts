@@ -5,9 +5,9 @@ import express from "express";
 import session from "express-session";
 import { newFolder } from "@holdfast/workplace";
 import { expect, onTestFinished, test } from "vitest";
-import { HoldfastStore } from "../../src/adapters/express-session.ts";
-import { createKeyv } from "../../src/adapters/keyv.ts";
-import { openHere } from "../stage.ts";
+import { HoldfastStore } from "../src/express-session.ts";
+import { createKeyv } from "../src/keyv.ts";
+import { openHere } from "@holdfast/database/test/stage";
 import { closedLater, imported, serve, startWorker } from "./stage.ts";
 
 /** Resolves with the head of the answer, as a browser that follows a redirect does. */

@@ -2,8 +2,8 @@ import express from "express";
 import { newFolder } from "@holdfast/workplace";
 import { type Options, rateLimit } from "express-rate-limit";
 import { describe, expect, onTestFinished, test } from "vitest";
-import DefaultStore, { HoldfastStore } from "../../src/adapters/express-rate-limit.ts";
-import { all, evictable, openHere } from "../stage.ts";
+import DefaultStore, { HoldfastStore } from "../src/express-rate-limit.ts";
+import { all, evictable, openHere } from "@holdfast/database/test/stage";
 import { closedLater, imported, patientFolder, serve, startWorker } from "./stage.ts";
 
 const HOUR_MS = 3_600_000;

@@ -3,9 +3,9 @@ import keyvTestSuite, { keyvIteratorTests } from "@keyv/test-suite";
 import { createCache } from "cache-manager";
 import { Keyv, type KeyvOptions } from "keyv";
 import * as vitest from "vitest";
-import DefaultStore, { createKeyv, KeyvHoldfast } from "../../src/adapters/keyv.ts";
-import type { Database } from "../../src/index.ts";
-import { all, evictable, openHere, openPatiently } from "../stage.ts";
+import DefaultStore, { createKeyv, KeyvHoldfast } from "../src/keyv.ts";
+import type { Database } from "@holdfast/database";
+import { all, evictable, openHere, openPatiently } from "@holdfast/database/test/stage";
 import { closedLater, imported } from "./stage.ts";
 
 const { afterAll, beforeAll, describe, expect, test } = vitest;
