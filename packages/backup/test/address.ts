@@ -3,7 +3,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { onTestFinished } from "vitest";
-import { type Claim, newOwner } from "../src/format/claim-names.ts";
+import { type AddressClaim, newOwner } from "../src/format/claim-names.ts";
 import type { BucketAccess } from "../src/format/piece-file.ts";
 import { type Claimant, takeClaim } from "../src/history/claims.ts";
 import { openBucket } from "../src/index.ts";
@@ -20,6 +20,6 @@ export async function emptyAddress(): Promise<BucketAccess> {
 }
 
 /** By default, the claim of a new database that asks nobody. */
-export function seize(access: BucketAccess, claimant: Partial<Claimant> = {}): Promise<Claim> {
+export function seize(access: BucketAccess, claimant: Partial<Claimant> = {}): Promise<AddressClaim> {
   return takeClaim(access, { owner: newOwner(), above: 0, wish: undefined, ...claimant });
 }

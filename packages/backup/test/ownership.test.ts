@@ -2,7 +2,7 @@
 import { SILENT_LOGGER } from "@holdfast/environment";
 import { expect, test } from "vitest";
 import {
-  type Claim,
+  type AddressClaim,
   claimOf,
   CLAIMS,
   endKey,
@@ -22,7 +22,7 @@ import { emptyAddress, seize } from "./address.ts";
 
 const HOUR_MS = 3_600_000;
 
-function momentOf({ number, timeMs, owner }: Claim): Moment {
+function momentOf({ number, timeMs, owner }: AddressClaim): Moment {
   return newMoment({ number: number * MOMENTS_PER_CLAIM + 2, timeMs, owner });
 }
 

@@ -254,9 +254,9 @@ async function openDescriptors(
   const { O_EXCL, O_RDONLY, O_RDWR } = constants;
   const { directFlag: direct, durableFlag: durable } = currentHost().files;
   const access = options.readOnly === true ? O_RDONLY : O_RDWR;
-  // The claim of the first descriptor would refuse a second one; and O_EXCL means nothing for an existing file.
-  const claim = options.exclusive === true && isBlockDevice ? O_EXCL : 0;
-  const first = await openDirect(path, access | claim, direct);
+  // The exclusive use of the first descriptor would refuse a second one; and O_EXCL means nothing for an existing file.
+  const exclusive = options.exclusive === true && isBlockDevice ? O_EXCL : 0;
+  const first = await openDirect(path, access | exclusive, direct);
   const { descriptor, isDirect } = first;
   if (access === O_RDONLY) return { descriptor, isDirect, durableDescriptor: undefined };
   if (!isDirect) return { descriptor, isDirect, durableDescriptor: descriptor };

@@ -7,9 +7,9 @@
  * entry. If the counts differ, a *checked* pass follows, which reads each entry first and names the duplicates.
  */
 import { hasCode, jsonOf, type SignalOptions } from "@holdfast/environment/internal";
-import { type Claim, claimsOf, moveEntries } from "./claims.ts";
 import { type Index, named, readIndexes, writeIndexes } from "./definitions.ts";
 import { NotUniqueError } from "./errors.ts";
+import { indexEntriesOf, type IndexEntry, moveEntries } from "./index-entries.ts";
 import { ENTRIES, newId, positionKeysOf, readJson, RECORDS } from "./layout.ts";
 import { type Pass, type PassStep, type Position, runPass, shippedBytesOf } from "./pass.ts";
 import type { Reads, Store, Writes } from "./ports.ts";
@@ -59,17 +59,18 @@ interface Step {
 }
 
 function stepOver(store: Store, items: Writes, { build, own, isBlind, isFirst }: Step): PassStep {
-  const wanted: Claim[] = [];
+  const wanted: IndexEntry[] = [];
   let isCountable = true;
   return {
     visit(record) {
       let sizeBytes = 0;
       for (const index of own) {
-        const claims = claimsOf(store, index, record);
-        if (index.unique && (claims.length === 0 || record.expiresAtMs !== undefined)) isCountable = false;
-        for (const claim of claims) {
-          wanted.push(claim);
-          sizeBytes += shippedBytesOf(claim, index.unique && !isBlind);
+        const indexEntries = indexEntriesOf(store, index, record);
+        if (index.unique && (indexEntries.length === 0 || record.expiresAtMs !== undefined))
+          isCountable = false;
+        for (const indexEntry of indexEntries) {
+          wanted.push(indexEntry);
+          sizeBytes += shippedBytesOf(indexEntry, index.unique && !isBlind);
         }
       }
       return sizeBytes;

@@ -9,12 +9,12 @@ import {
   type SignalOptions,
 } from "@holdfast/environment/internal";
 import { USER_KEY_BYTES_MAX } from "@holdfast/item-store/internal";
-import { checkNoneWaits } from "./claims.ts";
 import type { Declared } from "./declared.ts";
 import { checkDeclared, type Index, named, readIndexes, readyIndex } from "./definitions.ts";
 import { entriesOf, hasEntry } from "./entries.ts";
 import { IndexError } from "./errors.ts";
 import { countMatches, isMatch, pageOfMatches, readLimitOf, type Stretch, withinOneCall } from "./filter.ts";
+import { checkNoneWaits } from "./index-entries.ts";
 import { decodeRecord, ownerOf, RECORDS, VALUES_END } from "./layout.ts";
 import { type OpenScan, openScan } from "./open-scans.ts";
 import { INDEX_PAGE, INDEX_QUERY, INDEX_RANGE, pageOptionsOf } from "./options.ts";

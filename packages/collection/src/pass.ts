@@ -8,8 +8,8 @@
 import { hasCode, KIB, type MaybePromise, MIB, type SignalOptions } from "@holdfast/environment/internal";
 import { monotonicMs, setTimeout } from "@holdfast/environment/real-time";
 import { SHIPPED_BYTES_MAX } from "@holdfast/item-store/internal";
-import type { Claim } from "./claims.ts";
 import type { StoredRecord } from "./entries.ts";
+import type { IndexEntry } from "./index-entries.ts";
 import { decodeRecord, recordKeyOf, RECORDS } from "./layout.ts";
 import type { Store, Writes } from "./ports.ts";
 
@@ -80,7 +80,7 @@ interface Outcome {
  * An estimate of the bytes that an index entry adds to the transaction that is sent to the server. An entry that is
  * checked for a duplicate is also read, and so counts twice.
  */
-export function shippedBytesOf({ index, entry, key }: Claim, isRead: boolean = index.unique): number {
+export function shippedBytesOf({ index, entry, key }: IndexEntry, isRead: boolean = index.unique): number {
   return (isRead ? 2 : 1) * (2 * ITEM_BYTES + entry.length) + key.length;
 }
 

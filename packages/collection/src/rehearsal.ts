@@ -6,11 +6,11 @@ import { Buffer } from "node:buffer";
 import { createHash, type Hash } from "node:crypto";
 import { checkLive, hasCode, type MaybePromise, type SignalOptions } from "@holdfast/environment/internal";
 import { monotonicMs, nextTurn } from "@holdfast/environment/real-time";
-import { type Claim, claimsOf, refusalOf } from "./claims.ts";
 import type { Index } from "./definitions.ts";
 import { entriesOf, type StoredRecord } from "./entries.ts";
 import { RecordError, type Rehearsed } from "./errors.ts";
 import { Fingerprints } from "./fingerprints.ts";
+import { indexEntriesOf, type IndexEntry, refusalOf } from "./index-entries.ts";
 import { decodeRecord, MIGRATIONS, recordKeyOf, RECORDS } from "./layout.ts";
 import { begunIn, type Migration, type Pending, pendingOf } from "./migration-list.ts";
 import { dueFor, migrated, type Migrating } from "./migrations.ts";
@@ -52,12 +52,12 @@ export interface Findings {
 /** The unique entries of one record: those that it will have, and those that the pass will take from it. */
 interface Outcome {
   readonly isChanged: boolean;
-  readonly wanted: readonly Claim[];
-  readonly given: readonly Claim[];
+  readonly wanted: readonly IndexEntry[];
+  readonly given: readonly IndexEntry[];
 }
 
 /** An entry of a record that an earlier record seems to want too. */
-interface Suspect extends Claim {
+interface Suspect extends IndexEntry {
   readonly isGiven: boolean;
 }
 
@@ -81,8 +81,10 @@ export async function rehearse(stage: Stage, rehearsal: Rehearsal): Promise<Find
     changedCount += Number(outcome.isChanged);
     digest = outcome.isChanged ? undefined : digest && withItem(digest, item);
     // The pass goes in key order, so it would write the earlier record while this one still has its old entry.
-    for (const claim of outcome.given) if (taken.mayHave(claim.entry)) note({ ...claim, isGiven: true });
-    for (const claim of outcome.wanted) if (!taken.add(claim.entry)) note({ ...claim, isGiven: false });
+    for (const indexEntry of outcome.given)
+      if (taken.mayHave(indexEntry.entry)) note({ ...indexEntry, isGiven: true });
+    for (const indexEntry of outcome.wanted)
+      if (!taken.add(indexEntry.entry)) note({ ...indexEntry, isGiven: false });
   });
   const errors = await confirmed(stage, rehearsal, problems);
   problemsCount -= problems.length - errors.length;
@@ -105,7 +107,7 @@ async function outcomeOf(
 ): Promise<Outcome | RecordError> {
   const key = recordKeyOf(itemKey);
   const stored = { key, bytes, value: decodeRecord(stage, key, bytes), expiresAtMs };
-  const had = uniqueClaimsOf(kept, stored);
+  const had = uniqueEntriesOf(kept, stored);
   try {
     const due = dueFor(pending, key);
     const result = due.length === 0 ? stored : await migrated(stage, stored, due, packer);
@@ -113,8 +115,8 @@ async function outcomeOf(
     const record = { key, value: result.value, expiresAtMs };
     const wanted = isChanged ? [] : had;
     for (const index of isChanged ? [...kept, ...added] : added) {
-      const claims = claimsOf(stage, index, record);
-      if (index.unique) wanted.push(...claims);
+      const indexEntries = indexEntriesOf(stage, index, record);
+      if (index.unique) wanted.push(...indexEntries);
     }
     const staying = isChanged && had.length > 0 ? new Set(wanted.map(({ entry }) => entry)) : undefined;
     return { isChanged, wanted, given: staying ? had.filter(({ entry }) => !staying.has(entry)) : [] };
@@ -125,14 +127,15 @@ async function outcomeOf(
 }
 
 /** The entries that a stored record has in the unique indexes. */
-function uniqueClaimsOf(indexes: readonly Index[], record: StoredRecord): Claim[] {
-  const claims: Claim[] = [];
+function uniqueEntriesOf(indexes: readonly Index[], record: StoredRecord): IndexEntry[] {
+  const indexEntries: IndexEntry[] = [];
   for (const index of indexes) {
     const entries = index.unique ? entriesOf(index, record) : [];
     if (Array.isArray(entries))
-      for (const entry of entries) claims.push({ index, entry, key: record.key, expiresAtMs: undefined });
+      for (const entry of entries)
+        indexEntries.push({ index, entry, key: record.key, expiresAtMs: undefined });
   }
-  return claims;
+  return indexEntries;
 }
 
 /**

@@ -6,11 +6,11 @@ import {
   itemSizeBytes,
   JOURNAL_ENTRY_BYTES_MAX,
 } from "@holdfast/item-store/internal";
-import { type Claim, claimsOf, moveEntries } from "./claims.ts";
 import { checkKept, type Declaration } from "./declaration.ts";
 import { type Index, readIndexes } from "./definitions.ts";
 import { entriesOf, type StoredRecord } from "./entries.ts";
 import { NotUniqueError } from "./errors.ts";
+import { indexEntriesOf, type IndexEntry, moveEntries } from "./index-entries.ts";
 import { decodeRecord, RECORDS } from "./layout.ts";
 import { noteReplaced } from "./open-scans.ts";
 import type { Packed } from "./packer.ts";
@@ -28,7 +28,7 @@ export interface Change extends PutRecordOptions {
   readonly before?: (StoredRecord & Packed) | undefined;
 }
 
-type Moves = Readonly<Record<"given" | "wanted", Claim[]>>;
+type Moves = Readonly<Record<"given" | "wanted", IndexEntry[]>>;
 
 interface Transition {
   readonly before: StoredRecord | undefined;
@@ -90,19 +90,29 @@ export async function readRecords(
 }
 
 /**
- * A lower bound of the journal's bytes for the claims from `first` on. Unique entries count half, because one record may take the entry
+ * A lower bound of the journal's bytes for the entries from `first` on. Unique entries count half, because one record may take the entry
  * that another gives up.
  */
-function leastBytesOf(claims: readonly Claim[], first: number): number {
+function leastBytesOf(indexEntries: readonly IndexEntry[], first: number): number {
   let bytes = 0;
-  for (let at = first, claim = claims[at]; claim !== undefined; claim = claims[(at += 1)])
-    bytes += Math.max(itemSizeBytes(undefined), claim.entry.length) >> Number(claim.index.unique);
+  for (
+    let at = first, indexEntry = indexEntries[at];
+    indexEntry !== undefined;
+    indexEntry = indexEntries[(at += 1)]
+  )
+    bytes += Math.max(itemSizeBytes(undefined), indexEntry.entry.length) >> Number(indexEntry.index.unique);
   return bytes;
 }
 
-function assertOwner(claim: Claim | undefined, record: StoredRecord | undefined): void {
-  invariant(record !== undefined && claim?.key === record.key, "an entry names a record of its transaction");
-  invariant(claim.expiresAtMs === record.expiresAtMs, "an entry expires at the same instant as its record");
+function assertOwner(indexEntry: IndexEntry | undefined, record: StoredRecord | undefined): void {
+  invariant(
+    record !== undefined && indexEntry?.key === record.key,
+    "an entry names a record of its transaction",
+  );
+  invariant(
+    indexEntry.expiresAtMs === record.expiresAtMs,
+    "an entry expires at the same instant as its record",
+  );
 }
 
 function lastOfEachKey(changes: readonly Change[]): readonly Change[] {
@@ -144,12 +154,13 @@ function endOf(subject: Subject, { expiresMs, expiresAtMs }: Change): number | u
  */
 function addMoves(subject: Subject, index: Index, { before, after }: Transition, moves: Moves): void {
   if (before === undefined) {
-    if (after !== undefined) moves.wanted.push(...claimsOf(subject, index, after));
+    if (after !== undefined) moves.wanted.push(...indexEntriesOf(subject, index, after));
     return;
   }
   const had = entriesOf(index, before);
   const old = new Set(Array.isArray(had) ? had : undefined);
-  for (const claim of after === undefined ? [] : claimsOf(subject, index, after))
-    if (before.expiresAtMs !== claim.expiresAtMs || !old.delete(claim.entry)) moves.wanted.push(claim);
+  for (const indexEntry of after === undefined ? [] : indexEntriesOf(subject, index, after))
+    if (before.expiresAtMs !== indexEntry.expiresAtMs || !old.delete(indexEntry.entry))
+      moves.wanted.push(indexEntry);
   for (const entry of old) moves.given.push({ index, entry, key: before.key, expiresAtMs: undefined });
 }

@@ -5,8 +5,6 @@ import { Events } from "./events.ts";
 import { Lines } from "./lines.ts";
 import { type JobState, type Located, locate, stateByHead, stateByKey } from "./locate.ts";
 import {
-  type Claim,
-  claimKey,
   completedKey,
   dataKey,
   type Ending,
@@ -17,6 +15,8 @@ import {
   pointerKey,
   recordText,
   required,
+  type Roster,
+  rosterKey,
   type Rules,
   successorKeys,
   type Ticket,
@@ -204,8 +204,8 @@ export class Changes {
   }
 
   async #isHeld({ key, ticket }: Located, holder: NonNullable<DataUpdate["holder"]>): Promise<boolean> {
-    const claim = parsed<Claim>((await this.#items.getMany([claimKey(holder.worker)]))[0]);
-    return claim?.keys.includes(key) === true && ticket.startsCount + 1 === holder.attempt;
+    const roster = parsed<Roster>((await this.#items.getMany([rosterKey(holder.worker)]))[0]);
+    return roster?.keys.includes(key) === true && ticket.startsCount + 1 === holder.attempt;
   }
 
   /** Deletes an ended job whose retention has expired, in case no worker is running to do so. True if the id is now free. */

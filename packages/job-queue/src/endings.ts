@@ -1,7 +1,7 @@
 /*
  * Completes, retries, delays or fails a job when its attempt ends.
  *
- * A claim is durable before its handler starts, and counts as an attempt. So a job starts at most `attempts` times, also if it crashes its
+ * A roster is durable before its handler starts, and counts as an attempt. So a job starts at most `attempts` times, also if it crashes its
  * process. After a crash its last attempt is isolated, so that other jobs in the same process do not fail with it.
  */
 import { doublingPause, jsonOf } from "@holdfast/environment/internal";
@@ -77,7 +77,7 @@ export class Endings {
     this.#parts = parts;
   }
 
-  /** Ends the attempt of a claimed job. */
+  /** Ends the attempt of a taken job. */
   async end({ key, ticket }: Placed, outcome: Outcome): Promise<void> {
     const { items, states, head, events } = this.#parts;
     head.activeCount -= 1;
@@ -106,7 +106,7 @@ export class Endings {
     }
   }
 
-  /** Stores the progress of a claimed job, unless the database has no room for it. */
+  /** Stores the progress of a taken job, unless the database has no room for it. */
   report({ key, ticket: former }: Placed, progress: string): void {
     const { items, events, isFull } = this.#parts;
     const ticket = { ...former, progress };

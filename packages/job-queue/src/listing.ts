@@ -7,8 +7,6 @@ import { type TextReads, USER_KEY_BYTES_MAX } from "@holdfast/item-store/interna
 import { prioritiesOf } from "./lines.ts";
 import { type JobState, type Located, locate, stateByHead, stateByKey } from "./locate.ts";
 import {
-  type Claim,
-  claimKey,
   COMPLETED_PREFIX,
   dataKey,
   type Ending,
@@ -23,6 +21,8 @@ import {
   readyPrefix,
   reasonOf,
   resultKey,
+  type Roster,
+  rosterKey,
   type Schedule,
   SCHEDULE_PREFIX,
   TAIL_KEY,
@@ -225,10 +225,10 @@ export function waitingSections(
   return { waiting: waiting.sort((one, other) => other.rank - one.rank), delayed };
 }
 
-/** The claims of the workers that hold jobs. */
-export async function listClaims(items: TextReads): Promise<readonly Claim[]> {
+/** The rosters of the workers that hold jobs. */
+export async function listRosters(items: TextReads): Promise<readonly Roster[]> {
   const { workers } = headOf((await items.getMany([HEAD_KEY]))[0]);
-  return (await items.getMany(workers.map(claimKey))).flatMap((text) => parsed<Claim>(text) ?? []);
+  return (await items.getMany(workers.map(rosterKey))).flatMap((text) => parsed<Roster>(text) ?? []);
 }
 
 async function sectionsOf(items: TextReads, state: JobState): Promise<readonly Section[]> {
@@ -236,7 +236,7 @@ async function sectionsOf(items: TextReads, state: JobState): Promise<readonly S
   if (state === "completed") return [scanned(items, 0, COMPLETED_PREFIX, COMPLETED_PREFIX)];
   if (state !== "active")
     return waitingSections(items, await items.getMany([HEAD_KEY, TAIL_KEY, LATER_KEY]))[state];
-  const keys = (await listClaims(items)).flatMap((claim) => claim.keys).sort();
+  const keys = (await listRosters(items)).flatMap((roster) => roster.keys).sort();
   return [listed(items, 0, (from) => keys.filter((key) => key >= from))];
 }
 

@@ -37,7 +37,7 @@ export interface Rules {
 export interface Ticket extends Rules {
   readonly id: string;
   readonly dueAtMs: number;
-  /** The number of finished attempts. The running attempt of a claimed job is not included. */
+  /** The number of finished attempts. The running attempt of a taken job is not included. */
   readonly startsCount: number;
   /** The number of finished attempts that ended in a crash of the process. */
   readonly crashesCount: number;
@@ -119,8 +119,8 @@ export function identityOf(process: StoredProcess): ProcessIdentity {
   return { ...process, namespace: BigInt(process.namespace), startTime: BigInt(process.startTime) };
 }
 
-/** The identity and lease of a worker, as stored in its claim. */
-export interface Claimant {
+/** The identity and lease of a worker, as stored in its roster. */
+export interface WorkerIdentity {
   readonly process: StoredProcess;
   /**
    * The name of the socket by which other workers detect that this process has ended. Absent in format 3, where each
@@ -128,7 +128,7 @@ export interface Claimant {
    */
   readonly socket?: string | undefined;
   /**
-   * The id of the worker's volume, and the inode of the volume's file. They reveal a claim that was copied from another
+   * The id of the worker's volume, and the inode of the volume's file. They reveal a roster that was copied from another
    * database. Absent in earlier releases.
    */
   readonly volume?: string | undefined;
@@ -139,10 +139,10 @@ export interface Claimant {
 }
 
 /** The record of the jobs that one worker holds. It is an ordinary item, so it survives the eviction of the worker's member. */
-export interface Claim extends Claimant {
-  /** The number of the worker's step that wrote this claim. */
+export interface Roster extends WorkerIdentity {
+  /** The number of the worker's step that wrote this roster. */
   readonly step?: number | undefined;
-  /** When the claim was last renewed, in milliseconds since 1970. Only a status reads it: leases need no clocks that agree. Absent in earlier releases. */
+  /** When the roster was last renewed, in milliseconds since 1970. Only a status reads it: leases need no clocks that agree. Absent in earlier releases. */
   readonly atMs?: number | undefined;
   /** True if that step reported outcomes of jobs that the worker no longer held. */
   readonly isDisowned?: true | undefined;
@@ -342,8 +342,8 @@ export function markPrefix(gauge: Gauge): string {
   return `q/kept-${gauge}/`;
 }
 
-/** The key of a worker's claim. */
-export function claimKey(worker: string): string {
+/** The key of a worker's roster. */
+export function rosterKey(worker: string): string {
   return `q/claim/${worker}`;
 }
 

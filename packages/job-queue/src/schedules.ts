@@ -13,12 +13,12 @@ import { Changes } from "./changes.ts";
 import { indexJobs } from "./index-jobs.ts";
 import { locate } from "./locate.ts";
 import {
-  type Claim,
-  claimKey,
   endOf,
   numberIn,
   parsed,
   required,
+  type Roster,
+  rosterKey,
   type Schedule,
   SCHEDULE_PREFIX,
   scheduleKey,
@@ -141,7 +141,7 @@ export async function tick(items: ProcedureItems, { seen, timesMs, nextAtMs, sin
 export async function makeUpTicks(
   items: ProcedureItems,
   states: States,
-  { skipped = {} }: Claim,
+  { skipped = {} }: Roster,
 ): Promise<void> {
   for (const [name, atMs] of Object.entries(skipped)) {
     const schedule = await scheduleNamed(items, name);
@@ -150,18 +150,18 @@ export async function makeUpTicks(
   }
 }
 
-/** Records a skipped tick in the claim that holds the unfinished job. If that worker proves dead, the tick is re-evaluated. */
+/** Records a skipped tick in the roster that holds the unfinished job. If that worker proves dead, the tick is re-evaluated. */
 async function noteSkipped(
   items: ProcedureItems,
   states: States,
   { key, name, atMs }: { readonly key: string; readonly name: string; readonly atMs: number },
 ): Promise<void> {
-  const keys = (await states.read("head")).head.workers.map(claimKey);
+  const keys = (await states.read("head")).head.workers.map(rosterKey);
   const texts = await items.getMany(keys);
   for (const [index, each] of keys.entries()) {
-    const claim = parsed<Claim>(texts[index]);
-    if (claim?.keys.includes(key) === true)
-      items.put(each, jsonOf({ ...claim, skipped: { ...claim.skipped, [name]: atMs } }));
+    const roster = parsed<Roster>(texts[index]);
+    if (roster?.keys.includes(key) === true)
+      items.put(each, jsonOf({ ...roster, skipped: { ...roster.skipped, [name]: atMs } }));
   }
 }
 

@@ -19,7 +19,7 @@ export interface Head {
   activeCount: number;
   doneCount: number;
   failedCount: number;
-  /** The workers that have a claim. */
+  /** The workers that have a roster. */
   workers: string[];
   /** The jobs that were taken and now wait again, in the order in which they will start. */
   returned: Returned[];

@@ -1,7 +1,7 @@
 /*
- * The requests of workers. A step ends the attempts that are over, takes new jobs and renews the worker's claim.
+ * The requests of workers. A step ends the attempts that are over, takes new jobs and renews the worker's roster.
  *
- * An outcome counts only if the claim still has its job. A step may be executed twice, because the claim has its number: the second
+ * An outcome counts only if the roster still has its job. A step may be executed twice, because the roster has its number: the second
  * execution returns the jobs that the first one has taken.
  */
 import { jsonOf } from "@holdfast/environment/internal";
@@ -12,15 +12,15 @@ import { Throttle } from "./limits.ts";
 import { Lines } from "./lines.ts";
 import { setQueueRules, withQueueRules } from "./queue-rules.ts";
 import {
-  type Claim,
-  type Claimant,
-  claimKey,
   dataKey,
   numberIn,
   parsed,
   type Placed,
   required,
+  type Roster,
+  rosterKey,
   type Ticket,
+  type WorkerIdentity,
 } from "./records.ts";
 import { Retention } from "./retention.ts";
 import { firstTickMs, makeUpTicks } from "./schedules.ts";
@@ -43,7 +43,7 @@ export interface StepRequest {
   readonly worker: string;
   /** Identifies the step among those of this worker, so that a repeated execution is detected. */
   readonly number: number;
-  readonly claimant: Claimant;
+  readonly claimant: WorkerIdentity;
   readonly ended: readonly Ended[];
   /** The keys of the worker's jobs that have not ended. */
   readonly running: readonly string[];
@@ -68,7 +68,7 @@ export interface StepRequest {
   readonly rules?: QueueRules | undefined;
 }
 
-/** A job that a worker has claimed. */
+/** A job that a worker has taken. */
 export interface TakenJob extends Pick<Ticket, "id" | "timeoutMs" | "schedule"> {
   readonly key: string;
   /** The number of this attempt, starting at 1. */
@@ -83,13 +83,13 @@ export interface TakenJob extends Pick<Ticket, "id" | "timeoutMs" | "schedule"> 
 
 /** The result of a step. Its durations count from the server's clock. */
 export interface Step {
-  /** The keys of running jobs that the worker's claim no longer holds. */
+  /** The keys of running jobs that the worker's roster no longer holds. */
   readonly lost: readonly string[];
   readonly taken: readonly TakenJob[];
   readonly isRenewed: boolean;
   /**
-   * True if the claim no longer held all ended jobs. Either they were reclaimed, or an earlier execution of this step
-   * ended them and deleted the claim.
+   * True if the roster no longer held all ended jobs. Either they were reclaimed, or an earlier execution of this step
+   * ended them and deleted the roster.
    */
   readonly isDisowned?: true | undefined;
   /** True if the worker must send another step as soon as its jobs have begun, to start their windows in the rate limit. */
@@ -100,7 +100,7 @@ export interface Step {
   readonly hasStoredRules?: true | undefined;
   /** True if a job waits to be isolated. */
   readonly hasSolo: boolean;
-  /** The other workers that have a claim. */
+  /** The other workers that have a roster. */
   readonly others: readonly string[];
   /** The time until a delayed job may be due, or a limit lets a job start. */
   readonly dueInMs?: number | undefined;
@@ -110,7 +110,7 @@ export interface Step {
   readonly trimInMs?: number | undefined;
 }
 
-/** A request to take back the jobs of a dead or silent worker. It has no effect if the claim's `beat` has changed. */
+/** A request to take back the jobs of a dead or silent worker. It has no effect if the roster's `beat` has changed. */
 export interface Reclaim {
   readonly worker: string;
   readonly beat: number;
@@ -123,19 +123,19 @@ const CARRIED_LENGTH_MAX = 48_000;
 
 const STATES = ["head", "tail", "later", "ticks"] as const;
 
-/** Executes a worker's step: records outcomes, takes new jobs and renews the claim. */
+/** Executes a worker's step: records outcomes, takes new jobs and renews the roster. */
 export async function step(items: ProcedureItems, request: StepRequest): Promise<Step> {
   const { worker, number, claimant, unbegunCount = 0 } = request;
-  const work = await ClaimWork.begin(items, request);
+  const work = await RosterWork.begin(items, request);
   const { throttle } = work;
   const { head, tail, later, ticks } = await work.states.read(...STATES);
   if (request.rules !== undefined) await setQueueRules(work.states, request.rules);
-  const held = new Set(work.claim?.keys);
-  const isRepeated = work.claim?.step === number;
+  const held = new Set(work.roster?.keys);
+  const isRepeated = work.roster?.step === number;
   const progress = isRepeated ? [] : (request.progress?.filter(({ key }) => held.has(key)) ?? []);
   if (progress.length > 0) await work.report(progress);
   const ended = isRepeated ? [] : request.ended.filter(({ key }) => held.delete(key));
-  const isDisowned = isRepeated ? work.claim?.isDisowned : ended.length < request.ended.length || undefined;
+  const isDisowned = isRepeated ? work.roster?.isDisowned : ended.length < request.ended.length || undefined;
   await work.end(ended);
   const lost = request.running.filter((key) => !held.has(key));
   const kept = request.running.filter((key) => held.delete(key));
@@ -144,10 +144,10 @@ export async function step(items: ProcedureItems, request: StepRequest): Promise
   const fresh = mayBegin ? await work.take(request, request.wantedCount - unstarted.length) : [];
   throttle.took(worker, { count: fresh.length, withinMs: request.beginWithinMs });
   const taken = [...unstarted, ...fresh];
-  const isRenewalDue = request.isRenewalDue || work.claim?.skipped !== undefined;
+  const isRenewalDue = request.isRenewalDue || work.roster?.skipped !== undefined;
   const isRenewed = (isRenewalDue && kept.length > 0) || progress.length + ended.length + taken.length > 0;
   const keys = [...kept, ...taken.map(({ key }) => key)];
-  if (isRenewed) work.setClaim({ ...claimant, step: number, atMs: items.nowMs, isDisowned, keys });
+  if (isRenewed) work.setRoster({ ...claimant, step: number, atMs: items.nowMs, isDisowned, keys });
   const trimInMs = head.kept && (await work.retention.trim(head.kept));
   await work.save();
   const hasRoom = throttle.roomCount > 0;
@@ -172,35 +172,35 @@ export async function step(items: ProcedureItems, request: StepRequest): Promise
   };
 }
 
-/** Updates the heartbeat in a worker's claim. A worker may send this while its step is in flight. */
+/** Updates the heartbeat in a worker's roster. A worker may send this while its step is in flight. */
 export async function renew(items: ProcedureItems, { worker, beat }: Omit<Reclaim, "error">): Promise<null> {
-  const claim = parsed<Claim>((await items.getMany([claimKey(worker)]))[0]);
-  if (claim !== undefined) items.put(claimKey(worker), jsonOf({ ...claim, beat, atMs: items.nowMs }));
+  const roster = parsed<Roster>((await items.getMany([rosterKey(worker)]))[0]);
+  if (roster !== undefined) items.put(rosterKey(worker), jsonOf({ ...roster, beat, atMs: items.nowMs }));
   items.useReserve();
   return null;
 }
 
 /** Executes a {@link Reclaim}. Returns the attempts that it has ended. */
 export async function reclaim(items: ProcedureItems, request: Reclaim): Promise<readonly TakenJob[]> {
-  const work = await ClaimWork.begin(items, request);
-  const { claim } = work;
-  if (claim?.beat !== request.beat) return [];
-  const jobs = await withData(items, await work.tickets(claim.keys));
+  const work = await RosterWork.begin(items, request);
+  const { roster } = work;
+  if (roster?.beat !== request.beat) return [];
+  const jobs = await withData(items, await work.tickets(roster.keys));
   const outcome = { type: "crashed", reason: { error: request.error } } as const;
-  await work.end(claim.keys.map((key) => ({ key, outcome })));
+  await work.end(roster.keys.map((key) => ({ key, outcome })));
   work.throttle.begun(request.worker, 0);
-  work.setClaim({ ...claim, keys: [] });
-  if (claim.skipped !== undefined && request.isFull !== true) await work.makeUpTicks(claim);
+  work.setRoster({ ...roster, keys: [] });
+  if (roster.skipped !== undefined && request.isFull !== true) await work.makeUpTicks(roster);
   // These failures may push kept jobs over their count limit, and only the steps of workers delete such jobs.
   await work.states.wakeWorkers();
   await work.save();
   return jobs;
 }
 
-/** Updates a worker's claim and its jobs within one transaction. */
-class ClaimWork {
+/** Updates a worker's roster and its jobs within one transaction. */
+class RosterWork {
   readonly states: States;
-  readonly claim: Claim | undefined;
+  readonly roster: Roster | undefined;
   readonly throttle: Throttle;
   readonly retention: Retention;
   readonly #items: ProcedureItems;
@@ -213,12 +213,12 @@ class ClaimWork {
   private constructor(
     items: ProcedureItems,
     { worker, isFull = false }: Pick<Reclaim, "worker" | "isFull">,
-    { claim, states, head }: Pick<ClaimWork, "claim" | "states"> & { readonly head: Head },
+    { roster, states, head }: Pick<RosterWork, "roster" | "states"> & { readonly head: Head },
   ) {
     this.#items = items;
     this.#worker = worker;
     this.#head = head;
-    this.claim = claim;
+    this.roster = roster;
     this.states = states;
     this.throttle = new Throttle(head, states, items.nowMs);
     this.retention = new Retention(items, states);
@@ -237,11 +237,14 @@ class ClaimWork {
     });
   }
 
-  static async begin(items: ProcedureItems, request: Pick<Reclaim, "worker" | "isFull">): Promise<ClaimWork> {
-    const [claim] = await items.getMany([claimKey(request.worker)]);
+  static async begin(
+    items: ProcedureItems,
+    request: Pick<Reclaim, "worker" | "isFull">,
+  ): Promise<RosterWork> {
+    const [roster] = await items.getMany([rosterKey(request.worker)]);
     const states = new States(items);
     const { head } = await states.read(...STATES);
-    return new ClaimWork(items, request, { claim: parsed<Claim>(claim), states, head });
+    return new RosterWork(items, request, { roster: parsed<Roster>(roster), states, head });
   }
 
   async report(progress: readonly Progress[]): Promise<void> {
@@ -261,9 +264,9 @@ class ClaimWork {
       await this.#endings.end({ key, ticket: required<Ticket>(key, texts[index]) }, outcome);
   }
 
-  async makeUpTicks(claim: Claim): Promise<void> {
+  async makeUpTicks(roster: Roster): Promise<void> {
     this.#endings.hasGrown = true;
-    await makeUpTicks(this.#items, this.states, claim);
+    await makeUpTicks(this.#items, this.states, roster);
   }
 
   /** Takes jobs for the worker. Jobs that any worker has lost or given back go first. */
@@ -291,12 +294,12 @@ class ClaimWork {
     return taken;
   }
 
-  /** Writes the claim, or deletes it if it has no job. */
-  setClaim(claim: Claim): void {
+  /** Writes the roster, or deletes it if it has no job. */
+  setRoster(roster: Roster): void {
     const head = this.#head;
-    const [worker, hadJobs, hasJobs] = [this.#worker, this.claim !== undefined, claim.keys.length > 0];
-    if (hasJobs) this.#items.put(claimKey(worker), jsonOf(claim));
-    else this.#items.delete(claimKey(worker));
+    const [worker, hadJobs, hasJobs] = [this.#worker, this.roster !== undefined, roster.keys.length > 0];
+    if (hasJobs) this.#items.put(rosterKey(worker), jsonOf(roster));
+    else this.#items.delete(rosterKey(worker));
     if (hadJobs === hasJobs) return;
     head.workers = hasJobs ? [...head.workers, worker] : head.workers.filter((other) => other !== worker);
     this.states.changed("head");
@@ -306,7 +309,7 @@ class ClaimWork {
     if (this.throttle.hasOpened) await this.states.wakeWorkers();
     if (this.#events !== undefined) await this.#events.save();
     this.states.save();
-    // The reserved space suffices, because claims, events and the head grow only with the number of concurrent jobs.
+    // The reserved space suffices, because rosters, events and the head grow only with the number of concurrent jobs.
     if (!this.#endings.hasGrown) this.#items.useReserve();
   }
 }

@@ -16,7 +16,7 @@ import {
   type TakenJob,
 } from "../src/internal.ts";
 
-const CLAIMANT = {
+const IDENTITY = {
   process: { hostName: "host", bootId: "", namespace: "0", pid: 1, startTime: "0" },
   leaseMs: 1000,
 };
@@ -104,7 +104,7 @@ export class MemoryQueue {
     this.#stepsCount += 1;
     const number = this.#stepsCount;
     const usual = { ended: [], running: [], wantedCount: 1, solo: "pass", isRenewalDue: false } as const;
-    return { worker: "w", number, claimant: { ...CLAIMANT, beat: number }, ...usual, ...wish };
+    return { worker: "w", number, claimant: { ...IDENTITY, beat: number }, ...usual, ...wish };
   }
 
   async step(wish: Partial<StepRequest>): Promise<Step> {

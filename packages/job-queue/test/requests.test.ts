@@ -64,7 +64,7 @@ test("a step that is executed twice ends its attempts once, also one whose job i
   expect(replies[1]).toEqual(replies[0]);
 });
 
-test("a claim that was renewed since it was seen is not returned", async () => {
+test("a roster that was renewed since it was seen is not returned", async () => {
   const queue = new MemoryQueue();
   await changeJobs(queue.ask, [{ add: jobOf("a") }]);
   await queue.step({});

@@ -8,12 +8,12 @@ import { type MessageCodec, MessageError } from "@holdfast/wire-format";
 /** The codec of a whole body. */
 export type BodyCodec<V> = Pick<MessageCodec<V>, "signature" | "encode" | "decode">;
 
-/** The answer to a claim. */
+/** The answer to an acquisition. */
 export interface NameGrant {
   readonly token: bigint;
 }
 
-/** Ends claims, whether they hold or wait. */
+/** Ends acquisitions, whether they hold or wait. */
 export interface NamesRelease {
   readonly ids: readonly number[];
 }

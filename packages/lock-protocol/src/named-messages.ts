@@ -1,7 +1,7 @@
 /*
  * The messages of named locks (docs/internals/protocols/named-locks.md). The client sends all requests.
  *
- * A claim is one call for a lock, from its request to its release. The client numbers its claims.
+ * An acquisition is one call for a lock, from its request to its release. The client numbers its acquisitions.
  */
 import { type Format, type Kind, type MessageCodec, openMessage, uint } from "@holdfast/wire-format";
 import { array, bool, optional, string, uint64 } from "@holdfast/wire-format/stable";
@@ -23,7 +23,7 @@ export const NAMED_LOCK_COMMANDS = {
 export const NAMED_LOCK_REFUSALS = {
   /** The sender has no lease at this server. */
   noLease: 0x120,
-  /** The lock is taken, and the claim does not wait or was withdrawn. */
+  /** The lock is taken, and the acquisition does not wait or was withdrawn. */
   taken: 0x121,
   /** Waiting would close a cycle. The body is a {@link WaitCycle}. */
   deadlock: 0x122,
@@ -39,13 +39,13 @@ export const NAMED_LOCK_LIMITS = {
   nameBytes: 1024,
   /** Characters in the display name of a client. */
   memberLength: 128,
-  /** Locks that one claim names in `holding`. */
+  /** Locks that one acquisition names in `holding`. */
   holding: 1024,
   /** Locks in one part of a report. */
   reported: 500,
-  /** Claims in one release. */
+  /** Acquisitions in one release. */
   released: 16_384,
-  /** Claims in a list. */
+  /** Acquisitions in a list. */
   listed: 10_000,
   /** Cycles in a list. */
   cycles: 4,
@@ -98,7 +98,7 @@ export interface ReportedName {
   readonly forMs: number;
 }
 
-/** A part of a client's report. The first part ends all its earlier claims at this server, and the last one begins its lease. */
+/** A part of a client's report. The first part ends all its earlier acquisitions at this server, and the last one begins its lease. */
 export interface NamesReport {
   /** The server that it is meant for: a session repeats unanswered requests at the next one. */
   readonly term: bigint;
@@ -128,9 +128,9 @@ export interface NameClaim {
   readonly id: number;
   readonly name: string;
   readonly mode: NamedLockMode;
-  /** False: refuse the claim if the lock is taken. */
+  /** False: refuse the acquisition if the lock is taken. */
   readonly mayWait: boolean;
-  /** Tokens of locks that are not released while this claim waits. */
+  /** Tokens of locks that are not released while this acquisition waits. */
   readonly holding: readonly bigint[];
 }
 

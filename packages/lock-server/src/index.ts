@@ -1,7 +1,7 @@
 export { type ServedLocks, serveLocks, type ServeLocksOptions } from "./driver/serve-locks.ts";
 export type { LeaseStore, NamedLockServerOptions, RecordedLease } from "./driver/named-lock-options.ts";
 export { NamedLockServer } from "./driver/named-lock-server.ts";
-export type { Claim } from "./lock-entry.ts";
+export type { ReportedLock } from "./lock-entry.ts";
 export type { LockPart, SplitLock } from "./lock-families.ts";
 export {
   LockServer,

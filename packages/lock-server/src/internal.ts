@@ -1,5 +1,5 @@
 /* For the packages of this repository: the documented names and all others. Any release may change the others. */
-export type { Claim } from "./lock-entry.ts";
+export type { ReportedLock } from "./lock-entry.ts";
 export type { LockPart, SplitLock } from "./lock-families.ts";
 export * from "./lock-server.ts";
 export type { LockPlace } from "./lock-spans.ts";

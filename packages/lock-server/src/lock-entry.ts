@@ -4,7 +4,7 @@
 import type { LockMode, LockRange } from "@holdfast/lock-protocol";
 
 /** One lock that a member says it holds. */
-export interface Claim {
+export interface ReportedLock {
   readonly range: LockRange;
   /** READ or WRITE. */
   readonly mode: LockMode;

@@ -29,7 +29,7 @@ import {
   writeSeqOf,
 } from "@holdfast/lock-protocol";
 import { LOCK_REFUSALS } from "@holdfast/lock-protocol/stable";
-import { type Claim, type Holder, LockEntry } from "./lock-entry.ts";
+import { type Holder, LockEntry, type ReportedLock } from "./lock-entry.ts";
 import { LockFamilies, type LockPart, type SplitLock } from "./lock-families.ts";
 import { type LockPlace, LockSpans } from "./lock-spans.ts";
 import { LocksByMember } from "./locks-by-member.ts";
@@ -70,7 +70,7 @@ export type LockServerEvent =
   /** The members that may hold locks from earlier terms. The event is sent once, even if the list is empty. */
   | { readonly type: "begin-recovery"; readonly members: readonly bigint[] }
   /** A part of what an awaited member holds. */
-  | { readonly type: "reclaim"; readonly rid: bigint; readonly claims: readonly Claim[] }
+  | { readonly type: "reclaim"; readonly rid: bigint; readonly claims: readonly ReportedLock[] }
   /** An awaited member has reported everything. */
   | { readonly type: "reclaimed"; readonly rid: bigint }
   /** A member said farewell or was evicted; may be repeated. */
@@ -423,27 +423,27 @@ export class LockServer {
     for (const lock of this.#locks.values()) this.#advance(lock, effects);
   }
 
-  #reclaim(rid: bigint, claims: readonly Claim[], effects: LockServerEffect[]): void {
+  #reclaim(rid: bigint, reportedLocks: readonly ReportedLock[], effects: LockServerEffect[]): void {
     if (this.#phase !== "recovering" || !this.#awaited.has(rid)) {
       effects.push({ type: "refuse-reclaim", rid });
       return;
     }
-    for (const claim of claims) {
+    for (const reportedLock of reportedLocks) {
       // What is held was granted once: the limit is for new locks.
-      const lock = this.#lockFor(claim.range, Number.POSITIVE_INFINITY);
+      const lock = this.#lockFor(reportedLock.range, Number.POSITIVE_INFINITY);
       if (typeof lock === "number") this.#condemn(rid, "a reported range that is refused", effects);
-      else if (claim.mode === "write" && this.#spans.isSpan(lock))
+      else if (reportedLock.mode === "write" && this.#spans.isSpan(lock))
         this.#condemn(rid, "a reported span for writing", effects);
-      else this.#claim(lock, rid, claim, effects);
+      else this.#restore(lock, rid, reportedLock, effects);
     }
   }
 
   /** Takes one reported lock. Of two reports that cannot both be true, the later token wins. */
-  #claim(lock: LockEntry, rid: bigint, claim: Claim, effects: LockServerEffect[]): void {
-    const { mode, writeSeq } = claim;
+  #restore(lock: LockEntry, rid: bigint, reportedLock: ReportedLock, effects: LockServerEffect[]): void {
+    const { mode, writeSeq } = reportedLock;
     for (const [other, holder] of lock.rivalsOf(mode)) {
       if (other === rid || conflictTarget(holder.mode, mode) === undefined) continue;
-      if (!isStaler(holder, claim)) {
+      if (!isStaler(holder, reportedLock)) {
         this.#condemn(rid, "a reported lock that another member holds", effects);
         return;
       }
@@ -499,7 +499,7 @@ export class LockServer {
  * True when the holder's report is the older of two that conflict. A reader's token is that of the last write grant
  * before it, so a reader beats the writer it came after.
  */
-function isStaler(holder: Holder, claim: Claim): boolean {
-  if (holder.writeSeq !== claim.writeSeq) return holder.writeSeq < claim.writeSeq;
-  return holder.mode === "write" && claim.mode === "read";
+function isStaler(holder: Holder, reportedLock: ReportedLock): boolean {
+  if (holder.writeSeq !== reportedLock.writeSeq) return holder.writeSeq < reportedLock.writeSeq;
+  return holder.mode === "write" && reportedLock.mode === "read";
 }

@@ -103,11 +103,11 @@ test("a span that is given back during its revocation leaves the table after the
 test("W17: a new server keeps reported spans from writers, and reported writers from spans", () => {
   const table = new Table([1n]);
   expect([table.ask(2n, 2, "write"), table.ask(3n, 69)]).toEqual([[], []]);
-  const claims = [
+  const reportedLocks = [
     { range: lockOf(14), mode: "read", writeSeq: 0n },
     { range: lockOf(7), mode: "write", writeSeq: 1n },
   ] as const;
-  table.tell({ type: "reclaim", rid: 1n, claims });
+  table.tell({ type: "reclaim", rid: 1n, claims: reportedLocks });
 
   expect(table.tell({ type: "reclaimed", rid: 1n })).toEqual([
     "finish-recovery",
@@ -118,9 +118,9 @@ test("W17: a new server keeps reported spans from writers, and reported writers 
 
 test("a member that wants or reports a span for writing is rejected", () => {
   const table = new Table([1n]);
-  const claims = [{ range: lockOf(14), mode: "write", writeSeq: 1n }] as const;
+  const reportedLocks = [{ range: lockOf(14), mode: "write", writeSeq: 1n }] as const;
 
   expect(table.ask(2n, 19, "write")).toEqual(["refuse", "reject-peer"]);
   expect(table.server.counts().lockCount).toBe(0);
-  expect(table.tell({ type: "reclaim", rid: 1n, claims })).toEqual(["reject-peer"]);
+  expect(table.tell({ type: "reclaim", rid: 1n, claims: reportedLocks })).toEqual(["reject-peer"]);
 });

@@ -24,7 +24,7 @@ test("nothing is granted before the server knows who may hold locks", () => {
 test("nothing is granted before every awaited member has reported or is removed", () => {
   const server = recovering([A, B]);
   ask(server, C, 1, "write");
-  claim(server, A, "read", OLD);
+  reportedLock(server, A, "read", OLD);
 
   expect(server.handle({ type: "reclaimed", rid: A })).toEqual([]);
   expect(server.awaited).toEqual([B]);
@@ -36,7 +36,7 @@ test("nothing is granted before every awaited member has reported or is removed"
 
 test("a reported WRITE lock keeps its token, and the tokens of this term are greater", () => {
   const server = recovering([A]);
-  claim(server, A, "write", OLD);
+  reportedLock(server, A, "write", OLD);
   server.handle({ type: "reclaimed", rid: A });
 
   expect(ask(server, B, 1, "read")).toEqual([
@@ -50,7 +50,7 @@ test("a reported WRITE lock keeps its token, and the tokens of this term are gre
 
 test("a member asks again for what it reported: the grant replaces the report", () => {
   const server = recovering([A]);
-  claim(server, A, "write", OLD);
+  reportedLock(server, A, "write", OLD);
   server.handle({ type: "reclaimed", rid: A });
 
   expect(ask(server, A, 1, "write")).toEqual([grant(A, 1, "write", writeSeqOf(TERM, 1n))]);
@@ -59,7 +59,7 @@ test("a member asks again for what it reported: the grant replaces the report", 
 
 test("L6: what a removed member had reported so far is swept", () => {
   const server = recovering([A, B]);
-  claim(server, A, "write", OLD);
+  reportedLock(server, A, "write", OLD);
   ask(server, C, 1, "write");
   server.handle({ type: "remove", rid: A });
 
@@ -100,31 +100,31 @@ test("a report of a member that is not awaited is refused: unknown, already comp
   const server = recovering([A, B]);
   server.handle({ type: "reclaimed", rid: A });
 
-  expect(claim(server, C, "read", OLD)).toEqual([{ type: "refuse-reclaim", rid: C }]);
-  expect(claim(server, A, "read", OLD)).toEqual([{ type: "refuse-reclaim", rid: A }]);
+  expect(reportedLock(server, C, "read", OLD)).toEqual([{ type: "refuse-reclaim", rid: C }]);
+  expect(reportedLock(server, A, "read", OLD)).toEqual([{ type: "refuse-reclaim", rid: A }]);
   server.handle({ type: "reclaimed", rid: B });
-  expect(claim(server, B, "read", OLD)).toEqual([{ type: "refuse-reclaim", rid: B }]);
+  expect(reportedLock(server, B, "read", OLD)).toEqual([{ type: "refuse-reclaim", rid: B }]);
 });
 
 test("a lock reported twice by one member is held once", () => {
   const server = recovering([A]);
-  claim(server, A, "read", OLD);
-  claim(server, A, "read", OLD);
+  reportedLock(server, A, "read", OLD);
+  reportedLock(server, A, "read", OLD);
 
   expect(server.counts().holderCount).toBe(1);
 });
 
-test("of two claims that cannot both be true the later token wins, in either order of arrival", () => {
+test("of two reports that cannot both be true the later token wins, in either order of arrival", () => {
   for (const [first, second] of [
     [OLD, OLD + 1n],
     [OLD + 1n, OLD],
   ] as const) {
     const server = recovering([A, B]);
-    claim(server, A, "write", first);
+    reportedLock(server, A, "write", first);
     const loser = first < second ? A : B;
     const winner = first < second ? B : A;
 
-    expect(claim(server, B, "write", second)).toEqual([
+    expect(reportedLock(server, B, "write", second)).toEqual([
       { type: "reject-peer", rid: loser, reason: CONFLICT },
     ]);
     server.handle({ type: "reclaimed", rid: A });
@@ -139,14 +139,14 @@ test("of two claims that cannot both be true the later token wins, in either ord
 
 test("a reader that came after a writer is believed: it knows the writer's token", () => {
   const server = recovering([A, B]);
-  claim(server, A, "write", OLD);
+  reportedLock(server, A, "write", OLD);
 
-  expect(claim(server, B, "read", OLD)).toEqual([{ type: "reject-peer", rid: A, reason: CONFLICT }]);
+  expect(reportedLock(server, B, "read", OLD)).toEqual([{ type: "reject-peer", rid: A, reason: CONFLICT }]);
 });
 
 test("a reported range that overlaps another one condemns its reporter", () => {
   const server = recovering([A, B]);
-  claim(server, A, "read", OLD);
+  reportedLock(server, A, "read", OLD);
   const inside = new LockRange({ start: LAST_KEY, end: LAST_KEY });
 
   expect(
@@ -162,7 +162,7 @@ test("reports are taken even by a full table, and requests that wait keep their 
   const server = new LockServer({ term: TERM, locksMax: 0 });
   server.handle({ type: "begin-recovery", members: [A] });
 
-  expect(claim(server, A, "write", OLD)).toEqual([]);
+  expect(reportedLock(server, A, "write", OLD)).toEqual([]);
   expect(ask(server, A, 1, "read", new LockRange({ start: LAST_KEY, end: LAST_KEY }))).toEqual([
     { type: "refuse", rid: A, request: 1, refusal: LOCK_REFUSALS.overlap },
   ]);
@@ -175,7 +175,7 @@ function recovering(members: readonly bigint[]): LockServer {
   return server;
 }
 
-function claim(
+function reportedLock(
   server: LockServer,
   rid: bigint,
   mode: LockMode,

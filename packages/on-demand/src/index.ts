@@ -1,14 +1,14 @@
-export { Claims } from "./claims/claims.ts";
+export { Claims } from "./fetch-claims/claims.ts";
 export type {
   Asker,
-  ClaimEnd,
-  ClaimsEffect,
-  ClaimsEvent,
+  FetchClaimEnd,
+  FetchClaimsEffect,
+  FetchClaimsEvent,
   RangeWanted,
   WantedObject,
-} from "./claims/events.ts";
+} from "./fetch-claims/events.ts";
 export { type ObjectShape, type PiecePlan, planPieces } from "./pieces.ts";
-export { Claim, ClaimedRange } from "./protocol/claim-messages.ts";
+export { ClaimedRange, FetchClaim } from "./protocol/fetch-claim-messages.ts";
 export { ClaimCommand } from "./protocol/commands.ts";
 export type { FailureKind, FetcherRole } from "./protocol/kinds.ts";
 export { CacheActivity } from "./protocol/status-messages.ts";

@@ -1,10 +1,10 @@
 /* For the packages of this repository: the documented names and all others. Any release may change the others. */
 export * from "./cache-note.ts";
-export * from "./claims/claims.ts";
-export type * from "./claims/events.ts";
+export * from "./fetch-claims/claims.ts";
+export type * from "./fetch-claims/events.ts";
 export * from "./object-note.ts";
 export { type ObjectShape, PIECE_UNIT_BYTES, type PiecePlan, planPieces } from "./pieces.ts";
-export * from "./protocol/claim-messages.ts";
+export * from "./protocol/fetch-claim-messages.ts";
 export * from "./protocol/commands.ts";
 export {
   type FailureKind,

@@ -2,11 +2,11 @@
 import { MIB } from "@holdfast/environment/internal";
 import {
   type Asker,
-  type Claim,
   Claims,
-  type ClaimsEffect,
-  type ClaimsEvent,
   type FailureKind,
+  type FetchClaim,
+  type FetchClaimsEffect,
+  type FetchClaimsEvent,
   type FetcherRole,
   planPieces,
   type WaitReply,
@@ -15,11 +15,11 @@ import {
 export const PIECE: number = MIB / 4;
 export const SIZES = { pieceBytesMin: PIECE, pieceBytesMax: 8 * MIB };
 
-export type Grant = Claim & { readonly rid: bigint; readonly atMs: number };
+export type Grant = FetchClaim & { readonly rid: bigint; readonly atMs: number };
 
 export class Rig {
   readonly claims = new Claims();
-  readonly effects: ClaimsEffect[] = [];
+  readonly effects: FetchClaimsEffect[] = [];
   readonly grants: Grant[] = [];
   readonly held = new Map<number, Grant>();
   readonly replies = new Map<number, WaitReply>();
@@ -37,7 +37,7 @@ export class Rig {
     return grant;
   }
 
-  post(event: ClaimsEvent): void {
+  post(event: FetchClaimsEvent): void {
     for (const effect of this.claims.handle(event, this.now)) {
       this.effects.push(effect);
       if (effect.type === "answer") {

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { Timers } from "../src/claims/timers.ts";
+import { Timers } from "../src/fetch-claims/timers.ts";
 
 test("150,000 different deadlines do not overflow the stack", () => {
   const timers = new Timers<number>();

@@ -30,7 +30,7 @@ export interface CommitConfig {
   /** The id of the member that has won the term and writes its commit records. */
   readonly rid: bigint;
   /**
-   * The limits on the terms that candidates may claim, as found in the record that this server took over. Absent if
+   * The limits on the terms that candidates may bid for, as found in the record that this server took over. Absent if
    * records have no such limits.
    */
   readonly terms?: TermLimits | undefined;
@@ -42,7 +42,7 @@ export type CommitEvent =
       readonly type: "commit";
       readonly payload: Uint8Array;
       readonly address: string;
-      /** New limits on the terms that candidates may claim, to be stored in this record. Default: unchanged. */
+      /** New limits on the terms that candidates may bid for, to be stored in this record. Default: unchanged. */
       readonly terms?: TermLimits | undefined;
     }
   /**

@@ -7,10 +7,10 @@
  *
  * A term is won with a splitter, which needs only reads and writes:
  *
- *   1. Write this attempt's claim to X.
+ *   1. Write this attempt's bid, which has its nonce, to X.
  *   2. Read Y. If it is set, the attempt has lost.
  *   3. Write Y.
- *   4. Read back Y and X. If X holds another claim, the attempt has lost.
+ *   4. Read back Y and X. If X holds another bid, the attempt has lost.
  *
  * At most one attempt wins a term, whatever is delayed. Each of two winners would have to write X before the other reads it, and yet after
  * the other has set Y. Y is also the announcement. The records of lower terms are read only once Y is durable. So if a server's check
@@ -42,7 +42,7 @@ export interface ElectionConfig {
   /** The candidate, not 0. */
   readonly rid: bigint;
   /**
-   * A random number that was never used before. It distinguishes this attempt from all others, including earlier attempts of the same
+   * The nonce: a random number that was never used before. It distinguishes this attempt from all others, including earlier attempts of the same
    * candidate.
    */
   readonly claim: bigint;
@@ -85,8 +85,8 @@ type Step =
   | { readonly type: "foresee"; readonly records: RecordSearch; readonly search: TermWalk }
   | { readonly type: "mark-void"; readonly search: TermWalk }
   | { readonly type: "confirm-void"; readonly reading: SlotReading; readonly search: TermWalk }
-  | { readonly type: "reclaim"; readonly search: TermWalk }
-  | { readonly type: "claim" | "announce" }
+  | { readonly type: "bid-again"; readonly search: TermWalk }
+  | { readonly type: "bid" | "announce" }
   | { readonly type: "look" | "confirm"; readonly reading: SlotReading }
   | { readonly type: "adopt"; readonly search: RecordSearch };
 
@@ -169,8 +169,8 @@ export class Election {
       }
       case "idle":
       case "mark-void":
-      case "reclaim":
-      case "claim":
+      case "bid-again":
+      case "bid":
       case "announce":
         invariant(false, `no read is under way in step ${step.type}`);
     }
@@ -184,9 +184,9 @@ export class Election {
         this.#step = { type: "confirm-void", reading, search: step.search };
         return [reading.request];
       }
-      case "reclaim":
-        return this.#markOrClaim(step.search);
-      case "claim":
+      case "bid-again":
+        return this.#markOrBid(step.search);
+      case "bid":
         return this.#read("look", splitterBlock(this.#use, this.#term) + 1n, 1);
       case "announce":
         return this.#read("confirm", splitterBlock(this.#use, this.#term), 2);
@@ -244,7 +244,7 @@ export class Election {
     const { free, newest } = search.end;
     if (newest.type === "found" && this.#isForeign(newest.record))
       return this.#endForeign(newest.record.term);
-    if (free === undefined || newest.type === "found") return this.#markOrClaim(search);
+    if (free === undefined || newest.type === "found") return this.#markOrBid(search);
     const records = new RecordSearch({ region: this.#region }, this.#nextId, free - 1n);
     this.#step = { type: "foresee", records, search };
     return [records.request];
@@ -252,13 +252,11 @@ export class Election {
 
   #afterForesee({ finding }: RecordSearch, search: TermWalk): readonly ElectionEffect[] {
     if (finding.type !== "found") return this.#halt(finding);
-    return this.#isForeign(finding.record)
-      ? this.#endForeign(finding.record.term)
-      : this.#markOrClaim(search);
+    return this.#isForeign(finding.record) ? this.#endForeign(finding.record.term) : this.#markOrBid(search);
   }
 
-  /** E1, E2: marks the unreadable terms, then claims the first pristine term. */
-  #markOrClaim(search: TermWalk): readonly ElectionEffect[] {
+  /** E1, E2: marks the unreadable terms, then bids for the first pristine term. */
+  #markOrBid(search: TermWalk): readonly ElectionEffect[] {
     const { free, last, isExhausted } = search.end;
     const unmarked = this.#marks.shift();
     if (unmarked !== undefined) {
@@ -278,26 +276,26 @@ export class Election {
       return this.#end({ type: "lost", term: free - 1n });
     if (this.#unannounced !== undefined) return this.#reclaim(this.#unannounced, search);
     this.#use = search.end.use;
-    this.#step = { type: "claim" };
+    this.#step = { type: "bid" };
     return [this.#writeMark(splitterBlock(this.#use, free), false)];
   }
 
   /**
-   * E11: a claim whose write has failed may vanish from the cache, and leave a pristine term below this attempt's. So the attempt writes
-   * that claim anew, as a late rival for that term would.
+   * E11: a bid whose write has failed may vanish from the cache, and leave a pristine term below this attempt's. So the attempt writes
+   * that bid anew, as a late rival for that term would.
    */
   #reclaim(term: bigint, search: TermWalk): readonly ElectionEffect[] {
     this.#unannounced = undefined;
     this.#term = term;
     this.#use = useOf(this.#region, term);
-    this.#step = { type: "reclaim", search };
+    this.#step = { type: "bid-again", search };
     return [this.#writeMark(splitterBlock(this.#use, term), false)];
   }
 
   /** E1: the check of a lower term stops at the first pristine term. */
   #afterConfirmVoid(reading: SlotReading, search: TermWalk): readonly ElectionEffect[] {
     const { state } = reading.at(splitterBlock(this.#use, this.#term));
-    return state === "pristine" ? this.#swallowed() : this.#markOrClaim(search);
+    return state === "pristine" ? this.#swallowed() : this.#markOrBid(search);
   }
 
   /** E3: has a rival announced already? An unreadable block may be an announcement. */
@@ -309,7 +307,7 @@ export class Election {
     return [this.#writeMark(y, false)];
   }
 
-  /** E3, E4: the term is won if the announcement is on the device and X still holds this attempt's claim. */
+  /** E3, E4: the term is won if the announcement is on the device and X still holds this attempt's bid. */
   #afterConfirm(reading: SlotReading): readonly ElectionEffect[] {
     const x = splitterBlock(this.#use, this.#term);
     const [xState, yState] = [reading.at(x), reading.at(x + 1n)];
@@ -348,7 +346,7 @@ export class Election {
 
   #afterFailedWrite(cause: unknown): readonly ElectionEffect[] {
     invariant(
-      ["claim", "reclaim", "announce", "mark-void"].includes(this.#step.type),
+      ["bid", "bid-again", "announce", "mark-void"].includes(this.#step.type),
       "a write was under way",
     );
     const x = splitterBlock(this.#use, this.#term);
@@ -370,8 +368,8 @@ export class Election {
   }
 
   #writeMark(address: bigint, isVoid: boolean): IoEffect {
-    const { rid, claim } = this.#config;
-    const block = sealMark(this.#use, { address, writer: rid, mark: { claim, isVoid } });
+    const { rid, claim: nonce } = this.#config;
+    const block = sealMark(this.#use, { address, writer: rid, mark: { claim: nonce, isVoid } });
     return { type: "write-block", id: this.#nextId(), address, block };
   }
 

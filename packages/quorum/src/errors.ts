@@ -97,7 +97,7 @@ export class DeviceStalledError extends HoldfastError<
   }
 }
 
-/** A candidate could read no block of the term slots; it claimed nothing, and may try again later. */
+/** A candidate could read no block of the term slots; it made no bid, and may try again later. */
 export class SplitterReadError extends HoldfastError<
   "ERR_HOLDFAST_SPLITTER_READ",
   { readonly term: bigint }

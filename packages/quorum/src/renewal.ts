@@ -1,5 +1,5 @@
 /*
- * Renewal resets the term slots to their next generation. Every other process that ever claimed a term must be confirmed dead.
+ * Renewal resets the term slots to their next generation. Every other process that ever bid for a term must be confirmed dead.
  *
  * The order of the steps makes a crash safe at any write. First, the volume's super block durably records the renewal. From then on the
  * volume opens only for a renewal, which starts again from the beginning. The steps are:

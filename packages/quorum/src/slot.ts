@@ -15,9 +15,9 @@ import { unlessDamaged } from "./unless-damaged.ts";
 
 /** The content of a splitter block. The candidate's rid is in the block's header. */
 export interface SplitterMark {
-  /** The random number of one attempt. It is never reused, so a late write of an earlier attempt cannot be mistaken for this one. */
+  /** The nonce: the random number of one attempt. It is never reused, so a late write of an earlier attempt cannot be mistaken for this one. */
   readonly claim: bigint;
-  /** True if the mark is not a claim. The term was unreadable, and is marked so that no reader takes it for pristine. */
+  /** True if the mark is not a bid. The term was unreadable, and is marked so that no reader takes it for pristine. */
   readonly isVoid: boolean;
 }
 
@@ -69,7 +69,7 @@ export interface SplitterLap {
   readonly generation: number;
   readonly isPristine: boolean;
   /** True if a candidate has marked it. */
-  readonly isClaimed: boolean;
+  readonly hasBid: boolean;
 }
 
 /** The lap of a splitter's block; undefined when it cannot be read. */
@@ -83,8 +83,8 @@ export function splitterLap(
     const types = [BlockType.pristine, BlockType.splitterX, BlockType.splitterY];
     const { header, payload } = openBlock(block, { fsid: region.fsid, address, types });
     const isPristine = header.type === BlockType.pristine;
-    const isClaimed = !isPristine && !SplitterMark.decode(payload).isVoid;
-    return { generation: Number(header.seq), isPristine, isClaimed };
+    const hasBid = !isPristine && !SplitterMark.decode(payload).isVoid;
+    return { generation: Number(header.seq), isPristine, hasBid };
   });
 }
 

@@ -20,9 +20,9 @@ import {
 /** The most moves between two renewals. Every record lists them, and a process that opens the volume follows each. */
 export const TERM_EXTENTS_MAX = 12;
 
-/** The limits on the terms that candidates may claim. */
+/** The limits on the terms that candidates may bid for. */
 export interface TermLimits {
-  /** The last term that a candidate may claim. */
+  /** The last term that a candidate may bid for. */
   readonly open: bigint;
   /** The last term that a check reads: the end of the bank after `open` if that bank is ready, otherwise `open`. */
   readonly ready: bigint;

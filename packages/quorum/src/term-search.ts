@@ -24,9 +24,9 @@ export interface TermWindow {
   readonly free: bigint | undefined;
   /** The last term that was looked at. */
   readonly last: bigint;
-  /** The highest claimed term that was read, if any. It and all lower terms are touched. */
+  /** The highest term with a bid that was read, if any. It and all lower terms are touched. */
   readonly marked: bigint | undefined;
-  /** The highest claimed term of the whole search, if it has no announcement. Its claim may not be stable. */
+  /** The highest term with a bid of the whole search, if it has no announcement. Its bid may not be stable. */
   readonly unannounced?: bigint | undefined;
   /** The newest record among the terms read below {@link free}. It is "none" if there is no free term. */
   readonly newest: RecordFinding;
@@ -117,7 +117,7 @@ export class TermSearch {
       const state = this.#judgeTerm(term);
       if (state === "pristine") free = term;
       if (state === "unmarked") unmarked.push(term);
-      if (this.#isClaimed(term)) marked = term;
+      if (this.#hasBid(term)) marked = term;
     }
     if (marked !== undefined)
       this.#unannounced = this.#splitterStates(marked)[1]?.state === "mark" ? undefined : marked;
@@ -183,13 +183,13 @@ export class TermSearch {
   }
 
   #judgeProbes(): void {
-    for (const term of this.#probes) if (term > this.#low && this.#isClaimed(term)) this.#low = term;
+    for (const term of this.#probes) if (term > this.#low && this.#hasBid(term)) this.#low = term;
     this.#high = this.#probes.find((term) => term > this.#low) ?? this.#high;
     this.#probes = [];
   }
 
-  /** An unclaimed term proves nothing about lower terms: it may have been left out when its bank was prepared. */
-  #isClaimed(term: bigint): boolean {
+  /** A term without a bid proves nothing about lower terms: it may have been left out when its bank was prepared. */
+  #hasBid(term: bigint): boolean {
     return this.#splitterStates(term).some((slot) => slot.state === "mark" && !slot.mark.isVoid);
   }
 

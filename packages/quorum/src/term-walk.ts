@@ -217,7 +217,7 @@ export class TermWalk {
     this.#locations += 1;
     const banks = Array.from({ length: banksCount(area) }, (_, bank) => bankOf(area, 0, bank));
     const ranges = banks.flatMap(({ slotsBlock, recordsCopyBlock, termsMax }) => {
-      // The marks of a bank's only term may be damaged. Its record shows the claim too.
+      // The marks of a bank's only term may be damaged. Its record shows the bid too.
       const starts = this.#locations === 1 ? [slotsBlock] : [slotsBlock, recordsCopyBlock];
       return starts.map((address) => ({ address, count: 2 * Math.min(terms, termsMax) }));
     });
@@ -225,7 +225,7 @@ export class TermWalk {
     return request;
   }
 
-  /** Goes on in the last bank with a claimed term. Later banks may be prepared, in part or for terms that were given up. */
+  /** Goes on in the last bank with a term with a bid. Later banks may be prepared, in part or for terms that were given up. */
   #afterLocate({ ranges }: ReadBlocks, { blocks }: BlocksRead): ReadBlocks {
     const area = this.#area;
     let newest = bankOf(area, 0, 0);
@@ -233,12 +233,12 @@ export class TermWalk {
     let index = 0;
     for (const range of ranges) {
       for (let offset = 0; offset < range.count; offset += 1) {
-        const term = claimedTerm(area, range.address + BigInt(offset), blocks[index]);
+        const term = termWithBid(area, range.address + BigInt(offset), blocks[index]);
         index += 1;
         if (term < firstTerm(area)) continue;
         const use = useOf(alone, term);
         if (use.termBase > newest.termBase) newest = use;
-        // A claim after the seam proves that the next bank was opened.
+        // A bid after the seam proves that the next bank was opened.
         if (this.#closed !== undefined && use.termBase >= this.#closed.window.last) this.#closed = undefined;
       }
     }
@@ -267,10 +267,10 @@ export class TermWalk {
   }
 }
 
-/** The term, of whatever lap, that a block of an area proves to be claimed; 0 if there is none. */
-function claimedTerm(area: QuorumRegion, address: bigint, block: Uint8Array | undefined): bigint {
+/** The term, of whatever lap, that a block of an area proves to have a bid; 0 if there is none. */
+function termWithBid(area: QuorumRegion, address: bigint, block: Uint8Array | undefined): bigint {
   const { kind, term } = placeOf(area, address);
   if (kind === "record") return recordTerm(area, address, block);
   const lap = splitterLap(area, address, block);
-  return lap?.isClaimed === true ? term + BigInt((lap.generation - area.generation) * area.termsMax) : 0n;
+  return lap?.hasBid === true ? term + BigInt((lap.generation - area.generation) * area.termsMax) : 0n;
 }

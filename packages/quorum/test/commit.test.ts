@@ -126,7 +126,7 @@ describe("the check", () => {
     expect(runCheck(disk, 3n)).toEqual({ type: "deposed", by: 4n });
   });
 
-  test("a term that is claimed and not announced does not depose, and does not end the walk", () => {
+  test("a term that has a bid and not announced does not depose, and does not end the walk", () => {
     const disk = new Disk(region);
     disk.touch(4n, { withY: false });
     expect(runCheck(disk, 3n)).toEqual({ type: "confirmed" });

@@ -166,7 +166,7 @@ describe.each(PLACES)(
 describe("a device that acknowledges one write and does not do it", () => {
   const swallow: Fate = () => "acknowledged";
 
-  test("the claim X: the attempt is lost", () => {
+  test("the bid X: the attempt is lost", () => {
     const { disk, acknowledged } = newDisk();
     expect(serve(disk, VICTIM, acknowledged, atWrite(0, swallow)).election).toEqual({
       type: "lost",

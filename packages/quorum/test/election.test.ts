@@ -18,11 +18,11 @@ const X2 = splitterBlock(region, 2n);
 const Y2 = X2 + 1n;
 const MINE = { claim: 5n, isVoid: false };
 
-function newElection(fromTerm = 1n, claim = 5n): Election {
+function newElection(fromTerm = 1n, nonce = 5n): Election {
   return new Election({
     region,
     rid: 42n,
-    claim,
+    claim: nonce,
     fromTerm,
     yieldAbove: undefined,
   });
@@ -38,7 +38,7 @@ function markOf(disk: Disk, address: bigint): ReturnType<typeof readSlot> {
 }
 
 describe("an election on an idle device", () => {
-  test("walks, claims, looks, announces, confirms and reads the records below, in this order", () => {
+  test("walks, bids, looks, announces, confirms and reads the records below, in this order", () => {
     const disk = new Disk(region);
     const election = newElection();
     const [r1, r1Copy] = [recordBlock(region, 1n, 0), recordBlock(region, 1n, 1)];
@@ -56,8 +56,8 @@ describe("an election on an idle device", () => {
         ],
       },
     ]);
-    const claim = election.handle(disk.answer(walk[0] as Extract<ElectionEffect, { type: "read-blocks" }>));
-    expect(claim).toEqual([
+    const bid = election.handle(disk.answer(walk[0] as Extract<ElectionEffect, { type: "read-blocks" }>));
+    expect(bid).toEqual([
       {
         type: "write-block",
         id: 2,
@@ -65,7 +65,7 @@ describe("an election on an idle device", () => {
         block: sealMark(region, { address: X2, writer: 42n, mark: MINE }),
       },
     ]);
-    disk.perform(claim[0] as Extract<ElectionEffect, { type: "write-block" }>);
+    disk.perform(bid[0] as Extract<ElectionEffect, { type: "write-block" }>);
     const look = election.handle({ type: "block-written", id: 2 });
     expect(look).toEqual([{ type: "read-blocks", id: 3, attempt: 1, ranges: [{ address: Y2, count: 1 }] }]);
     const announce = election.handle({ type: "blocks-read", id: 3, blocks: [disk.at(Y2)] });
@@ -155,7 +155,7 @@ test("a candidate yields to one that has taken a term it did not know of, withou
 });
 
 describe("the splitter", () => {
-  test("a candidate that finds Y set after its claim has lost", () => {
+  test("a candidate that finds Y set after its bid has lost", () => {
     const disk = new Disk(region);
     const election = newElection();
     let effects = election.handle({ type: "start" });
@@ -166,7 +166,7 @@ describe("the splitter", () => {
     expect(election.handle(disk.perform(effects[0] as never))).toEqual([{ type: "lost", term: 2n }]);
   });
 
-  test("a candidate whose claim was overwritten before it confirmed has lost, though it announced", () => {
+  test("a candidate whose bid was overwritten before it confirmed has lost, though it announced", () => {
     const disk = new Disk(region);
     const election = newElection();
     let effects = election.handle({ type: "start" });
@@ -176,7 +176,7 @@ describe("the splitter", () => {
     expect(election.handle(disk.perform(effects[0] as never))).toEqual([{ type: "lost", term: 2n }]);
   });
 
-  test("a late write of an earlier attempt of the same member is not taken for its claim", () => {
+  test("a late write of an earlier attempt of the same member is not taken for its bid", () => {
     const disk = new Disk(region);
     const election = newElection();
     let effects = election.handle({ type: "start" });
@@ -210,16 +210,16 @@ describe("the splitter", () => {
     expect(outcome).toMatchObject({ type: "failed", error: { code: "ERR_HOLDFAST_ANNOUNCEMENT_LOST" } });
   });
 
-  test("a claim that could not be written is an error worth another attempt", () => {
+  test("a bid that could not be written is an error worth another attempt", () => {
     const disk = new Disk(region);
     const election = newElection();
     const walk = election.handle({ type: "start" });
-    const claim = election.handle(disk.perform(walk[0] as never));
+    const bid = election.handle(disk.perform(walk[0] as never));
     const cause = new Error("no");
 
     const [outcome] = election.handle({ type: "block-write-failed", id: 2, cause });
 
-    expect(claim).toMatchObject([{ type: "write-block" }]);
+    expect(bid).toMatchObject([{ type: "write-block" }]);
     expect(outcome).toMatchObject({
       type: "failed",
       error: { code: "ERR_HOLDFAST_SPLITTER_WRITE", category: "retry" },

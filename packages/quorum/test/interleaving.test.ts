@@ -58,7 +58,7 @@ describe("the search notices each rule that is left out", () => {
     expect(await findingWithout("commit-check", 400)).toContain("acknowledged logs fork");
   });
 
-  test("the check looks past a term that was only claimed", async () => {
+  test("the check looks past a term that was only bid for", async () => {
     expect(await findingWithout("check-next-term-only", 2000)).toContain("acknowledged logs fork");
   });
 

@@ -115,11 +115,11 @@ class World {
   }
 
   #newElection(name: number): Election {
-    const claim = BigInt(name * 1000 + this.#position);
+    const nonce = BigInt(name * 1000 + this.#position);
     return new Election({
       region: this.#region,
       rid: BigInt(name),
-      claim,
+      claim: nonce,
       fromTerm: 1n,
       yieldAbove: undefined,
     });

@@ -10,7 +10,7 @@ const RULES = [
   ["preparer-is-awaited", "two servers prepare the same slots"],
   ["seam-check", "checks end with the bank"],
   ["commit-check", "a server does not look for a successor"],
-  ["check-next-term-only", "a check stops at a term that was only claimed"],
+  ["check-next-term-only", "a check stops at a term that was only bid for"],
 ] as const;
 
 const without = await importMutants<{ playLaps: typeof playLaps }>(new URL("laps.ts", import.meta.url), [

@@ -41,8 +41,8 @@ export function diskAfter(region: QuorumRegion, lastWon: bigint): OrderlyDisk {
 
 function reignInOrder(disk: Disk, rid: bigint): { readonly term: bigint; readonly log: readonly number[] } {
   const { region } = disk;
-  const claim = rid * 1000n;
-  const election = new Election({ region, rid, claim, fromTerm: 1n, yieldAbove: undefined });
+  const nonce = rid * 1000n;
+  const election = new Election({ region, rid, claim: nonce, fromTerm: 1n, yieldAbove: undefined });
   const outcome = disk.run<ElectionOutcome>(election, election.handle({ type: "start" }));
   if (outcome.type !== "elected") throw new Error(`an undisturbed election ended with ${outcome.type}`);
   const { term, adopted } = outcome;

@@ -21,7 +21,7 @@ export const QUEUED_CONTINUATIONS_MAX: number = 2 * QUEUED_CALLS_MAX;
 /** Watches of one client. Each may be answered with a value of 1 MiB at any time. */
 export const WATCHES_MAX = 32;
 
-/** Unanswered requests for named locks of one client: all its claims, its releases and a renewal. */
+/** Unanswered requests for named locks of one client: all its acquisitions, its releases and a renewal. */
 export const LOCK_REQUESTS_MAX = 640;
 
 /** Open transactions of one client. Their commits may wait for each other, so they must leave room for other requests. */

@@ -1,7 +1,7 @@
 import { AccountService } from "./accounting/account-service.ts";
 import { ContinuousBackupService } from "./backup/continuous-backup-service.ts";
+import { FetchClaimService } from "./caches/fetch-claim-service.ts";
 import { RangeLockService } from "./locks/range-lock-service.ts";
-import { ClaimService } from "./claims/claim-service.ts";
 import { DamageService } from "./damage/damage-service.ts";
 import { CatalogService } from "./datasets/catalog-service.ts";
 import { SweepService } from "./datasets/sweep-service.ts";
@@ -55,7 +55,7 @@ const SERVICES: readonly (new (context: ServiceContext) => Service)[] = [
   WatchService,
   ObjectReaderService,
   ObjectWriterService,
-  ClaimService,
+  FetchClaimService,
   CompanyService,
   StandbyService,
   PaceService,

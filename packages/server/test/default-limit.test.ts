@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { defaultLimitBytes } from "../src/claims/default-limit.ts";
+import { defaultLimitBytes } from "../src/caches/default-limit.ts";
 
 const GIB = 2 ** 30;
 

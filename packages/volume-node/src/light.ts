@@ -68,7 +68,7 @@ export { healthOf, unknownHealth } from "./monitoring/health.ts";
 export { readContents } from "./monitoring/migrations.ts";
 export {
   type CacheOverview,
-  type Claimant,
+  type LockParty,
   MEMBER_STATES,
   type MemberOverview,
   type MemberRates,

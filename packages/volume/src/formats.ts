@@ -24,7 +24,7 @@ import {
 } from "@holdfast/item-store/internal";
 import { BeaconCall, Challenge, Greeting, Sighting, Welcome } from "@holdfast/net-reliable/internal";
 import { OBJECT_MESSAGE_FORMATS, OBJECT_TREE_FORMATS } from "@holdfast/object-store/internal";
-import { CacheNote, CLAIM_MESSAGES, ObjectNote } from "@holdfast/on-demand/internal";
+import { CacheNote, FETCH_CLAIM_MESSAGES, ObjectNote } from "@holdfast/on-demand/internal";
 import { QUORUM_FORMATS } from "@holdfast/quorum/internal";
 import { LIFETIME_FORMAT, SEGMENT_FORMAT, SegmentFooter, SegmentRef } from "@holdfast/segment/internal";
 import { BlockHeader, BlockRef, type Format, formatHash } from "@holdfast/wire-format";
@@ -117,7 +117,7 @@ export const MESSAGE_FORMATS: readonly Format[] = [
   ...LOCK_FORMATS,
   ...NAMED_LOCK_FORMATS,
   ...OBJECT_MESSAGE_FORMATS,
-  ...CLAIM_MESSAGES,
+  ...FETCH_CLAIM_MESSAGES,
   ...RECEIVE_MESSAGE_FORMATS,
   ...SNAPSHOT_MESSAGE_FORMATS,
   ...BACKUP_MESSAGE_FORMATS,

@@ -8,7 +8,7 @@
  * process that skips writes the next X and then reads the signatures again. A process that signs reads the next X afterwards. So one of the
  * two sees the other and gives up, however long either was paused.
  *
- * A ticket with an unreadable block counts as used up. If that block is the signature, the ticket's claimant counts as its signer.
+ * A ticket with an unreadable block counts as used up. If that block is the signature, the ticket's bidder counts as its signer.
  *
  * A process that fails after signing withdraws its signature. If the device refuses that write, the process remembers the withdrawal in
  * memory.
@@ -116,7 +116,7 @@ class Tickets {
     for (let index = 0; index < TICKETS_COUNT; index += 1) {
       let ticket = await this.#read(index);
       if (isUntouched(ticket)) {
-        if (await this.#claim(index)) return await this.#confirm(index);
+        if (await this.#bid(index)) return await this.#confirm(index);
         ticket = await this.#read(index);
       }
       if (ticket.signature === undefined) {
@@ -129,13 +129,13 @@ class Tickets {
     return { type: "none" };
   }
 
-  async #claim(index: number): Promise<boolean> {
+  async #bid(index: number): Promise<boolean> {
     await this.#write(index, "x");
     const { y, isReadable } = await this.#read(index);
     if (y !== undefined || !isReadable) return false;
     await this.#write(index, "y");
-    const claimed = await this.#read(index);
-    return claimed.isReadable && claimed.x?.rid === this.#options.rid;
+    const after = await this.#read(index);
+    return after.isReadable && after.x?.rid === this.#options.rid;
   }
 
   /** Signs the ticket, and withdraws the signature if another process may be renewing. */

@@ -1,6 +1,6 @@
 import type { Mutation } from "./mutation.ts";
 
-const MACHINE = "packages/on-demand/src/claims";
+const MACHINE = "packages/on-demand/src/fetch-claims";
 const MEMBER = "packages/member/src";
 const SERVER = "packages/server/src";
 
@@ -59,7 +59,7 @@ export const CACHE_MUTATIONS: readonly Mutation[] = [
     rule: "versions-never-mix",
     omission: "a new version of the same size keeps the bytes of the old one",
     edits: [
-      { file: `${SERVER}/claims/cache-changes.ts`, text: "a.version === b.version &&", replacement: "" },
+      { file: `${SERVER}/caches/cache-changes.ts`, text: "a.version === b.version &&", replacement: "" },
       {
         file: `${SERVER}/objects/naming.ts`,
         text: "old?.attributes.version === attributes.version",
@@ -114,14 +114,18 @@ export const CACHE_MUTATIONS: readonly Mutation[] = [
     rule: "caches-keep-limit",
     omission: "a cache grows beyond its limit",
     edits: [
-      { file: `${SERVER}/claims/evictor.ts`, text: "bytes > 0 || namesCount > 0", replacement: "false" },
+      { file: `${SERVER}/caches/evictor.ts`, text: "bytes > 0 || namesCount > 0", replacement: "false" },
     ],
   },
   {
     rule: "damage-is-fetched-again",
     omission: "a damaged extent stays in its cache",
     edits: [
-      { file: `${SERVER}/claims/claim-service.ts`, text: "punch(change, notice)", replacement: "false" },
+      {
+        file: `${SERVER}/caches/fetch-claim-service.ts`,
+        text: "punch(change, notice)",
+        replacement: "false",
+      },
     ],
   },
 ];

@@ -30,12 +30,14 @@ export const COLLECTION_MUTATIONS: readonly Mutation[] = [
   {
     rule: "collection-removes-entry",
     omission: "the old entry of a changed record stays",
-    edits: [{ file: `${SOURCES}/claims.ts`, text: "items.delete(entry);", replacement: ";" }],
+    edits: [{ file: `${SOURCES}/index-entries.ts`, text: "items.delete(entry);", replacement: ";" }],
   },
   {
     rule: "collection-entry-expires",
     omission: "an entry outlives its record",
-    edits: [{ file: `${SOURCES}/claims.ts`, text: "expiresAtMs === undefined ?", replacement: "true ?" }],
+    edits: [
+      { file: `${SOURCES}/index-entries.ts`, text: "expiresAtMs === undefined ?", replacement: "true ?" },
+    ],
   },
   {
     rule: "collection-pass-resumes",
@@ -179,15 +181,17 @@ export const COLLECTION_MUTATIONS: readonly Mutation[] = [
     edits: [
       {
         file: `${SOURCES}/rehearsal.ts`,
-        text: "!taken.add(claim.entry)",
-        replacement: "!taken.add(claim.entry) && false",
+        text: "!taken.add(indexEntry.entry)",
+        replacement: "!taken.add(indexEntry.entry) && false",
       },
     ],
   },
   {
     rule: "rehearsal-finds-passing-duplicates",
     omission: "the rehearsal accepts a new unique value that a later record still has",
-    edits: [{ file: `${SOURCES}/rehearsal.ts`, text: "taken.mayHave(claim.entry)", replacement: "false" }],
+    edits: [
+      { file: `${SOURCES}/rehearsal.ts`, text: "taken.mayHave(indexEntry.entry)", replacement: "false" },
+    ],
   },
   {
     rule: "digest-sees-writes",
@@ -351,8 +355,8 @@ export const COLLECTION_MUTATIONS: readonly Mutation[] = [
   },
   {
     rule: "index-claim-waits",
-    omission: "a claim that still waits does not fail its transaction",
-    edits: [{ file: `${SOURCES}/claims.ts`, text: "hasRefused = true;", replacement: ";" }],
+    omission: "an index entry that still waits does not fail its transaction",
+    edits: [{ file: `${SOURCES}/index-entries.ts`, text: "hasRefused = true;", replacement: ";" }],
   },
   {
     rule: "query-one-pass",

@@ -57,7 +57,7 @@ export const MUTATIONS: readonly Mutation[] = [
   },
   {
     rule: "claim-read-back",
-    omission: "a candidate does not check that its claim of a term still stands",
+    omission: "a candidate does not check that its bid for a term still stands",
     edits: [
       {
         file: "packages/quorum/src/election.ts",
@@ -135,7 +135,7 @@ export const MUTATIONS: readonly Mutation[] = [
   },
   {
     rule: "check-next-term-only",
-    omission: "the check for a successor stops at a term that was only claimed",
+    omission: "the check for a successor stops at a term that was only bid for",
     edits: [
       {
         file: "packages/quorum/src/check.ts",

@@ -170,11 +170,11 @@ export const NAMED_LOCK_MUTATIONS: readonly Mutation[] = [
   },
   {
     rule: "name-deadlocks",
-    omission: "a claim that closes a cycle waits",
+    omission: "an acquisition that closes a cycle waits",
     edits: [
       {
         file: "packages/lock-server/src/named/name-table.ts",
-        text: "this.#deadlocks.closedBy(claim)",
+        text: "this.#deadlocks.closedBy(acquisition)",
         replacement: "undefined",
       },
     ],

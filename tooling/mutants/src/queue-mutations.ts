@@ -120,7 +120,9 @@ export const QUEUE_MUTATIONS: readonly Mutation[] = [
   {
     rule: "data-needs-claim",
     omission: "a handler changes the data of a job that it has lost",
-    edits: [{ file: `${QUEUE}/changes.ts`, text: "claim?.keys.includes(key) === true", replacement: "true" }],
+    edits: [
+      { file: `${QUEUE}/changes.ts`, text: "roster?.keys.includes(key) === true", replacement: "true" },
+    ],
   },
   {
     rule: "tick-skips-unfinished",

@@ -79,7 +79,7 @@ test("the first ephemeral write of a session does not leave before the client kn
 test("the wait for a former session lasts as long as its member keeps it", async () => {
   const [former, next] = [await linkTo(await serve(volume)), await linkTo(await serve(volume))];
   const owners = new SessionOwners(SILENT_LOGGER, nodeClock);
-  await owners.claim(former);
+  await owners.enlist(former);
   const order: string[] = [];
   const ended = owners.formerEnded(next).then(() => order.push("ended"));
   await next.ask(claimOwner, {});

@@ -2,7 +2,7 @@
 import { randomBytes } from "node:crypto";
 
 /** A file by which a database takes the right to send to an address. The claim with the highest number owns the address. */
-export interface Claim {
+export interface AddressClaim {
   readonly name: string;
   readonly number: number;
   readonly timeMs: number;
@@ -30,13 +30,13 @@ export function newOwner(): string {
 }
 
 /** A claim with a new name. */
-export function newClaim({ number, timeMs, owner }: Omit<Claim, "name">): Claim {
+export function newClaim({ number, timeMs, owner }: Omit<AddressClaim, "name">): AddressClaim {
   const rank = String(COUNTDOWN - number).padStart(7, "0");
   return { name: `${rank}-${timeMs}-${owner}-${randomBytes(4).toString("hex")}`, number, timeMs, owner };
 }
 
 /** Parses the name of a claim to the backup's address; undefined for any other text. */
-export function parseClaim(name: string = ""): Claim | undefined {
+export function parseClaim(name: string = ""): AddressClaim | undefined {
   const [, rank, timeMs, owner] = CLAIM.exec(name) ?? [];
   return owner === undefined
     ? undefined

@@ -2,7 +2,7 @@
  * While two databases overlap, as in a deploy, the superseded one goes on sending steps under its own claim. Its
  * successor has not built on these steps. So they form a *branch* of the history, which a restore gives only on request.
  */
-import { type Claim, claimOf, MOMENTS_PER_CLAIM } from "../format/claim-names.ts";
+import { type AddressClaim, claimOf, MOMENTS_PER_CLAIM } from "../format/claim-names.ts";
 import { type History, isProvisional, type Moment, type Piece } from "../format/names.ts";
 import type { BucketAccess } from "../format/piece-file.ts";
 import { firstKeptNumber, firstPiece, listLevel } from "./chains.ts";
@@ -108,7 +108,7 @@ export function recentBranchSteps(pieces: readonly Piece[], nowMs: number): read
 export async function lastFork(
   access: BucketAccess,
   { history, stored }: HistoryEnd,
-  claims: readonly Claim[],
+  claims: readonly AddressClaim[],
 ): Promise<Piece | undefined> {
   const peek = (claim: number): Promise<Piece | undefined> =>
     firstPiece(access, history, { level: "0", after: claim * MOMENTS_PER_CLAIM, isPeek: true });
@@ -144,7 +144,7 @@ export async function lastBranches(access: BucketAccess, end: HistoryEnd): Promi
 }
 
 /** The number of the highest claim that is below this moment's claim and belongs to another database; 0 if there is none. */
-function lastForeignClaim(moment: Moment | undefined, claims: readonly Claim[]): number {
+function lastForeignClaim(moment: Moment | undefined, claims: readonly AddressClaim[]): number {
   return claims.find(({ number, owner }) => number < claimOf(moment) && owner !== moment?.owner)?.number ?? 0;
 }
 

@@ -10,7 +10,7 @@ import { hostname } from "node:os";
 import { signalWithin, sleep } from "@holdfast/environment/internal";
 import { BackupError } from "@holdfast/member";
 import { nodeClock } from "@holdfast/platform-node";
-import { type Claim, CLAIM_MAX, CLAIMS, endKey, newClaim, parseClaim } from "../format/claim-names.ts";
+import { type AddressClaim, CLAIM_MAX, CLAIMS, endKey, newClaim, parseClaim } from "../format/claim-names.ts";
 import { type BucketAccess, putText } from "../format/piece-file.ts";
 import { describe, readClaim } from "./origins.ts";
 import { ask, release, ring, TALKS, TIMES, type Wish, WITHDRAWAL_MS } from "./questions.ts";
@@ -29,8 +29,8 @@ const NOTE =
 export async function listClaims(
   { bucket, signal }: BucketAccess,
   down: number = Infinity,
-): Promise<readonly Claim[]> {
-  const claims: Claim[] = [];
+): Promise<readonly AddressClaim[]> {
+  const claims: AddressClaim[] = [];
   for await (const { key } of bucket.list(CLAIMS, { signal })) {
     const claim = parseClaim(key.slice(CLAIMS.length));
     if (claim === undefined) continue;
@@ -44,7 +44,7 @@ export async function listClaims(
 export interface Asking {
   readonly wish: Wish | undefined;
   /** False for a claim that is known to have no other database behind it. */
-  readonly needsAnswer?: (claim: Claim) => boolean;
+  readonly needsAnswer?: (claim: AddressClaim) => boolean;
 }
 
 /** The database that claims. Its claim must exceed `above`, even if the bucket has lost its claims. */
@@ -82,16 +82,16 @@ export async function untilClaimed<R>(
 }
 
 /** Claims the address, once its owner has released it or has been silent. @throws {@link OwnerAnswersError} */
-export function takeClaim(access: BucketAccess, claimant: Claimant): Promise<Claim> {
+export function takeClaim(access: BucketAccess, claimant: Claimant): Promise<AddressClaim> {
   return untilClaimed(access, async () => await claimAbove(access, await listClaims(access), claimant));
 }
 
 /** One attempt of {@link takeClaim}. Undefined if a claim has appeared that is not among the `known` ones. */
 export async function claimAbove(
   access: BucketAccess,
-  known: readonly Claim[],
+  known: readonly AddressClaim[],
   claimant: Claimant,
-): Promise<Claim | undefined> {
+): Promise<AddressClaim | undefined> {
   const silent = await awaitVacancy(access, known, claimant);
   const claim = silent === "changed" ? undefined : await tryClaim(access, known, claimant);
   // A database that was only paused, or was not asked, learns by the bell that it has lost the address.
@@ -110,13 +110,13 @@ export async function claimAbove(
  */
 export async function awaitVacancy(
   access: BucketAccess,
-  known: readonly Claim[],
+  known: readonly AddressClaim[],
   { wish, needsAnswer = () => true }: Asking,
-): Promise<readonly Claim[] | "changed"> {
+): Promise<readonly AddressClaim[] | "changed"> {
   // Two claims have one number if a claimant has lost a race, and has died before it could release its own.
   const highest = known.filter(({ number }) => number === known[0]?.number);
   const isHighest = async (): Promise<boolean> => (await listClaims(access))[0]?.number === known[0]?.number;
-  const silent: Claim[] = [];
+  const silent: AddressClaim[] = [];
   for (const claim of highest) {
     let answer: Awaited<ReturnType<typeof ask>> = "wait";
     while (answer === "wait") {
@@ -132,7 +132,7 @@ export async function awaitVacancy(
 }
 
 /** Releases a claim that was not used. If that fails too, the next claimant only has to wait for an answer. */
-export async function giveUp(access: BucketAccess, claim: Claim): Promise<void> {
+export async function giveUp(access: BucketAccess, claim: AddressClaim): Promise<void> {
   await Promise.allSettled([release({ ...access, signal: signalWithin(WITHDRAWAL_MS) }, claim)]);
 }
 
@@ -142,9 +142,9 @@ export async function giveUp(access: BucketAccess, claim: Claim): Promise<void> 
  */
 async function tryClaim(
   access: BucketAccess,
-  known: readonly Claim[],
+  known: readonly AddressClaim[],
   { owner, above }: Claimant,
-): Promise<Claim | undefined> {
+): Promise<AddressClaim | undefined> {
   const highest = known[0]?.number ?? 0;
   const ended = Math.max(highest, above);
   if (ended >= CLAIM_MAX)
@@ -170,7 +170,7 @@ async function tryClaim(
 }
 
 /** False if no higher claim exists. With S3 it needs one GET, which costs a twelfth of a listing. */
-export async function mayHaveEnded(access: BucketAccess, { number }: Claim): Promise<boolean> {
+export async function mayHaveEnded(access: BucketAccess, { number }: AddressClaim): Promise<boolean> {
   const { bucket, signal } = access;
   if (bucket.remembersMissing) return ((await listClaims(access))[0]?.number ?? Infinity) > number;
   return (await bucket.read(endKey(number), { start: 0, length: 1 }, signal)) !== undefined;

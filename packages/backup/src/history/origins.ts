@@ -1,6 +1,6 @@
 /* Tells the databases of one address apart by the notes of their claims. */
 import { visible } from "@holdfast/environment/internal";
-import { type Claim, CLAIMS } from "../format/claim-names.ts";
+import { type AddressClaim, CLAIMS } from "../format/claim-names.ts";
 import { isoTime, type Moment } from "../format/names.ts";
 import type { BucketAccess } from "../format/piece-file.ts";
 
@@ -13,7 +13,10 @@ export interface Origin {
 
 const NOTE_BYTES_MAX = 8192;
 
-export async function readClaim({ bucket, signal }: BucketAccess, claim: Claim | undefined): Promise<Origin> {
+export async function readClaim(
+  { bucket, signal }: BucketAccess,
+  claim: AddressClaim | undefined,
+): Promise<Origin> {
   const bytes =
     claim && (await bucket.read(CLAIMS + claim.name, { start: 0, length: NOTE_BYTES_MAX }, signal));
   const text = bytes === undefined ? "" : Buffer.from(bytes).toString();

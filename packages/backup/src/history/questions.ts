@@ -8,7 +8,7 @@ import { randomBytes } from "node:crypto";
 import { sleep } from "@holdfast/environment/internal";
 import { BackupError } from "@holdfast/member";
 import { nodeClock } from "@holdfast/platform-node";
-import type { Claim } from "../format/claim-names.ts";
+import type { AddressClaim } from "../format/claim-names.ts";
 import { type BucketAccess, putText } from "../format/piece-file.ts";
 import { readClaim } from "./origins.ts";
 
@@ -45,16 +45,16 @@ export async function listTalk({ bucket, signal }: BucketAccess, owner: string):
   return { names, bell: Math.max(0, ...names.map(bellOf)) };
 }
 
-export function isReleased({ names }: Talk, claim: Claim): boolean {
+export function isReleased({ names }: Talk, claim: AddressClaim): boolean {
   return names.includes(releaseOf(claim));
 }
 
-export async function hasReleased(access: BucketAccess, claim: Claim): Promise<boolean> {
+export async function hasReleased(access: BucketAccess, claim: AddressClaim): Promise<boolean> {
   return isReleased(await listTalk(access, claim.owner), claim);
 }
 
 /** Tells later claimants that they need not ask. */
-export function release(access: BucketAccess, claim: Claim): Promise<void> {
+export function release(access: BucketAccess, claim: AddressClaim): Promise<void> {
   return say(access, claim.owner, releaseOf(claim));
 }
 
@@ -70,7 +70,7 @@ export async function ring(access: BucketAccess, owner: string): Promise<void> {
  */
 export async function ask(
   access: BucketAccess,
-  claim: Claim,
+  claim: AddressClaim,
   { wish, isHighest }: { readonly wish: Wish; readonly isHighest: () => Promise<boolean> },
 ): Promise<Answer | "released" | "silent"> {
   const { owner } = claim;
@@ -118,7 +118,7 @@ export class Listener {
    */
   async look(
     access: BucketAccess,
-    claim: Claim,
+    claim: AddressClaim,
     answerTo: (wish: Wish) => Promise<Answer>,
   ): Promise<Talk | undefined> {
     const [{ bucket, signal, waitMs = TIMES.waitMs }, { owner }, atMs] = [access, claim, nodeClock.wallMs()];
@@ -151,7 +151,7 @@ function keyOf(owner: string, name: string): string {
   return `${TALKS}${owner}/${name}`;
 }
 
-function releaseOf({ number, name }: Claim): string {
+function releaseOf({ number, name }: AddressClaim): string {
   return `released-${number}-${name.slice(-8)}`;
 }
 

@@ -1,7 +1,7 @@
 /* Chooses the history that a restore reads, and claims the address for a restore that will go on with it. */
 import type { Logger } from "@holdfast/environment";
 import { BackupError } from "@holdfast/member";
-import { type Claim, claimOf, newOwner } from "../format/claim-names.ts";
+import { type AddressClaim, claimOf, newOwner } from "../format/claim-names.ts";
 import type { History } from "../format/names.ts";
 import type { BucketAccess } from "../format/piece-file.ts";
 import { lastBranches, listBranches, noteBranch } from "../history/branches.ts";
@@ -34,7 +34,7 @@ export interface ChosenHistory {
    * were sent.
    */
   readonly branch?: number | undefined;
-  readonly claim?: Claim | undefined;
+  readonly claim?: AddressClaim | undefined;
 }
 
 /** A restore could read the address, but could not write the claim with which it takes the address over. */

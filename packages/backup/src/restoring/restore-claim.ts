@@ -4,7 +4,7 @@
  */
 import type { Cancel, Logger } from "@holdfast/environment";
 import { backgroundClock } from "@holdfast/platform-node/internal";
-import type { Claim } from "../format/claim-names.ts";
+import type { AddressClaim } from "../format/claim-names.ts";
 import type { BucketAccess } from "../format/piece-file.ts";
 import { giveUp, listClaims } from "../history/claims.ts";
 import { hasReleased, Listener, TIMES } from "../history/questions.ts";
@@ -16,7 +16,7 @@ export class RestoreClaim {
   readonly #access: BucketAccess & { readonly log: Logger };
   readonly #choice: MomentChoice;
   #chosen: Promise<ChosenHistory | undefined> | undefined;
-  #claim: Claim | undefined;
+  #claim: AddressClaim | undefined;
   #cancelLook: Cancel | undefined;
 
   constructor(access: BucketAccess & { readonly log: Logger }, choice: MomentChoice) {

@@ -6,7 +6,7 @@
 import { type Cancel, HoldfastError, onAbort, signalWithin } from "@holdfast/environment/internal";
 import { backgroundClock, nodeClock } from "@holdfast/platform-node/internal";
 import type { BackupStop } from "@holdfast/volume/internal";
-import { type Claim, parseClaim } from "../format/claim-names.ts";
+import { type AddressClaim, parseClaim } from "../format/claim-names.ts";
 import type { BucketAccess } from "../format/piece-file.ts";
 import { awaitVacancy, listClaims, OwnerAnswersError } from "../history/claims.ts";
 import { readClaim } from "../history/origins.ts";
@@ -128,7 +128,7 @@ export class Keeper {
   }
 
   /** Askers wait as long as the claim states, and a process with a shorter interval may have written it. */
-  async #followPace(claim: Claim): Promise<void> {
+  async #followPace(claim: AddressClaim): Promise<void> {
     const [{ access, lookMs, ownership }, before] = [this.#parts, this.#pace];
     const isInTime = claim.name === ownership.held || lookMs <= TIMES.lookMs;
     const { waitMs = TIMES.waitMs } = isInTime ? access : await readClaim(access, claim);
@@ -193,7 +193,7 @@ export class Keeper {
     if (state.stop === undefined || (state.stop === "handed" && !isUnclaimed))
       await this.#setStop(state, "lost");
     try {
-      const needsAnswer = ({ name }: Claim): boolean => name !== ownership.held;
+      const needsAnswer = ({ name }: AddressClaim): boolean => name !== ownership.held;
       const vacancy = await awaitVacancy(access, claims, { wish: "status", needsAnswer });
       if (vacancy !== "changed") await this.#admit(state, claims[0]);
     } catch (error) {
@@ -202,7 +202,7 @@ export class Keeper {
     }
   }
 
-  async #admit(before: SenderState, silent?: Claim): Promise<void> {
+  async #admit(before: SenderState, silent?: AddressClaim): Promise<void> {
     const { access, ownership, flush, log } = this.#parts;
     const admitted = await ownership.admit(access, before, { silent });
     const isSame = ({ moment, lastNumber, claim }: SenderState): boolean =>

@@ -3,7 +3,13 @@
  * claim that is stored in the volume is not enough, because a clone of the disk has that claim too.
  */
 import { hostname } from "node:os";
-import { type Claim, claimOf, MOMENTS_PER_CLAIM, newOwner, parseClaim } from "../format/claim-names.ts";
+import {
+  type AddressClaim,
+  claimOf,
+  MOMENTS_PER_CLAIM,
+  newOwner,
+  parseClaim,
+} from "../format/claim-names.ts";
 import { markKey } from "../format/names.ts";
 import type { BucketAccess } from "../format/piece-file.ts";
 import { branchId, lastBranches, noteBranch } from "../history/branches.ts";
@@ -39,7 +45,7 @@ export interface Admission {
   /** If true, a database whose own claim is the highest claims only when it has something to send. */
   readonly isLazy?: boolean;
   /** A claim whose database has just been asked, and was silent. */
-  readonly silent?: Claim | undefined;
+  readonly silent?: AddressClaim | undefined;
 }
 
 /** A database's state, and its position at the last listing. */
@@ -49,7 +55,7 @@ interface Sight {
 }
 
 interface Claiming extends Sight {
-  readonly needsAnswer: (claim: Claim) => boolean;
+  readonly needsAnswer: (claim: AddressClaim) => boolean;
   /** True if the database takes writes. It then answers also for a claim whose attempt has failed, and does not release it. */
   readonly isRunning?: boolean;
   readonly isClone?: boolean;
@@ -95,7 +101,7 @@ export class Ownership {
       // A clone of the disk claims under a new id, so that its original knows that it has lost the address.
       const last = isOwn ? undefined : found.claims.find(({ name }) => name === state.claim);
       const isClone = last !== undefined && !(await this.#isOfThisFile(access, last, sight));
-      const needsAnswer = (claim: Claim): boolean =>
+      const needsAnswer = (claim: AddressClaim): boolean =>
         claim.name !== silent?.name && !(isOwn && claim === highest);
       const after = await this.#claim(access, { state, found, needsAnswer, isClone });
       if (after === undefined) return undefined;
@@ -147,7 +153,7 @@ export class Ownership {
 
   /** Claims within a round. Only a database that has never had the address finds another one to ask. */
   async #renew(access: BucketAccess, state: SenderState, found: Position): Promise<Position> {
-    const needsAnswer = ({ owner }: Claim): boolean => owner !== this.#ownerOf(state);
+    const needsAnswer = ({ owner }: AddressClaim): boolean => owner !== this.#ownerOf(state);
     try {
       const renewed = await this.#claim(access, { state, found, needsAnswer, isRunning: true });
       if (renewed === undefined) throw new NewClaimError(access);
@@ -165,7 +171,7 @@ export class Ownership {
   async #claim(
     access: BucketAccess,
     { state, found, needsAnswer, isRunning, isClone }: Claiming,
-  ): Promise<(Sight & { readonly claim: Claim }) | undefined> {
+  ): Promise<(Sight & { readonly claim: AddressClaim }) | undefined> {
     const above = Math.max(claimOf(found.survey.main?.newest), claimOf({ number: state.lastNumber ?? 0 }));
     const owner = (isClone === true ? undefined : this.#ownerOf(state)) ?? newOwner();
     const claim = await claimAbove(access, found.claims, { owner, above, wish: "status", needsAnswer });
@@ -208,7 +214,7 @@ export class Ownership {
   }
 
   /** True if this very file has written the claim, so that nobody else can be running under it. */
-  async #isOfThisFile(access: BucketAccess, claim: Claim, { state, found }: Sight): Promise<boolean> {
+  async #isOfThisFile(access: BucketAccess, claim: AddressClaim, { state, found }: Sight): Promise<boolean> {
     if (claim.name === this.held) return true;
     if (claim.owner !== this.#ownerOf(state) || (state.inode ?? found.file.inode) !== found.file.inode)
       return false;

@@ -1,5 +1,5 @@
 /* Compares a volume's state with its bucket, to find the history that it writes to and the pieces that its next step builds on. */
-import { type Claim, claimOf, parseClaim } from "../format/claim-names.ts";
+import { type AddressClaim, claimOf, parseClaim } from "../format/claim-names.ts";
 import { type History, isSide, newHistory, parseHistory, parseMoment, type Piece } from "../format/names.ts";
 import type { BucketAccess } from "../format/piece-file.ts";
 import { lastFork } from "../history/branches.ts";
@@ -15,7 +15,7 @@ import { ownClaim, type Situation, type Standing, standingOf, successorOf } from
 interface Place {
   readonly history: History;
   /** The claim that numbers the moments. A database without the address has none if it cannot send its last writes. */
-  readonly claim: Claim | undefined;
+  readonly claim: AddressClaim | undefined;
   /** The pieces that lead to the last moment that was sent. If it is empty, the next piece must be a base. */
   chain: readonly Piece[];
   /** The full copies of the database in this history, oldest first. */
@@ -25,7 +25,7 @@ interface Place {
 /** A volume's relation to its bucket: where its next piece goes, and whether it owns the address. */
 export interface Position extends Place {
   readonly survey: Survey;
-  readonly claims: readonly Claim[];
+  readonly claims: readonly AddressClaim[];
   readonly file: FileIdentity;
   readonly standing: Standing;
   /**

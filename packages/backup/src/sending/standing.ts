@@ -2,7 +2,7 @@
  * Decides whether a database owns its address (docs/internals/protocols/continuous-backup.md#claims). That depends on
  * numbers alone: it may claim only while it has all data that a sender may have confirmed.
  */
-import { type Claim, claimOf, parseClaim } from "../format/claim-names.ts";
+import { type AddressClaim, claimOf, parseClaim } from "../format/claim-names.ts";
 import { isProvisional, isSide, parseHistory, parseMoment } from "../format/names.ts";
 import type { SenderState } from "../history/sender-state.ts";
 import type { HistoryEnd } from "../history/survey.ts";
@@ -20,7 +20,7 @@ export interface Situation {
   readonly state: SenderState;
   readonly main: HistoryEnd | undefined;
   /** The claims by which databases have taken the backup's address, the highest number first. */
-  readonly claims: readonly Claim[];
+  readonly claims: readonly AddressClaim[];
 }
 
 export function standingOf(situation: Situation): Standing {
@@ -32,12 +32,12 @@ export function standingOf(situation: Situation): Standing {
 }
 
 /** The database's claim, if this address has it. */
-export function ownClaim({ state, claims }: Omit<Situation, "main">): Claim | undefined {
+export function ownClaim({ state, claims }: Omit<Situation, "main">): AddressClaim | undefined {
   return claims.find(({ name }) => name === state.claim);
 }
 
 /** The highest claim, if another database has written it after this one's. */
-export function successorOf(situation: Omit<Situation, "main">): Claim | undefined {
+export function successorOf(situation: Omit<Situation, "main">): AddressClaim | undefined {
   const [own, [highest]] = [ownClaim(situation), situation.claims];
   return own !== undefined && highest?.owner !== own.owner && highest?.number !== own.number
     ? highest

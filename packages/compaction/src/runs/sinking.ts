@@ -52,8 +52,8 @@ interface Way {
 function deepestFree(ref: SegmentRef, { view, spans, bottom }: Way): number {
   const range = rangeOf(ref);
   for (let level = 1; level <= bottom; level += 1) {
-    const isClaimed = spans.some((span) => span.level === level && rangesOverlap(span.range, range));
-    if (isClaimed || view.countOverlapping(level, range) > 0) return level - 1;
+    const isInUse = spans.some((span) => span.level === level && rangesOverlap(span.range, range));
+    if (isInUse || view.countOverlapping(level, range) > 0) return level - 1;
   }
   // Deletions with nothing below them need a merge, which drops them.
   return ref.tombstoneCount > 0 ? 0 : bottom;

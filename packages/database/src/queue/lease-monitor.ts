@@ -5,7 +5,7 @@
  * so a pause of the whole machine or of the database ends no lease, and clocks need not agree.
  */
 import { onAbort, sleep } from "@holdfast/environment/internal";
-import { type Claim, claimKey, dataKey, parsed } from "@holdfast/job-queue/internal";
+import { dataKey, parsed, type Roster, rosterKey } from "@holdfast/job-queue/internal";
 import { nodeClock } from "@holdfast/platform-node";
 import { Alarm } from "./alarm.ts";
 import type { Announcer } from "./announcer.ts";
@@ -35,7 +35,7 @@ export interface MonitorParts {
 
 /** The monitored state of another worker. */
 interface Watched {
-  claim: Claim | undefined;
+  claim: Roster | undefined;
   readAtMs: number;
   silentMs: number;
 }
@@ -120,11 +120,11 @@ export class LeaseMonitor {
     );
     if (due.length === 0) return;
     const texts = await queue.read(
-      due.map(([worker]) => claimKey(worker)),
+      due.map(([worker]) => rosterKey(worker)),
       signal,
     );
     for (const [index, [worker, other]] of due.entries()) {
-      const claim = parsed<Claim>(texts[index]);
+      const claim = parsed<Roster>(texts[index]);
       if (claim?.beat !== other.claim?.beat) other.silentMs = 0;
       Object.assign(other, { claim, readAtMs: nowMs });
       // If a step has reported the worker meanwhile, its claim may be newer than this read.
@@ -133,7 +133,7 @@ export class LeaseMonitor {
   }
 
   /** Why the worker loses its jobs; undefined if it keeps them. */
-  async #verdict(claim: Claim, silentMs: number): Promise<string | undefined> {
+  async #verdict(claim: Roster, silentMs: number): Promise<string | undefined> {
     const { process, leaseMs } = claim;
     const name = `the process of the job's worker (${process.hostName}/${process.pid})`;
     if (await this.#parts.presence.isGone(claim)) return `${name} has ended`;

@@ -3,7 +3,7 @@
  *
  * The lease grows with the time that steps take, so a slow machine does not make finished jobs run again.
  */
-import type { Claimant } from "@holdfast/job-queue/internal";
+import type { WorkerIdentity } from "@holdfast/job-queue/internal";
 import { nodeClock } from "@holdfast/platform-node";
 
 /** A worker writes its claim this many times within a lease. */
@@ -13,7 +13,7 @@ export const RENEWALS_PER_LEASE: number = 4;
 const STRETCH_MAX = 16;
 
 /** A request that may write the claim. */
-export interface Renewal extends Pick<Claimant, "leaseMs" | "beat"> {
+export interface Renewal extends Pick<WorkerIdentity, "leaseMs" | "beat"> {
   readonly sentAtMs: number;
 }
 

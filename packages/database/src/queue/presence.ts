@@ -6,7 +6,7 @@ import { statSync } from "node:fs";
 import { randomBytes } from "node:crypto";
 import { devicePath } from "@holdfast/block-device/internal";
 import { type Cancel, hexId, type MemberSocket, SILENT_LOGGER } from "@holdfast/environment/internal";
-import { type Claimant, identityOf, type StoredProcess } from "@holdfast/job-queue/internal";
+import { identityOf, type StoredProcess, type WorkerIdentity } from "@holdfast/job-queue/internal";
 import { backgroundClock, createNodeTransport, nodeProcesses } from "@holdfast/platform-node/internal";
 import { type HostEvidence, hostEvidence } from "@holdfast/volume-node/light";
 import type { SharedVolume } from "../opening/shared-volume.ts";
@@ -27,7 +27,7 @@ const presences: WeakMap<SharedVolume, Presence> = new WeakMap();
 /** Shows that the workers of this thread are alive, and checks whether others are. */
 export class Presence {
   /** The identity that the workers of this thread write into their claims. */
-  own: Omit<Claimant, "leaseMs" | "beat"> = { process: OWN_PROCESS, socket: randomName() };
+  own: Omit<WorkerIdentity, "leaseMs" | "beat"> = { process: OWN_PROCESS, socket: randomName() };
   readonly #shared: SharedVolume;
   #opening: Promise<void> | undefined;
   #evidence: HostEvidence | undefined;
@@ -59,18 +59,18 @@ export class Presence {
   }
 
   /** True if the claim has come with a backup or a replica. Its worker cannot write to this volume. */
-  isOfOtherVolume({ volume }: Claimant): boolean {
+  isOfOtherVolume({ volume }: WorkerIdentity): boolean {
     return volume !== undefined && this.isOpen && volume !== this.own.volume;
   }
 
   /** True only if the claimant's process is known to have ended. */
-  isGone({ process, socket }: Claimant): Promise<boolean> {
+  isGone({ process, socket }: WorkerIdentity): Promise<boolean> {
     const processes = this.#evidence?.processes ?? nodeProcesses;
     return processes.isGone(identityOf(process), socket === undefined ? undefined : BigInt(`0x${socket}`));
   }
 
   /** True if the kernel shows that process, and it is not stopped: a handler may compute, or block in a call such as `execSync`. */
-  isBusy({ process, inode = this.own.inode }: Claimant): boolean {
+  isBusy({ process, inode = this.own.inode }: WorkerIdentity): boolean {
     // A different inode means that this file is a copy, and the claimant works on the original.
     if (inode !== this.own.inode) return false;
     const state = nodeProcesses.activityOf?.(identityOf(process))?.state;

@@ -84,8 +84,8 @@ async function whileUnwritten(
 ): Promise<Obstacle | undefined> {
   await checkSight();
   // The kernel grants this to one process of all containers. So no other process registers, writes and is fenced between look and action.
-  const claim = await unlessCode(open(path, constants.O_RDONLY | constants.O_EXCL), "EBUSY");
-  if (claim === undefined)
+  const exclusive = await unlessCode(open(path, constants.O_RDONLY | constants.O_EXCL), "EBUSY");
+  if (exclusive === undefined)
     return { problem: "it is mounted, a path of dm-multipath, or in exclusive use", remedy: "end that use" };
   try {
     const { rdev } = await stat(path, { bigint: true });
@@ -104,7 +104,7 @@ async function whileUnwritten(
     await action();
     return undefined;
   } finally {
-    await claim.close();
+    await exclusive.close();
   }
 }
 

@@ -83,26 +83,26 @@ export class CachePool {
   }
 
   #divide(): void {
-    const claims = Array.from(this.#uses, ([caches, { idleReviews }]) => ({
+    const demands = Array.from(this.#uses, ([caches, { idleReviews }]) => ({
       caches,
       isIdle: idleReviews >= IDLE_REVIEWS,
       wantedBytes: WANTED_FACTOR * caches.usedBytes + CACHE_BYTES_MIN,
       bytes: 0,
     })).sort((a, b) => a.wantedBytes - b.wantedBytes);
-    let leftBytes = Math.max(0, this.total.cacheBytes - claims.length * CACHE_BYTES_MIN);
+    let leftBytes = Math.max(0, this.total.cacheBytes - demands.length * CACHE_BYTES_MIN);
     // Max-min fairness: caches with small demands are satisfied in full, and the others share the rest equally.
     for (const isIdle of [false, true]) {
-      const rank = claims.filter((claim) => claim.isIdle === isIdle);
-      for (const [index, claim] of rank.entries()) {
-        claim.bytes = Math.min(claim.wantedBytes, leftBytes / (rank.length - index));
-        leftBytes -= claim.bytes;
+      const rank = demands.filter((demand) => demand.isIdle === isIdle);
+      for (const [index, demand] of rank.entries()) {
+        demand.bytes = Math.min(demand.wantedBytes, leftBytes / (rank.length - index));
+        leftBytes -= demand.bytes;
       }
     }
-    const givenBytes = claims.reduce((sum, { bytes }) => sum + bytes, 0);
-    const textBytes = claims.reduce((sum, { caches }) => sum + caches.textHeapBytes, 0);
+    const givenBytes = demands.reduce((sum, { bytes }) => sum + bytes, 0);
+    const textBytes = demands.reduce((sum, { caches }) => sum + caches.textHeapBytes, 0);
     const freeTextBytes = Math.max(0, this.total.textHeapBytesMax - textBytes);
-    for (const { caches, bytes } of claims) {
-      const part = givenBytes === 0 ? 1 / claims.length : bytes / givenBytes;
+    for (const { caches, bytes } of demands) {
+      const part = givenBytes === 0 ? 1 / demands.length : bytes / givenBytes;
       caches.resize({
         cacheBytes: CACHE_BYTES_MIN + Math.floor(bytes + part * leftBytes),
         textHeapBytesMax: caches.textHeapBytes + Math.floor(part * freeTextBytes),

@@ -74,7 +74,7 @@ export class Lifetimes {
     return {
       endMs:
         expiresAtMs === Infinity ? Infinity : Math.min(Math.max(1, Math.floor(expiresAtMs)), TIME_MS_MAX),
-      owner: ephemeral === false ? undefined : owners.claim(ephemeral),
+      owner: ephemeral === false ? undefined : owners.enlist(ephemeral),
     };
   }
 

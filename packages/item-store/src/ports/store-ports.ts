@@ -219,7 +219,7 @@ export interface StorePorts {
    * unknown. Any other error of a write, except a cancellation, means that nothing was written.
    * @param slots - The slots (outcome records) of the shipped writes that got no answer.
    */
-  claimReceipt?: ((failure: unknown, slots: readonly number[]) => Promise<Receipt>) | undefined;
+  expectReceipt?: ((failure: unknown, slots: readonly number[]) => Promise<Receipt>) | undefined;
   /**
    * The newest cut that this member knows; it never falls. It is at least that of the last {@link checkCommitted} and of each lock that
    * was granted. Always 0 by default.

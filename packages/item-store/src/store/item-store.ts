@@ -668,7 +668,7 @@ export class ItemStore implements LiveStore {
     this.#parts.follower.close();
     this.reaper?.stop();
     this.#parts.spared.close();
-    const receipt = this.#claimReceipt(error);
+    const receipt = this.#expectReceipt(error);
     this.#parts.shipping.relyOn(receipt);
     this.#parts.commits.fail(error, receipt);
     this.wakes.wakeAll();
@@ -676,8 +676,8 @@ export class ItemStore implements LiveStore {
     this.#parts.budget.close();
   }
 
-  #claimReceipt(failure: unknown): Promise<Receipt> | undefined {
-    return this.#ports.claimReceipt?.(failure, this.#parts.shipping.openSlots).catch((cause: unknown) => {
+  #expectReceipt(failure: unknown): Promise<Receipt> | undefined {
+    return this.#ports.expectReceipt?.(failure, this.#parts.shipping.openSlots).catch((cause: unknown) => {
       throw new OutcomeUnknownError(this.#ports.term(), { cause }, "under way when its member ended");
     });
   }

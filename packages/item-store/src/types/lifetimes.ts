@@ -54,7 +54,7 @@ export interface Census {
 /** Tracks the owners of ephemeral items. */
 export interface Owners {
   /** Returns the id of this member, or of one of its owners, for an upcoming write. @throws TypeError for a closed or foreign owner. */
-  claim(owner: true | ItemOwner): bigint;
+  enlist(owner: true | ItemOwner): bigint;
   /** Returns the subset of `owners` that have ended. An owner that has ended never becomes alive again. */
   findEnded(owners: ReadonlySet<bigint>, signal: AbortSignal | undefined): Promise<ReadonlySet<bigint>>;
   /** Returns the owners that were alive at some point during the call. */

@@ -40,14 +40,14 @@ export class HeldLock implements Lock {
   #released: Promise<void> | undefined;
 
   constructor(
-    claim: Pick<Lock, "name" | "mode"> & { readonly id: number },
+    acquisition: Pick<Lock, "name" | "mode"> & { readonly id: number },
     token: bigint,
     keeper: LockKeeper,
   ) {
-    this.name = claim.name;
-    this.mode = claim.mode;
+    this.name = acquisition.name;
+    this.mode = acquisition.mode;
     this.token = token;
-    this.#id = claim.id;
+    this.#id = acquisition.id;
     this.#keeper = keeper;
   }
 

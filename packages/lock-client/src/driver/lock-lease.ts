@@ -2,7 +2,7 @@
  * The lease under which a client holds all its named locks (K3 in docs/internals/protocols/named-locks.md).
  *
  * It runs from the request of a renewal, not from the answer. The client gives its locks up a fifth of the lease before a server may free
- * them. A lapse is final: a later answer brings no lock back, and no later report names one. The lease begins with the first claim and ends
+ * them. A lapse is final: a later answer brings no lock back, and no later report names one. The lease begins with the first acquisition and ends
  * when the client has been idle for a while, so a client that takes no locks sends nothing.
  */
 import type { Cancel } from "@holdfast/environment";
@@ -27,12 +27,12 @@ const RENEWALS_PER_LEASE = 10;
 /** An idle client keeps its lease for this many renewals, because a new lease costs the server a durable write. */
 const IDLE_RENEWALS_MAX = 30;
 
-/** The claims that depend on a lease. */
+/** The acquisitions that depend on a lease. */
 export interface LeaseHolder {
   /** True if nothing is held or wanted. */
   isIdle(): boolean;
   held(): readonly ReportedName[];
-  /** The server takes claims now, and knows none that waited before. */
+  /** The server takes acquisitions now, and knows none that waited before. */
   onReported(round: Round): void;
   /** The server gives no lease. */
   onRefused(refusal: number): void;

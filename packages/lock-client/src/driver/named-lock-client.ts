@@ -1,7 +1,7 @@
 /*
  * Named locks for the callers of one process, over a session (docs/internals/protocols/named-locks.md).
  *
- * Each call is a claim of its own at the server, and nothing is cached. So callers of one process exclude each other like any others, all
+ * Each call is an acquisition of its own at the server, and nothing is cached. So callers of one process exclude each other like any others, all
  * wait in one queue, and a hand-over takes two messages.
  */
 import { type Cancel, CancelledError, type Deferred, deferred, optionsOf } from "@holdfast/environment";
@@ -48,11 +48,11 @@ import { timeLimit } from "./time-limit.ts";
 /** Each waiting call is an unanswered request. This leaves a third of a session's room to other requests. */
 const WAITING_MAX = 10_000;
 
-/** The same with withdrawn claims that the server has not yet answered, and with releases. */
+/** The same with withdrawn acquisitions that the server has not yet answered, and with releases. */
 const REQUESTS_MAX = 11_000;
 
 /** Held and wanted locks of one client: a new server must hear of all of them within a lease. */
-const CLAIMS_MAX = 100_000;
+const ACQUISITIONS_MAX = 100_000;
 
 /** A call that does not wait for the lock waits this many leases for the server, whose recovery may take one. */
 const ANSWER_LEASES = 2;
@@ -62,9 +62,9 @@ const LAST_TRIES_MAX = 3;
 
 const checkTerm = bigintIn(1n, U64_MAX);
 
-/** A call, which may make several claims. */
+/** A call, which may make several acquisitions. */
 interface Wish {
-  readonly claim: Omit<NameClaim, "id">;
+  readonly acquisition: Omit<NameClaim, "id">;
   readonly outcome: Deferred<Lock | undefined>;
   readonly signal: AbortSignal | undefined;
   readonly limitMs: number;
@@ -72,7 +72,7 @@ interface Wish {
 }
 
 interface Waiter {
-  readonly claim: NameClaim;
+  readonly acquisition: NameClaim;
   readonly outcome: Deferred<Lock | undefined>;
   readonly unwatch: Cancel;
   readonly cancelTimer: Cancel | undefined;
@@ -96,7 +96,7 @@ export class NamedLockClient {
     this.#lease = new LockLease(options, {
       isIdle: () => this.#waiters.size === 0 && this.#held.size === 0,
       held: () => this.#report(),
-      onReported: (round) => this.#waiters.forEach(({ claim }) => this.#send(round, claim)),
+      onReported: (round) => this.#waiters.forEach(({ acquisition }) => this.#send(round, acquisition)),
       onRefused: (refusal) => this.#failWaiters(refusalError(refusal)),
       onRenewed: ({ steps }) => this.#suspect(steps),
       onLapse: () => this.#lapsed(),
@@ -135,7 +135,7 @@ export class NamedLockClient {
   async lock(name: string, given?: LockOptions): Promise<Lock> {
     checkLockName(name);
     const options = optionsOf(given, LOCK_OPTIONS);
-    const lock = await this.#claim({ name, mayWait: options.timeoutMs !== 0 }, options);
+    const lock = await this.#acquire({ name, mayWait: options.timeoutMs !== 0 }, options);
     if (lock === undefined) throw new LockTimeoutError(name, options.timeoutMs ?? 0, "it is taken");
     return lock;
   }
@@ -148,7 +148,7 @@ export class NamedLockClient {
   async tryLock(name: string, given?: TryLockOptions): Promise<Lock | undefined> {
     checkLockName(name);
     const options = optionsOf(given, TRY_OPTIONS);
-    return await this.#claim({ name, mayWait: false }, options);
+    return await this.#acquire({ name, mayWait: false }, options);
   }
 
   /** Waits until the caller is the leader. The caller holds the exclusive lock `name` until it releases the lock or `signal` aborts. */
@@ -203,7 +203,7 @@ export class NamedLockClient {
     await told.promise.finally(cancelTimer);
   }
 
-  #claim(
+  #acquire(
     { name, mayWait }: Pick<NameClaim, "name" | "mayWait">,
     options: LockOptions,
   ): Promise<Lock | undefined> {
@@ -211,11 +211,11 @@ export class NamedLockClient {
     checkLive(signal, "the wait for a lock");
     if (this.#failure !== undefined) throw this.#failure;
     this.#checkRoom();
-    const claim = { name, mode, mayWait, holding: this.#tokensOf(options.holding) };
+    const acquisition = { name, mode, mayWait, holding: this.#tokensOf(options.holding) };
     const defaultMs = mayWait ? Infinity : this.#answerMs;
     const limitMs = timeoutMs > 0 ? timeoutMs : defaultMs;
     const outcome = deferred<Lock | undefined>();
-    this.#enter({ claim, outcome, signal, limitMs, triesCount: 0 }, limitMs);
+    this.#enter({ acquisition, outcome, signal, limitMs, triesCount: 0 }, limitMs);
     return outcome.promise;
   }
 
@@ -226,38 +226,40 @@ export class NamedLockClient {
   #enter(wish: Wish, waitMs: number): void {
     const { outcome, signal } = wish;
     const id = this.#nextId();
-    const claim = { ...wish.claim, id };
+    const acquisition = { ...wish.acquisition, id };
     const unwatch = onAbort(signal, () =>
       this.#withdraw(id)?.reject(
-        new CancelledError(`the wait for the lock ${JSON.stringify(claim.name)}`, { cause: signal?.reason }),
+        new CancelledError(`the wait for the lock ${JSON.stringify(acquisition.name)}`, {
+          cause: signal?.reason,
+        }),
       ),
     );
     const cancelTimer =
       waitMs === Infinity
         ? undefined
-        : timeLimit(this.#options.clock, waitMs, (pausedMs) => this.#timeOut(wish, claim, pausedMs));
-    this.#waiters.set(id, { claim, outcome, unwatch, cancelTimer });
+        : timeLimit(this.#options.clock, waitMs, (pausedMs) => this.#timeOut(wish, acquisition, pausedMs));
+    this.#waiters.set(id, { acquisition, outcome, unwatch, cancelTimer });
     this.#lease.want();
     const { round } = this.#lease;
-    if (round?.isReported === true) this.#send(round, claim);
+    if (round?.isReported === true) this.#send(round, acquisition);
   }
 
   /** A pause of this process says nothing about the lock. So the call asks once more whether it is free, and allows the lost time for that. */
-  #timeOut(wish: Wish, claim: NameClaim, pausedMs: number): void {
+  #timeOut(wish: Wish, acquisition: NameClaim, pausedMs: number): void {
     const { limitMs, triesCount } = wish;
-    const obstacle = this.#obstacleOf(claim);
-    const outcome = this.#withdraw(claim.id);
+    const obstacle = this.#obstacleOf(acquisition);
+    const outcome = this.#withdraw(acquisition.id);
     if (pausedMs === 0 || triesCount === LAST_TRIES_MAX)
-      return outcome?.reject(new LockTimeoutError(claim.name, limitMs, obstacle));
-    const lastTry = { ...wish, claim: { ...claim, mayWait: false }, triesCount: triesCount + 1 };
+      return outcome?.reject(new LockTimeoutError(acquisition.name, limitMs, obstacle));
+    const lastTry = { ...wish, claim: { ...acquisition, mayWait: false }, triesCount: triesCount + 1 };
     this.#enter(lastTry, Math.min(limitMs + pausedMs, this.#answerMs));
   }
 
   #checkRoom(): void {
     const isCrowded =
       this.#waiters.size >= WAITING_MAX || (this.#lease.round?.pendingCount ?? 0) >= REQUESTS_MAX;
-    if (!isCrowded && this.#waiters.size + this.#held.size < CLAIMS_MAX) return;
-    const limit = isCrowded ? `wait for ${WAITING_MAX}` : `hold ${CLAIMS_MAX}`;
+    if (!isCrowded && this.#waiters.size + this.#held.size < ACQUISITIONS_MAX) return;
+    const limit = isCrowded ? `wait for ${WAITING_MAX}` : `hold ${ACQUISITIONS_MAX}`;
     throw new LockError(
       "ERR_HOLDFAST_LOCK_TABLE_FULL",
       "retry",
@@ -286,23 +288,23 @@ export class NamedLockClient {
     });
   }
 
-  #send(round: Round, claim: NameClaim): void {
-    round.call(NAMED_LOCK_COMMANDS.claimName, NameClaim.encode(claim), (error, body) => {
-      // After a lapse the server may have given this grant to another client. The claim is sent again in the next round.
+  #send(round: Round, acquisition: NameClaim): void {
+    round.call(NAMED_LOCK_COMMANDS.claimName, NameClaim.encode(acquisition), (error, body) => {
+      // After a lapse the server may have given this grant to another client. The acquisition is sent again in the next round.
       if (!this.#lease.check()) return;
-      const outcome = this.#endWait(claim.id);
+      const outcome = this.#endWait(acquisition.id);
       if (outcome === undefined) return;
-      if (error === 0) outcome.resolve(this.#hold(claim, NameGrant.decode(body).token));
+      if (error === 0) outcome.resolve(this.#hold(acquisition, NameGrant.decode(body).token));
       else if (error === NAMED_LOCK_REFUSALS.taken) outcome.resolve(undefined);
       else if (error === NAMED_LOCK_REFUSALS.deadlock)
-        outcome.reject(new DeadlockError(claim.name, WaitCycle.decode(body).steps));
+        outcome.reject(new DeadlockError(acquisition.name, WaitCycle.decode(body).steps));
       else outcome.reject(refusalError(error));
     });
   }
 
-  #hold(claim: NameClaim, token: bigint): Lock {
-    const lock = new HeldLock(claim, token, this.#keeper);
-    this.#held.set(claim.id, { lock, sinceMs: this.#options.clock.now() });
+  #hold(acquisition: NameClaim, token: bigint): Lock {
+    const lock = new HeldLock(acquisition, token, this.#keeper);
+    this.#held.set(acquisition.id, { lock, sinceMs: this.#options.clock.now() });
     return lock;
   }
 

@@ -34,7 +34,7 @@ export class Round {
     this.#onNoLease = onNoLease;
   }
 
-  /** True once the server has accepted the report. Claims and releases wait for that. */
+  /** True once the server has accepted the report. Acquisitions and releases wait for that. */
   get isReported(): boolean {
     return this.#isReported;
   }
@@ -73,7 +73,7 @@ export class Round {
     });
   }
 
-  /** Ends a claim. It also resolves at the end of the round, because the next report omits the claim. */
+  /** Ends an acquisition. It also resolves at the end of the round, because the next report omits the acquisition. */
   release(id: number): Promise<void> {
     let batch = this.#gathered.at(-1);
     if (batch === undefined || batch.ids.length === NAMED_LOCK_LIMITS.released) {

@@ -24,7 +24,7 @@ import {
   WRITE_SEQ_COUNTER_BITS,
 } from "@holdfast/lock-protocol/stable";
 import { MessageError } from "@holdfast/wire-format";
-import type { Claim } from "../named/claim.ts";
+import type { Acquisition } from "../named/acquisition.ts";
 import { listNames } from "../named/list-names.ts";
 import { type Decision, NameTable } from "../named/name-table.ts";
 import { suspectedCycles } from "../named/suspected-cycles.ts";
@@ -38,8 +38,8 @@ import {
 
 type Respond = (error: number, body: Uint8Array) => void;
 
-interface ServedClaim extends Claim {
-  readonly claimant: Lessee;
+interface ServedAcquisition extends Acquisition {
+  readonly acquirer: Lessee;
   /** Answers the client's request for the lock. Undefined for a lock that the client has reported as already held. */
   readonly respond: Respond | undefined;
 }
@@ -48,7 +48,7 @@ interface ServedClaim extends Claim {
 interface Lessee extends RecordedLease {
   /** The length of the client's lease. It may be longer than the client asks for, if a longer one is recorded. */
   leaseMs: number;
-  readonly claims: Map<number, ServedClaim>;
+  readonly acquisitions: Map<number, ServedAcquisition>;
   /** When the client's lease ends, unless a later server has renewed it. */
   untilMs: number;
   cancelTimer: Cancel;
@@ -72,7 +72,7 @@ type Sender = Pick<Lessee, "rid" | "route">;
 const CLOCK_RATE_MARGIN = 1.01;
 
 /** The default limit of holders and waiters together, which bounds the memory of the lock table. */
-const DEFAULT_CLAIMS_MAX = 1 << 20;
+const DEFAULT_ACQUISITIONS_MAX = 1 << 20;
 
 /** The search for deadlocks between processes ignores waits that are shorter than this. */
 const SUSPECT_AFTER_MS = 1000;
@@ -104,7 +104,7 @@ const EMPTY = new Uint8Array(0);
 export class NamedLockServer {
   readonly #options: NamedLockServerOptions;
   readonly #leaseMaxMs: number;
-  readonly #table: NameTable<ServedClaim> = new NameTable();
+  readonly #table: NameTable<ServedAcquisition> = new NameTable();
   readonly #lessees: Map<bigint, Lessee> = new Map();
   /** The clients with a lease that have not yet completely reported their held locks to this server. */
   readonly #awaited: Set<Lessee> = new Set();
@@ -127,7 +127,7 @@ export class NamedLockServer {
    */
   #heldUpSinceMs: number | undefined;
   #tokensEnd = 0n;
-  #claimCount = 0;
+  #acquisitionCount = 0;
   #isClosed = false;
 
   constructor(options: NamedLockServerOptions) {
@@ -181,7 +181,7 @@ export class NamedLockServer {
     lessee.cancelTimer();
     this.#lessees.delete(rid);
     this.#awaited.delete(lessee);
-    this.#release(lessee, lessee.claims.keys());
+    this.#release(lessee, lessee.acquisitions.keys());
     Promise.resolve(this.#options.store?.remove(rid)).catch((error: unknown) => this.#fail(error));
     this.#openIfRecovered();
   }
@@ -224,7 +224,9 @@ export class NamedLockServer {
     if (lessee === undefined || this.#awaited.has(lessee)) return respond(NAMED_LOCK_REFUSALS.noLease, EMPTY);
     switch (command) {
       case NAMED_LOCK_COMMANDS.claimName:
-        return decoded(NameClaim, body, respond, (claim) => this.#claim(lessee, claim, respond));
+        return decoded(NameClaim, body, respond, (acquisition) =>
+          this.#acquire(lessee, acquisition, respond),
+        );
       case NAMED_LOCK_COMMANDS.releaseNames:
         return decoded(NamesRelease, body, respond, ({ ids }) => {
           // If a waiter got the lock, this answer is delayed, so that the waiter's grant is sent first.
@@ -271,7 +273,7 @@ export class NamedLockServer {
     // them. Such locks stay as they are (K10).
     const kept = new Set(
       report.isFirst && report.isLast
-        ? held.filter(({ id, token }) => known?.claims.get(id)?.token === token).map(({ id }) => id)
+        ? held.filter(({ id, token }) => known?.acquisitions.get(id)?.token === token).map(({ id }) => id)
         : [],
     );
     const restored = held.filter(({ id }) => !kept.has(id));
@@ -289,10 +291,10 @@ export class NamedLockServer {
     if (report.isFirst)
       this.#release(
         lessee,
-        [...lessee.claims.keys()].filter((id) => !kept.has(id)),
+        [...lessee.acquisitions.keys()].filter((id) => !kept.has(id)),
       );
     for (const { id, name, mode, token, forMs } of restored) {
-      if (lessee.claims.has(id)) return respond(LOCK_REFUSALS.malformed, EMPTY);
+      if (lessee.acquisitions.has(id)) return respond(LOCK_REFUSALS.malformed, EMPTY);
       const sinceMs = clock.now() - forMs;
       this.#table.restore(
         this.#keep({
@@ -301,7 +303,7 @@ export class NamedLockServer {
           mode,
           mayWait: false,
           holding: [],
-          claimant: lessee,
+          acquirer: lessee,
           token,
           sinceMs,
           respond: undefined,
@@ -332,7 +334,7 @@ export class NamedLockServer {
       rid,
       member,
       leaseMs,
-      claims: new Map(),
+      acquisitions: new Map(),
       untilMs: this.#endOf(leaseMs),
       cancelTimer: () => {},
       renewal: { atMs: -Infinity, gapMs: Infinity },
@@ -365,8 +367,8 @@ export class NamedLockServer {
     else this.#after(confirmLease(lessee.leaseMs), confirm);
   }
 
-  #noteHeldUp({ claims }: Lessee, nowMs: number): void {
-    if (![...claims.values()].some(({ respond }) => respond !== undefined)) return;
+  #noteHeldUp({ acquisitions }: Lessee, nowMs: number): void {
+    if (![...acquisitions.values()].some(({ respond }) => respond !== undefined)) return;
     if (nowMs - (this.#heldUpSinceMs ??= nowMs) < HELD_UP_MS) return;
     this.#heldUpSinceMs = Infinity;
     const endMs = Math.max(
@@ -397,14 +399,14 @@ export class NamedLockServer {
    */
   #expireLater(lessee: Lessee): void {
     const { clock, log } = this.#options;
-    const { rid, member, untilMs, claims } = lessee;
+    const { rid, member, untilMs, acquisitions } = lessee;
     const expire = (): void => {
       if (this.#lessees.get(rid) !== lessee || lessee.cancelTimer !== cancel) return;
       // A client does not count as silent while it waits for this server to record its lease.
       if (lessee.recordingsCount > 0) lessee.untilMs = this.#endOf(lessee.leaseMs);
       if (lessee.untilMs > untilMs) return this.#expireLater(lessee);
       log?.warn(
-        { event: "lock.lease-expired", rid, name: member, claims: claims.size },
+        { event: "lock.lease-expired", rid, name: member, claims: acquisitions.size },
         "the named locks of a silent member are free again",
       );
       this.remove(rid);
@@ -420,56 +422,56 @@ export class NamedLockServer {
     return this.#options.clock.now() + leaseMs * CLOCK_RATE_MARGIN;
   }
 
-  #claim(lessee: Lessee, { id, name, mode, mayWait, holding }: NameClaim, respond: Respond): void {
-    const { clock, claimsMax = DEFAULT_CLAIMS_MAX } = this.#options;
-    if (lessee.claims.has(id)) return respond(LOCK_REFUSALS.malformed, EMPTY);
-    const hasItsShare = lessee.route !== undefined && lessee.claims.size >= RELAYED_CLAIMS_MAX;
-    if (hasItsShare || this.#claimCount >= claimsMax) return respond(LOCK_REFUSALS.tableFull, EMPTY);
+  #acquire(lessee: Lessee, { id, name, mode, mayWait, holding }: NameClaim, respond: Respond): void {
+    const { clock, claimsMax = DEFAULT_ACQUISITIONS_MAX } = this.#options;
+    if (lessee.acquisitions.has(id)) return respond(LOCK_REFUSALS.malformed, EMPTY);
+    const hasItsShare = lessee.route !== undefined && lessee.acquisitions.size >= RELAYED_CLAIMS_MAX;
+    if (hasItsShare || this.#acquisitionCount >= claimsMax) return respond(LOCK_REFUSALS.tableFull, EMPTY);
     const sinceMs = clock.now();
-    const claim = this.#keep({
+    const acquisition = this.#keep({
       id,
       name,
       mode,
       mayWait,
       holding,
-      claimant: lessee,
+      acquirer: lessee,
       token: undefined,
       sinceMs,
       respond,
     });
-    this.#answer(this.#table.add(claim, sinceMs));
+    this.#answer(this.#table.add(acquisition, sinceMs));
   }
 
-  /** Releases or withdraws a client's claims with these ids. Returns true if a lock was thereby granted to a waiter. */
+  /** Releases or withdraws a client's acquisitions with these ids. Returns true if a lock was thereby granted to a waiter. */
   #release(lessee: Lessee, ids: Iterable<number>): boolean {
-    const claims: ServedClaim[] = [];
+    const acquisitions: ServedAcquisition[] = [];
     for (const id of ids) {
-      const claim = lessee.claims.get(id);
-      // A released claim may be unknown, because the server may have refused it while the release was in transit.
-      if (claim === undefined) continue;
-      claims.push(claim);
-      this.#forget(claim);
+      const acquisition = lessee.acquisitions.get(id);
+      // A released acquisition may be unknown, because the server may have refused it while the release was in transit.
+      if (acquisition === undefined) continue;
+      acquisitions.push(acquisition);
+      this.#forget(acquisition);
     }
-    const grants = this.#table.remove(claims, this.#options.clock.now());
+    const grants = this.#table.remove(acquisitions, this.#options.clock.now());
     this.#answer(grants);
-    for (const { token, respond } of claims)
+    for (const { token, respond } of acquisitions)
       if (token === undefined) respond?.(NAMED_LOCK_REFUSALS.taken, EMPTY);
     return grants.length > 0;
   }
 
-  #answer(decisions: readonly Decision<ServedClaim>[]): void {
+  #answer(decisions: readonly Decision<ServedAcquisition>[]): void {
     for (const decision of decisions) {
-      const { claim } = decision;
-      if (decision.type !== "grant") this.#forget(claim);
+      const { acquire: acquisition } = decision;
+      if (decision.type !== "grant") this.#forget(acquisition);
       switch (decision.type) {
         case "grant":
-          claim.respond?.(0, NameGrant.encode(decision));
+          acquisition.respond?.(0, NameGrant.encode(decision));
           break;
         case "refuse":
-          claim.respond?.(NAMED_LOCK_REFUSALS.taken, EMPTY);
+          acquisition.respond?.(NAMED_LOCK_REFUSALS.taken, EMPTY);
           break;
         case "break-cycle":
-          claim.respond?.(NAMED_LOCK_REFUSALS.deadlock, WaitCycle.encode(decision));
+          acquisition.respond?.(NAMED_LOCK_REFUSALS.deadlock, WaitCycle.encode(decision));
       }
     }
     this.#reserveIfNeeded();
@@ -495,15 +497,15 @@ export class NamedLockServer {
     });
   }
 
-  #keep(claim: ServedClaim): ServedClaim {
-    claim.claimant.claims.set(claim.id, claim);
-    this.#claimCount += 1;
-    return claim;
+  #keep(acquisition: ServedAcquisition): ServedAcquisition {
+    acquisition.acquirer.acquisitions.set(acquisition.id, acquisition);
+    this.#acquisitionCount += 1;
+    return acquisition;
   }
 
-  #forget(claim: ServedClaim): void {
-    claim.claimant.claims.delete(claim.id);
-    this.#claimCount -= 1;
+  #forget(acquisition: ServedAcquisition): void {
+    acquisition.acquirer.acquisitions.delete(acquisition.id);
+    this.#acquisitionCount -= 1;
   }
 
   #list(prefix: string, respond: Respond): void {

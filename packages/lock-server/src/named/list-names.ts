@@ -2,7 +2,7 @@
 import { utf8 } from "@holdfast/environment";
 import type { ListedLock, LockList, LockParty } from "@holdfast/lock-protocol";
 import { NAMED_LOCK_LIMITS, wireDuration } from "@holdfast/lock-protocol/stable";
-import type { Claim, NameEntry } from "./claim.ts";
+import type { Acquisition, NameEntry } from "./acquisition.ts";
 
 /** The part of a frame that is left beside the longest cycles. */
 const LIST_BYTES_MAX = 700_000;
@@ -37,18 +37,18 @@ export function listNames(
     return sizeBytes >= LIST_BYTES_MAX || listedCount === NAMED_LOCK_LIMITS.listed;
   }
 
-  function partiesOf(claims: Iterable<Claim>): readonly LockParty[] {
+  function partiesOf(acquisitions: Iterable<Acquisition>): readonly LockParty[] {
     const parties: LockParty[] = [];
-    for (const { claimant, mode, token, sinceMs } of claims) {
+    for (const { acquirer, mode, token, sinceMs } of acquisitions) {
       if (isFull()) break;
       parties.push({
-        rid: claimant.rid,
-        member: claimant.member,
+        rid: acquirer.rid,
+        member: acquirer.member,
         mode,
         token,
         forMs: wireDuration(now - sinceMs),
       });
-      sizeBytes += PARTY_BYTES + utf8.encode(claimant.member).length;
+      sizeBytes += PARTY_BYTES + utf8.encode(acquirer.member).length;
       listedCount += 1;
     }
     return parties;

@@ -1,21 +1,21 @@
 /*
  * The named locks of one term: holders, queues and tokens. It is pure: each change returns the decisions that follow from it.
  *
- * K1: the claims for a name are granted in order, each when it conflicts with no holder. K2: each grant has a greater token than all before.
+ * K1: the acquisitions for a name are granted in order, each when it conflicts with no holder. K2: each grant has a greater token than all before.
  * The table decides nothing before `open`, because locks of earlier terms may still be unreported. Nor does it while it has no token.
  */
 import type { TokenRange, WaitStep } from "@holdfast/lock-protocol";
-import type { Claim, NameEntry } from "./claim.ts";
+import type { Acquisition, NameEntry } from "./acquisition.ts";
 import { Deadlocks } from "./deadlocks.ts";
 
-/** The answer to a claim. A claim that is not granted has left the table. */
+/** The answer to an acquisition. An acquisition that is not granted has left the table. */
 export type Decision<C> =
-  | { readonly type: "grant"; readonly claim: C; readonly token: bigint }
-  | { readonly type: "refuse"; readonly claim: C }
-  | { readonly type: "break-cycle"; readonly claim: C; readonly steps: readonly WaitStep[] };
+  | { readonly type: "grant"; readonly acquire: C; readonly token: bigint }
+  | { readonly type: "refuse"; readonly acquire: C }
+  | { readonly type: "break-cycle"; readonly acquire: C; readonly steps: readonly WaitStep[] };
 
 /** The table of named locks. */
-export class NameTable<C extends Claim> {
+export class NameTable<C extends Acquisition> {
   readonly #entries: Map<string, NameEntry<C>> = new Map();
   readonly #contended: Set<NameEntry<C>> = new Set();
   readonly #deadlocks: Deadlocks = new Deadlocks(this.#entries);
@@ -28,7 +28,7 @@ export class NameTable<C extends Claim> {
     return this.#isOpen;
   }
 
-  /** False while claims have to wait for {@link supply}. */
+  /** False while acquisitions have to wait for {@link supply}. */
   get hasTokens(): boolean {
     return this.#nextToken < this.#tokensEnd;
   }
@@ -45,22 +45,22 @@ export class NameTable<C extends Claim> {
   }
 
   /** Takes a lock that an earlier server granted. */
-  restore(claim: C): void {
-    hold(this.#entryOf(claim.name), claim);
+  restore(acquisition: C): void {
+    hold(this.#entryOf(acquisition.name), acquisition);
   }
 
-  /** Decides the claims that have arrived so far. */
+  /** Decides the acquisitions that have arrived so far. */
   open(now: number): readonly Decision<C>[] {
     const waiting = this.#takeWaiters(now);
     this.#isOpen = true;
-    return waiting.flatMap((claim) => this.add(claim, now));
+    return waiting.flatMap((acquisition) => this.add(acquisition, now));
   }
 
-  /** Takes tokens above all earlier ones when it has none, and decides the claims that have waited for them. */
+  /** Takes tokens above all earlier ones when it has none, and decides the acquisitions that have waited for them. */
   supply({ first, end }: TokenRange, now: number): readonly Decision<C>[] {
     const waiting = this.#takeWaiters(now);
     [this.#nextToken, this.#tokensEnd] = [first, end];
-    return waiting.flatMap((claim) => this.add(claim, now));
+    return waiting.flatMap((acquisition) => this.add(acquisition, now));
   }
 
   /** Gives up the tokens that it has not granted. */
@@ -68,27 +68,28 @@ export class NameTable<C extends Claim> {
     this.#nextToken = this.#tokensEnd;
   }
 
-  /** Takes a new claim. */
-  add(claim: C, now: number): readonly Decision<C>[] {
-    const entry = this.#entryOf(claim.name);
+  /** Takes a new acquisition. */
+  add(acquisition: C, now: number): readonly Decision<C>[] {
+    const entry = this.#entryOf(acquisition.name);
     if (this.#isDeciding) {
-      if (entry.waiters.size === 0 && admits(entry, claim)) return [this.#grant(entry, claim, now)];
-      if (!claim.mayWait) return [{ type: "refuse", claim }];
-      const steps = this.#deadlocks.closedBy(claim);
-      if (steps !== undefined) return [{ type: "break-cycle", claim, steps }];
+      if (entry.waiters.size === 0 && admits(entry, acquisition))
+        return [this.#grant(entry, acquisition, now)];
+      if (!acquisition.mayWait) return [{ type: "refuse", acquire: acquisition }];
+      const steps = this.#deadlocks.closedBy(acquisition);
+      if (steps !== undefined) return [{ type: "break-cycle", acquire: acquisition, steps }];
     }
-    entry.waiters.add(claim);
+    entry.waiters.add(acquisition);
     this.#contended.add(entry);
-    this.#deadlocks.add(claim);
+    this.#deadlocks.add(acquisition);
     return [];
   }
 
-  /** Ends claims. All leave before anything is granted, so none of them is granted. */
-  remove(claims: readonly C[], now: number): readonly Decision<C>[] {
-    const entries = claims.map((claim) => {
-      const entry = this.#entryOf(claim.name);
-      if (!entry.holders.delete(claim)) this.#dequeue(entry, claim);
-      else if (claim.mode === "exclusive") entry.exclusiveCount -= 1;
+  /** Ends acquisitions. All leave before anything is granted, so none of them is granted. */
+  remove(acquisitions: readonly C[], now: number): readonly Decision<C>[] {
+    const entries = acquisitions.map((acquisition) => {
+      const entry = this.#entryOf(acquisition.name);
+      if (!entry.holders.delete(acquisition)) this.#dequeue(entry, acquisition);
+      else if (acquisition.mode === "exclusive") entry.exclusiveCount -= 1;
       return entry;
     });
     const decisions: Decision<C>[] = [];
@@ -123,27 +124,27 @@ export class NameTable<C extends Claim> {
     return entry;
   }
 
-  #dequeue(entry: NameEntry<C>, claim: C): void {
-    entry.waiters.delete(claim);
+  #dequeue(entry: NameEntry<C>, acquisition: C): void {
+    entry.waiters.delete(acquisition);
     if (entry.waiters.size === 0) this.#contended.delete(entry);
-    this.#deadlocks.remove(claim);
+    this.#deadlocks.remove(acquisition);
   }
 
-  #grant(entry: NameEntry<C>, claim: C, now: number): Decision<C> {
+  #grant(entry: NameEntry<C>, acquisition: C, now: number): Decision<C> {
     const token = this.#nextToken;
     this.#nextToken += 1n;
-    claim.token = token;
-    claim.sinceMs = now;
-    hold(entry, claim);
-    return { type: "grant", claim, token };
+    acquisition.token = token;
+    acquisition.sinceMs = now;
+    hold(entry, acquisition);
+    return { type: "grant", acquire: acquisition, token };
   }
 }
 
-function admits(entry: NameEntry, { mode }: Claim): boolean {
+function admits(entry: NameEntry, { mode }: Acquisition): boolean {
   return mode === "shared" ? entry.exclusiveCount === 0 : entry.holders.size === 0;
 }
 
-function hold<C extends Claim>(entry: NameEntry<C>, claim: C): void {
-  entry.holders.add(claim);
-  if (claim.mode === "exclusive") entry.exclusiveCount += 1;
+function hold<C extends Acquisition>(entry: NameEntry<C>, acquisition: C): void {
+  entry.holders.add(acquisition);
+  if (acquisition.mode === "exclusive") entry.exclusiveCount += 1;
 }

@@ -15,11 +15,11 @@ import {
 } from "@holdfast/environment/internal";
 import type { FillOptions } from "@holdfast/object-store";
 import {
-  type Claim,
   ClaimCommand,
   type ClaimedRange,
-  ClaimId,
-  ClaimReport,
+  type FetchClaim,
+  FetchClaimId,
+  FetchClaimReport,
   type FetcherRole,
   type FetchFailure,
   OfferReply,
@@ -146,7 +146,7 @@ export class Fetcher {
     }
   }
 
-  #start(term: bigint, claim: Claim): void {
+  #start(term: bigint, claim: FetchClaim): void {
     const { link, clock, limits } = this.#options;
     const id = { store: link.store, term, claim: claim.claim };
     const attempt = new Attempt({
@@ -154,28 +154,31 @@ export class Fetcher {
       stallMs: limits.stallMs,
       failuresCount: claim.failuresCount,
       renew: async () =>
-        RenewalReply.decode(await link.request(ClaimCommand.renew, ClaimId.encode(id))).isHeld,
+        RenewalReply.decode(await link.request(ClaimCommand.renew, FetchClaimId.encode(id))).isHeld,
     });
     this.#running.set(attempt, this.#run(id, claim, attempt));
   }
 
-  async #run(id: ClaimId, claim: Claim, attempt: Attempt): Promise<void> {
+  async #run(id: FetchClaimId, claim: FetchClaim, attempt: Attempt): Promise<void> {
     const { link, log } = this.#options;
     let report: Uint8Array;
     try {
-      report = ClaimReport.encode({ id, ...(await this.#carryOut(claim, attempt)) });
+      report = FetchClaimReport.encode({ id, ...(await this.#carryOut(claim, attempt)) });
     } catch (error) {
       if (error instanceof InvariantError) throw error;
       const failure = failureOf(error);
       log.debug({ event: "fetch.failed", object: claim.name, ...failure }, "a fetch failed");
-      report = ClaimReport.encode({ id, failure });
+      report = FetchClaimReport.encode({ id, failure });
     }
     attempt.end(OVER);
     this.#running.delete(attempt);
     if (this.#failure === undefined) link.notify(ClaimCommand.report, report);
   }
 
-  async #carryOut({ name, range, after }: Claim, attempt: Attempt): Promise<Omit<ClaimReport, "id">> {
+  async #carryOut(
+    { name, range, after }: FetchClaim,
+    attempt: Attempt,
+  ): Promise<Omit<FetchClaimReport, "id">> {
     const { origin } = this;
     if (after !== undefined)
       return { page: await this.#pages.read(origin, { folder: name, after }, attempt) };
@@ -188,7 +191,10 @@ export class Fetcher {
     return await this.#copies.track(range, (onRecorded) => this.#copy({ name, range, onRecorded }, attempt));
   }
 
-  async #copy({ name, range, onRecorded }: Copy, attempt: Attempt): Promise<Pick<ClaimReport, "failure">> {
+  async #copy(
+    { name, range, onRecorded }: Copy,
+    attempt: Attempt,
+  ): Promise<Pick<FetchClaimReport, "failure">> {
     const { origin } = this;
     let failure: FetchFailure | undefined;
     const write = async (start: number, chunks: readonly Uint8Array[]): Promise<boolean> => {

@@ -63,7 +63,7 @@ export class ItemOwners implements Owners {
     return owner;
   }
 
-  claim(owner: true | ItemOwner): bigint {
+  enlist(owner: true | ItemOwner): bigint {
     const state = owner === true ? { scope: MEMBER_SCOPE } : this.#owners.get(owner);
     if (state === undefined)
       throw new TypeError("ephemeral must be an owner of this volume that is not closed");
@@ -106,9 +106,9 @@ export class ItemOwners implements Owners {
     return ended;
   }
 
-  /** Like {@link claim}, for telling another process which owner to ask about. */
+  /** Like {@link enlist}, for telling another process which owner to ask about. */
   identify(owner: ItemOwner): MemberScope {
-    return scopeOf(this.claim(owner));
+    return scopeOf(this.enlist(owner));
   }
 
   /** Returns true for each owner that has ended, so that no member reads its items any more. */

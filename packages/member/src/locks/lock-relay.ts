@@ -13,8 +13,8 @@ import { EMPTY_BODY } from "@holdfast/volume/internal";
 /** The most pending requests of all clients together. Even with the member's own named locks, they leave room in its session. */
 const REQUESTS_MAX = 4096;
 
-/** Beyond this many pending requests, claims are refused, so that renewals and releases still pass. */
-const CLAIMS_MAX = 3072;
+/** Beyond this many pending requests, acquisitions are refused, so that renewals and releases still pass. */
+const ACQUISITIONS_MAX = 3072;
 
 /** The relay of one member. */
 export class LockRelay {
@@ -41,13 +41,14 @@ export class LockRelay {
 
   /** Relays a request. It is sent synchronously, before this method returns. */
   send(relayed: RelayedRequest): Promise<RelayedReply> {
-    const isClaim = relayed.request.command === NAMED_LOCK_COMMANDS.claimName;
+    const isAcquisition = relayed.request.command === NAMED_LOCK_COMMANDS.claimName;
     const refusal = {
       term: 0n,
-      error: isClaim ? LOCK_REFUSALS.tableFull : CALL_OVERLOADED,
+      error: isAcquisition ? LOCK_REFUSALS.tableFull : CALL_OVERLOADED,
       body: EMPTY_BODY,
     };
-    if (this.#pendingCount >= (isClaim ? CLAIMS_MAX : REQUESTS_MAX)) return Promise.resolve(refusal);
+    if (this.#pendingCount >= (isAcquisition ? ACQUISITIONS_MAX : REQUESTS_MAX))
+      return Promise.resolve(refusal);
     return new Promise((resolve) => {
       this.#call(RELAY_NAMES_COMMAND, RelayedRequest.encode(relayed), (error, body) => {
         this.#pendingCount -= 1;

@@ -4,7 +4,7 @@
 import type { ItemStore, JournalEnd, Receipt } from "@holdfast/item-store";
 import { Command, ReceiptReply, ReceiptRequest } from "@holdfast/volume/internal";
 import type { ServerLink } from "../link/server-link.ts";
-import type { ReceiptClaim, Question } from "./receipts.ts";
+import type { AwaitedReceipt, Question } from "./receipts.ts";
 
 const NO_RECEIPT = "the volume keeps no receipt of the member";
 
@@ -18,20 +18,20 @@ export interface Fetcher {
  * Fetches an evicted member's receipt and the results of its open operations, and then has the server drop them.
  * Resolves with false if a later member must try again.
  */
-export async function fetchReceipt(fetcher: Fetcher, claim: ReceiptClaim): Promise<boolean> {
+export async function fetchReceipt(fetcher: Fetcher, awaited: AwaitedReceipt): Promise<boolean> {
   const { link } = fetcher;
   try {
-    const receipt = await read(fetcher, claim);
-    if (receipt === undefined) claim.receipt.reject(new Error(NO_RECEIPT));
-    else claim.receipt.resolve(receipt);
-    for (const question of claim.questions()) await answer(fetcher, question);
-    await claim.released();
-    await link.request(Command.dropReceipt, ReceiptRequest.encode(claim));
+    const receipt = await read(fetcher, awaited);
+    if (receipt === undefined) awaited.receipt.reject(new Error(NO_RECEIPT));
+    else awaited.receipt.resolve(receipt);
+    for (const question of awaited.questions()) await answer(fetcher, question);
+    await awaited.released();
+    await link.request(Command.dropReceipt, ReceiptRequest.encode(awaited));
     return true;
   } catch (error) {
     if (link.failure !== undefined) return false;
-    claim.receipt.reject(error);
-    for (const { result } of claim.questions()) result.reject(error);
+    awaited.receipt.reject(error);
+    for (const { result } of awaited.questions()) result.reject(error);
     return false;
   }
 }
@@ -44,7 +44,7 @@ async function answer({ link }: Fetcher, question: Question): Promise<void> {
   else question.result.resolve(result);
 }
 
-async function read({ link, store }: Fetcher, { rid, slots }: ReceiptClaim): Promise<Receipt | undefined> {
+async function read({ link, store }: Fetcher, { rid, slots }: AwaitedReceipt): Promise<Receipt | undefined> {
   const ask = async (): Promise<JournalEnd | undefined> =>
     ReceiptReply.decode(await link.request(Command.readReceipt, ReceiptRequest.encode({ rid }))).replayed;
   const replayed = await ask();

@@ -1,5 +1,5 @@
 /*
- * Connects the members that follow each other in one process. An evicted member claims its receipt here, and the next one fetches it
+ * Connects the members that follow each other in one process. An evicted member asks for its receipt here, and the next one fetches it
  * (docs/internals/protocols/recovery.md).
  */
 import { type Cancel, type Deferred, deferred } from "@holdfast/environment";
@@ -13,7 +13,7 @@ export interface Question {
 }
 
 /** A former member's pending request for its receipt. */
-export interface ReceiptClaim {
+export interface AwaitedReceipt {
   readonly rid: bigint;
   /** The slots (outcome records) of the writes that the member shipped to the server, and that got no answer. */
   readonly slots: readonly number[];
@@ -24,12 +24,12 @@ export interface ReceiptClaim {
   readonly released: () => Promise<unknown>;
 }
 
-/** Settles a claim. Resolves with false if a later member must try again, and never rejects. */
-export type Fetch = (claim: ReceiptClaim) => Promise<boolean>;
+/** Settles an awaited receipt. Resolves with false if a later member must try again, and never rejects. */
+export type Fetch = (awaited: AwaitedReceipt) => Promise<boolean>;
 
 /** Passes the outcome of an evicted member's unanswered writes from the next opening of the same volume back to that member. */
 export class Receipts {
-  readonly #claims: Set<ReceiptClaim> = new Set();
+  readonly #awaited: Set<AwaitedReceipt> = new Set();
   readonly #holds: Set<{ readonly rid: bigint; readonly end: Promise<void> }> = new Set();
   readonly #questions: Set<Question> = new Set();
   #newest: bigint | undefined;
@@ -40,14 +40,14 @@ export class Receipts {
   }
 
   /** Resolves when a later member has fetched the receipt. */
-  claim(rid: bigint, slots: readonly number[]): Promise<Receipt> {
+  expect(rid: bigint, slots: readonly number[]): Promise<Receipt> {
     const receipt = deferred<Receipt>();
     // Avoid an unhandled rejection: nothing awaits the receipt if no write was in flight.
     receipt.promise.catch(() => {});
     const released = (): Promise<unknown> =>
       Promise.all([...this.#holds].filter((hold) => hold.rid === rid).map(({ end }) => end));
     const questions = (): Question[] => [...this.#questions].filter((question) => question.rid === rid);
-    this.#claims.add({ rid, slots, receipt, questions, released });
+    this.#awaited.add({ rid, slots, receipt, questions, released });
     return receipt.promise;
   }
 
@@ -75,8 +75,8 @@ export class Receipts {
   /** Records that a member has joined, and uses `collect` to fetch the receipts of its predecessors. */
   joined(rid: bigint, collect: Fetch): void {
     this.#newest = rid;
-    for (const claim of this.#claims)
-      void collect(claim).then((isSettled) => isSettled && this.#claims.delete(claim));
+    for (const awaited of this.#awaited)
+      void collect(awaited).then((isSettled) => isSettled && this.#awaited.delete(awaited));
   }
 
   /**
@@ -84,7 +84,7 @@ export class Receipts {
    * rejoin for now. A later member still deletes the receipts.
    */
   giveUp(cause: unknown): void {
-    for (const { receipt } of this.#claims) receipt.reject(cause);
+    for (const { receipt } of this.#awaited) receipt.reject(cause);
     for (const { result } of this.#questions) result.reject(cause);
   }
 }

@@ -351,7 +351,7 @@ export class MemberParts {
     const { link, rid } = this;
     const store = this.storePorts.makeStore(reply);
     this.store = store;
-    receipts?.joined(rid, (claim) => fetchReceipt({ link, store }, claim));
+    receipts?.joined(rid, (awaited) => fetchReceipt({ link, store }, awaited));
     this.sweeper.start(store);
     if (this.reapsSegments) store.reaper?.wake();
     return store;

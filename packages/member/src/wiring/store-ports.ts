@@ -131,7 +131,7 @@ export class MemberStorePorts {
         reportDamage: (segment) => parts.damage.report(segment),
         spareBlocks: (extents) => parts.spared.replace(extents),
         checkCommitted: this.makeCheck("writes"),
-        claimReceipt: receipts && ((failure, slots) => this.#claimReceipt(receipts, failure, slots)),
+        expectReceipt: receipts && ((failure, slots) => this.#expectReceipt(receipts, failure, slots)),
         moveJournal: (half, lengthBlocks) => journal.move(half, lengthBlocks),
         moveJournalTo: (half, run) => journal.moveTo(half, run),
         resizeJournal: (half, lengthBlocks) => journal.resize(half, lengthBlocks),
@@ -208,10 +208,10 @@ export class MemberStorePorts {
    * eviction: a failed device may fail the next member too, and a closing member has no successor. In other cases the
    * request only gets the receipt deleted.
    */
-  #claimReceipt(receipts: Receipts, failure: unknown, slots: readonly number[]): Promise<Receipt> {
+  #expectReceipt(receipts: Receipts, failure: unknown, slots: readonly number[]): Promise<Receipt> {
     if (failure instanceof ClosedError) return Promise.reject(failure);
     this.awaitsReceipt = failure instanceof EvictedError && this.#parts.ending.signal.reason === failure;
-    const receipt = receipts.claim(this.#parts.rid, this.awaitsReceipt ? slots : []);
+    const receipt = receipts.expect(this.#parts.rid, this.awaitsReceipt ? slots : []);
     return this.awaitsReceipt ? receipt : Promise.reject(failure);
   }
 

@@ -222,8 +222,8 @@ test("what exceeds a limit is refused at once", async () => {
 test("a malformed request is refused and changes nothing", async () => {
   const { ada, a, b } = pair();
   await a.lock("x");
-  const { reportNames, claimName, releaseNames, listNames } = NAMED_LOCK_COMMANDS;
-  const commands = [reportNames, claimName, releaseNames, listNames, 99];
+  const { reportNames, claimName: acquisitionName, releaseNames, listNames } = NAMED_LOCK_COMMANDS;
+  const commands = [reportNames, acquisitionName, releaseNames, listNames, 99];
   const errors: number[] = [];
 
   for (const command of commands)

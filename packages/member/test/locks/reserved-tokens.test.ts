@@ -22,41 +22,41 @@ test("a server that no client asks reserves no tokens", async () => {
   expect(asked).toEqual([]);
 });
 
-test("when its tokens run out, claims keep their order and wait for the next ones", async () => {
+test("when its tokens run out, acquisitions keep their order and wait for the next ones", async () => {
   const { world, asked } = reserving();
   const { locks } = world.client("a");
-  const claims = [1, 2, 3].map(() => locks.lock("x", { mode: "shared" }));
+  const acquisitions = [1, 2, 3].map(() => locks.lock("x", { mode: "shared" }));
   const tried = Promise.all([locks.tryLock("x"), locks.tryLock("free")]);
   await world.clock.advance(10);
 
   asked[0]?.resolve({ first: 10n, end: 12n });
-  expect(await world.after(10, Promise.race([Promise.all(claims), tried]))).toBe("waits");
+  expect(await world.after(10, Promise.race([Promise.all(acquisitions), tried]))).toBe("waits");
   asked[1]?.resolve({ first: 20n, end: 30n });
 
-  expect((await Promise.all(claims)).map(({ token }) => token)).toEqual([10n, 11n, 20n]);
+  expect((await Promise.all(acquisitions)).map(({ token }) => token)).toEqual([10n, 11n, 20n]);
   expect((await tried).map((lock) => lock?.token)).toEqual([undefined, 21n]);
 });
 
 test("a reservation that is not possible now is tried again", async () => {
   const { world, asked } = reserving();
-  const claim = world.client("a").locks.lock("x");
+  const acquisition = world.client("a").locks.lock("x");
   await world.clock.advance(10);
 
   asked[0]?.resolve(undefined);
   await world.clock.advance(200);
   asked[1]?.resolve({ first: 5n, end: 9n });
 
-  expect(await world.after(10, claim)).toMatchObject({ token: 5n });
+  expect(await world.after(10, acquisition)).toMatchObject({ token: 5n });
 });
 
 test("after renewTokens no token comes from a reservation that began before", async () => {
   const { world, asked } = reserving();
-  const claim = world.client("a").locks.lock("x");
+  const acquisition = world.client("a").locks.lock("x");
   await world.clock.advance(10);
 
   world.server?.renewTokens();
   asked[0]?.resolve({ first: 5n, end: 9n });
   asked[1]?.resolve({ first: 50n, end: 90n });
 
-  expect(await world.after(10, claim)).toMatchObject({ token: 50n });
+  expect(await world.after(10, acquisition)).toMatchObject({ token: 50n });
 });

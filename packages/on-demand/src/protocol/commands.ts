@@ -1,5 +1,11 @@
 /* The commands of the claims service. Each may be repeated, also at another server. */
-import { ClaimId, ClaimReport, OfferReply, OfferRequest, RenewalReply } from "./claim-messages.ts";
+import {
+  FetchClaimId,
+  FetchClaimReport,
+  OfferReply,
+  OfferRequest,
+  RenewalReply,
+} from "./fetch-claim-messages.ts";
 import { ActivityRequest, CacheActivity } from "./status-messages.ts";
 import { DamageNotice, ObjectNotice, WaitReply, WaitRequest, WithdrawRequest } from "./wait-messages.ts";
 
@@ -11,9 +17,9 @@ export const ClaimCommand = {
   withdraw: 61,
   /** {@link OfferRequest} → {@link OfferReply} */
   offer: 62,
-  /** {@link ClaimId} → {@link RenewalReply} */
+  /** {@link FetchClaimId} → {@link RenewalReply} */
   renew: 63,
-  /** {@link ClaimReport} */
+  /** {@link FetchClaimReport} */
   report: 64,
   /** {@link ObjectNotice}: the object is still being read. */
   used: 65,
@@ -28,15 +34,15 @@ export const ClaimCommand = {
 } as const;
 
 /** The messages of these commands, for the hash of the protocol. */
-export const CLAIM_MESSAGES: readonly { readonly name: string; readonly signature: string }[] = [
+export const FETCH_CLAIM_MESSAGES: readonly { readonly name: string; readonly signature: string }[] = [
   WaitRequest,
   WaitReply,
   WithdrawRequest,
   OfferRequest,
   OfferReply,
-  ClaimId,
+  FetchClaimId,
   RenewalReply,
-  ClaimReport,
+  FetchClaimReport,
   ObjectNotice,
   DamageNotice,
   ActivityRequest,

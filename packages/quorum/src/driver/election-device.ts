@@ -27,7 +27,7 @@ import { formatQuorum } from "../format.ts";
 import { checkRecordFits } from "../record.ts";
 import type { QuorumRegion } from "../region.ts";
 import type { IoPorts } from "./block-io.ts";
-import { pause, type SoleWork, workAlone } from "./device-claim.ts";
+import { pause, type SoleWork, workAlone } from "./device-lock.ts";
 import { HintChanges } from "./hint-changes.ts";
 import { readRecordToRenew, renewQuorum } from "./renew-quorum.ts";
 import { writeBlocks } from "./write-blocks.ts";
@@ -94,9 +94,9 @@ export async function formatElection(
   const header = newElectionHeader(terms);
   const isNeeded = async (): Promise<boolean> => (await readHeader(device)) === undefined;
   if (!overwrite && (await isNeeded())) await refuseData(device, electionRegion(0n, header));
-  const run: SoleWork["run"] = async (claimed, fsid) => {
-    await writeBlocks(formatQuorum(electionRegion(fsid, header), firstState), claimed);
-    await writeHeader(claimed, fsid, header);
+  const run: SoleWork["run"] = async (locked, fsid) => {
+    await writeBlocks(formatQuorum(electionRegion(fsid, header), firstState), locked);
+    await writeHeader(locked, fsid, header);
   };
   if (await workAlone(ports, { isNeeded, run })) return;
   throw new ElectionDeviceError(
@@ -185,10 +185,10 @@ export async function renewElection(
   }
   const isNeeded = async (): Promise<boolean> =>
     (await findElection(device)).header.generation === header.generation;
-  const run: SoleWork["run"] = async (claimed) => {
-    await writeHeader(claimed, fsid, { ...header, isRenewing: true });
-    await renewQuorum(region, { device: claimed, clock });
-    await writeHeader(claimed, fsid, { ...header, generation: header.generation + 1, isRenewing: false });
+  const run: SoleWork["run"] = async (locked) => {
+    await writeHeader(locked, fsid, { ...header, isRenewing: true });
+    await renewQuorum(region, { device: locked, clock });
+    await writeHeader(locked, fsid, { ...header, generation: header.generation + 1, isRenewing: false });
   };
   await workAlone({ device, clock, random }, { isNeeded, run });
 }

@@ -1,6 +1,6 @@
 /*
  * Renews the term slots in the order that `renewal.ts` describes. The caller must ensure two things. Every other process that may ever have
- * claimed a term is confirmed dead. The super block durably records that a renewal is in progress.
+ * bid for a term is confirmed dead. The super block durably records that a renewal is in progress.
  */
 import { BLOCK_BYTES, type BlockDevice, blockOffset, DeviceError } from "@holdfast/environment";
 import { CorruptionError } from "../errors.ts";

@@ -465,11 +465,11 @@ class VoterDriver implements Voter {
       { event: "election.started", rid, fromTerm },
       "there is no server, starting an election",
     );
-    const claim = this.#ports.random.u64();
+    const nonce = this.#ports.random.u64();
     const election = new Election({
       region,
       rid,
-      claim,
+      claim: nonce,
       fromTerm,
       yieldAbove,
       isCached: this.#ports.device.isCached,

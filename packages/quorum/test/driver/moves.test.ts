@@ -247,7 +247,7 @@ describe("T7: a renewal of moved terms", () => {
   });
 });
 
-test("a candidate does not lose for ever when both marks of the only claimed term are damaged", async () => {
+test("a candidate does not lose for ever when both marks of the only term with a bid are damaged", async () => {
   const servers = await Servers.withRoomFor(0);
   servers.areEndsConfirmed = true;
   await servers.until(({ term }) => term === 9n);

@@ -211,7 +211,7 @@ describe("voters", () => {
     await stopAll(world, [successor]);
   });
 
-  test("a claim that the device refuses is tried again later, at a term that can be had", async () => {
+  test("a bid that the device refuses is tried again later, at a term that can be had", async () => {
     const world = new World();
     world.badWrites.add(splitterBlock(REGION, 2n));
     const { won, errors } = startMember(world, 1n);

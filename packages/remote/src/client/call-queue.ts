@@ -250,7 +250,7 @@ export class CallQueue implements Pick<Caller, "call"> {
     if (this.#owner === "asked") return;
     this.#owner = "asked";
     try {
-      await this.#owners?.claim(link);
+      await this.#owners?.enlist(link);
       if (link === this.#link) this.#owner = "known";
     } catch (error) {
       // If the session has ended meanwhile, the ephemeral writes that wait for its owner id do not fail. They have not

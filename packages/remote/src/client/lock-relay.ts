@@ -20,7 +20,7 @@ export function relayThrough(link: Link): Relay {
   };
 }
 
-/** At a limit a claim fails, and other requests are repeated. */
+/** At a limit an acquisition fails, and other requests are repeated. */
 function refusalFor(command: number, error: unknown): number {
   if (!(error instanceof ClientError && error.code === "ERR_HOLDFAST_CLIENT_LIMIT"))
     return LOCK_REFUSALS.malformed;

@@ -25,7 +25,7 @@ export class SessionOwners {
   }
 
   /** Learns the owner of a session. */
-  async claim(link: Link): Promise<void> {
+  async enlist(link: Link): Promise<void> {
     const owner = await link.ask(claimOwner, {});
     this.#owners = [...this.#owners, { owner, link }].slice(-FORMER_OWNERS_MAX);
   }

@@ -76,7 +76,7 @@ export interface KnownJob {
 const STATE_FORMAT = 2;
 
 /** The right to run a job: one process at a time has it. */
-export interface JobClaim {
+export interface ReplicationLock {
   release(): Promise<void>;
 }
 
@@ -103,8 +103,8 @@ export class JobStates {
     this.#folder = folder;
   }
 
-  /** Claims a job; "taken" while another process runs it. @throws {@link FileError} if the folder can't be written to. */
-  async claim(job: string): Promise<JobClaim | "taken"> {
+  /** Locks a job; "taken" while another process runs it. @throws {@link FileError} if the folder can't be written to. */
+  async lock(job: string): Promise<ReplicationLock | "taken"> {
     const path = join(this.#folder, `${job}.lock`);
     try {
       await mkdir(this.#folder, { recursive: true });
@@ -155,7 +155,7 @@ export class JobStates {
 
   async write(known: KnownJob): Promise<void> {
     const path = this.#pathOf(known.job);
-    // Only the process that has claimed the job writes, so one temporary name is enough.
+    // Only the process that has locked the job writes, so one temporary name is enough.
     const draft = `${path}.new`;
     try {
       const text = `${JSON.stringify(known)}\n`;

@@ -47,13 +47,13 @@ export async function recordRun(
     new JobTargets(job, known === undefined ? [] : targetsOf(known));
   // A dry run changes nothing, so it is not recorded.
   if (options.isDryRun) return run(targetsIn(await read()));
-  const claim = await states.claim(job.name).catch((error: unknown) => {
+  const lock = await states.lock(job.name).catch((error: unknown) => {
     warn(`"holdfast replicate status" won't know of this run: ${messageOf(error)}`);
     return undefined;
   });
   // A state that cannot be written may still be read. If not, the warning above has the reason.
-  if (claim === undefined) return run(targetsIn(await states.read(job.name).catch(() => undefined)));
-  if (claim === "taken") throw new JobBusyError(job.name);
+  if (lock === undefined) return run(targetsIn(await states.read(job.name).catch(() => undefined)));
+  if (lock === "taken") throw new JobBusyError(job.name);
   try {
     const { clock } = ports;
     const before = await read();
@@ -82,7 +82,7 @@ export async function recordRun(
       throw error;
     }
   } finally {
-    await claim.release();
+    await lock.release();
   }
 }
 

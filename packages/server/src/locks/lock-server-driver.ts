@@ -20,10 +20,10 @@ import {
 } from "@holdfast/lock-protocol/internal";
 import { CALL_OVERLOADED } from "@holdfast/net-reliable";
 import {
-  type Claim,
   LockServer,
   type LockServerCounts,
   type LockServerEffect,
+  type ReportedLock,
   type SplitLock,
 } from "@holdfast/lock-server";
 import { compareBytes, equalBytes, type KeyRange } from "@holdfast/wire-format/internal";
@@ -152,12 +152,12 @@ class RunningLockServer implements LockServerDriver {
 
   handleReclaim(rid: bigint, body: Uint8Array): ReclaimOutcome {
     const message = decodeIfValid(ReclaimRequest, body);
-    const claims = message === undefined ? undefined : claimsOf(message.locks);
-    if (message === undefined || claims === undefined) {
+    const reportedLocks = message === undefined ? undefined : reportedLocksOf(message.locks);
+    if (message === undefined || reportedLocks === undefined) {
       this.#reject(rid, "a malformed lock report");
       return { error: LOCK_REFUSALS.malformed, isLast: false };
     }
-    const effects = this.#machine.handle({ type: "reclaim", rid, claims });
+    const effects = this.#machine.handle({ type: "reclaim", rid, claims: reportedLocks });
     this.#post(effects);
     const isRefused = effects.some(({ type }) => type === "refuse-reclaim");
     return { error: isRefused ? LOCK_REFUSALS.noGrace : 0, isLast: message.isLast };
@@ -324,12 +324,12 @@ function rangeOf(range: KeyRange): LockRange | undefined {
   return compareBytes(range.start, range.end) <= 0 ? new LockRange(range) : undefined;
 }
 
-function claimsOf(reports: readonly LockReport[]): readonly Claim[] | undefined {
-  const claims: Claim[] = [];
+function reportedLocksOf(reports: readonly LockReport[]): readonly ReportedLock[] | undefined {
+  const reportedLocks: ReportedLock[] = [];
   for (const report of reports) {
     const range = rangeOf(report);
     if (range === undefined || report.mode === "null") return undefined;
-    claims.push({ range, mode: report.mode, writeSeq: report.writeSeq });
+    reportedLocks.push({ range, mode: report.mode, writeSeq: report.writeSeq });
   }
-  return claims;
+  return reportedLocks;
 }

@@ -3,7 +3,7 @@
  * none.
  */
 import type { TextReads } from "@holdfast/item-store/internal";
-import { type Claim, identityOf, listClaims, parsed, type Ticket } from "@holdfast/job-queue/internal";
+import { identityOf, listRosters, parsed, type Roster, type Ticket } from "@holdfast/job-queue/internal";
 import { nodeProcesses } from "@holdfast/platform-node/internal";
 import { timeText } from "@holdfast/text";
 
@@ -13,18 +13,18 @@ const SILENT_AFTER_MS = 60_000;
 /** For the id of each such job, what has become of its worker. */
 export async function abandonedJobs(items: TextReads, nowMs: number): Promise<ReadonlyMap<string, string>> {
   const jobs = new Map<string, string>();
-  for (const claim of await listClaims(items)) {
-    const fate = await fateOf(claim, nowMs);
+  for (const roster of await listRosters(items)) {
+    const fate = await fateOf(roster, nowMs);
     if (fate === undefined) continue;
-    // A worker that has ended in order since its claim was read has left no tickets.
-    for (const text of await items.getMany(claim.keys))
+    // A worker that has ended in order since its roster was read has left no tickets.
+    for (const text of await items.getMany(roster.keys))
       if (text !== undefined) jobs.set(parsed<Ticket>(text).id, fate);
   }
   return jobs;
 }
 
-/** The end of a process shows only within its own container. Elsewhere, the age of the claim tells. */
-async function fateOf({ process, leaseMs, atMs }: Claim, nowMs: number): Promise<string | undefined> {
+/** The end of a process shows only within its own container. Elsewhere, the age of the roster tells. */
+async function fateOf({ process, leaseMs, atMs }: Roster, nowMs: number): Promise<string | undefined> {
   const name = `the process ${process.hostName}/${process.pid}`;
   if (await nodeProcesses.isGone(identityOf(process))) return `${name} has ended`;
   const isSilent = atMs !== undefined && nowMs - atMs > leaseMs + SILENT_AFTER_MS;

@@ -12,9 +12,9 @@ import { backupOverviewOf } from "./backup-health.ts";
 import { durabilityOf } from "./durability.ts";
 import { countHoldings } from "./holdings.ts";
 import type {
-  Claimant,
   Election,
   Holdings,
+  LockParty,
   LocksOverview,
   MemberOverview,
   Overview,
@@ -193,8 +193,8 @@ function locksOf({ locks, omittedCount, cycles }: LockList): LocksOverview {
     deadlocksCount: cycles.length,
     listed: sorted.slice(0, LOCKS_LISTED_MAX).map(({ name, holders, waiters }) => ({
       name,
-      holders: holders.map(claimantOf),
-      waiters: waiters.map(claimantOf),
+      holders: holders.map(partyOf),
+      waiters: waiters.map(partyOf),
     })),
   };
 }
@@ -203,7 +203,7 @@ function waitMsOf({ waiters }: ListedLock): number {
   return waiters[0]?.forMs ?? -1;
 }
 
-function claimantOf({ member, mode, forMs }: Claimant): Claimant {
+function partyOf({ member, mode, forMs }: LockParty): LockParty {
   return { member, mode, forMs };
 }
 

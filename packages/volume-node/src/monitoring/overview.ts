@@ -129,13 +129,13 @@ export interface LocksOverview {
   /** At most 100, those with the longest wait first. */
   readonly listed: readonly {
     readonly name: string;
-    readonly holders: readonly Claimant[];
-    readonly waiters: readonly Claimant[];
+    readonly holders: readonly LockParty[];
+    readonly waiters: readonly LockParty[];
   }[];
 }
 
 /** A holder of a lock, or a waiter. */
-export interface Claimant {
+export interface LockParty {
   readonly member: string;
   readonly mode: string;
   readonly forMs: number;

@@ -10,7 +10,7 @@ import {
   objectTreeEntry,
   parseObjectReference,
 } from "@holdfast/object-store/internal";
-import { CacheNote, CLAIM_MESSAGES, ObjectNote } from "@holdfast/on-demand/internal";
+import { CacheNote, FETCH_CLAIM_MESSAGES, ObjectNote } from "@holdfast/on-demand/internal";
 import { crc32c, equalBytes } from "@holdfast/wire-format/internal";
 import { FindingError, type FuzzTarget, type Verdict, verdictOf } from "../target.ts";
 import { encodedSample, family, isCodec } from "./family.ts";
@@ -21,7 +21,7 @@ const CRC_BYTES = 4;
 export function objectTargets(): readonly FuzzTarget[] {
   return [
     family("messages about objects", OBJECT_MESSAGE_FORMATS),
-    family("messages about caches", CLAIM_MESSAGES),
+    family("messages about caches", FETCH_CLAIM_MESSAGES),
     family("values of the objects tree", [...OBJECT_TREE_FORMATS, CacheNote, ObjectNote]),
     treeKeys(),
     {

@@ -10,7 +10,7 @@ import type { Violation } from "../scenario/violation.ts";
 import type { LogLine } from "../world/ports.ts";
 import type { ProcessState } from "../world/process.ts";
 
-/** Elections that a change itself may cost: claims that land late, a device that is slow before anybody has measured it. */
+/** Elections that a change itself may cost: bids that land late, a device that is slow before anybody has measured it. */
 const SETTLING_COUNT = 2;
 
 /** Counts the living servers that are replaced. */

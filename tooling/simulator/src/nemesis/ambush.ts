@@ -14,7 +14,7 @@ export interface WaitingFault extends Fault {
   readonly kind: "crash-at-write" | "pause-at-write" | "power-loss-at-write";
 }
 
-/** A claim this late meets a term that somebody else has won meanwhile. */
+/** A bid this late meets a term that somebody else has won meanwhile. */
 const CLAIM_DELAY_MIN_MS = 500;
 const CLAIM_DELAY_MAX_MS = 1500;
 
@@ -56,13 +56,13 @@ export class Ambush {
     this.#random = random;
   }
 
-  /** The next claim of a term lands when the term is somebody else's. */
+  /** The next bid for a term lands when the term is somebody else's. */
   delayClaim(): void {
     const delayMs = this.#random.range(CLAIM_DELAY_MIN_MS, CLAIM_DELAY_MAX_MS);
     this.#wait("submitted", NEXT_CLAIM, () => ({ type: "late", delayMs }));
   }
 
-  /** Whoever claims a term next, `server` excepted, dies with its claim on the disk and nothing announced. */
+  /** Whoever bids for a term next, `server` excepted, dies with its bid on the disk and nothing announced. */
   killClaimant(server: Host): void {
     this.#wait("landing", NEXT_CLAIM, (host) => {
       if (host === server) return undefined;

@@ -4,10 +4,10 @@ import {
   type Ask,
   askQueue,
   changeJobs,
-  type Claim,
-  claimKey,
   type Outcome,
   parsed,
+  type Roster,
+  rosterKey,
   type Step,
   type StepRequest,
   type TakenJob,
@@ -120,7 +120,7 @@ export class QueueWorker {
     }
   }
 
-  /** Sends what a worker may still send that has lost this job and its claim. None of it may count. */
+  /** Sends what a worker may still send that has lost this job and its roster. None of it may count. */
   async #intrude({ id, key, attempt }: TakenJob): Promise<void> {
     const [worker, text] = ["former", '"too late"'];
     const ended = [{ key, outcome: { type: "done", result: text } }] as const;
@@ -133,8 +133,8 @@ export class QueueWorker {
     const { items, court } = this.#run;
     for (const worker of others) {
       if (court.isAlive(worker)) continue;
-      const claim = parsed<Claim>(await items.as("text").get(claimKey(worker)));
-      if (claim !== undefined) await this.#ask("reclaim", { worker, beat: claim.beat, error: "gone" });
+      const roster = parsed<Roster>(await items.as("text").get(rosterKey(worker)));
+      if (roster !== undefined) await this.#ask("reclaim", { worker, beat: roster.beat, error: "gone" });
     }
   }
 }

@@ -5,10 +5,10 @@ import type { Overview } from "@holdfast/volume-node";
 import {
   ageText,
   CALL_TITLES,
-  type Claimant,
   counted,
   formatLatency,
   formatRate,
+  type LockParty,
 } from "@holdfast/volume-node/light";
 import { QUEUE_HEAD, queueRow } from "./queue-text.ts";
 
@@ -105,7 +105,7 @@ function holdingLines({ holdings, queues, timeMs }: Overview): readonly string[]
   ];
 }
 
-function firstOf([first, ...others]: readonly Claimant[]): string {
+function firstOf([first, ...others]: readonly LockParty[]): string {
   if (first === undefined) return "-";
   return `${first.member} for ${formatDuration(first.forMs)}${others.length === 0 ? "" : `, and ${others.length} more`}`;
 }

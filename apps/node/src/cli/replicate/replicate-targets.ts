@@ -51,7 +51,7 @@ async function change(
   const both = accept.find((id) => forget.includes(id));
   if (both !== undefined)
     throw new UsageError(`"${both}" is given to --accept and to --forget: give it to one`);
-  const claim = await states.claim(job);
+  const claim = await states.lock(job);
   if (claim === "taken") throw new JobBusyError(job, "wait until it ends");
   try {
     const known = await knownJob(states, job);

@@ -3,11 +3,11 @@ import { formatDuration, formatSize, timeText } from "@holdfast/text";
 import type { Overview } from "@holdfast/volume-node";
 import {
   backupStateText,
-  type Claimant,
   counted,
   durabilityText,
   formatLatency,
   formatRate,
+  type LockParty,
   type MemberOverview,
   type MemberRates,
   namesText,
@@ -20,7 +20,7 @@ import { bar, list } from "./pictures.ts";
 const MEMBERS_SHOWN_MAX = 100;
 
 /** Of the holders of one lock, and of its waiters. */
-const CLAIMANTS_SHOWN_MAX = 4;
+const PARTIES_SHOWN_MAX = 4;
 
 /** The banner of a volume without problems. A member that is not connected is then one whose process lives on the server's host. */
 export function servedText({ members }: Overview): string {
@@ -145,11 +145,11 @@ export function locksSection({ locks }: Overview): Markup | undefined {
     ${list(rows, { of: "locks", first: 3 })}`;
 }
 
-function queue(claimants: readonly Claimant[], verb: "holds" | "waits"): Markup {
+function queue(parties: readonly LockParty[], verb: "holds" | "waits"): Markup {
   const style = verb === "holds" ? "badge good" : "badge warning";
-  const restCount = claimants.length - CLAIMANTS_SHOWN_MAX;
-  const shown = claimants
-    .slice(0, CLAIMANTS_SHOWN_MAX)
+  const restCount = parties.length - PARTIES_SHOWN_MAX;
+  const shown = parties
+    .slice(0, PARTIES_SHOWN_MAX)
     .map(
       ({ member, mode, forMs }) =>
         markup`<li class="${style}"><b><bdi>${member}</bdi></b> ${verb} ${formatDuration(forMs)}${mode === "shared" && ", shared"}</li>`,

@@ -5,7 +5,7 @@
  * never visits tasks that nobody can fetch.
  */
 import { FETCHING_SHARE } from "../pieces.ts";
-import { MEMBER_CLAIMS_MAX } from "../protocol/claim-messages.ts";
+import { MEMBER_CLAIMS_MAX } from "../protocol/fetch-claim-messages.ts";
 import { FairQueue } from "./fair-queue.ts";
 import { type Tier, tierOf, type FetchPace } from "./pace.ts";
 import type { Task } from "./task.ts";

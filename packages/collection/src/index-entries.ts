@@ -1,8 +1,8 @@
 /*
- * Adds and removes index entries. An entry of a unique index belongs to one record, so a record *claims* it.
+ * Adds and removes index entries. An entry of a unique index belongs to one record.
  *
- * In a program's transaction, a claim on another record's entry is deferred: a later write may free the entry, as when
- * two records swap values. If the claim is still deferred at the end, the transaction fails.
+ * In a program's transaction, a wish for another record's entry is deferred: a later write may free the entry, as when
+ * two records swap values. If the wish is still deferred at the end, the transaction fails.
  */
 import { arrayMisfitOf } from "./array-paths.ts";
 import type { Index } from "./definitions.ts";
@@ -12,7 +12,7 @@ import { ownerOf } from "./layout.ts";
 import type { Subject, Writes } from "./ports.ts";
 
 /** An index entry that a record needs or gives up. */
-export interface Claim {
+export interface IndexEntry {
   readonly index: Index;
   readonly entry: string;
   readonly key: string;
@@ -20,14 +20,14 @@ export interface Claim {
 }
 
 interface Moves {
-  readonly given: readonly Claim[];
-  readonly wanted: readonly Claim[];
+  readonly given: readonly IndexEntry[];
+  readonly wanted: readonly IndexEntry[];
   /** If true, the entries are written without a check for existing ones. */
   readonly isBlind?: boolean;
 }
 
-/** A refused claim. `otherKey` is the record that owns the entry. */
-type Refused = Claim & { readonly otherKey: string };
+/** A refused entry. `otherKey` is the record that owns the entry. */
+type Refused = IndexEntry & { readonly otherKey: string };
 
 /**
  * The index entries that records of a transaction need, but that another record owns so far. They are kept by entry,
@@ -38,7 +38,7 @@ type Waiting = Map<string, Map<string, Refused>>;
 const waitingInAttempts: WeakMap<object, Map<string, Waiting>> = new WeakMap();
 
 /** The entries that a record needs. @throws {@link NotIndexableError} */
-export function claimsOf(subject: Subject, index: Index, record: StoredRecord): Claim[] {
+export function indexEntriesOf(subject: Subject, index: Index, record: StoredRecord): IndexEntry[] {
   const { key, value, expiresAtMs } = record;
   const entries = arrayMisfitOf(index, value) ?? entriesOf(index, record);
   if (Array.isArray(entries)) return entries.map((entry) => ({ index, entry, key, expiresAtMs }));
@@ -63,7 +63,7 @@ export async function moveEntries(
   for (const [at, value] of values.entries())
     if (value !== undefined) owners.set(contested[at] ?? "", ownerOf(value));
   const waiting = subject.attempt && waitingIn(subject.attempt, subject.name);
-  const claims = [...wanted];
+  const indexEntries = [...wanted];
   for (const { entry, key } of given) {
     waiting?.get(entry)?.delete(key);
     // An index entry is deleted only if it points to this record. While a unique index is being built, a record that
@@ -73,20 +73,23 @@ export async function moveEntries(
     owners.delete(entry);
   }
   for (const { entry } of given) {
-    claims.push(...(waiting?.get(entry)?.values() ?? []));
+    indexEntries.push(...(waiting?.get(entry)?.values() ?? []));
     waiting?.delete(entry);
   }
   let hasRefused = false;
-  for (const claim of claims) {
-    const { index, entry, key, expiresAtMs } = claim;
+  for (const indexEntry of indexEntries) {
+    const { index, entry, key, expiresAtMs } = indexEntry;
     const otherKey = index.unique ? (owners.get(entry) ?? key) : key;
     if (otherKey === key) {
       // The entry expires at the same instant as its record, which frees a unique value.
       items.put(entry, key, expiresAtMs === undefined ? undefined : { expiresAtMs });
       if (index.unique) owners.set(entry, key);
-    } else if (waiting === undefined) throw refusalOf(subject, { ...claim, otherKey });
+    } else if (waiting === undefined) throw refusalOf(subject, { ...indexEntry, otherKey });
     else {
-      waiting.set(entry, (waiting.get(entry) ?? new Map<string, Refused>()).set(key, { ...claim, otherKey }));
+      waiting.set(
+        entry,
+        (waiting.get(entry) ?? new Map<string, Refused>()).set(key, { ...indexEntry, otherKey }),
+      );
       hasRefused = true;
     }
   }
@@ -101,8 +104,9 @@ export async function moveEntries(
  */
 export function checkNoneWaits(subject: Subject, isInRange: (entry: string) => boolean): void {
   const waiting = subject.attempt && waitingIn(subject.attempt, subject.name);
-  for (const [entry, claims] of waiting ?? [])
-    for (const claim of claims.values()) if (isInRange(entry)) throw refusalOf(subject, claim);
+  for (const [entry, indexEntries] of waiting ?? [])
+    for (const indexEntry of indexEntries.values())
+      if (isInRange(entry)) throw refusalOf(subject, indexEntry);
 }
 
 function waitingIn({ run }: NonNullable<Subject["attempt"]>, collection: string): Waiting {

@@ -64,13 +64,13 @@ export async function workAlone(
   ports: WaitPorts & { readonly random: Pick<Random, "u64"> },
   work: SoleWork,
 ): Promise<boolean> {
-  const claim = new Claim(ports.device);
+  const lock = new DeviceLock(ports.device);
   while (await work.isNeeded()) {
-    if (await claim.take(ports.random.u64())) {
+    if (await lock.take(ports.random.u64())) {
       // Whether the work is needed is checked again, because the lock may be free only because another process has just
       // finished it.
       if (!(await work.isNeeded())) return false;
-      if (await claim.use(work)) return true;
+      if (await lock.use(work)) return true;
     }
     await pause(ports);
   }
@@ -90,7 +90,7 @@ export async function pause({ device, clock }: WaitPorts): Promise<void> {
 type Mark = Pick<BlockHeader, "writer" | "seq">;
 
 /** The attempts of one process to get the lock. */
-class Claim {
+class DeviceLock {
   readonly #device: BlockDevice;
   #id = 0n;
   #stepsCount = 0n;
@@ -134,7 +134,7 @@ class Claim {
       if (movedBytes >= STEP_BYTES) [movedBytes, kept] = [0, kept.then(() => this.#verifyAndShowProgress())];
       return kept;
     };
-    const claimed = deviceWith(device, {
+    const locked = deviceWith(device, {
       read: (offsetBytes, into) => step(into.length).then(() => device.read(offsetBytes, into)),
       async write(offsetBytes, block, options) {
         const address = offsetBytes / BigInt(BLOCK_BYTES);
@@ -147,7 +147,7 @@ class Claim {
       flush: () => step(STEP_BYTES),
     });
     try {
-      await work.run(claimed, this.#id);
+      await work.run(locked, this.#id);
     } catch (error) {
       if (error === this.#loss) return false;
       throw error;

@@ -2,18 +2,18 @@
 import { type Cancel, type Deferred, deferred } from "@holdfast/environment";
 import {
   type Asker,
-  type Claim,
   Claims,
-  type ClaimsEffect,
-  type ClaimsEvent,
+  type FetchClaim,
+  type FetchClaimsEffect,
+  type FetchClaimsEvent,
   HELD_WAITS_MAX,
   type OfferRequest,
   type WaitReply,
 } from "@holdfast/on-demand/internal";
 import type { ServiceContext } from "../service.ts";
 
-/** Options of {@link ClaimsDriver}. */
-export interface ClaimsDriverOptions extends Pick<
+/** Options of {@link FetchClaimsDriver}. */
+export interface FetchClaimsDriverOptions extends Pick<
   ServiceContext,
   "committer" | "clock" | "log" | "roster" | "onFatal"
 > {
@@ -26,24 +26,24 @@ interface Peer {
   /** The pending waits, by ticket. */
   readonly waits: Map<number, Deferred<WaitReply>>;
   /** The claims that are granted but not sent yet. */
-  readonly claims: Map<number, Claim>;
+  readonly claims: Map<number, FetchClaim>;
   offer?: OfferRequest;
-  poll?: Deferred<readonly Claim[]> | undefined;
+  poll?: Deferred<readonly FetchClaim[]> | undefined;
 }
 
 /** The driver of one cache. */
-export class ClaimsDriver {
+export class FetchClaimsDriver {
   readonly machine: Claims = new Claims();
-  readonly #options: ClaimsDriverOptions;
+  readonly #options: FetchClaimsDriverOptions;
   readonly #peers: Map<bigint, Peer> = new Map();
   #timer: { readonly deadline: number; readonly cancel: Cancel } | undefined;
   #isStopped = false;
 
-  constructor(options: ClaimsDriverOptions) {
+  constructor(options: FetchClaimsDriverOptions) {
     this.#options = options;
   }
 
-  post(event: ClaimsEvent): void {
+  post(event: FetchClaimsEvent): void {
     if (this.#isStopped) return;
     const { clock, onFatal } = this.#options;
     const effects = this.machine.handle(event, clock.now());
@@ -61,7 +61,7 @@ export class ClaimsDriver {
   }
 
   /** Posts a reader's request, and resolves with its answer. */
-  wait(event: ClaimsEvent & { readonly asker: Asker }): Promise<WaitReply> {
+  wait(event: FetchClaimsEvent & { readonly asker: Asker }): Promise<WaitReply> {
     const { rid, ticket } = event.asker;
     const { waits } = this.#peer(rid);
     const answer = deferred<WaitReply>();
@@ -74,10 +74,10 @@ export class ClaimsDriver {
   }
 
   /** Resolves with the member's next claims, or with none when another offer replaces this one. */
-  offer(rid: bigint, offer: OfferRequest): Promise<readonly Claim[]> {
+  offer(rid: bigint, offer: OfferRequest): Promise<readonly FetchClaim[]> {
     const peer = this.#peer(rid);
     if (offer.serial < (peer.offer?.serial ?? 0)) return Promise.resolve([]);
-    const poll = deferred<readonly Claim[]>();
+    const poll = deferred<readonly FetchClaim[]>();
     peer.poll?.resolve([]);
     peer.offer = offer;
     peer.poll = poll;
@@ -125,7 +125,7 @@ export class ClaimsDriver {
     return peer;
   }
 
-  #perform(effect: ClaimsEffect): void {
+  #perform(effect: FetchClaimsEffect): void {
     const { log, storeName: store } = this.#options;
     switch (effect.type) {
       case "answer": {
@@ -162,7 +162,7 @@ export class ClaimsDriver {
     }
   }
 
-  async #deliver(grants: readonly { readonly rid: bigint; readonly claim: Claim }[]): Promise<void> {
+  async #deliver(grants: readonly { readonly rid: bigint; readonly claim: FetchClaim }[]): Promise<void> {
     if (grants.some(({ claim }) => claim.range !== undefined)) await this.#options.makeRoom();
     if (grants.some(({ claim }) => claim.range?.isResumed === true)) await this.#awaitRecords();
     if (this.#isStopped) return;

@@ -56,7 +56,7 @@ export const ClaimedRange: MessageCodec<ClaimedRange> = openMessage<ClaimedRange
 });
 
 /** One request to the origin: for a range, for a page of a listing, or else for the present version of a name. */
-export interface Claim {
+export interface FetchClaim {
   readonly claim: number;
   readonly name: string;
   readonly range?: ClaimedRange | undefined;
@@ -65,7 +65,7 @@ export interface Claim {
   readonly failuresCount: number;
 }
 
-export const Claim: MessageCodec<Claim> = openMessage<Claim>("Claim", {
+export const FetchClaim: MessageCodec<FetchClaim> = openMessage<FetchClaim>("Claim", {
   claim: uint53,
   name: objectName,
   range: optional(ClaimedRange),
@@ -76,22 +76,22 @@ export const Claim: MessageCodec<Claim> = openMessage<Claim>("Claim", {
 /** New claims of the member. */
 export interface OfferReply {
   readonly term: bigint;
-  readonly claims: readonly Claim[];
+  readonly claims: readonly FetchClaim[];
 }
 
 export const OfferReply: MessageCodec<OfferReply> = openMessage<OfferReply>("OfferReply", {
   term: uint64,
-  claims: array(Claim, MEMBER_CLAIMS_MAX),
+  claims: array(FetchClaim, MEMBER_CLAIMS_MAX),
 });
 
 /** Names a claim. No two claims on a volume have the same one. */
-export interface ClaimId {
+export interface FetchClaimId {
   readonly store: number;
   readonly term: bigint;
   readonly claim: number;
 }
 
-export const ClaimId: MessageCodec<ClaimId> = openMessage<ClaimId>("ClaimId", {
+export const FetchClaimId: MessageCodec<FetchClaimId> = openMessage<FetchClaimId>("ClaimId", {
   store: uint53,
   term: uint64,
   claim: uint53,
@@ -125,15 +125,15 @@ export const Description: MessageCodec<Description> = openMessage<Description>("
 });
 
 /** Ends a claim. Bytes count only if the objects service has recorded them. */
-export interface ClaimReport {
-  readonly id: ClaimId;
+export interface FetchClaimReport {
+  readonly id: FetchClaimId;
   readonly failure?: FetchFailure | undefined;
   readonly description?: Description | undefined;
   readonly page?: OriginPage | undefined;
 }
 
-export const ClaimReport: MessageCodec<ClaimReport> = openMessage<ClaimReport>("ClaimReport", {
-  id: ClaimId,
+export const FetchClaimReport: MessageCodec<FetchClaimReport> = openMessage<FetchClaimReport>("ClaimReport", {
+  id: FetchClaimId,
   failure: optional(FetchFailure),
   description: optional(Description),
   page: optional(OriginPage),

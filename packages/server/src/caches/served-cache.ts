@@ -17,8 +17,8 @@ import {
   type Asker,
   type ByteRange,
   cacheNoteOf,
-  type Claim,
-  type ClaimReport,
+  type FetchClaim,
+  type FetchClaimReport,
   type FetchFailure,
   isFresh,
   maxAgeFor,
@@ -46,8 +46,8 @@ import {
   unlessFull,
 } from "./cache-changes.ts";
 import { defaultLimitBytes } from "./default-limit.ts";
-import { ClaimsDriver } from "./claims-driver.ts";
 import type { Evictor } from "./evictor.ts";
+import { FetchClaimsDriver } from "./fetch-claims-driver.ts";
 import { MissingNames } from "./missing-names.ts";
 import { RecentExtents } from "./recent-extents.ts";
 
@@ -70,7 +70,7 @@ export interface Later<T> {
 
 /** One cache during one reign. */
 export class ServedCache {
-  readonly driver: ClaimsDriver;
+  readonly driver: FetchClaimsDriver;
   readonly recent: RecentExtents = new RecentExtents();
   readonly counts: { evictedBytes: number; damagedCount: number } = { evictedBytes: 0, damagedCount: 0 };
   readonly #context: ServiceContext;
@@ -92,7 +92,7 @@ export class ServedCache {
     this.#evictor = evictor;
     this.#store = state.id;
     this.#settings = state.settings;
-    this.driver = new ClaimsDriver({ ...context, storeName: state.name, makeRoom: () => this.trim() });
+    this.driver = new FetchClaimsDriver({ ...context, storeName: state.name, makeRoom: () => this.trim() });
   }
 
   /**
@@ -162,7 +162,7 @@ export class ServedCache {
   }
 
   /** Ends a claim. Readers hear of the outcome only after its commit. */
-  async report(rid: bigint, report: ClaimReport): Promise<void> {
+  async report(rid: bigint, report: FetchClaimReport): Promise<void> {
     const { objects, compactor, clock, onFatal } = this.#context;
     const { id, page, description } = report;
     let { failure } = report;
@@ -314,7 +314,11 @@ export class ServedCache {
     };
   }
 
-  async #enter(change: ObjectChange, claim: Claim, { description, failure }: ClaimReport): Promise<void> {
+  async #enter(
+    change: ObjectChange,
+    claim: FetchClaim,
+    { description, failure }: FetchClaimReport,
+  ): Promise<void> {
     const { tree } = change;
     if (claim.range !== undefined) return await discard(change, await tree.head(claim.range.object));
     if (!isAboutName(claim)) return;
@@ -327,7 +331,7 @@ export class ServedCache {
   }
 }
 
-function isAboutName({ range, after }: Claim): boolean {
+function isAboutName({ range, after }: FetchClaim): boolean {
   return range === undefined && after === undefined;
 }
 

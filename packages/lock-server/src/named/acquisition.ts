@@ -2,15 +2,15 @@
 import type { NameClaim } from "@holdfast/lock-protocol/stable";
 
 /** A client, as the table knows it. */
-export interface Claimant {
+export interface Acquirer {
   readonly rid: bigint;
   /** Display name. */
   readonly member: string;
 }
 
 /** One call for a lock, from its request to its release. */
-export interface Claim extends NameClaim {
-  readonly claimant: Claimant;
+export interface Acquisition extends NameClaim {
+  readonly acquirer: Acquirer;
   /** Undefined until it is granted. */
   token: bigint | undefined;
   /** When it began to wait, or to hold. */
@@ -18,7 +18,7 @@ export interface Claim extends NameClaim {
 }
 
 /** A lock that is held or wanted. */
-export interface NameEntry<C extends Claim = Claim> {
+export interface NameEntry<C extends Acquisition = Acquisition> {
   readonly name: string;
   readonly holders: Set<C>;
   /** Exclusive holders. Reports may name two, if one of them has died since; both are then waited for. */

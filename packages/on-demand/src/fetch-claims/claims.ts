@@ -10,11 +10,11 @@
  * A claim saves work and protects nothing: bytes that are fetched twice are recorded once. So nothing here is durable.
  */
 import type { CacheTrouble } from "@holdfast/object-store";
-import type { Claim } from "../protocol/claim-messages.ts";
+import type { FetchClaim } from "../protocol/fetch-claim-messages.ts";
 import { type CacheActivity, TROUBLES_MAX } from "../protocol/status-messages.ts";
 import type { FetchFailure, WaitCause, WaitReply } from "../protocol/wait-messages.ts";
 import { type ByteRange, holdsByte, rangesWithout } from "../ranges.ts";
-import type { Asker, ClaimEnd, ClaimsEffect, ClaimsEvent, RangeWanted } from "./events.ts";
+import type { Asker, FetchClaimEnd, FetchClaimsEffect, FetchClaimsEvent, RangeWanted } from "./events.ts";
 import { FetchPace } from "./pace.ts";
 import { type Choice, Scheduler } from "./scheduler.ts";
 import { TaskTable } from "./task-table.ts";
@@ -54,7 +54,7 @@ export class Claims {
   readonly #waiters: Map<string, Waiter> = new Map();
   readonly #claims: Map<number, Task> = new Map();
   readonly #counts = { fetchedBytes: 0, retriesCount: 0, takeOversCount: 0 };
-  #effects: ClaimsEffect[] = [];
+  #effects: FetchClaimsEffect[] = [];
   #lastClaim = 0;
   #expectsFiller = false;
   #now = 0;
@@ -75,12 +75,12 @@ export class Claims {
   }
 
   /** A claim, if this member holds it. */
-  held(rid: bigint, claim: number): Claim | undefined {
+  held(rid: bigint, claim: number): FetchClaim | undefined {
     return this.#heldBy(rid, claim)?.holder.claim;
   }
 
   /** Like {@link held}, without the bytes that have been recorded since the grant. */
-  remaining(rid: bigint, claim: number): Claim | undefined {
+  remaining(rid: bigint, claim: number): FetchClaim | undefined {
     return this.#heldBy(rid, claim)?.task.toClaim(claim);
   }
 
@@ -112,7 +112,7 @@ export class Claims {
   }
 
   /** Takes one event, and returns its effects in order. */
-  handle(event: ClaimsEvent, now: number): readonly ClaimsEffect[] {
+  handle(event: FetchClaimsEvent, now: number): readonly FetchClaimsEffect[] {
     this.#now = now;
     this.#effects = [];
     this.#apply(event);
@@ -121,7 +121,7 @@ export class Claims {
     return this.#effects;
   }
 
-  #apply(event: ClaimsEvent): void {
+  #apply(event: FetchClaimsEvent): void {
     switch (event.type) {
       case "range-wanted":
         return this.#wantRange(event);
@@ -318,7 +318,7 @@ export class Claims {
     return task?.holder?.rid === rid ? { task, holder: task.holder } : undefined;
   }
 
-  #release(task: Task, reason: ClaimEnd): void {
+  #release(task: Task, reason: FetchClaimEnd): void {
     const { holder } = task;
     this.#scheduler.release(task);
     this.#timers.clear(task);
@@ -346,7 +346,7 @@ export class Claims {
     }
   }
 
-  #report({ rid, claim, failure, page }: ClaimsEvent & { readonly type: "reported" }): void {
+  #report({ rid, claim, failure, page }: FetchClaimsEvent & { readonly type: "reported" }): void {
     const held = this.#heldBy(rid, claim);
     if (held === undefined) return;
     const { task, holder } = held;

@@ -1,6 +1,6 @@
 /* What goes into the claims of a cache, and what comes out. */
 import type { PiecePlan } from "../pieces.ts";
-import type { Claim } from "../protocol/claim-messages.ts";
+import type { FetchClaim } from "../protocol/fetch-claim-messages.ts";
 import type { FetcherRole } from "../protocol/kinds.ts";
 import type { FetchFailure, OriginPage, WaitReply } from "../protocol/wait-messages.ts";
 import type { ByteRange } from "../ranges.ts";
@@ -38,7 +38,7 @@ export interface RangeWanted {
 }
 
 /** The events that the driver may pass to {@link Claims}. */
-export type ClaimsEvent =
+export type FetchClaimsEvent =
   | RangeWanted
   /** With `hasStale`, an old version can be served, so the reader does not wait for an origin in trouble. */
   | { readonly type: "name-wanted"; readonly asker: Asker; readonly hasStale: boolean }
@@ -64,11 +64,16 @@ export type ClaimsEvent =
   | { readonly type: "tick" };
 
 /** How a claim ended. */
-export type ClaimEnd = "done" | "failed" | "returned" | "lost" | "stalled";
+export type FetchClaimEnd = "done" | "failed" | "returned" | "lost" | "stalled";
 
 /** The effects that {@link Claims} may ask the driver to perform. */
-export type ClaimsEffect =
+export type FetchClaimsEffect =
   | { readonly type: "answer"; readonly rid: bigint; readonly ticket: number; readonly reply: WaitReply }
-  | { readonly type: "grant"; readonly rid: bigint; readonly claim: Claim }
-  | { readonly type: "end-claim"; readonly rid: bigint; readonly claim: number; readonly reason: ClaimEnd }
+  | { readonly type: "grant"; readonly rid: bigint; readonly claim: FetchClaim }
+  | {
+      readonly type: "end-claim";
+      readonly rid: bigint;
+      readonly claim: number;
+      readonly reason: FetchClaimEnd;
+    }
   | { readonly type: "report-poison"; readonly name: string; readonly message: string };

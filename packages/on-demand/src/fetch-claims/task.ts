@@ -1,5 +1,5 @@
 /* A task is one request to the origin that has to succeed, with the readers that wait for it. It is queued, claimed, resting or idle. */
-import type { Claim } from "../protocol/claim-messages.ts";
+import type { FetchClaim } from "../protocol/fetch-claim-messages.ts";
 import type { WaitCause } from "../protocol/wait-messages.ts";
 import type { ByteRange } from "../ranges.ts";
 import type { Asker, WantedObject } from "./events.ts";
@@ -17,7 +17,7 @@ export interface Waiter extends Asker {
 /** The member that works on a task. */
 export interface Holder {
   readonly rid: bigint;
-  readonly claim: Claim;
+  readonly claim: FetchClaim;
   readonly stallMs: number;
   readonly isFiller: boolean;
   hasProgress: boolean;
@@ -75,7 +75,7 @@ export class Task {
   }
 
   /** The next attempt, under the number `claim`. */
-  toClaim(claim: number): Claim {
+  toClaim(claim: number): FetchClaim {
     const { name, after, object } = this.question;
     const { failuresCount } = this;
     const [run] = this.missing;

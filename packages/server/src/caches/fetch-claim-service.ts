@@ -7,9 +7,9 @@ import {
   ActivityRequest,
   CacheActivity,
   ClaimCommand,
-  ClaimId,
-  ClaimReport,
   DamageNotice,
+  FetchClaimId,
+  FetchClaimReport,
   ObjectNotice,
   OfferReply,
   OfferRequest,
@@ -31,13 +31,13 @@ import { type Later, ServedCache } from "./served-cache.ts";
 import { Uses } from "./uses.ts";
 
 /** The caches of one reign. */
-export class ClaimService implements Service {
+export class FetchClaimService implements Service {
   readonly commands: ReadonlyMap<number, Handler> = new Map<number, Handler>([
     [ClaimCommand.wait, (rid, body) => this.#wait(rid, WaitRequest.decode(body))],
     [ClaimCommand.withdraw, (rid, body) => this.#withdraw(rid, WithdrawRequest.decode(body))],
     [ClaimCommand.offer, (rid, body) => this.#offer(rid, OfferRequest.decode(body))],
-    [ClaimCommand.renew, (rid, body) => Promise.resolve(this.#renew(rid, ClaimId.decode(body)))],
-    [ClaimCommand.report, (rid, body) => this.#report(rid, ClaimReport.decode(body))],
+    [ClaimCommand.renew, (rid, body) => Promise.resolve(this.#renew(rid, FetchClaimId.decode(body)))],
+    [ClaimCommand.report, (rid, body) => this.#report(rid, FetchClaimReport.decode(body))],
     [ClaimCommand.used, (_, body) => this.#used(ObjectNotice.decode(body))],
     [ClaimCommand.verified, (_, body) => this.#verified(ObjectNotice.decode(body))],
     [ClaimCommand.refuted, (_, body) => this.#refuted(ObjectNotice.decode(body))],
@@ -137,19 +137,19 @@ export class ClaimService implements Service {
     return OfferReply.encode({ term: this.#context.leadership.term, claims });
   }
 
-  #renew(rid: bigint, id: ClaimId): Uint8Array {
+  #renew(rid: bigint, id: FetchClaimId): Uint8Array {
     const driver = this.#grantor(id)?.driver;
     driver?.post({ type: "renewed", rid, claim: id.claim });
     return RenewalReply.encode({ isHeld: driver?.machine.held(rid, id.claim) !== undefined });
   }
 
-  async #report(rid: bigint, report: ClaimReport): Promise<Uint8Array> {
+  async #report(rid: bigint, report: FetchClaimReport): Promise<Uint8Array> {
     await this.#grantor(report.id)?.report(rid, report);
     return EMPTY_BODY;
   }
 
   /** P5: each server numbers its claims from 1, so a claim of another term must be ignored. */
-  #grantor({ store, term }: ClaimId): ServedCache | undefined {
+  #grantor({ store, term }: FetchClaimId): ServedCache | undefined {
     return term === this.#context.leadership.term ? this.#caches.get(store) : undefined;
   }
 
