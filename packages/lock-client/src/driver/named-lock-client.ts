@@ -251,7 +251,7 @@ export class NamedLockClient {
     const outcome = this.#withdraw(acquisition.id);
     if (pausedMs === 0 || triesCount === LAST_TRIES_MAX)
       return outcome?.reject(new LockTimeoutError(acquisition.name, limitMs, obstacle));
-    const lastTry = { ...wish, claim: { ...acquisition, mayWait: false }, triesCount: triesCount + 1 };
+    const lastTry = { ...wish, acquisition: { ...acquisition, mayWait: false }, triesCount: triesCount + 1 };
     this.#enter(lastTry, Math.min(limitMs + pausedMs, this.#answerMs));
   }
 
