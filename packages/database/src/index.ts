@@ -32,7 +32,7 @@ export type {
   TimedCountOptions,
   WhenFull,
 } from "./calls/options.ts";
-export { type CallKeys, CallLine, type ReadTurn, WriteLanes } from "./order/call-line.ts";
+export { type CallKeys, CallLine, type ReadTurn, WriteQueues } from "./order/call-line.ts";
 export type { PastItems } from "./items/past.ts";
 export type { WorkerEvents } from "./queue/announcer.ts";
 export type { JobEvents } from "./queue/event-streams.ts";

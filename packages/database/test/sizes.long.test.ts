@@ -7,7 +7,7 @@ import { promisify } from "node:util";
 import { nodeClock } from "@holdfast/platform-node";
 import { replicate } from "@holdfast/replication";
 import { makeVolume, restoreVolume } from "@holdfast/volume-node";
-import { claimFile } from "@holdfast/volume-node/light";
+import { tryLockFile } from "@holdfast/volume-node/light";
 import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { HOLDFAST, newFolder, Program } from "@holdfast/workplace";
 import { describe, expect, inject, onTestFinished, test } from "vitest";
@@ -66,7 +66,7 @@ test(
   async () => {
     const folder = await newFolder();
     const db = await openText(folder);
-    const claim = await claimFile(join(folder, "volume.hf"), { isAbsent: false });
+    const claim = await tryLockFile(join(folder, "volume.hf"), { isAbsent: false });
     onTestFinished(() => (claim === "taken" ? undefined : claim?.release()));
 
     await db.put("long", textOf(2 * MIB));

@@ -8,7 +8,7 @@
  */
 // No test runner fakes `scheduler.yield`.
 import { scheduler } from "node:timers/promises";
-import { type CallLine, WriteLanes } from "@holdfast/database";
+import { type CallLine, WriteQueues } from "@holdfast/database";
 import type { Bytes, Change } from "@holdfast/item-store";
 import type { Connection } from "./connection.ts";
 import { hasCode, isFull, isTooLarge } from "./errors.ts";
@@ -34,7 +34,7 @@ export class Calls {
   readonly connection: Connection;
   readonly views: Views;
   readonly #line: CallLine;
-  readonly #lanes: WriteLanes<Write> = new WriteLanes(
+  readonly #queues: WriteQueues<Write> = new WriteQueues(
     {
       commit: (writes) => this.#commit(writes),
       maySplit: mayConcernOnlySome,
@@ -105,7 +105,7 @@ export class Calls {
 
   #write(keys: readonly Bytes[], write: Write): Promise<unknown> {
     return this.#counted(
-      this.#line.write(keys, this.#lanes, { step: write, sizeBytes: sizeOf(write.changes) }),
+      this.#line.write(keys, this.#queues, { step: write, sizeBytes: sizeOf(write.changes) }),
     );
   }
 

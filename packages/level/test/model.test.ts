@@ -80,11 +80,11 @@ async function play(): Promise<void> {
   }
 
   let left = STEPS;
-  const lanes = Array.from({ length: 4 }, async () => {
+  const loops = Array.from({ length: 4 }, async () => {
     while (left-- > 0) await [write, getMany, iterate][below(3)]?.();
   });
-  await Promise.allSettled(lanes.map((lane) => lane.finally(() => (left = 0))));
-  await Promise.all(lanes);
+  await Promise.allSettled(loops.map((loop) => loop.finally(() => (left = 0))));
+  await Promise.all(loops);
 }
 
 test(`each read shows one moment, with all answered writes and no later call (seed ${SEED})`, async () => {

@@ -26,7 +26,7 @@ export { checkBackupTarget, isTheVolume } from "./files/backup-target.ts";
 export { copyOnWriteOf } from "./files/copy-on-write.ts";
 export { draftsIn, newDraftPath, removeDraftsBeside } from "./files/drafts.ts";
 export { hasEarlierFormat } from "./files/earlier-format.ts";
-export { claimFile } from "./files/file-claim.ts";
+export { tryLockFile } from "./files/file-lock.ts";
 export { modeOfCopy } from "./files/file-privacy.ts";
 export { ignoreForGit, makeFolder, statOf, syncFolder } from "./files/folders.ts";
 export { handOver } from "./files/ownership.ts";

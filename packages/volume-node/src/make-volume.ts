@@ -45,7 +45,7 @@ import {
 } from "@holdfast/volume/internal";
 import { nodeClock, nodeRandom } from "@holdfast/platform-node";
 import { makeWrittenInPlace } from "./files/copy-on-write.ts";
-import { claimFile, type FileClaim } from "./files/file-claim.ts";
+import { type FileLock, tryLockFile } from "./files/file-lock.ts";
 import { narrowMode } from "./files/file-privacy.ts";
 import { ignoreForGit } from "./files/folders.ts";
 import { findForeignData } from "./files/foreign-data.ts";
@@ -158,19 +158,19 @@ export async function makeVolumeBy(
 async function clearUnfinished(url: string): Promise<"taken" | undefined> {
   const path = pathOf(url);
   if ((await placeAt(url)).type !== "file" || (await makerOf(path)) === undefined) return undefined;
-  const claim = await claimFile(path, { isAbsent: false });
-  if (claim === undefined || claim === "taken") return claim;
+  const lock = await tryLockFile(path, { isAbsent: false });
+  if (lock === undefined || lock === "taken") return lock;
   try {
     const maker = await makerOf(path);
     if (maker === undefined) return undefined;
-    if (!claim.isLocked && isThere(maker)) return "taken";
+    if (!lock.isLocked && isThere(maker)) return "taken";
     const device = await openBlockDevice(url, { readOnly: true });
     const volume = await volumeOn(device).finally(() => device.close());
     // The maker may have died just after writing its super blocks.
     await (volume === undefined ? truncate(path) : markFinished(path));
     return undefined;
   } finally {
-    await claim.release();
+    await lock.release();
   }
 }
 
@@ -185,29 +185,29 @@ async function makeIfFree(
   const sizeBytes = await sizeToMake(url, place, options.sizeBytes);
   checkPossible(url, place, { sizeBytes, label });
   if (sizeBytes !== undefined) await refuseLarge(url, place, sizeBytes);
-  const claim = isDraft ? undefined : await claimPlace(url, place, mode);
-  if (claim === "taken") return claim;
+  const lock = isDraft ? undefined : await lockPlace(url, place, mode);
+  if (lock === "taken") return lock;
   const report = (share: number): void => {
     checkLive(signal, MAKING);
     onProgress?.(share);
   };
   try {
-    // Another process may have made or begun a volume before this one got the claim.
-    if (claim !== undefined && (await makerOf(pathOf(url))) !== undefined) return "taken";
-    const claimed = await placeAt(url);
+    // Another process may have made or begun a volume before this one got the lock.
+    if (lock !== undefined && (await makerOf(pathOf(url))) !== undefined) return "taken";
+    const locked = await placeAt(url);
     if (isForced) await refuseOpen(url, place);
-    else await refuseUsed(url, claimed, signal);
-    const isEmpty = claimed.type === "nothing" || (claimed.type === "file" && claimed.sizeBytes === 0n);
+    else await refuseUsed(url, locked, signal);
+    const isEmpty = locked.type === "nothing" || (locked.type === "file" && locked.sizeBytes === 0n);
     if (isEmpty) await makeWrittenInPlace(pathOf(url));
-    const isMarked = isEmpty && claim !== undefined;
+    const isMarked = isEmpty && lock !== undefined;
     if (isMarked) await markUnfinished(pathOf(url));
     if (sizeBytes !== undefined)
       await createVolumeFile(pathOf(url), sizeBytes, signal === undefined ? {} : { signal });
     const device = await openBlockDevice(url, { exclusive: true });
     try {
-      // Check the content again: a disk is claimed only by this exclusive opening, and an export cannot be claimed at all.
+      // Check the content again: a disk is locked only by this exclusive opening, and an export cannot be locked at all.
       if (!isForced && !isMarked && !isDraft) await refuseContent(url, device);
-      if (claim !== undefined) await narrowMode(pathOf(url), mode);
+      if (lock !== undefined) await narrowMode(pathOf(url), mode);
       const superBlock = await format(device, { label, votes, onProgress: report }, nodeRandom);
       if (isMarked) await markFinished(pathOf(url));
       if (isMarked && label === FOLDER_LABEL) await ignoreForGit(pathOf(url));
@@ -217,10 +217,10 @@ async function makeIfFree(
     }
   } catch (error) {
     // Reports the original error, even if the file cannot be removed.
-    await claim?.remove().catch(() => {});
+    await lock?.remove().catch(() => {});
     throw error;
   } finally {
-    await claim?.release();
+    await lock?.release();
   }
 }
 
@@ -230,13 +230,13 @@ async function refuseUnknown(url: string): Promise<void> {
   if (!isKnown) await openBlockDevice(url);
 }
 
-async function claimPlace(
+async function lockPlace(
   url: string,
   { type }: Place,
   mode: number,
-): Promise<FileClaim | "taken" | undefined> {
+): Promise<FileLock | "taken" | undefined> {
   if (type !== "nothing" && type !== "file") return undefined;
-  return await claimFile(pathOf(url), { isAbsent: type === "nothing", mode });
+  return await tryLockFile(pathOf(url), { isAbsent: type === "nothing", mode });
 }
 
 /** The size that a file must be given; undefined if none is asked for, or a `memory:` URL states the same. */

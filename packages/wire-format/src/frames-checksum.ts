@@ -8,8 +8,14 @@
  * meet, so on both ways damage within one word is always found, any other with a probability of 1 − 2^-32.
  */
 import type { FrameSpace } from "./frame-space.ts";
-import { type LanesMixing, type WebAssemblyHost, initialLanes, makeLanes, webAssemblyHost } from "./lanes.ts";
-import { STRIPE_BYTES, vector } from "./lanes-module.ts";
+import { STRIPE_BYTES, vector } from "./vector-lanes-module.ts";
+import {
+  type VectorLanesMixing,
+  type WebAssemblyHost,
+  initialLanes,
+  makeLanes,
+  webAssemblyHost,
+} from "./vector-lanes.ts";
 import { P1, P2, xxhash32 } from "./xxhash32.ts";
 
 /** From this length on there are 32 lanes. */
@@ -19,7 +25,7 @@ export const WIDE_BYTES_MIN = 1024;
 export type FramesChecksum = (space: FrameSpace, start: number, end: number) => number;
 
 /** The step of XXH32, for 32 lanes. In JavaScript it takes ten times as long. */
-export const wideMixing: LanesMixing = {
+export const wideMixing: VectorLanesMixing = {
   step: (lanes, words) => vector.timesP1(vector.rotateBits(vector.add(lanes, vector.timesP2(words)), 13)),
   mixStripe: (lanes, bytes, start) => {
     for (let at = 0; at < STRIPE_BYTES; at += 4) {

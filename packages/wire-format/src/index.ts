@@ -36,8 +36,8 @@ export {
 } from "./frame.ts";
 export { compareBytes, type Key, type KeyRange } from "./key.ts";
 export { array, binary, bool, optional, string, uint, uint53, uint64 } from "./kinds.ts";
-export type { Vector } from "./lanes-module.ts";
-export { type Lanes, type LanesMixing, makeLanes, type WebAssemblyHost } from "./lanes.ts";
+export type { Vector } from "./vector-lanes-module.ts";
+export { makeLanes, type VectorLanes, type VectorLanesMixing, type WebAssemblyHost } from "./vector-lanes.ts";
 export type { Kind, MessageCodec } from "./message.ts";
 export { message, openMessage } from "./watched-message.ts";
 export { readVerified } from "./read-verified.ts";

@@ -35,5 +35,5 @@ export {
   toHex,
 } from "./key.ts";
 export { array, binary, bool, optional, string, uint64 } from "./kinds.ts";
-export { STRIPE_BYTES, vector } from "./lanes-module.ts";
-export { initialLanes, isPageAligned, webAssemblyHost } from "./lanes.ts";
+export { STRIPE_BYTES, vector } from "./vector-lanes-module.ts";
+export { initialLanes, isPageAligned, webAssemblyHost } from "./vector-lanes.ts";

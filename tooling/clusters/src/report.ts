@@ -9,7 +9,7 @@ export interface Report {
   readonly seconds: number;
   /** Answered calls of all kinds. */
   readonly operations: number;
-  readonly lanes: Verdict["lanes"];
+  readonly activities: Verdict["activities"];
   /** How often each kind of fault came. */
   readonly faults: Readonly<Record<string, number>>;
   /** The longest time in which no host had a write answered. It includes the faults that stop all hosts. */
@@ -36,13 +36,13 @@ export interface Report {
 
 /** The report for a terminal. */
 export function textOf(report: Report): string {
-  const { seed, hostCount, fence, seconds, operations, lanes, faults, errors, violations } = report;
+  const { seed, hostCount, fence, seconds, operations, activities, faults, errors, violations } = report;
   return [
     `seed ${seed}, ${hostCount} hosts, ${seconds} s, deaths confirmed by: ${fence}`,
     `operations: ${operations}`,
-    ...Object.entries(lanes).map(
-      ([lane, { calls, longestMs }]) =>
-        `  ${String(calls).padStart(7)}  ${lane}, the longest ${longestMs} ms`,
+    ...Object.entries(activities).map(
+      ([activity, { calls, longestMs }]) =>
+        `  ${String(calls).padStart(7)}  ${activity}, the longest ${longestMs} ms`,
     ),
     `faults: ${sumOf(Object.values(faults))}`,
     ...counted(faults),

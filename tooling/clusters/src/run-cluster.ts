@@ -94,14 +94,14 @@ class Run {
     );
     const check = await this.#check();
     const backup = await this.#compareBackup();
-    const lanes = verdict?.lanes ?? {};
+    const activities = verdict?.activities ?? {};
     return {
       seed: this.#options.seed,
       hostCount: this.#site.hosts.length,
       fence: this.#site.fence,
       seconds: this.#figures.seconds,
-      operations: sumOf(Object.values(lanes).map(({ calls }) => calls)),
-      lanes,
+      operations: sumOf(Object.values(activities).map(({ calls }) => calls)),
+      activities,
       faults: this.#faults,
       longestPauseMs: verdict?.longestPauseMs ?? 0,
       longestRecoveryMs: this.#figures.longestRecoveryMs,
@@ -171,10 +171,10 @@ class Run {
     const totals = await this.#withVolume(totalsOf);
     // A call may wait as long as a fault lasts. The fleet has seen each host at work after each.
     const verdict = judge.verdict(totals, Infinity);
-    for (const lane of ["count", "transfer", "audit", "read", "lock", "watch"] as const) {
-      const calls = verdict.lanes[lane]?.calls ?? 0;
+    for (const activity of ["count", "transfer", "audit", "read", "lock", "watch"] as const) {
+      const calls = verdict.activities[activity]?.calls ?? 0;
       if (calls < CALLS_PER_ROUND_MIN * (this.#figures.rounds + 1))
-        this.#violations.push(`only ${calls} calls of "${lane}" were answered`);
+        this.#violations.push(`only ${calls} calls of "${activity}" were answered`);
     }
     if (this.#figures.rounds === 0) this.#violations.push("no fault was survived");
     return verdict;

@@ -18,7 +18,7 @@ const EXPLAINED =
 /** A fenced host never opens the volume again. */
 const OPEN_ATTEMPTS = 3;
 
-/** Times before the site's factor. The rest between two calls of a lane leaves processors to the storage. */
+/** Times before the site's factor. The rest between two calls of an activity leaves processors to the storage. */
 const TIMES = {
   restMs: 10,
   reportMs: 100,

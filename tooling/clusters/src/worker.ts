@@ -92,7 +92,7 @@ export class Worker {
   #takeNote({ member, happening, isAwaited }: Extract<Message, { type: "note" }>): void {
     writeNote(this.#listener.notesPath, member, happening);
     this.#missingSigns.delete(
-      happening.type === "ended" ? happening.lane : happening.type === "saw" ? "saw" : "",
+      happening.type === "ended" ? happening.activity : happening.type === "saw" ? "saw" : "",
     );
     if (isAwaited) this.order({ type: "noted" });
   }

@@ -37,8 +37,8 @@ export const LEVEL_MUTATIONS: readonly Mutation[] = [
     edits: [
       {
         file: CALLS,
-        text: "this.#line.write(keys, this.#lanes,",
-        replacement: "this.#line.write([], this.#lanes,",
+        text: "this.#line.write(keys, this.#queues,",
+        replacement: "this.#line.write([], this.#queues,",
       },
     ],
   },

@@ -10,7 +10,7 @@ export const ORDER_MUTATIONS: readonly Mutation[] = [
     rule: "order-write-write",
     omission: "a write does not wait for the earlier writes to its keys",
     edits: [
-      { file: WRITES, text: "line.write(keys, lanes, write)", replacement: "line.write([], lanes, write)" },
+      { file: WRITES, text: "line.write(keys, queues, write)", replacement: "line.write([], queues, write)" },
     ],
   },
   {

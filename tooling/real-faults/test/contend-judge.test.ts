@@ -3,12 +3,12 @@ import { ACCOUNTS } from "../src/contend/books.ts";
 import { Judge } from "../src/contend/judge.ts";
 import type { Happening } from "../src/contend/notes.ts";
 
-const BEGAN: Happening = { type: "began", lane: "count" };
-const ENDED: Happening = { type: "ended", lane: "count" };
+const BEGAN: Happening = { type: "began", activity: "count" };
+const ENDED: Happening = { type: "ended", activity: "count" };
 const KILLED: Happening = { type: "killed", isServer: false };
 const MOVING: Happening = {
   type: "began",
-  lane: "transfer",
+  activity: "transfer",
   transfer: { checking: 0, savings: 0, amount: 5 },
 };
 const LOCKED: Happening = { type: "locked", token: "1" };
@@ -51,7 +51,7 @@ test("a lock passes on only from a holder that let go or died, with a greater to
 
 test("a read has the increments that were answered, and the values that were read, before it began", () => {
   const read = (counter: number): Happening[] => [
-    { type: "began", lane: "read" },
+    { type: "began", activity: "read" },
     { type: "read", counter },
   ];
   const counts = { counter: 1, "count/a": 1 };
@@ -67,7 +67,7 @@ test("a long wait is a fault, also if a kill ends it", () => {
 });
 
 test("a holder under a lease may lose its lock, but must not believe in it after a greater token", () => {
-  const asks = { type: "began", lane: "lock" } as const;
+  const asks = { type: "began", activity: "lock" } as const;
   const grant = (worker: string, token: string) => [
     { ...asks, worker },
     { type: "granted", token, worker } as const,
@@ -85,8 +85,8 @@ test("a holder under a lease may lose its lock, but must not believe in it after
 test("watchers get each post once, in one order that agrees with the answers, and only durable ones", () => {
   const post = (worker: string) =>
     [
-      { type: "began", lane: "watch", worker },
-      { type: "ended", lane: "watch", worker },
+      { type: "began", activity: "watch", worker },
+      { type: "ended", activity: "watch", worker },
     ] as const;
   const posts = ["a", "b", "a", "b", "a"].flatMap(post);
   const saw = (watcher: string, names: string): Happening[] =>

@@ -14,21 +14,21 @@ async function obey({ address, keys, habit, durationMs }: Order): Promise<Record
   const volume = await connect(address, { key: keys.greedy });
   const opened: RemoteVolume[] = [volume];
   const main = await volume.dataset();
-  const habits: Record<Order["habit"], readonly [number, (lane: number) => Promise<unknown>]> = {
+  const habits: Record<Order["habit"], readonly [number, (loop: number) => Promise<unknown>]> = {
     unknown: [8, () => connect(address, { key: makeClientKey("stranger") })],
     connections: [8, async () => opened.push(await connect(address, { key: keys.greedy }))],
     gets: [10_000, () => main.get("item/1")],
-    puts: [10_000, (lane) => main.put(`greedy/${lane}`, "v".repeat(100))],
+    puts: [10_000, (loop) => main.put(`greedy/${loop}`, "v".repeat(100))],
     scans: [64, () => drain(main.pages({ prefix: "item/" }))],
     long: [200, () => main.get("long")],
     deaf: [200, () => main.get("long")],
   };
-  const [lanesCount, call] = habits[habit];
+  const [loopsCount, call] = habits[habit];
   const untilMs = performance.now() + durationMs;
   const outcomes: Record<string, number> = {};
-  const lanes = Array.from({ length: lanesCount }, async (_, lane) => {
+  const loops = Array.from({ length: loopsCount }, async (_, loop) => {
     while (performance.now() < untilMs) {
-      const outcome = await call(lane).then(() => "done", codeOf);
+      const outcome = await call(loop).then(() => "done", codeOf);
       if (performance.now() < untilMs) outcomes[outcome] = (outcomes[outcome] ?? 0) + 1;
     }
   });
@@ -36,7 +36,7 @@ async function obey({ address, keys, habit, durationMs }: Order): Promise<Record
   if (habit === "deaf") Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, durationMs);
   await sleep(Math.max(0, untilMs - performance.now()));
   await volume.close();
-  await Promise.all(lanes);
+  await Promise.all(loops);
   await Promise.all(opened.map((each) => each.close()));
   return outcomes;
 }

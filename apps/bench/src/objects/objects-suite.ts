@@ -138,10 +138,10 @@ async function randomRow({ store, path, largeMiB, randomReads, runs }: Setting):
   // Direct reads need memory that starts at a page.
   const memory = streamBuffer(OUTSTANDING * RANDOM_BYTES);
   const rate = (readAt: (offset: number, into: Uint8Array) => Promise<unknown>) => () =>
-    overlappedRate(randomReads, (index, lane) =>
+    overlappedRate(randomReads, (index, loop) =>
       readAt(
         (order[index % order.length] ?? 0) * RANDOM_BYTES,
-        memory.subarray(lane * RANDOM_BYTES, (lane + 1) * RANDOM_BYTES),
+        memory.subarray(loop * RANDOM_BYTES, (loop + 1) * RANDOM_BYTES),
       ),
     );
   const readFrom = promisify(read);
@@ -196,12 +196,12 @@ async function replaceFile(path: string, bytes: Uint8Array): Promise<void> {
 
 function overlappedRate(
   count: number,
-  work: (index: number, lane: number) => Promise<unknown>,
+  work: (index: number, loop: number) => Promise<unknown>,
 ): Promise<number> {
   return ratePerSecond(count, async () => {
-    const lanes = Array.from({ length: OUTSTANDING }, async (_, lane) => {
-      for (let index = lane; index < count; index += OUTSTANDING) await work(index, lane);
+    const loops = Array.from({ length: OUTSTANDING }, async (_, loop) => {
+      for (let index = loop; index < count; index += OUTSTANDING) await work(index, loop);
     });
-    await Promise.all(lanes);
+    await Promise.all(loops);
   });
 }

@@ -22,7 +22,7 @@ await volume.close();
 async function write(durationMs: number): Promise<string> {
   const waitsMs: number[] = [];
   const startMs = performance.now();
-  const lane = async (): Promise<void> => {
+  const loop = async (): Promise<void> => {
     do {
       const { key, value } = itemOf(random.u32() % Number(count), prefix);
       const calledMs = performance.now();
@@ -30,7 +30,7 @@ async function write(durationMs: number): Promise<string> {
       waitsMs.push(performance.now() - calledMs);
     } while (performance.now() - startMs < durationMs);
   };
-  await Promise.all(Array.from({ length: PUTS_AT_ONCE }, lane));
+  await Promise.all(Array.from({ length: PUTS_AT_ONCE }, loop));
   const rate = (1000 * waitsMs.length) / (performance.now() - startMs);
   const sorted = Float64Array.from(waitsMs).sort();
   return [sorted.at(-1), sorted[Math.floor(0.99 * sorted.length)], rate].join(" ");

@@ -1,8 +1,8 @@
 /*
  * The segments that were set aside, by dataset and snapshot. Immutable, and part of a manifest's view.
  *
- * A group has each key once, but its segments may overlap. They are kept in lanes of disjoint segments, so that a reader needs one cursor
- * for each lane. Lanes exist only in memory.
+ * A group has each key once, but its segments may overlap. They are kept in layers of disjoint segments, so that a reader needs one cursor
+ * for each layer. Layers exist only in memory.
  */
 import type { SegmentRef } from "@holdfast/segment";
 import type { KeyRange } from "@holdfast/wire-format";
@@ -16,7 +16,7 @@ export interface Group {
   readonly dataset: bigint;
   /** The cut of the snapshot. If the snapshot was destroyed, the group waits to be passed to an older snapshot. */
   readonly cut: number;
-  readonly lanes: readonly Level[];
+  readonly layers: readonly Level[];
 }
 
 type GroupsByCut = ReadonlyMap<number, Group>;
@@ -57,16 +57,16 @@ export class Groups {
 
   has(ref: SegmentRef): boolean {
     const group = this.byDataset.get(datasetOf(ref.first))?.get(groupCutOf(ref));
-    return group?.lanes.some((lane) => lane.covering(ref.first)?.id === ref.id) ?? false;
+    return group?.layers.some((layer) => layer.covering(ref.first)?.id === ref.id) ?? false;
   }
 
   /** Runs of disjoint segments with the versions that the snapshot at `cut` may see in a range of one dataset. */
   walksIn(range: KeyRange, cut: number, isReverse: boolean): readonly Iterable<SegmentRef>[] {
-    const lanes = this.of(datasetOf(range.start)).flatMap((group) => (group.cut < cut ? [] : group.lanes));
-    return lanes.flatMap((lane) => {
-      const from = lane.countWhile(({ last }) => compareBytes(last, range.start) < 0);
-      const to = lane.countWhile(({ first }) => compareBytes(first, range.end) <= 0);
-      return from < to ? [{ [Symbol.iterator]: () => walk(lane, { from, to, isReverse }, cut) }] : [];
+    const layers = this.of(datasetOf(range.start)).flatMap((group) => (group.cut < cut ? [] : group.layers));
+    return layers.flatMap((layer) => {
+      const from = layer.countWhile(({ last }) => compareBytes(last, range.start) < 0);
+      const to = layer.countWhile(({ first }) => compareBytes(first, range.end) <= 0);
+      return from < to ? [{ [Symbol.iterator]: () => walk(layer, { from, to, isReverse }, cut) }] : [];
     });
   }
 
@@ -79,15 +79,15 @@ export class Groups {
       const [dataset, cut] = [datasetOf(ref.first), groupCutOf(ref)];
       const groups = touched.get(dataset) ?? new Map(this.byDataset.get(dataset));
       touched.set(dataset, groups);
-      const lanes = how(groups.get(cut)?.lanes ?? [], ref);
-      if (lanes.length > 0) groups.set(cut, { dataset, cut, lanes });
+      const layers = how(groups.get(cut)?.layers ?? [], ref);
+      if (layers.length > 0) groups.set(cut, { dataset, cut, layers });
       else groups.delete(cut);
     };
     for (const ref of change.removed) {
       edit(ref, withoutSegment);
       blocks -= ref.extent.lengthBlocks;
     }
-    // Inserting in key order, each into the first lane where it fits, minimizes the number of lanes.
+    // Inserting in key order, each into the first layer where it fits, minimizes the number of layers.
     for (const ref of change.added.toSorted((a, b) => compareBytes(a.first, b.first))) {
       edit(ref, withSegment);
       blocks += ref.extent.lengthBlocks;
@@ -107,25 +107,25 @@ export class Groups {
 }
 
 /** The segments of a group, in no order. */
-export function segmentsIn({ lanes }: Group): SegmentRef[] {
-  return lanes.flatMap((lane) => lane.slice(0));
+export function segmentsIn({ layers }: Group): SegmentRef[] {
+  return layers.flatMap((layer) => layer.slice(0));
 }
 
-function withSegment(lanes: readonly Level[], ref: SegmentRef): readonly Level[] {
-  for (const [number, lane] of lanes.entries()) {
-    const index = placeIn(lane, ref);
-    const next = lane.get(index);
+function withSegment(layers: readonly Level[], ref: SegmentRef): readonly Level[] {
+  for (const [number, layer] of layers.entries()) {
+    const index = placeIn(layer, ref);
+    const next = layer.get(index);
     if (next === undefined || compareBytes(ref.last, next.first) < 0)
-      return lanes.with(number, lane.with(index, ref));
+      return layers.with(number, layer.with(index, ref));
   }
-  return [...lanes, Level.of([ref])];
+  return [...layers, Level.of([ref])];
 }
 
-function withoutSegment(lanes: readonly Level[], ref: SegmentRef): readonly Level[] {
-  for (const [number, lane] of lanes.entries()) {
-    const index = placeIn(lane, ref);
-    if (lane.get(index)?.id === ref.id)
-      return lanes.with(number, lane.without(index)).filter(({ length }) => length > 0);
+function withoutSegment(layers: readonly Level[], ref: SegmentRef): readonly Level[] {
+  for (const [number, layer] of layers.entries()) {
+    const index = placeIn(layer, ref);
+    if (layer.get(index)?.id === ref.id)
+      return layers.with(number, layer.without(index)).filter(({ length }) => length > 0);
   }
   throw new ManifestError(
     `segment ${ref.id} cannot leave the group of cut ${groupCutOf(ref)}: it is not there`,
@@ -136,17 +136,17 @@ function withoutSegment(lanes: readonly Level[], ref: SegmentRef): readonly Leve
   );
 }
 
-function placeIn(lane: Level, { first }: SegmentRef): number {
-  return lane.countWhile(({ last }) => compareBytes(last, first) < 0);
+function placeIn(layer: Level, { first }: SegmentRef): number {
+  return layer.countWhile(({ last }) => compareBytes(last, first) < 0);
 }
 
 function* walk(
-  lane: Level,
+  layer: Level,
   { from, to, isReverse }: { readonly from: number; readonly to: number; readonly isReverse: boolean },
   cut: number,
 ): Generator<SegmentRef> {
   for (let step = 0; step < to - from; step += 1) {
-    const ref = lane.get(isReverse ? to - 1 - step : from + step);
+    const ref = layer.get(isReverse ? to - 1 - step : from + step);
     if (ref !== undefined && leastCutOf(ref) < cut) yield ref;
   }
 }

@@ -117,9 +117,9 @@ function crowdIn(group: Group): readonly SegmentRef[] | undefined {
   const refs = segmentsIn(group);
   const small = refs.filter(sharesChunk);
   if (small.length >= STEP_SEGMENTS) return small.sort(compareFirst).slice(0, STEP_SEGMENTS);
-  if (group.lanes.length <= GROUP_OVERLAP_MAX) return undefined;
+  if (group.layers.length <= GROUP_OVERLAP_MAX) return undefined;
   for (const { first } of refs) {
-    const covering = group.lanes.flatMap((lane) => lane.covering(first) ?? []);
+    const covering = group.layers.flatMap((layer) => layer.covering(first) ?? []);
     if (covering.length <= GROUP_OVERLAP_MAX) continue;
     const shortest = covering.sort(compareLength).slice(0, STEP_SEGMENTS);
     const end = shortest.findIndex(

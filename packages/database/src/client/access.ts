@@ -22,7 +22,7 @@ import { fixedAccess, joinedAccess } from "../collection/access.ts";
 import { readsOver, storeOver, writesOver } from "../collection/called-store.ts";
 import { type Boundary, plainCalls } from "../collection/calls.ts";
 import type { LaterWork } from "../transactions/later-work.ts";
-import { type CallLine, WriteLanes } from "../order/call-line.ts";
+import { type CallLine, WriteQueues } from "../order/call-line.ts";
 import { withRepairs } from "../calls/remedies.ts";
 import { maySplit } from "../items/writes.ts";
 import { readAhead } from "./read-ahead.ts";
@@ -45,7 +45,7 @@ export function handleAccess(parts: ClientParts): Store & WriteAccess {
   const { dataset, line, checks } = parts;
   const store = unorderedStore(parts);
   const gathering = gatheringOf(store);
-  const [quick, slow] = [new WriteLanes(gathering, "one"), new WriteLanes(gathering, "by-key")];
+  const [quick, slow] = [new WriteQueues(gathering, "one"), new WriteQueues(gathering, "by-key")];
   const reads = readsOver(dataset);
   const ordered = inOrder(reads, line);
   const read: BodyRunner<Reads> = (body, { signal } = {}) =>

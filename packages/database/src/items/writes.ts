@@ -48,7 +48,7 @@ import { memoryBudget, type Work } from "@holdfast/volume-node/light";
 import { SHORTAGES } from "../opening/errors.ts";
 import { LastingScan } from "./lasting-scan.ts";
 import type { SetOptions } from "../calls/options.ts";
-import { type CallKeys, WriteLanes } from "../order/call-line.ts";
+import { type CallKeys, WriteQueues } from "../order/call-line.ts";
 import { change } from "../calls/remedies.ts";
 import { owned, type Transacting, transactWithin } from "../transactions/transaction.ts";
 import type { DatasetParts, ItemsParts, Transaction, Within } from "../transactions/transaction-types.ts";
@@ -123,15 +123,15 @@ const INCREMENTS: Gathering<QueuedIncrement> = gatheringOf(commitIncrements);
 const TRANSACTIONS: Gathering<QueuedWrite> = gatheringOf(commitTransaction);
 
 /** The write queues that all handles of one membership share. */
-class SharedLanes {
-  readonly batches: WriteLanes<BlindWrite> = new WriteLanes(BATCHES, "by-key");
-  readonly increments: WriteLanes<QueuedIncrement> = new WriteLanes(INCREMENTS, "by-key");
-  readonly transactions: WriteLanes<QueuedWrite> = new WriteLanes(TRANSACTIONS, "by-key");
+class SharedQueues {
+  readonly batches: WriteQueues<BlindWrite> = new WriteQueues(BATCHES, "by-key");
+  readonly increments: WriteQueues<QueuedIncrement> = new WriteQueues(INCREMENTS, "by-key");
+  readonly transactions: WriteQueues<QueuedWrite> = new WriteQueues(TRANSACTIONS, "by-key");
   readonly budget: ReturnType<typeof memoryBudget> = memoryBudget();
   waitingBytes = 0;
 }
 
-const lanesOfVolumes: WeakMap<object, SharedLanes> = new WeakMap();
+const queuesOfVolumes: WeakMap<object, SharedQueues> = new WeakMap();
 
 /**
  * Executes the writes of one handle. Arguments must be validated already. A method may throw synchronously instead of
@@ -140,20 +140,20 @@ const lanesOfVolumes: WeakMap<object, SharedLanes> = new WeakMap();
 export class Writes<T> {
   readonly #parts: ItemsParts<T>;
   readonly #encoded: ItemsParts<Bytes>;
-  readonly #shared: SharedLanes;
+  readonly #shared: SharedQueues;
   /** In a dataset with a size limit, all writes go through this one queue. */
-  readonly #counted: WriteLanes<QueuedWrite> | undefined;
+  readonly #counted: WriteQueues<QueuedWrite> | undefined;
   readonly #itemBytes: number;
   readonly #obstacle: () => string | undefined;
-  #quick: WriteLanes<QueuedWrite> | undefined;
+  #quick: WriteQueues<QueuedWrite> | undefined;
 
   constructor(parts: ItemsParts<T>) {
     const { scope, dataset, limit } = parts;
     this.#parts = parts;
     this.#encoded = { ...parts, encoding: AS_ENCODED };
-    this.#shared = lanesOfVolumes.get(scope.shared) ?? new SharedLanes();
-    lanesOfVolumes.set(scope.shared, this.#shared);
-    this.#counted = limit && new WriteLanes(TRANSACTIONS, "one");
+    this.#shared = queuesOfVolumes.get(scope.shared) ?? new SharedQueues();
+    queuesOfVolumes.set(scope.shared, this.#shared);
+    this.#counted = limit && new WriteQueues(TRANSACTIONS, "one");
     this.#itemBytes = limit === undefined ? ITEM_BYTES : COUNTED_ITEM_BYTES;
     this.#obstacle = () => dataset.now && portOf(dataset.now.value).live?.obstacle();
   }
@@ -237,8 +237,10 @@ export class Writes<T> {
     const step = this.#stepOf(this.#itemBytes + sizeBytes, isDeletion, (within) =>
       update(within(this.#parts)),
     );
-    const lanes = isQuick ? (this.#quick ??= new WriteLanes(TRANSACTIONS, "one")) : this.#shared.transactions;
-    return this.#enter(keys, this.#forced ?? lanes, { ...step, isCounting }, signal);
+    const queues = isQuick
+      ? (this.#quick ??= new WriteQueues(TRANSACTIONS, "one"))
+      : this.#shared.transactions;
+    return this.#enter(keys, this.#forced ?? queues, { ...step, isCounting }, signal);
   }
 
   /**
@@ -266,11 +268,11 @@ export class Writes<T> {
    * The queue for writes that must run as transactions, or undefined for an ordinary write. They must if the dataset
    * has a size limit, or if the caller is the body of another transaction that is being retried.
    */
-  get #forced(): WriteLanes<QueuedWrite> | undefined {
+  get #forced(): WriteQueues<QueuedWrite> | undefined {
     const outer = this.#parts.line.bodies.calling;
     if (outer === undefined) return this.#counted;
     const nested = gatheringOf<QueuedWrite>((steps, signal) => commitTransaction(steps, signal, { outer }));
-    return new WriteLanes(nested, "by-key");
+    return new WriteQueues(nested, "by-key");
   }
 
   /**
@@ -325,11 +327,11 @@ export class Writes<T> {
    * exclusive access to the range.
    */
   async #deletePage(page: readonly Change[], signal: AbortSignal | undefined): Promise<void> {
-    const lanes = this.#forced;
+    const queues = this.#forced;
     // The page is deleted by a plain batch, unless it must run as a transaction. Without a size limit, a page with a
     // key that is not UTF-8 takes the batch too, because a transaction accepts only text keys.
     if (
-      lanes === undefined ||
+      queues === undefined ||
       (this.#counted === undefined && !page.every(({ key }) => isUtf8(bytesOf(key))))
     ) {
       const step = { parts: this.#parts, sizeBytes: page.length * ITEM_BYTES };
@@ -337,7 +339,7 @@ export class Writes<T> {
     }
     const changes = page.map(({ key }) => ({ key: utf8.decode(bytesOf(key)) }));
     const step = this.#blindStepOf(changes);
-    await this.#parts.line.write([], lanes, { step, sizeBytes: step.sizeBytes, signal });
+    await this.#parts.line.write([], queues, { step, sizeBytes: step.sizeBytes, signal });
   }
 
   #blindStepOf(changes: readonly TextChange[]): BlindWrite {
@@ -366,7 +368,7 @@ export class Writes<T> {
 
   #enter<S extends Pick<QueuedWrite, "sizeBytes">, R>(
     keys: readonly string[],
-    lanes: WriteLanes<S>,
+    queues: WriteQueues<S>,
     step: S,
     signal: AbortSignal | undefined,
     affinity?: number,
@@ -389,7 +391,7 @@ export class Writes<T> {
     };
     const write = { step, sizeBytes, signal, obstacle: this.#obstacle, affinity, onAnswered };
     // The cast is safe: a queued write resolves with the result of its `apply` function, which is an `R`.
-    return line.write(keys, lanes, write) as Promise<R>;
+    return line.write(keys, queues, write) as Promise<R>;
   }
 
   #refusal(keys: CallKeys): Promise<never> | undefined {

@@ -7,7 +7,7 @@ import { NoRoomSignal } from "../calls/remedies.ts";
 import type { DatasetUsage, ItemsParts, Limit, Within } from "../transactions/transaction-types.ts";
 import { DatasetFullError } from "./errors.ts";
 import type { ItemLedger, Need, Overdraft } from "./ledger.ts";
-import { freeBytesOf, LANES_COUNT, type Pool } from "./room.ts";
+import { freeBytesOf, type Pool, SHARDS_COUNT } from "./room.ts";
 import { Sweeper } from "./sweeper.ts";
 
 /** The limit that a program requests. */
@@ -48,7 +48,7 @@ export class DatasetLimit implements Limit {
   readonly #sweeper: Sweeper;
   /** Serializes the freeing of room, because concurrent writers would all free the same items. */
   readonly #sweeping: Mutex = new Mutex();
-  #lane: number = randomInt(LANES_COUNT);
+  #shard: number = randomInt(SHARDS_COUNT);
   #crowdedUntilMs = -Infinity;
   #patrolAtMs = -Infinity;
 
@@ -80,13 +80,13 @@ export class DatasetLimit implements Limit {
     return true;
   }
 
-  lane(choice: "same" | "other"): number {
-    if (choice === "other") this.#lane = randomInt(LANES_COUNT);
-    return this.#lane;
+  shard(choice: "same" | "other"): number {
+    if (choice === "other") this.#shard = randomInt(SHARDS_COUNT);
+    return this.#shard;
   }
 
-  async count(within: Within, keys: readonly string[], lane: number): Promise<void> {
-    const overdraft = await this.#ledger.count(within, keys, lane);
+  async count(within: Within, keys: readonly string[], shard: number): Promise<void> {
+    const overdraft = await this.#ledger.count(within, keys, shard);
     if (overdraft === undefined) return;
     const { pool, writtenBytes, grownBytes } = overdraft;
     // Dropping all other items would not help.

@@ -35,7 +35,7 @@ export interface Overdraft extends Shortage {
 /** How much room to make. */
 export interface Need {
   readonly wantedBytes: number;
-  /** No item is evicted if this many bytes of the limit are free, not counting the credit of the lanes (counter shards). */
+  /** No item is evicted if this many bytes of the limit are free, not counting the credit of the counter shards. */
   readonly enoughBytes: number;
 }
 
@@ -65,7 +65,7 @@ export class ItemLedger {
    * Charges the keys that a transaction has written to the dataset's limit. If they do not fit, it resolves with the
    * shortage, and the transaction must be aborted.
    */
-  async count(within: Within, keys: readonly string[], lane: number): Promise<Overdraft | undefined> {
+  async count(within: Within, keys: readonly string[], shard: number): Promise<Overdraft | undefined> {
     const { items, entries, room } = this.#viewOf(within);
     const former = await entries.getMany(keys);
     const written: (Measure | undefined)[] = [];
@@ -73,7 +73,7 @@ export class ItemLedger {
     const writtenBytes = totalBytesOf(written);
     const grownBytes = writtenBytes - totalBytesOf(former);
     // The charge comes first, because a full dataset aborts many runs, and their entries would be written in vain.
-    const shortage = await room.pay(lane, grownBytes);
+    const shortage = await room.pay(shard, grownBytes);
     if (shortage !== undefined) return { ...shortage, writtenBytes, grownBytes };
     for (const [index, key] of keys.entries())
       entries.replace(key, { before: former[index], after: stamped(written[index]) });

@@ -1,11 +1,11 @@
 /*
- * Accounts for the space of a limited dataset with sharded counters, so that writers rarely conflict. Each shard (lane) takes credit from
- * one pool, and writes are charged to a lane. Each writer uses a lane of its own, so most transactions read no counter that another one
+ * Accounts for the space of a limited dataset with sharded counters, so that writers rarely conflict. Each shard takes credit from
+ * one pool, and writes are charged to a shard. Each writer uses a shard of its own, so most transactions read no counter that another one
  * writes. All of it happens within the transaction of the write, and this holds at each commit:
  *
- *   bytes of all counted items = taken from the pool − credit of all lanes
+ *   bytes of all counted items = taken from the pool − credit of all shards
  *
- * A lane that is short takes from the pool. If that is short too, the credit of all lanes returns first. So a write is refused only if it
+ * A shard that is short takes from the pool. If that is short too, the credit of all shards returns first. So a write is refused only if it
  * does not fit, and no write exceeds the limit.
  */
 import type { WhenFull } from "../calls/options.ts";
@@ -31,12 +31,12 @@ export interface Shortage {
 /** The key of the pool. All keys of a ledger begin with one byte, so they share one lock. */
 const POOL_KEY = "/pool";
 
-/** With 4 busy writers, the chance that two pick the same lane is about 10%. A writer picks again after a conflict. */
-export const LANES_COUNT = 64;
+/** With 4 busy writers, the chance that two pick the same shard is about 10%. A writer picks again after a conflict. */
+export const SHARDS_COUNT = 64;
 
-const LANE_PREFIX = "/lane/";
+const SHARD_PREFIX = "/lane/";
 
-/** On a refill, a lane takes this share of the remaining free room as extra credit. */
+/** On a refill, a shard takes this share of the remaining free room as extra credit. */
 const SHARE = 1 / 4;
 
 const NEW_POOL: Pool = { whenFull: "refuse", takenBytes: 0, isCounted: false };
@@ -49,13 +49,13 @@ export class Room {
     this.#rows = rows;
   }
 
-  /** Charges `bytes` to a lane; a negative number is a refund. If a shortage is returned, the transaction must be aborted. */
-  async pay(lane: number, bytes: number): Promise<Shortage | undefined> {
+  /** Charges `bytes` to a shard; a negative number is a refund. If a shortage is returned, the transaction must be aborted. */
+  async pay(shard: number, bytes: number): Promise<Shortage | undefined> {
     if (bytes === 0) return undefined;
-    const key = `${LANE_PREFIX}${lane}`;
+    const key = `${SHARD_PREFIX}${shard}`;
     const creditBytes = Number((await this.#rows.get(key)) ?? 0);
     if (bytes > creditBytes) return await this.#refill(key, { bytes, creditBytes });
-    // A dataset that is beyond its limit must shrink before any lane has credit.
+    // A dataset that is beyond its limit must shrink before any shard has credit.
     if (bytes < 0 && freeBytesOf(await this.pool()) < 0) await this.correct(bytes);
     else this.#rows.put(key, creditBytes - bytes);
     return undefined;
@@ -68,23 +68,23 @@ export class Room {
     this.set({ ...pool, takenBytes: pool.takenBytes + bytes });
   }
 
-  /** Returns the credit of all lanes to the pool. The caller must `set` the returned pool. */
+  /** Returns the credit of all shards to the pool. The caller must `set` the returned pool. */
   async gather(): Promise<Pool> {
-    const { pool, laneKeys } = await this.total();
-    for (const key of laneKeys) this.#rows.put(key, 0);
+    const { pool, shardKeys } = await this.total();
+    for (const key of shardKeys) this.#rows.put(key, 0);
     return pool;
   }
 
-  /** The pool as if no lane had credit, and the lanes that have some. */
-  async total(): Promise<{ readonly pool: Pool; readonly laneKeys: readonly string[] }> {
+  /** The pool as if no shard had credit, and the shards that have some. */
+  async total(): Promise<{ readonly pool: Pool; readonly shardKeys: readonly string[] }> {
     const pool = await this.pool();
-    const laneKeys: string[] = [];
+    const shardKeys: string[] = [];
     let { takenBytes } = pool;
-    for await (const { key, value } of this.#rows.scan({ prefix: LANE_PREFIX, limit: LANES_COUNT + 1 })) {
+    for await (const { key, value } of this.#rows.scan({ prefix: SHARD_PREFIX, limit: SHARDS_COUNT + 1 })) {
       takenBytes -= Number(value);
-      if (value !== 0) laneKeys.push(key);
+      if (value !== 0) shardKeys.push(key);
     }
-    return { pool: { ...pool, takenBytes }, laneKeys };
+    return { pool: { ...pool, takenBytes }, shardKeys };
   }
 
   async pool(): Promise<Pool> {

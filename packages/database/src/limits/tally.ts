@@ -6,13 +6,13 @@
 import { andThen, type MaybePromise } from "@holdfast/environment/internal";
 import type { Limit, Within } from "../transactions/transaction-types.ts";
 
-/** Chooses the lane (counter shard) for each attempt of one transaction. */
-export class TallyLanes {
-  readonly #chosen: Map<Limit, { readonly lane: number; readonly isFinal: boolean }> = new Map();
+/** Chooses the counter shard for each attempt of one transaction. */
+export class TallyShards {
+  readonly #chosen: Map<Limit, { readonly shard: number; readonly isFinal: boolean }> = new Map();
   readonly #first: "same" | "other";
 
   /**
-   * @param first - With "other", the transaction's first attempt picks a new counter shard (lane), to avoid a conflict
+   * @param first - With "other", the transaction's first attempt picks a new counter shard, to avoid a conflict
    * with the transaction that chose last.
    */
   constructor(first: "same" | "other") {
@@ -20,15 +20,15 @@ export class TallyLanes {
   }
 
   /**
-   * The counter shard (lane) for the next attempt of a transaction. The second attempt picks another one than the
+   * The counter shard for the next attempt of a transaction. The second attempt picks another one than the
    * first. Later attempts keep it, because a transaction reserves a key only after repeated conflicts on that key.
    */
   next(limit: Limit): number {
     const last = this.#chosen.get(limit);
-    if (last?.isFinal === true) return last.lane;
-    const lane = limit.lane(last === undefined ? this.#first : "other");
-    this.#chosen.set(limit, { lane, isFinal: last !== undefined });
-    return lane;
+    if (last?.isFinal === true) return last.shard;
+    const shard = limit.shard(last === undefined ? this.#first : "other");
+    this.#chosen.set(limit, { shard, isFinal: last !== undefined });
+    return shard;
   }
 }
 
@@ -58,9 +58,9 @@ export class Tally {
    * Charges the keys that the transaction has written to the size limits of their datasets.
    * @throws `NoRoomSignal` if they do not fit.
    */
-  async count(lanes: TallyLanes): Promise<void> {
+  async count(shards: TallyShards): Promise<void> {
     if (this.#underWay.length > 0) await Promise.all(this.#underWay);
     for (const [limit, keys] of this.#written)
-      if (keys.size > 0) await limit.count(this.#within, [...keys], lanes.next(limit));
+      if (keys.size > 0) await limit.count(this.#within, [...keys], shards.next(limit));
   }
 }

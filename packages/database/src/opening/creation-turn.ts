@@ -11,7 +11,7 @@ import { sleep, VOLUME_MODE } from "@holdfast/environment/internal";
 import { clearInterval, setInterval } from "@holdfast/environment/real-time";
 import { rm } from "@holdfast/host/internal";
 import { nodeClock } from "@holdfast/platform-node";
-import { claimFile, draftsIn, newDraftPath, statOf } from "@holdfast/volume-node/light";
+import { draftsIn, newDraftPath, statOf, tryLockFile } from "@holdfast/volume-node/light";
 
 /** A draft without a lock counts as abandoned when it has not been modified for this long. */
 const DRAFT_SILENCE_MS = 3000;
@@ -67,7 +67,7 @@ async function useTurn(
   draft: string,
   { restores, create }: Turn,
 ): Promise<boolean | undefined> {
-  const lock = restores ? await claimFile(draft, { isAbsent: false }) : undefined;
+  const lock = restores ? await tryLockFile(draft, { isAbsent: false }) : undefined;
   if (lock === "taken") return undefined;
   try {
     if (await exists(file)) return false;
@@ -93,7 +93,7 @@ async function survives(draft: string, { restores }: Turn): Promise<boolean> {
   const facts = await statOf(draft);
   if (facts === undefined) return false;
   if (Math.abs(nodeClock.wallMs() - facts.mtimeMs) < DRAFT_SILENCE_MS) return true;
-  const lock = await claimFile(draft, { isAbsent: false });
+  const lock = await tryLockFile(draft, { isAbsent: false });
   if (lock === "taken") return true;
   try {
     if (restores) await rm(draft, { force: true, recursive: true });

@@ -28,7 +28,7 @@ export interface Cancelling {
 }
 
 /** One write that may share a commit. */
-export interface LaneWrite<Step> extends Cancelling {
+export interface LinedWrite<Step> extends Cancelling {
   readonly step: Step;
   readonly sizeBytes: number;
   /**
@@ -49,7 +49,7 @@ export interface ReadTurn {
 }
 
 /** Writes that may share commits. */
-export class WriteLanes<Step> {
+export class WriteQueues<Step> {
   readonly #gathering: Gathering<Step>;
   readonly #only: Gatherer<Step> | undefined;
   /**
@@ -73,7 +73,7 @@ export class WriteLanes<Step> {
   }
 
   /** The gatherer for a write that waits for no earlier write. @internal */
-  next(dataset: string, { affinity, sizeBytes }: LaneWrite<Step>): Gatherer<Step> {
+  next(dataset: string, { affinity, sizeBytes }: LinedWrite<Step>): Gatherer<Step> {
     if (this.#only !== undefined || affinity === undefined) return this.#only ?? this.apart();
     const name = dataset + affinity;
     const latest = this.#latest.get(name);
@@ -181,11 +181,11 @@ export class CallLine {
     return run(this.#takePlace(this.useOf(keys, undefined)), work, cancelling, "the write");
   }
 
-  /** Like {@link alone}, but writes of the same `lanes` need not wait for each other. Resolves with the result that their commit gives. */
-  write<Step>(keys: readonly Bytes[], lanes: WriteLanes<Step>, write: LaneWrite<Step>): Promise<unknown> {
+  /** Like {@link alone}, but writes of the same `queues` need not wait for each other. Resolves with the result that their commit gives. */
+  write<Step>(keys: readonly Bytes[], queues: WriteQueues<Step>, write: LinedWrite<Step>): Promise<unknown> {
     const { places } = this;
     const { step, sizeBytes, signal } = write;
-    const { extent, origin } = this.useOf(keys, lanes);
+    const { extent, origin } = this.useOf(keys, queues);
     return new Promise((resolve, reject) => {
       let gatherer: Gatherer<Step> | undefined;
       let { onAnswered } = write;
@@ -208,15 +208,15 @@ export class CallLine {
         },
       };
       const begin = (followed: object | undefined): object => {
-        // A write that follows an earlier pending write joins that write's gatherer; any other gets one from `lanes`.
-        // The cast is safe, because a write only joins the gatherer of writes with the same `lanes`.
+        // A write that follows an earlier pending write joins that write's gatherer; any other gets one from `queues`.
+        // The cast is safe, because a write only joins the gatherer of writes with the same `queues`.
         gatherer =
           (followed as Gatherer<Step> | undefined) ??
-          (origin === undefined ? lanes.next(this.#dataset, write) : lanes.apart());
+          (origin === undefined ? queues.next(this.#dataset, write) : queues.apart());
         gatherer.add(gathered);
         return gatherer;
       };
-      const place = places.enter({ extent, kind: lanes, origin, begin });
+      const place = places.enter({ extent, kind: queues, origin, begin });
       const unwatch =
         signal &&
         onAbort(signal, () => {

@@ -45,7 +45,7 @@ export interface OrderRequest extends KeyUse {
 
 /** A pending call's entry in the call order, from `enter` to `leave`. */
 export interface OrderedCall {
-  readonly claim: OrderRequest;
+  readonly request: OrderRequest;
   readonly extent: TouchedKeys;
   /** The number of calls that were made before it. */
   readonly stamp: number;
@@ -126,10 +126,10 @@ export class Places {
   }
 
   /** Appends a call to the order. The caller must call {@link leave} for it later. */
-  enter(claim: OrderRequest): OrderedCall {
-    const { extent, origin } = claim;
+  enter(request: OrderRequest): OrderedCall {
+    const { extent, origin } = request;
     const place: OrderedCall = {
-      claim,
+      request,
       extent,
       stamp: this.#stamp,
       state: "waiting",
@@ -138,10 +138,10 @@ export class Places {
       onLeft: undefined,
     };
     this.#stamp += 1;
-    if (claim.kind !== READING) this.#writesCount += 1;
-    const names = queuedNamesOf(claim);
-    (names === undefined ? this.#unqueued : this.#queued).of(claim).add(place);
-    origin?.calls.of(claim).add(place);
+    if (request.kind !== READING) this.#writesCount += 1;
+    const names = queuedNamesOf(request);
+    (names === undefined ? this.#unqueued : this.#queued).of(request).add(place);
+    origin?.calls.of(request).add(place);
     for (const name of names ?? []) this.#join(name, place);
     this.#passUnqueued(place);
     return place;
@@ -150,12 +150,12 @@ export class Places {
   /** Removes a call that has ended or will have no effect. Idempotent. */
   leave(place: OrderedCall): void {
     if (place.state === "left") return;
-    const { claim } = place;
+    const { request } = place;
     place.state = "left";
-    if (claim.kind !== READING) this.#writesCount -= 1;
-    const names = queuedNamesOf(claim);
-    (names === undefined ? this.#unqueued : this.#queued).of(claim).delete(place);
-    claim.origin?.calls.of(claim).delete(place);
+    if (request.kind !== READING) this.#writesCount -= 1;
+    const names = queuedNamesOf(request);
+    (names === undefined ? this.#unqueued : this.#queued).of(request).delete(place);
+    request.origin?.calls.of(request).delete(place);
     for (const name of names ?? []) this.#quit(name, place);
     for (const action of place.onLeft ?? []) action();
     this.#beginDue();
@@ -245,11 +245,11 @@ export class Places {
    */
   #passUnqueued(place: OrderedCall): void {
     if (place.state === "left") return;
-    const { claim, stamp } = place;
+    const { request, stamp } = place;
     const earlier =
-      queuedNamesOf(claim) === undefined
-        ? this.#conflicting(claim, stamp)
-        : this.#unqueued.conflicting(claim, stamp);
+      queuedNamesOf(request) === undefined
+        ? this.#conflicting(request, stamp)
+        : this.#unqueued.conflicting(request, stamp);
     if (earlier !== undefined) {
       (earlier.onLeft ??= []).push(() => this.#passUnqueued(place));
       return;
@@ -266,11 +266,11 @@ export class Places {
   #beginDue(): void {
     for (const place of this.#due) {
       if (place.state !== "waiting") continue;
-      const { claim } = place;
+      const { request } = place;
       place.state = "begun";
-      place.gatherer = claim.begin(place.gatherer) ?? undefined;
+      place.gatherer = request.begin(place.gatherer) ?? undefined;
       if (place.gatherer === undefined) continue;
-      for (const name of queuedNamesOf(claim) ?? []) {
+      for (const name of queuedNamesOf(request) ?? []) {
         const queue = this.#queues.get(name);
         if (queue !== undefined) this.#admit(queue);
       }
@@ -292,14 +292,14 @@ export class Places {
   #mayConflict(name: string, { kind }: KeyUse): boolean {
     const queue = this.#queues.get(name);
     if (queue === undefined) return false;
-    return kind !== READING || queue.lastAdmitted.claim.kind !== READING || (queue.waiting?.size ?? 0) > 0;
+    return kind !== READING || queue.lastAdmitted.request.kind !== READING || (queue.waiting?.size ?? 0) > 0;
   }
 }
 
 /** True if `place` may begin while `last` is still running: both are reads, or writes that can share a gatherer. */
 function mayFollow(place: OrderedCall, last: OrderedCall): boolean {
-  const { kind } = place.claim;
-  if (kind === undefined || kind !== last.claim.kind) return false;
+  const { kind } = place.request;
+  if (kind === undefined || kind !== last.request.kind) return false;
   if (kind === READING) return true;
   return (
     last.state !== "waiting" &&

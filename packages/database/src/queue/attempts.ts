@@ -1,8 +1,8 @@
 /*
- * The jobs of one worker, from their claim until their outcome is committed.
+ * The jobs of one worker, from their taking until their outcome is committed.
  *
- * Each handler begins in a callback of its own, and only while the claim is certain to hold. CPU-bound handlers may block for long in
- * total, so after a part of the lease the others wait for the next iteration of the event loop, in which the claim can be renewed.
+ * Each handler begins in a callback of its own, and only while the roster is certain to hold. CPU-bound handlers may block for long in
+ * total, so after a part of the lease the others wait for the next iteration of the event loop, in which the roster can be renewed.
  */
 import { type Cancel, Mutex } from "@holdfast/environment";
 import { setImmediate } from "@holdfast/environment/real-time";
@@ -31,7 +31,7 @@ export interface AttemptsParts<Data> {
   readonly timeoutMs: number | undefined;
   /** The time slice in which handlers may begin within one iteration of the event loop. */
   readonly timeSliceMs: number;
-  /** True if no other worker can have taken the claimed jobs, or their places in the rate limit. */
+  /** True if no other worker can have taken the taken jobs, or their places in the rate limit. */
   mayBegin(): boolean;
   /** Called when a handler has ended, or cannot begin before the next step. */
   onChange(): void;
@@ -46,7 +46,7 @@ export interface AttemptsParts<Data> {
 interface Attempt<Data> {
   readonly job: TakenJob;
   text: string | undefined;
-  state: "claimed" | "begun" | "ended";
+  state: "taken" | "begun" | "ended";
   /** Created lazily, because an AbortController costs more than the rest of a short job. */
   aborter: AbortController | undefined;
   cancelTimeout: Cancel | undefined;
@@ -67,9 +67,9 @@ const REPORT_LENGTH_MAX = 64_000;
 /** Runs handlers, and gathers their outcomes. */
 export class Attempts<Data> {
   readonly #parts: AttemptsParts<Data>;
-  /** The claimed jobs without an outcome, by their keys. */
+  /** The taken jobs without an outcome, by their keys. */
   readonly #running: Map<string, Attempt<Data>> = new Map();
-  /** The claimed jobs that cannot begin until the claim is renewed. */
+  /** The taken jobs that cannot begin until the roster is renewed. */
   #postponed: Attempt<Data>[] = [];
   #ended: Finished<Data>[] = [];
   readonly #progress: ProgressReports;
@@ -83,7 +83,7 @@ export class Attempts<Data> {
   }
 
   /**
-   * The concurrency slots in use: claimed jobs that have not begun, plus handlers that have neither returned nor timed
+   * The concurrency slots in use: taken jobs that have not begun, plus handlers that have neither returned nor timed
    * out, even if their job was lost.
    */
   get placesCount(): number {
@@ -107,7 +107,7 @@ export class Attempts<Data> {
     return this.#progress.dueAtMs;
   }
 
-  /** True from the claim of the job with this id until its outcome is committed. */
+  /** True from the taking of the job with this id until its outcome is committed. */
   has(id: string): boolean {
     return (
       [...this.#running.values()].some(({ job }) => job.id === id) ||
@@ -148,7 +148,7 @@ export class Attempts<Data> {
     };
   }
 
-  /** Handles the reply to a step: returns the outcomes that it carried, and drops the jobs that the claim no longer holds. */
+  /** Handles the reply to a step: returns the outcomes that it carried, and drops the jobs that the roster no longer holds. */
   confirm(endedCount: number, lost: readonly string[]): readonly Finished<Data>[] {
     const finished = this.#ended.slice(0, endedCount);
     this.#ended = this.#ended.slice(endedCount).filter(({ taken }) => !lost.includes(taken.key));
@@ -166,7 +166,7 @@ export class Attempts<Data> {
       const attempt: Attempt<Data> = {
         job,
         text: job.text,
-        state: "claimed",
+        state: "taken",
         aborter: undefined,
         cancelTimeout: undefined,
         given: undefined,
@@ -184,7 +184,7 @@ export class Attempts<Data> {
   /** Gives running jobs back, without waiting for their handlers. */
   giveBack(which: "all" | "unbegun" = "all"): void {
     for (const [key, attempt] of this.#running) {
-      if (which === "unbegun" && attempt.state !== "claimed") continue;
+      if (which === "unbegun" && attempt.state !== "taken") continue;
       this.#ended.push(finishedOf(attempt, { type: "given-back", hasBegun: attempt.state === "begun" }));
       this.#drop(key, "the worker has closed without waiting for the job");
     }
@@ -201,7 +201,7 @@ export class Attempts<Data> {
     const attempt = this.#running.get(key);
     if (attempt === undefined) return;
     this.#running.delete(key);
-    if (attempt.state === "claimed") this.#free(attempt);
+    if (attempt.state === "taken") this.#free(attempt);
     else abort(attempt, new DOMException(message, "AbortError"));
   }
 
@@ -222,7 +222,7 @@ export class Attempts<Data> {
     const [sinceMs, begunCount] = [nodeClock.now(), this.#begunCount];
     attempt.silentSinceMs = sinceMs;
     setImmediate(() => {
-      if (attempt.state !== "claimed") return;
+      if (attempt.state !== "taken") return;
       if (this.#begunCount > begunCount && nodeClock.now() - sinceMs > this.#parts.timeSliceMs)
         this.#beginSoon(attempt);
       else if (this.#parts.mayBegin()) void this.#run(attempt);
@@ -305,7 +305,7 @@ export class Attempts<Data> {
   }
 
   #free(attempt: Attempt<Data>): void {
-    if (attempt.state === "claimed") this.#unbegunCount -= 1;
+    if (attempt.state === "taken") this.#unbegunCount -= 1;
     attempt.state = "ended";
     attempt.cancelTimeout?.();
     this.#placesCount -= 1;

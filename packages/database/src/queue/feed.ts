@@ -17,7 +17,7 @@ import {
 import { nodeClock } from "@holdfast/platform-node";
 import { unlessCode } from "@holdfast/platform-node/internal";
 import { Items } from "../items/items.ts";
-import { WriteLanes } from "../order/call-line.ts";
+import { WriteQueues } from "../order/call-line.ts";
 import type { ItemsParts } from "../transactions/transaction-types.ts";
 import { Alarm } from "./alarm.ts";
 import { keysOfJob } from "./job-keys.ts";
@@ -56,7 +56,7 @@ export class Feed {
   readonly #parts: ItemsParts<string>;
   /** The subscribers by job id. Subscribers to all jobs are listed under `undefined`. */
   readonly #subscribers: Map<string | undefined, Set<Subscriber>> = new Map();
-  readonly #sighting: WriteLanes<string> = new WriteLanes(
+  readonly #sighting: WriteQueues<string> = new WriteQueues(
     { commit: (ids) => this.#sightAll(ids), maySplit: () => false, bytesMax: SIGHTED_MAX },
     "one",
   );

@@ -18,7 +18,7 @@ import type { WorkedQueue } from "./worked-queue.ts";
 /** The interval at which the processes of other workers are polled, while they have jobs. */
 const LOOK_EVERY_MS = 200;
 
-/** The number of times that another worker's claim is read within its lease. */
+/** The number of times that another worker's roster is read within its lease. */
 const READS_PER_LEASE = 20;
 
 /** At most this much time between two polls counts as silence. A longer gap means that this process or the database was paused. */
@@ -35,7 +35,7 @@ export interface MonitorParts {
 
 /** The monitored state of another worker. */
 interface Watched {
-  claim: Roster | undefined;
+  roster: Roster | undefined;
   readAtMs: number;
   silentMs: number;
 }
@@ -59,7 +59,7 @@ export class LeaseMonitor {
     this.#others = new Map(
       workers.map((worker) => [
         worker,
-        known.get(worker) ?? { claim: undefined, readAtMs: -Infinity, silentMs: 0 },
+        known.get(worker) ?? { roster: undefined, readAtMs: -Infinity, silentMs: 0 },
       ]),
     );
     this.#alarm.ring();
@@ -77,10 +77,10 @@ export class LeaseMonitor {
     for (const other of this.#others.values()) other.silentMs += this.#counted(other, passedMs);
     await this.#read();
     for (const [worker, other] of Array.from(this.#others)) {
-      const { claim } = other;
-      const error = claim && (await this.#verdict(claim, other.silentMs));
-      if (claim === undefined || error === undefined) continue;
-      await this.#reclaim({ worker, beat: claim.beat, error });
+      const { roster } = other;
+      const error = roster && (await this.#verdict(roster, other.silentMs));
+      if (roster === undefined || error === undefined) continue;
+      await this.#reclaim({ worker, beat: roster.beat, error });
       other.readAtMs = -Infinity;
     }
   }
@@ -106,17 +106,17 @@ export class LeaseMonitor {
    * The part of `passedMs` that counts as silence. A busy worker gets a whole lease per job, because its handlers may
    * block one after another within one iteration of the event loop.
    */
-  #counted({ claim, silentMs }: Watched, passedMs: number): number {
-    if (claim === undefined) return 0;
-    const isLate = silentMs > claim.leaseMs / RENEWALS_PER_LEASE;
-    return isLate && this.#parts.presence.isBusy(claim) ? passedMs / claim.keys.length : passedMs;
+  #counted({ roster, silentMs }: Watched, passedMs: number): number {
+    if (roster === undefined) return 0;
+    const isLate = silentMs > roster.leaseMs / RENEWALS_PER_LEASE;
+    return isLate && this.#parts.presence.isBusy(roster) ? passedMs / roster.keys.length : passedMs;
   }
 
   async #read(): Promise<void> {
     const { queue, signal } = this.#parts;
     const nowMs = nodeClock.now();
     const due = [...this.#others].filter(
-      ([, { claim, readAtMs }]) => nowMs - readAtMs >= (claim?.leaseMs ?? 0) / READS_PER_LEASE,
+      ([, { roster, readAtMs }]) => nowMs - readAtMs >= (roster?.leaseMs ?? 0) / READS_PER_LEASE,
     );
     if (due.length === 0) return;
     const texts = await queue.read(
@@ -124,20 +124,20 @@ export class LeaseMonitor {
       signal,
     );
     for (const [index, [worker, other]] of due.entries()) {
-      const claim = parsed<Roster>(texts[index]);
-      if (claim?.beat !== other.claim?.beat) other.silentMs = 0;
-      Object.assign(other, { claim, readAtMs: nowMs });
-      // If a step has reported the worker meanwhile, its claim may be newer than this read.
-      if (claim === undefined && !this.#alarm.hasRung) this.#others.delete(worker);
+      const roster = parsed<Roster>(texts[index]);
+      if (roster?.beat !== other.roster?.beat) other.silentMs = 0;
+      Object.assign(other, { roster, readAtMs: nowMs });
+      // If a step has reported the worker meanwhile, its roster may be newer than this read.
+      if (roster === undefined && !this.#alarm.hasRung) this.#others.delete(worker);
     }
   }
 
   /** Why the worker loses its jobs; undefined if it keeps them. */
-  async #verdict(claim: Roster, silentMs: number): Promise<string | undefined> {
-    const { process, leaseMs } = claim;
+  async #verdict(roster: Roster, silentMs: number): Promise<string | undefined> {
+    const { process, leaseMs } = roster;
     const name = `the process of the job's worker (${process.hostName}/${process.pid})`;
-    if (await this.#parts.presence.isGone(claim)) return `${name} has ended`;
-    if (this.#parts.presence.isOfOtherVolume(claim)) return `${name} works on the original of this database`;
+    if (await this.#parts.presence.isGone(roster)) return `${name} has ended`;
+    if (this.#parts.presence.isOfOtherVolume(roster)) return `${name} works on the original of this database`;
     // One renewal interval is added, because the worker's pause may have begun just before a renewal was due.
     const isOver = silentMs > leaseMs + leaseMs / RENEWALS_PER_LEASE;
     return isOver ? `${name} was silent for more than ${leaseMs} ms` : undefined;

@@ -1,18 +1,18 @@
 /*
- * The lease of one worker on its jobs. Others take them only after a silence that is longer than the lease in its claim.
+ * The lease of one worker on its jobs. Others take them only after a silence that is longer than the lease in its roster.
  *
  * The lease grows with the time that steps take, so a slow machine does not make finished jobs run again.
  */
 import type { WorkerIdentity } from "@holdfast/job-queue/internal";
 import { nodeClock } from "@holdfast/platform-node";
 
-/** A worker writes its claim this many times within a lease. */
+/** A worker writes its roster this many times within a lease. */
 export const RENEWALS_PER_LEASE: number = 4;
 
 /** A lease grows to at most this many times its setting. */
 const STRETCH_MAX = 16;
 
-/** A request that may write the claim. */
+/** A request that may write the roster. */
 export interface Renewal extends Pick<WorkerIdentity, "leaseMs" | "beat"> {
   readonly sentAtMs: number;
 }
@@ -36,7 +36,7 @@ export class JobLease {
     return elapsedMs() < this.#certainUntilMs;
   }
 
-  /** The time until a step should renew the claim; 0 or less if that is due. */
+  /** The time until a step should renew the roster; 0 or less if that is due. */
   get dueInMs(): number {
     return this.#renewedAtMs + this.#leastMs / RENEWALS_PER_LEASE - elapsedMs();
   }
@@ -54,7 +54,7 @@ export class JobLease {
     return { leaseMs: this.#lengthMs, beat: this.#beat, sentAtMs: this.#sentAtMs };
   }
 
-  /** Records that a step has renewed the claim, and adapts the lease to the time that the step took. */
+  /** Records that a step has renewed the roster, and adapts the lease to the time that the step took. */
   renewed({ leaseMs, sentAtMs }: Renewal): void {
     const neededMs = Math.ceil(RENEWALS_PER_LEASE * (elapsedMs() - sentAtMs));
     this.#renewedAtMs = sentAtMs;

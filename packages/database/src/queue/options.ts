@@ -153,7 +153,7 @@ const PAGE_JOBS_MAX = 10_000;
 const DURATION_MS_MAX = 100 * 365 * 24 * 3_600_000;
 
 /**
- * The highest concurrency of a worker. It is limited because the worker's claim, which lists its running jobs, is
+ * The highest concurrency of a worker. It is limited because the worker's roster, which lists its running jobs, is
  * rewritten whenever they change.
  */
 const CONCURRENCY_MAX = 1000;

@@ -26,7 +26,7 @@ const presences: WeakMap<SharedVolume, Presence> = new WeakMap();
 
 /** Shows that the workers of this thread are alive, and checks whether others are. */
 export class Presence {
-  /** The identity that the workers of this thread write into their claims. */
+  /** The identity that the workers of this thread write into their rosters. */
   own: Omit<WorkerIdentity, "leaseMs" | "beat"> = { process: OWN_PROCESS, socket: randomName() };
   readonly #shared: SharedVolume;
   #opening: Promise<void> | undefined;
@@ -58,12 +58,12 @@ export class Presence {
     if (!this.isOpen) await (this.#opening ??= this.#open(fsid).finally(() => (this.#opening = undefined)));
   }
 
-  /** True if the claim has come with a backup or a replica. Its worker cannot write to this volume. */
+  /** True if the roster has come with a backup or a replica. Its worker cannot write to this volume. */
   isOfOtherVolume({ volume }: WorkerIdentity): boolean {
     return volume !== undefined && this.isOpen && volume !== this.own.volume;
   }
 
-  /** True only if the claimant's process is known to have ended. */
+  /** True only if the worker's process is known to have ended. */
   isGone({ process, socket }: WorkerIdentity): Promise<boolean> {
     const processes = this.#evidence?.processes ?? nodeProcesses;
     return processes.isGone(identityOf(process), socket === undefined ? undefined : BigInt(`0x${socket}`));
@@ -71,7 +71,7 @@ export class Presence {
 
   /** True if the kernel shows that process, and it is not stopped: a handler may compute, or block in a call such as `execSync`. */
   isBusy({ process, inode = this.own.inode }: WorkerIdentity): boolean {
-    // A different inode means that this file is a copy, and the claimant works on the original.
+    // A different inode means that this file is a copy, and the worker works on the original.
     if (inode !== this.own.inode) return false;
     const state = nodeProcesses.activityOf?.(identityOf(process))?.state;
     return state !== undefined && state !== "stopped";
@@ -79,11 +79,11 @@ export class Presence {
 
   /**
    * Unregisters a worker.
-   * @param mayHaveClaim - True if its claim may remain, so that others still need the socket to detect the end of this
+   * @param mayHaveRoster - True if its roster may remain, so that others still need the socket to detect the end of this
    * process.
    */
-  async leave(mayHaveClaim: boolean): Promise<void> {
-    this.#isNeededLater ||= mayHaveClaim;
+  async leave(mayHaveRoster: boolean): Promise<void> {
+    this.#isNeededLater ||= mayHaveRoster;
     this.#workersCount -= 1;
     if (this.#workersCount > 0) return;
     presences.delete(this.#shared);

@@ -22,7 +22,7 @@ import {
 } from "@holdfast/job-queue/internal";
 import { nodeClock } from "@holdfast/platform-node";
 import { SHORTAGES } from "../opening/errors.ts";
-import { WriteLanes } from "../order/call-line.ts";
+import { WriteQueues } from "../order/call-line.ts";
 import type { ItemsParts } from "../transactions/transaction-types.ts";
 import { keysOfJob } from "./job-keys.ts";
 import { askOf } from "./requests.ts";
@@ -47,10 +47,14 @@ const LOOK_EVERY_MS = 100;
 /** The producer of one handle. */
 export class Producer {
   readonly #parts: ItemsParts<string>;
-  readonly #adding: WriteLanes<Change> = lanesOf((changes, signal) => this.#commitAdded(changes, signal));
+  readonly #adding: WriteQueues<Change> = writeQueuesOf((changes, signal) =>
+    this.#commitAdded(changes, signal),
+  );
   /** Changes that store no data. A full database accepts them, so they must not share a request with new jobs. */
-  readonly #others: WriteLanes<Change> = lanesOf((changes) => this.#commit(changes));
-  readonly #scheduling: WriteLanes<Schedule> = lanesOf((schedules) => this.#commitSchedules(schedules));
+  readonly #others: WriteQueues<Change> = writeQueuesOf((changes) => this.#commit(changes));
+  readonly #scheduling: WriteQueues<Schedule> = writeQueuesOf((schedules) =>
+    this.#commitSchedules(schedules),
+  );
   #backoffUntilMs = -Infinity;
 
   constructor(parts: ItemsParts<string>) {
@@ -92,7 +96,7 @@ export class Producer {
   }
 
   #enter(
-    lanes: WriteLanes<Change>,
+    queues: WriteQueues<Change>,
     keys: readonly string[],
     step: Change,
     signal: AbortSignal | undefined,
@@ -100,7 +104,7 @@ export class Producer {
     const { scope, line } = this.#parts;
     // The cast is safe, because the result comes from `#commit`.
     return scope.call(
-      () => line.write(keys, lanes, { step, sizeBytes: sizeOf(step), signal }) as Promise<boolean>,
+      () => line.write(keys, queues, { step, sizeBytes: sizeOf(step), signal }) as Promise<boolean>,
     );
   }
 
@@ -140,8 +144,8 @@ function gather(): Promise<void> {
   return nodeClock.yield();
 }
 
-function lanesOf<Step>(commit: Gathering<Step>["commit"]): WriteLanes<Step> {
-  return new WriteLanes({ commit, gather, maySplit: () => false, bytesMax: BATCH_BYTES_MAX }, "one");
+function writeQueuesOf<Step>(commit: Gathering<Step>["commit"]): WriteQueues<Step> {
+  return new WriteQueues({ commit, gather, maySplit: () => false, bytesMax: BATCH_BYTES_MAX }, "one");
 }
 
 function sizeOf(change: Change): number {

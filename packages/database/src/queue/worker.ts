@@ -253,10 +253,10 @@ export class Worker<Data, Result> implements QueueWorker<Data, Result> {
       this.#repeat(() => this.#ticker.next()),
       this.#repeat(() => this.#leaseMonitor.next()),
     ]);
-    let mayHaveClaim = true;
+    let mayHaveRoster = true;
     try {
       await this.#repeat(() => this.#next(signal));
-      mayHaveClaim = this.#attempts.hasJobs || this.#unanswered !== undefined;
+      mayHaveRoster = this.#attempts.hasJobs || this.#unanswered !== undefined;
     } finally {
       unwatch();
       this.#ending.abort();
@@ -264,7 +264,7 @@ export class Worker<Data, Result> implements QueueWorker<Data, Result> {
       this.#isolation.leave();
       await helpers;
       this.#announcer.close();
-      await this.#presence.leave(mayHaveClaim);
+      await this.#presence.leave(mayHaveRoster);
     }
   }
 

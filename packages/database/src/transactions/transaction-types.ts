@@ -99,12 +99,12 @@ export interface Limit {
    * Returns the shard of the dataset's usage counter that a transaction updates. "other" picks a new shard, after a
    * possible conflict on the last one.
    */
-  lane(choice: "same" | "other"): number;
+  shard(choice: "same" | "other"): number;
   /**
    * Charges the written keys to the limit.
    * @throws `NoRoomSignal` if they do not fit.
    */
-  count(within: Within, keys: readonly string[], lane: number): Promise<void>;
+  count(within: Within, keys: readonly string[], shard: number): Promise<void>;
   /** Counts all items of the dataset against its size limit afresh, and then trims the dataset to that limit. */
   recount(signal: AbortSignal | undefined): Promise<void>;
   usage(signal: AbortSignal | undefined): Promise<DatasetUsage | undefined>;

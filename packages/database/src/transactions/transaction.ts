@@ -27,7 +27,7 @@ import {
 } from "@holdfast/item-store/internal";
 import type { Membership, BoundHandle } from "@holdfast/volume-node/light";
 import type { DatasetEncoding } from "../items/dataset-encoding.ts";
-import { TallyLanes, Tally } from "../limits/tally.ts";
+import { Tally, TallyShards } from "../limits/tally.ts";
 import { noteThrownByProgram } from "../calls/call-errors.ts";
 import { SHORTAGES } from "../opening/errors.ts";
 import { JoinedFunctions } from "./joined-functions.ts";
@@ -107,7 +107,7 @@ export function transactWithin<R>(
   body: (within: Within, attempt: TransactionAttempt) => R | Promise<R>,
   { sizeBytes = USUAL_BYTES, signal, trace, outer, keepsEachWrite = false }: Transacting,
 ): Promise<R> {
-  let lanes: TallyLanes | undefined;
+  let shards: TallyShards | undefined;
   let ofBody: unknown;
   const rids: bigint[] = [];
   const inMembership = (value: Dataset, membership: Membership): Promise<R> => {
@@ -137,7 +137,7 @@ export function transactWithin<R>(
           // A transaction that only deletes may use the volume's reserve of space. It must succeed on a full volume,
           // although it also writes the usage counters of the dataset's size limit.
           if (!run.hasPut) inner.useReserve?.();
-          await run.tally.count((lanes ??= new TallyLanes(outer === undefined ? "same" : "other")));
+          await run.tally.count((shards ??= new TallyShards(outer === undefined ? "same" : "other")));
         }
         return result;
       },

@@ -1,7 +1,7 @@
 /* How `open` makes a missing folder from its backup. */
 import { mkdir, readdir, utimes, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { claimFile, draftsIn } from "@holdfast/volume-node/light";
+import { draftsIn, tryLockFile } from "@holdfast/volume-node/light";
 import { newFolder } from "@holdfast/workplace";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { createInTurn } from "../../src/opening/creation-turn.ts";
@@ -61,7 +61,7 @@ test.for(["1-turn", "9-turn"])(
   "a paused restore keeps its turn with the draft %s",
   async (name, { skip }) => {
     const { folder, file, silent } = await withSilentDraft(name);
-    const lock = await claimFile(silent, { isAbsent: false });
+    const lock = await tryLockFile(silent, { isAbsent: false });
     if (typeof lock !== "object") throw new Error("the draft is not free");
     onTestFinished(() => lock.release());
     skip(!lock.isLocked, "files cannot be locked");

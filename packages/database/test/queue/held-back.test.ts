@@ -1,4 +1,4 @@
-/* Limits and claims hold back only what they must. */
+/* Limits and rosters hold back only what they must. */
 import { copyFileSync, createReadStream, mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { restoreVolume } from "@holdfast/volume-node";

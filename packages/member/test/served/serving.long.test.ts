@@ -130,8 +130,8 @@ test("D16: a member with 100 transactions at a time neither fails nor slows anot
   await crowd.contend();
   const alone = await crowd.finish(crowd.repeat(15, () => increment(other)));
 
-  const lanes = Array.from({ length: 100 }, (_, lane) => crowd.repeat(15, () => increment(one, `c${lane}`)));
-  const [beside] = await crowd.finish(Promise.all([crowd.repeat(15, () => increment(other)), ...lanes]));
+  const loops = Array.from({ length: 100 }, (_, lane) => crowd.repeat(15, () => increment(one, `c${lane}`)));
+  const [beside] = await crowd.finish(Promise.all([crowd.repeat(15, () => increment(other)), ...loops]));
 
   expect(beside).toBeGreaterThanOrEqual(alone - 1);
   expect(await crowd.slotCount(server)).toBeLessThanOrEqual(64 + 1);

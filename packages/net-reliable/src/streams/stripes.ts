@@ -11,7 +11,7 @@
  * reaches about 50 GB/s on bytes in the module's memory. On the same processor, zlib's CRC-32 reaches 6 GB/s and the JavaScript version of
  * this loop 2 GB/s.
  */
-import type { LanesMixing } from "@holdfast/wire-format";
+import type { VectorLanesMixing } from "@holdfast/wire-format";
 import { STRIPE_BYTES, vector } from "@holdfast/wire-format/stable";
 
 /** The halves of XXH32's P1, which is 2^32 divided by the golden ratio: both odd, with their bits spread evenly. */
@@ -19,7 +19,7 @@ const LOW_FACTOR = 0x79b1;
 const HIGH_FACTOR = 0x9e37;
 
 /** The step of a stream's checksum. */
-export const stripeMixing: LanesMixing = {
+export const stripeMixing: VectorLanesMixing = {
   step: (lanes, words) => vector.rotateBytes(vector.halvesTimesP1(vector.xor(lanes, words)), 5),
   mixStripe: (lanes, bytes, start) => {
     for (let at = 0; at < STRIPE_BYTES; at += 16) mixVector(lanes, at, bytes, start + at);

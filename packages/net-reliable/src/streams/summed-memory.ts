@@ -5,7 +5,7 @@
  * long as the checksum.
  */
 import { described } from "@holdfast/environment/stable";
-import { type Lanes, type WebAssemblyHost, makeLanes } from "@holdfast/wire-format";
+import { type VectorLanes, type WebAssemblyHost, makeLanes } from "@holdfast/wire-format";
 import { STRIPE_BYTES, frameSpace, webAssemblyHost } from "@holdfast/wire-format/stable";
 import { stripeMixing } from "./stripes.ts";
 
@@ -19,7 +19,7 @@ const SIZE_BYTES_MAX: number = 1024 * 1024 * 1024;
 export class SummedMemory {
   /** The memory after the lanes. It is empty without WebAssembly, because it then has no advantage. */
   readonly bytes: Uint8Array;
-  readonly #lanes: Lanes;
+  readonly #lanes: VectorLanes;
   readonly #laneBytes: Uint8Array;
 
   /** @param host - WebAssembly; undefined where there is none. */

@@ -7,9 +7,9 @@
 import {
   type FrameSpace,
   initialLanes,
-  type Lanes,
   makeLanes,
   STRIPE_BYTES,
+  type VectorLanes,
   webAssemblyHost,
   wideMixing,
   xxhash32,
@@ -37,7 +37,7 @@ export function pieceMemory(sizeBytes: number): Uint8Array {
   return new Uint8Array(lanes.buffer).subarray(LANES_BYTES);
 }
 
-function checksumBy({ buffer, mix }: Lanes): Checksum {
+function checksumBy({ buffer, mix }: VectorLanes): Checksum {
   const view = new DataView(buffer);
   const state = new Uint8Array(buffer, 0, 2 * STRIPE_BYTES);
   const initial = initialLanes();

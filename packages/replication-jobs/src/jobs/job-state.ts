@@ -9,7 +9,7 @@ import { hasCode, isError, OWNER_MODE, utf8 } from "@holdfast/environment/intern
 import { despiteHolds, isThere, rename, rm } from "@holdfast/host/internal";
 import type { OutcomeState } from "@holdfast/replication";
 import { FileError } from "@holdfast/text";
-import { claimFile } from "@holdfast/volume-node/light";
+import { tryLockFile } from "@holdfast/volume-node/light";
 import type { ReplicationJob } from "./job.ts";
 import { basesOfTargets, type KnownTarget, UNIDENTIFIED } from "./job-targets.ts";
 import type { JobReport } from "./run-job.ts";
@@ -113,7 +113,7 @@ export class JobStates {
     } catch (cause) {
       throw new FileError("write", path, cause);
     }
-    return (await claimFile(path, { isAbsent: false })) ?? "taken";
+    return (await tryLockFile(path, { isAbsent: false })) ?? "taken";
   }
 
   /** Undefined if the job has no state. @throws {@link FileError} if its state cannot be read. */

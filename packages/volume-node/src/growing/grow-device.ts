@@ -18,7 +18,7 @@ import {
   VOLUME_FORMAT_HASH,
 } from "@holdfast/volume/internal";
 import { nodeClock } from "@holdfast/platform-node";
-import { claimFile, type FileClaim } from "../files/file-claim.ts";
+import { type FileLock, tryLockFile } from "../files/file-lock.ts";
 import { extendFile, type ShortFile } from "./extend-file.ts";
 import { GROW_OPTIONS, type GrowOptions, type GrowReport } from "./grow-options.ts";
 import { lockOverNetwork } from "./network-lock.ts";
@@ -35,14 +35,14 @@ export interface GrowTarget extends Pick<ShortFile, "onAppended"> {
   readonly commit: (blockCount: bigint, lacksVoters: () => Promise<boolean>) => Promise<void>;
 }
 
-/** A process that waits for the claim looks at the file this often. */
+/** A process that waits for the lock looks at the file this often. */
 const LOOK_AGAIN_MS = 25;
 
-/** A waiting process retries the claim if the file has not grown for this long. */
-const CLAIM_AGAIN_MS = 200;
+/** A waiting process retries the lock if the file has not grown for this long. */
+const LOCK_AGAIN_MS = 200;
 
 /**
- * After this time a waiting process assumes that the holder is paused, and continues without the claim. Both then append, which
+ * After this time a waiting process assumes that the holder is paused, and continues without the lock. Both then append, which
  * overwrites nothing.
  */
 const PATIENCE_MS = 5000;
@@ -59,11 +59,11 @@ export async function growDevice(target: GrowTarget, given: GrowOptions): Promis
     const file = path !== undefined && (await statPath(path)).isFile() ? path : undefined;
     const isShared = file !== undefined && (await isOnNetwork(file));
     const lock = isShared ? await lockOverNetwork(file, nodeClock, options.signal) : undefined;
-    const claim = file === undefined ? undefined : (lock ?? (await awaitClaim(file, options, target)));
+    const held = file === undefined ? undefined : (lock ?? (await awaitLock(file, options, target)));
     try {
-      return await growClaimed({ ...target, device, file, locked: lock?.file }, options);
+      return await growLocked({ ...target, device, file, locked: lock?.file }, options);
     } finally {
-      await claim?.release();
+      await held?.release();
     }
   } finally {
     await device.close();
@@ -71,31 +71,31 @@ export async function growDevice(target: GrowTarget, given: GrowOptions): Promis
 }
 
 /** Waits for the file's lock. Without it, each process that grows the file would append its own zeros. */
-async function awaitClaim(
+async function awaitLock(
   file: string,
   { sizeBytes, signal }: GrowOptions,
   { isOneOfMany = false }: GrowTarget,
-): Promise<FileClaim | undefined> {
+): Promise<FileLock | undefined> {
   let seenBytes = Number((await statPath(file)).size);
-  let [changedMs, claimMs] = [nodeClock.now(), -Infinity];
+  let [changedMs, lockMs] = [nodeClock.now(), -Infinity];
   // A file of just the wanted size needs no zeros.
   const wantedBytes = isOneOfMany && sizeBytes !== undefined ? wholeBlocks(sizeBytes) : undefined;
   while (seenBytes !== wantedBytes) {
-    if (nodeClock.now() >= claimMs) {
-      const claim = await claimFile(file, { isAbsent: false });
-      if (claim !== "taken") return claim;
+    if (nodeClock.now() >= lockMs) {
+      const lock = await tryLockFile(file, { isAbsent: false });
+      if (lock !== "taken") return lock;
       if (nodeClock.now() - changedMs >= PATIENCE_MS) break;
-      claimMs = nodeClock.now() + CLAIM_AGAIN_MS;
+      lockMs = nodeClock.now() + LOCK_AGAIN_MS;
     }
     await sleep(nodeClock, LOOK_AGAIN_MS, signal);
     const size = Number((await statPath(file)).size);
     if (size !== seenBytes)
-      [seenBytes, changedMs, claimMs] = [size, nodeClock.now(), nodeClock.now() + CLAIM_AGAIN_MS];
+      [seenBytes, changedMs, lockMs] = [size, nodeClock.now(), nodeClock.now() + LOCK_AGAIN_MS];
   }
   return undefined;
 }
 
-interface ClaimedTarget extends GrowTarget {
+interface LockedTarget extends GrowTarget {
   readonly device: OpenedBlockDevice;
   /** The device's path, if it is a file. */
   readonly file: string | undefined;
@@ -103,7 +103,7 @@ interface ClaimedTarget extends GrowTarget {
   readonly locked: number | undefined;
 }
 
-async function growClaimed(target: ClaimedTarget, options: GrowOptions): Promise<GrowReport> {
+async function growLocked(target: LockedTarget, options: GrowOptions): Promise<GrowReport> {
   const { device, file, locked, commit, onAppended } = target;
   const ports = watchPorts(device);
   await device.remeasure?.();
@@ -127,7 +127,7 @@ async function growClaimed(target: ClaimedTarget, options: GrowOptions): Promise
 
 /** A volume that grows takes the whole device, because its second super block is searched from the end. */
 function sizeFor(
-  { url, device, file }: ClaimedTarget,
+  { url, device, file }: LockedTarget,
   { formerSizeBytes, wantedBytes }: Readonly<Record<"formerSizeBytes" | "wantedBytes", number>>,
 ): number {
   if (wantedBytes <= formerSizeBytes) return formerSizeBytes;

@@ -7,7 +7,7 @@
  */
 import { type Clock, sleep } from "@holdfast/environment/internal";
 import { GrowRefusedError } from "@holdfast/volume";
-import { claimFile, type FileClaim } from "../files/file-claim.ts";
+import { type FileLock, tryLockFile } from "../files/file-lock.ts";
 
 /** Longer than the usual lease of NFS, 90 s. */
 const PATIENCE_MS = 120_000;
@@ -15,19 +15,19 @@ const PATIENCE_MS = 120_000;
 const AGAIN_MS = 500;
 
 /** Waits for the lock of the file. @throws {@link GrowRefusedError}, {@link CancelledError} */
-export async function lockOverNetwork(path: string, clock: Clock, signal?: AbortSignal): Promise<FileClaim> {
+export async function lockOverNetwork(path: string, clock: Clock, signal?: AbortSignal): Promise<FileLock> {
   const untilMs = clock.now() + PATIENCE_MS;
-  let claim = await claimFile(path, { isAbsent: false });
-  while (claim === "taken") {
+  let lock = await tryLockFile(path, { isAbsent: false });
+  while (lock === "taken") {
     if (clock.now() >= untilMs)
       throw new GrowRefusedError(
         `another process has held the lock of ${path} for ${PATIENCE_MS / 1000} s; resume or end the process that grows it`,
       );
     await sleep(clock, AGAIN_MS, signal);
-    claim = await claimFile(path, { isAbsent: false });
+    lock = await tryLockFile(path, { isAbsent: false });
   }
-  if (claim?.isLocked === true) return claim;
-  await claim?.release();
+  if (lock?.isLocked === true) return lock;
+  await lock?.release();
   throw new GrowRefusedError(
     `${path} is on a network file system, and cannot be locked; install the program flock of util-linux, or grow it on a host that has it`,
   );

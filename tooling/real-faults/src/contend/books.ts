@@ -35,8 +35,8 @@ export interface Totals {
 }
 
 /** The key that counts a process's transactions of one kind. */
-export function tallyKey(lane: string, worker: string): string {
-  return `${lane}/${worker}`;
+export function tallyKey(activity: string, worker: string): string {
+  return `${activity}/${worker}`;
 }
 
 /** The books as one member sees them. */

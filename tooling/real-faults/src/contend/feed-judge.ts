@@ -29,11 +29,11 @@ export class FeedJudge {
   take(note: Note): void {
     const writer = note.worker;
     const number = this.#begunCounts.get(writer) ?? 0;
-    if (note.type === "began" && note.lane === "watch") {
+    if (note.type === "began" && note.activity === "watch") {
       this.#begunCounts.set(writer, number + 1);
       this.#predecessors.set(nameOf({ writer, number: number + 1 }), this.#answered);
     }
-    if (note.type === "ended" && note.lane === "watch") this.#answered = { writer, number };
+    if (note.type === "ended" && note.activity === "watch") this.#answered = { writer, number };
     if (note.type === "saw") this.#saw(note.watcher, note.post);
   }
 

@@ -4,10 +4,10 @@
 import { ACCOUNTS, type Balances, BANKS, tallyKey, type Totals, type Transfer } from "./books.ts";
 import { FeedJudge } from "./feed-judge.ts";
 import { LeaseJudge } from "./lease-judge.ts";
-import type { Lane, Note } from "./notes.ts";
+import type { Activity, Note } from "./notes.ts";
 
 /** The calls of one kind. */
-export interface LaneFigures {
+export interface ActivityFigures {
   /** Calls that were answered. */
   calls: number;
   /** The longest call, counted until the kill if its process was killed. */
@@ -25,7 +25,7 @@ export interface Verdict {
   followings: number;
   /** The longest time in which no process had a write answered. */
   longestPauseMs: number;
-  readonly lanes: Partial<Record<Lane, LaneFigures>>;
+  readonly activities: Partial<Record<Activity, ActivityFigures>>;
   /** What is wrong; empty if the run has passed. */
   readonly faults: string[];
 }
@@ -34,12 +34,12 @@ export interface Verdict {
 const FAULTS_MAX = 20;
 
 /** The calls that write, and keep a tally. */
-const WRITING: ReadonlySet<Lane> = new Set(["count", "transfer", "watch"]);
+const WRITING: ReadonlySet<Activity> = new Set(["count", "transfer", "watch"]);
 
 /** The calls of one kind by one process. */
 interface Calls {
   readonly worker: string;
-  readonly lane: Lane;
+  readonly activity: Activity;
   answeredCount: number;
   open: Extract<Note, { type: "began" }> | undefined;
 }
@@ -53,7 +53,7 @@ export class Judge {
     interruptedApplied: 0,
     followings: 0,
     longestPauseMs: 0,
-    lanes: {},
+    activities: {},
     faults: [],
   };
   readonly #calls: Map<string, Calls> = new Map();
@@ -88,7 +88,7 @@ export class Judge {
         return;
       case "began":
         this.#callsOf(note).open = note;
-        if (note.lane === "read")
+        if (note.activity === "read")
           this.#floors.set(note.worker, Math.max(this.#known.increments, this.#known.read));
         return;
       case "read":
@@ -118,8 +118,8 @@ export class Judge {
     for (const [key, calls] of this.#calls) {
       this.#waited(calls, this.#killedAtMs.get(calls.worker) ?? 0);
       const storedCount = counts.get(key) ?? 0;
-      if (WRITING.has(calls.lane)) this.#settle(calls, storedCount);
-      if (calls.lane === "count") increments += storedCount;
+      if (WRITING.has(calls.activity)) this.#settle(calls, storedCount);
+      if (calls.activity === "count") increments += storedCount;
     }
     this.#feed.compare(counts);
     const counter = counts.get("counter") ?? 0;
@@ -129,15 +129,15 @@ export class Judge {
       if (stored !== expected)
         this.#fault(`the balances of ${bank} are ${stored}, the transfers give ${expected}`);
     }
-    for (const [lane, { longestMs }] of Object.entries(this.#verdict.lanes))
+    for (const [activity, { longestMs }] of Object.entries(this.#verdict.activities))
       if (longestMs > waitMsMax)
-        this.#fault(`a call of "${lane}" waited ${longestMs} ms, more than ${waitMsMax}`);
+        this.#fault(`a call of "${activity}" waited ${longestMs} ms, more than ${waitMsMax}`);
     return this.#verdict;
   }
 
-  #callsOf({ worker, lane }: Pick<Calls, "worker" | "lane">): Calls {
-    const key = tallyKey(lane, worker);
-    const calls = this.#calls.get(key) ?? { worker, lane, answeredCount: 0, open: undefined };
+  #callsOf({ worker, activity }: Pick<Calls, "worker" | "activity">): Calls {
+    const key = tallyKey(activity, worker);
+    const calls = this.#calls.get(key) ?? { worker, activity, answeredCount: 0, open: undefined };
     this.#calls.set(key, calls);
     return calls;
   }
@@ -146,16 +146,16 @@ export class Judge {
     this.#waited(calls, atMs).calls += 1;
     this.#apply(calls.open?.transfer);
     calls.answeredCount += 1;
-    if (calls.lane === "count") this.#known.increments += 1;
+    if (calls.activity === "count") this.#known.increments += 1;
     calls.open = undefined;
-    if (!WRITING.has(calls.lane)) return;
+    if (!WRITING.has(calls.activity)) return;
     const pauseMs = atMs - (this.#writtenAtMs ?? atMs);
     this.#verdict.longestPauseMs = Math.max(this.#verdict.longestPauseMs, pauseMs);
     this.#writtenAtMs = atMs;
   }
 
-  #waited({ lane, open }: Calls, untilMs: number): LaneFigures {
-    const figures = (this.#verdict.lanes[lane] ??= { calls: 0, longestMs: 0 });
+  #waited({ activity, open }: Calls, untilMs: number): ActivityFigures {
+    const figures = (this.#verdict.activities[activity] ??= { calls: 0, longestMs: 0 });
     if (open !== undefined) figures.longestMs = Math.max(figures.longestMs, untilMs - open.atMs);
     return figures;
   }
@@ -178,14 +178,14 @@ export class Judge {
   }
 
   /** The tally equals the answered calls, or exceeds them by the one that was interrupted. */
-  #settle({ worker, lane, answeredCount, open }: Calls, storedCount: number): void {
+  #settle({ worker, activity, answeredCount, open }: Calls, storedCount: number): void {
     if (open !== undefined) this.#verdict.interrupted += 1;
     if (open !== undefined && storedCount === answeredCount + 1) {
       this.#verdict.interruptedApplied += 1;
       this.#apply(open.transfer);
     } else if (storedCount !== answeredCount) {
       this.#fault(
-        `${worker} had ${answeredCount} calls of "${lane}" answered, and ${storedCount} took effect`,
+        `${worker} had ${answeredCount} calls of "${activity}" answered, and ${storedCount} took effect`,
       );
     }
   }

@@ -20,7 +20,7 @@ export class LeaseJudge {
 
   take(note: Note): void {
     const { worker } = note;
-    if (note.type === "began" && note.lane === "lock") this.#turns.set(worker, { floor: this.#greatest });
+    if (note.type === "began" && note.activity === "lock") this.#turns.set(worker, { floor: this.#greatest });
     const turn = this.#turns.get(worker);
     if (turn === undefined) return;
     if (note.type === "granted") {

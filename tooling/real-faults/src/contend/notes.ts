@@ -8,12 +8,12 @@ import { createInterface } from "node:readline";
 import type { Post, Transfer } from "./books.ts";
 
 /** The kinds of calls. A process has one of each under way. */
-export type Lane = "count" | "transfer" | "audit" | "read" | "lock" | "dataset" | "watch";
+export type Activity = "count" | "transfer" | "audit" | "read" | "lock" | "dataset" | "watch";
 
 /** What happened to a process. */
 export type Happening =
-  | { readonly type: "began"; readonly lane: Lane; readonly transfer?: Transfer }
-  | { readonly type: "ended"; readonly lane: Lane }
+  | { readonly type: "began"; readonly activity: Activity; readonly transfer?: Transfer }
+  | { readonly type: "ended"; readonly activity: Activity }
   | { readonly type: "read"; readonly counter: number }
   | { readonly type: "follows" }
   | { readonly type: "locked"; readonly token: string }

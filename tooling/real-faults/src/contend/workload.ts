@@ -5,10 +5,10 @@ import { randomInt } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Volume } from "holdfast";
 import { ACCOUNTS, Books, type Transfer } from "./books.ts";
-import type { Happening, Lane } from "./notes.ts";
+import type { Activity, Happening } from "./notes.ts";
 
 export { Books } from "./books.ts";
-export type { Happening, Lane } from "./notes.ts";
+export type { Activity, Happening } from "./notes.ts";
 
 /** Long enough that a kill often meets a holder. */
 const HOLD_MS = 2;
@@ -32,7 +32,7 @@ export interface FeedReader {
   position: string;
 }
 
-/** Each method makes one round of a lane. A lane has one round under way at a time. */
+/** Each method makes one round of an activity. An activity has one round under way at a time. */
 export class Workload {
   readonly books: Books;
   readonly #volume: Volume;
@@ -53,7 +53,7 @@ export class Workload {
   }
 
   count(): Promise<void> {
-    return this.#noted({ lane: "count" }, () => this.books.count(this.#name));
+    return this.#noted({ activity: "count" }, () => this.books.count(this.#name));
   }
 
   transfer(): Promise<void> {
@@ -62,35 +62,37 @@ export class Workload {
       savings: randomInt(ACCOUNTS.length),
       amount: randomInt(-1000, 1001),
     };
-    return this.#noted({ lane: "transfer", transfer: drawn }, () => this.books.transfer(this.#name, drawn));
+    return this.#noted({ activity: "transfer", transfer: drawn }, () =>
+      this.books.transfer(this.#name, drawn),
+    );
   }
 
   async audit(): Promise<void> {
-    const { checking, savings } = await this.#noted({ lane: "audit" }, () => this.books.balances());
+    const { checking, savings } = await this.#noted({ activity: "audit" }, () => this.books.balances());
     const sum = [...checking, ...savings].reduce((total, balance) => total + balance);
     if (sum !== 0) throw new Error(`a transaction read balances whose sum is ${sum}, not 0`);
     await sleep(AUDIT_PAUSE_MS);
   }
 
   async read(): Promise<void> {
-    const counter = await this.#noted({ lane: "read" }, () => this.books.counter());
+    const counter = await this.#noted({ activity: "read" }, () => this.books.counter());
     this.#notebook.note({ type: "read", counter });
     await sleep(READ_PAUSE_MS);
   }
 
   /** For runs in which no living holder may lose its lock. */
   async lock(): Promise<void> {
-    const held = await this.#noted({ lane: "lock" }, () => this.#volume.lock("turn"));
+    const held = await this.#noted({ activity: "lock" }, () => this.#volume.lock("turn"));
     this.#notebook.note({ type: "locked", token: String(held.token) });
     await sleep(HOLD_MS);
     held.signal.throwIfAborted();
     await this.#notebook.noteFirst({ type: "unlocking" });
-    await this.#noted({ lane: "lock" }, () => held.release());
+    await this.#noted({ activity: "lock" }, () => held.release());
   }
 
   /** For runs in which a holder may be frozen or cut off; see `LeaseJudge`. */
   async lease(): Promise<void> {
-    const held = await this.#noted({ lane: "lock" }, () => this.#volume.lock("turn"));
+    const held = await this.#noted({ activity: "lock" }, () => this.#volume.lock("turn"));
     this.#notebook.note({ type: "granted", token: String(held.token) });
     await sleep(HOLD_MS);
     await this.#notebook.noteFirst({ type: "using" });
@@ -101,7 +103,7 @@ export class Workload {
   /** Keeps the server sweeping beside the books. */
   async useDataset(): Promise<void> {
     const [volume, name] = [this.#volume, this.#name];
-    const call = { lane: "dataset" } as const;
+    const call = { activity: "dataset" } as const;
     const dataset = await this.#noted(call, () => volume.createDataset(`new-${name}`));
     await this.#noted(call, () => dataset.batch(ACCOUNTS.map((key) => ({ key, value: name }))));
     await this.#noted(call, () => volume.renameDataset(dataset.name, `old-${name}`));
@@ -112,7 +114,7 @@ export class Workload {
   post(): Promise<void> {
     this.#postCount += 1;
     const post = { writer: this.#name, number: this.#postCount };
-    return this.#noted({ lane: "watch" }, () => this.books.post(post));
+    return this.#noted({ activity: "watch" }, () => this.books.post(post));
   }
 
   /** Notes each post, until `signal` aborts or the watch fails. */
@@ -124,12 +126,12 @@ export class Workload {
   }
 
   async #noted<T>(
-    call: { readonly lane: Lane; readonly transfer?: Transfer },
+    call: { readonly activity: Activity; readonly transfer?: Transfer },
     work: () => Promise<T>,
   ): Promise<T> {
     await this.#notebook.noteFirst({ type: "began", ...call });
     const result = await work();
-    this.#notebook.note({ type: "ended", lane: call.lane });
+    this.#notebook.note({ type: "ended", activity: call.activity });
     return result;
   }
 }

@@ -69,7 +69,7 @@ async function readEverything(store: ObjectStore): Promise<void> {
   const content = generatedContent(sizeBytes);
   const ranges = shuffledRanges().values();
   const object = await store.open(OBJECT);
-  const lane = async (): Promise<void> => {
+  const loop = async (): Promise<void> => {
     const buffer = Buffer.alloc(RANGE_BYTES_MAX);
     for (const { start, end } of ranges) {
       const count = await object.read(start, buffer.subarray(0, end - start));
@@ -78,7 +78,7 @@ async function readEverything(store: ObjectStore): Promise<void> {
       report({ start, end });
     }
   };
-  await Promise.all(Array.from({ length: READS_AT_ONCE }, lane));
+  await Promise.all(Array.from({ length: READS_AT_ONCE }, loop));
   await object.close();
 }
 

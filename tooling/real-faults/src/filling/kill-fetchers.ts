@@ -124,11 +124,11 @@ class Run {
     this.#fetcherKills.paused();
     const spares: Actor[] = [];
     let begunCount = 0;
-    const lane = async (): Promise<void> => {
+    const loop = async (): Promise<void> => {
       while (begunCount++ < this.#options.spares) spares.push(await this.#cast.start("fetcher"));
     };
     // A starting process often waits for the server's commits.
-    await Promise.all(Array.from({ length: 2 * availableParallelism() }, lane));
+    await Promise.all(Array.from({ length: 2 * availableParallelism() }, loop));
     return spares;
   }
 

@@ -50,12 +50,12 @@ function onKill(killCount: number): void {
 }
 
 function textOf(verdict: Verdict): string {
-  const { kills, serverKills, followings, interrupted, interruptedApplied, lanes, faults } = verdict;
+  const { kills, serverKills, followings, interrupted, interruptedApplied, activities, faults } = verdict;
   return [
     `${kills} kills, ${serverKills} of them of the server; ${followings} times a process began to follow it`,
     `${interrupted} transactions were interrupted, ${interruptedApplied} of them took effect`,
-    ...Object.entries(lanes).map(
-      ([lane, { calls, longestMs }]) => `${lane}: ${calls} calls, the longest ${longestMs} ms`,
+    ...Object.entries(activities).map(
+      ([activity, { calls, longestMs }]) => `${activity}: ${calls} calls, the longest ${longestMs} ms`,
     ),
     ...(faults.length === 0
       ? ["all sums are right, and the tokens rose"]

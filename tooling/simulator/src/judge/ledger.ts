@@ -1,14 +1,14 @@
 /*
  * Judges that each increment counts exactly once.
  *
- * The stored ledger has one count per lane. A lane belongs to one client until the outcome of one of its increments is unknown, so the
+ * The stored ledger has one count per account. An account belongs to one client until the outcome of one of its increments is unknown, so the
  * judge knows the exact count that each successful increment must have read there.
  */
 import type { Violation } from "../scenario/violation.ts";
 
 /** One increment under way. */
 export interface Increment {
-  /** The increment as a write of its lane, for the judge of snapshots. */
+  /** The increment as a write of its account, for the judge of snapshots. */
   readonly write: { readonly key: string; readonly value: string };
   /** The stored ledger after this increment. */
   applyTo(stored: string | undefined): string;
@@ -21,9 +21,9 @@ export interface Increment {
 /** The increments of one run. */
 export class Ledger {
   readonly #onViolation: (violation: Violation) => void;
-  /** Acknowledged increments by lane. */
+  /** Acknowledged increments by account. */
   readonly #counts: number[] = [];
-  readonly #lanes: Map<number, number> = new Map();
+  readonly #accounts: Map<number, number> = new Map();
 
   constructor(onViolation: (violation: Violation) => void) {
     this.#onViolation = onViolation;
@@ -31,21 +31,21 @@ export class Ledger {
 
   /** A client begins an increment. It has one at a time. */
   begin(client: number): Increment {
-    const lane = this.#lanes.get(client) ?? this.#counts.push(0) - 1;
-    this.#lanes.set(client, lane);
+    const account = this.#accounts.get(client) ?? this.#counts.push(0) - 1;
+    this.#accounts.set(client, account);
     const before = [...this.#counts];
     return {
-      write: { key: laneKey(lane), value: String((before[lane] ?? 0) + 1) },
+      write: { key: accountKey(account), value: String((before[account] ?? 0) + 1) },
       applyTo(stored) {
         const counts = countsOf(stored);
-        counts[lane] = (counts[lane] ?? 0) + 1;
+        counts[account] = (counts[account] ?? 0) + 1;
         return counts.join();
       },
       succeed: (copies) => {
-        this.#judge(copies, lane, before);
-        this.#counts[lane] = (before[lane] ?? 0) + 1;
+        this.#judge(copies, account, before);
+        this.#counts[account] = (before[account] ?? 0) + 1;
       },
-      forget: () => void this.#lanes.delete(client),
+      forget: () => void this.#accounts.delete(client),
     };
   }
 
@@ -61,25 +61,25 @@ export class Ledger {
         message: `the copies of the ledger differ: ${copies.join(" and ")}`,
       });
     const read = countsOf(copies[0]);
-    for (const [lane, acknowledged] of this.#counts.entries()) {
-      const [least, most] = [before[lane] ?? 0, lane === own ? acknowledged : acknowledged + 1];
-      const count = read[lane] ?? 0;
+    for (const [account, acknowledged] of this.#counts.entries()) {
+      const [least, most] = [before[account] ?? 0, account === own ? acknowledged : acknowledged + 1];
+      const count = read[account] ?? 0;
       if (count >= least && count <= most) continue;
-      const message = `an increment was ${count < least ? "lost" : "done twice"}: lane ${lane} counts ${count}, not ${least} to ${most}`;
+      const message = `an increment was ${count < least ? "lost" : "done twice"}: account ${account} counts ${count}, not ${least} to ${most}`;
       this.#onViolation({ type: "not-linearizable", message });
     }
   }
 }
 
 /** A stored ledger in the terms of {@link Increment.write}. */
-export function laneValues(stored: string | undefined): ReadonlyMap<string, string> {
+export function accountValues(stored: string | undefined): ReadonlyMap<string, string> {
   return new Map(
-    countsOf(stored).flatMap((count, lane) => (count > 0 ? [[laneKey(lane), String(count)]] : [])),
+    countsOf(stored).flatMap((count, account) => (count > 0 ? [[accountKey(account), String(count)]] : [])),
   );
 }
 
-function laneKey(lane: number): string {
-  return `lane-${lane}`;
+function accountKey(account: number): string {
+  return `lane-${account}`;
 }
 
 function countsOf(stored: string | undefined): number[] {

@@ -28,7 +28,7 @@ const REPEATED_SHARE = 0.3;
 const DEATH_SHARE = 0.07;
 const INTRUSION_SHARE = 0.1;
 
-const CLAIMANT = {
+const IDENTITY = {
   process: { hostName: "", bootId: "", namespace: "0", pid: 0, startTime: "0" },
   leaseMs: 0,
 };
@@ -83,7 +83,7 @@ export class QueueWorker {
   #request(wish: Partial<StepRequest>): StepRequest {
     const number = (this.#stepsCount += 1);
     const usual = { ended: [], running: [], wantedCount: 0, solo: "pass", isRenewalDue: false } as const;
-    return { worker: this.#name, number, claimant: { ...CLAIMANT, beat: number }, ...usual, ...wish };
+    return { worker: this.#name, number, claimant: { ...IDENTITY, beat: number }, ...usual, ...wish };
   }
 
   /** A JSON text that no other attempt of a job has. */

@@ -59,12 +59,12 @@ export class Recorder {
   /** A client calls. */
   begin(client: number, calls: readonly KeyCall[]): OpenOperation {
     this.#openCount += 1;
-    const opened = calls.map((call) => ({ lane: `${client}/${call.key}`, id: 0, ...call }));
+    const opened = calls.map((call) => ({ sequence: `${client}/${call.key}`, id: 0, ...call }));
     for (const call of opened) {
       this.#callCount += 1;
       call.id = this.#callCount;
       const { id, operation: f, key: k } = call;
-      const c = this.#clientNumber(call.lane);
+      const c = this.#clientNumber(call.sequence);
       const t = this.#time();
       this.#builder.add(
         f === "write" ? { e: "call", id, c, f, k, v: call.value ?? "", t } : { e: "call", id, c, f, k, t },
@@ -88,19 +88,19 @@ export class Recorder {
     return this.#builder.finish();
   }
 
-  #end(opened: readonly { readonly id: number; readonly lane: string }[], e: "fail" | "info"): void {
+  #end(opened: readonly { readonly id: number; readonly sequence: string }[], e: "fail" | "info"): void {
     this.#openCount -= 1;
-    for (const { id, lane } of opened) {
+    for (const { id, sequence } of opened) {
       this.#builder.add({ e, id, t: this.#time() });
-      if (e === "info") this.#clientNumbers.delete(lane);
+      if (e === "info") this.#clientNumbers.delete(sequence);
     }
   }
 
-  #clientNumber(lane: string): number {
-    const known = this.#clientNumbers.get(lane);
+  #clientNumber(sequence: string): number {
+    const known = this.#clientNumbers.get(sequence);
     if (known !== undefined) return known;
     this.#clientCount += 1;
-    this.#clientNumbers.set(lane, this.#clientCount);
+    this.#clientNumbers.set(sequence, this.#clientCount);
     return this.#clientCount;
   }
 

@@ -5,7 +5,7 @@
  * heard of a cut.
  */
 import type { History, HistoryOperation } from "../judge/history.ts";
-import { laneValues } from "../judge/ledger.ts";
+import { accountValues } from "../judge/ledger.ts";
 import { checkHistory } from "../judge/linearizability.ts";
 import { checkMoment } from "../judge/moments.ts";
 import { LEDGER_KEYS } from "../scenario/contention-load.ts";
@@ -120,9 +120,9 @@ export class CutCalls {
 
   #sideValues(content: Content): Content {
     const others = [...content].filter(([key]) => !LEDGER_KEYS.includes(key));
-    const lanes = laneValues(this.#commonValue(content, LEDGER_KEYS));
-    if (lanes.size > 0) this.#access.count("snapshot-of-contended");
-    return new Map([...others, ...lanes]);
+    const accounts = accountValues(this.#commonValue(content, LEDGER_KEYS));
+    if (accounts.size > 0) this.#access.count("snapshot-of-contended");
+    return new Map([...others, ...accounts]);
   }
 
   #commonValue(content: Content, keys: readonly string[]): string | undefined {

@@ -7,7 +7,7 @@
  */
 import { isRangeError } from "@holdfast/environment";
 import type { FrameSpace } from "./frame-space.ts";
-import { STRIPE_BYTES, type Vector, lanesModule } from "./lanes-module.ts";
+import { STRIPE_BYTES, type Vector, lanesModule } from "./vector-lanes-module.ts";
 import { P2 } from "./xxhash32.ts";
 
 /** Bytes that are copied at a time: more than a full batch of small frames has, and no more than half the innermost cache. */
@@ -16,7 +16,7 @@ const SCRATCH_BYTES: number = 24 * 1024;
 const PAGE_BYTES: number = 64 * 1024;
 
 /** How bytes are mixed into the lanes, both as WebAssembly instructions and in JavaScript. */
-export interface LanesMixing {
+export interface VectorLanesMixing {
   /** Instructions for four lanes and the four words of a stripe at their place. */
   readonly step: (lanes: Vector, words: Vector) => Vector;
   /** The same for all lanes and the stripe at `at`, in JavaScript. */
@@ -24,7 +24,7 @@ export interface LanesMixing {
 }
 
 /** Lanes, and the memory that they lie in. */
-export interface Lanes {
+export interface VectorLanes {
   /**
    * The lanes are its first {@link STRIPE_BYTES}, the words little-endian; as many behind them hold anything between two
    * mixings. Mixing touches nothing beyond the first 64 KiB.
@@ -70,10 +70,10 @@ export function initialLanes(): Uint8Array {
  * @param sizeBytes - Of their memory, at least 64 KiB; in JavaScript there are only the lanes.
  */
 export function makeLanes(
-  mixing: LanesMixing,
+  mixing: VectorLanesMixing,
   host: WebAssemblyHost | undefined,
   sizeBytes: number = PAGE_BYTES,
-): Lanes {
+): VectorLanes {
   const code = lanesModule(mixing.step);
   if (host?.validate(code) !== true) return inJavaScript(mixing);
   const memory = memoryOf(host, Math.ceil(sizeBytes / PAGE_BYTES));
@@ -109,7 +109,7 @@ function memoryOf(host: WebAssemblyHost, pages: number): { readonly buffer: Arra
   }
 }
 
-function inJavaScript({ mixStripe }: LanesMixing): Lanes {
+function inJavaScript({ mixStripe }: VectorLanesMixing): VectorLanes {
   const lanes = new DataView(new ArrayBuffer(2 * STRIPE_BYTES));
   return {
     buffer: lanes.buffer,

@@ -26,26 +26,26 @@ const IS_LOCKED = 1;
 const NO_DESCRIPTOR = 2 ** 31 - 1;
 
 /** A file that this process may make a volume on. */
-export interface FileClaim {
-  /** False where files cannot be locked: other processes may have a claim too. */
+export interface FileLock {
+  /** False where files cannot be locked: other processes may have a lock too. */
   readonly isLocked: boolean;
   /** The descriptor that has the lock. */
   readonly file: number;
-  /** Removes the file if this claim created it. Never removes a link to it, or a file that has replaced it. */
+  /** Removes the file if this lock created it. Never removes a link to it, or a file that has replaced it. */
   remove(): Promise<void>;
   /** Releases the lock. */
   release(): Promise<void>;
 }
 
 /**
- * Claims a file, and makes it with `mode` if it is absent; nothing is written to one that is there.
+ * Locks a file, and makes it with `mode` if it is absent; nothing is written to one that is there.
  *
  * @returns "taken" while another process makes a volume there; undefined when the file cannot be opened, which its next use reports.
  */
-export async function claimFile(
+export async function tryLockFile(
   path: string,
   { isAbsent, mode = OWNER_MODE }: { readonly isAbsent: boolean; readonly mode?: number },
-): Promise<FileClaim | "taken" | undefined> {
+): Promise<FileLock | "taken" | undefined> {
   const file = await openFile(path, isAbsent ? "a" : "r+", mode);
   if (file === undefined) return undefined;
   try {
