@@ -39,7 +39,7 @@ export class KeySpace {
   }
 
   /** The framework's key; undefined if the item's key has only its hash. */
-  keyOf(itemKey: string): string | undefined {
+  frameworkKey(itemKey: string): string | undefined {
     const key = itemKey.slice(this.prefix.length);
     return key.includes(NUL) ? undefined : key;
   }

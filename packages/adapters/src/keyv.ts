@@ -154,7 +154,7 @@ export class KeyvHoldfast extends EventEmitter {
     checkAwaited("value", value);
     const keys = this.#keys;
     const itemKey = keys.itemKeyOf(key);
-    const stored = keys.keyOf(itemKey) === undefined ? { key, value } : { value };
+    const stored = keys.frameworkKey(itemKey) === undefined ? { key, value } : { value };
     await this.#items.use((items) => items.put(itemKey, stored, lifeOf(ttl)));
     return true;
   }
@@ -204,7 +204,7 @@ export class KeyvHoldfast extends EventEmitter {
       for (let step = first; step.done !== true; step = await entries.next()) {
         const { key, value } = step.value;
         // The caller declares the type of its entries.
-        yield [keys.keyOf(key) ?? value.key ?? key, value.value as Awaited<Value>];
+        yield [keys.frameworkKey(key) ?? value.key ?? key, value.value as Awaited<Value>];
       }
     } finally {
       await entries.return();

@@ -1,7 +1,7 @@
 /* Code shared by the stores for express-session and @fastify/session. Each session is one item, which expires with its cookie. */
 import { callbackify } from "node:util";
 import { type Check, numberIn } from "@holdfast/environment/internal";
-import { jsonOf } from "@holdfast/item-store/internal";
+import { encodeUserJson } from "@holdfast/item-store/internal";
 import type { Transaction } from "@holdfast/database";
 import type { KeySpace } from "./key-space.ts";
 import type { OwnItems } from "./own-items.ts";
@@ -29,7 +29,7 @@ type Generated = (StoredSession & { readonly [METADATA]?: { readonly generation?
 
 /** The value of a session's item. */
 export function recordTextOf(id: string, session: StoredSession): string {
-  return `{"id":${JSON.stringify(id)},"session":${jsonOf("session", session)}}`;
+  return `{"id":${JSON.stringify(id)},"session":${encodeUserJson("session", session)}}`;
 }
 
 /** Parses the value of a session's item. */

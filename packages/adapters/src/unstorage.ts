@@ -90,13 +90,13 @@ export function holdfastDriver(
     (await own.use((items) => items.get(keys.itemKeyOf(key))))?.value ?? null;
   const write = async (key: string, value: unknown, options?: WriteOptions): Promise<void> => {
     const itemKey = keys.itemKeyOf(key);
-    const stored = keys.keyOf(itemKey) === undefined ? { key, value } : { value };
+    const stored = keys.frameworkKey(itemKey) === undefined ? { key, value } : { value };
     await own.use((items) => items.put(itemKey, stored, lifeOf(options?.ttl ?? ttl)));
   };
   const list = async (items: Items<Stored>, start: string): Promise<string[]> => {
     const found: string[] = [];
     for await (const { key, value } of items.scan({ prefix: keys.prefixOf(start) }))
-      found.push(keys.keyOf(key) ?? value.key ?? key);
+      found.push(keys.frameworkKey(key) ?? value.key ?? key);
     return found.filter((key) => key.startsWith(start));
   };
   const remove = (items: Items<Stored>, key: string): Promise<void> => items.delete(keys.itemKeyOf(key));
@@ -124,7 +124,7 @@ export function holdfastDriver(
     },
     async watch(listener) {
       const watch = new AdapterWatch(own, { prefix: keys.prefix }, ({ key: itemKey, value }) => {
-        const key = keys.keyOf(itemKey) ?? value?.key;
+        const key = keys.frameworkKey(itemKey) ?? value?.key;
         if (key !== undefined) listener(value === undefined ? "remove" : "update", key);
       });
       watches.add(watch);

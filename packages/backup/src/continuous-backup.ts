@@ -2,9 +2,9 @@
 import {
   type Cancel,
   cancellable,
+  encodeJson,
   hasCode,
   HoldfastError,
-  jsonOf,
   type Logger,
   signalWithin,
   SILENT_LOGGER,
@@ -258,7 +258,7 @@ export class ContinuousBackup {
     await this.bucket.prepare();
     const state = await takeOver(this.#access(signal), parseState(former), isOfRestore);
     this.#ownership.held = state.claim;
-    await continuous.reset(jsonOf(state), signal);
+    await continuous.reset(encodeJson(state), signal);
   }
 
   /** Offers this membership as the sender. Idempotent. @param options.isKept - False for a single round that answers no question. */

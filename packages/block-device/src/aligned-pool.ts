@@ -73,7 +73,7 @@ export class AlignedPool {
   }
 
   /** The first bytes of a slot. */
-  bytesOf({ start }: Slot, lengthBytes: number): Uint8Array {
+  view({ start }: Slot, lengthBytes: number): Uint8Array {
     return new Uint8Array(this.memory.buffer, start, lengthBytes);
   }
 

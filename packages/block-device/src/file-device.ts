@@ -297,7 +297,7 @@ export class FileDevice implements OpenedBlockDevice {
     const needsSlot = this.#needsAlignment(descriptor);
     const slot = needsSlot ? this.#pool.tryTake(lengthBytes) : undefined;
     if (needsSlot && slot === undefined) return false;
-    const memory = slot === undefined ? bytes : this.#pool.bytesOf(slot, lengthBytes);
+    const memory = slot === undefined ? bytes : this.#pool.view(slot, lengthBytes);
     if (blocking.needsWatch) expectBlocking();
     const beganMs = blocking.nowMs();
     beginBlocking(this.url);
@@ -518,7 +518,7 @@ export class FileDevice implements OpenedBlockDevice {
       return transferWhole(transfer, some);
     const taken = this.#pool.take(bytes.length);
     const slot = taken instanceof Promise ? await taken : taken;
-    const memory = this.#pool.bytesOf(slot, bytes.length);
+    const memory = this.#pool.view(slot, bytes.length);
     try {
       if (verb === "write") memory.set(bytes);
       await transferWhole({ ...transfer, bytes: memory }, some);
@@ -533,7 +533,7 @@ export class FileDevice implements OpenedBlockDevice {
    * writes only into its own buffer slot, which it keeps until it has ended.
    */
   #readOrRepeat(transfer: Transfer, slot: Slot): Promise<void> {
-    const memory = this.#pool.bytesOf(slot, transfer.bytes.length);
+    const memory = this.#pool.view(slot, transfer.bytes.length);
     let isWanted = true;
     const read = async (): Promise<void> => {
       try {

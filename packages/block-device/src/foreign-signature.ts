@@ -33,12 +33,12 @@ const ZFS_UBERBLOCKS: readonly number[] = Array.from({ length: 128 }, (_, index)
 const MARKS: readonly Mark[] = [
   // The super block is block 16 (docs/internals/formats/volume.md); its magic stands behind its checksum.
   { name: "Holdfast volume", offsets: [16 * BLOCK_BYTES + 4], magic: littleEndian(BLOCK_MAGIC) },
-  { name: "LUKS", offsets: [0], magic: bytesOf(0x4c, 0x55, 0x4b, 0x53, 0xba, 0xbe) },
+  { name: "LUKS", offsets: [0], magic: packBytes(0x4c, 0x55, 0x4b, 0x53, 0xba, 0xbe) },
   { name: "LVM physical volume", offsets: [0, 512, 1024, 1536], magic: ascii("LABELONE") },
   { name: "Linux RAID member", offsets: [0, 4096], magic: littleEndian(0xa92b4efc) },
-  { name: "bcache", offsets: [4096 + 24], magic: bytesOf(0xc6, 0x85, 0x73, 0xf6, 0x4e, 0x1a, 0x45, 0xca) },
+  { name: "bcache", offsets: [4096 + 24], magic: packBytes(0xc6, 0x85, 0x73, 0xf6, 0x4e, 0x1a, 0x45, 0xca) },
   { name: "XFS", offsets: [0], magic: ascii("XFSB") },
-  { name: "ext2/3/4", offsets: [1024 + 56], magic: bytesOf(0x53, 0xef) },
+  { name: "ext2/3/4", offsets: [1024 + 56], magic: packBytes(0x53, 0xef) },
   { name: "Btrfs", offsets: [65_536 + 64], magic: ascii("_BHRfS_M") },
   { name: "F2FS", offsets: [1024], magic: littleEndian(0xf2f52010) },
   { name: "EROFS", offsets: [1024], magic: littleEndian(0xe0f5e1e2) },
@@ -50,14 +50,14 @@ const MARKS: readonly Mark[] = [
   {
     name: "ZFS",
     offsets: ZFS_UBERBLOCKS.map((offset) => offset + 4),
-    magic: bytesOf(0x00, 0xba, 0xb1, 0x0c),
+    magic: packBytes(0x00, 0xba, 0xb1, 0x0c),
   },
   { name: "GPT partition table", offsets: [512, 4096], magic: ascii("EFI PART") },
   { name: "NTFS", offsets: [3], magic: ascii("NTFS    ") },
   { name: "exFAT", offsets: [3], magic: ascii("EXFAT   ") },
   { name: "FAT", offsets: [54], magic: ascii("FAT") },
   { name: "FAT", offsets: [82], magic: ascii("FAT32") },
-  { name: "MBR partition table", offsets: [510], magic: bytesOf(0x55, 0xaa) },
+  { name: "MBR partition table", offsets: [510], magic: packBytes(0x55, 0xaa) },
 ];
 
 /**
@@ -88,9 +88,9 @@ function ascii(text: string): Uint8Array {
 }
 
 function littleEndian(word: number): Uint8Array {
-  return bytesOf(word & 0xff, (word >>> 8) & 0xff, (word >>> 16) & 0xff, word >>> 24);
+  return packBytes(word & 0xff, (word >>> 8) & 0xff, (word >>> 16) & 0xff, word >>> 24);
 }
 
-function bytesOf(...values: readonly number[]): Uint8Array {
+function packBytes(...values: readonly number[]): Uint8Array {
   return Uint8Array.from(values);
 }

@@ -287,7 +287,7 @@ async function sectorOfFile({ descriptor, isDirect }: Descriptors): Promise<numb
   if (!isDirect) return SECTOR_BYTES_MIN;
   const slot = await sharedPool().take(SECTOR_BYTES_MIN);
   try {
-    await readSome(descriptor, sharedPool().bytesOf(slot, SECTOR_BYTES_MIN), SECTOR_BYTES_MIN);
+    await readSome(descriptor, sharedPool().view(slot, SECTOR_BYTES_MIN), SECTOR_BYTES_MIN);
     return SECTOR_BYTES_MIN;
   } catch (error) {
     if (codeOf(error) === "EINVAL") return SECTOR_BYTES_MAX;

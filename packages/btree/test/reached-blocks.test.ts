@@ -5,7 +5,7 @@ import { BlockStore, shapeOf } from "./block-store.ts";
 
 const PAYLOAD_BYTES_MAX = 164;
 
-function bytesOf(number: number): Uint8Array {
+function encodeNumber(number: number): Uint8Array {
   return new Uint8Array([number >>> 16, number >>> 8, number]);
 }
 
@@ -17,7 +17,8 @@ async function reached(tree: BTree): Promise<bigint[]> {
 
 async function flushed(store: BlockStore, count: number): Promise<BTree> {
   const tree = new BTree(NO_BLOCK, store, { payloadBytesMax: PAYLOAD_BYTES_MAX });
-  for (let number = 0; number < count; number += 1) await tree.put(bytesOf(number), bytesOf(number));
+  for (let number = 0; number < count; number += 1)
+    await tree.put(encodeNumber(number), encodeNumber(number));
   await tree.flush(store, 1n);
   return tree;
 }
@@ -40,7 +41,7 @@ test("nodes that have changed since the last flush are reached no more, and thei
   const tree = await flushed(store, 300);
   const before = await reached(tree);
 
-  await tree.put(bytesOf(150), bytesOf(7));
+  await tree.put(encodeNumber(150), encodeNumber(7));
 
   const after = await reached(tree);
   expect(before.length - after.length).toBe(tree.dirtyNodeCount);
@@ -69,5 +70,5 @@ test("rewriting the keys through some blocks moves these nodes, and changes no e
   expect(after.some((block) => before.includes(block))).toBe(true);
   const values: Uint8Array[] = [];
   for await (const { value } of tree.scan()) values.push(value);
-  expect(values).toEqual(Array.from({ length: 300 }, (_, number) => bytesOf(number)));
+  expect(values).toEqual(Array.from({ length: 300 }, (_, number) => encodeNumber(number)));
 });

@@ -6,7 +6,7 @@ import { BlockStore } from "./block-store.ts";
 
 const SEED = Number(process.env["SEED"] ?? 1);
 
-function bytesOf(number: number): Uint8Array {
+function encodeNumber(number: number): Uint8Array {
   return new Uint8Array([number >>> 8, number]);
 }
 
@@ -16,7 +16,7 @@ function words(entries: Iterable<TreeEntry>): string[] {
 
 async function filled(store: BlockStore, count: number): Promise<BTree> {
   const tree = new BTree(NO_BLOCK, store, { payloadBytesMax: 164 });
-  for (let number = 0; number < count; number += 1) await tree.put(bytesOf(number), bytesOf(0));
+  for (let number = 0; number < count; number += 1) await tree.put(encodeNumber(number), encodeNumber(0));
   await tree.flush(store, 1n);
   return tree;
 }
@@ -30,8 +30,8 @@ test(`a mirror tells exactly what changed while a tree grows and empties, though
 
   for (let round = 0; round < 40; round += 1) {
     for (let step = 0; step < 15; step += 1) {
-      if (round < 20) await tree.put(bytesOf(random.u32() % 300), bytesOf(random.u32() % 2));
-      else await tree.delete(bytesOf(((round * 15 + step) * 7) % 300));
+      if (round < 20) await tree.put(encodeNumber(random.u32() % 300), encodeNumber(random.u32() % 2));
+      else await tree.delete(encodeNumber(((round * 15 + step) * 7) % 300));
     }
     const root = await tree.flush(store, BigInt(round + 2));
     store.reclaim();
@@ -52,7 +52,7 @@ test("a mirror reads only the nodes that were written since its version", async 
   const tree = await filled(store, 1000);
   const mirror = new TreeMirror(store);
   await mirror.follow(tree.root);
-  await tree.put(bytesOf(500), bytesOf(1));
+  await tree.put(encodeNumber(500), encodeNumber(1));
   const { dirtyNodeCount } = tree;
   await tree.flush(store, 2n);
   store.readCount = 0;
@@ -66,7 +66,7 @@ test("a first reading that meets a reused block does not start from nothing agai
   const store = new BlockStore();
   const tree = await filled(store, 1000);
   const { root } = tree;
-  await tree.put(bytesOf(999), bytesOf(1));
+  await tree.put(encodeNumber(999), encodeNumber(1));
   const { dirtyNodeCount } = tree;
   await tree.flush(store, 2n);
   // Children are written first, so the least freed block is the leaf.

@@ -4,7 +4,7 @@
  */
 import { createHash } from "node:crypto";
 import type { SignalOptions } from "@holdfast/environment";
-import { jsonOf } from "@holdfast/environment/internal";
+import { encodeJson } from "@holdfast/environment/internal";
 import { arrayMisfitOf } from "./array-paths.ts";
 import { readIndexes } from "./definitions.ts";
 import { entriesOf } from "./entries.ts";
@@ -55,7 +55,7 @@ async function sumOver(
       let { sum, count, after } = before;
       for (const item of await items.page({ prefix, after, limit: STEP_COUNT })) {
         for (const entry of summandsOf(item))
-          sum += createHash("sha256").update(jsonOf(entry)).digest().readBigUInt64LE();
+          sum += createHash("sha256").update(encodeJson(entry)).digest().readBigUInt64LE();
         [count, after] = [count + 1, item.key];
       }
       return { sum, count, after };

@@ -6,7 +6,7 @@
  * violates one of them.
  */
 import type { SignalOptions } from "@holdfast/environment";
-import { jsonOf } from "@holdfast/environment/internal";
+import { encodeJson } from "@holdfast/environment/internal";
 import type { Declared } from "./declared.ts";
 import { checkDeclared, type Index, named, readIndexes, writeIndexes } from "./definitions.ts";
 import { IndexError, NotIndexableError, NotUniqueError } from "./errors.ts";
@@ -79,7 +79,7 @@ export async function rebuildIndexes(store: Store, options: CollectionWorkOption
   // others, so its build is finished first, and then it is replaced too.
   const old = new Set((await store.read(readIndexes, { signal })).map(({ id }) => id));
   const nextBuild = async (items: Writes): Promise<string | undefined> => {
-    items.put(GARBAGE, jsonOf(newId()));
+    items.put(GARBAGE, encodeJson(newId()));
     const indexes = await readIndexes(items);
     return (
       firstBuildOf(indexes) ??

@@ -4,7 +4,7 @@
  * Each write reads the definitions in its transaction, and never from a cache. So a write maintains all indexes, also
  * those that its process has not declared, and it is retried if an index is added before its commit.
  */
-import { andThen, jsonOf, type MaybePromise, utf8 } from "@holdfast/environment/internal";
+import { andThen, encodeJson, type MaybePromise, utf8 } from "@holdfast/environment/internal";
 import { declarationOf, type Declared, type Field, shapeOf } from "./declared.ts";
 import { IndexError } from "./errors.ts";
 import { DEFINITIONS, GARBAGE, newId } from "./layout.ts";
@@ -62,9 +62,9 @@ export function storedIn(text: string): readonly StoredIndex[] {
 /** Replaces the definitions. If that removes an index, it sets the mark that orphaned entries must be deleted. */
 export async function writeIndexes(items: Writes, indexes: readonly Index[]): Promise<void> {
   const kept = new Set(indexes.map(({ id }) => id));
-  if ((await readIndexes(items)).some(({ id }) => !kept.has(id))) items.put(GARBAGE, jsonOf(newId()));
+  if ((await readIndexes(items)).some(({ id }) => !kept.has(id))) items.put(GARBAGE, encodeJson(newId()));
   const stored = indexes.map((index) => ({ ...index, ...declarationOf(index), fieldOptions: undefined }));
-  items.put(DEFINITIONS, jsonOf({ indexes: stored }));
+  items.put(DEFINITIONS, encodeJson({ indexes: stored }));
 }
 
 /**

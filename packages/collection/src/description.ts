@@ -7,9 +7,9 @@
  */
 import {
   checkBoolean,
+  encodeJson,
   hasCode,
   integerIn,
-  jsonOf,
   objectWith,
   optionsOf,
   utf8,
@@ -104,7 +104,7 @@ export async function adoptMigrations(items: Writes, wanted: Begun): Promise<Mig
   const mismatch = await compareMigrations(items, wanted);
   if (mismatch.hasRecords) return mismatch;
   for (const name of mismatch.surplus) items.delete(MIGRATIONS + name);
-  for (const [name, position] of wanted) items.put(MIGRATIONS + name, jsonOf(position));
+  for (const [name, position] of wanted) items.put(MIGRATIONS + name, encodeJson(position));
   if (wanted.size + mismatch.surplus.length > 0) renewEdition(items);
   return mismatch;
 }

@@ -6,7 +6,7 @@
  * snapshot. Each entry still belongs to a record that has its value, so equal counts prove that no two records share an
  * entry. If the counts differ, a *checked* pass follows, which reads each entry first and names the duplicates.
  */
-import { hasCode, jsonOf, type SignalOptions } from "@holdfast/environment/internal";
+import { encodeJson, hasCode, type SignalOptions } from "@holdfast/environment/internal";
 import { type Index, named, readIndexes, writeIndexes } from "./definitions.ts";
 import { NotUniqueError } from "./errors.ts";
 import { indexEntriesOf, type IndexEntry, moveEntries } from "./index-entries.ts";
@@ -77,7 +77,7 @@ function stepOver(store: Store, items: Writes, { build, own, isBlind, isFirst }:
     },
     async write(reached) {
       const [[checkedKey, blindKey], isLast] = [positionKeysOf(build), reached.isDone === true];
-      items.put(isBlind ? blindKey : checkedKey, jsonOf(reached));
+      items.put(isBlind ? blindKey : checkedKey, encodeJson(reached));
       // Whether this transaction of an index build reads each unique entry to check for a duplicate. A blind pass
       // normally leaves that to a later comparison of counts. It checks in its first transaction if counting cannot
       // work, or if that transaction covers all records, which saves a commit.
@@ -91,7 +91,7 @@ function stepOver(store: Store, items: Writes, { build, own, isBlind, isFirst }:
       // This transaction has met a record that has no index entry or may expire, so comparing the counts of records and
       // entries could not prove uniqueness. The build therefore switches to the pass that checks each entry for a
       // duplicate, which starts after any records that are checked already.
-      items.put(checkedKey, jsonOf(isChecked ? reached : { doneCount: 0 }));
+      items.put(checkedKey, encodeJson(isChecked ? reached : { doneCount: 0 }));
     },
   };
 }
@@ -123,7 +123,7 @@ async function finishByCount(store: Store, build: string, options: SignalOptions
   const [[, blindKey], mark] = [positionKeysOf(build), newId()];
   const hasEnded = await store.transact(async (items) => {
     const position = await readJson<Position>(items, blindKey);
-    if (position?.isDone === true) items.put(blindKey, jsonOf({ ...position, mark }));
+    if (position?.isDone === true) items.put(blindKey, encodeJson({ ...position, mark }));
     return position?.isDone === true;
   }, options);
   if (!hasEnded || !(await doCountsAgree(store, build, options))) return false;

@@ -8,8 +8,8 @@ import {
   andThen,
   checkBoolean,
   checkFunction,
+  encodeJson,
   integerIn,
-  jsonOf,
   type MaybePromise,
   objectWith,
   optionsOf,
@@ -116,7 +116,7 @@ export function storeOrder(items: Writes, list: readonly Migration[], begun: Beg
   for (const [order, { name }] of list.entries()) {
     const position = begun.get(name);
     if (position !== undefined && position.order === undefined)
-      items.put(MIGRATIONS + name, jsonOf({ ...position, order }));
+      items.put(MIGRATIONS + name, encodeJson({ ...position, order }));
   }
 }
 

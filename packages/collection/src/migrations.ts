@@ -1,6 +1,6 @@
 /* Applies all pending migrations together, in one pass that writes only the records that change. */
 import { Buffer } from "node:buffer";
-import { jsonOf } from "@holdfast/environment/internal";
+import { encodeJson } from "@holdfast/environment/internal";
 import { isThenable } from "@holdfast/item-store/internal";
 import { readIndexes } from "./definitions.ts";
 import { InvalidRecordError, MigrationFailedError, MigrationPendingError } from "./errors.ts";
@@ -149,7 +149,7 @@ function storePositions(
 ): void {
   for (const { name, position } of pending) {
     const isBehind = reached.isDone === true || isBefore(position.after, reached.after);
-    items.put(MIGRATIONS + name, jsonOf(isBehind ? { ...reached, order: position.order } : position));
+    items.put(MIGRATIONS + name, encodeJson(isBehind ? { ...reached, order: position.order } : position));
   }
   if (reached.isDone !== true)
     return items.put(MIGRATING, "true", { expiresAtMs: Math.ceil(subject.wallMs()) + STEP_WAIT_MS });

@@ -64,7 +64,7 @@ function compareLists(one: readonly IndexValue[], other: readonly IndexValue[]):
   return orders.find((order) => order !== 0) ?? Math.sign(one.length - other.length);
 }
 
-function bytesOf(values: readonly IndexValue[]): Buffer {
+function encodeValues(values: readonly IndexValue[]): Buffer {
   return Buffer.from(values.map(sortable).join(""));
 }
 
@@ -78,7 +78,7 @@ test.each<[string, fc.Arbitrary<IndexValue[]>]>([
 ])(`encoded keys sort as their values do: %s (seed ${SEED})`, async (_, values) => {
   await fc.assert(
     fc.property(values, values, (one, other) => {
-      expect(Buffer.compare(bytesOf(one), bytesOf(other))).toBe(compareLists(one, other));
+      expect(Buffer.compare(encodeValues(one), encodeValues(other))).toBe(compareLists(one, other));
     }),
     RUNS,
   );
@@ -101,7 +101,7 @@ test.each<[string, fc.Arbitrary<IndexValue | null>]>([
         one,
         other: isEqual ? one : other,
       }));
-      const keyOf = (side: "one" | "other"): string =>
+      const sideKey = (side: "one" | "other"): string =>
         fields.map((each) => encoded(each[side], { descending: each.descending, nulls: true })).join("");
       const orders = fields.map(
         ({ descending, one, other }) =>
@@ -111,10 +111,10 @@ test.each<[string, fc.Arbitrary<IndexValue | null>]>([
             : compare(one, other)),
       );
 
-      expect(Buffer.compare(Buffer.from(keyOf("one")), Buffer.from(keyOf("other")))).toBe(
+      expect(Buffer.compare(Buffer.from(sideKey("one")), Buffer.from(sideKey("other")))).toBe(
         orders.find((order) => order !== 0) ?? 0,
       );
-      expect(Buffer.from(keyOf("one")).toString()).toBe(keyOf("one"));
+      expect(Buffer.from(sideKey("one")).toString()).toBe(sideKey("one"));
     }),
     RUNS,
   );

@@ -9,7 +9,7 @@ const LIMITS: CompactionLimits = { level0Segments: 2, level1Segments: 2, fanOut:
 /** Extents for compaction outputs: a few large items each, so that a few dozen items make many segments. */
 const PIECE_BLOCKS = 32;
 
-function keyOf(number: number): Key {
+function numberedKey(number: number): Key {
   return packKey({ zone: 2, first: 1n, type: 1, second: BigInt(number), third: 0n, fourth: 0 });
 }
 
@@ -85,7 +85,7 @@ function itemsOf(writes: Extract<Step, { type: "record" }>["writes"], seq: bigin
   return writes
     .toSorted((a, b) => a.number - b.number)
     .map(({ number, length, isDeleted }) => ({
-      key: keyOf(number),
+      key: numberedKey(number),
       seq,
       value: isDeleted ? undefined : new Uint8Array(length).fill(fill),
     }));
@@ -103,7 +103,7 @@ test("whatever is written and compacted, in any order and several jobs at once, 
       expect([...(await store.content())]).toEqual(sorted);
       const view = await store.manifest.view();
       for (let number = 0; number <= 40; number += 9)
-        expect(await store.get(view, keyOf(number))).toBe(model.get(toHex(keyOf(number))));
+        expect(await store.get(view, numberedKey(number))).toBe(model.get(toHex(numberedKey(number))));
     }),
     { numRuns: 25 },
   );
@@ -116,7 +116,7 @@ test("while compaction keeps up, every level stays within its limit", async () =
   for (let round = 0; round < 60; round += 1) {
     const numbers = Array.from({ length: 40 }, (_, index) => (round * 37 + index * 101) % 4000);
     const items = [...new Set(numbers)].map((number): Write => ({
-      key: keyOf(number),
+      key: numberedKey(number),
       seq: BigInt(round),
       value: new Uint8Array(200),
     }));
@@ -138,8 +138,10 @@ test("when everything was deleted and compacted, nothing is left", async () => {
   const limits = { ...LIMITS, level0Segments: 0, level1Segments: 0 };
   const numbers = Array.from({ length: 50 }, (_, index) => index);
 
-  await store.record(numbers.map((number) => ({ key: keyOf(number), seq: 1n, value: new Uint8Array(10) })));
-  await store.record(numbers.map((number) => ({ key: keyOf(number), seq: 2n, value: undefined })));
+  await store.record(
+    numbers.map((number) => ({ key: numberedKey(number), seq: 1n, value: new Uint8Array(10) })),
+  );
+  await store.record(numbers.map((number) => ({ key: numberedKey(number), seq: 2n, value: undefined })));
   const plan = await store.plan(limits);
   if (plan !== undefined) await store.complete(store.start(plan));
 

@@ -1,7 +1,7 @@
 import { MessageError } from "@holdfast/wire-format";
 import { expect, test } from "vitest";
 import { CompactionJob, CompactionResult, JOB_INPUTS_MAX, checkJob, unusedExtents } from "../src/internal.ts";
-import { keyOf, refOf } from "./picture.ts";
+import { letterKey, refOf } from "./picture.ts";
 
 const job: CompactionJob = {
   id: 77n,
@@ -12,7 +12,7 @@ const job: CompactionJob = {
   isMove: false,
   isRewrite: false,
   dropTombstones: true,
-  splitAfter: keyOf("d"),
+  splitAfter: letterKey("d"),
   outputs: [
     { id: 10n, extent: { start: 500_000n, lengthBlocks: 64 } },
     { id: 11n, extent: { start: 600_000n, lengthBlocks: 64 } },
@@ -64,7 +64,7 @@ test.each<[string, Partial<CompactionJob>]>([
   ["a segment named twice", { lower: [refOf("a-b", 1, 4n)] }],
   ["a segment that ends before it starts", { upper: [refOf("e-b", 0, 4n)] }],
   ["a tiny output extent", { outputs: [{ id: 10n, extent: { start: 500_000n, lengthBlocks: 31 } }] }],
-  ["a lower segment behind the split", { splitAfter: keyOf("b") }],
+  ["a lower segment behind the split", { splitAfter: letterKey("b") }],
   ["a split that is not a key", { splitAfter: new Uint8Array(3).fill(255) }],
   ["a move of more than one segment", { isMove: true }],
   [

@@ -2,7 +2,7 @@ import type { SegmentRef } from "@holdfast/segment";
 import { FIRST_KEY, LAST_KEY } from "@holdfast/wire-format/internal";
 import { expect, test } from "vitest";
 import { ManifestError, ManifestView, blocksOf, planCompaction } from "../src/internal.ts";
-import { keyOf, picture, refOf } from "./picture.ts";
+import { letterKey, picture, refOf } from "./picture.ts";
 
 const TEMPLATE = refOf("a-a", 0, 1n);
 
@@ -43,7 +43,7 @@ test.each([
 
 test("walks give the runs of a range in either direction", () => {
   const { view } = picture("a-z b-c", "a-b c-d e-f x-z", "y-z");
-  const range = { start: keyOf("b"), end: keyOf("e") };
+  const range = { start: letterKey("b"), end: letterKey("e") };
 
   expect(view.walksIn(range, false).map((walk) => Array.from(walk))).toEqual(view.runsIn(range));
   expect(view.walksIn(range, true).map((walk) => Array.from(walk).reverse())).toEqual(view.runsIn(range));

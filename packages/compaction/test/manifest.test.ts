@@ -3,7 +3,7 @@ import { SegmentRef } from "@holdfast/segment";
 import { NO_BLOCK } from "@holdfast/wire-format";
 import { expect, test } from "vitest";
 import { MANIFEST_KEY_BYTES, Manifest, ManifestError, manifestKey } from "../src/internal.ts";
-import { keyOf, refOf } from "./picture.ts";
+import { letterKey, refOf } from "./picture.ts";
 
 function emptyTree(): BTree {
   return new BTree(NO_BLOCK, { read: () => Promise.reject(new Error("nothing was flushed")) });
@@ -65,14 +65,16 @@ test.each([
       refOf("a-z", 2, 4n),
     );
 
-    expect(ids(await manifest.overlapping(1, { start: keyOf(start), end: keyOf(end) }))).toEqual(found);
+    expect(ids(await manifest.overlapping(1, { start: letterKey(start), end: letterKey(end) }))).toEqual(
+      found,
+    );
   },
 );
 
 test("on level 0 every overlapping segment is found", async () => {
   const manifest = await manifestOf(refOf("a-z", 0, 1n), refOf("b-c", 0, 2n), refOf("x-z", 0, 3n));
 
-  expect(ids(await manifest.overlapping(0, { start: keyOf("d"), end: keyOf("e") }))).toEqual([1n]);
+  expect(ids(await manifest.overlapping(0, { start: letterKey("d"), end: letterKey("e") }))).toEqual([1n]);
 });
 
 test("an entry that is no segment, or stands under another's key, is corruption", async () => {

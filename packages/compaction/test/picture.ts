@@ -9,7 +9,7 @@ export interface Picture {
 }
 
 /** The key that a letter stands for. */
-export function keyOf(letter: string): Key {
+export function letterKey(letter: string): Key {
   return new Uint8Array(KEY_BYTES).fill(letter.charCodeAt(0), 0, 1);
 }
 
@@ -43,8 +43,8 @@ export function refOf(word: string, level: number, id: bigint): SegmentRef {
     footer: { address: start + BigInt(lengthBlocks) - 1n, seq: id, hash: new Uint8Array(16).fill(1) },
     level,
     order: level === 0 ? id : 0n,
-    first: keyOf(word.charAt(0)),
-    last: keyOf(word.charAt(2)),
+    first: letterKey(word.charAt(0)),
+    last: letterKey(word.charAt(2)),
     itemCount: 10,
     tombstoneCount: word.includes("~") ? 1 : 0,
     seqMax: id,

@@ -7,14 +7,16 @@ import {
   levelLimit,
   planCompaction,
 } from "../src/internal.ts";
-import { keyOf, picture, words } from "./picture.ts";
+import { letterKey, picture, words } from "./picture.ts";
 
 /** Small levels, so that a picture fits on a line. */
 const LIMITS: CompactionLimits = { level0Segments: 1, level1Segments: 2, fanOut: 2, inputsMax: 8 };
 
 function planned(lines: readonly string[], cursor?: string, limits: CompactionLimits = LIMITS): string {
   const { view, busyIds } = picture(...lines);
-  const cursors = new Map(cursor === undefined ? [] : view.levels.map((_, level) => [level, keyOf(cursor)]));
+  const cursors = new Map(
+    cursor === undefined ? [] : view.levels.map((_, level) => [level, letterKey(cursor)]),
+  );
   return words(planCompaction(view, busyIds, cursors, limits));
 }
 
@@ -63,9 +65,9 @@ test.each([
 test("the next cursor lies behind the segment that was taken", () => {
   const { view, busyIds } = picture("", "a-b c-d e-f");
 
-  const plan = planCompaction(view, busyIds, new Map([[1, keyOf("b")]]), LIMITS);
+  const plan = planCompaction(view, busyIds, new Map([[1, letterKey("b")]]), LIMITS);
 
-  expect(plan?.nextCursor.slice(0, 1)).toEqual(keyOf("d").slice(0, 1));
+  expect(plan?.nextCursor.slice(0, 1)).toEqual(letterKey("d").slice(0, 1));
   expect(plan?.nextCursor.at(-1)).toBe(1);
 });
 

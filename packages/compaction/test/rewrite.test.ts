@@ -11,7 +11,7 @@ import {
 import { refOf } from "./picture.ts";
 import { Store, type Write, present } from "./store.ts";
 
-const keyOf = (number: number): Key =>
+const numberedKey = (number: number): Key =>
   packKey({ zone: 2, first: 1n, type: 1, second: BigInt(number), third: 0n, fourth: 0 });
 
 /** Every `step`th key of a range, with a value of 8 KiB or deleted. */
@@ -21,7 +21,7 @@ function items(
   isDeleted = false,
 ): Write[] {
   return Array.from({ length: range.count }, (_, index) => ({
-    key: keyOf(range.from + index * (range.step ?? 1)),
+    key: numberedKey(range.from + index * (range.step ?? 1)),
     seq,
     value: isDeleted ? undefined : new Uint8Array(8192).fill(Number(seq)),
   }));
@@ -184,8 +184,8 @@ test.each([
     const refs = Array.from({ length: 4098 }, (_, index) => ({
       ...refOf("a.a", 0, BigInt(index + 1)),
       order: orders[index - 4094] ?? BigInt(5000 - index),
-      first: keyOf(index),
-      last: keyOf(index),
+      first: numberedKey(index),
+      last: numberedKey(index),
     }));
     const [rewrites, view] = [new Rewrites(), ManifestView.of(refs)];
     const busyIds = new Set(refs.slice(0, -4).map(({ id }) => id));

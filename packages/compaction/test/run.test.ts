@@ -14,12 +14,12 @@ import { Store, present, tickingClock, type Write } from "./store.ts";
 
 const LIMITS: CompactionLimits = { level0Segments: 1, level1Segments: 1, fanOut: 1, inputsMax: 8 };
 
-const keyOf = (number: number): Key =>
+const numberedKey = (number: number): Key =>
   packKey({ zone: 2, first: 1n, type: 1, second: BigInt(number), third: 0n, fourth: 0 });
 
 const writes = (from: number, count: number, seq: bigint, valueBytes = 20): Write[] =>
   Array.from({ length: count }, (_, index) => ({
-    key: keyOf(from + index),
+    key: numberedKey(from + index),
     seq,
     value: new Uint8Array(valueBytes),
   }));
@@ -98,7 +98,7 @@ test.each<[string, (output: CompactionResult["outputs"][number]) => object]>([
   ["whose footer is elsewhere", ({ footer }) => ({ footer: { ...footer, address: 1n } })],
   ["on another level", () => ({ level: 2 })],
   ["back on the upper level", () => ({ level: 0 })],
-  ["outside the keys of the inputs", () => ({ last: keyOf(5000) })],
+  ["outside the keys of the inputs", () => ({ last: numberedKey(5000) })],
   ["without items", () => ({ itemCount: 0 })],
 ])("a result with a segment %s is refused and changes nothing", async (_, change) => {
   const { store, job, result } = await startedJob();
@@ -180,7 +180,7 @@ test("a view that is taken while a result is applied lacks no key", async () => 
     await Promise.resolve();
   }
 
-  for (const view of await Promise.all(views)) expect(view.sourcesFor(keyOf(0))).toHaveLength(1);
+  for (const view of await Promise.all(views)) expect(view.sourcesFor(numberedKey(0))).toHaveLength(1);
   expect(await applied).toMatchObject([
     { status: "fulfilled" },
     { reason: { code: "ERR_HOLDFAST_COMPACTION_REFUSED" } },

@@ -10,7 +10,7 @@ import {
   planSinking,
   spansOf,
 } from "../src/internal.ts";
-import { keyOf, picture, refOf, words } from "./picture.ts";
+import { letterKey, picture, refOf, words } from "./picture.ts";
 import { Store, type Write, textOf } from "./store.ts";
 
 const IDLE = { busy: new Set<bigint>(), spans: [] };
@@ -42,7 +42,7 @@ function planned(view: ManifestView): string {
 test("staged segments take space, and no reader sees them", () => {
   const view = staged(ManifestView.EMPTY, "a-c d-f");
 
-  expect(view.sourcesFor(keyOf("b"))).toEqual([]);
+  expect(view.sourcesFor(letterKey("b"))).toEqual([]);
   expect(view.stagedBlocks).toBe(2048);
 });
 
@@ -58,17 +58,17 @@ test("I4: a run is one source of level 0, between older and newer flushes", () =
     [102, 101, 100],
     [1],
   ]);
-  expect(view.sourcesFor(keyOf("e"))).toMatchObject([
+  expect(view.sourcesFor(letterKey("e"))).toMatchObject([
     { id: 200n },
     { id: 101n, cuts: { max: 7, isFixed: true } },
     { id: 1n },
   ]);
-  for (const gap of "adj") expect(idsOf(view.sourcesFor(keyOf(gap)))).toEqual([200, 1]);
+  for (const gap of "adj") expect(idsOf(view.sourcesFor(letterKey(gap)))).toEqual([200, 1]);
 });
 
 test("I3: a segment of a run sinks until something is in its range, or a job may put something there", () => {
   const view = accepted(["a-a", "c-c", "e-e", "z-z"], "a-b c-d e-f g-h i-j k-l~");
-  const spans = [{ level: 3, range: { start: keyOf("i"), end: keyOf("i") } }];
+  const spans = [{ level: 3, range: { start: letterKey("i"), end: letterKey("i") } }];
 
   const moves = planSinking(view, { ...IDLE, spans });
 

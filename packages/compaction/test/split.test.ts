@@ -3,10 +3,14 @@ import { expect, test } from "vitest";
 import { type CompactionLimits, applyResult, runCompaction } from "../src/index.ts";
 import { Store, type Write, present } from "./store.ts";
 
-const keyOf = (number: number): Key =>
+const numberedKey = (number: number): Key =>
   packKey({ zone: 2, first: 1n, type: 1, second: BigInt(number), third: 0n, fourth: 0 });
 
-const put = (number: number, seq: bigint): Write => ({ key: keyOf(number), seq, value: new Uint8Array(9) });
+const put = (number: number, seq: bigint): Write => ({
+  key: numberedKey(number),
+  seq,
+  value: new Uint8Array(9),
+});
 
 const LIMITS: CompactionLimits = { level0Segments: 0, level1Segments: 1, fanOut: 10, inputsMax: 2 };
 
@@ -29,12 +33,14 @@ test("tombstones that stay on the upper level after a merge in part still hide w
     await store.record([put(number, 1n)]);
     await store.complete(store.start(present(await store.plan(PATIENT))));
   }
-  await store.record([1, 5, 9].map((number): Write => ({ key: keyOf(number), seq: 2n, value: undefined })));
+  await store.record(
+    [1, 5, 9].map((number): Write => ({ key: numberedKey(number), seq: 2n, value: undefined })),
+  );
 
   const plan = present(await store.plan(PATIENT));
   await store.complete(store.start(plan));
 
-  expect(plan).toMatchObject({ dropTombstones: true, lower: [{ first: keyOf(1) }] });
+  expect(plan).toMatchObject({ dropTombstones: true, lower: [{ first: numberedKey(1) }] });
   expect((await store.manifest.list(0)).map(({ tombstoneCount }) => tombstoneCount)).toEqual([2]);
   expect([...(await store.content()).keys()]).toEqual([]);
 });
@@ -55,7 +61,7 @@ test("what stays on level 0 after a merge in part is as old as the oldest input"
     isMove: false,
     isRewrite: false,
     dropTombstones: true,
-    splitAfter: keyOf(4),
+    splitAfter: numberedKey(4),
     outputs,
   };
 

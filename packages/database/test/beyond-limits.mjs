@@ -24,7 +24,7 @@ const service = await volume.serveClients({
   clients: [{ key, write: ["*", "lock:*", "store:*"] }],
 });
 
-const keyOf = (number) => `key${number}`;
+const numberedKey = (number) => `key${number}`;
 
 async function refusalOf(call) {
   const client = await connect(service.address, { key });
@@ -44,17 +44,17 @@ async function refusalOf(call) {
     },
     // Texts of one length are one string, so that the input itself fits the heap.
     text: (length) => texts.get(length) ?? texts.set(length, "x".repeat(length)).get(length),
-    many: (count, make) => Array.from({ length: count }, (_, number) => make(keyOf(number))),
+    many: (count, make) => Array.from({ length: count }, (_, number) => make(numberedKey(number))),
     loop(count, each) {
-      for (let number = 0; number < count; number += 1) each(keyOf(number));
+      for (let number = 0; number < count; number += 1) each(numberedKey(number));
     },
     async inTurn(count, each) {
-      for (let number = 0; number < count; number += 1) await each(keyOf(number));
+      for (let number = 0; number < count; number += 1) await each(numberedKey(number));
     },
     async inWaves(count, each) {
       let refusal;
       for (let number = 0; number < count; number += 1) {
-        each(keyOf(number)).catch((error) => (refusal ??= error));
+        each(numberedKey(number)).catch((error) => (refusal ??= error));
         if (number % 1000 === 999) await setImmediate();
       }
       if (refusal !== undefined) throw refusal;

@@ -59,12 +59,12 @@ test("a batch with millions of index entries does not end the process", async ()
 
 test("reads behind deleted items do not block the event loop", async () => {
   const db = await openHere(await newFolder());
-  const keyOf = (number: number): string => `log/${String(number).padStart(9, "0")}`;
+  const numberedKey = (number: number): string => `log/${String(number).padStart(9, "0")}`;
   for (let from = 0; from < 41_000; from += 1000)
-    await db.batch(Array.from({ length: 1000 }, (_, at) => ({ key: keyOf(from + at), value: at })));
+    await db.batch(Array.from({ length: 1000 }, (_, at) => ({ key: numberedKey(from + at), value: at })));
   // The snapshot keeps merges from dropping the deletions.
   await db.snapshot("before");
-  await db.deleteRange({ prefix: "log/", before: keyOf(40_000) });
+  await db.deleteRange({ prefix: "log/", before: numberedKey(40_000) });
   const oldest = async (): Promise<unknown> => (await db.page({ prefix: "log/", limit: 1 }))[0]?.key;
   // From here on all blocks are cached, so no read waits for the disk.
   await oldest();
@@ -72,9 +72,9 @@ test("reads behind deleted items do not block the event loop", async () => {
 
   for (let round = 0; round < 10; round += 1) {
     // An item among the deletions makes the next read pass all of them again.
-    await db.put(keyOf(0), 0);
-    await db.delete(keyOf(0));
-    turnsCount += await turnsDuring(async () => expect(await oldest()).toBe(keyOf(40_000)));
+    await db.put(numberedKey(0), 0);
+    await db.delete(numberedKey(0));
+    turnsCount += await turnsDuring(async () => expect(await oldest()).toBe(numberedKey(40_000)));
   }
 
   expect(turnsCount).toBeGreaterThan(10);
@@ -93,11 +93,11 @@ test("a log that deleteRange trims does not grow the folder to six times its siz
   const folder = await newFolder();
   const db = await openHere(folder, { encoding: "bytes", durability: "relaxed" });
   const value = randomBytes(4000);
-  const keyOf = (number: number): string => String(number).padStart(9, "0");
+  const numberedKey = (number: number): string => String(number).padStart(9, "0");
 
   for (let end = 125; end <= 33_000; end += 125) {
-    await db.batch(Array.from({ length: 125 }, (_, at) => ({ key: keyOf(end - 125 + at), value })));
-    if (end > 7500 && end % 750 === 0) await db.deleteRange({ before: keyOf(end - 7500) });
+    await db.batch(Array.from({ length: 125 }, (_, at) => ({ key: numberedKey(end - 125 + at), value })));
+    if (end > 7500 && end % 750 === 0) await db.deleteRange({ before: numberedKey(end - 7500) });
   }
 
   expect(await db.count()).toBe(7500);

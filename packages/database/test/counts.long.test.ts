@@ -6,7 +6,7 @@ import { all, evictable } from "./stage.ts";
 const KEYS_COUNT = 12_000;
 
 /** Three lock ranges. Every seventh key is longer than the head of a row. */
-const keyOf = (number: number): string =>
+const numberedKey = (number: number): string =>
   `${"abc"[Math.floor((3 * number) / KEYS_COUNT)]}${100_000 + number}${number % 7 === 0 ? "-".repeat(30) : ""}`;
 
 test.each([1, 2])(
@@ -27,7 +27,9 @@ test.each([1, 2])(
         { value: "1", expiresAtMs: Date.now() - 1000 },
       ][choice];
       for (let at = 0; at < numbers.length; at += 1000)
-        await writer.batch(numbers.slice(at, at + 1000).map((number) => ({ key: keyOf(number), ...kind })));
+        await writer.batch(
+          numbers.slice(at, at + 1000).map((number) => ({ key: numberedKey(number), ...kind })),
+        );
       for (const number of numbers) model[choice < 3 ? "add" : "delete"](number);
     };
     await change(0, KEYS_COUNT);
@@ -38,7 +40,7 @@ test.each([1, 2])(
       for (const limit of [Infinity, 1 + below(3), [1024, 1025, 5120][below(4)] ?? below(9000)]) {
         const from = below(2) * below(KEYS_COUNT);
         const to = Math.min(KEYS_COUNT - 1, from + (below(3) === 0 ? below(1500) : KEYS_COUNT));
-        const range = { from: keyOf(from), to: keyOf(to), limit, reverse: below(2) === 0 };
+        const range = { from: numberedKey(from), to: numberedKey(to), limit, reverse: below(2) === 0 };
         const expected = Math.min([...model].filter((n) => from <= n && n <= to).length, limit);
 
         expect(
@@ -58,12 +60,12 @@ test.each([1, 2])(
 test("a long count is of one moment, while batches move items from one end to the other", async () => {
   const { db } = await evictable();
   for (let from = 0; from < KEYS_COUNT; from += 1000)
-    await db.batch(Array.from({ length: 1000 }, (_, at) => ({ key: keyOf(from + at), value: at })));
+    await db.batch(Array.from({ length: 1000 }, (_, at) => ({ key: numberedKey(from + at), value: at })));
 
   for (let round = 0; round < 10; round += 1) {
     const [count] = await Promise.all([
       db.count(),
-      db.batch([{ key: keyOf(round) }, { key: `z${round}`, value: 1 }]),
+      db.batch([{ key: numberedKey(round) }, { key: `z${round}`, value: 1 }]),
     ]);
     expect(count).toBe(KEYS_COUNT);
   }

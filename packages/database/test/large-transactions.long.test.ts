@@ -7,7 +7,7 @@ const MIB = 1024 * 1024;
 
 test("a transaction with very many short writes reads and commits each of them", async () => {
   const db = await openHere<Uint8Array>(":memory:", { encoding: "bytes" });
-  const keyOf = (number: number): string => `a key that is longer than its head/é${number}`;
+  const numberedKey = (number: number): string => `a key that is longer than its head/é${number}`;
   const [bytes, none] = [Uint8Array.of(0, 128, 255), new Uint8Array()];
   const expected = [
     { key: "z/empty", value: none },
@@ -16,17 +16,17 @@ test("a transaction with very many short writes reads and commits each of them",
   await db.put("z/deleted", bytes);
 
   await db.transaction(async (transaction) => {
-    for (let number = 0; number < 66_000; number += 1) transaction.put(keyOf(number), bytes);
+    for (let number = 0; number < 66_000; number += 1) transaction.put(numberedKey(number), bytes);
     transaction.put("z/empty", none);
     transaction.put("z/replaced", none);
     transaction.put("z/replaced", bytes);
     transaction.delete("z/deleted");
-    expect(await transaction.getMany([keyOf(65_999), "z/deleted"])).toEqual([bytes, undefined]);
+    expect(await transaction.getMany([numberedKey(65_999), "z/deleted"])).toEqual([bytes, undefined]);
     expect(await all(transaction.scan({ prefix: "z/" }))).toEqual(expected);
   });
 
   expect(await all(db.scan({ prefix: "z/" }))).toEqual(expected);
-  expect(await db.get(keyOf(65_999))).toEqual(bytes);
+  expect(await db.get(numberedKey(65_999))).toEqual(bytes);
   expect(await db.count()).toBe(66_002);
 });
 

@@ -37,7 +37,7 @@ export * from "./release.ts";
 export * from "./runtime/any-realm.ts";
 export { type Aborter, makeAborter, utf8, type Utf8, warnProgrammer } from "./runtime/web-globals.ts";
 export * from "./text/hex-id.ts";
-export * from "./text/json-of.ts";
+export * from "./text/encode-json.ts";
 export * from "./text/shell-words.ts";
 export * from "./text/visible-text.ts";
 export * from "./units.ts";

@@ -87,12 +87,12 @@ export function needMounts(): void {
 
 /** One folder of files. A test may change `files`; the beginning of a file is its version. */
 export function flatFiles(files: Record<string, string | Buffer>): FileSystem {
-  const bytesOf = (name: string) => Buffer.from(files[name] ?? "");
+  const fileContent = (name: string) => Buffer.from(files[name] ?? "");
   const attributesOf = (name: string) =>
     ({
       type: "file",
-      size: bytesOf(name).length,
-      version: bytesOf(name).toString("hex", 0, 8),
+      size: fileContent(name).length,
+      version: fileContent(name).toString("hex", 0, 8),
       modifiedMs: 86_400_500,
     }) as const;
   return {
@@ -102,7 +102,7 @@ export function flatFiles(files: Record<string, string | Buffer>): FileSystem {
         if (after === undefined || name > after) yield { name, attributes: attributesOf(name) };
     },
     async open(name, { version }) {
-      const bytes = bytesOf(name);
+      const bytes = fileContent(name);
       if (attributesOf(name).version !== version) return undefined;
       // Short reads are allowed.
       return { read: async (offset, into) => bytes.copy(into, 0, offset, offset + 100_000) };

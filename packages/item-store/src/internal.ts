@@ -132,7 +132,7 @@ export { lostItemsText } from "./errors/lost-items.ts";
 export { lostItemsOf } from "./damage/user-keys.ts";
 export { shownKey } from "./errors/shown-key.ts";
 export { Expectation, type Expected } from "./values/expectation.ts";
-export { jsonOf, parseJson } from "./values/json.ts";
+export { encodeUserJson, parseJson } from "./values/json.ts";
 export { getterOf, hasHiddenFields, isPlain, kindOf } from "./values/kinds.ts";
 export { checkAwaited, isThenable, placeOf } from "./values/slips.ts";
 export { type JournalGap, type SalvagedJournal, salvageJournal } from "./damage/salvage-journal.ts";

@@ -31,14 +31,14 @@ async function written(
       continue;
     }
     const value = Uint8Array.of(number);
-    journal.entry.begin(keys.reduce((sum, name) => sum + itemSizeBytes(value, keyOf(name)), 0));
-    for (const name of keys) journal.entry.add(keyOf(name), 7n, value);
+    journal.entry.begin(keys.reduce((sum, name) => sum + itemSizeBytes(value, namedKey(name)), 0));
+    for (const name of keys) journal.entry.add(namedKey(name), 7n, value);
     await journal.append();
   }
   return { device, ...PLACE, sinceEpoch: 0n };
 }
 
-function keyOf(name: string): Uint8Array {
+function namedKey(name: string): Uint8Array {
   return userKey(1n, utf8.encode(name));
 }
 
@@ -53,7 +53,7 @@ function flip({ device }: { readonly device: MemoryDevice }, block: bigint, ...o
 
 async function outcomeOf(replay: JournalReplay, names: readonly string[]): Promise<object> {
   const { table, gaps } = await salvageJournal(replay);
-  const rows = names.map((name) => table.find(keyOf(name)));
+  const rows = names.map((name) => table.find(namedKey(name)));
   return {
     values: rows.map((row) => (row < 0 ? "no row" : (table.valueAt(row)?.[0] ?? "deleted"))),
     gaps: gaps.map(({ entryCount, keys, isExact }) => ({ entryCount, keys: namesOf(keys), isExact })),

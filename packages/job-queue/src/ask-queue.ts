@@ -1,5 +1,5 @@
 /* Sends the requests of a queue. */
-import { jsonOf } from "@holdfast/environment/internal";
+import { encodeJson } from "@holdfast/environment/internal";
 import { callProcedure, type Dataset, type ProcedureAnswer, type Waker } from "@holdfast/item-store/internal";
 import type { Change } from "./changes.ts";
 import type { Cleaning } from "./clean.ts";
@@ -34,7 +34,7 @@ export function askQueue(dataset: Dataset): Ask {
     const { reply, wasShipped, slowdown } = await callProcedure(dataset, {
       procedure: executeQueueRequest,
       key: HEAD_KEY,
-      request: jsonOf([verb, input]),
+      request: encodeJson([verb, input]),
       waker: options?.waker,
       signal: options?.signal,
     });

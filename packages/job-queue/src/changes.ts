@@ -1,5 +1,5 @@
 /* How jobs enter a queue, and how programs change them. The same code runs at the server and within the transaction of a user. */
-import { jsonOf } from "@holdfast/environment/internal";
+import { encodeJson } from "@holdfast/environment/internal";
 import type { ProcedureItems, TextReads } from "@holdfast/item-store/internal";
 import { Events } from "./events.ts";
 import { Lines } from "./lines.ts";
@@ -231,7 +231,7 @@ export class Changes {
 
   #storeSuccessor({ key, ticket }: Located, successor: Successor, text: string): boolean {
     const [ticketKey, textKey] = successorKeys(ticket.id);
-    this.#items.put(ticketKey, jsonOf(successor));
+    this.#items.put(ticketKey, encodeJson(successor));
     this.#items.put(textKey, text);
     if (ticket.hasSuccessor !== true)
       this.#items.put(key, recordText(key, { ...ticket, hasSuccessor: true }));

@@ -4,7 +4,7 @@
  * A roster is durable before its handler starts, and counts as an attempt. So a job starts at most `attempts` times, also if it crashes its
  * process. After a crash its last attempt is isolated, so that other jobs in the same process do not fail with it.
  */
-import { doublingPause, jsonOf } from "@holdfast/environment/internal";
+import { doublingPause, encodeJson } from "@holdfast/environment/internal";
 import type { ProcedureItems } from "@holdfast/item-store/internal";
 import type { Successor } from "./changes.ts";
 import type { Events } from "./events.ts";
@@ -154,7 +154,7 @@ export class Endings {
       resultLength: result?.length,
       isResultLost,
     };
-    items.put(completedKey(id), jsonOf(completion));
+    items.put(completedKey(id), encodeJson(completion));
     if (result !== undefined) items.put(resultKey(id), result);
     await retention.keep(completion);
   }
@@ -264,7 +264,7 @@ export class Endings {
 function startOf(text: string, roomBytes: number): string {
   let [start, spareBytes] = ["", roomBytes];
   for (const character of text) {
-    spareBytes -= bytesIn(jsonOf(character).slice(1, -1));
+    spareBytes -= bytesIn(encodeJson(character).slice(1, -1));
     if (spareBytes < 0) break;
     start += character;
   }

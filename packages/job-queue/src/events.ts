@@ -4,7 +4,7 @@
  * Each commit overwrites one item with its events and the next serial number. So the log of a watch is their only history, and a queue
  * that nobody has ever followed has no such item.
  */
-import { jsonOf } from "@holdfast/environment/internal";
+import { encodeJson } from "@holdfast/environment/internal";
 import type { ProcedureItems, TextReads } from "@holdfast/item-store/internal";
 import { type Ending, EVENTS_KEY, type Reason, reasonOf, resultKey } from "./records.ts";
 
@@ -55,7 +55,7 @@ export class Events {
     this.#savedCount = this.#told.length;
     this.#formerSerial ??= await lastSerialOf(this.#items);
     if (this.#formerSerial === undefined) return;
-    this.#items.put(EVENTS_KEY, jsonOf([this.#formerSerial + 1, this.#told] satisfies EventBatch));
+    this.#items.put(EVENTS_KEY, encodeJson([this.#formerSerial + 1, this.#told] satisfies EventBatch));
   }
 }
 

@@ -3,7 +3,7 @@
  * docs/internals/protocols/queues.md). The subscriber starts its watch first, so the end of each job is either in the reply or in a later
  * event.
  */
-import { jsonOf } from "@holdfast/environment/internal";
+import { encodeJson } from "@holdfast/environment/internal";
 import type { ProcedureItems } from "@holdfast/item-store/internal";
 import type { Successor } from "./changes.ts";
 import { type EventBatch, lastSerialOf, outcomeEventOf, type StoredEvent } from "./events.ts";
@@ -43,7 +43,7 @@ export async function follow(items: ProcedureItems, ids: readonly string[]): Pro
   for (const id of ids) {
     const job = await sight(items, id);
     jobs.push(job);
-    length += jsonOf(job).length;
+    length += encodeJson(job).length;
     if (length > REPLY_LENGTH_MAX) break;
   }
   return { serial, jobs };
@@ -54,7 +54,7 @@ async function beginEvents(items: ProcedureItems): Promise<0> {
   (await states.read("head")).head.isFollowed = true;
   states.changed("head");
   states.save();
-  items.put(EVENTS_KEY, jsonOf([0, []] satisfies EventBatch));
+  items.put(EVENTS_KEY, encodeJson([0, []] satisfies EventBatch));
   return 0;
 }
 

@@ -2,7 +2,7 @@
  * Upgrades a queue of format 3: it gives each ready and delayed job a pointer, a page at a time. From its first page on, every job that
  * begins to wait gets one too. Workers need no pointers, so only the first call that looks for an id does this.
  */
-import { jsonOf } from "@holdfast/environment/internal";
+import { encodeJson } from "@holdfast/environment/internal";
 import type { ProcedureItems } from "@holdfast/item-store/internal";
 import {
   INDEX_KEY,
@@ -30,6 +30,6 @@ export async function indexJobs(items: ProcedureItems): Promise<boolean> {
     items.put(pointerKey(ticket.id), pointerText(pointerTo({ key, ticket })));
   }
   const index: Index = { from: rows[PAGE_JOBS]?.key };
-  items.put(INDEX_KEY, jsonOf(index));
+  items.put(INDEX_KEY, encodeJson(index));
   return index.from === undefined;
 }

@@ -5,7 +5,7 @@
  * the rate limit as soon as it is taken, but its window starts only when the worker reports that the handler has begun. A blocking
  * handler can delay that report, so the window starts no later than the worker's deadline for beginning the job.
  */
-import { jsonOf } from "@holdfast/environment/internal";
+import { encodeJson } from "@holdfast/environment/internal";
 import type { ProcedureItems } from "@holdfast/item-store/internal";
 import { type Head, type Limits, type Rate, type RateLimit, States } from "./states.ts";
 
@@ -44,7 +44,7 @@ export async function setLimits(
     ...(rateLimit === null && { rate: undefined, hold: undefined }),
     ...(rateLimit && { rate: { starts: [], unbegun: {}, ...former.rate, ...rateLimit } }),
   };
-  if (jsonOf(limits) === jsonOf(former)) return null;
+  if (encodeJson(limits) === encodeJson(former)) return null;
   head.limits = limits;
   states.changed("head");
   await states.wakeWorkers();

@@ -4,7 +4,7 @@
  * A job gets them when it is first taken, and not when it is added. So they also reach the jobs that were added before any worker ran, and
  * a producer reads nothing for them. From then on they are in the ticket, because the worker was told whether the attempt is the last.
  */
-import { jsonOf } from "@holdfast/environment/internal";
+import { encodeJson } from "@holdfast/environment/internal";
 import type { ProcedureItems } from "@holdfast/item-store/internal";
 import { type Placed, recordText } from "./records.ts";
 import type { QueueRules, States } from "./states.ts";
@@ -12,8 +12,8 @@ import type { QueueRules, States } from "./states.ts";
 /** Replaces the rules of the queue whole. */
 export async function setQueueRules(states: States, rules: QueueRules): Promise<void> {
   const { head } = await states.read("head");
-  if (jsonOf(rules) === jsonOf(head.rules ?? {})) return;
-  head.rules = jsonOf(rules) === "{}" ? undefined : rules;
+  if (encodeJson(rules) === encodeJson(head.rules ?? {})) return;
+  head.rules = encodeJson(rules) === "{}" ? undefined : rules;
   states.changed("head");
 }
 

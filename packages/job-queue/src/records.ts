@@ -7,7 +7,7 @@
  * on a full database.
  */
 import { type ProcessIdentity, utf8 } from "@holdfast/environment";
-import { jsonOf } from "@holdfast/environment/internal";
+import { encodeJson } from "@holdfast/environment/internal";
 
 /** How long a job is kept after its end. It is deleted as soon as one of the two limits is reached. */
 export interface KeepRule {
@@ -230,16 +230,20 @@ const POINTER_LENGTH = 30;
 
 /** The value of a job's item, padded with spaces. */
 export function recordText(key: string, record: Ticket | Failure): string {
-  const text = jsonOf(record);
+  const text = encodeJson(record);
   return text + " ".repeat(Math.max(0, spareBytesOf(key, record, text)));
 }
 
 /** The bytes of padding that a record needs to reach the job's reserved size. Negative if the record exceeds that size. */
-export function spareBytesOf(key: string, record: Ticket | Failure, text: string = jsonOf(record)): number {
+export function spareBytesOf(
+  key: string,
+  record: Ticket | Failure,
+  text: string = encodeJson(record),
+): number {
   const { id, dataLength, keepCompleted, keepFailed } = "ticket" in record ? record.ticket : record;
   // Records of format 3 have no `dataLength`, and reserved no space for it.
   const recordBytes = dataLength === undefined ? RECORD_BYTES - 20 : RECORD_BYTES;
-  const idBytes = bytesIn(jsonOf(id));
+  const idBytes = bytesIn(encodeJson(id));
   const rulesBytes =
     KEEP_RULE_BYTES * (Number(keepCompleted !== undefined) + Number(keepFailed !== undefined));
   // A ticket also reserves space for the two expiry marks that are written if the job fails.
@@ -259,7 +263,7 @@ export function reasonOf({
 
 /** The value of a pointer's item. */
 export function pointerText(pointer: Pointer): string {
-  return jsonOf(pointer).padEnd(POINTER_LENGTH);
+  return encodeJson(pointer).padEnd(POINTER_LENGTH);
 }
 
 /** The pointer to a ready or delayed ticket. */

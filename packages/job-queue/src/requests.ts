@@ -1,5 +1,5 @@
 /* The stored procedure of queues. It dispatches each JSON request to its handler. */
-import { jsonOf } from "@holdfast/environment/internal";
+import { encodeJson } from "@holdfast/environment/internal";
 import type { ProcedureItems, ProcedureResult } from "@holdfast/item-store/internal";
 import { type Change, Changes, chosenIdOf, lacksIndex, dataTextOf } from "./changes.ts";
 import { clean, type Cleaned, type Cleaning } from "./clean.ts";
@@ -85,7 +85,7 @@ export async function executeQueueRequest(items: ProcedureItems, text: string): 
   // Only `askQueue` makes requests.
   const [verb, input] = JSON.parse(text) as readonly [QueueVerb, unknown];
   const reply = await HANDLERS[verb](items, input as never);
-  const result = { reply: jsonOf(reply), isRepeatable: REPEATABLE_VERBS.has(verb) };
+  const result = { reply: encodeJson(reply), isRepeatable: REPEATABLE_VERBS.has(verb) };
   if (verb !== "step") return result;
   const { wantedCount } = input as StepRequest;
   const { taken } = reply as Step;

@@ -6,7 +6,7 @@
  * another job. The head record has a lower bound for the first mark of each gauge, so the cost of a job does not depend on how many are
  * kept.
  */
-import { jsonOf } from "@holdfast/environment/internal";
+import { encodeJson } from "@holdfast/environment/internal";
 import type { ProcedureItems } from "@holdfast/item-store/internal";
 import { outcomeEventOf } from "./events.ts";
 import {
@@ -69,7 +69,7 @@ export class Retention {
     const { state } = factsOf(ending);
     if (state === "completed") kept.completedCount += 1;
     for (const { gauge, key } of marksOf(ending)) {
-      this.#items.put(key, jsonOf(state));
+      this.#items.put(key, encodeJson(state));
       if (numberIn(key) > firstMarkOf(kept, gauge)) continue;
       kept.from[gauge] = markPrefix(gauge) + sortable(numberIn(key));
       // All workers must learn the earlier expiry time, because this worker may be closed by then.
@@ -135,7 +135,7 @@ export class Retention {
   async #leave(ending: Ending): Promise<void> {
     const leftMs = OUTCOME_MS_MIN - this.#ageMsOf(ending);
     if (leftMs > 0) {
-      const text = jsonOf(await outcomeEventOf(this.#items, ending));
+      const text = encodeJson(await outcomeEventOf(this.#items, ending));
       this.#items.put(goneKey(ending.ticket.id), text, leftMs);
       this.#copiedLength += text.length;
     }

@@ -7,7 +7,7 @@
  * Each schedule stores the clock reading from which its next tick was computed. When the clock falls far behind the latest such reading, a
  * review scans all schedules once, and hands the affected ones to a worker as if they were due.
  */
-import { jsonOf } from "@holdfast/environment/internal";
+import { encodeJson } from "@holdfast/environment/internal";
 import type { ProcedureItems } from "@holdfast/item-store/internal";
 import { Changes } from "./changes.ts";
 import { indexJobs } from "./index-jobs.ts";
@@ -69,7 +69,7 @@ export async function setSchedule(items: ProcedureItems, given: Schedule): Promi
     former !== undefined && hasSameTiming(former, given) && !isAhead(former.sinceMs ?? nowMs, nowMs);
   const { nextAtMs, sinceMs } = goesOn ? former : { ...given, sinceMs: given.sinceMs ?? nowMs };
   const schedule = { ...given, nextAtMs, sinceMs, lastAtMs: former?.lastAtMs };
-  if (jsonOf(schedule) === text) return null;
+  if (encodeJson(schedule) === text) return null;
   const isOwed = former !== undefined && former.nextAtMs <= nowMs && former.nextAtMs < nextAtMs;
   const states = new States(items);
   const to = isOwed ? await addJobs(items, states, { schedule, timesMs: [former.nextAtMs] }) : schedule;
@@ -146,7 +146,7 @@ export async function makeUpTicks(
   for (const [name, atMs] of Object.entries(skipped)) {
     const schedule = await scheduleNamed(items, name);
     if (schedule === undefined || (schedule.lastAtMs ?? Infinity) >= atMs) continue;
-    items.put(scheduleKey(name), jsonOf(await addJobs(items, states, { schedule, timesMs: [atMs] })));
+    items.put(scheduleKey(name), encodeJson(await addJobs(items, states, { schedule, timesMs: [atMs] })));
   }
 }
 
@@ -161,7 +161,7 @@ async function noteSkipped(
   for (const [index, each] of keys.entries()) {
     const roster = parsed<Roster>(texts[index]);
     if (roster?.keys.includes(key) === true)
-      items.put(each, jsonOf({ ...roster, skipped: { ...roster.skipped, [name]: atMs } }));
+      items.put(each, encodeJson({ ...roster, skipped: { ...roster.skipped, [name]: atMs } }));
   }
 }
 
@@ -239,13 +239,13 @@ async function move(
   states.changed("ticks");
   if (from !== undefined) for (const key of [scheduleKey(from.name), tickKey(from)]) items.delete(key);
   if (to === undefined) return;
-  items.put(scheduleKey(to.name), jsonOf(to));
-  items.put(tickKey(to), jsonOf(to.name));
+  items.put(scheduleKey(to.name), encodeJson(to));
+  items.put(tickKey(to), encodeJson(to.name));
   if (ticks.fromMs === undefined) ticks.sinceMs = to.sinceMs;
   else if (ticks.sinceMs !== undefined) ticks.sinceMs = Math.max(ticks.sinceMs, to.sinceMs ?? 0);
   ticks.fromMs = Math.min(ticks.fromMs ?? Infinity, to.nextAtMs);
 }
 
 function hasSameTiming(one: DueSchedule, other: DueSchedule): boolean {
-  return jsonOf(one.timing) === jsonOf(other.timing);
+  return encodeJson(one.timing) === encodeJson(other.timing);
 }

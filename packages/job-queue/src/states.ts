@@ -2,7 +2,7 @@
  * The state records, which hold a queue's counters and positions. Format 3 has them for the priority 0 only, and they
  * are converted when they are read.
  */
-import { jsonOf } from "@holdfast/environment/internal";
+import { encodeJson } from "@holdfast/environment/internal";
 import type { ProcedureItems } from "@holdfast/item-store/internal";
 import { type Gauge, HEAD_KEY, INDEX_KEY, LATER_KEY, parsed, TAIL_KEY, TICKS_KEY } from "./records.ts";
 import type { Returned } from "./returned.ts";
@@ -235,7 +235,7 @@ export class States {
       const state = this.#read[name];
       const versioned = name === "later" || name === "ticks" ? this.#read[name] : undefined;
       if (versioned !== undefined) versioned.version += 1;
-      this.#items.put(KEYS[name], jsonOf(state));
+      this.#items.put(KEYS[name], encodeJson(state));
     }
     this.#changed.clear();
   }

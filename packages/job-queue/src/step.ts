@@ -4,7 +4,7 @@
  * An outcome counts only if the roster still has its job. A step may be executed twice, because the roster has its number: the second
  * execution returns the jobs that the first one has taken.
  */
-import { jsonOf } from "@holdfast/environment/internal";
+import { encodeJson } from "@holdfast/environment/internal";
 import type { ProcedureItems } from "@holdfast/item-store/internal";
 import { Endings, type Outcome } from "./endings.ts";
 import { Events } from "./events.ts";
@@ -175,7 +175,7 @@ export async function step(items: ProcedureItems, request: StepRequest): Promise
 /** Updates the heartbeat in a worker's roster. A worker may send this while its step is in flight. */
 export async function renew(items: ProcedureItems, { worker, beat }: Omit<Reclaim, "error">): Promise<null> {
   const roster = parsed<Roster>((await items.getMany([rosterKey(worker)]))[0]);
-  if (roster !== undefined) items.put(rosterKey(worker), jsonOf({ ...roster, beat, atMs: items.nowMs }));
+  if (roster !== undefined) items.put(rosterKey(worker), encodeJson({ ...roster, beat, atMs: items.nowMs }));
   items.useReserve();
   return null;
 }
@@ -298,7 +298,7 @@ class RosterWork {
   setRoster(roster: Roster): void {
     const head = this.#head;
     const [worker, hadJobs, hasJobs] = [this.#worker, this.roster !== undefined, roster.keys.length > 0];
-    if (hasJobs) this.#items.put(rosterKey(worker), jsonOf(roster));
+    if (hasJobs) this.#items.put(rosterKey(worker), encodeJson(roster));
     else this.#items.delete(rosterKey(worker));
     if (hadJobs === hasJobs) return;
     head.workers = hasJobs ? [...head.workers, worker] : head.workers.filter((other) => other !== worker);

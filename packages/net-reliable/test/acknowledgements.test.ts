@@ -4,7 +4,7 @@
 import { decodeFrame } from "@holdfast/wire-format/internal";
 import { expect, test } from "vitest";
 import { ACK_AFTER_BYTES, ACK_AFTER_FRAMES, COMMAND_HEARTBEAT } from "../src/internal.ts";
-import { Client, Link, Server, bytesOf, timing } from "./rig.ts";
+import { Client, encodeText, Link, Server, timing } from "./rig.ts";
 
 const BODY = "x".repeat(8000);
 
@@ -63,5 +63,5 @@ test("an answer carries the acknowledgement, and none goes alone beside it", () 
   link.feedServer();
   const bytes = link.toClient;
 
-  expect(decodeFrame(bytes)).toMatchObject({ seq: 1, recvSeq: 1, id: 1, flags: 1, body: bytesOf("a") });
+  expect(decodeFrame(bytes)).toMatchObject({ seq: 1, recvSeq: 1, id: 1, flags: 1, body: encodeText("a") });
 });

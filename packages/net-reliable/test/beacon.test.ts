@@ -9,9 +9,9 @@ import {
   SIGHTING_FRAME_BYTES,
   type ServerConnection,
 } from "../src/internal.ts";
-import { Client, Link, Server, bytesOf } from "./rig.ts";
+import { Client, encodeText, Link, Server } from "./rig.ts";
 
-const beacon: Beacon = { id: 5n, secret: bytesOf("what stands on the device") };
+const beacon: Beacon = { id: 5n, secret: encodeText("what stands on the device") };
 
 /** A server that is asked for beacons, and who asked. */
 class BeaconServer extends Server {
@@ -61,7 +61,7 @@ test("a member that finds the server's beacon on its device is let in", () => {
 
 test.each([
   ["nothing", undefined],
-  ["another secret, of the time before the device was copied", bytesOf("old")],
+  ["another secret, of the time before the device was copied", encodeText("old")],
 ])("a member that finds %s there is turned away, knows why, and may come again", (_what, found) => {
   const [client, server] = [new LookingClient(3n), new BeaconServer(1n)];
   const link = new Link(client, server).pump();

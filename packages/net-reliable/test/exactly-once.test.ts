@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import { type Asked, Client, Link, Server, bytesOf, text } from "./rig.ts";
+import { type Asked, Client, encodeText, Link, Server, text } from "./rig.ts";
 
 /*
  * One member, a row of servers, and a network that cuts, delays, delivers late from connections already given up,
@@ -102,10 +102,14 @@ class World {
   ask(bytes: number): void {
     const number = this.#asks;
     this.#asks += 1;
-    const cancel = this.client.machine.call(1, bytesOf(`${number} ${"x".repeat(bytes)}`), (error, body) => {
-      this.answered.set(number, (this.answered.get(number) ?? 0) + 1);
-      expect([error, text(body)]).toEqual([0, `answer ${number}`]);
-    });
+    const cancel = this.client.machine.call(
+      1,
+      encodeText(`${number} ${"x".repeat(bytes)}`),
+      (error, body) => {
+        this.answered.set(number, (this.answered.get(number) ?? 0) + 1);
+        expect([error, text(body)]).toEqual([0, `answer ${number}`]);
+      },
+    );
     this.cancels[number] = cancel;
   }
 
@@ -122,7 +126,7 @@ class World {
     const cancel = this.server.machine.call(
       5n,
       2,
-      bytesOf(`${number} ${"y".repeat(4000)}`),
+      encodeText(`${number} ${"y".repeat(4000)}`),
       (error, body) => {
         expect([error, text(body)]).toEqual([0, `answer ${number}`]);
         answers?.set(number, (answers.get(number) ?? 0) + 1);
@@ -163,7 +167,7 @@ class World {
     const request = open[which % Math.max(1, open.length)];
     if (request === undefined) return false;
     this.#done.add(request);
-    request.respond(0, bytesOf(`answer ${numberOf(request)}`));
+    request.respond(0, encodeText(`answer ${numberOf(request)}`));
     return true;
   }
 

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { CALL_ABORTED, COMMAND_FAREWELL, REFUSAL } from "../src/internal.ts";
-import { Client, Link, Server, bytesOf, identity, text, timing } from "./rig.ts";
+import { Client, encodeText, Link, Server, identity, text, timing } from "./rig.ts";
 
 test("F1: a first greeting that is repeated, to the same server or the next, is a success each time", () => {
   const client = new Client(5n);
@@ -40,7 +40,7 @@ test("F7: a farewell that is answered when its server has stopped goes nowhere, 
   link.pump();
 
   old.machine.close();
-  old.asked[0]?.respond(0, bytesOf("of the old one"));
+  old.asked[0]?.respond(0, encodeText("of the old one"));
   link.pump();
   link.cut();
   new Link(client, next).pump();
@@ -59,10 +59,10 @@ test("F8: a farewell still in work when its member was forgotten answers nobody 
   link.cut();
   const again = new Link(client, server).pump();
 
-  server.asked[0]?.respond(0, bytesOf("stale"));
+  server.asked[0]?.respond(0, encodeText("stale"));
   again.pump();
   expect(client.answers).toEqual([]);
-  server.asked[1]?.respond(0, bytesOf("fresh"));
+  server.asked[1]?.respond(0, encodeText("fresh"));
   again.pump();
 
   expect(client.answers).toEqual(["bye→0 fresh"]);
@@ -89,7 +89,9 @@ test("F11: a member that waits for its farewell's answer goes on answering", () 
   link.pump();
   const answers: string[] = [];
 
-  server.machine.call(5n, 2, bytesOf("invalidate"), (error, body) => answers.push(`${error} ${text(body)}`));
+  server.machine.call(5n, 2, encodeText("invalidate"), (error, body) =>
+    answers.push(`${error} ${text(body)}`),
+  );
   link.pump();
 
   expect(answers).toEqual(["0 invalidate"]);
@@ -151,7 +153,7 @@ test("a server that stops aborts its calls to members, and answers given before 
   const link = new Link(client, server).pump();
   const errors: number[] = [];
   client.isEcho = false;
-  server.machine.call(5n, 2, bytesOf("a"), (error) => errors.push(error));
+  server.machine.call(5n, 2, encodeText("a"), (error) => errors.push(error));
   client.ask("last");
   link.collect();
   link.feedServer();

@@ -5,7 +5,7 @@ import {
   SMALL_ANSWER_BYTES,
   WAITING_FRAME_BYTES,
 } from "../src/internal.ts";
-import { Client, Link, Server, bytesOf } from "./rig.ts";
+import { Client, encodeText, Link, Server } from "./rig.ts";
 
 const MIB = 2 ** 20;
 
@@ -26,7 +26,7 @@ test("N7: a call beyond the greatest sum of unanswered bytes is refused, sent or
   const link = new Link(client, server).pump();
   expect(client.ask("y".repeat(200))).toBeUndefined();
 
-  server.asked[0]?.respond(0, bytesOf("done"));
+  server.asked[0]?.respond(0, encodeText("done"));
   link.pump();
 
   expect(client.ask("y".repeat(200))).toBeDefined();
@@ -44,7 +44,7 @@ test("a server that never answers costs a member no more than the limit, and the
   }
 
   expect(callsCount).toBe(DEFAULT_SESSION_LIMITS.requestBytesMax / MIB);
-  while (server.asked.length > 0) server.asked.shift()?.respond(0, bytesOf("at last"));
+  while (server.asked.length > 0) server.asked.shift()?.respond(0, encodeText("at last"));
   link.pump();
   expect(client.answers).toHaveLength(callsCount);
 });
@@ -74,7 +74,7 @@ test("a member whose window is full when its server dies is introduced to the ne
 
   const introduction = client.machine.call(
     3,
-    bytesOf("this is me"),
+    encodeText("this is me"),
     () => client.machine.introduced(2n),
     true,
   );
@@ -138,12 +138,12 @@ test("N21: an answer does not overtake a request that waits", () => {
   const seen: string[] = [];
   client.isEcho = false;
   server.isEcho = false;
-  client.machine.call(1, bytesOf("grant me"), () => seen.push(`granted after ${client.asked.length}`));
+  client.machine.call(1, encodeText("grant me"), () => seen.push(`granted after ${client.asked.length}`));
   link.pump();
   client.ask("x".repeat(LARGE_BYTES));
   client.ask("y".repeat(LARGE_BYTES));
-  server.machine.call(5n, 2, bytesOf("invalidate"), () => {});
-  server.asked[0]?.respond(0, bytesOf(""));
+  server.machine.call(5n, 2, encodeText("invalidate"), () => {});
+  server.asked[0]?.respond(0, encodeText(""));
   link.collect();
 
   link.feedClient();
@@ -229,9 +229,9 @@ test("an answer too large for what may be kept is replaced by an error, small on
   for (const body of ["first", "large", "small"]) client.ask(body);
   link.pump();
 
-  server.asked[0]?.respond(0, bytesOf("x".repeat(8000)));
-  server.asked[1]?.respond(0, bytesOf("y".repeat(SMALL_ANSWER_BYTES + 1)));
-  server.asked[2]?.respond(0, bytesOf("z".repeat(SMALL_ANSWER_BYTES)));
+  server.asked[0]?.respond(0, encodeText("x".repeat(8000)));
+  server.asked[1]?.respond(0, encodeText("y".repeat(SMALL_ANSWER_BYTES + 1)));
+  server.asked[2]?.respond(0, encodeText("z".repeat(SMALL_ANSWER_BYTES)));
   link.pump();
 
   expect(client.answers.map((answer) => answer.slice(0, 13))).toEqual([

@@ -8,7 +8,7 @@ import {
   isFinalRefusal,
   refusalName,
 } from "../src/internal.ts";
-import { Client, Link, Server, bytesOf, identity, text, timing } from "./rig.ts";
+import { Client, encodeText, Link, Server, identity, text, timing } from "./rig.ts";
 
 test("the frames of the greeting have these sizes", () => {
   expect([CHALLENGE_FRAME_BYTES, GREETING_FRAME_BYTES, WELCOME_FRAME_BYTES]).toEqual([82, 164, 99]);
@@ -76,7 +76,7 @@ test("an evicted member is cut off, its calls are aborted, and it is refused fro
   const link = new Link(client, server).pump();
   const errors: number[] = [];
   client.isEcho = false;
-  server.machine.call(5n, 2, bytesOf("a"), (error) => errors.push(error));
+  server.machine.call(5n, 2, encodeText("a"), (error) => errors.push(error));
   link.pump();
 
   server.machine.evict(5n);
@@ -106,7 +106,7 @@ test("a welcome that was lost does not keep the member out, and costs it nothing
   link.feedClient();
   link.feedServer();
   const answers: string[] = [];
-  server.machine.call(5n, 2, bytesOf("early"), (error, body) => answers.push(`${error} ${text(body)}`));
+  server.machine.call(5n, 2, encodeText("early"), (error, body) => answers.push(`${error} ${text(body)}`));
   link.cut();
 
   new Link(client, server).pump();
@@ -151,7 +151,7 @@ test("N6: what the server asks before, while and after a newer connection takes 
   const older = new Link(client, server).pump();
   const answers: string[] = [];
   const call = (body: string): void =>
-    void server.machine.call(5n, 2, bytesOf(body), (error, answer) =>
+    void server.machine.call(5n, 2, encodeText(body), (error, answer) =>
       answers.push(`${error} ${text(answer)}`),
     );
   older.leave();
@@ -180,7 +180,7 @@ test("N5, N10: a call to a member that is gone is refused, not kept", () => {
   new Link(new Client(5n), server).pump();
   server.machine.forget(5n);
 
-  expect(server.machine.call(5n, 2, bytesOf("a"), () => {})).toBeUndefined();
+  expect(server.machine.call(5n, 2, encodeText("a"), () => {})).toBeUndefined();
   expect(server.machine.has(5n)).toBe(false);
 });
 
@@ -232,7 +232,7 @@ test("garbage in place of a greeting is noticed at its header", () => {
   const link = new Link(new Client(5n), new Server(1n));
 
   expect(() =>
-    link.connection.receive(bytesOf("GET / HTTP/1.1\r\nHost: localhost\r\nAccept: */*\r\n\r\n"), 0),
+    link.connection.receive(encodeText("GET / HTTP/1.1\r\nHost: localhost\r\nAccept: */*\r\n\r\n"), 0),
   ).toThrow(expect.objectContaining({ category: "protocol" }));
 });
 

@@ -15,7 +15,7 @@ import {
   WELCOME_FRAME_BYTES,
   cutReason,
 } from "../src/internal.ts";
-import { Client, Link, Server, bytesOf, identity, nonce, timing } from "./rig.ts";
+import { Client, encodeText, Link, Server, identity, nonce, timing } from "./rig.ts";
 
 const stranger = { identity: { ...identity, key: new Uint8Array(32) } };
 const request = { seq: 1, recvSeq: 0, id: 1, command: 1, error: 0, flags: 0 };
@@ -141,7 +141,7 @@ test.each([0xffff_ffff, 0x8000_0000, 2 ** 20 + 17])(
 
 test("H44: a damaged length is found by the header's checksum, so nothing waits for those bytes", () => {
   const link = new Link(new Client(5n), new Server(1n)).pump();
-  const frame = encodeFrame(request, bytesOf("a"));
+  const frame = encodeFrame(request, encodeText("a"));
   frame[5] = 1;
 
   expect(reasonOf(() => link.connection.receive(frame, 0))).toBe("garbage");
@@ -228,7 +228,7 @@ test("H51: an answer given twice cuts the connection off, and the caller has the
   link.pump();
   link.toClient = encodeFrame(
     { seq: 2, recvSeq: 1, id: 1, command: 1, error: 0, flags: 1 },
-    bytesOf("other"),
+    encodeText("other"),
   );
 
   expect(reasonOf(() => link.feedClient())).toBe("sequence");
@@ -243,7 +243,10 @@ test("H51: an answer to request 0, which nobody makes, cuts the connection off a
     link.pump();
   }
 
-  link.toClient = encodeFrame({ seq: 11, recvSeq: 10, id: 0, command: 1, error: 0, flags: 1 }, bytesOf("b"));
+  link.toClient = encodeFrame(
+    { seq: 11, recvSeq: 10, id: 0, command: 1, error: 0, flags: 1 },
+    encodeText("b"),
+  );
 
   expect(reasonOf(() => link.feedClient())).toBe("sequence");
   expect(client.machine.session.pendingCount).toBe(0);
@@ -259,7 +262,7 @@ test.each([
   for (const body of ["one", "two"]) client.ask(body);
   link.pump();
 
-  const forged = encodeFrame({ ...request, seq, id: seq }, bytesOf("other"));
+  const forged = encodeFrame({ ...request, seq, id: seq }, encodeText("other"));
   expect(reasonOf(() => link.connection.receive(forged, 0))).toBe("sequence");
   link.cut();
   client.ask("three");

@@ -5,7 +5,7 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { cutReason } from "../src/internal.ts";
-import { Client, Link, Server, bytesOf, text } from "./rig.ts";
+import { Client, encodeText, Link, Server, text } from "./rig.ts";
 
 /** What all servers of a row commit to: effects, and the results of those that the member may still ask for. */
 class Volume {
@@ -89,7 +89,7 @@ class World {
     const number = this.appendsCount;
     const answers: string[] = [];
     this.answers.set(number, answers);
-    const body = bytesOf(`${number} ${this.client.machine.session.settledId} ${"x".repeat(bodyBytes)}`);
+    const body = encodeText(`${number} ${this.client.machine.session.settledId} ${"x".repeat(bodyBytes)}`);
     this.#cancels.push(
       this.client.machine.call(1, body, (error, answer) => answers.push(`${error} ${text(answer)}`)),
     );
@@ -190,11 +190,11 @@ test("M3: results are settled from the oldest on: one that is missing keeps all 
   link.pump();
   expect(session.settledId).toBe(0);
 
-  server.asked[1]?.respond(0, bytesOf(""));
-  server.asked[2]?.respond(0, bytesOf(""));
+  server.asked[1]?.respond(0, encodeText(""));
+  server.asked[2]?.respond(0, encodeText(""));
   link.pump();
   expect(session.settledId).toBe(0);
-  server.asked[0]?.respond(0, bytesOf(""));
+  server.asked[0]?.respond(0, encodeText(""));
   link.pump();
 
   expect(session.settledId).toBe(3);
@@ -211,7 +211,7 @@ test("M3: a cancelled request is settled by its answer, or by another server tha
   for (const cancel of cancels) cancel?.();
   expect(session.settledId).toBe(0);
 
-  old.asked[0]?.respond(0, bytesOf(""));
+  old.asked[0]?.respond(0, encodeText(""));
   link.pump();
   expect(session.settledId).toBe(1);
   link.cut();
@@ -248,15 +248,15 @@ test("M5: a call to a member is aborted with its server; the next one calls agai
   client.isEcho = false;
   const link = new Link(client, old).pump();
   const told: string[] = [];
-  old.machine.call(5n, 2, bytesOf("invalidate 7"), (error) => told.push(`old ${error}`));
+  old.machine.call(5n, 2, encodeText("invalidate 7"), (error) => told.push(`old ${error}`));
   link.pump();
   old.machine.close();
   link.cut();
   const second = new Link(client, next).pump();
-  next.machine.call(5n, 2, bytesOf("invalidate 7"), (error) => told.push(`next ${error}`));
+  next.machine.call(5n, 2, encodeText("invalidate 7"), (error) => told.push(`next ${error}`));
   second.pump();
 
-  for (const { respond } of client.asked) respond(0, bytesOf(""));
+  for (const { respond } of client.asked) respond(0, encodeText(""));
   second.pump();
 
   expect(client.asked.map(({ body }) => body)).toEqual(["invalidate 7", "invalidate 7"]);

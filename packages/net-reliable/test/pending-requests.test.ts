@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { CALL_ABORTED } from "../src/index.ts";
-import { Client, Link, Server, bytesOf } from "./rig.ts";
+import { Client, encodeText, Link, Server } from "./rig.ts";
 
 test("a request that waits while thousands come and go is answered, or goes to a new server first", () => {
   const client = new Client(5n);
@@ -14,7 +14,7 @@ test("a request that waits while thousands come and go is answered, or goes to a
   }
   link.pump();
   expect(client.machine.session.pendingCount).toBe(stuck.length);
-  old.asked.find(({ body }) => body === "20")?.respond(0, bytesOf("late"));
+  old.asked.find(({ body }) => body === "20")?.respond(0, encodeText("late"));
   link.pump();
   link.cut();
   client.ask("5001");
@@ -34,7 +34,7 @@ test("large requests that wait amid others of both directions go whole to a new 
   for (let number = 0; number < 40; number += 1) {
     old.isEcho = number % 3 !== 0;
     client.ask(`${number} ${"x".repeat(20_000)}`);
-    old.machine.call(5n, 2, bytesOf(`${number} ${"y".repeat(20_000)}`), () => {});
+    old.machine.call(5n, 2, encodeText(`${number} ${"y".repeat(20_000)}`), () => {});
     link.pump();
   }
   const waiting = old.bodies.filter((_, number) => number % 3 === 0);
@@ -60,7 +60,7 @@ test("a session that rested goes on, with the requests that waited meanwhile", (
     link.connection.heartbeat();
   }
 
-  server.asked[0]?.respond(0, bytesOf("at last"));
+  server.asked[0]?.respond(0, encodeText("at last"));
   link.pump();
   client.machine.session.heartbeat();
   client.ask("more");
@@ -99,7 +99,7 @@ test("N9: a call that is cancelled while others are aborted is not called back",
   const ask = (name: string, isBound: boolean): void => {
     const cancel = client.machine.call(
       1,
-      bytesOf(name),
+      encodeText(name),
       (error) => {
         aborted.push(`${name} ${error}`);
         for (const each of cancels) each();
@@ -134,7 +134,7 @@ test("a call made while others are aborted is not one of them", () => {
   old.isEcho = false;
   const link = new Link(client, old).pump();
   for (const name of ["a", "b", "c"])
-    client.machine.call(1, bytesOf(name), (error) => client.ask(`again ${name} ${error}`), true);
+    client.machine.call(1, encodeText(name), (error) => client.ask(`again ${name} ${error}`), true);
   link.pump();
   link.cut();
   client.isIntroducing = true;

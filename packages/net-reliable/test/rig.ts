@@ -32,7 +32,7 @@ export function text(bytes: Uint8Array): string {
   return utf8.decode(bytes);
 }
 
-export function bytesOf(text: string): Uint8Array {
+export function encodeText(text: string): Uint8Array {
   return utf8.encode(text);
 }
 
@@ -68,7 +68,7 @@ export class Server {
         request: (rid, command, body, respond, id) => {
           this.asked.push({ rid, command, body: text(body), respond, id });
           const answer = this.answer?.(id, text(body));
-          if (answer !== undefined) respond(0, bytesOf(answer));
+          if (answer !== undefined) respond(0, encodeText(answer));
           else if (this.isEcho) respond(0, body);
         },
         up: (rid) => this.log.push(`up ${rid}`),
@@ -128,7 +128,7 @@ export class Client {
 
   /** Calls and notes the answer as `body→error answer`. */
   ask(body: string, command = 1): (() => void) | undefined {
-    return this.machine.call(command, bytesOf(body), (error, answer) =>
+    return this.machine.call(command, encodeText(body), (error, answer) =>
       this.answers.push(`${body}→${error} ${text(answer)}`),
     );
   }

@@ -8,7 +8,7 @@ import {
   RESERVED_MIN,
   Session,
 } from "../src/internal.ts";
-import { Client, Link, Server, bytesOf, text } from "./rig.ts";
+import { Client, encodeText, Link, Server, text } from "./rig.ts";
 
 test("requests are answered in both directions", () => {
   const [client, server] = [new Client(5n), new Server(1n)];
@@ -16,7 +16,7 @@ test("requests are answered in both directions", () => {
   const answers: string[] = [];
 
   client.ask("from the member");
-  server.machine.call(5n, 2, bytesOf("from the server"), (error, body) =>
+  server.machine.call(5n, 2, encodeText("from the server"), (error, body) =>
     answers.push(`${error} ${text(body)}`),
   );
   link.pump();
@@ -33,7 +33,7 @@ test("N1: an answer given while the connection is broken reaches the caller by t
   link.pump();
   link.cut();
 
-  server.asked[0]?.respond(0, bytesOf("done"));
+  server.asked[0]?.respond(0, encodeText("done"));
   new Link(client, server).pump();
 
   expect(client.answers).toEqual(["slow→0 done"]);
@@ -114,7 +114,7 @@ test("N12: an error that is no 16-bit number is a bug of the handler, not sent",
   client.ask("a");
   link.pump();
 
-  expect(() => server.asked[0]?.respond(-22, bytesOf(""))).toThrow(/16-bit/);
+  expect(() => server.asked[0]?.respond(-22, encodeText(""))).toThrow(/16-bit/);
 });
 
 test("N13: an answer with an error carries a body", () => {
@@ -124,7 +124,7 @@ test("N13: an answer with an error carries a body", () => {
   client.ask("a");
   link.pump();
 
-  server.asked[0]?.respond(3, bytesOf("job 12"));
+  server.asked[0]?.respond(3, encodeText("job 12"));
   link.pump();
 
   expect(client.answers).toEqual(["a→3 job 12"]);
@@ -137,7 +137,7 @@ test("N14: a new server counts from one, and gets the unanswered requests again 
   const link = new Link(client, old).pump();
   for (const body of ["a", "b", "c"]) client.ask(body);
   link.pump();
-  old.asked[1]?.respond(0, bytesOf("from old"));
+  old.asked[1]?.respond(0, encodeText("from old"));
   link.pump();
   link.cut();
 
@@ -153,18 +153,18 @@ test("N15: an answer owed to the old server is not given to the new one, however
   const [old, next] = [new Server(1n), new Server(2n)];
   client.isEcho = false;
   const link = new Link(client, old).pump();
-  old.machine.call(5n, 2, bytesOf("from old"), () => {});
-  old.machine.call(5n, 2, bytesOf("from old too"), () => {});
+  old.machine.call(5n, 2, encodeText("from old"), () => {});
+  old.machine.call(5n, 2, encodeText("from old too"), () => {});
   link.pump();
   link.cut();
-  client.asked[0]?.respond(0, bytesOf("before the new server"));
+  client.asked[0]?.respond(0, encodeText("before the new server"));
   const second = new Link(client, next).pump();
   const answers: string[] = [];
-  next.machine.call(5n, 2, bytesOf("from next"), (error, body) => answers.push(`${error} ${text(body)}`));
+  next.machine.call(5n, 2, encodeText("from next"), (error, body) => answers.push(`${error} ${text(body)}`));
   second.pump();
 
-  client.asked[1]?.respond(0, bytesOf("after it"));
-  client.asked[2]?.respond(0, bytesOf("for next"));
+  client.asked[1]?.respond(0, encodeText("after it"));
+  client.asked[2]?.respond(0, encodeText("for next"));
   second.pump();
 
   expect(answers).toEqual(["0 for next"]);
@@ -177,7 +177,7 @@ test("N16: a call bound to one server is aborted by the next, ordinary ones wait
   client.isIntroducing = false;
   const link = new Link(client, old).pump();
   const bound: number[] = [];
-  client.machine.call(3, bytesOf("join"), (error) => bound.push(error), true);
+  client.machine.call(3, encodeText("join"), (error) => bound.push(error), true);
   client.ask("ordinary");
   link.pump();
   expect(old.bodies).toEqual(["join"]);
@@ -185,7 +185,7 @@ test("N16: a call bound to one server is aborted by the next, ordinary ones wait
 
   const second = new Link(client, next).pump();
   expect(bound).toEqual([CALL_ABORTED]);
-  client.machine.call(3, bytesOf("reclaim"), (error) => bound.push(error), true);
+  client.machine.call(3, encodeText("reclaim"), (error) => bound.push(error), true);
   second.pump();
   expect(next.bodies).toEqual(["reclaim"]);
   client.machine.introduced(2n);
@@ -201,7 +201,7 @@ test("an introduction that failed is repeated with the same server", () => {
   server.isEcho = false;
   const bound: number[] = [];
   const link = new Link(client, server).pump();
-  client.machine.call(3, bytesOf("join"), (error) => bound.push(error), true);
+  client.machine.call(3, encodeText("join"), (error) => bound.push(error), true);
   link.pump();
 
   client.machine.introductionFailed(1n);
@@ -220,12 +220,12 @@ test("N21: requests and answers submitted in one order arrive in that order", ()
   const link = new Link(client, server).pump();
   client.isEcho = false;
   const seen: string[] = [];
-  server.machine.call(5n, 2, bytesOf("invalidate"), () => seen.push("invalidated"));
+  server.machine.call(5n, 2, encodeText("invalidate"), () => seen.push("invalidated"));
   link.pump();
   server.isEcho = false;
 
   client.ask("1");
-  client.asked[0]?.respond(0, bytesOf(""));
+  client.asked[0]?.respond(0, encodeText(""));
   client.ask("2");
   link.collect();
   const request = server.asked.push.bind(server.asked);
@@ -248,7 +248,7 @@ test("N22: a request that is answered late holds up nobody", () => {
 
   client.ask("quick");
   link.pump();
-  server.asked[0]?.respond(0, bytesOf("at last"));
+  server.asked[0]?.respond(0, encodeText("at last"));
   link.pump();
 
   expect(client.answers).toEqual(["quick→0 quick", "blocked→0 at last"]);
@@ -263,12 +263,13 @@ test("N23: ten thousand requests in flight are answered in any order, across a r
   const bodies = Array.from({ length: 10_000 }, (_, index) => `request ${index}`);
   for (const body of bodies) client.ask(body);
   link.pump();
-  for (const { respond, body } of old.asked.toReversed()) if (body.endsWith("7")) respond(0, bytesOf("old"));
+  for (const { respond, body } of old.asked.toReversed())
+    if (body.endsWith("7")) respond(0, encodeText("old"));
   link.pump();
   link.cut();
 
   const second = new Link(client, next).pump();
-  for (const { respond } of next.asked.toReversed()) respond(0, bytesOf("next"));
+  for (const { respond } of next.asked.toReversed()) respond(0, encodeText("next"));
   second.pump();
 
   expect(next.bodies).toEqual(bodies.filter((body) => !body.endsWith("7")));
@@ -350,7 +351,7 @@ test("a body may be written to again as soon as the call or the response returne
   const [old, next] = [new Server(1n), new Server(2n)];
   old.isEcho = false;
   const link = new Link(client, old).pump();
-  const scratch = bytesOf("mine");
+  const scratch = encodeText("mine");
   client.machine.call(1, scratch, () => {});
   link.pump();
   scratch.fill(0);
@@ -370,7 +371,7 @@ test.each([
 ])("%s cuts the connection off", (_, header) => {
   const [client, server] = [new Client(5n), new Server(1n)];
   const link = new Link(client, server).pump();
-  link.toServer = encodeFrame({ ...header, error: 0 }, bytesOf(""));
+  link.toServer = encodeFrame({ ...header, error: 0 }, encodeText(""));
 
   expect(() => link.feedServer()).toThrow(expect.objectContaining({ category: "protocol" }));
   expect(server.bodies).toEqual([]);
@@ -379,11 +380,12 @@ test.each([
 test("N27: nothing of an earlier body is left in what is sent later from the same memory", () => {
   const [first, second] = ["a", "b"].map((letter) => {
     const session = new Session({ request: () => {}, output: () => {} }, false);
-    for (let number = 0; number < 100; number += 1) session.call(1, bytesOf(letter.repeat(1000)), () => {});
+    for (let number = 0; number < 100; number += 1)
+      session.call(1, encodeText(letter.repeat(1000)), () => {});
     session.drain(() => true);
     session.connected(100);
     const bytes: Uint8Array[] = [];
-    for (let number = 0; number < 100; number += 1) session.call(1, bytesOf("c".repeat(number)), () => {});
+    for (let number = 0; number < 100; number += 1) session.call(1, encodeText("c".repeat(number)), () => {});
     session.drain((chunk) => bytes.push(chunk.slice()) > 0);
     return bytes;
   });
@@ -395,6 +397,6 @@ test("N27: nothing of an earlier body is left in what is sent later from the sam
 test("a reserved command cannot be called", () => {
   const session = new Session({ request: () => {}, output: () => {} }, false);
 
-  expect(() => session.call(COMMAND_HEARTBEAT, bytesOf(""), () => {})).toThrow(RangeError);
+  expect(() => session.call(COMMAND_HEARTBEAT, encodeText(""), () => {})).toThrow(RangeError);
   expect(() => session.call(1, new Uint8Array(2 ** 20 + 1), () => {})).toThrow(RangeError);
 });

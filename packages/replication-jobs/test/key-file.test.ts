@@ -10,7 +10,7 @@ beforeAll(async () => {
 });
 afterAll(() => rm(folder, { recursive: true }));
 
-async function keyOf(content: string | Uint8Array): Promise<Buffer> {
+async function readKey(content: string | Uint8Array): Promise<Buffer> {
   const path = join(folder, "key");
   await writeFile(path, content);
   return Buffer.from(await readKeyFile(path));
@@ -24,7 +24,7 @@ test.each([
   ["UTF-16, as PowerShell writes it", Buffer.from(`\uFEFF${KEY}\r\n`, "utf16le")],
   ["UTF-16 with the high byte first", Buffer.from(`\uFEFF${KEY}`, "utf16le").swap16()],
 ])("a key file with %s has the same key", async (_, content) => {
-  expect((await keyOf(content)).toString()).toBe(KEY);
+  expect((await readKey(content)).toString()).toBe(KEY);
 });
 
 test.each(["efbbbf0a", "fffe", "200a", "0d0a"])(
@@ -32,7 +32,7 @@ test.each(["efbbbf0a", "fffe", "200a", "0d0a"])(
   async (start) => {
     const key = Buffer.from(start + "9c41".repeat(12), "hex");
 
-    expect(await keyOf(key)).toEqual(key);
+    expect(await readKey(key)).toEqual(key);
   },
 );
 

@@ -171,8 +171,8 @@ export class Salvage {
         numbers.push(number);
         this.#guessKeys(new DataView(image.buffer, start, reader.blockBytes(number)));
       } else {
-        if (numbers.length > 0) close(keyOf(block, 0));
-        before = keyOf(block, block.itemCount - 1);
+        if (numbers.length > 0) close(copyRowKey(block, 0));
+        before = copyRowKey(block, block.itemCount - 1);
         this.#subtract(block);
       }
       start += reader.blockBytes(number);
@@ -238,7 +238,7 @@ async function openImage(
   }
 }
 
-function keyOf(block: DataBlock, row: number): Key {
+function copyRowKey(block: DataBlock, row: number): Key {
   const position = noPosition();
   block.pointAt(row, position);
   return copyKeyAt(position);

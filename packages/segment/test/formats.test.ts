@@ -18,9 +18,9 @@ import {
   FSID,
   collect,
   item,
-  keyOf,
   linesOf,
   longKey,
+  numberedKey,
   tombstone,
   writeSegment,
   writerOn,
@@ -62,11 +62,11 @@ test("rows can hold cuts; index and reference tell the greatest, and a fixed cut
     hasCuts: true,
   });
   for (const [number, cut] of [3, 9, 4, 2].entries())
-    writer.add(keyOf(number), seqOfCuts({ cut, since: 2 }), new Uint8Array(1980));
+    writer.add(numberedKey(number), seqOfCuts({ cut, since: 2 }), new Uint8Array(1980));
 
   const ref = SegmentRef.decode(SegmentRef.encode(await writer.finish()));
   const reader = await SegmentReader.open(device, FSID, ref);
-  const seq = (await reader.get(keyOf(2)))?.seq ?? 0n;
+  const seq = (await reader.get(numberedKey(2)))?.seq ?? 0n;
   const fixed = SegmentRef.decode(SegmentRef.encode({ ...ref, cuts: { max: 12, isFixed: true } }));
 
   expect(ref.cuts).toEqual({ min: 2, max: 9, isFixed: false });
@@ -97,7 +97,8 @@ test("the index of a full segment names exactly the blocks that have a cut, howe
   const edges = [0, 1, 128, 256, 16_640, 0xffff_ffff];
   const cutOf = (row: number): number => edges[row] ?? Math.imul(row, 0x9e37_79b1) >>> 0;
   let rowCount = 0;
-  while (writer.add(keyOf(rowCount), seqOfCuts({ cut: cutOf(rowCount), since: 0 }), undefined)) rowCount += 1;
+  while (writer.add(numberedKey(rowCount), seqOfCuts({ cut: cutOf(rowCount), since: 0 }), undefined))
+    rowCount += 1;
 
   const ref = await writer.finish();
 
@@ -140,7 +141,7 @@ test.each([0, 100, 700, 1400, 2100, 4100, 9000, 16_400, 32_800])(
     const writer = writerOn(new SparseDevice(512), EXTENT);
     const value = new Uint8Array(valueBytes);
     let count = 0;
-    while (count < 2000 && writer.add(keyOf(count), 1n, value)) count += 1;
+    while (count < 2000 && writer.add(numberedKey(count), 1n, value)) count += 1;
 
     const { extent } = await writer.finish();
 

@@ -27,22 +27,24 @@ export interface Item {
 }
 
 /** A key that differs from its neighbours behind a long shared prefix, as user keys do. */
-export function keyOf(number: number): Key {
+export function numberedKey(number: number): Key {
   return packKey({ zone: 2, first: 7n, type: 1, second: BigInt(number), third: 0n, fourth: 9 });
 }
 
 /** A key with this tail, between the short keys of `number` and the next number. */
 export function longKey(tail: string, number = 0): Key {
-  return new Uint8Array(Buffer.concat([keyOf(number).fill(LONG_KEY_MARK, -1), Buffer.from(tail, "latin1")]));
+  return new Uint8Array(
+    Buffer.concat([numberedKey(number).fill(LONG_KEY_MARK, -1), Buffer.from(tail, "latin1")]),
+  );
 }
 
 export function item(number: number, seq = 1, valueBytes = 100): Item {
   const value = new Uint8Array(valueBytes).map((_, index) => number + seq + index);
-  return { key: keyOf(number), seq: BigInt(seq), value };
+  return { key: numberedKey(number), seq: BigInt(seq), value };
 }
 
 export function tombstone(number: number, seq = 1): Item {
-  return { key: keyOf(number), seq: BigInt(seq), value: undefined };
+  return { key: numberedKey(number), seq: BigInt(seq), value: undefined };
 }
 
 export function writerOn(

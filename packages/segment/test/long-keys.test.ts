@@ -3,11 +3,11 @@ import { compareBytes, rangeHas, toHex } from "@holdfast/wire-format/internal";
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { type ItemCursor, KeyProbe, SegmentReader, SegmentRef, mergeCursors } from "../src/index.ts";
-import { FSID, type Item, collect, keyOf, linesOf, longKey, writeSegment, writerOn } from "./items.ts";
+import { FSID, type Item, collect, linesOf, longKey, numberedKey, writeSegment, writerOn } from "./items.ts";
 
 /** Keys that start each other, end in zeros, and differ late. */
 const anyKey = fc.oneof(
-  fc.nat(2).map(keyOf),
+  fc.nat(2).map(numberedKey),
   ...[0, 1000].map((shared) =>
     fc
       .tuple(fc.array(fc.constantFrom("\0", "a", "\xff"), { maxLength: 3 }), fc.nat(1))

@@ -1,7 +1,7 @@
 import { SparseDevice } from "@holdfast/memory-ports";
 import { expect, test } from "vitest";
 import { BlockCache, KeyProbe, SegmentReader, noPosition, valueAt } from "../src/internal.ts";
-import { EVERYTHING, FSID, collect, item, keyOf, linesOf, writeSegment } from "./items.ts";
+import { EVERYTHING, FSID, collect, item, linesOf, numberedKey, writeSegment } from "./items.ts";
 
 const items = Array.from({ length: 6000 }, (_, index) => item(index));
 
@@ -15,10 +15,10 @@ async function openedSegment(cache?: BlockCache): Promise<{ device: SparseDevice
 
 test("a lookup without I/O says unread until the data block was read", async () => {
   const { device, reader } = await openedSegment();
-  const probe = new KeyProbe(keyOf(7));
+  const probe = new KeyProbe(numberedKey(7));
 
   const before = reader.tryGet(probe);
-  await reader.get(keyOf(8));
+  await reader.get(numberedKey(8));
   const after = reader.tryGet(probe);
 
   expect(before).toBe("unread");
@@ -29,9 +29,9 @@ test("a lookup without I/O says unread until the data block was read", async () 
 test("a lookup can point at the item instead of making objects", async () => {
   const { reader } = await openedSegment();
   const position = noPosition();
-  await reader.get(keyOf(8));
+  await reader.get(numberedKey(8));
 
-  expect(reader.locate(new KeyProbe(keyOf(8)), position)).toBe("found");
+  expect(reader.locate(new KeyProbe(numberedKey(8)), position)).toBe("found");
   expect(valueAt(position)).toEqual(items[8]?.value);
 });
 
@@ -42,16 +42,16 @@ test("keys outside the segment and about 99 of 100 absent keys inside cost no re
   const reader = await SegmentReader.open(device, FSID, ref);
 
   const probe = new KeyProbe();
-  const passed = even.filter((_, index) => reader.tryGet(probe.set(keyOf(2 * index + 1))) === "unread");
+  const passed = even.filter((_, index) => reader.tryGet(probe.set(numberedKey(2 * index + 1))) === "unread");
 
   expect(passed.length / even.length).toBeLessThan(0.025);
-  expect(reader.tryGet(probe.set(keyOf(12_001)))).toBe("absent");
+  expect(reader.tryGet(probe.set(numberedKey(12_001)))).toBe("absent");
 });
 
 test("many who ask for one block at once share one read", async () => {
   const { device, reader } = await openedSegment();
 
-  await Promise.all([reader.get(keyOf(1)), reader.get(keyOf(2)), reader.get(keyOf(1))]);
+  await Promise.all([reader.get(numberedKey(1)), reader.get(numberedKey(2)), reader.get(numberedKey(1))]);
 
   expect(device.readCount).toBe(1);
 });
@@ -71,13 +71,13 @@ test("blocks that are used again stay in a full cache, others leave it first", a
   const cache = new BlockCache(100_000);
   const { device, reader } = await openedSegment(cache);
 
-  await reader.get(keyOf(1));
+  await reader.get(numberedKey(1));
   for (let number = 500; number < 6000; number += 100) {
-    await reader.get(keyOf(number));
-    await reader.get(keyOf(1));
+    await reader.get(numberedKey(number));
+    await reader.get(numberedKey(1));
   }
   device.readCount = 0;
-  await reader.get(keyOf(1));
+  await reader.get(numberedKey(1));
 
   expect(device.readCount).toBe(0);
 });

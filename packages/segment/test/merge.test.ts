@@ -9,8 +9,8 @@ import {
   type Item,
   collect,
   item,
-  keyOf,
   linesOf,
+  numberedKey,
   tombstone,
   writeSegment,
 } from "./items.ts";
@@ -111,9 +111,9 @@ test("steps need no promise while the data blocks are in the cache", async () =>
 
   expect(merged.nextSync()).toBeUndefined();
   expect(await merged.next()).toBe(true);
-  expect(merged.key).toEqual(keyOf(1));
+  expect(merged.key).toEqual(numberedKey(1));
   expect(merged.nextSync()).toBe(true);
-  expect(merged.key).toEqual(keyOf(3));
+  expect(merged.key).toEqual(numberedKey(3));
   expect(merged.nextSync()).toBe(false);
 });
 

@@ -2,7 +2,7 @@ import { type BlockDevice, deviceWith, type PageCache } from "@holdfast/environm
 import { MemoryDevice } from "@holdfast/memory-ports";
 import { expect, test } from "vitest";
 import { BlockCache, KeyProbe, SegmentReader, StaleSegmentError } from "../src/index.ts";
-import { EVERYTHING, FSID, type Item, collect, item, keyOf, linesOf, writeSegment } from "./items.ts";
+import { EVERYTHING, FSID, type Item, collect, item, linesOf, numberedKey, writeSegment } from "./items.ts";
 
 const itemsOf = (seq: number): Item[] => Array.from({ length: 200 }, (_, number) => item(number, seq));
 
@@ -40,10 +40,10 @@ test("a page cache that still holds a former segment gives no old value and no e
 
   const reader = await SegmentReader.open(outdated, FSID, ref, new BlockCache(0));
 
-  expect((await reader.get(keyOf(7)))?.seq).toBe(2n);
+  expect((await reader.get(numberedKey(7)))?.seq).toBe(2n);
   expect(await collect(reader.cursor(EVERYTHING, true))).toEqual(linesOf(itemsOf(2)).toReversed());
   device.damage(0n);
-  await expect(reader.get(keyOf(7))).rejects.toThrow(StaleSegmentError);
+  await expect(reader.get(numberedKey(7))).rejects.toThrow(StaleSegmentError);
 });
 
 /** A segment of about 150 blocks behind a page cache that has only what was read. It notes the length of each read. */
@@ -93,7 +93,7 @@ test("a bad sector beside it does not fail the get of a sound block", async () =
 test.each([true, false])("a get caches only its own block, also with the argument %s", async (keepsGroup) => {
   const { reader } = await coldSegment(() => false);
 
-  for (let number = 0; number < 4000; number += 250) await reader.get(keyOf(number), keepsGroup);
+  for (let number = 0; number < 4000; number += 250) await reader.get(numberedKey(number), keepsGroup);
 
   const blocks = Array.from({ length: reader.blockCount }, (_, number) => reader.cachedBlock(number));
   expect(blocks.filter((block) => block !== undefined)).toHaveLength(16);
@@ -104,7 +104,7 @@ test("a get pushes one block out of a full cache", async () => {
   await getAll(reader, items.slice(0, 2250));
   const before = Array.from({ length: reader.blockCount }, (_, number) => reader.cachedBlock(number));
 
-  await reader.get(keyOf(3000));
+  await reader.get(numberedKey(3000));
 
   const lost = before.filter((block, number) => block !== undefined && !reader.cachedBlock(number));
   expect(lost).toHaveLength(1);
@@ -112,11 +112,11 @@ test("a get pushes one block out of a full cache", async () => {
 
 test("a damaged block fails its own gets only", async () => {
   const { reader, items, device } = await coldSegment(() => false);
-  const [number = 0] = reader.blocksIn({ start: keyOf(3100), end: keyOf(3100) }, 0);
+  const [number = 0] = reader.blocksIn({ start: numberedKey(3100), end: numberedKey(3100) }, 0);
   const others = items.filter(({ key }) => !reader.blocksIn({ start: key, end: key }, 0).includes(number));
 
   device.damage(BigInt(number));
 
   expect(await getAll(reader, others)).toEqual(linesOf(others));
-  await expect(reader.get(keyOf(3100))).rejects.toThrow(StaleSegmentError);
+  await expect(reader.get(numberedKey(3100))).rejects.toThrow(StaleSegmentError);
 });

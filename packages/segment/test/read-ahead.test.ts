@@ -1,7 +1,7 @@
 import { MemoryDevice } from "@holdfast/memory-ports";
 import { expect, test } from "vitest";
 import { BlockCache, SegmentReader } from "../src/index.ts";
-import { EVERYTHING, FSID, item, keyOf, writeSegment } from "./items.ts";
+import { EVERYTHING, FSID, item, numberedKey, writeSegment } from "./items.ts";
 
 const device = new MemoryDevice(1 << 20);
 const ref = await writeSegment(
@@ -22,8 +22,8 @@ async function watched(): Promise<{ reader: SegmentReader; reads: number[] }> {
 test("a get reads one block of 4 KiB, and a range of 100 items takes one read", async () => {
   const { reader, reads } = await watched();
 
-  await reader.get(keyOf(4000));
-  const cursor = reader.cursor({ start: keyOf(26), end: EVERYTHING.end });
+  await reader.get(numberedKey(4000));
+  const cursor = reader.cursor({ start: numberedKey(26), end: EVERYTHING.end });
   for (let count = 0; count < 100; count += 1) await cursor.next();
 
   expect(reads).toEqual([1, 5]);
@@ -59,9 +59,9 @@ test("a read ahead that fails fails the walk only when it gets there", async () 
 
 test("a long walk leaves a frequent block in the cache", async () => {
   const { reader } = await watched();
-  for (const number of [1, 2]) await reader.get(keyOf(number));
+  for (const number of [1, 2]) await reader.get(numberedKey(number));
 
-  for (const cursor = reader.cursor({ start: keyOf(100), end: EVERYTHING.end }); await cursor.next(););
+  for (const cursor = reader.cursor({ start: numberedKey(100), end: EVERYTHING.end }); await cursor.next(););
 
   expect(reader.cachedBlock(0)).toBeDefined();
 });

@@ -16,8 +16,8 @@ import {
   type Item,
   collect,
   item,
-  keyOf,
   linesOf,
+  numberedKey,
   tombstone,
   writeSegment,
   writerOn,
@@ -46,7 +46,7 @@ test(
       items.map(async ({ key }) => ({ key, ...(await reader.get(key)) }) as Item),
     );
     expect(linesOf(found)).toEqual(linesOf(items));
-    const absent = await Promise.all(numbers(5000).map((number) => reader.get(keyOf(2 * number + 1))));
+    const absent = await Promise.all(numbers(5000).map((number) => reader.get(numberedKey(2 * number + 1))));
     expect(absent.every((found) => found === undefined)).toBe(true);
   },
   SLOW_MS,
@@ -59,8 +59,8 @@ test("the reference tells counts, bounds and the greatest seq", async () => {
   const ref = await writeSegment(device, [item(1, 2), { ...late, seq: 7n << 40n }, tombstone(8, 5)]);
 
   expect(ref).toMatchObject({ id: 5n, level: 1, order: 0n, itemCount: 3, tombstoneCount: 1, writer: 0xabcn });
-  expect(ref.first).toEqual(keyOf(1));
-  expect(ref.last).toEqual(keyOf(8));
+  expect(ref.first).toEqual(numberedKey(1));
+  expect(ref.last).toEqual(numberedKey(8));
   expect(ref.seqMax).toBe(7n << 40n);
   expect(ref.footer.address).toBe(ref.extent.start + BigInt(ref.extent.lengthBlocks - 1));
   expect(SegmentRef.decode(SegmentRef.encode(ref))).toEqual(ref);
@@ -87,9 +87,9 @@ test(
         const ref = await writeSegment(device, items, { start: 0n, lengthBlocks: 300 });
         const reader = await SegmentReader.open(device, FSID, ref);
 
-        const range = { start: keyOf(start), end: keyOf(end) };
+        const range = { start: numberedKey(start), end: numberedKey(end) };
         const numbers = new Set(parts.map(({ number }) => number).filter((n) => start <= n && n <= end));
-        const wanted = new Set([...numbers].map((number) => toHex(keyOf(number))));
+        const wanted = new Set([...numbers].map((number) => toHex(numberedKey(number))));
         const expected = linesOf(items.filter(({ key }) => wanted.has(toHex(key))));
         expect(await collect(reader.cursor(range))).toEqual(expected);
         expect(await collect(reader.stream(range))).toEqual(expected);
@@ -126,7 +126,7 @@ test("a full writer refuses the item and keeps all it has accepted", async () =>
     accepted.push(next);
     next = item(accepted.length);
   }
-  const isSmallerItemAccepted = writer.add(keyOf(70_000), 1n, undefined);
+  const isSmallerItemAccepted = writer.add(numberedKey(70_000), 1n, undefined);
   const ref = await writer.finish();
 
   const reader = await SegmentReader.open(device, FSID, ref);
@@ -140,7 +140,7 @@ test("a full writer refuses the item and keeps all it has accepted", async () =>
 test("the blocks that a segment does not need are named, to be given back", async () => {
   const device = new SparseDevice(64);
   const writer = writerOn(device, { start: 8n, lengthBlocks: 40 });
-  writer.add(keyOf(1), 1n, undefined);
+  writer.add(numberedKey(1), 1n, undefined);
 
   const ref = await writer.finish();
 
@@ -202,7 +202,7 @@ test("a failed write makes the segment fail, after all its writes have settled",
 test("an abandoned segment leaves no footer", async () => {
   const device = new SparseDevice(64);
   const writer = writerOn(device);
-  writer.add(keyOf(1), 1n, undefined);
+  writer.add(numberedKey(1), 1n, undefined);
 
   await writer.abandon();
 
@@ -212,11 +212,11 @@ test("an abandoned segment leaves no footer", async () => {
 test("keys that do not rise, values over 1 MiB, keys of a wrong length and empty segments are refused", async () => {
   const writer = writerOn(new SparseDevice(64));
 
-  expect(() => writer.add(keyOf(1), 1n, new Uint8Array(VALUE_BYTES_MAX + 1))).toThrow(RangeError);
+  expect(() => writer.add(numberedKey(1), 1n, new Uint8Array(VALUE_BYTES_MAX + 1))).toThrow(RangeError);
   expect(() => writer.add(new Uint8Array(31), 1n, undefined)).toThrow(RangeError);
   await expect(writer.finish()).rejects.toThrow(RangeError);
-  writer.add(keyOf(1), 1n, undefined);
-  expect(() => writer.add(keyOf(1), 2n, undefined)).toThrow("rise strictly");
+  writer.add(numberedKey(1), 1n, undefined);
+  expect(() => writer.add(numberedKey(1), 2n, undefined)).toThrow("rise strictly");
 });
 
 test(
@@ -259,7 +259,7 @@ test("an extent that was given to another segment is stale, whichever part of it
     6n,
   );
 
-  await expect(reader.get(keyOf(5))).rejects.toMatchObject({
+  await expect(reader.get(numberedKey(5))).rejects.toMatchObject({
     code: "ERR_HOLDFAST_SEGMENT_STALE",
     category: "retry",
     facts: { segment: 5n },
@@ -273,7 +273,7 @@ test("a segment of another volume, or one that the manifest describes otherwise,
   const ref = await writeSegment(device, [item(1), item(2)]);
 
   await expect(SegmentReader.open(device, 1n, ref)).rejects.toThrow(StaleSegmentError);
-  await expect(SegmentReader.open(device, FSID, { ...ref, last: keyOf(9) })).rejects.toThrow(
+  await expect(SegmentReader.open(device, FSID, { ...ref, last: numberedKey(9) })).rejects.toThrow(
     StaleSegmentError,
   );
   await expect(SegmentReader.open(device, FSID, { ...ref, id: 9n })).rejects.toThrow(StaleSegmentError);

@@ -3,7 +3,7 @@
  * that run one job need not know of each other. Release 0.2 used `JOB` for any target.
  */
 import { createHash } from "node:crypto";
-import { jsonOf } from "@holdfast/environment/internal";
+import { encodeJson } from "@holdfast/environment/internal";
 
 /** The job's name is truncated to this length, so that a cursor's name fits the 64 characters that a job's name may have. */
 const JOB_LENGTH_MAX = 52;
@@ -13,7 +13,7 @@ const JOB_LENGTH_MAX = 52;
  * truncate.
  */
 export function targetId(parts: Readonly<Record<"job" | "storage" | "root", string>>): string {
-  const text = jsonOf([parts.job, parts.storage, parts.root]);
+  const text = encodeJson([parts.job, parts.storage, parts.root]);
   return createHash("sha256").update(text).digest("hex").slice(0, 8);
 }
 

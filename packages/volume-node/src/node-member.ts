@@ -1,6 +1,6 @@
 /* Opens a member with the drivers of Node.js: that of an application, or that of a server's thread. */
 import { devicePath } from "@holdfast/block-device/internal";
-import { jsonOf } from "@holdfast/environment/internal";
+import { encodeJson } from "@holdfast/environment/internal";
 import {
   damageOfEvicted,
   EndedMembers,
@@ -124,7 +124,7 @@ async function declareCopy(member: Member, signal: AbortSignal | undefined): Pro
   const text = (await continuous.record(signal))?.state;
   const state: object | undefined = text ? JSON.parse(text) : undefined;
   if (state !== undefined && !("copy" in state))
-    await continuous.reset(jsonOf({ ...state, copy: "declared" }), signal);
+    await continuous.reset(encodeJson({ ...state, copy: "declared" }), signal);
 }
 
 async function join(volume: OpenedVolume, settings: MemberSettings, more: MoreOptions): Promise<Member> {

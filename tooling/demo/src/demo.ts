@@ -94,7 +94,7 @@ async function importAll(
     const task = access
       .batch(
         "main",
-        batch.map((value, index) => ({ key: keyOf(from + index), value })),
+        batch.map((value, index) => ({ key: numberedKey(from + index), value })),
       )
       .then(() => {
         done += batch.length;
@@ -115,7 +115,8 @@ async function compareAll(access: Access, records: readonly string[]): Promise<n
     for await (const page of access.pages("main", {})) {
       for (const { key, value } of page) {
         const isEqual =
-          Buffer.from(key).toString() === keyOf(index) && Buffer.from(value).toString() === records[index];
+          Buffer.from(key).toString() === numberedKey(index) &&
+          Buffer.from(value).toString() === records[index];
         if (!isEqual) different += 1;
         index += 1;
       }
@@ -126,7 +127,7 @@ async function compareAll(access: Access, records: readonly string[]): Promise<n
   return different + Math.abs(records.length - index);
 }
 
-function keyOf(index: number): string {
+function numberedKey(index: number): string {
   return `city/${String(index).padStart(8, "0")}`;
 }
 

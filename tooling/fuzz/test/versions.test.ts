@@ -9,7 +9,7 @@ import { type Row, VersionedStore } from "../src/versions/versioned-store.ts";
 
 const SEEDS = process.env["SEED"] === undefined ? [1, 2, 3, 4] : [Number(process.env["SEED"])];
 
-function keyOf(number: number, dataset = 1n): Key {
+function numberedKey(number: number, dataset = 1n): Key {
   return userKey(dataset, utf8.encode(String(10_000 + number)));
 }
 
@@ -20,7 +20,7 @@ function upTo(count: number): number[] {
 /** Values of this length; without one, deletions. */
 function rows(numbers: readonly number[], length?: number): Row[] {
   return numbers.map((number) => ({
-    key: keyOf(number),
+    key: numberedKey(number),
     value: length === undefined ? undefined : new Uint8Array(length),
   }));
 }
@@ -75,7 +75,7 @@ test("V5: what a job sets aside for a snapshot that was destroyed meanwhile is h
   await store.settle();
 
   expect(store.view.groups.segments().map(groupCutOf)).toEqual([1]);
-  expect(await store.items.get(store.view, keyOf(1), 1)).toHaveLength(10);
+  expect(await store.items.get(store.view, numberedKey(1), 1)).toHaveLength(10);
 });
 
 test("V7: overlapping segments of a group are merged", async () => {
@@ -90,7 +90,8 @@ test("V7: overlapping segments of a group are merged", async () => {
   await store.settle();
 
   expect(store.view.groups.segments().length).toBeLessThanOrEqual(GROUP_OVERLAP_MAX);
-  for (const number of upTo(24)) expect(await store.items.get(store.view, keyOf(number), 1)).toHaveLength(10);
+  for (const number of upTo(24))
+    expect(await store.items.get(store.view, numberedKey(number), 1)).toHaveLength(10);
 });
 
 test("V8: one job sets aside for 256 snapshots, in three blocks each", { tags: "long" }, async () => {
@@ -118,7 +119,7 @@ test("V8: more old versions than a worker holds in memory are all set aside", { 
   await store.flatten();
 
   for (const number of upTo(18))
-    expect((await store.items.get(store.view, keyOf(number), 1))?.length).toBe(MIB);
+    expect((await store.items.get(store.view, numberedKey(number), 1))?.length).toBe(MIB);
 });
 
 test(
@@ -131,7 +132,7 @@ test(
       store.bases.set(dataset, { dataset, snapshots: upTo(256), all: upTo(256) });
     for (const cut of [1, 256])
       await store.write(
-        datasets.map((dataset) => ({ key: keyOf(1, dataset), value: new Uint8Array(cut) })),
+        datasets.map((dataset) => ({ key: numberedKey(1, dataset), value: new Uint8Array(cut) })),
         { cut },
       );
 
@@ -139,7 +140,7 @@ test(
 
     expect(rowCount(store)).toBe(300);
     for (const dataset of datasets)
-      expect(await store.items.get(store.view, keyOf(1, dataset), 2)).toHaveLength(1);
+      expect(await store.items.get(store.view, numberedKey(1, dataset), 2)).toHaveLength(1);
   },
 );
 

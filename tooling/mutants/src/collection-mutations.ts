@@ -223,7 +223,9 @@ export const COLLECTION_MUTATIONS: readonly Mutation[] = [
   {
     rule: "pass-keeps-positions",
     omission: "a longer list moves the unfinished migration back",
-    edits: [{ file: `${SOURCES}/migrations.ts`, text: "jsonOf(isBehind ?", replacement: "jsonOf(true ?" }],
+    edits: [
+      { file: `${SOURCES}/migrations.ts`, text: "encodeJson(isBehind ?", replacement: "encodeJson(true ?" },
+    ],
   },
   {
     rule: "pass-writes-changes",

@@ -455,7 +455,7 @@ describe("item-store", async () => {
     flushedCountAt hasValidEnd withDurability
     FrameReader callBytes decodeRequest decodeVerdicts encodeAnswer encodeRequest encodeVerdicts verdictsFor writeByLane
     areSnapshotsAllowed isTemporarySnapshot temporarySnapshotName
-    Expectation expectationOf getterOf hasHiddenFields isPlain isThenable jsonOf kindOf parseJson placeOf
+    Expectation expectationOf getterOf hasHiddenFields isPlain isThenable encodeUserJson kindOf parseJson placeOf
     checkStep incrementTogether callProcedure mayWrite procedureItemsOf slowdownOf textReadsOf
     plausibleKeysOf openEntry cutsOfEntry keysOfRun runOf familyNameOf familyOf isPermanent shippedBytes isShippable isFolderBatch
     Shortage hullOf keyName hasUserKeyAt userKeyAt userKeyLength

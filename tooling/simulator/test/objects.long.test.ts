@@ -2,7 +2,7 @@ import type { ObjectTreeEntry } from "@holdfast/object-store/internal";
 import { expect, test } from "vitest";
 import {
   auditObjects,
-  bytesOf,
+  generateBytes,
   MemberCluster,
   NameHistory,
   parseSimulateArguments,
@@ -22,7 +22,7 @@ test.each([
 ])("the judge of bytes decides on a version that holds %s", (_, order, verdict) => {
   const judge = new VersionJudge();
   const writes = ["a", "a", "a", "a", "b"].map((name, index) =>
-    bytesOf(judge.begin({ name, size: 9, isAppend: index >= 2 })),
+    generateBytes(judge.begin({ name, size: 9, isAppend: index >= 2 })),
   );
   const bytes = Buffer.concat(order.flatMap((index) => writes[index] ?? []));
   const info = { name: "a", version: "v", size: bytes.length };

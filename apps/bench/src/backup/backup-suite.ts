@@ -62,12 +62,12 @@ const BUSY_FIGURES: readonly Figure[] = [
   {
     name: "a change in the steps",
     unit: "bytes",
-    of: ({ arrivals, putsCount }) => bytesOf(stepsIn(arrivals)) / putsCount,
+    of: ({ arrivals, putsCount }) => sizeInBytes(stepsIn(arrivals)) / putsCount,
   },
   {
     name: "sent, with merges",
     unit: "bytes/s",
-    of: ({ arrivals, elapsedMs }) => (1000 * bytesOf(arrivals)) / elapsedMs,
+    of: ({ arrivals, elapsedMs }) => (1000 * sizeInBytes(arrivals)) / elapsedMs,
   },
   {
     name: "requests, with merges",
@@ -169,7 +169,7 @@ function stepsIn(arrivals: readonly Arrival[]): readonly (Arrival & { readonly l
   });
 }
 
-function bytesOf(arrivals: readonly Arrival[]): number {
+function sizeInBytes(arrivals: readonly Arrival[]): number {
   return arrivals.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
 }
 

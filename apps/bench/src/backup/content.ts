@@ -15,7 +15,7 @@ const PUTS_WIDTH = 2000;
 const OBJECTS_WIDTH = 32;
 
 /** The key with a number. */
-export const keyOf: (index: number) => string = keysOf("session");
+export const numberedKey: (index: number) => string = keysOf("session");
 
 /** 100 random characters, which compression shortens by a quarter at most. */
 export function newValue(): string {
@@ -27,7 +27,7 @@ export async function fill(
   db: Database,
   { keysCount, datasetsCount = 0, objectsCount = 0 }: Content,
 ): Promise<void> {
-  await inBatches({ count: keysCount, width: PUTS_WIDTH }, (index) => db.put(keyOf(index), newValue()));
+  await inBatches({ count: keysCount, width: PUTS_WIDTH }, (index) => db.put(numberedKey(index), newValue()));
   for (let index = 0; index < datasetsCount; index += 1)
     await (await db.dataset(`other-${index}`)).put("key", newValue());
   const files = await db.objects("files");

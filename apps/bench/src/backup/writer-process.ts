@@ -5,7 +5,7 @@ import type * as Holdfast from "holdfast";
 import { Histogram } from "../mixes/histogram.ts";
 import { say } from "../parent.ts";
 import { processorUs } from "../processor-time.ts";
-import { keyOf, newValue } from "./content.ts";
+import { newValue, numberedKey } from "./content.ts";
 import type { Look, Order, Setting } from "./orders.ts";
 
 const PAUSE_MS = 10;
@@ -39,7 +39,7 @@ function putFrom(dueMs: number): void {
 }
 
 async function put(): Promise<void> {
-  const [key, value] = [keyOf(Math.floor(Math.random() * keysCount)), newValue()];
+  const [key, value] = [numberedKey(Math.floor(Math.random() * keysCount)), newValue()];
   const beganMs = performance.now();
   await db.put(key, value);
   puts.add(performance.now() - beganMs);

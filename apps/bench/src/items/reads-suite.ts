@@ -20,7 +20,7 @@ const READERS = 16;
 /** Items with the keys of the numbers below `count`. */
 interface Content {
   readonly count: number;
-  readonly keyOf: (number: number) => Buffer;
+  readonly numberedKey: (number: number) => Buffer;
 }
 
 /** A row: one kind of read. */
@@ -66,7 +66,7 @@ export async function measureReads(sizes: ReadsSizes, runs: number): Promise<rea
 
 function shortKeyRows(sizes: ReadsSizes, runs: number): Promise<readonly Row[]> {
   const { cacheBytes, gets } = sizes;
-  const content = { count: sizes.items, keyOf: shortKeyOf };
+  const content = { count: sizes.items, numberedKey: shortKeyOf };
   return withDirectory(async (directory) => {
     await fill(openHoldfast(sizes.volumeBytes)(directory), content);
     await fill(openClassicLevel(directory), content);
@@ -92,11 +92,11 @@ function shortKeyRows(sizes: ReadsSizes, runs: number): Promise<readonly Row[]> 
 
 function urlRow({ urls: count, cacheBytes, gets, volumeBytes }: ReadsSizes, runs: number): Promise<Row> {
   const withMeasure = (
-    keyOf: Content["keyOf"],
+    numberedKey: Content["numberedKey"],
     use: (measure: () => Promise<number>) => Promise<Row>,
   ): Promise<Row> =>
     withDirectory(async (directory) => {
-      const content = { count, keyOf };
+      const content = { count, numberedKey };
       await fill(openHoldfast(volumeBytes)(directory), content);
       return withStore(reopenHoldfast(directory, { cacheBytes }), async (store) => {
         // Longer keys take more blocks, and random reads would need longer to bring those into the page cache.
@@ -124,12 +124,12 @@ function measureOf(
   store: MeasuredStore,
   run: { readonly content: Content; readonly reading: Reading; readonly gets: number },
 ): () => Promise<number> {
-  const { count, keyOf } = run.content;
+  const { count, numberedKey } = run.content;
   const { readers, share, read, isAbsent = false } = run.reading;
   let drawnCount = 0;
   const draw = (): Buffer => {
     drawnCount += 1;
-    return keyOf((scatter(drawnCount) % count) + (isAbsent ? count : 0));
+    return numberedKey((scatter(drawnCount) % count) + (isAbsent ? count : 0));
   };
   return () => {
     const keys = Array.from({ length: Math.ceil(run.gets * share) }, draw);
@@ -145,14 +145,14 @@ function measureOf(
   };
 }
 
-function fill(opening: Promise<MeasuredStore>, { count, keyOf }: Content): Promise<void> {
+function fill(opening: Promise<MeasuredStore>, { count, numberedKey }: Content): Promise<void> {
   const random = new SeededRandom(count);
   return withStore(opening, async (store) => {
     for (let from = 0; from < count; from += BATCH_ITEMS) {
       const length = Math.min(BATCH_ITEMS, count - from);
       await store.putBatch(
         Array.from({ length }, (_, index) => ({
-          key: keyOf(from + index),
+          key: numberedKey(from + index),
           value: seededBytes(random, VALUE_BYTES),
         })),
       );

@@ -6,7 +6,7 @@ import { SeededRandom } from "@holdfast/memory-ports/seeded-random";
 import { type Dataset, openVolume, type Volume } from "holdfast";
 import { parentGone } from "../parent.ts";
 import { ratePerSecond } from "../contest.ts";
-import { itemOf, keyOf, type Order, shuffledAt } from "./work.ts";
+import { itemOf, numberedKey, type Order, shuffledAt } from "./work.ts";
 
 const BATCH_ITEMS = 1000;
 
@@ -33,7 +33,7 @@ async function obey(order: Order): Promise<readonly number[]> {
       const startMs = performance.now();
       volume = await openVolume(order.url);
       dataset = await volume.dataset();
-      await dataset.get(keyOf(0));
+      await dataset.get(numberedKey(0));
       return [performance.now() - startMs];
     }
     case "import":
@@ -82,7 +82,7 @@ function getAtRandom({ count, gets, outstanding }: Order & { type: "get" }): Pro
     while (leftCount > 0) {
       leftCount -= 1;
       const number = random.u32() % count;
-      const value = await dataset.get(keyOf(number));
+      const value = await dataset.get(numberedKey(number));
       if (value === undefined || Buffer.from(value).readUInt32LE() !== number)
         throw new Error(`item ${number} is lost or wrong`);
     }

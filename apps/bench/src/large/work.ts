@@ -23,7 +23,7 @@ export type Order =
   | { readonly type: "memory" };
 
 /** The key of item `number`: 16 bytes, in the order of the numbers. */
-export function keyOf(number: number, prefix = "item/"): Buffer {
+export function numberedKey(number: number, prefix = "item/"): Buffer {
   return Buffer.from(prefix + String(number).padStart(11, "0"), "latin1");
 }
 
@@ -31,7 +31,7 @@ export function keyOf(number: number, prefix = "item/"): Buffer {
 export function itemOf(number: number, prefix?: string): Item {
   const value = Buffer.allocUnsafe(100).fill(number);
   value.writeUInt32LE(number);
-  return { key: keyOf(number, prefix), value };
+  return { key: numberedKey(number, prefix), value };
 }
 
 /** The number at a position of the shuffled numbers 0 … count − 1. */

@@ -22,7 +22,7 @@ const PUTS_PER_TURN = 16;
 const LOAD_WIDTH = 1000;
 
 const setting = JSON.parse(process.argv[2] ?? "") as Setting;
-const keyOf = keysOf("session");
+const numberedKey = keysOf("session");
 const store = await openStore(setting);
 let since = newPeriod();
 let timer: NodeJS.Timeout | undefined;
@@ -46,7 +46,7 @@ async function obey(order: Order): Promise<Look | void> {
 async function load(): Promise<void> {
   for (let start = 0; start < setting.keysCount; start += LOAD_WIDTH) {
     const length = Math.min(LOAD_WIDTH, setting.keysCount - start);
-    const keys = Array.from({ length }, (_, offset) => keyOf(start + offset));
+    const keys = Array.from({ length }, (_, offset) => numberedKey(start + offset));
     await Promise.all(keys.map((key) => store.put(key, sessionOf(key))));
   }
 }
@@ -75,7 +75,7 @@ async function putWithoutPause(): Promise<void> {
 }
 
 async function call(isPut: boolean): Promise<void> {
-  const key = keyOf(Math.floor(Math.random() * setting.keysCount));
+  const key = numberedKey(Math.floor(Math.random() * setting.keysCount));
   const beganMs = performance.now();
   if (isPut) await store.put(key, sessionOf(key));
   else if ((await store.get(key))?.key !== key) throw new Error(`${key} lacks its value`);

@@ -46,7 +46,10 @@ const load: Load = JSON.parse(process.argv[2] ?? "");
 const store = await openStore(await import(pathToFileURL(load.module).href));
 for (let first = 0; first < load.megabytes * 1000; first += BATCH_ITEMS)
   await store.batch(
-    Array.from({ length: BATCH_ITEMS }, (_, n) => ({ key: keyOf(first + n), value: { n, text: TEXT } })),
+    Array.from({ length: BATCH_ITEMS }, (_, n) => ({
+      key: numberedKey(first + n),
+      value: { n, text: TEXT },
+    })),
   );
 const causes = await store.causes();
 await store.close();
@@ -60,7 +63,7 @@ const cost: Cost = {
 say(JSON.stringify(cost));
 await parentGone();
 
-function keyOf(index: number): string {
+function numberedKey(index: number): string {
   return `doc/${load.order === "sorted" ? String(index).padStart(9, "0") : randomUUID()}`;
 }
 

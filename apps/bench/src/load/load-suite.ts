@@ -53,10 +53,10 @@ function rowsOf({ order, megabytes }: Work, ours: readonly Cost[], theirs: reado
   const times = (bytes: number): number => bytes / 1e6 / megabytes;
   const compared = (name: string, unit: string, of: (cost: Cost) => number): Row =>
     rowOf({ row: `${title}: ${name}`, unit, isLowerBetter: true }, ours.map(of), { [PEER]: theirs.map(of) });
-  const written = (cause: string, bytesOf: (cost: Cost) => number): Row =>
+  const written = (cause: string, measureBytes: (cost: Cost) => number): Row =>
     rowOf(
       { row: `${title}: written, ${cause}`, unit: "times", isLowerBetter: true },
-      ours.map((cost) => times(bytesOf(cost))),
+      ours.map((cost) => times(measureBytes(cost))),
       {},
     );
   return [

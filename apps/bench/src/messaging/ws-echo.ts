@@ -11,7 +11,7 @@ export const WS_ECHO: Contestant = { isCopying: false, serve, connect };
 async function serve(_place: Place, answer: Answer): Promise<string> {
   const server = new WebSocketServer({ host: "127.0.0.1", port: 0, perMessageDeflate: false });
   server.on("connection", (socket) => {
-    socket.on("message", (data) => socket.send(answer(bytesOf(data))));
+    socket.on("message", (data) => socket.send(answer(requireBytes(data))));
     // A client that leaves resets the connection.
     socket.on("error", () => socket.terminate());
   });
@@ -29,7 +29,7 @@ async function connect(port: string): Promise<EchoClient> {
     send: (body) => socket.send(body),
     close: () => socket.terminate(),
   };
-  socket.on("message", (data) => client.replied(bytesOf(data)));
+  socket.on("message", (data) => client.replied(requireBytes(data)));
   await new Promise((resolve, reject) => {
     socket.once("open", resolve);
     socket.on("error", reject);
@@ -39,7 +39,7 @@ async function connect(port: string): Promise<EchoClient> {
 }
 
 /** Messages come as one Buffer each unless `binaryType` says otherwise. */
-function bytesOf(data: RawData): Uint8Array {
+function requireBytes(data: RawData): Uint8Array {
   if (data instanceof Uint8Array) return data;
   throw new Error("a message is not one Buffer");
 }

@@ -15,7 +15,7 @@ const BULK_ITEMS = 10_000;
 export class CheckedCalls {
   readonly #store: Store;
   readonly #keysCount: number;
-  readonly #keyOf: (index: number) => string;
+  readonly #numberedKey: (index: number) => string;
   readonly #witness: Witness;
   #greatestKey = "";
   /** Items that the transactions have written. */
@@ -25,32 +25,32 @@ export class CheckedCalls {
   constructor(store: Store, keys: KeySet, writer: number) {
     this.#store = store;
     this.#keysCount = keys.count;
-    this.#keyOf = keysOf(keys.shape);
+    this.#numberedKey = keysOf(keys.shape);
     this.#witness = new Witness(keys.count, writer);
   }
 
   /** Finds the key at which a short scan must end. It takes a while, so it is no part of a call. */
   prepareScans(): void {
     for (let index = 0; index < this.#keysCount; index += 1) {
-      const key = this.#keyOf(index);
+      const key = this.#numberedKey(index);
       if (key > this.#greatestKey) this.#greatestKey = key;
     }
   }
 
   async get(): Promise<void> {
     const [index, beganAt] = [this.#pick(), this.#witness.time];
-    this.#saw(ownContent(index, await this.#store.get(this.#keyOf(index))), beganAt);
+    this.#saw(ownContent(index, await this.#store.get(this.#numberedKey(index))), beganAt);
   }
 
   async put(): Promise<void> {
     const beganAt = this.#witness.time;
     const content = { index: this.#pick(), stamp: this.#witness.nextStamp(), updatesCount: 0 };
-    await this.#store.put(this.#keyOf(content.index), valueOf(content));
+    await this.#store.put(this.#numberedKey(content.index), valueOf(content));
     this.#saw(content, beganAt);
   }
 
   async scan(): Promise<void> {
-    const [from, beganAt] = [this.#keyOf(this.#pick()), this.#witness.time];
+    const [from, beganAt] = [this.#numberedKey(this.#pick()), this.#witness.time];
     const items = await this.#store.scan(from, SCAN_ITEMS);
     for (const content of this.#contentsOf(items, from)) this.#saw(content, beganAt);
   }
@@ -61,12 +61,15 @@ export class CheckedCalls {
     while (second === first) second = this.#pick();
     // Only the last attempt counts: an earlier one may have read what was replaced.
     let contents: readonly Content[] = [];
-    await this.#store.update([this.#keyOf(first), this.#keyOf(second)], (firstValue, secondValue) => {
-      const read = [ownContent(first, firstValue), ownContent(second, secondValue)] as const;
-      const written = [this.#updated(read[0]), this.#updated(read[1])] as const;
-      contents = [...read, ...written];
-      return [valueOf(written[0]), valueOf(written[1])];
-    });
+    await this.#store.update(
+      [this.#numberedKey(first), this.#numberedKey(second)],
+      (firstValue, secondValue) => {
+        const read = [ownContent(first, firstValue), ownContent(second, secondValue)] as const;
+        const written = [this.#updated(read[0]), this.#updated(read[1])] as const;
+        contents = [...read, ...written];
+        return [valueOf(written[0]), valueOf(written[1])];
+      },
+    );
     for (const content of contents) this.#saw(content, beganAt);
     this.updatesCount += 2;
   }
@@ -75,7 +78,7 @@ export class CheckedCalls {
   async load(): Promise<void> {
     for (let start = 0; start < this.#keysCount; start += BULK_ITEMS) {
       const items = Array.from({ length: Math.min(BULK_ITEMS, this.#keysCount - start) }, (_, offset) => ({
-        key: this.#keyOf(start + offset),
+        key: this.#numberedKey(start + offset),
         value: valueOf({ index: start + offset, stamp: 0, updatesCount: 0 }),
       }));
       await this.#store.putAll(items);
@@ -126,7 +129,7 @@ export class CheckedCalls {
 
   #contentOf({ key, value }: Item): Content {
     const content = contentOf(value);
-    if (this.#keyOf(content.index) !== key) throw new Error(`${key} has the value of another key`);
+    if (this.#numberedKey(content.index) !== key) throw new Error(`${key} has the value of another key`);
     return content;
   }
 }

@@ -285,14 +285,14 @@ test(`shrink survives a kill at any moment (seed ${SEED})`, { timeout: 900_000 }
 test("a sliding window of 4.8 MiB needs a file of at most 48 MiB", async () => {
   const folder = await newFolder();
   const db = await openHere(folder);
-  const keyOf = (index: number): string => `event/${String(index).padStart(9, "0")}`;
+  const numberedKey = (index: number): string => `event/${String(index).padStart(9, "0")}`;
 
   for (let first = 0; first < 100_000; first += 50) {
     const indexes = Array.from({ length: 50 }, (_, step) => first + step);
     await db.batch(
       indexes.flatMap((index) => [
-        { key: keyOf(index), value: "x".repeat(998) },
-        ...(index < 5000 ? [] : [{ key: keyOf(index - 5000) }]),
+        { key: numberedKey(index), value: "x".repeat(998) },
+        ...(index < 5000 ? [] : [{ key: numberedKey(index - 5000) }]),
       ]),
     );
   }

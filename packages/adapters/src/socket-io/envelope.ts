@@ -42,7 +42,7 @@ export function envelopeOf(message: { readonly nsp: string }, to: string | undef
   const [mark, binaries]: [string, Uint8Array[]] = [randomUUID(), []];
   const json = JSON.stringify(message, function setApart(this: object, name: string, value: unknown) {
     // Checks the original property first, because `toJSON` has already converted a Buffer in `value`.
-    const bytes = bytesOf(Reflect.get(this, name)) ?? bytesOf(value);
+    const bytes = viewBytes(Reflect.get(this, name)) ?? viewBytes(value);
     return bytes === undefined ? value : { [mark]: binaries.push(copyBytes(bytes)) - 1 };
   });
   return { to, namespace: message.nsp, json, mark, binaries, isOfServer: true };
@@ -73,7 +73,7 @@ function parse({ json, mark, binaries }: Envelope): unknown {
   return JSON.parse(json, binaries.length === 0 ? undefined : putBack);
 }
 
-function bytesOf(value: unknown): Uint8Array | undefined {
+function viewBytes(value: unknown): Uint8Array | undefined {
   if (typeof value !== "object") return undefined;
   if (ArrayBuffer.isView(value)) return new Uint8Array(value.buffer, value.byteOffset, value.byteLength);
   return types.isArrayBuffer(value) ? new Uint8Array(value) : undefined;

@@ -5,7 +5,7 @@ import { SavedStore } from "@holdfast/member/internal";
 import { type KeptObject, ObjectHead } from "@holdfast/object-store/internal";
 import { ChangedDataset, type DatasetRecord, NO_PARENT } from "@holdfast/volume/internal";
 import type { ChainCursor } from "./chain-cursor.ts";
-import { type BackupEntry, keyOf, Section, tailOf, VolumeFacts, wordOf } from "./entries.ts";
+import { type BackupEntry, encodeEntryKey, Section, tailOf, VolumeFacts, wordOf } from "./entries.ts";
 import type { Piece } from "./names.ts";
 import { type BucketAccess, readEntries } from "./piece-file.ts";
 
@@ -22,7 +22,7 @@ export interface Catalog {
 export async function readCatalogEntries(cursor: ChainCursor): Promise<readonly BackupEntry[]> {
   const entries: BackupEntry[] = [];
   for (const section of [Section.volume, Section.dataset, Section.store, Section.object])
-    for await (const page of cursor.under(keyOf(section)))
+    for await (const page of cursor.under(encodeEntryKey(section)))
       for (const { key, value } of page)
         entries.push({ key: copyBytes(key), value: value && copyBytes(value) });
   return entries;

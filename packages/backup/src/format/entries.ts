@@ -95,7 +95,7 @@ const SHAPES: readonly {
 ];
 
 /** A section, big-endian words of 8 bytes, and text. */
-export function keyOf(
+export function encodeEntryKey(
   section: number,
   words: readonly (number | bigint)[] = [],
   text: string = "",

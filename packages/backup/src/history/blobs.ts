@@ -2,7 +2,7 @@
 import type { BucketEntry } from "../buckets/bucket.ts";
 import { catalogOf, readCatalogEntries } from "../format/catalog.ts";
 import { ChainCursor } from "../format/chain-cursor.ts";
-import { INLINE_BYTES_MAX, keyOf, ObjectData, Section, wordOf } from "../format/entries.ts";
+import { encodeEntryKey, INLINE_BYTES_MAX, ObjectData, Section, wordOf } from "../format/entries.ts";
 import { blobFolder, type History, type Piece } from "../format/names.ts";
 import { type BucketAccess, DamagedFileError, readEntries } from "../format/piece-file.ts";
 
@@ -37,7 +37,7 @@ export async function checkBlobs(
   );
   if (large.size === 0) return;
   const stored = await listBlobs(access, history);
-  for await (const page of cursor.under(keyOf(Section.data)))
+  for await (const page of cursor.under(encodeEntryKey(Section.data)))
     for (const { key, value } of page) {
       const blob = large.has(Number(wordOf(key, 1))) ? value && ObjectData.decode(value).blob : undefined;
       if (blob !== undefined && stored.get(blob.key)?.sizeBytes !== blob.sizeBytes)

@@ -1,7 +1,7 @@
 /* Tells a change of the data from a step that is empty, or only deletes what has ended anyway. */
 import { nodeClock } from "@holdfast/platform-node";
 import { ChainCursor } from "../format/chain-cursor.ts";
-import { keyOf, type Pages, Section, textOf } from "../format/entries.ts";
+import { encodeEntryKey, type Pages, Section, textOf } from "../format/entries.ts";
 import { parseMoment, type Piece } from "../format/names.ts";
 import { type BucketAccess, readEntries } from "../format/piece-file.ts";
 import { Chains, listLevel, listTail } from "./chains.ts";
@@ -27,7 +27,7 @@ export async function changesData(
   if (deleted.size === 0 || chain.length === 0) return deleted.size > 0;
   const nowMs = nodeClock.wallMs();
   await using cursor = new ChainCursor(access, chain);
-  for await (const page of cursor.under(keyOf(Section.item)))
+  for await (const page of cursor.under(encodeEntryKey(Section.item)))
     for (const { key, value, expiresAtMs = Infinity } of page)
       if (value !== undefined && expiresAtMs > nowMs && deleted.has(textOf(key))) return true;
   return false;

@@ -40,7 +40,7 @@ export const TALKS = "talks/";
 const TEXT = "Databases ask the owner of this backup by the names of these files.\n";
 
 export async function listTalk({ bucket, signal }: BucketAccess, owner: string): Promise<Talk> {
-  const folder = keyOf(owner, "");
+  const folder = talkKey(owner, "");
   const names = await Array.fromAsync(bucket.list(folder, { signal }), ({ key }) => key.slice(folder.length));
   return { names, bell: Math.max(0, ...names.map(bellOf)) };
 }
@@ -126,7 +126,7 @@ export class Listener {
     const isQuiet =
       last !== undefined &&
       !bucket.remembersMissing &&
-      (await bucket.read(keyOf(owner, `bell-${last.bell + 1}`), { start: 0, length: 1 }, signal)) ===
+      (await bucket.read(talkKey(owner, `bell-${last.bell + 1}`), { start: 0, length: 1 }, signal)) ===
         undefined;
     const talk = isQuiet ? undefined : await listTalk(access, owner);
     const isExpired = last === undefined || Math.abs(nodeClock.wallMs() - last.atMs) > waitMs;
@@ -147,7 +147,7 @@ export class Listener {
   }
 }
 
-function keyOf(owner: string, name: string): string {
+function talkKey(owner: string, name: string): string {
   return `${TALKS}${owner}/${name}`;
 }
 
@@ -165,7 +165,7 @@ function bellOf(name: string): number {
 }
 
 function say(access: BucketAccess, owner: string, name: string): Promise<void> {
-  return putText(access, keyOf(owner, name), TEXT);
+  return putText(access, talkKey(owner, name), TEXT);
 }
 
 /** Deletes files in their order. A bucket may forbid that, and then they stay: an answered question and an old bell mean nothing. */
@@ -175,7 +175,7 @@ async function erase(
   names: readonly string[],
 ): Promise<void> {
   try {
-    for (const name of names) await bucket.delete(keyOf(owner, name), signal);
+    for (const name of names) await bucket.delete(talkKey(owner, name), signal);
   } catch (error) {
     if (!(error instanceof BackupError) && !signal.aborted) throw error;
   }

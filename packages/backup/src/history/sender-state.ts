@@ -5,7 +5,7 @@
 import { stat } from "node:fs/promises";
 import { resolve } from "node:path";
 import { devicePath } from "@holdfast/block-device/internal";
-import { jsonOf } from "@holdfast/environment/internal";
+import { encodeJson } from "@holdfast/environment/internal";
 import { unlessCode } from "@holdfast/platform-node/internal";
 import type { BackupParts, Member } from "@holdfast/member/internal";
 import type { BackupStop } from "@holdfast/volume/internal";
@@ -77,8 +77,8 @@ export async function updateState(
   for (;;) {
     const before = (await link.record(signal))?.state ?? "";
     const state = change(parseState(before));
-    if (state === undefined || jsonOf(state) === before) return state;
-    const outcome = await link.replace({ before, after: jsonOf(state) }, signal);
+    if (state === undefined || encodeJson(state) === before) return state;
+    const outcome = await link.replace({ before, after: encodeJson(state) }, signal);
     if (outcome !== "changed") return outcome === "stored" ? state : undefined;
   }
 }
@@ -92,6 +92,6 @@ export async function identityOf(url: string): Promise<FileIdentity> {
   if (facts?.isFile() !== true) return {};
   return {
     inode: String(facts.ino),
-    path: Buffer.byteLength(jsonOf(path)) > PATH_BYTES_MAX ? undefined : path,
+    path: Buffer.byteLength(encodeJson(path)) > PATH_BYTES_MAX ? undefined : path,
   };
 }

@@ -4,7 +4,7 @@ import { backupFrames, type BackupInfo, restoreBytesOf } from "@holdfast/member/
 import type { KeptObject } from "@holdfast/object-store";
 import { catalogOf, readCatalogEntries } from "../format/catalog.ts";
 import { ChainCursor } from "../format/chain-cursor.ts";
-import { type BackupEntry, keyOf, Section, tailOf } from "../format/entries.ts";
+import { type BackupEntry, encodeEntryKey, Section, tailOf } from "../format/entries.ts";
 import { type Piece, shortHash } from "../format/names.ts";
 import { type BucketAccess, DamagedFileError } from "../format/piece-file.ts";
 import type { MomentCatalog } from "./moment-outline.ts";
@@ -39,7 +39,7 @@ export async function* backupStream(
   };
   await using ranges = new ObjectRanges(access, cursor, objects);
   const keep = {
-    stream: (_store: string, object: KeptObject) => bytesOf(ranges, object, last),
+    stream: (_store: string, object: KeptObject) => readObject(ranges, object, last),
     end: () => Promise.resolve(),
   };
   const source = { datasets, stores, keep, tokenEpoch: volume.tokenEpoch };
@@ -50,7 +50,7 @@ async function* itemsOf(
   cursor: ChainCursor,
   dataset: bigint,
 ): AsyncGenerator<readonly BackupEntry[], void, void> {
-  for await (const page of cursor.under(keyOf(Section.item, [dataset])))
+  for await (const page of cursor.under(encodeEntryKey(Section.item, [dataset])))
     yield page
       .filter(({ value }) => value !== undefined)
       .map(({ key, value, expiresAtMs }) => ({ key: tailOf(key), value, expiresAtMs }));
@@ -61,7 +61,11 @@ async function* itemsOf(
  *
  * @param last - The last piece of the chain. It is reported as damaged if the pieces are intact but do not fit together.
  */
-async function* bytesOf(ranges: ObjectRanges, object: KeptObject, last: Piece): AsyncGenerator<Uint8Array> {
+async function* readObject(
+  ranges: ObjectRanges,
+  object: KeptObject,
+  last: Piece,
+): AsyncGenerator<Uint8Array> {
   let doneBytes = 0;
   for await (const { offset, bytes } of ranges.of(object)) {
     if (offset > doneBytes) break;

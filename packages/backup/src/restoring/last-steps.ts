@@ -7,7 +7,7 @@ import { nodeClock } from "@holdfast/platform-node";
 import { ChangedDataset } from "@holdfast/volume/internal";
 import { propertiesOf, readCatalogEntries } from "../format/catalog.ts";
 import { ChainCursor } from "../format/chain-cursor.ts";
-import { type BackupEntry, keyOf, Section, tailOf, VolumeFacts, wordOf } from "../format/entries.ts";
+import { type BackupEntry, encodeEntryKey, Section, tailOf, VolumeFacts, wordOf } from "../format/entries.ts";
 import type { Piece } from "../format/names.ts";
 import type { BucketAccess } from "../format/piece-file.ts";
 import type { MomentCatalog } from "./moment-outline.ts";
@@ -24,7 +24,7 @@ export async function addSteps(
     const later = catalogAfter(catalog, await readCatalogEntries(cursor));
     for (const info of [...(later?.datasets.values() ?? [])].sort((a, b) => Number(a.id - b.id))) {
       let dataset: Dataset | undefined;
-      for await (const page of cursor.under(keyOf(Section.item, [info.id]))) {
+      for await (const page of cursor.under(encodeEntryKey(Section.item, [info.id]))) {
         if (writeBanOf(info) !== undefined) return undefined;
         await write((dataset ??= await member.dataset(info.name, { signal })), page);
       }

@@ -3,7 +3,7 @@ import { copyBytes } from "@holdfast/environment/internal";
 import type { KeptObject } from "@holdfast/object-store";
 import { sideBySide } from "../buckets/side-by-side.ts";
 import type { ChainCursor } from "../format/chain-cursor.ts";
-import { keyOf, ObjectData, Section, wordOf } from "../format/entries.ts";
+import { encodeEntryKey, ObjectData, Section, wordOf } from "../format/entries.ts";
 import { type BucketAccess, readEntries, readRange } from "../format/piece-file.ts";
 
 /** An entry of an object's data. One without an offset ends the object. */
@@ -50,7 +50,7 @@ export class ObjectRanges {
 
 async function* storedOf(cursor: ChainCursor, objects: readonly KeptObject[]): AsyncGenerator<Stored> {
   for (const object of objects) {
-    for await (const page of cursor.under(keyOf(Section.data, [object.head.store, object.head.id])))
+    for await (const page of cursor.under(encodeEntryKey(Section.data, [object.head.store, object.head.id])))
       for (const { key, value } of page)
         if (value !== undefined)
           yield { ...ObjectData.decode(copyBytes(value)), object, offset: Number(wordOf(key, 2)) };

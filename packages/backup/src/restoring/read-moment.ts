@@ -1,6 +1,6 @@
 /* Reads the moment that was asked for, or fails and names the newest earlier one that can be read. It never gives another moment. */
 import { type Logger, SILENT_LOGGER } from "@holdfast/environment";
-import { jsonOf } from "@holdfast/environment/internal";
+import { encodeJson } from "@holdfast/environment/internal";
 import { BackupError, type Member, type RestoreEnd } from "@holdfast/member/internal";
 import { nodeClock, unlessCode } from "@holdfast/platform-node/internal";
 import type { MomentOutline } from "@holdfast/volume-node/internal";
@@ -120,7 +120,7 @@ async function attemptMoment<T>(
     ...(!isNewest &&
       choice.history === undefined && { link: { kind: "copies", parent: main.history.id, after } }),
   };
-  const senderState = jsonOf({ ...start, claim: claim.name, keepMs } satisfies SenderState);
+  const senderState = encodeJson({ ...start, claim: claim.name, keepMs } satisfies SenderState);
   const damage: DamagedFileError[] = [];
   for (let chain = new Chains(pieces).to(moment); ; chain = []) {
     if (chain.length === 0)
@@ -202,7 +202,7 @@ async function finishDraft(
     keepMs: later.volume.keepMs,
   };
   const { continuation } = outlineOf(later, { ...targetOf(access.bucket), claimNumber: own.number });
-  return { senderState: jsonOf(state), continuation, createdMs: newest.timeMs };
+  return { senderState: encodeJson(state), continuation, createdMs: newest.timeMs };
 }
 
 /** The `keepMs` in the newest readable piece. Damaged pieces are skipped: the restore reports one only if it needs that piece. */

@@ -7,7 +7,7 @@ import { ObjectHead } from "@holdfast/object-store/internal";
 import type { BucketEntry } from "../buckets/bucket.ts";
 import { catalogOf, isLive, readCatalogEntries } from "../format/catalog.ts";
 import { ChainCursor } from "../format/chain-cursor.ts";
-import { type BackupEntry, keyOf, type Pages, Section, wordOf } from "../format/entries.ts";
+import { type BackupEntry, encodeEntryKey, type Pages, Section, wordOf } from "../format/entries.ts";
 import { type History, type Level, type Piece, pieceKey, STEP_LEVELS } from "../format/names.ts";
 import { type BucketAccess, writeEntries } from "../format/piece-file.ts";
 import type { Sent } from "../history/sender-state.ts";
@@ -137,7 +137,7 @@ async function* neededEntries(cursor: ChainCursor, baseMs: number | undefined): 
       key[0] === Section.object && value ? ObjectHead.decode(value).id : [],
     ),
   );
-  for await (const page of cursor.under(keyOf(Section.data)))
+  for await (const page of cursor.under(encodeEntryKey(Section.data)))
     yield page.filter(({ key }) => objects.has(Number(wordOf(key, 1))));
-  for await (const page of cursor.under(keyOf(Section.item))) yield page.filter(isNeeded);
+  for await (const page of cursor.under(encodeEntryKey(Section.item))) yield page.filter(isNeeded);
 }

@@ -1,6 +1,6 @@
 /* A moment that the server holds for a sender, until the order ends. */
 import { invariant } from "@holdfast/environment";
-import { jsonOf } from "@holdfast/environment/internal";
+import { encodeJson } from "@holdfast/environment/internal";
 import type { BackupParts, Member } from "@holdfast/member/internal";
 import type { KeptObject } from "@holdfast/object-store";
 import {
@@ -54,7 +54,7 @@ export class SourceMoment {
     const request = BeginMomentRequest.encode({
       order,
       isWhole: extent === "whole",
-      state: sending && jsonOf(sending),
+      state: sending && encodeJson(sending),
     });
     const moment = BackupMoment.decode(
       await server.withRoom(0, () => server.request(BackupCommand.begin, request, signal), signal),
@@ -87,7 +87,7 @@ export class SourceMoment {
     const { parts, order, signal } = this.#context;
     const request = SaveBackupRequest.encode({
       order,
-      state: jsonOf(state),
+      state: encodeJson(state),
       isSent: progress !== "sending",
       mayWait: progress === "sent for now",
     });

@@ -7,8 +7,8 @@ import type { BucketEntry } from "../buckets/bucket.ts";
 import { sideBySide } from "../buckets/side-by-side.ts";
 import {
   type BackupEntry,
+  encodeEntryKey,
   INLINE_BYTES_MAX,
-  keyOf,
   ObjectData,
   type Pages,
   Section,
@@ -68,7 +68,7 @@ export class StepEntries {
   }
 
   async *pages(putBlob: PutBlob): Pages {
-    yield [{ key: keyOf(Section.volume), value: VolumeFacts.encode(this.#source.facts) }];
+    yield [{ key: encodeEntryKey(Section.volume), value: VolumeFacts.encode(this.#source.facts) }];
     yield this.#catalog;
     yield* sideBySide(this.#data, {
       sizeOf: blobBytesOf,
@@ -80,7 +80,7 @@ export class StepEntries {
             ? { blob: await putBlob(data, blobPages(bytes, start)) }
             : { bytes: Buffer.concat(await Array.fromAsync(bytes)) },
         );
-        return [{ key: keyOf(Section.data, [head.store, head.id, start]), value }];
+        return [{ key: encodeEntryKey(Section.data, [head.store, head.id, start]), value }];
       },
     });
     yield this.#firstItems ?? [];
@@ -97,22 +97,25 @@ function blobBytesOf({ head, start }: NewData): number {
 function catalogEntryOf({ dataset, store, object }: BackupChange): BackupEntry | undefined {
   if (dataset !== undefined)
     return {
-      key: keyOf(Section.dataset, [dataset.id]),
+      key: encodeEntryKey(Section.dataset, [dataset.id]),
       value: dataset.record && ChangedDataset.encode(dataset),
     };
   if (store !== undefined)
-    return { key: keyOf(Section.store, [store.id]), value: store.state && SavedStore.encode(store.state) };
+    return {
+      key: encodeEntryKey(Section.store, [store.id]),
+      value: store.state && SavedStore.encode(store.state),
+    };
   if (object === undefined) return undefined;
   const { name, after: head } = object;
   const value = head === undefined || isUnfinished({ name, head }) ? undefined : ObjectHead.encode(head);
-  return { key: keyOf(Section.object, [object.store], name), value };
+  return { key: encodeEntryKey(Section.object, [object.store], name), value };
 }
 
 async function* itemPages(source: SourceMoment): AsyncGenerator<readonly BackupEntry[], void, void> {
   for (const dataset of source.changes
     .flatMap(({ items }) => items ?? [])
     .sort((a, b) => Number(a.id - b.id))) {
-    const prefix = keyOf(Section.item, [dataset.id]);
+    const prefix = encodeEntryKey(Section.item, [dataset.id]);
     for await (const page of source.items(dataset))
       // An ephemeral item is sent as a deletion, because it ends with its owner, and the key may have had a permanent
       // value before (Z8 in docs/internals/protocols/lifetimes.md).
@@ -127,7 +130,7 @@ async function* itemPages(source: SourceMoment): AsyncGenerator<readonly BackupE
 async function* blobPages(chunks: AsyncIterable<Uint8Array>, start: number): Pages {
   let offset = start;
   for await (const value of chunks) {
-    yield [{ key: keyOf(Section.blob, [offset]), value }];
+    yield [{ key: encodeEntryKey(Section.blob, [offset]), value }];
     offset += value.length;
   }
 }

@@ -7,9 +7,9 @@ import {
   databaseOf,
   diskOf,
   EMPTY,
+  fingerprint,
   idOf,
   isSuperseded,
-  keyOf,
   leadsToNewest,
   newestIn,
   START,
@@ -61,7 +61,7 @@ const ALL = [0, 1, 2] as const;
 export function search(bounds: Bounds, without?: Rule): Result {
   const protocol = new Protocol(without, bounds.handOver);
   const queue: Visit[] = [{ world: START, move: "", before: undefined }];
-  const [seen, checked] = [new Set([keyOf(START)]), new Set<string>()];
+  const [seen, checked] = [new Set([fingerprint(START)]), new Set<string>()];
   for (const visit of queue) {
     const breach = breachIn(protocol, visit.world, bounds, checked);
     if (breach !== undefined) return { statesCount: seen.size, breach, moves: movesTo(visit) };
@@ -69,7 +69,7 @@ export function search(bounds: Bounds, without?: Rule): Result {
       for (const moves of [movesOf, mishapsOf])
         for (const [move, world] of moves(protocol, visit.world, self, bounds)) {
           if (world === undefined || !isWithin(world, bounds)) continue;
-          if (seen.size < seen.add(keyOf(world)).size)
+          if (seen.size < seen.add(fingerprint(world)).size)
             queue.push({ world, move: `${self} ${move}`, before: visit });
         }
   }
@@ -185,7 +185,7 @@ function breachIn(
     if (database.task !== undefined) continue;
     const databases = ALL.map((each) => (each === self ? database : EMPTY));
     const alone = { ...world, databases, confirmed: 0, flushed: 0, mishapsCount: 0 };
-    const breach = checked.size < checked.add(keyOf(alone)).size && breachAlone(protocol, alone, self);
+    const breach = checked.size < checked.add(fingerprint(alone)).size && breachAlone(protocol, alone, self);
     if (breach) return breach;
   }
   return undefined;

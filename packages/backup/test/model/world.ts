@@ -175,7 +175,7 @@ export function idOf({ number, writer }: Step): number {
 }
 
 /** Equal for equal states. */
-export function keyOf(world: World): string {
+export function fingerprint(world: World): string {
   const { claims, ends, steps, databases, confirmed, flushed, givenUp, mishapsCount } = world;
   const codes = [ends, confirmed * 256 + flushed * 16 + givenUp, mishapsCount, claims.length, steps.length];
   codes.push(...claims.map(claimCode), ...steps.flatMap(stepCodes));

@@ -92,16 +92,16 @@ async function narrowDown(run: CheckRun, reader: SegmentReader): Promise<Segment
       end = undefined;
       damagedCount += 1;
     } else if (error === undefined) {
-      start = keyOf(data, data.itemCount - 1);
+      start = copyRowKey(data, data.itemCount - 1);
       block += BigInt(reader.blockBytes(number) / BLOCK_BYTES);
-    } else end ??= keyOf(data, 0);
+    } else end ??= copyRowKey(data, 0);
   }
   const more =
     damagedCount > 1 ? `; ${damagedCount} of its ${reader.blockCount} data blocks are damaged` : "";
   return error && { message: error.message + more, block, lostRowsCount, range: { start, end: end ?? last } };
 }
 
-function keyOf(block: DataBlock, row: number): Key {
+function copyRowKey(block: DataBlock, row: number): Key {
   const position = noPosition();
   block.pointAt(row, position);
   return copyBytes(keyAt(position));

@@ -44,7 +44,7 @@ export const INCREMENT_OPTIONS: OptionChecks<CountOptions & { readonly withLifet
 };
 
 /** Returns the key. @throws TypeError if it is not a string. */
-export function keyOf(key: string, name: string = "key"): string {
+export function requireKey(key: string, name: string = "key"): string {
   checkText(name, key);
   return key;
 }
@@ -52,7 +52,7 @@ export function keyOf(key: string, name: string = "key"): string {
 /** A copy of the keys. */
 export function keysOf(keys: readonly string[]): readonly string[] {
   if (!Array.isArray(keys)) throw wrongType("keys", "an array", keys);
-  return Array.from(keys, (key: string, index) => keyOf(key, `keys[${index}]`));
+  return Array.from(keys, (key: string, index) => requireKey(key, `keys[${index}]`));
 }
 
 /** Validates the options of a write that may set a lifetime, and returns them with `expiresAtMs` as a number. */

@@ -40,7 +40,14 @@ import {
   type Watcher,
   type WatchEvent,
 } from "@holdfast/item-store/internal";
-import { changeOf, INCREMENT_OPTIONS, type ItemChange, keyOf, keysOf, timedOptionsOf } from "./arguments.ts";
+import {
+  changeOf,
+  INCREMENT_OPTIONS,
+  type ItemChange,
+  keysOf,
+  requireKey,
+  timedOptionsOf,
+} from "./arguments.ts";
 import { scanOrRefusal, streamOfCall } from "../calls/call-errors.ts";
 import { type CallReporter, type Counting, reportCalls } from "../calls/call-reporter.ts";
 import { withinCall } from "../calls/within-call.ts";
@@ -144,7 +151,7 @@ export class Items<T = unknown> {
     let value: MaybePromise<T | undefined>;
     try {
       this.#parts.checks?.plain("get");
-      keyOf(key);
+      requireKey(key);
       const signal = signalOf(options);
       const decode = (lent: Uint8Array | undefined): T | undefined => decodeLent(this.#codec, key, lent);
       value = this.#runner.read(key, (port) => port.view(key, decode, signal), signal);
@@ -173,7 +180,7 @@ export class Items<T = unknown> {
   /** True if the key has a value. */
   has(key: string, options?: SignalOptions): Promise<boolean> {
     return this.#call("has", "other", undefined, () => {
-      const [own, signal] = [keyOf(key), signalOf(options)];
+      const [own, signal] = [requireKey(key), signalOf(options)];
       return this.#runner.read(own, (port) => port.view(own, (lent) => lent !== undefined, signal), signal);
     });
   }
@@ -181,7 +188,7 @@ export class Items<T = unknown> {
   /** Returns the remaining lifetime of an item, or undefined if the key does not exist. */
   lifetime(key: string, options?: SignalOptions): Promise<ItemLifetime | undefined> {
     return this.#call("lifetime", "other", undefined, () => {
-      const [own, signal] = [keyOf(key), signalOf(options)];
+      const [own, signal] = [requireKey(key), signalOf(options)];
       return this.#runner.read(own, (port) => port.lifetime(own, signal), signal);
     });
   }
@@ -191,7 +198,7 @@ export class Items<T = unknown> {
     return this.#call("put", "write", options, () => {
       this.#parts.onDecodedUse?.();
       return this.#writes.put(
-        keyOf(key),
+        requireKey(key),
         encodeWith(this.#codec, value),
         timedOptionsOf(options, SET_OPTIONS),
       );
@@ -201,7 +208,7 @@ export class Items<T = unknown> {
   /** Deletes a key. It need not exist. */
   delete(key: string, options?: SignalOptions): Promise<void> {
     return this.#call("delete", "write", undefined, () => {
-      return this.#writes.delete(keyOf(key), signalOf(options));
+      return this.#writes.delete(requireKey(key), signalOf(options));
     });
   }
 
@@ -235,7 +242,7 @@ export class Items<T = unknown> {
   ): Promise<boolean> {
     return this.#call("compareAndSet", "transaction", options, () => {
       const values = { expected: expectationOf(this.#codec, expected), encoded: this.#given(value) };
-      return this.#writes.compareAndSet(keyOf(key), values, timedOptionsOf(options, SET_OPTIONS));
+      return this.#writes.compareAndSet(requireKey(key), values, timedOptionsOf(options, SET_OPTIONS));
     });
   }
 
@@ -261,9 +268,9 @@ export class Items<T = unknown> {
         options,
         INCREMENT_OPTIONS,
       );
-      if (timed === undefined) return this.#writes.increment(keyOf(key), by);
+      if (timed === undefined) return this.#writes.increment(requireKey(key), by);
       const { withLifetime, ...own } = timed;
-      return this.#writes[withLifetime === true ? "incrementTimed" : "increment"](keyOf(key), by, own);
+      return this.#writes[withLifetime === true ? "incrementTimed" : "increment"](requireKey(key), by, own);
     });
   }
 
@@ -271,7 +278,7 @@ export class Items<T = unknown> {
   setLifetime(key: string, options: CountOptions): Promise<boolean> {
     return this.#call("setLifetime", "transaction", options, () => {
       objectWith()("options", options);
-      return this.#writes.setLifetime(keyOf(key), timedOptionsOf(options, COUNT_OPTIONS));
+      return this.#writes.setLifetime(requireKey(key), timedOptionsOf(options, COUNT_OPTIONS));
     });
   }
 

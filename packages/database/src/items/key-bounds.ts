@@ -71,9 +71,9 @@ function keyBefore(key: Uint8Array): Uint8Array | "none" {
 
 /** True if `one` sorts before `other`. */
 export function isBelow(one: Bytes, other: Bytes): boolean {
-  return Buffer.compare(bytesOf(one), bytesOf(other)) < 0;
+  return Buffer.compare(encodeKey(one), encodeKey(other)) < 0;
 }
 
-function bytesOf(key: Bytes): Uint8Array {
+function encodeKey(key: Bytes): Uint8Array {
   return typeof key === "string" ? utf8.encode(key) : key;
 }

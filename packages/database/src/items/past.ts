@@ -16,7 +16,7 @@ import {
 } from "@holdfast/item-store/internal";
 import type { Lasting } from "@holdfast/volume-node/light";
 import { equalBytes } from "@holdfast/wire-format/internal";
-import { keyOf, keysOf } from "./arguments.ts";
+import { keysOf, requireKey } from "./arguments.ts";
 import { scanOrRefusal } from "../calls/call-errors.ts";
 import { type CallReporter, reportCalls } from "../calls/call-reporter.ts";
 import { type KeyRangeOptions, type PageOptions, pageRangeOf, rangeOf } from "../calls/options.ts";
@@ -107,7 +107,7 @@ export class PastItems<T = unknown> {
   get<Value extends T = T>(key: string, options?: SignalOptions): NoInfer<Promise<Value | undefined>>;
   get<_ extends T = T>(key: string, options?: SignalOptions): Promise<T | undefined>;
   async get(key: string, options?: SignalOptions): Promise<T | undefined> {
-    const [own, signal] = [keyOf(key), signalOf(options)];
+    const [own, signal] = [requireKey(key), signalOf(options)];
     return decodeValue(
       this.#parts.encoding,
       own,

@@ -190,7 +190,7 @@ export class Writes<T> {
     const value = encoded === undefined ? undefined : ownValueOf(encoded);
     return this.#conditional(key, { value, signal }, async (items) => {
       const found = await items.get(key);
-      const stored = found === undefined ? undefined : bytesOf(found);
+      const stored = found === undefined ? undefined : encodeValue(found);
       const isExpected = expected?.isMetBy(stored) ?? stored === undefined;
       if (isExpected && value !== undefined) items.put(key, value, lifeOf(life));
       else if (isExpected && found !== undefined) items.delete(key);
@@ -332,12 +332,12 @@ export class Writes<T> {
     // key that is not UTF-8 takes the batch too, because a transaction accepts only text keys.
     if (
       queues === undefined ||
-      (this.#counted === undefined && !page.every(({ key }) => isUtf8(bytesOf(key))))
+      (this.#counted === undefined && !page.every(({ key }) => isUtf8(encodeValue(key))))
     ) {
       const step = { parts: this.#parts, sizeBytes: page.length * ITEM_BYTES };
       return await commitWrite(step, (dataset) => dataset.batch(page, { signal }), signal);
     }
-    const changes = page.map(({ key }) => ({ key: utf8.decode(bytesOf(key)) }));
+    const changes = page.map(({ key }) => ({ key: utf8.decode(encodeValue(key)) }));
     const step = this.#blindStepOf(changes);
     await this.#parts.line.write([], queues, { step, sizeBytes: step.sizeBytes, signal });
   }
@@ -571,7 +571,7 @@ function lifeOf(options: PutOptions): SetOptions {
   return options as SetOptions;
 }
 
-function bytesOf(value: Bytes): Uint8Array {
+function encodeValue(value: Bytes): Uint8Array {
   return typeof value === "string" ? ownBytes("value", value) : value;
 }
 

@@ -1,5 +1,5 @@
 /* A job as its handler and the listeners of its worker see it. */
-import { jsonOf } from "@holdfast/item-store/internal";
+import { encodeUserJson } from "@holdfast/item-store/internal";
 import { parsed, type TakenJob } from "@holdfast/job-queue/internal";
 import { nodeClock } from "@holdfast/platform-node";
 import { progressTextOf } from "./outcomes.ts";
@@ -70,7 +70,7 @@ export function jobOf<Data>(
     },
     updateProgress: (progress: unknown) => calls.report(progressTextOf(progress)),
     updateData: async (data: Data) => {
-      const next = jsonOf("data", data);
+      const next = encodeUserJson("data", data);
       if (!(await calls.store(next)))
         throw new DOMException(
           "the data was not stored, because this attempt no longer has the job",

@@ -1,6 +1,6 @@
 /* Builds a job from the arguments of `add`. */
 import { isTypeError, type OptionChecks, optionsOf } from "@holdfast/environment/internal";
-import { jsonOf } from "@holdfast/item-store/internal";
+import { encodeUserJson } from "@holdfast/item-store/internal";
 import type { KeepRule, NewJob, Rules } from "@holdfast/job-queue/internal";
 import { randomId } from "./job-ids.ts";
 import type { JobOptions, JobRules } from "./options.ts";
@@ -51,7 +51,7 @@ export function newJob(
     id: id ?? randomId(nowMs),
     rules: rulesOf(options, defaults),
     dueAtMs: Math.ceil(nowMs + delayMs),
-    text: jsonOf("data", data),
+    text: encodeUserJson("data", data),
     // False flags are omitted, to keep the request small.
     isDelayed: delayMs > 0 || undefined,
     isNamed: id !== undefined || undefined,

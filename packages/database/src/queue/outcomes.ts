@@ -1,7 +1,7 @@
 /* Turns what a handler returns, reports or throws into what a queue stores. */
 import { inspect } from "node:util";
 import { KIB, messageOf, MIB } from "@holdfast/environment/internal";
-import { jsonOf } from "@holdfast/item-store/internal";
+import { encodeUserJson } from "@holdfast/item-store/internal";
 import type { Outcome, Reason } from "@holdfast/job-queue/internal";
 import { DelayedError, RateLimitError, UnrecoverableError } from "./handler-errors.ts";
 
@@ -98,7 +98,7 @@ export function errorOf({
 
 function boundedTextOf(value: unknown, name: string, bytesMax: number): string {
   // A handler often returns `Promise.all` of calls without results. That must not fail its job after the effect.
-  const text = jsonOf(name, value, { takesGaps: true });
+  const text = encodeUserJson(name, value, { takesGaps: true });
   const sizeBytes = Buffer.byteLength(text);
   if (sizeBytes > bytesMax)
     throw new RangeError(`${name} must have at most ${bytesMax} bytes as JSON, not ${sizeBytes}`);

@@ -15,8 +15,8 @@ import {
 } from "@holdfast/environment/internal";
 import {
   type Durability,
+  encodeUserJson,
   hasEndedAtSignal,
-  jsonOf,
   type TextReads,
   textReadsOf,
 } from "@holdfast/item-store/internal";
@@ -312,7 +312,7 @@ export class Queue<Data = unknown, Result = unknown> {
   async updateData(id: string, data: Data, options?: SignalOptions): Promise<boolean> {
     this.#checks.plain("updateData");
     checkJobId("id", id);
-    return await this.#producer.change({ update: id, text: jsonOf("data", data) }, signalOf(options));
+    return await this.#producer.change({ update: id, text: encodeUserJson("data", data) }, signalOf(options));
   }
 
   /** Makes a delayed job due now. Returns false if there is no delayed job with this id. */
@@ -382,7 +382,7 @@ export class Queue<Data = unknown, Result = unknown> {
       sinceMs,
       skipIfUnfinished: own.skipIfUnfinished || undefined,
       rules,
-      text: jsonOf("data", own.data ?? null),
+      text: encodeUserJson("data", own.data ?? null),
     };
     await this.#producer.schedule(schedule, own.signal);
   }

@@ -18,7 +18,7 @@ import {
   type TransactionPort,
   userKeyBytes,
 } from "@holdfast/item-store/internal";
-import { keyOf, keysOf, timedOptionsOf } from "../items/arguments.ts";
+import { keysOf, requireKey, timedOptionsOf } from "../items/arguments.ts";
 import { COUNT_OPTIONS, SET_OPTIONS, type KeyRangeOptions, pageRangeOf, rangeOf } from "../calls/options.ts";
 import type { CallKeys } from "../order/call-line.ts";
 import type { ItemsParts, Transaction } from "./transaction-types.ts";
@@ -60,7 +60,7 @@ export class TransactionCalls<T> implements Transaction<T> {
   }
 
   readonly get: Transaction<T>["get"] = async (key: string, options?: object) => {
-    this.#enter("get", [keyOf(key)], "read");
+    this.#enter("get", [requireKey(key)], "read");
     return this.#port.view(key, (lent) => decodeLent(this.#codec, key, lent), signalOf(options));
   };
 
@@ -71,12 +71,12 @@ export class TransactionCalls<T> implements Transaction<T> {
   };
 
   readonly has: Transaction<T>["has"] = async (key, options) => {
-    this.#enter("has", [keyOf(key)], "read");
+    this.#enter("has", [requireKey(key)], "read");
     return this.#port.view(key, (lent) => lent !== undefined, signalOf(options));
   };
 
   readonly lifetime: Transaction<T>["lifetime"] = async (key, options) => {
-    this.#enter("lifetime", [keyOf(key)], "read");
+    this.#enter("lifetime", [requireKey(key)], "read");
     return this.#port.lifetime(key, signalOf(options));
   };
 
@@ -99,21 +99,21 @@ export class TransactionCalls<T> implements Transaction<T> {
   };
 
   readonly put: Transaction<T>["put"] = (key, value, options) => {
-    this.#enter("put", [keyOf(key)], options?.keepLifetime === true ? "both" : "write", options);
+    this.#enter("put", [requireKey(key)], options?.keepLifetime === true ? "both" : "write", options);
     const own = this.#run.storing(timedOptionsOf(options, SET_OPTIONS));
     this.#port.put(key, encodeWith(this.#codec, value), own);
     this.#run.written?.([key]);
   };
 
   readonly delete: Transaction<T>["delete"] = (key, options) => {
-    this.#enter("delete", [keyOf(key)], "write");
+    this.#enter("delete", [requireKey(key)], "write");
     signalOf(options);
     this.#port.delete(key);
     this.#run.written?.([key]);
   };
 
   readonly increment: Transaction<T>["increment"] = async (key, by = 1, options) => {
-    this.#enter("increment", [keyOf(key)], "both", options);
+    this.#enter("increment", [requireKey(key)], "both", options);
     const own = this.#run.storing(timedOptionsOf(options, COUNT_OPTIONS));
     checkStep("by", by);
     const sum = this.#port.increment(key, by, own);

@@ -12,14 +12,14 @@ import type { Value } from "./model/schemas.ts";
 import { withRawItems } from "./raw-items.ts";
 
 const unique = { n: { fields: ["n"], unique: true } } as const;
-const keyOf = (n: number): string => String(n).padStart(4, "0");
+const numberedKey = (n: number): string => String(n).padStart(4, "0");
 const only = (change: (thing: Value, key: string) => object) => [{ name: "only", change }];
 const addLevel = only((thing) => ({ ...thing, level: 1 }));
 
 async function filled(count: number, location: string = ":memory:") {
   const db = await openHere(location);
   const bare = await db.collection<Value>("things");
-  await bare.batch(Array.from({ length: count }, (_, n) => ({ key: keyOf(n), value: { n } })));
+  await bare.batch(Array.from({ length: count }, (_, n) => ({ key: numberedKey(n), value: { n } })));
   const start = (options: CollectionOptions<Value>) => db.collection<Value>("things", options);
   const levelsCount = async () => (await all(bare.scan())).filter(({ value }) => value.level === 1).length;
   return { db, bare, start, levelsCount };

@@ -51,7 +51,7 @@ export class NodeTable {
   /** Counts one more reply that names the node. */
   remember(path: string, attributes: Attributes): Node {
     if (this.#files.size >= this.#filesMax) this.#dropOldFiles();
-    const key = keyOf(path, attributes);
+    const key = nodeIdentity(path, attributes);
     const nodes = this.#nodesLike(attributes);
     const node = nodes.get(key) ?? {
       id: ++this.#lastId,
@@ -86,7 +86,7 @@ export class NodeTable {
 
   #drop({ id, path, attributes }: Node): void {
     this.#byId.delete(id);
-    this.#nodesLike(attributes).delete(keyOf(path, attributes));
+    this.#nodesLike(attributes).delete(nodeIdentity(path, attributes));
   }
 
   #nodesLike({ type }: Attributes): Map<string, Node> {
@@ -96,7 +96,7 @@ export class NodeTable {
 
 /** The inode number that programs see. It is a hash, so that it stays the same when a node is forgotten or the tree is mounted again. */
 export function inodeOf(path: string, attributes: FolderEntry["attributes"]): bigint {
-  return BigInt(`0x${hash("sha256", keyOf(path, attributes)).slice(0, 16)}`) >> 1n;
+  return BigInt(`0x${hash("sha256", nodeIdentity(path, attributes)).slice(0, 16)}`) >> 1n;
 }
 
 /** The path of a name in a folder. */
@@ -106,6 +106,6 @@ export function pathIn({ path }: Node, name: string): string {
   return path === "" ? name : `${path}/${name}`;
 }
 
-function keyOf(path: string, attributes: FolderEntry["attributes"]): string {
+function nodeIdentity(path: string, attributes: FolderEntry["attributes"]): string {
   return "version" in attributes ? `${path}\0${attributes.size}\0${attributes.version}` : path;
 }

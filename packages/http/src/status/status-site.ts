@@ -192,7 +192,7 @@ export class StatusSite {
     const whole = await this.#wait(this.#look);
     const look = isOpen && !(whole instanceof HttpRefusal) ? openOverview(whole) : whole;
     if (path === "") return pageOf(look, (overview) => statusPage(overview, { isOpen }));
-    return path === "status.json" ? jsonOf(look) : metricsOf(look, this.#fsid);
+    return path === "status.json" ? answerWithJson(look) : metricsOf(look, this.#fsid);
   }
 
   #lookAtQueue(query: QueueQuery): Promise<QueueView | HttpRefusal> {
@@ -299,7 +299,7 @@ function pageOf<T>(look: T | HttpRefusal, draw: (look: T) => string): Answer {
     : [200, HTML, draw(look)];
 }
 
-function jsonOf(look: Overview | HttpRefusal): Answer {
+function answerWithJson(look: Overview | HttpRefusal): Answer {
   const [status, document] =
     look instanceof HttpRefusal ? [look.status, { error: look.message }] : [200, look];
   return [status, JSON_TYPE, `${JSON.stringify(document)}\n`];

@@ -6,7 +6,7 @@ import type { Operation } from "../types/operation.ts";
 import { checkChangeFields, checkLifetime, isPermanent } from "../lifetimes/lifetime-arguments.ts";
 import { changeInBytes } from "../values/encoded-dataset.ts";
 import type { AnyChange } from "./any-dataset.ts";
-import { bytesOf, type DatasetPort, portIn, PORTS, writeDuring } from "../handles/dataset-port.ts";
+import { type DatasetPort, encodeBytes, portIn, PORTS, writeDuring } from "../handles/dataset-port.ts";
 import type { Change } from "../types/items.ts";
 import type { DatasetExistence } from "../handles/existence.ts";
 import type { DatasetStore } from "./dataset-store.ts";
@@ -51,7 +51,7 @@ export function operationOf(
   }
   if (value !== undefined) {
     checkChangeFields(name, change);
-    return { key: own, value: lifetimes.wrap(bytesOf(`${name}.value`, value), change), isRelaxed };
+    return { key: own, value: lifetimes.wrap(encodeBytes(`${name}.value`, value), change), isRelaxed };
   }
   const others = named === undefined ? change : { ...change, dataset: undefined };
   checkChangeFields(name, others);

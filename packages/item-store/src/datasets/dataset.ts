@@ -46,7 +46,7 @@ import {
   wrongType,
 } from "@holdfast/environment/internal";
 import { hasLifetime, readLifetime } from "@holdfast/segment/internal";
-import { bytesOf, copyOf, DatasetPort, type HandleKind, portOf, PORTS } from "../handles/dataset-port.ts";
+import { copyOf, DatasetPort, encodeBytes, type HandleKind, portOf, PORTS } from "../handles/dataset-port.ts";
 import { operationOf } from "./changes.ts";
 import { checkIdCount, IDS_OPTIONS, propertiesOf } from "./dataset-arguments.ts";
 import type {
@@ -261,7 +261,7 @@ export class Dataset implements ItemCalls<ByteTypes> {
       return await this.#transact(async (part) => part.put(ownKey, ownValue, given), given.signal);
     }
     const { expiresMs, expiresAtMs, ephemeral, signal } = given;
-    const change = { key, value: bytesOf("value", value), expiresMs, expiresAtMs, ephemeral };
+    const change = { key, value: encodeBytes("value", value), expiresMs, expiresAtMs, ephemeral };
     await this.#port.write([this.#port.operationOf(change)], signal);
   }
 

@@ -266,7 +266,9 @@ export class DatasetPort {
   operationOf(change: Change): Operation {
     const key = this.keys.key(change.key);
     const value =
-      change.value === undefined ? undefined : this.lifetimes.wrap(bytesOf("value", change.value), change);
+      change.value === undefined
+        ? undefined
+        : this.lifetimes.wrap(encodeBytes("value", change.value), change);
     return { key, value, isRelaxed: this.durability === "relaxed" };
   }
 
@@ -355,7 +357,7 @@ export function writeDuring(
 }
 
 /** Encodes text as UTF-8, and returns bytes as they are. */
-export function bytesOf(name: string, value: Bytes): Uint8Array {
+export function encodeBytes(name: string, value: Bytes): Uint8Array {
   if (typeof value === "string") return sealedBytes(name, value);
   checkBytes(name, value, "a string or a Uint8Array");
   return value;

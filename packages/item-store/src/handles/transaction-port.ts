@@ -29,7 +29,7 @@ import type { Bytes, Entry, ItemRangeOptions, ScanItem, ScanOptions } from "../t
 import type { ItemLifetime, PutOptions, WriteOptions } from "../types/lifetimes.ts";
 import { farTooLarge } from "../writing/write-size.ts";
 import { CallOrder } from "./call-order.ts";
-import { bytesOf, copyOf, type DatasetPort } from "./dataset-port.ts";
+import { copyOf, type DatasetPort, encodeBytes } from "./dataset-port.ts";
 import { type DatasetExistence, duringAll } from "./existence.ts";
 import { readEach } from "./get-many.ts";
 import { planOf, type ScanPlan } from "./scan-options.ts";
@@ -166,7 +166,7 @@ export class TransactionPort {
     const own = this.#writable(key);
     const { inner, order } = this.#attempt;
     const { lifetimes, durability } = this.#port;
-    const wrapped = lifetimes.wrap(bytesOf("value", value), options);
+    const wrapped = lifetimes.wrap(encodeBytes("value", value), options);
     const stored = wrapped === value ? sealedBytes("value", value) : wrapped;
     const write = { key: own, value: stored };
     if (options.keepLifetime !== true) return order.write(() => inner.put(own, stored, durability), write);

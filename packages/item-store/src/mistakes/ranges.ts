@@ -61,10 +61,10 @@ function isAboveAll(bound: Bytes, prefix: Bytes): boolean {
   if (HIGHEST.test(textOf(bound))) return true;
   if (typeof prefix === "string" && typeof bound === "string")
     return bound === prefix.slice(0, -1) + String.fromCharCode(prefix.charCodeAt(prefix.length - 1) + 1);
-  const bytes = bytesOf(prefix);
+  const bytes = encodeKey(prefix);
   const last = bytes.findLastIndex((byte) => byte !== 0xff);
   return equalBytes(
-    bytesOf(bound),
+    encodeKey(bound),
     bytes.subarray(0, last + 1).map((byte, at) => byte + Number(at === last)),
   );
 }
@@ -99,15 +99,15 @@ function isKey(given: unknown): given is Bytes {
 
 function startsWith(key: Bytes, prefix: Bytes): boolean {
   if (typeof key === "string" && typeof prefix === "string") return key.startsWith(prefix);
-  const start = bytesOf(prefix);
-  return equalBytes(bytesOf(key).subarray(0, start.length), start);
+  const start = encodeKey(prefix);
+  return equalBytes(encodeKey(key).subarray(0, start.length), start);
 }
 
 function isBelow(one: Bytes, other: Bytes): boolean {
-  return compareBytes(bytesOf(one), bytesOf(other)) < 0;
+  return compareBytes(encodeKey(one), encodeKey(other)) < 0;
 }
 
-function bytesOf(key: Bytes): Uint8Array {
+function encodeKey(key: Bytes): Uint8Array {
   return typeof key === "string" ? utf8.encode(key) : key;
 }
 

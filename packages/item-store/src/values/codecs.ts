@@ -10,7 +10,7 @@ import {
   utf8,
 } from "@holdfast/environment/internal";
 import type { Bytes } from "../types/items.ts";
-import { jsonOf, parseJson } from "./json.ts";
+import { encodeUserJson, parseJson } from "./json.ts";
 
 /** Turns values into bytes and back. */
 export interface Codec<T> {
@@ -47,7 +47,7 @@ const TEXT: Codec<unknown> = {
 };
 
 const JSON_TEXT: Codec<unknown> = {
-  encode: (value) => jsonOf("value", value),
+  encode: (value) => encodeUserJson("value", value),
   decode: parseJson,
   isBorrowing: true,
 };

@@ -38,7 +38,7 @@ export interface JsonRules {
  * The JSON of a value.
  * @throws TypeError, which calls the value `name`, if JSON cannot hold it; {@link ValueTooLongError} if no volume can.
  */
-export function jsonOf(name: string, value: unknown, rules: JsonRules = {}): string {
+export function encodeUserJson(name: string, value: unknown, rules: JsonRules = {}): string {
   checkAwaited(name, value);
   const pass = checked(new Pass(name, false, rules), value);
   let text: string | undefined;
@@ -150,7 +150,7 @@ class Pass {
     else if (type === "bigint") this.suspicion ??= `${placeOf(this.#path)} is a bigint`;
     else if (type === "number" && !Number.isFinite(value))
       this.#lose(`is ${String(value)}, which JSON stores as null`);
-    // At the top level, `jsonOf` rejects undefined, a function and a symbol.
+    // At the top level, `encodeUserJson` rejects undefined, a function and a symbol.
     else if (this.#path.length === 1) return;
     else if (type === "undefined") this.#lose("is undefined, which JSON stores as null");
     else if (type === "function" || type === "symbol") this.#lose(`is a ${type}, which JSON does not store`);

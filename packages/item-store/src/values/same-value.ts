@@ -22,7 +22,7 @@ export function likenessOf(first: unknown, second: unknown): Likeness {
     if (partners.has(other)) continue;
     compared.set(one, partners.add(other));
     if (Object.getPrototypeOf(one) !== Object.getPrototypeOf(other)) return "different";
-    const [bytes, otherBytes] = [bytesOf(one), bytesOf(other)];
+    const [bytes, otherBytes] = [viewBytes(one), viewBytes(other)];
     if (bytes !== undefined && otherBytes !== undefined) {
       if (equalBytes(bytes, otherBytes)) continue;
       return "different";
@@ -51,7 +51,7 @@ function contentOf(value: object): unknown {
   return primitive === value ? undefined : primitive;
 }
 
-function bytesOf(value: object): Uint8Array | undefined {
+function viewBytes(value: object): Uint8Array | undefined {
   if (ArrayBuffer.isView(value)) return new Uint8Array(value.buffer, value.byteOffset, value.byteLength);
   // `kindOf` identifies the class, so the cast is safe.
   return kindOf(value) === "ArrayBuffer" ? new Uint8Array(value as ArrayBuffer) : undefined;

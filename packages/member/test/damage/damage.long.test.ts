@@ -7,7 +7,7 @@ import {
   DAMAGED,
   DamagedVolume,
   type Harm,
-  keyOf,
+  numberedKey,
   numbersTo,
   outcomeOf,
   repairAll,
@@ -32,7 +32,8 @@ test.each(HARMS)(
     await volume.run(async (items, { member, host }) => {
       expect(await items.count()).toBe(100);
       expect((await roundsIn(items.scan({ reverse: true }))).size).toBe(100);
-      for (const number of numbersTo(500)) expect(await items.get(`${keyOf(50)}/${number}`)).toBeUndefined();
+      for (const number of numbersTo(500))
+        expect(await items.get(`${numberedKey(50)}/${number}`)).toBeUndefined();
       await backUp(member);
       await sleep(volume.world.clock, 6000);
 
@@ -50,7 +51,7 @@ test("deletions and writes that are still in memory replace lost keys too", asyn
 
   await volume.run(async (items) => {
     await items.batch(changesOf("new", lost.slice(1)));
-    await items.delete(keyOf(lost[0] ?? 0));
+    await items.delete(numberedKey(lost[0] ?? 0));
 
     expect(await items.count()).toBe(99);
   });
@@ -63,9 +64,9 @@ test("an error and a warning name the lost keys, at the next server too, until t
   const { world } = volume;
   const [server, reader] = [await world.open(), await world.open()];
   const items = await world.finish(reader.member.dataset());
-  const named = `the keys "${keyOf(lost[0] ?? 0)}", `;
+  const named = `the keys "${numberedKey(lost[0] ?? 0)}", `;
 
-  await expect(world.finish(items.get(keyOf(50)))).rejects.toThrow(named);
+  await expect(world.finish(items.get(numberedKey(50)))).rejects.toThrow(named);
   await world.close(server);
   await world.clock.advance(5000);
 
@@ -105,7 +106,7 @@ test("the warning comes back after all members have ended, as soon as a read mee
   volume.damage("old", 50, "flipped");
   const warned = (): Promise<number | undefined> =>
     volume.run(async (items, { member }) => {
-      await outcomeOf(items.get(keyOf(50)));
+      await outcomeOf(items.get(numberedKey(50)));
       return (await member.status()).damage?.segmentsCount;
     });
 
@@ -133,8 +134,8 @@ test("with an index and a data block damaged, skipping lists each key that it le
     return { saved: rounds, kept: await roundsIn(items.scan()) };
   });
 
-  expect(listed).toEqual(even.map(keyOf));
-  expect([...saved.keys(), ...listed].sort()).toEqual(ALL.map(keyOf));
+  expect(listed).toEqual(even.map(numberedKey));
+  expect([...saved.keys(), ...listed].sort()).toEqual(ALL.map(numberedKey));
   expect(saved).toEqual(kept);
 });
 
@@ -195,11 +196,11 @@ test.each(numbersTo(COUNT).map((index) => FIRST + index))(
     const written: [round: string, number: number][] = [];
     const write = async (round: string, share: number): Promise<void> => {
       const numbers = ALL.filter(() => below(share) === 0);
-      const deleted = keyOf(below(100));
+      const deleted = numberedKey(below(100));
       await volume.run(async (items) => {
         await items.batch(changesOf(round, numbers));
         await items.delete(deleted);
-        for (const number of numbers) live.set(keyOf(number), round);
+        for (const number of numbers) live.set(numberedKey(number), round);
         live.delete(deleted);
         if (below(2) === 0) models.set((await items.snapshot(round)).name, new Map(live));
       });

@@ -7,7 +7,7 @@ import { MemberWorld, type TestMember, textOf } from "../world/member-world.ts";
 export type Harm = "flipped" | "wiped" | "unreadable";
 
 /** Keys sort as their numbers do. */
-export function keyOf(number: number): string {
+export function numberedKey(number: number): string {
   return `page/${String(number).padStart(4, "0")}`;
 }
 
@@ -84,7 +84,7 @@ export class DamagedVolume {
 }
 
 export function changesOf(round: string, numbers: readonly number[]): { key: string; value: string }[] {
-  return numbers.map((number) => ({ key: keyOf(number), value: `<${round} ${number}>`.padEnd(100) }));
+  return numbers.map((number) => ({ key: numberedKey(number), value: `<${round} ${number}>`.padEnd(100) }));
 }
 
 /** The round of a value. */

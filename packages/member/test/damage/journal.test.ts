@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { DamagedVolume, keyOf, outcomeOf, roundOf } from "./damaged-volume.ts";
+import { DamagedVolume, numberedKey, outcomeOf, roundOf } from "./damaged-volume.ts";
 import { killWithDamagedJournal, lossesOf, writeDamagedJournal } from "./damaged-journal.ts";
 
 test("a running server gives up the journal that a repair names, and an earlier snapshot stays whole", async () => {
@@ -15,7 +15,7 @@ test("a running server gives up the journal that a repair names, and an earlier 
 
   const items = await world.finish(server.member.dataset());
   const rounds = async (source: Pick<typeof items, "getMany">) =>
-    (await world.finish(source.getMany([1, 2, 3].map(keyOf)))).map(roundOf);
+    (await world.finish(source.getMany([1, 2, 3].map(numberedKey)))).map(roundOf);
   expect(losses).toMatchObject([{ uncertain: [], items: [{ isLive: true, snapshots: [] }] }]);
   expect(await rounds(items)).toEqual(["new", undefined, "new"]);
   expect(await rounds(items.at("before"))).toEqual(["old", "old", "old"]);
@@ -49,7 +49,7 @@ test("a member that runs keeps its writes, whatever a repair has accepted", asyn
 
   expect(reply).toEqual({ isRecorded: true, isConnected: true });
   await world.close(writer);
-  expect(roundOf(await world.finish(server.member.dataset().then((items) => items.get(keyOf(2)))))).toBe(
-    "new",
-  );
+  expect(
+    roundOf(await world.finish(server.member.dataset().then((items) => items.get(numberedKey(2))))),
+  ).toBe("new");
 });

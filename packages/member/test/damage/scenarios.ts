@@ -5,7 +5,7 @@ import {
   changesOf,
   DamagedVolume,
   type Harm,
-  keyOf,
+  numberedKey,
   numbersTo,
   outcomeOf,
   repairAll,
@@ -29,7 +29,9 @@ async function allButOne(harm: Harm, others: readonly string[] = []): Promise<un
   await volume.run((items) =>
     items.batch([...changesOf("last", ALL.toSpliced(50, 1)), ...others.map((key) => ({ key, value: "" }))]),
   );
-  return await volume.run((items) => outcomeOf(roundsIn(items.scan()).then((all) => all.get(keyOf(50)))));
+  return await volume.run((items) =>
+    outcomeOf(roundsIn(items.scan()).then((all) => all.get(numberedKey(50)))),
+  );
 }
 
 /** The round of the key whose entry is lost, after a repair that names its loss with this mark. */
@@ -39,7 +41,7 @@ async function afterJournalRepair(markOf: (listed: number) => number): Promise<u
   await killWithDamagedJournal(volume);
   const givesUpJournals = (await lossesOf(volume)).map(({ rid, mark }) => ({ rid, mark: markOf(mark) }));
   const read = volume.world.begin({ givesUpJournals }).opening.then(async (member) => {
-    return roundOf(await (await member.dataset()).get(keyOf(2))) ?? "absent";
+    return roundOf(await (await member.dataset()).get(numberedKey(2))) ?? "absent";
   });
   return await volume.world.finish(outcomeOf(read));
 }
@@ -54,7 +56,7 @@ const STORIES = {
   manyNewKeys: () =>
     allButOne(
       "wiped",
-      numbersTo(40_000).map((number) => `${keyOf(50)}/${number}`),
+      numbersTo(40_000).map((number) => `${numberedKey(50)}/${number}`),
     ),
 
   async replacedAfterSnapshot(): Promise<unknown> {
@@ -63,7 +65,7 @@ const STORIES = {
     await volume.write("last", ALL);
     return await volume.run(async (items) => [
       await items.count(),
-      await outcomeOf(roundsIn(items.at("before").scan()).then((all) => all.get(keyOf(50)))),
+      await outcomeOf(roundsIn(items.at("before").scan()).then((all) => all.get(numberedKey(50)))),
     ]);
   },
 
@@ -73,7 +75,7 @@ const STORIES = {
     const [block = 0] = volume.dataBlocksWith("only", 50);
     volume.damage("only", 50, "flipped");
     volume.world.device.damage(BigInt(block + 2));
-    return await volume.run((items) => outcomeOf(items.get(keyOf(50)).then((value) => value?.[0])));
+    return await volume.run((items) => outcomeOf(items.get(numberedKey(50)).then((value) => value?.[0])));
   },
 
   async skipped(): Promise<unknown> {
@@ -88,15 +90,15 @@ const STORIES = {
   async repaired(): Promise<unknown> {
     const volume = await damaged("wiped");
     await volume.run((_, { member }) => repairAll(member));
-    return await volume.run(async (items) => roundOf(await items.get(keyOf(50))) ?? "absent");
+    return await volume.run(async (items) => roundOf(await items.get(numberedKey(50))) ?? "absent");
   },
 
   async leftAlone(): Promise<unknown> {
     const volume = await damaged("flipped");
     return await volume.run(async (items) => {
-      await outcomeOf(items.get(keyOf(50)));
+      await outcomeOf(items.get(numberedKey(50)));
       await sleep(volume.world.clock, 12_000);
-      return await outcomeOf(items.get(keyOf(50)));
+      return await outcomeOf(items.get(numberedKey(50)));
     });
   },
 

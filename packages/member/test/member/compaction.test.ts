@@ -16,7 +16,7 @@ test("a long import: level 0 stays bounded, deeper levels fill, and every item i
     const batches = writers.map((data, writer) =>
       data.batch(
         Array.from({ length: 50 }, (_, index) => ({
-          key: keyOf(writer, (round * 131 + index) % 900),
+          key: numberedKey(writer, (round * 131 + index) % 900),
           value,
         })),
       ),
@@ -32,7 +32,7 @@ test("a long import: level 0 stays bounded, deeper levels fill, and every item i
   expect(status.levels.length).toBeGreaterThan(1);
   const seen = await count(world, members[1] ?? unknown());
   expect(seen).toBe(await count(world, members[0] ?? unknown()));
-  expect(textOf(await world.finish((writers[0] ?? unknown()).get(keyOf(1, 131))))).toBe(value);
+  expect(textOf(await world.finish((writers[0] ?? unknown()).get(numberedKey(1, 131))))).toBe(value);
   const before = await world.finish((members[0] ?? unknown()).member.status());
   await world.close(...members.toReversed());
   expect(before.quarantinedBlocks).toBeLessThan(256n);
@@ -46,7 +46,9 @@ test("scans do not pay for the deferred merges of a load that has ended", { tags
   const value = "v".repeat(30_000);
   for (let round = 0; round < 40 && (await levelZero()) < 8; round += 1) {
     await world.finish(
-      data.batch(Array.from({ length: 20 }, (_, index) => ({ key: keyOf(0, index * 40 + round), value }))),
+      data.batch(
+        Array.from({ length: 20 }, (_, index) => ({ key: numberedKey(0, index * 40 + round), value })),
+      ),
     );
     await world.clock.advance(1000);
   }
@@ -70,7 +72,7 @@ test("closing after a load does not time out behind a slow merge", async () => {
   });
   const data = await writer.member.dataset();
   for (let round = 0; round < 8; round += 1) {
-    await world.finish(data.put(keyOf(0, round), "v".repeat(20_000)));
+    await world.finish(data.put(numberedKey(0, round), "v".repeat(20_000)));
     await world.clock.advance(100);
   }
   expect((await world.finish(writer.member.status())).levels).toEqual([6]);
@@ -96,7 +98,7 @@ test("a worker that dies in the middle of a merge costs its blocks until it is c
     await world.finish(
       data.batch(
         Array.from({ length: 50 }, (_, index) => ({
-          key: keyOf(0, (round * 37 + index) % 500),
+          key: numberedKey(0, (round * 37 + index) % 500),
           value: "v".repeat(400),
         })),
       ),
@@ -119,7 +121,9 @@ test("without a worker that can merge writers go on, and what they wrote stays r
   for (let round = 0; round < 12; round += 1) {
     await world.finish(a.put("shared", String(round)));
     await world.finish(
-      b.batch(Array.from({ length: 60 }, (_, index) => ({ key: keyOf(1, index), value: "v".repeat(400) }))),
+      b.batch(
+        Array.from({ length: 60 }, (_, index) => ({ key: numberedKey(1, index), value: "v".repeat(400) })),
+      ),
     );
     expect(textOf(await world.finish(b.get("shared")))).toBe(String(round));
   }
@@ -146,7 +150,7 @@ test("merges that fail give their blocks back, and rest before they are tried ag
   for (let round = 0; round < 8; round += 1)
     await world.finish(
       data.batch(
-        Array.from({ length: 60 }, (_, index) => ({ key: keyOf(0, index), value: "v".repeat(400) })),
+        Array.from({ length: 60 }, (_, index) => ({ key: numberedKey(0, index), value: "v".repeat(400) })),
       ),
     );
   await world.clock.advance(2000);
@@ -164,7 +168,7 @@ test("merges that fail give their blocks back, and rest before they are tried ag
   expect(await count(world, server)).toBe(60);
 });
 
-function keyOf(writer: number, index: number): string {
+function numberedKey(writer: number, index: number): string {
   return `${writer}-${String(index).padStart(5, "0")}`;
 }
 

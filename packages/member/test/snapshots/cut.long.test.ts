@@ -213,18 +213,18 @@ test("a transaction of several MiB over two datasets is in each recursive snapsh
 
 test("U7: with 20 writers and a snapshot after each of their writes, level 0 stays below its limit", async () => {
   const { crowd, server } = await gather(20, 128 * MIB);
-  const keyOf = ({ number }: Contender, round: number): string =>
+  const numberedKey = ({ number }: Contender, round: number): string =>
     `${String.fromCharCode(65 + number)}${round}`;
   const levelZero = async (): Promise<number> => (await crowd.finish(server.member.status())).levels[0] ?? 0;
 
   for (let round = 0; round < 6; round += 1) {
-    await crowd.each((each) => each.items.put(keyOf(each, round), "new"));
+    await crowd.each((each) => each.items.put(numberedKey(each, round), "new"));
     expect(await timed(crowd, server.items.snapshot(`new${round}`))).toBeLessThan(AT_ONCE_MS);
     expect(await levelZero()).toBe(0);
   }
   // Overwritten values must be written out, but no writer waits for that.
   for (let round = 0; round < 6; round += 1) {
-    const puts = crowd.members.map((each) => each.items.put(keyOf(each, 0), String(round)));
+    const puts = crowd.members.map((each) => each.items.put(numberedKey(each, 0), String(round)));
     expect(await timed(crowd, Promise.all(puts))).toBeLessThan(AT_ONCE_MS);
     await crowd.finish(
       Promise.all([server.items.snapshot(round === 3 ? "s" : `again${round}`), crowd.sleep(1000)]),
@@ -232,6 +232,6 @@ test("U7: with 20 writers and a snapshot after each of their writes, level 0 sta
     expect(await levelZero()).toBeLessThan(12);
   }
 
-  const keys = crowd.members.map((each) => keyOf(each, 0));
+  const keys = crowd.members.map((each) => numberedKey(each, 0));
   expect(await read(crowd, server, ...keys)).toEqual(keys.map(() => "3"));
 });

@@ -4,7 +4,7 @@
 import { deferred } from "@holdfast/environment";
 import { expect, test } from "vitest";
 import { CALL_ABORTED, CALL_OVERLOADED, RequestError, WAITING_REQUESTS_MAX } from "../../src/index.ts";
-import { type TestClient, World, bytesOf, text } from "./rig.ts";
+import { encodeText, type TestClient, World, text } from "./rig.ts";
 
 /** Asks, and keeps how it ended. */
 function ask(
@@ -12,7 +12,7 @@ function ask(
   body: string,
 ): { readonly outcome: Promise<string>; readonly abort: () => void } {
   const controller = new AbortController();
-  const outcome = client.session.request(1, bytesOf(body), controller.signal).then(
+  const outcome = client.session.request(1, encodeText(body), controller.signal).then(
     (answer) => text(answer),
     (error: unknown) =>
       error instanceof RequestError ? `error 0x${error.facts.error.toString(16)}` : codeOf(error),
@@ -30,7 +30,7 @@ test("N9: a request whose signal has aborted already is not sent", async () => {
   const client = world.client();
   await world.clock.advance(20);
 
-  const outcome = client.session.request(1, bytesOf("a"), AbortSignal.abort()).catch(codeOf);
+  const outcome = client.session.request(1, encodeText("a"), AbortSignal.abort()).catch(codeOf);
   await world.clock.advance(20);
 
   expect(await outcome).toBe("ERR_HOLDFAST_CANCELLED");
@@ -107,7 +107,7 @@ test("N9: a request given up while the connection is broken is answered into the
   await world.clock.advance(2);
 
   abort();
-  server.owed[0]?.(0, bytesOf("late"));
+  server.owed[0]?.(0, encodeText("late"));
   await world.clock.advance(200);
   server.isEcho = true;
   client.ask("b");
@@ -150,7 +150,7 @@ test("requests beyond the limit wait for their turn, in their order, and one of 
 
   asked[3]?.abort();
   while (server.owed.length > 0) {
-    server.owed.shift()?.(0, bytesOf("done"));
+    server.owed.shift()?.(0, encodeText("done"));
     await world.clock.advance(20);
   }
 
@@ -169,9 +169,9 @@ test("one waiting request too many is refused, and may be asked again", async ()
   const world = new World();
   const client = world.client(5n, { requestsInFlightMax: 1 });
   const asked = Array.from({ length: 1 + WAITING_REQUESTS_MAX }, () =>
-    client.session.request(1, bytesOf("")),
+    client.session.request(1, encodeText("")),
   );
-  const refused = client.session.request(1, bytesOf("")).catch((error: unknown) => error);
+  const refused = client.session.request(1, encodeText("")).catch((error: unknown) => error);
 
   expect(await refused).toMatchObject({ category: "retry", facts: { error: CALL_OVERLOADED } });
   client.session.close();
@@ -189,11 +189,11 @@ test("a request that comes while others wait does not overtake them, though it w
   await world.clock.advance(20);
   expect(server.asked).toHaveLength(1);
 
-  server.owed[0]?.(0, bytesOf("done"));
+  server.owed[0]?.(0, encodeText("done"));
   await world.clock.advance(20);
 
   expect(server.asked).toEqual(["5/1 xxxxxxxx", "5/1 yyyyyyyy", "5/1 z"]);
-  for (const respond of server.owed.slice(1)) respond(0, bytesOf("done"));
+  for (const respond of server.owed.slice(1)) respond(0, encodeText("done"));
   await world.clock.advance(20);
   expect(await Promise.all(asked.map(({ outcome }) => outcome))).toEqual(["done", "done", "done"]);
 });
@@ -216,7 +216,7 @@ test("a request that no frame can carry is refused at once, even while others wa
   const waiting = ["a", "b"].map((body) => ask(client, body));
 
   await expect(client.session.request(1, new Uint8Array(2 ** 20 + 1))).rejects.toThrow(RangeError);
-  await expect(client.session.request(0xff04, bytesOf(""))).rejects.toThrow(/reserved/);
+  await expect(client.session.request(0xff04, encodeText(""))).rejects.toThrow(/reserved/);
 
   client.session.close();
   await Promise.all(waiting.map(({ outcome }) => outcome));
@@ -230,7 +230,7 @@ test("F10: a farewell that nobody answers is bounded by its signal", async () =>
   await world.clock.advance(20);
   const controller = new AbortController();
 
-  const outcome = client.session.farewell(bytesOf(""), controller.signal).catch(codeOf);
+  const outcome = client.session.farewell(encodeText(""), controller.signal).catch(codeOf);
   await world.clock.advance(1000);
   controller.abort();
 
@@ -244,11 +244,11 @@ test("a server's request to a member is given up by its signal, or fails when th
   await world.clock.advance(20);
   const controller = new AbortController();
 
-  const answered = server.sessions.request(5n, 8, bytesOf("to the member"));
-  const nobody = server.sessions.request(6n, 8, bytesOf("")).catch((error: unknown) => error);
+  const answered = server.sessions.request(5n, 8, encodeText("to the member"));
+  const nobody = server.sessions.request(6n, 8, encodeText("")).catch((error: unknown) => error);
   await world.clock.advance(20);
   world.network.isSilent = true;
-  const given = server.sessions.request(5n, 8, bytesOf(""), controller.signal).catch(codeOf);
+  const given = server.sessions.request(5n, 8, encodeText(""), controller.signal).catch(codeOf);
   await world.clock.advance(20);
   controller.abort();
 

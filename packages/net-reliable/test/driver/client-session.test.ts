@@ -1,7 +1,7 @@
 import { deferred } from "@holdfast/environment";
 import { expect, test } from "vitest";
 import { CALL_ABORTED, REFUSAL } from "../../src/index.ts";
-import { World, bytesOf, identity, text, timing } from "./rig.ts";
+import { encodeText, World, identity, text, timing } from "./rig.ts";
 
 test("a member finds the server, meets it, and its calls are answered", async () => {
   const world = new World();
@@ -24,7 +24,7 @@ test("calls wait until a new server has been introduced to the member; the intro
   const client = world.client();
   const introduced = deferred<void>();
   client.introduce = ({ call }) => {
-    call(3, bytesOf("join"), () => {});
+    call(3, encodeText("join"), () => {});
     return introduced.promise;
   };
   client.ask("ordinary");
@@ -65,7 +65,7 @@ test("a call survives a broken connection and is processed once", async () => {
 
   world.network.cut();
   await world.clock.advance(5);
-  server.owed[0]?.(0, bytesOf("done"));
+  server.owed[0]?.(0, encodeText("done"));
   await world.clock.advance(100);
 
   expect(client.log).toEqual(["met 1", "disconnected", "slow→done"]);
@@ -251,7 +251,7 @@ test("a farewell is answered; its answer lost, it is asked for again", async () 
   await world.clock.advance(20);
   server.isEcho = false;
 
-  const farewell = client.session.farewell(bytesOf("bye"));
+  const farewell = client.session.farewell(encodeText("bye"));
   await world.clock.advance(20);
   world.network.cut();
   server.sessions.forget(5n);
@@ -266,7 +266,7 @@ test("a farewell to nobody is over at once", async () => {
   const world = new World();
   const client = world.client();
 
-  await expect(client.session.farewell(bytesOf(""))).resolves.toBeUndefined();
+  await expect(client.session.farewell(encodeText(""))).resolves.toBeUndefined();
 });
 
 test("a request resolves with a copy of the answer", async () => {
@@ -274,7 +274,7 @@ test("a request resolves with a copy of the answer", async () => {
   await world.server(1n);
   const client = world.client();
 
-  const answer = client.session.request(1, bytesOf("a"));
+  const answer = client.session.request(1, encodeText("a"));
   await world.clock.advance(20);
 
   expect(text(await answer)).toBe("a");
@@ -286,15 +286,15 @@ test("a request rejects with the answer's error and body", async () => {
   server.isEcho = false;
   const client = world.client();
 
-  const outcome = client.session.request(2, bytesOf("b")).catch((error: unknown) => error);
+  const outcome = client.session.request(2, encodeText("b")).catch((error: unknown) => error);
   await world.clock.advance(20);
-  server.owed[0]?.(17, bytesOf("why"));
+  server.owed[0]?.(17, encodeText("why"));
   await world.clock.advance(20);
 
   expect(await outcome).toMatchObject({
     code: "ERR_HOLDFAST_REQUEST",
     facts: { command: 2, error: 17 },
-    body: bytesOf("why"),
+    body: encodeText("why"),
   });
 });
 
@@ -305,10 +305,10 @@ test("N9: a request that was given up ignores its late answer", async () => {
   const client = world.client();
   const abort = new AbortController();
 
-  const outcome = client.session.request(2, bytesOf("c"), abort.signal).catch((error: unknown) => error);
+  const outcome = client.session.request(2, encodeText("c"), abort.signal).catch((error: unknown) => error);
   await world.clock.advance(20);
   abort.abort();
-  server.owed[0]?.(0, bytesOf("too late"));
+  server.owed[0]?.(0, encodeText("too late"));
   await world.clock.advance(20);
 
   expect(await outcome).toMatchObject({ code: "ERR_HOLDFAST_CANCELLED" });

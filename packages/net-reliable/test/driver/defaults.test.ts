@@ -10,7 +10,7 @@ import {
   startClientSession,
   startServerSessions,
 } from "../../src/index.ts";
-import { World, bytesOf, text } from "./rig.ts";
+import { encodeText, World, text } from "./rig.ts";
 
 const key = new Uint8Array(32).fill(3);
 
@@ -26,7 +26,7 @@ test("a key and an address are enough", async () => {
   );
   const session = startClientSession({ identity: { key }, address: server.address }, world.ports);
 
-  const answer = session.request(1, bytesOf("hello"));
+  const answer = session.request(1, encodeText("hello"));
   await world.clock.advance(50);
 
   expect(text(await answer)).toBe("hello");
@@ -51,7 +51,7 @@ test("a server started again has a later term, so its members go on with it", as
   const session = startClientSession({ identity: { key }, address: first.address }, world.ports);
   await world.clock.advance(50);
   await first.close();
-  const answer = session.request(1, bytesOf("hello"));
+  const answer = session.request(1, encodeText("hello"));
   await world.clock.advance(100);
   const second = await startServerSessions(options, world.ports);
   await world.clock.advance(1000);
@@ -67,8 +67,8 @@ test("a side that takes no requests says so", async () => {
   const server = await startServerSessions({ identity: { key }, listenAddress: "memory:1" }, world.ports);
   const session = startClientSession({ identity: { key }, address: server.address }, world.ports);
   await world.clock.advance(20);
-  const toServer = session.request(1, bytesOf("")).catch((error: unknown) => error);
-  const toMember = server.request(session.rid, 1, bytesOf("")).catch((error: unknown) => error);
+  const toServer = session.request(1, encodeText("")).catch((error: unknown) => error);
+  const toMember = server.request(session.rid, 1, encodeText("")).catch((error: unknown) => error);
   await world.clock.advance(20);
 
   expect(await toServer).toMatchObject({ facts: { error: CALL_UNKNOWN } });

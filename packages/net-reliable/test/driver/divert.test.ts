@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { startServerSessions } from "../../src/index.ts";
-import { bytesOf, identity, text, timing, World } from "./rig.ts";
+import { encodeText, identity, text, timing, World } from "./rig.ts";
 
 test("a diverted connection gets all later bytes and outlives the time for a greeting, beside a session", async () => {
   const world = new World();
@@ -29,10 +29,10 @@ test("a diverted connection gets all later bytes and outlives the time for a gre
   const stream = await world.network.dial(server.address);
   stream.start({ data: () => {}, closed: () => {}, drained: () => {} });
 
-  stream.write(bytesOf("other"));
+  stream.write(encodeText("other"));
   await world.clock.advance(2 * timing.greetingTimeoutMs);
   client.ask("hello");
-  stream.write(bytesOf("later"));
+  stream.write(encodeText("later"));
   stream.close();
   await world.clock.advance(50);
 

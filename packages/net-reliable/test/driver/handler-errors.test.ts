@@ -7,7 +7,7 @@ import {
   startClientSession,
   startServerSessions,
 } from "../../src/index.ts";
-import { World, bytesOf, text } from "./rig.ts";
+import { encodeText, World, text } from "./rig.ts";
 
 const identity = { key: new Uint8Array(32).fill(3) };
 const BUG = new TypeError("a bug");
@@ -19,7 +19,7 @@ const HANDLERS: Record<string, RequestHandler> = {
   // oxlint-disable-next-line typescript/no-misused-promises, typescript/strict-void-return -- programs write such handlers
   "in a promise": () => Promise.reject(BUG),
   "before a late answer": (_rid, _command, _body, respond) => {
-    queueMicrotask(() => respond(0, bytesOf("late")));
+    queueMicrotask(() => respond(0, encodeText("late")));
     throw BUG;
   },
 };
@@ -43,10 +43,10 @@ test.each(Object.entries(HANDLERS))(
     await world.clock.advance(50);
 
     const failures = Promise.allSettled([
-      session.request(1, bytesOf("")),
-      server.request(session.rid, 1, bytesOf("")),
+      session.request(1, encodeText("")),
+      server.request(session.rid, 1, encodeText("")),
     ]);
-    const next = session.request(2, bytesOf("next"));
+    const next = session.request(2, encodeText("next"));
     await world.clock.advance(50);
 
     for (const failure of await failures)
@@ -63,7 +63,7 @@ test("a text as an answer fails the request, and does not arrive as zeros", asyn
   const options = { identity, listenAddress: "memory:1", handle, onHandlerError };
   const { address } = await startServerSessions(options, world.ports);
   const answers = Promise.allSettled([
-    startClientSession({ identity, address }, world.ports).request(1, bytesOf("")),
+    startClientSession({ identity, address }, world.ports).request(1, encodeText("")),
   ]);
   await world.clock.advance(100);
 

@@ -10,7 +10,7 @@ import {
   startClientSession,
   startServerSessions,
 } from "../../src/internal.ts";
-import { World, bytesOf, identity, timing } from "./rig.ts";
+import { encodeText, World, identity, timing } from "./rig.ts";
 
 const nothing = { data: () => {}, closed: () => {}, drained: () => {} };
 const welcome = { seq: 0, recvSeq: 0, id: 0, command: 0xff03, error: 0, flags: 0 };
@@ -31,7 +31,7 @@ test("a server counts what it cuts off by reason, and refusals by name", async (
   const { address } = server.sessions;
 
   (await dialler(world, address)).write(new Uint8Array(200).fill(7));
-  (await dialler(world, address)).write(encodeFrame(welcome, bytesOf("no greeting")));
+  (await dialler(world, address)).write(encodeFrame(welcome, encodeText("no greeting")));
   (await dialler(world, address)).write(Uint8Array.of(1));
   const stranger = startClientSession(
     { identity: { ...identity, key: new Uint8Array(32) }, address },

@@ -1,7 +1,7 @@
 import type { ByteStream } from "@holdfast/environment";
 import { expect, test } from "vitest";
 import { type RequestHandler, startClientSession, startServerSessions } from "../../src/index.ts";
-import { bytesOf, identity, timing, World } from "./rig.ts";
+import { encodeText, identity, timing, World } from "./rig.ts";
 
 /** Requests with other commands get no answer. */
 const ECHO = 2;
@@ -95,8 +95,8 @@ test("N31: a side that asks a silent idle peer notices the silence in the usual 
   const { clock, wire, server, client } = await idlePair();
 
   wire.isSilent = true;
-  client.call(1, bytesOf("a"), () => {});
-  server.call(client.rid, 1, bytesOf("b"), () => {});
+  client.call(1, encodeText("a"), () => {});
+  server.call(client.rid, 1, encodeText("b"), () => {});
   await clock.advance(USUAL_MS);
 
   expect([client.isConnected, server.isConnected(client.rid)]).toEqual([false, false]);
@@ -104,7 +104,7 @@ test("N31: a side that asks a silent idle peer notices the silence in the usual 
 
 test("N31: a member that falls silent while it owes an answer is noticed in the usual time", async () => {
   const { clock, wire, server, client } = await idlePair();
-  server.call(client.rid, 1, bytesOf("never answered"), () => {});
+  server.call(client.rid, 1, encodeText("never answered"), () => {});
   await clock.advance(1000);
   expect(server.isConnected(client.rid)).toBe(true);
 
@@ -118,7 +118,7 @@ test("N31: a request that crosses a heartbeat, or ends a long silence, cuts no h
   const { clock, client } = await idlePair();
 
   for (let gapMs = 0; gapMs < 2 * IDLE_MS; gapMs += gapMs < 2 * timing.heartbeatMs ? 1 : 149) {
-    client.call(1, bytesOf("a"), () => {});
+    client.call(1, encodeText("a"), () => {});
     await clock.advance(gapMs);
   }
 
@@ -128,7 +128,7 @@ test("N31: a request that crosses a heartbeat, or ends a long silence, cuts no h
 test("N32: a connection whose sides agree has no heartbeats, and sleeps again after a request", async () => {
   const sleep = { client: new Sleeper(), server: new Sleeper() };
   const { clock, wire, server, client } = await idlePair(sleep);
-  client.call(ECHO, bytesOf("a"), () => {});
+  client.call(ECHO, encodeText("a"), () => {});
   expect(sleep.client.wake).toBeUndefined();
   await clock.advance(1000);
   wire.messagesCount = 0;
@@ -144,7 +144,7 @@ test("N32: rare requests bring no heartbeats back", async () => {
   wire.messagesCount = 0;
 
   for (let count = 0; count < 10; count += 1) {
-    client.call(ECHO, bytesOf("a"), () => {});
+    client.call(ECHO, encodeText("a"), () => {});
     await clock.advance(1000);
   }
 
@@ -155,8 +155,8 @@ test("N32: rare requests bring no heartbeats back", async () => {
 test.each(SIDES)("N32: a %s that waits long for an answer keeps its connection", async (side) => {
   const { clock, server, client } = await idlePair({ client: new Sleeper(), server: new Sleeper() });
 
-  if (side === "client") client.call(1, bytesOf("a"), () => {});
-  else server.call(client.rid, 1, bytesOf("a"), () => {});
+  if (side === "client") client.call(1, encodeText("a"), () => {});
+  else server.call(client.rid, 1, encodeText("a"), () => {});
   await clock.advance(10 * USUAL_MS);
 
   expect([client.stats().greetedCount, client.isConnected]).toEqual([1, true]);
@@ -195,8 +195,8 @@ test("N32: a side that asks a sleeping peer notices its silence in the usual tim
   wire.isSilent = true;
   await clock.advance(60_000);
 
-  client.call(1, bytesOf("a"), () => {});
-  server.call(client.rid, 1, bytesOf("b"), () => {});
+  client.call(1, encodeText("a"), () => {});
+  server.call(client.rid, 1, encodeText("b"), () => {});
   await clock.advance(USUAL_MS);
 
   expect([client.isConnected, server.isConnected(client.rid)]).toEqual([false, false]);

@@ -15,7 +15,7 @@ import {
 
 export const timing = DEFAULT_SESSION_TIMING;
 export const identity: SessionIdentity = { fsid: 7n, formatHash: 9n, key: new Uint8Array(32).fill(1) };
-export function bytesOf(text: string): Uint8Array {
+export function encodeText(text: string): Uint8Array {
   return utf8.encode(text);
 }
 
@@ -110,7 +110,7 @@ export class TestClient {
   };
 
   ask(body: string): () => void {
-    return this.session.call(1, bytesOf(body), (error, answer) =>
+    return this.session.call(1, encodeText(body), (error, answer) =>
       this.log.push(`${body}→${error === 0 ? text(answer) : `0x${error.toString(16)}`}`),
     );
   }

@@ -1,7 +1,7 @@
 import type { ByteStream } from "@holdfast/environment";
 import { expect, test } from "vitest";
 import { REFUSAL } from "../../src/index.ts";
-import { World, bytesOf, text, timing } from "./rig.ts";
+import { encodeText, World, text, timing } from "./rig.ts";
 
 async function stranger(
   world: World,
@@ -28,8 +28,10 @@ test("the server calls its members, and hears of it when they are not there", as
   await world.clock.advance(20);
   const answers: string[] = [];
 
-  server.sessions.call(5n, 8, bytesOf("invalidate"), (error, body) => answers.push(`${error} ${text(body)}`));
-  server.sessions.call(6n, 8, bytesOf("nobody"), (error) => answers.push(`0x${error.toString(16)}`));
+  server.sessions.call(5n, 8, encodeText("invalidate"), (error, body) =>
+    answers.push(`${error} ${text(body)}`),
+  );
+  server.sessions.call(6n, 8, encodeText("nobody"), (error) => answers.push(`0x${error.toString(16)}`));
   expect(answers).toEqual([]);
   await world.clock.advance(20);
 
@@ -87,9 +89,9 @@ test("a farewell's answer goes out before the forgotten member's connection clos
   const client = world.client();
   await world.clock.advance(20);
 
-  const farewell = client.session.farewell(bytesOf("bye"));
+  const farewell = client.session.farewell(encodeText("bye"));
   await world.clock.advance(20);
-  server.owed[0]?.(0, bytesOf("farewell"));
+  server.owed[0]?.(0, encodeText("farewell"));
   server.sessions.forget(5n);
   await world.clock.advance(20);
   await farewell;
@@ -122,7 +124,7 @@ test("closing a server aborts its calls to members, and nobody is told of peers 
   await world.clock.advance(20);
   world.network.isSilent = true;
   const errors: number[] = [];
-  server.sessions.call(5n, 8, bytesOf("a"), (error) => errors.push(error));
+  server.sessions.call(5n, 8, encodeText("a"), (error) => errors.push(error));
 
   await server.sessions.close();
   await server.sessions.close();

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { startClientSession, startServerSessions } from "../../src/index.ts";
-import { bytesOf, identity, text, timing, World } from "./rig.ts";
+import { encodeText, identity, text, timing, World } from "./rig.ts";
 
 test.each([
   { slowCount: 3, outcome: "stored" },
@@ -15,7 +15,7 @@ test.each([
       dial: (address: string) => (slowLeft-- > 0 ? new Promise<never>(() => {}) : network.dial(address)),
       listen: network.listen.bind(network),
     };
-    const handleStream = async () => ({ body: bytesOf("stored") });
+    const handleStream = async () => ({ body: encodeText("stored") });
     const { address } = await startServerSessions(
       { identity, listenAddress: "memory:1", handleStream },
       world.ports,
@@ -24,7 +24,7 @@ test.each([
     await clock.advance(1000);
     slowLeft = slowCount;
 
-    const answer = client.requestStream(1, bytesOf("a")).then(
+    const answer = client.requestStream(1, encodeText("a")).then(
       ({ body }) => text(body),
       ({ code }) => code,
     );

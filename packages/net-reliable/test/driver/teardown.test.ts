@@ -4,7 +4,7 @@
 import { type Logger, deferred } from "@holdfast/environment";
 import { expect, test } from "vitest";
 import { CALL_ABORTED, DEFAULT_SESSION_TIMING, startClientSession } from "../../src/index.ts";
-import { World, bytesOf, identity, text, timing } from "./rig.ts";
+import { encodeText, World, identity, text, timing } from "./rig.ts";
 
 test("N24: a server that stops ends every wait for its members, connected, away or silent", async () => {
   const world = new World();
@@ -15,7 +15,7 @@ test("N24: a server that stops ends every wait for its members, connected, away 
   await world.clock.advance(20);
   world.network.isSilent = true;
   const outcomes = [5n, 6n].map((rid) =>
-    server.sessions.request(rid, 8, bytesOf("")).catch((error: unknown) => error),
+    server.sessions.request(rid, 8, encodeText("")).catch((error: unknown) => error),
   );
 
   await server.sessions.close();
@@ -30,11 +30,11 @@ test("N24: handlers that answer after their server stopped do no harm, and those
   const old = await world.server(1n);
   old.isEcho = false;
   const client = world.client();
-  const outcome = client.session.request(1, bytesOf("a"));
+  const outcome = client.session.request(1, encodeText("a"));
   await world.clock.advance(20);
 
   await old.sessions.close();
-  old.owed[0]?.(0, bytesOf("too late"));
+  old.owed[0]?.(0, encodeText("too late"));
   await world.server(2n);
   await world.clock.advance(500);
 
@@ -50,7 +50,7 @@ test("N26: a session closed while it looks for the server, dials, greets or intr
       { identity, findServer: () => found.promise, onServer: () => introduced.promise },
       world.ports,
     );
-    const outcome = session.request(1, bytesOf("a")).catch((error: unknown) => error);
+    const outcome = session.request(1, encodeText("a")).catch((error: unknown) => error);
     if (closeAt !== "find") found.resolve(server.sessions.address);
     if (closeAt === "greet") await world.clock.advance(1);
     if (closeAt === "introduce") await world.clock.advance(20);
@@ -111,7 +111,7 @@ test("a member that stays away is forgotten after forgetMs, and must come back a
   const server = await world.server(1n, identity, false);
   const client = world.client(5n);
   await world.clock.advance(20);
-  const call = server.sessions.request(5n, 8, bytesOf("")).catch((error: unknown) => error);
+  const call = server.sessions.request(5n, 8, encodeText("")).catch((error: unknown) => error);
   world.serverAddress = undefined;
   world.network.cut();
   await world.clock.advance(timing.forgetMs + 1000);

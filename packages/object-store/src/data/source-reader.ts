@@ -47,7 +47,7 @@ export class SourceReader {
       this.#first = undefined;
       const step = "then" in next ? await unlessAborted(next, this.#signal, () => this.#signal.reason) : next;
       this.#isDone = step.done === true;
-      this.#chunk = this.#bytesOf(this.#isDone ? this.#chunk : step.value);
+      this.#chunk = this.#encodeChunk(this.#isDone ? this.#chunk : step.value);
     }
     return !this.#isDone;
   }
@@ -70,7 +70,7 @@ export class SourceReader {
     (async () => await this.#iterator.return?.())().catch(() => {});
   }
 
-  #bytesOf(chunk: unknown): Uint8Array {
+  #encodeChunk(chunk: unknown): Uint8Array {
     const name = "a chunk of source";
     if (typeof chunk !== "string") {
       checkText(name, this.#half);

@@ -199,7 +199,7 @@ export class Claims {
   #hold(asker: Asker, wish: Pick<Waiter, "task" | "offset" | "hasStale">): void {
     const waiter = { ...asker, ...wish, sinceMs: this.#now - asker.waitedMs };
     const holdMs = Math.min(HOLD_MAX_MS, Math.max(HOLD_MIN_MS, asker.waitedMs));
-    this.#waiters.set(keyOf(asker), waiter);
+    this.#waiters.set(askerKey(asker), waiter);
     this.#timers.set(waiter, this.#now + (wish.hasStale ? STALE_PATIENCE_MS : holdMs));
     wish.task.waiters.add(waiter);
     if (asker.mayFetch) wish.task.askers.add(asker.rid);
@@ -208,7 +208,7 @@ export class Claims {
   }
 
   #answer(waiter: Waiter, reply: WaitReply): void {
-    this.#waiters.delete(keyOf(waiter));
+    this.#waiters.delete(askerKey(waiter));
     this.#timers.clear(waiter);
     waiter.task.waiters.delete(waiter);
     this.#effects.push({ type: "answer", rid: waiter.rid, ticket: waiter.ticket, reply });
@@ -245,7 +245,7 @@ export class Claims {
   }
 
   #withdraw(wait: Pick<Asker, "rid" | "ticket">): void {
-    const waiter = this.#waiters.get(keyOf(wait));
+    const waiter = this.#waiters.get(askerKey(wait));
     if (waiter === undefined) return;
     this.#putOff(waiter);
     waiter.task.isAhead = false;
@@ -437,6 +437,6 @@ export class Claims {
   }
 }
 
-function keyOf({ rid, ticket }: Pick<Asker, "rid" | "ticket">): string {
+function askerKey({ rid, ticket }: Pick<Asker, "rid" | "ticket">): string {
   return `${rid}:${ticket}`;
 }

@@ -23,8 +23,8 @@ export class TaskTable {
 
   /** The task for a version or a page. It is created if there is none. */
   ask(question: Question, now: number): Task {
-    const task = this.#byQuestion.get(keyOf(question)) ?? new Task(question, now);
-    this.#byQuestion.set(keyOf(question), task);
+    const task = this.#byQuestion.get(questionKey(question)) ?? new Task(question, now);
+    this.#byQuestion.set(questionKey(question), task);
     this.#all.add(task);
     return task;
   }
@@ -63,7 +63,7 @@ export class TaskTable {
 
   delete(task: Task): void {
     this.#all.delete(task);
-    if (task.question.object === undefined) this.#byQuestion.delete(keyOf(task.question));
+    if (task.question.object === undefined) this.#byQuestion.delete(questionKey(task.question));
     else this.narrow(task, []);
   }
 }
@@ -72,7 +72,7 @@ interface Run extends ByteRange {
   readonly task: Task;
 }
 
-function keyOf({ name, after }: Question): string {
+function questionKey({ name, after }: Question): string {
   return JSON.stringify([name, after]);
 }
 

@@ -1,5 +1,5 @@
 /* The calls on a volume as a whole. */
-import { jsonOf } from "@holdfast/environment/internal";
+import { encodeJson } from "@holdfast/environment/internal";
 import { FenceReply, FenceRequest, StatusReply, TuneRequest } from "@holdfast/volume/internal";
 import { array, bool, openMessage, string, uint, uint53, uint64 } from "@holdfast/wire-format/internal";
 import { FORMER_OWNERS_MAX } from "../limits.ts";
@@ -94,7 +94,7 @@ export const takeOverview: Call<object, { json: string }> = {
   reply: openMessage("Overview", { json: string(1 << 24) }),
   needs: () => [toRead("dataset", "*"), toRead("store", "*"), toRead("lock", "*")],
   run: async (_request, { client }) => ({
-    json: jsonOf({ ...(await client.volume.overview()), history: [] }),
+    json: encodeJson({ ...(await client.volume.overview()), history: [] }),
   }),
 };
 

@@ -118,8 +118,8 @@ class ClientListener implements ClientService {
 
   async #listen(address: string, ports: ServicePorts, outlastsDiskFailure: boolean): Promise<void> {
     const { log } = this.#shared;
-    const keyOf = (name: string): Uint8Array | undefined => this.#keys.get(name)?.entry.secret;
-    const transport = ports.transportOf(keyOf, log);
+    const findSecret = (name: string): Uint8Array | undefined => this.#keys.get(name)?.entry.secret;
+    const transport = ports.transportOf(findSecret, log);
     this.#listener = await transport.listen(address, (stream) => {
       const key = this.#keys.get(stream.identity ?? "");
       if (key === undefined) stream.destroy();

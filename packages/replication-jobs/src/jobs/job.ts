@@ -4,7 +4,7 @@
  */
 import { createHash } from "node:crypto";
 import { basename } from "node:path";
-import { HoldfastError, isTypeError, jsonOf, messageOf } from "@holdfast/environment/internal";
+import { encodeJson, HoldfastError, isTypeError, messageOf } from "@holdfast/environment/internal";
 import { type InitialPolicy, type KeepRule, parseKeepRules } from "@holdfast/replication";
 import { parseCount, parseDuration, parseSize, requirePosix, UsageError } from "@holdfast/text";
 import {
@@ -156,7 +156,7 @@ export function readJob(name: string | undefined, values: JobValues, fail: Field
   const read = reader(values, fail);
   const source = read.needed("source", readSide);
   const target = read.needed("target", (value) => readSide(value, source));
-  if (jsonOf(source.address) === jsonOf(target.address))
+  if (encodeJson(source.address) === encodeJson(target.address))
     throw fail("target", "it is the source: choose another place");
   const hasChildren = read.optional("children", readSwitch) ?? true;
   const filter = read.optional("filter", (value) => readFilterRules(readRules<FilterRules>(value, source)));
@@ -268,7 +268,7 @@ function reader(values: JobValues, fail: FieldFailure): Reader {
 }
 
 function nameFor(source: JobSide, target: JobSide): string {
-  const sides = jsonOf([absoluteSide(source.address), absoluteSide(target.address)]);
+  const sides = encodeJson([absoluteSide(source.address), absoluteSide(target.address)]);
   const readable = `${shortText(source)}-${shortText(target)}`
     .replaceAll(/[^A-Za-z0-9]+/g, "-")
     .slice(0, READABLE_LENGTH)

@@ -7,7 +7,7 @@
  * with this one. An unrelated source, a new one and an outdated copy cannot, so their conflicts are left to the
  * operator.
  */
-import { COPY_MARK, type DatasetState, jsonOf, messageOf } from "@holdfast/environment/internal";
+import { COPY_MARK, type DatasetState, encodeJson, messageOf } from "@holdfast/environment/internal";
 import { USER_PROPERTIES_MAX } from "@holdfast/item-store/internal";
 import {
   changeDataset,
@@ -173,7 +173,11 @@ async function markFormerName(
   const former = markOf(state);
   const wholeMs = former?.isUnfinished === true ? former.wholeMs : snapshotsOf(state).at(-1)?.createdMs;
   const mark = { ...former, part: path.split("/").at(-1), isUnfinished: true, wholeMs };
-  await target.volume?.copying.putSettings(path, { isReadOnly, user: { [COPY_MARK]: jsonOf(mark) } }, signal);
+  await target.volume?.copying.putSettings(
+    path,
+    { isReadOnly, user: { [COPY_MARK]: encodeJson(mark) } },
+    signal,
+  );
 }
 
 /**

@@ -15,7 +15,7 @@ import {
   VALUES_PROPERTY,
 } from "@holdfast/item-store/internal";
 import { nodeClock } from "@holdfast/platform-node";
-import { COPY_MARK, copyMarkOf, type DatasetVersion, jsonOf } from "@holdfast/environment/internal";
+import { COPY_MARK, copyMarkOf, type DatasetVersion, encodeJson } from "@holdfast/environment/internal";
 import type { Volume } from "@holdfast/volume-node";
 import { snapshotName } from "./job.ts";
 
@@ -81,7 +81,7 @@ async function moveMain(volume: Volume, newName: string, signal: AbortSignal): P
   const copy = await volume.dataset(newName, { signal });
   if (!isReceiving) await copy.promote({ signal });
   else if (new Set([COPY_MARK, ...Object.keys(user)]).size <= USER_PROPERTIES_MAX) {
-    const mark = jsonOf({ ...copyMarkOf(user), part: MAIN_DATASET_NAME, restore: undefined });
+    const mark = encodeJson({ ...copyMarkOf(user), part: MAIN_DATASET_NAME, restore: undefined });
     await copy.setProperties({ user: { [COPY_MARK]: mark } }, { signal });
   }
   if (isReadOnly) await copy.setProperties({ readOnly: isReadOnly }, { signal });

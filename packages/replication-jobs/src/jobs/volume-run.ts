@@ -7,8 +7,8 @@ import {
   type DatasetReceiver,
   type DatasetSender,
   type DatasetState,
+  encodeJson,
   isError,
-  jsonOf,
   modeText,
   type ObjectVersion,
   pathOperand,
@@ -125,7 +125,7 @@ export async function createTarget(
 ): Promise<void> {
   const stallMs = patience.stallMs + source.sizeBytes / CREATED_BYTES_PER_MS_MIN;
   await withPatience({ ...patience, stallMs }, `making ${target.url}`, (end) =>
-    target.calls.create(source.sizeBytes, end, source.label, mainMark && jsonOf(mainMark)),
+    target.calls.create(source.sizeBytes, end, source.label, mainMark && encodeJson(mainMark)),
   );
 }
 

@@ -54,7 +54,7 @@ export async function accountFor(
       isExact,
       view,
       segments,
-      totalBytes: sumOf(some, ({ id }) => bytesOf(id, census)),
+      totalBytes: sumOf(some, ({ id }) => datasetSizeInBytes(id, census)),
       pause: sources.pause,
       viewAfter: (error) => viewAfter(sources, error),
     });
@@ -82,9 +82,9 @@ export async function accountFor(
   const named = new Set(holders.map(({ id }) => id));
   const owners = [...census.pieces.keys()];
   const foreign = owners.filter((id) => !named.has(id) && (id === NO_DATASET || id >= nextDataset));
-  const otherBytes = sumOf(foreign, (id) => bytesOf(id, census));
+  const otherBytes = sumOf(foreign, (id) => datasetSizeInBytes(id, census));
   const datasetBytes = sumOf(datasets, ({ usedBytes }) => usedBytes);
-  const freeingBytes = sumOf(owners, (id) => bytesOf(id, census)) - datasetBytes - otherBytes;
+  const freeingBytes = sumOf(owners, (id) => datasetSizeInBytes(id, census)) - datasetBytes - otherBytes;
   return { ...totals, datasetBytes, freeingBytes, otherBytes, datasets };
 }
 
@@ -150,7 +150,7 @@ function strataOf({ id, snapshots }: Holder, census: Census): readonly Stratum[]
 }
 
 /** The bytes that the segments of a dataset and of its snapshots occupy. */
-export function bytesOf(dataset: bigint, { pieces }: Census): number {
+export function datasetSizeInBytes(dataset: bigint, { pieces }: Census): number {
   return sumOf([...(pieces.get(dataset)?.values() ?? [])].flat(), ({ bytes }) => bytes);
 }
 

@@ -126,7 +126,7 @@ export class Divider {
     const rest = isCounted ? await this.#count({ ...stratum, pieces: mixed }, bytes) : mixed;
     if (rest.length > 0) {
       const hits = await this.#sample({ ...stratum, pieces: mixed });
-      addAll(bytes, apportion(bytesOf(rest), hits));
+      addAll(bytes, apportion(sizeInBytes(rest), hits));
     }
     return {
       shares: Array.from(bytes, ([span, part]) => ({ ...unpack(span), bytes: part })),
@@ -150,7 +150,10 @@ export class Divider {
 
   async #sample(stratum: Stratum): Promise<Weights> {
     const { cuts, group, pieces } = stratum;
-    const count = Math.max(SAMPLES_MIN, Math.ceil((SAMPLES * bytesOf(pieces)) / this.#options.totalBytes));
+    const count = Math.max(
+      SAMPLES_MIN,
+      Math.ceil((SAMPLES * sizeInBytes(pieces)) / this.#options.totalBytes),
+    );
     const hits: Weights = new Map();
     for (const [ref, points] of apportion(count, new Map(pieces.map((piece) => [piece.ref, piece.bytes]))))
       if (points > 0) addAll(hits, await this.#weigh(stratum, ref, points));
@@ -203,7 +206,7 @@ export class Divider {
 
   #pick(rows: readonly Row[]): Row | undefined {
     this.#phase = (this.#phase + GOLDEN_RATIO) % 1;
-    let left = this.#phase * bytesOf(rows);
+    let left = this.#phase * sizeInBytes(rows);
     return rows.find(({ bytes }) => (left -= bytes) < 0);
   }
 }
@@ -212,7 +215,7 @@ function costOf({ ref, bytes }: Piece): number {
   return (ref.itemCount * bytes) / (ref.extent.lengthBlocks * BLOCK_BYTES) + bytes / KIB;
 }
 
-function bytesOf(parts: readonly { readonly bytes: number }[]): number {
+function sizeInBytes(parts: readonly { readonly bytes: number }[]): number {
   return sumOf(parts, ({ bytes }) => bytes);
 }
 

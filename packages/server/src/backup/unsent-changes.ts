@@ -24,7 +24,7 @@ export class MetadataChanges {
     if (this.#count >= ENTRIES_MAX) this.isIncomplete = true;
     else if (change.type === "dataset") this.datasets.add(change.id);
     else if (change.type === "store") this.stores.add(change.id);
-    else if (!this.objects.has(keyOf(change))) this.objects.set(keyOf(change), change);
+    else if (!this.objects.has(changeKey(change))) this.objects.set(changeKey(change), change);
   }
 
   addAll(later: MetadataChanges): void {
@@ -80,6 +80,6 @@ export class UnsentChanges {
   }
 }
 
-function keyOf({ store, name }: ChangedObject): string {
+function changeKey({ store, name }: ChangedObject): string {
   return `${store}/${name}`;
 }

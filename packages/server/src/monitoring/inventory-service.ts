@@ -10,7 +10,7 @@ import {
   type ReplicationMark,
 } from "@holdfast/volume/internal";
 import { failRequestOnly } from "../accounting/account-service.ts";
-import { bytesOf, type Holder, holdersOf } from "../accounting/account.ts";
+import { datasetSizeInBytes, type Holder, holdersOf } from "../accounting/account.ts";
 import { type AccountSources, takeCensus } from "../accounting/census.ts";
 import { SegmentRows } from "../accounting/segment-rows.ts";
 import { checkCarriedOver } from "../datasets/carry-over.ts";
@@ -52,7 +52,7 @@ export class InventoryService implements Service {
 async function inventoryOf(sources: AccountSources): Promise<Inventory> {
   const census = await takeCensus(sources, new SegmentRows(sources));
   const holders = await holdersOf(sources);
-  const datasets = holders.map(({ id, name }) => ({ name, usedBytes: bytesOf(id, census) }));
+  const datasets = holders.map(({ id, name }) => ({ name, usedBytes: datasetSizeInBytes(id, census) }));
   const marks = holders.flatMap(marksOf);
   return {
     datasets: datasets.sort((a, b) => b.usedBytes - a.usedBytes).slice(0, INVENTORY_ROWS_MAX),

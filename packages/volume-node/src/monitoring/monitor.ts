@@ -209,25 +209,25 @@ function partyOf({ member, mode, forMs }: LockParty): LockParty {
 
 function spaceOf(status: StatusReply): SpaceOverview {
   return {
-    totalBytes: bytesOf(status.totalBlocks),
-    freeBytes: bytesOf(status.freeBlocks),
-    reservedBytes: bytesOf(status.reservedBlocks),
+    totalBytes: blocksToBytes(status.totalBlocks),
+    freeBytes: blocksToBytes(status.freeBlocks),
+    reservedBytes: blocksToBytes(status.reservedBlocks),
     ...(status.growthBytes !== undefined && { growthBytes: status.growthBytes }),
     roomBytes: roomBlocksOf(status) * BLOCK_BYTES,
     ...(status.limitBytes !== undefined && { limitBytes: status.limitBytes }),
     usedBytes: {
-      items: bytesOf(status.itemBlocks - status.snapshotBlocks - status.stagedBlocks),
-      snapshots: bytesOf(status.snapshotBlocks),
-      staged: bytesOf(status.stagedBlocks),
-      objects: bytesOf(status.objectBlocks),
-      journals: bytesOf(status.journalBlocks),
-      granted: bytesOf(status.grantedBlocks),
-      metadata: bytesOf(status.metadataBlocks),
-      quarantine: bytesOf(status.quarantinedBlocks),
+      items: blocksToBytes(status.itemBlocks - status.snapshotBlocks - status.stagedBlocks),
+      snapshots: blocksToBytes(status.snapshotBlocks),
+      staged: blocksToBytes(status.stagedBlocks),
+      objects: blocksToBytes(status.objectBlocks),
+      journals: blocksToBytes(status.journalBlocks),
+      granted: blocksToBytes(status.grantedBlocks),
+      metadata: blocksToBytes(status.metadataBlocks),
+      quarantine: blocksToBytes(status.quarantinedBlocks),
     },
   };
 }
 
-function bytesOf(blocks: bigint): number {
+function blocksToBytes(blocks: bigint): number {
   return Number(blocks) * BLOCK_BYTES;
 }

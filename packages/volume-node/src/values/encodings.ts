@@ -1,7 +1,7 @@
 /* The encodings that a program can name. */
 import { types } from "node:util";
 import { outOfRange, wrongType } from "@holdfast/environment/internal";
-import { type Codec, codecOf, jsonOf, parseJson } from "@holdfast/item-store/internal";
+import { type Codec, codecOf, encodeUserJson, parseJson } from "@holdfast/item-store/internal";
 import { MARK, STRUCTURED } from "./structured.ts";
 
 /** How values are stored. */
@@ -16,7 +16,7 @@ const BYTES: Codec<Uint8Array> = {
 };
 
 const JSON_VALUES: Codec<unknown> = {
-  encode: (value) => jsonOf("value", value),
+  encode: (value) => encodeUserJson("value", value),
   decode(bytes) {
     if (bytes[0] === MARK) throw new TypeError('it has types that only the encoding "structured" reads');
     return parseJson(bytes);

@@ -1,6 +1,6 @@
 /* What the datasets tree records of a continuous backup (docs/internals/formats/continuous-backup.md). */
 import { utf8 } from "@holdfast/environment";
-import { jsonOf } from "@holdfast/environment/internal";
+import { encodeJson } from "@holdfast/environment/internal";
 import { temporarySnapshotName } from "@holdfast/item-store/internal";
 import { type ObjectHead, utf8Text } from "@holdfast/object-store/internal";
 import { message, type MessageCodec, optional, string, uint, uint53 } from "@holdfast/wire-format/internal";
@@ -149,7 +149,7 @@ export class BackupTable {
   /** The message is cut to fit one value of the tree. */
   async setFailure({ target, cut }: BackupRecord, { code, message }: Problem): Promise<void> {
     const encode = (length: number): Uint8Array =>
-      utf8.encode(jsonOf([target, cut, code, message.slice(0, length)]));
+      utf8.encode(encodeJson([target, cut, code, message.slice(0, length)]));
     let length = message.length;
     while (encode(length).length > BACKUP_STATE_BYTES_MAX) length -= 1;
     await this.#section.put(FAILURE, encode(length));

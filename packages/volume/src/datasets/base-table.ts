@@ -31,7 +31,7 @@ export class BaseTable {
   }
 
   async get(name: BaseName): Promise<BaseRecord | undefined> {
-    const value = await this.#bases.get(keyOf(name));
+    const value = await this.#bases.get(baseKey(name));
     return value && BaseRecord.decode(value);
   }
 
@@ -76,28 +76,28 @@ export class BaseTable {
   /** Adds a base, or replaces the base of the same kind and name. */
   async put(base: BaseRecord): Promise<void> {
     this.#changed.add(base.dataset);
-    await this.#bases.put(keyOf(base), BaseRecord.encode(base));
-    if (base.state === "cutting") await this.#cutting.put(keyOf(base));
-    else await this.#cutting.delete(keyOf(base));
+    await this.#bases.put(baseKey(base), BaseRecord.encode(base));
+    if (base.state === "cutting") await this.#cutting.put(baseKey(base));
+    else await this.#cutting.delete(baseKey(base));
   }
 
   /** Removes a base that has no holds. False if there was none. */
   async remove(name: BaseName): Promise<boolean> {
     this.#changed.add(name.dataset);
-    await this.#cutting.delete(keyOf(name));
-    await this.#owners.delete(keyOf(name));
-    return await this.#bases.delete(keyOf(name));
+    await this.#cutting.delete(baseKey(name));
+    await this.#owners.delete(baseKey(name));
+    return await this.#bases.delete(baseKey(name));
   }
 
   /** Makes a snapshot ephemeral: the snapshot ends with the member `rid`. */
   setOwner(name: BaseName, rid: bigint): Promise<void> {
     const value = new Uint8Array(8);
     new DataView(value.buffer).setBigUint64(0, rid);
-    return this.#owners.put(keyOf(name), value);
+    return this.#owners.put(baseKey(name), value);
   }
 
   async isEphemeral(name: BaseName): Promise<boolean> {
-    return (await this.#owners.get(keyOf(name))) !== undefined;
+    return (await this.#owners.get(baseKey(name))) !== undefined;
   }
 
   /** The ephemeral snapshots with the members that own them. No other snapshot is read. */
@@ -152,6 +152,6 @@ export class BaseTable {
   }
 }
 
-function keyOf({ dataset, kind, name }: BaseName): SectionKey {
+function baseKey({ dataset, kind, name }: BaseName): SectionKey {
   return [dataset, kind === "snapshot" ? 0 : 1, name];
 }

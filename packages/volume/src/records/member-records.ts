@@ -109,7 +109,7 @@ export class MemberRecords {
 
   /** The record of a member; undefined if `rid` is not a member. */
   async get(rid: bigint): Promise<MemberRecord | undefined> {
-    const value = await this.#tree.get(keyOf(rid, RECORD));
+    const value = await this.#tree.get(encodeMemberKey(rid, RECORD));
     return value === undefined ? undefined : MemberRecord.decode(value);
   }
 
@@ -121,7 +121,7 @@ export class MemberRecords {
 
   /** Writes the record of a member. */
   put(rid: bigint, record: MemberRecord): Promise<void> {
-    return this.#tree.put(keyOf(rid, RECORD), MemberRecord.encode(record));
+    return this.#tree.put(encodeMemberKey(rid, RECORD), MemberRecord.encode(record));
   }
 
   /** Every member with its record, by rid; only the first `countMax` of them if there are more. */
@@ -136,7 +136,7 @@ export class MemberRecords {
 
   /** Records the timeouts of a member. */
   putTimes(rid: bigint, times: MemberTimes): Promise<void> {
-    return this.#tree.put(keyOf(rid, TIMES), MemberTimes.encode(times));
+    return this.#tree.put(encodeMemberKey(rid, TIMES), MemberTimes.encode(times));
   }
 
   /** The timeouts of the members, by rid. A member that joined under an earlier format has none. */
@@ -150,29 +150,29 @@ export class MemberRecords {
 
   /** Records the machine id of a member's host. */
   putMachineId(rid: bigint, machineId: string): Promise<void> {
-    return this.#tree.put(keyOf(rid, MACHINE), utf8.encode(machineId));
+    return this.#tree.put(encodeMemberKey(rid, MACHINE), utf8.encode(machineId));
   }
 
   /** The machine id of the host of a member or an owner; empty if none is recorded. */
   async machineId(rid: bigint): Promise<string> {
-    const value = await this.#tree.get(keyOf(rid, MACHINE));
+    const value = await this.#tree.get(encodeMemberKey(rid, MACHINE));
     return value === undefined ? "" : utf8.decode(value);
   }
 
   /** Records the tag that a fence must cut off to stop the writes of a member or an owner. */
   putFenceTag(rid: bigint, tag: string): Promise<void> {
-    return this.#tree.put(keyOf(rid, FENCE_TAG), utf8.encode(tag));
+    return this.#tree.put(encodeMemberKey(rid, FENCE_TAG), utf8.encode(tag));
   }
 
   /** The fence tag of a member or an owner; empty if none is recorded. */
   async fenceTag(rid: bigint): Promise<string> {
-    const value = await this.#tree.get(keyOf(rid, FENCE_TAG));
+    const value = await this.#tree.get(encodeMemberKey(rid, FENCE_TAG));
     return value === undefined ? "" : utf8.decode(value);
   }
 
   /** Records the highest format version that a member accepts. */
   putFormatVersion(rid: bigint, formatVersion: number): Promise<void> {
-    return this.#tree.put(keyOf(rid, FORMAT), MemberFormat.encode({ formatVersion }));
+    return this.#tree.put(encodeMemberKey(rid, FORMAT), MemberFormat.encode({ formatVersion }));
   }
 
   /** The members and owners that do not accept this format version. */
@@ -186,12 +186,13 @@ export class MemberRecords {
 
   /** Notes that a member is away and has no lease. */
   async noteAway(rid: bigint): Promise<void> {
-    if ((await this.living(rid)) !== undefined) await this.#tree.put(keyOf(rid, AWAY), new Uint8Array(0));
+    if ((await this.living(rid)) !== undefined)
+      await this.#tree.put(encodeMemberKey(rid, AWAY), new Uint8Array(0));
   }
 
   /** Removes the note that a member is away. */
   async clearAway(rid: bigint): Promise<void> {
-    await this.#tree.delete(keyOf(rid, AWAY));
+    await this.#tree.delete(encodeMemberKey(rid, AWAY));
   }
 
   /** The members that are noted as away. */
@@ -203,18 +204,18 @@ export class MemberRecords {
 
   /** The record of an owner of quarantined blocks. */
   async owner(rid: bigint): Promise<OwnerRecord | undefined> {
-    const value = await this.#tree.get(keyOf(rid, OWNER));
+    const value = await this.#tree.get(encodeMemberKey(rid, OWNER));
     return value === undefined ? undefined : OwnerRecord.decode(value);
   }
 
   /** Writes the record of an owner. */
   putOwner(rid: bigint, owner: OwnerRecord): Promise<void> {
-    return this.#tree.put(keyOf(rid, OWNER), OwnerRecord.encode(owner));
+    return this.#tree.put(encodeMemberKey(rid, OWNER), OwnerRecord.encode(owner));
   }
 
   /** Forgets an owner. */
   async removeOwner(rid: bigint): Promise<void> {
-    await this.#tree.delete(keyOf(rid, OWNER));
+    await this.#tree.delete(encodeMemberKey(rid, OWNER));
     if ((await this.get(rid)) === undefined) await this.#forgetHost(rid);
   }
 
@@ -229,18 +230,18 @@ export class MemberRecords {
 
   /** The lease of a process on named locks. */
   async lease(rid: bigint): Promise<LeaseRecord | undefined> {
-    const value = await this.#tree.get(keyOf(rid, LEASE));
+    const value = await this.#tree.get(encodeMemberKey(rid, LEASE));
     return value === undefined ? undefined : LeaseRecord.decode(value);
   }
 
   /** Records a lease. */
   putLease(rid: bigint, lease: LeaseRecord): Promise<void> {
-    return this.#tree.put(keyOf(rid, LEASE), LeaseRecord.encode(lease));
+    return this.#tree.put(encodeMemberKey(rid, LEASE), LeaseRecord.encode(lease));
   }
 
   /** Forgets a lease. */
   async removeLease(rid: bigint): Promise<void> {
-    await this.#tree.delete(keyOf(rid, LEASE));
+    await this.#tree.delete(encodeMemberKey(rid, LEASE));
   }
 
   /** Every lease, by rid. */
@@ -254,30 +255,30 @@ export class MemberRecords {
 
   /** Notes that a member wants a receipt if it is evicted. */
   noteWantsReceipt(rid: bigint): Promise<void> {
-    return this.#tree.put(keyOf(rid, WANTS_RECEIPT), new Uint8Array(0));
+    return this.#tree.put(encodeMemberKey(rid, WANTS_RECEIPT), new Uint8Array(0));
   }
 
   /** True if the member wants a receipt when it is evicted. */
   async wantsReceipt(rid: bigint): Promise<boolean> {
-    return (await this.#tree.get(keyOf(rid, WANTS_RECEIPT))) !== undefined;
+    return (await this.#tree.get(encodeMemberKey(rid, WANTS_RECEIPT))) !== undefined;
   }
 
   /** The receipt of an evicted member. */
   async receipt(rid: bigint): Promise<ReceiptRecord | undefined> {
-    const value = await this.#tree.get(keyOf(rid, RECEIPT));
+    const value = await this.#tree.get(encodeMemberKey(rid, RECEIPT));
     return value === undefined ? undefined : ReceiptRecord.decode(value);
   }
 
   /** Records a receipt. */
   putReceipt(rid: bigint, receipt: ReceiptRecord): Promise<void> {
-    return this.#tree.put(keyOf(rid, RECEIPT), ReceiptRecord.encode(receipt));
+    return this.#tree.put(encodeMemberKey(rid, RECEIPT), ReceiptRecord.encode(receipt));
   }
 
   /** Removes a receipt, and the results of operations that were kept for it. */
   async removeReceipt(rid: bigint): Promise<void> {
     if ((await this.receipt(rid)) === undefined) return;
-    await this.#deleteRange(keyOf(rid, RESULT, 0n), keyOf(rid, RESULT, LAST_WORD));
-    await this.#tree.delete(keyOf(rid, RECEIPT));
+    await this.#deleteRange(encodeMemberKey(rid, RESULT, 0n), encodeMemberKey(rid, RESULT, LAST_WORD));
+    await this.#tree.delete(encodeMemberKey(rid, RECEIPT));
   }
 
   /** Every receipt, by rid. */
@@ -293,8 +294,8 @@ export class MemberRecords {
   async grants(rid: bigint): Promise<readonly StoredExtent[]> {
     const extents: StoredExtent[] = [];
     for await (const { key, value } of this.#tree.scan({
-      from: keyOf(rid, GRANT, 0n),
-      to: keyOf(rid, GRANT, LAST_WORD),
+      from: encodeMemberKey(rid, GRANT, 0n),
+      to: encodeMemberKey(rid, GRANT, LAST_WORD),
     })) {
       extents.push({
         start: wordAt(key, 9),
@@ -308,7 +309,7 @@ export class MemberRecords {
   grant(rid: bigint, extent: StoredExtent): Promise<void> {
     const value = new Uint8Array(4);
     new DataView(value.buffer).setUint32(0, extent.lengthBlocks, true);
-    return this.#tree.put(keyOf(rid, GRANT, extent.start), value);
+    return this.#tree.put(encodeMemberKey(rid, GRANT, extent.start), value);
   }
 
   /**
@@ -332,30 +333,30 @@ export class MemberRecords {
 
   /** The stored result of an operation. */
   result(rid: bigint, operation: bigint): Promise<Uint8Array | undefined> {
-    return this.#tree.get(keyOf(rid, RESULT, operation));
+    return this.#tree.get(encodeMemberKey(rid, RESULT, operation));
   }
 
   /** Stores the result of an operation in the same commit as its effect, and drops the results that the member has seen. */
   async keepResult(rid: bigint, operation: bigint, seen: bigint, result: Uint8Array): Promise<void> {
-    await this.#deleteRange(keyOf(rid, RESULT, 0n), keyOf(rid, RESULT, seen));
-    await this.#tree.put(keyOf(rid, RESULT, operation), result);
+    await this.#deleteRange(encodeMemberKey(rid, RESULT, 0n), encodeMemberKey(rid, RESULT, seen));
+    await this.#tree.put(encodeMemberKey(rid, RESULT, operation), result);
   }
 
   /** Removes all entries of a member. The member's record is removed last. */
   async remove(rid: bigint): Promise<void> {
     const lastKind = (await this.receipt(rid)) === undefined ? RESULT : GRANT;
-    await this.#deleteRange(keyOf(rid, GRANT, 0n), keyOf(rid, lastKind, LAST_WORD));
+    await this.#deleteRange(encodeMemberKey(rid, GRANT, 0n), encodeMemberKey(rid, lastKind, LAST_WORD));
     await this.clearAway(rid);
-    await this.#tree.delete(keyOf(rid, TIMES));
-    await this.#tree.delete(keyOf(rid, WANTS_RECEIPT));
+    await this.#tree.delete(encodeMemberKey(rid, TIMES));
+    await this.#tree.delete(encodeMemberKey(rid, WANTS_RECEIPT));
     if ((await this.owner(rid)) === undefined) await this.#forgetHost(rid);
-    await this.#tree.delete(keyOf(rid, RECORD));
+    await this.#tree.delete(encodeMemberKey(rid, RECORD));
   }
 
   async #forgetHost(rid: bigint): Promise<void> {
-    await this.#tree.delete(keyOf(rid, MACHINE));
-    await this.#tree.delete(keyOf(rid, FENCE_TAG));
-    await this.#tree.delete(keyOf(rid, FORMAT));
+    await this.#tree.delete(encodeMemberKey(rid, MACHINE));
+    await this.#tree.delete(encodeMemberKey(rid, FENCE_TAG));
+    await this.#tree.delete(encodeMemberKey(rid, FORMAT));
   }
 
   /** Takes a part out of one grant. */
@@ -366,13 +367,17 @@ export class MemberRecords {
   ): Promise<void> {
     const before = Number(part.start - grant.start);
     const after = grant.lengthBlocks - Number(part.end - grant.start);
-    if (before === 0) await this.#tree.delete(keyOf(rid, GRANT, grant.start));
+    if (before === 0) await this.#tree.delete(encodeMemberKey(rid, GRANT, grant.start));
     else await this.grant(rid, { start: grant.start, lengthBlocks: before });
     if (after > 0) await this.grant(rid, { start: part.end, lengthBlocks: after });
   }
 
   async #grantAround(rid: bigint, start: bigint): Promise<StoredExtent | undefined> {
-    const range = { from: keyOf(rid, GRANT, 0n), to: keyOf(rid, GRANT, start), reverse: true };
+    const range = {
+      from: encodeMemberKey(rid, GRANT, 0n),
+      to: encodeMemberKey(rid, GRANT, start),
+      reverse: true,
+    };
     for await (const { key, value } of this.#tree.scan(range)) {
       return {
         start: wordAt(key, 9),
@@ -391,7 +396,7 @@ export class MemberRecords {
 
 const LAST_WORD = (1n << 64n) - 1n;
 
-function keyOf(rid: bigint, kind: number, word?: bigint): Uint8Array {
+function encodeMemberKey(rid: bigint, kind: number, word?: bigint): Uint8Array {
   const key = new Uint8Array(word === undefined ? 9 : 17);
   const view = new DataView(key.buffer);
   view.setBigUint64(0, rid);

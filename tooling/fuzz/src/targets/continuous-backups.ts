@@ -3,7 +3,7 @@ import {
   type BackupEntry,
   backupStream,
   type Bucket,
-  keyOf,
+  encodeEntryKey,
   ObjectData,
   type Piece,
   Section,
@@ -34,12 +34,12 @@ const HEAD = {
 };
 
 const ENTRIES = [
-  { key: keyOf(Section.volume), value: VolumeFacts.encode(VOLUME) },
-  { key: keyOf(Section.dataset, [1]), value: ChangedDataset.encode(DATASET) },
-  { key: keyOf(Section.store, [1]), value: SavedStore.encode({ name: "files", settings: {} }) },
-  { key: keyOf(Section.object, [1], "name"), value: ObjectHead.encode(HEAD) },
-  { key: keyOf(Section.data, [1, 2, 0]), value: ObjectData.encode({ bytes: DATA }) },
-  { key: keyOf(Section.item, [1], "key"), value: DATA },
+  { key: encodeEntryKey(Section.volume), value: VolumeFacts.encode(VOLUME) },
+  { key: encodeEntryKey(Section.dataset, [1]), value: ChangedDataset.encode(DATASET) },
+  { key: encodeEntryKey(Section.store, [1]), value: SavedStore.encode({ name: "files", settings: {} }) },
+  { key: encodeEntryKey(Section.object, [1], "name"), value: ObjectHead.encode(HEAD) },
+  { key: encodeEntryKey(Section.data, [1, 2, 0]), value: ObjectData.encode({ bytes: DATA }) },
+  { key: encodeEntryKey(Section.item, [1], "key"), value: DATA },
 ];
 
 /** The targets of this file. */

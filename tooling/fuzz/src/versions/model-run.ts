@@ -114,7 +114,7 @@ export class ModelRun {
     for (let index = 0; index < count; index += 1) {
       const start = this.#below(VALUE_STARTS);
       const end = start + this.#below(this.#valueBytesMax);
-      const { key, name } = this.#keyOf(history);
+      const { key, name } = this.#drawKey(history);
       const row = { key, value: this.#below(3) === 0 ? undefined : NOISE.subarray(start, end) };
       this.#table.set(name, row);
       history.wrote(name, row, this.#cut);
@@ -159,13 +159,13 @@ export class ModelRun {
       history.snapshot(Infinity),
     ]);
     if (to.cut === Infinity) await this.#flush();
-    await history.checkItems(to, { key: this.#keyOf(history).key, isReverse: this.#below(2) === 0 });
+    await history.checkItems(to, { key: this.#drawKey(history).key, isReverse: this.#below(2) === 0 });
     const earlier = history.bases.filter(({ cut }) => cut < to.cut);
     for (const from of earlier) await history.checkChanges(from, to);
     this.#counts.comparisons += 1 + earlier.length;
   }
 
-  #keyOf({ dataset }: History): NamedKey {
+  #drawKey({ dataset }: History): NamedKey {
     return this.#oneOf(this.#keys.get(dataset) ?? []);
   }
 

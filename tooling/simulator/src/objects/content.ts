@@ -17,7 +17,7 @@ export const TAG_BYTES = 4;
 const STRIDE = 0x9e37_79b1;
 
 /** The range `start..end` of a content. */
-export function bytesOf({ tag, size }: Content, start: number = 0, end: number = size): Uint8Array {
+export function generateBytes({ tag, size }: Content, start: number = 0, end: number = size): Uint8Array {
   const first = start >>> 2;
   const words = new Int32Array(Math.ceil(end / 4) - first);
   for (let index = 0; index < words.length; index++) words[index] = tag + Math.imul(first + index, STRIDE);
@@ -37,7 +37,7 @@ export function isRangeOf(
   content: Content,
   { start = 0, end = content.size }: Partial<ByteRange> = {},
 ): boolean {
-  return Buffer.compare(bytes, bytesOf(content, start, end)) === 0;
+  return Buffer.compare(bytes, generateBytes(content, start, end)) === 0;
 }
 
 /** `end` is exclusive. */

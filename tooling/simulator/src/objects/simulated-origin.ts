@@ -5,7 +5,7 @@ import { createHash } from "node:crypto";
 import { type Origin, OriginError, sleep } from "@holdfast/environment";
 import type { ObjectMember } from "../scenario/cluster.ts";
 import type { RandomStream } from "../world/random-stream.ts";
-import { type ByteRange, bytesOf, type Content } from "./content.ts";
+import { type ByteRange, type Content, generateBytes } from "./content.ts";
 import type { ObjectStage } from "./store-access.ts";
 
 /** One version of an object at the origin. */
@@ -54,7 +54,7 @@ export class SimulatedOrigin {
     const sha256 =
       isForged || this.#random.chance(0.3)
         ? createHash("sha256")
-            .update(isForged ? name : bytesOf(content))
+            .update(isForged ? name : generateBytes(content))
             .digest("hex")
         : undefined;
     const edition = { ...content, name, version: `"${content.tag}"`, hasRanges, sha256, isForged, sent: [] };
@@ -102,7 +102,7 @@ export class SimulatedOrigin {
         await this.#travel(member, signal);
         const end = Math.min(wanted.end, start + this.#random.between(1, CHUNK_BYTES_MAX));
         edition.sent.push({ start, end, process: process.number });
-        yield bytesOf(edition, start, end);
+        yield generateBytes(edition, start, end);
         start = end;
       }
     } finally {

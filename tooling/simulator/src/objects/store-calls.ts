@@ -6,7 +6,7 @@ import type { ObjectInfo, ObjectStore, OpenObject } from "@holdfast/object-store
 import { isDoubtful } from "../scenario/client-calls.ts";
 import type { Host } from "../scenario/fleet.ts";
 import type { RandomStream } from "../world/random-stream.ts";
-import { bytesOf } from "./content.ts";
+import { generateBytes } from "./content.ts";
 import { type EndCall, NameHistory } from "./name-history.ts";
 import type { ObjectRot } from "./object-rot.ts";
 import { readRange } from "./read-range.ts";
@@ -65,7 +65,7 @@ export class StoreCalls {
       const aborter = makeAborter();
       if (cancelAfterMs !== undefined) clock.at(clock.now() + cancelAfterMs, () => aborter.abort());
       const isStreamed = kind === "broken" || this.#random.chance(0.5);
-      const source = isStreamed ? this.#chunks(write, kind, clock) : bytesOf(write);
+      const source = isStreamed ? this.#chunks(write, kind, clock) : generateBytes(write);
       const options = { signal: aborter.signal, ifVersion: expected?.version };
       try {
         const info = await (write.isAppend
@@ -144,7 +144,7 @@ export class StoreCalls {
   async dropStore(host: Host, size: number): Promise<void> {
     const name = `scratch-${this.#scratchCount++}`;
     await new StoreAccess(this.#stage, { name }).call(host, async (store, { stores, clock }) => {
-      await store.put(name, bytesOf(this.#versions.begin({ name, size, isAppend: false })));
+      await store.put(name, generateBytes(this.#versions.begin({ name, size, isAppend: false })));
       const object = await store.open(name);
       await stores.dropObjectStore(name);
       await sleep(clock, this.#random.range(0, CHUNK_GAP_MS_MAX));
@@ -171,7 +171,7 @@ export class StoreCalls {
     const buffer = new Uint8Array(Math.min(write.size, CHUNK_BYTES_MAX));
     for (let start = 0; start < write.size;) {
       const end = Math.min(write.size, start + this.#random.between(1, CHUNK_BYTES_MAX));
-      buffer.set(bytesOf(write, start, end));
+      buffer.set(generateBytes(write, start, end));
       yield buffer.subarray(0, end - start);
       buffer.fill(0);
       start = end;

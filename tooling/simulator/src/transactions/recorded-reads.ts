@@ -70,7 +70,7 @@ export class RecordedReads {
       );
     const options = { ...boundsOf(span), reverse: isReverse, limit };
     for await (const entry of partFor(this.#parts, span.first).scan(options)) {
-      const key = keyOf(entry, span);
+      const key = qualifiedKey(entry, span);
       entries.push([key, nameIn(entry.value)]);
       record(isReverse ? { ...span, first: key } : { ...span, final: key });
       if (entries.length === takenMax) break;
@@ -102,7 +102,7 @@ export function boundsOf({
   return to.slice(0, -1) === from ? { prefix: from } : { from, to };
 }
 
-function keyOf({ key }: Entry, { first }: KeySpan): string {
+function qualifiedKey({ key }: Entry, { first }: KeySpan): string {
   return `${splitKey(first).dataset}/${utf8.decode(key)}`;
 }
 

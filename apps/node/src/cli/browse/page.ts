@@ -158,10 +158,10 @@ function searchForm(source: Source, indexes: readonly Index[], query: Query): Ma
 }
 
 function rowList({ rows, cursor, columns, progress }: Found, query: Query): Markup {
-  const keyOf = ({ key }: Row): Markup =>
+  const linkToKey = ({ key }: Row): Markup =>
     markup`<a href="${link({ ...query, item: idOf(key) })}"><code>${shownKey(key)}</code></a>`;
   const line = (row: Row): Markup =>
-    markup`<li>${keyOf(row)}${row.content !== false && markup`<code>${row.content}</code>`}<small>${factsOf(row)}</small></li>`;
+    markup`<li>${linkToKey(row)}${row.content !== false && markup`<code>${row.content}</code>`}<small>${factsOf(row)}</small></li>`;
   const isSearch = (query.prefix ?? query.index ?? query.text ?? query.cursor) !== undefined;
   const first = { ...query, cursor: undefined, searched: undefined, matched: undefined };
   const next = {
@@ -184,15 +184,15 @@ function rowList({ rows, cursor, columns, progress }: Found, query: Query): Mark
       ? markup`<p class="empty">${isSearch ? `Nothing matches ${isPart ? "in this part of the" : "this"} search.` : "Nothing is stored here."}</p>`
       : columns === undefined
         ? markup`<ol id="rows">${rows.map(line)}</ol>`
-        : table(columns, rows, keyOf);
+        : table(columns, rows, linkToKey);
   return markup`${state}${list}${pages.some(Boolean) && markup`<nav class="more" aria-label="Pages">${pages}</nav>`}`;
 }
 
-function table(columns: readonly Content[], rows: readonly Row[], keyOf: (row: Row) => Markup): Markup {
+function table(columns: readonly Content[], rows: readonly Row[], linkToKey: (row: Row) => Markup): Markup {
   const hasEnds = rows.some(({ expiresAtMs }) => expiresAtMs !== undefined);
   const lines = rows.map(
     (row) =>
-      markup`<tr><th scope="row">${keyOf(row)}</th>${(row.cells ?? []).map((cell) => markup`<td><code>${cell}</code></td>`)}${hasEnds && markup`<td>${factsOf(row)}</td>`}</tr>`,
+      markup`<tr><th scope="row">${linkToKey(row)}</th>${(row.cells ?? []).map((cell) => markup`<td><code>${cell}</code></td>`)}${hasEnds && markup`<td>${factsOf(row)}</td>`}</tr>`,
   );
   const headings = [markup`<em>key</em>`, ...columns, ...(hasEnds ? [markup`<em>lifetime</em>`] : [])];
   return markup`<div id="records" role="region" aria-label="Records" tabindex="0"><table>

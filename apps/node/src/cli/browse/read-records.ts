@@ -10,8 +10,8 @@ import { matchOf, shownMatch } from "./text-match.ts";
 import { ALONE, recordJson, shownRecord } from "./values.ts";
 import {
   amount,
-  bytesOf,
   type Count,
+  decodeId,
   type Found,
   type Index,
   PAGE_COUNT,
@@ -103,7 +103,7 @@ export async function readJson(records: Collection, query: Query, signal: AbortS
 }
 
 async function named(records: Collection, { item }: Query, signal: AbortSignal): Promise<Page["items"]> {
-  const key = bytesOf(item)?.toString() ?? "";
+  const key = decodeId(item)?.toString() ?? "";
   return (await records.page({ from: key, to: key, limit: 1, signal })).items;
 }
 

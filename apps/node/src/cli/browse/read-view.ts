@@ -10,7 +10,7 @@ import { readJson, readRecords } from "./read-records.ts";
 import { typedBytes, typedPrefix } from "./stored-text.ts";
 import { ALONE, IN_LIST, shownBeginning, shownBytes } from "./values.ts";
 import {
-  bytesOf,
+  decodeId,
   type Found,
   holdsObjects,
   idOf,
@@ -107,7 +107,7 @@ interface Search {
 
 async function readItems(volume: Volume, { source, query }: Search, signal: AbortSignal): Promise<Found> {
   const dataset = await volume.dataset(source.name, { signal });
-  const [item, cursor, reverse] = [bytesOf(query.item), bytesOf(query.cursor), query.reverse !== undefined];
+  const [item, cursor, reverse] = [decodeId(query.item), decodeId(query.cursor), query.reverse !== undefined];
   const range =
     item === undefined
       ? {
@@ -150,10 +150,14 @@ async function readObjects(volume: Volume, { source, query }: Search, signal: Ab
     signal,
     ...(isCache && { fetch: false }),
   });
-  const item = bytesOf(query.item)?.toString();
+  const item = decodeId(query.item)?.toString();
   const range =
     item === undefined
-      ? { prefix: typedPrefix(query.prefix), after: bytesOf(query.cursor)?.toString(), limit: PAGE_COUNT + 1 }
+      ? {
+          prefix: typedPrefix(query.prefix),
+          after: decodeId(query.cursor)?.toString(),
+          limit: PAGE_COUNT + 1,
+        }
       : { prefix: item, limit: 1 };
   const rows: Row[] = [];
   for await (const { name, size, version, modifiedMs, contentType = "no content type" } of store.list({

@@ -111,7 +111,7 @@ export function idOf(key: Uint8Array): string {
 }
 
 /** The reverse of {@link idOf}. */
-export function bytesOf(id: string | undefined): Buffer | undefined {
+export function decodeId(id: string | undefined): Buffer | undefined {
   return id === undefined ? undefined : Buffer.from(id, "base64url");
 }
 

@@ -9,9 +9,9 @@ import {
   formOf,
   type FormOptions,
   inRange,
-  keyOf,
   type KeyOptions,
   onKeys,
+  parseKeyArgument,
   type QueryOptions,
   type RangeOptions,
   target,
@@ -58,7 +58,7 @@ export function addItemCommands(program: Command): void {
     .addHelpText("after", PUT_HELP)
     .action(async (url: string, key: string, value: string, flags: WriteFlags) => {
       const item = {
-        key: keyOf(key, flags),
+        key: parseKeyArgument(key, flags),
         value,
         expiresMs: lifetimeOf(flags),
         condition: conditionOf(flags),
@@ -74,7 +74,7 @@ export function addItemCommands(program: Command): void {
     .option("--index <name>", "use this index of a collection; the keys are then the values of its fields")
     .action(async (url: string, first: string, others: string[], flags: QueryOptions) => {
       if (hasIndex(flags)) return (await queries()).getByIndex(url, [first, ...others], flags);
-      const keys = [first, ...others].map((word) => keyOf(word, flags));
+      const keys = [first, ...others].map((word) => parseKeyArgument(word, flags));
       const command = { ...target(url, flags), keys, keyEncoding: flags.keyEncoding };
       return (await import("./get.ts")).runGet(command, reachOf(flags));
     });
@@ -91,7 +91,7 @@ export function addItemCommands(program: Command): void {
     .option("--expires <time>", "if this call creates the counter, it expires after this time")
     .action(async (url: string, key: string, by: string, flags: WriteFlags) => {
       const step = {
-        key: keyOf(key, flags),
+        key: parseKeyArgument(key, flags),
         by: parseStep(by),
         expiresMs: lifetimeOf(flags),
         form: formOf(flags),
@@ -100,7 +100,7 @@ export function addItemCommands(program: Command): void {
     });
   onKeys(program.command("ttl").description("print the seconds until an item expires"), "<key>").action(
     async (url: string, key: string, flags: KeyOptions) =>
-      (await import("./ttl.ts")).runTtl(target(url, flags), keyOf(key, flags), reachOf(flags)),
+      (await import("./ttl.ts")).runTtl(target(url, flags), parseKeyArgument(key, flags), reachOf(flags)),
   );
   byIndex(inRange(onKeys(atSnapshot(program.command("count").description("print the number of items")))))
     .option("--quiet", "show no progress")
@@ -134,7 +134,7 @@ export function addItemCommands(program: Command): void {
 
 async function deleteItems(url: string, words: string[], flags: WriteFlags): Promise<void> {
   const [where, bounds, condition] = [target(url, flags), boundsOf(flags, "delete"), conditionOf(flags)];
-  const keys = words.map((word) => keyOf(word, flags));
+  const keys = words.map((word) => parseKeyArgument(word, flags));
   const isRange = Object.keys(bounds).length > 0;
   if (isRange === keys.length > 0)
     throw new UsageError("give either keys, or a range by --prefix, --from or --to");

@@ -115,7 +115,7 @@ export function target(url: string, { dataset, collection, at, json = false }: I
 }
 
 /** The key in an argument. */
-export function keyOf(word: string, { keyEncoding, json = false }: KeyOptions): Buffer {
+export function parseKeyArgument(word: string, { keyEncoding, json = false }: KeyOptions): Buffer {
   // An empty key usually comes from an unset shell variable. With --json it is not refused here but by the volume, so
   // that scripts still get the code that they know, ERR_HOLDFAST_KEY_TOO_LONG.
   if (word === "" && !json) throw new UsageError("the key is an empty string; is a variable not set?");

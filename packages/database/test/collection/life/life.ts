@@ -42,7 +42,7 @@ export const WRITES = ["put", "putWithin", "update", "delete"] as const;
 /** More than two steps of a pass, which take at most 16 and 24 records. */
 export const RECORDS_COUNT = 60;
 
-export const keyOf = (at: number): string => `k${String(at).padStart(2, "0")}`;
+export const numberedKey = (at: number): string => `k${String(at).padStart(2, "0")}`;
 
 export function peerInProcess(): Peer {
   const parts = `{ die, change: ${changed.toString()}, indexes: ${JSON.stringify(INDEXES)} }`;
@@ -89,7 +89,7 @@ export class Life {
     });
     life.#peers.push(await life.#newPeer(), await life.#newPeer());
     for (let at = 0; at < RECORDS_COUNT; at += 1)
-      life.oracle.records.set(keyOf(at), { steps: [], knows: [], serial: at, group: at % 3 });
+      life.oracle.records.set(numberedKey(at), { steps: [], knows: [], serial: at, group: at % 3 });
     await bare.batch(life.oracle.pairs().map(([key, value]) => ({ key, value })));
     return life;
   }
@@ -119,7 +119,7 @@ export class Life {
   }
 
   async read({ id, peer, release }: Running, way: (typeof READS)[number], at: number = 0): Promise<void> {
-    const [key, group, pairs] = [keyOf(at), at % 3, this.oracle.pairs()];
+    const [key, group, pairs] = [numberedKey(at), at % 3, this.oracle.pairs()];
     const isQuery = way === "query" || way === "scanIndex";
     if (isQuery && !this.oracle.indexes.has("group")) return;
     this.#log.push(`${way} ${id} ${key}`);
@@ -145,7 +145,7 @@ export class Life {
     const refusal = this.oracle.refusalOfCall(release);
     // A write would build the index that a rollback has removed. The model of indexes covers that.
     if (refusal === undefined && this.oracle.added(release).length > 0) return;
-    const [key, knows] = [keyOf(at), release.list.map(({ name }) => name)];
+    const [key, knows] = [numberedKey(at), release.list.map(({ name }) => name)];
     const thing = { steps: [], knows, serial: this.#newSerial(), group };
     this.#log.push(`${way} ${id} ${key}`);
     this.#same("a write", await peer.call(way, id, key, thing).catch(codeOf), refusal);

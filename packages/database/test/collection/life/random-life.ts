@@ -1,6 +1,6 @@
 /* Chooses the events of a life. */
 import { Choices } from "../model/choices.ts";
-import { keyOf, type Life, type Manner, READS, RECORDS_COUNT, WRITES } from "./life.ts";
+import { type Life, type Manner, numberedKey, READS, RECORDS_COUNT, WRITES } from "./life.ts";
 import { END } from "./oracle.ts";
 import { type Entry, FAULTS, type Release } from "./releases.ts";
 
@@ -97,7 +97,7 @@ function releaseOf({ oracle }: Life, choices: Choices): Release {
 }
 
 function entryOf(name: string, choices: Choices): Entry {
-  const keys = [0, 1].map(() => keyOf(choices.below(RECORDS_COUNT)));
+  const keys = [0, 1].map(() => numberedKey(choices.below(RECORDS_COUNT)));
   return {
     name,
     // Only handles write records of group 3.

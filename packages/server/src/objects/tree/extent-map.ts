@@ -43,7 +43,7 @@ export class StoredExtents {
   }
 
   async add(object: number, extent: ObjectExtent): Promise<void> {
-    await this.#tree.put(keyOf(object, extent.offset), RangeEntry.encode({ extent, draft: 0 }));
+    await this.#tree.put(extentKey(object, extent.offset), RangeEntry.encode({ extent, draft: 0 }));
     await this.#ledger.count(extent, 1);
   }
 
@@ -52,18 +52,18 @@ export class StoredExtents {
     object: number,
     { draft, offset }: { readonly draft: number; readonly offset: number },
   ): Promise<void> {
-    return this.#tree.put(keyOf(object, offset), RangeEntry.encode({ draft }));
+    return this.#tree.put(extentKey(object, offset), RangeEntry.encode({ draft }));
   }
 
   /** Removes an extent that {@link add} gave to this object. */
   async remove(object: number, extent: ObjectExtent): Promise<void> {
-    await this.#tree.delete(keyOf(object, extent.offset));
+    await this.#tree.delete(extentKey(object, extent.offset));
     await this.#ledger.count(extent, -1);
   }
 
   /** Removes the first extent of an object; undefined if none is left. */
   async removeFirst(object: number): Promise<ObjectExtent | undefined> {
-    const all = { from: keyOf(object, 0), to: keyOf(object, Number.MAX_SAFE_INTEGER) };
+    const all = { from: extentKey(object, 0), to: extentKey(object, Number.MAX_SAFE_INTEGER) };
     for await (const { key, value } of this.#tree.scan(all)) {
       const { extent, draft } = RangeEntry.decode(value);
       if (extent !== undefined) await this.remove(object, extent);
@@ -76,10 +76,10 @@ export class StoredExtents {
 
   async *#overlapping({ object, start, end }: LocateRequest): AsyncGenerator<ObjectExtent, void, void> {
     if (end <= start) return;
-    const first = keyOf(object, 0);
-    const before = start === 0 ? undefined : await this.#tree.floor(keyOf(object, start));
+    const first = extentKey(object, 0);
+    const before = start === 0 ? undefined : await this.#tree.floor(extentKey(object, start));
     const from = before !== undefined && compareBytes(before.key, first) > 0 ? before.key : first;
-    for await (const { key, value } of this.#tree.scan({ from, to: keyOf(object, end - 1) })) {
+    for await (const { key, value } of this.#tree.scan({ from, to: extentKey(object, end - 1) })) {
       const { extent, draft } = RangeEntry.decode(value);
       if (extent !== undefined) {
         if (extent.offset + extent.bytes > start) yield extent;
@@ -92,6 +92,6 @@ export class StoredExtents {
   }
 }
 
-function keyOf(object: number, offset: number): Uint8Array {
+function extentKey(object: number, offset: number): Uint8Array {
   return ObjectKey.of(ObjectSection.object, [object, offset]);
 }

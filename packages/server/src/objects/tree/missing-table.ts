@@ -20,7 +20,7 @@ export class MissingTable {
   }
 
   async get(store: number, name: string): Promise<MissingEntry | undefined> {
-    const value = await this.#tree.get(keyOf(store, hashOf(name)));
+    const value = await this.#tree.get(missingKey(store, hashOf(name)));
     return value && MissingEntry.decode(value);
   }
 
@@ -36,16 +36,16 @@ export class MissingTable {
     await this.delete(store, name);
     const hash = hashOf(name);
     const group: { readonly key: Uint8Array; readonly notedMs: number }[] = [];
-    for await (const { key, value } of this.#tree.scan(keysUnder(keyOf(store, hash.subarray(0, 1)))))
+    for await (const { key, value } of this.#tree.scan(keysUnder(missingKey(store, hash.subarray(0, 1)))))
       group.push({ key: copyBytes(key), notedMs: MissingEntry.decode(value).notedMs });
     group.sort((a, b) => b.notedMs - a.notedMs);
     for (const { key } of group.slice(GROUP_ENTRIES_MAX - 1)) await this.#tree.delete(key);
-    await this.#tree.put(keyOf(store, hash), MissingEntry.encode(entry));
+    await this.#tree.put(missingKey(store, hash), MissingEntry.encode(entry));
   }
 
   /** False if the name had no entry. */
   delete(store: number, name: string): Promise<boolean> {
-    return this.#tree.delete(keyOf(store, hashOf(name)));
+    return this.#tree.delete(missingKey(store, hashOf(name)));
   }
 
   /** Removes one entry of a store. False if it has none. */
@@ -55,7 +55,7 @@ export class MissingTable {
   }
 
   async #first(store: number): Promise<Uint8Array | undefined> {
-    const entry = await firstOf(this.#tree.scan(keysUnder(keyOf(store, []))));
+    const entry = await firstOf(this.#tree.scan(keysUnder(missingKey(store, []))));
     return entry && copyBytes(entry.key);
   }
 }
@@ -64,6 +64,6 @@ function hashOf(name: string): Uint8Array {
   return hash128(utf8.encode(name));
 }
 
-function keyOf(store: number, hash: ArrayLike<number>): Uint8Array {
+function missingKey(store: number, hash: ArrayLike<number>): Uint8Array {
   return ObjectKey.of(ObjectSection.missing, [store], hash);
 }

@@ -31,14 +31,14 @@ export class NameTables {
 
   /** The id under a name; 0 if there is none. */
   async get(table: number, name: Uint8Array): Promise<number> {
-    const entry = await this.#entry(keyOf(table, name));
+    const entry = await this.#entry(nameKey(table, name));
     if (name.length <= NAME_PART_BYTES) return entry.object;
     return entry.table === 0 ? 0 : await this.get(entry.table, restOf(name));
   }
 
   /** Sets the id under a name; 0 removes the name. */
   async set(table: number, name: Uint8Array, object: number): Promise<void> {
-    const key = keyOf(table, name);
+    const key = nameKey(table, name);
     const entry = await this.#entry(key);
     if (name.length <= NAME_PART_BYTES) return await this.#write(key, { ...entry, object });
     const further = entry.table === 0 ? await this.#ledger.nextId() : entry.table;
@@ -49,7 +49,7 @@ export class NameTables {
 
   /** The names that are not before `from`, in order. */
   async *scan(table: number, from: Uint8Array = NO_BYTES): AsyncGenerator<NamedId, void, void> {
-    const range = keysUnder(keyOf(table, NO_BYTES), keyOf(table, from));
+    const range = keysUnder(nameKey(table, NO_BYTES), nameKey(table, from));
     for await (const { key, value } of this.#tree.scan(range)) {
       const part = ObjectKey.text(key, 1);
       const entry = NameEntry.decode(value);
@@ -72,7 +72,7 @@ export class NameTables {
   }
 }
 
-function keyOf(table: number, name: Uint8Array): Uint8Array {
+function nameKey(table: number, name: Uint8Array): Uint8Array {
   return ObjectKey.of(ObjectSection.name, [table], name.subarray(0, NAME_PART_BYTES));
 }
 

@@ -19,12 +19,12 @@ import {
 } from "@holdfast/environment/internal";
 import { onThreadExit } from "../thread-deaths.ts";
 import {
-  bytesOf,
   type DeviceRequest,
   type FromThread,
   SLOT_BYTES,
   SLOT_COUNT,
   type ToThread,
+  viewRequestBytes,
 } from "./thread-messages.ts";
 
 /** The most concurrent requests to a file or disk: half of libuv's default pool of four threads, so that reads find a free one. */
@@ -121,7 +121,7 @@ export class MergeThread {
   async #serve(merge: Merge, request: DeviceRequest): Promise<void> {
     try {
       if (this.#merges.has(request.merge))
-        await perform(merge.device, request, bytesOf(this.#memory, request));
+        await perform(merge.device, request, viewRequestBytes(this.#memory, request));
     } catch (error) {
       // This replaces any other outcome: after a failed write the blocks must not be used again.
       merge.failure = { error };

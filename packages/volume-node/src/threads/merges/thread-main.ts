@@ -16,13 +16,13 @@ import {
 import { setImmediate } from "@holdfast/environment/real-time";
 import { nodeClock } from "@holdfast/platform-node";
 import {
-  bytesOf,
   type DeviceRequest,
   type FromThread,
   type MergeOrder,
   SLOT_BYTES,
   SLOT_COUNT,
   type ToThread,
+  viewRequestBytes,
 } from "./thread-messages.ts";
 
 type Call = Pick<DeviceRequest, "type" | "merge" | "offsetBytes">;
@@ -87,10 +87,10 @@ function ask(call: Call, bytes: Uint8Array): Promise<void> {
       const request = { ...call, slot, lengthBytes: bytes.length };
       const answer = deferred<void>();
       answers.set(slot, answer);
-      if (call.type !== "read") bytesOf(memory, request).set(bytes);
+      if (call.type !== "read") viewRequestBytes(memory, request).set(bytes);
       send(request);
       await answer.promise;
-      if (call.type === "read") bytes.set(bytesOf(memory, request));
+      if (call.type === "read") bytes.set(viewRequestBytes(memory, request));
     } finally {
       freeSlots.push(slot);
     }

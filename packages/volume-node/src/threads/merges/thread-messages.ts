@@ -51,6 +51,9 @@ export type FromThread =
   | { readonly type: "failed"; readonly merge: number; readonly error: PlainError };
 
 /** The bytes of a request in the shared memory. */
-export function bytesOf(memory: SharedArrayBuffer, { slot, lengthBytes }: DeviceRequest): Uint8Array {
+export function viewRequestBytes(
+  memory: SharedArrayBuffer,
+  { slot, lengthBytes }: DeviceRequest,
+): Uint8Array {
   return new Uint8Array(memory, slot * SLOT_BYTES, lengthBytes);
 }

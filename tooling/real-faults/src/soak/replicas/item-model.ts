@@ -22,7 +22,7 @@ export interface Item {
 }
 
 /** Keys sort like their indexes. */
-export function keyOf(index: number): Buffer {
+export function numberedKey(index: number): Buffer {
   const key = Buffer.allocUnsafe(4);
   key.writeUInt32BE(index);
   return key;
@@ -70,11 +70,11 @@ export class ItemModel {
 
   item(index: number, value: Buffer = Buffer.allocUnsafe(VALUE_BYTES)): Item {
     const round = this.#rounds[index] ?? DELETED;
-    if (round === DELETED) return { key: keyOf(index), value: undefined };
+    if (round === DELETED) return { key: numberedKey(index), value: undefined };
     value.writeUInt32BE(index);
     value.writeUInt32BE(round, 4);
     NOISE.copy(value, LABEL_BYTES, (index * 1031 + round * 7919) % NOISE_BYTES);
-    return { key: keyOf(index), value };
+    return { key: numberedKey(index), value };
   }
 
   /** Throws unless the pages have exactly these items, byte for byte. */

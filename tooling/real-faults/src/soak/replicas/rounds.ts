@@ -6,7 +6,7 @@
  */
 import { setTimeout as wait } from "node:timers/promises";
 import type { Dataset } from "holdfast";
-import { type Item, ItemModel, keyOf, type ModelOptions, VALUE_BYTES } from "./item-model.ts";
+import { type Item, ItemModel, type ModelOptions, numberedKey, VALUE_BYTES } from "./item-model.ts";
 import type { Side } from "./side.ts";
 
 /** The size and pace of a run. */
@@ -129,8 +129,8 @@ export class ReplicaRounds {
     const start = Math.floor((index * itemCount) / count);
     const end = Math.floor(((index + 1) * itemCount) / count);
     const range = {
-      ...(start === 0 ? {} : { from: keyOf(start) }),
-      ...(end === itemCount ? {} : { to: keyOf(end - 1) }),
+      ...(start === 0 ? {} : { from: numberedKey(start) }),
+      ...(end === itemCount ? {} : { to: numberedKey(end - 1) }),
     };
     return this.#compared.expect(items.pages({ ...range, signal }), this.#compared.present(start, end));
   }

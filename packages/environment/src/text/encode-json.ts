@@ -2,7 +2,7 @@
  * The JSON of one of Holdfast's own records. Unlike `JSON.stringify`, it ignores a `toJSON` that the program has added
  * to all arrays or all objects, with which the record could never be read again.
  */
-export function jsonOf(value: unknown): string {
+export function encodeJson(value: unknown): string {
   return JSON.stringify(value, "toJSON" in Array.prototype ? withoutAddedToJson : undefined);
 }
 
