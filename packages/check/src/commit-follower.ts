@@ -3,7 +3,7 @@
  *
  * A reference names one content for ever. So when a node is gone, the copy starts again from a newer commit, and reads only what is new.
  *
- * A5: a failed read is damage only if a commit that was read after the failure still reaches the same thing. Nothing that has left the
+ * A failed read is damage only if a commit that was read after the failure still reaches the same thing (A5). Nothing that has left the
  * volume returns to it, so the blocks were in use all the time.
  */
 import { decodeNode, type TreeNode } from "@holdfast/btree";

@@ -1,6 +1,6 @@
 /*
  * Level 0 as a list of sources, newest first. A source is a single segment, or a run: segments that were accepted together and share
- * one `order`. They are disjoint and therefore searched like a deeper level. I4: reads and limits count sources, however long a run is.
+ * one `order`. They are disjoint and therefore searched like a deeper level. Reads and limits count sources, however long a run is (I4).
  */
 import type { SegmentRef } from "@holdfast/segment";
 import type { Key, KeyRange } from "@holdfast/wire-format";

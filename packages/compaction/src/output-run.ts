@@ -84,8 +84,8 @@ export class OutputRun {
   }
 
   /**
-   * V9: a deletion with no older data below it is kept only if a snapshot or bookmark lies within its range of cuts, or
-   * might do so.
+   * A deletion with no older data below it is kept only if a snapshot or bookmark lies within its range of cuts, or
+   * might do so (V9).
    */
   #addLastDeletion(position: ItemPosition): boolean {
     if (this.#bases === undefined) return true;

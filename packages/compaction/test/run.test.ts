@@ -79,7 +79,7 @@ test("a moved segment keeps its blocks and is neither read nor written", async (
   expect(await store.manifest.list(0)).toEqual([]);
 });
 
-test("W4: a result that comes twice, for a job that is not known, or for other inputs is refused", async () => {
+test("a result that comes twice, for a job that is not known, or for other inputs is refused (W4)", async () => {
   const { store, job, result } = await startedJob();
   const refused = expect.objectContaining({ code: "ERR_HOLDFAST_COMPACTION_REFUSED" });
 

@@ -50,7 +50,7 @@ test("a run whose segments overlap is damage", () => {
   expect(() => staged(ManifestView.EMPTY, "a-d d-f")).toThrow("overlaps segment 100 of its run");
 });
 
-test("I4: a run is one source of level 0, between older and newer flushes", () => {
+test("a run is one source of level 0, between older and newer flushes (I4)", () => {
   const view = accepted(["a-z"], "b-c e-f h-i", ["a-z"]);
 
   expect(view.walksIn({ start: FIRST_KEY, end: LAST_KEY }, true).map(idsOf)).toEqual([
@@ -66,7 +66,7 @@ test("I4: a run is one source of level 0, between older and newer flushes", () =
   for (const gap of "adj") expect(idsOf(view.sourcesFor(letterKey(gap)))).toEqual([200, 1]);
 });
 
-test("I3: a segment of a run sinks until something is in its range, or a job may put something there", () => {
+test("a segment of a run sinks until something is in its range, or a job may put something there (I3)", () => {
   const view = accepted(["a-a", "c-c", "e-e", "z-z"], "a-b c-d e-f g-h i-j k-l~");
   const spans = [{ level: 3, range: { start: letterKey("i"), end: letterKey("i") } }];
 
@@ -86,7 +86,7 @@ test("a run goes down behind older flushes and before newer ones", () => {
   );
 });
 
-test("I4: small flushes that wait for a run are joined, and keep their deletions", () => {
+test("small flushes that wait for a run are joined, and keep their deletions (I4)", () => {
   const view = accepted(["", "a-z"], "b-c e-f", Array(6).fill("a-z.~"));
 
   const plan = new WaitingFlushes().plan(view, new Set(), 1024);

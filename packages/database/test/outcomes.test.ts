@@ -106,7 +106,7 @@ test(
   },
 );
 
-test("W16: writes that are not awaited keep their order through evictions", { tags: "long" }, async () => {
+test("writes that are not awaited keep their order through evictions (W16)", { tags: "long" }, async () => {
   const { db, evict } = await evictable();
   const seen: unknown[] = [];
   await using watcher = db.watch();
@@ -151,7 +151,7 @@ test.each([
   ["a dataset", {}],
   ["a snapshot", {}],
   ["a snapshot", { reverse: true, limit: 2500 }],
-])("W15: a scan of %s with %j goes on in its moment", { tags: "long" }, async (source, options) => {
+])("a scan of %s with %j goes on in its moment (W15)", { tags: "long" }, async (source, options) => {
   const { db, server, evict } = await evictable();
   const keys = upTo(3000).map((number) => `k${10_000 + number}`);
   await db.batch(keys.map((key) => ({ key, value: 1 })));

@@ -42,7 +42,7 @@ async function segmentsOf({ device, manifest }: Server): Promise<string[][]> {
   return segments;
 }
 
-test("U1: a write takes the cut that its check has found", async () => {
+test("a write takes the cut that its check has found (U1)", async () => {
   const { server, store, put, meetInCheck } = rig();
   await put("a", "before");
   meetInCheck(1);
@@ -53,7 +53,7 @@ test("U1: a write takes the cut that its check has found", async () => {
   expect(await segmentsOf(server)).toEqual([["before@0", "after@1"]]);
 });
 
-test("U2: once a member has entered a cut, a replay keeps the write that met the cut behind it", async () => {
+test("once a member has entered a cut, a replay keeps the write that met the cut behind it (U2)", async () => {
   const { server, member, store, put, meetInCheck, replay } = rig();
   await put("a", "before");
   meetInCheck(1);
@@ -66,7 +66,7 @@ test("U2: once a member has entered a cut, a replay keeps the write that met the
   expect(member.recordCount).toBe(0);
 });
 
-test("U2: the first entry of an epoch tells the cut of the last entry of the epoch before", async () => {
+test("the first entry of an epoch tells the cut of the last entry of the epoch before (U2)", async () => {
   const { server, store, put, meetInCheck, holdFlushes, replay } = rig();
   holdFlushes();
   meetInCheck(1);
@@ -79,7 +79,7 @@ test("U2: the first entry of an epoch tells the cut of the last entry of the epo
   expect(await segmentsOf(server)).toEqual([["fills@1", "next@1"]]);
 });
 
-test("U2: a member whose last entry has filled its half enters the cut when that epoch is recorded", async () => {
+test("a member whose last entry has filled its half enters the cut when that epoch is recorded (U2)", async () => {
   const { server, store, put, meetInCheck, holdFlushes, isWaiting } = rig();
   const release = holdFlushes();
   meetInCheck(1);
@@ -93,7 +93,7 @@ test("U2: a member whose last entry has filled its half enters the cut when that
   expect(await segmentsOf(server)).toEqual([["fills@1"]]);
 });
 
-test("U2: a member does not enter a cut behind a write whose check has failed", async () => {
+test("a member does not enter a cut behind a write whose check has failed (U2)", async () => {
   const { member, store, put } = rig();
   const [checking, check] = [deferred<void>(), deferred<void>()];
   member.checkCommitted = () => {
@@ -113,7 +113,7 @@ test("U2: a member does not enter a cut behind a write whose check has failed", 
 });
 
 test.each(["flush", "replay"])(
-  "U6: a %s keeps the last version of a key in each cut, older ones in older segments",
+  "a %s keeps the last version of a key in each cut, older ones in older segments (U6)",
   async (way) => {
     const { server, store, known, put, replay } = rig();
     const long = "b".repeat(100);
@@ -132,7 +132,7 @@ test.each(["flush", "replay"])(
   },
 );
 
-test("U6: the layers of a small table share one extent, and no block is lost", async () => {
+test("the layers of a small table share one extent, and no block is lost (U6)", async () => {
   const { server, store, known, put } = rig();
   const { takeCount, freeBlocks } = server;
   for (; known.cut < 3; known.cut += 1) await put("a", "1");
@@ -143,7 +143,7 @@ test("U6: the layers of a small table share one extent, and no block is lost", a
   expect([server.takeCount - takeCount, freeBlocks - server.freeBlocks]).toEqual([1, usedBlocks]);
 });
 
-test("U7: cuts write no segments while each key stays within one cut", async () => {
+test("cuts write no segments while each key stays within one cut (U7)", async () => {
   const { server, store, known, put } = rig();
 
   for (; known.cut < 40; known.cut += 1) {
@@ -173,7 +173,7 @@ test("behind a slow flush cuts wait first, and writers only at sixteen versions 
   expect(await segmentsOf(server)).toEqual(Array.from({ length: 21 }, (_, cut) => [`1@${cut}`]));
 });
 
-test("U9: a member flushes for a snapshot only if it has items from before the cut", async () => {
+test("a member flushes for a snapshot only if it has items from before the cut (U9)", async () => {
   const { member, store, known, put } = rig();
   known.cut = 3;
   await put("a", "1");

@@ -5,7 +5,7 @@ import { FEED_BYTES, FollowingRig } from "./following-rig.ts";
 import { openMember } from "./world.ts";
 
 describe.each(["file", "request"] as const)("a follower that reads the feed by %s", (route) => {
-  test("D31: sees no write before its check has passed", async () => {
+  test("sees no write before its check has passed (D31)", async () => {
     const rig = await FollowingRig.start(route);
     const [reached, passed] = [deferred<void>(), deferred<void>()];
     rig.host.checkCommitted = () => {
@@ -21,7 +21,7 @@ describe.each(["file", "request"] as const)("a follower that reads the feed by %
     await put;
   });
 
-  test.each(["new", undefined])("D32, D33: sees a write as soon as it is answered: %s", async (value) => {
+  test.each(["new", undefined])("sees a write as soon as it is answered: %s (D32, D33)", async (value) => {
     const rig = await FollowingRig.start(route);
 
     await rig.put(value);
@@ -29,7 +29,7 @@ describe.each(["file", "request"] as const)("a follower that reads the feed by %
     expect(await rig.read()).toEqual({ value, route });
   });
 
-  test("D34: ships its reads while its lease is over", async () => {
+  test("ships its reads while its lease is over (D34)", async () => {
     const rig = await FollowingRig.start(route);
 
     rig.guest.isLeaseValid = false;
@@ -37,7 +37,7 @@ describe.each(["file", "request"] as const)("a follower that reads the feed by %
     expect(await rig.read()).toEqual({ value: "old", route: "shipped" });
   });
 
-  test("D35: sees the write of a member that has taken the server's lock", async () => {
+  test("sees the write of a member that has taken the server's lock (D35)", async () => {
     const rig = await FollowingRig.start(route);
 
     await rig.put("elsewhere", openMember(rig.server, 3n));
@@ -45,7 +45,7 @@ describe.each(["file", "request"] as const)("a follower that reads the feed by %
     expect(await rig.read()).toEqual({ value: "elsewhere", route: "shipped" });
   });
 
-  test("D36: stops following when it leaves its server", async () => {
+  test("stops following when it leaves its server (D36)", async () => {
     const rig = await FollowingRig.start(route);
 
     rig.guest.store.leaveServer();
@@ -53,7 +53,7 @@ describe.each(["file", "request"] as const)("a follower that reads the feed by %
     expect(await rig.read()).toEqual({ value: "old", route: "shipped" });
   });
 
-  test("D38: sees the writes from before its start", async () => {
+  test("sees the writes from before its start (D38)", async () => {
     const rig = await FollowingRig.start(route);
 
     expect(await rig.read()).toEqual({ value: "old", route });
@@ -71,7 +71,7 @@ describe.each(["file", "request"] as const)("a follower that reads the feed by %
     }
   });
 
-  test("D40: asks the server when the ring has lapped it", async () => {
+  test("asks the server when the ring has lapped it (D40)", async () => {
     const rig = await FollowingRig.start(route);
 
     for (const letter of "abcde") await rig.put(letter.repeat(FEED_BYTES / 4));
@@ -90,7 +90,7 @@ describe.each(["file", "request"] as const)("a follower that reads the feed by %
   });
 });
 
-test("D37: a follower turns to requests when the server cannot write the file", async () => {
+test("a follower turns to requests when the server cannot write the file (D37)", async () => {
   const rig = await FollowingRig.start("file");
   rig.files.isFull = true;
 

@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { gateLockOf } from "../src/keys/dataset-locks.ts";
 import { DatasetGates } from "../src/handles/gates.ts";
 
-test("X1: a destruction waits for a write whose caller gave up, and later writes look for the dataset again", async () => {
+test("a destruction waits for a write whose caller gave up, and later writes look for the dataset again (X1)", async () => {
   const journal = deferred<void>();
   const steps: string[] = [];
   const step = (name: string) => async (): Promise<void> => void steps.push(name);

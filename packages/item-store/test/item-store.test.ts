@@ -76,7 +76,7 @@ test("transactions that queue in the same breath share one journal write and one
   expect(member.checkCount - before).toBeLessThanOrEqual(2);
 });
 
-test("W2: nobody reads a write before its check is done", async () => {
+test("nobody reads a write before its check is done (W2)", async () => {
   const member = openMember(new Server(), 11n);
   const check = deferred<void>();
   member.checkCommitted = () => check.promise;
@@ -90,7 +90,7 @@ test("W2: nobody reads a write before its check is done", async () => {
   expect(await get(member.store, "a")).toBe("1");
 });
 
-test("W1: a member that was evicted acknowledges nothing, and its store ends with that error", async () => {
+test("a member that was evicted acknowledges nothing, and its store ends with that error (W1)", async () => {
   const server = new Server();
   const member = openMember(server, 11n);
   await member.store.transact([put("a", "1")]);
@@ -244,7 +244,7 @@ test("a segment that is not there although the manifest is the newest is damage"
   await expect(contents(store, datasetRange(DATASET))).rejects.toThrow(ManifestDamagedError);
 });
 
-test("W5: without a valid lease nothing is answered from cached locks: it is read again after the renewal", async () => {
+test("without a valid lease nothing is answered from cached locks: it is read again after the renewal (W5)", async () => {
   const member = openMember(new Server(), 11n);
   const { store } = member;
   await store.transact([put("a", "1")]);

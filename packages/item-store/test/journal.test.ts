@@ -141,7 +141,7 @@ test("both unrecorded epochs are replayed, a recorded one is not", async () => {
   expect(found(await replay(device, 2n))).toEqual({});
 });
 
-test("W3: a half is not written again before its epoch is recorded", async () => {
+test("a half is not written again before its epoch is recorded (W3)", async () => {
   const device = new MemoryDevice(1 << 20);
   const journal = journalOn(device);
   await write(journal, item("a", 1n, 1));

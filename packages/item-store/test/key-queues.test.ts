@@ -3,7 +3,7 @@ import { type KeyPlace, KeyQueues } from "../src/served/key-queues.ts";
 
 const holding = (...places: KeyPlace[]): boolean[] => places.map(({ ready }) => ready === undefined);
 
-test("D19: only a passing entry takes a free key for which a blocked entry waits", () => {
+test("only a passing entry takes a free key for which a blocked entry waits (D19)", () => {
   const queues = new KeyQueues();
   queues.enter(["a"], "in-order");
   const blocked = queues.enter(["a", "b"], "passing");
@@ -13,7 +13,7 @@ test("D19: only a passing entry takes a free key for which a blocked entry waits
   expect(holding(blocked, ...later)).toEqual([false, false, true]);
 });
 
-test("D19: an entry also passes a blocked one after it has had to wait", () => {
+test("an entry also passes a blocked one after it has had to wait (D19)", () => {
   const queues = new KeyQueues();
   queues.enter(["a"], "in-order");
   const holder = queues.enter(["b"], "in-order");
@@ -24,7 +24,7 @@ test("D19: an entry also passes a blocked one after it has had to wait", () => {
   expect(holding(...waiters)).toEqual([false, true]);
 });
 
-test("D19: a passing entry does not pass one that can go on", () => {
+test("a passing entry does not pass one that can go on (D19)", () => {
   const queues = new KeyQueues();
   const holder = queues.enter(["a", "b"], "in-order");
   const waiters = [queues.enter(["b"], "in-order"), queues.enter(["a", "b"], "passing")];

@@ -7,7 +7,7 @@ import type { WatchPorts } from "../src/ports/watch-ports.ts";
 import { NotingLocks } from "./span-rig.ts";
 import { DATASET, key, Server, text } from "./world.ts";
 
-test("J3: a round that logs its changes does not pass a write to the same log that waits for space", () => {
+test("a round that logs its changes does not pass a write to the same log that waits for space (J3)", () => {
   const ranges = new LockRanges(() => 0);
   const watch = { watched: (): ReadonlySet<bigint> => new Set([DATASET]) } as WatchPorts;
   const logs = new LogWriter({ locks: new NotingLocks(new Server(), 11n), watch }, ranges, {

@@ -92,7 +92,7 @@ async function listed(entries: AsyncIterable<ChangedEntry>): Promise<string[]> {
   return lines;
 }
 
-test("V4: the greatest cut below the snapshot wins, and among equal ones the row that was set aside", async () => {
+test("the greatest cut below the snapshot wins, and among equal ones the row that was set aside (V4)", async () => {
   const store = new Store();
   const aside = await store.segment(1, [
     ["a", 1],
@@ -131,7 +131,7 @@ test("rows of a received segment count with the cut of its reference", async () 
   expect(await listed(past.changes({ from: "5", to: "6" }).entries())).toEqual(["a=received", "b"]);
 });
 
-test("V12: a thousandth of the items, merged among older and newer ones, costs less than a tenth of the bytes", async () => {
+test("a thousandth of the items, merged among older and newer ones, costs less than a tenth of the bytes (V12)", async () => {
   const store = new Store();
   const segment = await store.segment(
     1,
@@ -151,7 +151,7 @@ test("V12: a thousandth of the items, merged among older and newer ones, costs l
   expect((await store.open().changes({ to: "2" }).estimate()).itemCount / 10_000).toBeCloseTo(1, 1);
 });
 
-test("V12: a segment of later writes is not opened", async () => {
+test("a segment of later writes is not opened (V12)", async () => {
   const store = new Store();
   store.commit(
     await store.segment(

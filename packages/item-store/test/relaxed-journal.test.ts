@@ -26,7 +26,7 @@ function made() {
   return { device, requests, place, journal, write };
 }
 
-test("W22: a strict entry waits for the device once, also behind relaxed ones", async () => {
+test("a strict entry waits for the device once, also behind relaxed ones (W22)", async () => {
   const { requests, write } = made();
 
   await write("ab", "relaxed");
@@ -36,7 +36,7 @@ test("W22: a strict entry waits for the device once, also behind relaxed ones", 
 });
 
 test.each([0, 1])(
-  "W23: a replay ends at the lost unflushed entry %i, and names the keys behind it",
+  "a replay ends at the lost unflushed entry %i, and names the keys behind it (W23)",
   async (lost) => {
     const { device, place, write } = made();
     await write("abc", "relaxed");
@@ -49,7 +49,7 @@ test.each([0, 1])(
   },
 );
 
-test.each([10n, 11n])("W23: the loss of the stable entry at block %i is damage", async (block) => {
+test.each([10n, 11n])("the loss of the stable entry at block %i is damage (W23)", async (block) => {
   const { device, place, write } = made();
   await write("a", "relaxed");
   await write("b", "strict");
@@ -61,7 +61,7 @@ test.each([10n, 11n])("W23: the loss of the stable entry at block %i is damage",
   expect((await salvageJournal(place)).gaps).toMatchObject([{ block }]);
 });
 
-test("W24: an epoch is flushed before the next begins, so a gap in it is damage", async () => {
+test("an epoch is flushed before the next begins, so a gap in it is damage (W24)", async () => {
   const { device, place, journal, requests, write } = made();
   await write("abc", "relaxed");
   journal.rotate();
@@ -73,7 +73,7 @@ test("W24: an epoch is flushed before the next begins, so a gap in it is damage"
   await expect(replayJournal(place)).rejects.toMatchObject(DAMAGED);
 });
 
-test("W25: writes are strict while a flush is late, and a failed one is reported", async () => {
+test("writes are strict while a flush is late, and a failed one is reported (W25)", async () => {
   const { device, journal, write } = made();
   const [clock, failed] = [new ManualClock(), vi.fn<(error: unknown) => void>()];
   const flushes: ((error: Error) => void)[] = [];

@@ -5,20 +5,20 @@ import { fromText, key, text } from "./world.ts";
 
 const RULES = [
   [
-    "D1: a range is not handed on before its shipped writes are committed",
+    "a range is not handed on before its shipped writes are committed (D1)",
     "served-until-committed",
     "readBehindShippedWrite",
     "shipped",
   ],
-  ["D8: a sweep leaves the slots of members", "slots-outlive-callers", "slotsAfterSweep", 1],
+  ["a sweep leaves the slots of members (D8)", "slots-outlive-callers", "slotsAfterSweep", 1],
   [
-    "D9: a lock of a later term serves no operation of an earlier one",
+    "a lock of a later term serves no operation of an earlier one (D9)",
     "operations-end-with-term",
     "writerAfterTheTerm",
     "guest",
   ],
   [
-    "D15: without a lease the reign is checked for each read",
+    "without a lease the reign is checked for each read (D15)",
     "shipped-reads-need-lease",
     "checksWithoutLease",
     2,
@@ -36,7 +36,7 @@ test.each(RULES)("%s, unless %s is broken", async (_, _rule, story, expected) =>
   expect(await mutant[story]()).not.toBe(expected);
 });
 
-test("D10: on a full volume a shipped put is refused as full, and a deletion still works", async () => {
+test("on a full volume a shipped put is refused as full, and a deletion still works (D10)", async () => {
   const rig = new rigs.ServedRig();
   rig.server.isFull = true;
   rig.host.pledgedBlocks = 0;
@@ -51,7 +51,7 @@ test("D10: on a full volume a shipped put is refused as full, and a deletion sti
   expect(rig.host.checkCount).toBe(0);
 });
 
-test("D10: a write whose outcome cannot be learned says so, and is not repeated", async () => {
+test("a write whose outcome cannot be learned says so, and is not repeated (D10)", async () => {
   const rig = new rigs.ServedRig();
   const cause = new Error("the check failed");
   rig.host.checkCommitted = () => Promise.reject(cause);
@@ -60,7 +60,7 @@ test("D10: a write whose outcome cannot be learned says so, and is not repeated"
   expect(rig.guest.checkCount).toBe(0);
 });
 
-test("D19: a transaction that has only read a tentative value ends no sooner than its write", async () => {
+test("a transaction that has only read a tentative value ends no sooner than its write (D19)", async () => {
   const rig = new rigs.ServedRig();
   const check = rig.holdCheck();
   const events: unknown[] = [];
@@ -88,7 +88,7 @@ test("a value that is too long for the volume is refused, and does not end the s
   await expect(rig.put("v".repeat(70_001))).rejects.toMatchObject({ code: "ERR_HOLDFAST_VALUE_TOO_LONG" });
 });
 
-test("D16: puts that are not awaited share messages, and are refused beyond the queue's limit", async () => {
+test("puts that are not awaited share messages, and are refused beyond the queue's limit (D16)", async () => {
   const rig = new rigs.ServedRig({ queueBytesMax: 20_000 });
 
   const outcomes = await Promise.allSettled(Array.from({ length: 1000 }, (_, index) => rig.put(`${index}`)));

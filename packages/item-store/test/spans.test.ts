@@ -96,7 +96,7 @@ test("no lock is asked for over a range that a call excepts", async () => {
   expect(locks.takeAsked()).toEqual(["0-96", "100-255", "98"]);
 });
 
-test("W18: a scan that keeps losing its span ends with single locks", async () => {
+test("a scan that keeps losing its span ends with single locks (W18)", async () => {
   const { store, locks } = await withItem();
   const { tryAcquire } = locks;
   locks.tryAcquire = (range, mode) =>
@@ -106,7 +106,7 @@ test("W18: a scan that keeps losing its span ends with single locks", async () =
   expect(locks.takeAsked()).toHaveLength(256);
 });
 
-test("W19: a scan that has lost its span leaves no replaced value in the cache", async () => {
+test("a scan that has lost its span leaves no replaced value in the cache (W19)", async () => {
   const mutant = await importMutant<{ getAfterOvertakenScan: typeof getAfterOvertakenScan }>(
     new URL("span-rig.ts", import.meta.url),
     ["lost-span-ends-caching"],

@@ -86,7 +86,7 @@ test("a key with an unpaired surrogate is refused, and leaves the lock free", as
   expect(await own.read("a")).toBe("1");
 });
 
-test("W5: a cached text is not answered without a valid lease", async () => {
+test("a cached text is not answered without a valid lease (W5)", async () => {
   const { member, items, read } = open(new Server(), 11n);
   await items.put("a", "1");
   await read("a");

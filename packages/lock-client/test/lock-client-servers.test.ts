@@ -30,7 +30,7 @@ describe("a new server", () => {
     ]);
   });
 
-  test("C6: while a demand is unanswered the old mode is reported", () => {
+  test("while a demand is unanswered the old mode is reported (C6)", () => {
     const client = holding("write");
     invalidate(client, 1, "null");
     newServer(client);
@@ -86,7 +86,7 @@ describe("a new server", () => {
     expect(flushed(client)).toEqual([{ type: "answer", invalidation: 2, mode: "null" }]);
   });
 
-  test("C1: a grant of an earlier term is ignored and asked for again", () => {
+  test("a grant of an earlier term is ignored and asked for again (C1)", () => {
     const client = newClient();
     acquire(client, 1, "write");
     newServer(client);
@@ -95,7 +95,7 @@ describe("a new server", () => {
     expect(client.report()).toEqual([]);
   });
 
-  test("C1: a demand of an earlier term is declined and changes nothing", () => {
+  test("a demand of an earlier term is declined and changes nothing (C1)", () => {
     const client = holding("write");
     newServer(client);
 
@@ -107,7 +107,7 @@ describe("a new server", () => {
 });
 
 describe("the end", () => {
-  test("C19: after shut-down nobody acquires, and demands are still served", () => {
+  test("after shut-down nobody acquires, and demands are still served (C19)", () => {
     const client = holding("write");
     acquire(client, 1, "write", rangeOf(20, 29));
 
@@ -118,7 +118,7 @@ describe("the end", () => {
     expect(flushed(client)).toEqual([{ type: "answer", invalidation: 1, mode: "null" }]);
   });
 
-  test("C18: an evicted member holds nothing, whatever was under way, and late answers change nothing", () => {
+  test("an evicted member holds nothing, whatever was under way, and late answers change nothing (C18)", () => {
     const client = holding("write");
     const lock = taken(client, "write");
     const other = rangeOf(20, 29);

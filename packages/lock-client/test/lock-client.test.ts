@@ -103,7 +103,7 @@ describe("using", () => {
     expect(client.counts().lockCount).toBe(0);
   });
 
-  test("C13: a range that overlaps another lock, or has its start and another end, is refused at home", () => {
+  test("a range that overlaps another lock, or has its start and another end, is refused at home (C13)", () => {
     const client = holding("read");
 
     for (const other of [rangeOf(5, 10), rangeOf(19, 30), rangeOf(10, 11)])
@@ -112,7 +112,7 @@ describe("using", () => {
       ]);
   });
 
-  test("C17: a second release of one use is a broken invariant", () => {
+  test("a second release of one use is a broken invariant (C17)", () => {
     const client = holding("read");
     const lock = taken(client, "read");
     client.release(lock, "read");
@@ -120,7 +120,7 @@ describe("using", () => {
     expect(() => client.release(lock, "read")).toThrow("a lock is released once per use");
   });
 
-  test("C21: after thousands of uses the counts are back at zero", () => {
+  test("after thousands of uses the counts are back at zero (C21)", () => {
     const client = holding("write");
     for (let round = 0; round < 5000; round += 1) {
       const lock = taken(client, round % 2 === 0 ? "read" : "write");
@@ -178,13 +178,13 @@ describe("giving up on demand", () => {
     ]);
   });
 
-  test("C8: the loss of READ has caches dropped too", () => {
+  test("the loss of READ has caches dropped too (C8)", () => {
     const client = holding("read");
 
     expect(invalidate(client, 1, "null")).toEqual([{ type: "flush", range, to: "null" }]);
   });
 
-  test("C9: those a grant was given to use it before a demand that is already here is served", () => {
+  test("those a grant was given to use it before a demand that is already here is served (C9)", () => {
     const client = newClient();
     acquire(client, 1, "write");
     granted(client, "write");
@@ -197,7 +197,7 @@ describe("giving up on demand", () => {
     ]);
   });
 
-  test("C2: a second demand before the first is answered is served by what remains to be done", () => {
+  test("a second demand before the first is answered is served by what remains to be done (C2)", () => {
     const client = holding("write");
     invalidate(client, 1, "read");
 
@@ -209,7 +209,7 @@ describe("giving up on demand", () => {
     expect(flushed(client)).toEqual([{ type: "answer", invalidation: 2, mode: "null" }]);
   });
 
-  test("C5: a demand for a lock that is not held, or held no stronger, is answered at once", () => {
+  test("a demand for a lock that is not held, or held no stronger, is answered at once (C5)", () => {
     const client = holding("read");
 
     expect(
@@ -259,7 +259,7 @@ describe("cancelling and refusing", () => {
     ]);
   });
 
-  test("C20: a grant of a mode that was not asked for is the server's fault and crashes nobody", () => {
+  test("a grant of a mode that was not asked for is the server's fault and crashes nobody (C20)", () => {
     const client = newClient();
     acquire(client, 1, "read");
 
@@ -290,7 +290,7 @@ describe("a lock that is given back", () => {
 });
 
 describe("idle locks", () => {
-  test("C16: above the limit each shrink gives back the one that fell idle first, and no more", () => {
+  test("above the limit each shrink gives back the one that fell idle first, and no more (C16)", () => {
     const client = newClient(2);
     for (const start of [20, 30, 40]) hold(client, rangeOf(start, start), "read");
 

@@ -90,7 +90,7 @@ test("every message takes part in the format hash", () => {
   ]);
 });
 
-test("L9: a token of a later term is greater than every token of an earlier one", () => {
+test("a token of a later term is greater than every token of an earlier one (L9)", () => {
   const lastOfTerm = writeSeqOf(4n, (1n << 40n) - 1n);
 
   expect(writeSeqOf(5n, 1n)).toBeGreaterThan(lastOfTerm);

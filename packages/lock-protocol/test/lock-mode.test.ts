@@ -30,7 +30,7 @@ test("another member's grant falls only as far as the request needs", () => {
   ]);
 });
 
-test("L2: a NULL request revokes nobody", () => {
+test("a NULL request revokes nobody (L2)", () => {
   for (const granted of MODES) expect(conflictTarget(granted, "null")).toBeUndefined();
 });
 

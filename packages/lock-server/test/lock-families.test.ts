@@ -38,7 +38,7 @@ class Table {
   }
 }
 
-test("D22: the parts of one split are granted together once the whole is given up, even by one of their members", () => {
+test("the parts of one split are granted together once the whole is given up, even by one of their members (D22)", () => {
   const table = new Table();
   table.ask(1n, 0, "read");
 
@@ -47,7 +47,7 @@ test("D22: the parts of one split are granted together once the whole is given u
 });
 
 test.each([0, 20])(
-  "D22: lock %i waits for all parts, and a later request for a part does not overtake it",
+  "lock %i waits for all parts, and a later request for a part does not overtake it (D22)",
   (lock) => {
     const table = new Table();
     table.ask(1n, 10);
@@ -59,7 +59,7 @@ test.each([0, 20])(
   },
 );
 
-test("D22: a reported part keeps the whole from others", () => {
+test("a reported part keeps the whole from others (D22)", () => {
   const table = new Table([1n]);
   table.ask(2n, 0, "read");
   table.tell({ type: "reclaim", rid: 1n, claims: [{ range: lockOf(10), mode: "write", writeSeq: 1n }] });

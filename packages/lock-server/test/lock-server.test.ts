@@ -76,7 +76,7 @@ describe("granting", () => {
     ]);
   });
 
-  test("L10: a grant and the invalidation of that grant leave in this order", () => {
+  test("a grant and the invalidation of that grant leave in this order (L10)", () => {
     const server = openServer();
     ask(server, A, 1, "write");
     ask(server, B, 2, "write");
@@ -112,7 +112,7 @@ describe("granting", () => {
 });
 
 describe("giving back", () => {
-  test("L2: a NULL request gives back its own grant and revokes nobody else", () => {
+  test("a NULL request gives back its own grant and revokes nobody else (L2)", () => {
     const server = openServer();
     ask(server, A, 1, "read");
     ask(server, B, 2, "read");
@@ -121,7 +121,7 @@ describe("giving back", () => {
     expect(server.counts().holderCount).toBe(1);
   });
 
-  test("L1: a lock that nobody holds or awaits leaves the table, and comes back whole", () => {
+  test("a lock that nobody holds or awaits leaves the table, and comes back whole (L1)", () => {
     const server = openServer();
     ask(server, A, 1, "write");
     ask(server, A, 2, "null");
@@ -153,7 +153,7 @@ describe("giving back", () => {
 });
 
 describe("refusing", () => {
-  test("C13: a range that overlaps a lock of another start is refused", () => {
+  test("a range that overlaps a lock of another start is refused (C13)", () => {
     const server = openServer();
     ask(server, A, 1, "read");
 
@@ -161,7 +161,7 @@ describe("refusing", () => {
       expect(ask(server, B, 2, "read", other)).toEqual([refuse(B, 2, LOCK_REFUSALS.overlap)]);
   });
 
-  test("C13: a range with the start of a lock and another end is refused", () => {
+  test("a range with the start of a lock and another end is refused (C13)", () => {
     const server = openServer();
     ask(server, A, 1, "read");
 
@@ -176,7 +176,7 @@ describe("refusing", () => {
     expect(ask(server, B, 3, "read")).toEqual([grant(B, 3, "read", 0n)]);
   });
 
-  test("L11: a second request of a member for one lock while the first waits is its fault alone", () => {
+  test("a second request of a member for one lock while the first waits is its fault alone (L11)", () => {
     const server = openServer();
     ask(server, A, 1, "write");
     ask(server, B, 2, "write");
@@ -188,7 +188,7 @@ describe("refusing", () => {
     expect(answer(server, A, "null")).toEqual([grant(B, 2, "write", writeSeqOf(TERM, 2n))]);
   });
 
-  test("L11: an answer that fits no invalidation is its sender's fault alone", () => {
+  test("an answer that fits no invalidation is its sender's fault alone (L11)", () => {
     const server = openServer();
     ask(server, A, 1, "write");
     const fault = { type: "reject-peer", rid: A, reason: "an answer that fits no invalidation" };

@@ -41,7 +41,7 @@ class Table {
   }
 }
 
-test("W17: a span is granted beside readers, other spans, its member's own WRITE, and writers outside it", () => {
+test("a span is granted beside readers, other spans, its member's own WRITE, and writers outside it (W17)", () => {
   const table = new Table();
   table.ask(1n, 3, "write");
   table.ask(2n, 4);
@@ -52,7 +52,7 @@ test("W17: a span is granted beside readers, other spans, its member's own WRITE
   expect(table.ask(1n, 2, "write")).toEqual(["grant 2 of 1"]);
 });
 
-test("W17: a span takes no lock from a writer: it is refused with all the places in its way", () => {
+test("a span takes no lock from a writer: it is refused with all the places in its way (W17)", () => {
   const table = new Table();
   table.ask(1n, 2, "write");
   table.ask(1n, 108, "write");
@@ -61,7 +61,7 @@ test("W17: a span takes no lock from a writer: it is refused with all the places
   expect(table.server.counts().lockCount).toBe(2);
 });
 
-test.each([5, 105])("W17: WRITE on lock %i waits for all spans of other members over it", (lock) => {
+test.each([5, 105])("WRITE on lock %i waits for all spans of other members over it (W17)", (lock) => {
   const table = new Table();
   table.ask(1n, 15);
   table.ask(2n, 59);
@@ -73,7 +73,7 @@ test.each([5, 105])("W17: WRITE on lock %i waits for all spans of other members 
   expect(table.giveUp(1n, 15)).toEqual([`grant ${lock} of 3`]);
 });
 
-test("W17: two writers under a span share one revocation, and the removal of its holder serves both", () => {
+test("two writers under a span share one revocation, and the removal of its holder serves both (W17)", () => {
   const table = new Table();
   table.ask(1n, 19);
 
@@ -82,7 +82,7 @@ test("W17: two writers under a span share one revocation, and the removal of its
   expect(table.server.counts().lockCount).toBe(2);
 });
 
-test("W18: a span neither overtakes a waiting writer nor waits for a silent holder", () => {
+test("a span neither overtakes a waiting writer nor waits for a silent holder (W18)", () => {
   const table = new Table();
   table.ask(1n, 19);
   table.ask(2n, 5, "write");
@@ -100,7 +100,7 @@ test("a span that is given back during its revocation leaves the table after the
   expect(table.server.counts().lockCount).toBe(1);
 });
 
-test("W17: a new server keeps reported spans from writers, and reported writers from spans", () => {
+test("a new server keeps reported spans from writers, and reported writers from spans (W17)", () => {
   const table = new Table([1n]);
   expect([table.ask(2n, 2, "write"), table.ask(3n, 69)]).toEqual([[], []]);
   const reportedLocks = [

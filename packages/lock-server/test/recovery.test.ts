@@ -57,7 +57,7 @@ test("a member asks again for what it reported: the grant replaces the report", 
   expect(server.counts().holderCount).toBe(1);
 });
 
-test("L6: what a removed member had reported so far is swept", () => {
+test("what a removed member had reported so far is swept (L6)", () => {
   const server = recovering([A, B]);
   reportedLock(server, A, "write", OLD);
   ask(server, C, 1, "write");
@@ -69,7 +69,7 @@ test("L6: what a removed member had reported so far is swept", () => {
   ]);
 });
 
-test("L7: requests that came during recovery are all looked at when it ends", () => {
+test("requests that came during recovery are all looked at when it ends (L7)", () => {
   const server = recovering([A]);
   const other = new LockRange({ start: LAST_KEY, end: LAST_KEY });
   const first = new LockRange({ start: new Uint8Array(KEY_BYTES), end: new Uint8Array(KEY_BYTES) });
@@ -83,7 +83,7 @@ test("L7: requests that came during recovery are all looked at when it ends", ()
   ]);
 });
 
-test("L8: the recovery ends once, however often its end is told", () => {
+test("the recovery ends once, however often its end is told (L8)", () => {
   const server = recovering([A]);
 
   const effects = [

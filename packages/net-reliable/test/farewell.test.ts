@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { CALL_ABORTED, COMMAND_FAREWELL, REFUSAL } from "../src/internal.ts";
 import { Client, encodeText, Link, Server, identity, text, timing } from "./rig.ts";
 
-test("F1: a first greeting that is repeated, to the same server or the next, is a success each time", () => {
+test("a first greeting that is repeated, to the same server or the next, is a success each time (F1)", () => {
   const client = new Client(5n);
   const [first, second] = [new Server(1n), new Server(2n)];
   const lost = new Link(client, first);
@@ -21,7 +21,7 @@ test("F1: a first greeting that is repeated, to the same server or the next, is 
   expect(client.log).toEqual(["greeted 2 new"]);
 });
 
-test("F2: the greeting compares the volume, so that a member of another one with the same key stays out", () => {
+test("the greeting compares the volume, so that a member of another one with the same key stays out (F2)", () => {
   const [client, server] = [new Client(5n, { identity: { ...identity, fsid: 8n } }), new Server(1n)];
 
   new Link(client, server).pump();
@@ -30,7 +30,7 @@ test("F2: the greeting compares the volume, so that a member of another one with
   expect(server.machine.sessionsCount).toBe(0);
 });
 
-test("F7: a farewell that is answered when its server has stopped goes nowhere, and the next server answers it", () => {
+test("a farewell that is answered when its server has stopped goes nowhere, and the next server answers it (F7)", () => {
   const client = new Client(5n);
   const [old, next] = [new Server(1n), new Server(2n)];
   old.isEcho = false;
@@ -48,7 +48,7 @@ test("F7: a farewell that is answered when its server has stopped goes nowhere, 
   expect(client.answers).toEqual(["bye→0 bye"]);
 });
 
-test("F8: a farewell still in work when its member was forgotten answers nobody who comes later", () => {
+test("a farewell still in work when its member was forgotten answers nobody who comes later (F8)", () => {
   const [client, server] = [new Client(5n), new Server(1n)];
   server.isEcho = false;
   const link = new Link(client, server).pump();
@@ -68,7 +68,7 @@ test("F8: a farewell still in work when its member was forgotten answers nobody 
   expect(client.answers).toEqual(["bye→0 fresh"]);
 });
 
-test("F9: a member that vanished before it could use its session expires like any other", () => {
+test("a member that vanished before it could use its session expires like any other (F9)", () => {
   const server = new Server(1n);
   const link = new Link(new Client(5n), server);
   link.feedClient();
@@ -80,7 +80,7 @@ test("F9: a member that vanished before it could use its session expires like an
   expect(server.log).toEqual(["up 5", "down 5", "expired 5"]);
 });
 
-test("F11: a member that waits for its farewell's answer goes on answering", () => {
+test("a member that waits for its farewell's answer goes on answering (F11)", () => {
   const [client, server] = [new Client(5n), new Server(1n)];
   server.isEcho = false;
   const link = new Link(client, server).pump();
@@ -98,7 +98,7 @@ test("F11: a member that waits for its farewell's answer goes on answering", () 
   expect(client.answers).toEqual([]);
 });
 
-test("N30: a member whose farewell was answered into the void is let in once more and answered again", () => {
+test("a member whose farewell was answered into the void is let in once more and answered again (N30)", () => {
   const [client, server] = [new Client(5n), new Server(1n)];
   const link = new Link(client, server).pump();
   client.ask("before");
@@ -117,7 +117,7 @@ test("N30: a member whose farewell was answered into the void is let in once mor
   expect(client.answers).toEqual(["before→0 before", "bye→0 bye"]);
 });
 
-test("N30: what a leaving member had asked before it was forgotten is not asked a second time", () => {
+test("what a leaving member had asked before it was forgotten is not asked a second time (N30)", () => {
   const [client, server] = [new Client(5n), new Server(1n)];
   const link = new Link(client, server).pump();
   client.ask("once");

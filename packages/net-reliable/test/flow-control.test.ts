@@ -9,7 +9,7 @@ import { Client, encodeText, Link, Server } from "./rig.ts";
 
 const MIB = 2 ** 20;
 
-test("N7: a call beyond the greatest number of unanswered requests is refused at once and leaves nothing to wait for", () => {
+test("a call beyond the greatest number of unanswered requests is refused at once and leaves nothing to wait for (N7)", () => {
   const client = new Client(5n, { limits: { requestsInFlightMax: 2 } });
 
   const cancels = [client.ask("a"), client.ask("b"), client.ask("c")];
@@ -18,7 +18,7 @@ test("N7: a call beyond the greatest number of unanswered requests is refused at
   expect(client.machine.session.pendingCount).toBe(2);
 });
 
-test("N7: a call beyond the greatest sum of unanswered bytes is refused, sent or not, until an answer comes", () => {
+test("a call beyond the greatest sum of unanswered bytes is refused, sent or not, until an answer comes (N7)", () => {
   const [client, server] = [new Client(5n, { limits: { requestBytesMax: 1000 } }), new Server(1n)];
   server.isEcho = false;
   expect(client.ask("x".repeat(900))).toBeDefined();
@@ -88,7 +88,7 @@ test("a member whose window is full when its server dies is introduced to the ne
 /** Large enough for a chunk of its own, so that it is let go as soon as it is acknowledged. */
 const LARGE_BYTES = 100_000;
 
-test("H46: of a peer that asks and takes no answers further requests wait, and go on in their order", () => {
+test("of a peer that asks and takes no answers further requests wait, and go on in their order (H46)", () => {
   const client = new Client(5n);
   const server = new Server(1n, { limits: { outboxBusyBytes: 1.5 * LARGE_BYTES } });
   const link = new Link(client, server).pump();
@@ -131,7 +131,7 @@ test("when a request that waited ends the session, nothing that came after it is
   expect(server.bodies).toEqual([...asked, "bye"]);
 });
 
-test("N21: an answer does not overtake a request that waits", () => {
+test("an answer does not overtake a request that waits (N21)", () => {
   const client = new Client(5n, { limits: { outboxBusyBytes: 1.5 * LARGE_BYTES } });
   const server = new Server(1n);
   const link = new Link(client, server).pump();
@@ -208,7 +208,7 @@ test("a peer that sends on while too much of it waits gets answers without their
   ]);
 });
 
-test("H46: a peer that acknowledges nothing, whatever it is sent, is cut off in the end and costs bounded memory", () => {
+test("a peer that acknowledges nothing, whatever it is sent, is cut off in the end and costs bounded memory (H46)", () => {
   const client = new Client(5n);
   const server = new Server(1n, {
     limits: { outboxBusyBytes: 4000, outboxBytesMax: 8000, inboxBytesMax: 4000 },

@@ -115,7 +115,7 @@ test("a welcome that was lost does not keep the member out, and costs it nothing
   expect(answers).toEqual(["0 early"]);
 });
 
-test("N2: of two connections of one member the newest attempt wins, and the older is never merged into it", () => {
+test("of two connections of one member the newest attempt wins, and the older is never merged into it (N2)", () => {
   const [client, server] = [new Client(5n), new Server(1n)];
   const older = new Link(client, server);
   older.feedClient();
@@ -128,7 +128,7 @@ test("N2: of two connections of one member the newest attempt wins, and the olde
   expect(newer.connection.isOpen).toBe(true);
 });
 
-test("N2, N6: a newer connection steals the session from one that still seems alive, and bytes of the old one are ignored", () => {
+test("a newer connection steals the session from one that still seems alive, and bytes of the old one are ignored (N2, N6)", () => {
   const [client, server] = [new Client(5n), new Server(1n)];
   const older = new Link(client, server).pump();
   client.ask("a");
@@ -146,7 +146,7 @@ test("N2, N6: a newer connection steals the session from one that still seems al
   expect(server.machine.isConnected(5n)).toBe(true);
 });
 
-test("N6: what the server asks before, while and after a newer connection takes over arrives once, in order, by the newer", () => {
+test("what the server asks before, while and after a newer connection takes over arrives once, in order, by the newer (N6)", () => {
   const [client, server] = [new Client(5n), new Server(1n)];
   const older = new Link(client, server).pump();
   const answers: string[] = [];
@@ -175,7 +175,7 @@ test("N6: what the server asks before, while and after a newer connection takes 
   expect(server.log).toEqual(["up 5", "end replaced"]);
 });
 
-test("N5, N10: a call to a member that is gone is refused, not kept", () => {
+test("a call to a member that is gone is refused, not kept (N5, N10)", () => {
   const server = new Server(1n);
   new Link(new Client(5n), server).pump();
   server.machine.forget(5n);
@@ -184,7 +184,7 @@ test("N5, N10: a call to a member that is gone is refused, not kept", () => {
   expect(server.machine.has(5n)).toBe(false);
 });
 
-test("N20: a connection that ends without a greeting concerns nobody", () => {
+test("a connection that ends without a greeting concerns nobody (N20)", () => {
   const server = new Server(1n);
   const link = new Link(new Client(5n), server);
 

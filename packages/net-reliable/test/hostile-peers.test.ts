@@ -30,7 +30,7 @@ function reasonOf(action: () => void): string {
   return "nothing";
 }
 
-test("H41: a peer without the key leaves no state behind, even with a well-formed greeting", () => {
+test("a peer without the key leaves no state behind, even with a well-formed greeting (H41)", () => {
   const server = new Server(1n);
 
   for (let rid = 1n; rid <= 100n; rid += 1n) new Link(new Client(rid, stranger), server).pump().cut();
@@ -39,7 +39,7 @@ test("H41: a peer without the key leaves no state behind, even with a well-forme
   expect(new Set(server.log.map((line) => line.replace(/^refused \d+/, "")))).toEqual(new Set([" 0xff14"]));
 });
 
-test("H42: a recorded greeting does not open another connection", () => {
+test("a recorded greeting does not open another connection (H42)", () => {
   const [client, server] = [new Client(5n), new Server(1n)];
   const link = new Link(client, server);
   link.feedClient();
@@ -52,7 +52,7 @@ test("H42: a recorded greeting does not open another connection", () => {
   expect(server.log).toEqual(["up 5", "refused 5 0xff14"]);
 });
 
-test("H42: a recorded welcome does not take in a member, nor turn it away for good", () => {
+test("a recorded welcome does not take in a member, nor turn it away for good (H42)", () => {
   const [client, server] = [new Client(5n), new Server(1n)];
   const link = new Link(client, server);
   link.feedClient();
@@ -69,7 +69,7 @@ test("H42: a recorded welcome does not take in a member, nor turn it away for go
   expect(client.machine.isOpen).toBe(false);
 });
 
-test("H42: what a member says, played back to it, is no server's word", () => {
+test("what a member says, played back to it, is no server's word (H42)", () => {
   const [client, server] = [new Client(5n), new Server(1n)];
   const link = new Link(client, server);
   link.feedClient();
@@ -90,7 +90,7 @@ test("H42: what a member says, played back to it, is no server's word", () => {
   expect(client.machine.isOpen).toBe(false);
 });
 
-test("H42: two servers played against each other take in nobody: a greeting is for one challenge", () => {
+test("two servers played against each other take in nobody: a greeting is for one challenge (H42)", () => {
   const [first, second] = [new Server(1n), new Server(1n)];
   const [alice, bob] = [new Client(5n), new Client(6n)];
   const toFirst = new Link(alice, first);
@@ -110,7 +110,7 @@ test.each([
   ["the term it knows", 74],
   ["the number of its attempt", 82],
   ["what it received", 90],
-])("H43: a greeting with %s changed on its way is refused", (_, offset) => {
+])("a greeting with %s changed on its way is refused (H43)", (_, offset) => {
   const [client, server] = [new Client(5n), new Server(1n)];
   const link = new Link(client, server);
   link.feedClient();
@@ -125,7 +125,7 @@ test.each([
 });
 
 test.each([0xffff_ffff, 0x8000_0000, 2 ** 20 + 17])(
-  "H44: a frame that announces %i bytes is cut off at its header, before and after the greeting",
+  "a frame that announces %i bytes is cut off at its header, before and after the greeting (H44)",
   (announced) => {
     const [client, server] = [new Client(5n), new Server(1n)];
     const forged = forgedLength(announced);
@@ -139,7 +139,7 @@ test.each([0xffff_ffff, 0x8000_0000, 2 ** 20 + 17])(
   },
 );
 
-test("H44: a damaged length is found by the header's checksum, so nothing waits for those bytes", () => {
+test("a damaged length is found by the header's checksum, so nothing waits for those bytes (H44)", () => {
   const link = new Link(new Client(5n), new Server(1n)).pump();
   const frame = encodeFrame(request, encodeText("a"));
   frame[5] = 1;
@@ -147,14 +147,14 @@ test("H44: a damaged length is found by the header's checksum, so nothing waits 
   expect(reasonOf(() => link.connection.receive(frame, 0))).toBe("garbage");
 });
 
-test("H44: a stranger cannot make the server wait for more than a greeting", () => {
+test("a stranger cannot make the server wait for more than a greeting (H44)", () => {
   const link = new Link(new Client(5n), new Server(1n));
   const announced = encodeFrame(outside, new Uint8Array(2 ** 20)).subarray(0, 48);
 
   expect(reasonOf(() => link.connection.receive(announced, 0))).toBe("greeting");
 });
 
-test("H45: five thousand connections of a byte each hold no more than their places, and no member notices", () => {
+test("five thousand connections of a byte each hold no more than their places, and no member notices (H45)", () => {
   const [client, server] = [new Client(5n), new Server(1n)];
   const member = new Link(client, server).pump();
 
@@ -169,7 +169,7 @@ test("H45: five thousand connections of a byte each hold no more than their plac
   expect(server.machine.greetingCount).toBe(0);
 });
 
-test("H45: strangers who were refused take the places of strangers until they are gone", () => {
+test("strangers who were refused take the places of strangers until they are gone (H45)", () => {
   const server = new Server(1n, { greetingConnectionsMax: 3 });
   const links = [1n, 2n, 3n, 4n, 5n].map((rid) => new Link(new Client(rid, stranger), server).pump());
 
@@ -181,7 +181,7 @@ test("H45: strangers who were refused take the places of strangers until they ar
   expect(server.log).not.toContain("end slow-greeter");
 });
 
-test("H45: one address that takes all its places crowds out itself, not those who come from others", () => {
+test("one address that takes all its places crowds out itself, not those who come from others (H45)", () => {
   const server = new Server(1n, { greetingPerAddressMax: 2, greetingConnectionsMax: 10 });
   const other = server.machine.accept(nonce(), 0, "10.0.0.1");
   const unknown = server.machine.accept(nonce(), 0);
@@ -195,7 +195,7 @@ test("H45: one address that takes all its places crowds out itself, not those wh
   expect(server.machine.greetingCount).toBe(3);
 });
 
-test("H51: a request before the greeting is no greeting", () => {
+test("a request before the greeting is no greeting (H51)", () => {
   const server = new Server(1n);
   const body = new Uint8Array(GREETING_FRAME_BYTES - 48);
   const link = new Link(new Client(5n), server);
@@ -209,7 +209,7 @@ test.each([
   ["a welcome", { ...outside, command: COMMAND_WELCOME }, "command"],
   ["a numbered heartbeat", { ...request, command: COMMAND_HEARTBEAT }, "command"],
   ["an answer that was never asked for", { ...request, flags: 1 }, "sequence"],
-])("H51: %s in an open session cuts the connection off and changes nothing", (_, header, reason) => {
+])("%s in an open session cuts the connection off and changes nothing (H51)", (_, header, reason) => {
   const [client, server] = [new Client(5n), new Server(1n)];
   const link = new Link(client, server).pump();
 
@@ -221,7 +221,7 @@ test.each([
   expect(client.answers).toEqual(["a→0 a"]);
 });
 
-test("H51: an answer given twice cuts the connection off, and the caller has the first one only", () => {
+test("an answer given twice cuts the connection off, and the caller has the first one only (H51)", () => {
   const [client, server] = [new Client(5n), new Server(1n)];
   const link = new Link(client, server).pump();
   client.ask("a");
@@ -235,7 +235,7 @@ test("H51: an answer given twice cuts the connection off, and the caller has the
   expect(client.answers).toEqual(["a→0 a"]);
 });
 
-test("H51: an answer to request 0, which nobody makes, cuts the connection off and changes nothing", () => {
+test("an answer to request 0, which nobody makes, cuts the connection off and changes nothing (H51)", () => {
   const [client, server] = [new Client(5n), new Server(1n)];
   const link = new Link(client, server).pump();
   for (let number = 0; number < 10; number += 1) {
@@ -256,21 +256,24 @@ test.each([
   ["skipped", 4],
   ["repeated with other content (M1)", 2],
   ["decreased", 1],
-])("H52: a request whose number is %s cuts the connection off; what was done before stays done", (_, seq) => {
-  const [client, server] = [new Client(5n), new Server(1n)];
-  const link = new Link(client, server).pump();
-  for (const body of ["one", "two"]) client.ask(body);
-  link.pump();
+])(
+  "a request whose number is %s cuts the connection off; what was done before stays done (H52)",
+  (_, seq) => {
+    const [client, server] = [new Client(5n), new Server(1n)];
+    const link = new Link(client, server).pump();
+    for (const body of ["one", "two"]) client.ask(body);
+    link.pump();
 
-  const forged = encodeFrame({ ...request, seq, id: seq }, encodeText("other"));
-  expect(reasonOf(() => link.connection.receive(forged, 0))).toBe("sequence");
-  link.cut();
-  client.ask("three");
-  new Link(client, server).pump();
+    const forged = encodeFrame({ ...request, seq, id: seq }, encodeText("other"));
+    expect(reasonOf(() => link.connection.receive(forged, 0))).toBe("sequence");
+    link.cut();
+    client.ask("three");
+    new Link(client, server).pump();
 
-  expect(server.bodies).toEqual(["one", "two", "three"]);
-  expect(client.answers).toEqual(["one→0 one", "two→0 two", "three→0 three"]);
-});
+    expect(server.bodies).toEqual(["one", "two", "three"]);
+    expect(client.answers).toEqual(["one→0 one", "two→0 two", "three→0 three"]);
+  },
+);
 
 test("whatever bytes come instead of or after a greeting, only errors about the peer arise, and members go on", async () => {
   const [client, server] = [new Client(5n), new Server(1n)];

@@ -141,7 +141,7 @@ class World {
   }
 }
 
-test("M1, M2, N29: whatever the network does and whoever serves, each effect happens once, in order, and each caller gets its result once", async () => {
+test("whatever the network does and whoever serves, each effect happens once, in order, and each caller gets its result once (M1, M2, N29)", async () => {
   await fc.assert(
     fc.property(fc.array(step, { maxLength: 150, size: "max" }), (steps) => {
       const world = new World();
@@ -165,7 +165,7 @@ test("M1, M2, N29: whatever the network does and whoever serves, each effect hap
   );
 });
 
-test("M1: a request has the same id at each server, and no other request ever has it", () => {
+test("a request has the same id at each server, and no other request ever has it (M1)", () => {
   const client = new Client(5n);
   const servers = [1n, 2n, 3n].map((term) => new Server(term));
   for (const server of servers) {
@@ -181,7 +181,7 @@ test("M1: a request has the same id at each server, and no other request ever ha
   ]);
 });
 
-test("M3: results are settled from the oldest on: one that is missing keeps all after it", () => {
+test("results are settled from the oldest on: one that is missing keeps all after it (M3)", () => {
   const [client, server] = [new Client(5n), new Server(1n)];
   server.isEcho = false;
   const { session } = client.machine;
@@ -200,7 +200,7 @@ test("M3: results are settled from the oldest on: one that is missing keeps all 
   expect(session.settledId).toBe(3);
 });
 
-test("M3: a cancelled request is settled by its answer, or by another server that is never asked", () => {
+test("a cancelled request is settled by its answer, or by another server that is never asked (M3)", () => {
   const client = new Client(5n);
   const [old, next] = [new Server(1n), new Server(2n)];
   old.isEcho = false;
@@ -221,7 +221,7 @@ test("M3: a cancelled request is settled by its answer, or by another server tha
   expect(next.bodies).toEqual([]);
 });
 
-test("M4: a reconnect says what each side has received, and only the rest is sent again", () => {
+test("a reconnect says what each side has received, and only the rest is sent again (M4)", () => {
   const [client, server] = [new Client(5n), new Server(1n)];
   const link = new Link(client, server).pump();
   for (const body of ["a", "b", "c"]) client.ask(body);
@@ -242,7 +242,7 @@ test("M4: a reconnect says what each side has received, and only the rest is sen
   expect(client.machine.session.pendingCount).toBe(0);
 });
 
-test("M5: a call to a member is aborted with its server; the next one calls again if it still means it", () => {
+test("a call to a member is aborted with its server; the next one calls again if it still means it (M5)", () => {
   const client = new Client(5n);
   const [old, next] = [new Server(1n), new Server(2n)];
   client.isEcho = false;
@@ -263,7 +263,7 @@ test("M5: a call to a member is aborted with its server; the next one calls agai
   expect(told).toEqual(["old 65281", "next 0"]);
 });
 
-test("M6: each member's requests are handled in its order, whatever the others do in between", () => {
+test("each member's requests are handled in its order, whatever the others do in between (M6)", () => {
   const server = new Server(1n);
   const links = [5n, 6n, 7n].map((rid) => new Link(new Client(rid), server).pump());
 

@@ -70,7 +70,7 @@ test("a session that rested goes on, with the requests that waited meanwhile", (
   expect(new Set(client.answers).size).toBe(6002);
 });
 
-test("N9: cancelling again, or after the answer, concerns no later call", () => {
+test("cancelling again, or after the answer, concerns no later call (N9)", () => {
   const [client, server] = [new Client(5n), new Server(1n)];
   const waiting = client.ask("never sent");
   waiting?.();
@@ -92,7 +92,7 @@ test("N9: cancelling again, or after the answer, concerns no later call", () => 
   expect(client.machine.session.pendingCount).toBe(0);
 });
 
-test("N9: a call that is cancelled while others are aborted is not called back", () => {
+test("a call that is cancelled while others are aborted is not called back (N9)", () => {
   const client = new Client(5n);
   const cancels: (() => void)[] = [];
   const aborted: string[] = [];

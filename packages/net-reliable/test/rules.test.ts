@@ -14,7 +14,7 @@ test.each(rows.map(([, rules = "", files = ""]) => [rules, files] as const))(
     for (const file of files.split(", ")) {
       const source = read(file);
       for (const rule of rules.split(", ")) {
-        const named = new RegExp(String.raw`["(](?:[NMFH]\d+, )*${rule}(?:, [NMFH]\d+)*[:)]`);
+        const named = new RegExp(String.raw`\((?:[NMFH]\d+, )*${rule}(?:, [NMFH]\d+)*\)`);
         expect(source, `${file} has a test named ${rule}`).toMatch(named);
       }
     }

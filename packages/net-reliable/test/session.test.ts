@@ -25,7 +25,7 @@ test("requests are answered in both directions", () => {
   expect(answers).toEqual(["0 from the server"]);
 });
 
-test("N1: an answer given while the connection is broken reaches the caller by the next one", () => {
+test("an answer given while the connection is broken reaches the caller by the next one (N1)", () => {
   const [client, server] = [new Client(5n), new Server(1n)];
   const link = new Link(client, server).pump();
   server.isEcho = false;
@@ -40,7 +40,7 @@ test("N1: an answer given while the connection is broken reaches the caller by t
   expect(server.bodies).toEqual(["slow"]);
 });
 
-test("N3, N4: a reconnect sends what was not received, and never an old greeting", () => {
+test("a reconnect sends what was not received, and never an old greeting (N3, N4)", () => {
   const [client, server] = [new Client(5n), new Server(1n)];
   const first = new Link(client, server).pump();
   client.ask("a");
@@ -55,7 +55,7 @@ test("N3, N4: a reconnect sends what was not received, and never an old greeting
   expect(second.connection.isOpen).toBe(true);
 });
 
-test("N8: a request sent twice is processed once, an answer sent twice is given once", () => {
+test("a request sent twice is processed once, an answer sent twice is given once (N8)", () => {
   const [client, server] = [new Client(5n), new Server(1n)];
   const first = new Link(client, server).pump();
   client.ask("a");
@@ -70,7 +70,7 @@ test("N8: a request sent twice is processed once, an answer sent twice is given 
   expect(client.answers).toEqual(["a→0 a"]);
 });
 
-test("N9: a cancelled call is not called back, neither by its answer nor by the end", () => {
+test("a cancelled call is not called back, neither by its answer nor by the end (N9)", () => {
   const [client, server] = [new Client(5n), new Server(1n)];
   const link = new Link(client, server).pump();
   const cancel = client.ask("a");
@@ -96,7 +96,7 @@ test("a call cancelled before it could be sent never is", () => {
   expect(server.bodies).toEqual(["b"]);
 });
 
-test("N11: a damaged frame stops the stream at that frame", () => {
+test("a damaged frame stops the stream at that frame (N11)", () => {
   const [client, server] = [new Client(5n), new Server(1n)];
   const link = new Link(client, server).pump();
   client.ask("a");
@@ -107,7 +107,7 @@ test("N11: a damaged frame stops the stream at that frame", () => {
   expect(server.bodies).toEqual([]);
 });
 
-test("N12: an error that is no 16-bit number is a bug of the handler, not sent", () => {
+test("an error that is no 16-bit number is a bug of the handler, not sent (N12)", () => {
   const [client, server] = [new Client(5n), new Server(1n)];
   const link = new Link(client, server).pump();
   server.isEcho = false;
@@ -117,7 +117,7 @@ test("N12: an error that is no 16-bit number is a bug of the handler, not sent",
   expect(() => server.asked[0]?.respond(-22, encodeText(""))).toThrow(/16-bit/);
 });
 
-test("N13: an answer with an error carries a body", () => {
+test("an answer with an error carries a body (N13)", () => {
   const [client, server] = [new Client(5n), new Server(1n)];
   const link = new Link(client, server).pump();
   server.isEcho = false;
@@ -130,7 +130,7 @@ test("N13: an answer with an error carries a body", () => {
   expect(client.answers).toEqual(["a→3 job 12"]);
 });
 
-test("N14: a new server counts from one, and gets the unanswered requests again in their order", () => {
+test("a new server counts from one, and gets the unanswered requests again in their order (N14)", () => {
   const client = new Client(5n);
   const [old, next] = [new Server(1n), new Server(2n)];
   old.isEcho = false;
@@ -148,7 +148,7 @@ test("N14: a new server counts from one, and gets the unanswered requests again 
   expect(client.answers).toEqual(["b→0 from old", "a→0 a", "c→0 c"]);
 });
 
-test("N15: an answer owed to the old server is not given to the new one, however late it comes", () => {
+test("an answer owed to the old server is not given to the new one, however late it comes (N15)", () => {
   const client = new Client(5n);
   const [old, next] = [new Server(1n), new Server(2n)];
   client.isEcho = false;
@@ -170,7 +170,7 @@ test("N15: an answer owed to the old server is not given to the new one, however
   expect(answers).toEqual(["0 for next"]);
 });
 
-test("N16: a call bound to one server is aborted by the next, ordinary ones wait until it is introduced", () => {
+test("a call bound to one server is aborted by the next, ordinary ones wait until it is introduced (N16)", () => {
   const client = new Client(5n);
   const [old, next] = [new Server(1n), new Server(2n)];
   old.isEcho = false;
@@ -215,7 +215,7 @@ test("an introduction that failed is repeated with the same server", () => {
   expect(server.bodies).toEqual(["join", "ordinary"]);
 });
 
-test("N21: requests and answers submitted in one order arrive in that order", () => {
+test("requests and answers submitted in one order arrive in that order (N21)", () => {
   const [client, server] = [new Client(5n), new Server(1n)];
   const link = new Link(client, server).pump();
   client.isEcho = false;
@@ -238,7 +238,7 @@ test("N21: requests and answers submitted in one order arrive in that order", ()
   expect(seen).toEqual(["1", "invalidated", "2"]);
 });
 
-test("N22: a request that is answered late holds up nobody", () => {
+test("a request that is answered late holds up nobody (N22)", () => {
   const [client, server] = [new Client(5n), new Server(1n)];
   const link = new Link(client, server).pump();
   server.isEcho = false;
@@ -254,7 +254,7 @@ test("N22: a request that is answered late holds up nobody", () => {
   expect(client.answers).toEqual(["quick→0 quick", "blocked→0 at last"]);
 });
 
-test("N23: ten thousand requests in flight are answered in any order, across a reconnect and a new server", () => {
+test("ten thousand requests in flight are answered in any order, across a reconnect and a new server (N23)", () => {
   const client = new Client(5n);
   const [old, next] = [new Server(1n), new Server(2n)];
   old.isEcho = false;
@@ -290,7 +290,7 @@ test("a steady flow over one connection goes on however much has been acknowledg
   }
 });
 
-test("N26: closing aborts every call, sent or waiting, once", () => {
+test("closing aborts every call, sent or waiting, once (N26)", () => {
   const [client, server] = [new Client(5n), new Server(1n)];
   const link = new Link(client, server).pump();
   server.isEcho = false;
@@ -377,7 +377,7 @@ test.each([
   expect(server.bodies).toEqual([]);
 });
 
-test("N27: nothing of an earlier body is left in what is sent later from the same memory", () => {
+test("nothing of an earlier body is left in what is sent later from the same memory (N27)", () => {
   const [first, second] = ["a", "b"].map((letter) => {
     const session = new Session({ request: () => {}, output: () => {} }, false);
     for (let number = 0; number < 100; number += 1)

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { Backoff, Liveness, checkSessionTiming } from "../src/internal.ts";
 import { Client, Link, Server, timing } from "./rig.ts";
 
-test("N17: a silent side sends heartbeats, and a silent peer is dead after the time-out", () => {
+test("a silent side sends heartbeats, and a silent peer is dead after the time-out (N17)", () => {
   const liveness = new Liveness(timing, 0);
   const verdicts = [100, 200, 300, 400, 500, 600].map((now) => liveness.tick(now));
 
@@ -25,7 +25,7 @@ test("a tick that comes late is this process's fault: the peer gets two more hea
   expect(liveness.tick(60_200)).toBe("dead");
 });
 
-test("N17: a silent member's connection ends, its session stays, and it expires once per absence", () => {
+test("a silent member's connection ends, its session stays, and it expires once per absence (N17)", () => {
   const server = new Server(1n);
   const client = new Client(5n);
   new Link(client, server, 0).pump(0);
@@ -35,7 +35,7 @@ test("N17: a silent member's connection ends, its session stays, and it expires 
   expect(server.machine.has(5n)).toBe(true);
 });
 
-test("N25: each member expires at its own time, whoever left last", () => {
+test("each member expires at its own time, whoever left last (N25)", () => {
   const server = new Server(1n);
   const links = [5n, 6n].map((rid) => new Link(new Client(rid), server).pump());
   links[0]?.cut(0);
@@ -48,7 +48,7 @@ test("N25: each member expires at its own time, whoever left last", () => {
   expect(server.log.filter((line) => line.startsWith("expired"))).toEqual(["expired 5", "expired 6"]);
 });
 
-test("N18: times under which a healthy member could be given up are refused", () => {
+test("times under which a healthy member could be given up are refused (N18)", () => {
   expect(() => checkSessionTiming(timing, 10_000)).not.toThrow();
   expect(() => checkSessionTiming(timing, 2000)).toThrow(/recovery ends after 2000 ms/);
   expect(() => checkSessionTiming({ ...timing, forgetMs: 2000 }, 10_000)).toThrow(/expires after 2000 ms/);
@@ -57,7 +57,7 @@ test("N18: times under which a healthy member could be given up are refused", ()
   expect(() => checkSessionTiming({ ...timing, heartbeatMs: 0 }, 10_000)).toThrow(/positive/);
 });
 
-test("N19: refused connections wait longer and longer, an accepted greeting makes the wait short again", () => {
+test("refused connections wait longer and longer, an accepted greeting makes the wait short again (N19)", () => {
   const backoff = new Backoff(timing);
   const highest = 2 ** 32 - 1;
 

@@ -129,7 +129,7 @@ export class Election {
     }
   }
 
-  /** E1: to the first pristine term. */
+  /** To the first pristine term (E1). */
   #walk(from: bigint, markedUpTo = 0n): readonly ElectionEffect[] {
     const search = new TermWalk({ region: this.#region, from, markedUpTo }, this.#nextId);
     this.#step = { type: "walk", search };
@@ -255,7 +255,7 @@ export class Election {
     return this.#isForeign(finding.record) ? this.#endForeign(finding.record.term) : this.#markOrBid(search);
   }
 
-  /** E1, E2: marks the unreadable terms, then bids for the first pristine term. */
+  /** Marks the unreadable terms, then bids for the first pristine term (E1, E2). */
   #markOrBid(search: TermWalk): readonly ElectionEffect[] {
     const { free, last, isExhausted } = search.end;
     const unmarked = this.#marks.shift();
@@ -281,7 +281,7 @@ export class Election {
   }
 
   /**
-   * E11: a bid whose write has failed may vanish from the cache, and leave a pristine term below this attempt's. So the attempt writes
+   * A bid whose write has failed may vanish from the cache, and leave a pristine term below this attempt's (E11). So the attempt writes
    * that bid anew, as a late rival for that term would.
    */
   #reclaim(term: bigint, search: TermWalk): readonly ElectionEffect[] {
@@ -292,13 +292,13 @@ export class Election {
     return [this.#writeMark(splitterBlock(this.#use, term), false)];
   }
 
-  /** E1: the check of a lower term stops at the first pristine term. */
+  /** The check of a lower term stops at the first pristine term (E1). */
   #afterConfirmVoid(reading: SlotReading, search: TermWalk): readonly ElectionEffect[] {
     const { state } = reading.at(splitterBlock(this.#use, this.#term));
     return state === "pristine" ? this.#swallowed() : this.#markOrBid(search);
   }
 
-  /** E3: has a rival announced already? An unreadable block may be an announcement. */
+  /** Has a rival announced already (E3)? An unreadable block may be an announcement. */
   #afterLook(reading: SlotReading): readonly ElectionEffect[] {
     const y = splitterBlock(this.#use, this.#term) + 1n;
     const isSet = reading.at(y).state !== "pristine";
@@ -307,7 +307,7 @@ export class Election {
     return [this.#writeMark(y, false)];
   }
 
-  /** E3, E4: the term is won if the announcement is on the device and X still holds this attempt's bid. */
+  /** The term is won if the announcement is on the device and X still holds this attempt's bid (E3, E4). */
   #afterConfirm(reading: SlotReading): readonly ElectionEffect[] {
     const x = splitterBlock(this.#use, this.#term);
     const [xState, yState] = [reading.at(x), reading.at(x + 1n)];
@@ -320,13 +320,13 @@ export class Election {
     return [search.request];
   }
 
-  /** E5: adopts the newest record, or ends the attempt. */
+  /** Adopts the newest record, or ends the attempt (E5). */
   #afterAdopt({ finding }: RecordSearch): readonly ElectionEffect[] {
     if (finding.type !== "found") return this.#halt(finding);
     return this.#end({ type: "elected", term: this.#term, adopted: finding.record });
   }
 
-  /** T5: a candidate whose view is out of date starts again. A candidate that finds no intact record cannot continue. */
+  /** A candidate whose view is out of date starts again (T5). A candidate that finds no intact record cannot continue. */
   #halt(finding: Exclude<RecordFinding, { type: "found" }>): readonly ElectionEffect[] {
     if (finding.type === "late") return this.#end({ type: "lost", term: finding.term });
     if (finding.type === "blind")

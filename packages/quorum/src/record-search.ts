@@ -162,13 +162,13 @@ function newestOf(use: QuorumRegion, reading: SlotReading, place: TermPlace): Re
   return newest === undefined ? { type: "none" } : { type: "found", record: newest };
 }
 
-/** T5: true if no record block of the slot belongs to this lap. */
+/** True if no record block of the slot belongs to this lap (T5). */
 function isLeftOut(slots: readonly SlotState[]): boolean {
   return slots.every(({ state }) => state === "unreadable") && slots.some((slot) => isOfLap(slot, "earlier"));
 }
 
 /**
- * T6: a slot holds no record of this lap, and still holds blocks of an earlier one. Copy 0 of half 0, the first of `slots`, does not count: a
+ * A slot holds no record of this lap, and still holds blocks of an earlier one (T6). Copy 0 of half 0, the first of `slots`, does not count: a
  * late winner may have written it.
  */
 function isHalfPrepared(slots: readonly SlotState[]): boolean {

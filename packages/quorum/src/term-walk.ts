@@ -167,7 +167,7 @@ export class TermWalk {
     return free === first && first !== firstTerm(this.#options.region) && !this.#hasCrossed;
   }
 
-  /** E1, T4: over the seam, if a server has opened the next bank. All are open in the first lap. */
+  /** Over the seam, if a server has opened the next bank (E1, T4). All are open in the first lap. */
   #follow(window: TermWindow): ReadBlocks | undefined {
     const region = this.#region;
     if (window.last < lastTerm(region)) return this.#cross(useOf(region, window.last + 1n));

@@ -36,7 +36,7 @@ test(
   },
 );
 
-test("T1: a late first record in one copy and a torn write in the other halt elections, and no older record is adopted", () => {
+test("a late first record in one copy and a torn write in the other halt elections, and no older record is adopted (T1)", () => {
   expect(playLaps({ seed: 45, elections: 100, slots: 8 }).halted).toBe(1);
 });
 
@@ -56,7 +56,7 @@ test.each(RULES)("the search notices when a rule is left out: %s (%s)", { tags: 
 });
 
 test(
-  "T7: where no death is confirmed, terms move from extent to extent, and no commit is lost or forks",
+  "where no death is confirmed, terms move from extent to extent, and no commit is lost or forks (T7)",
   { tags: "long", timeout: 1_800_000 + ELECTIONS * 20 },
   () => {
     const total = { elections: 0, electionsInExtents: 0, moves: 0, mostMoves: 0 };

@@ -188,7 +188,7 @@ describe("a bank that is ready, and not known to be open", () => {
   });
 });
 
-describe("T6: a slot whose record blocks are all torn", () => {
+describe("a slot whose record blocks are all torn (T6)", () => {
   const region = { ...regionOf(16), hintsCount: 0 };
   const found = { type: "found", record: { term: 16n } };
 

@@ -66,7 +66,7 @@ test("a stream that is damaged, short or out of order brings no snapshot, and th
   expect(await contentOf(await target.dataset())).toEqual(await contentOf(main));
 });
 
-test("Z8: a replica has the end of an expiring item, and no ephemeral item nor what that has replaced", async () => {
+test("a replica has the end of an expiring item, and no ephemeral item nor what that has replaced (Z8)", async () => {
   const { source, target, run } = await volumePair();
   const [main, expiresAtMs] = [await source.dataset(), Date.now() + 3_600_000];
   await main.batch([

@@ -328,7 +328,7 @@ test("stopped, it fails waiting requests, plans nothing more and keeps no timer"
   expect([stopped, undefined]).toContain((await outcome) instanceof Uint8Array ? undefined : await outcome);
 });
 
-test("Y2: a member is wanted for as long as it owes a compaction", async () => {
+test("a member is wanted for as long as it owes a compaction (Y2)", async () => {
   const server = await rig();
   const sent = await firstJob(server);
   expect([server.services.isWanted(A), server.services.isWanted(B)]).toEqual([false, true]);

@@ -27,7 +27,7 @@ async function afterSilence(count: number, commit: () => Promise<never>) {
   return { clock, roster, courtesy, evicted };
 }
 
-test("Y4: above the limit, the members that have been away longest are evicted", async () => {
+test("above the limit, the members that have been away longest are evicted (Y4)", async () => {
   const { clock, roster, courtesy, evicted } = await afterSilence(
     AWAY_MEMBERS_MAX + 2,
     () => new Promise(() => {}),
@@ -39,7 +39,7 @@ test("Y4: above the limit, the members that have been away longest are evicted",
   expect(clock.timersCount).toBe(0);
 });
 
-test("Y3: there is no courtesy without room for its note", async () => {
+test("there is no courtesy without room for its note (Y3)", async () => {
   const { evicted } = await afterSilence(1, () => Promise.reject(new NoSpaceError(1, "a commit")));
 
   expect(evicted).toEqual([1n]);

@@ -47,7 +47,7 @@ test("segments that a compaction reads stay, and are counted", async () => {
   expect(DropSegmentsReply.decode(reply).busyCount).toBe(rig.jobs[0]?.job.upper.length);
 });
 
-test("X4: the sweep of an earlier term is refused, and so is one of main", async () => {
+test("the sweep of an earlier term is refused, and so is one of main (X4)", async () => {
   const { rig, term, ask } = await stage([1n, 2n]);
   const [earlier, refused] = [{ term: term - 1n }, { facts: { refusal: Refusal.otherReign } }];
 

@@ -26,7 +26,7 @@ test("a member that does not vote may go at once, whatever becomes of the voters
   expect(allowedToLeave({ leavers: leavers(2n, 3n), members: all, votes: 1, own: OWN })).toEqual([2n, 3n]);
 });
 
-test("F5: a member that does not vote is let go before the voters that leave with it", () => {
+test("a member that does not vote is let go before the voters that leave with it (F5)", () => {
   const all = members({ 1: "v", 2: "v", 3: "n" });
 
   expect(allowedToLeave({ leavers: leavers(1n, 2n, 3n), members: all, votes: 2, own: OWN })).toEqual([
@@ -171,7 +171,7 @@ test("a held voter goes as soon as fewer votes are needed", async () => {
   expect(held.outcome).toBe("gone");
 });
 
-test("F10: no voter is held for longer than it said it would wait", async () => {
+test("no voter is held for longer than it said it would wait (F10)", async () => {
   const stage = new Stage(3, { 1: "v", 2: "v" });
   const held = stage.say(2n);
 
@@ -193,7 +193,7 @@ test("a farewell that is said twice is one, and both are answered", async () => 
   expect(stage.forgotten).toEqual([2n, OWN]);
 });
 
-test("F7: a server that ends answers no farewell any more, neither held nor new", async () => {
+test("a server that ends answers no farewell any more, neither held nor new (F7)", async () => {
   const stage = new Stage(2, { 1: "v", 2: "v" });
   const held = stage.say(2n);
   await stage.clock.advance(10);

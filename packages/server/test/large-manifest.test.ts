@@ -136,7 +136,7 @@ test("a member that closes after an import, and so takes no more merges, causes 
 
 const RUN_SEGMENTS = Number(process.env["RUN_SEGMENTS"] ?? 3000);
 
-test("I3: one commit accepts a run that no commit could hold, and it sinks without a job", async () => {
+test("one commit accepts a run that no commit could hold, and it sinks without a job (I3)", async () => {
   const { server, compactor } = await rig();
   const { committer, trees } = server;
   for (let from = 0; from < RUN_SEGMENTS; from += 200) {

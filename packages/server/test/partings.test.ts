@@ -28,7 +28,7 @@ function broken(): DeviceError {
   return new DeviceError("ERR_HOLDFAST_DEVICE_WRITE", "the device is broken", facts);
 }
 
-test("F3: of members that join and leave at the same time nobody is forgotten, and nobody stays", async () => {
+test("of members that join and leave at the same time nobody is forgotten, and nobody stays (F3)", async () => {
   const stage = await Stage.make();
   await stage.serve();
   const rids = [11n, 12n, 13n, 14n, 15n, 16n];
@@ -45,7 +45,7 @@ test("F3: of members that join and leave at the same time nobody is forgotten, a
   expect(members.map(({ rid }) => rid)).toEqual([14n, 15n, 16n]);
 });
 
-test("F12: a farewell is answered behind the commit that removes the record, and not at all if that fails", async () => {
+test("a farewell is answered behind the commit that removes the record, and not at all if that fails (F12)", async () => {
   const stage = await Stage.make();
   await stage.serve();
   const leaver = await stage.peer(11n);
@@ -76,7 +76,7 @@ test("F12: a farewell is answered behind the commit that removes the record, and
   expect(stage.ended).toHaveLength(1);
 });
 
-test("F4: a report of locks that is being confirmed while its member leaves brings no lock back", async () => {
+test("a report of locks that is being confirmed while its member leaves brings no lock back (F4)", async () => {
   const stage = await Stage.make();
   const before = await ServerRig.start(stage.world, OWN);
   await before.join(11n);

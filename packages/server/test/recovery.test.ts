@@ -301,7 +301,7 @@ test("Y7, Recovery 17: a report that never ends prolongs the grace period up to 
   expect(rival.held).toBeDefined();
 });
 
-test("Y7: reports of strangers and of present members do not prolong the grace period", async () => {
+test("reports of strangers and of present members do not prolong the grace period (Y7)", async () => {
   const { volume } = await held();
   await volume.crash();
   await volume.wait(recoveryMs - 100);
@@ -424,7 +424,7 @@ test.each([1, 2, 3, 4, 5, 6])(
   },
 );
 
-test("Y4: on a volume with the most members, a new one takes the place of one that is away", async () => {
+test("on a volume with the most members, a new one takes the place of one that is away (Y4)", async () => {
   const { volume, x } = await held();
   const { committer, trees } = (await ServerRig.start(volume.stage.world, OWN)).server;
   const record = await trees.members.get(A);

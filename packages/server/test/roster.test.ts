@@ -121,7 +121,7 @@ test("closed, it waits for nobody", async () => {
   expect(clock.timersCount).toBe(0);
 });
 
-test("Y7: a server that stood still during the grace period reads the waiting reports before it evicts", async () => {
+test("a server that stood still during the grace period reads the waiting reports before it evicts (Y7)", async () => {
   const { clock, silent, roster } = fixture();
   roster.expect([MEMBER]);
   const now = clock.now.bind(clock);
@@ -135,7 +135,7 @@ test("Y7: a server that stood still during the grace period reads the waiting re
   expect(silent).toEqual([MEMBER]);
 });
 
-test("Y7: a missing crowd has more time than a missing member, until most of it has reported", async () => {
+test("a missing crowd has more time than a missing member, until most of it has reported (Y7)", async () => {
   const { clock, silent, roster } = fixture();
   const crowd = Array.from({ length: 1000 }, (_, index) => BigInt(100 + index));
   roster.expect([MEMBER, ...crowd]);

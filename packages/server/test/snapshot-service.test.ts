@@ -124,7 +124,7 @@ test.each([
   [3, 0],
   [4, CHILD_COUNT + 1],
 ])(
-  "U10: after a crash behind commit %i a large subtree has %i snapshots, and the repeated request succeeds",
+  "after a crash behind commit %i a large subtree has %i snapshots, and the repeated request succeeds (U10)",
   async (commitCount, count) => {
     const first = await serve();
     await first.addChildren(CHILD_COUNT);
@@ -192,7 +192,7 @@ test("a receiving dataset refuses a snapshot, and is left out of its parent's", 
   expect((await take()).datasets.map(({ name }) => name)).toEqual(["main"]);
 });
 
-test("I5: a snapshot gets a number of its own while acceptances raise the cut with every commit", async () => {
+test("a snapshot gets a number of its own while acceptances raise the cut with every commit (I5)", async () => {
   const { committer, take } = await serve();
   const [accepted, replies]: [number[], SnapshotReply[]] = [[], []];
 
@@ -208,7 +208,7 @@ test("I5: a snapshot gets a number of its own while acceptances raise the cut wi
   expect(new Set(cuts).size).toBe(cuts.length);
 });
 
-test("U4: the answer of a member under eviction does not count", async () => {
+test("the answer of a member under eviction does not count (U4)", async () => {
   const { world, service, writer, take, records } = await serve();
   writer.isWriting = true;
   const taken = take();
@@ -239,7 +239,7 @@ test("a busy writer is asked again, and one without room fails the snapshot and 
   expect(await records()).toEqual([]);
 });
 
-test("U9: first readers share one flush, and do not revive a snapshot that is destroyed meanwhile", async () => {
+test("first readers share one flush, and do not revive a snapshot that is destroyed meanwhile (U9)", async () => {
   const { world, writer, take, destroy, ask, records } = await serve();
   await take();
   writer.isWriting = true;
@@ -287,7 +287,7 @@ test("a slow answer to a reader names no manifest from after the snapshot's dest
   expect(await opened).toMatchObject({ problem: undefined, manifestVersion });
 });
 
-test("V8: snapshots, bookmarks and holds are refused beyond their limits", async () => {
+test("snapshots, bookmarks and holds are refused beyond their limits (V8)", async () => {
   const { committer, take, label } = await serve();
   const record = { dataset: MAIN_DATASET, guid: "", cut: 0, createdMs: 0, state: "whole" } as const;
   for (const [kind, count] of [

@@ -1,5 +1,5 @@
 /*
- * B11: an agent that cuts off hosts is not asked about a boot in which a member lives.
+ * An agent that cuts off hosts is not asked about a boot in which a member lives (B11).
  *
  * A crashed process is usually restarted on the same host, and cutting that host off would end the healthy member too. Where a boot is not
  * known, the host's name stands for it: a needless quarantine costs only space.

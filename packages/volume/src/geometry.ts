@@ -1,7 +1,7 @@
 /*
  * What follows from the size of a volume that may grow (docs/internals/protocols/members.md).
  *
- * A1: nothing that mkfs has placed ever moves. The extents' area is extended over the former end of the volume, whose blocks stay reserved.
+ * Nothing that mkfs has placed ever moves (A1). The extents' area is extended over the former end of the volume, whose blocks stay reserved.
  */
 import { type BlockDevice, blockOffset } from "@holdfast/environment";
 import { layoutFor, type VolumeLayout } from "./layout.ts";

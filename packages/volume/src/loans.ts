@@ -4,7 +4,7 @@
  * An opening commit changes no tree. So such a server borrows blocks that a tree still lists as free or quarantined, and its next commit
  * removes them from there.
  *
- * S3: while a record has no spare, its grants and orphans take precedence over the free space and the quarantine. Every writer that starts
+ * While a record has no spare, its grants and orphans take precedence over the free space and the quarantine (S3). Every writer that starts
  * from such a record calls `repayLoans` before it takes or frees a block.
  */
 import {

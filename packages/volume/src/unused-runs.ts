@@ -53,7 +53,7 @@ export async function reachedBy(state: VolumeState, nodes: NodeReader): Promise<
 }
 
 async function* candidates({ state, nodes, data, dead }: UnusedRunsSource): AsyncGenerator<Extent> {
-  // S3: an orphan may have been borrowed from either tree.
+  // An orphan may have been borrowed from either tree (S3).
   const orphans = new ExtentSet(state.orphans);
   for await (const extent of new FreeSpace(new BTree(state.freeRoot, nodes), data, state.free).extents())
     yield* orphans.gapsIn(extent);

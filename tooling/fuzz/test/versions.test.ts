@@ -45,7 +45,7 @@ function rowCount({ view }: VersionedStore): number {
 }
 
 test.each(SEEDS)(
-  "V1, V2, V6: snapshots and changes equal a map with history, and groups hold nothing else (SEED=%i)",
+  "snapshots and changes equal a map with history, and groups hold nothing else (SEED=%i) (V1, V2, V6)",
   { tags: "long" },
   async (seed) => {
     await expect(new ModelRun(seed).run()).resolves.toBeUndefined();
@@ -58,7 +58,7 @@ test.each<[string, (ref: SegmentRef) => Partial<CompactionResult>]>([
   ["leaves the extents", (ref) => ({ aside: [{ ...ref, extent: { ...ref.extent, start: 1n } }] })],
   ["belongs to no snapshot", (ref) => ({ aside: [{ ...ref, order: 9n }] })],
   ["behind the end", (ref) => ({ stop: { key: ref.first, rests: [] } })],
-])("V3: a result is refused for its old versions: %s", async (reason, change) => {
+])("a result is refused for its old versions: %s (V3)", async (reason, change) => {
   const store = await replacing();
 
   const finishing = store.finish(0, (result) =>
@@ -68,7 +68,7 @@ test.each<[string, (ref: SegmentRef) => Partial<CompactionResult>]>([
   await expect(finishing).rejects.toThrow(reason);
 });
 
-test("V5: what a job sets aside for a snapshot that was destroyed meanwhile is handed down", async () => {
+test("what a job sets aside for a snapshot that was destroyed meanwhile is handed down (V5)", async () => {
   const store = await replacing();
 
   store.bases.set(1n, { dataset: 1n, snapshots: [1], all: [1] });
@@ -78,7 +78,7 @@ test("V5: what a job sets aside for a snapshot that was destroyed meanwhile is h
   expect(await store.items.get(store.view, numberedKey(1), 1)).toHaveLength(10);
 });
 
-test("V7: overlapping segments of a group are merged", async () => {
+test("overlapping segments of a group are merged (V7)", async () => {
   const store = storeWith([1]);
   await store.write(rows(upTo(24), 10), { cut: 0 });
   for (const number of upTo(12)) {
@@ -94,7 +94,7 @@ test("V7: overlapping segments of a group are merged", async () => {
     expect(await store.items.get(store.view, numberedKey(number), 1)).toHaveLength(10);
 });
 
-test("V8: one job sets aside for 256 snapshots, in three blocks each", { tags: "long" }, async () => {
+test("one job sets aside for 256 snapshots, in three blocks each (V8)", { tags: "long" }, async () => {
   const store = storeWith(upTo(256));
   await store.write(rows(upTo(256), 10), { cut: 0 });
   await store.flatten();
@@ -111,7 +111,7 @@ test("V8: one job sets aside for 256 snapshots, in three blocks each", { tags: "
   expect(store.view.groups.blocks).toBe(3 * 256);
 });
 
-test("V8: more old versions than a worker holds in memory are all set aside", { tags: "long" }, async () => {
+test("more old versions than a worker holds in memory are all set aside (V8)", { tags: "long" }, async () => {
   const store = storeWith([1]);
   await store.write(rows(upTo(18), MIB), { cut: 0 });
   await store.write(rows(upTo(18)), { cut: 1 });
@@ -123,7 +123,7 @@ test("V8: more old versions than a worker holds in memory are all set aside", { 
 });
 
 test(
-  "V8: datasets with more snapshots than one job can name are merged by several jobs",
+  "datasets with more snapshots than one job can name are merged by several jobs (V8)",
   { tags: "long" },
   async () => {
     const store = new VersionedStore();
@@ -144,7 +144,7 @@ test(
   },
 );
 
-test("V9: keys that are put and deleted after a bookmark leave no row", async () => {
+test("keys that are put and deleted after a bookmark leave no row (V9)", async () => {
   const store = storeWith([], [1]);
   await store.write(rows(upTo(2000), 10), { cut: 1 });
   await store.write(rows(upTo(2000)), { cut: 2 });
@@ -154,7 +154,7 @@ test("V9: keys that are put and deleted after a bookmark leave no row", async ()
   expect(rowCount(store)).toBe(0);
 });
 
-test("V10: deletions rest under their bookmark, and go with it although nothing is written", async () => {
+test("deletions rest under their bookmark, and go with it although nothing is written (V10)", async () => {
   const store = storeWith([], [1]);
   await store.write(rows(upTo(2000), 10), { cut: 0 });
   await store.write(rows(upTo(1500)), { cut: 1 });
@@ -167,7 +167,7 @@ test("V10: deletions rest under their bookmark, and go with it although nothing 
   expect(rowCount(store)).toBe(500);
 });
 
-test("V10: a few deletions in a long segment go with their bookmarks, but not at the price of a rewrite for each", async () => {
+test("a few deletions in a long segment go with their bookmarks, but not at the price of a rewrite for each (V10)", async () => {
   const store = storeWith([], upTo(5));
   await store.write([...rows([0], 300_000), ...rows(upTo(100), 10)], { cut: 0 });
   for (const cut of upTo(4)) await store.write(rows([cut]), { cut });
@@ -183,7 +183,7 @@ test("V10: a few deletions in a long segment go with their bookmarks, but not at
   expect(counts).toEqual([101, 99, 98, 97]);
 });
 
-test("V14: a rewrite frees deleted values under a bookmark, and the deletions stay in the changes", async () => {
+test("a rewrite frees deleted values under a bookmark, and the deletions stay in the changes (V14)", async () => {
   const store = storeWith([], [1]);
   await store.write(rows(upTo(20), 30_000), { cut: 0 });
   await store.flatten();

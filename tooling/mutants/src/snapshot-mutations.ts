@@ -4,7 +4,7 @@ import type { Mutation } from "./mutation.ts";
 export const SNAPSHOT_MUTATIONS: readonly Mutation[] = [
   {
     rule: "write-looks-for-cut",
-    omission: "U1: a write does not look for a new cut",
+    omission: "a write does not look for a new cut (U1)",
     edits: [
       {
         file: "packages/member/src/guards/commit-check.ts",
@@ -15,7 +15,7 @@ export const SNAPSHOT_MUTATIONS: readonly Mutation[] = [
   },
   {
     rule: "replay-knows-cut",
-    omission: "U2: a replay ignores the cut that an entry took in its check",
+    omission: "a replay ignores the cut that an entry took in its check (U2)",
     edits: [
       {
         file: "packages/item-store/src/journal/replay.ts",
@@ -26,7 +26,7 @@ export const SNAPSHOT_MUTATIONS: readonly Mutation[] = [
   },
   {
     rule: "eviction-voids-cut",
-    omission: "U3: a cut counts although a writer was evicted instead of answering",
+    omission: "a cut counts although a writer was evicted instead of answering (U3)",
     edits: [
       {
         file: "packages/server/src/snapshots/cutter.ts",
@@ -37,7 +37,7 @@ export const SNAPSHOT_MUTATIONS: readonly Mutation[] = [
   },
   {
     rule: "cut-awaits-writers",
-    omission: "U3, U4: a snapshot is answered before the writers have entered its cut",
+    omission: "a snapshot is answered before the writers have entered its cut (U3, U4)",
     edits: [
       {
         file: "packages/server/src/snapshots/cutter.ts",
@@ -48,7 +48,7 @@ export const SNAPSHOT_MUTATIONS: readonly Mutation[] = [
   },
   {
     rule: "cut-awaits-reports",
-    omission: "U4: a new server asks the writers before it knows them all",
+    omission: "a new server asks the writers before it knows them all (U4)",
     edits: [
       {
         file: "packages/server/src/snapshots/writers.ts",
@@ -59,7 +59,7 @@ export const SNAPSHOT_MUTATIONS: readonly Mutation[] = [
   },
   {
     rule: "memtable-keeps-cuts",
-    omission: "U6: a write replaces the version of an earlier cut in memory",
+    omission: "a write replaces the version of an earlier cut in memory (U6)",
     edits: [
       {
         file: "packages/item-store/src/memtable/table-layers.ts",
@@ -70,7 +70,7 @@ export const SNAPSHOT_MUTATIONS: readonly Mutation[] = [
   },
   {
     rule: "grant-brings-cut",
-    omission: "U8: a member uses a lock under a cut that is older than the grant",
+    omission: "a member uses a lock under a cut that is older than the grant (U8)",
     edits: [
       {
         file: "packages/member/src/manifest/manifest-follower.ts",
@@ -81,7 +81,7 @@ export const SNAPSHOT_MUTATIONS: readonly Mutation[] = [
   },
   {
     rule: "read-awaits-flush",
-    omission: "U9: a snapshot is read while its items are in journals",
+    omission: "a snapshot is read while its items are in journals (U9)",
     edits: [
       {
         file: "packages/server/src/snapshots/snapshot-service.ts",
@@ -92,7 +92,7 @@ export const SNAPSHOT_MUTATIONS: readonly Mutation[] = [
   },
   {
     rule: "undecided-cut-is-void",
-    omission: "U10: a new server keeps the snapshots that were still cutting",
+    omission: "a new server keeps the snapshots that were still cutting (U10)",
     edits: [
       {
         file: "packages/server/src/snapshots/snapshot-records.ts",
@@ -103,7 +103,7 @@ export const SNAPSHOT_MUTATIONS: readonly Mutation[] = [
   },
   {
     rule: "merge-sets-aside",
-    omission: "V2: a merge drops a version that a snapshot needs",
+    omission: "a merge drops a version that a snapshot needs (V2)",
     edits: [
       {
         file: "packages/compaction/src/versions/version-merge.ts",
@@ -114,7 +114,7 @@ export const SNAPSHOT_MUTATIONS: readonly Mutation[] = [
   },
   {
     rule: "row-remembers-since",
-    omission: "V1: a row forgets the age of the versions that it replaced",
+    omission: "a row forgets the age of the versions that it replaced (V1)",
     edits: [
       {
         file: "packages/compaction/src/versions/version-merge.ts",
@@ -125,7 +125,7 @@ export const SNAPSHOT_MUTATIONS: readonly Mutation[] = [
   },
   {
     rule: "merge-knows-cutting",
-    omission: "V5: merges ignore snapshots that are still cutting",
+    omission: "merges ignore snapshots that are still cutting (V5)",
     edits: [
       {
         file: "packages/volume/src/datasets/base-table.ts",
@@ -137,7 +137,7 @@ export const SNAPSHOT_MUTATIONS: readonly Mutation[] = [
   },
   {
     rule: "group-is-handed-down",
-    omission: "V6: the versions of a destroyed snapshot go although an older one sees them",
+    omission: "the versions of a destroyed snapshot go although an older one sees them (V6)",
     edits: [
       {
         file: "packages/compaction/src/versions/version-merge.ts",
@@ -148,7 +148,7 @@ export const SNAPSHOT_MUTATIONS: readonly Mutation[] = [
   },
   {
     rule: "handed-down-is-kept",
-    omission: "V6: the space of a segment is freed although an older snapshot has inherited it",
+    omission: "the space of a segment is freed although an older snapshot has inherited it (V6)",
     edits: [
       {
         file: "packages/server/src/manifest/hand-down.ts",
@@ -159,7 +159,7 @@ export const SNAPSHOT_MUTATIONS: readonly Mutation[] = [
   },
   {
     rule: "bookmark-keeps-deletions",
-    omission: "V9: a merge drops a deletion that the changes since a bookmark need",
+    omission: "a merge drops a deletion that the changes since a bookmark need (V9)",
     edits: [
       {
         file: "packages/server/src/manifest/known-bases.ts",
@@ -170,14 +170,14 @@ export const SNAPSHOT_MUTATIONS: readonly Mutation[] = [
   },
   {
     rule: "holds-keep-snapshots",
-    omission: "V13: a held snapshot is destroyed",
+    omission: "a held snapshot is destroyed (V13)",
     edits: [
       { file: "packages/server/src/snapshots/bases.ts", text: "holds.length > 0", replacement: "false" },
     ],
   },
   {
     rule: "staging-revokes-grant",
-    omission: "I1: the blocks of a clone or a replica are freed with the member that wrote them",
+    omission: "the blocks of a clone or a replica are freed with the member that wrote them (I1)",
     edits: [
       {
         file: "packages/server/src/receives/staging.ts",
@@ -188,7 +188,7 @@ export const SNAPSHOT_MUTATIONS: readonly Mutation[] = [
   },
   {
     rule: "run-enters-whole",
-    omission: "I3: a receive is visible from its first staged segment on",
+    omission: "a receive is visible from its first staged segment on (I3)",
     edits: [
       {
         file: "packages/server/src/receives/staging.ts",
@@ -205,7 +205,7 @@ export const SNAPSHOT_MUTATIONS: readonly Mutation[] = [
   },
   {
     rule: "newest-session-wins",
-    omission: "I2: a receive that was superseded goes on",
+    omission: "a receive that was superseded goes on (I2)",
     edits: [
       {
         file: "packages/server/src/receives/conditions.ts",
@@ -216,7 +216,7 @@ export const SNAPSHOT_MUTATIONS: readonly Mutation[] = [
   },
   {
     rule: "run-takes-cut",
-    omission: "I5: the rows of a run count as older than all snapshots",
+    omission: "the rows of a run count as older than all snapshots (I5)",
     edits: [
       {
         file: "packages/server/src/receives/ending.ts",
@@ -227,7 +227,7 @@ export const SNAPSHOT_MUTATIONS: readonly Mutation[] = [
   },
   {
     rule: "acceptance-recalls-locks",
-    omission: "I6: members keep their locks and caches over an acceptance",
+    omission: "members keep their locks and caches over an acceptance (I6)",
     edits: [
       {
         file: "packages/server/src/receives/receive-service.ts",
@@ -249,7 +249,7 @@ export const SNAPSHOT_MUTATIONS: readonly Mutation[] = [
   },
   {
     rule: "replica-bans-writes",
-    omission: "I7: a replica accepts writes",
+    omission: "a replica accepts writes (I7)",
     edits: [
       {
         file: "packages/item-store/src/errors/dataset-errors.ts",
@@ -271,7 +271,7 @@ export const SNAPSHOT_MUTATIONS: readonly Mutation[] = [
   },
   {
     rule: "clone-keeps-space",
-    omission: "X11: space is freed that a clone reaches",
+    omission: "space is freed that a clone reaches (X11)",
     edits: [
       {
         file: "packages/server/src/receives/ending.ts",
@@ -284,7 +284,7 @@ export const SNAPSHOT_MUTATIONS: readonly Mutation[] = [
   },
   {
     rule: "restore-ends-with-member",
-    omission: "I8: the rollback of a dead member keeps its dataset read-only",
+    omission: "the rollback of a dead member keeps its dataset read-only (I8)",
     edits: [
       {
         file: "packages/server/src/receives/receive-sweeper.ts",

@@ -259,7 +259,7 @@ const SCENARIOS: readonly Scenario[] = [
   },
   {
     title:
-      "T7: one server after the other stands still with a record queued, and elections go on in an extent",
+      "one server after the other stands still with a record queued, and elections go on in an extent (T7)",
     config: {
       hostCount: 10,
       volume: { ...configOf().volume, termsMax: 8 },

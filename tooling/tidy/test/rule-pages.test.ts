@@ -30,9 +30,9 @@ function rowsOf(page: string): readonly Row[] {
   return rows;
 }
 
-/** True if a test in one of the files has the rule at the head of its name. */
+/** True if a test in one of the files has the rule at the end of its name. */
 function isTested(rule: string, files: readonly string[]): boolean {
-  const named = new RegExp(String.raw`["(](?:[BF]\d+, )*${rule}(?:, [BF]\d+)*: `);
+  const named = new RegExp(String.raw`\((?:[A-Z]\d+, )*${rule}(?:, [A-Z]\d+)*\)"`);
   return [...texts].some(
     ([path, text]) => files.some((file) => path.endsWith(`/${file}`)) && named.test(text),
   );

@@ -384,7 +384,7 @@ function endFirstConnection(request: ScriptedRequest): void {
   else request.peer.socket.destroy();
 }
 
-test("B9: over a new connection no write is sent before its guard has passed, and reads go on", async () => {
+test("over a new connection no write is sent before its guard has passed, and reads go on (B9)", async () => {
   const { device, requests } = await openScripted(endFirstConnection);
   const { calls, guard } = manualGuard();
   const again = device.write(0n, pattern(512, 1), { isDurable: true, repeated: () => {}, guard });
@@ -401,7 +401,7 @@ test("B9: over a new connection no write is sent before its guard has passed, an
   expect(calls).toHaveLength(1);
 });
 
-test("B9: a write whose guard rejects fails with that cause, and is not sent again", async () => {
+test("a write whose guard rejects fails with that cause, and is not sent again (B9)", async () => {
   const { device, requests } = await openScripted(endFirstConnection);
   const cause = new Error("evicted");
   const options = { isDurable: true, repeated: () => {}, guard: () => Promise.reject(cause) };
@@ -412,7 +412,7 @@ test("B9: a write whose guard rejects fails with that cause, and is not sent aga
   expect(numbersOf(requests, COMMAND.write)).toEqual([0]);
 });
 
-test("B9: a guard that was called before the newest connection is called again", async () => {
+test("a guard that was called before the newest connection is called again (B9)", async () => {
   const { device, requests } = await openScripted((request) => {
     if (request.peer.number > 1) obey(request);
     else request.peer.socket.destroy();
@@ -430,7 +430,7 @@ test("B9: a guard that was called before the newest connection is called again",
   await written;
 });
 
-test("B9: after the server has refused a write, the next one waits for its guard", async () => {
+test("after the server has refused a write, the next one waits for its guard (B9)", async () => {
   const { device, requests } = await openScripted((request) => {
     if (requests.length === 1) request.peer.answer(request.cookie, 1, new Uint8Array(0));
     else obey(request);

@@ -64,7 +64,7 @@ export class VolumeAudit {
     this.#owners.add({ start: 0n, lengthBlocks: Number(dataBlock) }, "the front of the volume");
     const end = dataBlock + dataCount;
     this.#owners.add({ start: end, lengthBlocks: Infinity }, "the end of the volume");
-    // S3: a server without a spare borrows blocks that a tree still lists, or that a growth is about to add.
+    // A server without a spare borrows blocks that a tree still lists, or that a growth is about to add (S3).
     this.#loans = loansOf(state);
     const isInside = (extent: BlockExtent): boolean => extent.start < end || this.#loans.length === 0;
     this.#addMetadata(mkfs, "mkfs");

@@ -49,7 +49,7 @@ export async function checkObjects(run: CheckRun, copy: CommitCopy, follower: Co
   await judgeAll();
 }
 
-/** A5: reports the suspects that a later commit still has. */
+/** Reports the suspects that a later commit still has (A5). */
 async function judge(
   run: CheckRun,
   later: CommitCopy,

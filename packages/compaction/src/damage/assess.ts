@@ -1,7 +1,7 @@
 /*
  * Determines which rows a damaged segment has lost (docs/internals/protocols/damage.md).
  *
- * V18: each key that a lost row may have gets a deletion in its place, so no older version reappears. The deletion has the lowest cut
+ * Each key that a lost row may have gets a deletion in its place, so no older version reappears (V18). The deletion has the lowest cut
  * that the row can have had, so every snapshot that saw the row sees the deletion.
  */
 import type { BlockDevice } from "@holdfast/environment";
@@ -220,7 +220,7 @@ function assessmentOf(
       others.every((other) => !other.mayHaveLost(key)),
     );
     const until = Math.min(versions.until, lastCut);
-    // V2: an older row is in the group of a snapshot taken before the lost row was written. Only the comparison with
+    // An older row is in the group of a snapshot taken before the lost row was written (V2). Only the comparison with
     // `until` distinguishes it from a newer row.
     const before = aside.filter(({ group }) =>
       isAside ? group < until : group <= until && hasAllNewer === true,
@@ -236,7 +236,7 @@ function assessmentOf(
     // row to a snapshot that sees such a version.
     const between = aside.map((row) => row.cut).filter((each) => each >= (olderCut ?? Infinity));
     const since = olderCut === undefined && hasAllOlder === true ? 0 : Math.min(cut, ...between);
-    // V14: a bookmark before the newer row needs to know that the key had a version.
+    // A bookmark before the newer row needs to know that the key had a version (V14).
     const deletion = { since, cut: isSeen || isAside || until === Infinity ? cut : Math.max(cut, until) };
     keys.push({ key, gap, readers: { isLive: until === Infinity, since: cut, cut: until }, deletion });
   }

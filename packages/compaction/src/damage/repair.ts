@@ -14,7 +14,7 @@ import { type Assessment, assessSegment, type LostKey } from "./assess.ts";
 type Row = Pick<ItemCursor, "key" | "seq" | "value">;
 
 /**
- * Like {@link runCompaction}, for a job with a `lostCount`. V19: it gives up only the rows that the server has found lost.
+ * Like {@link runCompaction}, for a job with a `lostCount`. It gives up only the rows that the server has found lost (V19).
  *
  * @param newestView - Fetches the newest manifest.
  */

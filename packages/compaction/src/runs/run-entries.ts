@@ -5,7 +5,7 @@
  *   0x20, run u64                                      Acceptance
  *   0x21, run u64, segment id u64, number of part u8   SegmentRef as it was staged, in parts of at most 1,024 bytes
  *
- * Numbers in keys are big-endian. I3: the single Acceptance entry makes all segments of a run part of level 0.
+ * Numbers in keys are big-endian. The single Acceptance entry makes all segments of a run part of level 0 (I3).
  */
 import type { TreeEntry } from "@holdfast/btree";
 import { TREE_VALUE_BYTES_MAX } from "@holdfast/btree/stable";
@@ -103,7 +103,7 @@ export async function runRecordsOf(
   return records.concat(decodeRunEntries(parts));
 }
 
-/** I5: converts a staged segment to its accepted form on level 0. A reference without cuts stands for cut 0. */
+/** Converts a staged segment to its accepted form on level 0 (I5). A reference without cuts stands for cut 0. */
 export function acceptedSegment(ref: SegmentRef, { order, cut }: Acceptance): SegmentRef {
   return cut === 0 ? { ...ref, order } : { ...ref, order, cuts: { max: cut, isFixed: true } };
 }

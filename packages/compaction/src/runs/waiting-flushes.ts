@@ -1,5 +1,5 @@
 /*
- * I4: a flush that overlaps an older run cannot leave level 0 before that run, and a long run takes many jobs. Small flushes are
+ * A flush that overlaps an older run cannot leave level 0 before that run, and a long run takes many jobs (I4). Small flushes are
  * merged on level 0 meanwhile, so that they do not fill it.
  */
 import { CHUNK_BLOCKS } from "@holdfast/segment/stable";

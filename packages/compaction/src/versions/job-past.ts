@@ -11,13 +11,13 @@ import { type CompactionPlan, extentsFor } from "../plan.ts";
 import { ASIDE_LEVEL, datasetsIn } from "./aside.ts";
 import { DatasetBases, JOB_CUTS_MAX, type VolumeBases, basesBetween } from "./bases.ts";
 
-/** V8: the greatest {@link JobPast.pilesMax}. It exceeds the number of snapshots that one dataset can have. */
+/** The greatest {@link JobPast.pilesMax} (V8). It exceeds the number of snapshots that one dataset can have. */
 export const PILES_MAX = 384;
 
 /** The approximate encoded size of a segment reference with short keys. A longer reference counts as several piles. */
 export const PILE_REF_BYTES = 256;
 
-/** V8: the maximum bytes of old versions that a worker holds in memory. */
+/** The maximum bytes of old versions that a worker holds in memory (V8). */
 export const PILED_BYTES_MAX: number = 16 * MIB;
 
 /** The number of ids that a job gets for segments that are not its {@link CompactionResult.outputs}. */
@@ -31,7 +31,7 @@ const DATASET_CUTS = 4;
 
 /** The part of a job that concerns snapshots. */
 export interface JobPast {
-  /** V5: the snapshots and bookmarks of the datasets in the job's inputs, as of planning, ordered by dataset. */
+  /** The snapshots and bookmarks of the datasets in the job's inputs, as of planning, ordered by dataset (V5). */
   readonly bases: readonly DatasetBases[];
   /** Set if there were too many bases to list. The job then knows only the bases of these datasets, and ends where it would need others. */
   readonly known: Readonly<Record<"first" | "last", bigint>> | undefined;

@@ -1,5 +1,5 @@
 /*
- * V8: collects the versions that a job sets aside, one pile for each snapshot of the current dataset, and writes them as segments.
+ * Collects the versions that a job sets aside, one pile for each snapshot of the current dataset, and writes them as segments (V8).
  *
  * A pile gets its blocks when its size is known. So a job needs no extent and no open segment for each snapshot.
  */

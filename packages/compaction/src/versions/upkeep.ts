@@ -15,7 +15,7 @@ import { ASIDE_LEVEL, datasetsIn, inGroup, leastCutOf, sharesChunk } from "./asi
 import { type DatasetBases, type VolumeBases, basesBetween, countBases, newestWithin } from "./bases.ts";
 import { type Group, segmentsIn } from "./groups.ts";
 
-/** V7: the maximum number of a group's segments that may cover one key. */
+/** The maximum number of a group's segments that may cover one key (V7). */
 export const GROUP_OVERLAP_MAX = 8;
 
 /** The maximum number of segments in one step. Each may change a leaf of the manifest and leaves of the free-space tree. */
@@ -132,7 +132,7 @@ function crowdIn(group: Group): readonly SegmentRef[] | undefined {
 }
 
 /**
- * V10: true if a segment should be rewritten to drop deletions. No base is ever added at a past cut, so a smaller count means
+ * True if a segment should be rewritten to drop deletions (V10). No base is ever added at a past cut, so a smaller count means
  * that one was destroyed.
  *
  * A long segment with few deletions waits until half of its bases are gone. Otherwise each pruned snapshot could rewrite the

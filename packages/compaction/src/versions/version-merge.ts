@@ -64,7 +64,7 @@ export class VersionMerge {
     }
   }
 
-  /** V6, V7: each row of a group goes to the newest snapshot that still sees it. */
+  /** Each row of a group goes to the newest snapshot that still sees it (V6, V7). */
   async #regroup(): Promise<void> {
     const merged = this.#merged;
     const cut = Math.max(...this.#job.upper.map(groupCutOf));
@@ -99,7 +99,7 @@ export class VersionMerge {
     return undefined;
   }
 
-  /** V1: the newest row of a key takes the place of the others. */
+  /** The newest row of a key takes the place of the others (V1). */
   #replaceOlder(newest: ItemPosition): void {
     let since = sinceAt(newest);
     for (let depth = 1; ; depth += 1) {
@@ -111,14 +111,14 @@ export class VersionMerge {
     setCutsAt(newest, { cut: cutAt(newest), since });
   }
 
-  /** V2: saves a version that was replaced at the cut `until`, if a snapshot still sees it. */
+  /** Saves a version that was replaced at the cut `until`, if a snapshot still sees it (V2). */
   #setAside(row: ItemPosition, until: number): void {
     const snapshot = newestWithin(this.#bases.snapshots, { since: cutAt(row), cut: until });
     if (snapshot !== undefined) this.#piles.add(snapshot, row);
   }
 
   /**
-   * V14: returns what a rewrite keeps of a shadowed row: the row, a deletion, or nothing. The newer row is not an
+   * Returns what a rewrite keeps of a shadowed row: the row, a deletion, or nothing (V14). The newer row is not an
    * input, so its `since` cannot be lowered.
    */
   #remainsUnder(row: ItemPosition, until: number): ItemPosition | undefined {

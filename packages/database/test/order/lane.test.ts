@@ -17,7 +17,7 @@ async function lastValueAfterDecline(holdfast: Subject): Promise<string | undefi
   return found;
 }
 
-test("D42: a put that the lane declines keeps its place before later calls", async () => {
+test("a put that the lane declines keeps its place before later calls (D42)", async () => {
   expect(await lastValueAfterDecline(subject)).toBe("declined");
 });
 

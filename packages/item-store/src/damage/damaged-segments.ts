@@ -1,7 +1,7 @@
 /*
  * Decides whether a read may skip a corrupt block (docs/internals/protocols/damage.md).
  *
- * V15: it may if the keys of all lost rows are known, and each one that it asks for has a newer row in its own sources. The rule holds
+ * It may if the keys of all lost rows are known, and each one that it asks for has a newer row in its own sources (V15). The rule holds
  * whether the block is damaged or was reused, so nothing here needs the server.
  */
 import { LOST_KEYS_MAX } from "@holdfast/compaction/internal";
@@ -69,7 +69,7 @@ export class DamagedSegments {
     this.#options = options;
   }
 
-  /** V16: a reader for a segment that could not be opened, if its index can be read or rebuilt. Rethrows `error` otherwise. */
+  /** A reader for a segment that could not be opened, if its index can be read or rebuilt (V16). Rethrows `error` otherwise. */
   async rebuilt(ref: SegmentRef, error: unknown): Promise<SegmentReader> {
     const salvage = await this.#salvageOf(ref, { error, number: undefined });
     if (salvage.reader === undefined || !explains(salvage, { error, number: undefined })) throw error;
@@ -196,7 +196,7 @@ async function hearWitnesses(
   return { witnessed, replaced };
 }
 
-/** V17: the distinct keys of other rows that a lost one may have replaced; one more than the limit if there are more. */
+/** The distinct keys of other rows that a lost one may have replaced; one more than the limit if there are more (V17). */
 async function olderKeys(salvage: Salvage, { olderIn }: DamagedRead): Promise<readonly Key[]> {
   const keys = new Map<string, Key>();
   for (const { open } of salvage.gaps.flatMap(({ range }) => olderIn?.(range) ?? []))

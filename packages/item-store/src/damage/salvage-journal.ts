@@ -1,7 +1,7 @@
 /*
  * Replays what is left of a damaged journal (docs/internals/protocols/damage.md).
  *
- * V22: each valid entry is kept, even after a gap, since its own checksum proves it intact. Each key that can be read in a lost entry
+ * Each valid entry is kept, even after a gap, since its own checksum proves it intact (V22). Each key that can be read in a lost entry
  * gets a deletion at that place. A gap whose keys are not certain is marked as inexact. A broken last entry is not a gap: it may never
  * have been acknowledged.
  */
@@ -66,7 +66,7 @@ interface Pieces {
 export async function salvageJournal(replay: JournalReplay): Promise<SalvagedJournal> {
   const { device, region, sinceEpoch } = replay;
   const epochs: (Pieces & { readonly epoch: bigint; readonly image: HalfImage })[] = [];
-  // W3: at most two epochs are unrecorded.
+  // At most two epochs are unrecorded (W3).
   for (const epoch of [sinceEpoch + 2n, sinceEpoch + 1n]) {
     const image = await readHalf(device, halfOfEpoch(region, epoch));
     const found = piecesOf(image, { ...replay, epoch });
@@ -112,7 +112,7 @@ function piecesOf(image: HalfImage, place: EpochPlace): Pieces {
   return { pieces, endBlock };
 }
 
-/** W23: a gap among entries that were never flushed is no damage, and ends the epoch. */
+/** A gap among entries that were never flushed is no damage, and ends the epoch (W23). */
 function untilUnflushedGap(found: Pieces, { half }: HalfImage): Pieces {
   const last = found.pieces.at(-1);
   const flushedCount = last !== undefined && "entry" in last ? flushedCountAt(last.entry.header) : 0;
@@ -142,7 +142,7 @@ function replayPieces(pieces: readonly Piece[]): Pick<SalvagedJournal, "table" |
   const table = new ItemTable(STORED_VALUE_BYTES_MAX);
   const gaps: JournalGap[] = [];
   for (const [index, piece] of pieces.entries()) {
-    // U2: an entry's final cut is decided by the check after its write, and is recorded in the next entry.
+    // An entry's final cut is decided by the check after its write, and is recorded in the next entry (U2).
     const checkedCut = previousCutOf(pieces[index + 1]);
     if ("entry" in piece) {
       table.enterCut(Math.max(table.cut, cutsOfEntry(piece.entry).cut, checkedCut));

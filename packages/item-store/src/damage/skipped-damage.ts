@@ -1,4 +1,4 @@
-/* Tracks the damage that one scan skips. V17: older rows of the lost keys stay hidden. */
+/* Tracks the damage that one scan skips. Older rows of the lost keys stay hidden (V17). */
 import { type Gap, type ItemPosition, keyAt, type Salvage } from "@holdfast/segment/internal";
 import type { Key } from "@holdfast/wire-format";
 import { ManifestDamagedError } from "../errors/store-errors.ts";

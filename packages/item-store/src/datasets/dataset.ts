@@ -214,7 +214,7 @@ export class Dataset implements ItemCalls<ByteTypes> {
     const known = this.#port.tryRow(key);
     if (!hasLifetime(known?.value)) return known;
     const { endMs, owner } = readLifetime(known.value);
-    // Z12: an item that seems expired is read again, because a write that extends its lifetime may be in flight.
+    // An item that seems expired is read again, because a write that extends its lifetime may be in flight (Z12).
     if (endMs <= this.#port.lifetimes.nowMs) return this.#port.tryRow(key) && { value: undefined };
     return owner === undefined ? { value: copyBytes(userValueOf(known.value)) } : undefined;
   }

@@ -1,7 +1,7 @@
 /*
  * Reads a feed to its end, from the server's file or by requests.
  *
- * D40. In the file only an intact end mark at the reader's position is the end. Anything else may be a write in progress, data from
+ * In the file only an intact end mark at the reader's position is the end (D40). Anything else may be a write in progress, data from
  * after the ring has wrapped around or an emptied file, and only the server can tell these apart.
  */
 import { type Clock, concatBytes, type SharedFileReader } from "@holdfast/environment/internal";

@@ -35,7 +35,7 @@ const WINDOW_MS = 1000;
 const WHOLE_READS_MIN = 3;
 
 /**
- * D50: after this many gets from the feed without a write, the member takes the range's READ lock. That many gets cost
+ * After this many gets from the feed without a write, the member takes the range's READ lock (D50). That many gets cost
  * about as much as handing the lock over.
  */
 const QUIET_READS_MIN = 8192;
@@ -199,7 +199,7 @@ export class Follower {
     await cancellable(askWhenIdle(), signal, "the read");
   }
 
-  /** D36: stops following the feed. Called before the member reports to a new server. */
+  /** Stops following the feed (D36). Called before the member reports to a new server. */
   stop(): void {
     this.#stopCount += 1;
     this.#drop();
@@ -239,8 +239,8 @@ export class Follower {
   }
 
   /**
-   * Counts a get from the feed. D50: each such get costs a system call, so the member takes the READ lock of a range
-   * that it reads very often and that nobody writes.
+   * Counts a get from the feed. Each such get costs a system call, so the member takes the READ lock of a range
+   * that it reads very often and that nobody writes (D50).
    */
   #noteKey(own: Key, range: CachedRange): void {
     this.#note(range, { start: own, end: own });

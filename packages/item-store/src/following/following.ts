@@ -1,8 +1,8 @@
 /*
  * Reads under the server's locks, from one feed (docs/internals/protocols/served-ranges.md).
  *
- * D33: a read needs a look (one reading of the feed to its end) that began after the call. D34: its result is valid only if, after its data
- * was fetched, the lease still runs and this member has not reported to a later server.
+ * A read needs a look (one reading of the feed to its end) that began after the call (D33). Its result is valid only if, after its data
+ * was fetched, the lease still runs and this member has not reported to a later server (D34).
  */
 import { cancellable } from "@holdfast/environment/internal";
 import { type SegmentRef, StaleSegmentError } from "@holdfast/segment";

@@ -3,7 +3,7 @@
  *
  * A dataset is *fed* once a follower has asked for one of its ranges: all later writes there enter the feed. A flush then moves the earlier
  * ones to the manifest. From then on a range of the dataset *begins* when the store is seen to hold its lock, and *ends* with that lock.
- * D49: a whole dataset begins under a span, beside which no other member can write there (W17). It ends with any of the store's locks in it.
+ * A whole dataset begins under a span, beside which no other member can write there (W17, D49). It ends with any of the store's locks in it.
  */
 import { invariant } from "@holdfast/environment";
 import type { LockRange } from "@holdfast/lock-protocol";
@@ -80,7 +80,7 @@ export class Publisher {
       if (!fed.has(familyOf(range)))
         fed.set(familyOf(range), { range: keysOfRun(range.start, WHOLE_FAMILY), isFlushed: false });
     const start = isNew ? this.#startOf(publication) : undefined;
-    // D38. A new follower lacks all entries before its start, so those writes must first be flushed to the manifest.
+    // A new follower lacks all entries before its start, so those writes must first be flushed to the manifest (D38).
     const unflushed = [...fed.values()].filter(({ isFlushed }) => isNew || !isFlushed);
     await Promise.all(unflushed.map(({ range }) => this.#sources.memtables.flushRange(range)));
     if (publication !== this.#publication) return { start: undefined };
@@ -105,7 +105,7 @@ export class Publisher {
     if (followers?.delete(rid) === true && followers.size === 0) this.end();
   }
 
-  /** D31, D32: called for each group after its check, synchronously with applying it. */
+  /** Called for each group after its check, synchronously with applying it (D31, D32). */
   committed(group: readonly { readonly items: { readonly operations: readonly Operation[] } }[]): void {
     const publication = this.#publication;
     if (publication === undefined) return;
@@ -124,7 +124,7 @@ export class Publisher {
     if (records.length > 0) this.#append(records);
   }
 
-  /** D35: called when the store releases a lock, after its items were flushed. Ends the range in the feed, or its whole dataset. */
+  /** Called when the store releases a lock, after its items were flushed (D35). Ends the range in the feed, or its whole dataset. */
   revoked(lock: KeyRange): void {
     if (this.#publication === undefined) return;
     const spanned = keysOfSpan(lock);
@@ -134,8 +134,8 @@ export class Publisher {
   }
 
   /**
-   * D39: publishes the earliest deadline among the commits in flight that depend on an item's lifetime; `Infinity` if
-   * there is none.
+   * Publishes the earliest deadline among the commits in flight that depend on an item's lifetime; `Infinity` if
+   * there is none (D39).
    */
   due(dueMs: number): void {
     if (dueMs === this.#dueMs) return;
@@ -236,7 +236,7 @@ export class Publisher {
   }
 
   /**
-   * D37. Ends the store if the feed's file cannot be emptied. Followers would keep reading that stale file, so this
+   * Ends the store if the feed's file cannot be emptied (D37). Followers would keep reading that stale file, so this
    * store must not acknowledge another write or give up a lock.
    */
   #orFail<T>(step: () => T): T | undefined {

@@ -245,7 +245,7 @@ export class EntryBuilder {
  * Finds the entries of one half: the first determines the epoch, and parsing stops at the first entry that does not continue the chain.
  * Never throws, whatever the bytes are.
  *
- * W23: each entry says which entries before it were on stable storage. So an entry of an epoch after `sinceEpoch` that lies beyond that
+ * Each entry says which entries before it were on stable storage (W23). So an entry of an epoch after `sinceEpoch` that lies beyond that
  * point may prove that the missing one was once complete: see `strayBlock`.
  */
 export function parseJournalHalf(

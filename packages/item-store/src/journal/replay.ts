@@ -165,7 +165,7 @@ function tableOf(halves: readonly OpenedHalf[]): ItemTable {
     parsed.entries.map((entry) => ({ bytes, entry, ...cutsOfEntry(entry) })),
   );
   entries.forEach(({ bytes, entry, cut }, index) => {
-    // U2: an entry's final cut is decided by the check after its write, and is recorded in the next entry.
+    // An entry's final cut is decided by the check after its write, and is recorded in the next entry (U2).
     table.enterCut(Math.max(table.cut, cut, entries[index + 1]?.previousCut ?? 0));
     visitItems(bytes, entry, (key, seq, value) => putNewest(table, key, seq, value));
   });

@@ -137,8 +137,8 @@ export class CommitDeadlines {
   }
 
   /**
-   * Z14: a transaction that is queued after one with a look-ahead takes effect at that later time, so its items must
-   * live until then.
+   * A transaction that is queued after one with a look-ahead takes effect at that later time, so its items must
+   * live until then (Z14).
    */
   #isInTime({ fromMs = -Infinity, untilMs = Infinity }: SeenAlive): boolean {
     const { clock, commits } = this.#sources;

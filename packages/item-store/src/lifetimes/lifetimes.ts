@@ -1,9 +1,9 @@
 /*
  * Gives items their lifetimes, and decides whether they have ended (docs/internals/protocols/lifetimes.md).
  *
- * Z2: each read checks the expiry of the item that it has fetched. So an ended item is absent at once, however late the reaper deletes it.
+ * Each read checks the expiry of the item that it has fetched (Z2). So an ended item is absent at once, however late the reaper deletes it.
  *
- * Z12: an item that is alive after the fetch was alive at the fetch too. An item that has ended afterwards may have been renewed in
+ * An item that is alive after the fetch was alive at the fetch too (Z12). An item that has ended afterwards may have been renewed in
  * between, so its end counts only for a row that was fetched after the end was known.
  */
 import type { Clock } from "@holdfast/environment/internal";

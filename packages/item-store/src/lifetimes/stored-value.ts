@@ -14,7 +14,7 @@ import type { EntryLifetime } from "../types/lifetimes.ts";
 
 const PERMANENT: Lifetime = { endMs: Infinity, owner: undefined };
 
-/** The value as it is stored. Z1: a permanent value gets a header only if it would be mistaken for one. */
+/** The value as it is stored. A permanent value gets a header only if it would be mistaken for one (Z1). */
 export function storedValueOf(value: Uint8Array, lifetime: Lifetime | undefined): Uint8Array {
   if (lifetime !== undefined) return withLifetime(value, lifetime);
   return hasLifetime(value) ? withLifetime(value, PERMANENT) : value;

@@ -1,10 +1,10 @@
 /*
  * Reads the snapshots and changes of a dataset from one manifest and the device. It knows no server and takes no lock.
  *
- * V4: the version of a key in snapshot C is the row with the greatest cut below C. Among equal cuts, rows that were set aside come first,
+ * The version of a key in snapshot C is the row with the greatest cut below C (V4). Among equal cuts, rows that were set aside come first,
  * then live ones by age. Groups of earlier snapshots hold nothing that C sees.
  *
- * V11: the changes from B to C are those versions whose cut is at least B. A row below B can never hide one of them, so segments and
+ * The changes from B to C are those versions whose cut is at least B (V11). A row below B can never hide one of them, so segments and
  * data blocks without a cut from B to below C are not read (V12).
  */
 import { ASIDE_LEVEL, type ManifestView } from "@holdfast/compaction/internal";
@@ -94,7 +94,7 @@ export class PastItems {
     }
   }
 
-  /** V4: a row that the snapshot sees replaces a lost live one if it comes earlier in the order of the sources. */
+  /** A row that the snapshot sees replaces a lost live one if it comes earlier in the order of the sources (V4). */
   #passFor(ref: SegmentRef, view: ManifestView, walk: PastWalk): ReturnType<DamagedSegments["passFor"]> {
     const { range, from = 0, to, skips } = walk;
     const witnessesIn = (gap: KeyRange): readonly Witness[] => {
@@ -122,7 +122,7 @@ export class PastItems {
     };
     const pass = this.#readers.damage.passFor({ ref, range, witnessesIn, olderIn, skips });
     return async (number, error) => {
-      // V12: the index may show that the block has no row for this walk.
+      // The index may show that the block has no row for this walk (V12).
       if (number === undefined || (await this.#open(ref)).blocksIn(range, from, to).includes(number))
         return await pass(number, error);
       if (!isBadRead(error)) throw error;

@@ -6,7 +6,7 @@
  * one step, so they are seen in one of them. After the await of a segment's read, memory is searched again, since a local
  * commit may have come in between. Before all these come the items that are cached by their text, which no memtable can hide.
  *
- * Z10: a key that an overdue commit writes is not known until that commit is applied.
+ * A key that an overdue commit writes is not known until that commit is applied (Z10).
  *
  * A stale segment means that the manifest is older than the reuse of its space: it is fetched again and the read starts over. A
  * second failure with the same manifest means damage.

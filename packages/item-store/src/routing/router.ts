@@ -226,7 +226,7 @@ export class Router {
     return this.#ports.server?.isServedHere(range.range) === true || this.isShipped(range, "write");
   }
 
-  /** D26: sends an increment to the server. Resolves with the item before the increment; undefined if nothing was written. */
+  /** Sends an increment to the server (D26). Resolves with the item before the increment; undefined if nothing was written. */
   async increment(
     write: Operation,
     range: CachedRange,
@@ -241,7 +241,7 @@ export class Router {
   }
 
   /**
-   * D27: sends a call of the procedure to the server. Resolves with the reply of the procedure; undefined if nothing
+   * Sends a call of the procedure to the server (D27). Resolves with the reply of the procedure; undefined if nothing
    * was written.
    */
   async call(

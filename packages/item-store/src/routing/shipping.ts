@@ -182,7 +182,7 @@ export class Shipping {
     }
   }
 
-  /** D7: reads the result that the former server has stored. Undefined if that server has not executed the write. */
+  /** Reads the result that the former server has stored (D7). Undefined if that server has not executed the write. */
   async #resultAfterFailOver({ term, slot, sequence }: SentWrite): Promise<Uint8Array | undefined> {
     const { rid, server } = this.#sources.ports;
     const result = resultInSlot(sequence, await this.#readSlot(slotKey(rid, slot)));
@@ -190,7 +190,7 @@ export class Shipping {
     return result;
   }
 
-  /** W14: the result of a write whose request has failed. @throws unless the receipt proves that the write was executed. */
+  /** The result of a write whose request has failed (W14). @throws unless the receipt proves that the write was executed. */
   async #resultInReceipt(request: SentWrite, cause: unknown): Promise<Uint8Array> {
     // A write to the server in this process has no slot. It has failed only if the receipt lacks its journal entry.
     const result =

@@ -5,7 +5,7 @@
  * The server refuses a span rather than take a lock from a writer, and names the lock ranges in its way. These are the dataset's holes from
  * then on, so later spans go around them.
  *
- * W18: spans are fetched while the call holds no lock. They are taken from the cache, after all its single locks and without a wait. So
+ * Spans are fetched while the call holds no lock (W18). They are taken from the cache, after all its single locks and without a wait. So
  * they need no place in the order of locks. A call that keeps losing its spans takes single locks only.
  */
 import type { LockMode } from "@holdfast/lock-protocol";

@@ -69,7 +69,7 @@ export class MomentTaker {
   }
 
   /**
-   * W8: asks the server to postpone reusing the segments of `range`, until the result is called. Undefined if one of
+   * Asks the server to postpone reusing the segments of `range`, until the result is called (W8). Undefined if one of
    * them is already gone.
    */
   async spare(moment: Moment, range: KeyRange, line?: string): Promise<Cancel | undefined> {

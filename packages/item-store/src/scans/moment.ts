@@ -141,7 +141,7 @@ export class Moment {
     return await this.sources.segments.get(key, this.view, (range) => this.#inMemory(range));
   }
 
-  /** Z11: true if an item with this lifetime was alive at this moment. */
+  /** True if an item with this lifetime was alive at this moment (Z11). */
   isAlive({ endMs, owner }: Lifetime): boolean | Promise<boolean> {
     const { nowMs, census } = this.ends;
     if (endMs <= nowMs) return false;

@@ -1,7 +1,7 @@
 /*
  * A scan: the items of a range as of one moment, page by page (docs/internals/protocols/scans.md).
  *
- * W6: the READ locks of the range are held together, for as long as the capture takes. A scan with a small limit first tries with the
+ * The READ locks of the range are held together, for as long as the capture takes (W6). A scan with a small limit first tries with the
  * locks at its beginning only. No lock is held while a page is read or consumed, so a slow scan stops no writer.
  *
  * Nothing is given to the caller until the first page is known to be valid. Up to then the scan may start over. A scan that ends with

@@ -124,7 +124,7 @@ export class Walk {
     }
   }
 
-  /** W19: a range may be cached only under its own lock, because losing a span does not invalidate the cache. */
+  /** A range may be cached only under its own lock, because losing a span does not invalidate the cache (W19). */
   #hasOwnLock({ range }: CachedRange): boolean {
     const hold = this.moment.sources.ports.locks.tryAcquire(range, "read");
     hold?.release();
@@ -133,7 +133,7 @@ export class Walk {
 }
 
 /**
- * W7: continues reading a moment of which the caller has already seen a part, so that it cannot switch to a newer one. A read that meets
+ * Continues reading a moment of which the caller has already seen a part, so that it cannot switch to a newer one (W7). A read that meets
  * a stale segment is retried once, because the device may have returned wrong bytes.
  *
  * @throws {@link ScanExpiredError} `ERR_HOLDFAST_SCAN_EXPIRED`; {@link ManifestDamagedError} `ERR_HOLDFAST_MANIFEST_DAMAGED`.

@@ -189,7 +189,7 @@ export class Executor implements OperationExecutor {
     this.feed.close();
   }
 
-  /** D9: a lock from a later server must not serve an operation of an earlier one, whose caller may have found its slot unchanged. */
+  /** A lock from a later server must not serve an operation of an earlier one, whose caller may have found its slot unchanged (D9). */
   #isLive({ term, signal }: OperationCaller): boolean {
     return this.#isOpen && !signal.aborted && this.#sources.ports.term() === term;
   }
@@ -265,7 +265,7 @@ export class Executor implements OperationExecutor {
     return place.ready?.promise.then(withKeysHeld) ?? withKeysHeld();
   }
 
-  /** D26: executes an increment as a transaction on the server, starting from the value after all admitted writes. */
+  /** Executes an increment as a transaction on the server, starting from the value after all admitted writes (D26). */
   async #increment(work: Work, names: readonly string[], slot: Slot | undefined): Promise<ShipmentResult> {
     const {
       caller,
@@ -499,7 +499,7 @@ export class Executor implements OperationExecutor {
   }
 
   /**
-   * D15: if the lease has expired after a read, confirms that this is still the server. Waiting for a renewal would not
+   * If the lease has expired after a read, confirms that this is still the server (D15). Waiting for a renewal would not
    * work: on a slow device the server's short lease is over before each renewal arrives.
    */
   #confirmed<T>(reading: Promise<T>, caller: OperationCaller): Promise<T | undefined> {

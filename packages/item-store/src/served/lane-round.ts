@@ -72,7 +72,7 @@ export class LaneRound {
     for (const call of request.calls) verdicts.push(this.#judge(call, caller));
     if (this.#operations.length === count) return undefined;
     const encoded = encodeVerdicts(verdicts);
-    // D43: the results are stored in the caller's slot, in the same transaction as the writes.
+    // The results are stored in the caller's slot, in the same transaction as the writes (D43).
     this.#write(slotItem(caller.rid, request, encoded), slots);
     return encoded;
   }
@@ -136,7 +136,7 @@ export class LaneRound {
     return before === undefined ? NO_BYTES : new Uint8Array(before);
   }
 
-  /** D46: keys with a write in the journal's queue are `UNKNOWN`, because that write may still be refused. */
+  /** Keys with a write in the journal's queue are `UNKNOWN`, because that write may still be refused (D46). */
   #listChanging(): Map<string, Lookup> {
     const changing = new Map<string, Lookup>();
     for (const { key } of this.#sources.commits.unapplied()) changing.set(keyName(key), UNKNOWN);
@@ -152,7 +152,7 @@ export class LaneRound {
     this.#changing?.set(keyName(key), value);
   }
 
-  /** D45: takes a cached WRITE lock, with that of the log if the dataset is watched. */
+  /** Takes a cached WRITE lock, with that of the log if the dataset is watched (D45). */
   #lock(range: CachedRange): boolean {
     const { ports, logs } = this.#sources;
     if (this.#held.has(range)) return true;

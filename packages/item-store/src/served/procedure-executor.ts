@@ -145,7 +145,7 @@ export class ProcedureExecutor {
       writes.push({ name, key, value, isRelaxed: call.isRelaxed });
     const reply = utf8.encode(result.reply);
     if (reply.length > SHIPPED_BYTES_MAX || !admission.isLive(caller)) return { verdict: "declined" };
-    // D28: wake-ups are registered before the validation, which detects any earlier write. So no write is missed.
+    // Wake-ups are registered before the validation, which detects any earlier write (D28). So no write is missed.
     for (const key of result.wakeKeys ?? []) admission.sleepers.add(caller.rid, keys.key(key));
     if (writes.length === 0) return { verdict: await admission.confirm(reads, caller), reply };
     if (

@@ -1,7 +1,7 @@
 /*
  * Deletes items that have expired, or whose owner has ended.
  *
- * Z3: a deletion commits in one transaction with a read that finds the item ended. An expired row is only a hint, because its key
+ * A deletion commits in one transaction with a read that finds the item ended (Z3). An expired row is only a hint, because its key
  * may have been written again since.
  */
 import { hasLifetime, readLifetime } from "@holdfast/segment/internal";

@@ -569,8 +569,8 @@ export class ItemStore implements LiveStore {
     if (typeof to !== "string" || !Object.hasOwn(LOCK_MODE_NUMBERS, to))
       throw wrongType("to", "a mode of locks", to);
     this.#checkFailure();
-    // W19: a span (one READ lock over several lock ranges) has no writes and no cached items of its own, so there is
-    // nothing to flush or drop.
+    // A span (one READ lock over several lock ranges) has no writes and no cached items of its own, so there is
+    // nothing to flush or drop (W19).
     if (this.#parts.router.spans.revoked(lock)) {
       this.#parts.cache.refuseRunningReads();
       this.#parts.publisher.revoked(lock);

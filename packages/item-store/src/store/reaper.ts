@@ -1,10 +1,10 @@
 /*
  * Turns expired items into deletions, so that watchers see them and their space returns (docs/internals/protocols/lifetimes.md).
  *
- * Z4: each member reaps its memtables, and the server's member also the segments. A row is always in one of them, or in a journal whose
+ * Each member reaps its memtables, and the server's member also the segments (Z4). A row is always in one of them, or in a journal whose
  * replay makes a segment. The reaper keeps nothing that a successor needs.
  *
- * Z15: a round runs when the earliest known expiry is due, or after an event that may have brought an earlier one.
+ * A round runs when the earliest known expiry is due, or after an event that may have brought an earlier one (Z15).
  */
 import { type Aborter, type Cancel, checkLive, makeAborter, onAbort } from "@holdfast/environment/internal";
 import { type Lifetime, StaleSegmentError } from "@holdfast/segment/internal";

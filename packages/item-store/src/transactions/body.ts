@@ -44,7 +44,7 @@ export interface Given {
   /** The id of the reservation of keys that the server holds for this attempt. */
   readonly reservation?: bigint | undefined;
   readonly lasting?: LastingMoment | undefined;
-  /** Z13: the future time to which this attempt looks ahead. Items that expire by then count as expired already. */
+  /** The future time to which this attempt looks ahead (Z13). Items that expire by then count as expired already. */
   readonly fromMs?: number | undefined;
 }
 

@@ -1,8 +1,8 @@
 /*
  * Adds the rows of the log to each transaction that writes to a watched dataset (docs/internals/protocols/watches.md).
  *
- * J1: under a WRITE lock of items, this member knows whether their dataset is watched. J2: changes and rows are one transaction. J3: places
- * are taken under the log's WRITE lock, with no await before the submission, so they rise in the order of effect.
+ * Under a WRITE lock of items, this member knows whether their dataset is watched (J1). Changes and rows are one transaction (J2). Places
+ * are taken under the log's WRITE lock, with no await before the submission, so they rise in the order of effect (J3).
  */
 import type { LockMode } from "@holdfast/lock-protocol";
 import type { Key } from "@holdfast/wire-format";
@@ -21,7 +21,7 @@ type Wanted = ReadonlyMap<CachedRange, LockMode>;
 
 const NO_LOGS: Wanted = new Map();
 
-/** J6: a row that marks missing changes. */
+/** A row that marks missing changes (J6). */
 const GAP: LogRow = { changes: [], isContinued: false };
 
 /** The present limits of a store. */

@@ -47,7 +47,7 @@ export const GROUP_BYTES_MAX = 1_048_576;
 export const COMMIT_QUEUE_BYTES_MAX: number = 64 * 1024 * 1024;
 
 /**
- * J8: the maximum bytes of change-log rows that may use the reserve for deletions in one epoch. More could fill it, and
+ * The maximum bytes of change-log rows that may use the reserve for deletions in one epoch (J8). More could fill it, and
  * only a flush can free them.
  */
 const RESERVED_ROWS_BYTES_MAX = 32_768;
@@ -164,7 +164,7 @@ export class GroupCommit {
     return this.#hold?.untilMs ?? -Infinity;
   }
 
-  /** Z13: begins no group before this time of the wall clock. Setting that clock back does not prolong the wait. */
+  /** Begins no group before this time of the wall clock (Z13). Setting that clock back does not prolong the wait. */
   holdUntil(untilMs: number | undefined): void {
     if (untilMs === undefined || untilMs <= this.heldUntilMs) return;
     const { clock } = this.#options;
@@ -345,8 +345,8 @@ export class GroupCommit {
   async #noteCut(): Promise<boolean> {
     const { journal } = this.#options;
     if (this.#failure !== undefined) throw this.#failure;
-    // W26: a power loss must lose neither a write that belongs to a snapshot, nor the entry that excludes a write from
-    // it.
+    // A power loss must lose neither a write that belongs to a snapshot, nor the entry that excludes a write
+    // from it (W26).
     if (journal.hasUnflushed) await this.flush();
     if (journal.misnumberedEpoch === undefined) return true;
     if (journal.misnumberedEpoch !== journal.epoch || !journal.hasRoom(0)) return false;
@@ -356,7 +356,7 @@ export class GroupCommit {
   }
 
   /**
-   * W23: writes an empty entry which records that earlier ones are durable. An epoch that has ended or is full needs no
+   * Writes an empty entry which records that earlier ones are durable (W23). An epoch that has ended or is full needs no
    * proof, because its items are on their way into segments.
    */
   async #proveFlush(): Promise<void> {
@@ -498,7 +498,7 @@ export class GroupCommit {
     return true;
   }
 
-  /** J8: queued deletions whose change-log rows need space drop those rows, and log a gap instead. */
+  /** Queued deletions whose change-log rows need space drop those rows, and log a gap instead (J8). */
   #shedRows(): void {
     this.#leanEpoch = this.#options.journal.epoch;
     this.#queue = this.#queue.map((queued) => {

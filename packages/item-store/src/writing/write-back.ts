@@ -5,11 +5,11 @@ import type { Cancel, Clock } from "@holdfast/environment/internal";
 import type { Journal } from "../journal/journal.ts";
 import type { Durability, Operation } from "../types/operation.ts";
 
-/** W25: the flush of a relaxed entry begins after this time. */
+/** The flush of a relaxed entry begins after this time (W25). */
 const FLUSH_AFTER_MS = 500;
 
 /**
- * W25: while an unflushed entry is this old, groups wait for the device. So a slow device does not increase what a
+ * While an unflushed entry is this old, groups wait for the device (W25). So a slow device does not increase what a
  * power failure can lose.
  */
 const UNFLUSHED_MS_MAX = 1000;
@@ -38,7 +38,7 @@ export class WriteBack {
     this.#options = options;
   }
 
-  /** W22: one strict write makes its group strict. */
+  /** One strict write makes its group strict (W22). */
   durabilityOf(
     group: readonly { readonly items: { readonly operations: readonly Operation[] } }[],
   ): Durability {

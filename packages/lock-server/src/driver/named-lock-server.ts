@@ -212,7 +212,7 @@ export class NamedLockServer {
       return;
     }
     const lessee = this.#lessees.get(sender.rid);
-    // K10: refuses a request that was relayed by a member that the client no longer uses. That member may have been
+    // Refuses a request that was relayed by a member that the client no longer uses (K10). That member may have been
     // paused, and deliver an outdated report of the client's locks.
     if ((sender.route ?? 0) < (lessee?.route ?? 0)) return respond(NAMED_LOCK_REFUSALS.noLease, EMPTY);
     if (command === NAMED_LOCK_COMMANDS.reportNames)
@@ -379,7 +379,7 @@ export class NamedLockServer {
     this.#options.log?.warn({ event: "calls.wait", awaited }, "calls have waited for 10 s");
   }
 
-  /** K14: renews a lease with another length, after the store has recorded that length. */
+  /** Renews a lease with another length, after the store has recorded that length (K14). */
   #resize(lessee: Lessee, length: LeaseLength, respond: Respond): void {
     const { rid, member, route } = lessee;
     if (length.leaseMs === 0 || route !== undefined) return respond(LOCK_REFUSALS.malformed, EMPTY);

@@ -1,7 +1,7 @@
 /*
  * The named locks of one term: holders, queues and tokens. It is pure: each change returns the decisions that follow from it.
  *
- * K1: the acquisitions for a name are granted in order, each when it conflicts with no holder. K2: each grant has a greater token than all before.
+ * The acquisitions for a name are granted in order, each when it conflicts with no holder (K1). Each grant has a greater token than all before (K2).
  * The table decides nothing before `open`, because locks of earlier terms may still be unreported. Nor does it while it has no token.
  */
 import type { TokenRange, WaitStep } from "@holdfast/lock-protocol";

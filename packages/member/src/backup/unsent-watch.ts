@@ -1,5 +1,5 @@
 /*
- * Y19: a resting sender watches the server while the backup lacks a change.
+ * A resting sender watches the server while the backup lacks a change (Y19).
  *
  * Only the server has the timer of the backup, and a write under a cached lock does not wait for the server. So the sender keeps asking for
  * unsent changes. The server holds the question while there are none, which needs no timer. A paused server does not acknowledge the next

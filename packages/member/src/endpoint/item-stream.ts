@@ -135,7 +135,7 @@ export async function* writeItems(
   yield frames.add(ItemsBegin.encode(begin)).seal(FrameType.itemsBegin);
   for await (const page of pages)
     for (const entry of page) {
-      // Z8: an ephemeral item is not replicated, since its owner is no member of the target. An incremental stream sends a deletion
+      // An ephemeral item is not replicated, since its owner is no member of the target (Z8). An incremental stream sends a deletion
       // instead, because the target may have an older value.
       if (entry.ephemeral === true && begin.fromGuid === undefined) continue;
       const { key, value, expiresAtMs }: ChangedEntry =

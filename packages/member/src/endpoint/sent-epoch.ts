@@ -1,5 +1,5 @@
 /*
- * K11: the sender's epoch of tokens in a stream of items. It travels among the properties, so that receivers of release 0.2 read the stream.
+ * The sender's epoch of tokens in a stream of items (K11). It travels among the properties, so that receivers of release 0.2 read the stream.
  *
  * A receiver raises its epoch to the time of the snapshot anyway. So only a later epoch is sent.
  */

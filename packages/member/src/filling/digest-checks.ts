@@ -1,7 +1,7 @@
 /*
  * Compares objects with the digests of their origin while they are read.
  *
- * P8: a reader of a whole object gets its last bytes only if the digest matches. The readers of one member share the hashing, and the
+ * A reader of a whole object gets its last bytes only if the digest matches (P8). The readers of one member share the hashing, and the
  * server keeps the verdict, so later readers hash nothing.
  */
 import { cancellable, type Cryptography } from "@holdfast/environment/internal";

@@ -1,7 +1,7 @@
 /*
  * Copies a claimed range from the origin to the volume.
  *
- * P6: the request to the origin names the version of the cached object, because bytes of a different version belong to a different object.
+ * The request to the origin names the version of the cached object, because bytes of a different version belong to a different object (P6).
  */
 import { type Clock, type Cryptography, isBytes, type Origin, OriginError } from "@holdfast/environment";
 import type { ClaimedRange } from "@holdfast/on-demand";
@@ -45,7 +45,7 @@ export async function fetchRange(job: RangeJob): Promise<void> {
   await batches.complete();
 }
 
-/** P8: an object of one piece is compared with its digest before it is recorded. */
+/** An object of one piece is compared with its digest before it is recorded (P8). */
 async function fetchVerified(job: RangeJob, digest: Uint8Array): Promise<void> {
   const hash = job.cryptography.sha256?.();
   const chunks: Uint8Array[] = [];

@@ -1,5 +1,5 @@
 /*
- * B10: a member does not replace a living server whose writes it cannot see, unless its device is known to be a copy.
+ * A member does not replace a living server whose writes it cannot see, unless its device is known to be a copy (B10).
  *
  * A copy of a disk and a stale cache in front of that same disk look alike: the recorded server answers, and its beacon is not there. An
  * election is right on a copy. Behind a cache it gives one disk two servers, so the member leaves instead.

@@ -1,5 +1,5 @@
 /*
- * B9: a member that was cut off from its device verifies on the device that it is still a member before it writes again.
+ * A member that was cut off from its device verifies on the device that it is still a member before it writes again (B9).
  *
  * A fenced member's blocks belong to others, and it may be unable to reach a server that would tell it so. Its eviction is committed
  * before any block is released, and the cut lasts at least until then. So a reading that begins after the cut finds the eviction.

@@ -153,7 +153,7 @@ export class DatasetSweeper {
 
   async #remove(store: ItemStore, subjects: readonly DropSegmentsRequest[]): Promise<void> {
     const sweeps = subjects.map((subject) => ({ subject, emptied: this.#empty(store, subject) }));
-    // X4: all sweeps must settle before a failure triggers a retry.
+    // All sweeps must settle before a failure triggers a retry (X4).
     await Promise.allSettled(sweeps.map(({ emptied }) => emptied));
     // In order, because a child is found only through its parent.
     for (const { subject, emptied } of sweeps) {

@@ -90,7 +90,7 @@ export class ItemOwners implements Owners {
       if (rid !== this.#rid) foreign.push(owner);
       else if (!this.#open.has(scope)) ended.add(owner);
     }
-    // Z5: the server validates transactions, so it must learn that an owner has ended before any caller does.
+    // The server validates transactions, so it must learn that an owner has ended before any caller does (Z5).
     for (const owner of ended) {
       const { scope } = scopeOf(owner);
       if (this.#closing.has(scope)) await unlessAborted(this.#close(scope), signal, () => cancelled(signal));
@@ -159,7 +159,7 @@ export class ItemOwners implements Owners {
   }
 
   /**
-   * Z7: tells the server that this member has an open scope. The write need not wait for that: it can reach other members only by a later
+   * Tells the server that this member has an open scope (Z7). The write need not wait for that: it can reach other members only by a later
    * message of this session, or by an eviction.
    */
   #announce(): void {

@@ -152,7 +152,7 @@ export class LaneLink implements StoreLane {
     }
   }
 
-  /** D47: authenticates both ends with the secrets. The listener opens each connection with the challenge for a session, which is skipped. */
+  /** Authenticates both ends with the secrets (D47). The listener opens each connection with the challenge for a session, which is skipped. */
   #greet(
     stream: ByteStream,
     { secrets, term }: { readonly secrets: Uint8Array; readonly term: bigint },

@@ -155,7 +155,7 @@ export class ServerDirectory implements DatasetDirectory, DatasetEditor {
     return await ask();
   }
 
-  /** Sends the catalog of format 1 to the server. X6: reading under locks waits until the journals of dead members are replayed. */
+  /** Sends the catalog of format 1 to the server. Reading under locks waits until the journals of dead members are replayed (X6). */
   async #carryOver(): Promise<void> {
     const catalog = new ItemCatalog(this.#store());
     const send = (part: CarryOverRequest): Promise<unknown> =>

@@ -1,8 +1,8 @@
 /*
  * A living process gives back the blocks that its former reigns and memberships have left in quarantine (docs/internals/protocols/leaving.md).
  *
- * F13. A notice is sent only when the writes that it covers have settled, and a closed gate lets no further one through.
- * F14. It excludes the blocks of failed writes, which may land at any time.
+ * A notice is sent only when the writes that it covers have settled, and a closed gate lets no further one through (F13).
+ * It excludes the blocks of failed writes, which may land at any time (F14).
  *
  * A notice that no server takes costs space only, so a failure to deliver one is only logged.
  */

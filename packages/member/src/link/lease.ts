@@ -13,9 +13,9 @@
  * The short lease is renewed only while it is used, and for one normal lease after that. So it is still valid at the end of a slow
  * read, and an idle server does not read the device to renew it. A member that rests or stands by does the same with the normal lease, later.
  *
- * W27: in the page cache, a read without a lease checks the volume (read-check.ts). The lease is then renewed only for frequent reads.
+ * In the page cache, a read without a lease checks the volume (read-check.ts) (W27). The lease is then renewed only for frequent reads.
  *
- * G6: a member with a deputy has the short lease too, from before a server is told of the deputy until a server has recorded that there is none.
+ * A member with a deputy has the short lease too, from before a server is told of the deputy until a server has recorded that there is none (G6).
  *
  * Slow renewals stretch both lengths (G5). A stretch counts once a server has recorded it, and ends before a server is told so. At every
  * moment the lease is therefore no longer than the volume says.

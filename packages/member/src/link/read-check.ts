@@ -1,5 +1,5 @@
 /*
- * W27: a read without a lease is valid if the check of W1 passes after its data was fetched (docs/internals/protocols/members.md has the proof).
+ * A read without a lease is valid if the check of W1 passes after its data was fetched (W27, docs/internals/protocols/members.md has the proof).
  *
  * Only a check that completes synchronously counts, because no other read can then have fetched its data in the meantime. An asynchronous
  * check only prepares the next one: it reads a torn record again, or asks the server about an eviction.

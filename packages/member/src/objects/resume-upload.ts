@@ -1,7 +1,7 @@
 /*
  * Determines how far an upload had got when its member was evicted.
  *
- * W20: the result of a `publish` stays with the receipt, so the next member knows whether it took effect. O13: so does the draft.
+ * The result of a `publish` stays with the receipt, so the next member knows whether it took effect (W20). So does the draft (O13).
  */
 import { OutcomeUnknownError } from "@holdfast/item-store";
 import { ObjectError, ObjectHead, type ObjectPlace } from "@holdfast/object-store";

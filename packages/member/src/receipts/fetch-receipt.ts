@@ -51,7 +51,7 @@ async function read({ link, store }: Fetcher, { rid, slots }: AwaitedReceipt): P
   if (replayed === undefined) return undefined;
   if (slots.length === 0) return { replayed, slots: new Map() };
   const values = await store.readSlots(rid, slots);
-  // W14: the outcomes of shipped writes (slots) last only as long as the receipt, so check that it still exists after
-  // reading them.
+  // The outcomes of shipped writes (slots) last only as long as the receipt, so check that it still exists after
+  // reading them (W14).
   return (await ask()) && { replayed, slots: values };
 }

@@ -158,7 +158,7 @@ export class RunSession implements RunSink {
   }
 
   /**
-   * W20: finds out whether an operation took effect before the eviction. A blind retry of a rollback would undo writes made since the
+   * Finds out whether an operation took effect before the eviction (W20). A blind retry of a rollback would undo writes made since the
    * first one.
    */
   async #hasTakenEffect(operation: bigint): Promise<boolean> {

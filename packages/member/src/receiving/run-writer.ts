@@ -1,7 +1,7 @@
 /*
  * Writes items with rising keys into the segments of a run, and stages them.
  *
- * I1: a segment is staged only when it is durable and all segments before it are staged. So the staged segments are always a gapless
+ * A segment is staged only when it is durable and all segments before it are staged (I1). So the staged segments are always a gapless
  * prefix of the run. Full segments are finished in the background while the next one fills.
  */
 import type { Extent } from "@holdfast/alloc-extent";

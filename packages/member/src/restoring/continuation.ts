@@ -31,7 +31,7 @@ const OFFSETS_COUNT = RANGE_IDS / 4n;
 const IDS_END = 1n << 63n;
 
 /**
- * X8: skips the ids that earlier owners may have given and not sent. The skip itself is sent only with the next allocation, so several
+ * Skips the ids that earlier owners may have given and not sent (X8). The skip itself is sent only with the next allocation, so several
  * restores may start from one `nextId`. Their claims lead them to different ranges, whatever their clocks show. Restores that
  * never make their claim expect the same one, so the time in microseconds selects the place within the range.
  */

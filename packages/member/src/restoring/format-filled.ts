@@ -1,6 +1,6 @@
 /*
- * Makes a volume together with its first content. I9: its super blocks stay in memory until the content is stored and the member that
- * wrote it has left. Until then no other process recognises the device as a volume, even if this one dies.
+ * Makes a volume together with its first content. Its super blocks stay in memory until the content is stored and the member that
+ * wrote it has left (I9). Until then no other process recognises the device as a volume, even if this one dies.
  */
 import {
   BLOCK_BYTES,

@@ -127,7 +127,7 @@ async function restoreDataset(
   const dataset = await member.dataset(name, { signal });
   await dataset.destroySnapshot(SNAPSHOT, { signal });
   const { id, user } = await dataset.info({ signal });
-  // X8: promoting the restored dataset skips the ids that the original may have allocated since the backup. A restore
+  // Promoting the restored dataset skips the ids that the original may have allocated since the backup (X8). A restore
   // that continues a continuous backup has skipped them already.
   if (!isReceiving || isPlaceholder)
     await directory.promote({ id, name, keepsIds: continuation !== undefined }, signal);

@@ -76,7 +76,7 @@ export class VolumeCopy {
       await member.status({ signal }),
       await member.receiving.tokenEpoch({ signal }),
     ];
-    // K11: the copy gets a later token epoch than the original, so that the tokens of named locks keep rising.
+    // The copy gets a later token epoch than the original, so that the tokens of named locks keep rising (K11).
     const nowMs = BigInt(content.datasets[0]?.snapshot.createdMs ?? 0);
     const tokenEpoch = epoch < nowMs ? nowMs : epoch + 1n;
     const senderState = (await source.continuous.record(signal))?.state;
@@ -192,7 +192,7 @@ async function historyOf(fixed: FixedDataset, dataset: Dataset, signal: AbortSig
       name,
       `"${name}" is a replica, whose replication job would not recognize the new file: promote it first`,
     );
-  // U12: ephemeral snapshots are not copied unless they have a hold, which makes them outlive their member.
+  // Ephemeral snapshots are not copied unless they have a hold, which makes them outlive their member (U12).
   const kept = (await dataset.snapshots({ signal })).filter(
     ({ isEphemeral, holds }) => isEphemeral !== true || holds.length > 0,
   );

@@ -18,7 +18,7 @@ import { DoubtfulBlocks } from "./doubtful-blocks.ts";
 export interface WatchedBytes {
   readonly startBytes: bigint;
   readonly endBytes: bigint;
-  /** A4: everything from here on is watched too, because the volume may grow at any time. */
+  /** Everything from here on is watched too, because the volume may grow at any time (A4). */
   readonly grownFromBytes?: bigint;
   /** True for the places of hints, where a late write does no harm. */
   readonly isHint?: (offsetBytes: bigint) => boolean;

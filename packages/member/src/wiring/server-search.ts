@@ -178,7 +178,7 @@ export class ServerSearch {
   }
 
   /**
-   * Y21: checks the volume for a newer server after a knock, which is a connection to this member's socket. A new
+   * Checks the volume for a newer server after a knock, which is a connection to this member's socket (Y21). A new
    * server knocks because this member may still be connected to a paused server.
    */
   async lookForSuccessor(): Promise<void> {

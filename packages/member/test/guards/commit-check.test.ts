@@ -76,7 +76,7 @@ test("in the term and the generation that the member knows, a look at the device
   expect(link.asked).toEqual([]);
 });
 
-test("U1, U5: a cut on the device is not taken from there, but makes the member ask until a server has named it", async () => {
+test("a cut on the device is not taken from there, but makes the member ask until a server has named it (U1, U5)", async () => {
   const { server, link, check } = await fixture();
   await server.committer.mutate(async (trees) => trees.amend({ cut: 7 }));
 

@@ -70,7 +70,7 @@ test("a copy that could not be read is asked for again by the next look", async 
   expect(reads).toContain(bad);
 });
 
-test("W1: the server's own member reads the records only if its server has begun another one, and always sees a later term", async () => {
+test("the server's own member reads the records only if its server has begun another one, and always sees a later term (W1)", async () => {
   const { world, server, look, reads } = await fixture();
   const { leadership } = server;
   const check = async (): Promise<unknown> => {

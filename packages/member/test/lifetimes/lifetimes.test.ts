@@ -121,7 +121,7 @@ test("at rest no ended item is read, and a short opening deletes them", () =>
     expect(await storedKeys(await world.begin().opening)).toEqual(["c"]);
   }));
 
-test("Z8: an item keeps its end in a snapshot, a list of changes, a clone and a rollback", () =>
+test("an item keeps its end in a snapshot, a list of changes, a clone and a rollback (Z8)", () =>
   withPast(async ({ world, server, here }) => {
     const expiresAtMs = Math.floor(world.clock.wallMs()) + 1000;
     await here.snapshot("empty");

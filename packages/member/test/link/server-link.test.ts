@@ -334,7 +334,7 @@ test("a member that leaves reports nothing to a new server: it only says farewel
   expect(link.lease.isValid).toBe(false);
 });
 
-test("F6: a farewell that no server answers ends when the volume says that the member is none any more", async () => {
+test("a farewell that no server answers ends when the volume says that the member is none any more (F6)", async () => {
   const { world, link, server } = await joined();
   server.refusals.set(COMMAND_FAREWELL, 0);
   let isGone = false;

@@ -19,7 +19,7 @@ const A = 0xan;
 const B = 0xbn;
 const range = rangeOf(1);
 
-test("E8: an answer leaves only after a gate that began after the request came; one gate serves a batch", async () => {
+test("an answer leaves only after a gate that began after the request came; one gate serves a batch (E8)", async () => {
   const wiring = new Wiring();
   const a = wiring.join(A);
   await quiet();
@@ -134,7 +134,7 @@ test("a report that comes late, or is malformed, is refused", () => {
   expect(badPeers).toEqual([A, A]);
 });
 
-test("L3: a member whose session is gone keeps its locks until it is removed, and stops nobody else", async () => {
+test("a member whose session is gone keeps its locks until it is removed, and stops nobody else (L3)", async () => {
   const { server, granted, answer, badPeers } = bareServer([]);
   ask(server, A, "write", granted);
   await quiet();
@@ -151,7 +151,7 @@ test("L3: a member whose session is gone keeps its locks until it is removed, an
   expect(granted).toHaveLength(3);
 });
 
-test("L11: a malformed answer to an invalidation rejects its sender", async () => {
+test("a malformed answer to an invalidation rejects its sender (L11)", async () => {
   const { server, granted, answer, badPeers } = bareServer([]);
   ask(server, A, "write", granted);
   await quiet();

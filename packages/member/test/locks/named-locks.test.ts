@@ -12,7 +12,7 @@ function pair() {
   return { world, ada, bob, a: ada.locks, b: bob.locks };
 }
 
-test("K1, K2: callers of one process exclude each other, and are served in order with rising tokens", async () => {
+test("callers of one process exclude each other, and are served in order with rising tokens (K1, K2)", async () => {
   const { a } = pair();
   const seen: string[] = [];
 
@@ -29,7 +29,7 @@ test("K1, K2: callers of one process exclude each other, and are served in order
   expect(seen).toEqual(["p 1", "p done", "q 2", "q done"]);
 });
 
-test("K1: shared callers do not overtake an exclusive waiter, and go on when it gives up", async () => {
+test("shared callers do not overtake an exclusive waiter, and go on when it gives up (K1)", async () => {
   const { world, a, b } = pair();
   await Promise.all([a.lock("x", SHARED), b.lock("x", SHARED)]);
   const writer = b.lock("x", { timeoutMs: 100 });
@@ -67,7 +67,7 @@ test("the caller's signal ends a leadership, but not a lock", async () => {
   expect([leader.signal.reason.code, lock.isHeld]).toEqual(["ERR_HOLDFAST_LOCK_RELEASED", true]);
 });
 
-test("K3: the signal of a holder that is cut off aborts a fifth of a lease before the next grant", async () => {
+test("the signal of a holder that is cut off aborts a fifth of a lease before the next grant (K3)", async () => {
   const { world, ada, a, b } = pair();
   const { signal } = await a.lock("x");
   ada.server = undefined;
@@ -80,7 +80,7 @@ test("K3: the signal of a holder that is cut off aborts a fifth of a lease befor
   expect(await world.after(20, next)).toMatchObject(HELD);
 });
 
-test("K3: a holder that was suspended knows of its loss before any timer, and can lock again", async () => {
+test("a holder that was suspended knows of its loss before any timer, and can lock again (K3)", async () => {
   const { world, ada, a } = pair();
   const lock = await a.lock("x");
 
@@ -128,7 +128,7 @@ test.each([
   },
 );
 
-test("K5: many long names are reported in parts, listed in part, and released at once", async () => {
+test("many long names are reported in parts, listed in part, and released at once (K5)", async () => {
   const { world, ada, bob, a, b } = pair();
   const names = Array.from({ length: 1100 }, (_, index) => String(index).padEnd(1024, "."));
   const held = await Promise.all(names.map((name) => a.lock(name)));
@@ -146,7 +146,7 @@ test("K5: many long names are reported in parts, listed in part, and released at
   expect((await b.locks()).locks).toEqual([]);
 });
 
-test("K5: a server without a store waits for the longest lease, and takes reports meanwhile", async () => {
+test("a server without a store waits for the longest lease, and takes reports meanwhile (K5)", async () => {
   const { world, ada, a } = pair();
   await a.lock("x");
   world.electWithoutStore({ leaseMaxMs: 1000 });
@@ -169,7 +169,7 @@ test("an idle client gives up its lease, and takes a new one with its next lock"
   expect(world.leases.size).toBe(1);
 });
 
-test("K8: the call that closes a cycle is refused with that cycle, and the others go on", async () => {
+test("the call that closes a cycle is refused with that cycle, and the others go on (K8)", async () => {
   const { world, a, b } = pair();
   const [x, y, z] = [await a.lock("x"), await b.lock("y", SHARED), await a.lock("z")];
   void a.lock("y", { holding: [x] });
@@ -185,7 +185,7 @@ test("K8: the call that closes a cycle is refused with that cycle, and the other
   expect(await world.after(0, second)).toMatchObject(HELD);
 });
 
-test("K8: independent tasks that wait crosswise are not refused, but the list and a time-out name the cycle", async () => {
+test("independent tasks that wait crosswise are not refused, but the list and a time-out name the cycle (K8)", async () => {
   const { world, a, b } = pair();
   const [x] = [await a.lock("x"), await b.lock("y")];
   const [first, second] = [a.lock("y", { timeoutMs: 2000 }), b.lock("x")];

@@ -6,7 +6,7 @@ import { contend, Guest } from "./relayed-world.ts";
 
 const SEEDS = Array.from({ length: Number(process.env["SEEDS"] ?? 8) }, (_, index) => index + 1);
 
-test("K10: a client keeps its lock through the death of its member, and of the server", async () => {
+test("a client keeps its lock through the death of its member, and of the server (K10)", async () => {
   const world = new NamedWorld();
   const guest = new Guest(world, 101n);
   const lock = await guest.locks.lock("x");
@@ -24,7 +24,7 @@ test("K10: a client keeps its lock through the death of its member, and of the s
   expect([await world.after(2000, wanted), lock.isHeld]).toEqual(["waits", true]);
 });
 
-test("K9: the signal of a client that is cut off aborts before another caller gets its lock", async () => {
+test("the signal of a client that is cut off aborts before another caller gets its lock (K9)", async () => {
   const world = new NamedWorld();
   const guest = new Guest(world, 101n);
   const { signal } = await guest.locks.lock("x");
@@ -57,7 +57,7 @@ test("a client has a limited number of locks", async () => {
   await expect(locks.lock("more")).rejects.toMatchObject({ code: "ERR_HOLDFAST_LOCK_TABLE_FULL" });
 });
 
-test.each(SEEDS)("K9, K10: no fault makes two holders (seed %i)", async (seed) => {
+test.each(SEEDS)("no fault makes two holders (seed %i) (K9, K10)", async (seed) => {
   const { grantCount, ...faults } = await contend(seed);
 
   expect(faults).toEqual({ overlapCount: 0, errors: [] });

@@ -143,7 +143,7 @@ test("a write that failed may still land: its blocks go back as such, and that w
   await worker.stop();
 });
 
-test("B3: a write that failed unseen may still land, whatever error ends the job first", async () => {
+test("a write that failed unseen may still land, whatever error ends the job first (B3)", async () => {
   const { world, answers, worker, sent, accept } = await fixture({
     prefixes: "abcdefghijkl".split(""),
     valueBytes: 60_000,

@@ -36,7 +36,7 @@ async function namesAtRest(world: MemberWorld): Promise<readonly string[] | unde
   return await world.finish(VolumeAtRest.find(superBlock, world).then((rest) => rest && namesIn(rest)));
 }
 
-test("X6: a dataset that only the journal of a dead member knows is carried over, and keeps its number", async () => {
+test("a dataset that only the journal of a dead member knows is carried over, and keeps its number (X6)", async () => {
   const world = worldOf("killed");
   const { opening } = world.begin();
 
@@ -46,7 +46,7 @@ test("X6: a dataset that only the journal of a dead member knows is carried over
   expect(await world.finish(opening.then(namesIn))).toEqual([...NAMES, "journalled"].sort());
 });
 
-test("X6: datasets are read at rest before the upgrade, after the shortest opening, and after a destruction", async () => {
+test("datasets are read at rest before the upgrade, after the shortest opening, and after a destruction (X6)", async () => {
   const world = worldOf("closed");
   expect(await namesAtRest(world)).toEqual(NAMES);
 
@@ -59,7 +59,7 @@ test("X6: datasets are read at rest before the upgrade, after the shortest openi
   expect(await namesAtRest(world)).toEqual(NAMES.slice(1));
 });
 
-test("X6: a server that dies in the middle of the carry-over loses no dataset", async () => {
+test("a server that dies in the middle of the carry-over loses no dataset (X6)", async () => {
   const world = worldOf("closed");
   const { host } = world.begin();
   const write = host.device.write.bind(host.device);

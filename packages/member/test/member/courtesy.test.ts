@@ -66,7 +66,7 @@ test("Y1, Recovery 21: a member that stood still beyond every time-out goes on, 
   expect(server.host.events).toContain("member.returned");
 });
 
-test("Y1: a member whose network was cut goes on, although others have read what it reads", async () => {
+test("a member whose network was cut goes on, although others have read what it reads (Y1)", async () => {
   const { world, server, idle, put, get, logged } = await pair({}, { listenAddress: undefined });
   await get(idle, "shared");
   const heal = cutOff(world, idle);
@@ -92,7 +92,7 @@ test("Y2, Recovery 21: a conflicting request evicts a member that is away at onc
   expect(endsOfCourtesy(server)).toMatchObject([{ reason: "wanted" }]);
 });
 
-test("Y2: a member whose lock is already wanted at its deadline gets no courtesy", async () => {
+test("a member whose lock is already wanted at its deadline gets no courtesy (Y2)", async () => {
   const { loop, server, get } = await pair();
   loop.block();
 
@@ -101,7 +101,7 @@ test("Y2: a member whose lock is already wanted at its deadline gets no courtesy
   expect(server.host.events).not.toContain("member.away");
 });
 
-test("Y3: a member that is away is evicted when its process ends, and its blocks come back", async () => {
+test("a member that is away is evicted when its process ends, and its blocks come back (Y3)", async () => {
   let isGone = false;
   const processes = (pid: number): Processes => ({
     own: processOf(pid),
@@ -119,7 +119,7 @@ test("Y3: a member that is away is evicted when its process ends, and its blocks
   expect(await timed(() => logged("quarantine.released"))).toBeLessThan(1000 + AT_ONCE_MS);
 });
 
-test("Y3: an operator fences a member that is away without a wait", async () => {
+test("an operator fences a member that is away without a wait (Y3)", async () => {
   const { world, server, idle, get, goAway, timed } = await pair();
   await goAway();
 
@@ -129,7 +129,7 @@ test("Y3: an operator fences a member that is away without a wait", async () => 
   expect(await get(server, "k")).toBe("1");
 });
 
-test("Y4: courtesy ends after courtesyMs, counted anew for each absence", async () => {
+test("courtesy ends after courtesyMs, counted anew for each absence (Y4)", async () => {
   const timing = { ...DEFAULT_MEMBER_TIMING, courtesyMs: 4000 };
   const { loop, server, idle, get, goAway, logged, timed } = await pair({ timing });
   await goAway();
@@ -141,7 +141,7 @@ test("Y4: courtesy ends after courtesyMs, counted anew for each absence", async 
   expect(endsOfCourtesy(server)).toMatchObject([{ reason: "age" }]);
 });
 
-test("Y4: with courtesyMs 0 a silent member is evicted at its deadline", async () => {
+test("with courtesyMs 0 a silent member is evicted at its deadline (Y4)", async () => {
   const { loop, server, logged } = await pair({ timing: { ...DEFAULT_MEMBER_TIMING, courtesyMs: 0 } });
   loop.block();
 
@@ -161,7 +161,7 @@ test.each([{ courtesyMs: -1 }, { recoveryMaxMs: 999 }])(
   },
 );
 
-test("Y5: the last voter that is here leaves without waiting for one that is away", async () => {
+test("the last voter that is here leaves without waiting for one that is away (Y5)", async () => {
   const { world, server, goAway, timed } = await pair();
   await world.finish(server.member.tune({ votes: 2, force: false }));
   await goAway();
@@ -169,7 +169,7 @@ test("Y5: the last voter that is here leaves without waiting for one that is awa
   expect(await timed(() => world.close(server))).toBeLessThan(AT_ONCE_MS);
 });
 
-test("Y5: the next server does not wait for a member that was away", async () => {
+test("the next server does not wait for a member that was away (Y5)", async () => {
   const { world, server, get, goAway, timed } = await pair();
   const next = await world.open();
   await goAway();
@@ -192,7 +192,7 @@ test("a voter that was away while its server left serves when it goes on", async
 });
 
 test.each(["the same", "the next"])(
-  "Y6: a member that has returned has a lease again, which %s server waits for",
+  "a member that has returned has a lease again, which %s server waits for (Y6)",
   async (which) => {
     const { world, loop, server, idle, put, get, goAway, timed } = await pair(
       {},

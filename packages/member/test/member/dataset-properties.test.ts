@@ -18,7 +18,7 @@ async function stage(): Promise<{
   return { world, server, user, near: await server.member.dataset(), far: await user.member.dataset() };
 }
 
-test("X7: a read-only dataset refuses every write of every member, and the reads beside them succeed", async () => {
+test("a read-only dataset refuses every write of every member, and the reads beside them succeed (X7)", async () => {
   const { world, user, near, far } = await stage();
   const other = await world.finish(user.member.createDataset("other"));
   await world.finish(far.put("k", "1"));
@@ -47,7 +47,7 @@ test("X7: a read-only dataset refuses every write of every member, and the reads
   await expect(world.finish(far.put("k", "3"))).resolves.toBeUndefined();
 });
 
-test("X7: a dataset stays read-only at the next server", async () => {
+test("a dataset stays read-only at the next server (X7)", async () => {
   const { world, server, far } = await stage();
   await world.finish(far.setProperties({ readOnly: true }));
 
@@ -56,7 +56,7 @@ test("X7: a dataset stays read-only at the next server", async () => {
   await expect(world.finish(far.put("k", "1"))).rejects.toMatchObject(READ_ONLY);
 });
 
-test("X7: writers whose range is served are refused, and exactly their answered writes count", async () => {
+test("writers whose range is served are refused, and exactly their answered writes count (X7)", async () => {
   const { world, server, near, far } = await stage();
   let frozen: Promise<Uint8Array | undefined> | undefined;
   let doneCount = 0;
@@ -102,7 +102,7 @@ test("a write to a served range does not fail because the batch before it touche
   ]);
 });
 
-test("X9: a batch that holds one lock and waits for the next does not block a bar for ever", async () => {
+test("a batch that holds one lock and waits for the next does not block a bar for ever (X9)", async () => {
   const { world, near, far } = await stage();
   const silent = await world.open();
   await world.finish((await silent.member.dataset()).put("m", "dead"));
@@ -151,7 +151,7 @@ test("own properties are set and removed by name, and a refused change leaves no
     await expect(far.setProperties(wrong as never)).rejects.toThrow(TypeError);
 });
 
-test("X8: ids rise across members and servers, and each dataset has its own", async () => {
+test("ids rise across members and servers, and each dataset has its own (X8)", async () => {
   const { world, server, user, near, far } = await stage();
   const other = await world.finish(user.member.createDataset("other"));
 

@@ -60,7 +60,7 @@ test("a rename takes the children along, unless one would get a name that is too
   await expect(world.finish(member.dataset("w"))).rejects.toMatchObject(problem("UNKNOWN", "w"));
 });
 
-test("X5: children are destroyed only on request, also read-only ones, and their numbers do not come back", async () => {
+test("children are destroyed only on request, also read-only ones, and their numbers do not come back (X5)", async () => {
   const { world, server, member } = await stage();
   const child = await world.finish(member.createDataset("a/b/c", PARENTS));
   const keys = [Uint8Array.of(0), "k", new Uint8Array(40).fill(255)];
@@ -91,7 +91,7 @@ test("X5: children are destroyed only on request, also read-only ones, and their
   expect(await world.finish(member.datasetInfos({ under: "a" }))).toMatchObject([{ id: id + 1n }]);
 });
 
-test("X1: a child that is made while a destruction waits ends with its parent", async () => {
+test("a child that is made while a destruction waits ends with its parent (X1)", async () => {
   const { world, server, member } = await stage();
   const silent = await world.open();
   await world.finish(silent.member.createDataset("a").then((dataset) => dataset.get("k")));

@@ -36,7 +36,7 @@ async function fill(dataset: Dataset, countMax: number): Promise<{ count: number
 }
 
 test.each(["server", "user"] as const)(
-  "X1, X2: after the %s destroyed a dataset every call of a handle fails, also when the name is in use again",
+  "after the %s destroyed a dataset every call of a handle fails, also when the name is in use again (X1, X2)",
   async (who) => {
     const { world, old, ...members } = await stage();
     const { member } = members[who];
@@ -65,7 +65,7 @@ test.each(["server", "user"] as const)(
   },
 );
 
-test("X2: a scan whose dataset is destroyed fails instead of ending early", async () => {
+test("a scan whose dataset is destroyed fails instead of ending early (X2)", async () => {
   const { world, server, old } = await stage();
   const scan = old.scan();
   await world.finish(scan.next());
@@ -103,7 +103,7 @@ test("the journal of a dead writer brings no item of a destroyed dataset back", 
   expect(await remains(world, server)).toEqual([]);
 });
 
-test("X3: the next server sweeps a dataset whose destroyer was killed", async () => {
+test("the next server sweeps a dataset whose destroyer was killed (X3)", async () => {
   const { world, server, user } = await stage();
 
   await world.finish(server.member.destroyDataset("old").then(() => server.host.kill()));
@@ -210,7 +210,7 @@ test("main, unknown names and names in use are refused", async () => {
     });
 });
 
-test("X1: writers whose range is served fail when their dataset is destroyed, and leave no item", async () => {
+test("writers whose range is served fail when their dataset is destroyed, and leave no item (X1)", async () => {
   const { world, server, user } = await stage();
   const destructions: Promise<void>[] = [];
   server.host.onLog = ({ facts }) => {

@@ -1,5 +1,5 @@
 /*
- * B9: a host is cut off from the device and from all other hosts, and later reaches the device again.
+ * A host is cut off from the device and from all other hosts, and later reaches the device again (B9).
  */
 import { type BlockDevice, type Deferred, deferred, deviceWith } from "@holdfast/environment/internal";
 import { TestAgent } from "@holdfast/memory-ports";
@@ -73,7 +73,7 @@ async function fenceWriter(
 }
 
 test.each(["follows", "serves"] as const)(
-  "B9: a member that %s and is fenced writes nothing when it reaches the device again, and leaves as evicted",
+  "a member that %s and is fenced writes nothing when it reaches the device again, and leaves as evicted (B9)",
   async (role) => {
     const outcome = await fenceWriter(await MemberWorld.format(), role);
 
@@ -111,7 +111,7 @@ test("a member that was not evicted goes on after a cut, also without any other 
   await world.close(member);
 });
 
-test("B9: a server that was replaced during a cut before it had joined starts its opening again", async () => {
+test("a server that was replaced during a cut before it had joined starts its opening again (B9)", async () => {
   const world = await MemberWorld.format();
   const path = new DevicePath(world.device);
   const { host, opening } = world.begin({ device: path.device });

@@ -1,4 +1,4 @@
-/* Y22 (docs/internals/protocols/patience.md): the others do not wait for a member that has ended, although the kernel shows its process. */
+/* The others do not wait for a member that has ended, although the kernel shows its process (Y22, docs/internals/protocols/patience.md). */
 import {
   DeviceError,
   deviceWith,
@@ -80,7 +80,7 @@ describe.each([
   ["members that rest", {}],
   ["members that do not rest", { rests: false }],
   ["members without sockets", NO_SOCKETS],
-])("Y22: %s", (_, common) => {
+])("%s (Y22)", (_, common) => {
   test.each(["writes", "reads and writes"] as const)(
     "do not wait 9 s for a server whose %s fail",
     async (fault) => {
@@ -129,7 +129,7 @@ describe.each([
 test.each([
   ["a voter", {}],
   ["a member that does not vote", { listenAddress: undefined }],
-])("Y22: a new server waits no longer for %s whose device has failed", async (_, options) => {
+])("a new server waits no longer for %s whose device has failed (Y22)", async (_, options) => {
   const { world, open, putMs } = await oneHost({ rests: false });
   const [server, other, lost] = [await open(), await open(), await open(options)];
 

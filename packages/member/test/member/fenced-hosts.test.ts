@@ -1,5 +1,5 @@
 /*
- * B11: which hosts a fence agent is asked to cut off. No process is ever seen to end, as on a network device.
+ * Which hosts a fence agent is asked to cut off (B11). No process is ever seen to end, as on a network device.
  */
 import type { Fence, FenceTarget } from "@holdfast/environment";
 import { processOf, TestAgent, TestProcesses } from "@holdfast/memory-ports";
@@ -62,7 +62,7 @@ test.each([
   ["the boot of another member", { dead: on("b"), living: on("b") }],
   ["a container beside a member", { dead: on("container", "b-boot-1"), living: on("b") }],
   ["an unknown boot of a member's host", { dead: on("b", ""), living: on("b") }],
-])("B11: the agent is not asked about %s", async (_, members) => {
+])("the agent is not asked about %s (B11)", async (_, members) => {
   expect((await afterCrash(await MemberWorld.format(), members)).asked).toEqual([]);
 });
 
@@ -72,7 +72,7 @@ test("without that rule it is asked to cut off the server's host", async () => {
   expect((await afterCrash(world, { dead: on("a"), living: on("b") })).asked).toHaveLength(1);
 });
 
-test("B11: a new server waits for the members of a host before it decides about that host", async () => {
+test("a new server waits for the members of a host before it decides about that host (B11)", async () => {
   expect((await afterFailOver(await MemberWorld.format())).asked).toEqual([]);
 });
 

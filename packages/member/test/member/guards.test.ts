@@ -5,7 +5,7 @@ import * as stories from "./guards.ts";
 const { LEASE_MS, waitBehindGuard } = stories;
 
 test.each(["server", "member"] as const)(
-  "K7: the lock of a killed %s lasts until its guard has ended",
+  "the lock of a killed %s lasts until its guard has ended (K7)",
   async (victim) => {
     const waitedMs = await waitBehindGuard(victim, 2000);
 

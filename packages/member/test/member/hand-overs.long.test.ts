@@ -149,18 +149,18 @@ test("a principal and its deputy are one member in the status, and the principal
   expect([...new Set(standings)]).toEqual(["alone", "needed", "member"]);
 });
 
-test("G6: a process that stands still with its thread is given up without the grace period, and reads nothing stale", async () => {
+test("a process that stands still with its thread is given up without the grace period, and reads nothing stale (G6)", async () => {
   const { isStale, waitedMs } = await stopPair();
 
   expect(isStale).toBe(false);
   expect(waitedMs).toBeLessThan(quorum.electionTimeoutMs + 3 * quorum.heartbeatMs);
 });
 
-test("G6: without the short lease of the principal it reads a stale value", async () => {
+test("without the short lease of the principal it reads a stale value (G6)", async () => {
   expect((await without("lease-of-the-principal").stopPair()).isStale).toBe(true);
 });
 
-test("G6: a member that has dismissed its deputy has the whole grace period again", async () => {
+test("a member that has dismissed its deputy has the whole grace period again (G6)", async () => {
   const loop = new EventLoop();
   const { world, principal, deputy, other } = await handedOver({ loop });
   await world.finish(principal.member.appoint(undefined));

@@ -16,7 +16,7 @@ async function backupAtRest({ device, clock }: MemberWorld): Promise<Uint8Array[
   return await collect((await openNewestCommit(superBlock, { device, clock })).backup());
 }
 
-describe("J9: on a volume that was put back from a copy", () => {
+describe("on a volume that was put back from a copy (J9)", () => {
   test.each(["before", "after"] as const)(
     "a position of the lost history expires, if the copy was made %s the first watch",
     async (copied) => {
@@ -78,7 +78,7 @@ test("a position of the original expires on a volume that was restored from its 
   expect(await world.finish(resumed(items, from))).toBe(EXPIRED);
 });
 
-describe("K11: tokens go on rising", () => {
+describe("tokens go on rising (K11)", () => {
   test("on a volume that was put back from a copy", async () => {
     expect(await stories.risesBehindCopy()).toBe(true);
   });

@@ -1,5 +1,5 @@
 /*
- * B10: hosts reach one disk, each through a cache of its own.
+ * Hosts reach one disk, each through a cache of its own (B10).
  */
 import { BLOCK_BYTES, type BlockDevice, deviceWith } from "@holdfast/environment/internal";
 import { DeviceImage, MemoryDevice } from "@holdfast/memory-ports";
@@ -48,7 +48,7 @@ async function openSecond(world: MemberWorld, options: TestOptions = {}): Promis
 test.each([
   ["a voter", {}],
   ["a process that does not vote", { listenAddress: undefined }],
-])("B10: %s behind a cache of its own is refused while the server lives", async (_, options) => {
+])("%s behind a cache of its own is refused while the server lives (B10)", async (_, options) => {
   expect(await openSecond(await MemberWorld.format(), options)).toBe("ERR_HOLDFAST_DEVICE_NOT_SHARED");
 });
 

@@ -2,7 +2,7 @@ import { importMutants } from "@holdfast/mutants";
 import { expect, test } from "vitest";
 import { hasTwoHolders, lateHolder } from "./late-holders.ts";
 
-test("K14: a holder that computes keeps its lock when the server dies", async () => {
+test("a holder that computes keeps its lock when the server dies (K14)", async () => {
   const { server, lock, compute } = await lateHolder();
   await compute(8);
 
@@ -12,7 +12,7 @@ test("K14: a holder that computes keeps its lock when the server dies", async ()
   expect(lock.isHeld).toBe(true);
 });
 
-test("K14: a hand-over waits while a holder has neither been prompt nor got the longer lease", async () => {
+test("a hand-over waits while a holder has neither been prompt nor got the longer lease (K14)", async () => {
   const { world, server, other, lock, compute } = await lateHolder();
   const handOver = () => server.member.handOver(other.member.rid);
 
@@ -36,7 +36,7 @@ test("a prompt server keeps its role while a member computes, so that nobody wai
   expect([early, await world.finish(handOver())]).toEqual([false, true]);
 });
 
-test("K14: a holder keeps its lock if it reads no answer during its first three slices, nor during the next two", async () => {
+test("a holder keeps its lock if it reads no answer during its first three slices, nor during the next two (K14)", async () => {
   const { world, loop, inbox, lock } = await lateHolder();
 
   for (const slicesCount of [3, 2, 2]) {
@@ -52,7 +52,7 @@ test("K14: a holder keeps its lock if it reads no answer during its first three 
   expect(lock.isHeld).toBe(true);
 });
 
-test("K14: the others wait the usual time for a holder that has been prompt again", async () => {
+test("the others wait the usual time for a holder that has been prompt again (K14)", async () => {
   const { world, loop, other, compute } = await lateHolder();
   await compute(8);
   await world.clock.advance(30_000);
@@ -75,7 +75,7 @@ const without = await importMutants<{ hasTwoHolders: typeof hasTwoHolders }>(
 );
 
 test.each(BREAKS)(
-  "K14: the rule %s keeps a lock from having two holders if the server %s",
+  "the rule %s keeps a lock from having two holders if the server %s (K14)",
   async (rule, fate) => {
     expect([await hasTwoHolders(fate), await without(rule).hasTwoHolders(fate)]).toEqual([false, true]);
   },

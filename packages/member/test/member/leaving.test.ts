@@ -97,7 +97,7 @@ test("all voters that a volume needs leave at once, and nobody waits for the oth
   expect(forced).toEqual([]);
 });
 
-test("F10: a voter that others need waits as long as it may, says for whom, and leaves all the same", async () => {
+test("a voter that others need waits as long as it may, says for whom, and leaves all the same (F10)", async () => {
   const world = await MemberWorld.format({ votes: 2 });
   const opened = [world.begin(), world.begin()];
   const [first, second] = await Promise.all(opened.map(({ opening }) => world.finish(opening)));
@@ -115,7 +115,7 @@ test("F10: a voter that others need waits as long as it may, says for whom, and 
   expect(status.members.map(({ rid }) => rid)).toEqual([server?.rid]);
 });
 
-test("F6, F12: a member whose answer died with the last server sees on the volume that it may go", async () => {
+test("a member whose answer died with the last server sees on the volume that it may go (F6, F12)", async () => {
   const world = await MemberWorld.format();
   const [server, leaving] = [await world.open(), await world.open({ listenAddress: undefined })];
   await put(leaving, world, "k", "1");
@@ -132,7 +132,7 @@ test("F6, F12: a member whose answer died with the last server sees on the volum
   expect(next.host.lines.filter(({ facts }) => facts.event === "member.evicted")).toHaveLength(1);
 });
 
-test("F9: a member that died before it heard that it had joined is evicted in its time", async () => {
+test("a member that died before it heard that it had joined is evicted in its time (F9)", async () => {
   const world = await MemberWorld.format();
   const server = await world.open({ timing: { ...DEFAULT_MEMBER_TIMING, courtesyMs: 1000 } });
   server.host.onLog = ({ facts }) => {
@@ -145,7 +145,7 @@ test("F9: a member that died before it heard that it had joined is evicted in it
   expect(await members(world, server)).toEqual([server.member.rid]);
 });
 
-test("F11: a member that is held answers for the locks it had: others go on with them", async () => {
+test("a member that is held answers for the locks it had: others go on with them (F11)", async () => {
   const world = await MemberWorld.format({ votes: 2 });
   const opened = [world.begin(), world.begin()];
   const joined = await Promise.all(opened.map(({ opening }) => world.finish(opening)));

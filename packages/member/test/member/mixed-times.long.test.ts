@@ -17,7 +17,7 @@ describe.each([
   ["longer times than the others", { reader: PATIENT, others: USUAL }],
   ["the usual times among hasty members", { reader: USUAL, others: HASTY }],
   ["shorter times than the others", { reader: HASTY, others: PATIENT }],
-])("G5: a process with %s reads nothing stale", (_, cast) => {
+])("a process with %s reads nothing stale (G5)", (_, cast) => {
   test.each(STANDSTILLS)("after it stood still as a %s", async (standstill) => {
     expect(await readsStale(standstill, cast)).toBe(false);
   });

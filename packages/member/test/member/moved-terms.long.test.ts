@@ -93,7 +93,7 @@ function unaccounted(status: StatusReply): bigint {
   );
 }
 
-test("T7: elections go on for laps after dead servers hold every bank, and the volume is read at rest", async () => {
+test("elections go on for laps after dead servers hold every bank, and the volume is read at rest (T7)", async () => {
   const run = await Succession.begin();
   const { world, guest } = run;
   await run.untilMoved();
@@ -110,7 +110,7 @@ test("T7: elections go on for laps after dead servers hold every bank, and the v
   expect(rest && (await read(world, rest))).toBe(`${run.written}`);
 });
 
-test("T7: the extent of a server that dies while it writes there is in quarantine, and a renewal finds the next one", async () => {
+test("the extent of a server that dies while it writes there is in quarantine, and a renewal finds the next one (T7)", async () => {
   const run = await Succession.begin();
   const { world, guest } = run;
   run.deathsLeft.extent = 1;

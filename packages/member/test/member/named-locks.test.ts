@@ -26,7 +26,7 @@ async function cluster({ isOneHost = false } = {}, second: TestOptions = {}) {
   return { world, open, lock, waitedMs, a: await open(), b: await open(second), c: await open() };
 }
 
-test("K2, K5: a lock survives a fail-over, and the next holder has a greater token", async () => {
+test("a lock survives a fail-over, and the next holder has a greater token (K2, K5)", async () => {
   const { world, lock, a, b, c } = await cluster();
   const held = await lock(b);
   const next = c.member.namedLocks.lock("job");
@@ -55,7 +55,7 @@ test("a hand-over costs no commit", async () => {
 });
 
 test.each(["a", "b"] as const)(
-  "K7: the lock of a killed process of this host is free at once (%s)",
+  "the lock of a killed process of this host is free at once (%s) (K7)",
   async (victim) => {
     const all = await cluster({ isOneHost: true });
     await all.lock(all[victim]);
@@ -66,7 +66,7 @@ test.each(["a", "b"] as const)(
   },
 );
 
-test("K5, K7: the lease of a holder that an operator has fenced is waited for, also by the second server after", async () => {
+test("the lease of a holder that an operator has fenced is waited for, also by the second server after (K5, K7)", async () => {
   const { world, open, lock, waitedMs, a, b, c } = await cluster({}, { lockLeaseMs: 8000 });
   await lock(b);
   b.host.kill();

@@ -145,7 +145,7 @@ describe("a voter that listens on its own host only", () => {
     return { member: await world.finish(opening), ...rest };
   }
 
-  describe("Y9: as a new server", () => {
+  describe("as a new server (Y9)", () => {
     const { recoveryMs } = DEFAULT_MEMBER_TIMING;
 
     /** The server leaves, and something hinders one voter of its host. Returns when the successor grants locks. */

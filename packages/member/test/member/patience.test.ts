@@ -1,5 +1,5 @@
 /*
- * Y10 and Y11 (docs/internals/protocols/patience.md): processes that are starved, busy or stopped.
+ * Processes that are starved, busy or stopped (Y10 and Y11, docs/internals/protocols/patience.md).
  */
 import { MIB, type ProcessActivity, type Processes, UNKNOWN_PROCESS } from "@holdfast/environment/internal";
 import { describe, expect, test } from "vitest";
@@ -71,7 +71,7 @@ async function service({ isOneKernel = true } = {}) {
   return { world, server, member, other, put, get, tookMs, turnsFor, count };
 }
 
-describe("Y10: on one kernel", () => {
+describe("on one kernel (Y10)", () => {
   test.each(["server", "member"] as const)(
     "a %s that waits 15 s for a processor is not deposed, evicted or disconnected",
     async (role) => {
@@ -142,7 +142,7 @@ describe("Y10: on one kernel", () => {
   });
 });
 
-describe("Y11: where the kernel cannot be asked", () => {
+describe("where the kernel cannot be asked (Y11)", () => {
   test("a member that computes in slices of a second keeps its connection and its named lock, and completes a put", async () => {
     const { world, member, put, turnsFor, count } = await service({ isOneKernel: false });
     const lock = await world.finish(member.member.namedLocks.lock("job"));
@@ -178,7 +178,7 @@ describe("Y11: where the kernel cannot be asked", () => {
   });
 });
 
-test("Y14: heartbeats yield while the server is late, without a false alarm, and return afterwards", async () => {
+test("heartbeats yield while the server is late, without a false alarm, and return afterwards (Y14)", async () => {
   const world = await MemberWorld.format();
   const loop = new EventLoop();
   let sentCount = 0;
@@ -223,7 +223,7 @@ describe("while the server is starved", () => {
     await done;
   }
 
-  test("Y14: each lease is stretched once, and has its usual length again afterwards", async () => {
+  test("each lease is stretched once, and has its usual length again afterwards (Y14)", async () => {
     const parts = await service();
     const leasesMs = () =>
       linesOf([parts.server], "member.times-changed").map((facts) => Reflect.get(facts, "ownLeaseMs"));
@@ -237,7 +237,7 @@ describe("while the server is starved", () => {
     expect(leasesMs().slice(2)).toEqual([100, 100]);
   });
 
-  test("Y15: no lock changes hands, because a range is served from its first write", async () => {
+  test("no lock changes hands, because a range is served from its first write (Y15)", async () => {
     const parts = await service();
     const { member, other, put, world } = parts;
     await starve(parts);

@@ -86,7 +86,7 @@ test("a dataset that has become read-only hands out no reserved id", async () =>
   expect(await take(world, items, 1)).toEqual([21]);
 });
 
-test("X8: a dataset that receives the next id at which its reserve ends gives no id of that reserve", async () => {
+test("a dataset that receives the next id at which its reserve ends gives no id of that reserve (X8)", async () => {
   const world = await MemberWorld.format({ sizeBytes: 16 * MIB });
   const nextAfterReceiving = async ({
     DatasetTree,

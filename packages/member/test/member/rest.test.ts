@@ -174,16 +174,16 @@ describe("a paused server is replaced", () => {
     () =>
       void place.members.at(-1)?.member.status();
   const CASES = [
-    { by: "Y18: a call", rule: "waiter-pings", count: 3, withinMs: FAIL_OVER_MS, prepare: callOfLast },
+    { by: "a call (Y18)", rule: "waiter-pings", count: 3, withinMs: FAIL_OVER_MS, prepare: callOfLast },
     {
-      by: "Y18: a standby's call",
+      by: "a standby's call (Y18)",
       rule: "waiting-standby-votes",
       count: 7,
       withinMs: FAIL_OVER_MS,
       prepare: callOfLast,
     },
     {
-      by: "Y17: a voter that was woken",
+      by: "a voter that was woken (Y17)",
       rule: "hints-need-heartbeats",
       count: 3,
       withinMs: FAIL_OVER_MS,
@@ -193,7 +193,7 @@ describe("a paused server is replaced", () => {
           void place.knockAtAll(),
     },
     {
-      by: "Y19: a watcher",
+      by: "a watcher (Y19)",
       rule: "watcher-pings",
       count: 3,
       withinMs: memberTimeoutMs + FAIL_OVER_MS,
@@ -285,7 +285,7 @@ describe("a resting server", () => {
     },
   );
 
-  test("Y21: but an idle member does, if the successor does not wake it", async () => {
+  test("but an idle member does, if the successor does not wake it (Y21)", async () => {
     const Place = await mutantWorld("successor-knocks");
 
     const runs = await Promise.all([0, 250, 500, 750].map((ms) => failOver(Place, ms)));
@@ -388,7 +388,7 @@ describe("a member that stands still on an idle volume", () => {
     },
   );
 
-  test("Y20: but not if its server sends no pings", async () => {
+  test("but not if its server sends no pings (Y20)", async () => {
     expect(await evictionsOfOwner(await mutantWorld("owners-are-pinged"), 1)).toBe(0);
   });
 

@@ -1,5 +1,5 @@
 /*
- * Y12, Y13, K12 and K13 (docs/internals/protocols/patience.md): a device that stands still for all members, or for one.
+ * A device that stands still for all members, or for one (Y12, Y13, K12 and K13, docs/internals/protocols/patience.md).
  */
 import { type Deferred, deferred, deviceWith, MIB } from "@holdfast/environment/internal";
 import type { Lock } from "@holdfast/lock-client";
@@ -47,7 +47,7 @@ function overlaps(first: Lock, second: Promise<Lock>): Promise<boolean> {
 
 describe("a device that stands still for all", () => {
   test.each([1, 3])(
-    "Y13, K12: for 24 s, it only delays calls and costs no named lock (%i hosts)",
+    "for 24 s, it only delays calls and costs no named lock (%i hosts) (Y13, K12)",
     async (count) => {
       const { world, hosts, member, lock } = await cluster(count);
       const held = await lock(member);
@@ -64,7 +64,7 @@ describe("a device that stands still for all", () => {
     },
   );
 
-  test("K12: after 30 s the locks are lost, and work goes on when it answers", async () => {
+  test("after 30 s the locks are lost, and work goes on when it answers (K12)", async () => {
     const { world, hosts, member, lock } = await cluster(2);
     const held = await lock(member);
 
@@ -78,7 +78,7 @@ describe("a device that stands still for all", () => {
     expect((await lock(member)).token).toBeGreaterThan(held.token);
   });
 
-  test("K12: a voter that does not answer may be serving, so no lease is confirmed", async () => {
+  test("a voter that does not answer may be serving, so no lease is confirmed (K12)", async () => {
     const { world, hosts, member, other, lock } = await cluster(3);
     const held = await lock(member);
 
@@ -91,7 +91,7 @@ describe("a device that stands still for all", () => {
 });
 
 describe("a device that hangs for one host", () => {
-  test("Y12: the others get its key within seconds", async () => {
+  test("the others get its key within seconds (Y12)", async () => {
     const { world, member, other } = await cluster(3);
     await world.finish(put(member, "order"));
 
@@ -104,7 +104,7 @@ describe("a device that hangs for one host", () => {
     expect(member.losses).toMatchObject([{ code: "ERR_HOLDFAST_EVICTED" }]);
   });
 
-  test("Y12: the status names its member, which stays while nothing waits for it", async () => {
+  test("the status names its member, which stays while nothing waits for it (Y12)", async () => {
     const { world, server, member } = await cluster(2);
     const hung = async () => (await world.finish(server.member.status())).hungMembers;
 
@@ -118,7 +118,7 @@ describe("a device that hangs for one host", () => {
     expect([during, await hung(), member.losses]).toEqual([[member.member.rid], undefined, []]);
   });
 
-  test("Y13: if that host serves, another one takes over in time to keep the named locks", async () => {
+  test("if that host serves, another one takes over in time to keep the named locks (Y13)", async () => {
     const { world, server, member, other, lock } = await cluster(3);
     const held = await lock(member);
 
@@ -131,7 +131,7 @@ describe("a device that hangs for one host", () => {
     expect(held.isHeld).toBe(true);
   });
 
-  test("K13: a new process on another host grants the lock of a lone server only after that has lost it", async () => {
+  test("a new process on another host grants the lock of a lone server only after that has lost it (K13)", async () => {
     const { world, open, server, lock } = await cluster(1);
     const held = await lock(server);
 
@@ -141,7 +141,7 @@ describe("a device that hangs for one host", () => {
     expect(await world.finish(overlaps(held, newcomer.member.namedLocks.lock("job")))).toBe(false);
   });
 
-  test("K13: so does the member that it has admitted", async () => {
+  test("so does the member that it has admitted (K13)", async () => {
     const { world, open, server, lock } = await cluster(1);
     const held = await lock(server);
 
@@ -153,7 +153,7 @@ describe("a device that hangs for one host", () => {
     expect(await world.finish(overlaps(held, next.member.namedLocks.lock("job")))).toBe(false);
   });
 
-  test("K13: a clone that looks like the server's host after a reboot does not share its lock", async () => {
+  test("a clone that looks like the server's host after a reboot does not share its lock (K13)", async () => {
     const world = await MemberWorld.format({ sizeBytes: 16 * MIB });
     const path = pathTo(world);
     const server = await world.open({ ...inBoot("first"), device: path.device });
@@ -168,7 +168,7 @@ describe("a device that hangs for one host", () => {
     expect(await world.finish(overlap)).toBe(false);
   });
 
-  test("K13: a new process on the same host knocks, and waits only for the usual lease", async () => {
+  test("a new process on the same host knocks, and waits only for the usual lease (K13)", async () => {
     const place = await RestingWorld.of(0);
     const { world } = place;
     const path = pathTo(world);

@@ -6,7 +6,7 @@ import { MemberWorld } from "../world/member-world.ts";
 import { readsStaleAfterStretch } from "./stretched-leases.ts";
 
 test.each(["lives", "dies"] as const)(
-  "G5: a stretched lease reads nothing stale if the server %s",
+  "a stretched lease reads nothing stale if the server %s (G5)",
   async (fate) => {
     expect(await readsStaleAfterStretch(fate)).toBe(false);
   },

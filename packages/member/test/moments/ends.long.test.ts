@@ -36,7 +36,7 @@ const CASES = STATES.flatMap((state) =>
 );
 
 test.each(CASES)(
-  "Z9: a transaction whose $call saw an $kind item does not commit after its end, in a $state range",
+  "a transaction whose $call saw an $kind item does not commit after its end, in a $state range (Z9)",
   async ({ state, reserve, read }) => {
     const { crowd, one, other } = await gatherIn(state);
     const reservation = reserve(crowd, other);
@@ -94,7 +94,7 @@ async function lookDuringCommit<T>(
 test.each(
   STATES.flatMap((state) => Object.entries(KINDS).map(([kind, reserve]) => ({ state, kind, reserve }))),
 )(
-  "Z10: no read finds an $kind item ended while its renewal is being written, in a $state range",
+  "no read finds an $kind item ended while its renewal is being written, in a $state range (Z10)",
   async ({ state, reserve }) => {
     const { crowd, one, other } = await gatherIn(state);
     const reservation = reserve(crowd, other);
@@ -113,7 +113,7 @@ test.each(
   },
 );
 
-test("Z10: a reader that has seen an end finds the other writes of a transaction that came before it", async () => {
+test("a reader that has seen an end finds the other writes of a transaction that came before it (Z10)", async () => {
   const { crowd, one, other } = await gatherIn("cached");
   const reservation = KINDS.expiring(crowd);
   await crowd.finish(write(one.items, reservation.lifetime));
@@ -130,7 +130,7 @@ test("Z10: a reader that has seen an end finds the other writes of a transaction
   expect((await crowd.finish(Promise.all([found, paying])))[0]).toEqual([undefined, "yes"]);
 });
 
-test("Z10: a get of a cached text waits for an overdue commit of its own member", async () => {
+test("a get of a cached text waits for an overdue commit of its own member (Z10)", async () => {
   const { crowd, one, other } = await gatherIn("cached");
   const reservation = KINDS.expiring(crowd);
   await crowd.finish(write(one.items, reservation.lifetime));
@@ -152,7 +152,7 @@ function write(items: Dataset, lifetime: LifetimeOptions): Promise<void> {
   ]);
 }
 
-test("Z12: a reader that stands still finds a key that is renewed in time all along", async () => {
+test("a reader that stands still finds a key that is renewed in time all along (Z12)", async () => {
   const { crowd, server, one } = await gatherIn("served");
   const renewing = crowd.repeat(1000, () => server.items.put("service", "up", { expiresMs: 200 }), 20);
   await crowd.finish(crowd.sleep(10));

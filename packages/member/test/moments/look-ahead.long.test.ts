@@ -9,19 +9,19 @@ type Plays = typeof plays;
 
 const RULES = [
   [
-    "Z13: a member commits no transaction before the ends that it saw",
+    "a member commits no transaction before the ends that it saw (Z13)",
     (each: Plays) => each.endedEarly,
     "cached",
     "commit-awaits-ends",
   ],
   [
-    "Z13: the server commits no transaction before the ends that it saw",
+    "the server commits no transaction before the ends that it saw (Z13)",
     (each: Plays) => each.endedEarly,
     "served",
     "round-awaits-ends",
   ],
   [
-    "Z14: no item is renewed behind a transaction that saw it ended",
+    "no item is renewed behind a transaction that saw it ended (Z14)",
     (each: Plays) => each.renewedAfterEnd,
     "cached",
     "held-commits-are-later",

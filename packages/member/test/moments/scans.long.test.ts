@@ -8,7 +8,7 @@ import { generationsOf, KEYS, rewrite, scanThroughFailOvers, UNCACHED } from "./
 import { gatherIn, numbered, STATES } from "./ranges.ts";
 
 test.each(STATES)(
-  "W6: a count never misses an item that moves between first bytes, in a %s range",
+  "a count never misses an item that moves between first bytes, in a %s range (W6)",
   async (state) => {
     const { crowd, server, one, other } = await gatherIn(state);
     await crowd.finish(write(one.items, ["s/1=", "s/2="]));
@@ -33,7 +33,7 @@ test.each(STATES)(
   },
 );
 
-test("W8: a slow scan keeps its moment while writers use the whole volume several times", async () => {
+test("a slow scan keeps its moment while writers use the whole volume several times (W8)", async () => {
   const world = await MemberWorld.format({ sizeBytes: 64 * MIB });
   const [writer, reader] = [await world.open(), await world.open(UNCACHED)];
   const [written, read] = await world.finish(Promise.all([writer.member.dataset(), reader.member.dataset()]));
@@ -47,11 +47,11 @@ test("W8: a slow scan keeps its moment while writers use the whole volume severa
   expect(await world.finish(generationsOf(scan))).toEqual({ 0: KEYS.length - 1 });
 });
 
-test("W9: a slow scan keeps its moment through fail-overs", async () => {
+test("a slow scan keeps its moment through fail-overs (W9)", async () => {
   expect(await scanThroughFailOvers()).toEqual({ 0: KEYS.length - 1 });
 });
 
-test("W9: that scan expires unless its member names its blocks to each new server", async () => {
+test("that scan expires unless its member names its blocks to each new server (W9)", async () => {
   const mutant = await importMutant<{ scanThroughFailOvers: typeof scanThroughFailOvers }>(
     new URL("generations.ts", import.meta.url),
     ["spared-is-reported"],
@@ -60,7 +60,7 @@ test("W9: that scan expires unless its member names its blocks to each new serve
   await expect(mutant.scanThroughFailOvers()).rejects.toMatchObject({ code: "ERR_HOLDFAST_SCAN_EXPIRED" });
 });
 
-test("W7: when the volume needs the space of a scan's moment, the writers get it and the scan says so", async () => {
+test("when the volume needs the space of a scan's moment, the writers get it and the scan says so (W7)", async () => {
   const world = await MemberWorld.format({ sizeBytes: 32 * MIB });
   const { member } = await world.open(UNCACHED);
   const items = await member.dataset();
@@ -109,7 +109,7 @@ test("a scan that waits for a paused writer keeps no other writer waiting", asyn
   expect(await crowd.finish(counting)).toBe(2);
 });
 
-test("Z11: a slow scan shows the items that lived at its moment, and only those", () =>
+test("a slow scan shows the items that lived at its moment, and only those (Z11)", () =>
   withPast(async ({ world, server, here, there }) => {
     const [early, late] = [server.member.itemOwner(), server.member.itemOwner()];
     await here.batch([

@@ -12,7 +12,7 @@ async function linesOf(items: Dataset, options: Parameters<Dataset["scan"]>[0]):
   return lines;
 }
 
-test("D33: a short scan of a follower has each write that was answered, and needs no server", async () => {
+test("a short scan of a follower has each write that was answered, and needs no server (D33)", async () => {
   const { crowd, server, one, other } = await followed();
   await crowd.collect(one.items.scan({ prefix: "c" }));
   const changes = [
@@ -48,7 +48,7 @@ test("a short scan leaves out items that have ended, and tells when the others e
   expect([textOf(first?.value), first?.expiresAtMs]).toEqual(["2", expect.any(Number)]);
 });
 
-test("D34: a short scan of a follower that wakes up after its lease gives nothing", async () => {
+test("a short scan of a follower that wakes up after its lease gives nothing (D34)", async () => {
   const { crowd, server, one, other } = await followed();
   await crowd.collect(one.items.scan({ prefix: "c" }));
   one.loop.block();

@@ -5,16 +5,22 @@ import { listed } from "../snapshots/past-rig.ts";
 import * as plays from "./span-plays.ts";
 
 const RULES = [
-  ["W17: a scan sees a write under its former span", "writer-revokes-spans", "scanAfterWrite", ["k=new"], []],
   [
-    "W17: a scan sees what a writer has not flushed",
+    "a scan sees a write under its former span (W17)",
+    "writer-revokes-spans",
+    "scanAfterWrite",
+    ["k=new"],
+    [],
+  ],
+  [
+    "a scan sees what a writer has not flushed (W17)",
     "span-avoids-writers",
     "scanBesideWriter",
     ["k=new"],
     [],
   ],
   [
-    "W19: a get returns nothing that was scanned under a lost span",
+    "a get returns nothing that was scanned under a lost span (W19)",
     "span-caches-nothing",
     "getAfterScan",
     "new",
@@ -33,7 +39,7 @@ test.each(RULES)("%s, unless %s is broken", async (_, rule, play, right, wrong) 
   expect(await without(rule)[play]()).toEqual(wrong);
 });
 
-test("W17: a write under a span is seen after a fail-over", async () => {
+test("a write under a span is seen after a fail-over (W17)", async () => {
   const { crowd, server, one, other } = await gather();
   await crowd.finish(one.items.count());
   await crowd.finish(server.member.close());
@@ -43,7 +49,7 @@ test("W17: a write under a span is seen after a fail-over", async () => {
   expect(await crowd.finish(listed(one.items.scan()))).toEqual(["k=new"]);
 });
 
-test("W18: members that count a dataset and add to it in transactions all finish, each with another count", async () => {
+test("members that count a dataset and add to it in transactions all finish, each with another count (W18)", async () => {
   const { crowd, one } = await gather();
   const add = ({ items, number }: Contender, round: number): Promise<number> =>
     items.transaction(async (transaction) => {

@@ -23,7 +23,7 @@ async function runsBeside(
   return runCount;
 }
 
-test.each(STATES)("W10: three seats get three of sixty bookings in a %s range", async (state) => {
+test.each(STATES)("three seats get three of sixty bookings in a %s range (W10)", async (state) => {
   const { crowd, one } = await gatherIn(state);
   const book = (items: Dataset, person: string): Promise<boolean> =>
     items.transaction(async (transaction) => {
@@ -74,7 +74,7 @@ test("a transaction that counts a range and writes is not starved by plain write
 });
 
 test.each(STATES)(
-  "W11: a reader of two ranges sees one moment beside busy writers, in a %s range",
+  "a reader of two ranges sees one moment beside busy writers, in a %s range (W11)",
   async (state) => {
     const { crowd, server, one, other } = await gatherIn(state);
     await crowd.finish(write(one.items, ["spare/1=", "spare/2="]));

@@ -18,13 +18,13 @@ const OWN = { subject: "follows", range: "own" } as const;
 const SHIPPED = { subject: "follows", range: "served" } as const;
 
 test.each<[string, scenarios.Story]>([
-  ["W12: a write to the member's journal", OWN],
-  ["W12: a write to the member's journal while the server dies", { ...OWN, killsServer: true }],
-  ["W12: a write of the server", { subject: "serves", range: "own" }],
-  ["W12: a write of the server to a range that it serves", { subject: "serves", range: "served" }],
-  ["W13: a write that races the replay", { ...OWN, wakesEarly: true }],
-  ["W14: a shipped write", SHIPPED],
-  ["W14: a shipped write while the server dies", { ...SHIPPED, killsServer: true }],
+  ["a write to the member's journal (W12)", OWN],
+  ["a write to the member's journal while the server dies (W12)", { ...OWN, killsServer: true }],
+  ["a write of the server (W12)", { subject: "serves", range: "own" }],
+  ["a write of the server to a range that it serves (W12)", { subject: "serves", range: "served" }],
+  ["a write that races the replay (W13)", { ...OWN, wakesEarly: true }],
+  ["a shipped write (W14)", SHIPPED],
+  ["a shipped write while the server dies (W14)", { ...SHIPPED, killsServer: true }],
 ])("%s happens once, at whichever step its member is stopped and evicted", async (_name, story) => {
   expect(await scenarios.stopAtEachStep(story)).toEqual({ faults: [], ends: ["found", "repeated"] });
 });
@@ -40,7 +40,7 @@ test.each<[string, scenarios.Story, RegExp]>([
 });
 
 test.each([{}, { reverse: true }, { limit: 70 }])(
-  "W15: a scan with %j goes on in its moment",
+  "a scan with %j goes on in its moment (W15)",
   async (options) => {
     const all = Array.from({ length: 100 }, (_, index) => `k${1000 + index}=old`);
     const expected = ("reverse" in options ? all.toReversed() : all).slice(0, options.limit);
@@ -49,7 +49,7 @@ test.each([{}, { reverse: true }, { limit: 70 }])(
   },
 );
 
-test("W15: a scan that takes a new moment mixes two states", async () => {
+test("a scan that takes a new moment mixes two states (W15)", async () => {
   expect(await without("next-member-takes-moment").scanThroughEviction({})).toContain("k1099=new");
 });
 

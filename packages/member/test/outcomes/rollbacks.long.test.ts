@@ -31,7 +31,7 @@ async function stopAt(step: number): Promise<string | undefined> {
   return `${seen}, then ${textOf(await world.finish(other.get("a")))}`;
 }
 
-test("W20: a rollback that meets an eviction does not undo a write that has followed it", async () => {
+test("a rollback that meets an eviction does not undo a write that has followed it (W20)", async () => {
   const stories = new Set<string>();
 
   for (let step = 1, story = await stopAt(step); story !== undefined; story = await stopAt((step += 3)))

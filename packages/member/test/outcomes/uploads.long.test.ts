@@ -9,7 +9,7 @@ const without = await importMutants<typeof scenarios>(new URL("upload-scenarios.
 ]);
 
 test.each(["follows", "serves"] as const)(
-  "W20, O13: an append from a stream happens once, at whichever step a member that %s is evicted",
+  "an append from a stream happens once, at whichever step a member that %s is evicted (W20, O13)",
   async (subject) => {
     const { faults, offsets } = await scenarios.stopUploadAtEachStep(subject);
 
@@ -25,14 +25,14 @@ test.each([
   expect((await without(rule).stopUploadAtEachStep("follows")).faults.join()).toMatch(fault);
 });
 
-test("O13: the draft of an evicted writer is freed when its process exits", async () => {
+test("the draft of an evicted writer is freed when its process exits (O13)", async () => {
   expect(await scenarios.blocksOfLostWriter(true, 2000)).toEqual([
     expect.toSatisfy((blocks) => blocks > 0n),
     0n,
   ]);
 });
 
-test("O13: the draft of a writer whose end no server sees is freed after ten minutes", async () => {
+test("the draft of a writer whose end no server sees is freed after ten minutes (O13)", async () => {
   expect(await scenarios.blocksOfLostWriter(false, 600_000)).toEqual([
     expect.toSatisfy((blocks) => blocks > 0n),
     0n,

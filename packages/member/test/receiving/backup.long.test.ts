@@ -178,7 +178,7 @@ const RULES = [
   ["restore-withholds-supers", "earlyVolumes"],
 ] as const;
 
-test("O12: a backup under writers has whole transactions, and each object that an item names", async () => {
+test("a backup under writers has whole transactions, and each object that an item names (O12)", async () => {
   expect(await stories.lostUnderWriters()).toEqual([]);
 });
 
@@ -186,7 +186,7 @@ test("a dataset that is made while a backup begins is not left out", async () =>
   expect(await stories.lostInNewDatasets()).toEqual([]);
 });
 
-test("I9: a restore that dies at any write leaves no volume", async () => {
+test("a restore that dies at any write leaves no volume (I9)", async () => {
   expect(await stories.earlyVolumes()).toEqual([]);
 });
 

@@ -15,7 +15,7 @@ async function changed({ member }: TestMember): Promise<Dataset> {
   return dataset;
 }
 
-test("X10: a rollback writes what differs, also of another member's journal, and can be undone", () =>
+test("a rollback writes what differs, also of another member's journal, and can be undone (X10)", () =>
   play(async ({ server, user }) => {
     const written = await changed(server);
     await written.snapshot("tuesday");
@@ -33,7 +33,7 @@ test("X10: a rollback writes what differs, also of another member's journal, and
     expect(await contentOf(dataset)).toEqual({ ...NEW, k105: "after" });
   }));
 
-test("X11: a clone is whole without its origin, and takes writes", () =>
+test("a clone is whole without its origin, and takes writes (X11)", () =>
   play(async ({ server, user }) => {
     const origin = await changed(user);
     const id = await origin.allocateIds(5);
@@ -76,7 +76,7 @@ test.each([
   ["rollback", "killed"],
   ["clone", "cancelled"],
   ["clone", "killed"],
-])("I8: a %s that is %s leaves no trace", (what, how) =>
+])("a %s that is %s leaves no trace (I8)", (what, how) =>
   play(async ({ world, server, user }) => {
     const dataset = await changed(user);
     await user.member.store.flush();
@@ -114,7 +114,7 @@ test("the first write after the death of a server in its own rollback succeeds",
     expect(await contentOf(next)).toEqual({ ...NEW, kz: "writable" });
   }));
 
-test.each([1, 9, 17, 25])("X10: a rollback goes on when its server dies at write %i", (count) =>
+test.each([1, 9, 17, 25])("a rollback goes on when its server dies at write %i (X10)", (count) =>
   play(async ({ server, user }) => {
     const dataset = await changed(user);
     await dataset.at("monday").get("k");
@@ -131,7 +131,7 @@ test.each([1, 9, 17, 25])("X10: a rollback goes on when its server dies at write
   }),
 );
 
-test("X8: the ids that were given after a snapshot do not come again after a rollback to it", () =>
+test("the ids that were given after a snapshot do not come again after a rollback to it (X8)", () =>
   play(async ({ user }) => {
     const dataset = await changed(user);
     const first = await dataset.allocateIds(5);
@@ -141,7 +141,7 @@ test("X8: the ids that were given after a snapshot do not come again after a rol
     expect(await dataset.allocateIds(1)).toBe(first + 5n);
   }));
 
-test("X7: a dataset that is made read-only during a rollback does not change afterwards", () =>
+test("a dataset that is made read-only during a rollback does not change afterwards (X7)", () =>
   play(async ({ server, user }) => {
     const dataset = await changed(user);
     const other = await server.member.dataset("d");

@@ -6,7 +6,7 @@ import { begin, changesOf, complete, contentOf, guidOf, items, pause, play } fro
 const DIVERGED = { code: "ERR_HOLDFAST_RECEIVE_DIVERGED" };
 const READ_ONLY = { code: "ERR_HOLDFAST_DATASET_READ_ONLY" };
 
-test("I6: a reader with cached locks sees nothing of a stream before its acceptance, and all of it after", () =>
+test("a reader with cached locks sees nothing of a stream before its acceptance, and all of it after (I6)", () =>
   play(async ({ server, user }) => {
     await complete(begin(user, 1), items(9, "old"));
     const copies = [await server.member.dataset("copy"), await user.member.dataset("copy")];
@@ -28,7 +28,7 @@ test("I6: a reader with cached locks sees nothing of a stream before its accepta
     }
   }));
 
-test("I1: staged segments outlive their writer and its server, also with the longest keys", () =>
+test("staged segments outlive their writer and its server, also with the longest keys (I1)", () =>
   play(async ({ server, user }) => {
     const content = Object.fromEntries(
       Object.keys(items(12, "")).map((key) => [key.padStart(1024, "k"), key]),
@@ -46,7 +46,7 @@ test("I1: staged segments outlive their writer and its server, also with the lon
     expect(await contentOf(await user.member.dataset("copy"))).toEqual(content);
   }));
 
-test("I2: the newest session wins, and the older one returns its blocks", () =>
+test("the newest session wins, and the older one returns its blocks (I2)", () =>
   play(async ({ server, user }) => {
     const { grantedBlocks } = await server.member.status();
     const older = await begin(user, 1);
@@ -62,7 +62,7 @@ test("I2: the newest session wins, and the older one returns its blocks", () =>
     expect(await server.member.status()).toMatchObject({ grantedBlocks });
   }));
 
-test("I4: frequent streams do not fill level 0, and each snapshot keeps its content", () =>
+test("frequent streams do not fill level 0, and each snapshot keeps its content (I4)", () =>
   play(async ({ server, user }) => {
     for (let number = 1; number <= 12; number += 1) {
       await complete(begin(user, number), items(4, `v${number}`));
@@ -74,7 +74,7 @@ test("I4: frequent streams do not fill level 0, and each snapshot keeps its cont
       expect(await contentOf(copy.at(`s${number}`))).toEqual(items(4, `v${number}`));
   }));
 
-test("I5: received items are changes since the snapshot before, whatever was cut meanwhile", () =>
+test("received items are changes since the snapshot before, whatever was cut meanwhile (I5)", () =>
   play(async ({ server, user }) => {
     await complete(begin(user, 1), items(3, "old"));
     const receiver = await begin(user, 2);
@@ -90,7 +90,7 @@ test("I5: received items are changes since the snapshot before, whatever was cut
     expect(changes).toEqual(changesOf({ k100: undefined, k102: "new" }));
   }));
 
-test("I7: a receiving dataset takes no writes, a promoted one no streams, and a demoted one streams again", () =>
+test("a receiving dataset takes no writes, a promoted one no streams, and a demoted one streams again (I7)", () =>
   play(async ({ server, user }) => {
     await complete(begin(user, 1), items(2, "old"));
     const copy = await server.member.dataset("copy");
@@ -108,7 +108,7 @@ test("I7: a receiving dataset takes no writes, a promoted one no streams, and a 
     expect(await contentOf(copy)).toEqual({ k100: "old", k101: "new" });
   }));
 
-test("I7: destroying the newest snapshot does not make the one before a base", () =>
+test("destroying the newest snapshot does not make the one before a base (I7)", () =>
   play(async ({ user }) => {
     await complete(begin(user, 1), items(1, "old"));
     await complete(begin(user, 2), items(2, "new"));
@@ -138,7 +138,7 @@ test("a first stream fills a placeholder or an empty main, and nothing that is i
   }));
 
 test.each(["promoted", "destroyed", "sent something else"])(
-  "I8: an unfinished stream's space returns when its dataset is %s",
+  "an unfinished stream's space returns when its dataset is %s (I8)",
   (how) =>
     play(async ({ world, user }) => {
       const { member } = user;
@@ -227,7 +227,7 @@ test("a suspension that fails does not hide why the stream broke, and the stream
     expect(await contentOf(await server.member.dataset("copy"))).toEqual(items(2, "v"));
   }));
 
-test("X8: a replica gives no ids, and after its promotion none that its source can have given", () =>
+test("a replica gives no ids, and after its promotion none that its source can have given (X8)", () =>
   play(async ({ user }) => {
     await (await begin(user, 1)).accept({ nextId: 77n });
     const copy = await user.member.dataset("copy");

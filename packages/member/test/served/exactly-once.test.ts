@@ -7,7 +7,7 @@ function resolutionsOf({ host }: Contender): readonly object[] {
 }
 
 test.each(["before", "after"] as const)(
-  "D6: an increment counts once if the server dies %s its journal write",
+  "an increment counts once if the server dies %s its journal write (D6)",
   async (moment) => {
     const { crowd, server, one, other } = await gather();
     await crowd.contend();
@@ -23,7 +23,7 @@ test.each(["before", "after"] as const)(
   },
 );
 
-test("D7: a deposed server that wakes up with an unread put does not execute it a second time", async () => {
+test("a deposed server that wakes up with an unread put does not execute it a second time (D7)", async () => {
   const { crowd, server, one, other } = await gather();
   await crowd.contend();
   server.loop.block();
@@ -37,7 +37,7 @@ test("D7: a deposed server that wakes up with an unread put does not execute it 
   expect(await crowd.read(one)).toBe("late");
 });
 
-test("D7: the slot of a cancelled write is not reused while its outcome is open", async () => {
+test("the slot of a cancelled write is not reused while its outcome is open (D7)", async () => {
   const { crowd, server, one } = await gather();
   await crowd.contend();
   const aborter = new AbortController();
@@ -51,7 +51,7 @@ test("D7: the slot of a cancelled write is not reused while its outcome is open"
   expect(await crowd.slotCount(server)).toBe(slotCount + 1);
 });
 
-test("D8: slots go with their members, also if those left under another server", async () => {
+test("slots go with their members, also if those left under another server (D8)", async () => {
   const { crowd, server, one, other } = await gather();
   await crowd.contend();
   expect(await crowd.slotCount(server)).toBe(2);
@@ -68,7 +68,7 @@ test("D8: slots go with their members, also if those left under another server",
   expect(await crowd.slotCount(next)).toBe(2);
 });
 
-test("D9: an operation that waits for a lock ends with its caller's eviction", async () => {
+test("an operation that waits for a lock ends with its caller's eviction (D9)", async () => {
   const { crowd, server, one, other } = await gather();
   await crowd.finish(other.items.put("z", "kept"));
   await crowd.contend();
@@ -85,7 +85,7 @@ test("D9: an operation that waits for a lock ends with its caller's eviction", a
   expect(server.host.events).toContain("operation.declined");
 });
 
-test("D10: a journal write that lands but is reported as failed is no refusal for the caller", async () => {
+test("a journal write that lands but is reported as failed is no refusal for the caller (D10)", async () => {
   const { crowd, server, one, other } = await gather();
   await crowd.contend();
   server.journal.after = failWrite;
@@ -96,7 +96,7 @@ test("D10: a journal write that lands but is reported as failed is no refusal fo
   expect(await crowd.read(other)).toBe("1");
 });
 
-test("D11: no call fails and each counts once when the server closes under load", async () => {
+test("no call fails and each counts once when the server closes under load (D11)", async () => {
   const { crowd, server, one, other } = await gather();
   await crowd.contend();
   const counting = [one, other].map((member) => crowd.repeat(100, () => increment(member)));
@@ -108,7 +108,7 @@ test("D11: no call fails and each counts once when the server closes under load"
   expect(await crowd.read(one)).toBe(`${counts.reduce((sum, count) => sum + count)}`);
 });
 
-test("D11: a caller that closes still gets the answer to a write that it has sent", async () => {
+test("a caller that closes still gets the answer to a write that it has sent (D11)", async () => {
   const { crowd, server, one, other } = await gather();
   await crowd.contend();
   server.journal.before = () => void one.member.close();
@@ -119,7 +119,7 @@ test("D11: a caller that closes still gets the answer to a write that it has sen
   expect(await crowd.read(other)).toBe("sent");
 });
 
-test("D12: members that open a fresh volume together may write at once", async () => {
+test("members that open a fresh volume together may write at once (D12)", async () => {
   const world = await MemberWorld.format();
   const visit = async (number: number): Promise<string | undefined> => {
     const items = await (await world.begin().opening).dataset();

@@ -5,7 +5,7 @@ import { followed } from "./followers.ts";
 const FOLDER = { servesDatasets: true };
 const IDS = Array.from({ length: 36 }, (_, index) => `${index.toString(36)}-id`);
 
-test("D48: the first write of a second process waits for no hand-over", async () => {
+test("the first write of a second process waits for no hand-over (D48)", async () => {
   const world = await MemberWorld.format();
   const first = await world.open(FOLDER);
   await world.finish((await first.member.dataset()).put("user/ada", "1815"));
@@ -16,7 +16,7 @@ test("D48: the first write of a second process waits for no hand-over", async ()
   expect((await world.finish(second.member.status())).served).toMatchObject([{ firstByte: 0x75, parts: 0 }]);
 });
 
-test("D48: locks do not change hands when rare requests spread over many first bytes", async () => {
+test("locks do not change hands when rare requests spread over many first bytes (D48)", async () => {
   const { crowd, server, one, other } = await followed("folder");
   const revocations = vi.spyOn(server.member.store, "invalidate");
 
@@ -37,7 +37,7 @@ test.each([
   [4, 229_000, true],
   [4, 240_000, false],
 ])(
-  "D48: readers do not lose a dataset to an import of %i items of %i bytes: %s",
+  "readers do not lose a dataset to an import of %i items of %i bytes: %s (D48)",
   async (count, length, isShipped) => {
     const { crowd, one, other } = await followed("folder");
     const value = "x".repeat(length);
@@ -67,7 +67,7 @@ test("a rolling deploy does not move the server through the old processes", asyn
   expect(served).toEqual([0, 3]);
 });
 
-test("D48: a short visit leaves a lone process with nothing served", async () => {
+test("a short visit leaves a lone process with nothing served (D48)", async () => {
   const world = await MemberWorld.format();
   const [lone, visitor] = [await world.open(FOLDER), await world.open(FOLDER)];
   await world.finish((await visitor.member.dataset()).put("a", "1"));
@@ -79,7 +79,7 @@ test("D48: a short visit leaves a lone process with nothing served", async () =>
   expect((await world.finish(lone.member.status())).served).toEqual([]);
 });
 
-test("D49: a first byte that was never used costs no round trip, also after a long pause", async () => {
+test("a first byte that was never used costs no round trip, also after a long pause (D49)", async () => {
   const { crowd, one, other } = await followed("folder");
   await crowd.finish(crowd.sleep(30_000));
   await crowd.finish(other.items.put("7-id", "new"));
@@ -91,7 +91,7 @@ test("D49: a first byte that was never used costs no round trip, also after a lo
   expect(values).toEqual(IDS.map((id) => (id === "7-id" ? "new" : undefined)));
 });
 
-test("D50: a range that is only read needs no looks after a while, and its next write is still seen", async () => {
+test("a range that is only read needs no looks after a while, and its next write is still seen (D50)", async () => {
   const { crowd, kernel, one, other } = await followed("folder");
   for (let count = 0; count < 9000; count += 1) await one.items.get("counter");
   await crowd.finish(crowd.sleep(50));

@@ -10,64 +10,64 @@ const ALL: readonly Way[] = ["file", "request", "folder"];
 const BOTH: readonly Way[] = ["file", "request"];
 
 const RULES: readonly (readonly [string, Story, readonly Way[], unknown, string])[] = [
-  ["D31: a write that a deposed server lands is never read", "lostWrite", FILE, [], "feed-after-check"],
-  ["D32: a write is read as soon as it is answered", "readAfterWrite", ALL, "1", "feed-before-answer"],
-  ["D33: each short scan has a look of its own", "scanAfterWrite", FILES, "1", "read-needs-look"],
-  ["D33: each read has a look of its own", "readAfterWrite", ALL, "1", "read-needs-look"],
+  ["a write that a deposed server lands is never read (D31)", "lostWrite", FILE, [], "feed-after-check"],
+  ["a write is read as soon as it is answered (D32)", "readAfterWrite", ALL, "1", "feed-before-answer"],
+  ["each short scan has a look of its own (D33)", "scanAfterWrite", FILES, "1", "read-needs-look"],
+  ["each read has a look of its own (D33)", "readAfterWrite", ALL, "1", "read-needs-look"],
   [
-    "D34: a follower that wakes up late reads nothing",
+    "a follower that wakes up late reads nothing (D34)",
     "pausedBeyondLease",
     FILES,
     "waits",
     "followed-read-needs-lease",
   ],
   [
-    "D35: a write that takes the lock from the server is read",
+    "a write that takes the lock from the server is read (D35)",
     "largeWrite",
     BOTH,
     300_000,
     "end-before-lock",
   ],
   [
-    "D36: a dead server's file is not read after the fail-over",
+    "a dead server's file is not read after the fail-over (D36)",
     "failOver",
     FILES,
     ["1", "1"],
     "report-ends-following",
   ],
-  ["D37: a write is read although the file has no room for it", "fullFolder", FILES, "1", "file-is-emptied"],
-  ["D38: a late follower reads what was written before it", "lateFollower", ALL, "1", "start-flushes"],
+  ["a write is read although the file has no room for it (D37)", "fullFolder", FILES, "1", "file-is-emptied"],
+  ["a late follower reads what was written before it (D38)", "lateFollower", ALL, "1", "start-flushes"],
   [
-    "D38: a range that is served again has what others wrote",
+    "a range that is served again has what others wrote (D38)",
     "servedAgain",
     FILE,
     300_000,
     "range-awaits-manifest",
   ],
   [
-    "D39: an item that is being renewed does not end",
+    "an item that is being renewed does not end (D39)",
     "renewalUnderWay",
     ALL,
     [true, "renewed"],
     "followers-await-overdue",
   ],
-  ["D40: a follower that was lapped reads the newest value", "lapped", FILES, "30", "only-the-mark-ends"],
+  ["a follower that was lapped reads the newest value (D40)", "lapped", FILES, "30", "only-the-mark-ends"],
   [
-    "D41: a scan has no own write without the earlier ones",
+    "a scan has no own write without the earlier ones (D41)",
     "ownWriteAfterLook",
     ["request"],
     ["1", "1"],
     "moment-without-own-writes",
   ],
   [
-    "D49: a large write to a followed dataset is read",
+    "a large write to a followed dataset is read (D49)",
     "largeWrite",
     ["folder"],
     300_000,
     "dataset-ends-its-ranges",
   ],
   [
-    "D49: so is one to a range that the server has never used",
+    "so is one to a range that the server has never used (D49)",
     "largeWriteElsewhere",
     ["folder"],
     300_000,
@@ -89,7 +89,7 @@ test.each(RULES)("%s", async (...[_name, story, ways, seen, rule]) => {
 test.each([
   ["text", ["counter", "c1"]],
   ["bytes", ["counter", "c1"].map((name) => new TextEncoder().encode(name))],
-])("D33: tryGetMany tears no batch that lands between two of its keys in %s", async (_kind, keys) => {
+])("tryGetMany tears no batch that lands between two of its keys in %s (D33)", async (_kind, keys) => {
   const { crowd, kernel, one, other } = await followed();
   const write = (value: string) => crowd.finish(other.items.batch(keys.map((key) => ({ key, value }))));
   const read = () => one.items.tryGetMany(keys)?.map(textOf);

@@ -1,4 +1,4 @@
-/* D26 (docs/internals/protocols/served-ranges.md): increments that the server executes. */
+/* Increments that the server executes (D26, docs/internals/protocols/served-ranges.md). */
 import { expect, test, vi } from "vitest";
 import { failWrite, gather } from "./crowd.ts";
 

@@ -1,4 +1,4 @@
-/* D43 to D47 (docs/internals/protocols/lane.md). */
+/* The rules of the lane (D43 to D47, docs/internals/protocols/lane.md). */
 import { importMutants } from "@holdfast/mutants";
 import { expect, test } from "vitest";
 import * as plays from "./lane-plays.ts";
@@ -7,77 +7,82 @@ import { addOne, laneRig } from "./lane-rig.ts";
 const ONCE = [1, "1"];
 
 const RULES: readonly (readonly [string, keyof typeof plays, readonly unknown[], ...string[]])[] = [
-  ["D43: a call counts once if the server dies before its entry", "deathBeforeEntry", ONCE],
+  ["a call counts once if the server dies before its entry (D43)", "deathBeforeEntry", ONCE],
   [
-    "D43, D44: a call counts once if the server dies after its entry",
+    "a call counts once if the server dies after its entry (D43, D44)",
     "deathAfterEntry",
     ONCE,
     "lane-slot",
     "lane-one-term",
   ],
-  ["D43: an evicted caller finds its verdict in its receipt", "evictedAfterEntry", ONCE, "lane-receipt"],
-  ["D44: a call counts once if its socket breaks", "brokenSocket", ONCE, "lane-repeats-answer"],
-  ["D44: a call counts once if it is repeated during its commit", "slowJournal", ONCE],
-  ["D44: a late answer is not taken for the next one", "lateAnswer", [1, "1", 2, "2"], "lane-answer-matches"],
+  ["an evicted caller finds its verdict in its receipt (D43)", "evictedAfterEntry", ONCE, "lane-receipt"],
+  ["a call counts once if its socket breaks (D44)", "brokenSocket", ONCE, "lane-repeats-answer"],
+  ["a call counts once if it is repeated during its commit (D44)", "slowJournal", ONCE],
   [
-    "D44: a request that arrives after its successor is ignored",
+    "a late answer is not taken for the next one (D44)",
+    "lateAnswer",
+    [1, "1", 2, "2"],
+    "lane-answer-matches",
+  ],
+  [
+    "a request that arrives after its successor is ignored (D44)",
     "lateRequest",
     ["new"],
     "lane-ignores-older",
   ],
   [
-    "D45: a waiting call ends with its caller's eviction",
+    "a waiting call ends with its caller's eviction (D45)",
     "evictedWhileWaiting",
     ["0"],
     "lane-caller-present",
   ],
   [
-    "D45: a call is declined while another member has its lock",
+    "a call is declined while another member has its lock (D45)",
     "lockElsewhere",
     ["general", "later"],
     "lane-locks-keys",
   ],
   [
-    "D45: a watched and an unwatched dataset share the lane",
+    "a watched and an unwatched dataset share the lane (D45)",
     "watchedBesideUnwatched",
     ["lane", "lane", "counter=first", "counter=watched"],
     "lane-locks-log",
   ],
   [
-    "D45: a call is declined at a key that has a turn",
+    "a call is declined at a key that has a turn (D45)",
     "putInTurn",
     [2, "lane", "general"],
     "lane-respects-reservations",
   ],
   [
-    "D45: a round overtakes a transaction that has read its key",
+    "a round overtakes a transaction that has read its key (D45)",
     "putInTransaction",
     ["lane", "10"],
     "lane-overtakes",
   ],
   [
-    "D46: the increments of one round add up",
+    "the increments of one round add up (D46)",
     "incrementsOfOneRound",
     [new Set([1, 2]), "2"],
     "lane-adds-to-round",
   ],
   [
-    "D46: an increment does not pass a write in the commit queue",
+    "an increment does not pass a write in the commit queue (D46)",
     "incrementBehindQueue",
     ["11"],
     "lane-sees-queue",
   ],
   [
-    "D46: a counter that is not in memory keeps its value",
+    "a counter that is not in memory keeps its value (D46)",
     "coldCounter",
     [41, "41"],
     "lane-declines-unknown",
   ],
-  ["D46: a counter whose owner has left begins anew", "counterOfGoneOwner", [1], "lane-declines-ephemeral"],
-  ["D47: a used secret opens no lane", "usedSecret", ["0"], "lane-secret-once"],
-  ["D47: only the right secret is answered", "wrongSecret", [false, true], "lane-member-proves"],
+  ["a counter whose owner has left begins anew (D46)", "counterOfGoneOwner", [1], "lane-declines-ephemeral"],
+  ["a used secret opens no lane (D47)", "usedSecret", ["0"], "lane-secret-once"],
+  ["only the right secret is answered (D47)", "wrongSecret", [false, true], "lane-member-proves"],
   [
-    "D47: a peer without the server's secret gets no request",
+    "a peer without the server's secret gets no request (D47)",
     "wrongProof",
     ["0 requests", ...ONCE],
     "lane-server-proves",

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { textOf } from "../world/member-world.ts";
 import { gather, increment } from "./crowd.ts";
 
-test("D1: old advice costs no write, and takes no lock from the range's new holder", async () => {
+test("old advice costs no write, and takes no lock from the range's new holder (D1)", async () => {
   const { crowd, server, one, other } = await gather();
   await crowd.contend();
   await crowd.finish(crowd.repeat(1200, () => one.items.put("counter", "7"), 100));
@@ -16,7 +16,7 @@ test("D1: old advice costs no write, and takes no lock from the range's new hold
   expect(server.journal.writeCount).toBe(writeCount);
 });
 
-test("D2: one writer beside readers has its range served, and keeps it so", async () => {
+test("one writer beside readers has its range served, and keeps it so (D2)", async () => {
   const { crowd, server, one } = await gather();
 
   await crowd.each((member) =>
@@ -31,7 +31,7 @@ test("D2: one writer beside readers has its range served, and keeps it so", asyn
   expect(await crowd.states()).toEqual(["k served"]);
 });
 
-test("D4: a private range beside a served one sends no operation, and status names the served one", async () => {
+test("a private range beside a served one sends no operation, and status names the served one (D4)", async () => {
   const { crowd, one } = await gather();
   await crowd.contend();
   const before = await crowd.served();
@@ -43,7 +43,7 @@ test("D4: a private range beside a served one sends no operation, and status nam
   expect(one.items.tryGet("private")?.value).toBeDefined();
 });
 
-test("D5: a large value and a long scan get their locks beside writers, and the range stays served", async () => {
+test("a large value and a long scan get their locks beside writers, and the range stays served (D5)", async () => {
   const { crowd, one, other } = await gather();
   await crowd.contend();
   const writers = crowd.members.map(({ items }) => crowd.repeat(200, () => items.put("counter", "1"), 10));
@@ -60,7 +60,7 @@ test("D5: a large value and a long scan get their locks beside writers, and the 
   expect(await crowd.states()).toEqual(["c served"]);
 });
 
-test("D5: a short scan is shipped, in both directions and with its limit", async () => {
+test("a short scan is shipped, in both directions and with its limit (D5)", async () => {
   const { crowd, one, other } = await gather();
   const long = `c${"x".repeat(900)}`;
   await crowd.finish(one.items.batch(["b", "c1", long, "d"].map((key) => ({ key, value: key }))));
@@ -75,7 +75,7 @@ test("D5: a short scan is shipped, in both directions and with its limit", async
   expect(other.items.tryGet("c1")).toBeUndefined();
 });
 
-test("D13: transactions over a served range and delegated ones on both sides of it all end", async () => {
+test("transactions over a served range and delegated ones on both sides of it all end (D13)", async () => {
   const { crowd, one } = await gather();
   await crowd.contend();
   await crowd.finish(one.items.batch(["a", "z"].map((key) => ({ key, value: "0" }))));
@@ -90,7 +90,7 @@ test("D13: transactions over a served range and delegated ones on both sides of 
   for (const key of ["a", "counter", "z"]) expect(await crowd.read(one, key)).toBe("3");
 });
 
-test("D14: puts that are not awaited keep their order, at the switch and around one that is too large to ship", async () => {
+test("puts that are not awaited keep their order, at the switch and around one that is too large to ship (D14)", async () => {
   const { crowd } = await gather();
 
   await crowd.each(async ({ items, number }) => {
@@ -125,7 +125,7 @@ test("a put that is cancelled while it waits is not shipped with the others", as
   expect([await crowd.read(one, "c2"), await crowd.read(one, "c3")]).toEqual([undefined, "3"]);
 });
 
-test("D16: a member with 100 transactions at a time neither fails nor slows another one", async () => {
+test("a member with 100 transactions at a time neither fails nor slows another one (D16)", async () => {
   const { crowd, server, one, other } = await gather();
   await crowd.contend();
   const alone = await crowd.finish(crowd.repeat(15, () => increment(other)));
@@ -137,7 +137,7 @@ test("D16: a member with 100 transactions at a time neither fails nor slows anot
   expect(await crowd.slotCount(server)).toBeLessThanOrEqual(64 + 1);
 });
 
-test("D17: a server that executes writes of others leaves at most about 4 MiB to replay", async () => {
+test("a server that executes writes of others leaves at most about 4 MiB to replay (D17)", async () => {
   const { crowd, server, one } = await gather(3, 1024 * MIB);
   await crowd.contend();
   const value = new Uint8Array(200_000);
@@ -153,7 +153,7 @@ test("D17: a server that executes writes of others leaves at most about 4 MiB to
   expect(mostBytes).toBeLessThan(5 * MIB);
 });
 
-test("D18, D20: a reader beside writers ends at its second run, and never sees a later write without an earlier one", async () => {
+test("a reader beside writers ends at its second run, and never sees a later write without an earlier one (D18, D20)", async () => {
   const { crowd, server, one, other } = await gather();
   await crowd.contend("x");
   const write = async (index: number): Promise<void> => {
@@ -176,7 +176,7 @@ test("D18, D20: a reader beside writers ends at its second run, and never sees a
   expect(Math.max(...runCounts)).toBe(2);
 });
 
-test("D19: 8 members with 160 increments at a time need at most three runs for each", async () => {
+test("8 members with 160 increments at a time need at most three runs for each (D19)", async () => {
   const { crowd, one } = await gather(8);
   await crowd.contend();
 
@@ -189,7 +189,7 @@ test("D19: 8 members with 160 increments at a time need at most three runs for e
 });
 
 test.each(["server", "one", "other"] as const)(
-  "D19: a slow transaction of one ends beside a stream of puts by %s",
+  "a slow transaction of one ends beside a stream of puts by %s (D19)",
   async (writer) => {
     const gathered = await gather();
     const { crowd, one } = gathered;
@@ -204,7 +204,7 @@ test.each(["server", "one", "other"] as const)(
   },
 );
 
-test("D19: a body that never ends holds other writers up for one turn only", async () => {
+test("a body that never ends holds other writers up for one turn only (D19)", async () => {
   const { crowd, one, other } = await gather();
   await crowd.contend();
   let runCount = 0;

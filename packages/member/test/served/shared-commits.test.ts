@@ -33,7 +33,7 @@ test("transactions that end together share one operation", async () => {
   expect(await valuesOf(crowd, other)).toEqual(["1", "1", "1", "1"]);
 });
 
-test("D25: a transaction that reads what another one writes does not share its operation", async () => {
+test("a transaction that reads what another one writes does not share its operation (D25)", async () => {
   expect(await crossKeys()).toEqual([1, 2]);
   expect(await without("shared-commits-apart").crossKeys()).toEqual([1, 1]);
 });

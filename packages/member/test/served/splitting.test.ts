@@ -14,7 +14,7 @@ async function split(prefix = "user:"): ReturnType<typeof gather> {
 }
 
 test.each(["user:", "https://example.org/a/long/common/path/"])(
-  "D21: neighbours under %s work without the server",
+  "neighbours under %s work without the server (D21)",
   async (prefix) => {
     const { crowd, server, one } = await split(prefix);
     server.loop.block();
@@ -29,7 +29,7 @@ test.each(["user:", "https://example.org/a/long/common/path/"])(
   },
 );
 
-test("D22: parts outlive their server, and the next one revokes them for a reader of the whole", async () => {
+test("parts outlive their server, and the next one revokes them for a reader of the whole (D22)", async () => {
   const { crowd, server, one, other } = await split();
   await crowd.finish(server.items.put("user:0:0", "last words"));
   server.host.kill();
@@ -42,7 +42,7 @@ test("D22: parts outlive their server, and the next one revokes them for a reade
   expect(await crowd.states()).toEqual([]);
 });
 
-test("D23: a scan across parts sees them all, and ends the split", async () => {
+test("a scan across parts sees them all, and ends the split (D23)", async () => {
   const { crowd, one } = await split();
   await crowd.each(({ items, number }) => items.delete(`user:${number}:0`));
 
@@ -52,7 +52,7 @@ test("D23: a scan across parts sees them all, and ends the split", async () => {
   expect(await crowd.states()).toEqual(["u served"]);
 });
 
-test("D24: a member that gets its part again does not read what it had cached", async () => {
+test("a member that gets its part again does not read what it had cached (D24)", async () => {
   const { crowd, one, other } = await split();
   expect(await crowd.read(one, "user:1:absent")).toBeUndefined();
 

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { textOf } from "../world/member-world.ts";
 import { gather } from "./crowd.ts";
 
-test("D16: a body's write gets a slot while all others wait for its turn, so no turn runs out", async () => {
+test("a body's write gets a slot while all others wait for its turn, so no turn runs out (D16)", async () => {
   const { crowd, one } = await gather();
   await crowd.contend();
   const log = (key: string): Promise<void> =>
@@ -50,7 +50,7 @@ test.each<[string, (run: number) => boolean]>([
   ["one slow run", (run) => run === 7],
   ["ten slow runs in a row", (run) => run < 17],
   ["a delay in every second run", (run) => run % 2 === 1],
-])("D19: a contended transaction commits after %s", async (_name, isSlow) => {
+])("a contended transaction commits after %s (D19)", async (_name, isSlow) => {
   expect((await contended(isSlow)).outcome).toBe("committed");
 });
 
@@ -58,7 +58,7 @@ test.each<[string, number, (run: number) => boolean]>([
   ["always", 2, () => true],
   ["whenever it has a turn", 6, (run) => run % 3 !== 0],
 ])(
-  "D19: a body that is slow %s holds other writers up for %i full turns",
+  "a body that is slow %s holds other writers up for %i full turns (D19)",
   async (_name, heldCount, isSlow) => {
     expect(await contended(isSlow)).toEqual({ outcome: "ERR_HOLDFAST_CONFLICT", heldCount });
   },

@@ -30,7 +30,7 @@ test("several datasets get their snapshots together or not at all", () =>
     ]);
   }));
 
-test("V13: a snapshot stays until each of its holds is released", () =>
+test("a snapshot stays until each of its holds is released (V13)", () =>
   withPast(async ({ here, there }) => {
     await here.snapshot("monday");
     for (const tag of ["backup", "audit", "audit"]) await here.hold("monday", tag);

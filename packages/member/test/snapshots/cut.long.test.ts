@@ -19,7 +19,7 @@ async function timed(crowd: Crowd, work: Promise<unknown>): Promise<number> {
 }
 
 test.each(["own locks", "a served range", "a split range"])(
-  "U1: no snapshot shows a write without the one that was answered before it, under %s",
+  "no snapshot shows a write without the one that was answered before it, under %s (U1)",
   async (way) => {
     const { crowd, server, one, other } = await trio();
     const [x, y] =
@@ -62,7 +62,7 @@ test.each(["own locks", "a served range", "a split range"])(
   },
 );
 
-test("U3: a paused writer delays the snapshot until its eviction, and delays no other writer", async () => {
+test("a paused writer delays the snapshot until its eviction, and delays no other writer (U3)", async () => {
   const { crowd, server, one, other } = await trio();
   await crowd.finish(Promise.all([one.items.put("x", "old"), other.items.put("y", "old")]));
   one.loop.block();
@@ -77,7 +77,7 @@ test("U3: a paused writer delays the snapshot until its eviction, and delays no 
   expect(await read(crowd, other, "x", "y")).toEqual(["old", "during"]);
 });
 
-test("U3: a member that is away is evicted only for a snapshot of a dataset that it writes", async () => {
+test("a member that is away is evicted only for a snapshot of a dataset that it writes (U3)", async () => {
   const { crowd, server, one } = await trio();
   const settings = await crowd.finish(server.member.createDataset("settings"));
   await crowd.finish(one.member.dataset("settings").then((found) => found.get("k")));
@@ -92,7 +92,7 @@ test("U3: a member that is away is evicted only for a snapshot of a dataset that
   expect(await read(crowd, server, "x")).toEqual(["old"]);
 });
 
-test("U4: a new server takes no snapshot before it has replayed the journal of the former one", async () => {
+test("a new server takes no snapshot before it has replayed the journal of the former one (U4)", async () => {
   const { crowd, server, one, other } = await trio();
   await crowd.finish(server.items.put("x", "old"));
   server.host.kill();
@@ -103,7 +103,7 @@ test("U4: a new server takes no snapshot before it has replayed the journal of t
   expect(await read(crowd, one, "x")).toEqual(["old"]);
 });
 
-test("U6, U9: a value that was overwritten right after the cut is in the snapshot after its writer has died", async () => {
+test("a value that was overwritten right after the cut is in the snapshot after its writer has died (U6, U9)", async () => {
   const { crowd, server, one } = await trio();
   await crowd.finish(one.items.put("x", "old"));
   await crowd.finish(server.items.snapshot("s"));
@@ -114,7 +114,7 @@ test("U6, U9: a value that was overwritten right after the cut is in the snapsho
   expect([await read(crowd, server, "x"), await crowd.read(server, "x")]).toEqual([["old"], "new"]);
 });
 
-test("U7: snapshots that are asked for together share their commits and write no segments", async () => {
+test("snapshots that are asked for together share their commits and write no segments (U7)", async () => {
   const { crowd, server } = await trio();
   await crowd.each(({ items, number }) => items.put(String(number), "old"));
   const before = await crowd.finish(server.member.status());
@@ -129,7 +129,7 @@ test("U7: snapshots that are asked for together share their commits and write no
   expect(new Set(taken.map(({ guid }) => guid)).size).toBe(20);
 });
 
-test("U8: the last write of a member that slept through a cut is not replayed into the snapshot", async () => {
+test("the last write of a member that slept through a cut is not replayed into the snapshot (U8)", async () => {
   const { crowd, server, one } = await trio();
   await crowd.finish(one.items.get("x"));
   await crowd.finish(server.items.snapshot("s"));
@@ -142,7 +142,7 @@ test("U8: the last write of a member that slept through a cut is not replayed in
 });
 
 test.each([1, 2, 3])(
-  "U10: a snapshot is taken once if its server dies after commit %i",
+  "a snapshot is taken once if its server dies after commit %i (U10)",
   async (commitCount) => {
     const { crowd, server, one } = await trio();
     await crowd.finish(one.items.put("x", "old"));
@@ -211,7 +211,7 @@ test("a transaction of several MiB over two datasets is in each recursive snapsh
   expect(seen.size).toBeGreaterThan(1);
 });
 
-test("U7: with 20 writers and a snapshot after each of their writes, level 0 stays below its limit", async () => {
+test("with 20 writers and a snapshot after each of their writes, level 0 stays below its limit (U7)", async () => {
   const { crowd, server } = await gather(20, 128 * MIB);
   const numberedKey = ({ number }: Contender, round: number): string =>
     `${String.fromCharCode(65 + number)}${round}`;

@@ -14,7 +14,7 @@ test.each([
   ["other", "is killed"],
   ["server", "leaves"],
   ["server", "is killed"],
-] as const)("U12: when the member '%s' %s, its ephemeral snapshots go, and no others", (who, how) =>
+] as const)("when the member '%s' %s, its ephemeral snapshots go, and no others (U12)", (who, how) =>
   withPast(async (rig) => {
     const [ending, staying] = who === "other" ? [rig.there, rig.here] : [rig.here, rig.there];
     await ending.snapshot("goes", { ephemeral });
@@ -32,7 +32,7 @@ test.each([
   }),
 );
 
-test("U12: a hold keeps an ephemeral snapshot until it is released", () =>
+test("a hold keeps an ephemeral snapshot until it is released (U12)", () =>
   withPast(async (rig) => {
     await rig.there.snapshot("held", { ephemeral });
     await rig.here.hold("held", "audit");

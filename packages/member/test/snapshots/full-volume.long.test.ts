@@ -23,7 +23,7 @@ async function change(dataset: Dataset, countMax: number, value?: Uint8Array): P
   return countMax;
 }
 
-test("U11: neither deletions nor further snapshots keep the next process from opening and emptying a full volume", async () => {
+test("neither deletions nor further snapshots keep the next process from opening and emptying a full volume (U11)", async () => {
   const world = await MemberWorld.format({ sizeBytes: 16 * MIB });
   const first = await world.open();
   const filled = await first.member.dataset();
@@ -54,7 +54,7 @@ test("U11: neither deletions nor further snapshots keep the next process from op
   expect(await world.finish(change(dataset, 10, VALUE))).toBe(10);
 });
 
-test("U11: a full volume is emptied of what came after its snapshot, and of datasets without one", async () => {
+test("a full volume is emptied of what came after its snapshot, and of datasets without one (U11)", async () => {
   const world = await MemberWorld.format({ sizeBytes: 16 * MIB });
   const { member } = await world.open();
   const [kept, bare] = [await member.dataset(), await world.finish(member.createDataset("bare"))];

@@ -41,7 +41,7 @@ async function makeHistory(member: Member): Promise<Dataset> {
   return dataset;
 }
 
-test("V6: destroying frees what no other snapshot sees, also if each process closes at once", async () => {
+test("destroying frees what no other snapshot sees, also if each process closes at once (V6)", async () => {
   const world = await MemberWorld.format({ sizeBytes: 64 * MIB });
   const once = async <T>(work: (member: Member) => Promise<T>): Promise<T> => {
     const { member } = await world.open();
@@ -60,7 +60,7 @@ test("V6: destroying frees what no other snapshot sees, also if each process clo
   expect(await once(tensOfValues)).toBe(4);
 });
 
-test("V6: a destroyed dataset gives back the space of its snapshots", async () => {
+test("a destroyed dataset gives back the space of its snapshots (V6)", async () => {
   const world = await MemberWorld.format({ sizeBytes: 32 * MIB });
   const only = await world.open();
   await world.finish(makeHistory(only.member));
@@ -91,7 +91,7 @@ test.each([
   ["the second", 1],
   ["the newest but one", -2],
 ])(
-  "V7: a volume that is full of snapshots comes to rest, and takes writes when %s is destroyed",
+  "a volume that is full of snapshots comes to rest, and takes writes when %s is destroyed (V7)",
   async (_which, index) => {
     const world = await MemberWorld.format({ sizeBytes: 32 * MIB });
     const only = await world.open();
@@ -115,7 +115,7 @@ test.each([
   },
 );
 
-test("V6: on a full volume a snapshot that shares half of its values frees the other half", async () => {
+test("on a full volume a snapshot that shares half of its values frees the other half (V6)", async () => {
   // In a larger volume, merges would set aside the values of later snapshots too.
   const world = await MemberWorld.format({ sizeBytes: 30 * MIB });
   const only = await world.open();
@@ -134,7 +134,7 @@ test("V6: on a full volume a snapshot that shares half of its values frees the o
   await world.close(only);
 });
 
-test("V14: a rewrite that a snapshot made futile is tried again when that snapshot is gone", async () => {
+test("a rewrite that a snapshot made futile is tried again when that snapshot is gone (V14)", async () => {
   const world = await MemberWorld.format({ sizeBytes: 32 * MIB });
   const only = await world.open();
   const [data, main] = [

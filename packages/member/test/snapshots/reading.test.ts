@@ -45,7 +45,7 @@ test("a reader of a snapshot does not wait for the lock of a dead writer", () =>
     expect(world.clock.now() - startMs).toBeLessThan(50);
   }));
 
-test("V4: a scan of a snapshot goes on through merges and a fail-over", () =>
+test("a scan of a snapshot goes on through merges and a fail-over (V4)", () =>
   withPast(async ({ world, server, other, here, there }) => {
     const lines = (value: string): string[] =>
       Array.from({ length: 300 }, (_, index) => `k${1000 + index}=${value}`);
@@ -86,7 +86,7 @@ test("a handle reports that its snapshot was destroyed, also if the name is give
     expect(textOf(await there.at("latest").get("k"))).toBe("second");
   }));
 
-test("V11: changes come in key order with deletions, from a snapshot or its bookmark, and resume at each key", () =>
+test("changes come in key order with deletions, from a snapshot or its bookmark, and resume at each key (V11)", () =>
   withPast(async ({ here, there }) => {
     await write(here, ["a=1", "b=1", "c=1", `${LONG}1=1`]);
     await here.snapshot("monday");

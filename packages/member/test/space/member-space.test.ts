@@ -110,7 +110,7 @@ test("callers at the same time ask one after another, and all are served while t
   expect(free.log).toEqual(["take 100", "take 100", "take 100"]);
 });
 
-test("B8: whoever gets nothing is told when it is the quarantine that holds the space", async () => {
+test("whoever gets nothing is told when it is the quarantine that holds the space (B8)", async () => {
   const { free, space } = fixture([]);
   free.shortage = "ERR_HOLDFAST_SPACE_QUARANTINED";
 

@@ -19,7 +19,7 @@ test("a write is under way until it ends", async () => {
   expect([during, watch.isWriting, watch.hasFailed]).toEqual([true, false, false]);
 });
 
-test("B3: a write that failed is remembered for ever, and told to its caller", async () => {
+test("a write that failed is remembered for ever, and told to its caller (B3)", async () => {
   const { device, watch } = watched();
   device.onWrite = () => {
     throw new Error("timed out");
@@ -51,7 +51,7 @@ test("a write that was refused for want of space will not land; any other that f
   ]);
 });
 
-test("B3: a write that was sent again may land twice: it succeeds, and its blocks are in doubt", async () => {
+test("a write that was sent again may land twice: it succeeds, and its blocks are in doubt (B3)", async () => {
   const { device, watch } = watched();
   device.onWrite = () => "part";
   let count = 0;
@@ -77,7 +77,7 @@ test("a write that failed where no blocks are granted taints none", async () => 
   expect(watch.hasFailed).toBe(false);
 });
 
-test("B3: a flush that failed leaves open what became of the writes before it", async () => {
+test("a flush that failed leaves open what became of the writes before it (B3)", async () => {
   const { device, watch } = watched();
   device.flush = () => Promise.reject(new Error("refused"));
   await watch.device.write(4096n, BLOCK, { isDurable: false });

@@ -40,7 +40,7 @@ test("a volume that has no room for another member grows all the same", async ()
 });
 
 test.each(["server", "other"])(
-  "A2: a growth is refused while the %s member sees the former size",
+  "a growth is refused while the %s member sees the former size (A2)",
   async (name) => {
     const world = await MemberWorld.format(SMALL);
     const stale = { ...deviceWith(world.device, {}) };

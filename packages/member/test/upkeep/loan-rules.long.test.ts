@@ -7,12 +7,12 @@ const without = await importMutants<typeof rig>(new URL("ruin-rig.ts", import.me
   "loans-repaid",
 ]);
 
-test("S3: a server borrows no block that an unconfirmed process may write to", async () => {
+test("a server borrows no block that an unconfirmed process may write to (S3)", async () => {
   expect(await rig.borrowsFromUnconfirmed()).toBe(false);
   expect(await without("loans-from-the-dead").borrowsFromUnconfirmed()).toBe(true);
 });
 
-test("S3: borrowed blocks leave the free space before any block is taken from there", async () => {
+test("borrowed blocks leave the free space before any block is taken from there (S3)", async () => {
   expect(await rig.isSoundAfterLoan()).toBe(true);
   expect(await without("loans-repaid").isSoundAfterLoan()).toBe(false);
 });

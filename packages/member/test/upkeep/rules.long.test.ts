@@ -8,17 +8,17 @@ const without = await importMutants<typeof rig>(new URL("upkeep-rig.ts", import.
   "damage-confirmed",
 ]);
 
-test("A1: data that fills a grown volume leaves the blocks at its former end alone", async () => {
+test("data that fills a grown volume leaves the blocks at its former end alone (A1)", async () => {
   expect((await rig.fillAfterGrowth()).findings).toEqual([]);
   expect((await without("former-end-reserved").fillAfterGrowth()).findings).not.toEqual([]);
 });
 
-test("A4: a failed write to a gained block is in doubt like any other", async () => {
+test("a failed write to a gained block is in doubt like any other (A4)", async () => {
   expect(await rig.doubtsGainedBlocks()).toBe(true);
   expect(await without("grown-blocks-watched").doubtsGainedBlocks()).toBe(false);
 });
 
-test("A5: nodes, journals, segments and objects that a writer replaces during a check are no damage", async () => {
+test("nodes, journals, segments and objects that a writer replaces during a check are no damage (A5)", async () => {
   const report = await rig.checkBesideWriter();
 
   expect(report).toMatchObject({ findings: [], isComplete: true });

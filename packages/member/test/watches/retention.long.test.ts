@@ -12,7 +12,7 @@ function skipMinutes({ clock }: MemberWorld, count: number): void {
   clock.wallMs = () => wallMs() + count * 60_000;
 }
 
-test("J5, J7: a log keeps its share of the volume; a stalled watcher is told, and one that keeps up misses nothing", async () => {
+test("a log keeps its share of the volume; a stalled watcher is told, and one that keeps up misses nothing (J5, J7)", async () => {
   const { world, server, user } = await stage(32 * MIB);
   const stalled = await begun(world, server.items.watch());
   const quiet = await begun(world, user.items.watch({ prefix: "quiet" }));
@@ -68,7 +68,7 @@ test("old changes go while an idle watcher stays, also when the clock leaps", as
   expect(await world.finish(seen)).toEqual(["k=1", "k=2"]);
 });
 
-test("J8: a full volume is emptied under the eyes of a watcher, and takes values again", async () => {
+test("a full volume is emptied under the eyes of a watcher, and takes values again (J8)", async () => {
   const { world, server, user } = await stage(16 * MIB);
   await begun(world, server.items.watch());
   const keys: string[] = [];
@@ -87,7 +87,7 @@ test("J8: a full volume is emptied under the eyes of a watcher, and takes values
   for (const key of keys.slice(0, keys.length / 2)) await world.finish(user.items.put(key, VALUE));
 });
 
-test("J8: deleting many long keys on a full volume does not hang, and its watcher begins anew", async () => {
+test("deleting many long keys on a full volume does not hang, and its watcher begins anew (J8)", async () => {
   const { world, user } = await stage(16 * MIB);
   let count = 0;
   const fill = async (): Promise<never> => {

@@ -4,7 +4,7 @@ import { gather, increment } from "../served/crowd.ts";
 import { withPast } from "../snapshots/past-rig.ts";
 import { begun, expired, join, lines, logBytes, stage, take } from "./stage.ts";
 
-test("J1: a watcher gets each kind of write under its prefix, also from a member that had the lock before", async () => {
+test("a watcher gets each kind of write under its prefix, also from a member that had the lock before (J1)", async () => {
   const { world, server, user } = await stage();
   const other = await world.finish(user.member.createDataset("other"));
   await world.finish(user.items.put("k/old", "0"));
@@ -24,7 +24,7 @@ test("J1: a watcher gets each kind of write under its prefix, also from a member
 });
 
 test.each(["before", "after"] as const)(
-  "J2: watchers see a counter without gap or double when the server dies %s a journal entry",
+  "watchers see a counter without gap or double when the server dies %s a journal entry (J2)",
   async (moment) => {
     const { crowd, server, one, other } = await gather();
     const watchers = [
@@ -47,7 +47,7 @@ test.each(["before", "after"] as const)(
   },
 );
 
-test("J4: the longest value reaches a waiting watcher from the journal of a killed writer", async () => {
+test("the longest value reaches a waiting watcher from the journal of a killed writer (J4)", async () => {
   const { crowd, one, other } = await gather(3, 320 * MIB);
   const seen = take(await begun(crowd.world, other.items.watch()), 3);
   const value = Buffer.alloc(MIB, "abcdefg");
@@ -73,7 +73,7 @@ test("another process resumes within a batch, after all members have left", asyn
   expect(await world.finish(lines(items.watch({ from: watcher.position }), 3))).toEqual(["-b", "-c", "d=1"]);
 });
 
-test("J6: a rollback ends waiting watchers, and their positions stay void when watching begins anew", async () => {
+test("a rollback ends waiting watchers, and their positions stay void when watching begins anew (J6)", async () => {
   const { world, server, user } = await stage();
   await world.finish(user.items.snapshot("empty"));
   await world.finish(user.items.put("k", "1"));
@@ -91,7 +91,7 @@ test("J6: a rollback ends waiting watchers, and their positions stay void when w
   );
 });
 
-test("J6: a batch that does not fit the journal twice is written, and watchers begin anew", async () => {
+test("a batch that does not fit the journal twice is written, and watchers begin anew (J6)", async () => {
   const { world, user } = await stage();
   const watcher = await begun(world, user.items.watch());
   const changes = Array.from({ length: 20 }, (_, index) => ({

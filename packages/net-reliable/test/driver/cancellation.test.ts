@@ -24,7 +24,7 @@ function codeOf(error: unknown): string {
   return error instanceof Error && "code" in error ? String(error.code) : String(error);
 }
 
-test("N9: a request whose signal has aborted already is not sent", async () => {
+test("a request whose signal has aborted already is not sent (N9)", async () => {
   const world = new World();
   const server = await world.server(1n);
   const client = world.client();
@@ -37,7 +37,7 @@ test("N9: a request whose signal has aborted already is not sent", async () => {
   expect(server.asked).toEqual([]);
 });
 
-test("N9: a request given up before there is a server never reaches one", async () => {
+test("a request given up before there is a server never reaches one (N9)", async () => {
   const world = new World();
   const client = world.client();
   const { outcome, abort } = ask(client, "a");
@@ -51,7 +51,7 @@ test("N9: a request given up before there is a server never reaches one", async 
   expect(client.session.stats().pendingCount).toBe(0);
 });
 
-test("N9: a request given up while it waits for the introduction is not sent after it", async () => {
+test("a request given up while it waits for the introduction is not sent after it (N9)", async () => {
   const world = new World();
   const server = await world.server(1n);
   const client = world.client();
@@ -68,7 +68,7 @@ test("N9: a request given up while it waits for the introduction is not sent aft
   expect(server.asked).toEqual([]);
 });
 
-test("N9: a request given up in the turn it was made may be processed; its answer is ignored", async () => {
+test("a request given up in the turn it was made may be processed; its answer is ignored (N9)", async () => {
   const world = new World();
   await world.server(1n);
   const client = world.client();
@@ -82,7 +82,7 @@ test("N9: a request given up in the turn it was made may be processed; its answe
   expect(client.session.stats().pendingCount).toBe(0);
 });
 
-test("N9: a request given up after its answer arrived keeps the answer", async () => {
+test("a request given up after its answer arrived keeps the answer (N9)", async () => {
   const world = new World();
   await world.server(1n);
   const client = world.client();
@@ -95,7 +95,7 @@ test("N9: a request given up after its answer arrived keeps the answer", async (
   expect(await outcome).toBe("a");
 });
 
-test("N9: a request given up while the connection is broken is answered into the void, and the session goes on", async () => {
+test("a request given up while the connection is broken is answered into the void, and the session goes on (N9)", async () => {
   const world = new World();
   const server = await world.server(1n);
   server.isEcho = false;
@@ -118,7 +118,7 @@ test("N9: a request given up while the connection is broken is answered into the
   expect(client.session.stats().pendingCount).toBe(0);
 });
 
-test("N9: a request given up after its server died is not sent to the next one", async () => {
+test("a request given up after its server died is not sent to the next one (N9)", async () => {
   const world = new World();
   const old = await world.server(1n);
   old.isEcho = false;
@@ -198,7 +198,7 @@ test("a request that comes while others wait does not overtake them, though it w
   expect(await Promise.all(asked.map(({ outcome }) => outcome))).toEqual(["done", "done", "done"]);
 });
 
-test("N26: closing ends requests that wait for their turn, too", async () => {
+test("closing ends requests that wait for their turn, too (N26)", async () => {
   const world = new World();
   const client = world.client(5n, { requestsInFlightMax: 1 });
   const asked = ["a", "b", "c"].map((body) => ask(client, body));
@@ -222,7 +222,7 @@ test("a request that no frame can carry is refused at once, even while others wa
   await Promise.all(waiting.map(({ outcome }) => outcome));
 });
 
-test("F10: a farewell that nobody answers is bounded by its signal", async () => {
+test("a farewell that nobody answers is bounded by its signal (F10)", async () => {
   const world = new World();
   const server = await world.server(1n);
   server.isEcho = false;

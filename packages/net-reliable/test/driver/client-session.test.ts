@@ -102,7 +102,7 @@ test("an idle session lives on heartbeats", async () => {
   expect(world.clock.now() - client.heardAt).toBeLessThan(200);
 });
 
-test("N17: both sides notice a network that went silent, and come back when it speaks again", async () => {
+test("both sides notice a network that went silent, and come back when it speaks again (N17)", async () => {
   const world = new World();
   const server = await world.server(1n);
   const client = world.client();
@@ -121,7 +121,7 @@ test("N17: both sides notice a network that went silent, and come back when it s
   expect(client.session.stats().cutSilentCount).toBe(1);
 });
 
-test("N19: a member that nobody answers does not dial in a loop", async () => {
+test("a member that nobody answers does not dial in a loop (N19)", async () => {
   const world = new World();
   world.serverAddress = "memory:nobody";
   world.client();
@@ -132,7 +132,7 @@ test("N19: a member that nobody answers does not dial in a loop", async () => {
   expect(world.network.dialsCount).toBeGreaterThan(15);
 });
 
-test("N19: after a long search an accepted greeting makes the next reconnect quick again", async () => {
+test("after a long search an accepted greeting makes the next reconnect quick again (N19)", async () => {
   const world = new World();
   world.serverAddress = "memory:nobody";
   const client = world.client();
@@ -298,7 +298,7 @@ test("a request rejects with the answer's error and body", async () => {
   });
 });
 
-test("N9: a request that was given up ignores its late answer", async () => {
+test("a request that was given up ignores its late answer (N9)", async () => {
   const world = new World();
   const server = await world.server(1n);
   server.isEcho = false;
@@ -315,7 +315,7 @@ test("N9: a request that was given up ignores its late answer", async () => {
   expect(client.session.stats().pendingCount).toBe(0);
 });
 
-test("N26: closing aborts every call and leaves no timer behind", async () => {
+test("closing aborts every call and leaves no timer behind (N26)", async () => {
   const world = new World();
   const server = await world.server(1n);
   server.isEcho = false;

@@ -72,7 +72,7 @@ async function idlePair(sleep?: { readonly client?: Sleeper; readonly server?: S
   return { clock: world.clock, wire, server, client };
 }
 
-test("N31: an idle connection has few heartbeats, and is not cut for it", async () => {
+test("an idle connection has few heartbeats, and is not cut for it (N31)", async () => {
   const { clock, wire, client } = await idlePair();
   wire.messagesCount = 0;
 
@@ -82,7 +82,7 @@ test("N31: an idle connection has few heartbeats, and is not cut for it", async 
   expect(client.stats()).toMatchObject({ greetedCount: 1, cutSilentCount: 0 });
 });
 
-test("N31: both sides cut an idle connection that stays silent beyond the announced time", async () => {
+test("both sides cut an idle connection that stays silent beyond the announced time (N31)", async () => {
   const { clock, wire, server, client } = await idlePair();
 
   wire.isSilent = true;
@@ -91,7 +91,7 @@ test("N31: both sides cut an idle connection that stays silent beyond the announ
   expect([client.isConnected, server.isConnected(client.rid)]).toEqual([false, false]);
 });
 
-test("N31: a side that asks a silent idle peer notices the silence in the usual time", async () => {
+test("a side that asks a silent idle peer notices the silence in the usual time (N31)", async () => {
   const { clock, wire, server, client } = await idlePair();
 
   wire.isSilent = true;
@@ -102,7 +102,7 @@ test("N31: a side that asks a silent idle peer notices the silence in the usual 
   expect([client.isConnected, server.isConnected(client.rid)]).toEqual([false, false]);
 });
 
-test("N31: a member that falls silent while it owes an answer is noticed in the usual time", async () => {
+test("a member that falls silent while it owes an answer is noticed in the usual time (N31)", async () => {
   const { clock, wire, server, client } = await idlePair();
   server.call(client.rid, 1, encodeText("never answered"), () => {});
   await clock.advance(1000);
@@ -114,7 +114,7 @@ test("N31: a member that falls silent while it owes an answer is noticed in the 
   expect(server.isConnected(client.rid)).toBe(false);
 });
 
-test("N31: a request that crosses a heartbeat, or ends a long silence, cuts no healthy connection", async () => {
+test("a request that crosses a heartbeat, or ends a long silence, cuts no healthy connection (N31)", async () => {
   const { clock, client } = await idlePair();
 
   for (let gapMs = 0; gapMs < 2 * IDLE_MS; gapMs += gapMs < 2 * timing.heartbeatMs ? 1 : 149) {
@@ -125,7 +125,7 @@ test("N31: a request that crosses a heartbeat, or ends a long silence, cuts no h
   expect(client.stats()).toMatchObject({ greetedCount: 1, cutSilentCount: 0 });
 });
 
-test("N32: a connection whose sides agree has no heartbeats, and sleeps again after a request", async () => {
+test("a connection whose sides agree has no heartbeats, and sleeps again after a request (N32)", async () => {
   const sleep = { client: new Sleeper(), server: new Sleeper() };
   const { clock, wire, server, client } = await idlePair(sleep);
   client.call(ECHO, encodeText("a"), () => {});
@@ -139,7 +139,7 @@ test("N32: a connection whose sides agree has no heartbeats, and sleeps again af
   expect([client.isConnected, server.isConnected(client.rid)]).toEqual([true, true]);
 });
 
-test("N32: rare requests bring no heartbeats back", async () => {
+test("rare requests bring no heartbeats back (N32)", async () => {
   const { clock, wire, client } = await idlePair({ client: new Sleeper(), server: new Sleeper() });
   wire.messagesCount = 0;
 
@@ -152,7 +152,7 @@ test("N32: rare requests bring no heartbeats back", async () => {
   expect(wire.messagesCount).toBe(10 * 4);
 });
 
-test.each(SIDES)("N32: a %s that waits long for an answer keeps its connection", async (side) => {
+test.each(SIDES)("a %s that waits long for an answer keeps its connection (N32)", async (side) => {
   const { clock, server, client } = await idlePair({ client: new Sleeper(), server: new Sleeper() });
 
   if (side === "client") client.call(1, encodeText("a"), () => {});
@@ -162,7 +162,7 @@ test.each(SIDES)("N32: a %s that waits long for an answer keeps its connection",
   expect([client.stats().greetedCount, client.isConnected]).toEqual([1, true]);
 });
 
-test.each(SIDES)("N32: heartbeats go on if only the %s can sleep", async (side) => {
+test.each(SIDES)("heartbeats go on if only the %s can sleep (N32)", async (side) => {
   const { clock, wire, client } = await idlePair({ [side]: new Sleeper() });
   wire.messagesCount = 0;
 
@@ -173,7 +173,7 @@ test.each(SIDES)("N32: heartbeats go on if only the %s can sleep", async (side) 
 });
 
 test.each(SIDES)(
-  "N32: a %s that may not sleep any more wakes the other side, and both notice a silence",
+  "a %s that may not sleep any more wakes the other side, and both notice a silence (N32)",
   async (side) => {
     const sleep = { client: new Sleeper(), server: new Sleeper() };
     const { clock, wire, server, client } = await idlePair(sleep);
@@ -190,7 +190,7 @@ test.each(SIDES)(
   },
 );
 
-test("N32: a side that asks a sleeping peer notices its silence in the usual time", async () => {
+test("a side that asks a sleeping peer notices its silence in the usual time (N32)", async () => {
   const { clock, wire, server, client } = await idlePair({ client: new Sleeper(), server: new Sleeper() });
   wire.isSilent = true;
   await clock.advance(60_000);

@@ -54,7 +54,7 @@ test("garbage is cut off and counted, and members do not notice", async () => {
   expect(client.log).toEqual(["met 1", "a→a"]);
 });
 
-test("N20: slow greeters are cut off and counted, and are nobody's peers", async () => {
+test("slow greeters are cut off and counted, and are nobody's peers (N20)", async () => {
   const world = new World();
   const server = await world.server(1n);
   const slow = await Promise.all(
@@ -100,7 +100,7 @@ test("a farewell's answer goes out before the forgotten member's connection clos
   expect(server.log).toEqual(["up 5", "down 5"]);
 });
 
-test("N25: a member that stays away expires once, and its session is still there", async () => {
+test("a member that stays away expires once, and its session is still there (N25)", async () => {
   const world = new World();
   const server = await world.server(1n);
   const client = world.client();

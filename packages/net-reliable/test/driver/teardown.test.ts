@@ -6,7 +6,7 @@ import { expect, test } from "vitest";
 import { CALL_ABORTED, DEFAULT_SESSION_TIMING, startClientSession } from "../../src/index.ts";
 import { encodeText, World, identity, text, timing } from "./rig.ts";
 
-test("N24: a server that stops ends every wait for its members, connected, away or silent", async () => {
+test("a server that stops ends every wait for its members, connected, away or silent (N24)", async () => {
   const world = new World();
   const server = await world.server(1n);
   const [near, away] = [world.client(5n), world.client(6n)];
@@ -25,7 +25,7 @@ test("N24: a server that stops ends every wait for its members, connected, away 
   near.session.close();
 });
 
-test("N24: handlers that answer after their server stopped do no harm, and those requests go to the next server", async () => {
+test("handlers that answer after their server stopped do no harm, and those requests go to the next server (N24)", async () => {
   const world = new World();
   const old = await world.server(1n);
   old.isEcho = false;
@@ -41,7 +41,7 @@ test("N24: handlers that answer after their server stopped do no harm, and those
   expect(text(await outcome)).toBe("a");
 });
 
-test("N26: a session closed while it looks for the server, dials, greets or introduces itself is closed", async () => {
+test("a session closed while it looks for the server, dials, greets or introduces itself is closed (N26)", async () => {
   for (const closeAt of ["find", "dial", "greet", "introduce"] as const) {
     const world = new World();
     const server = await world.server(1n);
@@ -68,7 +68,7 @@ test("N26: a session closed while it looks for the server, dials, greets or intr
   }
 });
 
-test("N26: a dial that takes too long, or that nobody waits for any more, is given up", async () => {
+test("a dial that takes too long, or that nobody waits for any more, is given up (N26)", async () => {
   const world = new World();
   const signals: (AbortSignal | undefined)[] = [];
   const transport = {
@@ -87,7 +87,7 @@ test("N26: a dial that takes too long, or that nobody waits for any more, is giv
   expect(signals.map((signal) => signal?.aborted)).toEqual([true, true]);
 });
 
-test("N28: while a stream takes nothing, requests are still handled, and answers wait for it", async () => {
+test("while a stream takes nothing, requests are still handled, and answers wait for it (N28)", async () => {
   const world = new World();
   const server = await world.server(1n);
   const client = world.client();

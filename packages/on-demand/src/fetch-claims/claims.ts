@@ -1,11 +1,11 @@
 /*
  * The claims of one cache: which member fetches what, and which readers wait for it (docs/internals/protocols/objects.md).
  *
- * P2: only a commit of its bytes fulfils the wait for a range, never the word of a fetcher.
- * P3: every claim ends, by a report, by the loss of its member or by its deadline, and its task is then planned again.
- * P4: the loss of a fetcher fails no reader.
- * P5: a report counts only if its sender still holds the claim.
- * P10: a stale version is never the answer to the origin's refusal.
+ * Only a commit of its bytes fulfils the wait for a range, never the word of a fetcher (P2).
+ * Every claim ends, by a report, by the loss of its member or by its deadline, and its task is then planned again (P3).
+ * The loss of a fetcher fails no reader (P4).
+ * A report counts only if its sender still holds the claim (P5).
+ * A stale version is never the answer to the origin's refusal (P10).
  *
  * A claim saves work and protects nothing: bytes that are fetched twice are recorded once. So nothing here is durable.
  */

@@ -1,7 +1,7 @@
 /*
  * Finds tasks by what they ask.
  *
- * P1: there is one task for each question, and no two tasks lack the same byte. So all readers of a byte share one fetch.
+ * There is one task for each question, and no two tasks lack the same byte (P1). So all readers of a byte share one fetch.
  */
 import { partitionPoint } from "@holdfast/environment/internal";
 import { piecesOf } from "../pieces.ts";

@@ -143,7 +143,7 @@ export class TermKeeper {
     return isRunningShort(region, term, terms) && (await this.#move()) ? "more" : "waits";
   }
 
-  /** T7. Resolves with false if no extent is available. */
+  /** Resolves with false if no extent is available (T7). */
   async #move(): Promise<boolean> {
     const { region, space } = this.#options;
     const wish = extentWish(region, this.#terms);

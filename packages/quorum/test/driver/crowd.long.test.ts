@@ -56,7 +56,7 @@ async function requestsWithoutServer(count: number): Promise<number> {
   return world.readsCount + world.writesCount - before;
 }
 
-describe("E0: a crowd of voters", () => {
+describe("a crowd of voters (E0)", () => {
   test("that misses a server does not take the processor from the next one", async () => {
     expect(await requestsWithoutServer(64)).toBeLessThan(2.5 * (await requestsWithoutServer(12)));
   });

@@ -131,7 +131,7 @@ async function renew(ports: IoPorts, region?: QuorumRegion): ReturnType<typeof r
   return renewQuorum(region ?? (await newestLap(REGION, ports)), ports, undefined, true);
 }
 
-describe("T7: terms that have moved", () => {
+describe("terms that have moved (T7)", () => {
   test("are found by a reader that knows only the first slots", async () => {
     const { servers, last } = await movedTwice();
     const { term } = last;
@@ -201,7 +201,7 @@ describe("T7: terms that have moved", () => {
   });
 });
 
-describe("T7: a renewal of moved terms", () => {
+describe("a renewal of moved terms (T7)", () => {
   test("loses nothing when the power fails at any write", async () => {
     const { servers, last } = await movedTwice();
     const region = await newestLap(REGION, servers.ports);
@@ -256,7 +256,7 @@ test("a candidate does not lose for ever when both marks of the only term with a
   expect((await servers.elect()).term).toBe(10n);
 });
 
-test("T3: no slot is prepared behind a commit that was refused", async () => {
+test("no slot is prepared behind a commit that was refused (T3)", async () => {
   const servers = await Servers.withRoomFor(0);
   await servers.until(({ term }) => term === 4n);
   const keeper = servers.keeper(await servers.elect(), {

@@ -11,7 +11,7 @@ function after(renewalsMs: readonly number[], longestTurnMs = 0): Stretcher {
   return stretcher;
 }
 
-describe("Y16: a lease", () => {
+describe("a lease (Y16)", () => {
   test("grows to four renewals when three in a row take more than half of it", () => {
     expect(after([400, 500, 450]).nextStretchMs(CACHED)).toBe(1000);
     expect(after([400, 5, 450]).nextStretchMs(CACHED)).toBeUndefined();

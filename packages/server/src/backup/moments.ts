@@ -87,7 +87,7 @@ export class Moments {
       await this.#writers.ask(SnapshotCommand.enterCut, "all", raised);
       // Until now, a new write could still fall before the cut. A restore of an earlier time must not have it.
       const cut = { ...raised, createdMs: Number(wallTime(clock.wallMs())) };
-      // U3: the last entry of a replayed journal does not say on which side of the cut it lies.
+      // The last entry of a replayed journal does not say on which side of the cut it lies (U3).
       if (this.#writers.evictionCount !== evictionCount)
         throw new RefusedError(Refusal.busy, "a member was evicted");
       const written = new Set([...cut.written, ...this.#unsent.written.keys()]);
@@ -152,7 +152,7 @@ export class Moments {
     await datasets.backup.write(record);
     if (offer.address !== undefined) await datasets.backup.setAddress(offer.target, offer.address);
     const [cut, sentCut] = [state.cut + 1, isWhole ? 0 : record.cut];
-    // U8: a member learns the cut with the manifest, before it uses a later grant.
+    // A member learns the cut with the manifest, before it uses a later grant (U8).
     trees.amend({ cut, manifestVersion: state.manifestVersion + 1n });
     unsent.beginMoment();
     const listsAll = sentCut === 0 || unsent.earlier.isIncomplete;

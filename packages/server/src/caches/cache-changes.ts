@@ -25,7 +25,7 @@ export async function unlessFull<T>(change: Promise<T>): Promise<T | undefined> 
   }
 }
 
-/** Records the origin's description of a name. P6: a different version, size or digest makes a new object. */
+/** Records the origin's description of a name. A different version, size or digest makes a new object (P6). */
 export async function enterDescription(
   change: ObjectChange,
   place: { readonly store: number; readonly name: string },
@@ -47,7 +47,7 @@ export async function enterDescription(
   });
 }
 
-/** P10: after the origin's refusal, a version is served only when the origin has confirmed it again, also during an outage. Its bytes stay. */
+/** After the origin's refusal, a version is served only when the origin has confirmed it again, also during an outage (P10). Its bytes stay. */
 export async function enterRefusal(
   { tree }: ObjectChange,
   { store, name }: { readonly store: number; readonly name: string },

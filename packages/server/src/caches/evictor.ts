@@ -2,7 +2,7 @@
  * Evicts from caches: the least recently used object first, and within an object from its beginning, which a sequential reader has
  * already passed. Only as many extents are evicted as are needed. An object loses its name with its last extent, unless it is open.
  *
- * P9: eviction waits for no reader. A reader notices reused blocks by their checksums, and has the range fetched again.
+ * Eviction waits for no reader (P9). A reader notices reused blocks by their checksums, and has the range fetched again.
  */
 import { BLOCK_BYTES, Mutex } from "@holdfast/environment";
 import type { ObjectExtent, ObjectHead, StoreState } from "@holdfast/object-store";

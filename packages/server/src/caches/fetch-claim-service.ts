@@ -148,7 +148,7 @@ export class FetchClaimService implements Service {
     return EMPTY_BODY;
   }
 
-  /** P5: each server numbers its claims from 1, so a claim of another term must be ignored. */
+  /** Each server numbers its claims from 1, so a claim of another term must be ignored (P5). */
   #grantor({ store, term }: FetchClaimId): ServedCache | undefined {
     return term === this.#context.leadership.term ? this.#caches.get(store) : undefined;
   }

@@ -1,7 +1,7 @@
 /*
  * One cache at the server: checks the requests of readers against the tree, and commits the reports of fetchers.
  *
- * P7: a request is checked against the tree and posted to the claims machine while no change can happen. So a recorded extent is either
+ * A request is checked against the tree and posted to the claims machine while no change can happen (P7). So a recorded extent is either
  * in the tree already, or reaches the machine after the request, and no reader misses its answer. That answer needs no check of the
  * reign: it only tells the reader to retry.
  */

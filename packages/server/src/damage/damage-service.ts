@@ -1,7 +1,7 @@
 /*
  * Examines the segments that members report, and has them rewritten (docs/internals/protocols/damage.md).
  *
- * V19: the server does so by itself only if no dataset and no snapshot needs a lost row. Any other loss waits for an operator, and is
+ * The server does so by itself only if no dataset and no snapshot needs a lost row (V19). Any other loss waits for an operator, and is
  * examined again from time to time, since its keys may have been replaced.
  */
 import { type Assessment, assessSegment } from "@holdfast/compaction/internal";

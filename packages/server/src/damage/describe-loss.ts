@@ -19,7 +19,7 @@ import type { DamageText } from "./known-damage.ts";
 
 /** A loss, with its consequences for watches. */
 export interface DescribedLoss extends SegmentLoss {
-  /** V20: the datasets whose watchers would miss a change after a repair. */
+  /** The datasets whose watchers would miss a change after a repair (V20). */
   readonly unwatched: readonly bigint[];
 }
 

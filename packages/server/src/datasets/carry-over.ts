@@ -1,7 +1,7 @@
 /*
  * Takes the catalog of format 1 into the datasets tree.
  *
- * X6: the tree is neither shown nor changed before it has the whole catalog. No member writes that catalog any more, so all members that
+ * The tree is neither shown nor changed before it has the whole catalog (X6). No member writes that catalog any more, so all members that
  * read it under its locks send the same entries, and may do so at the same time.
  */
 import {

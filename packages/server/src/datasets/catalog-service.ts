@@ -177,7 +177,7 @@ export class CatalogService implements Service {
   }
 
   /**
-   * X8: for reserved ids the commit is only its check, which shows that no successor has given greater ones. The result is not
+   * For reserved ids the commit is only its check, which shows that no successor has given greater ones (X8). The result is not
    * stored, since that would need a record: a repeated request gets new ids.
    */
   async #allocateIds(request: AllocateIdsRequest): Promise<Uint8Array> {

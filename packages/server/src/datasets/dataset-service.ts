@@ -99,7 +99,7 @@ export class DatasetService implements Service {
   }
 }
 
-/** X4. @throws {@link RefusedError} for the sweep of another reign. */
+/** @throws {@link RefusedError} for the sweep of another reign (X4). */
 export function checkSweepTerm(leadership: Context["leadership"], term: bigint): void {
   if (term !== leadership.term)
     throw new RefusedError(Refusal.otherReign, `the server of term ${term} no longer serves`);

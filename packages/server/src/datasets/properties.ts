@@ -55,7 +55,7 @@ export async function promote(
 ): Promise<void> {
   const tree = trees.datasets;
   const dataset = await livingDataset(tree, opened);
-  // K11: received snapshots have the times of the source's clock, which may be ahead of this one.
+  // Received snapshots have the times of the source's clock, which may be ahead of this one (K11).
   for (const { createdMs } of dataset.isReceiving ? await tree.bases.of(dataset.id) : [])
     trees.amend({ tokenEpoch: tokenEpochAtLeast(trees.state, createdMs) });
   await tree.properties.delete([dataset.id, COPY_MARK]);

@@ -208,7 +208,7 @@ class RunningLockServer implements LockServerDriver {
     for (const lock of this.#machine.writeLocks()) if (!isSeizure(lock.rid)) yield lock;
   }
 
-  /** X7. A member that only reads may be offered a part, so the refusal of a part must be no error. */
+  /** A member that only reads may be offered a part, so the refusal of a part must be no error (X7). */
   #banOn(range: LockRange): number | undefined {
     const whole = partOfLock(range)?.whole;
     const dataset = datasetOfItemLock(whole ?? range);

@@ -1,7 +1,7 @@
 /*
  * Lets the server hold range locks itself. Each seizure waits in the lock table like a member, under a negative rid.
  *
- * X9: it takes its locks one at a time, in key order, as members do. In another order it could wait for a transaction that waits for it.
+ * It takes its locks one at a time, in key order, as members do (X9). In another order it could wait for a transaction that waits for it.
  * It ignores revocations until its work is done.
  */
 import { CancelledError, type Deferred, deferred, isError } from "@holdfast/environment";

@@ -1,5 +1,5 @@
 /*
- * V6: the server frees or hands down the segments of a destroyed snapshot that need not be read.
+ * The server frees or hands down the segments of a destroyed snapshot that need not be read (V6).
  */
 import type { ManifestChange } from "@holdfast/compaction";
 import { invariant } from "@holdfast/environment";

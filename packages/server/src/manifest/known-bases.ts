@@ -24,7 +24,7 @@ export class KnownBases {
     this.#onLoss = onLoss;
   }
 
-  /** The bases as of the last {@link follow}. V5: snapshots that are still being cut are among them. */
+  /** The bases as of the last {@link follow}. Snapshots that are still being cut are among them (V5). */
   get current(): VolumeBases {
     return this.#current;
   }

@@ -8,7 +8,7 @@
  *      member. It also records the receipt, if the member wants one (W12).
  *   4. The member's locks are released.
  *
- * V23: a damaged journal ends the reign in step 2, unless an operator has accepted exactly its loss.
+ * A damaged journal ends the reign in step 2, unless an operator has accepted exactly its loss (V23).
  *
  * If the server dies, its successor can repeat any step, starting from the mark. A server runs steps 2 and 3 at most once at a time for
  * each member. They write to blocks of the server's own member, which therefore does not leave before they end. If that member cannot

@@ -5,7 +5,7 @@
  * last record. From then on the member is evicted as soon as it alone blocks a lock request. Otherwise it has as much time to return as any
  * member.
  *
- * G6: a member that has named that server as its deputy has a short lease too, and is given up with it.
+ * A member that has named that server as its deputy has a short lease too, and is given up with it (G6).
  */
 import type { Cancel, Clock } from "@holdfast/environment";
 import { leaseIsOverMs } from "@holdfast/volume/internal";

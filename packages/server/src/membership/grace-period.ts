@@ -5,7 +5,7 @@
  * is still missing then may only be queued behind the others. The more members are missing, the longer the pause between reports may be,
  * because all of them search for the server on one device. The period never exceeds `recoveryMaxMs`, and it ends when no member is missing.
  *
- * G5: no member is given up before its own `recoveryMs` has passed, which outlasts its lease from an earlier server.
+ * No member is given up before its own `recoveryMs` has passed, which outlasts its lease from an earlier server (G5).
  */
 import type { Cancel, Clock } from "@holdfast/environment";
 import { type MemberTiming, recoveryMaxMsOf } from "@holdfast/volume/internal";

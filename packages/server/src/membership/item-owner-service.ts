@@ -30,7 +30,7 @@ export class ItemOwnerService implements Service {
     [ItemOwnerCommand.findEnded, (_rid, body) => this.#findEnded(FindEndedRequest.decode(body))],
     [ItemOwnerCommand.census, async () => OwnerCensus.encode(this.#census())],
   ]);
-  /** Z6: a member reports its scopes before its locks, so it is not present yet. */
+  /** A member reports its scopes before its locks, so it is not present yet (Z6). */
   readonly openCommands: ReadonlySet<number> = new Set([ItemOwnerCommand.report]);
   readonly #members: Map<bigint, Scopes> = new Map();
   /** Recorded members that have neither reported nor been removed. */
@@ -59,7 +59,7 @@ export class ItemOwnerService implements Service {
     this.#host?.onOwnerEnded?.();
   }
 
-  /** Z7: a member with open scopes gets no courtesy, which would keep its ephemeral items, such as a dead service's address, for an hour. */
+  /** A member with open scopes gets no courtesy, which would keep its ephemeral items, such as a dead service's address, for an hour (Z7). */
   isWanted(rid: bigint): boolean {
     return (this.#members.get(rid)?.open.size ?? 0) > 0;
   }

@@ -1,5 +1,5 @@
 /*
- * Y14: heartbeats and lease renewals slow down while this server is starved of processor time (docs/internals/protocols/patience.md).
+ * Heartbeats and lease renewals slow down while this server is starved of processor time (Y14, docs/internals/protocols/patience.md).
  *
  * They would otherwise take half of the time that the server gets. The receiver lengthens its timeout before the sender lengthens its
  * interval.

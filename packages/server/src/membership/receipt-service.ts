@@ -49,7 +49,7 @@ export class ReceiptService implements Service {
     this.#removals.clear();
   }
 
-  /** W13: the answer waits for the member's removal, and for the commit of that. */
+  /** The answer waits for the member's removal, and for the commit of that (W13). */
   async #read({ rid, operation }: ReceiptRequest): Promise<Uint8Array> {
     const { committer, roster } = this.#context;
     // Register the waiter inside the read, so that no removal can happen between the lookup and the wait.

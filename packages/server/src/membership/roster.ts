@@ -5,7 +5,7 @@
  * broke the protocol is barred: it is refused at once, but counts as silent only at its deadline, because its lease must expire before
  * others get its locks. A silent member that is not evicted is away: it is still present, has no lease, and is no longer awaited.
  *
- * G5: a deadline is the later one of those that the server's times and the member's own times give.
+ * A deadline is the later one of those that the server's times and the member's own times give (G5).
  *
  * Bars last only for this reign. That is sufficient in each case:
  *   - The member is marked as evicted: the next server bars it again.
@@ -223,7 +223,7 @@ export class Roster {
     return this.#options.patience?.isHeldUp(this.#suspect(rid)) === true;
   }
 
-  /** Y22: the member has ended, so its living process no longer excuses its silence. */
+  /** The member has ended, so its living process no longer excuses its silence (Y22). */
   endPatience(rid: bigint): void {
     this.#options.patience?.ended(rid);
   }
@@ -428,7 +428,7 @@ export class Roster {
     return { rid, process: this.#processes.get(rid), turnsCount: this.#turnsOf(rid) };
   }
 
-  /** Y10: a report takes several turns of the event loop. Requests wait for all of them only if the first one has come. */
+  /** A report takes several turns of the event loop (Y10). Requests wait for all of them only if the first one has come. */
   #turnsOf(rid: bigint): number {
     if (!this.unreported.has(rid)) return 1;
     if (!this.#hasWaitingRequest || !this.#knocks.has(rid)) return REPORT_TURNS;

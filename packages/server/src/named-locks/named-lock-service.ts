@@ -1,7 +1,7 @@
 /*
  * Named locks on a volume: their leases are recorded in the members tree (docs/internals/protocols/named-locks.md).
  *
- * K7: only a farewell or the exit of the process ends a lease early. An eviction does not, nor does the word of a fence agent or an
+ * Only a farewell or the exit of the process ends a lease early (K7). An eviction does not, nor does the word of a fence agent or an
  * operator. They keep a process from writing to the volume, but named locks protect things elsewhere.
  */
 import type { Processes } from "@holdfast/environment";
@@ -86,7 +86,7 @@ export class NamedLockService implements Service {
     else this.memberGone(rid);
   }
 
-  /** K14: the hand-over waits until a holder whose renewals are late has had time to lengthen its lease. */
+  /** The hand-over waits until a holder whose renewals are late has had time to lengthen its lease (K14). */
   putsOffHandOver(): boolean {
     if (this.#server?.hasLateLessee !== true) return false;
     const nowMs = this.#context.clock.now();
@@ -94,7 +94,7 @@ export class NamedLockService implements Service {
     return nowMs < this.#putOffUntilMs;
   }
 
-  /** K11: takes a new token epoch, because the replica's source may have taken a later one than this server has. */
+  /** Takes a new token epoch, because the replica's source may have taken a later one than this server has (K11). */
   datasetPromoted(): void {
     this.#server?.renewTokens();
   }
@@ -137,7 +137,7 @@ export class NamedLockService implements Service {
   async #put({ rid, member: client, leaseMs, isRelayed = false }: RecordedLease): Promise<boolean> {
     try {
       return await this.#context.committer.mutate(async ({ members }) => {
-        // K9: the end of a member says nothing about the clients that it relayed.
+        // The end of a member says nothing about the clients that it relayed (K9).
         const member = isRelayed ? { name: client, process: NO_PROCESS } : await members.get(rid);
         if (member === undefined) return false;
         const { name, process } = member;
@@ -167,7 +167,7 @@ export class NamedLockService implements Service {
   }
 }
 
-/** K7: for named locks, a process counts as alive while its guard process runs. */
+/** For named locks, a process counts as alive while its guard process runs (K7). */
 function withGuards(processes: Processes): Processes {
   return {
     own: processes.own,

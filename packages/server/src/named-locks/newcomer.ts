@@ -1,6 +1,6 @@
 /*
- * K13: how a newcomer, a server that was not a member before, handles leases that a former server may still confirm
- * (docs/internals/protocols/named-locks.md).
+ * How a newcomer, a server that was not a member before, handles leases that a former server may still confirm
+ * (K13, docs/internals/protocols/named-locks.md).
  *
  * A server whose device stalls confirms leases by a roll call of the voters that it knows. It cannot ask a newcomer. So the newcomer
  * makes each recorded voter stop that, by connecting to its socket, or else waits for as long as a roll call can keep a lease alive.

@@ -1,5 +1,5 @@
 /*
- * O12: snapshots do not cover objects, so a backup holds a "keep", which pins each object that loses its name. While the backup lists the
+ * Snapshots do not cover objects, so a backup holds a "keep", which pins each object that loses its name (O12). While the backup lists the
  * objects, it also logs their former versions. Keeps are in memory, and end with their member or this server.
  */
 import {

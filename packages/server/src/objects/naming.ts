@@ -1,7 +1,7 @@
 /*
  * Objects gain and lose their names.
  *
- * O4: one change tests the conditions, names the new object and drops the old one. An object that is not cached gets a name only if its
+ * One change tests the conditions, names the new object and drops the old one (O4). An object that is not cached gets a name only if its
  * extents hold each of its bytes.
  */
 import { utf8 } from "@holdfast/environment";

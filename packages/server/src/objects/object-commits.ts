@@ -1,9 +1,9 @@
 /*
  * Commits changes of objects, frees what they drop, and tells listeners.
  *
- * O5: an object is freed only while it has no pin. Its head goes first, in the same change as that test, and an object without a head
+ * An object is freed only while it has no pin (O5). Its head goes first, in the same change as that test, and an object without a head
  * cannot be pinned.
- * O9: a refusal may rest on changes that are not committed yet, or on the tree of a deposed server. So it waits for a commit or a check,
+ * A refusal may rest on changes that are not committed yet, or on the tree of a deposed server (O9). So it waits for a commit or a check,
  * like any other answer.
  */
 import type { Operation } from "@holdfast/volume";

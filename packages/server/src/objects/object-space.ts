@@ -1,7 +1,7 @@
 /*
  * The part of a volume that objects may take.
  *
- * O10: objects leave a margin of whole chunks above all reserves, so items can be written on a volume that is full of objects. Their data
+ * Objects leave a margin of whole chunks above all reserves, so items can be written on a volume that is full of objects (O10). Their data
  * stops at the margin. Their tree may use half of it, so that data which was written can still be named. Small objects share chunks with
  * each other only: an object in the unused part of a segment's chunk would keep compaction from freeing that chunk.
  */

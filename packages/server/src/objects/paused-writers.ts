@@ -1,7 +1,7 @@
 /*
  * Evicted writers whose process may join again and go on with their drafts.
  *
- * O13: such drafts stay as long as the member's receipt. A receipt is small and may stay for long, but a draft is not. So the drafts also
+ * Such drafts stay as long as the member's receipt (O13). A receipt is small and may stay for long, but a draft is not. So the drafts also
  * go when the process has exited, or after a time if this server cannot see that.
  */
 import type { Cancel } from "@holdfast/environment";

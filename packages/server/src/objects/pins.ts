@@ -1,7 +1,7 @@
 /*
  * Which members have which objects open. Pins are in memory, so opening an object needs no commit.
  *
- * O6: a new server counts every object as pinned until each recorded member has reported its pins or is gone.
+ * A new server counts every object as pinned until each recorded member has reported its pins or is gone (O6).
  */
 import { OBJECT_PINS_MAX, type ObjectPin, ObjectRefusal } from "@holdfast/object-store/internal";
 import { RefusedError } from "../refusals.ts";

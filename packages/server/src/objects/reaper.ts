@@ -2,7 +2,7 @@
  * Finishes work that exceeds one commit: frees large or pinned objects, empties dropped stores, and drops the drafts of members that are
  * gone.
  *
- * O7: all of this work is marked in the tree, and the last step removes the mark. Any server can continue it, and steps may be repeated.
+ * All of this work is marked in the tree, and the last step removes the mark (O7). Any server can continue it, and steps may be repeated.
  * A failure delays freeing and nothing else, so items stay available on a volume whose objects tree has a damaged leaf.
  */
 import { type Cancel, doublingPause, HoldfastError, invariant, utf8 } from "@holdfast/environment/internal";

@@ -1,7 +1,7 @@
 /*
  * Extents enter and leave objects.
  *
- * O2: the change that records an extent also revokes the writer's grant of its blocks, and no byte of an object is recorded twice.
+ * The change that records an extent also revokes the writer's grant of its blocks, and no byte of an object is recorded twice (O2).
  */
 import { BLOCK_BYTES } from "@holdfast/environment";
 import {

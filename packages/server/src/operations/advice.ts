@@ -280,7 +280,7 @@ export class Advice {
     const now = this.#context.clock.now();
     if (this.#policy.find(range, now) !== undefined) return undefined;
     const handOver = this.#handOvers.begin(rid, range, now);
-    // Y15: hand-overs are too costly for a starved server. Only a sole writer that has got the range back may keep it.
+    // Hand-overs are too costly for a starved server (Y15). Only a sole writer that has got the range back may keep it.
     const isCostly =
       this.#context.roster.slowdown > 1 && (handOver !== NO_HAND_OVER || !this.#policy.knows(range));
     if (handOver.isContended || isCostly) this.#policy.serve(range, "contended", now);

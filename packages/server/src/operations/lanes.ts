@@ -45,7 +45,7 @@ export class Lanes {
     this.#options = options;
   }
 
-  /** D47: creates the two secrets that authenticate a member's next lane socket. They are sent through the member's session. */
+  /** Creates the two secrets that authenticate a member's next lane socket (D47). They are sent through the member's session. */
   ticketFor(rid: bigint): Uint8Array {
     const lane = this.#laneOf(rid);
     const secrets = this.#options.random.bytes(2 * LANE_SECRET_BYTES);

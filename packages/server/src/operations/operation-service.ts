@@ -131,7 +131,7 @@ export class OperationService implements Service, NearServer {
     this.#spared?.add(rid);
   }
 
-  /** D9: the member's operations that have not reached the journal's queue yet are dropped. */
+  /** The member's operations that have not reached the journal's queue yet are dropped (D9). */
   memberGone(rid: bigint): void {
     this.#feed?.unfollow(rid);
     this.#executor?.sleepers?.forget(rid);
@@ -180,7 +180,7 @@ export class OperationService implements Service, NearServer {
     return this.#run(this.#callerOf(rid), shipment, slot).then(
       ({ outcome, items, turn }) => ({ outcome, items, turn, served, parts, isWhole }),
       (error: unknown) => {
-        // D10: a write with an unknown outcome must not be answered. The end of the reign leaves the request to the next server.
+        // A write with an unknown outcome must not be answered (D10). The end of the reign leaves the request to the next server.
         if (mayWrite(shipment) || this.#executor === undefined) this.#context.onFatal(error);
         throw error;
       },
@@ -207,7 +207,7 @@ export class OperationService implements Service, NearServer {
     }
   }
 
-  /** D28: a long poll. It resolves with the datasets in which keys that the member waits on may have changed. */
+  /** A long poll (D28). It resolves with the datasets in which keys that the member waits on may have changed. */
   async #awaitWake(rid: bigint, request: WakeRequest): Promise<WakeReply> {
     const { leadership, clock } = this.#context;
     const { term } = leadership;
@@ -242,7 +242,7 @@ export class OperationService implements Service, NearServer {
     if (lane === undefined) return Promise.resolve(new Uint8Array(request.calls.length));
     if (this.#sweeping === undefined) this.#sweepSoon();
     const executed = lane.execute(request, this.#callerOf(rid));
-    // D10: the outcome of the writes is unknown, so the reign must end.
+    // The outcome of the writes is unknown, so the reign must end (D10).
     executed.catch(this.#context.onFatal);
     return executed;
   }
@@ -283,7 +283,7 @@ export class OperationService implements Service, NearServer {
     return caller;
   }
 
-  /** D8: schedules a sweep of the slots of former members. All calls during one sweep share the next. */
+  /** Schedules a sweep of the slots of former members (D8). All calls during one sweep share the next. */
   #sweepSoon(): void {
     if (this.#isSweepDue) return;
     this.#isSweepDue = true;
@@ -300,7 +300,7 @@ export class OperationService implements Service, NearServer {
     if (this.#isClosed || this.#host === undefined || this.#executor?.isOpen !== true) return;
     const spared = new Set(this.#members);
     this.#spared = spared;
-    // W14: a member that is not in `spared` has been removed, so its receipt is already recorded.
+    // A member that is not in `spared` has been removed, so its receipt is already recorded (W14).
     const receipts = await this.#context.committer.readCommitted(({ members }) => members.receipts());
     for (const rid of receipts.keys()) spared.add(rid);
     if (!this.#isClosed) await this.#executor.sweep(spared, this.#callerOf(this.#host.rid));

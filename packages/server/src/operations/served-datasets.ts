@@ -1,6 +1,6 @@
 /*
- * D48: while several processes use a folder, the server serves whole datasets, from their first write
- * (docs/internals/protocols/served-ranges.md#folders).
+ * While several processes use a folder, the server serves whole datasets, from their first write
+ * (D48, docs/internals/protocols/served-ranges.md#folders).
  *
  * On one host, a shipped write is no slower than a member's own journal, and the hand-over of a lock costs a segment and a commit. So no
  * history decides anything here. Like all advice, this is not needed for safety (D1).

@@ -25,7 +25,7 @@ export function refused(reason: keyof typeof ReceiveRefusal): RefusedError {
   return new RefusedError(ReceiveRefusal[reason], `a receive is refused: ${reason}`);
 }
 
-/** I2: the receive of a session, if that is its newest one and the receive can still be accepted. @throws {@link RefusedError} */
+/** The receive of a session, if that is its newest one and the receive can still be accepted (I2). @throws {@link RefusedError} */
 export async function receiveOf(
   datasets: DatasetTree,
   { dataset, session }: ReceiveSession,
@@ -80,7 +80,7 @@ async function checkPlace(datasets: DatasetTree, place: DatasetPlace): Promise<v
   if ((await datasets.at(place)) !== undefined) throw refused("datasetExists");
 }
 
-/** I7: changes apply only to the content that they were computed from. */
+/** Changes apply only to the content that they were computed from (I7). */
 async function checkStream(
   datasets: DatasetTree,
   { dataset, fromGuid, snapshot, guid }: ReceiveRecord,

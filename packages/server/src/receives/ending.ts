@@ -21,7 +21,7 @@ export interface AcceptanceFacts {
   readonly nowMs: number;
 }
 
-/** Lets a receive take effect. I6: its dataset is barred. */
+/** Lets a receive take effect. Its dataset is barred (I6). */
 export async function acceptReceive(
   trees: VolumeTrees,
   record: ReceiveRecord,
@@ -32,9 +32,9 @@ export async function acceptReceive(
   const table = new ReceiveTable(datasets);
   await manifest.accept(record.run, trees.state.cut);
   trees.amend({ manifestVersion: trees.state.manifestVersion + 1n });
-  // K11: the epoch that a promotion takes is above those of the source.
+  // The epoch that a promotion takes is above those of the source (K11).
   if (tokenEpoch > (trees.state.tokenEpoch ?? 0n)) trees.amend({ tokenEpoch });
-  // J6: the changes of a run are not logged, so the dataset's log must end.
+  // The changes of a run are not logged, so the dataset's log must end (J6).
   await endLogging(trees, id);
   await table.remove(id);
   const source = await existing(datasets, restore?.source ?? id);
@@ -78,7 +78,7 @@ export async function discardReceive(
     });
 }
 
-/** Records the received snapshot. I5: no member has unflushed items of the dataset, so no member has to acknowledge this cut. */
+/** Records the received snapshot. No member has unflushed items of the dataset, so no member has to acknowledge this cut (I5). */
 async function addSnapshot(
   trees: VolumeTrees,
   { dataset, snapshot: name, guid, createdMs }: ReceiveRecord,

@@ -1,5 +1,5 @@
 /*
- * I8: ends the receives that can never be accepted, and frees the segments of discarded runs. All its work follows from the trees, so the
+ * Ends the receives that can never be accepted, and frees the segments of discarded runs (I8). All its work follows from the trees, so the
  * next server goes on where this one stops.
  */
 import { type Cancel, Mutex } from "@holdfast/environment";

@@ -1,5 +1,5 @@
 /*
- * I1: the commit that stages segments takes their blocks from their writer, so that its death does not put them into quarantine.
+ * The commit that stages segments takes their blocks from their writer, so that its death does not put them into quarantine (I1).
  */
 import { datasetRange } from "@holdfast/item-store";
 import type { SegmentRef } from "@holdfast/segment";

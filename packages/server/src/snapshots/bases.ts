@@ -124,7 +124,7 @@ export async function releaseHold({ datasets }: VolumeTrees, request: LabelBaseR
   await datasets.bases.release(base, request.label);
 }
 
-/** V13: a snapshot with holds is not destroyed. */
+/** A snapshot with holds is not destroyed (V13). */
 export async function checkUnheld(datasets: DatasetTree, { dataset, base }: FoundBase): Promise<void> {
   const { holds } = await entryOf(datasets, base);
   if (holds.length > 0) throw new ProblemError("held", dataset, holds.join(", "));

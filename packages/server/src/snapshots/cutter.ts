@@ -161,7 +161,7 @@ export class Cutter {
     const { evictionCount } = this.#writers;
     if (!(await committer.mutate(async (trees) => this.#raise(trees, cut)))) return false;
     await this.#writers.ask(SnapshotCommand.enterCut, datasets, { cut });
-    // U3: the last entry of a replayed journal does not say on which side of the cut it lies.
+    // The last entry of a replayed journal does not say on which side of the cut it lies (U3).
     if (this.#writers.evictionCount === evictionCount) return true;
     log.info({ event: "snapshot.cut-void", cut }, "a member was evicted during a cut, which begins anew");
     return false;
@@ -171,7 +171,7 @@ export class Cutter {
   #raise(trees: VolumeTrees, cut: number): boolean {
     const isOvertaken = trees.state.cut >= cut;
     this.#lead = isOvertaken ? LEAD_FACTOR * (trees.state.cut - cut + this.#lead) : 1;
-    // U8: a member learns the cut with the manifest, before it uses a later grant.
+    // A member learns the cut with the manifest, before it uses a later grant (U8).
     if (!isOvertaken) trees.amend({ cut, manifestVersion: trees.state.manifestVersion + 1n });
     return !isOvertaken;
   }

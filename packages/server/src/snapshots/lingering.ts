@@ -1,5 +1,5 @@
 /*
- * X12: a backup goes on reading its temporary snapshot after the dataset is destroyed. The sweep waits for that snapshot, which ends
+ * A backup goes on reading its temporary snapshot after the dataset is destroyed (X12). The sweep waits for that snapshot, which ends
  * with its member at the latest.
  */
 import { isTemporarySnapshot } from "@holdfast/item-store/internal";

@@ -1,5 +1,5 @@
 /*
- * U12: an ephemeral snapshot is destroyed when its member is gone and it has no hold.
+ * An ephemeral snapshot is destroyed when its member is gone and it has no hold (U12).
  */
 import { type BaseRecord, NoSpaceError } from "@holdfast/volume";
 import type { VolumeTrees } from "../commits/volume-trees.ts";

@@ -111,7 +111,7 @@ export class GrowthService implements Service {
     return { addedBlocks: committer.committed.addedBlocks };
   }
 
-  /** Names a member whose device is too short for the growth. A2: each host of a shared disk learns the new size separately. */
+  /** Names a member whose device is too short for the growth. Each host of a shared disk learns the new size separately (A2). */
   async #findShortMember(wanted: Growth): Promise<string | undefined> {
     const { device, geometry, committer } = this.#context;
     const isShortHere =
@@ -142,8 +142,8 @@ export class GrowthService implements Service {
   }
 
   /**
-   * Copies the super block to the last block. A3: this follows the commit, which reserves that block permanently, so a late write is
-   * harmless.
+   * Copies the super block to the last block. This follows the commit, which reserves that block permanently, so a late write is
+   * harmless (A3).
    */
   async #writeSignpost(): Promise<void> {
     const { device, geometry, superBlock } = this.#context;

@@ -1,8 +1,8 @@
 /*
  * The log of one dataset at the server: answers watchers, trims the log, and ends it (docs/internals/protocols/watches.md).
  *
- * J5: a position is checked after its rows were read. J7: a floor is committed before the rows below it are deleted.
- * J9: a watch begins only at a place that this log has. A restored copy of the volume lacks the places of the lost history.
+ * A position is checked after its rows were read (J5). A floor is committed before the rows below it are deleted (J7).
+ * A watch begins only at a place that this log has (J9). A restored copy of the volume lacks the places of the lost history.
  */
 import { Mutex } from "@holdfast/environment";
 import {

@@ -1,5 +1,5 @@
 /*
- * J10: at the limit of watched datasets, the log of a job queue is ended to make room. The followers of jobs keep no position, and can do
+ * At the limit of watched datasets, the log of a job queue is ended to make room (J10). The followers of jobs keep no position, and can do
  * without a log.
  *
  * A server does not learn that a watcher has ended. So it makes a roll call: it answers the waiting requests, and sees which are sent

@@ -1,6 +1,6 @@
 /*
- * Follows the end of one log. J4: reading leaves the log's lock at the server's member, which then either makes the next write or loses the
- * lock. It reports both, so nothing polls.
+ * Follows the end of one log. Reading leaves the log's lock at the server's member, which then either makes the next write or loses the
+ * lock (J4). It reports both, so nothing polls.
  */
 import { type Deferred, deferred, Mutex } from "@holdfast/environment";
 import { itemSizeBytes, type LogSpan, type PlacedRow } from "@holdfast/item-store/internal";

@@ -1,6 +1,6 @@
 /*
- * Starts and ends the logging of a dataset. J1: the dataset is barred or destroyed meanwhile, and the manifest's version rises, so each
- * writer learns of it with its next lock.
+ * Starts and ends the logging of a dataset. The dataset is barred or destroyed meanwhile, and the manifest's version rises, so each
+ * writer learns of it with its next lock (J1).
  */
 import type { VolumeTrees } from "../commits/volume-trees.ts";
 

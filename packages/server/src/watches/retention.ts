@@ -13,7 +13,7 @@ const VOLUME_SHARE = 32;
 
 const LOG_BYTES_MAX = 64 * MIB;
 
-/** J8: on a full volume, a log keeps only enough for watchers that keep up. */
+/** On a full volume, a log keeps only enough for watchers that keep up (J8). */
 const SCARCE_BYTES = MIB / 4;
 
 /** The number of stretches in a full log. Each costs a commit, and a new server has to read about one. */

@@ -13,7 +13,7 @@ async function ownerOf(
   return rig.server.server.trees.members.owner(rid);
 }
 
-test("B4: what a dead member could write to stays in quarantine while nothing confirms its end", async () => {
+test("what a dead member could write to stays in quarantine while nothing confirms its end (B4)", async () => {
   const rig = await FencingRig.start();
   await rig.loses(DEAD);
   const { quarantined } = rig;
@@ -74,7 +74,7 @@ test("named locks do not wait out the lease of a dead member because the socket 
   expect([await ownerOf(rig), isKept]).toEqual([undefined, true]);
 });
 
-test("B4: once its end is confirmed all of it is free, and its owner forgotten", async () => {
+test("once its end is confirmed all of it is free, and its owner forgotten (B4)", async () => {
   const rig = await FencingRig.start();
   const { freeBlocks } = rig.server.server.trees.free;
   await rig.loses(DEAD);
@@ -89,7 +89,7 @@ test("B4: once its end is confirmed all of it is free, and its owner forgotten",
   expect(rig.server.events).toContain("quarantine.released");
 });
 
-test("B7: evidence has a source, a kind and a time, and is committed before the first block comes back", async () => {
+test("evidence has a source, a kind and a time, and is committed before the first block comes back (B7)", async () => {
   const rig = await FencingRig.start();
   await rig.loses(DEAD);
   const { trees, committer } = rig.server.server;
@@ -107,7 +107,7 @@ test("B7: evidence has a source, a kind and a time, and is committed before the 
   expect(seen).toEqual([[{ kind: "operator", by: "ada", atMs }, quarantined]]);
 });
 
-test("B7: a member whose end is confirmed twice is released once", async () => {
+test("a member whose end is confirmed twice is released once (B7)", async () => {
   const rig = await FencingRig.start();
   await rig.loses(DEAD);
   const { freeBlocks } = rig.server.server.trees.free;
@@ -124,7 +124,7 @@ test("B7: a member whose end is confirmed twice is released once", async () => {
   expect(rig.server.events.filter((event) => event === "quarantine.released")).toHaveLength(1);
 });
 
-test("B7: a member that is not evicted yet keeps its blocks, whatever is said of it", async () => {
+test("a member that is not evicted yet keeps its blocks, whatever is said of it (B7)", async () => {
   const rig = await FencingRig.start();
   await rig.server.join(DEAD);
   await rig.server.take(DEAD, 50);

@@ -2,7 +2,7 @@ import type { Logger } from "@holdfast/environment";
 import { expect, test } from "vitest";
 import { QuarantineAlarm } from "../../src/internal.ts";
 
-test("B8: more than a tenth of the volume in quarantine is told once, and once when it is over", () => {
+test("more than a tenth of the volume in quarantine is told once, and once when it is over (B8)", () => {
   const lines: unknown[] = [];
   const keep = (facts: { readonly event?: string; readonly blocks?: number }): void => {
     lines.push([facts.event, facts.blocks]);

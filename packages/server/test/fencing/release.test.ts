@@ -40,7 +40,7 @@ function retained(rig: FencingRig): number {
   return rig.server.server.committer.committed.retained.blocks;
 }
 
-test("B6: the next server puts everything its predecessor may still write to into quarantine, its metadata too", async () => {
+test("the next server puts everything its predecessor may still write to into quarantine, its metadata too (B6)", async () => {
   const rig = await succeeded();
 
   const { committer, trees } = rig.server.server;
@@ -50,7 +50,7 @@ test("B6: the next server puts everything its predecessor may still write to int
   expect(await rig.audit()).toEqual([]);
 });
 
-test("B1: of a dead server's metadata only what no tree reaches comes back; the rest stays as it is, under nobody", async () => {
+test("of a dead server's metadata only what no tree reaches comes back; the rest stays as it is, under nobody (B1)", async () => {
   const rig = await succeeded();
   const { trees, committer } = rig.server.server;
   const before = await committer.read((all) => all.reachedElsewhere());
@@ -64,7 +64,7 @@ test("B1: of a dead server's metadata only what no tree reaches comes back; the 
   expect(await rig.audit()).toEqual([]);
 });
 
-test("B1: a dead server's node that trees drop comes back once enough of them have gathered", async () => {
+test("a dead server's node that trees drop comes back once enough of them have gathered (B1)", async () => {
   const rig = await succeeded();
   await rig.fencing.confirm(FORMER, rig.fencing.evidence("operator", "ada"));
   const { trees } = rig.server.server;
@@ -82,7 +82,7 @@ test("B1: a dead server's node that trees drop comes back once enough of them ha
   expect(await rig.audit()).toEqual([]);
 });
 
-test("B1: nodes that a server dropped and did not live to release come back at the next one", async () => {
+test("nodes that a server dropped and did not live to release come back at the next one (B1)", async () => {
   const rig = await succeeded();
   await rig.fencing.confirm(FORMER, rig.fencing.evidence("operator", "ada"));
   await write(rig, 0, 200, 2);
@@ -95,7 +95,7 @@ test("B1: nodes that a server dropped and did not live to release come back at t
   expect(await next.audit()).toEqual([]);
 });
 
-test("B2: a released node that holds data since is an error to a reader with an older root, and never a node", async () => {
+test("a released node that holds data since is an error to a reader with an older root, and never a node (B2)", async () => {
   const rig = await succeeded();
   const { device, fsid } = rig.world;
   const { membersRoot } = rig.server.server.committer.committed;
@@ -120,7 +120,7 @@ test("B2: a released node that holds data since is an error to a reader with an 
   expect(await rig.audit()).toEqual([]);
 });
 
-test("B6: what a server that resigned was granted needs no evidence: nothing of it is on its way", async () => {
+test("what a server that resigned was granted needs no evidence: nothing of it is on its way (B6)", async () => {
   const former = await FencingRig.start(await ServerWorld.format(), FORMER);
   await former.server.members.farewell(FORMER, { mayBeWritten: false, isServing: true, saidTerm: 9n });
   expect(await former.server.server.trees.members.owner(FORMER)).toBeDefined();
@@ -134,7 +134,7 @@ test("B6: what a server that resigned was granted needs no evidence: nothing of 
   expect(await next.audit()).toEqual([]);
 });
 
-test("B6: a server that said farewell and died before its last record may still write, whatever its farewell said", async () => {
+test("a server that said farewell and died before its last record may still write, whatever its farewell said (B6)", async () => {
   const former = await FencingRig.start(await ServerWorld.format(), FORMER);
   await former.server.members.farewell(FORMER, { mayBeWritten: false, isServing: true, saidTerm: 9n });
 
@@ -149,7 +149,7 @@ test("B6: a server that said farewell and died before its last record may still 
   });
 });
 
-test("B6: a farewell proves nothing about a reign that ended after it", async () => {
+test("a farewell proves nothing about a reign that ended after it (B6)", async () => {
   const former = await FencingRig.start(await ServerWorld.format(), FORMER);
   const { trees, committer } = former.server.server;
   await former.server.members.farewell(FORMER, { mayBeWritten: false, isServing: true, saidTerm: 9n });
@@ -169,7 +169,7 @@ test("B6: a farewell proves nothing about a reign that ended after it", async ()
 test.each([
   { saidTerm: 2n, evidence: "farewell" },
   { saidTerm: 1n, evidence: "none" },
-])("B6: of a reign that began behind a farewell, it proves nothing: %o", async ({ saidTerm, evidence }) => {
+])("of a reign that began behind a farewell, it proves nothing: %o (B6)", async ({ saidTerm, evidence }) => {
   const { server } = await FencingRig.start(await ServerWorld.format(), FORMER);
   expect(server.server.leadership.term).toBe(2n);
   const next = await FencingRig.start(server.world, NEXT);
@@ -180,7 +180,7 @@ test.each([
   expect(next.quarantined).toBeGreaterThan(0);
 });
 
-test("B6: blocks that a reign behind a farewell was writing to, in the name of its member, are free to nobody", async () => {
+test("blocks that a reign behind a farewell was writing to, in the name of its member, are free to nobody (B6)", async () => {
   const { server } = await FencingRig.start(await ServerWorld.format(), FORMER);
   const replayed = await server.take(FORMER, 40);
   const next = await FencingRig.start(server.world, NEXT);
@@ -193,7 +193,7 @@ test("B6: blocks that a reign behind a farewell was writing to, in the name of i
   expect(await next.audit()).toEqual([]);
 });
 
-test("B7: a release that a crash cuts off at any write is finished by the next server", async () => {
+test("a release that a crash cuts off at any write is finished by the next server (B7)", async () => {
   const world = (await succeeded(100)).world;
   const image = new DeviceImage(world.device.bytes);
   let survived = 0;

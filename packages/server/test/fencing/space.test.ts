@@ -8,7 +8,7 @@ import type { DrainReport } from "../../src/internal.ts";
 
 const MEMBER = 11n;
 
-test.each([16n, 1024n, 1024n * 1024n])("B8: on %d MiB no grant is larger than its cap", (mebibytes) => {
+test.each([16n, 1024n, 1024n * 1024n])("on %d MiB no grant is larger than its cap (B8)", (mebibytes) => {
   const { dataCount } = layoutFor(mebibytes * BigInt(MIB));
 
   const { grantBlocks, pool } = sizesFor(dataCount);
@@ -17,7 +17,7 @@ test.each([16n, 1024n, 1024n * 1024n])("B8: on %d MiB no grant is larger than it
   expect(pool.highBlocks).toBeLessThanOrEqual(MEMBER_GRANT_BLOCKS_MAX);
 });
 
-test("B8: a member that asks for everything is granted its cap at a time", async () => {
+test("a member that asks for everything is granted its cap at a time (B8)", async () => {
   const rig = await FencingRig.start(await ServerWorld.format(384 * MIB));
 
   const taken = await rig.server.take(1n, 0xffff_ffff);
@@ -26,7 +26,7 @@ test("B8: a member that asks for everything is granted its cap at a time", async
   expect(await rig.server.server.trees.members.grants(1n)).toContainEqual(taken);
 });
 
-test("B8: writes are refused while the quarantine holds much of the volume, metadata goes on, and a fence ends it", async () => {
+test("writes are refused while the quarantine holds much of the volume, metadata goes on, and a fence ends it (B8)", async () => {
   const rig = await FencingRig.start(await ServerWorld.format(64 * MIB));
   for (let rid = 20n; rid < 200n; rid += 1n) {
     const outcome = await rig.loses(rid, processOf(Number(rid)), 1500).catch((error: unknown) => error);
@@ -66,7 +66,7 @@ test("a volume that is full of data says so, and nothing of the quarantine", asy
 
 const FAILED: DrainReport = { mayBeWritten: true, isServing: false, saidTerm: 9n };
 
-test("B3: what a member still holds is not free when it leaves after a write failed; its end must be confirmed", async () => {
+test("what a member still holds is not free when it leaves after a write failed; its end must be confirmed (B3)", async () => {
   const rig = await FencingRig.start();
   const { freeBlocks } = rig.server.server.trees.free;
   const { journal } = await rig.server.join(MEMBER, processOf(11));
@@ -86,7 +86,7 @@ test("B3: what a member still holds is not free when it leaves after a write fai
   expect(await rig.audit()).toEqual([]);
 });
 
-test("B4: the farewell of a member that has drained confirms its end for what was in quarantine before", async () => {
+test("the farewell of a member that has drained confirms its end for what was in quarantine before (B4)", async () => {
   const rig = await FencingRig.start();
   await rig.server.join(MEMBER);
   await rig.server.give(MEMBER, [await rig.server.take(MEMBER, 100)], true);

@@ -36,7 +36,7 @@ const apart =
   (count: number): Step =>
   (index) => ({ rid: index % count, key: `user:${index % count}:${index}` });
 
-test("D3: each return to served within a minute doubles the time that one writer must be alone", () => {
+test("each return to served within a minute doubles the time that one writer must be alone (D3)", () => {
   const rig = new Rig();
 
   expect([rig.run(alone), rig.run(alone), rig.run(alone)]).toEqual([
@@ -48,13 +48,13 @@ test("D3: each return to served within a minute doubles the time that one writer
   expect(rig.run(alone)).toBe("one-writer 10");
 });
 
-test("D2: a range that is mostly read stays served", () => {
+test("a range that is mostly read stays served (D2)", () => {
   expect(new Rig().run((index) => ({ rid: index % 3, key: "u", isWrite: index % 200 === 0 }))).toBe(
     "unchanged 120",
   );
 });
 
-test("D2: a writer is not alone while another member reads", () => {
+test("a writer is not alone while another member reads (D2)", () => {
   expect(
     new Rig().run((index) => ({ rid: Number(index % 250 === 0), key: "u", isWrite: index % 250 > 0 })),
   ).toBe("unchanged 120");
@@ -65,7 +65,7 @@ test.each([
   ["each 10 s", 2n, 10_000, -1],
   ["from its own reads", 1n, 10, -1],
   ["from a reader that has left", 5n, 10, -1],
-])("D2: a writer that takes its range back %s", (_, reader, pauseMs, contendedAt) => {
+])("a writer that takes its range back %s (D2)", (_, reader, pauseMs, contendedAt) => {
   const handOvers = new HandOvers((rid) => rid < 5n);
 
   const found = [0, 1, 2, 3, 4].findIndex((index) => {
@@ -84,7 +84,7 @@ test("a range is delegated after 10 s without a write", () => {
   expect([policy.list(9999).length, policy.list(10_000).length]).toEqual([1, 0]);
 });
 
-test("D21: each key belongs to exactly one part, also keys that no member has used yet", () => {
+test("each key belongs to exactly one part, also keys that no member has used yet (D21)", () => {
   const rig = new Rig();
   rig.run(apart(3));
   const parts = [...(rig.policy.find(range, rig.now)?.parts ?? [])];
@@ -105,11 +105,11 @@ test.each<[string, Step]>([
   ["interleaved keys", (index) => ({ rid: index % 2, key: `u${index}` })],
   ["one key", (index) => ({ rid: index % 2, key: "u" })],
   ["65 members", apart(65)],
-])("D21: a range with %s stays served", (_, step) => {
+])("a range with %s stays served (D21)", (_, step) => {
   expect(new Rig().run(step)).toBe("unchanged 120");
 });
 
-test("D23: each split that ends soon doubles the time before the next", () => {
+test("each split that ends soon doubles the time before the next (D23)", () => {
   const rig = new Rig();
 
   expect([rig.run(apart(2)), rig.run(apart(2)), rig.run(apart(2))]).toEqual([
@@ -134,7 +134,7 @@ test.each([
   ["two members in turn, slowly", "1a 2a 1a 2a 1a 2a", 300, -1],
   ["one member that takes over many ranges", "1a 1b 1c 1d 1e 2a 2b 2c 2d 2e", 10, -1],
   ["members that have left", "5a 6a 7a 8a 9a", 10, -1],
-])("D2: hand-overs of %s", (_, requests, pauseMs, contendedAt) => {
+])("hand-overs of %s (D2)", (_, requests, pauseMs, contendedAt) => {
   const handOvers = new HandOvers((rid) => rid < 5n);
 
   const found = requests.split(" ").findIndex((request, index) => {
@@ -150,7 +150,7 @@ test.each([
   expect(found).toBe(contendedAt);
 });
 
-test("D2: contention is noticed on a device where a hand-over takes half a second", () => {
+test("contention is noticed on a device where a hand-over takes half a second (D2)", () => {
   const handOvers = new HandOvers(() => true);
 
   const found = [1n, 2n, 1n, 2n, 1n].map((rid, index) => {

@@ -1,5 +1,5 @@
 /*
- * B10: decides when a device that does not show a live server's writes is certainly a copy.
+ * Decides when a device that does not show a live server's writes is certainly a copy (B10).
  *
  * One kernel shows the same bytes of a local file to all its processes. Another kernel can reach a file on this host's own file system only
  * over a network, or as a guest's disk through this kernel. A folder that guests share may have a cache in each of them, and a disk that

@@ -1,5 +1,5 @@
 /*
- * A6: the lock under which a file on a network file system grows.
+ * The lock under which a file on a network file system grows (A6).
  *
  * Such a file system cannot append: the client chooses the offset. Zeros that are delayed on one host would overwrite the data that others
  * have written since they finished the growth. So nobody grows the file without its lock, and the zeros go through the locked descriptor.

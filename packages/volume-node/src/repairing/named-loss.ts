@@ -1,5 +1,5 @@
 /*
- * V19: a repair discards only the data that its check has reported. Later reads may fail on more blocks, temporarily or only from another
+ * A repair discards only the data that its check has reported (V19). Later reads may fail on more blocks, temporarily or only from another
  * host.
  */
 import type { DamagedItems, Finding } from "@holdfast/check";

@@ -7,7 +7,7 @@ import { withRenewalGuard } from "../../src/fencing/renewal-guard.ts";
 
 const place = useWorkplace();
 
-test("B9: a renewer that was cut off writes on, unless another one has taken its place", async () => {
+test("a renewer that was cut off writes on, unless another one has taken its place (B9)", async () => {
   const url = await place.volume("renewed.hf");
   const file = await openBlockDevice(url);
   onTestFinished(() => file.close());

@@ -23,6 +23,6 @@ test.each([
   ],
   ["a disk that looks local", { ...SHARED_FILE, identity: "disk:254:16" }, processOf(2), false],
   ["a file behind a network", { ...SHARED_FILE, isLocal: false }, processOf(2), false],
-])("B10: only certain copies need no operator: %s", async (_, device, server, isProven) => {
+])("only certain copies need no operator: %s (B10)", async (_, device, server, isProven) => {
   expect((await proofOfCopy(device, OWN))(server)).toBe(isProven);
 });

@@ -140,7 +140,7 @@ export const StageRequest: MessageCodec<StageRequest> = openMessage("StageReques
 export interface AcceptRequest extends Operation, ReceiveSession {
   /** The dataset's ids go on from this one at least. */
   readonly nextId: bigint;
-  /** K11: the volume's epoch of tokens is raised to this one. */
+  /** The volume's epoch of tokens is raised to this one (K11). */
   readonly tokenEpoch?: bigint | undefined;
 }
 

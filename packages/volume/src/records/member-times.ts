@@ -10,7 +10,7 @@ import { leaseIsOverMs, type MemberTiming } from "../timing.ts";
 /** The part of a member's timing that servers need, in whole milliseconds. */
 export interface MemberTimes
   extends Pick<MemberTiming, "memberTimeoutMs" | "recoveryMs" | "ownLeaseMs">, SessionPace {
-  /** Another member of the same process, which is meant to serve. G6: while a deputy is named, the member's lease lasts only `ownLeaseMs`. */
+  /** Another member of the same process, which is meant to serve. While a deputy is named, the member's lease lasts only `ownLeaseMs` (G6). */
   readonly deputy?: bigint | undefined;
 }
 

@@ -86,7 +86,7 @@ export class LossJudge {
   acknowledged(write: JudgedWrite): void {
     this.#done(write);
     if (write.durability === "strict") return this.flushed(write.beganAt);
-    // W25. An earlier write of the key is in the same journal, or in a segment.
+    // An earlier write of the key is in the same journal, or in a segment (W25).
     for (const earlier of write.keys.flatMap((key) => this.#writesOf(key)))
       if (earlier.state === "unflushed" && earlier.doneMs + WINDOW_MS < write.beganMs)
         earlier.state = "durable";

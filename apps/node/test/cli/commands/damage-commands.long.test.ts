@@ -63,7 +63,7 @@ test("the help gives the exit code of a read that meets damage, and the error na
   expect(stderr).toContain('"holdfast repair --dry-run" lists what is lost');
 });
 
-test("V21: the changes since a snapshot have the deletion of a key that a repair gave up", async () => {
+test("the changes since a snapshot have the deletion of a key that a repair gave up (V21)", async () => {
   await using volume = await openPatientVolume(await damagedVolume("replicated.hf"));
   const items = await volume.dataset();
   await items.snapshot("sent");

@@ -1,4 +1,4 @@
-/* B11: decides whether the fence agent may run, given the other members on a dead member's host. */
+/* Decides whether the fence agent may run, given the other members on a dead member's host (B11). */
 import type { FenceAgent, FenceTarget } from "@holdfast/environment";
 import {
   currentBootOf,

@@ -1,7 +1,7 @@
 /*
  * The objects tree (docs/internals/formats/objects.md). Changes belong to the commit that is being made.
  *
- * O3: each head is reached by exactly one name, draft mark or dropped mark, so no object can be lost track of. Nothing is kept in memory
+ * Each head is reached by exactly one name, draft mark or dropped mark, so no object can be lost track of (O3). Nothing is kept in memory
  * beside the tree, so undoing a change of the tree undoes all of it.
  */
 import type { Extent } from "@holdfast/alloc-extent";
