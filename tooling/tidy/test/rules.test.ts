@@ -397,6 +397,17 @@ describe("catalogues", () => {
     ]);
   });
 
+  test("an event may have its row in the internals, and that row must not outlive it", () => {
+    const tree = {
+      "apps/x/src/a.ts": 'log.debug({ event: "role.won" });',
+      "docs/internals/log-events.md": "| `role.won` | x |\n| `role.up` | x |\n",
+    };
+
+    expect(found(tidy.logEvents, tree)).toEqual([
+      "docs/internals/log-events.md:2: role.up is in no source any more",
+    ]);
+  });
+
   test("a command or an option that the page lacks is found", () => {
     const tree = {
       "apps/node/src/cli/program.ts":

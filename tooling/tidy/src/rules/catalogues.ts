@@ -5,22 +5,23 @@ import { type Finding, lineAt, type SourceFile, withoutComments } from "../tree.
 
 const ERRORS_PAGE = "docs/reference/errors.md";
 const LOGS_PAGE = "docs/reference/logs.md";
+const TRACES_PAGE = "docs/internals/log-events.md";
 const COMMANDS_PAGE = "docs/reference/command-line.md";
 const COMMANDS_SOURCE = "apps/node/src/cli/program.ts";
 
 /** Every error code in the sources has its row in docs/reference/errors.md, and no row outlives its code. */
 export function errorCodes(files: readonly SourceFile[]): readonly Finding[] {
   return listed(files, {
-    page: ERRORS_PAGE,
+    pages: [ERRORS_PAGE],
     row: /^\| `(ERR_HOLDFAST_[A-Z0-9_]+)` \|/gm,
     source: /"(ERR_HOLDFAST_[A-Z0-9_]*[A-Z0-9])"/g,
   });
 }
 
-/** Every log event has its row in docs/reference/logs.md, and no row outlives its event. */
+/** Every log event has its row in docs/reference/logs.md, or among the traces of the internals, and no row outlives its event. */
 export function logEvents(files: readonly SourceFile[]): readonly Finding[] {
   return listed(files, {
-    page: LOGS_PAGE,
+    pages: [LOGS_PAGE, TRACES_PAGE],
     row: /^\| `([a-z]+\.[a-z-]+)` \|/gm,
     source: /\bevent:((?:[\s|]*"[a-z]+\.[a-z-]+")+)/g,
   });
@@ -44,16 +45,24 @@ export function commandLine(files: readonly SourceFile[]): readonly Finding[] {
 }
 
 interface Catalogue {
-  readonly page: string;
-  /** A row of the page; its group is the name. */
+  /** The manual's page comes first. */
+  readonly pages: readonly [string, ...string[]];
+  /** A row of a page; its group is the name. */
   readonly row: RegExp;
   /** A place in a source; its group holds names in quotes, or one name. */
   readonly source: RegExp;
 }
 
-function listed(files: readonly SourceFile[], { page, row, source }: Catalogue): readonly Finding[] {
-  const text = files.find(({ path }) => path === page)?.text ?? "";
-  const rows = new Map([...text.matchAll(row)].map(({ index, 1: name = "" }) => [name, index]));
+function listed(files: readonly SourceFile[], { pages, row, source }: Catalogue): readonly Finding[] {
+  const rows = new Map(
+    files
+      .filter(({ path }) => pages.includes(path))
+      .flatMap(({ path, text }) =>
+        [...text.matchAll(row)].map(
+          ({ index, 1: name = "" }) => [name, { path, line: lineAt(text, index) }] as const,
+        ),
+      ),
+  );
   const used = new Set<string>();
   const missing = files
     .filter(({ path }) => /^(?:packages|apps)\/[^/]+\/src\/.*\.ts$/.test(path))
@@ -64,14 +73,12 @@ function listed(files: readonly SourceFile[], { page, row, source }: Catalogue):
           const isFirst = !used.has(name);
           used.add(name);
           if (rows.has(name) || !isFirst) return [];
-          return [{ path: file.path, line: lineAt(code, index), message: `${name} is not in ${page}` }];
+          return [{ path: file.path, line: lineAt(code, index), message: `${name} is not in ${pages[0]}` }];
         }),
       );
     });
-  const stale = [...rows].flatMap(([name, index]) =>
-    used.has(name)
-      ? []
-      : [{ path: page, line: lineAt(text, index), message: `${name} is in no source any more` }],
+  const stale = [...rows].flatMap(([name, place]) =>
+    used.has(name) ? [] : [{ ...place, message: `${name} is in no source any more` }],
   );
   return [...missing, ...stale];
 }
