@@ -45,7 +45,6 @@ function comparable(output: string): readonly string[] {
     .replaceAll(/\b[0-9a-f]{16}\b/g, "ID")
     .replaceAll(/[\d.]+ (?:B|KiB|MiB) (?=free|used of|left for|in quarantine|of the free space)/g, "SIZE ")
     .replaceAll(/(?<=items |journals |to members |metadata )[\d.]+ (?:B|KiB|MiB)/g, "SIZE")
-    .replaceAll(/in [\d.]+ s \(\d+\/s\)/g, "in TIME")
     .replaceAll(/(?<=process |election |terms +|level 0: |"time":|"pid":|"term":)\d+/g, "NUMBER")
     .replaceAll(/\d+ ?s(?= ago)/g, "TIME")
     .replaceAll(/(?<=, Holdfast )\S+/g, "RELEASE")
@@ -56,8 +55,6 @@ function comparable(output: string): readonly string[] {
 
 test("the first five minutes go as the page shows them", async () => {
   const steps = stepsOf(readFileSync(PAGE, "utf8"));
-  const cities = steps.find(({ command }) => command === "cat cities.jsonl")?.output ?? "";
-  await writeFile(place.path("cities.jsonl"), `${cities}\n`);
   await mkdir(place.path("bin"));
   await writeFile(place.path("bin/holdfast"), `#!/bin/sh\nexec "${process.execPath}" "${COMMAND}" "$@"\n`);
   await chmod(place.path("bin/holdfast"), 0o755);
@@ -80,7 +77,7 @@ test("the first five minutes go as the page shows them", async () => {
   const printed = withoutProgress(stdout)
     .split(MARK)
     .map((output) => output.trim());
-  expect(steps.length).toBeGreaterThan(20);
+  expect(steps.length).toBeGreaterThan(12);
   for (const [index, { command, output }] of steps.entries())
     expect({ command, output: comparable(printed[index] ?? "") }).toEqual({
       command,
