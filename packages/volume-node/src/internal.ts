@@ -1,5 +1,3 @@
-export { type ExamineOptions, examineVolume } from "./doctor/examine-volume.ts";
-export type { Finding } from "./doctor/finding.ts";
 export { type CallTarget, CallTelemetry, type TelemetryApi } from "./monitoring/call-telemetry.ts";
 export { findTelemetry } from "./monitoring/find-telemetry.ts";
 export { type LastingObjects, openLastingObjects } from "./objects/lasting-objects.ts";
@@ -16,3 +14,7 @@ export { flushBackup } from "./flush-backup.ts";
 export { InUseError } from "./files/in-use-error.ts";
 export { findUnseenUser } from "./files/volume-users.ts";
 export { openUnchecked } from "./open-volume.ts";
+export { resolveListenAddress } from "./addresses/auto-address.ts";
+export { fenceTextOf } from "./fencing/open-fence.ts";
+export { checkListenAddress } from "./listen-address.ts";
+export type { OpenedVolume } from "./node-member.ts";

@@ -1,8 +1,9 @@
 /* `holdfast doctor`: prints each finding, and what to do. */
 import { withoutSecrets } from "@holdfast/environment";
 import { isMemberAddress, needsDisk } from "@holdfast/remote/internal";
-import { type ExamineOptions, examineVolume, type Finding } from "@holdfast/volume-node/internal";
 import { counted } from "@holdfast/volume-node/light";
+import { type ExamineOptions, examineVolume } from "../doctor/examine-volume.ts";
+import type { Finding } from "../doctor/finding.ts";
 import { interruptible } from "../ending.ts";
 import { ExitCode } from "../exit-codes.ts";
 import { print, standardError } from "../output/output.ts";

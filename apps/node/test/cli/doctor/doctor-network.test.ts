@@ -2,9 +2,9 @@ import { once } from "node:events";
 import { type AddressInfo, connect, createServer } from "node:net";
 import { createNodeTransport } from "@holdfast/platform-node";
 import { expect, onTestFinished, test } from "vitest";
-import { Dial } from "../../src/doctor/card.ts";
-import { DoctorNetwork } from "../../src/doctor/doctor-network.ts";
-import type { OpenedVolume } from "../../src/node-member.ts";
+import { Dial } from "../../../src/cli/doctor/card.ts";
+import { DoctorNetwork } from "../../../src/cli/doctor/doctor-network.ts";
+import type { OpenedVolume } from "@holdfast/volume-node/internal";
 
 const key = new Uint8Array(32).fill(7);
 

@@ -11,8 +11,7 @@ import {
   type NodeTransport,
   tryHandshake,
 } from "@holdfast/platform-node/internal";
-import { resolveListenAddress } from "../addresses/auto-address.ts";
-import type { OpenedVolume } from "../node-member.ts";
+import { type OpenedVolume, resolveListenAddress } from "@holdfast/volume-node/internal";
 import { Dial, type Place } from "./card.ts";
 import { problem, type Verdict } from "./finding.ts";
 import type { Peer } from "./peer.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { mountVerdicts } from "../../src/doctor/mount-verdicts.ts";
+import { mountVerdicts } from "../../../src/cli/doctor/mount-verdicts.ts";
 
 const NFS = { point: "/mnt", type: "nfs4", source: "storage:/v" };
 

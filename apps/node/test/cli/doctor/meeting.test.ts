@@ -6,9 +6,9 @@ import { ManualClock, MemoryDevice, SeededRandom } from "@holdfast/memory-ports"
 import { sealHint } from "@holdfast/quorum/internal";
 import { layoutFor } from "@holdfast/volume/internal";
 import { expect, test } from "vitest";
-import { Dial, type Place } from "../../src/doctor/card.ts";
-import { Meeting } from "../../src/doctor/meeting.ts";
-import { reportOf } from "../../src/doctor/meeting-findings.ts";
+import { Dial, type Place } from "../../../src/cli/doctor/card.ts";
+import { Meeting } from "../../../src/cli/doctor/meeting.ts";
+import { reportOf } from "../../../src/cli/doctor/meeting-findings.ts";
 
 const REGION = { ...layoutFor(16n << 20n).quorum, fsid: 7n };
 const DISK_BYTES = 128 * BLOCK_BYTES;
