@@ -50,7 +50,7 @@ export const WATCH_MUTATIONS: readonly Mutation[] = [
     omission: "a watch that resumes within a page gets its beginning again",
     edits: [
       {
-        file: "packages/item-store/src/datasets/watch-dataset.ts",
+        file: "packages/item-store/src/watch/watch-dataset.ts",
         text: " || place <= after.place",
         replacement: "",
       },

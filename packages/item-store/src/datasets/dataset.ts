@@ -60,7 +60,7 @@ import type { DatasetDirectory, OpenedDataset } from "../ports/directory.ts";
 import { type DatasetExistence, existenceOf } from "../handles/existence.ts";
 import { DatasetDestroyedError } from "../errors/dataset-errors.ts";
 import type { Watcher, WatchOptions } from "../types/watch.ts";
-import { watchDataset } from "./watch-dataset.ts";
+import { watchDataset } from "../watch/watch-dataset.ts";
 import type { Bytes, Change, Entry, ItemRangeOptions, ScanOptions } from "../types/items.ts";
 import type { TransactionPart } from "../types/transaction-part.ts";
 import type { DatasetStore } from "./dataset-store.ts";

@@ -1,20 +1,19 @@
 /* One watch of a dataset: picks its changes from the pages that all watchers of the member share. */
 import { copyBytes, makeAborter } from "@holdfast/environment/internal";
 import { DatasetDestroyedError, DatasetStateError } from "../errors/dataset-errors.ts";
-import type { DatasetPort } from "../handles/dataset-port.ts";
 import { userValueOf } from "../lifetimes/stored-value.ts";
 import { WatchExpiredError } from "../errors/watch-errors.ts";
-import type { LogPage } from "../watch/log-page.ts";
-import type { LogReader } from "../watch/log-reader.ts";
-import { PagedWatcher, type WantedPages, type WatchPage } from "../watch/paged-watcher.ts";
+import type { LogPage } from "./log-page.ts";
+import type { LogReader } from "./log-reader.ts";
+import { PagedWatcher, type WantedPages, type WatchPage } from "./paged-watcher.ts";
 import { type LogProblem, WATCHED_DATASETS_MAX } from "../ports/watch-ports.ts";
-import { parsePosition, positionText } from "../watch/position.ts";
+import { parsePosition, positionText } from "./position.ts";
 import type { LogPosition, Watcher, WatchEvent, WatchOptions } from "../types/watch.ts";
 
 /** Begins a watch. */
 export function watchDataset(
   reader: LogReader | undefined,
-  dataset: DatasetPort,
+  dataset: { readonly id: bigint; readonly name: string; checkReadable(): void },
   options: WatchOptions | undefined,
 ): Watcher {
   const { id, name } = dataset;
