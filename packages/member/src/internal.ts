@@ -28,7 +28,6 @@ export type { MemberCalls } from "./resting/member-calls.ts";
 export * from "./resting/read-only-member.ts";
 export * from "./resting/volume-at-rest.ts";
 export { checkedStore } from "./objects/checked-store.ts";
-export { readByName, streamByName } from "./objects/whole-reads.ts";
 export { ReceiveError, type ReceiveErrorCode } from "./receiving/errors.ts";
 export type { Receiving } from "./receiving/receiving.ts";
 export type * from "./receiving/types.ts";

@@ -25,3 +25,7 @@ export * from "./errors.ts";
 export * from "./names.ts";
 export * from "./reference.ts";
 export { utf8Text } from "./protocol/utf8-text.ts";
+export type * from "./plain-store.ts";
+export * from "./refusals.ts";
+export * from "./store-info.ts";
+export { readByName, streamByName } from "./whole-reads.ts";

@@ -16,3 +16,4 @@ export * from "./protocol/status-messages.ts";
 export * from "./protocol/wait-messages.ts";
 export { type ByteRange, roundDown } from "./ranges.ts";
 export * from "./read-ahead.ts";
+export { objectInfo } from "./object-info.ts";

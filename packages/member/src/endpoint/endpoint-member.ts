@@ -8,15 +8,23 @@ import type {
   SnapshotInfo,
   SnapshotOptions,
 } from "@holdfast/item-store";
+import type { Lock, LockOptions, TryLockOptions } from "@holdfast/lock-client";
 import type { ObjectStore, ObjectStoreOptions } from "@holdfast/object-store";
-import type { NamedLocks } from "../locks/named-locks.ts";
-import type { Receiving } from "../receiving/receiving.ts";
+import type { PartialStream, ReceiveOptions, Receiver } from "../receiving/types.ts";
 
 /** The part of a member's interface that an endpoint uses. */
 export interface EndpointMember {
   readonly fsid: bigint;
-  readonly namedLocks: Pick<NamedLocks, "lock" | "tryLock">;
-  readonly receiving: Pick<Receiving, "partials" | "tokenEpoch" | "begin" | "discard">;
+  readonly namedLocks: {
+    lock(name: string, options?: LockOptions): Promise<Lock>;
+    tryLock(name: string, options?: TryLockOptions): Promise<Lock | undefined>;
+  };
+  readonly receiving: {
+    begin(name: string, options: ReceiveOptions): Promise<Receiver>;
+    partials(options?: SignalOptions): Promise<readonly PartialStream[]>;
+    tokenEpoch(options?: SignalOptions): Promise<bigint>;
+    discard(name: string, options?: SignalOptions): Promise<void>;
+  };
   dataset(name: string, options?: SignalOptions): Promise<Dataset>;
   datasets(options?: SignalOptions): Promise<readonly string[]>;
   datasetInfos(options?: DatasetInfosOptions): Promise<readonly DatasetInfo[]>;

@@ -1,7 +1,7 @@
 /* The dependencies and helpers that the parts of a volume's endpoint share. */
 import { type Clock, HoldfastError } from "@holdfast/environment";
 import type { StoreSettings } from "@holdfast/object-store";
-import type { PlainStore } from "../objects/plain-store.ts";
+import type { PlainStore } from "@holdfast/object-store/internal";
 import type { EndpointMember } from "./endpoint-member.ts";
 
 /** The member behind an endpoint. */

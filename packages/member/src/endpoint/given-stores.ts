@@ -3,8 +3,7 @@
  * must not grant access.
  */
 import { quoteForShell, wrongType } from "@holdfast/environment/internal";
-import { checkStoreName } from "@holdfast/object-store/internal";
-import type { PlainStore } from "../objects/plain-store.ts";
+import { checkStoreName, type PlainStore } from "@holdfast/object-store/internal";
 import { VolumeEndpointError } from "./endpoint-error.ts";
 import type { EndpointParts } from "./endpoint-parts.ts";
 

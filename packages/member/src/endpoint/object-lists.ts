@@ -12,8 +12,7 @@ import {
 } from "@holdfast/environment/internal";
 import type { ChangesOptions, Dataset } from "@holdfast/item-store";
 import { type KeptObject, parseObjectReference } from "@holdfast/object-store";
-import { storeInfo } from "../objects/object-info.ts";
-import type { PlainStore } from "../objects/plain-store.ts";
+import { storeInfo, type PlainStore } from "@holdfast/object-store/internal";
 import type { EndpointParts } from "./endpoint-parts.ts";
 import { givenStores } from "./given-stores.ts";
 import { positionAfter } from "./key-position.ts";

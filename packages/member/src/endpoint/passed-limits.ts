@@ -3,7 +3,7 @@
  * lifts the limit until the stream ends. If the receiver dies meanwhile, the next run copies the limit again. The limits of a confined
  * side always hold.
  */
-import type { PlainStore } from "../objects/plain-store.ts";
+import type { PlainStore } from "@holdfast/object-store/internal";
 import type { EndpointParts } from "./endpoint-parts.ts";
 
 /** The limits that one stream may exceed. */

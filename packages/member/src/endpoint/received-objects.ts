@@ -11,8 +11,12 @@ import type {
   TransferStep,
   WantedObject,
 } from "@holdfast/environment";
-import { checkObjectName, type ObjectAttributes, type ReceivedMark } from "@holdfast/object-store/internal";
-import type { PlainStore } from "../objects/plain-store.ts";
+import {
+  checkObjectName,
+  type ObjectAttributes,
+  type PlainStore,
+  type ReceivedMark,
+} from "@holdfast/object-store/internal";
 import { VolumeEndpointError } from "./endpoint-error.ts";
 import type { EndpointParts } from "./endpoint-parts.ts";
 import { checkGiven, givenStores } from "./given-stores.ts";

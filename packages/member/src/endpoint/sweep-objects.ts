@@ -9,7 +9,7 @@
 import { HoldfastError, type ObjectVersion } from "@holdfast/environment";
 import type { ChangedEntry, Dataset } from "@holdfast/item-store";
 import { parseObjectReference, type ReceivedMark } from "@holdfast/object-store";
-import type { PlainStore } from "../objects/plain-store.ts";
+import type { PlainStore } from "@holdfast/object-store/internal";
 import { type EndpointParts, GONE, tolerating } from "./endpoint-parts.ts";
 import { givenStores } from "./given-stores.ts";
 import { isCache, objectKey } from "./object-lists.ts";

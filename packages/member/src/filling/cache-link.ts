@@ -2,8 +2,8 @@
 import type { Logger } from "@holdfast/environment";
 import type { StoreState } from "@holdfast/object-store";
 import { OperationRefusedError } from "@holdfast/volume";
-import type { ServerLink } from "../link/server-link.ts";
-import { refusalError } from "../objects/object-client.ts";
+import { refusalError } from "@holdfast/object-store/internal";
+import type { ServerRequests } from "./ports.ts";
 
 /** With this many notices in flight, optional ones are dropped, so that requests for locks and leases still fit into the session. */
 const HINTS_MAX = 256;
@@ -12,11 +12,11 @@ const HINTS_MAX = 256;
 export class CacheLink {
   readonly store: number;
   readonly #name: string;
-  readonly #link: Pick<ServerLink, "request">;
+  readonly #link: ServerRequests;
   readonly #log: Logger;
   #noticesCount = 0;
 
-  constructor({ id, name }: StoreState, link: Pick<ServerLink, "request">, log: Logger) {
+  constructor({ id, name }: StoreState, link: ServerRequests, log: Logger) {
     this.store = id;
     this.#name = name;
     this.#link = link;

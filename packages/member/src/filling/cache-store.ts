@@ -16,7 +16,11 @@ import {
   type ObjectStoreInfo,
   type OpenObject,
   type OpenObjectOptions,
+  readByName,
   type ReadOptions,
+  refusalError,
+  storeInfo,
+  streamByName,
   type WaitOptions,
   type WarmOptions,
 } from "@holdfast/object-store/internal";
@@ -29,10 +33,8 @@ import {
   isFresh,
   maxAgeFor,
   noteOf,
+  objectInfo,
 } from "@holdfast/on-demand/internal";
-import { refusalError } from "../objects/object-client.ts";
-import { objectInfo, storeInfo } from "../objects/object-info.ts";
-import { readByName, streamByName } from "../objects/whole-reads.ts";
 import type { CacheOptions } from "./cache-settings.ts";
 import { isUnverified } from "./digest-checks.ts";
 import { wholeMs } from "./failures.ts";

@@ -9,14 +9,14 @@ import {
 import {
   type FetchOptions,
   ObjectRefusal,
+  type PlainStore,
+  refusalError,
   type StoreSettings,
   type StoreState,
   type WaitOptions,
 } from "@holdfast/object-store/internal";
 import { cacheNoteOf, type WaitReply } from "@holdfast/on-demand/internal";
-import type { ServerLink } from "../link/server-link.ts";
-import { type ObjectClient, refusalError } from "../objects/object-client.ts";
-import type { PlainStore } from "../objects/plain-store.ts";
+import type { ObjectRequests, ServerRequests } from "./ports.ts";
 import { CacheLink } from "./cache-link.ts";
 import { DigestChecks } from "./digest-checks.ts";
 import { errorOf } from "./failures.ts";
@@ -35,8 +35,8 @@ const PARTIAL_NOTICE_MS = 10_000;
 
 /** The parts of a member that its caches use. */
 export interface CachePorts {
-  readonly link: Pick<ServerLink, "request">;
-  readonly client: ObjectClient;
+  readonly link: ServerRequests;
+  readonly client: ObjectRequests;
   readonly clock: Clock;
   readonly cryptography: Cryptography;
   readonly log: Logger;

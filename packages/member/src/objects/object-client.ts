@@ -16,20 +16,16 @@ import {
   ListObjectsRequest,
   LocatedExtents,
   LocateRequest,
-  OBJECT_PINS_MAX,
-  OBJECT_STORES_MAX,
   ObjectCommand,
-  ObjectError,
-  type ObjectErrorCode,
   ObjectHead,
   type ObjectPlace,
-  ObjectRefusal,
   OpenObjectReply,
   OpenObjectRequest,
   PublishObjectRequest,
   PutStoreRequest,
   RecordExtentsReply,
   RecordExtentsRequest,
+  refusalError,
   RemovalReply,
   StoreOutcome,
   StoresReply,
@@ -53,26 +49,6 @@ import type { ServerLink } from "../link/server-link.ts";
  */
 const IN_FLIGHT_MAX = 64;
 
-const REFUSALS: ReadonlyMap<number, readonly [ObjectErrorCode, string]> = new Map([
-  [ObjectRefusal.unknownStore, ["ERR_HOLDFAST_OBJECT_STORE_UNKNOWN", "does not exist"]],
-  [ObjectRefusal.unknownObject, ["ERR_HOLDFAST_OBJECT_GONE", "was removed while it was in use"]],
-  [ObjectRefusal.exists, ["ERR_HOLDFAST_OBJECT_EXISTS", "exists already"]],
-  [ObjectRefusal.otherVersion, ["ERR_HOLDFAST_OBJECT_VERSION", "does not have the expected version"]],
-  [
-    ObjectRefusal.overLimit,
-    ["ERR_HOLDFAST_OBJECT_STORE_FULL", "would exceed the store's limit: delete objects or raise the limit"],
-  ],
-  [
-    ObjectRefusal.tooManyStores,
-    ["ERR_HOLDFAST_OBJECT_LIMIT", `cannot be created: a volume has at most ${OBJECT_STORES_MAX} stores`],
-  ],
-  [
-    ObjectRefusal.tooManyPins,
-    ["ERR_HOLDFAST_OBJECT_LIMIT", `cannot be opened: this member has ${OBJECT_PINS_MAX} open objects`],
-  ],
-  [ObjectRefusal.wrongKind, ["ERR_HOLDFAST_OBJECT_STORE_KIND", "comes from an origin and cannot be changed"]],
-]);
-
 /** The context of a request: the object that its errors name, and its signal. */
 export interface Asking {
   readonly place?: ObjectPlace;
@@ -82,17 +58,6 @@ export interface Asking {
 }
 
 type Unnumbered<T> = Omit<T, keyof Operation>;
-
-/** The error for an {@link ObjectRefusal}; undefined for any other number. */
-export function refusalError(refusal: number, place: ObjectPlace): ObjectError | undefined {
-  const known = REFUSALS.get(refusal);
-  if (known === undefined) return undefined;
-  return new ObjectError(
-    known[0],
-    refusal === ObjectRefusal.unknownStore ? { store: place.store } : place,
-    known[1],
-  );
-}
 
 /** Typed calls of the server's objects service. */
 export class ObjectClient {

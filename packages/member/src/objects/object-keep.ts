@@ -8,10 +8,10 @@ import {
   ObjectCommand,
   ObjectReader,
   type RangeOptions,
+  storeInfo,
   type StoreState,
 } from "@holdfast/object-store/internal";
-import { storeInfo } from "./object-info.ts";
-import { PlainStore, type StoreParts } from "./plain-store.ts";
+import { MemberStore, type StoreParts } from "./member-store.ts";
 
 /** A store with its objects. A cache has none: its origin keeps them. */
 export interface KeptStore {
@@ -88,7 +88,7 @@ export class ObjectKeep {
   async listStore(state: StoreState, signal: AbortSignal | undefined): Promise<Map<string, KeptObject>> {
     const objects = new Map<string, KeptObject>();
     if (storeInfo(state, 0).isCache) return objects;
-    for await (const page of new PlainStore(state, this.#parts).pages({ isFolded: false, signal }))
+    for await (const page of new MemberStore(state, this.#parts).pages({ isFolded: false, signal }))
       for (const { name, head } of page) if (head !== undefined) objects.set(name, { name, head });
     return objects;
   }

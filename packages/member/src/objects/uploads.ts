@@ -26,6 +26,8 @@ import {
   type ObjectSource,
   ObjectWriter,
   type PutOptions,
+  type RangeOutcome,
+  refusalError,
   SourceReader,
   type WriterPorts,
 } from "@holdfast/object-store/internal";
@@ -33,7 +35,6 @@ import { NoSpaceError } from "@holdfast/volume";
 import type { ServerLink } from "../link/server-link.ts";
 import { toHex } from "@holdfast/wire-format/internal";
 import { TrailedSource, type UploadTrail } from "../receipts/upload-trail.ts";
-import { refusalError } from "./object-client.ts";
 import { resumeUpload, type Successor } from "./resume-upload.ts";
 
 /** Up to this size, an upload skips the early check at the server, because a wasted write is cheaper. */
@@ -86,9 +87,6 @@ export interface RangeUpload {
   readonly offset: number;
   readonly signal: AbortSignal | undefined;
 }
-
-/** "exists": some of the range was recorded before, and other parts may still be missing. "gone": the object has been freed. */
-export type RangeOutcome = "recorded" | "exists" | "gone";
 
 /** The writes of objects by one member. */
 export class Uploads {

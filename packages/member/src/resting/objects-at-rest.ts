@@ -26,18 +26,20 @@ import {
   type ObjectStoreOptions,
   OpenObjectReply,
   OpenObjectRequest,
+  type PlainStore,
+  refusalError,
+  storeInfo,
   StoresReply,
   StoresRequest,
 } from "@holdfast/object-store/internal";
 import { listObjects, type VolumeTrees } from "@holdfast/server/internal";
 import { EMPTY_BODY } from "@holdfast/volume/internal";
 import { checkedStore } from "../objects/checked-store.ts";
-import { ObjectClient, refusalError } from "../objects/object-client.ts";
-import { storeInfo } from "../objects/object-info.ts";
+import { ObjectClient } from "../objects/object-client.ts";
 import { ObjectKeep } from "../objects/object-keep.ts";
 import { STORE, WAIT } from "../objects/object-options.ts";
 import { OwnPins } from "../objects/pins.ts";
-import { PlainStore, type StoreParts } from "../objects/plain-store.ts";
+import { MemberStore, type StoreParts } from "../objects/member-store.ts";
 import { refuseWrite } from "./store-at-rest.ts";
 import type { RestingPorts, VolumeAtRest } from "./volume-at-rest.ts";
 
@@ -72,13 +74,13 @@ export class ObjectsAtRest {
     if (state === undefined && create === false)
       throw refusalError(ObjectRefusal.unknownStore, { store: name });
     if (state === undefined || limitBytes !== undefined || origin !== undefined) return await refuseWrite();
-    return checkedStore(new PlainStore(state, this.#parts));
+    return checkedStore(new MemberStore(state, this.#parts));
   }
 
   /** The stores as an endpoint reads them. */
   async plainStores(signal: AbortSignal | undefined): Promise<ReadonlyMap<string, PlainStore>> {
     const { stores } = await this.#parts.client.stores({}, { signal });
-    return new Map(stores.map((state) => [state.name, new PlainStore(state, this.#parts)]));
+    return new Map(stores.map((state) => [state.name, new MemberStore(state, this.#parts)]));
   }
 
   /** The objects as a backup reads them. */

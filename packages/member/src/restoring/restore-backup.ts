@@ -1,12 +1,12 @@
 /* Makes a volume from a backup. */
 import { LONG_VALUE_BYTES_MAX } from "@holdfast/item-store/internal";
 import type { FormatOptions, SuperBlock } from "@holdfast/volume/internal";
+import type { PlainStore } from "@holdfast/object-store/internal";
 import { foreignStream } from "../endpoint/endpoint-error.ts";
 import { receiveItems } from "../endpoint/item-stream.ts";
 import type { FrameReader } from "../endpoint/stream-frames.ts";
 import type { Member } from "../wiring/member.ts";
 import type { OpenMemberOptions } from "../wiring/member-options.ts";
-import type { PlainStore } from "../objects/plain-store.ts";
 import { type SavedDataset, type SavedStore, wholeStep } from "../backup/backup-format.ts";
 import type { BackupParts } from "../backup/backup-parts.ts";
 import type { OpenBackup } from "../backup/backup-reader.ts";

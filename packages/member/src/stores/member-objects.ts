@@ -28,6 +28,9 @@ import {
   type ObjectStore,
   type ObjectStoreInfo,
   type ObjectStoreOptions,
+  type PlainStore,
+  refusalError,
+  storeInfo,
   type StoreSettings,
   type StoreState,
   type WaitOptions,
@@ -40,12 +43,11 @@ import { type CacheOptions, cacheSettings } from "../filling/cache-settings.ts";
 import { Filling, type FillingOptions } from "../filling/filling.ts";
 import { BlockPool } from "../objects/block-pool.ts";
 import { checkedStore } from "../objects/checked-store.ts";
-import { ObjectClient, refusalError } from "../objects/object-client.ts";
-import { storeInfo } from "../objects/object-info.ts";
+import { ObjectClient } from "../objects/object-client.ts";
 import { ObjectKeep } from "../objects/object-keep.ts";
 import { STORE, WAIT } from "../objects/object-options.ts";
 import { OwnPins } from "../objects/pins.ts";
-import { PlainStore, type StoreParts } from "../objects/plain-store.ts";
+import { MemberStore, type StoreParts } from "../objects/member-store.ts";
 import { Uploads } from "../objects/uploads.ts";
 
 /** Buffers, windows and tables are released after this time without reads and writes. */
@@ -110,13 +112,13 @@ export class MemberObjects {
     checkStoreName("name", name);
     const options = this.#filling.withOrigin(optionsOf(given, STORE));
     const state = await cancellable(this.#settle(name, options), options.signal, "opening the object store");
-    return checkedStore(this.#filling.storeOf(new PlainStore(state, this.#parts), options));
+    return checkedStore(this.#filling.storeOf(new MemberStore(state, this.#parts), options));
   }
 
   /** The stores as the volume holds them: a cache among them never asks its origin. */
   async plainStores(options: WaitOptions): Promise<ReadonlyMap<string, PlainStore>> {
     const { stores } = await this.#parts.client.stores({}, options);
-    return new Map(stores.map((state) => [state.name, new PlainStore(state, this.#parts)]));
+    return new Map(stores.map((state) => [state.name, new MemberStore(state, this.#parts)]));
   }
 
   /** Creates a keep, which pins objects for a backup once it has begun. */

@@ -1,6 +1,11 @@
 /* An object store through a member. */
-import { checkedStore, readByName, streamByName } from "@holdfast/member/internal";
-import type { ListObjectsOptions, ObjectStore } from "@holdfast/object-store";
+import { checkedStore } from "@holdfast/member/internal";
+import {
+  type ListObjectsOptions,
+  type ObjectStore,
+  readByName,
+  streamByName,
+} from "@holdfast/object-store/internal";
 import { deleteObject, statObject, warmObject } from "../calls/object-calls.ts";
 import { askCanList, type Listed, listObjects, readCacheStatus, readUsage } from "../calls/store-calls.ts";
 import { needsDisk } from "../errors.ts";

@@ -7,7 +7,7 @@ import {
   type DeleteOptions,
   type ExtentReader,
   type FolderEntry,
-  type Gaps,
+  type InnerOpenOptions,
   LISTED_OBJECTS_MAX,
   type ListedObject,
   type ListFolderOptions,
@@ -20,21 +20,24 @@ import {
   ObjectReader,
   ObjectRefusal,
   type ObjectSource,
-  type ObjectStore,
   type ObjectStoreInfo,
   type OpenObject,
-  type OpenObjectOptions,
+  type PlainStore,
   type PutOptions,
+  type RangeOutcome,
+  readByName,
   type ReadOptions,
+  refusalError,
+  storeInfo,
   type StoreState,
+  streamByName,
   type WaitOptions,
 } from "@holdfast/object-store/internal";
 import type { DamagedObjectReport } from "@holdfast/volume";
-import { type ObjectClient, refusalError } from "./object-client.ts";
-import { objectInfo, storeInfo } from "./object-info.ts";
+import type { ObjectClient } from "./object-client.ts";
+import { objectInfo } from "@holdfast/on-demand/internal";
 import type { OwnPins } from "./pins.ts";
-import type { RangeOutcome, Upload, Uploads } from "./uploads.ts";
-import { readByName, streamByName } from "./whole-reads.ts";
+import type { Upload, Uploads } from "./uploads.ts";
 
 /** The parts that all object stores of one member share. */
 export interface StoreParts {
@@ -48,16 +51,10 @@ export interface StoreParts {
   readonly onDamage?: ((object: DamagedObjectReport) => void) | undefined;
 }
 
-/** How a cache opens an object. */
-export interface InnerOpenOptions extends OpenObjectOptions {
-  readonly gaps?: ((head: ObjectHead) => Gaps | undefined) | undefined;
-}
-
 /** The objects that the volume holds for one store. */
-export class PlainStore implements ObjectStore {
+export class MemberStore implements PlainStore {
   readonly id: number;
   readonly name: string;
-  /** The store's state at the time when it was opened. */
   readonly state: StoreState;
   readonly #parts: StoreParts;
 
@@ -86,7 +83,6 @@ export class PlainStore implements ObjectStore {
     return objectInfo(name, await this.#parts.uploads.put(upload, source));
   }
 
-  /** Gives an object that was received in parts its name and its attributes, by one commit. */
   async rename(
     { formerName, name }: { readonly formerName: string; readonly name: string },
     {
@@ -104,7 +100,6 @@ export class PlainStore implements ObjectStore {
     await cancellable(renaming, signal, "naming the object");
   }
 
-  /** Writes and records a range of a cached object. Blocks that the server does not take return to the pool. */
   writeRange(
     object: number,
     offset: number,
@@ -117,7 +112,6 @@ export class PlainStore implements ObjectStore {
     );
   }
 
-  /** The server's record of a name. */
   async head(name: string, { signal }: WaitOptions = {}): Promise<ObjectHead | undefined> {
     const reply = await this.#parts.client.open(
       { store: this.id, name, pin: 0 },
@@ -223,7 +217,6 @@ export class PlainStore implements ObjectStore {
     return Promise.reject(this.#noCache());
   }
 
-  /** The server's records of names, in order. */
   async *pages(
     options: ListObjectsOptions & { readonly isFolded: boolean },
   ): AsyncGenerator<readonly ListedObject[], void, void> {

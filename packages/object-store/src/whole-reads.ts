@@ -1,5 +1,6 @@
 /* Reads by name: open, read, close. */
-import { ObjectError, type ObjectStore, type ReadOptions } from "@holdfast/object-store";
+import type { ObjectStore, ReadOptions } from "./api.ts";
+import { ObjectError } from "./errors.ts";
 
 /** Most bytes that `read` returns, as for `readFile` of Node.js. */
 const READ_BYTES_MAX: number = 2 ** 31;
