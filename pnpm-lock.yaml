@@ -450,6 +450,9 @@ importers:
       '@holdfast/volume':
         specifier: workspace:*
         version: link:../../packages/volume
+      '@holdfast/volume-endpoint':
+        specifier: workspace:*
+        version: link:../../packages/volume-endpoint
       '@holdfast/wire-format':
         specifier: workspace:*
         version: link:../../packages/wire-format
@@ -722,6 +725,9 @@ importers:
       '@holdfast/volume':
         specifier: workspace:*
         version: link:../volume
+      '@holdfast/volume-endpoint':
+        specifier: workspace:*
+        version: link:../volume-endpoint
       '@holdfast/volume-node':
         specifier: workspace:*
         version: link:../volume-node
@@ -801,6 +807,41 @@ importers:
       fast-check:
         specifier: 'catalog:'
         version: 5.0.1
+      typescript:
+        specifier: 'catalog:'
+        version: 7.1.2
+      vitest:
+        specifier: 'catalog:'
+        version: 5.1.2(@opentelemetry/api@1.10.0)(@types/node@26.6.13)(@vitest/coverage-v8@5.1.2)(vite@8.4.6(@types/node@26.6.13)(jiti@2.7.0)(yaml@2.9.1))
+    publishDirectory: node_modules/.staged
+
+  packages/caches:
+    dependencies:
+      '@holdfast/environment':
+        specifier: workspace:*
+        version: link:../environment
+      '@holdfast/object-store':
+        specifier: workspace:*
+        version: link:../object-store
+      '@holdfast/on-demand':
+        specifier: workspace:*
+        version: link:../on-demand
+      '@holdfast/volume':
+        specifier: workspace:*
+        version: link:../volume
+      '@holdfast/wire-format':
+        specifier: workspace:*
+        version: link:../wire-format
+    devDependencies:
+      '@holdfast/memory-ports':
+        specifier: workspace:*
+        version: link:../../tooling/memory-ports
+      '@holdfast/tsconfig':
+        specifier: workspace:*
+        version: link:../../tooling/tsconfig
+      '@types/node':
+        specifier: 'catalog:'
+        version: 26.6.13
       typescript:
         specifier: 'catalog:'
         version: 7.1.2
@@ -933,6 +974,9 @@ importers:
       '@holdfast/btree':
         specifier: workspace:*
         version: link:../btree
+      '@holdfast/caches':
+        specifier: workspace:*
+        version: link:../caches
       '@holdfast/collection':
         specifier: workspace:*
         version: link:../collection
@@ -990,6 +1034,9 @@ importers:
       '@holdfast/volume':
         specifier: workspace:*
         version: link:../volume
+      '@holdfast/volume-endpoint':
+        specifier: workspace:*
+        version: link:../volume-endpoint
       '@holdfast/volume-node':
         specifier: workspace:*
         version: link:../volume-node
@@ -1483,6 +1530,9 @@ importers:
       '@holdfast/btree':
         specifier: workspace:^
         version: link:../btree
+      '@holdfast/caches':
+        specifier: workspace:*
+        version: link:../caches
       '@holdfast/compaction':
         specifier: workspace:*
         version: link:../compaction
@@ -1522,6 +1572,9 @@ importers:
       '@holdfast/volume':
         specifier: workspace:*
         version: link:../volume
+      '@holdfast/volume-endpoint':
+        specifier: workspace:*
+        version: link:../volume-endpoint
       '@holdfast/wire-format':
         specifier: workspace:*
         version: link:../wire-format
@@ -1897,6 +1950,9 @@ importers:
       '@holdfast/volume':
         specifier: workspace:*
         version: link:../volume
+      '@holdfast/volume-endpoint':
+        specifier: workspace:*
+        version: link:../volume-endpoint
       '@holdfast/volume-node':
         specifier: workspace:*
         version: link:../volume-node
@@ -2098,11 +2154,52 @@ importers:
         version: 5.1.2(@opentelemetry/api@1.10.0)(@types/node@26.6.13)(@vitest/coverage-v8@5.1.2)(vite@8.4.6(@types/node@26.6.13)(jiti@2.7.0)(yaml@2.9.1))
     publishDirectory: node_modules/.staged
 
+  packages/volume-endpoint:
+    dependencies:
+      '@holdfast/environment':
+        specifier: workspace:*
+        version: link:../environment
+      '@holdfast/item-store':
+        specifier: workspace:*
+        version: link:../item-store
+      '@holdfast/lock-client':
+        specifier: workspace:*
+        version: link:../lock-client
+      '@holdfast/object-store':
+        specifier: workspace:*
+        version: link:../object-store
+      '@holdfast/on-demand':
+        specifier: workspace:*
+        version: link:../on-demand
+      '@holdfast/volume':
+        specifier: workspace:*
+        version: link:../volume
+      '@holdfast/wire-format':
+        specifier: workspace:*
+        version: link:../wire-format
+    devDependencies:
+      '@holdfast/tsconfig':
+        specifier: workspace:*
+        version: link:../../tooling/tsconfig
+      '@types/node':
+        specifier: 'catalog:'
+        version: 26.6.13
+      typescript:
+        specifier: 'catalog:'
+        version: 7.1.2
+      vitest:
+        specifier: 'catalog:'
+        version: 5.1.2(@opentelemetry/api@1.10.0)(@types/node@26.6.13)(@vitest/coverage-v8@5.1.2)(vite@8.4.6(@types/node@26.6.13)(jiti@2.7.0)(yaml@2.9.1))
+    publishDirectory: node_modules/.staged
+
   packages/volume-node:
     dependencies:
       '@holdfast/block-device':
         specifier: workspace:*
         version: link:../block-device
+      '@holdfast/caches':
+        specifier: workspace:*
+        version: link:../caches
       '@holdfast/check':
         specifier: workspace:*
         version: link:../check
@@ -2166,6 +2263,9 @@ importers:
       '@holdfast/volume':
         specifier: workspace:*
         version: link:../volume
+      '@holdfast/volume-endpoint':
+        specifier: workspace:*
+        version: link:../volume-endpoint
       '@holdfast/wire-format':
         specifier: workspace:*
         version: link:../wire-format
@@ -2491,6 +2591,9 @@ importers:
       '@holdfast/volume':
         specifier: workspace:^
         version: link:../../packages/volume
+      '@holdfast/volume-endpoint':
+        specifier: workspace:*
+        version: link:../../packages/volume-endpoint
       '@holdfast/wire-format':
         specifier: workspace:^
         version: link:../../packages/wire-format

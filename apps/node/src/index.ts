@@ -158,14 +158,13 @@ export type {
   BackupInfo,
   BackupOptions,
   CloseOptions,
-  EndpointOptions,
   FenceOptions,
   MemberReport,
   SkippedDamage,
   SpaceOptions,
   TuneChange,
-  VolumeEndpoint,
 } from "@holdfast/member";
+export type { EndpointOptions, VolumeEndpoint } from "@holdfast/volume-endpoint";
 export {
   type AppendOptions,
   type CacheStatus,

@@ -57,15 +57,9 @@ export {
   LockReleasedError,
   LockTimeoutError,
 } from "@holdfast/lock-protocol";
-export {
-  BackupError,
-  CloseTimeoutError,
-  NoRestError,
-  ReadOnlyError,
-  ReceiveError,
-  VolumeEndpointError,
-  WrongDigestError,
-} from "@holdfast/member";
+export { BackupError, CloseTimeoutError, NoRestError, ReadOnlyError, ReceiveError } from "@holdfast/member";
+export { VolumeEndpointError } from "@holdfast/volume-endpoint";
+export { WrongDigestError } from "@holdfast/caches";
 export { RequestError, SessionError, StreamError } from "@holdfast/net-reliable";
 export { ObjectDamagedError, ObjectError } from "@holdfast/object-store";
 export {

@@ -102,7 +102,9 @@ test(
   async () => {
     // The hooks of a subclass are typed by `this`. Whether the compiler accepts it as a `Level` depends on the order in which it checks files.
     const reference = closing(new ClassicLevel<Data, Data>(await newFolder())) as unknown as Level;
-    const db = closing(new HoldfastLevel<Data, Data>(await (await newVolume()).volume.dataset())) as unknown as Level;
+    const db = closing(
+      new HoldfastLevel<Data, Data>(await (await newVolume()).volume.dataset()),
+    ) as unknown as Level;
     let writes: Promise<unknown>[] = [];
 
     for (let step = 0; step < STEPS; step += 1) {

@@ -136,9 +136,9 @@ export { DeviceRolledBackError } from "@holdfast/quorum";
 export type { SpaceOptions } from "./space/space-reader.ts";
 export type { FirstFences } from "./wiring/member-options.ts";
 export { EndedMembers } from "./leaving/ended-members.ts";
-export { VolumeEndpointError } from "./endpoint/endpoint-error.ts";
-export type { EndpointOptions, VolumeEndpoint } from "./endpoint/endpoint-options.ts";
-export { WrongDigestError } from "./filling/failures.ts";
+export { VolumeEndpointError } from "@holdfast/volume-endpoint";
+export type { EndpointOptions, VolumeEndpoint } from "@holdfast/volume-endpoint";
+export { WrongDigestError } from "@holdfast/caches";
 export { CloseTimeoutError } from "./leaving/leaving.ts";
 export type { NamedLocks } from "./locks/named-locks.ts";
 export { type CloseOptions, Member, type MemberReport, openMember } from "./wiring/member.ts";
@@ -154,6 +154,6 @@ export type {
   ReceiveLimits,
   ReceiveOptions,
   Receiver,
-} from "./receiving/types.ts";
+} from "@holdfast/volume-endpoint";
 export { ReadOnlyError } from "./resting/store-at-rest.ts";
 export { NoRestError } from "./resting/volume-at-rest.ts";

@@ -7,17 +7,13 @@ export { VolumeCopy } from "./restoring/volume-copy.ts";
 export { formatFilled } from "./restoring/format-filled.ts";
 export type { Continuation } from "./restoring/continuation.ts";
 export { type RestoreEnd, restoreBackup } from "./restoring/restore-backup.ts";
-export { VolumeEndpointError } from "./endpoint/endpoint-error.ts";
-export * from "./endpoint/endpoint-options.ts";
 export type { NamedLocks } from "./locks/named-locks.ts";
 export * from "./fencing/confirm-ends.ts";
 export * from "./fencing/unconfirmed-ends.ts";
 export { DeviceRolledBackError } from "@holdfast/quorum";
-export { WrongDigestError } from "./filling/failures.ts";
 export { CloseTimeoutError } from "./leaving/leaving.ts";
 export * from "./wiring/member.ts";
 export * from "./wiring/member-options.ts";
-export type { OriginOpeners } from "./filling/filling.ts";
 export {
   type FenceOptions,
   fenceOptionsOf,
@@ -30,7 +26,6 @@ export * from "./resting/volume-at-rest.ts";
 export { checkedStore } from "./objects/checked-store.ts";
 export { ReceiveError, type ReceiveErrorCode } from "./receiving/errors.ts";
 export type { Receiving } from "./receiving/receiving.ts";
-export type * from "./receiving/types.ts";
 export { EndedMembers } from "./leaving/ended-members.ts";
 export { Receipts } from "./receipts/receipts.ts";
 export { UploadTrail } from "./receipts/upload-trail.ts";
@@ -42,8 +37,4 @@ export { BACKUP_OPTIONS, backupFrames, restoreBytesOf } from "./backup/write-bac
 export { BackupBegin, BackupFrame, SavedDataset, SavedStore } from "./backup/backup-format.ts";
 export type { BackupSender } from "./backup/backup-link.ts";
 export type { BackupParts } from "./backup/backup-parts.ts";
-export { decodeItems, ItemsBegin, nextItems, writeItems } from "./endpoint/item-stream.ts";
-export { isUnfinished } from "./endpoint/received-mark.ts";
-export { ObjectDescription, ObjectsBegin, receiveObjects } from "./endpoint/object-stream.ts";
-export { FrameReader, FrameType, FrameWriter, streamPreamble } from "./endpoint/stream-frames.ts";
 export type { MemberWaits, Obstacle, WaitObserver } from "./status/member-waits.ts";

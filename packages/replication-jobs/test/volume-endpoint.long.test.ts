@@ -1,6 +1,6 @@
 import { datasetEndpointSuite, settleByWaiting } from "@holdfast/conformance";
 import type { TransferStep } from "@holdfast/environment";
-import type { VolumeEndpoint } from "@holdfast/member";
+import type { VolumeEndpoint } from "@holdfast/volume-endpoint";
 import { expect, test } from "vitest";
 import { contentOf, volumePair } from "./volume-pair.ts";
 

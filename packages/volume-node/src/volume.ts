@@ -28,7 +28,6 @@ import type {
 import type { LockList } from "@holdfast/lock-protocol";
 import {
   type CloseOptions,
-  type EndpointOptions,
   type FenceOptions,
   Member,
   type MemberCalls,
@@ -36,8 +35,8 @@ import {
   ReadOnlyError,
   type SpaceOptions,
   type TuneChange,
-  type VolumeEndpoint,
 } from "@holdfast/member/internal";
+import type { EndpointOptions, VolumeEndpoint } from "@holdfast/volume-endpoint";
 import type { ObjectStore, ObjectStoreInfo, ObjectStoreOptions } from "@holdfast/object-store";
 import type { ClientService, ServeClientsOptions } from "@holdfast/remote";
 import {

@@ -31,7 +31,7 @@ export const CACHE_MUTATIONS: readonly Mutation[] = [
   {
     rule: "attempts-end",
     omission: "a fetcher renews its claim for ever while the origin hangs",
-    edits: [{ file: `${MEMBER}/filling/attempt.ts`, text: "this.#silentRounds += 1;", replacement: "" }],
+    edits: [{ file: "packages/caches/src/attempt.ts", text: "this.#silentRounds += 1;", replacement: "" }],
   },
   {
     rule: "loss-fails-nobody",
@@ -88,7 +88,7 @@ export const CACHE_MUTATIONS: readonly Mutation[] = [
     omission: "a small object is recorded without a look at its digest",
     edits: [
       {
-        file: `${MEMBER}/filling/fetch-range.ts`,
+        file: "packages/caches/src/fetch-range.ts",
         text: "!equalBytes(hash.digest(), digest)",
         replacement: "false",
       },
@@ -99,7 +99,7 @@ export const CACHE_MUTATIONS: readonly Mutation[] = [
     omission: "a whole object is read without a look at its digest",
     edits: [
       {
-        file: `${MEMBER}/filling/digest-checks.ts`,
+        file: "packages/caches/src/digest-checks.ts",
         text: "equalBytes(check.hash.digest(), check.digest)",
         replacement: "true",
       },

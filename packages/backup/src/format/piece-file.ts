@@ -13,15 +13,15 @@ import {
   messageOf,
   MIB,
 } from "@holdfast/environment/internal";
+import { BackupError } from "@holdfast/member/internal";
 import {
-  BackupError,
   FrameReader,
   FrameType,
   ItemsBegin,
   nextItems,
   VolumeEndpointError,
   writeItems,
-} from "@holdfast/member/internal";
+} from "@holdfast/volume-endpoint/internal";
 import { compareBytes, MessageError } from "@holdfast/wire-format/internal";
 import type { Bucket, BucketEntry } from "../buckets/bucket.ts";
 import { type BackupEntry, type Pages, checkEntry } from "./entries.ts";

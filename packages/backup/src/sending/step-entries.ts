@@ -1,5 +1,6 @@
 /* Turns the changes of a moment into the entries of a piece. */
-import { isUnfinished, SavedStore } from "@holdfast/member/internal";
+import { SavedStore } from "@holdfast/member/internal";
+import { isUnfinished } from "@holdfast/volume-endpoint/internal";
 import { type KeptObject, ObjectHead } from "@holdfast/object-store/internal";
 import { type BackupChange, ChangedDataset } from "@holdfast/volume/internal";
 import { compareBytes } from "@holdfast/wire-format/internal";

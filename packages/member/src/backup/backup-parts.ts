@@ -3,8 +3,7 @@ import type { ObjectStoreInfo } from "@holdfast/object-store";
 import type { StatusReply, VolumeStatfs } from "@holdfast/volume";
 import type { Monitoring } from "../status/monitoring.ts";
 import type { ServerDirectory } from "../items/server-directory.ts";
-import type { EndpointMember } from "../endpoint/endpoint-member.ts";
-import type { VolumeEndpoint } from "../endpoint/endpoint-options.ts";
+import type { EndpointMember, VolumeEndpoint } from "@holdfast/volume-endpoint/internal";
 import type { MemberObjects } from "../stores/member-objects.ts";
 import type { BackupLink } from "./backup-link.ts";
 

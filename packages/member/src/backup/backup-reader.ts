@@ -1,10 +1,17 @@
 /* Reads a backup (docs/internals/formats/replication-stream.md). It passes on verified frames only, and succeeds only after the last frame. */
 import { copyBytes } from "@holdfast/environment/internal";
 import { MessageError } from "@holdfast/wire-format";
-import { foreignStream, VolumeEndpointError } from "../endpoint/endpoint-error.ts";
-import { ItemsBegin, nextItems } from "../endpoint/item-stream.ts";
-import { type NextBytes, receiveObjects, type SentObject } from "../endpoint/object-stream.ts";
-import { FrameReader, FrameType } from "../endpoint/stream-frames.ts";
+import {
+  foreignStream,
+  FrameReader,
+  FrameType,
+  ItemsBegin,
+  type NextBytes,
+  nextItems,
+  receiveObjects,
+  type SentObject,
+  VolumeEndpointError,
+} from "@holdfast/volume-endpoint/internal";
 import { BackupBegin, BackupFrame, SavedDataset, SavedStore } from "./backup-format.ts";
 import { BackupError, type BackupInfo } from "./backup-types.ts";
 

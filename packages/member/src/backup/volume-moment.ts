@@ -9,8 +9,7 @@ import {
   type SnapshotInfo,
   temporarySnapshotName,
 } from "@holdfast/item-store/internal";
-import { GONE, tolerating } from "../endpoint/endpoint-parts.ts";
-import type { ItemSource } from "../endpoint/item-stream.ts";
+import { GONE, type ItemSource, tolerating } from "@holdfast/volume-endpoint/internal";
 import type { KeptStore, ObjectKeep } from "../objects/object-keep.ts";
 import type { BackupParts } from "./backup-parts.ts";
 import { BackupError } from "./backup-types.ts";

@@ -13,12 +13,20 @@ import {
 } from "@holdfast/environment/internal";
 import type { DatasetInfo } from "@holdfast/item-store";
 import type { KeptObject } from "@holdfast/object-store";
-import { GONE } from "../endpoint/endpoint-parts.ts";
-import { changesOf, ITEM_HEADER_BYTES, type ItemSource, sendItems } from "../endpoint/item-stream.ts";
-import { ObjectDescription, ObjectsBegin } from "../endpoint/object-stream.ts";
-import { isUnfinished } from "../endpoint/received-mark.ts";
-import { epochProperties } from "../endpoint/sent-epoch.ts";
-import { FrameType, FrameWriter, streamPreamble } from "../endpoint/stream-frames.ts";
+import {
+  changesOf,
+  epochProperties,
+  FrameType,
+  FrameWriter,
+  GONE,
+  isUnfinished,
+  ITEM_HEADER_BYTES,
+  type ItemSource,
+  ObjectDescription,
+  ObjectsBegin,
+  sendItems,
+  streamPreamble,
+} from "@holdfast/volume-endpoint/internal";
 import { BackupBegin, BackupFrame, SavedDataset, SavedStore, wholeStep } from "./backup-format.ts";
 import type { BackupMember, BackupParts } from "./backup-parts.ts";
 import { BackupError, type BackupInfo, type BackupOptions } from "./backup-types.ts";

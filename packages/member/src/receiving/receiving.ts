@@ -27,7 +27,7 @@ import {
 import { explained } from "./errors.ts";
 import type { ReceivePorts } from "./run-session.ts";
 import { StreamReceiver } from "./stream-receiver.ts";
-import type { PartialStream, ReceiveOptions, Receiver } from "./types.ts";
+import type { PartialStream, ReceiveOptions, Receiver } from "@holdfast/volume-endpoint/internal";
 
 const SNAPSHOT_FIELDS: OptionChecks<ReceiveOptions["to"]> = {
   name: (name, value) => checkSnapshotName(name, value as string), // it checks the type too

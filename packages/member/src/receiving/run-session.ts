@@ -30,7 +30,7 @@ import type { Receipts } from "../receipts/receipts.ts";
 import { explained, ReceiveError, type ReceiveNames } from "./errors.ts";
 import { RunBlocks } from "./run-blocks.ts";
 import { RunWriter } from "./run-writer.ts";
-import type { AcceptOptions, ReceiveLimits } from "./types.ts";
+import type { AcceptOptions, ReceiveLimits } from "@holdfast/volume-endpoint/internal";
 
 /** The segments that one commit stages: 16 MiB. */
 const SEGMENTS_PER_STAGE = 4;

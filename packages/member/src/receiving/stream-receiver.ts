@@ -20,7 +20,7 @@ import {
 import { RECEIVED_EPOCH_MAX, type ReceiveState } from "@holdfast/volume/internal";
 import { compareBytes, FIRST_KEY, type Key } from "@holdfast/wire-format/internal";
 import { type ReceiveCall, type ReceivePorts, RunSession } from "./run-session.ts";
-import type { AcceptOptions, ReceivedChange, Receiver } from "./types.ts";
+import type { AcceptOptions, ReceivedChange, Receiver } from "@holdfast/volume-endpoint/internal";
 import { withGrace } from "./with-grace.ts";
 
 /** See {@link Receiver}. */

@@ -2,9 +2,7 @@
 import { LONG_VALUE_BYTES_MAX } from "@holdfast/item-store/internal";
 import type { FormatOptions, SuperBlock } from "@holdfast/volume/internal";
 import type { PlainStore } from "@holdfast/object-store/internal";
-import { foreignStream } from "../endpoint/endpoint-error.ts";
-import { receiveItems } from "../endpoint/item-stream.ts";
-import type { FrameReader } from "../endpoint/stream-frames.ts";
+import { foreignStream, type FrameReader, receiveItems } from "@holdfast/volume-endpoint/internal";
 import type { Member } from "../wiring/member.ts";
 import type { OpenMemberOptions } from "../wiring/member-options.ts";
 import { type SavedDataset, type SavedStore, wholeStep } from "../backup/backup-format.ts";

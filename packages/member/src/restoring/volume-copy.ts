@@ -5,8 +5,13 @@
  */
 import { type DatasetVersion, HoldfastError, type TransferStep } from "@holdfast/environment/internal";
 import type { BookmarkInfo, Dataset, SnapshotInfo } from "@holdfast/item-store";
-import { changesOf, ITEM_HEADER_BYTES, receiveItems, sendItems } from "../endpoint/item-stream.ts";
-import { FrameReader } from "../endpoint/stream-frames.ts";
+import {
+  changesOf,
+  FrameReader,
+  ITEM_HEADER_BYTES,
+  receiveItems,
+  sendItems,
+} from "@holdfast/volume-endpoint/internal";
 import type { Member } from "../wiring/member.ts";
 import type { BackupParts } from "../backup/backup-parts.ts";
 import { type FixedDataset, type VolumeContent, VolumeMoment } from "../backup/volume-moment.ts";

@@ -39,8 +39,7 @@ import {
 import { ClosedError } from "@holdfast/volume";
 import type { DoubtfulBlocks } from "../space/doubtful-blocks.ts";
 import type { ServerLink } from "../link/server-link.ts";
-import { type CacheOptions, cacheSettings } from "../filling/cache-settings.ts";
-import { Filling, type FillingOptions } from "../filling/filling.ts";
+import { type CacheOptions, cacheSettings, Filling, type FillingOptions } from "@holdfast/caches/internal";
 import { BlockPool } from "../objects/block-pool.ts";
 import { checkedStore } from "../objects/checked-store.ts";
 import { ObjectClient } from "../objects/object-client.ts";

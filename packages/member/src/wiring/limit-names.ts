@@ -4,7 +4,7 @@
  */
 import { checkUnknownFields } from "@holdfast/environment/internal";
 import { DEFAULT_COMPACTOR_LIMITS } from "@holdfast/server/internal";
-import { DEFAULT_FILL_LIMITS } from "../filling/fill-limits.ts";
+import { DEFAULT_FILL_LIMITS } from "@holdfast/caches/internal";
 import type { OpenMemberOptions } from "./member-options.ts";
 
 type Limits = Required<Pick<OpenMemberOptions, Extract<keyof OpenMemberOptions, `${string}Limits`>>>;

@@ -15,11 +15,11 @@ import type { JournalRequest, MemberTiming, ProcessRecord, StatusReply } from "@
 import type { Awaited } from "../status/awaited-server.ts";
 import type { MergeRunner } from "../manifest/compaction-worker.ts";
 import type { EndedMembers } from "../leaving/ended-members.ts";
-import type { FillingOptions } from "../filling/filling.ts";
+import type { FillingOptions } from "@holdfast/caches/internal";
 import type { WithRoom } from "../link/with-room.ts";
 import type { WaitObserver } from "../status/member-waits.ts";
 import type { Receipts } from "../receipts/receipts.ts";
-import type { ReceiveLimits } from "../receiving/types.ts";
+import type { ReceiveLimits } from "@holdfast/volume-endpoint/internal";
 import type { GrowthRoom } from "../space/with-growth.ts";
 import type { WatchWrites } from "../voter/write-timers.ts";
 

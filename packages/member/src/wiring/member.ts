@@ -66,9 +66,12 @@ import type { ItemOwners } from "../items/item-owners.ts";
 import type { Monitoring } from "../status/monitoring.ts";
 import { type SpaceOptions, SpaceReader } from "../space/space-reader.ts";
 import { EndedMembers } from "../leaving/ended-members.ts";
-import type { EndpointOptions, VolumeEndpoint } from "../endpoint/endpoint-options.ts";
-import type { EndpointParts } from "../endpoint/endpoint-parts.ts";
-import { volumeEndpoint } from "../endpoint/volume-endpoint.ts";
+import {
+  type EndpointOptions,
+  type EndpointParts,
+  type VolumeEndpoint,
+  volumeEndpoint,
+} from "@holdfast/volume-endpoint/internal";
 import { CloseTimeoutError, leaveInOrder, type LeavingStep } from "../leaving/leaving.ts";
 import type { LockRelay } from "../locks/lock-relay.ts";
 import type { NamedLocks } from "../locks/named-locks.ts";

@@ -1,6 +1,6 @@
 import { MIB, OriginError } from "@holdfast/environment/internal";
 import { expect, test } from "vitest";
-import { DEFAULT_FILL_LIMITS } from "../../src/filling/fill-limits.ts";
+import { DEFAULT_FILL_LIMITS } from "@holdfast/caches/internal";
 import { collect, failure } from "../objects/store-rig.ts";
 import { digest, never, originError, withCache } from "./cache-rig.ts";
 

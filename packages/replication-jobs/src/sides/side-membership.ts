@@ -1,10 +1,6 @@
 /* The membership of a side. It begins with the first call, and ends when it is idle or lost. */
-import {
-  NoRestError,
-  openNewestCommit,
-  type VolumeEndpoint,
-  VolumeEndpointError,
-} from "@holdfast/member/internal";
+import { NoRestError, openNewestCommit } from "@holdfast/member/internal";
+import { type VolumeEndpoint, VolumeEndpointError } from "@holdfast/volume-endpoint";
 import { openVolume, type OpenVolumeOptions } from "@holdfast/volume-node";
 import { openByPlan } from "@holdfast/volume-node/internal";
 import { hasEarlierFormat, type Membership, LastingVolume, noticeLog } from "@holdfast/volume-node/light";

@@ -15,7 +15,7 @@ import {
   OriginError,
   PRIVATE_MARK,
 } from "@holdfast/environment/internal";
-import type { OriginOpeners } from "@holdfast/member/internal";
+import type { OriginOpeners } from "@holdfast/caches/internal";
 import {
   directoryOrigin,
   HTTP_ORIGIN_OPTIONS,

@@ -1,17 +1,13 @@
 /* Backup files. A damaged one never passes for whole; one whose frames lie under right checksums is read or refused. */
 import { concatBytes } from "@holdfast/environment/internal";
+import { BackupBegin, BackupFrame, readBackup, SavedDataset, SavedStore } from "@holdfast/member/internal";
 import {
-  BackupBegin,
-  BackupFrame,
   FrameType,
   FrameWriter,
   ItemsBegin,
   ObjectsBegin,
-  readBackup,
-  SavedDataset,
-  SavedStore,
   streamPreamble,
-} from "@holdfast/member/internal";
+} from "@holdfast/volume-endpoint/internal";
 import { equalBytes } from "@holdfast/wire-format/internal";
 import { FindingError, type FuzzTarget, isRefusal, type Verdict } from "../target.ts";
 import { piecesOf } from "./replica-streams.ts";

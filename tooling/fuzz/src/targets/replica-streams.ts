@@ -13,7 +13,7 @@ import {
   receiveObjects,
   streamPreamble,
   VolumeEndpointError,
-} from "@holdfast/member/internal";
+} from "@holdfast/volume-endpoint/internal";
 import { equalBytes } from "@holdfast/wire-format/internal";
 import { FindingError, type FuzzTarget, isRefusal, type Verdict, verdictOf } from "../target.ts";
 import { chunksOf } from "./pieces.ts";

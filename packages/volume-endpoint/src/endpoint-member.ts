@@ -10,7 +10,7 @@ import type {
 } from "@holdfast/item-store";
 import type { Lock, LockOptions, TryLockOptions } from "@holdfast/lock-client";
 import type { ObjectStore, ObjectStoreOptions } from "@holdfast/object-store";
-import type { PartialStream, ReceiveOptions, Receiver } from "../receiving/types.ts";
+import type { PartialStream, ReceiveOptions, Receiver } from "./receiver.ts";
 
 /** The part of a member's interface that an endpoint uses. */
 export interface EndpointMember {

@@ -1,0 +1,1 @@
+export { WrongDigestError } from "./failures.ts";
