@@ -41,6 +41,17 @@ test("shared callers do not overtake an exclusive waiter, and go on when it give
   expect(await reader).toMatchObject(HELD);
 });
 
+test("a call whose time ends in a pause asks once more, and does not wait again", async () => {
+  const { world, bob, a, b } = pair();
+  await a.lock("x");
+  bob.lateMs = 60;
+
+  const call = b.lock("x", { timeoutMs: 100 });
+
+  expect(await world.after(159, call)).toBe("waits");
+  expect(await world.after(1, call)).toMatchObject({ code: "ERR_HOLDFAST_LOCK_TIMEOUT" });
+});
+
 test("a grant that crosses its cancellation is given back", async () => {
   const { a, b } = pair();
   await a.lock("other");

@@ -12,6 +12,8 @@ export interface Peer {
   server: NamedLockServer | undefined;
   /** Time that has passed without its timers. */
   suspendedMs: number;
+  /** How much too late the timers that it sets from now on ring. */
+  lateMs: number;
   /** Its session takes no request. */
   isFull: boolean;
   /** Connects it to the newest server. */
@@ -71,7 +73,7 @@ export class NamedWorld {
         now: () => clock.now(),
         elapsed: () => clock.now() + peer.suspendedMs,
         wallMs: () => clock.wallMs(),
-        at: (ms, action) => clock.at(ms, action),
+        at: (ms, action) => clock.at(ms + peer.lateMs, action),
         yield: () => clock.yield(),
       },
       call: (command, body, done) => {
@@ -86,7 +88,7 @@ export class NamedWorld {
       peer.server = this.#server;
       locks.meet(this.#term);
     };
-    const peer: Peer = { locks, server: undefined, suspendedMs: 0, isFull: false, follow };
+    const peer: Peer = { locks, server: undefined, suspendedMs: 0, lateMs: 0, isFull: false, follow };
     follow();
     return peer;
   }
