@@ -75,19 +75,21 @@ export class Failures {
   ofStatus(status: number, headers: { readonly [name: string]: unknown } = {}, code?: string): OriginError {
     const why = `the server answered ${status}${code === undefined ? "" : ` (${code})`}`;
     const lines = linesOfHeaders(hubErrorHeaders(headers));
-    const facts = lines === "" ? { status } : { status, headers: lines };
+    const answer = code === undefined ? { status } : { status, serverCode: code };
+    const facts = lines === "" ? answer : { ...answer, headers: lines };
     if ([404, 410, 414].includes(status)) return this.notFound(why, facts);
     if (status === 412 || status === 416) return this.changed();
     const retryAfterMs = pauseAskedFor(headers);
     // Some servers report a rate limit as 403 with a pause.
-    if (retryAfterMs !== undefined && status >= 403) return this.unavailable(why, { status, retryAfterMs });
+    if (retryAfterMs !== undefined && status >= 403)
+      return this.unavailable(why, { ...answer, retryAfterMs });
     if (status === 407)
-      return this.denied("the proxy answered 407; its credentials are missing or not accepted", { status });
+      return this.denied("the proxy answered 407; its credentials are missing or not accepted", answer);
     if (status === 401 || status === 403)
       return this.denied(`${why}; credentials are missing or not accepted`, facts);
     const isPassing =
       [408, 421, 425, 429].includes(status) || (status >= 500 && status !== 501 && status !== 505);
-    return isPassing ? this.unavailable(why, { status }) : this.invalid(why, { status });
+    return isPassing ? this.unavailable(why, answer) : this.invalid(why, answer);
   }
 
   /** The error for a failed connection or transfer. The cause is not kept, since it may hold the request with its credentials. */

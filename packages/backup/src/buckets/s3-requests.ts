@@ -18,8 +18,8 @@ const WORK = "the request to the bucket";
 
 const INSUFFICIENT_STORAGE = 507;
 
-/** Servers refuse a write beyond a quota with 400 or 403 and a code of their own, which ends the message. Garage and Backblaze B2 say it only in words. */
-const ABOUT_QUOTA = /\(\w*(?:Quota|StorageFull|StorageLimit|InsufficientStorage)\w*\)$|; the bucket is full:/;
+/** The codes with which servers refuse a write beyond a quota, with 400 or 403. Garage and Backblaze B2 say it only in words. */
+const QUOTA_CODE = /^\w*(?:Quota|StorageFull|StorageLimit|InsufficientStorage)\w*$/;
 
 /** Runs `send` until it succeeds, is refused, or the retry policy gives up. */
 export async function request<T>(call: S3Call, send: (sending: Sending) => Promise<T>): Promise<T> {
@@ -56,12 +56,16 @@ export async function request<T>(call: S3Call, send: (sending: Sending) => Promi
 /** Gives an error of the S3 client the code of a backup. Other errors pass unchanged. */
 export function backupErrorOf(error: unknown): unknown {
   if (!(error instanceof OriginError)) return error;
-  const isFull =
-    error.facts.status === INSUFFICIENT_STORAGE || (!isOutage(error) && ABOUT_QUOTA.test(error.message));
-  return new (isFull ? NoRoomError : BackupError)(
+  return new (isFull(error) ? NoRoomError : BackupError)(
     isOutage(error) ? "ERR_HOLDFAST_BACKUP_UNAVAILABLE" : "ERR_HOLDFAST_BACKUP_REFUSED",
     error.message,
   );
+}
+
+function isFull(error: OriginError): boolean {
+  const { status, serverCode = "", noRoomText } = error.facts;
+  if (status === INSUFFICIENT_STORAGE) return true;
+  return !isOutage(error) && (QUOTA_CODE.test(serverCode) || noRoomText !== undefined);
 }
 
 function isOutage(error: OriginError): boolean {

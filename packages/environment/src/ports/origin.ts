@@ -119,6 +119,10 @@ export type OriginFacts = {
   readonly name?: string;
   /** The status of an HTTP answer. */
   readonly status?: number;
+  /** The error code in the answer of an S3 server, such as "AccessDenied". */
+  readonly serverCode?: string;
+  /** The text of an S3 server which says that the bucket is full. No other text is kept, since it may repeat a secret. */
+  readonly noRoomText?: string;
   /** The pause that the origin asks for before the next attempt. */
   readonly retryAfterMs?: number;
   /** Fields that `holdfast serve` sends with its refusal, as lines "name:value". */

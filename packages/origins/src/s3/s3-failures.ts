@@ -44,8 +44,8 @@ export function failureOf(error: SdkError, { failures, right }: Asking): Error {
   if (error.name.endsWith("ProviderError")) return failures.denied("it has no AWS credentials");
   const { statusCode: status = 0, headers = {} } = error.$response ?? {};
   if (status < 300 || error.name === "RequestTimeout") return failures.ofTransfer(error);
-  const facts = { status };
   const code = typeof error.Code === "string" && CODE.test(error.Code) ? error.Code : undefined;
+  const facts = code === undefined ? { status } : { status, serverCode: code };
   const coded = (why: string): string => (code === undefined ? why : `${why} (${code})`);
   // A missing bucket is reported as "denied", and not as a missing object: another process may use another endpoint,
   // where the object exists.
@@ -66,8 +66,15 @@ export function failureOf(error: SdkError, { failures, right }: Asking): Error {
   if (isMisdirected(error)) return failures.denied(coded(regionText(regionIn(error))), facts);
   // A 403 with a Retry-After header does not count as denied access, because some servers report a rate limit in that
   // way.
-  if (status === 400 || status === 401 || (status === 403 && headers["retry-after"] === undefined))
-    return failures.denied(coded(`the server answered ${status}`) + adviceOn(error, code, right), facts);
+  if (status === 400 || status === 401 || (status === 403 && headers["retry-after"] === undefined)) {
+    const why = coded(`the server answered ${status}`);
+    return code === "AccessDenied" && ABOUT_ROOM.test(error.message) && PLAIN_WORDS.test(error.message)
+      ? failures.denied(`${why}; the bucket is full: "${error.message}"`, {
+          ...facts,
+          noRoomText: error.message,
+        })
+      : failures.denied(why + adviceOn(error, code, right), facts);
+  }
   if (status === 404 && isWebPage(headers["content-type"]) && headers["x-amz-request-id"] === undefined)
     return failures.invalid(NO_S3, facts);
   return failures.ofStatus(status, headers, code);
@@ -98,10 +105,7 @@ function adviceOn(error: SdkError, code: string | undefined, right: string | und
     return error.$response?.statusCode === 400
       ? "; check the region, and whether the credentials have expired"
       : `; credentials are missing or not accepted${need}`;
-  if (code === "AccessDenied")
-    return ABOUT_ROOM.test(error.message) && PLAIN_WORDS.test(error.message)
-      ? `; the bucket is full: "${error.message}"`
-      : `; the credentials may lack a right${need}`;
+  if (code === "AccessDenied") return `; the credentials may lack a right${need}`;
   if (wantsVirtualHost(error))
     return "; the bucket's name must be in the host name, which a dot in that name or an IP address as endpoint prevents";
   return ABOUT_CREDENTIALS.test(code) ? "; the credentials are invalid or have expired" : "";
