@@ -21,11 +21,11 @@ const STEP_COUNT = 1000;
  * snapshot.
  */
 export async function countIfBalanced(
-  store: Subject & Pick<ReadAccess, "read" | "takeMoment">,
+  store: Subject & Pick<ReadAccess, "read" | "takeReadView">,
   options: SignalOptions,
 ): Promise<Pick<CollectionCheck, "recordsCount" | "entriesCount"> | undefined> {
-  const moment = await store.takeMoment?.(options);
-  const read: BodyRunner<Reads> = (body) => (moment ?? store).read(body, options);
+  const readView = await store.takeReadView?.(options);
+  const read: BodyRunner<Reads> = (body) => (readView ?? store).read(body, options);
   try {
     const indexes = await read(readIndexes);
     const needed = await sumOver(read, RECORDS, ({ key: itemKey, value, expiresAtMs }) => {
@@ -40,7 +40,7 @@ export async function countIfBalanced(
     ]);
     return needed.sum === stored.sum ? { recordsCount: needed.count, entriesCount: stored.count } : undefined;
   } finally {
-    moment?.release();
+    readView?.release();
   }
 }
 

@@ -149,10 +149,10 @@ async function doCountsAgree(store: Store, build: string, options: SignalOptions
   };
   // The records and index entries are counted in a read snapshot if there is one, because a transaction would read
   // everything again at its commit.
-  const moment = await store.takeMoment?.(options);
+  const readView = await store.takeReadView?.(options);
   const releaseCaches = store.holdCaches?.();
   try {
-    return await (moment ?? store).read(compare, options);
+    return await (readView ?? store).read(compare, options);
   } catch (error) {
     // Counting all records and index entries is one long scan, which may conflict, expire or exceed a client's limit.
     // The build then looks for duplicates entry by entry, in short transactions.
@@ -161,7 +161,7 @@ async function doCountsAgree(store: Store, build: string, options: SignalOptions
     throw error;
   } finally {
     releaseCaches?.();
-    moment?.release();
+    readView?.release();
   }
 }
 

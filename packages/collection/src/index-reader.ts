@@ -203,7 +203,7 @@ export class CollectionIndex<
 
   /** Scans a range in the way that this access allows. */
   async *#stretches<R>(call: string, range: ScanRange, load: Loader<R>): Stretches<R> {
-    const { takeMoment, attempt } = this.#access;
+    const { takeReadView, attempt } = this.#access;
     if (attempt !== undefined) return yield* this.#scanInTransaction(call, range, load);
     const { limit, likelyCount = SCAN_PAGE_COUNT, signal } = range;
     // The first page is read by a single query. Most scans end there, which is cheaper than holding a read snapshot.
@@ -214,13 +214,13 @@ export class CollectionIndex<
       }),
     );
     if (first.cursor === undefined || firstCount === limit) return yield first;
-    if (takeMoment === undefined) return yield* this.#scanEntries(call, range, load);
-    const moment = await takeMoment({ signal });
+    if (takeReadView === undefined) return yield* this.#scanEntries(call, range, load);
+    const readView = await takeReadView({ signal });
     try {
       let cursor: string | undefined = range.cursor ?? "";
       for (let [leftCount, count] = [limit, likelyCount]; leftCount > 0 && cursor !== undefined; count *= 2) {
         const next = { ...range, cursor, limit: Math.min(leftCount, count, SCAN_PAGE_COUNT) };
-        const stretch: PagedStretch<R> = await moment.read(
+        const stretch: PagedStretch<R> = await readView.read(
           (items) => andThen(this.#index(items), (index) => this.#stretch(items, index, next, load)),
           { signal },
         );
@@ -229,7 +229,7 @@ export class CollectionIndex<
         yield stretch;
       }
     } finally {
-      moment.release();
+      readView.release();
     }
   }
 

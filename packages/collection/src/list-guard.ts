@@ -37,20 +37,20 @@ export class ListGuard {
 
   /** An access whose reads are checked. */
   reading<Access extends ReadAccess>(access: Access): Access {
-    const { query, takeMoment, asOneCall } = access;
+    const { query, takeReadView, asOneCall } = access;
     const own: Partial<ReadAccess> = {
       direct: (body) => access.direct((items) => body(this.#checkedReads(access, items))),
       ...(asOneCall && { asOneCall: (work) => asOneCall((steps) => work(this.reading(steps))) }),
       loosely: (body, options) => access.loosely(async (items) => await this.#before(body)(items), options),
       read: (body, options) => access.read(this.#before(body), options),
       ...(query && { query: (body, options) => query(this.#before(body), options) }),
-      takeMoment:
-        takeMoment &&
+      takeReadView:
+        takeReadView &&
         (async (options) => {
-          const moment = await takeMoment(options);
+          const readView = await takeReadView(options);
           return {
-            read: (body, ofRead) => moment.read(this.#before(body), ofRead),
-            release: () => moment.release(),
+            read: (body, ofRead) => readView.read(this.#before(body), ofRead),
+            release: () => readView.release(),
           };
         }),
     };

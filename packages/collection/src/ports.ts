@@ -91,7 +91,7 @@ export interface ReadAccess extends Subject {
    * Takes a read snapshot. Absent in a transaction, which is consistent by itself, and in a client without the disk,
    * where only a single scan is consistent.
    */
-  readonly takeMoment?: ((options: SignalOptions) => Promise<LastingReads>) | undefined;
+  readonly takeReadView?: ((options: SignalOptions) => Promise<LastingReads>) | undefined;
   /** Runs several reads as one call that `close` waits for. Absent where `close` does not count reads. */
   readonly asOneCall?: <R>(work: (steps: ReadAccess) => Promise<R>) => Promise<R>;
 }
@@ -119,7 +119,7 @@ export interface WriteAccess extends ReadAccess {
 }
 
 /** The operations that builds, migrations and checks need. */
-export interface Store extends Subject, Pick<ReadAccess, "read" | "takeMoment"> {
+export interface Store extends Subject, Pick<ReadAccess, "read" | "takeReadView"> {
   /** Each body gets a transaction of its own. */
   readonly transact: BodyRunner<Writes>;
   /**

@@ -89,7 +89,7 @@ export * from "./datasets/identity.ts";
 export { deleteRemains } from "./store/remains.ts";
 export { itemsOf, ownEntryOf, type Pages, pagesOf, type ScanWays } from "./scans/scan-steps.ts";
 export { isWaiting } from "./scans/short-scan.ts";
-export { type DatasetMoment, takeMoment } from "./handles/dataset-moment.ts";
+export { type DatasetReadView, takeReadView } from "./handles/dataset-read-view.ts";
 export { type DatasetIdentity, type DatasetPort, portOf } from "./handles/dataset-port.ts";
 export { type PresentItems, readPresent } from "./handles/present-items.ts";
 export {

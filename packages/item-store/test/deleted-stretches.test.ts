@@ -43,16 +43,16 @@ test.each([false, true])(
   },
 );
 
-test("a scan of an earlier moment sees the items that a later read has found deleted", async () => {
+test("a scan of an earlier read view sees the items that a later read has found deleted", async () => {
   const { store } = openMember(new Server(), 11n);
   await write(store, 0, 100, "1");
   const scan: Scan = { range: WHOLE, isReverse: false, isLiving: true, pageItemsMax: 1 };
-  let moment: Scan["moment"];
-  await store.scanLiving({ ...scan, onMoment: (taken) => void (moment = taken) }).next();
+  let readView: Scan["readView"];
+  await store.scanLiving({ ...scan, onMoment: (taken) => void (readView = taken) }).next();
   await write(store, 0, 99);
   expect(await contents(store, WHOLE)).toEqual([[nameOf(99), "1"]]);
 
-  const first = await store.scanLiving({ ...scan, moment }).next();
+  const first = await store.scanLiving({ ...scan, readView }).next();
 
   expect(first.value).toMatchObject([{ key: key(nameOf(0)) }]);
 });

@@ -122,7 +122,7 @@ test("a slow scan goes on where it was when its segments are merged", async () =
   expect(seen).toEqual(names);
 });
 
-test("a slow scan fails, and mixes no moments, when the volume needs the space of its segments", async () => {
+test("a slow scan fails, and mixes no read views, when the volume needs the space of its segments", async () => {
   const server = new Server();
   server.isSparing = false;
 

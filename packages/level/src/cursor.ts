@@ -1,7 +1,7 @@
 /*
  * Reads a range page by page, from an explicit snapshot or through a view of the live dataset.
  *
- * A scan of the live dataset that fails after its first page is not continued, because no other scan has its moment.
+ * A scan of the live dataset that fails after its first page is not continued, because no other scan has its read view.
  */
 import type { Bytes, Entry } from "@holdfast/item-store";
 import type { Calls } from "./calls.ts";

@@ -42,7 +42,7 @@ export * from "./messages/item-messages.ts";
 export * from "./messages/kinds.ts";
 export * from "./messages/object-messages.ts";
 export * from "./messages/page-range.ts";
-export * from "./moment-names.ts";
+export * from "./dataset-version-names.ts";
 export * from "./ports.ts";
 export * from "./protocol.ts";
 export * from "./rights.ts";

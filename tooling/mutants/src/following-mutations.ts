@@ -153,7 +153,7 @@ export const FOLLOWING_MUTATIONS: readonly Mutation[] = [
     omission: "a moment has a write of its own member that came after the look",
     edits: [
       {
-        file: `${STORE}/scans/followed-moment.ts`,
+        file: `${STORE}/scans/followed-read-view.ts`,
         text: "return hasWritten ||",
         replacement: "return false ||",
       },

@@ -85,7 +85,7 @@ export const OUTCOME_MUTATIONS: readonly Mutation[] = [
     edits: [
       {
         file: "packages/item-store/src/scans/scan.ts",
-        text: "scan.moment === undefined",
+        text: "scan.readView === undefined",
         replacement: "true",
       },
     ],

@@ -17,7 +17,7 @@ export const SCAN_MUTATIONS: readonly Mutation[] = [
     edits: [
       {
         file: `${SCANS}/scan.ts`,
-        text: "const { items, walk, release } = await (scan.moment === undefined",
+        text: "const { items, walk, release } = await (scan.readView === undefined",
         replacement: `const { first, last } = runOf(scan.range);
           if (last > first && limit === Infinity) {
             const reach = leadingKeys(scan, 1);
@@ -25,7 +25,7 @@ export const SCAN_MUTATIONS: readonly Mutation[] = [
             yield* scanPages(sources, { ...scan, range: rest(scan.range, scan.isReverse ? reach.start : reach.end, scan.isReverse) });
             return;
           }
-          const { items, walk, release } = await (scan.moment === undefined`,
+          const { items, walk, release } = await (scan.readView === undefined`,
       },
     ],
   },
@@ -60,7 +60,7 @@ export const SCAN_MUTATIONS: readonly Mutation[] = [
     omission: "a scan judges each item by the time at which it comes to it",
     edits: [
       {
-        file: `${SCANS}/moment.ts`,
+        file: `${SCANS}/read-view.ts`,
         text: "endMs <= nowMs",
         replacement: "endMs <= this.sources.lifetimes.nowMs",
       },
@@ -69,12 +69,14 @@ export const SCAN_MUTATIONS: readonly Mutation[] = [
   {
     rule: "scan-keeps-owners",
     omission: "a scan asks about an owner when it comes to the owner's item",
-    edits: [{ file: `${SCANS}/moment.ts`, text: "census.hasEnded(owner)", replacement: "undefined" }],
+    edits: [{ file: `${SCANS}/read-view.ts`, text: "census.hasEnded(owner)", replacement: "undefined" }],
   },
   {
     rule: "long-scan-knows-owners",
     omission: "a scan of several pages takes every owner for alive",
-    edits: [{ file: `${SCANS}/moment-taker.ts`, text: "!moment.mayHaveOwners(range)", replacement: "true" }],
+    edits: [
+      { file: `${SCANS}/read-view-taker.ts`, text: "!readView.mayHaveOwners(range)", replacement: "true" },
+    ],
   },
   {
     rule: "scan-keeps-moment",

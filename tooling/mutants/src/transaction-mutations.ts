@@ -128,7 +128,7 @@ export const TRANSACTION_MUTATIONS: readonly Mutation[] = [
     edits: [
       {
         file: `${STORE}/transactions/range-reads.ts`,
-        text: "(await findChanged(moment, ranges)) === undefined",
+        text: "(await findChanged(readView, ranges)) === undefined",
         replacement: "true",
       },
     ],

@@ -459,7 +459,7 @@ describe("item-store", async () => {
     checkStep incrementTogether callProcedure mayWrite procedureItemsOf slowdownOf textReadsOf
     plausibleKeysOf openEntry cutsOfEntry keysOfRun runOf familyNameOf familyOf isPermanent shippedBytes isShippable isFolderBatch
     Shortage hullOf keyName hasUserKeyAt userKeyAt userKeyLength
-    isCopySnapshot isUnreadableJournal DecodedWatcher isCollection takeMoment
+    isCopySnapshot isUnreadableJournal DecodedWatcher isCollection takeReadView
     asCollection collectionRefusal namesMark sparedBlocksMax
   `,
   );

@@ -16,7 +16,7 @@ import {
   portOf,
   type PresentItems,
   readPresent,
-  takeMoment,
+  takeReadView,
 } from "@holdfast/item-store/internal";
 import { optionalToAwait } from "../calls/call-errors.ts";
 import { withinCall } from "../calls/within-call.ts";
@@ -75,18 +75,18 @@ export function handleAccess(collection: CollectionParts): Store & WriteAccess {
       await runner.read(ANY_KEYS, (_port, present) => body(readsOver(present)), signal),
     read: async (body, { signal } = {}) =>
       await runner.read(ANY_KEYS, (_port, present) => readTogether(present, body, signal), signal),
-    async takeMoment({ signal }) {
-      const [moment, present] = await runner.read(
+    async takeReadView({ signal }) {
+      const [readView, present] = await runner.read(
         ANY_KEYS,
-        async (port, now) => [await takeMoment(port, signal), now] as const,
+        async (port, now) => [await takeReadView(port, signal), now] as const,
         signal,
       );
       const read: BodyRunner<Reads> = async (body) =>
-        await (moment?.read(async (within) => await body(readsOver(partOf(within)))) ??
+        await (readView?.read(async (within) => await body(readsOver(partOf(within)))) ??
           body(readsOver(present)));
       return {
         read: (body) => scope.call(() => read(body).finally(dataset.hold())),
-        release: () => moment?.release(),
+        release: () => readView?.release(),
       };
     },
     asOneCall: (work) =>
@@ -206,7 +206,7 @@ export function fixedAccess(
     direct: read,
     loosely: read,
     read,
-    takeMoment: async () => ({ read, release: () => {} }),
+    takeReadView: async () => ({ read, release: () => {} }),
   };
 }
 

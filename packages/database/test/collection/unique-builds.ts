@@ -32,7 +32,7 @@ export function collectionIn(dataset: Dataset) {
       holds.count += 1;
       return () => void (holds.count -= 1);
     },
-    takeMoment: async () => ({
+    takeReadView: async () => ({
       read: (body) => plain.read(body).finally(() => troubles.pop()?.()),
       release: () => {},
     }),

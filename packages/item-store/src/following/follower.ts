@@ -3,7 +3,7 @@
  * (docs/internals/protocols/served-ranges.md).
  *
  * Following costs a flush at its start, and then the work of applying each write. So a member follows only while it reads enough. Only
- * {@link Follower.stop} matters for safety here; scans/followed-moment.ts has the order of steps for scans.
+ * {@link Follower.stop} matters for safety here; scans/followed-read-view.ts has the order of steps for scans.
  *
  * Reads trigger all maintenance. The only timer is the idle timeout, which reads keep extending. A follower of whole datasets has
  * no timer, and reports nothing, because its server keeps no history of ranges (D48).

@@ -12,7 +12,7 @@ import type { StorePorts } from "../ports/store-ports.ts";
 import { type Lookup, type ReadCache, UNKNOWN } from "../caching/read-cache.ts";
 import { Reads } from "../reading/reads.ts";
 import { overlapOf } from "../keys/key-ranges.ts";
-import type { MomentTable } from "../memtable/item-table.ts";
+import type { ReadViewTable } from "../memtable/item-table.ts";
 import type { SegmentLookup } from "../reading/segment-lookup.ts";
 import { FeedReader } from "./feed-reader.ts";
 import type { FeedStart } from "../ports/follow-messages.ts";
@@ -195,12 +195,12 @@ export class Following {
    * Captures the follower's copy of the server's memtables for a scan of `ranges`. It is called directly after the feed
    * was read at `nowMs`. Undefined if that copy may not be used, for example because the lease has run out (D34).
    */
-  capture(ranges: readonly CachedRange[], nowMs: number): readonly MomentTable[] | undefined {
+  capture(ranges: readonly CachedRange[], nowMs: number): readonly ReadViewTable[] | undefined {
     const { overlay } = this;
     if (overlay.dueMs <= nowMs) return undefined;
     for (const range of ranges) if (!overlay.covers(range)) return undefined;
     const runs = ranges.length === 1 ? ranges : runsOf(ranges);
-    const tables: MomentTable[] = [];
+    const tables: ReadViewTable[] = [];
     for (const table of overlay.tables) {
       const cursorOf = table.snapshot();
       // Each cursor is clipped to the scanned `ranges`, because a follower's copy of a memtable may have stale rows of

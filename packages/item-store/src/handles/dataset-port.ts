@@ -27,7 +27,7 @@ import { rest } from "../keys/key-ranges.ts";
 import { DatasetKeys } from "../keys/user-key.ts";
 import type { Lifetimes } from "../lifetimes/lifetimes.ts";
 import { storedEntryOf, userValueOf } from "../lifetimes/stored-value.ts";
-import type { Moment } from "../scans/moment.ts";
+import type { ReadView } from "../scans/read-view.ts";
 import { isWaiting, type ScanAttempt } from "../scans/short-scan.ts";
 import type { Bytes, Change, Entry } from "../types/items.ts";
 import type { ItemLifetime } from "../types/lifetimes.ts";
@@ -211,11 +211,11 @@ export class DatasetPort {
     this.checkReadable();
     const { life, live } = this;
     const { range, isReverse, signal } = plan;
-    let moment: Moment | undefined;
+    let readView: ReadView | undefined;
     const scan = range && {
       ...plan,
       range,
-      onMoment: (taken: Moment | undefined) => void (moment = taken),
+      onMoment: (taken: ReadView | undefined) => void (readView = taken),
       onKeyless: (bytes: number) => this.#warn(bytes),
     };
     try {
@@ -224,9 +224,9 @@ export class DatasetPort {
         if (this.valueGate?.isClosed() === true) await this.settled(signal);
         // Advances the plan, so that a resumed scan continues after this page. A scan without a read snapshot has only
         // one page, so nothing of it remains.
-        plan.range = moment && plan.range && rest(plan.range, page.at(-1)?.key, isReverse);
+        plan.range = readView && plan.range && rest(plan.range, page.at(-1)?.key, isReverse);
         plan.limit -= page.length;
-        plan.moment = moment;
+        plan.readView = readView;
         yield plan.values === "counted" ? page : page.map(storedEntryOf);
       }
     } catch (error) {

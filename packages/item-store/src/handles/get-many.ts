@@ -40,7 +40,7 @@ export function readEach<K, T>(keys: readonly K[], read: (key: K) => MaybePromis
 }
 
 /**
- * Copies of the rows that keys have at one moment, whatever is in memory. More keys than a transaction may read are read from a moment of
+ * Copies of the rows that keys have at one moment, whatever is in memory. More keys than a transaction may read are read from a read view of
  * their whole dataset, `range`.
  */
 export async function readInIsolation(
@@ -49,14 +49,14 @@ export async function readInIsolation(
   signal: AbortSignal | undefined,
 ): Promise<(Uint8Array | undefined)[]> {
   if (keys.length <= TRANSACTION_READS_MAX) return await store.trustingTransaction(reading(keys), signal);
-  const moment = await store.takeMoment(range, signal);
+  const readView = await store.takeReadView(range, signal);
   try {
     const parts = [];
     for (let start = 0; start < keys.length; start += TRANSACTION_READS_MAX)
-      parts.push(await moment.read(reading(keys.slice(start, start + TRANSACTION_READS_MAX))));
+      parts.push(await readView.read(reading(keys.slice(start, start + TRANSACTION_READS_MAX))));
     return parts.flat();
   } finally {
-    moment.release();
+    readView.release();
   }
 }
 

@@ -52,7 +52,7 @@ export interface ScanPlan extends Pick<Scan, "values" | "expectedItems" | "isRev
   range: KeyRange | undefined;
   limit: number;
   /** The read snapshot from which the scan continues. Undefined until the first page was delivered. */
-  moment: Scan["moment"];
+  readView: Scan["readView"];
   callerLine?: Scan["callerLine"];
 }
 
@@ -75,7 +75,7 @@ export function planOf(keys: DatasetKeys, options: ScanOptions, values: ScanPlan
   if (first !== start && compareBytes(first, start) > 0) start = first;
   if (last !== end && compareBytes(last, end) < 0) end = last;
   const range = compareBytes(start, end) <= 0 ? { start, end } : undefined;
-  return { range, limit, expectedItems, isReverse: reverse, signal, values, moment: undefined };
+  return { range, limit, expectedItems, isReverse: reverse, signal, values, readView: undefined };
 }
 
 function boundOf(keys: DatasetKeys, name: string, bound: Bytes): Key {

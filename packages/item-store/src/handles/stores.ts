@@ -13,7 +13,7 @@ import type { StoreManifestView } from "../ports/store-ports.ts";
 import type { Wakes } from "../routing/wakes.ts";
 import type { Scan, ScanOptions } from "../scans/scan.ts";
 import type { ScanAttempt, ShortScan } from "../scans/short-scan.ts";
-import type { MomentReader } from "../transactions/moment-reader.ts";
+import type { ReadViewReader } from "../transactions/read-view-reader.ts";
 import type { LivingTransaction, TrustingTransaction } from "../transactions/transaction.ts";
 import type { ScanItem } from "../types/items.ts";
 import type { Operation } from "../types/operation.ts";
@@ -64,7 +64,7 @@ export interface LiveStore extends StoreCalls {
     signal: AbortSignal | undefined,
   ): Promise<T>;
   /** @internal */
-  takeMoment(range: KeyRange, signal: AbortSignal | undefined): Promise<MomentReader>;
+  takeReadView(range: KeyRange, signal: AbortSignal | undefined): Promise<ReadViewReader>;
   /** @internal */
   holdCaches(): Cancel;
   /** @internal */

@@ -427,4 +427,4 @@ export function hashKey(key: Key): number {
 }
 
 /** Makes cursors over the rows that a table had at a moment. */
-export type MomentTable = ReturnType<ItemTable["snapshot"]>;
+export type ReadViewTable = ReturnType<ItemTable["snapshot"]>;

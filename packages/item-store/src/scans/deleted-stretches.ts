@@ -22,8 +22,8 @@ const NOTED_EVERY = 4096;
 
 const STRETCHES_MAX = 16;
 
-/** The rows that a moment reads: those of a manifest, and the first ones of each table. */
-export interface MomentRows {
+/** The rows that a read view reads: those of a manifest, and the first ones of each table. */
+export interface ReadViewRows {
   readonly version: bigint;
   readonly tables: readonly { readonly table: ItemTable; readonly rowCount: number }[];
 }
@@ -43,7 +43,7 @@ export class DeletedStretches {
 
   /** The cursor that `open` makes for `range`, without the deletions that it is known to begin with. */
   cursor(
-    rows: MomentRows,
+    rows: ReadViewRows,
     range: KeyRange,
     isReverse: boolean,
     open: (left: KeyRange) => PositionedCursor,
@@ -54,7 +54,7 @@ export class DeletedStretches {
     return new LeadingDeletions(open(left), (next) => this.#note(rows, rest(range, next, !isReverse)));
   }
 
-  #find(rows: MomentRows, key: Key): KeyRange | undefined {
+  #find(rows: ReadViewRows, key: Key): KeyRange | undefined {
     for (const stretch of this.#stretches) {
       if (stretch.version !== rows.version || !has(stretch.range, key) || !isPartOf(stretch, rows)) continue;
       if (staysEmpty(stretch, rows)) {
@@ -66,7 +66,7 @@ export class DeletedStretches {
     return undefined;
   }
 
-  #note(rows: MomentRows, range: KeyRange | undefined): void {
+  #note(rows: ReadViewRows, range: KeyRange | undefined): void {
     if (range === undefined) return;
     const others = this.#stretches.filter(({ range: old }) => !has(range, old.start) || !has(range, old.end));
     const stretch = { range: copyRange("range", range), version: rows.version, tables: idsOf(rows) };
@@ -74,22 +74,22 @@ export class DeletedStretches {
   }
 }
 
-/** True if the moment has all rows of tables that the stretch relies on. An earlier moment lacks some deletions. */
-function isPartOf(stretch: Stretch, { tables }: MomentRows): boolean {
+/** True if the read view has all rows of tables that the stretch relies on. An earlier read view lacks some deletions. */
+function isPartOf(stretch: Stretch, { tables }: ReadViewRows): boolean {
   return stretch.tables.every((then) =>
     tables.some(({ table, rowCount }) => table.id === then.id && rowCount >= then.rowCount),
   );
 }
 
 /** True if no row that was written since is an item within the stretch. */
-function staysEmpty(stretch: Stretch, { tables }: MomentRows): boolean {
+function staysEmpty(stretch: Stretch, { tables }: ReadViewRows): boolean {
   for (const { table, rowCount } of tables)
     for (let row = stretch.tables.find(({ id }) => id === table.id)?.rowCount ?? 0; row < rowCount; row += 1)
       if (table.valueAt(row) !== undefined && has(stretch.range, table.keyAt(row))) return false;
   return true;
 }
 
-function idsOf({ tables }: MomentRows): Stretch["tables"] {
+function idsOf({ tables }: ReadViewRows): Stretch["tables"] {
   return tables.map(({ table, rowCount }) => ({ id: table.id, rowCount }));
 }
 

@@ -5,7 +5,7 @@
  * locks at its beginning only. No lock is held while a page is read or consumed, so a slow scan stops no writer.
  *
  * Nothing is given to the caller until the first page is known to be valid. Up to then the scan may start over. A scan that ends with
- * its first page needs nothing else; a longer one has its segments protected from reuse (W8), and never changes its moment (W7).
+ * its first page needs nothing else; a longer one has its segments protected from reuse (W8), and never changes its read view (W7).
  */
 import type { Cancel } from "@holdfast/environment";
 import type { KeyRange } from "@holdfast/wire-format";
@@ -17,9 +17,9 @@ import type { Call, Route } from "../routing/router.ts";
 import { releaseAll } from "../writing/submit.ts";
 import type { HeldLocks } from "../ports/store-ports.ts";
 import { rest } from "../keys/key-ranges.ts";
-import { Moment, type MomentSources } from "./moment.ts";
-import { MomentTaker } from "./moment-taker.ts";
 import type { Spans } from "../routing/spans.ts";
+import { ReadViewTaker } from "./read-view-taker.ts";
+import { ReadView, type ReadViewSources } from "./read-view.ts";
 import { Walk, type WalkOptions } from "./walk.ts";
 
 const NO_LOCKS: Call["wanted"] = new Map();
@@ -42,18 +42,18 @@ export interface Scan extends ScanOptions, WalkOptions {
   /** A hint for the size of the first page, if that page is read locally. */
   readonly expectedItems?: number | undefined;
   /**
-   * Set to continue a scan that began in another store of the same volume, as after a rejoin: the moment (read
-   * snapshot) that it reads (W15).
+   * Set to continue a scan that began in another store of the same volume, as after a rejoin: the read view
+   * that it reads (W15).
    */
-  readonly moment?: Moment | undefined;
+  readonly readView?: ReadView | undefined;
   /** Returns the source line of the program that began the scan, for a warning. */
   readonly callerLine?: (() => string | undefined) | undefined;
-  /** Called before the first page with the scan's moment, or with undefined if no further page follows. */
-  readonly onMoment?: ((moment: Moment | undefined) => void) | undefined;
+  /** Called before the first page with the scan's read view, or with undefined if no further page follows. */
+  readonly onMoment?: ((readView: ReadView | undefined) => void) | undefined;
 }
 
 /** The dependencies of a scan. */
-export interface ScanSources extends MomentSources {
+export interface ScanSources extends ReadViewSources {
   readonly spans: Spans;
   /** Takes the locks of a call, or has the server execute it. */
   route(call: Call): Route | Promise<Route>;
@@ -73,11 +73,11 @@ export interface FirstPage {
 /** Pages of the items of a scan, in order. */
 export async function* scanPages(sources: ScanSources, scan: Scan): AsyncGenerator<readonly ScanItem[]> {
   const { limit = Infinity, pageItemsMax = Infinity } = scan;
-  const { items, walk, release } = await (scan.moment === undefined
+  const { items, walk, release } = await (scan.readView === undefined
     ? firstPage(sources, scan, "lasting")
-    : adopted(sources, scan, scan.moment));
+    : adopted(sources, scan, scan.readView));
   try {
-    scan.onMoment?.(walk?.moment);
+    scan.onMoment?.(walk?.readView);
     const missing = limit - items.length;
     // A scan that the server executed arrives as one page, which is split here to the caller's page size.
     if (items.length > pageItemsMax)
@@ -93,7 +93,7 @@ export async function* scanPages(sources: ScanSources, scan: Scan): AsyncGenerat
 }
 
 /**
- * All rows of a range, each page as of its own moment. It is meant for maintenance that frees space, and so must not
+ * All rows of a range, each page as of its own read view. It is meant for maintenance that frees space, and so must not
  * keep segments from being reused.
  */
 export async function* stepwisePages(
@@ -124,7 +124,7 @@ export async function firstPage(
   const allCount = last - first + 1;
   if (allCount === 0 || limit === 0) return { items: [] };
   const itemsMax = Math.min(limit, pageItemsMax, scan.expectedItems ?? Infinity, SCAN_PAGE_ITEMS_MAX);
-  const taker = new MomentTaker(sources, signal);
+  const taker = new ReadViewTaker(sources, signal);
   const isWhole = sources.follower.following?.overlay.wholeOf(range.start) !== undefined;
   let lockCount =
     limit <= itemsMax && allCount > 1 && !isWhole ? sources.spans.widened(scan, 0, 1) : allCount;
@@ -135,8 +135,8 @@ export async function firstPage(
     sources.check();
     const reach = leadingKeys(scan, lockCount);
     const followed = taker.follow([reach]);
-    let moment = followed && (await followed);
-    if (moment === undefined) {
+    let readView = followed && (await followed);
+    if (readView === undefined) {
       const { held, result } = await sources.route({ ...callOf(scan, reach, lockCount), mayFollow });
       if (result?.outcome === OperateOutcome.declined) {
         mayFollow = false;
@@ -144,7 +144,7 @@ export async function firstPage(
       }
       if (held === undefined) return { items: result.items.filter(isItem) };
       try {
-        moment = await taker.take([reach]);
+        readView = await taker.take([reach]);
       } finally {
         releaseAll(held);
       }
@@ -156,7 +156,7 @@ export async function firstPage(
       continue;
     }
     try {
-      const walk = new Walk(moment, reach, scan);
+      const walk = new Walk(readView, reach, scan);
       let items = await walk.next(itemsMax);
       // A caller of a single page goes on behind the last item, so it would meet the same deleted rows for ever. Another
       // may be able to finish without sparing its segments, and tries that until it has lost one.
@@ -164,7 +164,7 @@ export async function firstPage(
         while (items.length === 0 && !walk.isOver) items = await walk.next(itemsMax);
       const hasAllLocks = lockCount >= allCount;
       if (items.length >= limit || (hasAllLocks && walk.isOver)) {
-        if (await taker.isExact(moment)) return { items };
+        if (await taker.isExact(readView)) return { items };
       } else if (!walk.isOver && !hasAllLocks) lockCount = allCount;
       else if (!hasAllLocks) {
         // The scan has too few items and must lock more ranges, so it first fetches spans (locks over many ranges). It
@@ -173,12 +173,12 @@ export async function firstPage(
         lockCount = sources.spans.widened(scan, lockCount, singleCount);
         singleCount *= 2;
       } else if (use === "single") return { items, walk };
-      else if (!scan.isLiving || taker.knowsOwners(moment, range)) {
-        const release = await taker.spare(moment, range, scan.callerLine?.());
+      else if (!scan.isLiving || taker.knowsOwners(readView, range)) {
+        const release = await taker.spare(readView, range, scan.callerLine?.());
         if (release !== undefined) return { items, walk, release };
       }
     } catch (error) {
-      await taker.after(error, moment);
+      await taker.after(error, readView);
       hasLostSegment = true;
     }
   }
@@ -188,10 +188,10 @@ export async function firstPage(
  * Resumes a scan after a rejoin. Its segments are protected anew, because the server forgot them with the former
  * member. If one was reused meanwhile, the scan fails (W7).
  */
-async function adopted(sources: ScanSources, scan: Scan, former: Moment): Promise<FirstPage> {
-  const moment = new Moment(sources, former, scan.signal);
-  const { release } = await sources.spared.hold(moment, scan.range, scan.signal, scan.callerLine?.());
-  return { items: [], walk: new Walk(moment, scan.range, scan), release };
+async function adopted(sources: ScanSources, scan: Scan, former: ReadView): Promise<FirstPage> {
+  const readView = new ReadView(sources, former, scan.signal);
+  const { release } = await sources.spared.hold(readView, scan.range, scan.signal, scan.callerLine?.());
+  return { items: [], walk: new Walk(readView, scan.range, scan), release };
 }
 
 /**

@@ -1,5 +1,5 @@
 /*
- * The fast path for short scans. It captures a moment from the feed or under cached locks, and reads it in one pass that waits only
+ * The fast path for short scans. It captures a read view from the feed or under cached locks, and reads it in one pass that waits only
  * for uncached blocks.
  *
  * It is only an attempt. It gives all items of the scan or none, and in the second case the caller falls back to a paged scan, at a
@@ -14,7 +14,6 @@ import {
 } from "@holdfast/segment/internal";
 import type { KeyRange } from "@holdfast/wire-format";
 import type { Entry } from "../types/items.ts";
-import { tryFollowedMoment } from "./followed-moment.ts";
 import { entryWith } from "../lifetimes/stored-value.ts";
 import { leadingKeys, runOf } from "../keys/lock-ranges.ts";
 import {
@@ -26,7 +25,8 @@ import {
 } from "../reading/page.ts";
 import { releaseAll } from "../writing/submit.ts";
 import { hasUserKeyAt, userKeyAt } from "../keys/user-key.ts";
-import { Moment } from "./moment.ts";
+import { tryFollowedReadView } from "./followed-read-view.ts";
+import { ReadView } from "./read-view.ts";
 import { callOf, type Scan, type ScanSources } from "./scan.ts";
 
 /** A scan without a small limit leaves the fast path after this many rows, and a count after a page. The paged scan then reads them again. */
@@ -57,12 +57,12 @@ export function tryShortScan(sources: ScanSources, scan: ShortScan): ScanAttempt
   const lockCount = isFollowed || last === first ? followedCount : sources.spans.widened(scan, 0, 1);
   const hasAllKeys = lockCount > last - first;
   const reach = hasAllKeys ? range : leadingKeys(scan, lockCount);
-  const moment = isFollowed
-    ? tryFollowedMoment(sources, whole ?? lock, reach)
-    : tryLockedMoment(sources, { scan, reach, lockCount });
-  if (moment === undefined) return undefined;
+  const readView = isFollowed
+    ? tryFollowedReadView(sources, whole ?? lock, reach)
+    : tryLockedReadView(sources, { scan, reach, lockCount });
+  if (readView === undefined) return undefined;
   const trialRows = scan.values === "counted" ? SCAN_PAGE_ITEMS_MAX : TRIAL_ROWS_MAX;
-  const pass = new Pass(moment, moment.cursor(reach, isReverse, scan.values), {
+  const pass = new Pass(readView, readView.cursor(reach, isReverse, scan.values), {
     limit,
     rowsMax: isLimited ? limit + TRIAL_ROWS_MAX : Math.min(expectedItems, trialRows),
     values: scan.values,
@@ -76,24 +76,24 @@ export function isWaiting(attempt: ScanAttempt): attempt is Promise<ShortScanRes
   return attempt !== undefined && !Array.isArray(attempt);
 }
 
-function tryLockedMoment(
+function tryLockedReadView(
   sources: ScanSources,
   {
     scan,
     reach,
     lockCount,
   }: { readonly scan: ShortScan; readonly reach: KeyRange; readonly lockCount: number },
-): Moment | undefined {
+): ReadView | undefined {
   const hold = sources.spans.tryHoldOne(reach);
   const held = hold === undefined ? sources.tryRoute(callOf(scan, reach, lockCount)) : undefined;
   if (hold === undefined && held === undefined) return undefined;
   try {
     const nowMs = sources.follower.following?.sharedSight?.nowMs ?? sources.ports.clock.wallMs();
     if (sources.deadlines.overdueIn([reach], nowMs) !== undefined) return undefined;
-    const moment = new Moment(sources, { nowMs, census: undefined }, undefined);
-    // The captured moment is valid only if the lease still runs after the capture, since the cached locks might
+    const readView = new ReadView(sources, { nowMs, census: undefined }, undefined);
+    // The captured read view is valid only if the lease still runs after the capture, since the cached locks might
     // otherwise have been given to another member (W5).
-    return sources.ports.lease.isValid ? moment : undefined;
+    return sources.ports.lease.isValid ? readView : undefined;
   } finally {
     hold?.release();
     if (held !== undefined) releaseAll(held);
@@ -110,7 +110,7 @@ interface PassOptions {
 }
 
 class Pass {
-  readonly #moment: Moment;
+  readonly #readView: ReadView;
   readonly #cursor: PositionedCursor;
   readonly #options: PassOptions;
   readonly #entries: Entry[] = [];
@@ -119,8 +119,8 @@ class Pass {
   #sizeBytes = 0;
   #copies: Page | undefined;
 
-  constructor(moment: Moment, cursor: PositionedCursor, options: PassOptions) {
-    this.#moment = moment;
+  constructor(readView: ReadView, cursor: PositionedCursor, options: PassOptions) {
+    this.#readView = readView;
     this.#cursor = cursor;
     this.#options = options;
   }
@@ -134,7 +134,7 @@ class Pass {
     try {
       for (;;) {
         const isWhole = this.#readFrom(await this.#cursor.next());
-        this.#moment.sources.check();
+        this.#readView.sources.check();
         if (isWhole !== undefined) return await this.#resultOf(isWhole);
       }
     } catch (error) {
@@ -169,7 +169,7 @@ class Pass {
     // and an item without a user key, which must be reported.
     if (lifetime?.owner !== undefined || !hasUserKeyAt(position)) return false;
     this.#sizeBytes += position.valueLength;
-    if (lifetime !== undefined && this.#moment.isAlive(lifetime) !== true) return true;
+    if (lifetime !== undefined && this.#readView.isAlive(lifetime) !== true) return true;
     // The item at the limit keeps its key, which tells the caller how far the scan has read.
     if (values === "counted" && this.#entries.length + 1 < limit) {
       this.#entries.push(COUNTED);
@@ -186,7 +186,7 @@ class Pass {
 
   #resultOf(isWhole: boolean): ScanAttempt {
     if (!isWhole) return undefined;
-    const { pace, ports } = this.#moment.sources;
+    const { pace, ports } = this.#readView.sources;
     const items = this.#entries;
     const isDue = pace.isDueAfter({
       items,

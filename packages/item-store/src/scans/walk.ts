@@ -15,7 +15,7 @@ import { COUNTED, hasValues, type Page, readPage, type ScanValues } from "../rea
 import type { ScanItem } from "../types/items.ts";
 import { hasUserKeyAt } from "../keys/user-key.ts";
 import { ALL_KEYS, passed, rest } from "../keys/key-ranges.ts";
-import type { Moment } from "./moment.ts";
+import type { ReadView } from "./read-view.ts";
 
 /** How a range is read. */
 export interface WalkOptions {
@@ -29,7 +29,7 @@ export interface WalkOptions {
 
 /** A paged read of one range at one moment. */
 export class Walk {
-  readonly moment: Moment;
+  readonly readView: ReadView;
   readonly #options: WalkOptions;
   readonly #shows: ((position: ItemPosition) => boolean | Promise<boolean>) | undefined;
   /** The part of the range that is still to be read; undefined at the end. */
@@ -39,11 +39,11 @@ export class Walk {
   #keptBytesLeft: number;
   #hasOmitted = false;
 
-  constructor(moment: Moment, range: KeyRange, options: WalkOptions) {
-    this.moment = moment;
+  constructor(readView: ReadView, range: KeyRange, options: WalkOptions) {
+    this.readView = readView;
     this.#options = options;
     this.#left = range;
-    this.#keptBytesLeft = hasValues(options.values) ? moment.sources.cache.scanBytesMax : 0;
+    this.#keptBytesLeft = hasValues(options.values) ? readView.sources.cache.scanBytesMax : 0;
     this.#shows = options.isLiving ? (position) => this.#isShown(position) : undefined;
   }
 
@@ -56,10 +56,10 @@ export class Walk {
    * @throws {@link StaleSegmentError}; the next call reads the same items again.
    */
   async next(itemsMax: number): Promise<readonly ScanItem[]> {
-    const { sources } = this.moment;
+    const { sources } = this.readView;
     const [left, { isReverse }] = [this.#left, this.#options];
     if (left === undefined) return [];
-    const cursor = this.#cursor ?? this.moment.cursor(left, isReverse, this.#options.values);
+    const cursor = this.#cursor ?? this.readView.cursor(left, isReverse, this.#options.values);
     this.#cursor = undefined;
     const page = await readPage(cursor, itemsMax, this.#shows, this.#options.values);
     this.#cursor = cursor;
@@ -77,11 +77,11 @@ export class Walk {
     return page.items;
   }
 
-  /** The remaining pages, up to `limit` items. None is empty. @throws as {@link inSameMoment}. */
+  /** The remaining pages, up to `limit` items. None is empty. @throws as {@link inSameReadView}. */
   async *pages(limit: number, pageItemsMax: number): AsyncGenerator<readonly ScanItem[], void, void> {
     for (let missing = limit; missing > 0 && !this.isOver;) {
       const itemsMax = Math.min(missing, pageItemsMax);
-      const items = await inSameMoment(this.moment, () => this.next(itemsMax));
+      const items = await inSameReadView(this.readView, () => this.next(itemsMax));
       missing -= items.length;
       if (items.length > 0) yield items;
     }
@@ -94,7 +94,7 @@ export class Walk {
       return false;
     }
     const lifetime = lifetimeAt(position);
-    const isAlive = lifetime === undefined || this.moment.isAlive(lifetime);
+    const isAlive = lifetime === undefined || this.readView.isAlive(lifetime);
     if (isAlive !== true) this.#hasOmitted = true;
     return isAlive;
   }
@@ -104,7 +104,7 @@ export class Walk {
    * so that repeating a scan does not take ever more. After an omitted row nothing is cached, because that row would seem absent.
    */
   #keep({ items }: Page, covered: KeyRange): void {
-    const { sources, stamp } = this.moment;
+    const { sources, stamp } = this.readView;
     if (this.#hasOmitted || this.#keptBytesLeft <= 0 || stamp === undefined) return;
     const ordered = this.#options.isReverse ? items.toReversed() : items;
     let to = 0;
@@ -126,19 +126,19 @@ export class Walk {
 
   /** A range may be cached only under its own lock, because losing a span does not invalidate the cache (W19). */
   #hasOwnLock({ range }: CachedRange): boolean {
-    const hold = this.moment.sources.ports.locks.tryAcquire(range, "read");
+    const hold = this.readView.sources.ports.locks.tryAcquire(range, "read");
     hold?.release();
     return hold !== undefined;
   }
 }
 
 /**
- * Continues reading a moment of which the caller has already seen a part, so that it cannot switch to a newer one (W7). A read that meets
+ * Continues reading a read view of which the caller has already seen a part, so that it cannot switch to a newer one (W7). A read that meets
  * a stale segment is retried once, because the device may have returned wrong bytes.
  *
  * @throws {@link ScanExpiredError} `ERR_HOLDFAST_SCAN_EXPIRED`; {@link ManifestDamagedError} `ERR_HOLDFAST_MANIFEST_DAMAGED`.
  */
-export async function inSameMoment<T>({ sources }: Moment, read: () => Promise<T>): Promise<T> {
+export async function inSameReadView<T>({ sources }: ReadView, read: () => Promise<T>): Promise<T> {
   // Several segments may fail, and in any order.
   const staleIds = new Set<bigint>();
   for (;;) {
@@ -158,7 +158,7 @@ export async function inSameMoment<T>({ sources }: Moment, read: () => Promise<T
  * Chooses the error for an unreadable segment. If the newest manifest still lists it, it is damaged. Otherwise the scan
  * has expired.
  */
-async function lossOf({ ports }: Moment["sources"], cause: StaleSegmentError): Promise<Error> {
+async function lossOf({ ports }: ReadView["sources"], cause: StaleSegmentError): Promise<Error> {
   await ports.refreshManifest();
   const { version, view } = ports.manifest();
   const isListed = view.sourcesIn(ALL_KEYS).some(({ id }) => id === cause.facts.segment);

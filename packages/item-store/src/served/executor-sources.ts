@@ -10,7 +10,7 @@ import type { RoundSources } from "./rounds.ts";
 export interface ExecutorSources extends RoundSources {
   /** Looks a key up in memory, if its lock is cached and the lease is valid. */
   known(key: Key): Lookup;
-  /** All rows of a range, under locks and without checking the lease. Each page is a moment of its own. */
+  /** All rows of a range, under locks and without checking the lease. Each page is a read view of its own. */
   scan(range: KeyRange, signal?: AbortSignal): AsyncIterable<readonly ScanItem[]>;
   /** The dependencies for scans that do not check the lease. */
   readonly unleased: ScanSources;

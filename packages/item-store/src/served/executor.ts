@@ -10,6 +10,7 @@ import type { LockMode } from "@holdfast/lock-protocol";
 import { hasLifetime, readLifetime } from "@holdfast/segment/internal";
 import type { Key, KeyRange } from "@holdfast/wire-format";
 import type { Publisher } from "../following/publisher.ts";
+import { ReadViewTaker } from "../scans/read-view-taker.ts";
 import { LaneRounds } from "./lane-rounds.ts";
 import type { Operation, RangeRead } from "../types/operation.ts";
 import { AliveTally } from "../lifetimes/seen-alive.ts";
@@ -19,7 +20,6 @@ import { isSameValue, readAtOneMoment } from "../reading/one-moment.ts";
 import { ProcedureExecutor } from "./procedure-executor.ts";
 import { Sleepers } from "./sleepers.ts";
 import { type Lookup, UNKNOWN } from "../caching/read-cache.ts";
-import { MomentTaker } from "../scans/moment-taker.ts";
 import { firstPage } from "../scans/scan.ts";
 import { holdAt, spansOf } from "../transactions/range-reads.ts";
 import { acquireAll, checkedSizeBytes, releaseAll, tryAcquireAll, want } from "../writing/submit.ts";
@@ -280,7 +280,7 @@ export class Executor implements OperationExecutor {
       const expected = this.#expected(write);
       const read =
         expected === UNKNOWN
-          ? (await attempt(this.#atOneMoment([write], caller), caller))?.[0]
+          ? (await attempt(this.#atOneReadView([write], caller), caller))?.[0]
           : { value: expected && copyBytes(expected) };
       if (read === undefined) return DECLINED;
       const alive = new AliveTally(undefined);
@@ -411,8 +411,8 @@ export class Executor implements OperationExecutor {
     const holdTogether = async (): Promise<boolean> => {
       const held = await this.#acquire(work, this.#readLocksOf(work));
       try {
-        const taker = new MomentTaker(this.#sources, caller.signal);
-        return await taker.read(spansOf(work), (moment) => holdAt(moment, work));
+        const taker = new ReadViewTaker(this.#sources, caller.signal);
+        return await taker.read(spansOf(work), (readView) => holdAt(readView, work));
       } finally {
         releaseAll(held);
       }
@@ -430,7 +430,7 @@ export class Executor implements OperationExecutor {
   ): Promise<ShipmentResult> {
     const { caller, reads, failureCount } = work;
     if (reservation !== undefined) await this.#awaitTentative(reads);
-    const items = await this.#confirmed(this.#atOneMoment(reads, caller), caller);
+    const items = await this.#confirmed(this.#atOneReadView(reads, caller), caller);
     if (reservation !== undefined) this.#kept.queues.leave(reservation);
     if (items === undefined || shippedBytes(items) > SHIPPED_BYTES_MAX) return DECLINED;
     const isSettled =
@@ -453,7 +453,7 @@ export class Executor implements OperationExecutor {
       await Promise.allSettled(new Set(Array.from(this.#tentative.values(), ({ verdict }) => verdict)));
     if ((failureCount ?? Infinity) >= EXACT_FROM_FAILURES) await this.#awaitTentative(reads);
     const tentative = reads.map(({ name }) => this.#tentative.get(name));
-    const committed = await attempt(this.#atOneMoment(reads, caller), caller);
+    const committed = await attempt(this.#atOneReadView(reads, caller), caller);
     const items = committed?.map((item, index) => ({
       key: item.key,
       value: (tentative[index] ?? item).value,
@@ -469,7 +469,7 @@ export class Executor implements OperationExecutor {
 
   async #confirmReads(reads: readonly NamedItem[], caller: OperationCaller): Promise<Verdict> {
     await this.#awaitTentative(reads);
-    const items = await this.#confirmed(this.#atOneMoment(reads, caller), caller);
+    const items = await this.#confirmed(this.#atOneReadView(reads, caller), caller);
     if (items === undefined) return "declined";
     return items.every(({ value }, index) => isSameValue(value, reads[index]?.value)) ? "done" : "conflict";
   }
@@ -479,7 +479,7 @@ export class Executor implements OperationExecutor {
   }
 
   /** The committed values at one moment; undefined if memory does not hold them all. */
-  async #atOneMoment(
+  async #atOneReadView(
     items: readonly NamedItem[],
     { signal }: OperationCaller,
   ): Promise<readonly Operation[] | undefined> {

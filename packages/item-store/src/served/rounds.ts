@@ -10,13 +10,13 @@
 import { HoldfastError, settling } from "@holdfast/environment/internal";
 import type { Key } from "@holdfast/wire-format";
 import { CommitQueueFullError, StoreClosedError, ValueTooLongError } from "../errors/store-errors.ts";
+import { ReadViewTaker } from "../scans/read-view-taker.ts";
 import { GROUP_BYTES_MAX } from "../writing/group-commit.ts";
 import type { Operation, RangeRead } from "../types/operation.ts";
 import type { DeadlineCheck } from "../lifetimes/deadlines.ts";
 import type { SeenAlive } from "../types/lifetimes.ts";
 import { isSameValue } from "../reading/one-moment.ts";
 import { type Lookup, UNKNOWN } from "../caching/read-cache.ts";
-import { MomentTaker } from "../scans/moment-taker.ts";
 import { isShortOfSpace } from "../flushing/shortage.ts";
 import { submit } from "../writing/submit.ts";
 import type { HeldLocks } from "../ports/store-ports.ts";
@@ -215,8 +215,8 @@ export class Rounds {
   async #validateRanges(write: LockedWrite): Promise<void> {
     const { ranges, alive } = write;
     try {
-      const taker = new MomentTaker(this.#sources, undefined);
-      if (await taker.read(ranges, (moment) => findChanged(moment, ranges, alive?.fromMs)))
+      const taker = new ReadViewTaker(this.#sources, undefined);
+      if (await taker.read(ranges, (readView) => findChanged(readView, ranges, alive?.fromMs)))
         write.objection = "conflict";
     } catch (error) {
       write.objection = "declined";

@@ -21,6 +21,7 @@ import {
 import { LOCK_MODE_NUMBERS, type LockMode } from "@holdfast/lock-protocol/internal";
 import { checkKey, copyRange, type Key, type KeyRange } from "@holdfast/wire-format/internal";
 import type { LaneCall, LaneVerdict } from "../ports/lane-frames.ts";
+import { type ReadViewReader, takeReadViewReader } from "../transactions/read-view-reader.ts";
 import { checkStoreOptions, guardedTransaction, ownScanOptions } from "./arguments.ts";
 import { datasetOfGate } from "../keys/dataset-locks.ts";
 import { copyOf } from "../handles/dataset-port.ts";
@@ -44,7 +45,6 @@ import { type Scan, type ScanOptions, scanPages, stepwisePages } from "../scans/
 import { type ScanAttempt, type ShortScan, tryShortScan } from "../scans/short-scan.ts";
 import type { ProcedureCall } from "../ports/served-messages.ts";
 import { acquireAll, checkedSizeBytes, submit, want } from "../writing/submit.ts";
-import { type MomentReader, takeMomentReader } from "../transactions/moment-reader.ts";
 import { runTransaction } from "../transactions/run-transaction.ts";
 import type {
   LivingTransaction,
@@ -429,9 +429,9 @@ export class ItemStore implements LiveStore {
   }
 
   /** Takes a read snapshot of a range, for any number of reads. @internal */
-  async takeMoment(range: KeyRange, signal: AbortSignal | undefined): Promise<MomentReader> {
+  async takeReadView(range: KeyRange, signal: AbortSignal | undefined): Promise<ReadViewReader> {
     if (this.#isOver) await this.#refuse();
-    return await takeMomentReader(this.#sourcesWith(signal, "the scan"), range, signal);
+    return await takeReadViewReader(this.#sourcesWith(signal, "the scan"), range, signal);
   }
 
   /**

@@ -89,7 +89,7 @@ export class ItemsAtRest {
     for (let [missing, isFirst] = [limit, true]; missing > 0;) {
       checkLive(signal, "the scan");
       const read = (): Promise<Page> => readPage(cursor, Math.min(missing, pageItemsMax));
-      const page = await (isFirst ? this.#confirmed(read) : this.#inSameMoment(read));
+      const page = await (isFirst ? this.#confirmed(read) : this.#inSameReadView(read));
       if (this.#pace.isDueAfter(page)) await this.#options.clock.yield();
       missing -= page.items.length;
       isFirst &&= page.items.length === 0;
@@ -98,7 +98,7 @@ export class ItemsAtRest {
     }
   }
 
-  async #inSameMoment(read: () => Promise<Page>): Promise<Page> {
+  async #inSameReadView(read: () => Promise<Page>): Promise<Page> {
     try {
       return await read();
     } catch (cause) {

@@ -16,11 +16,11 @@ import type { ScanItem } from "../types/items.ts";
 import type { StoreLockHold } from "../ports/store-ports.ts";
 import { type Lookup, UNKNOWN } from "../caching/read-cache.ts";
 import { scanPages } from "../scans/scan.ts";
-import { inSameMoment, Walk } from "../scans/walk.ts";
+import { inSameReadView, Walk } from "../scans/walk.ts";
 import type { Watcher } from "./conflicts.ts";
 import { keyName } from "../keys/key-names.ts";
 import { checkStoredLength } from "../keys/value-limit.ts";
-import type { LastingMoment } from "./lasting-moment.ts";
+import type { LastingReadView } from "./lasting-read-view.ts";
 import { RangeCursor, type TransactionCursor } from "./range-cursor.ts";
 import {
   TRANSACTION_READS_MAX,
@@ -43,7 +43,7 @@ export interface Given {
   readonly isOfOneMoment: boolean;
   /** The id of the reservation of keys that the server holds for this attempt. */
   readonly reservation?: bigint | undefined;
-  readonly lasting?: LastingMoment | undefined;
+  readonly lasting?: LastingReadView | undefined;
   /** The future time to which this attempt looks ahead (Z13). Items that expire by then count as expired already. */
   readonly fromMs?: number | undefined;
 }
@@ -63,7 +63,7 @@ export class Body implements TrustingTransaction, Watcher {
    * Such reads need no validation.
    */
   isOfOneMoment: boolean;
-  /** True if a read failed because the volume has reused the blocks of its moment. */
+  /** True if a read failed because the volume has reused the blocks of its read view. */
   hasExpired = false;
   usesReserve = false;
   /** The reservations of enclosing transactions. Defined only if another transaction's body waits for this attempt. */
@@ -231,9 +231,9 @@ export class Body implements TrustingTransaction, Watcher {
     const { lasting } = this.#given;
     let hold: Pick<StoreLockHold, "release"> | undefined;
     try {
-      const moment = lasting?.covering(range.range);
-      if (moment !== undefined) {
-        const value = await inSameMoment(moment, () => moment.get(key)).catch((error: unknown) =>
+      const readView = lasting?.covering(range.range);
+      if (readView !== undefined) {
+        const value = await inSameReadView(readView, () => readView.get(key)).catch((error: unknown) =>
           this.#fail(error),
         );
         return this.#record(name, { key, range, value });
@@ -271,16 +271,16 @@ export class Body implements TrustingTransaction, Watcher {
   #committedPages(scan: TransactionScan): AsyncGenerator<readonly ScanItem[]> {
     const { range, isReverse, limit, signal = this.#signal } = scan;
     this.scanned.push(range);
-    const moment = this.#given.lasting?.covering(range);
-    if (moment !== undefined)
-      return new Walk(moment, range, { isReverse, isLiving: true }).pages(limit, Infinity);
+    const readView = this.#given.lasting?.covering(range);
+    if (readView !== undefined)
+      return new Walk(readView, range, { isReverse, isLiving: true }).pages(limit, Infinity);
     this.isOfOneMoment = false;
     return scanPages(this.#sources, { range, isReverse, limit, signal, isLiving: true });
   }
 
   async #judge(lifetime: Lifetime): Promise<boolean> {
-    const moment = this.isOfOneMoment ? this.#given.lasting?.moment : undefined;
-    const isAlive = await (moment?.isAlive(lifetime) ?? this.#livesNow(lifetime));
+    const readView = this.isOfOneMoment ? this.#given.lasting?.readView : undefined;
+    const isAlive = await (readView?.isAlive(lifetime) ?? this.#livesNow(lifetime));
     if (isAlive) this.alive.add(lifetime);
     return isAlive;
   }

@@ -17,6 +17,7 @@
  */
 import type { LockMode } from "@holdfast/lock-protocol";
 import type { KeyRange } from "@holdfast/wire-format";
+import { ReadViewTaker } from "../scans/read-view-taker.ts";
 import type { Operation, RangeRead } from "../types/operation.ts";
 import type { DeadlineCheck } from "../lifetimes/deadlines.ts";
 import { outlasts } from "../lifetimes/seen-alive.ts";
@@ -24,7 +25,6 @@ import type { SeenAlive } from "../types/lifetimes.ts";
 import { UNKNOWN } from "../caching/read-cache.ts";
 import type { CachedRange } from "../keys/lock-ranges.ts";
 import { isSameValue, type PastRead, readAtOneMoment } from "../reading/one-moment.ts";
-import { MomentTaker } from "../scans/moment-taker.ts";
 import { OperateOutcome, type ShipmentResult } from "../ports/served-messages.ts";
 import type { Call } from "../routing/router.ts";
 import { checkedSizeBytes, releaseAll, submit, want } from "../writing/submit.ts";
@@ -119,21 +119,21 @@ export class TransactionCommit {
 
   /** Validates a read-only attempt. True if all its reads were current at one moment. */
   async confirm(): Promise<boolean> {
-    const { reads, isOfOneMoment, hasJudged } = this.#body;
+    const { reads, isOfOneMoment: isOfOneReadView, hasJudged } = this.#body;
     const { failureCount } = this.#options;
     // A read-only transaction needs no validation if it has read from only one moment, has read nothing, or has made
     // only a single scan.
-    if (isOfOneMoment || reads.size + this.#ranges.length === 0) return true;
+    if (isOfOneReadView || reads.size + this.#ranges.length === 0) return true;
     if (reads.size === 0 && this.#ranges.length === 1) return true;
-    const needsMoment = this.#ranges.length > 0 || (hasJudged && failureCount !== 0);
+    const needsReadView = this.#ranges.length > 0 || (hasJudged && failureCount !== 0);
     // After its first conflict, a read-only transaction asks for no reservation of keys: its next attempt reads from
     // one moment, and so succeeds unless it reads other keys.
-    const call = this.#callFor([], failureCount === 0 || needsMoment ? undefined : failureCount);
+    const call = this.#callFor([], failureCount === 0 || needsReadView ? undefined : failureCount);
     // If the transaction read only one key, it need not check again that the item has not expired: the item was alive
     // when it was read.
     const isSingle = reads.size === 1 && this.#ranges.length === 0;
     if ((await this.#holdTogether(call)) && (isSingle || (await this.#stillLive()))) return true;
-    if (!needsMoment) return false;
+    if (!needsReadView) return false;
     const ofKeys = Array.from(call.wanted.keys(), ({ range }) => range);
     this.found = { ...NOTHING_FOUND, locks: [...ofKeys, ...this.#body.scanned] };
     return false;
@@ -232,7 +232,7 @@ export class TransactionCommit {
       // whereas repeating its reads is quick.
       await ports.lease.valid(call.signal);
       const now = this.#ranges.length === 0 ? await readAtOneMoment(this.#body.reads, reads) : undefined;
-      const isValid = now !== undefined || (await this.#holdAtAMoment());
+      const isValid = now !== undefined || (await this.#holdAtAReadView());
       this.#sources.check();
       // A read-only transaction writes no journal entry, so no check after a write would reveal that this member was
       // evicted. Its reads count only if the lease is still valid.
@@ -249,25 +249,25 @@ export class TransactionCommit {
    */
   async #holdAsFollowed({ signal }: Call): Promise<boolean | undefined> {
     const all = { reads: [...this.#body.reads.values()], ranges: this.#ranges };
-    const taker = new MomentTaker(this.#sources, signal);
+    const taker = new ReadViewTaker(this.#sources, signal);
     for (;;) {
-      const moment = await taker.follow(spansOf(all));
-      if (moment === undefined) return undefined;
+      const readView = await taker.follow(spansOf(all));
+      if (readView === undefined) return undefined;
       try {
-        const now = this.#ranges.length === 0 ? await readAt(moment, this.#body.reads) : undefined;
-        const isValid = now === undefined ? await holdAt(moment, all) : this.#agreesWith(now);
+        const now = this.#ranges.length === 0 ? await readAt(readView, this.#body.reads) : undefined;
+        const isValid = now === undefined ? await holdAt(readView, all) : this.#agreesWith(now);
         this.#sources.check();
-        if (await taker.isExact(moment)) return isValid;
+        if (await taker.isExact(readView)) return isValid;
       } catch (error) {
-        await taker.after(error, moment);
+        await taker.after(error, readView);
       }
     }
   }
 
-  #holdAtAMoment(): Promise<boolean> {
+  #holdAtAReadView(): Promise<boolean> {
     const all = { reads: [...this.#body.reads.values()], ranges: this.#ranges };
-    const taker = new MomentTaker(this.#sources, this.#options.signal);
-    return taker.read(spansOf(all), (moment) => holdAt(moment, all));
+    const taker = new ReadViewTaker(this.#sources, this.#options.signal);
+    return taker.read(spansOf(all), (readView) => holdAt(readView, all));
   }
 
   /** Checks that the items read are still alive, which proves that they were alive at the earlier validation too. */
@@ -314,9 +314,9 @@ export class TransactionCommit {
     watches.watchRanges(this.#ranges, this.#body);
     await commits.settled(commits.position);
     if (this.#isOvertaken) return false;
-    const taker = new MomentTaker(this.#sources, this.#options.signal);
-    const changed = await taker.read(this.#ranges, (moment) =>
-      findChanged(moment, this.#ranges, this.#alive?.fromMs),
+    const taker = new ReadViewTaker(this.#sources, this.#options.signal);
+    const changed = await taker.read(this.#ranges, (readView) =>
+      findChanged(readView, this.#ranges, this.#alive?.fromMs),
     );
     if (changed !== undefined) this.#body.overtakenAt = rangeName(changed);
     return !this.#isOvertaken;

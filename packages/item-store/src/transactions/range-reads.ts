@@ -4,11 +4,11 @@
  * A transaction keeps a hash in place of the items, so a count of a million needs no memory and a message stays short.
  */
 import { equalBytes, hash128, HASH128_BYTES, type KeyRange } from "@holdfast/wire-format/internal";
+import type { ReadView } from "../scans/read-view.ts";
 import type { Operation, RangeRead } from "../types/operation.ts";
 import { outlasts } from "../lifetimes/seen-alive.ts";
 import { isSameValue, type PastRead } from "../reading/one-moment.ts";
 import type { ScanItem } from "../types/items.ts";
-import type { Moment } from "../scans/moment.ts";
 import { Walk } from "../scans/walk.ts";
 
 /** Each item is hashed with a prefix: the hash so far, and the length of its key. */
@@ -41,13 +41,13 @@ export class ItemsHash {
  * @param fromMs - The time to which the attempt has looked ahead.
  */
 export async function findChanged(
-  moment: Moment,
+  readView: ReadView,
   reads: readonly RangeRead[],
   fromMs?: number,
 ): Promise<RangeRead | undefined> {
   for (const read of reads) {
     const { isReverse, itemCount, hash } = read;
-    const [walk, now] = [new Walk(moment, read, { isReverse, isLiving: true }), new ItemsHash()];
+    const [walk, now] = [new Walk(readView, read, { isReverse, isLiving: true }), new ItemsHash()];
     // Reading one extra item suffices to detect a change, however much the range has grown.
     while (!walk.isOver && now.itemCount <= itemCount)
       for (const item of await walk.next(itemCount + 1 - now.itemCount))
@@ -63,23 +63,23 @@ export interface AllReads {
   readonly ranges: readonly RangeRead[];
 }
 
-/** The key ranges that a moment must cover for {@link holdAt}. */
+/** The key ranges that a read view must cover for {@link holdAt}. */
 export function spansOf({ reads, ranges }: AllReads): readonly KeyRange[] {
   return [...ranges, ...reads.map(({ key }) => ({ start: key, end: key }))];
 }
 
 /** Rereads the keys of `past` at this moment. */
 export async function readAt(
-  moment: Moment,
+  readView: ReadView,
   past: ReadonlyMap<string, PastRead>,
 ): Promise<ReadonlyMap<string, PastRead>> {
   const now = new Map<string, PastRead>();
-  for (const [name, read] of past) now.set(name, { ...read, value: await moment.get(read.key) });
+  for (const [name, read] of past) now.set(name, { ...read, value: await readView.get(read.key) });
   return now;
 }
 
 /** True if all reads give the same results at this moment. */
-export async function holdAt(moment: Moment, { reads, ranges }: AllReads): Promise<boolean> {
-  for (const { key, value } of reads) if (!isSameValue(value, await moment.get(key))) return false;
-  return (await findChanged(moment, ranges)) === undefined;
+export async function holdAt(readView: ReadView, { reads, ranges }: AllReads): Promise<boolean> {
+  for (const { key, value } of reads) if (!isSameValue(value, await readView.get(key))) return false;
+  return (await findChanged(readView, ranges)) === undefined;
 }

@@ -13,7 +13,7 @@ import { CancelledError, doublingPause, sleep, unlessAborted } from "@holdfast/e
 import { ConflictError } from "../errors/store-errors.ts";
 import { Body } from "./body.ts";
 import { TransactionCommit, type Found, NOTHING_FOUND } from "./commit.ts";
-import { type LastingMoment, takeLastingMoment } from "./lasting-moment.ts";
+import { type LastingReadView, takeLastingReadView } from "./lasting-read-view.ts";
 import { LockRangeSet } from "./lock-range-set.ts";
 import { LookAhead } from "./look-ahead.ts";
 import type { TrustingTransaction, TransactionSources } from "./transaction.ts";
@@ -59,7 +59,7 @@ export async function runTransaction<T>(
   let found: Found = guess === undefined ? NOTHING_FOUND : { values: guess, isOfOneMoment: false };
   // The lock ranges that a retry of the transaction reads from one moment. They accumulate across attempts, so that
   // they eventually cover a body whose keys depend on what it reads.
-  let momentLocks: LockRangeSet | undefined;
+  let readViewLocks: LockRangeSet | undefined;
   let lookAhead: LookAhead | undefined;
   let wasSlow = false;
   let outlastedCount = 0;
@@ -70,11 +70,11 @@ export async function runTransaction<T>(
   router.sharedCommits.runningCount += 1;
   try {
     for (let attemptCount = 1; attemptCount <= TRANSACTION_ATTEMPTS_MAX; attemptCount += 1) {
-      let lasting: LastingMoment | undefined;
+      let lasting: LastingReadView | undefined;
       if (found.locks !== undefined) {
-        momentLocks ??= new LockRangeSet();
-        for (const range of found.locks) momentLocks.add(range);
-        lasting = await takeLastingMoment(sources, momentLocks, signal);
+        readViewLocks ??= new LockRangeSet();
+        for (const range of found.locks) readViewLocks.add(range);
+        lasting = await takeLastingReadView(sources, readViewLocks, signal);
       }
       const fromMs = lookAhead?.begin();
       const given = (lasting ?? fromMs) === undefined ? found : { ...found, lasting, fromMs };

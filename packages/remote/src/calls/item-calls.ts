@@ -64,12 +64,12 @@ export const getValues: Call<ValuesRequest, Values> = {
     const items = await client.openings.items(source);
     if (!("transaction" in items) || portOf(items).live === undefined)
       return await readValues(keys, (group) => items.getMany(group, { signal }));
-    if (moment !== undefined) return await readFrom(client.scans.momentOf(moment), keys, signal);
+    if (moment !== undefined) return await readFrom(client.scans.readViewOf(moment), keys, signal);
     if ((laterCount ?? 0) === 0) {
       const page = await readAtOneMoment(items, keys, signal);
       if (laterCount === undefined || page.values.length === keys.length) return page;
     }
-    return await readFrom(await client.openMoment(items, execution), keys, signal);
+    return await readFrom(await client.openReadView(items, execution), keys, signal);
   },
 };
 

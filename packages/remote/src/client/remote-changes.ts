@@ -88,8 +88,8 @@ export class RemoteChanges {
     const { found } = await (base.kind === "snapshot"
       ? this.#calls.ask(listSnapshots, request, options)
       : this.#calls.ask(listBookmarks, request, options));
-    const moment = found.find(({ name }) => name === base.name);
-    if (moment === undefined) throw unknownBase(base);
-    return moment.guid;
+    const version = found.find(({ name }) => name === base.name);
+    if (version === undefined) throw unknownBase(base);
+    return version.guid;
   }
 }

@@ -1,7 +1,7 @@
 /* Code that is shared by calls inside and outside of transactions. */
 import {
   type Dataset,
-  type DatasetMoment,
+  type DatasetReadView,
   type LifetimeOptions,
   type VolumeChange,
 } from "@holdfast/item-store/internal";
@@ -42,13 +42,13 @@ export async function readAtOneMoment(
   return await items.transaction((part) => readValues(keys, (group) => part.getMany(group)), { signal });
 }
 
-/** Like {@link readValues}, from a moment that is held. */
+/** Like {@link readValues}, from a read view that is held. */
 export function readFrom(
-  moment: DatasetMoment,
+  readView: DatasetReadView,
   keys: readonly Uint8Array[],
   signal: AbortSignal | undefined,
 ): Promise<Values> {
-  return moment.read((items) => readValues(keys, async (group) => await items.getMany(group, signal)));
+  return readView.read((items) => readValues(keys, async (group) => await items.getMany(group, signal)));
 }
 
 /** The changes of writes, as the member's volume takes them. */

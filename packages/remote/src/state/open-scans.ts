@@ -1,9 +1,9 @@
 /*
  * The member's side of scans through a socket. A scan keeps its point in time only while its generator lives, so the member keeps the generator between
  * two answers. A scan that fits into one answer is never kept, and no limit applies to it. A `getMany` of several answers
- * keeps a moment too, so it counts as a scan.
+ * keeps a read view too, so it counts as a scan.
  */
-import type { DatasetMoment, Entry } from "@holdfast/item-store/internal";
+import type { DatasetReadView, Entry } from "@holdfast/item-store/internal";
 import { overLimit } from "../errors.ts";
 import { MEMBER_SCANS_MAX, SCANS_MAX, type StepSize } from "../limits.ts";
 import type { ScanPage } from "../messages/item-messages.ts";
@@ -24,7 +24,7 @@ export interface ScanPool {
 interface OpenScan {
   readonly answers?: AsyncGenerator<ScanPage, void, void>;
   /** In place of `answers`, for a `getMany`. */
-  readonly moment?: DatasetMoment;
+  readonly readView?: DatasetReadView;
   isCounted: boolean;
 }
 
@@ -68,35 +68,35 @@ export class OpenScans {
     }
   }
 
-  /** Keeps a moment until {@link close}. @throws ClientError `ERR_HOLDFAST_CLIENT_LIMIT` if too many scans are open, and releases it. */
-  hold(handle: number, moment: DatasetMoment): void {
-    const scan = { moment, isCounted: false };
+  /** Keeps a read view until {@link close}. @throws ClientError `ERR_HOLDFAST_CLIENT_LIMIT` if too many scans are open, and releases it. */
+  hold(handle: number, readView: DatasetReadView): void {
+    const scan = { readView, isCounted: false };
     try {
       this.#admit(scan);
     } catch (error) {
-      moment.release();
+      readView.release();
       throw error;
     }
     this.#scans.set(handle, scan);
   }
 
-  momentOf(handle: number): DatasetMoment {
-    const moment = this.#scans.get(handle)?.moment;
-    if (moment === undefined) throw unknownScan(handle);
-    return moment;
+  readViewOf(handle: number): DatasetReadView {
+    const readView = this.#scans.get(handle)?.readView;
+    if (readView === undefined) throw unknownScan(handle);
+    return readView;
   }
 
   has(handle: number): boolean {
     return this.#scans.has(handle);
   }
 
-  /** Frees the place at once, and the moment when the read under way has ended. Idempotent. */
+  /** Frees the place at once, and the read view when the read under way has ended. Idempotent. */
   async close(handle: number): Promise<void> {
     const scan = this.#scans.get(handle);
     if (scan === undefined) return;
     this.#scans.delete(handle);
     if (scan.isCounted) this.#add(-1);
-    scan.moment?.release();
+    scan.readView?.release();
     await scan.answers?.return();
   }
 

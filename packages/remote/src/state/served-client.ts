@@ -2,12 +2,12 @@
 import { type Clock, invariant, onAbort } from "@holdfast/environment/internal";
 import {
   type Dataset,
-  type DatasetMoment,
+  type DatasetReadView,
   type Entry,
   type ItemOwner,
   portOf,
   type Snapshot,
-  takeMoment,
+  takeReadView,
 } from "@holdfast/item-store/internal";
 import type { OpenObject } from "@holdfast/object-store";
 import { overLimit } from "../errors.ts";
@@ -156,13 +156,13 @@ export class ServedClient {
     return first;
   }
 
-  /** Takes a moment of a member's dataset. It stays open until the call is dropped. */
-  async openMoment(items: Dataset, { handle, signal }: Opener): Promise<DatasetMoment> {
-    const moment = await takeMoment(portOf(items), signal);
-    invariant(moment !== undefined, "a member's dataset has moments");
-    this.scans.hold(handle, moment);
+  /** Takes a read view of a member's dataset. It stays open until the call is dropped. */
+  async openReadView(items: Dataset, { handle, signal }: Opener): Promise<DatasetReadView> {
+    const readView = await takeReadView(portOf(items), signal);
+    invariant(readView !== undefined, "a member's dataset has read views");
+    this.scans.hold(handle, readView);
     onAbort(signal, () => void this.scans.close(handle));
-    return moment;
+    return readView;
   }
 
   /** True if the call with this number has left something open. */

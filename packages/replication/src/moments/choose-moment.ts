@@ -9,7 +9,7 @@ import type { DatasetVersion } from "@holdfast/environment";
 import { isFormerMain, momentOf, type Replica } from "./replica-groups.ts";
 
 /** Snapshots that were taken together. */
-export interface Moment {
+export interface ReplicaMoment {
   /** The one that has arrived last. */
   readonly snapshot: DatasetVersion;
   readonly holders: ReadonlyMap<Replica, DatasetVersion>;
@@ -20,20 +20,20 @@ export interface Moment {
 }
 
 /** The result for one group. */
-export interface MomentChoice {
+export interface ReplicaMomentChoice {
   /** The newest moment that can be restored. */
-  readonly chosen: Moment | undefined;
+  readonly chosen: ReplicaMoment | undefined;
   /** The moments after it, newest first. */
-  readonly passed: readonly Moment[];
+  readonly passed: readonly ReplicaMoment[];
   /** The first of them that no unfinished run explains. */
-  readonly doubted: Moment | undefined;
+  readonly doubted: ReplicaMoment | undefined;
 }
 
 /** @param isAskedFor - The operator's selection of snapshots, if there is one. */
 export function chooseMoment(
   group: readonly Replica[],
   isAskedFor?: (version: DatasetVersion) => boolean,
-): MomentChoice {
+): ReplicaMomentChoice {
   const moments = momentsOf(group).filter(({ snapshot }) => isAskedFor?.(snapshot) ?? true);
   const complete = moments.filter(({ lacking }) => lacking.length === 0);
   const chosen = complete.find(({ isSettled }) => isSettled) ?? (isAskedFor && complete[0]);
@@ -43,13 +43,13 @@ export function chooseMoment(
 }
 
 /** Newest first, by their arrival: a volume numbers the snapshots of all its datasets in one order, and a clock may have been set back. */
-function momentsOf(group: readonly Replica[]): readonly Moment[] {
+function momentsOf(group: readonly Replica[]): readonly ReplicaMoment[] {
   const all = new Map<string, Map<Replica, DatasetVersion>>();
   for (const replica of group)
     for (const [key, snapshot] of replica.snapshots)
       all.set(key, (all.get(key) ?? new Map<Replica, DatasetVersion>()).set(replica, snapshot));
   const settled = new Set(group.flatMap(settledSnapshots).map(momentOf));
-  const moments = [...all].map(([key, holders]): Moment => {
+  const moments = [...all].map(([key, holders]): ReplicaMoment => {
     const snapshot = [...holders.values()].reduce((a, b) => (a.order > b.order ? a : b));
     const existed = existenceAt(snapshot.createdMs, [...holders.keys()]);
     const lacking = group.filter((replica) => !holders.has(replica) && existed(replica));
@@ -85,7 +85,7 @@ function existenceAt(atMs: number, holders: readonly Replica[]): (replica: Repli
   };
 }
 
-function isAfter(moment: Moment, other: Moment): boolean {
+function isAfter(moment: ReplicaMoment, other: ReplicaMoment): boolean {
   for (const [replica, { order }] of moment.holders) {
     const otherOrder = other.holders.get(replica)?.order;
     if (otherOrder !== undefined) return order > otherOrder;
@@ -94,6 +94,6 @@ function isAfter(moment: Moment, other: Moment): boolean {
 }
 
 /** The options that select one moment. */
-export function momentOptions({ snapshot }: Moment): readonly string[] {
+export function momentOptions({ snapshot }: ReplicaMoment): readonly string[] {
   return ["--snapshots", `^${snapshot.name.replaceAll(".", "[.]")}$`];
 }

@@ -4,7 +4,12 @@ import { ReplicationError } from "../replication-error.ts";
 import type { SettledOptions } from "../run/options.ts";
 import type { DatasetPair } from "../run/dataset-pair.ts";
 import { namesText } from "../run/volume-findings.ts";
-import { chooseMoment, type Moment, type MomentChoice, momentOptions } from "./choose-moment.ts";
+import {
+  chooseMoment,
+  momentOptions,
+  type ReplicaMoment,
+  type ReplicaMomentChoice,
+} from "./choose-moment.ts";
 import {
   formerPath,
   isFormerMain,
@@ -22,7 +27,7 @@ export interface RestorePlan {
   /** False if the target has had a finished run. A standing copy of a replica goes on with a warning where a first run refuses. */
   readonly isFirst: boolean;
   /** A newer moment that all datasets have, but whose run has not finished. */
-  readonly unsettled: Moment | undefined;
+  readonly unsettled: ReplicaMoment | undefined;
   readonly warnings: readonly string[];
 }
 
@@ -40,7 +45,7 @@ export function planRestore(options: SettledOptions, pairs: readonly DatasetPair
   const living = groupsToRestore(options, groups);
   const lasts = new Map<string, DatasetVersion | undefined>();
   const warnings: string[] = [];
-  let unsettled: Moment | undefined;
+  let unsettled: ReplicaMoment | undefined;
   for (const group of living.length === 0 || options.allowsMixed ? groups : living) {
     const choice = chooseMoment(group, options.selection);
     const { chosen, passed, doubted } = choice;
@@ -111,8 +116,8 @@ function withFormerNames(
 
 function choiceWarnings(
   { source }: SettledOptions,
-  chosen: Moment,
-  [newest]: readonly Moment[],
+  chosen: ReplicaMoment,
+  [newest]: readonly ReplicaMoment[],
 ): readonly string[] {
   if (!chosen.isSettled) return [`in ${source.nameOf("")}, ${flawOf(chosen)}`];
   if (newest === undefined) return [];
@@ -132,7 +137,7 @@ function mixtureWarnings(lasts: ReadonlyMap<string, DatasetVersion | undefined>)
 }
 
 /** Says why a moment is not restored. */
-export function flawOf(moment: Moment | undefined): string {
+export function flawOf(moment: ReplicaMoment | undefined): string {
   if (moment === undefined) return "the first run was interrupted before any snapshot arrived";
   const { snapshot, lacking } = moment;
   return lacking.length === 0
@@ -140,7 +145,7 @@ export function flawOf(moment: Moment | undefined): string {
     : `the snapshot "${snapshot.name}" is missing in ${namesText(lacking.map(({ path }) => path))}`;
 }
 
-function refusal(options: SettledOptions, { chosen, passed, doubted }: MomentChoice): Error {
+function refusal(options: SettledOptions, { chosen, passed, doubted }: ReplicaMomentChoice): Error {
   const moment = doubted ?? passed[0];
   const lacking = moment?.lacking.map(({ path }) => options.source.nameOf(path).replace(/^.*#/s, "")) ?? [];
   const ways = [`${options.source.nameOf("")} cannot be restored at its newest moment: ${flawOf(moment)}`];

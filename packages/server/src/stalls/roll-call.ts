@@ -51,7 +51,7 @@ interface Answers {
 }
 
 /** A point in time, by `clock.now()` and by `clock.elapsed()`. */
-interface Moment {
+interface Instant {
   readonly nowMs: number;
   readonly elapsedMs: number;
 }
@@ -78,7 +78,7 @@ export class RollCall {
   #earlierCallsCount = 0;
   #calledMs = Number.NEGATIVE_INFINITY;
   /** A time just before the start of the latest check of the device that found no later term. */
-  #checked: Moment | undefined;
+  #checked: Instant | undefined;
 
   constructor(options: RollCallOptions) {
     this.#options = options;

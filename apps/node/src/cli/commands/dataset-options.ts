@@ -1,5 +1,5 @@
 /* The options of `holdfast dataset`, `promote` and `df`. The implementations are loaded on demand. */
-import { refuseMoment } from "@holdfast/remote/internal";
+import { refuseVersion } from "@holdfast/remote/internal";
 import type { Command } from "commander";
 import { common, type CommonOptions, gather, reachOf } from "../options/common-options.ts";
 import type { DatasetCommand, PropertyFlags } from "./dataset.ts";
@@ -83,7 +83,7 @@ function addTreeCommands(dataset: Command): void {
 
 /** The argument after the volume names an existing dataset. */
 function onDataset(command: Command, ...args: readonly string[]): Command {
-  return common(command, ...args).hook("preAction", () => refuseMoment(command.args[1]));
+  return common(command, ...args).hook("preAction", () => refuseVersion(command.args[1]));
 }
 
 function withProperties(command: Command): Command {

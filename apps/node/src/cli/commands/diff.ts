@@ -3,8 +3,8 @@ import type { ChangedEntry } from "@holdfast/item-store";
 import {
   checkItem,
   nameWithin,
-  parseMoment,
-  parseSecondMoment,
+  parseSecondVersion,
+  parseVersion,
   readChanges,
 } from "@holdfast/remote/internal";
 import { type KeyEncoding, LIMIT_MAX, parseKey, parseLimit } from "@holdfast/text";
@@ -32,8 +32,8 @@ export function runDiff(
   words: { readonly from: string; readonly to: string },
   flags: DiffFlags,
 ): Promise<void> {
-  const from = parseMoment(words.from, ["@", "#"]);
-  const to = parseSecondMoment(words.to, from, "@");
+  const from = parseVersion(words.from, ["@", "#"]);
+  const to = parseSecondVersion(words.to, from, "@");
   const prefix = boundOf(flags.prefix, flags);
   let after = boundOf(flags.after, flags);
   checkRange({ prefix, after }, "read");

@@ -7,9 +7,9 @@ import {
   type Caller,
   cloneSnapshot,
   isMemberAddress,
-  type Moment,
-  parseMoment,
+  parseVersion,
   rollBack,
+  type WrittenVersion,
 } from "@holdfast/remote/internal";
 import { UsageError } from "@holdfast/text";
 import { MemberCaller } from "@holdfast/volume-node/light";
@@ -35,7 +35,7 @@ export async function runRollback(
   { demote }: { readonly demote: boolean },
 ): Promise<void> {
   const { url, isJson, isConfirmed } = command;
-  const moment = parseMoment(command.snapshot);
+  const moment = parseVersion(command.snapshot);
   const { dataset, name } = moment;
   if (!isConfirmed)
     throw new UsageError(
@@ -51,7 +51,7 @@ export async function runRollback(
 
 /** Copies a snapshot into a new dataset. */
 export async function runClone(command: RestoreCommand, clone: string): Promise<void> {
-  const moment = parseMoment(command.snapshot);
+  const moment = parseVersion(command.snapshot);
   const { dataset, name } = moment;
   const copied = await (isMemberAddress(command.url)
     ? copyAtMember(command, (access) => access.call(cloneSnapshot, { dataset, name, newName: clone }))
@@ -63,7 +63,7 @@ export async function runClone(command: RestoreCommand, clone: string): Promise<
 
 function copy(
   command: RestoreCommand,
-  { dataset }: Moment,
+  { dataset }: WrittenVersion,
   work: (items: Dataset, options: CloneOptions) => Promise<unknown>,
 ): Promise<Copied> {
   const { url, reach, snapshot } = command;

@@ -4,13 +4,13 @@ import {
   createBookmark,
   destroyBookmark,
   destroySnapshot,
-  momentText,
   nameWithin,
-  parseMoment,
-  parseSecondMoment,
+  parseSecondVersion,
+  parseVersion,
   setHold,
   type Sign,
   takeSnapshots,
+  versionText,
 } from "@holdfast/remote/internal";
 import { NotFoundError, tableOr, timeText, UsageError } from "@holdfast/text";
 import { findBookmarks, findSnapshots, forEachOf, parseSelection } from "../options/find-moments.ts";
@@ -29,7 +29,7 @@ export function runSnapshotCreate(
   { url, isJson, reach, recursive }: DatasetCommand,
   words: readonly string[],
 ): Promise<void> {
-  const moments = words.map((word) => parseMoment(word));
+  const moments = words.map((word) => parseVersion(word));
   const [name = "", other] = new Set(moments.map((moment) => moment.name));
   if (other !== undefined)
     throw new UsageError(
@@ -41,7 +41,7 @@ export function runSnapshotCreate(
     await print(
       isJson,
       { snapshots },
-      snapshots.map((snapshot) => `created snapshot "${momentText(snapshot)}"`),
+      snapshots.map((snapshot) => `created snapshot "${versionText(snapshot)}"`),
     );
   });
 }
@@ -68,7 +68,7 @@ export function runSnapshotDestroy(
   { url, isJson, reach, recursive, isConfirmed }: DatasetCommand,
   word: string,
 ): Promise<void> {
-  const { dataset, name } = parseMoment(word);
+  const { dataset, name } = parseVersion(word);
   const what = `snapshot "${word}"${recursive ? " and those of its name below it" : ""}`;
   if (!isConfirmed)
     throw new UsageError(
@@ -85,11 +85,11 @@ export function runBookmarkCreate(
   { url, isJson, reach }: DatasetCommand,
   words: { readonly source: string; readonly name: string | undefined },
 ): Promise<void> {
-  const source = parseMoment(words.source, ["@", "#"]);
-  const target = parseSecondMoment(words.name ?? source.name, source, "#");
+  const source = parseVersion(words.source, ["@", "#"]);
+  const target = parseSecondVersion(words.name ?? source.name, source, "#");
   return withAccess(url, reach, async (access) => {
     const bookmark = await access.call(createBookmark, { ...target, source: nameWithin(source) });
-    await print(isJson, bookmark, [`created bookmark "${momentText(target)}"`]);
+    await print(isJson, bookmark, [`created bookmark "${versionText(target)}"`]);
   });
 }
 
@@ -108,7 +108,7 @@ export function runBookmarkList(
 
 /** Destroys a bookmark. It keeps no values, so this needs no confirmation. */
 export function runBookmarkDestroy({ url, isJson, reach }: DatasetCommand, word: string): Promise<void> {
-  const { dataset, name } = parseMoment(word, ["#"]);
+  const { dataset, name } = parseVersion(word, ["#"]);
   return withAccess(url, reach, async (access) => {
     await access.call(destroyBookmark, { dataset, name });
     await print(isJson, { dataset, name }, [`destroyed bookmark "${word}"`]);
@@ -120,7 +120,7 @@ export function runHold(
   { url, isJson, reach, recursive }: DatasetCommand,
   { snapshot, tag }: HoldWords,
 ): Promise<void> {
-  const selection = { ...parseMoment(snapshot), recursive };
+  const selection = { ...parseVersion(snapshot), recursive };
   return withAccess(url, reach, async (access) => {
     const snapshots = await findSnapshots(access, selection);
     const holds = snapshots.map(({ dataset, name, guid }) => ({ dataset, name, guid, tag }));
@@ -134,7 +134,7 @@ export function runRelease(
   { url, isJson, reach, recursive }: DatasetCommand,
   { snapshot, tag }: HoldWords,
 ): Promise<void> {
-  const selection = { ...parseMoment(snapshot), recursive };
+  const selection = { ...parseVersion(snapshot), recursive };
   return withAccess(url, reach, async (access) => {
     const holds = holdsOf(await findSnapshots(access, selection)).filter((hold) => hold.tag === tag);
     if (holds.length === 0)
@@ -152,7 +152,7 @@ export function runHoldList(
   const selection = { ...parseSelection(word, "@"), recursive };
   return withReadAccess(url, reach, async (access) => {
     const holds = holdsOf(await findSnapshots(access, selection));
-    const rows = holds.map((hold) => [momentText(hold), hold.tag]);
+    const rows = holds.map((hold) => [versionText(hold), hold.tag]);
     await print(isJson, { holds }, tableOr("no holds", ["SNAPSHOT", "TAG"], rows));
   });
 }
@@ -160,7 +160,7 @@ export function runHoldList(
 type Hold = Record<"dataset" | "name" | "guid" | "tag", string>;
 
 function holdLines(verb: string, holds: readonly Hold[]): readonly string[] {
-  return holds.map((hold) => `${verb} the hold "${hold.tag}" on "${momentText(hold)}"`);
+  return holds.map((hold) => `${verb} the hold "${hold.tag}" on "${versionText(hold)}"`);
 }
 
 function holdsOf(snapshots: readonly SnapshotInfo[]): readonly Hold[] {
@@ -170,5 +170,5 @@ function holdsOf(snapshots: readonly SnapshotInfo[]): readonly Hold[] {
 }
 
 function cellsOf(info: BookmarkInfo, sign: Sign): readonly string[] {
-  return [momentText({ ...info, sign }), timeText(info.createdMs), info.guid];
+  return [versionText({ ...info, sign }), timeText(info.createdMs), info.guid];
 }

@@ -1,5 +1,5 @@
 /* `holdfast ttl`. */
-import { checkItem, getLifetime, lifetimeOf, refuseMoment } from "@holdfast/remote/internal";
+import { checkItem, getLifetime, lifetimeOf, refuseVersion } from "@holdfast/remote/internal";
 import { nameOfKey, NotFoundError } from "@holdfast/text";
 import { toExportedKey } from "../options/record-format.ts";
 import { print } from "../output/output.ts";
@@ -11,7 +11,7 @@ import type { ItemsTarget } from "./items.ts";
 export function runTtl(target: ItemsTarget, key: Buffer, reach: ReachOptions): Promise<void> {
   const { dataset, isJson } = target;
   checkItem(key, undefined);
-  refuseMoment(dataset);
+  refuseVersion(dataset);
   return withItems(target, { ...reach, use: "reading" }, async (access) => {
     const lifetime = lifetimeOf(await access.call(getLifetime, { dataset: { name: dataset }, key }));
     if (lifetime === undefined)

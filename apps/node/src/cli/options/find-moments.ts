@@ -6,10 +6,10 @@ import {
   listBookmarks,
   type ListCall,
   listSnapshots,
-  type Moment,
-  momentText,
-  parseMoment,
+  parseVersion,
   type Sign,
+  versionText,
+  type WrittenVersion,
 } from "@holdfast/remote/internal";
 import type { CommandAccess } from "@holdfast/volume-node/light";
 import { ExitCode, exitCodeFor } from "../exit-codes.ts";
@@ -26,7 +26,7 @@ const WIDTH = 32;
 
 /** Reads DATASET, a moment, or no word. */
 export function parseSelection(word: string | undefined, sign: Sign): Selection {
-  return word !== undefined && /[@#]/.test(word) ? parseMoment(word, [sign]) : { dataset: word };
+  return word !== undefined && /[@#]/.test(word) ? parseVersion(word, [sign]) : { dataset: word };
 }
 
 /** Snapshots by dataset, oldest first. @throws {@link SnapshotError} when a name matches none. */
@@ -40,7 +40,7 @@ export function findBookmarks(access: CommandAccess, selection: Selection): Prom
 }
 
 /** The identity that a name has now. */
-export async function guidOf(access: CommandAccess, moment: Moment): Promise<string> {
+export async function guidOf(access: CommandAccess, moment: WrittenVersion): Promise<string> {
   const [found] = await (moment.sign === "@" ? findSnapshots : findBookmarks)(access, moment);
   invariant(found !== undefined, "a name that matches nothing is refused");
   return found.guid;
@@ -49,8 +49,8 @@ export async function guidOf(access: CommandAccess, moment: Moment): Promise<str
 /** The source for a paged scan. A snapshot is pinned by its GUID, so that another snapshot of the same name cannot continue the scan. */
 export async function pinnedSource(access: CommandAccess, source: string): Promise<string> {
   if (!source.includes("@")) return source;
-  const moment = parseMoment(source);
-  return `${momentText(moment)}@${await guidOf(access, moment)}`;
+  const moment = parseVersion(source);
+  return `${versionText(moment)}@${await guidOf(access, moment)}`;
 }
 
 /** Makes a request for each item, several at a time. The results are in the order of the items. */

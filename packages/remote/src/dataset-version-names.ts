@@ -1,9 +1,9 @@
 /*
- * How commands write moments: DATASET@SNAPSHOT and DATASET#BOOKMARK.
+ * How commands write dataset versions: DATASET@SNAPSHOT and DATASET#BOOKMARK.
  */
 
 /** A snapshot or a bookmark. */
-export interface MomentName {
+export interface DatasetVersionName {
   readonly dataset: string;
   readonly name: string;
 }
@@ -11,15 +11,15 @@ export interface MomentName {
 /** "@" stands before the name of a snapshot, "#" before that of a bookmark. */
 export type Sign = "@" | "#";
 
-/** A moment as it was written. */
-export interface Moment extends MomentName {
+/** A dataset version as it was written. */
+export interface WrittenVersion extends DatasetVersionName {
   readonly sign: Sign;
 }
 
 const FORMS = { "@": "DATASET@SNAPSHOT", "#": "DATASET#BOOKMARK" };
 
 /** Reads a word with one of `signs`. @throws RangeError */
-export function parseMoment(word: string, signs: readonly Sign[] = ["@"]): Moment {
+export function parseVersion(word: string, signs: readonly Sign[] = ["@"]): WrittenVersion {
   const [, dataset, written, name] = /^([^@#]+)([@#])([^@#]+)$/.exec(word) ?? [];
   const sign = signs.find((other) => other === written);
   if (dataset === undefined || name === undefined || sign === undefined)
@@ -29,21 +29,25 @@ export function parseMoment(word: string, signs: readonly Sign[] = ["@"]): Momen
   return { dataset, sign, name };
 }
 
-/** Reads a second moment of the dataset of `first`. The word may leave out the dataset, and then the sign. @throws RangeError */
-export function parseSecondMoment(
+/** Reads a second dataset version of the dataset of `first`. The word may leave out the dataset, and then the sign. @throws RangeError */
+export function parseSecondVersion(
   word: string,
-  { dataset }: Pick<MomentName, "dataset">,
+  { dataset }: Pick<DatasetVersionName, "dataset">,
   sign: Sign,
-): Moment {
+): WrittenVersion {
   const signed = /[@#]/.test(word) ? word : `${sign}${word}`;
-  const moment = parseMoment(/^[@#]/.test(signed) ? `${dataset}${signed}` : signed, [sign]);
-  if (moment.dataset !== dataset)
+  const version = parseVersion(/^[@#]/.test(signed) ? `${dataset}${signed}` : signed, [sign]);
+  if (version.dataset !== dataset)
     throw new RangeError(`"${word}" must belong to the dataset "${dataset}" too`);
-  return moment;
+  return version;
 }
 
-/** The reverse of {@link parseMoment}. */
-export function momentText({ dataset, name, sign = "@" }: MomentName & { readonly sign?: Sign }): string {
+/** The reverse of {@link parseVersion}. */
+export function versionText({
+  dataset,
+  name,
+  sign = "@",
+}: DatasetVersionName & { readonly sign?: Sign }): string {
   return `${dataset}${sign}${name}`;
 }
 
@@ -51,15 +55,15 @@ export function momentText({ dataset, name, sign = "@" }: MomentName & { readonl
 export function sourceOf(dataset: string, at: string | undefined): string {
   if (`${dataset}${at ?? ""}`.includes("#"))
     throw new RangeError('"#" names a bookmark, which has no items; only "holdfast diff" starts from one');
-  if (at === undefined) return dataset.includes("@") ? momentText(parseMoment(dataset)) : dataset;
+  if (at === undefined) return dataset.includes("@") ? versionText(parseVersion(dataset)) : dataset;
   if (dataset.includes("@")) throw new RangeError("--at and --dataset DATASET@SNAPSHOT exclude each other");
   // "main" is the default, which a whole name overrides.
   const isWhole = dataset === "main" && at.indexOf("@") > 0;
-  return momentText(isWhole ? parseMoment(at) : parseSecondMoment(at, { dataset }, "@"));
+  return versionText(isWhole ? parseVersion(at) : parseSecondVersion(at, { dataset }, "@"));
 }
 
-/** @throws RangeError if a word that must name a dataset names a moment. */
-export function refuseMoment(word: string | undefined): void {
+/** @throws RangeError if a word that must name a dataset names a dataset version. */
+export function refuseVersion(word: string | undefined): void {
   if (word === undefined || !/[@#]/.test(word)) return;
   const kind = word.includes("@") ? "snapshot" : "bookmark";
   throw new RangeError(
@@ -75,7 +79,7 @@ export function writableName(dataset: string): string {
   );
 }
 
-/** A moment as the calls of its dataset take it. */
-export function nameWithin({ sign, name }: Moment): string {
+/** A dataset version as the calls of its dataset take it. */
+export function nameWithin({ sign, name }: WrittenVersion): string {
   return sign === "#" ? `#${name}` : name;
 }

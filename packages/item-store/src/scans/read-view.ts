@@ -1,6 +1,6 @@
 /*
  * The items of a store at one moment: its memtables and its manifest, captured without an await in between, and the time. The
- * captured data is immutable, so a moment needs no lock. It is valid for the lock ranges that were held at the capture (W6).
+ * captured data is immutable, so a read view needs no lock. It is valid for the lock ranges that were held at the capture (W6).
  */
 import type { Clock } from "@holdfast/environment";
 import {
@@ -12,7 +12,7 @@ import {
 } from "@holdfast/segment/internal";
 import type { Key, KeyRange } from "@holdfast/wire-format";
 import type { Follower } from "../following/follower.ts";
-import type { ItemTable, MomentTable } from "../memtable/item-table.ts";
+import type { ItemTable, ReadViewTable } from "../memtable/item-table.ts";
 import type { CommitDeadlines } from "../lifetimes/deadlines.ts";
 import type { Lifetimes } from "../lifetimes/lifetimes.ts";
 import type { Census } from "../types/lifetimes.ts";
@@ -21,15 +21,15 @@ import type { ManifestRenewal } from "../flushing/manifest-renewal.ts";
 import type { Memtables } from "../flushing/memtables.ts";
 import type { HeldLocks, StoreManifestView, StorePorts } from "../ports/store-ports.ts";
 import type { ReadCache } from "../caching/read-cache.ts";
-import type { DeletedStretches, MomentRows } from "./deleted-stretches.ts";
+import type { DeletedStretches, ReadViewRows } from "./deleted-stretches.ts";
 import type { ScanPace } from "./scan-pace.ts";
 import type { ScanValues } from "../reading/page.ts";
 import type { SegmentLookup } from "../reading/segment-lookup.ts";
 import type { Locking } from "../routing/spans.ts";
 import type { SparedSegments } from "./spared-segments.ts";
 
-/** The dependencies for capturing and reading a {@link Moment}. */
-export interface MomentSources {
+/** The dependencies for capturing and reading a {@link ReadView}. */
+export interface ReadViewSources {
   readonly ports: StorePorts;
   readonly ranges: LockRanges;
   readonly memtables: Memtables;
@@ -50,26 +50,26 @@ export interface MomentSources {
   check(): void;
 }
 
-/** The time and the live owners by which a moment decides whether items have expired. */
-export interface MomentEnds {
+/** The time and the live owners by which a read view decides whether items have expired. */
+export interface ReadViewEnds {
   readonly nowMs: ReturnType<Clock["wallMs"]>;
-  /** The live owners of ephemeral items. If undefined, all owners are assumed alive, which {@link Moment.isExact} verifies. */
+  /** The live owners of ephemeral items. If undefined, all owners are assumed alive, which {@link ReadView.isExact} verifies. */
   readonly census: Census | undefined;
   /**
-   * For a read through the server's feed: all in-memory tables that the moment reads, in place of this member's
+   * For a read through the server's feed: all in-memory tables that the read view reads, in place of this member's
    * memtables.
    */
   readonly overlay?: {
-    readonly tables: readonly MomentTable[];
-    /** The tables from which `tables` are made, unless the moment reads different ones for different keys. */
+    readonly tables: readonly ReadViewTable[];
+    /** The tables from which `tables` are made, unless the read view reads different ones for different keys. */
     readonly origins: readonly ItemTable[] | undefined;
     readonly hasOwnedRows: boolean;
   };
 }
 
 /** A consistent view of a store at one point in time. */
-export class Moment {
-  readonly sources: MomentSources;
+export class ReadView {
+  readonly sources: ReadViewSources;
   readonly signal: AbortSignal | undefined;
   readonly view: StoreManifestView;
   readonly version: bigint;
@@ -78,9 +78,9 @@ export class Moment {
    * ranges has none, and adds nothing to the cache.
    */
   readonly stamp: number | undefined;
-  readonly ends: MomentEnds;
-  readonly #tables: readonly MomentTable[];
-  readonly #rows: MomentRows | undefined;
+  readonly ends: ReadViewEnds;
+  readonly #tables: readonly ReadViewTable[];
+  readonly #rows: ReadViewRows | undefined;
   #assumed: Set<bigint> | undefined;
   /**
    * Whether an owner of ephemeral items has ended, for the owners that the fetched list of live owners does not cover.
@@ -89,13 +89,13 @@ export class Moment {
   #asked: Map<bigint, boolean> | undefined;
 
   /**
-   * @param when - For a new moment of the present state: the time and the live owners that decide which items have
-   * expired. Or an existing moment of another store of the volume, to be read through `sources` from now on.
+   * @param when - For a new read view of the present state: the time and the live owners that decide which items have
+   * expired. Or an existing read view of another store of the volume, to be read through `sources` from now on.
    */
-  constructor(sources: MomentSources, when: MomentEnds | Moment, signal: AbortSignal | undefined) {
+  constructor(sources: ReadViewSources, when: ReadViewEnds | ReadView, signal: AbortSignal | undefined) {
     this.sources = sources;
     this.signal = signal;
-    if (when instanceof Moment) {
+    if (when instanceof ReadView) {
       ({ ends: this.ends, view: this.view, version: this.version } = when);
       this.#tables = when.#tables;
       this.#asked = when.#asked;

@@ -1,5 +1,5 @@
 /*
- * Captures a consistent view (moment) of ranges of which some are read from the server's feed (D41 in docs/internals/protocols/served-ranges.md).
+ * Captures a read view of ranges of which some are read from the server's feed (D41 in docs/internals/protocols/served-ranges.md).
  *
  * The member holds the locks of the other ranges from before it reads the feed until the capture, and applies no write of its own in
  * between. So the view is as of that reading. If this is not possible, the caller sends its read to the server, or takes the locks.
@@ -8,10 +8,10 @@ import type { LockMode } from "@holdfast/lock-protocol";
 import { equalBytes, type KeyRange } from "@holdfast/wire-format/internal";
 import type { Census } from "../types/lifetimes.ts";
 import { type CachedRange, runOf } from "../keys/lock-ranges.ts";
-import { Moment, type MomentSources } from "./moment.ts";
 import { releaseAll } from "../writing/submit.ts";
 import type { HeldLocks } from "../ports/store-ports.ts";
 import type { Following, Sight } from "../following/following.ts";
+import { ReadView, type ReadViewSources } from "./read-view.ts";
 
 /**
  * The most attempts to capture a read snapshot from the server's feed. A local write, a new manifest or the end of an
@@ -26,19 +26,19 @@ const NO_LOCKS: HeldLocks = new Map();
 export interface FollowedRead {
   /** The key ranges, each within one dataset. */
   readonly ranges: readonly KeyRange[];
-  /** True if the moment must record which owners of ephemeral items are alive. */
+  /** True if the read view must record which owners of ephemeral items are alive. */
   readonly needsCensus: boolean;
   readonly signal: AbortSignal | undefined;
 }
 
 /**
- * Captures a moment through the feed. Returns undefined at once if none of the ranges is followed, and resolves with
+ * Captures a read view through the feed. Returns undefined at once if none of the ranges is followed, and resolves with
  * undefined if the capture fails.
  */
-export function followedMoment(
-  sources: MomentSources,
+export function followedReadView(
+  sources: ReadViewSources,
   read: FollowedRead,
-): Promise<Moment | undefined> | undefined {
+): Promise<ReadView | undefined> | undefined {
   const { follower, ranges } = sources;
   const { following } = follower;
   if (following === undefined) return undefined;
@@ -65,27 +65,27 @@ export function followedMoment(
   return new Capture(sources, { following, followed: [...followed], hasOthers, read }).take(rest);
 }
 
-/** A moment of `keys`, which lie in one followed lock range or dataset, if the feed can be read synchronously. It has passed the check of the lease. */
-export function tryFollowedMoment(
-  sources: MomentSources,
+/** A read view of `keys`, which lie in one followed lock range or dataset, if the feed can be read synchronously. It has passed the check of the lease. */
+export function tryFollowedReadView(
+  sources: ReadViewSources,
   lock: CachedRange,
   keys: KeyRange,
-): Moment | undefined {
+): ReadView | undefined {
   const { following } = sources.follower;
   const sight = following?.trySight();
   if (following === undefined || sight === undefined) return undefined;
   sources.follower.scanned(lock, keys);
   const read = { ranges: [keys], needsCensus: false, signal: undefined };
-  return momentAt(sources, { following, followed: [lock], hasOthers: false, read }, sight, undefined);
+  return readViewAt(sources, { following, followed: [lock], hasOthers: false, read }, sight, undefined);
 }
 
-/** Captures the moment directly after the feed was read to its end. */
-function momentAt(
-  sources: MomentSources,
+/** Captures the read view directly after the feed was read to its end. */
+function readViewAt(
+  sources: ReadViewSources,
   { following, followed, hasOthers, read }: Subject,
   { nowMs }: Sight,
   census: Census | undefined,
-): Moment | undefined {
+): ReadView | undefined {
   const theirs = following.capture(followed, nowMs);
   if (theirs === undefined || sources.deadlines.overdueIn(read.ranges, nowMs) !== undefined) return undefined;
   const tables = hasOthers
@@ -93,7 +93,7 @@ function momentAt(
     : theirs;
   const origins = hasOthers ? undefined : following.overlay.tables;
   const overlay = { tables, origins, hasOwnedRows: following.overlay.hasOwnedRows };
-  return new Moment(sources, { nowMs, census, overlay }, read.signal);
+  return new ReadView(sources, { nowMs, census, overlay }, read.signal);
 }
 
 interface Subject {
@@ -105,10 +105,10 @@ interface Subject {
 }
 
 class Capture {
-  readonly #sources: MomentSources;
+  readonly #sources: ReadViewSources;
   readonly #subject: Subject;
 
-  constructor(sources: MomentSources, subject: Subject) {
+  constructor(sources: ReadViewSources, subject: Subject) {
     this.#sources = sources;
     this.#subject = subject;
   }
@@ -118,15 +118,15 @@ class Capture {
    *
    * @param scanned - The ranges whose datasets are not followed whole.
    */
-  async take(scanned: readonly KeyRange[]): Promise<Moment | undefined> {
+  async take(scanned: readonly KeyRange[]): Promise<ReadView | undefined> {
     const { followed, hasOthers, read } = this.#subject;
     const call = { wanted: NO_WANTS, scanned, except: followed, signal: read.signal };
     const held = hasOthers ? await this.#sources.lockUnlessServed(call) : NO_LOCKS;
     if (held === undefined) return undefined;
     try {
       for (let count = 0; count < ATTEMPTS_MAX; count += 1) {
-        const moment = read.needsCensus ? await this.#withCensus() : await this.#look(undefined);
-        if (moment !== "spoiled") return moment;
+        const readView = read.needsCensus ? await this.#withCensus() : await this.#look(undefined);
+        if (readView !== "spoiled") return readView;
       }
       return undefined;
     } finally {
@@ -138,23 +138,23 @@ class Capture {
    * Captures a read snapshot from the feed, together with the set of live owners of ephemeral items. The server may
    * commit at any time, so the attempt counts only if that set is the same before and after the feed is read.
    */
-  async #withCensus(): Promise<Moment | "spoiled" | undefined> {
+  async #withCensus(): Promise<ReadView | "spoiled" | undefined> {
     const [{ lifetimes }, { signal }] = [this.#sources, this.#subject.read];
     const before = await lifetimes.census(signal);
-    const moment = await this.#look(before);
-    if (!(moment instanceof Moment) || before.bytes === undefined) return undefined;
+    const readView = await this.#look(before);
+    if (!(readView instanceof ReadView) || before.bytes === undefined) return undefined;
     const { bytes } = await lifetimes.census(signal);
-    return bytes !== undefined && equalBytes(bytes, before.bytes) ? moment : "spoiled";
+    return bytes !== undefined && equalBytes(bytes, before.bytes) ? readView : "spoiled";
   }
 
-  #look(census: Census | undefined): Moment | undefined | Promise<Moment | "spoiled" | undefined> {
+  #look(census: Census | undefined): ReadView | undefined | Promise<ReadView | "spoiled" | undefined> {
     const sight = this.#subject.following.trySight();
     return sight === undefined
       ? this.#lookByRequest(census)
-      : momentAt(this.#sources, this.#subject, sight, census);
+      : readViewAt(this.#sources, this.#subject, sight, census);
   }
 
-  async #lookByRequest(census: Census | undefined): Promise<Moment | "spoiled" | undefined> {
+  async #lookByRequest(census: Census | undefined): Promise<ReadView | "spoiled" | undefined> {
     const [{ memtables }, { following, hasOthers, read }] = [this.#sources, this.#subject];
     const [table, { rowCount }] = [memtables.active, memtables.active];
     const sight = await following.askForSight(read.signal);
@@ -162,6 +162,6 @@ class Capture {
     const hasWritten = hasOthers && (memtables.active !== table || table.rowCount !== rowCount);
     return hasWritten || !following.shows(sight)
       ? "spoiled"
-      : momentAt(this.#sources, this.#subject, sight, census);
+      : readViewAt(this.#sources, this.#subject, sight, census);
   }
 }

@@ -1,27 +1,27 @@
-/* Runs any number of read-only transaction bodies on one read snapshot (moment). None of them needs a validation (W11). */
+/* Runs any number of read-only transaction bodies on one read view. None of them needs a validation (W11). */
 import type { Cancel } from "@holdfast/environment";
 import type { KeyRange } from "@holdfast/wire-format";
 import { Body } from "./body.ts";
 import { NOTHING_FOUND } from "./commit.ts";
-import { takeLastingMoment } from "./lasting-moment.ts";
+import { takeLastingReadView } from "./lasting-read-view.ts";
 import { LockRangeSet } from "./lock-range-set.ts";
 import type { TrustingTransaction, TransactionSources } from "./transaction.ts";
 
 /** A read snapshot of a range of keys. The bodies must not read outside that range. */
-export interface MomentReader {
+export interface ReadViewReader {
   readonly read: <R>(run: (transaction: TrustingTransaction) => Promise<R>) => Promise<R>;
   readonly release: Cancel;
 }
 
 /** Captures the present state of `range`, which lies within one dataset. */
-export async function takeMomentReader(
+export async function takeReadViewReader(
   sources: TransactionSources,
   range: KeyRange,
   signal: AbortSignal | undefined,
-): Promise<MomentReader> {
+): Promise<ReadViewReader> {
   const locks = new LockRangeSet();
   locks.add(range);
-  const lasting = await takeLastingMoment(sources, locks, signal);
+  const lasting = await takeLastingReadView(sources, locks, signal);
   return {
     async read(run) {
       const body = new Body(sources, { ...NOTHING_FOUND, lasting }, signal);
