@@ -10,21 +10,21 @@ import { type Deferred, deferred, invariant, isRangeError } from "@holdfast/envi
 import { webAssemblyHost } from "@holdfast/wire-format/stable";
 
 /** One piece of a pool's memory, in use by one request. */
-export interface Slot {
+export interface PoolBuffer {
   /** Where it starts in {@link AlignedPool.memory}. */
   readonly start: number;
   readonly sizeBytes: number;
 }
 
 /** Slots of one size. */
-export interface SlotClass {
+export interface BufferClass {
   /** Bytes of each, a multiple of 4096. */
   readonly sizeBytes: number;
   readonly count: number;
 }
 
 /** 10 MiB for the whole process: 256 single blocks, 32 medium and 7 large requests at once. */
-export const DEFAULT_SLOT_CLASSES: readonly SlotClass[] = [
+export const DEFAULT_SLOT_CLASSES: readonly BufferClass[] = [
   { sizeBytes: 4096, count: 256 },
   { sizeBytes: 65_536, count: 32 },
   { sizeBytes: 1_048_576, count: 7 },
@@ -41,7 +41,7 @@ export class AlignedPool {
   readonly #classes: readonly FreeSlots[];
 
   /** @param classes - Sizes in rising order. */
-  constructor(classes: readonly SlotClass[] = DEFAULT_SLOT_CLASSES) {
+  constructor(classes: readonly BufferClass[] = DEFAULT_SLOT_CLASSES) {
     const total = classes.reduce((sum, { sizeBytes, count }) => sum + sizeBytes * count, 0);
     const pages = Math.ceil(total / PAGE_BYTES);
     this.memory = Buffer.from(alignedMemory(pages), 0, pages * PAGE_BYTES);
@@ -58,12 +58,12 @@ export class AlignedPool {
   }
 
   /** Lends a slot of at least `sizeBytes`, at once if one is free. Who asks first is served first. */
-  take(sizeBytes: number): Slot | Promise<Slot> {
+  take(sizeBytes: number): PoolBuffer | Promise<PoolBuffer> {
     return this.#classOf(sizeBytes).take();
   }
 
   /** Lends a slot of at least `sizeBytes` if one is free. */
-  tryTake(sizeBytes: number): Slot | undefined {
+  tryTake(sizeBytes: number): PoolBuffer | undefined {
     return this.#classOf(sizeBytes).tryTake();
   }
 
@@ -73,12 +73,12 @@ export class AlignedPool {
   }
 
   /** The first bytes of a slot. */
-  view({ start }: Slot, lengthBytes: number): Uint8Array {
+  view({ start }: PoolBuffer, lengthBytes: number): Uint8Array {
     return new Uint8Array(this.memory.buffer, start, lengthBytes);
   }
 
   /** Takes a slot back. */
-  give(slot: Slot): void {
+  give(slot: PoolBuffer): void {
     this.#classOf(slot.sizeBytes).give(slot);
   }
 
@@ -92,10 +92,10 @@ export class AlignedPool {
 class FreeSlots {
   readonly sizeBytes: number;
   readonly #count: number;
-  readonly #free: Slot[];
-  readonly #waiting: Deferred<Slot>[] = [];
+  readonly #free: PoolBuffer[];
+  readonly #waiting: Deferred<PoolBuffer>[] = [];
 
-  constructor(sizeBytes: number, free: Slot[]) {
+  constructor(sizeBytes: number, free: PoolBuffer[]) {
     this.sizeBytes = sizeBytes;
     this.#count = free.length;
     this.#free = free;
@@ -105,19 +105,19 @@ class FreeSlots {
     return 2 * this.#free.length >= this.#count;
   }
 
-  take(): Slot | Promise<Slot> {
+  take(): PoolBuffer | Promise<PoolBuffer> {
     const slot = this.#free.pop();
     if (slot !== undefined) return slot;
-    const waiting = deferred<Slot>();
+    const waiting = deferred<PoolBuffer>();
     this.#waiting.push(waiting);
     return waiting.promise;
   }
 
-  tryTake(): Slot | undefined {
+  tryTake(): PoolBuffer | undefined {
     return this.#free.pop();
   }
 
-  give(slot: Slot): void {
+  give(slot: PoolBuffer): void {
     const next = this.#waiting.shift();
     if (next === undefined) this.#free.push(slot);
     else next.resolve(slot);

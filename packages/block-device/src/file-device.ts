@@ -15,7 +15,7 @@
 import { BLOCK_BYTES, DeviceError, invariant, type WriteOptions } from "@holdfast/environment";
 import { after, checkBytes, DONE, messageOf } from "@holdfast/environment/stable";
 import { isPageAligned } from "@holdfast/wire-format/stable";
-import type { AlignedPool, Slot } from "./aligned-pool.ts";
+import type { AlignedPool, PoolBuffer } from "./aligned-pool.ts";
 import type { BlockingCalls } from "./blocking-calls.ts";
 import {
   checkRequest,
@@ -532,7 +532,7 @@ export class FileDevice implements OpenedBlockDevice {
    * Reads in the thread pool, and repeats the read outside the pool if that is full. The abandoned first read then
    * writes only into its own buffer slot, which it keeps until it has ended.
    */
-  #readOrRepeat(transfer: Transfer, slot: Slot): Promise<void> {
+  #readOrRepeat(transfer: Transfer, slot: PoolBuffer): Promise<void> {
     const memory = this.#pool.view(slot, transfer.bytes.length);
     let isWanted = true;
     const read = async (): Promise<void> => {

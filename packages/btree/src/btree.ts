@@ -29,9 +29,7 @@ import {
 } from "@holdfast/environment/stable";
 import { BlockRef, NO_BLOCK } from "@holdfast/wire-format";
 import { BLOCK_PAYLOAD_BYTES, equalBytes } from "@holdfast/wire-format/stable";
-import { type ScanRange, TreeCursor, type TreeEntry } from "./cursor.ts";
 import { type Change, type TreeState, applyChange } from "./edit.ts";
-import { flushState } from "./flush.ts";
 import { TREE_KEY_BYTES_MAX, TREE_VALUE_BYTES_MAX } from "./limits.ts";
 import {
   type Child,
@@ -45,6 +43,8 @@ import { NODE_CACHE_NODES_DEFAULT, NodeCache } from "./node-cache.ts";
 import type { NodeReader, NodeWriter } from "./node-ports.ts";
 import { NodeSource, ROOT_PLACE, placeOf } from "./node-source.ts";
 import { reachedBlocks } from "./reached-blocks.ts";
+import { type ScanRange, TreeCursor, type TreeEntry } from "./tree-cursor.ts";
+import { flushState } from "./write-nodes.ts";
 
 /** Least {@link BTreeOptions.payloadBytesMax}: room for keys of 5 bytes. */
 const PAYLOAD_BYTES_MIN = 164;

@@ -1,5 +1,5 @@
 export { BTree, type BTreeOptions, TreeSnapshot } from "./btree.ts";
-export type { ScanRange, TreeEntry } from "./cursor.ts";
+export type { ScanRange, TreeEntry } from "./tree-cursor.ts";
 export { TreeCorruptError, type TreeCorruptFacts } from "./errors.ts";
 export { NodeCache } from "./node-cache.ts";
 export { decodeNode } from "./node-codec.ts";

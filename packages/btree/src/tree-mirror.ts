@@ -8,11 +8,11 @@ import { invariant } from "@holdfast/environment";
 import { bigintIn, copyBytes, objectWith, U64_MAX } from "@holdfast/environment/stable";
 import type { BlockRef } from "@holdfast/wire-format";
 import { compareBytes, equalBytes } from "@holdfast/wire-format/stable";
-import type { TreeEntry } from "./cursor.ts";
 import type { Leaf, TreeNode } from "./node.ts";
 import { type Place, checkPlace, decodeNode } from "./node-codec.ts";
 import type { NodeReader } from "./node-ports.ts";
 import { ROOT_PLACE, placeOf } from "./node-source.ts";
+import type { TreeEntry } from "./tree-cursor.ts";
 
 /** Nodes that are read at a time: enough to hide the latency of a disk. */
 const READS_MAX = 16;

@@ -16,7 +16,7 @@ import { equalBytes } from "@holdfast/wire-format/internal";
 import type { CacheLink } from "./cache-link.ts";
 import { WrongDigestError } from "./failures.ts";
 
-interface Check {
+interface DigestCheck {
   readonly object: number;
   readonly digest: Uint8Array;
   readonly hash: ReturnType<NonNullable<Cryptography["sha256"]>>;
@@ -35,7 +35,7 @@ export function isUnverified(head: ObjectHead): boolean {
 export class DigestChecks {
   readonly #link: CacheLink;
   readonly #cryptography: Cryptography;
-  readonly #checks: Map<number, Check> = new Map();
+  readonly #checks: Map<number, DigestCheck> = new Map();
 
   constructor(link: CacheLink, cryptography: Cryptography) {
     this.#link = link;
@@ -94,7 +94,7 @@ export class DigestChecks {
     };
   }
 
-  #join(head: ObjectHead): Check | undefined {
+  #join(head: ObjectHead): DigestCheck | undefined {
     const digest = head.attributes.sha256;
     const hash = isUnverified(head) ? this.#cryptography.sha256?.() : undefined;
     if (digest === undefined || hash === undefined) return undefined;
@@ -107,13 +107,13 @@ export class DigestChecks {
     return check;
   }
 
-  #leave(check: Check): void {
+  #leave(check: DigestCheck): void {
     check.handlesCount -= 1;
     if (check.handlesCount === 0 && this.#checks.get(check.object) === check)
       this.#checks.delete(check.object);
   }
 
-  async #catchUp(check: Check, inner: OpenObject, options: FetchOptions): Promise<void> {
+  async #catchUp(check: DigestCheck, inner: OpenObject, options: FetchOptions): Promise<void> {
     let offset = check.hashedBytes;
     for await (const bytes of inner.stream({ ...options, start: offset })) {
       this.#absorb(check, { offset, bytes, size: inner.size });
@@ -122,7 +122,7 @@ export class DigestChecks {
   }
 
   #absorb(
-    check: Check,
+    check: DigestCheck,
     { offset, bytes, size }: { readonly offset: number; readonly bytes: Uint8Array; readonly size: number },
   ): void {
     if (offset > check.hashedBytes || offset + bytes.length <= check.hashedBytes) return;

@@ -7,8 +7,8 @@ import { type Clock, type Cryptography, isBytes, type Origin, OriginError } from
 import type { ClaimedRange } from "@holdfast/on-demand";
 import { equalBytes } from "@holdfast/wire-format/internal";
 import { abandon, type Attempt } from "./attempt.ts";
-import { Batches, type BatchesOptions } from "./batches.ts";
 import { failureOf, WrongDigestError } from "./failures.ts";
+import { FetchWrites, type FetchWritesOptions } from "./fetch-writes.ts";
 import type { FillLimits } from "./fill-limits.ts";
 
 /** One range, and the means to fetch it. */
@@ -20,7 +20,7 @@ export interface RangeJob {
   readonly clock: Clock;
   readonly cryptography: Cryptography;
   readonly limits: FillLimits;
-  readonly write: BatchesOptions["write"];
+  readonly write: FetchWritesOptions["write"];
 }
 
 /** Fetches and records a range. No write is in progress when it settles. */
@@ -29,7 +29,7 @@ export async function fetchRange(job: RangeJob): Promise<void> {
   const isLong = range.end - range.start > limits.pieceBytesMax;
   if (range.sha256 !== undefined && !isLong) return await fetchVerified(job, range.sha256);
   const firstBytes = range.isResumed || isLong ? limits.pieceBytesMin : limits.pieceBytesMax;
-  const batches = new Batches({
+  const batches = new FetchWrites({
     clock,
     write,
     start: range.start,

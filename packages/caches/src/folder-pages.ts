@@ -24,7 +24,7 @@ import { isAfter } from "./name-order.ts";
 const CURSORS_MAX = 16;
 const CURSOR_MS = 30_000;
 
-interface Cursor {
+interface FolderPlace {
   readonly folder: string;
   readonly entries: AsyncIterator<OriginEntry>;
   readonly aborter: Aborter;
@@ -36,7 +36,7 @@ interface Cursor {
 /** The listings of one fetcher. */
 export class FolderPages {
   readonly #clock: Clock;
-  readonly #kept: Map<Cursor, Cancel> = new Map();
+  readonly #kept: Map<FolderPlace, Cancel> = new Map();
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -87,19 +87,19 @@ export class FolderPages {
     for (const cursor of this.#kept.keys()) this.#drop(cursor);
   }
 
-  #take(cursor: Cursor): void {
+  #take(cursor: FolderPlace): void {
     this.#kept.get(cursor)?.();
     this.#kept.delete(cursor);
   }
 
-  #drop(cursor: Cursor): void {
+  #drop(cursor: FolderPlace): void {
     this.#take(cursor);
     cursor.aborter.abort();
     abandon(cursor.entries);
   }
 }
 
-function begin(origin: Origin, folder: string, attempt: Attempt): Cursor | undefined {
+function begin(origin: Origin, folder: string, attempt: Attempt): FolderPlace | undefined {
   const aborter = makeAborter();
   const user = { attempt };
   const options = { withLeftOut: true, onProgress: () => user.attempt.progressed() };

@@ -1,12 +1,12 @@
 import { ManualClock } from "@holdfast/memory-ports";
 import { PIECE_UNIT_BYTES as UNIT } from "@holdfast/on-demand/internal";
 import { expect, test } from "vitest";
-import { Batches } from "../src/batches.ts";
+import { FetchWrites } from "../src/fetch-writes.ts";
 
 /** Each write is noted as its offset and its length, in units. */
 function batchesOf(isNeeded = true) {
   const writes: number[][] = [];
-  const batches = new Batches({
+  const batches = new FetchWrites({
     clock: new ManualClock(),
     start: 10 * UNIT,
     firstBytes: UNIT,

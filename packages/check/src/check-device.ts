@@ -15,7 +15,7 @@ import {
 } from "@holdfast/environment/internal";
 import { readSuper, truncationOf, VOLUME_FORMAT_HASH } from "@holdfast/volume/internal";
 import { CheckRun, RESTORE } from "./check-run.ts";
-import { CommitFollower } from "./commit-follower.ts";
+import { MetadataCommitFollower } from "./metadata-commit-follower.ts";
 import { MemoryShelf, type NodeShelf } from "./node-shelf.ts";
 import { checkSupers, checkTerms, termBlocksOf } from "./parts/fixed-blocks.ts";
 import { checkJournals, journalBlocksOf } from "./parts/journals.ts";
@@ -72,7 +72,7 @@ export async function checkDevice(ports: CheckPorts, given?: CheckOptions): Prom
 async function checkParts(run: CheckRun, shelf: NodeShelf): Promise<void> {
   const { superBlock } = await readSuper(run.device, VOLUME_FORMAT_HASH);
   const { fsid } = superBlock;
-  const follower = new CommitFollower(run, superBlock, shelf);
+  const follower = new MetadataCommitFollower(run, superBlock, shelf);
   const copy = await follower.newest();
   const truncation = await truncationOf(run.device, copy.commit.layout);
   if (truncation !== undefined) throw truncation;

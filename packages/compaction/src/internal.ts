@@ -17,7 +17,7 @@ export type { CompactionPorts } from "./ports.ts";
 export { Acceptance, type RunRecord, decodeRunEntries, isRunEntry } from "./runs/run-entries.ts";
 export type { RunChange } from "./runs/run-table.ts";
 export { type Sinking, planSinking } from "./runs/sinking.ts";
-export { WaitingFlushes } from "./runs/waiting-flushes.ts";
+export { WaitingMemtableFlushes } from "./runs/waiting-memtable-flushes.ts";
 export * from "./versions/aside.ts";
 export type { Group, Groups } from "./versions/groups.ts";
 export type { DatasetBases, VolumeBases } from "./versions/bases.ts";

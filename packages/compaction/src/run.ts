@@ -20,7 +20,7 @@ import { isGain } from "./rewrite.ts";
 import { chunkLengthsOf } from "./versions/aside.ts";
 import { newestWithin } from "./versions/bases.ts";
 import { RowBases } from "./versions/row-bases.ts";
-import { VersionMerge } from "./versions/version-merge.ts";
+import { RowVersionMerge } from "./versions/version-merge.ts";
 import type { CompactionPorts } from "./ports.ts";
 
 /**
@@ -75,7 +75,7 @@ async function outputsOf(job: CompactionJob, ports: CompactionPorts): Promise<Ou
 }
 
 async function mergeJob(job: CompactionJob, ports: CompactionPorts): Promise<Written> {
-  if (job.past !== undefined) return await new VersionMerge(job, job.past, ports).run();
+  if (job.past !== undefined) return await new RowVersionMerge(job, job.past, ports).run();
   const output = new OutputRun(job, ports);
   const pace = new Pace(ports);
   try {

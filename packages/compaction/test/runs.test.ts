@@ -5,10 +5,10 @@ import { expect, test } from "vitest";
 import {
   type CompactionJob,
   ManifestView,
-  WaitingFlushes,
   planCompaction,
   planSinking,
   spansOf,
+  WaitingMemtableFlushes,
 } from "../src/internal.ts";
 import { letterKey, picture, refOf, words } from "./picture.ts";
 import { Store, type Write, textOf } from "./store.ts";
@@ -89,7 +89,7 @@ test("a run goes down behind older flushes and before newer ones", () => {
 test("small flushes that wait for a run are joined, and keep their deletions (I4)", () => {
   const view = accepted(["", "a-z"], "b-c e-f", Array(6).fill("a-z.~"));
 
-  const plan = new WaitingFlushes().plan(view, new Set(), 1024);
+  const plan = new WaitingMemtableFlushes().plan(view, new Set(), 1024);
 
   expect(plan).toMatchObject({ isRewrite: true, dropTombstones: false });
   expect(plan?.upper).toHaveLength(6);

@@ -8,7 +8,11 @@ import { keyOfBoot } from "../src/reservations/boot-key.ts";
 import { findWriters } from "../src/reservations/file-writers.ts";
 import { diskAt } from "../src/reservations/host-disk.ts";
 import { NvmeDisk } from "../src/reservations/nvme-disk.ts";
-import { type Obstacle, REGISTRATIONS_MAX, ReservationFence } from "../src/reservations/reservation-fence.ts";
+import {
+  DiskReservationFence,
+  type Obstacle,
+  REGISTRATIONS_MAX,
+} from "../src/reservations/reservation-fence.ts";
 import type { ReservedDisk } from "../src/reservations/reserved-disk.ts";
 import { ScsiDisk } from "../src/reservations/scsi-disk.ts";
 import { failed, printed, ReservingStorage } from "./reserving-storage.ts";
@@ -25,7 +29,7 @@ class Boot {
   readonly sleptMs: number[] = [];
   obstacle: Obstacle | undefined;
   onSleep: () => unknown = () => {};
-  readonly #fence: ReservationFence;
+  readonly #fence: DiskReservationFence;
 
   constructor(disk: ReservedDisk, bootId: string) {
     this.key = keyOfBoot(bootId);
@@ -38,7 +42,7 @@ class Boot {
       await this.onSleep();
     };
     const host = { key: this.key, checkSight: () => Promise.resolve(), whileUnwritten, sleep };
-    this.#fence = new ReservationFence(disk, host, DRAIN_MS);
+    this.#fence = new DiskReservationFence(disk, host, DRAIN_MS);
   }
 
   enrol(): Promise<string> {

@@ -1,5 +1,5 @@
-export { type CacheLimits, OPEN_SEGMENTS_MAX } from "./caching/cache-budget.ts";
-export { CACHE_BYTES_MIN } from "./caching/cache-pool.ts";
+export { OPEN_SEGMENTS_MAX, type ReadCacheLimits } from "./caching/read-cache-budget.ts";
+export { CACHE_BYTES_MIN } from "./caching/read-cache-pool.ts";
 export type {
   AnyChange,
   AnyDataset,

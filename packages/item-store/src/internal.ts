@@ -60,9 +60,9 @@ export { FollowReply, FollowRequest, LookReply, LookRequest } from "./ports/foll
 export type { FollowPorts } from "./ports/follow-ports.ts";
 export { partHas } from "./routing/parts.ts";
 export { partLockName, partOfLock } from "./ports/part-names.ts";
-export { SLOT_RANGE, SLOTS_PER_MEMBER } from "./ports/slots.ts";
-export { CacheBudget, type CacheLimits, OPEN_SEGMENTS_MAX } from "./caching/cache-budget.ts";
-export { CACHE_BYTES_MIN, CachePool } from "./caching/cache-pool.ts";
+export { SLOT_RANGE, SLOTS_PER_MEMBER } from "./ports/outcome-slots.ts";
+export { OPEN_SEGMENTS_MAX, ReadCacheBudget, type ReadCacheLimits } from "./caching/read-cache-budget.ts";
+export { CACHE_BYTES_MIN, ReadCachePool } from "./caching/read-cache-pool.ts";
 export * from "./flushing/shortage.ts";
 export { TableCursor, type TableRows } from "./memtable/table-cursor.ts";
 export type { TransactionCursor } from "./transactions/range-cursor.ts";

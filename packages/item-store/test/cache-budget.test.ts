@@ -2,8 +2,8 @@ import { deferred } from "@holdfast/environment";
 import { SparseDevice } from "@holdfast/memory-ports";
 import { type SegmentRef, SegmentWriter } from "@holdfast/segment";
 import { expect, test } from "vitest";
-import { CacheBudget } from "../src/caching/cache-budget.ts";
-import { CachePool } from "../src/caching/cache-pool.ts";
+import { ReadCacheBudget } from "../src/caching/read-cache-budget.ts";
+import { ReadCachePool } from "../src/caching/read-cache-pool.ts";
 import { CACHE_BYTES_MIN, datasetRange } from "../src/index.ts";
 import { OpenSegments } from "../src/reading/open-segments.ts";
 import { DATASET, FSID, Server, contents, key, openMember } from "./world.ts";
@@ -59,10 +59,13 @@ test("a pass over much data does not fill a large cache while that is held, and 
 /** Stores of the same items that share so many MiB. `second` runs a review, if any is due. */
 async function pooled(storesCount: number, totalMiB: number) {
   const reviews = new Set<() => void>();
-  const cachePool = new CachePool({ cacheBytes: totalMiB * 2 ** 20, textHeapBytesMax: 2 ** 20 }, (review) => {
-    reviews.add(review);
-    return () => void reviews.delete(review);
-  });
+  const cachePool = new ReadCachePool(
+    { cacheBytes: totalMiB * 2 ** 20, textHeapBytesMax: 2 ** 20 },
+    (review) => {
+      reviews.add(review);
+      return () => void reviews.delete(review);
+    },
+  );
   const server = await filled();
   const stores = Array.from(
     { length: storesCount },
@@ -157,7 +160,7 @@ for (let id = 0n; id < 40n; id += 1n) {
 }
 
 test("indexes take their room from the other caches, and those that are not used leave first", async () => {
-  const budget = new CacheBudget({ cacheBytes: 20_000 });
+  const budget = new ReadCacheBudget({ cacheBytes: 20_000 });
   const readers = new OpenSegments({ device, fsid: FSID, budget });
 
   for (const ref of refs) {
@@ -174,7 +177,7 @@ test("the indexes of merged segments leave although there is room", async () => 
   const readers = new OpenSegments({
     device,
     fsid: FSID,
-    budget: new CacheBudget(),
+    budget: new ReadCacheBudget(),
     isListed: ({ id }) => id >= 10n,
   });
 

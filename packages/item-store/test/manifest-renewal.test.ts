@@ -1,11 +1,11 @@
 import { expect, test } from "vitest";
 import { ManifestView } from "@holdfast/compaction";
 import type { SegmentRef } from "@holdfast/segment";
-import { ManifestRenewal } from "../src/flushing/manifest-renewal.ts";
+import { ManifestRefresh } from "../src/flushing/manifest-refresh.ts";
 
 test("a scan over many deletions looks for a newer manifest, once a second at most", () => {
   let [now, lookCount] = [0, 0];
-  const renewal = new ManifestRenewal({
+  const renewal = new ManifestRefresh({
     clock: { now: () => now, wallMs: () => 0, at: () => () => {}, yield: async () => {} },
     manifest: () => ({ version: 1n, view: ManifestView.EMPTY }),
     refreshManifest: async () => {

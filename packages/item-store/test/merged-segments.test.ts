@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { CacheBudget } from "../src/caching/cache-budget.ts";
+import { ReadCacheBudget } from "../src/caching/read-cache-budget.ts";
 import { SegmentLookup } from "../src/reading/segment-lookup.ts";
 import { FSID, key, openMember, Server, text } from "./world.ts";
 
@@ -16,7 +16,7 @@ test.each([
   const lookup = new SegmentLookup({
     device: server.device,
     fsid: FSID,
-    budget: new CacheBudget(),
+    budget: new ReadCacheBudget(),
     onSuspect: (segment) => suspects.push(segment),
   });
   if (isOpen) await Promise.all(refs.map((ref) => lookup.readers.open(ref)));

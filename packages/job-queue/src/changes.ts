@@ -11,6 +11,7 @@ import {
   failedKey,
   goneKey,
   INDEX_KEY,
+  type JobTicket,
   parsed,
   pointerKey,
   recordText,
@@ -19,7 +20,6 @@ import {
   rosterKey,
   type Rules,
   successorKeys,
-  type Ticket,
 } from "./records.ts";
 import { isOverAge, Retention } from "./retention.ts";
 import { isWholeIndex, States } from "./states.ts";
@@ -63,7 +63,7 @@ export type Change =
 
 /** A job that is enqueued when the current job with the same id has ended. */
 export interface Successor {
-  readonly ticket: Ticket;
+  readonly ticket: JobTicket;
   readonly isDelayed: boolean;
 }
 
@@ -198,7 +198,7 @@ export class Changes {
     return true;
   }
 
-  async #successorOf({ id, hasSuccessor }: Ticket): Promise<Successor | undefined> {
+  async #successorOf({ id, hasSuccessor }: JobTicket): Promise<Successor | undefined> {
     const [key] = successorKeys(id);
     return hasSuccessor && required<Successor>(key, (await this.#items.getMany([key]))[0]);
   }

@@ -18,6 +18,7 @@ import {
   failedKey,
   type Failure,
   goneKey,
+  type JobTicket,
   laterKey,
   type Placed,
   pointerKey,
@@ -27,7 +28,6 @@ import {
   resultKey,
   spareBytesOf,
   successorKeys,
-  type Ticket,
 } from "./records.ts";
 import { releaseId, type Retention } from "./retention.ts";
 import { insertReturned, type Returned, returnedOf } from "./returned.ts";
@@ -207,7 +207,7 @@ export class Endings {
   }
 
   /** Emits the "retried" event, and returns the ticket for the next attempt. */
-  #retried(job: Placed, whole: Reason): Ticket {
+  #retried(job: Placed, whole: Reason): JobTicket {
     const { items, events } = this.#parts;
     const [record, stored] = this.#fitted(job, whole, (ticket, reason) => ({ ...ticket, reason }));
     events?.tell({ type: "retried", id: record.id, atMs: items.nowMs, ...stored });
@@ -244,10 +244,10 @@ export class Endings {
    * Builds a record that includes the failure reason. If it would grow on a full database, the progress is dropped and
    * the message is truncated to fit.
    */
-  #fitted<Stored extends Ticket | Failure>(
+  #fitted<Stored extends JobTicket | Failure>(
     { key, ticket }: Placed,
     whole: Reason,
-    recordOf: (ticket: Ticket, reason: Reason) => Stored,
+    recordOf: (ticket: JobTicket, reason: Reason) => Stored,
   ): readonly [Stored, Reason] {
     const { isFull } = this.#parts;
     const record = recordOf(ticket, whole);

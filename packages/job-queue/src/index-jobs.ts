@@ -6,11 +6,11 @@ import { encodeJson } from "@holdfast/environment/internal";
 import type { ProcedureItems } from "@holdfast/item-store/internal";
 import {
   INDEX_KEY,
+  type JobTicket,
   parsed,
   pointerKey,
   pointerText,
   pointerTo,
-  type Ticket,
   WAITING_KEYS,
 } from "./records.ts";
 import { type Index, States } from "./states.ts";
@@ -26,7 +26,7 @@ export async function indexJobs(items: ProcedureItems): Promise<boolean> {
   await new States(items).read("head", "tail", "later");
   const rows = await items.scan({ from, to: WAITING_KEYS.to, limit: PAGE_JOBS + 1 });
   for (const { key, value } of rows.slice(0, PAGE_JOBS)) {
-    const ticket = parsed<Ticket>(value);
+    const ticket = parsed<JobTicket>(value);
     items.put(pointerKey(ticket.id), pointerText(pointerTo({ key, ticket })));
   }
   const index: Index = { from: rows[PAGE_JOBS]?.key };

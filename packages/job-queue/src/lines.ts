@@ -2,6 +2,7 @@
 import type { ProcedureItems } from "@holdfast/item-store/internal";
 import {
   endOf,
+  type JobTicket,
   laterKey,
   laterPrefix,
   numberIn,
@@ -15,7 +16,6 @@ import {
   recordText,
   required,
   sortable,
-  type Ticket,
   wokenKey,
 } from "./records.ts";
 import { heldKeysOf } from "./returned.ts";
@@ -32,7 +32,7 @@ export class Lines {
   }
 
   /** Appends a job to the ready ones of its priority. */
-  async append(ticket: Ticket): Promise<void> {
+  async append(ticket: JobTicket): Promise<void> {
     const hasPointers = await this.#states.hasPointers();
     const [{ tail }, priority] = [await this.#states.read("tail"), ticket.priority ?? 0];
     const number = tail[priority] ?? 0;
@@ -42,7 +42,7 @@ export class Lines {
   }
 
   /** Puts a job among the delayed ones. */
-  async postpone(ticket: Ticket): Promise<void> {
+  async postpone(ticket: JobTicket): Promise<void> {
     const hasPointers = await this.#states.hasPointers();
     const [{ later }, priority] = [await this.#states.read("later"), ticket.priority ?? 0];
     later.count += 1;
@@ -86,7 +86,7 @@ export class Lines {
     head.returned = head.returned.filter(({ key }) => !keys.includes(key));
     this.#states.changed("head");
     const texts = await this.#items.getMany(keys);
-    return keys.map((key, index) => ({ key, ticket: required<Ticket>(key, texts[index]) }));
+    return keys.map((key, index) => ({ key, ticket: required<JobTicket>(key, texts[index]) }));
   }
 
   #put(placed: Placed, hasPointer: boolean): void {
@@ -108,7 +108,7 @@ export class Lines {
     const texts = await this.#items.getMany(keys);
     const ready: Placed[] = [];
     for (const [index, key] of keys.entries()) {
-      const ticket = parsed<Ticket>(texts[index]);
+      const ticket = parsed<JobTicket>(texts[index]);
       if (ticket === undefined) break;
       ready.push({ key, ticket });
     }
@@ -129,7 +129,7 @@ export class Lines {
 
   async #scan(prefix: string, from: string, limit: number): Promise<Placed[]> {
     const items = await this.#items.scan({ from, to: endOf(prefix), limit });
-    return items.map(({ key, value }) => ({ key, ticket: parsed<Ticket>(value) }));
+    return items.map(({ key, value }) => ({ key, ticket: parsed<JobTicket>(value) }));
   }
 
   #pass(head: Head, priority: number, job: Placed): Placed {

@@ -13,6 +13,7 @@ import {
   endOf,
   FAILED_PREFIX,
   HEAD_KEY,
+  type JobTicket,
   LATER_KEY,
   laterPrefix,
   numberIn,
@@ -26,7 +27,6 @@ import {
   type Schedule,
   SCHEDULE_PREFIX,
   TAIL_KEY,
-  type Ticket,
 } from "./records.ts";
 import { isOverAge } from "./retention.ts";
 import { heldKeysOf } from "./returned.ts";
@@ -285,7 +285,7 @@ function listed(items: TextReads, rank: number, keysFrom: (key: string) => strin
 }
 
 function locatedOf(key: string, text: string): Located {
-  const record = parsed<Ticket | Ending>(text);
+  const record = parsed<JobTicket | Ending>(text);
   return "ticket" in record ? { key, ticket: record.ticket, ending: record } : { key, ticket: record };
 }
 

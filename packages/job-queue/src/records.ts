@@ -34,7 +34,7 @@ export interface Rules {
 }
 
 /** A job without its data. */
-export interface Ticket extends Rules {
+export interface JobTicket extends Rules {
   readonly id: string;
   readonly dueAtMs: number;
   /** The number of finished attempts. The running attempt of a taken job is not included. */
@@ -58,7 +58,7 @@ export interface Ticket extends Rules {
 /** A ticket with the key under which it is stored. */
 export interface Placed {
   readonly key: string;
-  readonly ticket: Ticket;
+  readonly ticket: JobTicket;
 }
 
 /** Why an attempt has failed. */
@@ -75,7 +75,7 @@ export interface Reason {
 
 /** A job that is not tried again. */
 export interface Failure extends Reason {
-  readonly ticket: Ticket;
+  readonly ticket: JobTicket;
   readonly failedAtMs: number;
   /** The job's sequence number among the failed jobs with a {@link KeepRule}. */
   readonly number?: number | undefined;
@@ -83,7 +83,7 @@ export interface Failure extends Reason {
 
 /** A completed job that is kept. */
 export interface Completion {
-  readonly ticket: Ticket;
+  readonly ticket: JobTicket;
   readonly finishedAtMs: number;
   /** The job's sequence number among the completed jobs with a {@link KeepRule}. */
   readonly number: number;
@@ -229,7 +229,7 @@ const MARK_BYTES = 40;
 const POINTER_LENGTH = 30;
 
 /** The value of a job's item, padded with spaces. */
-export function recordText(key: string, record: Ticket | Failure): string {
+export function recordText(key: string, record: JobTicket | Failure): string {
   const text = encodeJson(record);
   return text + " ".repeat(Math.max(0, spareBytesOf(key, record, text)));
 }
@@ -237,7 +237,7 @@ export function recordText(key: string, record: Ticket | Failure): string {
 /** The bytes of padding that a record needs to reach the job's reserved size. Negative if the record exceeds that size. */
 export function spareBytesOf(
   key: string,
-  record: Ticket | Failure,
+  record: JobTicket | Failure,
   text: string = encodeJson(record),
 ): number {
   const { id, dataLength, keepCompleted, keepFailed } = "ticket" in record ? record.ticket : record;
@@ -312,7 +312,11 @@ export function laterPrefix(priority: number): string {
 }
 
 /** The key of a delayed job. */
-export function laterKey({ id, priority = 0, dueAtMs }: Pick<Ticket, "id" | "priority" | "dueAtMs">): string {
+export function laterKey({
+  id,
+  priority = 0,
+  dueAtMs,
+}: Pick<JobTicket, "id" | "priority" | "dueAtMs">): string {
   return `${laterPrefix(priority)}${sortable(dueAtMs)}/${id}`;
 }
 

@@ -13,13 +13,13 @@ import { Lines } from "./lines.ts";
 import { setQueueRules, withQueueRules } from "./queue-rules.ts";
 import {
   dataKey,
+  type JobTicket,
   numberIn,
   parsed,
   type Placed,
   required,
   type Roster,
   rosterKey,
-  type Ticket,
   type WorkerIdentity,
 } from "./records.ts";
 import { Retention } from "./retention.ts";
@@ -69,7 +69,7 @@ export interface StepRequest {
 }
 
 /** A job that a worker has taken. */
-export interface TakenJob extends Pick<Ticket, "id" | "timeoutMs" | "schedule"> {
+export interface TakenJob extends Pick<JobTicket, "id" | "timeoutMs" | "schedule"> {
   readonly key: string;
   /** The number of this attempt, starting at 1. */
   readonly attempt: number;
@@ -250,18 +250,18 @@ class RosterWork {
   async report(progress: readonly Progress[]): Promise<void> {
     const texts = await this.#items.getMany(progress.map(({ key }) => key));
     for (const [index, { key, text }] of progress.entries())
-      this.#endings.report({ key, ticket: required<Ticket>(key, texts[index]) }, text);
+      this.#endings.report({ key, ticket: required<JobTicket>(key, texts[index]) }, text);
   }
 
   async tickets(keys: readonly string[]): Promise<readonly Placed[]> {
     const texts = keys.length === 0 ? [] : await this.#items.getMany(keys);
-    return keys.map((key, index) => ({ key, ticket: required<Ticket>(key, texts[index]) }));
+    return keys.map((key, index) => ({ key, ticket: required<JobTicket>(key, texts[index]) }));
   }
 
   async end(ended: readonly Ended[]): Promise<void> {
     const texts = ended.length === 0 ? [] : await this.#items.getMany(ended.map(({ key }) => key));
     for (const [index, { key, outcome }] of ended.entries())
-      await this.#endings.end({ key, ticket: required<Ticket>(key, texts[index]) }, outcome);
+      await this.#endings.end({ key, ticket: required<JobTicket>(key, texts[index]) }, outcome);
   }
 
   async makeUpTicks(roster: Roster): Promise<void> {

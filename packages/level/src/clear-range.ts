@@ -1,6 +1,6 @@
 import type { Change } from "@holdfast/item-store";
 import type { Calls } from "./calls.ts";
-import { Cursor, type CursorOptions } from "./cursor.ts";
+import { type EntryCursorOptions, EntryCursor } from "./entry-cursor.ts";
 import type { SharedSnapshot } from "./shared-snapshot.ts";
 
 /** Deletions of one transaction: enough to hide the cost of its commit. */
@@ -22,18 +22,22 @@ export function checkClearOptions(options: object): void {
 /** Deletes the keys that an iterator with these options would give, step by step. */
 export function clearRange(
   calls: Calls,
-  { isSync, ...options }: CursorOptions & { readonly isSync: boolean },
+  { isSync, ...options }: EntryCursorOptions & { readonly isSync: boolean },
   snapshot: SharedSnapshot | undefined,
 ): Promise<void> {
   const { range, limit } = options;
   return calls.clear({ range, isSync }, (remove) => {
-    const cursor = new Cursor(calls, { ...options, mayResume: true }, snapshot ?? calls.views.open(range));
+    const cursor = new EntryCursor(
+      calls,
+      { ...options, mayResume: true },
+      snapshot ?? calls.views.open(range),
+    );
     return removeAll(cursor, limit < 0 ? Infinity : limit, remove);
   });
 }
 
 async function removeAll(
-  cursor: Cursor,
+  cursor: EntryCursor,
   limit: number,
   remove: (changes: readonly Change[]) => Promise<unknown>,
 ): Promise<void> {

@@ -15,7 +15,7 @@ import {
 import { Calls } from "./calls.ts";
 import { checkClearOptions, clearRange } from "./clear-range.ts";
 import { borrowed, type Connection, lasting } from "./connection.ts";
-import { Cursor, type CursorOptions } from "./cursor.ts";
+import { type EntryCursorOptions, EntryCursor } from "./entry-cursor.ts";
 import { LevelLocationError } from "./errors.ts";
 import { batchCopier, bufferOf, canExist, type Format, inFormat, storedKey } from "./formats.ts";
 import {
@@ -158,7 +158,9 @@ export class HoldfastLevel<K = string, V = string> extends AbstractLevel<Buffer 
   }
 
   /** @internal */
-  _clear(options: RangeOptions & Pick<CursorOptions, "limit"> & ReadOptions & SyncOptions): Promise<void> {
+  _clear(
+    options: RangeOptions & Pick<EntryCursorOptions, "limit"> & ReadOptions & SyncOptions,
+  ): Promise<void> {
     checkClearOptions(options);
     return clearRange(
       this.#calls,
@@ -169,11 +171,11 @@ export class HoldfastLevel<K = string, V = string> extends AbstractLevel<Buffer 
 
   /** @internal */
   _iterator(
-    options: RangeOptions & Omit<CursorOptions, "range"> & EntryOptions & ReadOptions,
+    options: RangeOptions & Omit<EntryCursorOptions, "range"> & EntryOptions & ReadOptions,
   ): LevelIterator {
     const { limit, signal } = options;
     const [calls, range] = [this.#calls, Range.of(options)];
-    const cursor = new Cursor(
+    const cursor = new EntryCursor(
       calls,
       { range, limit, signal },
       this.#snapshotOf(options) ?? calls.view(range),

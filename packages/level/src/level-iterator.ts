@@ -1,6 +1,6 @@
 import type { Bytes, Entry } from "@holdfast/item-store";
 import { AbstractIterator } from "abstract-level";
-import type { Cursor } from "./cursor.ts";
+import type { EntryCursor } from "./entry-cursor.ts";
 import { type Format, inFormat, levelKey } from "./formats.ts";
 
 /** Which parts of an entry are wanted, and how. */
@@ -15,10 +15,10 @@ type Pair = [Bytes | undefined, Bytes | undefined];
 
 /** An iterator of entries. abstract-level makes those of keys and of values from it. */
 export class LevelIterator extends AbstractIterator<object, Bytes, Bytes> {
-  readonly #cursor: Cursor;
+  readonly #cursor: EntryCursor;
   readonly #options: EntryOptions;
 
-  constructor(database: object, options: EntryOptions, cursor: Cursor) {
+  constructor(database: object, options: EntryOptions, cursor: EntryCursor) {
     super(database, options);
     this.#cursor = cursor;
     this.#options = options;

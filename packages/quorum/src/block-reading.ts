@@ -6,7 +6,7 @@
  */
 import { invariant } from "@holdfast/environment";
 import type { QuorumRegion } from "./region.ts";
-import { readSlot, type SlotState } from "./slot.ts";
+import { readSlot, type TermSlotState } from "./term-slot.ts";
 
 /** Consecutive blocks. */
 export interface BlockRange {
@@ -67,12 +67,12 @@ export function countIds(): NextId {
 }
 
 /** Reads some slots, repeats reads where necessary, and keeps the state of each block. */
-export class SlotReading {
+export class TermSlotReading {
   /** It keeps no reference to the blocks that it is given, so their memory can be reused at once. */
   readonly keepsNoBlocks = true;
   readonly #region: QuorumRegion;
   readonly #nextId: NextId;
-  readonly #states: Map<bigint, SlotState> = new Map();
+  readonly #states: Map<bigint, TermSlotState> = new Map();
   readonly #withheld: Set<bigint> = new Set();
   #asked: ReadBlocks;
 
@@ -141,7 +141,7 @@ export class SlotReading {
   }
 
   /** The state of a block in one of the ranges. */
-  at(address: bigint): SlotState {
+  at(address: bigint): TermSlotState {
     const state = this.#states.get(address);
     if (state === undefined) invariant(false, `block ${address} was read`);
     return state;
@@ -149,6 +149,6 @@ export class SlotReading {
 }
 
 /** A misdirected read can return the other copy, while the block itself is intact. */
-function shouldReadAgain(slot: SlotState): boolean {
+function shouldReadAgain(slot: TermSlotState): boolean {
   return slot.state === "misplaced" || (slot.state === "unreadable" && slot.lap === undefined);
 }

@@ -6,7 +6,7 @@
  *
  * The check crosses the seam to the next bank once that bank is ready, which is before any candidate may enter it (T4).
  */
-import { type BlocksRead, type NextId, type ReadBlocks, SlotReading } from "./block-reading.ts";
+import { type BlocksRead, type NextId, type ReadBlocks, TermSlotReading } from "./block-reading.ts";
 import { lastTerm, type QuorumRegion, splitterBlock, useOf } from "./region.ts";
 import { termAfter, type TermLimits, withExtents } from "./term-limits.ts";
 
@@ -44,7 +44,7 @@ export class Check {
   #use: QuorumRegion;
   #from: bigint;
   #to: bigint;
-  #reading: SlotReading | undefined;
+  #reading: TermSlotReading | undefined;
 
   constructor(config: CheckConfig, nextId: NextId) {
     this.#config = config;
@@ -81,7 +81,7 @@ export class Check {
       address: splitterBlock(this.#use, this.#from),
       count: 2 * Number(this.#to - this.#from + 1n),
     };
-    this.#reading = new SlotReading(this.#use, this.#nextId, [range]);
+    this.#reading = new TermSlotReading(this.#use, this.#nextId, [range]);
     return [this.#reading.request];
   }
 

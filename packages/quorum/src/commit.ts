@@ -17,8 +17,8 @@
 import { invariant } from "@holdfast/environment";
 import { type BlocksRead, countIds, type IoEffect, type IoEvent, type NextId } from "./block-reading.ts";
 import { Check, type CheckEffect } from "./check.ts";
+import { checkRecordFits, sealRecord } from "./commit-record.ts";
 import { RecordWriteError } from "./errors.ts";
-import { checkRecordFits, sealRecord } from "./record.ts";
 import { halfOf, type QuorumRegion, recordBlock, useOf } from "./region.ts";
 import { type TermLimits, withExtents } from "./term-limits.ts";
 

@@ -25,15 +25,15 @@ import {
   type IoEffect,
   type IoEvent,
   type NextId,
-  SlotReading,
+  TermSlotReading,
 } from "./block-reading.ts";
+import { type CommitRecordFinding, CommitRecordSearch } from "./commit-record-search.ts";
+import type { CommitRecord } from "./commit-record.ts";
 import { CorruptionError, SplitterReadError, SplitterWriteError, TermsExhaustedError } from "./errors.ts";
 import type { QuorumRemedies } from "./remedies.ts";
-import type { CommitRecord } from "./record.ts";
-import { type RecordFinding, RecordSearch } from "./record-search.ts";
 import { firstTerm, type QuorumRegion, splitterBlock, useOf } from "./region.ts";
-import { sealMark } from "./slot.ts";
 import { isOfRenewedSlots } from "./term-limits.ts";
+import { sealMark } from "./term-slot.ts";
 import { TermWalk } from "./term-walk.ts";
 
 /** Settings of one attempt. */
@@ -81,14 +81,14 @@ export type ElectionEffect = IoEffect | ElectionOutcome;
 type Step =
   | { readonly type: "idle" }
   | { readonly type: "walk"; readonly search: TermWalk }
-  | { readonly type: "identify"; readonly reading: SlotReading; readonly search: TermWalk }
-  | { readonly type: "foresee"; readonly records: RecordSearch; readonly search: TermWalk }
+  | { readonly type: "identify"; readonly reading: TermSlotReading; readonly search: TermWalk }
+  | { readonly type: "foresee"; readonly records: CommitRecordSearch; readonly search: TermWalk }
   | { readonly type: "mark-void"; readonly search: TermWalk }
-  | { readonly type: "confirm-void"; readonly reading: SlotReading; readonly search: TermWalk }
+  | { readonly type: "confirm-void"; readonly reading: TermSlotReading; readonly search: TermWalk }
   | { readonly type: "bid-again"; readonly search: TermWalk }
   | { readonly type: "bid" | "announce" }
-  | { readonly type: "look" | "confirm"; readonly reading: SlotReading }
-  | { readonly type: "adopt"; readonly search: RecordSearch };
+  | { readonly type: "look" | "confirm"; readonly reading: TermSlotReading }
+  | { readonly type: "adopt"; readonly search: CommitRecordSearch };
 
 /** Terms at the start of the slots that identify the volume and generation. mkfs and renewals write them first, together. */
 const IDENTITY_TERMS = 8;
@@ -220,7 +220,7 @@ export class Election {
   }
 
   /** Unreadable terms are damaged, or the slots now belong to another volume or generation. */
-  #afterIdentify(reading: SlotReading, search: TermWalk): readonly ElectionEffect[] {
+  #afterIdentify(reading: TermSlotReading, search: TermWalk): readonly ElectionEffect[] {
     const first = firstTerm(this.#use);
     // The slots have begun another lap since the walk.
     if (reading.isLate) return this.#end({ type: "lost", term: first });
@@ -245,12 +245,12 @@ export class Election {
     if (newest.type === "found" && this.#isForeign(newest.record))
       return this.#endForeign(newest.record.term);
     if (free === undefined || newest.type === "found") return this.#markOrBid(search);
-    const records = new RecordSearch({ region: this.#region }, this.#nextId, free - 1n);
+    const records = new CommitRecordSearch({ region: this.#region }, this.#nextId, free - 1n);
     this.#step = { type: "foresee", records, search };
     return [records.request];
   }
 
-  #afterForesee({ finding }: RecordSearch, search: TermWalk): readonly ElectionEffect[] {
+  #afterForesee({ finding }: CommitRecordSearch, search: TermWalk): readonly ElectionEffect[] {
     if (finding.type !== "found") return this.#halt(finding);
     return this.#isForeign(finding.record) ? this.#endForeign(finding.record.term) : this.#markOrBid(search);
   }
@@ -293,13 +293,13 @@ export class Election {
   }
 
   /** The check of a lower term stops at the first pristine term (E1). */
-  #afterConfirmVoid(reading: SlotReading, search: TermWalk): readonly ElectionEffect[] {
+  #afterConfirmVoid(reading: TermSlotReading, search: TermWalk): readonly ElectionEffect[] {
     const { state } = reading.at(splitterBlock(this.#use, this.#term));
     return state === "pristine" ? this.#swallowed() : this.#markOrBid(search);
   }
 
   /** Has a rival announced already (E3)? An unreadable block may be an announcement. */
-  #afterLook(reading: SlotReading): readonly ElectionEffect[] {
+  #afterLook(reading: TermSlotReading): readonly ElectionEffect[] {
     const y = splitterBlock(this.#use, this.#term) + 1n;
     const isSet = reading.at(y).state !== "pristine";
     if (isSet) return this.#lose();
@@ -308,26 +308,26 @@ export class Election {
   }
 
   /** The term is won if the announcement is on the device and X still holds this attempt's bid (E3, E4). */
-  #afterConfirm(reading: SlotReading): readonly ElectionEffect[] {
+  #afterConfirm(reading: TermSlotReading): readonly ElectionEffect[] {
     const x = splitterBlock(this.#use, this.#term);
     const [xState, yState] = [reading.at(x), reading.at(x + 1n)];
     if (yState.state === "pristine") return this.#swallowed();
     const isMine = xState.state === "mark" && !xState.mark.isVoid && xState.mark.claim === this.#config.claim;
     if (!isMine) return this.#lose();
     if (yState.state !== "mark") return this.#lose();
-    const search = new RecordSearch({ region: this.#region }, this.#nextId, this.#term - 1n);
+    const search = new CommitRecordSearch({ region: this.#region }, this.#nextId, this.#term - 1n);
     this.#step = { type: "adopt", search };
     return [search.request];
   }
 
   /** Adopts the newest record, or ends the attempt (E5). */
-  #afterAdopt({ finding }: RecordSearch): readonly ElectionEffect[] {
+  #afterAdopt({ finding }: CommitRecordSearch): readonly ElectionEffect[] {
     if (finding.type !== "found") return this.#halt(finding);
     return this.#end({ type: "elected", term: this.#term, adopted: finding.record });
   }
 
   /** A candidate whose view is out of date starts again (T5). A candidate that finds no intact record cannot continue. */
-  #halt(finding: Exclude<RecordFinding, { type: "found" }>): readonly ElectionEffect[] {
+  #halt(finding: Exclude<CommitRecordFinding, { type: "found" }>): readonly ElectionEffect[] {
     if (finding.type === "late") return this.#end({ type: "lost", term: finding.term });
     if (finding.type === "blind")
       return this.#end({ type: "failed", error: new SplitterReadError(finding.term) });
@@ -363,8 +363,8 @@ export class Election {
     return [reading.request];
   }
 
-  #readingOf(address: bigint, count: number): SlotReading {
-    return new SlotReading(this.#use, this.#nextId, [{ address, count }]);
+  #readingOf(address: bigint, count: number): TermSlotReading {
+    return new TermSlotReading(this.#use, this.#nextId, [{ address, count }]);
   }
 
   #writeMark(address: bigint, isVoid: boolean): IoEffect {

@@ -1,7 +1,7 @@
-import { sealRecord } from "./record.ts";
+import { sealRecord } from "./commit-record.ts";
 import { firstTerm, type QuorumRegion, type RecordHalf, recordBlock, splitterBlock } from "./region.ts";
-import { sealMark, sealPristine } from "./slot.ts";
 import type { TermLimits } from "./term-limits.ts";
+import { sealMark, sealPristine } from "./term-slot.ts";
 
 /** One block to write. */
 export interface FormattedBlock {

@@ -6,8 +6,8 @@
  */
 import { BlockType, openBlock, type StructCodec, sealBlock, struct, u16, u64 } from "@holdfast/wire-format";
 import { flag, list, text, u53 } from "@holdfast/wire-format/stable";
+import { RECORD_ADDRESS_BYTES_MAX } from "./commit-record.ts";
 import type { Latency } from "./latency.ts";
-import { RECORD_ADDRESS_BYTES_MAX } from "./record.ts";
 import type { QuorumRegion } from "./region.ts";
 import { unlessDamaged } from "./unless-damaged.ts";
 

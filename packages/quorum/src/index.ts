@@ -47,7 +47,7 @@ export {
   type WriteRuns,
 } from "./preparation.ts";
 export type { QuorumTiming } from "./quorum-timing.ts";
-export type { CommitRecord } from "./record.ts";
+export type { CommitRecord } from "./commit-record.ts";
 export type { QuorumRegion, TermExtent } from "./region.ts";
 export type { Sides } from "./sightings.ts";
 export { TermLimits } from "./term-limits.ts";

@@ -1,4 +1,4 @@
-import type { CommitRecord } from "./record.ts";
+import type { CommitRecord } from "./commit-record.ts";
 import type { TermLimits } from "./term-limits.ts";
 
 /**

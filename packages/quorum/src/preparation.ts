@@ -14,9 +14,9 @@ import {
   READ_ATTEMPTS_MAX,
   type ReadBlocks,
 } from "./block-reading.ts";
-import { type CommitRecord, readRecord } from "./record.ts";
+import { type CommitRecord, readRecord } from "./commit-record.ts";
 import { generationOf, lastTerm, type QuorumRegion, recordBlock, splitterBlock, useOf } from "./region.ts";
-import { sealMark, sealPristine, splitterLap } from "./slot.ts";
+import { sealMark, sealPristine, splitterLap } from "./term-slot.ts";
 import { unlessDamaged } from "./unless-damaged.ts";
 
 /** Consecutive blocks and their new content. */

@@ -56,7 +56,7 @@ export type RecordHalf = 0 | 1;
 export type RecordCopy = 0 | 1;
 
 /** The role of a block in the region. */
-export type SlotPlace =
+export type TermSlotPlace =
   | { readonly kind: "x" | "y"; readonly term: bigint }
   | { readonly kind: "record"; readonly term: bigint; readonly half: RecordHalf; readonly copy: RecordCopy };
 
@@ -177,7 +177,7 @@ export function bankOf(region: QuorumRegion, lap: number, bank: number): QuorumR
 }
 
 /** The role of a block, which must be one of the region's slots or records. */
-export function placeOf(region: QuorumRegion, address: bigint): SlotPlace {
+export function placeOf(region: QuorumRegion, address: bigint): TermSlotPlace {
   const blocksCount = 2n * BigInt(region.termsMax);
   const first = firstTerm(region);
   const slot = address - region.slotsBlock;

@@ -15,8 +15,8 @@ import {
   SLOTS_FOR_ALL_BANKS,
   type TermExtent,
 } from "./region.ts";
-import { sealPristine } from "./slot.ts";
 import { TERM_EXTENTS_MAX, type TermLimits, withExtents } from "./term-limits.ts";
+import { sealPristine } from "./term-slot.ts";
 
 /** The acceptable lengths of a new extent. */
 export interface ExtentWish {

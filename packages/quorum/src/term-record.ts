@@ -4,16 +4,16 @@
  * Both copies are read at once, and the newest record counts. A lost or misdirected write of one copy, or a stale read, must not hide an
  * eviction from a member that is about to acknowledge a write.
  */
-import { type BlocksRead, type NextId, type ReadBlocks, SlotReading } from "./block-reading.ts";
-import type { CommitRecord } from "./record.ts";
+import { type BlocksRead, type NextId, type ReadBlocks, TermSlotReading } from "./block-reading.ts";
+import type { CommitRecord } from "./commit-record.ts";
 import { type QuorumRegion, recordBlock, useOf } from "./region.ts";
-import type { SlotState } from "./slot.ts";
+import type { TermSlotState } from "./term-slot.ts";
 
 /** Reads the newest readable record of one term: one read when nothing is damaged. */
 export class TermRecordReading {
   readonly #use: QuorumRegion;
   readonly #copies: readonly bigint[];
-  readonly #reading: SlotReading;
+  readonly #reading: TermSlotReading;
   #record: CommitRecord | undefined;
   #isDamaged = true;
 
@@ -21,7 +21,7 @@ export class TermRecordReading {
     this.#use = useOf(region, term);
     this.#copies = [recordBlock(this.#use, term, 0), recordBlock(this.#use, term, 1)];
     const ranges = this.#copies.map((address) => ({ address, count: 2 }));
-    this.#reading = new SlotReading(this.#use, nextId, ranges);
+    this.#reading = new TermSlotReading(this.#use, nextId, ranges);
   }
 
   /** The first read to perform. */
@@ -52,13 +52,13 @@ export class TermRecordReading {
     return undefined;
   }
 
-  #take(slot: SlotState): void {
+  #take(slot: TermSlotState): void {
     const isWritten = slot.state === "record" || slot.state === "misplaced";
     if (isWritten && (this.#record === undefined || slot.record.seq > this.#record.seq))
       this.#record = slot.record;
   }
 }
 
-function isSound({ state }: SlotState): boolean {
+function isSound({ state }: TermSlotState): boolean {
   return state === "record" || state === "pristine";
 }

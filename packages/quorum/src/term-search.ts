@@ -10,11 +10,11 @@ import {
   type BlocksRead,
   type NextId,
   type ReadBlocks,
-  SlotReading,
+  TermSlotReading,
 } from "./block-reading.ts";
-import { newestWithin, type RecordFinding } from "./record-search.ts";
+import { type CommitRecordFinding, newestWithin } from "./commit-record-search.ts";
 import { firstTerm, lastTerm, type QuorumRegion, recordBlock, splitterBlock } from "./region.ts";
-import type { SlotState } from "./slot.ts";
+import type { TermSlotState } from "./term-slot.ts";
 
 /** The findings of a walk in the terms that it read. */
 export interface TermWindow {
@@ -29,7 +29,7 @@ export interface TermWindow {
   /** The highest term with a bid of the whole search, if it has no announcement. Its bid may not be stable. */
   readonly unannounced?: bigint | undefined;
   /** The newest record among the terms read below {@link free}. It is "none" if there is no free term. */
-  readonly newest: RecordFinding;
+  readonly newest: CommitRecordFinding;
   /** True if the first of these terms is marked. That is a first sign that the slots belong to this volume. */
   readonly isFirstMarked: boolean;
   /** True if the slots have begun another lap already, or not yet begun this one. */
@@ -64,7 +64,7 @@ export class TermSearch {
   #low: bigint;
   #high: bigint;
   #probes: readonly bigint[] = [];
-  #reading: SlotReading;
+  #reading: TermSlotReading;
   #unannounced: bigint | undefined;
   #window: TermWindow | undefined;
 
@@ -166,7 +166,7 @@ export class TermSearch {
     return splitters.every(({ state }) => state === "unreadable") && splitters.some(isOfEarlierLap);
   }
 
-  #newestBelow(free: bigint | undefined): RecordFinding {
+  #newestBelow(free: bigint | undefined): CommitRecordFinding {
     if (free === undefined) return { type: "none" };
     return newestWithin(this.#region, this.#reading, { top: free - 1n, bottom: this.#recordsBottom() });
   }
@@ -193,7 +193,7 @@ export class TermSearch {
     return this.#splitterStates(term).some((slot) => slot.state === "mark" && !slot.mark.isVoid);
   }
 
-  #splitterStates(term: bigint): readonly SlotState[] {
+  #splitterStates(term: bigint): readonly TermSlotState[] {
     const x = splitterBlock(this.#region, term);
     return [this.#reading.at(x), this.#reading.at(x + 1n)];
   }
@@ -210,15 +210,15 @@ export class TermSearch {
       (_, index) => this.#low + step * BigInt(index + 1),
     ).filter((term) => term < this.#high);
     const ranges = this.#probes.map((term) => ({ address: splitterBlock(this.#region, term), count: 2 }));
-    this.#reading = new SlotReading(this.#region, this.#nextId, ranges);
+    this.#reading = new TermSlotReading(this.#region, this.#nextId, ranges);
     return this.#reading.request;
   }
 
-  #readWindow(): SlotReading {
+  #readWindow(): TermSlotReading {
     const ranges = this.#windowRanges(this.#recordsBottom());
     const first = firstTerm(this.#region);
     if (this.#low > first) ranges.push({ address: splitterBlock(this.#region, first), count: 2 });
-    return new SlotReading(this.#region, this.#nextId, ranges);
+    return new TermSlotReading(this.#region, this.#nextId, ranges);
   }
 
   /** The splitters of the window, and the records from a term on. */
@@ -244,6 +244,6 @@ export class TermSearch {
   }
 }
 
-function isOfEarlierLap(slot: SlotState): boolean {
+function isOfEarlierLap(slot: TermSlotState): boolean {
   return slot.state === "unreadable" && slot.lap === "earlier";
 }

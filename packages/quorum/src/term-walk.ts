@@ -10,7 +10,7 @@
  */
 import { invariant } from "@holdfast/environment";
 import type { BlocksRead, NextId, ReadBlocks } from "./block-reading.ts";
-import { type RecordFinding, RecordSearch } from "./record-search.ts";
+import { type CommitRecordFinding, CommitRecordSearch } from "./commit-record-search.ts";
 import {
   areaOf,
   bankOf,
@@ -21,9 +21,9 @@ import {
   type QuorumRegion,
   useOf,
 } from "./region.ts";
-import { recordTerm, splitterLap } from "./slot.ts";
 import { limitsBy, termAfter, withExtents } from "./term-limits.ts";
 import { TermSearch, type TermWindow } from "./term-search.ts";
+import { recordTerm, splitterLap } from "./term-slot.ts";
 
 /** The position at which a walk ended. */
 export interface WalkEnd extends TermWindow {
@@ -34,7 +34,7 @@ export interface WalkEnd extends TermWindow {
   /** True: no term is pristine, and no other bank is open. */
   readonly isExhausted: boolean;
   /** Why it is not known whether another bank is open; undefined otherwise. */
-  readonly obstacle: Exclude<RecordFinding, { readonly type: "found" }> | undefined;
+  readonly obstacle: Exclude<CommitRecordFinding, { readonly type: "found" }> | undefined;
 }
 
 /** Options of a walk. */
@@ -49,7 +49,7 @@ export interface WalkOptions {
 type Step =
   | { readonly type: "search"; readonly search: TermSearch }
   | { readonly type: "locate"; readonly request: ReadBlocks }
-  | { readonly type: "follow"; readonly records: RecordSearch; readonly window: TermWindow };
+  | { readonly type: "follow"; readonly records: CommitRecordSearch; readonly window: TermWindow };
 
 /** The position of a walk before it entered a bank that is not known to be open. */
 interface ClosedSeam {
@@ -176,12 +176,12 @@ export class TermWalk {
   }
 
   #readRecords(window: TermWindow, top: bigint): ReadBlocks {
-    const records = new RecordSearch({ region: this.#region }, this.#nextId, top);
+    const records = new CommitRecordSearch({ region: this.#region }, this.#nextId, top);
     this.#step = { type: "follow", records, window };
     return records.request;
   }
 
-  #afterFollow(window: TermWindow, finding: RecordFinding): ReadBlocks | undefined {
+  #afterFollow(window: TermWindow, finding: CommitRecordFinding): ReadBlocks | undefined {
     const region = this.#region;
     if (finding.type === "corrupt" && finding.term > firstTerm(this.#use)) {
       this.#damage ??= finding;

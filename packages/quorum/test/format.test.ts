@@ -2,12 +2,12 @@ import { BLOCK_BYTES } from "@holdfast/environment";
 import { formatHash } from "@holdfast/wire-format";
 import { describe, expect, test } from "vitest";
 import {
+  CommitRecordBody,
   formatQuorum,
   placeOf,
   QUORUM_FORMATS,
   readHint,
   readSlot,
-  RecordBody,
   recordBlock,
   sealHint,
   sealPristine,
@@ -15,7 +15,7 @@ import {
   SplitterMark,
   splitterBlock,
 } from "../src/internal.ts";
-import { SlotReading, countIds } from "../src/block-reading.ts";
+import { countIds, TermSlotReading } from "../src/block-reading.ts";
 import { FIRST_PAYLOAD, recordOf, regionOf } from "./disk.ts";
 
 const region = regionOf(3);
@@ -85,7 +85,7 @@ describe("a block of the slots", () => {
   test("is read again where a read that was misdirected showed the other copy", () => {
     const other = recordBlock(region, 2n, 1);
     const own = sealRecord(recordOf(2n, 1n), { fsid: region.fsid, block: other });
-    const reading = new SlotReading(region, countIds(), [{ address: other, count: 1 }]);
+    const reading = new TermSlotReading(region, countIds(), [{ address: other, count: 1 }]);
 
     const again = reading.accept({ type: "blocks-read", id: 1, blocks: [sealed] });
     expect(again).toMatchObject({ ranges: [{ address: other, count: 1 }], attempt: 2 });
@@ -105,6 +105,6 @@ test("a hint comes back from its block, and from no other", () => {
 
 test("the layouts on a volume are these", () => {
   expect(SplitterMark.signature).toBe("SplitterMark{claim:u64,isVoid:flag}");
-  expect(RecordBody.signature).toBe("RecordBody{hash:bytes(16),address:text(254),payload:blob(3758)}");
+  expect(CommitRecordBody.signature).toBe("RecordBody{hash:bytes(16),address:text(254),payload:blob(3758)}");
   expect(formatHash(QUORUM_FORMATS)).toBe(formatHash([...QUORUM_FORMATS].reverse()));
 });

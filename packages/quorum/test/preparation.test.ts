@@ -4,13 +4,13 @@
 import { describe, expect, test } from "vitest";
 import {
   Commit,
+  CommitRecordSearch,
   countIds,
   Election,
   firstLimits,
   Preparation,
   type QuorumRegion,
   readSlot,
-  RecordSearch,
   recordBlock,
   sealMark,
   splitterBlock,
@@ -128,7 +128,7 @@ describe("a slot begins another lap", () => {
 test("a slot that is left out keeps its records, and they say nothing to who looks for the newest one", () => {
   const disk = served();
   prepare(disk);
-  const search = new RecordSearch({ region: REGION }, countIds(), LAST);
+  const search = new CommitRecordSearch({ region: REGION }, countIds(), LAST);
 
   for (let next: typeof search.request | undefined = search.request; next !== undefined;)
     next = search.accept(disk.answer(next));
@@ -202,7 +202,7 @@ describe("a slot whose record blocks are all torn (T6)", () => {
     disk.putRecord({ ...recordOf(16n, 1n), terms }, { half: 0n, copies: [0, 1] });
     for (const half of [0n, 1n])
       for (const copy of [0, 1] as const) disk.damage(recordBlock(useOf(region, 18n), 18n, copy) + half);
-    const search = new RecordSearch({ region }, countIds(), 20n);
+    const search = new CommitRecordSearch({ region }, countIds(), 20n);
 
     for (let next: typeof search.request | undefined = search.request; next !== undefined;)
       next = search.accept(disk.answer(next));

@@ -7,7 +7,7 @@ export { ClientError, MemberGoneError, RemoteError, SessionEndedError } from "./
 export { MemberError } from "./failure.ts";
 export type { ClientKey } from "./key.ts";
 export type { ClientPorts, RemotePorts, ServicePorts } from "./ports.ts";
-export type { Grants } from "./rights.ts";
+export type { WrittenRights } from "./rights.ts";
 export { serveClients } from "./serving/client-listener.ts";
 export type { AllowedClient, ClientService, ServeClientsOptions } from "./serving/client-options.ts";
 export type { ServedVolume, ServingMember } from "./state/served-volume.ts";

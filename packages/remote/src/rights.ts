@@ -6,7 +6,7 @@ import { checkText, wrongType } from "@holdfast/environment/internal";
 import { ClientError } from "./errors.ts";
 
 /** The rights of a key, as they are written. */
-export interface Grants {
+export interface WrittenRights {
   /** The resources that the key may read: "main", "shop/*", "store:images". For "lock:jobs/*", this is the right to list the locks. */
   readonly read: readonly string[];
   /** The resources that the key may read and change. For locks, this is the right to acquire them. */
@@ -17,7 +17,7 @@ export interface Grants {
 
 /** What a call needs. A call on all names with a prefix needs the name `${prefix}*`, which only a right with a "*" covers. */
 export interface Need {
-  readonly access: keyof Grants;
+  readonly access: keyof WrittenRights;
   readonly kind: "dataset" | "store" | "lock";
   /** Undefined: any right of this kind will do. */
   readonly name: string | undefined;
@@ -36,10 +36,10 @@ const RIGHT = /^(?:(?:store|lock):(?=.)[^*]{0,1024}|(?=.)[\w./-]{0,1024})\*?$/s;
 /** The rights of one key. */
 export class Rights {
   readonly client: string;
-  readonly grants: Grants;
+  readonly grants: WrittenRights;
   readonly #given: readonly Right[];
 
-  constructor(client: string, { read, write, manage }: Grants) {
+  constructor(client: string, { read, write, manage }: WrittenRights) {
     this.client = client;
     this.grants = { read: [...read], write: [...write], manage: [...manage] };
     this.#given = ACCESSES.flatMap((access) => this.grants[access].map((text) => parse(access, text)));

@@ -1,5 +1,5 @@
 export { BLOCK_CACHE_BYTES, BlockCache } from "./block-cache.ts";
-export type { ItemCursor, PositionedCursor } from "./cursor.ts";
+export type { ItemCursor, PositionedCursor } from "./item-cursor.ts";
 export type { ItemPosition } from "./item-position.ts";
 export type { CutWindow } from "./cut-lists.ts";
 export { cutsOf, type ItemCuts, seqOfCuts } from "./cuts.ts";

@@ -1,6 +1,6 @@
 /* For the packages of this repository: the documented names and all others. Any release may change the others. */
 export { BLOCK_CACHE_BYTES, BlockCache } from "./block-cache.ts";
-export * from "./cursor.ts";
+export * from "./item-cursor.ts";
 export * from "./item-position.ts";
 export { type ItemCuts, cutAt, cutsOf, seqOfCuts, setCutsAt, sinceAt } from "./cuts.ts";
 export type { CutWindow } from "./cut-lists.ts";

@@ -15,7 +15,7 @@ import {
   positioned,
   seqAt,
   valueAt,
-} from "./cursor.ts";
+} from "./item-cursor.ts";
 import type { ItemPosition } from "./item-position.ts";
 
 /** How cursors are merged. */

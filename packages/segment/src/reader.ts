@@ -11,7 +11,7 @@ import type { Key, KeyRange } from "@holdfast/wire-format";
 import { checkKey, checkRange, copyRange } from "@holdfast/wire-format/stable";
 import { BlockCache } from "./block-cache.ts";
 import { ChangedBlocks } from "./changed-blocks.ts";
-import { type PositionedCursor, noPosition, seqAt, valueAt } from "./cursor.ts";
+import { type PositionedCursor, noPosition, seqAt, valueAt } from "./item-cursor.ts";
 import type { ItemPosition } from "./item-position.ts";
 import type { CutWindow } from "./cut-lists.ts";
 import type { DataBlock } from "./data-block.ts";

@@ -7,7 +7,7 @@
 import { BLOCK_BYTES, type BlockDevice } from "@holdfast/environment";
 import type { Key } from "@holdfast/wire-format";
 import { compareBytes, equalBytes, hash128, isKey, KEY_BYTES } from "@holdfast/wire-format/stable";
-import { copyKeyAt, noPosition } from "./cursor.ts";
+import { copyKeyAt, noPosition } from "./item-cursor.ts";
 import type { ItemPosition } from "./item-position.ts";
 import { type DataBlock, openDataBlock } from "./data-block.ts";
 import { deviceOf } from "./extent-image.ts";

@@ -1,7 +1,7 @@
 /*
  * Copies of rows in one growing buffer, to be read once in the order in which they came.
  */
-import { noPosition, valueAt } from "./cursor.ts";
+import { noPosition, valueAt } from "./item-cursor.ts";
 import type { ItemPosition } from "./item-position.ts";
 import { ROW_BYTES, ROW_SEQ, ROW_TAIL_LENGTH, ROW_VALUE_LENGTH } from "./format.ts";
 import { copyWords } from "./key-probe.ts";

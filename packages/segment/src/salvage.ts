@@ -8,7 +8,7 @@ import { deviceWith } from "@holdfast/environment/stable";
 import type { Key, KeyRange } from "@holdfast/wire-format";
 import { compareBytes, hash128, nextKey, previousKey } from "@holdfast/wire-format/stable";
 import { BLOCK_ROWS_MAX } from "./block-ends.ts";
-import { copyKeyAt, noPosition } from "./cursor.ts";
+import { copyKeyAt, noPosition } from "./item-cursor.ts";
 import type { ItemPosition } from "./item-position.ts";
 import { DataBlock } from "./data-block.ts";
 import { StaleSegmentError } from "./errors.ts";

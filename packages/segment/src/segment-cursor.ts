@@ -4,7 +4,7 @@
  * The range is turned into rows once per data block, so a step inside a block compares nothing.
  */
 import type { Key, KeyRange } from "@holdfast/wire-format";
-import { type PositionedCursor, keyAt, noPosition, seqAt, valueAt } from "./cursor.ts";
+import { type PositionedCursor, keyAt, noPosition, seqAt, valueAt } from "./item-cursor.ts";
 import type { ItemPosition } from "./item-position.ts";
 import type { DataBlock } from "./data-block.ts";
 import { KeyProbe } from "./key-probe.ts";

@@ -2,7 +2,7 @@
  * Copies of short values, packed into shared buffers: a buffer for each would cost as much as finding the value.
  */
 import { copyBytes } from "@holdfast/environment/stable";
-import { valueAt } from "./cursor.ts";
+import { valueAt } from "./item-cursor.ts";
 import type { ItemPosition } from "./item-position.ts";
 
 const BUFFER_BYTES = 8192;

@@ -17,7 +17,7 @@ import {
   checkKey,
 } from "@holdfast/wire-format/stable";
 import { BLOCK_ROWS_MAX, endsBefore } from "./block-ends.ts";
-import { HeldKey, comparePositions, copyKeyAt, noPosition } from "./cursor.ts";
+import { HeldKey, comparePositions, copyKeyAt, noPosition } from "./item-cursor.ts";
 import type { ItemPosition } from "./item-position.ts";
 import { CutListsBuilder } from "./cut-lists.ts";
 import { writeDataHeader } from "./data-block.ts";

@@ -30,6 +30,6 @@ export type {
   ReceivedChange,
   Receiver,
 } from "./receiver.ts";
-export { epochProperties } from "./sent-epoch.ts";
+export { tokenEpochProperties } from "./sent-token-epoch.ts";
 export { FrameReader, FrameType, FrameWriter, streamPreamble } from "./stream-frames.ts";
 export { volumeEndpoint } from "./volume-endpoint.ts";

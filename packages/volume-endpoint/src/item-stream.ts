@@ -28,7 +28,7 @@ import {
 } from "@holdfast/wire-format/internal";
 import { collectionInMain, foreignStream, VolumeEndpointError } from "./endpoint-error.ts";
 import { keyBefore, positionAfter } from "./key-position.ts";
-import { type Property, splitEpoch } from "./sent-epoch.ts";
+import { type Property, splitTokenEpoch } from "./sent-token-epoch.ts";
 import {
   FRAME_BYTES_MAX,
   type FrameReader,
@@ -97,7 +97,7 @@ export interface SendOptions {
   /** The properties to send; the present ones by default. */
   readonly info?: DatasetInfo;
   /**
-   * The property that carries the source's epoch of named-lock tokens, if the stream needs one; see `epochProperties`.
+   * The property that carries the source's epoch of named-lock tokens, if the stream needs one; see `tokenEpochProperties`.
    */
   readonly epoch: readonly Property[];
   readonly onDamage?: ChangesOptions["onDamage"];
@@ -215,7 +215,7 @@ export async function receiveItems(
   const { name, guid, createdMs } = step.to;
   if (toGuid !== guid || fromGuid !== step.from?.guid)
     throw foreignStream(`is not the one for the snapshot "${name}"`);
-  const { tokenEpoch, user } = splitEpoch(properties);
+  const { tokenEpoch, user } = splitTokenEpoch(properties);
   if (dataset === MAIN_DATASET_NAME && fromGuid === undefined && !isNewVolume && marksCollection(user))
     throw collectionInMain();
   const receive = await member.receiving.begin(dataset, { fromGuid, to: { name, guid, createdMs }, signal });

@@ -46,9 +46,9 @@ import { namedObjects, objectsReceivedFor, storedObjects } from "./object-lists.
 import { receiveObjects, sendObjects } from "./object-stream.ts";
 import { ReceivedObjects } from "./received-objects.ts";
 import { rollBackReplica } from "./roll-back-replica.ts";
+import { tokenEpochProperties } from "./sent-token-epoch.ts";
 import { describeStores, takeStore } from "./store-settings.ts";
 import { FRAME_BYTES_MAX, FrameReader } from "./stream-frames.ts";
-import { epochProperties } from "./sent-epoch.ts";
 import type { EndpointMember } from "./endpoint-member.ts";
 import { adoptObjects, replicaUpkeep } from "./replica-upkeep.ts";
 
@@ -201,7 +201,10 @@ class Endpoint implements VolumeEndpoint {
       throw new RangeError("a stream of a volume must contain exactly one snapshot");
     if (step.objects !== undefined) return yield* sendObjects(this.#parts, step, signal);
     const dataset = await this.#open(path, signal);
-    const epoch = epochProperties(await this.#member.receiving.tokenEpoch({ signal }), step.to.createdMs);
+    const epoch = tokenEpochProperties(
+      await this.#member.receiving.tokenEpoch({ signal }),
+      step.to.createdMs,
+    );
     // The user property that marks a dataset as a copy (`COPY_MARK`) is not sent: the receiver keeps its own.
     const {
       user: { [COPY_MARK]: _, ...user },

@@ -18,7 +18,7 @@ export { restingPages } from "./access/resting-scan.ts";
 export { localProof, socketCaller } from "./access/socket-caller.ts";
 export { chooseAddress, type RouteSources } from "./addresses/choose-address.ts";
 export { FileShelf } from "./checking/file-shelf.ts";
-export { cursorName, targetId } from "./cursor-name.ts";
+export { cursorName, targetId } from "./replication-cursor-name.ts";
 export { defaultName } from "./default-name.ts";
 export { lackOfDescriptors } from "./descriptor-room.ts";
 export { type HostEvidence, hostEvidence, isOneHost } from "./fencing/host-evidence.ts";
@@ -95,7 +95,7 @@ export { isMissingStore } from "./objects/missing-store.ts";
 export { isNotableWait } from "./objects/notable-wait.ts";
 export { VOLUME_OPTIONS } from "./opening/options.ts";
 export { refuseOlderMembers } from "./opening/older-members.ts";
-export { Opening, type OpeningPlan, type Remedy } from "./opening/plan.ts";
+export { type AutomaticRemedy, Opening, type OpeningPlan } from "./opening/plan.ts";
 export {
   ENCODING_PROPERTY,
   problemOfItem,

@@ -2,7 +2,7 @@
 import { checkText, optionsOf } from "@holdfast/environment/internal";
 import { attempt } from "./opening/attempt.ts";
 import { type OpenVolumeOptions, VOLUME_OPTIONS } from "./opening/options.ts";
-import { Opening, type OpeningPlan, type Remedy } from "./opening/plan.ts";
+import { type AutomaticRemedy, Opening, type OpeningPlan } from "./opening/plan.ts";
 import { TermsRemedy } from "./opening/remedies/renew-terms.ts";
 import { checkMistakes, type Volume } from "./volume.ts";
 
@@ -45,7 +45,10 @@ export async function openByPlan(
   const opening = new Opening(url, options, plan);
   // A process that never serves needs no terms, and one that fences renews them by itself.
   const needsTerms = options.listen !== false && options.readOnly !== true && plan.fencesFirst === undefined;
-  const remedies: readonly Remedy[] = [...(needsTerms ? [new TermsRemedy()] : []), ...(plan.remedies ?? [])];
+  const remedies: readonly AutomaticRemedy[] = [
+    ...(needsTerms ? [new TermsRemedy()] : []),
+    ...(plan.remedies ?? []),
+  ];
   try {
     for (;;) {
       for (const remedy of remedies) await remedy.prepare?.(opening);
@@ -61,7 +64,11 @@ export async function openByPlan(
   }
 }
 
-async function isMended(error: unknown, remedies: readonly Remedy[], opening: Opening): Promise<boolean> {
+async function isMended(
+  error: unknown,
+  remedies: readonly AutomaticRemedy[],
+  opening: Opening,
+): Promise<boolean> {
   for (const remedy of remedies) if (await remedy.mend(error, opening)) return true;
   return false;
 }

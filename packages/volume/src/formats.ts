@@ -62,7 +62,7 @@ import { DATASET_MESSAGE_FORMATS } from "./datasets/dataset-messages.ts";
 import { DATASET_TREE_FORMATS } from "./datasets/dataset-records.ts";
 import { PROTOCOL_VERSION } from "./format-version.ts";
 import { GrowReply, Growth } from "./growth-messages.ts";
-import { TicketMark } from "./renewal-ticket.ts";
+import { RenewalTicketMark } from "./renewal-ticket.ts";
 import { SNAPSHOT_MESSAGE_FORMATS } from "./snapshot-messages.ts";
 import { SPARED_BLOCKS_FORMATS } from "./spared-blocks-messages.ts";
 import { STALL_MESSAGE_FORMATS } from "./stall-messages.ts";
@@ -84,7 +84,7 @@ export const VOLUME_FORMATS: readonly Format[] = [
   OwnerRecord,
   LeaseRecord,
   ReceiptRecord,
-  TicketMark,
+  RenewalTicketMark,
   CatalogEntry,
   FREE_SPACE_FORMAT,
   QuarantineValue,

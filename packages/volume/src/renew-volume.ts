@@ -42,14 +42,14 @@ import { grownLayout } from "./geometry.ts";
 import { recordedWriters, type Suspect } from "./recorded-writers.ts";
 import { type EvidenceKind, wallTime } from "./records/owner-record.ts";
 import { fenceRemedy, growCommand, renewCommand } from "./remedies.ts";
-import { type RenewalSource, renewedState } from "./renewed-state.ts";
+import { renewedState, type TermRenewalSource } from "./renewed-state.ts";
 import { FIRST_FORMAT_VERSION } from "./format-version.ts";
 import { layoutFor, type VolumeLayout } from "./layout.ts";
 import { livingVoters, type WatchPorts } from "./living-voters.ts";
 import { NodeBatch, NodeStore } from "./node-store.ts";
 import { isProvenGone, NO_PROCESS, ownProcess, willSeeEnd } from "./process-record.ts";
 import { quorumRegionOf } from "./quorum-region.ts";
-import { takeTicket } from "./renewal-ticket.ts";
+import { takeRenewalTicket } from "./renewal-ticket.ts";
 import { readSuperToRenew, sealSuper, type SuperBlock } from "./super-block.ts";
 import { canOpen } from "./spares.ts";
 import { VolumeState } from "./volume-state.ts";
@@ -278,7 +278,7 @@ async function takeTicketFor(options: RenewOptions, { fsid, generation }: SuperB
   const { device, clock, rid, processes, isUnattended = false } = options;
   const process = ownProcess(processes, device);
   const passed = new Set<bigint>();
-  const outcome = await takeTicket({
+  const outcome = await takeRenewalTicket({
     device,
     clock,
     fsid,
@@ -352,7 +352,7 @@ async function renewSlots(options: RenewOptions, before: BeforeRenewal): Promise
 /** The payload that follows `record`. Only processes with evidence count as dead: one may have been elected since the first look. */
 async function stateAfter(
   record: CommitRecord,
-  options: RenewOptions & Pick<RenewalSource, "batch" | "seq"> & { readonly before: BeforeRenewal },
+  options: RenewOptions & Pick<TermRenewalSource, "batch" | "seq"> & { readonly before: BeforeRenewal },
 ): Promise<Uint8Array> {
   const { device, clock, before, batch, seq } = options;
   const nodes = new NodeStore(device, before.superBlock.fsid);

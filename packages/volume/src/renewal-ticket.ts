@@ -34,14 +34,14 @@ import { HINTS_BLOCK, SUPER_BLOCK } from "./layout.ts";
 import { type MemberProcess, ProcessRecord } from "./process-record.ts";
 
 /** The payload of a ticket's block. The block's header has the writer, and the generation as its `seq`. */
-export interface TicketMark {
+export interface RenewalTicketMark {
   /** True if the signer has stopped renewing. */
   readonly isOver: boolean;
   readonly process: ProcessRecord;
 }
 
 /** Layout of a block of a ticket. */
-export const TicketMark: StructCodec<TicketMark> = struct("TicketMark", {
+export const RenewalTicketMark: StructCodec<RenewalTicketMark> = struct("TicketMark", {
   isOver: flag,
   process: ProcessRecord,
 });
@@ -66,8 +66,8 @@ const LEFT_SIGNED_MAX = 1024;
 /** Finished attempts of this process whose signatures could not be withdrawn because the device failed. */
 const leftSigned: Set<bigint> = new Set();
 
-/** Options of {@link takeTicket}. */
-export interface TicketOptions {
+/** Options of {@link takeRenewalTicket}. */
+export interface RenewalTicketOptions {
   readonly device: BlockDevice;
   readonly clock: Clock;
   readonly fsid: bigint;
@@ -80,8 +80,8 @@ export interface TicketOptions {
   readonly isGone: (member: MemberProcess) => Promise<boolean>;
 }
 
-/** The result of {@link takeTicket}. */
-export type TicketOutcome =
+/** The result of {@link takeRenewalTicket}. */
+export type RenewalTicketOutcome =
   /** No other process renews until the ticket is given back or this process dies. `giveBack` tolerates device errors. */
   | { readonly type: "taken"; readonly giveBack: () => Promise<void> }
   /** Another process may be renewing. */
@@ -89,29 +89,29 @@ export type TicketOutcome =
   /** All were used up by processes that died, or cannot be read. */
   | { readonly type: "none" };
 
-type Mark = TicketMark & MemberProcess;
+type Mark = RenewalTicketMark & MemberProcess;
 
 type Part = "x" | "y" | "signature";
 
 /** The marks in one ticket's blocks; undefined where a block has none of this generation. */
-interface Ticket extends Readonly<Record<Part, Mark | undefined>> {
+interface RenewalTicket extends Readonly<Record<Part, Mark | undefined>> {
   /** False if one of its blocks cannot be read. */
   readonly isReadable: boolean;
 }
 
 /** Takes the right to renew. @throws {@link DeviceError} */
-export function takeTicket(options: TicketOptions): Promise<TicketOutcome> {
-  return new Tickets(options).take();
+export function takeRenewalTicket(options: RenewalTicketOptions): Promise<RenewalTicketOutcome> {
+  return new RenewalTickets(options).take();
 }
 
-class Tickets {
-  readonly #options: TicketOptions;
+class RenewalTickets {
+  readonly #options: RenewalTicketOptions;
 
-  constructor(options: TicketOptions) {
+  constructor(options: RenewalTicketOptions) {
     this.#options = options;
   }
 
-  async take(): Promise<TicketOutcome> {
+  async take(): Promise<RenewalTicketOutcome> {
     const { clock } = this.#options;
     for (let index = 0; index < TICKETS_COUNT; index += 1) {
       let ticket = await this.#read(index);
@@ -139,7 +139,7 @@ class Tickets {
   }
 
   /** Signs the ticket, and withdraws the signature if another process may be renewing. */
-  async #confirm(index: number): Promise<TicketOutcome> {
+  async #confirm(index: number): Promise<RenewalTicketOutcome> {
     const giveBack = (): Promise<void> => this.#giveBack(index);
     let holder: Mark | undefined;
     try {
@@ -182,7 +182,7 @@ class Tickets {
   }
 
   /** Retries damaged and unreadable blocks: a concurrent write can make a block look torn. */
-  async #read(index: number): Promise<Ticket> {
+  async #read(index: number): Promise<RenewalTicket> {
     const { clock } = this.#options;
     for (let attempt = 1; ; attempt += 1) {
       const { ticket, isDamaged } = await this.#readOnce(index);
@@ -192,7 +192,7 @@ class Tickets {
     }
   }
 
-  async #readOnce(index: number): Promise<{ readonly ticket: Ticket; readonly isDamaged: boolean }> {
+  async #readOnce(index: number): Promise<{ readonly ticket: RenewalTicket; readonly isDamaged: boolean }> {
     const first = blockOf(index, "x");
     const blocks = await this.#blocksFrom(first);
     const marks = blocks.map((block, offset) =>
@@ -239,7 +239,7 @@ class Tickets {
     try {
       const { header, payload } = openBlock(block, { fsid, address, types: [BlockType.ticket] });
       if (header.seq !== BigInt(generation)) return undefined;
-      return { ...TicketMark.decode(payload), rid: header.writer };
+      return { ...RenewalTicketMark.decode(payload), rid: header.writer };
     } catch (error) {
       // Before the first renewal the blocks hold foreign data. A block that stays torn was written by a process that lost power.
       if (error instanceof BlockError)
@@ -253,13 +253,13 @@ class Tickets {
     const address = blockOf(index, part);
     const block = sealBlock(
       { fsid, address, term: 0n, writer: rid, seq: BigInt(generation), type: BlockType.ticket },
-      TicketMark.encode({ isOver, process }),
+      RenewalTicketMark.encode({ isOver, process }),
     );
     await device.write(blockOffset(address), block, { isDurable: true });
   }
 }
 
-function isUntouched({ x, y, signature, isReadable }: Ticket): boolean {
+function isUntouched({ x, y, signature, isReadable }: RenewalTicket): boolean {
   return isReadable && x === undefined && y === undefined && signature === undefined;
 }
 

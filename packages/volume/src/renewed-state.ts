@@ -23,7 +23,7 @@ export interface ConfirmedEnd extends Suspect {
 }
 
 /** What a renewal starts from. */
-export interface RenewalSource {
+export interface TermRenewalSource {
   readonly record: CommitRecord;
   readonly nodes: NodeReader;
   /** The blocks that belong to extents. */
@@ -48,7 +48,7 @@ const ROOM_RUN_BLOCKS_MIN = 16;
  *
  * @throws {@link BlockError} when a tree cannot be read.
  */
-export async function renewedState(source: RenewalSource): Promise<Uint8Array> {
+export async function renewedState(source: TermRenewalSource): Promise<Uint8Array> {
   const { record, nodes, data, ends, confirmed, batch, seq } = source;
   const found = VolumeState.decode(record.payload);
   if (ends.length === 0 && canOpen(found)) return record.payload;

@@ -4,7 +4,7 @@
 import type { BlockDevice, Cancel, Clock } from "@holdfast/environment";
 import { SeededRandom, processOf, MemoryDevice } from "@holdfast/memory-ports";
 import { describe, expect, test } from "vitest";
-import { HINTS_BLOCK, SUPER_BLOCK, takeTicket, type TicketOutcome } from "../src/internal.ts";
+import { HINTS_BLOCK, type RenewalTicketOutcome, SUPER_BLOCK, takeRenewalTicket } from "../src/internal.ts";
 
 const FSID = 0xfeedn;
 const ATTEMPTS = 3;
@@ -92,7 +92,7 @@ test(
           isDeviceLocal: true,
         };
         for (let attempt = 1; attempt <= ATTEMPTS; attempt += 1) {
-          const outcome: TicketOutcome = await takeTicket({
+          const outcome: RenewalTicketOutcome = await takeRenewalTicket({
             device: world.deviceOf(pid),
             clock: world.clockOf(pid),
             fsid: FSID,
@@ -137,9 +137,9 @@ describe("on a device that fails", () => {
   } as Clock;
 
   /** An attempt to renew; everybody is alive. */
-  function take(device: BlockDevice, rid: bigint): Promise<TicketOutcome> {
+  function take(device: BlockDevice, rid: bigint): Promise<RenewalTicketOutcome> {
     const isGone = (): Promise<boolean> => Promise.resolve(false);
-    return takeTicket({ device, clock, fsid: FSID, generation: 1, rid, process: PROCESS, isGone });
+    return takeRenewalTicket({ device, clock, fsid: FSID, generation: 1, rid, process: PROCESS, isGone });
   }
 
   function fail(): never {

@@ -5,7 +5,7 @@
  * gathered, in memory that never exceeds the greatest batch: the verified header comes first, so nothing is allocated
  * on the word of a stranger beyond BATCH_FRAMES_BYTES_MAX. An idle parser holds no memory but that of a header.
  */
-import { BATCH_HEADER_BYTES, batchLength, batchRecvSeq, batchSeq, verifyBatch } from "./batch.ts";
+import { BATCH_HEADER_BYTES, batchLength, batchRecvSeq, batchSeq, verifyBatch } from "./frame-batch.ts";
 import { type Frame, type ReusedFrame, parseFrame, reusedFrame } from "./frame.ts";
 import { type FrameSpace, frameSpace } from "./frame-space.ts";
 

@@ -1,8 +1,10 @@
 /*
- * Message frames: a header of 16 bytes, little-endian, then the body; they stand in batches (batch.ts), which number and
+ * Message frames: a header of 16 bytes, little-endian, then the body; they stand in batches (frame-batch.ts), which number and
  * protect them. {@link FrameLayout} declares the header. A lone frame is a batch of one.
  */
 import { checkBytes, checkUnknownFields, objectWith } from "@holdfast/environment/stable";
+import { FrameError } from "./errors.ts";
+import { u16, u32, u53 } from "./fields.ts";
 import {
   BATCH_HEADER_BYTES,
   type BatchNumbers,
@@ -11,9 +13,7 @@ import {
   batchSeq,
   verifyBatch,
   writeBatchHeader,
-} from "./batch.ts";
-import { FrameError } from "./errors.ts";
-import { u16, u32, u53 } from "./fields.ts";
+} from "./frame-batch.ts";
 import { type FrameSpace, counterAt, frameSpace, putCounter } from "./frame-space.ts";
 import { type StructCodec, struct } from "./struct.ts";
 

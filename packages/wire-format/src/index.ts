@@ -1,4 +1,4 @@
-export type { BatchNumbers } from "./batch.ts";
+export type { BatchNumbers } from "./frame-batch.ts";
 export {
   BLOCK_PAYLOAD_BYTES,
   type BlockExpectation,

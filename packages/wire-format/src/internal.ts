@@ -1,5 +1,5 @@
 /* For the packages of this repository: the documented names and all others. Any release may change the others. */
-export * from "./batch.ts";
+export * from "./frame-batch.ts";
 export * from "./block.ts";
 export { crc32c, crc32cOfView } from "./crc32c.ts";
 export * from "./errors.ts";

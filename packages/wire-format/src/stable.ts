@@ -1,5 +1,5 @@
 /* The undocumented names that the standalone packages need. They depend on this package by a range, so these names keep their types and behaviour. */
-export { BATCH_HEADER_BYTES, batchLength, writeBatchHeader } from "./batch.ts";
+export { BATCH_HEADER_BYTES, batchLength, writeBatchHeader } from "./frame-batch.ts";
 export { BLOCK_MAGIC, BLOCK_PAYLOAD_BYTES, openReferencedBlock, refTo } from "./block.ts";
 export { crc32c, crc32cOfView } from "./crc32c.ts";
 export { blob, flag, list, text, u32, u53, u8 } from "./fields.ts";

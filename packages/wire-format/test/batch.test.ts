@@ -2,10 +2,10 @@ import { describe, expect, test } from "vitest";
 import {
   BATCH_FRAMES_BYTES_MAX,
   BATCH_HEADER_BYTES,
-  BatchLayout,
   batchLength,
   batchRecvSeq,
   batchSeq,
+  FrameBatchLayout,
   type FrameError,
   FRAME_BODY_BYTES_MAX,
   FRAME_HEADER_BYTES,
@@ -35,8 +35,8 @@ describe("a batch", () => {
   test("has a header of 32 bytes in front of its frames, as its layout declares", () => {
     const bytes = batch();
 
-    expect(BatchLayout.sizeBytes).toBe(BATCH_HEADER_BYTES);
-    expect(BatchLayout.decode(bytes.subarray(0, BATCH_HEADER_BYTES))).toEqual({
+    expect(FrameBatchLayout.sizeBytes).toBe(BATCH_HEADER_BYTES);
+    expect(FrameBatchLayout.decode(bytes.subarray(0, BATCH_HEADER_BYTES))).toEqual({
       checksum: xxhash32(frameSpace(bytes).view, 4, 32),
       framesBytes: 20,
       seq: 3,

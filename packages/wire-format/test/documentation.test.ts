@@ -4,11 +4,11 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import {
-  BatchLayout,
   BlockHeader,
   BlockRef,
   BlockType,
   FIRST_KEY,
+  FrameBatchLayout,
   FrameLayout,
   type KeyFields,
   packKey,
@@ -21,7 +21,7 @@ const page = readFileSync(
 );
 
 describe("docs/internals/formats/blocks-and-frames.md", () => {
-  test.each([BlockHeader, BlockRef, BatchLayout, FrameLayout])(
+  test.each([BlockHeader, BlockRef, FrameBatchLayout, FrameLayout])(
     "shows the layout of $name as it is declared",
     ({ name, table }) => {
       expect(tableOf(name)).toBe(table);

@@ -114,7 +114,11 @@ export const CACHE_MUTATIONS: readonly Mutation[] = [
     rule: "caches-keep-limit",
     omission: "a cache grows beyond its limit",
     edits: [
-      { file: `${SERVER}/caches/evictor.ts`, text: "bytes > 0 || namesCount > 0", replacement: "false" },
+      {
+        file: `${SERVER}/caches/cache-evictor.ts`,
+        text: "bytes > 0 || namesCount > 0",
+        replacement: "false",
+      },
     ],
   },
   {

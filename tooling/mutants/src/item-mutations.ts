@@ -21,7 +21,7 @@ export const ITEM_MUTATIONS: readonly Mutation[] = [
     omission: "a merge of segments does not compare the tails of long keys",
     edits: [
       {
-        file: "packages/segment/src/cursor.ts",
+        file: "packages/segment/src/item-cursor.ts",
         text: "if (order !== 0) return order;",
         replacement: "return order;",
       },

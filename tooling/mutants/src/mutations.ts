@@ -99,7 +99,7 @@ export const MUTATIONS: readonly Mutation[] = [
     omission: "a winner reads only one copy of each record",
     edits: [
       {
-        file: "packages/quorum/src/record-search.ts",
+        file: "packages/quorum/src/commit-record-search.ts",
         text: "{ top: this.#top, bottom: this.#bottom }",
         replacement: "{ top: this.#top, bottom: this.#bottom, copies: [0] }",
       },

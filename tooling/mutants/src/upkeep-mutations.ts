@@ -59,7 +59,7 @@ export const UPKEEP_MUTATIONS: readonly Mutation[] = [
     omission: "a check takes a node that the server has replaced for damage",
     edits: [
       {
-        file: "packages/check/src/commit-follower.ts",
+        file: "packages/check/src/metadata-commit-follower.ts",
         text: "while (hasNewFailures(pass))",
         replacement: "while (false)",
       },

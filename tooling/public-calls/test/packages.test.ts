@@ -219,7 +219,7 @@ describe("quorum", async () => {
     quorum,
     calls,
     `
-    Beacons areTermsUsedUp isStillResting readRestingRecord Campaign Check Commit Election FlapHold Patience RecordSearch Sightings SlotReading
+    Beacons areTermsUsedUp isStillResting readRestingRecord Campaign Check Commit Election FlapHold Patience CommitRecordSearch Sightings TermSlotReading
     TermRecordReading TermSearch beaconBlocks checkQuorumTiming checkRecordFits countIds
     performRead performWrite runCheck driveToOutcome electionRegion findBeacon firstRecordHalf firstRecords firstTerm
     formatHintsAndSlots formatQuorum formatRecordsBehind halfOf lastTerm
@@ -448,7 +448,7 @@ describe("item-store", async () => {
     changeInBytes isPlaceIn openCursor partOfView partSignalOf putOptionsOf readWith snapshotView isEntryWritten skipIds addProperties
     EncodedDataset checkLifetime storedValueOf userValueOf writeOptionsOf
     ItemCatalog checkDatasetName datasetOfItemLock deleteRemains gateLockOf isDatasetName itemLockOf writeBanOf isWriteBan
-    isShortOfSpace parseJournalHalf replayJournal salvageJournal verifyJournal visitItems writeSegments CacheBudget CachePool onBorrowing PastItems unknownBase
+    isShortOfSpace parseJournalHalf replayJournal salvageJournal verifyJournal visitItems writeSegments ReadCacheBudget ReadCachePool onBorrowing PastItems unknownBase
     begun checkIdCount checkPromotion checkSnapshotDatasets ownOptions ownStrictOptions propertiesOf wantedBase wantedSnapshot
     checkAwaited codecOf countRange datasetBeside deleteRange encodeWith
     portOf partOf scanPagesOf readPresent runAttempts itemsOfCursor TransactionPort decodeEntry decodeKey decodeLent decodeValue decodeValues decodeWatcher

@@ -8,13 +8,13 @@ import {
   layoutFor,
   LeaseRecord,
   MemberRecord,
+  RenewalTicketMark,
   StoredExtent,
   OrphanedGrant,
   OwnerRecord,
   ProcessRecord,
   ReceiptRecord,
   SuperBlock,
-  TicketMark,
   VolumeState,
 } from "@holdfast/volume/internal";
 import { describe, expect, test } from "vitest";
@@ -31,7 +31,7 @@ describe("docs/internals/formats/volume.md", () => {
     LeaseRecord,
     ReceiptRecord,
     HintNote,
-    TicketMark,
+    RenewalTicketMark,
     ProcessRecord,
     Evidence,
     StoredExtent,

@@ -13,7 +13,7 @@ import { type BaseRecord, DatasetTree } from "@holdfast/volume";
 import type { Key, KeyRange } from "@holdfast/wire-format";
 import { datasetItem } from "../audit/tree-items.ts";
 import type { CheckRun } from "../check-run.ts";
-import type { CommitCopy } from "../commit-copy.ts";
+import type { MetadataCommitCopy } from "../metadata-commit-copy.ts";
 import type { ListedSegment } from "../parts/listed-segments.ts";
 import type { DamagedItems } from "../report.ts";
 
@@ -27,7 +27,7 @@ export class DatasetNames {
   /** False if a dataset without a name may exist all the same. */
   #isWhole = true;
 
-  static async read(run: CheckRun, copy: CommitCopy): Promise<DatasetNames> {
+  static async read(run: CheckRun, copy: MetadataCommitCopy): Promise<DatasetNames> {
     const names = new DatasetNames();
     const { hasItemCatalog } = copy.commit.state;
     const error = await run.attempt(() =>
@@ -56,11 +56,11 @@ export class DatasetNames {
     }));
   }
 
-  async #readTree(copy: CommitCopy): Promise<void> {
+  async #readTree(copy: MetadataCommitCopy): Promise<void> {
     for await (const { id, name } of new DatasetTree(copy.open("datasets")).all()) this.#names.set(id, name);
   }
 
-  async #readCatalog({ device, clock }: CheckRun, copy: CommitCopy): Promise<void> {
+  async #readCatalog({ device, clock }: CheckRun, copy: MetadataCommitCopy): Promise<void> {
     const { state, region } = copy.commit;
     const manifest = {
       version: state.manifestVersion,

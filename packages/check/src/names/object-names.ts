@@ -8,7 +8,7 @@ import {
 } from "@holdfast/object-store/internal";
 import { compareBytes } from "@holdfast/wire-format/internal";
 import type { CheckRun } from "../check-run.ts";
-import type { CommitCopy, WalkedNode } from "../commit-copy.ts";
+import type { MetadataCommitCopy, WalkedNode } from "../metadata-commit-copy.ts";
 import type { DamagedObject } from "../report.ts";
 
 /** The store of a table of names, and the bytes that its names begin with. */
@@ -20,7 +20,7 @@ interface Table {
 /** The wanted objects that have a name. A table is younger than the one that leads to it, so it comes later. */
 export async function* namedObjects(
   run: CheckRun,
-  copy: CommitCopy,
+  copy: MetadataCommitCopy,
   isWanted: (id: number) => boolean,
 ): AsyncGenerator<readonly [number, DamagedObject], void, void> {
   const tables = new Map<number, Table>();
@@ -39,7 +39,7 @@ export async function* namedObjects(
 /** The objects whose heads or extents may be in these nodes, which are in the order of their keys. */
 export async function* objectsUnder(
   run: CheckRun,
-  copy: CommitCopy,
+  copy: MetadataCommitCopy,
   lost: readonly WalkedNode[],
 ): AsyncGenerator<DamagedObject, void, void> {
   const isLost = (id: number): boolean => {
@@ -54,7 +54,7 @@ export async function* objectsUnder(
 }
 
 /** The end of a message about a lost node: the stores whose names it may have held. */
-export function lostNamesText(copy: CommitCopy, { lower, upper }: WalkedNode): string {
+export function lostNamesText(copy: MetadataCommitCopy, { lower, upper }: WalkedNode): string {
   if ((lower[0] ?? 0) <= ObjectSection.store) return "; all stores may be concerned";
   const stores = [...entriesUpTo(copy, ObjectSection.store)].flatMap((entry) => {
     if (entry.type !== "store") return [];
@@ -69,7 +69,7 @@ export function lostNamesText(copy: CommitCopy, { lower, upper }: WalkedNode): s
   return stores.length === 0 ? "" : `; it held names of objects in ${stores.join(", ")}`;
 }
 
-function* entriesUpTo(copy: CommitCopy, section: number): Generator<ObjectTreeEntry, void, void> {
+function* entriesUpTo(copy: MetadataCommitCopy, section: number): Generator<ObjectTreeEntry, void, void> {
   for (const entry of copy.items("objects", (key, value) =>
     (key[0] ?? 0) > section ? "end" : objectTreeEntry(key, value),
   )) {

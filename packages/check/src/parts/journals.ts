@@ -10,19 +10,19 @@ import { MemberRecord } from "@holdfast/volume";
 import { equalBytes } from "@holdfast/wire-format/internal";
 import { memberItem } from "../audit/tree-items.ts";
 import { type CheckRun, RESTORE } from "../check-run.ts";
-import type { CommitCopy } from "../commit-copy.ts";
-import type { CommitFollower } from "../commit-follower.ts";
+import type { MetadataCommitCopy } from "../metadata-commit-copy.ts";
+import type { MetadataCommitFollower } from "../metadata-commit-follower.ts";
 
 /** The blocks that {@link checkJournals} reads. */
-export function journalBlocksOf(copy: CommitCopy): number {
+export function journalBlocksOf(copy: MetadataCommitCopy): number {
   return [...membersOf(copy).values()].reduce((sum, record) => sum + blocksOf(record), 0);
 }
 
 /** Reads one journal after the other. */
 export async function checkJournals(
   run: CheckRun,
-  copy: CommitCopy,
-  follower: CommitFollower,
+  copy: MetadataCommitCopy,
+  follower: MetadataCommitFollower,
 ): Promise<void> {
   for (const [rid, record] of membersOf(copy)) {
     const journal = {
@@ -54,7 +54,7 @@ export async function checkJournals(
   }
 }
 
-function membersOf(copy: CommitCopy): ReadonlyMap<bigint, MemberRecord> {
+function membersOf(copy: MetadataCommitCopy): ReadonlyMap<bigint, MemberRecord> {
   const members = new Map<bigint, MemberRecord>();
   for (const item of copy.items("members", memberItem))
     if ("record" in item) members.set(item.rid, item.record);

@@ -4,7 +4,7 @@ import { decodeManifestEntries, decodeRunEntries, isRunEntry } from "@holdfast/c
 import type { SegmentRef } from "@holdfast/segment";
 import { equalBytes } from "@holdfast/wire-format/internal";
 import type { CheckRun } from "../check-run.ts";
-import { type CommitCopy, unlessMalformed } from "../commit-copy.ts";
+import { type MetadataCommitCopy, unlessMalformed } from "../metadata-commit-copy.ts";
 
 /** A segment of a level, a group or a run. */
 export interface ListedSegment {
@@ -16,7 +16,7 @@ export interface ListedSegment {
 /** By id, level 0 first: those segments are replaced soonest. */
 export async function listSegments(
   run: CheckRun,
-  copy: CommitCopy,
+  copy: MetadataCommitCopy,
 ): Promise<ReadonlyMap<bigint, ListedSegment>> {
   const segments = new Map<bigint, ListedSegment>();
   const acceptedCuts = new Map<bigint, number>();
@@ -39,7 +39,7 @@ export async function listSegments(
 const RUN_SEGMENT_KEY_BYTES = 17;
 
 /** A long record has several entries. The key of a later one is the record's stem and one more byte. */
-function* partsOfRecords(copy: CommitCopy): Generator<readonly TreeEntry[], void, void> {
+function* partsOfRecords(copy: MetadataCommitCopy): Generator<readonly TreeEntry[], void, void> {
   const parts: TreeEntry[] = [];
   for (const entry of copy.items("manifest", (key, value) => ({ key, value }))) {
     const [first] = parts;

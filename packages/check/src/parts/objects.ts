@@ -6,8 +6,8 @@ import {
   objectTreeEntry,
 } from "@holdfast/object-store/internal";
 import { type CheckRun, inParallel } from "../check-run.ts";
-import type { CommitCopy } from "../commit-copy.ts";
-import type { CommitFollower } from "../commit-follower.ts";
+import type { MetadataCommitCopy } from "../metadata-commit-copy.ts";
+import type { MetadataCommitFollower } from "../metadata-commit-follower.ts";
 import { namedObjects } from "../names/object-names.ts";
 import type { DamagedObject, Finding } from "../report.ts";
 import { type ExtentDamage, ExtentVerifier } from "./extent-damage.ts";
@@ -22,13 +22,17 @@ interface Suspect extends ExtentDamage {
 }
 
 /** The blocks that {@link checkObjects} reads. */
-export function objectBlocksOf(copy: CommitCopy): number {
+export function objectBlocksOf(copy: MetadataCommitCopy): number {
   const [first] = copy.items("objects", objectTreeEntry);
   return first?.type === "totals" ? first.blocks : 0;
 }
 
 /** Reads every extent that has blocks. The others are part of the tree. */
-export async function checkObjects(run: CheckRun, copy: CommitCopy, follower: CommitFollower): Promise<void> {
+export async function checkObjects(
+  run: CheckRun,
+  copy: MetadataCommitCopy,
+  follower: MetadataCommitFollower,
+): Promise<void> {
   const verifier = new ExtentVerifier(run);
   let suspects = new Map<string, Suspect>();
   const judgeAll = async (): Promise<void> => {
@@ -52,7 +56,7 @@ export async function checkObjects(run: CheckRun, copy: CommitCopy, follower: Co
 /** Reports the suspects that a later commit still has (A5). */
 async function judge(
   run: CheckRun,
-  later: CommitCopy,
+  later: MetadataCommitCopy,
   suspects: ReadonlyMap<string, Suspect>,
 ): Promise<void> {
   const owners = new Map([...suspects.values()].map(({ object }) => [object, { object, offset: 0 }]));
@@ -119,7 +123,7 @@ function findingOf(
   };
 }
 
-function headsAndRanges(copy: CommitCopy): Iterable<ObjectTreeEntry> {
+function headsAndRanges(copy: MetadataCommitCopy): Iterable<ObjectTreeEntry> {
   return copy.items("objects", (key, value) =>
     key[0] === ObjectSection.object ? objectTreeEntry(key, value) : undefined,
   );

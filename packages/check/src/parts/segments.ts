@@ -2,7 +2,7 @@
 import { BLOCK_BYTES, MIB } from "@holdfast/environment/internal";
 import { BufferPool } from "@holdfast/object-store/internal";
 import { type CheckRun, inParallel } from "../check-run.ts";
-import type { CommitFollower } from "../commit-follower.ts";
+import type { MetadataCommitFollower } from "../metadata-commit-follower.ts";
 import { DatasetNames } from "../names/dataset-names.ts";
 import type { DamagedItems, Finding } from "../report.ts";
 import { type ListedSegment, listSegments } from "./listed-segments.ts";
@@ -18,7 +18,7 @@ export interface SegmentsWork {
 export async function checkSegments(
   run: CheckRun,
   { fsid, segments }: SegmentsWork,
-  follower: CommitFollower,
+  follower: MetadataCommitFollower,
 ): Promise<void> {
   const suspects = new Map<bigint, SegmentDamage>();
   const buffers = new BufferPool();

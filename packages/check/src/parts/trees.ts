@@ -8,7 +8,7 @@ import { DatasetTree } from "@holdfast/volume";
 import { datasetItem, freeItem, memberItem } from "../audit/tree-items.ts";
 import { type Complaint, VolumeAudit } from "../audit/volume-audit.ts";
 import { type CheckRun, RESTORE } from "../check-run.ts";
-import { type CommitCopy, type TreeName, TREES, type WalkedNode } from "../commit-copy.ts";
+import { type MetadataCommitCopy, type TreeName, TREES, type WalkedNode } from "../metadata-commit-copy.ts";
 import { lostNamesText, objectsUnder } from "../names/object-names.ts";
 import type { Finding } from "../report.ts";
 
@@ -25,7 +25,7 @@ const EFFECTS: Readonly<Record<TreeName, Pick<Finding, "message" | "remedy">>> =
 };
 
 /** Checks all six trees. The audit is left out if one is damaged, because all that it owns would look leaked. */
-export async function checkTrees(run: CheckRun, copy: CommitCopy): Promise<void> {
+export async function checkTrees(run: CheckRun, copy: MetadataCommitCopy): Promise<void> {
   const { state, layout } = copy.commit;
   const audit = new VolumeAudit({ state, layout, mkfs: { start: layout.dataBlock, lengthBlocks: 1 } });
   for (const tree of TREES) await checkTree(run, { copy, tree, audit });
@@ -43,7 +43,7 @@ export async function checkTrees(run: CheckRun, copy: CommitCopy): Promise<void>
 }
 
 interface TreeWork {
-  readonly copy: CommitCopy;
+  readonly copy: MetadataCommitCopy;
   readonly tree: TreeName;
   readonly audit: VolumeAudit;
 }

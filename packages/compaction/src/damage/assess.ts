@@ -106,7 +106,7 @@ function segmentWith(view: ManifestView, id: bigint): SegmentRef | undefined {
 }
 
 /** A summary of the versions of one key in the other segments. */
-interface Versions {
+interface RowVersions {
   readonly key: Key;
   /** The least `since` of the newer rows. */
   until: number;
@@ -117,7 +117,7 @@ interface Versions {
 }
 
 class OtherVersions {
-  readonly byKey: Map<string, Versions> = new Map();
+  readonly byKey: Map<string, RowVersions> = new Map();
   /** Other segments that are damaged too, so that only their intact rows were read. */
   readonly damaged: Map<SegmentRef, Salvage> = new Map();
   /** The damaged live segments that are newer, and older, than the assessed one. */
@@ -166,7 +166,11 @@ class OtherVersions {
     }
   }
 
-  async #each(ref: SegmentRef, range: KeyRange, note: (of: Versions, cuts: ItemCuts) => void): Promise<void> {
+  async #each(
+    ref: SegmentRef,
+    range: KeyRange,
+    note: (of: RowVersions, cuts: ItemCuts) => void,
+  ): Promise<void> {
     const { device, fsid, pause } = this.#ports;
     const visit = (position: ItemPosition): boolean => {
       const versions = this.#versionsOf(keyAt(position), range);
@@ -185,7 +189,7 @@ class OtherVersions {
     }
   }
 
-  #versionsOf(key: Key, { start, end }: KeyRange): Versions | undefined {
+  #versionsOf(key: Key, { start, end }: KeyRange): RowVersions | undefined {
     if (!this.#salvage.mayHaveLost(key) || this.byKey.size > LOST_KEYS_MAX) return undefined;
     if (compareBytes(key, start) < 0 || compareBytes(key, end) > 0) return undefined;
     const versions = this.byKey.get(key.join()) ?? noVersions(Uint8Array.from(key));
@@ -194,7 +198,7 @@ class OtherVersions {
   }
 }
 
-function noVersions(key: Key): Versions {
+function noVersions(key: Key): RowVersions {
   return { key, until: Infinity, aside: [] };
 }
 

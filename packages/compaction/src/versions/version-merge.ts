@@ -23,7 +23,7 @@ import { RowBases } from "./row-bases.ts";
 import { SideWriter } from "./side-writer.ts";
 
 /** Runs one job that must preserve versions for snapshots. */
-export class VersionMerge {
+export class RowVersionMerge {
   readonly #job: CompactionJob;
   readonly #ports: CompactionPorts;
   readonly #pilesMax: number;

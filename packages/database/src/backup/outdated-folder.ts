@@ -21,7 +21,7 @@ import { SharedVolume } from "../opening/shared-volume.ts";
 import { VolumeFile } from "../opening/volume-file.ts";
 
 /** What one call of `open` remembers between its attempts. */
-export interface Renewal {
+export interface ReplacementState {
   /**
    * The deadline for the other members to leave an outdated volume, so that it can be restored anew. Those that stay
    * longer are not just starting, so the opening is refused.
@@ -31,7 +31,7 @@ export interface Renewal {
 
 interface Opening extends Outdated {
   readonly found: FoundVolume;
-  readonly renewal: Renewal;
+  readonly renewal: ReplacementState;
   readonly signal: AbortSignal | undefined;
 }
 

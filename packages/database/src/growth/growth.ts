@@ -14,12 +14,12 @@ import { nodeClock } from "@holdfast/platform-node";
 import type { OpenVolumeOptions, Volume } from "@holdfast/volume-node";
 import { deletedBlocksOf, openByPlan } from "@holdfast/volume-node/internal";
 import {
+  type AutomaticRemedy,
   FIRST_SIZE_BYTES,
   growDevice,
   growthRoomOf,
   inSteps,
   type OpeningPlan,
-  type Remedy,
   seriesFrom,
   superOf,
   volumeSizeOf,
@@ -164,7 +164,7 @@ export class Growth implements Growing {
     }));
   }
 
-  #remedy(): Remedy {
+  #remedy(): AutomaticRemedy {
     let triedBytes: number | undefined;
     let stepCount = 0;
     return {

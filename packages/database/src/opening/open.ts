@@ -16,7 +16,7 @@ import { type FoundVolume, MEMORY } from "./location.ts";
 import { MAIN, openItems } from "../items/open-dataset.ts";
 import { openWithRoom } from "./opening-room.ts";
 import { OPEN_OPTIONS, type OpenOptions } from "../calls/options.ts";
-import { leaveOutdated, type Renewal } from "../backup/outdated-folder.ts";
+import { type ReplacementState, leaveOutdated } from "../backup/outdated-folder.ts";
 import { Scope } from "../handle/scope.ts";
 import { SharedVolume } from "./shared-volume.ts";
 
@@ -48,7 +48,7 @@ export function open<T>(location: string | URL, given?: OpenOptions<T>): Promise
 async function openLocation<T>(
   location: string | URL,
   given: OpenOptions<T> | undefined,
-  renewal: Renewal = {},
+  renewal: ReplacementState = {},
 ): Promise<Database<T>> {
   const options = optionsOf<OpenOptions<T>>(given, OPEN_OPTIONS);
   const {
@@ -113,7 +113,7 @@ async function openFound<T>(
   found: FoundVolume,
   options: OpenOptions<T>,
   backup: BackupOption | undefined,
-  renewal: Renewal,
+  renewal: ReplacementState,
 ): Promise<Database<T> | undefined> {
   const { readOnly = false, signal, maxSizeBytes, volume: member } = options;
   const shared = SharedVolume.take(found, { member, maxSizeBytes, readOnly });

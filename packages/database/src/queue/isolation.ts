@@ -20,7 +20,7 @@ const DRAIN_MS_MAX = 2000;
 /** The longest time in which the other workers take no jobs. */
 const ISOLATION_MS_MAX = 5000;
 
-interface Reservation {
+interface Seat {
   readonly holder: Neighbour;
   readonly sinceMs: number;
   readonly cancels: readonly Cancel[];
@@ -29,7 +29,7 @@ interface Reservation {
 
 const neighbours: Set<Neighbour> = new Set();
 
-let reservation: Reservation | undefined;
+let seat: Seat | undefined;
 
 let restUntilMs = -Infinity;
 
@@ -44,10 +44,10 @@ export class Isolation {
 
   /** Which jobs this worker may take now: any, only one isolated job ("solo"), or none. */
   get allowance(): "any" | "solo" | "none" {
-    if (reservation === undefined) return "any";
-    if (reservation.holder !== this.#self) return "none";
+    if (seat === undefined) return "any";
+    if (seat.holder !== this.#self) return "none";
     const isDrained = [...neighbours].every((neighbour) => neighbour.isQuiet());
-    return isDrained || (isLate(reservation) && !reservation.hasBegun) ? "solo" : "none";
+    return isDrained || (isLate(seat) && !seat.hasBegun) ? "solo" : "none";
   }
 
   /** No isolation begins before this time. */
@@ -58,19 +58,19 @@ export class Isolation {
   /** Stops all workers from taking jobs, unless an isolation is already in progress or has just ended. */
   reserve(): void {
     const sinceMs = nodeClock.now();
-    if (reservation !== undefined || sinceMs < restUntilMs) return;
+    if (seat !== undefined || sinceMs < restUntilMs) return;
     const holder = this.#self;
     const cancels = [
       nodeClock.at(sinceMs + DRAIN_MS_MAX, () => holder.wake()),
       nodeClock.at(sinceMs + ISOLATION_MS_MAX, release),
     ];
-    reservation = { holder, sinceMs, cancels, hasBegun: false };
+    seat = { holder, sinceMs, cancels, hasBegun: false };
     holder.wake();
   }
 
   /** Records that this worker has taken an isolated job. */
   begun(): void {
-    if (reservation?.holder === this.#self) reservation.hasBegun = true;
+    if (seat?.holder === this.#self) seat.hasBegun = true;
   }
 
   /**
@@ -78,28 +78,28 @@ export class Isolation {
    * once this one is idle.
    */
   review({ isRunning, wantsMore }: { readonly isRunning: boolean; readonly wantsMore: boolean }): void {
-    if (reservation === undefined) return;
-    if (reservation.holder !== this.#self) {
-      if (this.#self.isQuiet()) reservation.holder.wake();
-    } else if (!isRunning && (!wantsMore || (reservation.hasBegun && isLate(reservation)))) release();
+    if (seat === undefined) return;
+    if (seat.holder !== this.#self) {
+      if (this.#self.isQuiet()) seat.holder.wake();
+    } else if (!isRunning && (!wantsMore || (seat.hasBegun && isLate(seat)))) release();
   }
 
   leave(): void {
     neighbours.delete(this.#self);
-    if (reservation?.holder === this.#self) release();
-    reservation?.holder.wake();
+    if (seat?.holder === this.#self) release();
+    seat?.holder.wake();
   }
 }
 
-function isLate({ sinceMs }: Reservation): boolean {
+function isLate({ sinceMs }: Seat): boolean {
   return nodeClock.now() >= sinceMs + DRAIN_MS_MAX;
 }
 
 function release(): void {
-  if (reservation === undefined) return;
+  if (seat === undefined) return;
   const nowMs = nodeClock.now();
-  for (const cancel of reservation.cancels) cancel();
-  restUntilMs = nowMs + Math.min(ISOLATION_MS_MAX, nowMs - reservation.sinceMs);
-  reservation = undefined;
+  for (const cancel of seat.cancels) cancel();
+  restUntilMs = nowMs + Math.min(ISOLATION_MS_MAX, nowMs - seat.sinceMs);
+  seat = undefined;
   for (const neighbour of neighbours) neighbour.wake();
 }

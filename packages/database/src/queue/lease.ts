@@ -13,7 +13,7 @@ export const RENEWALS_PER_LEASE: number = 4;
 const STRETCH_MAX = 16;
 
 /** A request that may write the roster. */
-export interface Renewal extends Pick<WorkerIdentity, "leaseMs" | "beat"> {
+export interface LeaseRenewal extends Pick<WorkerIdentity, "leaseMs" | "beat"> {
   readonly sentAtMs: number;
 }
 
@@ -47,7 +47,7 @@ export class JobLease {
   }
 
   /** Records that a request is being sent. Its lease may be shorter than the previous one, which shortens the safe period. */
-  send(): Renewal {
+  send(): LeaseRenewal {
     this.#beat += 1;
     this.#sentAtMs = elapsedMs();
     this.#certainUntilMs = Math.min(this.#certainUntilMs, this.#sentAtMs + this.#lengthMs);
@@ -55,7 +55,7 @@ export class JobLease {
   }
 
   /** Records that a step has renewed the roster, and adapts the lease to the time that the step took. */
-  renewed({ leaseMs, sentAtMs }: Renewal): void {
+  renewed({ leaseMs, sentAtMs }: LeaseRenewal): void {
     const neededMs = Math.ceil(RENEWALS_PER_LEASE * (elapsedMs() - sentAtMs));
     this.#renewedAtMs = sentAtMs;
     this.#certainUntilMs = sentAtMs + leaseMs;

@@ -6,7 +6,7 @@
  */
 import { posix } from "node:path";
 
-import { Batch } from "../commands/batch.ts";
+import { CombinedCommand } from "../commands/combined-command.ts";
 import { runCommand } from "../commands/run-command.ts";
 import { EndpointError } from "../endpoint-error.ts";
 import { advised, type BtrfsCommands } from "./btrfs-commands.ts";
@@ -103,7 +103,7 @@ export class BtrfsView {
 export class BtrfsViewer {
   readonly #root: string;
   readonly #commands: BtrfsCommands;
-  readonly #looks: Batch<undefined, BtrfsView | undefined>;
+  readonly #looks: CombinedCommand<undefined, BtrfsView | undefined>;
   /** The root without symbolic links. */
   #folder: string | undefined;
   #seen: BtrfsView | undefined;
@@ -115,7 +115,7 @@ export class BtrfsViewer {
   constructor(root: string, commands: BtrfsCommands) {
     this.#root = root;
     this.#commands = commands;
-    this.#looks = new Batch(CALLERS_MAX, async (callers, signal) => {
+    this.#looks = new CombinedCommand(CALLERS_MAX, async (callers, signal) => {
       this.#seen = await this.#look(signal).catch((error: unknown) => {
         throw advised(error);
       });

@@ -3,7 +3,7 @@
  */
 import { signalWithin } from "@holdfast/environment/stable";
 
-import { Batch } from "../commands/batch.ts";
+import { CombinedCommand } from "../commands/combined-command.ts";
 import { commandLines, runCommand } from "../commands/run-command.ts";
 import { CommandFailedError, type CommandOptions, type CommandResult } from "../commands/running-command.ts";
 import { type StartCommand, startHere } from "../commands/start-command.ts";
@@ -32,15 +32,15 @@ const featuresByStart: WeakMap<StartCommand, Promise<ZfsFeatures>> = new WeakMap
 export class ZfsCommands {
   readonly warnings: Warnings = new Warnings();
   readonly #start: StartCommand | undefined;
-  readonly #looks: Batch<string, Properties | undefined>;
-  readonly #holds: Batch<Hold, void>;
-  readonly #releases: Batch<Hold, void>;
+  readonly #looks: CombinedCommand<string, Properties | undefined>;
+  readonly #holds: CombinedCommand<Hold, void>;
+  readonly #releases: CombinedCommand<Hold, void>;
 
   constructor(start: StartCommand | undefined) {
     this.#start = start;
-    this.#looks = new Batch(NAMES_MAX, (names, signal) => this.#look(names, signal));
-    this.#holds = new Batch(NAMES_MAX, (holds, signal) => this.#mark("hold", holds, signal));
-    this.#releases = new Batch(NAMES_MAX, (holds, signal) => this.#mark("release", holds, signal));
+    this.#looks = new CombinedCommand(NAMES_MAX, (names, signal) => this.#look(names, signal));
+    this.#holds = new CombinedCommand(NAMES_MAX, (holds, signal) => this.#mark("hold", holds, signal));
+    this.#releases = new CombinedCommand(NAMES_MAX, (holds, signal) => this.#mark("release", holds, signal));
   }
 
   /** What this `zfs` can do; asked once. */

@@ -11,9 +11,9 @@
  */
 import type { ProgramResult } from "@holdfast/host/internal";
 import {
+  type DiskReservationState,
   type Outcome,
   type Preemption,
-  type ReservationState,
   type ReservedDisk,
   type RunTool,
   toolFailure,
@@ -42,7 +42,7 @@ const ATTRIBUTES_OFFSET = 96;
 
 type Form = typeof EXTENDED | typeof SHORT;
 
-interface Report extends ReservationState {
+interface Report extends DiskReservationState {
   readonly isPersistent: boolean;
 }
 

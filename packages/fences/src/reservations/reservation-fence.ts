@@ -13,7 +13,7 @@ import { fencedError, type FenceTarget, hexId } from "@holdfast/environment/inte
 import { FenceSetupError } from "../fence-setup-error.ts";
 import type { FenceFinding, OpenedFence } from "../fence-kind.ts";
 import { isBootKey } from "./boot-key.ts";
-import type { ReservationState, ReservedDisk } from "./reserved-disk.ts";
+import type { DiskReservationState, ReservedDisk } from "./reserved-disk.ts";
 
 /** Why a host must not get its key now. */
 export interface Obstacle {
@@ -36,7 +36,7 @@ export const REGISTRATIONS_MAX = 20;
 const REGISTRATION_PAUSE_MS = 250;
 
 /** The fence on one disk. */
-export class ReservationFence implements OpenedFence {
+export class DiskReservationFence implements OpenedFence {
   readonly scope = "host";
   readonly #disk: ReservedDisk;
   readonly #host: ReservingHost;
@@ -105,7 +105,7 @@ export class ReservationFence implements OpenedFence {
   }
 
   /** A listed key is not enough: it may belong to a former connection of this host. */
-  async #hasKey({ keys }: ReservationState, signal: AbortSignal): Promise<boolean> {
+  async #hasKey({ keys }: DiskReservationState, signal: AbortSignal): Promise<boolean> {
     const { key } = this.#host;
     return keys.includes(key) && (await this.#disk.renew(key, signal)) === "done";
   }
@@ -127,13 +127,13 @@ export class ReservationFence implements OpenedFence {
     await this.#readIntact(signal);
   }
 
-  async #readIntact(signal: AbortSignal): Promise<ReservationState> {
+  async #readIntact(signal: AbortSignal): Promise<DiskReservationState> {
     const state = await this.#read(signal);
     this.#checkIntact(state);
     return state;
   }
 
-  #checkIntact({ keys, reservation }: ReservationState): void {
+  #checkIntact({ keys, reservation }: DiskReservationState): void {
     if (!keys.includes(this.#host.key)) throw this.#keyLost();
     if (reservation === "none")
       throw new FenceSetupError({
@@ -142,7 +142,7 @@ export class ReservationFence implements OpenedFence {
       });
   }
 
-  async #read(signal: AbortSignal): Promise<ReservationState> {
+  async #read(signal: AbortSignal): Promise<DiskReservationState> {
     const state = await this.#disk.read(signal);
     const foreign = state.keys.find((key) => !isBootKey(key));
     if (foreign === undefined && state.reservation !== "other") return state;
@@ -154,7 +154,7 @@ export class ReservationFence implements OpenedFence {
     });
   }
 
-  #refusal({ reservation }: ReservationState, { problem, remedy }: Obstacle): Error {
+  #refusal({ reservation }: DiskReservationState, { problem, remedy }: Obstacle): Error {
     if (reservation === "none")
       return new FenceSetupError({
         problem: `this host cannot register at ${this.#disk.path}: ${problem}`,

@@ -6,7 +6,7 @@ import { FenceSetupError } from "../fence-setup-error.ts";
 import type { FenceKind, FencePlace, FenceSetting, OpenedFence } from "../fence-kind.ts";
 import { keyOfBoot } from "./boot-key.ts";
 import { findHostDisk } from "./host-disk.ts";
-import { ReservationFence } from "./reservation-fence.ts";
+import { DiskReservationFence } from "./reservation-fence.ts";
 
 /** Linux, too, expects a disk to finish a command within this time. */
 const DRAIN_SECONDS = 30;
@@ -32,7 +32,7 @@ async function open({ argument, options }: FenceSetting, { device }: FencePlace)
   const drainMs = 1000 * drainSeconds(options.get("drain"));
   const { disk, ...host } = await findHostDisk(device);
   const key = keyOfBoot((await readFile("/proc/sys/kernel/random/boot_id", "utf8")).trim());
-  return new ReservationFence(
+  return new DiskReservationFence(
     disk,
     { ...host, key, sleep: (ms, signal) => sleep(nodeClock, ms, signal) },
     drainMs,

@@ -6,7 +6,7 @@ import { FenceSetupError } from "../fence-setup-error.ts";
 export type RunTool = (args: readonly string[], signal: AbortSignal) => Promise<ProgramResult>;
 
 /** The keys and the reservation of a disk. */
-export interface ReservationState {
+export interface DiskReservationState {
   readonly keys: readonly bigint[];
   /** "registrants": of the type that {@link ReservedDisk.reserve} takes. */
   readonly reservation: "none" | "registrants" | "other";
@@ -26,7 +26,7 @@ export interface Preemption {
 /** The reservation commands of one disk. Each throws {@link FenceSetupError} for an answer that is no {@link Outcome}. */
 export interface ReservedDisk {
   readonly path: string;
-  read(signal: AbortSignal): Promise<ReservationState>;
+  read(signal: AbortSignal): Promise<DiskReservationState>;
   /** True if keys and reservation outlast a restart of the storage. Undefined if only a registration can tell. */
   isPersistent(signal: AbortSignal): Promise<boolean | undefined>;
   /** Replaces the key with itself: "done" proves that this host has it. It never registers a host. */

@@ -6,9 +6,9 @@
  */
 import type { ProgramResult } from "@holdfast/host/internal";
 import {
+  type DiskReservationState,
   type Outcome,
   type Preemption,
-  type ReservationState,
   type ReservedDisk,
   type RunTool,
   toolFailure,
@@ -39,7 +39,7 @@ export class ScsiDisk implements ReservedDisk {
     this.#run = run;
   }
 
-  async read(signal: AbortSignal): Promise<ReservationState> {
+  async read(signal: AbortSignal): Promise<DiskReservationState> {
     const keys = keysIn(await this.#ask("--read-keys", signal));
     if (keys === undefined) throw unreadableAnswer(`sg_persist --read-keys ${this.path}`);
     const reservation = reservationIn(await this.#ask("--read-reservation", signal));
@@ -112,7 +112,7 @@ function keysIn(output: string): readonly bigint[] | undefined {
   return keys.length === (count === "NO" ? 0 : Number(count)) ? keys : undefined;
 }
 
-function reservationIn(output: string): ReservationState["reservation"] | undefined {
+function reservationIn(output: string): DiskReservationState["reservation"] | undefined {
   if (output.includes("there is NO reservation held")) return "none";
   const type = /scope: LU_SCOPE, +type: (.+)/.exec(output)?.[1];
   if (type === undefined) return undefined;

@@ -101,7 +101,7 @@ const CROWDED_SHARE = 2 / 3;
 /** Default limit of the JavaScript heap that text keys take. */
 const TEXT_HEAP_BYTES_MAX = 1024 * 1024;
 
-interface Generation {
+interface Cohort {
   /**
    * The sequence number of this generation of the cache. The cache consists of several tables, its generations, and
    * evicts the oldest first.
@@ -137,7 +137,7 @@ export class ReadCache {
    */
   textHeapBytesMax: number;
   #bytesMax: number;
-  #generations: Generation[] = [];
+  #generations: Cohort[] = [];
   /** A superset of the ranges whose items are all in the cache. */
   readonly #completed: Set<CachedRange> = new Set();
   #generationCount = 0;
@@ -206,7 +206,7 @@ export class ReadCache {
     const validFrom = Math.max(range.validFrom, this.#floor);
     this.findsTotal += 1;
     for (let index = 0; index < this.#generations.length; index += 1) {
-      const { table, stamp } = this.#generations[index] as Generation;
+      const { table, stamp } = this.#generations[index] as Cohort;
       const row = table.find(key, hash);
       if (row < 0 || (stamp ?? table.smallSeqAt(row)) < validFrom) continue;
       if (table.markAt(row) === RowMark.outdated) return UNKNOWN;
@@ -227,7 +227,7 @@ export class ReadCache {
     if (entry === undefined) return UNKNOWN;
     this.findsTotal += 1;
     const index = (this.#generationCount - (entry % TEXT_TABLE_SLOTS)) % TEXT_TABLE_SLOTS;
-    const value = (this.#generations[index] as Generation).textTable.valueAt(entry);
+    const value = (this.#generations[index] as Cohort).textTable.valueAt(entry);
     if (index > 1 && this.#isLeaving(index)) this.#addByText(texts, text, value);
     return value;
   }
@@ -494,17 +494,17 @@ export class ReadCache {
     else if (this.#generations.length > 1) this.#trim();
   }
 
-  #newest(): Generation {
+  #newest(): Cohort {
     return this.#generations[0] ?? this.#begin();
   }
 
-  #begin(): Generation {
+  #begin(): Cohort {
     const generation = this.#add(new ItemTable(STORED_VALUE_BYTES_MAX), undefined);
     this.#trim();
     return generation;
   }
 
-  #add(table: ItemTable, stamp: number | undefined): Generation {
+  #add(table: ItemTable, stamp: number | undefined): Cohort {
     const number = (this.#generationCount += 1);
     const generation = { number, table, textTable: new TextTable(number % TEXT_TABLE_SLOTS), stamp };
     this.#generations.unshift(generation);
@@ -521,7 +521,7 @@ export class ReadCache {
   }
 
   #dropOldest(): void {
-    const { table, textTable } = this.#generations.pop() as Generation;
+    const { table, textTable } = this.#generations.pop() as Cohort;
     table.release();
     this.#textHeapBytes -= textTable.clear();
     for (const range of this.#completed) if (!this.isComplete(range)) this.#endComplete(range);
@@ -532,6 +532,6 @@ function isWanted(flushed: ItemTable, row: number, replaced: CachedRow | undefin
   return flushed.markAt(row) === RowMark.read || replaced?.table.markAt(replaced.row) === RowMark.read;
 }
 
-function sizeOf({ table, textTable }: Generation): number {
+function sizeOf({ table, textTable }: Cohort): number {
   return table.sizeBytes + textTable.sizeBytes;
 }

@@ -8,9 +8,9 @@
 import { BLOCK_BYTES, utf8 } from "@holdfast/environment";
 import { STORED_VALUE_BYTES_MAX } from "@holdfast/segment/internal";
 import { crc32c, type Key } from "@holdfast/wire-format/internal";
+import { type JournalHalfImage, readJournalHalf, unreadableEntryAt } from "../journal/journal-half-image.ts";
 import { ItemTable } from "../memtable/item-table.ts";
 import { halfOfEpoch } from "../journal/journal.ts";
-import { type HalfImage, readHalf, unreadableEntryAt } from "../journal/half-image.ts";
 import {
   cutsOfEntry,
   entrySizeBlocks,
@@ -22,7 +22,7 @@ import {
 } from "../journal/journal-format.ts";
 import { cutOffIn, type JournalReplay, putNewest, type ReplayedJournal } from "../journal/replay.ts";
 import { hasUserKey } from "../keys/user-key.ts";
-import { type BrokenEntry, type EpochPlace, readBrokenEntry } from "../journal/broken-entry.ts";
+import { type BrokenEntry, type JournalEpochPlace, readBrokenEntry } from "../journal/broken-entry.ts";
 
 /** A run of consecutive lost entries. */
 export interface JournalGap {
@@ -65,10 +65,10 @@ interface Pieces {
  */
 export async function salvageJournal(replay: JournalReplay): Promise<SalvagedJournal> {
   const { device, region, sinceEpoch } = replay;
-  const epochs: (Pieces & { readonly epoch: bigint; readonly image: HalfImage })[] = [];
+  const epochs: (Pieces & { readonly epoch: bigint; readonly image: JournalHalfImage })[] = [];
   // At most two epochs are unrecorded (W3).
   for (const epoch of [sinceEpoch + 2n, sinceEpoch + 1n]) {
-    const image = await readHalf(device, halfOfEpoch(region, epoch));
+    const image = await readJournalHalf(device, halfOfEpoch(region, epoch));
     const found = piecesOf(image, { ...replay, epoch });
     const wasFlushed = epochs.some(({ pieces }) => pieces.length > 0) || image.unreadable.size > 0;
     epochs.unshift({ epoch, image, ...(wasFlushed ? found : untilUnflushedGap(found, image)) });
@@ -93,7 +93,7 @@ export async function salvageJournal(replay: JournalReplay): Promise<SalvagedJou
 }
 
 /** The valid entries of an epoch and the holes between them, and the block after the last one. */
-function piecesOf(image: HalfImage, place: EpochPlace): Pieces {
+function piecesOf(image: JournalHalfImage, place: JournalEpochPlace): Pieces {
   const { bytes, half } = image;
   const pieces: Piece[] = [];
   let [endBlock, index] = [0, 0];
@@ -113,7 +113,7 @@ function piecesOf(image: HalfImage, place: EpochPlace): Pieces {
 }
 
 /** A gap among entries that were never flushed is no damage, and ends the epoch (W23). */
-function untilUnflushedGap(found: Pieces, { half }: HalfImage): Pieces {
+function untilUnflushedGap(found: Pieces, { half }: JournalHalfImage): Pieces {
   const last = found.pieces.at(-1);
   const flushedCount = last !== undefined && "entry" in last ? flushedCountAt(last.entry.header) : 0;
   let index = 0;
@@ -126,8 +126,8 @@ function untilUnflushedGap(found: Pieces, { half }: HalfImage): Pieces {
 }
 
 function holeIn(
-  { bytes, half }: HalfImage,
-  place: EpochPlace,
+  { bytes, half }: JournalHalfImage,
+  place: JournalEpochPlace,
   { from, to, lostCount }: { readonly from: number; readonly to: number } & Pick<Hole, "lostCount">,
 ): Hole {
   const broken: BrokenEntry[] = [];

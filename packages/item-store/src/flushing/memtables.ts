@@ -24,7 +24,7 @@ import type { JournalSize } from "../journal/journal-size.ts";
 import { type Writes, KeptDeletions } from "./kept-deletions.ts";
 import type { StoreExtent, StorePorts, StoreSpace } from "../ports/store-ports.ts";
 import { type Lookup, type ReadCache, UNKNOWN } from "../caching/read-cache.ts";
-import type { ManifestRenewal } from "./manifest-renewal.ts";
+import type { ManifestRefresh } from "./manifest-refresh.ts";
 import { FLUSH_FAILURES_MAX, isShortOfSpace, Shortage } from "./shortage.ts";
 import { blocksForLayers, blocksToWrite, endBlocksFor, itemsBytesOf } from "./write-segments.ts";
 import { writeWithRetries } from "./write-with-retries.ts";
@@ -86,7 +86,7 @@ export interface MemtableOptions {
   readonly journal: Journal;
   readonly size: JournalSize;
   readonly cache: ReadCache;
-  readonly renewal: ManifestRenewal;
+  readonly renewal: ManifestRefresh;
   /** The mutex that each group commit holds. */
   readonly commitMutex: Mutex;
   readonly bytesMax: number;

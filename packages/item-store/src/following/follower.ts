@@ -10,7 +10,7 @@
  */
 import { type Cancel, cancellable, copyBytes, HoldfastError } from "@holdfast/environment/internal";
 import type { Key, KeyRange } from "@holdfast/wire-format";
-import type { CacheBudget } from "../caching/cache-budget.ts";
+import type { ReadCacheBudget } from "../caching/read-cache-budget.ts";
 import { type CachedRange, familyOf, type LockRanges } from "../keys/lock-ranges.ts";
 import type { DatasetKeys } from "../keys/user-key.ts";
 import type { OperateReply } from "../ports/served-messages.ts";
@@ -75,7 +75,7 @@ export interface FollowerSources {
   readonly ports: StorePorts;
   readonly ranges: LockRanges;
   readonly segments: SegmentLookup;
-  readonly budget: Pick<CacheBudget, "lend" | "takeBack">;
+  readonly budget: Pick<ReadCacheBudget, "lend" | "takeBack">;
 }
 
 /** Statistics on the reads from one feed. */

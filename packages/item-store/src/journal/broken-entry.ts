@@ -20,7 +20,7 @@ export interface BrokenEntry {
 }
 
 /** The epoch that a half is expected to hold. */
-export type EpochPlace = Pick<EntryPlace, "fsid" | "rid" | "epoch">;
+export type JournalEpochPlace = Pick<EntryPlace, "fsid" | "rid" | "epoch">;
 
 const HEADER_BYTES = JournalEntryHeader.sizeBytes;
 const CHECKSUM_BYTES = 4;
@@ -35,7 +35,7 @@ const MENDED_BYTES_MAX = 16 * 1024;
  * Reads a damaged entry of this epoch at the start of `bytes`. Undefined if the entry there is valid, or there is no
  * trace of one.
  */
-export function readBrokenEntry(bytes: Uint8Array, place: EpochPlace): BrokenEntry | undefined {
+export function readBrokenEntry(bytes: Uint8Array, place: JournalEpochPlace): BrokenEntry | undefined {
   if (bytes.length < BLOCK_BYTES || openEntry(bytes, 0, place) !== undefined) return undefined;
   const found = JournalEntryHeader.decode(bytes.subarray(0, HEADER_BYTES));
   const [hasFsid, hasRid] = [found.fsid === place.fsid, found.rid === place.rid];

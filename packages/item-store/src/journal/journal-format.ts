@@ -140,7 +140,7 @@ export interface FoundEntry {
 }
 
 /** The parsed content of one half of a journal. */
-export interface ParsedHalf {
+export interface ParsedJournalHalf {
   /** The epoch of the entries in this half of the journal, 0 if it has none. */
   readonly epoch: bigint;
   readonly entries: readonly FoundEntry[];
@@ -252,7 +252,7 @@ export function parseJournalHalf(
   half: Uint8Array,
   owner: { readonly fsid: bigint; readonly rid: bigint },
   sinceEpoch: bigint,
-): ParsedHalf {
+): ParsedJournalHalf {
   const entries: FoundEntry[] = [];
   let [offset, previous, epoch] = [0, 0, 0n];
   for (;;) {

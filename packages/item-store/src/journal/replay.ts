@@ -13,12 +13,12 @@ import type { Key } from "@holdfast/wire-format";
 import { readBrokenEntry } from "./broken-entry.ts";
 import { JournalDamagedError } from "../errors/store-errors.ts";
 import { ItemTable } from "../memtable/item-table.ts";
-import { readHalf, unreadableEntryAt } from "./half-image.ts";
+import { readJournalHalf, unreadableEntryAt } from "./journal-half-image.ts";
 import { halfOfEpoch } from "./journal.ts";
 import type { JournalHalf, JournalRegion } from "../types/journal-region.ts";
 import {
   cutsOfEntry,
-  type ParsedHalf,
+  type ParsedJournalHalf,
   parseJournalHalf,
   plausibleKeysOf,
   visitItems,
@@ -63,7 +63,7 @@ interface EpochEnd {
   readonly bytes: Uint8Array;
   readonly epoch: bigint;
   readonly endBlock: number;
-  readonly parsed?: Pick<ParsedHalf, "stranded">;
+  readonly parsed?: Pick<ParsedJournalHalf, "stranded">;
 }
 
 /**
@@ -175,11 +175,11 @@ function tableOf(halves: readonly OpenedHalf[]): ItemTable {
 interface OpenedHalf {
   readonly half: JournalHalf;
   readonly bytes: Uint8Array;
-  readonly parsed: ParsedHalf;
+  readonly parsed: ParsedJournalHalf;
 }
 
 async function openHalf(replay: JournalReplay, half: JournalHalf): Promise<OpenedHalf> {
-  const image = await readHalf(replay.device, half);
+  const image = await readJournalHalf(replay.device, half);
   const { bytes } = image;
   const parsed = parseJournalHalf(bytes, replay, replay.sinceEpoch);
   const isRecorded = parsed.entries.length > 0 && parsed.epoch <= replay.sinceEpoch;

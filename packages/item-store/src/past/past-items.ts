@@ -21,7 +21,7 @@ import {
   type SegmentRef,
 } from "@holdfast/segment/internal";
 import type { Key, KeyRange } from "@holdfast/wire-format";
-import { CacheBudget } from "../caching/cache-budget.ts";
+import { ReadCacheBudget } from "../caching/read-cache-budget.ts";
 import type { DamagedSegments, Witness } from "../damage/damaged-segments.ts";
 import { OpenSegments } from "../reading/open-segments.ts";
 import { estimateRuns, type PastWalk } from "./estimate.ts";
@@ -39,7 +39,7 @@ export class PastItems {
   /** Creates a reader with its own caches. */
   static on(device: BlockDevice, fsid: bigint): PastItems {
     objectWith("read")("device", device);
-    return new PastItems(new OpenSegments({ device, fsid, budget: new CacheBudget() }));
+    return new PastItems(new OpenSegments({ device, fsid, budget: new ReadCacheBudget() }));
   }
 
   /** Returns the value of a key in the snapshot with the cut `to`. The value belongs to the caller. */

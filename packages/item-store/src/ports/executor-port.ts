@@ -1,8 +1,8 @@
 /* The interface through which a server executes other members' operations in its own store. */
 import type { Key } from "@holdfast/wire-format/internal";
 import type { LaneRequest } from "./lane-frames.ts";
+import type { OutcomeSlot } from "./outcome-slots.ts";
 import type { Shipment, ShipmentResult } from "./served-messages.ts";
-import type { Slot } from "./slots.ts";
 import type { LogSpan, PlacedRow } from "../types/watch.ts";
 import type { FollowReply, FollowRequest, LookReply, LookRequest } from "./follow-messages.ts";
 
@@ -61,7 +61,7 @@ export interface OperationExecutor {
    * @param slot - Where a write is recorded. A caller in this process needs none.
    * @throws the error that ended the store during a write. The outcome of that write is unknown.
    */
-  execute(shipment: Shipment, caller: OperationCaller, slot?: Slot): Promise<ShipmentResult>;
+  execute(shipment: Shipment, caller: OperationCaller, slot?: OutcomeSlot): Promise<ShipmentResult>;
   /** Makes later operations wait for the writes that are submitted by now (D9). */
   drain(): void;
   /** Deletes the slots of all but the `members`, a set that the server keeps up to date (D8). */

@@ -14,7 +14,7 @@ import { concatBytes } from "@holdfast/environment/internal";
 import { type Format, isKey, KEY_BYTES } from "@holdfast/wire-format/internal";
 import { DATASET_ZONE, USER_ITEM_TYPE, USER_KEY_OFFSET } from "../keys/user-key.ts";
 import type { Operation } from "../types/operation.ts";
-import { type Slot, SLOTS_PER_MEMBER } from "./slots.ts";
+import { type OutcomeSlot, SLOTS_PER_MEMBER } from "./outcome-slots.ts";
 
 /** The signature of the frame layout. Members with different layouts refuse each other. */
 export const LANE_FORMAT: Format = {
@@ -46,7 +46,7 @@ export interface LaneCall {
 }
 
 /** The calls that a member sends in one frame. */
-export interface LaneRequest extends Slot {
+export interface LaneRequest extends OutcomeSlot {
   readonly term: bigint;
   readonly calls: readonly LaneCall[];
 }

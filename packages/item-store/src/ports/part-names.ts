@@ -14,7 +14,7 @@
 import { LockRange } from "@holdfast/lock-protocol";
 import { KEY_BYTES, type Key, type KeyRange } from "@holdfast/wire-format/internal";
 import { LOCK_PREFIX_BYTES, lockRangeOf } from "../keys/lock-ranges.ts";
-import { SERVED_ZONE } from "./slots.ts";
+import { SERVED_ZONE } from "./outcome-slots.ts";
 
 const PART_MARK = 0xff;
 

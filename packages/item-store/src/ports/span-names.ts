@@ -13,8 +13,8 @@ import { LockRange } from "@holdfast/lock-protocol";
 import { KEY_BYTES, type Key, type KeyRange } from "@holdfast/wire-format/internal";
 import { datasetOfItemLock } from "../keys/dataset-locks.ts";
 import { FAMILY_BYTES, familyNameOf, keysOfRun, type LockRun, runOf } from "../keys/lock-ranges.ts";
+import { SERVED_ZONE } from "./outcome-slots.ts";
 import { partOfLock } from "./part-names.ts";
-import { SERVED_ZONE } from "./slots.ts";
 
 const SPAN_MARK = 0xfe;
 const FAMILY_OFFSET = 2;

@@ -4,7 +4,7 @@
  */
 import { type PositionedCursor, SegmentReader, type SegmentRef, isBadRead } from "@holdfast/segment/internal";
 import type { KeyRange } from "@holdfast/wire-format";
-import type { CacheBudget } from "../caching/cache-budget.ts";
+import type { ReadCacheBudget } from "../caching/read-cache-budget.ts";
 import { DamagedSegments, type DamagedSegmentsOptions } from "../damage/damaged-segments.ts";
 
 /** The approximate memory of a reader without its index. */
@@ -15,7 +15,7 @@ const SWEEP_READERS_MIN = 16;
 
 /** The device and the cache budget for reading segments. */
 export interface OpenSegmentsOptions extends DamagedSegmentsOptions {
-  readonly budget: CacheBudget;
+  readonly budget: ReadCacheBudget;
   /** False if the newest manifest does not have this segment. */
   readonly isListed?: (ref: SegmentRef) => boolean;
 }

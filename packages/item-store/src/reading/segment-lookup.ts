@@ -15,8 +15,8 @@ import {
 } from "@holdfast/segment/internal";
 import type { Key, KeyRange } from "@holdfast/wire-format";
 import type { DamagedSegments, Witness } from "../damage/damaged-segments.ts";
+import type { ManifestRefresh } from "../flushing/manifest-refresh.ts";
 import { type IsMerged, OpenSegments, type OpenSegmentsOptions } from "./open-segments.ts";
-import type { ManifestRenewal } from "../flushing/manifest-renewal.ts";
 import type { StoreManifestView } from "../ports/store-ports.ts";
 import { type Lookup, UNKNOWN } from "../caching/read-cache.ts";
 
@@ -34,7 +34,7 @@ export interface SegmentWalk {
    * Told of each segment that the iteration reaches, so that it can refresh the manifest if the segment has many
    * deletions.
    */
-  readonly renewal?: Pick<ManifestRenewal, "walked">;
+  readonly renewal?: Pick<ManifestRefresh, "walked">;
 }
 
 /**

@@ -38,7 +38,7 @@ const CONTENDED_MAX = 256;
 /** A key counts as contended for this long after a conflict. Afterwards, batching it saves more than it risks. */
 const CONTENDED_MS = 1000;
 
-interface Batch {
+interface SharedCommit {
   readonly reads: Operation[];
   readonly writes: Operation[];
   readonly access: Map<string, "read" | "write">;
@@ -57,7 +57,7 @@ export class SharedCommits {
   readonly #ship: ShipTogether;
   /** When each key has last caused a conflict, oldest first. */
   readonly #contended: Map<string, number> = new Map();
-  #batch: Batch | undefined;
+  #batch: SharedCommit | undefined;
 
   constructor(clock: Clock, ship: ShipTogether) {
     this.#clock = clock;
@@ -116,8 +116,8 @@ export class SharedCommits {
     return true;
   }
 
-  #begin(): Batch {
-    const batch: Batch = {
+  #begin(): SharedCommit {
+    const batch: SharedCommit = {
       reads: [],
       writes: [],
       access: new Map(),
@@ -130,7 +130,7 @@ export class SharedCommits {
     return (this.#batch = batch);
   }
 
-  async #send(batch: Batch): Promise<boolean> {
+  async #send(batch: SharedCommit): Promise<boolean> {
     if (this.#batch === batch) this.#batch = undefined;
     const { reads, writes, ranges, untilMs, count } = batch;
     // A single transaction is sent separately, because it then gets a reservation after a conflict.

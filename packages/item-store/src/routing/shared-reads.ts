@@ -17,7 +17,7 @@ export type ReadTogether = (
 /** Batches are small, because the server declines an answer of more than 256 KiB, and each key is then asked for again. */
 const KEYS_MAX = 32;
 
-interface Batch {
+interface SharedRead {
   readonly keys: Key[];
   readonly items: Promise<readonly Operation[] | undefined>;
 }
@@ -25,7 +25,7 @@ interface Batch {
 /** Batches the reads that one store is about to send to the server. */
 export class SharedReads {
   readonly #readTogether: ReadTogether;
-  readonly #batches: Map<CachedRange, Batch> = new Map();
+  readonly #batches: Map<CachedRange, SharedRead> = new Map();
 
   constructor(readTogether: ReadTogether) {
     this.#readTogether = readTogether;
@@ -39,7 +39,7 @@ export class SharedReads {
     return (await batch.items)?.[count - 1];
   }
 
-  #begin(range: CachedRange): Batch {
+  #begin(range: CachedRange): SharedRead {
     const keys: Key[] = [];
     const items = Promise.resolve().then(() => {
       if (this.#batches.get(range)?.keys === keys) this.#batches.delete(range);

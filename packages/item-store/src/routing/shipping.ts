@@ -11,6 +11,7 @@ import { checkLive } from "@holdfast/environment/internal";
 import type { Key } from "@holdfast/wire-format";
 import { OutcomeUnknownError } from "../errors/store-errors.ts";
 import { decodeVerdicts, type LaneCall, type LaneRequest, type LaneVerdict } from "../ports/lane-frames.ts";
+import { itemsOfResult, resultInSlot, slotKey } from "../ports/outcome-slots.ts";
 import type { StoreLane, StorePorts, StoreServer } from "../ports/store-ports.ts";
 import type { Receipt } from "../ports/receipt.ts";
 import {
@@ -20,7 +21,6 @@ import {
   type OperateRequest,
   type Shipment,
 } from "../ports/served-messages.ts";
-import { itemsOfResult, resultInSlot, slotKey } from "../ports/slots.ts";
 import { Window } from "./window.ts";
 import type { LockRanges } from "../keys/lock-ranges.ts";
 import type { Reads } from "../reading/reads.ts";

@@ -5,7 +5,7 @@
  * wait for the reservation to end could take all slots.
  */
 import { Line } from "@holdfast/environment/internal";
-import { SLOTS_PER_MEMBER } from "../ports/slots.ts";
+import { SLOTS_PER_MEMBER } from "../ports/outcome-slots.ts";
 
 const RESERVED_COUNT = 16;
 

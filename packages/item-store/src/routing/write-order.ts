@@ -22,11 +22,11 @@ export interface WriteCall extends Call {
 }
 
 /** Submits a write under its locks before it returns, and resolves when the write is committed. */
-type Commit = (held: HeldLocks) => Promise<void>;
+type CommitWrite = (held: HeldLocks) => Promise<void>;
 
 interface Write {
   readonly call: WriteCall;
-  readonly commit: Commit;
+  readonly commit: CommitWrite;
   readonly resolve: (committed?: Promise<void>) => void;
   readonly reject: (error: unknown) => void;
 }
@@ -57,7 +57,7 @@ export class WriteOrder {
    *
    * @throws {@link CommitQueueFullError} at once.
    */
-  write(call: WriteCall, commit: Commit): Promise<void> {
+  write(call: WriteCall, commit: CommitWrite): Promise<void> {
     const names: string[] = [];
     let isBehind = false;
     for (const { range } of call.wanted.keys()) {

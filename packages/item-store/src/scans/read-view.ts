@@ -11,13 +11,13 @@ import {
   type PositionedCursor,
 } from "@holdfast/segment/internal";
 import type { Key, KeyRange } from "@holdfast/wire-format";
+import type { ManifestRefresh } from "../flushing/manifest-refresh.ts";
 import type { Follower } from "../following/follower.ts";
 import type { ItemTable, ReadViewTable } from "../memtable/item-table.ts";
 import type { CommitDeadlines } from "../lifetimes/deadlines.ts";
 import type { Lifetimes } from "../lifetimes/lifetimes.ts";
 import type { Census } from "../types/lifetimes.ts";
 import type { LockRanges } from "../keys/lock-ranges.ts";
-import type { ManifestRenewal } from "../flushing/manifest-renewal.ts";
 import type { Memtables } from "../flushing/memtables.ts";
 import type { HeldLocks, StoreManifestView, StorePorts } from "../ports/store-ports.ts";
 import type { ReadCache } from "../caching/read-cache.ts";
@@ -35,7 +35,7 @@ export interface ReadViewSources {
   readonly memtables: Memtables;
   readonly cache: ReadCache;
   readonly segments: SegmentLookup;
-  readonly renewal: ManifestRenewal;
+  readonly renewal: ManifestRefresh;
   readonly pace: ScanPace;
   readonly stretches: DeletedStretches;
   readonly lifetimes: Lifetimes;

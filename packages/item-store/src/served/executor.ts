@@ -10,6 +10,13 @@ import type { LockMode } from "@holdfast/lock-protocol";
 import { hasLifetime, readLifetime } from "@holdfast/segment/internal";
 import type { Key, KeyRange } from "@holdfast/wire-format";
 import type { Publisher } from "../following/publisher.ts";
+import {
+  type OutcomeSlot,
+  ownerOfSlot,
+  SLOT_RANGE,
+  slotItem,
+  SLOTS_PER_MEMBER,
+} from "../ports/outcome-slots.ts";
 import { ReadViewTaker } from "../scans/read-view-taker.ts";
 import { LaneRounds } from "./lane-rounds.ts";
 import type { Operation, RangeRead } from "../types/operation.ts";
@@ -40,7 +47,6 @@ import {
 import { RoundPace } from "./round-pace.ts";
 import type { KeyPlace } from "./key-queues.ts";
 import { type LockedWrite, type NamedItem, Rounds, type Verdict } from "./rounds.ts";
-import { ownerOfSlot, type Slot, SLOT_RANGE, slotItem, SLOTS_PER_MEMBER } from "../ports/slots.ts";
 import { LogRows } from "./log-rows.ts";
 import type { OperationExecutor, OperationCaller } from "../ports/executor-port.ts";
 import type { ExecutorSources } from "./executor-sources.ts";
@@ -115,7 +121,7 @@ export class Executor implements OperationExecutor {
     return this.#isOpen;
   }
 
-  execute(shipment: Shipment, caller: OperationCaller, slot?: Slot): Promise<ShipmentResult> {
+  execute(shipment: Shipment, caller: OperationCaller, slot?: OutcomeSlot): Promise<ShipmentResult> {
     const { commits } = this.#sources;
     const begin = (): Promise<ShipmentResult> => this.#begin(shipment, caller, slot);
     return commits.isSettled(this.#drainedPosition)
@@ -138,7 +144,7 @@ export class Executor implements OperationExecutor {
       outerTurns: outerReservations,
     }: Shipment,
     caller: OperationCaller,
-    slot: Slot | undefined,
+    slot: OutcomeSlot | undefined,
   ): Promise<ShipmentResult> {
     if (!this.#isLive(caller)) return Promise.resolve(DECLINED);
     if (call !== undefined) return this.#procedures.execute(call, caller, slot);
@@ -266,7 +272,11 @@ export class Executor implements OperationExecutor {
   }
 
   /** Executes an increment as a transaction on the server, starting from the value after all admitted writes (D26). */
-  async #increment(work: Work, names: readonly string[], slot: Slot | undefined): Promise<ShipmentResult> {
+  async #increment(
+    work: Work,
+    names: readonly string[],
+    slot: OutcomeSlot | undefined,
+  ): Promise<ShipmentResult> {
     const {
       caller,
       writes: [write],

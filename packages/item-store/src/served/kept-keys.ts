@@ -24,7 +24,7 @@ export interface Arrival {
   readonly outerReservations: readonly bigint[] | undefined;
 }
 
-interface Reservation {
+interface KeyReservation {
   readonly rid: bigint;
   readonly place: KeyPlace;
   readonly cancelEnd: Cancel;
@@ -35,7 +35,7 @@ export class KeptKeys {
   readonly queues: KeyQueues = new KeyQueues();
   readonly #clock: Clock;
   readonly #slowdown: () => number;
-  readonly #reservations: Map<bigint, Reservation> = new Map();
+  readonly #reservations: Map<bigint, KeyReservation> = new Map();
   /** For each queue of writes to a lock range, the range of keys that it guards while it has an entry. */
   readonly #guarded: Map<string, KeyRange> = new Map();
   #lastReservation = 0n;

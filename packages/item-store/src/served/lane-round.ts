@@ -11,7 +11,7 @@ import { keyName } from "../keys/key-names.ts";
 import type { CachedRange } from "../keys/lock-ranges.ts";
 import type { OperationCaller } from "../ports/executor-port.ts";
 import { encodeVerdicts, type LaneCall, type LaneRequest, type LaneVerdict } from "../ports/lane-frames.ts";
-import { slotItem } from "../ports/slots.ts";
+import { slotItem } from "../ports/outcome-slots.ts";
 import type { StoreLockHold } from "../ports/store-ports.ts";
 import type { ExecutorSources } from "./executor-sources.ts";
 import { LOGGED_GROWTH } from "./rounds.ts";

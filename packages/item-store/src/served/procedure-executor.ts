@@ -6,6 +6,7 @@
  */
 import { utf8 } from "@holdfast/environment/internal";
 import type { Key, KeyRange } from "@holdfast/wire-format";
+import { type OutcomeSlot, slotItem } from "../ports/outcome-slots.ts";
 import type { Operation } from "../types/operation.ts";
 import { rest } from "../keys/key-ranges.ts";
 import { firstPage, type Scan } from "../scans/scan.ts";
@@ -21,7 +22,6 @@ import {
 import { NameQueues } from "../keys/name-queues.ts";
 import type { KeyPlace, KeyQueues } from "./key-queues.ts";
 import type { NamedItem, Verdict } from "./rounds.ts";
-import { type Slot, slotItem } from "../ports/slots.ts";
 import { DatasetKeys, datasetOf } from "../keys/user-key.ts";
 import { keyName } from "../keys/key-names.ts";
 import type { Procedure } from "../ports/procedure.ts";
@@ -54,7 +54,7 @@ export interface Admission extends Pick<RunSources, "expected" | "admitted"> {
 interface Request {
   readonly call: ProcedureCall;
   readonly caller: OperationCaller;
-  readonly slot: Slot | undefined;
+  readonly slot: OutcomeSlot | undefined;
   /** The request's entry in the queues of the keys that it writes, if it has had to wait for a reservation. */
   place: KeyPlace | undefined;
 }
@@ -80,7 +80,7 @@ export class ProcedureExecutor {
   async execute(
     call: ProcedureCall,
     caller: OperationCaller,
-    slot: Slot | undefined,
+    slot: OutcomeSlot | undefined,
   ): Promise<ShipmentResult> {
     const { procedure } = this.#sources.ports;
     if (procedure === undefined) return DECLINED;

@@ -12,7 +12,7 @@ import {
 } from "@holdfast/environment/internal";
 import { LONG_VALUE_BYTES_MAX } from "@holdfast/segment/internal";
 import { checkKey, copyRange, type Key } from "@holdfast/wire-format/internal";
-import { CACHE_BYTES_MIN } from "../caching/cache-pool.ts";
+import { CACHE_BYTES_MIN } from "../caching/read-cache-pool.ts";
 import { copyOf } from "../handles/dataset-port.ts";
 import type { ItemStoreOptions } from "./store-options.ts";
 import { JOURNAL_HALF_BLOCKS_MAX, JOURNAL_HALF_BLOCKS_MIN } from "../journal/journal.ts";

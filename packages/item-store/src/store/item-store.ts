@@ -20,6 +20,7 @@ import {
 } from "@holdfast/environment/internal";
 import { LOCK_MODE_NUMBERS, type LockMode } from "@holdfast/lock-protocol/internal";
 import { checkKey, copyRange, type Key, type KeyRange } from "@holdfast/wire-format/internal";
+import { isSmallVolume } from "../caching/read-cache-budget.ts";
 import type { LaneCall, LaneVerdict } from "../ports/lane-frames.ts";
 import { type ReadViewReader, takeReadViewReader } from "../transactions/read-view-reader.ts";
 import { checkStoreOptions, guardedTransaction, ownScanOptions } from "./arguments.ts";
@@ -53,7 +54,6 @@ import type {
 } from "../transactions/transaction.ts";
 import { LogReader } from "../watch/log-reader.ts";
 import type { ItemStoreOptions } from "./store-options.ts";
-import { isSmallVolume } from "../caching/cache-budget.ts";
 import { StoreParts } from "./store-parts.ts";
 import { ownOperations } from "../handles/own-operations.ts";
 import type { LiveStore } from "../handles/stores.ts";

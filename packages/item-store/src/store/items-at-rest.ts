@@ -14,7 +14,7 @@ import {
 } from "@holdfast/environment/internal";
 import { mergeCursors, StaleSegmentError } from "@holdfast/segment";
 import type { Key, KeyRange } from "@holdfast/wire-format";
-import { CacheBudget } from "../caching/cache-budget.ts";
+import { ReadCacheBudget } from "../caching/read-cache-budget.ts";
 import { ManifestDamagedError, ScanExpiredError } from "../errors/store-errors.ts";
 import { Lifetimes } from "../lifetimes/lifetimes.ts";
 import { type Page, readPage } from "../reading/page.ts";
@@ -34,7 +34,7 @@ export interface ItemsAtRestOptions {
   readonly clock: Clock;
   readonly manifest: { readonly version: bigint; readonly view: StoreManifestView };
   /** The caches to use, which the caller closes. By default, private caches are created. */
-  readonly budget?: CacheBudget | undefined;
+  readonly budget?: ReadCacheBudget | undefined;
   /** Without this port, snapshots cannot be read. */
   readonly past?: PastPorts;
   /** Resolves if no writer had started before the call. Its error replaces the result of the read. */
@@ -59,7 +59,7 @@ export class ItemsAtRest {
     this.#segments = new SegmentLookup({
       device: options.device,
       fsid: options.fsid,
-      budget: options.budget ?? new CacheBudget(),
+      budget: options.budget ?? new ReadCacheBudget(),
     });
     this.lifetimes = new Lifetimes({ clock: options.clock });
     const items = new PastItems(this.#segments.readers);

@@ -1,10 +1,10 @@
 /* The settings of an item store. */
-import type { CacheLimits } from "../caching/cache-budget.ts";
+import type { ReadCacheLimits } from "../caching/read-cache-budget.ts";
 import type { WriteBudget } from "../flushing/memtables.ts";
 import type { JournalRegion } from "../types/journal-region.ts";
 
 /** Settings of a store, each with its default. */
-export interface ItemStoreOptions extends CacheLimits {
+export interface ItemStoreOptions extends ReadCacheLimits {
   /** This member's journal. Nothing may have been written to it under this rid. */
   readonly journal: JournalRegion;
   /**

@@ -2,7 +2,8 @@
 import { Mutex } from "@holdfast/environment/internal";
 import { type Lifetime, readLifetime } from "@holdfast/segment/internal";
 import type { Key } from "@holdfast/wire-format/internal";
-import { CacheBudget } from "../caching/cache-budget.ts";
+import { ReadCacheBudget } from "../caching/read-cache-budget.ts";
+import { ManifestRefresh } from "../flushing/manifest-refresh.ts";
 import { FEED_BYTES } from "../following/feed.ts";
 import { Follower } from "../following/follower.ts";
 import { Publisher } from "../following/publisher.ts";
@@ -14,7 +15,6 @@ import { JournalSize } from "../journal/journal-size.ts";
 import { CommitDeadlines } from "../lifetimes/deadlines.ts";
 import { Lifetimes } from "../lifetimes/lifetimes.ts";
 import { LockRanges } from "../keys/lock-ranges.ts";
-import { ManifestRenewal } from "../flushing/manifest-renewal.ts";
 import { MergePace } from "../flushing/merge-pace.ts";
 import { MEMTABLE_BYTES_MAX, Memtables } from "../flushing/memtables.ts";
 import { CallMeter } from "../metering/call-meter.ts";
@@ -65,13 +65,13 @@ export class StoreParts {
   readonly lifetimes: Lifetimes;
   readonly meter: CallMeter;
   readonly journal: Journal;
-  readonly budget: CacheBudget;
+  readonly budget: ReadCacheBudget;
   readonly cache: ReadCache;
   readonly ranges: LockRanges;
   readonly segments: SegmentLookup;
   readonly mergePace: MergePace;
   readonly #scanPace: ScanPace = new ScanPace();
-  readonly #renewal: ManifestRenewal;
+  readonly #renewal: ManifestRefresh;
   readonly memtables: Memtables;
   readonly commits: GroupCommit;
   readonly deadlines: CommitDeadlines;
@@ -120,11 +120,11 @@ export class StoreParts {
     this.#journalSize = size;
     this.itemsBytesMax = size.itemsBytesMax;
     this.valueBytesMax = options.valueBytesMax ?? ITEM_VALUE_BYTES_MAX;
-    this.budget = new CacheBudget(options);
+    this.budget = new ReadCacheBudget(options);
     const cache = this.budget.items;
     this.cache = cache;
     this.ranges = new LockRanges(() => cache.nextStamp());
-    this.#renewal = new ManifestRenewal(ports);
+    this.#renewal = new ManifestRefresh(ports);
     this.mergePace = new MergePace(ports);
     this.segments = new SegmentLookup({
       device,

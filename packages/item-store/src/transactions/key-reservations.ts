@@ -17,7 +17,7 @@ import {
 /** The timeout of a reservation. It is much longer than a commit takes. */
 const RESERVATION_MS_MAX = 500;
 
-interface Reservation {
+interface KeyReservation {
   readonly begun: Deferred<void>;
   cancelEnd: Cancel;
 }
@@ -26,7 +26,7 @@ interface Reservation {
 export class KeyReservations {
   readonly #clock: Clock;
   /** Queues by key. The first entry of each holds the reservation. */
-  readonly #queues: Map<string, Reservation[]> = new Map();
+  readonly #queues: Map<string, KeyReservation[]> = new Map();
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -39,7 +39,7 @@ export class KeyReservations {
    * @throws {@link CancelledError} when `signal` aborts first.
    */
   async take(name: string, signal: AbortSignal | undefined): Promise<() => void> {
-    const reservation: Reservation = { begun: deferred(), cancelEnd: () => {} };
+    const reservation: KeyReservation = { begun: deferred(), cancelEnd: () => {} };
     const queue = this.#queues.get(name) ?? [];
     this.#queues.set(name, queue);
     queue.push(reservation);
@@ -57,14 +57,14 @@ export class KeyReservations {
     }
   }
 
-  #begin(name: string, queue: Reservation[], reservation: Reservation): void {
+  #begin(name: string, queue: KeyReservation[], reservation: KeyReservation): void {
     reservation.cancelEnd = this.#clock.at(this.#clock.now() + RESERVATION_MS_MAX, () =>
       this.#end(name, queue, reservation),
     );
     reservation.begun.resolve();
   }
 
-  #end(name: string, queue: Reservation[], reservation: Reservation): void {
+  #end(name: string, queue: KeyReservation[], reservation: KeyReservation): void {
     const index = queue.indexOf(reservation);
     if (index < 0) return;
     reservation.cancelEnd();

@@ -15,7 +15,6 @@ import type { DatasetInfo } from "@holdfast/item-store";
 import type { KeptObject } from "@holdfast/object-store";
 import {
   changesOf,
-  epochProperties,
   FrameType,
   FrameWriter,
   GONE,
@@ -26,6 +25,7 @@ import {
   ObjectsBegin,
   sendItems,
   streamPreamble,
+  tokenEpochProperties,
 } from "@holdfast/volume-endpoint/internal";
 import { BackupBegin, BackupFrame, SavedDataset, SavedStore, wholeStep } from "./backup-format.ts";
 import type { BackupMember, BackupParts } from "./backup-parts.ts";
@@ -219,7 +219,7 @@ export async function* backupFrames(
       sendItems(dataset, wholeStep(snapshot), {
         frameBytes: FRAME_BYTES,
         info: properties,
-        epoch: epochProperties(content.tokenEpoch, info.createdMs),
+        epoch: tokenEpochProperties(content.tokenEpoch, info.createdMs),
         signal,
         onDamage: onDamage && ((items) => onDamage({ dataset: properties.name, items })),
       }),

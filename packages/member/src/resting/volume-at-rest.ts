@@ -20,9 +20,9 @@ import {
   HoldfastError,
 } from "@holdfast/environment/internal";
 import {
-  CacheBudget,
-  type CacheLimits,
   ItemsAtRest,
+  ReadCacheBudget,
+  type ReadCacheLimits,
   salvageJournal,
   Catalog,
   type Dataset,
@@ -105,7 +105,7 @@ export interface RestingPorts extends Pick<WatchPorts, "wakeVoters" | "lifeOf"> 
   readonly clock: Clock;
   readonly growthRoom?: GrowthRoom | undefined;
   /** Limits the caches of the items. A share of a pool is given back by `close`. */
-  readonly cacheLimits?: CacheLimits | undefined;
+  readonly cacheLimits?: ReadCacheLimits | undefined;
   /** True if the process of a former member lives on this host. */
   readonly livesHere?: (member: MemberProcess) => Promise<boolean>;
 }
@@ -127,7 +127,7 @@ export class VolumeAtRest {
   /** True if damaged journals are read as far as they can be. */
   #isSalvaging = false;
   #journals: SilentJournals = new SilentJournals(new Set());
-  #budget: CacheBudget | undefined;
+  #budget: ReadCacheBudget | undefined;
   #isClosed = false;
   #identifiedMs = -Infinity;
   #stored: Promise<StoredItems> | undefined;
@@ -368,7 +368,7 @@ export class VolumeAtRest {
     const { datasetsRoot, hasItemCatalog, manifestVersion } = this.#state;
     const tree = new DatasetTree(new BTree(datasetsRoot, new NodeStore(device, fsid)));
     const past = pastAtRest(tree.bases, { version: manifestVersion, view }, (look) => this.#read(look));
-    this.#budget ??= new CacheBudget(this.#isClosed ? {} : this.#ports.cacheLimits);
+    this.#budget ??= new ReadCacheBudget(this.#isClosed ? {} : this.#ports.cacheLimits);
     const items = new ItemsAtRest({
       budget: this.#budget,
       device,

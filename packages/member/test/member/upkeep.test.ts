@@ -13,7 +13,7 @@ import {
   readSuper,
   renewVolume,
   SUPER_BLOCK,
-  takeTicket,
+  takeRenewalTicket,
   VOLUME_FORMAT_HASH,
 } from "@holdfast/volume/internal";
 import { beforeEach, describe, expect, test } from "vitest";
@@ -189,7 +189,7 @@ describe("renewal of the terms", () => {
     const { superBlock } = await readSuper(world.device, VOLUME_FORMAT_HASH);
     const holder = 0xabcn;
     const outcome = await world.finish(
-      takeTicket({
+      takeRenewalTicket({
         device: world.device,
         clock: world.clock,
         fsid: superBlock.fsid,

@@ -1,5 +1,5 @@
 import { MIB } from "@holdfast/environment/internal";
-import { CachePool } from "@holdfast/item-store/internal";
+import { ReadCachePool } from "@holdfast/item-store/internal";
 import { readSuper, VOLUME_FORMAT_HASH } from "@holdfast/volume";
 import { expect, test } from "vitest";
 import { openReadOnly } from "../../src/internal.ts";
@@ -9,7 +9,7 @@ test("readers at rest share one budget for their caches, and give their shares b
   const world = await MemberWorld.format({ sizeBytes: 16 * MIB });
   const { superBlock } = await readSuper(world.device, VOLUME_FORMAT_HASH);
   let isDivided = false;
-  const cachePool = new CachePool({ cacheBytes: 8 * MIB, textHeapBytesMax: MIB }, () => {
+  const cachePool = new ReadCachePool({ cacheBytes: 8 * MIB, textHeapBytesMax: MIB }, () => {
     isDivided = true;
     return () => (isDivided = false);
   });

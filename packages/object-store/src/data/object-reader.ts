@@ -53,7 +53,7 @@ export interface ObjectReaderOptions {
 }
 
 /** A read in progress. */
-interface Cursor {
+interface ReadProgress {
   at: number;
   readonly end: number;
   /** Windows that end here or earlier may be read ahead. */
@@ -110,7 +110,7 @@ export class ObjectReader {
   }
 
   /** Gives `sink` at least one byte, and moves the cursor behind them. */
-  async #advance(cursor: Cursor, sink: Sink): Promise<void> {
+  async #advance(cursor: ReadProgress, sink: Sink): Promise<void> {
     const { map, extents, gaps, place, onRead } = this.#options;
     const { at, options } = cursor;
     this.#check(options);
@@ -156,7 +156,7 @@ export class ObjectReader {
     }
   }
 
-  #awaitExtent({ at, end, options }: Cursor): Promise<ObjectExtent> {
+  #awaitExtent({ at, end, options }: ReadProgress): Promise<ObjectExtent> {
     const { map, gaps, place } = this.#options;
     return this.#wait(options, async (limited) => {
       for (;;) {

@@ -12,6 +12,7 @@ import {
 import { checkBoolean, checkBytes, checkOptions, copyBytes, objectWith } from "@holdfast/environment/stable";
 import { BlockHeader, BlockType } from "@holdfast/wire-format";
 import { BLOCK_MAGIC } from "@holdfast/wire-format/stable";
+import { checkRecordFits } from "../commit-record.ts";
 import {
   ELECTION_HEADER_BLOCKS,
   type ElectionHeader,
@@ -24,7 +25,6 @@ import {
 } from "../election-header.ts";
 import { ElectionDeviceError } from "../errors.ts";
 import { formatQuorum } from "../format.ts";
-import { checkRecordFits } from "../record.ts";
 import type { QuorumRegion } from "../region.ts";
 import type { IoPorts } from "./block-io.ts";
 import { pause, type SoleWork, workAlone } from "./device-lock.ts";

@@ -30,9 +30,9 @@ import {
   objectWith,
   onAbort,
 } from "@holdfast/environment/stable";
+import { checkRecordFits } from "../commit-record.ts";
 import { DeposedError, DeviceRolledBackError, DeviceStalledError, ResignedError } from "../errors.ts";
 import { checkQuorumTiming, DEFAULT_QUORUM_TIMING, type QuorumTiming } from "../quorum-timing.ts";
-import { checkRecordFits } from "../record.ts";
 import type { QuorumRegion } from "../region.ts";
 import type { IoPorts } from "./block-io.ts";
 import { openElection } from "./election-device.ts";

@@ -7,11 +7,11 @@
 import { invariant } from "@holdfast/environment";
 import { countIds } from "../block-reading.ts";
 import { Check } from "../check.ts";
+import type { CommitRecord } from "../commit-record.ts";
 import { Commit, type CommitOutcome } from "../commit.ts";
 import { DEFAULT_QUORUM_TIMING } from "../quorum-timing.ts";
 import { DeposedError, DeviceStalledError, type RecordWriteError } from "../errors.ts";
 import type { Leadership } from "../leadership.ts";
-import type { CommitRecord } from "../record.ts";
 import type { QuorumRegion } from "../region.ts";
 import { type IoPorts, driveToOutcome, runCheck, runReading } from "./block-io.ts";
 import { type TermLimits, withExtents } from "../term-limits.ts";

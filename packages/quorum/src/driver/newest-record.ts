@@ -3,8 +3,8 @@
  * that it was committed. The server's greeting confirms the address, and its answers confirm the rest.
  */
 import { type NextId, countIds } from "../block-reading.ts";
-import { type RecordFinding, RecordSearch } from "../record-search.ts";
-import type { CommitRecord } from "../record.ts";
+import { type CommitRecordFinding, CommitRecordSearch } from "../commit-record-search.ts";
+import type { CommitRecord } from "../commit-record.ts";
 import { type QuorumRegion, firstTerm } from "../region.ts";
 import { TermWalk } from "../term-walk.ts";
 import { type IoPorts, type ReadPorts, runReading } from "./block-io.ts";
@@ -25,7 +25,7 @@ export async function readNewestRecord(
   let top: bigint | undefined = newest.term - 1n;
   // An election would stop at a damaged record. As a hint, an older address does no harm.
   while (top !== undefined && top >= firstTerm(region)) {
-    const search: RecordSearch = new RecordSearch({ region: newest.region }, countIds(), top);
+    const search: CommitRecordSearch = new CommitRecordSearch({ region: newest.region }, countIds(), top);
     await runReading(search, ports);
     const { finding } = search;
     if (finding.type === "found") return finding.record;
@@ -71,7 +71,7 @@ export async function surveyTerms(
 const SEARCHES_MAX = 4;
 
 /** The result of a search, and its region. */
-export type NewestFinding = RecordFinding & Pick<TermSurvey, "region">;
+export type NewestFinding = CommitRecordFinding & Pick<TermSurvey, "region">;
 
 /** The newest record; undefined: nothing can be read. */
 export async function findNewest(start: SurveyStart, ports: IoPorts): Promise<NewestFinding | undefined> {
@@ -79,7 +79,7 @@ export async function findNewest(start: SurveyStart, ports: IoPorts): Promise<Ne
   for (let searches = 0; searches < SEARCHES_MAX; searches += 1) {
     const survey = await surveyTerms(start, ports);
     if (survey === undefined) return undefined;
-    const search = new RecordSearch({ region: survey.region }, start.nextId, survey.top);
+    const search = new CommitRecordSearch({ region: survey.region }, start.nextId, survey.top);
     await runReading(search, ports);
     finding = { ...search.finding, region: survey.region };
     if (finding.type !== "late") return finding;
@@ -92,7 +92,7 @@ export async function findCurrentRecord(
   region: QuorumRegion,
   ports: IoPorts,
   from: bigint = firstTerm(region),
-): Promise<RecordFinding> {
+): Promise<CommitRecordFinding> {
   return (await findNewest({ region, nextId: countIds(), from }, ports)) ?? { type: "blind", term: from };
 }
 

@@ -1,15 +1,15 @@
 /*
- * Renews the term slots in the order that `renewal.ts` describes. The caller must ensure two things. Every other process that may ever have
+ * Renews the term slots in the order that `term-renewal.ts` describes. The caller must ensure two things. Every other process that may ever have
  * bid for a term is confirmed dead. The super block durably records that a renewal is in progress.
  */
 import { BLOCK_BYTES, type BlockDevice, blockOffset, DeviceError } from "@holdfast/environment";
+import type { CommitRecord } from "../commit-record.ts";
 import { CorruptionError } from "../errors.ts";
 import { firstRecordHalf } from "../format.ts";
-import type { CommitRecord } from "../record.ts";
 import { firstTerm, generationOf, type QuorumRegion, recordBlock, useOf } from "../region.ts";
-import { closedExtents, nextGeneration, renewalBlocks } from "../renewal.ts";
 import { limitsBy } from "../term-limits.ts";
-import { readSlot } from "../slot.ts";
+import { closedExtents, nextGeneration, renewalBlocks } from "../term-renewal.ts";
+import { readSlot } from "../term-slot.ts";
 import { type IoPorts, performRead } from "./block-io.ts";
 import { readNewestRecord } from "./newest-record.ts";
 import { SCAN_BLOCKS, searchForRenewal } from "./renewal-search.ts";

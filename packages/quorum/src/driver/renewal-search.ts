@@ -2,10 +2,10 @@
  * The newest record, found by the records alone: an interrupted renewal has overwritten the splitters that a walk would follow.
  */
 import { countIds } from "../block-reading.ts";
-import { type RecordFinding, RecordSearch } from "../record-search.ts";
+import { type CommitRecordFinding, CommitRecordSearch } from "../commit-record-search.ts";
 import { areaOf, lastTerm, type QuorumRegion } from "../region.ts";
-import { recordTerm } from "../slot.ts";
 import { withExtents } from "../term-limits.ts";
+import { recordTerm } from "../term-slot.ts";
 import { type IoPorts, performRead, runReading } from "./block-io.ts";
 import type { NewestFinding } from "./newest-record.ts";
 
@@ -33,7 +33,7 @@ export async function searchForRenewal(region: QuorumRegion, ports: IoPorts): Pr
 }
 
 async function search(region: QuorumRegion, top: bigint, ports: IoPorts): Promise<NewestFinding> {
-  const records = new RecordSearch({ region }, countIds(), top);
+  const records = new CommitRecordSearch({ region }, countIds(), top);
   await runReading(records, ports);
   return { ...records.finding, region };
 }
@@ -56,7 +56,7 @@ async function topOf(area: QuorumRegion, ports: IoPorts): Promise<bigint> {
   return highest + BigInt(termsMax);
 }
 
-function extentsCount({ record }: Extract<RecordFinding, { type: "found" }>): number {
+function extentsCount({ record }: Extract<CommitRecordFinding, { type: "found" }>): number {
   return record.terms?.extents.length ?? 0;
 }
 

@@ -6,7 +6,7 @@
  * the read.
  */
 import { countIds } from "../block-reading.ts";
-import type { CommitRecord } from "../record.ts";
+import type { CommitRecord } from "../commit-record.ts";
 import { firstTerm, type QuorumRegion } from "../region.ts";
 import { withExtents } from "../term-limits.ts";
 import type { IoPorts } from "./block-io.ts";

@@ -4,7 +4,7 @@
 import { BLOCK_BYTES } from "@holdfast/environment";
 import { countIds } from "../block-reading.ts";
 import { Check } from "../check.ts";
-import type { CommitRecord } from "../record.ts";
+import type { CommitRecord } from "../commit-record.ts";
 import { firstTerm, lastTerm, type QuorumRegion, useOf } from "../region.ts";
 import { firstLimits, limitsBy } from "../term-limits.ts";
 import { TermRecordReading } from "../term-record.ts";

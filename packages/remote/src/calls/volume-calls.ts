@@ -5,11 +5,11 @@ import { array, bool, openMessage, string, uint, uint53, uint64 } from "@holdfas
 import { FORMER_OWNERS_MAX } from "../limits.ts";
 import { Name } from "../messages/item-messages.ts";
 import { Nothing } from "../messages/kinds.ts";
-import { type Grants, RIGHTS_MAX, toRead, toWrite } from "../rights.ts";
+import { RIGHTS_MAX, toRead, toWrite, type WrittenRights } from "../rights.ts";
 import type { Call } from "./call.ts";
 
 /** The member's reply to a new client. */
-export interface Welcome extends Grants {
+export interface Welcome extends WrittenRights {
   readonly fsid: bigint;
   readonly label: string;
 }

@@ -72,7 +72,7 @@ import { readStatus } from "../calls/volume-calls.ts";
 import { forMembers } from "../errors.ts";
 import { NAME_LENGTH_MAX } from "../limits.ts";
 import { checkChangesCount } from "../messages/item-messages.ts";
-import { type Grants, toWrite } from "../rights.ts";
+import { toWrite, type WrittenRights } from "../rights.ts";
 import { Connection } from "./connection.ts";
 import { ownChange } from "./own-changes.ts";
 import { RemoteDataset } from "./remote-dataset.ts";
@@ -116,7 +116,7 @@ export class RemoteVolume implements AsyncDisposable {
   }
 
   /** The rights of the client's key. */
-  get rights(): Grants {
+  get rights(): WrittenRights {
     return this.#connection.rights.grants;
   }
 

@@ -13,10 +13,10 @@ import {
 import { checkClientAddress } from "../address.ts";
 import { type ClientKey, parseClientKey } from "../key.ts";
 import { CLIENTS_MAX, CLIENTS_PER_KEY } from "../limits.ts";
-import { checkRights, type Grants } from "../rights.ts";
+import { checkRights, type WrittenRights } from "../rights.ts";
 
 /** A key and its rights. */
-export interface AllowedClient extends Partial<Grants> {
+export interface AllowedClient extends Partial<WrittenRights> {
   /** The result of `makeClientKey`, or the content of a key file. */
   readonly key: string | Uint8Array;
   /** The maximum number of concurrent clients with this key at one member; 1,024 by default. */
@@ -49,7 +49,7 @@ export interface ClientService extends AsyncDisposable {
 }
 
 /** An {@link AllowedClient}, checked and complete. */
-export interface KeyEntry extends ClientKey, Grants {
+export interface KeyEntry extends ClientKey, WrittenRights {
   readonly connections: number;
 }
 

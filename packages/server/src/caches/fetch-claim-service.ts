@@ -26,7 +26,7 @@ import type { ObjectTree } from "../objects/tree/object-tree.ts";
 import { RefusedError } from "../refusals.ts";
 import type { Handler, Service, ServiceContext } from "../service.ts";
 import { commitChange, discard, noteVerified, punch } from "./cache-changes.ts";
-import { Evictor } from "./evictor.ts";
+import { CacheEvictor } from "./cache-evictor.ts";
 import { type Later, ServedCache } from "./served-cache.ts";
 import { Uses } from "./uses.ts";
 
@@ -47,13 +47,13 @@ export class FetchClaimService implements Service {
   readonly #context: ServiceContext;
   readonly #caches: Map<number, ServedCache> = new Map();
   readonly #uses: Uses;
-  readonly #evictor: Evictor;
+  readonly #evictor: CacheEvictor;
   #isClosed = false;
 
   constructor(context: ServiceContext) {
     this.#context = context;
     this.#uses = new Uses(context);
-    this.#evictor = new Evictor({
+    this.#evictor = new CacheEvictor({
       ...context,
       uses: this.#uses,
       isRecent: ({ store, id }, extent) => this.#caches.get(store)?.recent.has(id, extent) === true,

@@ -45,8 +45,8 @@ import {
   forgetMissing,
   unlessFull,
 } from "./cache-changes.ts";
+import type { CacheEvictor } from "./cache-evictor.ts";
 import { defaultLimitBytes } from "./default-limit.ts";
-import type { Evictor } from "./evictor.ts";
 import { FetchClaimsDriver } from "./fetch-claims-driver.ts";
 import { MissingNames } from "./missing-names.ts";
 import { RecentExtents } from "./recent-extents.ts";
@@ -74,7 +74,7 @@ export class ServedCache {
   readonly recent: RecentExtents = new RecentExtents();
   readonly counts: { evictedBytes: number; damagedCount: number } = { evictedBytes: 0, damagedCount: 0 };
   readonly #context: ServiceContext;
-  readonly #evictor: Evictor;
+  readonly #evictor: CacheEvictor;
   readonly #store: number;
   readonly #missing: MissingNames = new MissingNames();
   /**
@@ -87,7 +87,7 @@ export class ServedCache {
   #defaultLimitBytes: number | undefined;
   #nextTrim: Promise<void> | undefined;
 
-  constructor(context: ServiceContext, evictor: Evictor, state: StoreState) {
+  constructor(context: ServiceContext, evictor: CacheEvictor, state: StoreState) {
     this.#context = context;
     this.#evictor = evictor;
     this.#store = state.id;

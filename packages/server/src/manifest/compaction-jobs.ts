@@ -28,8 +28,8 @@ import type { SegmentRef } from "@holdfast/segment/internal";
 import { Command, NoSpaceError, NotGrantedError, Refusal } from "@holdfast/volume/internal";
 import type { VolumeTrees } from "../commits/volume-trees.ts";
 import { RefusedError } from "../refusals.ts";
+import { assignCompactionJob, type CompactionJobOrder } from "./assign-compaction-job.ts";
 import type { CompactorOptions } from "./compactor-options.ts";
-import { grantJob, type JobOrder } from "./grant-job.ts";
 
 /** How long the inputs of a failed job are excluded from plans. */
 const REST_MS = 5000;
@@ -124,12 +124,12 @@ export class CompactionJobs {
   }
 
   /** Grants the blocks of a plan to a member, and sends it the job. */
-  async give(plan: CompactionPlan, order: JobOrder, alongside?: Alongside): Promise<Start> {
+  async give(plan: CompactionPlan, order: CompactionJobOrder, alongside?: Alongside): Promise<Start> {
     const { worker } = order;
     const { committer, call, log } = this.#options;
     let job: CompactionJob | undefined;
     try {
-      job = await committer.mutate((trees) => grantJob(trees, plan, order));
+      job = await committer.mutate((trees) => assignCompactionJob(trees, plan, order));
     } catch (error) {
       if (error instanceof NoSpaceError) return "no-space";
       throw error;

@@ -23,7 +23,7 @@ import {
   Upkeep,
   type UpkeepState,
   type VolumeBases,
-  WaitingFlushes,
+  WaitingMemtableFlushes,
 } from "@holdfast/compaction/internal";
 import { type Cancel, type Deferred, deferred } from "@holdfast/environment";
 import { CHUNK_BLOCKS, SEGMENT_BLOCKS, type SegmentRef } from "@holdfast/segment/internal";
@@ -31,10 +31,10 @@ import type { BlockUse } from "@holdfast/volume/internal";
 import type { VolumeTrees } from "../commits/volume-trees.ts";
 import { KnownDamage } from "../damage/known-damage.ts";
 import { sinkRuns } from "../receives/sink-runs.ts";
+import { segmentsReadBy } from "./assign-compaction-job.ts";
 import { type Alongside, CompactionJobs, occupiedBlocksOf, type Start } from "./compaction-jobs.ts";
 import type { CompactorOptions } from "./compactor-options.ts";
 import { EarlyGrowth } from "./early-growth.ts";
-import { segmentsReadBy } from "./grant-job.ts";
 import { handDown } from "./hand-down.ts";
 import { type AssumedSnapshot, KnownBases } from "./known-bases.ts";
 import { LoadWatch } from "./load-watch.ts";
@@ -112,7 +112,7 @@ export class Compactor {
     this.#rewrites = new Rewrites();
     this.#reclaiming.forgetFutility();
   });
-  readonly #waitingFlushes: WaitingFlushes = new WaitingFlushes();
+  readonly #waitingFlushes: WaitingMemtableFlushes = new WaitingMemtableFlushes();
   #cancelReplan: Cancel | undefined;
   #isPlanning = false;
   #isAgain = false;

@@ -18,7 +18,7 @@ import {
 import { HINTS_BLOCK, SUPER_BLOCK } from "@holdfast/volume/internal";
 
 /** The ports that a renewal uses. */
-export interface RenewalPorts {
+export interface TermRenewalPorts {
   readonly device: BlockDevice;
   readonly clock: Clock;
 }
@@ -27,7 +27,7 @@ export interface RenewalPorts {
 const RENEWING = "renewing the terms";
 
 /** Wraps the ports for one renewal that ends with a {@link CancelledError} when `signal` aborts early enough. */
-export function cancellable({ device, clock }: RenewalPorts, signal: AbortSignal): RenewalPorts {
+export function cancellable({ device, clock }: TermRenewalPorts, signal: AbortSignal): TermRenewalPorts {
   let stage: "looking" | "taking-ticket" | "writing" = "looking";
   return {
     device: deviceWith(device, {

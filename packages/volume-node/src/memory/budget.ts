@@ -7,7 +7,12 @@
 import { getHeapStatistics } from "node:v8";
 import { containerMemory } from "@holdfast/block-device/internal";
 import { MIB } from "@holdfast/environment/internal";
-import { type CacheLimits, CachePool, onBorrowing, type WriteBudget } from "@holdfast/item-store/internal";
+import {
+  onBorrowing,
+  type ReadCacheLimits,
+  ReadCachePool,
+  type WriteBudget,
+} from "@holdfast/item-store/internal";
 import { repeatTogether } from "@holdfast/platform-node/internal";
 import { limitGarbage } from "./garbage.ts";
 import { type MemoryShares, memorySharesOf } from "./shares.ts";
@@ -23,7 +28,7 @@ class MemoryBudget {
   /** The limit of this thread's heap. It is read only once, because Bun walks its whole heap for the answer. */
   readonly #heapBytes: number = getHeapStatistics().heap_size_limit;
   shares: MemoryShares = memorySharesOf(containerMemory(), this.#heapBytes);
-  readonly #caches: CachePool = new CachePool(this.shares, (review) => repeatTogether(1000, review));
+  readonly #caches: ReadCachePool = new ReadCachePool(this.shares, (review) => repeatTogether(1000, review));
   readonly writes: WriteBudget = { bytesMax: this.shares.memtableBytes, usedBytes: 0 };
   #takenBytes = 0;
 
@@ -32,7 +37,7 @@ class MemoryBudget {
   }
 
   /** The limits of one member's caches. Those with `cacheBytes` stand outside the budget. */
-  cacheLimits(cacheBytes: number | undefined): CacheLimits {
+  cacheLimits(cacheBytes: number | undefined): ReadCacheLimits {
     const { textHeapBytesMax } = this.shares;
     return cacheBytes === undefined ? { cachePool: this.#caches } : { cacheBytes, textHeapBytesMax };
   }

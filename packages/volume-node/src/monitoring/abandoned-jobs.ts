@@ -3,7 +3,7 @@
  * none.
  */
 import type { TextReads } from "@holdfast/item-store/internal";
-import { identityOf, listRosters, parsed, type Roster, type Ticket } from "@holdfast/job-queue/internal";
+import { identityOf, type JobTicket, listRosters, parsed, type Roster } from "@holdfast/job-queue/internal";
 import { nodeProcesses } from "@holdfast/platform-node/internal";
 import { timeText } from "@holdfast/text";
 
@@ -18,7 +18,7 @@ export async function abandonedJobs(items: TextReads, nowMs: number): Promise<Re
     if (fate === undefined) continue;
     // A worker that has ended in order since its roster was read has left no tickets.
     for (const text of await items.getMany(roster.keys))
-      if (text !== undefined) jobs.set(parsed<Ticket>(text).id, fate);
+      if (text !== undefined) jobs.set(parsed<JobTicket>(text).id, fate);
   }
   return jobs;
 }

@@ -3,7 +3,7 @@ import { wallClockMs } from "@holdfast/environment/real-time";
 import type { Member } from "@holdfast/member";
 import { INVENTORY_ROWS_MAX } from "@holdfast/volume/internal";
 import { isMissingStore } from "../objects/missing-store.ts";
-import { readCursorName } from "../cursor-name.ts";
+import { readCursorName } from "../replication-cursor-name.ts";
 import type { CacheOverview, Holdings } from "./overview.ts";
 
 /** Gets the counts from the server. No origin is contacted. */

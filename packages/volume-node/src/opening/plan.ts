@@ -29,7 +29,7 @@ export interface OpeningPlan extends Pick<
   readonly rest?: { readonly isPrivate: boolean };
   /** If true, the opening first takes a permit, so that only a few processes open a folder at a time. */
   readonly takesTurn?: boolean;
-  readonly remedies?: readonly Remedy[];
+  readonly remedies?: readonly AutomaticRemedy[];
   /** The records of the last writes of this process's evicted members (receipts). */
   readonly receipts?: Receipts | undefined;
   /** Keeps the server's thread across memberships. `withRoom` grows the volume and retries if the thread's opening finds no space. */
@@ -45,7 +45,7 @@ export interface OpeningPlan extends Pick<
 }
 
 /** Recovers from one kind of failure during one opening. Each remedy limits its own retries. */
-export interface Remedy {
+export interface AutomaticRemedy {
   /** Runs before each attempt. */
   prepare?(opening: Opening): Promise<void>;
   /** Resolves with true if the next attempt may succeed, and with false for an error that it cannot mend. */

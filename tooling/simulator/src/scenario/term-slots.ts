@@ -8,8 +8,8 @@ import {
   placeOf,
   type QuorumRegion,
   readSlot,
-  type SlotPlace,
-  type SlotState,
+  type TermSlotPlace,
+  type TermSlotState,
   useOf,
 } from "@holdfast/quorum/internal";
 import { BlockType } from "@holdfast/wire-format";
@@ -18,11 +18,11 @@ import { sealedHeader } from "./write-kinds.ts";
 /** What was written to a slot. */
 export interface SlotWrite {
   /** Its place; the term is that of the first lap where the bytes tell no other. */
-  readonly place: SlotPlace;
+  readonly place: TermSlotPlace;
   /** True if slots become pristine for another lap. */
   readonly isPreparation: boolean;
   /** What it says; undefined for a piece of a block. */
-  readonly slot: SlotState | undefined;
+  readonly slot: TermSlotState | undefined;
 }
 
 /** The area whose slots or records a block belongs to: the first one, or an extent that the terms have moved to. */

@@ -4,7 +4,7 @@ import { chown, realpath, stat, writeFile } from "node:fs/promises";
 import { dirname, resolve } from "node:path";
 import { OWNER_MODE, suggestedCommand, withoutSecrets, utf8 } from "@holdfast/environment/internal";
 import { open, rename, rm, syncFile } from "@holdfast/host/internal";
-import { checkRights, CLIENTS_MAX, type Grants } from "@holdfast/remote/internal";
+import { checkRights, CLIENTS_MAX, type WrittenRights } from "@holdfast/remote/internal";
 import { readSettingsText } from "@holdfast/replication-jobs/settings";
 import { FileError, NotFoundError, parseCount, tableOr, UsageError } from "@holdfast/text";
 import { makeClientKey } from "@holdfast/volume-node/light";
@@ -18,7 +18,7 @@ export interface ClientFlags {
 }
 
 /** The options of `add`. */
-export interface AddFlags extends ClientFlags, Grants {
+export interface AddFlags extends ClientFlags, WrittenRights {
   readonly connections?: string;
 }
 

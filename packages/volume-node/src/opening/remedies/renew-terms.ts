@@ -9,7 +9,7 @@ import { RenewIncompleteError, RenewRefusedError, VolumeError } from "@holdfast/
 import { NoSpareError } from "@holdfast/server";
 import { nodePorts } from "@holdfast/platform-node";
 import { renewUnattended } from "../../fencing/renew-terms.ts";
-import type { Opening, Remedy } from "../plan.ts";
+import type { AutomaticRemedy, Opening } from "../plan.ts";
 
 /** The base delay between retries. A renewal by another process takes about a second. */
 const LOOK_AGAIN_MS = 200;
@@ -21,7 +21,7 @@ const RIVALS_MS = 8000;
 const RENEWED_MAX = 3;
 
 /** Renews the terms when they are used up. */
-export class TermsRemedy implements Remedy {
+export class TermsRemedy implements AutomaticRemedy {
   #renewedCount = 0;
   #hasMadeSpares = false;
 

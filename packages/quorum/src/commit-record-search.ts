@@ -15,14 +15,14 @@
  * torn writes can make them look damaged. So damage is ignored if the newest record of the lower banks shows that this bank was never
  * opened to candidates. A commit that opened it would be that record, or an older record that it adopted.
  */
-import { type BlocksRead, type NextId, type ReadBlocks, SlotReading } from "./block-reading.ts";
-import type { CommitRecord } from "./record.ts";
+import { type BlocksRead, type NextId, type ReadBlocks, TermSlotReading } from "./block-reading.ts";
+import type { CommitRecord } from "./commit-record.ts";
 import { BANKS_MAX, firstTerm, type QuorumRegion, recordBlock, termAtOrBelow, useOf } from "./region.ts";
-import type { SlotState } from "./slot.ts";
 import { isNeverOpened } from "./term-limits.ts";
+import type { TermSlotState } from "./term-slot.ts";
 
 /** The result of a search. */
-export type RecordFinding =
+export type CommitRecordFinding =
   | { readonly type: "found"; readonly record: CommitRecord }
   | { readonly type: "corrupt"; readonly term: bigint }
   /** The device returned no block. The device or the path to it has failed, and the state of the records is unknown. */
@@ -35,7 +35,7 @@ export type RecordFinding =
 type HalfFinding = CommitRecord | "empty" | "corrupt";
 
 /** Where to look. */
-export interface RecordSearchConfig {
+export interface CommitRecordSearchConfig {
   readonly region: QuorumRegion;
 }
 
@@ -46,7 +46,7 @@ const FIRST_TERMS = 4;
 const NEXT_TERMS = 32;
 
 /** Looks for the newest record of the terms up to `top`. */
-export class RecordSearch {
+export class CommitRecordSearch {
   /** It keeps no reference to the blocks that it is given, so their memory can be reused at once. */
   readonly keepsNoBlocks = true;
   readonly #region: QuorumRegion;
@@ -55,13 +55,13 @@ export class RecordSearch {
   #use: QuorumRegion;
   #top: bigint;
   #bottom: bigint;
-  #reading: SlotReading;
-  #finding: RecordFinding = { type: "none" };
+  #reading: TermSlotReading;
+  #finding: CommitRecordFinding = { type: "none" };
   /** The highest damaged term of each bank on the way. */
   readonly #damaged: bigint[] = [];
 
   /** @param top - The highest term to look at. */
-  constructor(config: RecordSearchConfig, nextId: NextId, top: bigint) {
+  constructor(config: CommitRecordSearchConfig, nextId: NextId, top: bigint) {
     const { region } = config;
     this.#region = region;
     this.#nextId = nextId;
@@ -77,7 +77,7 @@ export class RecordSearch {
   }
 
   /** The result. Available only after {@link accept} has returned undefined. */
-  get finding(): RecordFinding {
+  get finding(): CommitRecordFinding {
     return this.#finding;
   }
 
@@ -110,13 +110,13 @@ export class RecordSearch {
     return undefined;
   }
 
-  #readTerms(): SlotReading {
+  #readTerms(): TermSlotReading {
     const count = 2 * Number(this.#top - this.#bottom + 1n);
     const ranges = ([0, 1] as const).map((copy) => ({
       address: recordBlock(this.#use, this.#bottom, copy),
       count,
     }));
-    return new SlotReading(this.#use, this.#nextId, ranges);
+    return new TermSlotReading(this.#use, this.#nextId, ranges);
   }
 }
 
@@ -131,9 +131,9 @@ export interface TermSpan {
 /** The newest record among some terms of one bank, if they have one. Both copies of their records must have been read. */
 export function newestWithin(
   use: QuorumRegion,
-  reading: SlotReading,
+  reading: TermSlotReading,
   { top, bottom, copies = [0, 1] }: TermSpan,
-): RecordFinding {
+): CommitRecordFinding {
   for (let term = top; term >= bottom; term -= 1n) {
     const finding = newestOf(use, reading, { term, copies });
     if (finding.type !== "none") return finding;
@@ -147,7 +147,7 @@ interface TermPlace {
 }
 
 /** The newest record of one term whose four blocks were read. */
-function newestOf(use: QuorumRegion, reading: SlotReading, place: TermPlace): RecordFinding {
+function newestOf(use: QuorumRegion, reading: TermSlotReading, place: TermPlace): CommitRecordFinding {
   const { term, copies } = place;
   const [first, second] = [recordBlock(use, term, 0), recordBlock(use, term, 1)];
   const slots = [first, first + 1n, second, second + 1n].map((address) => reading.at(address));
@@ -163,7 +163,7 @@ function newestOf(use: QuorumRegion, reading: SlotReading, place: TermPlace): Re
 }
 
 /** True if no record block of the slot belongs to this lap (T5). */
-function isLeftOut(slots: readonly SlotState[]): boolean {
+function isLeftOut(slots: readonly TermSlotState[]): boolean {
   return slots.every(({ state }) => state === "unreadable") && slots.some((slot) => isOfLap(slot, "earlier"));
 }
 
@@ -171,18 +171,18 @@ function isLeftOut(slots: readonly SlotState[]): boolean {
  * A slot holds no record of this lap, and still holds blocks of an earlier one (T6). Copy 0 of half 0, the first of `slots`, does not count: a
  * late winner may have written it.
  */
-function isHalfPrepared(slots: readonly SlotState[]): boolean {
+function isHalfPrepared(slots: readonly TermSlotState[]): boolean {
   const isWritten = slots.some(({ state }) => state === "record" || state === "misplaced");
   return !isWritten && slots.slice(1).some((slot) => isOfLap(slot, "earlier"));
 }
 
-function isOfLap(slot: SlotState, lap: "earlier" | "later"): boolean {
+function isOfLap(slot: TermSlotState, lap: "earlier" | "later"): boolean {
   return slot.state === "unreadable" && slot.lap === lap;
 }
 
 function readHalf(
   use: QuorumRegion,
-  reading: SlotReading,
+  reading: TermSlotReading,
   place: TermPlace & { readonly half: bigint },
 ): HalfFinding {
   const copies = place.copies.map((copy) => reading.at(recordBlock(use, place.term, copy) + place.half));

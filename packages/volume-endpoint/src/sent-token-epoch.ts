@@ -14,7 +14,7 @@ export interface Property {
 const NAME = "holdfast:token-epoch";
 
 /** The property that carries the token epoch. Empty unless the epoch is later than the snapshot's time. */
-export function epochProperties(tokenEpoch: bigint, createdMs: number): readonly Property[] {
+export function tokenEpochProperties(tokenEpoch: bigint, createdMs: number): readonly Property[] {
   return tokenEpoch > createdMs ? [{ name: NAME, value: String(tokenEpoch) }] : [];
 }
 
@@ -22,7 +22,7 @@ export function epochProperties(tokenEpoch: bigint, createdMs: number): readonly
  * Separates the epoch from the user's properties. A replica of release 0.2 has kept its source's epoch as a user property, so its stream
  * may carry two.
  */
-export function splitEpoch(properties: readonly Property[]): {
+export function splitTokenEpoch(properties: readonly Property[]): {
   readonly tokenEpoch: bigint;
   readonly user: readonly Property[];
 } {

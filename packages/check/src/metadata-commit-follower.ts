@@ -17,7 +17,7 @@ import {
 } from "@holdfast/volume/internal";
 import type { BlockRef } from "@holdfast/wire-format";
 import { type CheckRun, inParallel } from "./check-run.ts";
-import { CommitCopy, type CopiedNode, nameOfRef, TREES } from "./commit-copy.ts";
+import { type CopiedNode, MetadataCommitCopy, nameOfRef, TREES } from "./metadata-commit-copy.ts";
 import type { NodeShelf } from "./node-shelf.ts";
 
 /** The longest chase of a server, after the first pass over the trees. */
@@ -30,13 +30,13 @@ interface Pass {
 }
 
 /** Gives copies of the newest commit. Earlier copies stay valid. */
-export class CommitFollower {
+export class MetadataCommitFollower {
   readonly #run: CheckRun;
   readonly #superBlock: SuperBlock;
   readonly #shelf: NodeShelf;
   readonly #store: NodeStore;
   readonly #nodes: Map<string, CopiedNode> = new Map();
-  #newest: CommitCopy | undefined;
+  #newest: MetadataCommitCopy | undefined;
 
   constructor(run: CheckRun, superBlock: SuperBlock, shelf: NodeShelf) {
     this.#run = run;
@@ -46,7 +46,7 @@ export class CommitFollower {
   }
 
   /** A commit that was the newest at some time during the call; the same object as last time if there is no newer one. */
-  async newest(): Promise<CommitCopy> {
+  async newest(): Promise<MetadataCommitCopy> {
     const run = this.#run;
     const known = this.#newest?.commit.record;
     let commit = await readCurrentCommit(this.#superBlock, run, known?.term);
@@ -59,7 +59,7 @@ export class CommitFollower {
       commit = await readCurrentCommit(this.#superBlock, run, commit.record.term);
       pass = await this.#pass(commit, pass.failed);
     }
-    this.#newest = new CommitCopy(commit, {
+    this.#newest = new MetadataCommitCopy(commit, {
       run,
       shelf: this.#shelf,
       nodes: this.#nodes,

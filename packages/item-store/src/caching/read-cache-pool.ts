@@ -19,18 +19,18 @@ const WANTED_FACTOR = 4;
 const IDLE_REVIEWS = 60;
 
 /** Limits of caches in bytes. Text keys live on the JavaScript heap, and count towards both limits. */
-export interface CacheShare {
+export interface ReadCacheShare {
   readonly cacheBytes: number;
   readonly textHeapBytesMax: number;
 }
 
 /** The caches of one store. */
-export interface PooledCaches {
+export interface PooledReadCaches {
   readonly usedBytes: number;
   readonly textHeapBytes: number;
   /** The number of lookups so far, which shows whether the caches are in use. */
   readonly findsTotal: number;
-  resize(share: CacheShare): void;
+  resize(share: ReadCacheShare): void;
 }
 
 interface Use {
@@ -39,21 +39,21 @@ interface Use {
 }
 
 /** One budget for several stores. A lone store has all of it. */
-export class CachePool {
+export class ReadCachePool {
   /** The combined limits of all stores. */
-  total: CacheShare;
+  total: ReadCacheShare;
   readonly #eachSecond: (review: () => void) => Cancel;
-  readonly #uses: Map<PooledCaches, Use> = new Map();
+  readonly #uses: Map<PooledReadCaches, Use> = new Map();
   #cancelReviews: Cancel | undefined;
 
   /** @param eachSecond - Schedules the periodic rebalancing. It is used only while there are several stores. */
-  constructor(total: CacheShare, eachSecond: (review: () => void) => Cancel) {
+  constructor(total: ReadCacheShare, eachSecond: (review: () => void) => Cancel) {
     this.total = total;
     this.#eachSecond = eachSecond;
   }
 
   /** Adds a store's caches to the pool, which then manages their limits. Returns a function that removes them. */
-  enter(caches: PooledCaches): Cancel {
+  enter(caches: PooledReadCaches): Cancel {
     this.#uses.set(caches, { mark: 0, idleReviews: 0 });
     this.#divide();
     if (this.#uses.size > 1) this.#cancelReviews ??= this.#eachSecond(() => this.#review());
@@ -67,7 +67,7 @@ export class CachePool {
   }
 
   /** Changes the combined limits, and evicts any excess. */
-  resize(total: CacheShare): void {
+  resize(total: ReadCacheShare): void {
     this.total = total;
     this.#divide();
   }

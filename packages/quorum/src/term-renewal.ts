@@ -24,7 +24,7 @@ export function nextGeneration(region: QuorumRegion): QuorumRegion {
 }
 
 /** The steps of a renewal. Each is durable before the next begins. */
-export type RenewalStep = "announce" | "record" | "record-copy" | "rest";
+export type TermRenewalStep = "announce" | "record" | "record-copy" | "rest";
 
 /**
  * The blocks of one step, to be written in any order.
@@ -35,7 +35,7 @@ export type RenewalStep = "announce" | "record" | "record-copy" | "rest";
  */
 export function* renewalBlocks(
   region: QuorumRegion,
-  step: RenewalStep,
+  step: TermRenewalStep,
   payload: Uint8Array,
   isEndless = false,
 ): Generator<FormattedBlock> {

@@ -17,7 +17,7 @@ import { type BlockUse, NoSpaceError, segmentOfCompaction } from "@holdfast/volu
 import type { VolumeTrees } from "../commits/volume-trees.ts";
 
 /** The worker of a job, and the reserve that its blocks come from. */
-export interface JobOrder {
+export interface CompactionJobOrder {
   readonly worker: bigint;
   readonly use: BlockUse;
   readonly past: PlannedPast | undefined;
@@ -27,10 +27,10 @@ export interface JobOrder {
  * Grants a job's blocks to its worker, in as many runs as necessary. Undefined if the worker is no longer a member, or if
  * the plan is out of date: a job that ended while it was made is neither in its view of the manifest nor among the running ones.
  */
-export async function grantJob(
+export async function assignCompactionJob(
   trees: VolumeTrees,
   plan: CompactionPlan,
-  { worker, use, past }: JobOrder,
+  { worker, use, past }: CompactionJobOrder,
 ): Promise<CompactionJob | undefined> {
   if ((await trees.members.living(worker)) === undefined) return undefined;
   const view = trees.manifest.current ?? (await trees.manifest.view());

@@ -12,7 +12,7 @@ import { JOURNAL_HALF_BLOCKS_MAX } from "./journal.ts";
 const READ_BYTES: number = MIB;
 
 /** A half, with zeros for the blocks that cannot be read. */
-export interface HalfImage {
+export interface JournalHalfImage {
   readonly half: JournalHalf;
   readonly bytes: Uint8Array;
   /** The errors of those blocks, by their numbers within the half, in order. */
@@ -20,7 +20,7 @@ export interface HalfImage {
 }
 
 /** @throws {@link DeviceError} when no block can be read. */
-export async function readHalf(device: BlockDevice, half: JournalHalf): Promise<HalfImage> {
+export async function readJournalHalf(device: BlockDevice, half: JournalHalf): Promise<JournalHalfImage> {
   if (half.lengthBlocks > JOURNAL_HALF_BLOCKS_MAX)
     throw new RangeError(`half a journal has at most ${JOURNAL_HALF_BLOCKS_MAX} blocks`);
   const bytes = new Uint8Array(half.lengthBlocks * BLOCK_BYTES);
@@ -38,7 +38,7 @@ export async function readHalf(device: BlockDevice, half: JournalHalf): Promise<
 
 /** The read error, if any, that prevents checking whether a complete unrecorded entry begins at block `start`. */
 export function unreadableEntryAt(
-  { half, bytes, unreadable }: HalfImage,
+  { half, bytes, unreadable }: JournalHalfImage,
   start: number,
   { rid, sinceEpoch }: { readonly rid: bigint; readonly sinceEpoch: bigint },
 ): DeviceError | undefined {

@@ -21,8 +21,8 @@ const NEW_NAME_MS = 10_000;
 /** The most victims that one commit evicts. */
 const VICTIMS_MAX = 128;
 
-/** Options of {@link Evictor}. */
-export interface EvictorOptions extends Pick<ServiceContext, "objects" | "committer" | "log"> {
+/** Options of {@link CacheEvictor}. */
+export interface CacheEvictorOptions extends Pick<ServiceContext, "objects" | "committer" | "log"> {
   readonly uses: Uses;
   /** True if the extent was fetched a moment ago. */
   readonly isRecent: (head: ObjectHead, extent: ObjectExtent) => boolean;
@@ -44,13 +44,13 @@ interface Victim {
 }
 
 /** The eviction of one server. */
-export class Evictor {
+export class CacheEvictor {
   /** Cached objects that have lost their names and are still open. No index holds them. */
   readonly unnamed: Set<number> = new Set();
-  readonly #options: EvictorOptions;
+  readonly #options: CacheEvictorOptions;
   readonly #mutex: Mutex = new Mutex();
 
-  constructor(options: EvictorOptions) {
+  constructor(options: CacheEvictorOptions) {
     this.#options = options;
   }
 

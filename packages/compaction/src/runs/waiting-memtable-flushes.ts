@@ -11,7 +11,7 @@ import { type BusySegments, type CompactionPlan, DEFAULT_COMPACTION_LIMITS, exte
 const JOINED_MAX = 16;
 
 /** Plans rewrites that merge small flushed segments while they wait on level 0. */
-export class WaitingFlushes {
+export class WaitingMemtableFlushes {
   /** The newest input of the last plan. If it is still the newest, that plan has gained nothing. */
   #triedId: bigint | undefined;
 

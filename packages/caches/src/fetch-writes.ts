@@ -11,8 +11,8 @@ const AGE_FIRST_MS = 100;
 const AGE_MAX_MS = 2000;
 const GROWTH = 4;
 
-/** Options of {@link Batches}. */
-export interface BatchesOptions {
+/** Options of {@link FetchWrites}. */
+export interface FetchWritesOptions {
   readonly clock: Clock;
   readonly start: number;
   readonly firstBytes: number;
@@ -22,8 +22,8 @@ export interface BatchesOptions {
 }
 
 /** The writes of one claim. */
-export class Batches {
-  readonly #options: BatchesOptions;
+export class FetchWrites {
+  readonly #options: FetchWritesOptions;
   readonly #chunks: Uint8Array[] = [];
   #heldBytes = 0;
   #offset: number;
@@ -33,7 +33,7 @@ export class Batches {
   #writes: Promise<boolean> = Promise.resolve(true);
   #earlierWrites: Promise<boolean> = this.#writes;
 
-  constructor(options: BatchesOptions) {
+  constructor(options: FetchWritesOptions) {
     this.#options = options;
     this.#offset = options.start;
     this.#fullBytes = options.firstBytes;

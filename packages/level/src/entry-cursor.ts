@@ -17,7 +17,7 @@ const FIRST_ENTRIES = 16;
 const BUFFER_BYTES_MAX = 1024 * 1024;
 
 /** What to read. */
-export interface CursorOptions {
+export interface EntryCursorOptions {
   readonly range: Range;
   /** −1: none. */
   readonly limit: number;
@@ -43,7 +43,7 @@ interface Scan {
 }
 
 /** A position in a range. Its entries are lent: callers copy what they give away. */
-export class Cursor {
+export class EntryCursor {
   readonly #calls: Calls;
   readonly #range: Range;
   readonly #explicit: SharedSnapshot | undefined;
@@ -58,7 +58,7 @@ export class Cursor {
   #entries: Entry[] = [];
   #place = 0;
 
-  constructor(calls: Calls, options: CursorOptions, source: SharedSnapshot | View) {
+  constructor(calls: Calls, options: EntryCursorOptions, source: SharedSnapshot | View) {
     this.#calls = calls;
     this.#range = options.range;
     this.#unread = this.#range;

@@ -44,7 +44,7 @@ export function nameOfRef({ address, seq }: BlockRef): string {
 }
 
 /** One commit with its trees. */
-export class CommitCopy {
+export class MetadataCommitCopy {
   readonly commit: VolumeCommit;
   readonly #sources: CopySources;
 

@@ -47,7 +47,7 @@ export const RECORD_PAYLOAD_BYTES_MAX: number =
   BLOCK_PAYLOAD_BYTES - HASH128_BYTES - (2 + RECORD_ADDRESS_BYTES_MAX) - 2;
 
 /** The content of a record's block. Term, seq and writer are in the block's header. */
-export interface RecordBody {
+export interface CommitRecordBody {
   /** {@link hash128} of term, seq and writer (u64 each) and of all that follows this field. */
   readonly hash: Uint8Array;
   /** {@link CommitRecord.address}. */
@@ -57,19 +57,19 @@ export interface RecordBody {
 }
 
 /** Layout of a record's block. */
-export const RecordBody: StructCodec<RecordBody> = struct("RecordBody", {
+export const CommitRecordBody: StructCodec<CommitRecordBody> = struct("RecordBody", {
   hash: bytes(HASH128_BYTES),
   address: text(RECORD_ADDRESS_BYTES_MAX),
   payload: blob(RECORD_PAYLOAD_BYTES_MAX),
 });
 
 /** The content of the block of a record with {@link CommitRecord.terms}. */
-export interface LimitedRecordBody extends RecordBody {
+export interface LimitedCommitRecordBody extends CommitRecordBody {
   readonly terms: TermLimits;
 }
 
 /** Layout of such a block. */
-export const LimitedRecordBody: StructCodec<LimitedRecordBody> = struct("LimitedRecordBody", {
+export const LimitedCommitRecordBody: StructCodec<LimitedCommitRecordBody> = struct("LimitedRecordBody", {
   hash: bytes(HASH128_BYTES),
   terms: TermLimits,
   address: text(RECORD_ADDRESS_BYTES_MAX),
@@ -104,7 +104,10 @@ export function sealRecord(
 ): Uint8Array {
   const { term, seq, writer, address, payload, terms } = record;
   const plain = { hash: NO_HASH, address, payload };
-  const body = terms === undefined ? RecordBody.encode(plain) : LimitedRecordBody.encode({ terms, ...plain });
+  const body =
+    terms === undefined
+      ? CommitRecordBody.encode(plain)
+      : LimitedCommitRecordBody.encode({ terms, ...plain });
   body.set(hashOf(record, body));
   const type = terms === undefined ? BlockType.record : BlockType.limitedRecord;
   return sealBlock({ fsid: place.fsid, address: place.block, term, writer, seq, type }, body);
@@ -116,7 +119,7 @@ export function sealRecord(
  * @throws RangeError when a field is malformed although the hash is right.
  */
 export function readRecord({ header, payload }: OpenedBlock): CommitRecord | undefined {
-  const codec = header.type === BlockType.limitedRecord ? LimitedRecordBody : RecordBody;
+  const codec = header.type === BlockType.limitedRecord ? LimitedCommitRecordBody : CommitRecordBody;
   if (payload.length !== codec.sizeBytes) return undefined;
   const { term, seq, writer } = header;
   if (compareBytes(hashOf({ term, seq, writer }, payload), payload.subarray(0, HASH128_BYTES)) !== 0)

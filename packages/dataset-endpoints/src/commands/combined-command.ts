@@ -7,7 +7,7 @@ import { onAbort } from "@holdfast/environment/stable";
 import { setImmediate } from "@holdfast/environment/real-time";
 
 /** Does the work of all items by one command, or a few. Gives an outcome for each, in their order; an `Error` fails its item alone. */
-export type BatchWork<Item, Outcome> = (
+export type CombinedWork<Item, Outcome> = (
   items: readonly Item[],
   signal: AbortSignal,
 ) => Promise<readonly (Outcome | Error)[]>;
@@ -18,14 +18,14 @@ interface Request<Item, Outcome> {
 }
 
 /** Requests that go into one command where they can. */
-export class Batch<Item, Outcome> {
-  readonly #work: BatchWork<Item, Outcome>;
+export class CombinedCommand<Item, Outcome> {
+  readonly #work: CombinedWork<Item, Outcome>;
   readonly #itemsMax: number;
   #waiting: Request<Item, Outcome>[] = [];
   #isRunning = false;
 
   /** @param itemsMax - Most items of one command: what it may say about them, and its arguments, have limits. */
-  constructor(itemsMax: number, work: BatchWork<Item, Outcome>) {
+  constructor(itemsMax: number, work: CombinedWork<Item, Outcome>) {
     this.#itemsMax = itemsMax;
     this.#work = work;
   }

@@ -4,12 +4,12 @@
  * A pristine block is as mkfs wrote it. A block leaves that state once and never returns to it. A block that is neither pristine nor valid
  * counts as unreadable, and an unreadable block never counts as pristine. All rules depend on that.
  *
- * A record in the other copy's block proves only that it was written: see `record-search.ts`. Blocks from another lap also count as
+ * A record in the other copy's block proves only that it was written: see `commit-record-search.ts`. Blocks from another lap also count as
  * unreadable, but can be recognized. Their records have another term, and their pristine blocks and marks have another generation.
  */
 import { BlockType, openBlock, type StructCodec, sealBlock, struct, u64 } from "@holdfast/wire-format";
 import { flag } from "@holdfast/wire-format/stable";
-import { type CommitRecord, readRecord } from "./record.ts";
+import { type CommitRecord, readRecord } from "./commit-record.ts";
 import { placeOf, type QuorumRegion, recordBlock } from "./region.ts";
 import { unlessDamaged } from "./unless-damaged.ts";
 
@@ -25,7 +25,7 @@ export interface SplitterMark {
 export const SplitterMark: StructCodec<SplitterMark> = struct("SplitterMark", { claim: u64, isVoid: flag });
 
 /** The state of a block in the term slots. */
-export type SlotState =
+export type TermSlotState =
   | { readonly state: "pristine" }
   | { readonly state: "mark"; readonly mark: SplitterMark; readonly writer: bigint }
   | { readonly state: "record"; readonly record: CommitRecord }
@@ -35,7 +35,11 @@ export type SlotState =
   | { readonly state: "unreadable"; readonly lap?: "earlier" | "later" };
 
 /** Judges what was read at `address`, a block of the slots or of the records; undefined means the read failed. */
-export function readSlot(region: QuorumRegion, address: bigint, block: Uint8Array | undefined): SlotState {
+export function readSlot(
+  region: QuorumRegion,
+  address: bigint,
+  block: Uint8Array | undefined,
+): TermSlotState {
   if (block === undefined || isBlank(block)) return UNREADABLE;
   const slot = judgeSlot(region, address, block);
   const other =
@@ -60,7 +64,7 @@ function otherCopyOf(region: QuorumRegion, address: bigint): bigint | undefined 
   return recordBlock(region, place.term, place.copy === 0 ? 1 : 0) + BigInt(place.half);
 }
 
-function judgeSlot(region: QuorumRegion, address: bigint, block: Uint8Array): SlotState {
+function judgeSlot(region: QuorumRegion, address: bigint, block: Uint8Array): TermSlotState {
   return unlessDamaged(() => parseSlot(region, address, block)) ?? UNREADABLE;
 }
 
@@ -121,13 +125,13 @@ const TYPES = {
   y: [BlockType.splitterY],
   record: [BlockType.record, BlockType.limitedRecord],
 } as const;
-const PRISTINE: SlotState = { state: "pristine" };
-const UNREADABLE: SlotState = { state: "unreadable" };
-const EARLIER: SlotState = { state: "unreadable", lap: "earlier" };
-const LATER: SlotState = { state: "unreadable", lap: "later" };
+const PRISTINE: TermSlotState = { state: "pristine" };
+const UNREADABLE: TermSlotState = { state: "unreadable" };
+const EARLIER: TermSlotState = { state: "unreadable", lap: "earlier" };
+const LATER: TermSlotState = { state: "unreadable", lap: "later" };
 const NOTHING = new Uint8Array(0);
 
-function parseSlot(region: QuorumRegion, address: bigint, block: Uint8Array): SlotState {
+function parseSlot(region: QuorumRegion, address: bigint, block: Uint8Array): TermSlotState {
   const place = placeOf(region, address);
   const types = [BlockType.pristine, ...TYPES[place.kind]];
   const opened = openBlock(block, { fsid: region.fsid, address, types });
@@ -144,6 +148,6 @@ function parseSlot(region: QuorumRegion, address: bigint, block: Uint8Array): Sl
   return { state: "mark", mark: SplitterMark.decode(opened.payload), writer: opened.header.writer };
 }
 
-function ofAnotherLap(found: bigint, own: bigint): SlotState {
+function ofAnotherLap(found: bigint, own: bigint): TermSlotState {
   return found < own ? EARLIER : LATER;
 }

@@ -24,7 +24,7 @@ const PAUSE_MS_MAX = 16_000;
 type Ports = Pick<StorePorts, "clock" | "manifest" | "refreshManifest">;
 
 /** Polls for a newer manifest. */
-export class ManifestRenewal {
+export class ManifestRefresh {
   readonly #ports: Ports;
   #nextAt = 0;
   #cancel: Cancel | undefined;

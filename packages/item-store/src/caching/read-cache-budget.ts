@@ -5,7 +5,7 @@
  */
 import { BLOCK_BYTES, type Cancel, MIB } from "@holdfast/environment/internal";
 import { BLOCK_CACHE_BYTES, BlockCache } from "@holdfast/segment";
-import type { CachePool, CacheShare } from "./cache-pool.ts";
+import type { ReadCachePool, ReadCacheShare } from "./read-cache-pool.ts";
 import { READ_CACHE_BYTES_MAX, ReadCache } from "./read-cache.ts";
 
 /** Without `cacheBytes`, the cache has room for the indexes of this many full segments of small items. */
@@ -16,7 +16,7 @@ const FULL_INDEX_BYTES = 65_536;
 /** The share of a store's cache budget that the indexes of segments may take. */
 const INDEX_SHARE = 7 / 8;
 
-/** The smallest limit for items, and for blocks, while {@link CacheBudget.hold} keeps the caches from growing. */
+/** The smallest limit for items, and for blocks, while {@link ReadCacheBudget.hold} keeps the caches from growing. */
 const HELD_BYTES_MIN = 8 * MIB;
 
 const SMALL_VOLUME_BLOCKS_MAX = (64 * MIB) / BLOCK_BYTES;
@@ -27,7 +27,7 @@ export function isSmallVolume({ blocks = 0 }: { readonly blocks?: number | undef
 }
 
 /** The limits of a store's caches. */
-export interface CacheLimits {
+export interface ReadCacheLimits {
   /** The total bytes of cached items, data blocks, indexes and filters; at least 1 MiB. If omitted, each has its own limit. */
   readonly cacheBytes?: number | undefined;
   /** The maximum bytes of cached clean items. Without `cacheBytes`, the default is {@link READ_CACHE_BYTES_MAX}. */
@@ -40,11 +40,11 @@ export interface CacheLimits {
    */
   readonly textHeapBytesMax?: number | undefined;
   /** A budget that this store shares with others. It replaces `cacheBytes` and `textHeapBytesMax`. */
-  readonly cachePool?: CachePool | undefined;
+  readonly cachePool?: ReadCachePool | undefined;
 }
 
 /** The caches of one store. */
-export class CacheBudget {
+export class ReadCacheBudget {
   readonly items: ReadCache;
   readonly blocks: BlockCache;
   /** Returns this store's share to the pool, if it uses one. */
@@ -59,7 +59,7 @@ export class CacheBudget {
   readonly #holds: Set<Readonly<Record<"itemBytes" | "blockBytes", number>>> = new Set();
   #lent: ReadCache | undefined;
 
-  constructor(limits: CacheLimits = {}) {
+  constructor(limits: ReadCacheLimits = {}) {
     const { readCacheBytesMax, blockCacheBytesMax, cachePool } = limits;
     const { cacheBytes, textHeapBytesMax } = cachePool?.total ?? limits;
     this.#textHeapBytesMax = textHeapBytesMax;
@@ -89,7 +89,7 @@ export class CacheBudget {
   }
 
   /** Sets new limits, and evicts any excess. */
-  resize({ cacheBytes, textHeapBytesMax }: CacheShare): void {
+  resize({ cacheBytes, textHeapBytesMax }: ReadCacheShare): void {
     this.#totalBytes = cacheBytes;
     this.#textHeapBytesMax = textHeapBytesMax;
     this.items.textHeapBytesMax = textHeapBytesMax;

@@ -29,10 +29,10 @@ const wordView = new DataView(word.buffer);
 export const SLOT_RANGE: KeyRange = lockRangeOf(slotKey(0n, 0));
 
 /** The slot and the sequence number under which the server records that it has executed a write. */
-export type Slot = Pick<OperateRequest, "slot" | "sequence">;
+export type OutcomeSlot = Pick<OperateRequest, "slot" | "sequence">;
 
 /** The item that proves that an operation was executed. It is relaxed, so that the operation's own writes decide the durability. */
-export function slotItem(rid: bigint, { slot, sequence }: Slot, result?: Uint8Array): Operation {
+export function slotItem(rid: bigint, { slot, sequence }: OutcomeSlot, result?: Uint8Array): Operation {
   wordView.setBigUint64(0, sequence, true);
   const value = new Uint8Array(word.length + (result?.length ?? 0));
   value.set(word);

@@ -1,6 +1,6 @@
 /*
  * Batches: what a side of a session sends at once, a header of 32 bytes, little-endian, then frames up to its end.
- * {@link BatchLayout} declares the header.
+ * {@link FrameBatchLayout} declares the header.
  *
  * Numbers, acknowledgement and checksum stand once for all frames of a batch: per frame they would cost more than all
  * the rest. No frame is looked at before the checksum of the whole batch holds. The header has a checksum of its own,
@@ -14,7 +14,7 @@ import { framesChecksum } from "./frames-checksum.ts";
 import { xxhash32 } from "./xxhash32.ts";
 
 /** A batch's header as it stands in the bytes. */
-export interface BatchLayout {
+export interface FrameBatchLayout {
   /** XXH32 of header bytes 4 … 31. */
   readonly checksum: number;
   /** Bytes of frames behind the header, 16 … 1 MiB + 16. */
@@ -30,7 +30,7 @@ export interface BatchLayout {
 }
 
 /** Layout of the header. The functions below name the offsets; a test holds the two together. */
-export const BatchLayout: StructCodec<BatchLayout> = struct("BatchLayout", {
+export const FrameBatchLayout: StructCodec<FrameBatchLayout> = struct("BatchLayout", {
   checksum: u32,
   framesBytes: u32,
   seq: u53,
