@@ -8,7 +8,8 @@ void main(process.argv.slice(2));
 
 async function main(words: readonly string[]): Promise<void> {
   if (words.some((word) => SUSPECT.test(word))) (await import("./cli/call-secrets.ts")).hideSecrets(words);
-  if (words.includes("lock")) (await import("./cli/job/given-descriptors.ts")).noteGivenDescriptors();
+  if (words.includes("lock"))
+    (await import("./cli/command-tree/given-descriptors.ts")).noteGivenDescriptors();
   const { runCommandLine } = await import("./cli/program.ts");
   const { endProcess } = await import("./cli/output/output.ts");
   // Unfinished work must not keep the process from exiting.

@@ -12,7 +12,7 @@ import { FetchWrites, type FetchWritesOptions } from "./fetch-writes.ts";
 import type { FillLimits } from "./fill-limits.ts";
 
 /** One range, and the means to fetch it. */
-export interface RangeJob {
+export interface RangeFetch {
   readonly origin: Origin;
   readonly name: string;
   readonly range: ClaimedRange;
@@ -24,7 +24,7 @@ export interface RangeJob {
 }
 
 /** Fetches and records a range. No write is in progress when it settles. */
-export async function fetchRange(job: RangeJob): Promise<void> {
+export async function fetchRange(job: RangeFetch): Promise<void> {
   const { range, clock, limits, write } = job;
   const isLong = range.end - range.start > limits.pieceBytesMax;
   if (range.sha256 !== undefined && !isLong) return await fetchVerified(job, range.sha256);
@@ -46,7 +46,7 @@ export async function fetchRange(job: RangeJob): Promise<void> {
 }
 
 /** An object of one piece is compared with its digest before it is recorded (P8). */
-async function fetchVerified(job: RangeJob, digest: Uint8Array): Promise<void> {
+async function fetchVerified(job: RangeFetch, digest: Uint8Array): Promise<void> {
   const hash = job.cryptography.sha256?.();
   const chunks: Uint8Array[] = [];
   for await (const chunk of chunksOf(job)) {
@@ -58,7 +58,7 @@ async function fetchVerified(job: RangeJob, digest: Uint8Array): Promise<void> {
 }
 
 /** Exactly the bytes of the range, or an error. */
-async function* chunksOf({ origin, name, range, attempt }: RangeJob): AsyncGenerator<Uint8Array> {
+async function* chunksOf({ origin, name, range, attempt }: RangeFetch): AsyncGenerator<Uint8Array> {
   const { version, start, end } = range;
   const iterator = origin.read(name, version, start, end, attempt.signal)[Symbol.asyncIterator]();
   const asked = `bytes ${start} to ${end} of ${JSON.stringify(name)}`;

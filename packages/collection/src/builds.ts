@@ -13,13 +13,13 @@ import { IndexError, NotIndexableError, NotUniqueError } from "./errors.ts";
 import { fillIndexes } from "./fill.ts";
 import { GARBAGE, newId, positionKeysOf } from "./layout.ts";
 import { INDEXES_MAX } from "./options.ts";
-import type { Store, Writes } from "./ports.ts";
+import type { CollectionStore, Writes } from "./ports.ts";
 import { sweep } from "./sweep.ts";
 import type { CollectionWorkOptions } from "./types.ts";
 
 /** Resolves when all declared indexes are ready. It never drops or redefines one, because two releases of a program would undo each other. */
 export async function declareIndexes(
-  store: Store,
+  store: CollectionStore,
   declared: readonly Declared[],
   options: CollectionWorkOptions,
 ): Promise<void> {
@@ -49,7 +49,7 @@ export async function declareIndexes(
  * Returns a function that builds a handle's declared indexes again. Concurrent writes that find an index missing share
  * one build. A write need not await the result.
  */
-export function redeclarer(store: Store): (declared: readonly Declared[]) => Promise<void> {
+export function redeclarer(store: CollectionStore): (declared: readonly Declared[]) => Promise<void> {
   let building: Promise<void> | undefined;
   const build = async (declared: readonly Declared[]): Promise<void> => {
     try {
@@ -73,7 +73,7 @@ export function redeclarer(store: Store): (declared: readonly Declared[]) => Pro
 }
 
 /** Builds a new copy of each index. The old copy answers queries until the new one is ready. */
-export async function rebuildIndexes(store: Store, options: CollectionWorkOptions): Promise<void> {
+export async function rebuildIndexes(store: CollectionStore, options: CollectionWorkOptions): Promise<void> {
   const { signal } = options;
   // The ids of all present indexes, which are to be replaced. One that is still being built may be damaged like the
   // others, so its build is finished first, and then it is replaced too.
@@ -100,7 +100,7 @@ export async function rebuildIndexes(store: Store, options: CollectionWorkOption
 
 /** Removes the chosen indexes with their entries. False if there were none. */
 export async function dropIndexes(
-  store: Store,
+  store: CollectionStore,
   isChosen: (index: Index) => boolean,
   options: SignalOptions,
 ): Promise<boolean> {
@@ -137,7 +137,11 @@ async function beginBuild(items: Writes, added: readonly Declared[]): Promise<re
   return indexes;
 }
 
-async function runBuild(store: Store, build: string, options: CollectionWorkOptions): Promise<void> {
+async function runBuild(
+  store: CollectionStore,
+  build: string,
+  options: CollectionWorkOptions,
+): Promise<void> {
   try {
     await fillIndexes(store, build, options);
   } catch (error) {

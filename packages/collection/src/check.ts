@@ -8,7 +8,7 @@ import { countIfBalanced } from "./balance.ts";
 import { type Index, readIndexes } from "./definitions.ts";
 import { entriesOf, hasEntry } from "./entries.ts";
 import { decodeRecord, ENTRIES, GARBAGE, ownerOf, recordKeyOf, RECORDS } from "./layout.ts";
-import type { Item, Reads, Store, Subject } from "./ports.ts";
+import type { CollectionStore, Item, Reads, Subject } from "./ports.ts";
 import type { CollectionCheck, IndexProblem } from "./types.ts";
 import { readRecords } from "./upkeep.ts";
 
@@ -24,7 +24,7 @@ interface View {
 type Examiner = (view: View, item: Item) => Promise<readonly IndexProblem[]>;
 
 export async function checkIndexes(
-  store: Omit<Store, "transact">,
+  store: Omit<CollectionStore, "transact">,
   options: SignalOptions,
 ): Promise<CollectionCheck> {
   const counts = await countIfBalanced(store, options);

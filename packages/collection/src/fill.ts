@@ -12,12 +12,12 @@ import { NotUniqueError } from "./errors.ts";
 import { indexEntriesOf, type IndexEntry, moveEntries } from "./index-entries.ts";
 import { ENTRIES, newId, positionKeysOf, readJson, RECORDS } from "./layout.ts";
 import { type Pass, type PassStep, type Position, runPass, shippedBytesOf } from "./pass.ts";
-import type { Reads, Store, Writes } from "./ports.ts";
+import type { CollectionStore, Reads, Writes } from "./ports.ts";
 import type { CollectionWorkOptions } from "./types.ts";
 
 /** Resolves when the build's indexes are ready, or dropped. @throws if a record does not fit one. */
 export async function fillIndexes(
-  store: Store,
+  store: CollectionStore,
   build: string,
   options: CollectionWorkOptions,
 ): Promise<void> {
@@ -58,7 +58,7 @@ interface Step {
   readonly isFirst: boolean;
 }
 
-function stepOver(store: Store, items: Writes, { build, own, isBlind, isFirst }: Step): PassStep {
+function stepOver(store: CollectionStore, items: Writes, { build, own, isBlind, isFirst }: Step): PassStep {
   const wanted: IndexEntry[] = [];
   let isCountable = true;
   return {
@@ -119,7 +119,11 @@ function mayBeCounted(indexes: readonly Index[]): boolean {
  * Marks a build's indexes as ready if its pass without duplicate checks (the blind pass) has ended, and each unique
  * index has as many entries as there are records. False otherwise.
  */
-async function finishByCount(store: Store, build: string, options: SignalOptions): Promise<boolean> {
+async function finishByCount(
+  store: CollectionStore,
+  build: string,
+  options: SignalOptions,
+): Promise<boolean> {
   const [[, blindKey], mark] = [positionKeysOf(build), newId()];
   const hasEnded = await store.transact(async (items) => {
     const position = await readJson<Position>(items, blindKey);
@@ -138,7 +142,11 @@ async function finishByCount(store: Store, build: string, options: SignalOptions
 }
 
 /** True if each record has an entry of its own in each unique index. */
-async function doCountsAgree(store: Store, build: string, options: SignalOptions): Promise<boolean> {
+async function doCountsAgree(
+  store: CollectionStore,
+  build: string,
+  options: SignalOptions,
+): Promise<boolean> {
   const compare = async (items: Reads): Promise<boolean> => {
     // Equal counts of records and of a unique index's entries prove that there is no duplicate. The records are counted
     // first, so one that expires in between can cause a false alarm, but cannot hide a duplicate.

@@ -15,7 +15,7 @@ import {
 } from "./migration-list.ts";
 import { checkReturned, copyOf, type Packed, type Packer } from "./packer.ts";
 import { type Pass, type PassedRecord, type Position, runPass } from "./pass.ts";
-import type { Store, Subject, Writes } from "./ports.ts";
+import type { CollectionStore, Subject, Writes } from "./ports.ts";
 import type { CollectionWorkOptions } from "./types.ts";
 import { applyChanges, type Change } from "./upkeep.ts";
 import { checkUnknown } from "./validator.ts";
@@ -81,7 +81,7 @@ export async function migrated(
 }
 
 /** Resolves once this process or another one has finished the migrations. */
-export async function runMigrations(store: Store, run: Run): Promise<void> {
+export async function runMigrations(store: CollectionStore, run: Run): Promise<void> {
   const { migrations, onProgress, signal } = run;
   let names: readonly string[] = [];
   const stepIn: Pass["stepIn"] = async (items) => {

@@ -11,7 +11,7 @@ import { SHIPPED_BYTES_MAX } from "@holdfast/item-store/internal";
 import type { StoredRecord } from "./entries.ts";
 import type { IndexEntry } from "./index-entries.ts";
 import { decodeRecord, recordKeyOf, RECORDS } from "./layout.ts";
-import type { Store, Writes } from "./ports.ts";
+import type { CollectionStore, Writes } from "./ports.ts";
 
 /**
  * Each transaction of a pass over all records ends at the first of these limits. The server executes a transaction of
@@ -88,12 +88,12 @@ export function shippedBytesOf({ index, entry, key }: IndexEntry, isRead: boolea
  * Runs an index build or a migration over all records, in many short transactions. Resolves with the number of records,
  * once this process or another one has finished.
  */
-export function runPass(store: Store, pass: Pass): Promise<number> {
+export function runPass(store: CollectionStore, pass: Pass): Promise<number> {
   const release = store.holdCaches?.();
   return runSteps(store, pass).finally(release);
 }
 
-async function runSteps(store: Store, pass: Pass): Promise<number> {
+async function runSteps(store: CollectionStore, pass: Pass): Promise<number> {
   const { signal } = pass;
   let { afterFirstStep } = pass;
   let known: Position | undefined;
@@ -139,7 +139,7 @@ async function runSteps(store: Store, pass: Pass): Promise<number> {
 }
 
 async function advance(
-  store: Store,
+  store: CollectionStore,
   items: Writes,
   { step, position, limit }: { readonly step: PassStep; readonly position: Position; readonly limit: number },
 ): Promise<Outcome> {

@@ -119,7 +119,7 @@ export interface WriteAccess extends ReadAccess {
 }
 
 /** The operations that builds, migrations and checks need. */
-export interface Store extends Subject, Pick<ReadAccess, "read" | "takeReadView"> {
+export interface CollectionStore extends Subject, Pick<ReadAccess, "read" | "takeReadView"> {
   /** Each body gets a transaction of its own. */
   readonly transact: BodyRunner<Writes>;
   /**

@@ -4,7 +4,7 @@ import { dropIndexes, rebuildIndexes } from "./builds.ts";
 import { checkIndexes } from "./check.ts";
 import type { Declaration } from "./declaration.ts";
 import { WORK_OPTIONS } from "./options.ts";
-import type { Store, WriteAccess } from "./ports.ts";
+import type { CollectionStore, WriteAccess } from "./ports.ts";
 import { RecordWriter } from "./record-writer.ts";
 import type { CollectionCheck, CollectionWorkOptions, IndexDeclarations, KnownIndexes } from "./types.ts";
 
@@ -13,11 +13,15 @@ export class Records<T = unknown, Indexes extends KnownIndexes = IndexDeclaratio
   T,
   Indexes
 > {
-  readonly #store: Store & WriteAccess;
+  readonly #store: CollectionStore & WriteAccess;
   readonly #declaration: Declaration;
 
   /** @hidden Only other packages of Holdfast call it. The calls that process all records go through `upkeep`. */
-  constructor(store: Store & WriteAccess, declaration: Declaration, upkeep: Store & WriteAccess = store) {
+  constructor(
+    store: CollectionStore & WriteAccess,
+    declaration: Declaration,
+    upkeep: CollectionStore & WriteAccess = store,
+  ) {
     super(store, declaration);
     this.#store = upkeep;
     this.#declaration = declaration;

@@ -14,7 +14,7 @@ import { indexEntriesOf, type IndexEntry, refusalOf } from "./index-entries.ts";
 import { decodeRecord, MIGRATIONS, recordKeyOf, RECORDS } from "./layout.ts";
 import { begunIn, type Migration, type Pending, pendingOf } from "./migration-list.ts";
 import { dueFor, migrated, type Migrating } from "./migrations.ts";
-import type { Item, ReadAccess, Store } from "./ports.ts";
+import type { CollectionStore, Item, ReadAccess } from "./ports.ts";
 import type { CollectionWorkOptions } from "./types.ts";
 
 const PROBLEMS_MAX = 100;
@@ -29,7 +29,7 @@ const TURN_MS = 20;
 const EXPIRIES_MAX = 3;
 
 /** What a rehearsal reads through. */
-export type Stage = Store & Pick<ReadAccess, "direct">;
+export type Stage = CollectionStore & Pick<ReadAccess, "direct">;
 
 /** What a release would do to the records. */
 export interface Rehearsal extends Migrating, CollectionWorkOptions {

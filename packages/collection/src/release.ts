@@ -18,7 +18,7 @@ import {
 } from "./migration-list.ts";
 import { type Migrating, runMigrations } from "./migrations.ts";
 import { packedOf } from "./packer.ts";
-import type { Store } from "./ports.ts";
+import type { CollectionStore } from "./ports.ts";
 import { type Findings, rehearse, type Rehearsal, type Stage } from "./rehearsal.ts";
 import type { CollectionProgress, CollectionRehearsal, CollectionWorkOptions } from "./types.ts";
 
@@ -48,7 +48,7 @@ const UNWRITABLE = [
 ] as const;
 
 /** For a handle that only reads. @throws unless the collection needs no migration, and agrees with the declaration. */
-export async function checkRelease(store: Store, release: Release): Promise<void> {
+export async function checkRelease(store: CollectionStore, release: Release): Promise<void> {
   checkFinished(store, (await planOf(store, release)).pending);
 }
 
@@ -100,7 +100,7 @@ export function addIndexes(
   return applyRelease(stage, { ...options, indexes, migrations: undefined, packer });
 }
 
-async function planOf(store: Store, release: Release): Promise<Plan> {
+async function planOf(store: CollectionStore, release: Release): Promise<Plan> {
   const { migrations, signal } = release;
   const [stored, begun, garbage] = await store.read(
     async (items) =>
@@ -140,7 +140,7 @@ async function findingsOf(stage: Stage, rehearsal: Rehearsal): Promise<Findings>
 
 /** A collection that is full or read-only must still open, so there the order waits for a later opening. */
 async function recordOrder(
-  store: Store,
+  store: CollectionStore,
   list: readonly Migration[],
   { signal }: SignalOptions,
 ): Promise<void> {

@@ -2,11 +2,11 @@
 import type { SignalOptions } from "@holdfast/environment";
 import { readIndexes } from "./definitions.ts";
 import { ABOVE, ENTRIES, GARBAGE, ID_LENGTH, readJson } from "./layout.ts";
-import type { Store, Writes } from "./ports.ts";
+import type { CollectionStore, Writes } from "./ports.ts";
 
 const STEP_COUNT = 1000;
 
-export async function sweep(store: Store, options: SignalOptions): Promise<void> {
+export async function sweep(store: CollectionStore, options: SignalOptions): Promise<void> {
   const mark = await store.read((items) => readJson<string>(items, GARBAGE), options);
   if (mark === undefined) return;
   for (let position: string | undefined = ENTRIES; position !== undefined;) {

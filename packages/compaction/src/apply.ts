@@ -7,11 +7,17 @@
 import type { SegmentExtent, SegmentRef } from "@holdfast/segment";
 import type { KeyRange } from "@holdfast/wire-format";
 import { compareBytes } from "@holdfast/wire-format/stable";
+import {
+  type CompactionJob,
+  type CompactionResult,
+  replacedBy,
+  unusedExtents,
+  writtenBy,
+} from "./compaction-job.ts";
 import { CompactionRefusedError } from "./errors.ts";
-import { type CompactionJob, type CompactionResult, replacedBy, unusedExtents, writtenBy } from "./job.ts";
+import { orderOf } from "./live-outputs.ts";
 import { hullOf } from "./manifest-view.ts";
 import { Manifest } from "./manifest.ts";
-import { orderOf } from "./output-run.ts";
 import { ASIDE_LEVEL } from "./versions/aside.ts";
 import { faultOfVersions } from "./versions/check-result.ts";
 

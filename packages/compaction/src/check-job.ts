@@ -1,8 +1,8 @@
 /* Validates a compaction job. The job comes from another process, so the worker checks everything that it can. */
 import { SEGMENT_BLOCKS_MIN, type SegmentRef } from "@holdfast/segment";
 import { compareBytes, isKey, rangesOverlap } from "@holdfast/wire-format/stable";
+import type { CompactionJob } from "./compaction-job.ts";
 import { CompactionJobError } from "./errors.ts";
-import type { CompactionJob } from "./job.ts";
 import { LEVELS_MAX, compareAge, hullOf, rangeOf } from "./manifest-view.ts";
 import { ASIDE_LEVEL, datasetOf, groupCutOf } from "./versions/aside.ts";
 

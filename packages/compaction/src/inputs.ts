@@ -11,7 +11,7 @@ import {
 import { comparePositions, sinceAt } from "@holdfast/segment/stable";
 import type { KeyRange } from "@holdfast/wire-format";
 import { rangesOverlap } from "@holdfast/wire-format/stable";
-import type { CompactionJob } from "./job.ts";
+import type { CompactionJob } from "./compaction-job.ts";
 import { compareAge, compareFirst, hullOf, rangeOf } from "./manifest-view.ts";
 import type { CompactionPorts } from "./ports.ts";
 import { ASIDE_LEVEL } from "./versions/aside.ts";

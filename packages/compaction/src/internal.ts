@@ -2,7 +2,7 @@
 export { type AppliedCompaction, applyResult } from "./apply.ts";
 export { checkJob } from "./check-job.ts";
 export { CompactionJobError, CompactionRefusedError, CompactionSpaceError, ManifestError } from "./errors.ts";
-export * from "./job.ts";
+export * from "./compaction-job.ts";
 export type { Level } from "./level.ts";
 export { ManifestMirror } from "./manifest-mirror.ts";
 export { LEVELS_MAX, type ManifestChange, ManifestView, blocksOf, rangeOf } from "./manifest-view.ts";
@@ -14,14 +14,20 @@ export * from "./plan.ts";
 export { type RewriteWishes, Rewrites, occupiedBlocks } from "./rewrite.ts";
 export { runCompaction } from "./run.ts";
 export type { CompactionPorts } from "./ports.ts";
-export { Acceptance, type RunRecord, decodeRunEntries, isRunEntry } from "./runs/run-entries.ts";
-export type { RunChange } from "./runs/run-table.ts";
-export { type Sinking, planSinking } from "./runs/sinking.ts";
-export { WaitingMemtableFlushes } from "./runs/waiting-memtable-flushes.ts";
+export { Acceptance, decodeRunEntries, isRunEntry, type SortedRunRecord } from "./sorted-runs/run-entries.ts";
+export type { SortedRunChange } from "./sorted-runs/run-table.ts";
+export { type Sinking, planSinking } from "./sorted-runs/sinking.ts";
+export { WaitingMemtableFlushes } from "./sorted-runs/waiting-memtable-flushes.ts";
 export * from "./versions/aside.ts";
 export type { Group, Groups } from "./versions/groups.ts";
 export type { DatasetBases, VolumeBases } from "./versions/bases.ts";
-export { type JobPast, PILES_MAX, type PlannedPast, SPARE_IDS, planPast } from "./versions/job-past.ts";
+export {
+  type CompactionJobPast,
+  PILES_MAX,
+  type PlannedPast,
+  SPARE_IDS,
+  planPast,
+} from "./versions/compaction-job-past.ts";
 export { GROUP_OVERLAP_MAX, Upkeep, type UpkeepState } from "./versions/upkeep.ts";
 export { type Assessment, assessSegment, LOST_KEYS_MAX, type Readers, segmentsOf } from "./damage/assess.ts";
 export { planRepair } from "./damage/plan-repair.ts";

@@ -4,7 +4,7 @@ import type { Clock } from "@holdfast/environment";
 import type { BlockRef } from "@holdfast/wire-format";
 import { ManifestView } from "./manifest-view.ts";
 import { segmentsOf } from "./manifest-entries.ts";
-import { isRunEntry, runRecordsOf } from "./runs/run-entries.ts";
+import { isRunEntry, runRecordsOf } from "./sorted-runs/run-entries.ts";
 
 /** The number of entries decoded in one iteration of the event loop, which takes a few milliseconds. */
 const ENTRIES_PER_ITERATION = 1024;

@@ -12,7 +12,7 @@ import { checkKey, compareBytes, KEY_BYTES } from "@holdfast/wire-format/stable"
 import { ManifestError } from "./errors.ts";
 import { Level } from "./level.ts";
 import { LevelZero, type Positions } from "./level-zero.ts";
-import { type RunChange, RunTable } from "./runs/run-table.ts";
+import { type SortedRunChange, SortedRunTable } from "./sorted-runs/run-table.ts";
 import { ASIDE_LEVEL } from "./versions/aside.ts";
 import { Groups } from "./versions/groups.ts";
 
@@ -24,7 +24,7 @@ export interface ManifestChange {
   readonly removed: readonly SegmentRef[];
   readonly added: readonly SegmentRef[];
   /** The changes to segments of runs. These segments are not in the other two lists. */
-  readonly runs?: RunChange;
+  readonly runs?: SortedRunChange;
 }
 
 /** One version of the manifest. */
@@ -35,12 +35,12 @@ export class ManifestView {
   readonly groups: Groups;
   readonly #levels: readonly Level[];
   #levelZero: LevelZero | undefined;
-  readonly #runs: RunTable;
+  readonly #runs: SortedRunTable;
   #listed: readonly (readonly SegmentRef[])[] | undefined;
 
   private constructor(
     levels: readonly Level[],
-    runs: RunTable = RunTable.EMPTY,
+    runs: SortedRunTable = SortedRunTable.EMPTY,
     groups: Groups = Groups.EMPTY,
   ) {
     this.groups = groups;
@@ -68,7 +68,7 @@ export class ManifestView {
     const groups = Groups.EMPTY.changed({ removed: [], added: all.filter(isAside) });
     return new ManifestView(
       levels.map((level) => Level.of(level)),
-      RunTable.EMPTY,
+      SortedRunTable.EMPTY,
       groups,
     );
   }

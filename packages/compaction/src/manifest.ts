@@ -11,21 +11,21 @@ import type { KeyRange } from "@holdfast/wire-format";
 import { LAST_KEY, equalBytes, rangesOverlap } from "@holdfast/wire-format/stable";
 import { entriesOf, placeBound, placeOf, segmentsOf } from "./manifest-entries.ts";
 import { ManifestView, compareFirst, rangeOf } from "./manifest-view.ts";
-import { ACCEPTANCES } from "./runs/run-entries.ts";
-import { StoredRuns } from "./runs/stored-runs.ts";
+import { ACCEPTANCES } from "./sorted-runs/run-entries.ts";
+import { StoredSortedRuns } from "./sorted-runs/stored-runs.ts";
 
 /** The methods that the manifest needs from its tree. */
 export type ManifestTree = Pick<BTree, "get" | "put" | "delete" | "scan">;
 
 /** The list of segments, stored in a tree. Its changes, lists and views run one at a time, in the order of their calls. */
 export class Manifest {
-  readonly runs: StoredRuns;
+  readonly runs: StoredSortedRuns;
   readonly #tree: ManifestTree;
   readonly #turns: Mutex = new Mutex();
 
   constructor(tree: ManifestTree) {
     this.#tree = tree;
-    this.runs = new StoredRuns(tree);
+    this.runs = new StoredSortedRuns(tree);
   }
 
   /** An empty manifest that stores nothing. */

@@ -60,13 +60,18 @@ const NEEDED_LIMITS = ["level0Segments", "level1Segments", "fanOut", "inputsMax"
 const checkLimit = numberIn(0, Infinity);
 
 /** A range of keys on one level where a running job may put segments. */
-export interface JobSpan {
+export interface CompactionJobSpan {
   readonly level: number;
   readonly range: KeyRange;
 }
 
 /** The key ranges in which a job may put segments. Level 0 is omitted, because its segments may overlap anyway. */
-export function spansOf({ upperLevel, upper, lower, isRewrite }: CompactionPlanInputs): readonly JobSpan[] {
+export function spansOf({
+  upperLevel,
+  upper,
+  lower,
+  isRewrite,
+}: CompactionPlanInputs): readonly CompactionJobSpan[] {
   const range = hullOf([...upper, ...lower]);
   const levels = isRewrite ? [upperLevel] : [upperLevel, upperLevel + 1];
   return levels.filter((level) => level > 0).map((level) => ({ level, range }));
@@ -145,7 +150,7 @@ export function planCompaction(
   busyIds: BusySegments,
   cursors: LevelCursors,
   limits: CompactionLimits = DEFAULT_COMPACTION_LIMITS,
-  spans: readonly JobSpan[] = [],
+  spans: readonly CompactionJobSpan[] = [],
 ): CompactionPlan | undefined {
   // Each required limit is validated first. A missing one would give NaN in the comparisons, and every level would look
   // too full.
@@ -196,14 +201,14 @@ export function levelLimit(level: number, limits: CompactionLimits = DEFAULT_COM
 interface Present {
   readonly view: ManifestView;
   readonly busyIds: BusySegments;
-  readonly spans: readonly JobSpan[];
+  readonly spans: readonly CompactionJobSpan[];
 }
 
 /** Plans a compaction from one level into the next. */
 class LevelPlanner {
   readonly #view: ManifestView;
   readonly #busyIds: BusySegments;
-  readonly #spans: readonly JobSpan[];
+  readonly #spans: readonly CompactionJobSpan[];
   readonly #limits: CompactionLimits;
   readonly #level: number;
 
@@ -293,7 +298,7 @@ class LevelPlanner {
 
   /**
    * True if a segment of a run (a group of received segments) can move down a level without being read: it overlaps
-   * nothing there, and has no deletions that a merge could drop (runs/sinking.ts).
+   * nothing there, and has no deletions that a merge could drop (sorted-runs/sinking.ts).
    */
   #sinksUnread(ref: SegmentRef): boolean {
     return this.#lowerCount([ref]) === 0 && (ref.tombstoneCount === 0 || this.#isBelowTarget(rangeOf(ref)));

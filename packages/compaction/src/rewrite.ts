@@ -12,10 +12,10 @@
 import type { SegmentRef } from "@holdfast/segment";
 import { CHUNK_BLOCKS } from "@holdfast/segment/stable";
 import { FIRST_KEY, rangesOverlap } from "@holdfast/wire-format/stable";
-import type { CompactionJob, CompactionResult } from "./job.ts";
+import type { CompactionJob, CompactionResult } from "./compaction-job.ts";
 import { type ManifestView, blocksOf, hullOf, rangeOf } from "./manifest-view.ts";
 import { longItemBlocksOf, segmentBlocksOf } from "./output-room.ts";
-import { type CompactionPlan, JOB_INPUTS_MAX, type JobSpan } from "./plan.ts";
+import { type CompactionJobSpan, type CompactionPlan, JOB_INPUTS_MAX } from "./plan.ts";
 
 /** The maximum number of inputs of a rewrite. It is enough to combine many small segments into one. */
 const GROUP_MAX = 16;
@@ -85,7 +85,7 @@ export class Rewrites {
   plan(
     view: ManifestView,
     busyIds: ReadonlySet<bigint>,
-    spans: readonly JobSpan[],
+    spans: readonly CompactionJobSpan[],
     { blocksMax, roomBlocks = Infinity, leastShare, segmentBlocks }: RewriteWishes,
   ): CompactionPlan | undefined {
     this.#forget(view);

@@ -9,12 +9,18 @@ import { KeyProbe, SegmentReader } from "@holdfast/segment";
 import { noPosition, sinceAt } from "@holdfast/segment/stable";
 import { compareBytes } from "@holdfast/wire-format/stable";
 import { checkJob } from "./check-job.ts";
+import {
+  type CompactionJob,
+  type CompactionResult,
+  type Written,
+  unusedExtents,
+  writtenBy,
+} from "./compaction-job.ts";
 import { CompactionSpaceError } from "./errors.ts";
 import { NewerKeys, mergeInputs, newerKeys } from "./inputs.ts";
-import { type CompactionJob, type CompactionResult, type Written, unusedExtents, writtenBy } from "./job.ts";
+import { LiveOutputs } from "./live-outputs.ts";
 import { blocksOf } from "./manifest-view.ts";
 import { longItemBlocksOf } from "./output-room.ts";
-import { OutputRun } from "./output-run.ts";
 import { Pace } from "./pace.ts";
 import { isGain } from "./rewrite.ts";
 import { chunkLengthsOf } from "./versions/aside.ts";
@@ -76,7 +82,7 @@ async function outputsOf(job: CompactionJob, ports: CompactionPorts): Promise<Ou
 
 async function mergeJob(job: CompactionJob, ports: CompactionPorts): Promise<Written> {
   if (job.past !== undefined) return await new RowVersionMerge(job, job.past, ports).run();
-  const output = new OutputRun(job, ports);
+  const output = new LiveOutputs(job, ports);
   const pace = new Pace(ports);
   try {
     pace.check();

@@ -59,7 +59,7 @@ export type { FollowPorts } from "./ports/follow-ports.ts";
 export { COMMIT_QUEUE_BYTES_MAX, GROUP_BYTES_MAX } from "./writing/group-commit.ts";
 export type { Durability, Operation } from "./types/operation.ts";
 export { ItemStore, type ItemStoreStats } from "./store/item-store.ts";
-export type { ItemStoreOptions } from "./store/store-options.ts";
+export type { ItemStoreOptions } from "./store/item-store-options.ts";
 export { ItemTable } from "./memtable/item-table.ts";
 export { JOURNAL_ENTRY_BYTES_MAX } from "./journal/journal-format.ts";
 export { JOURNAL_HALF_BLOCKS_MIN } from "./journal/journal.ts";
@@ -99,16 +99,16 @@ export type {
   SnapshotOptions,
 } from "./types/past.ts";
 export type {
-  StoreExtent,
-  StoreLease,
-  StoreLockHold,
-  StoreLocks,
-  StoreManifestView,
-  StorePool,
+  ItemStoreExtent,
+  ItemStoreLease,
+  ItemStoreLockHold,
+  ItemStoreLocks,
+  ItemStoreManifestView,
+  ItemStorePool,
+  ItemStoreServer,
+  ItemStoreSpace,
   StorePorts,
-  StoreServer,
-  StoreSpace,
-} from "./ports/store-ports.ts";
+} from "./ports/item-store-ports.ts";
 export {
   CACHE_GENERATIONS_MAX,
   type Lookup,
@@ -123,8 +123,8 @@ export type {
   Restore,
   RestoreProgress,
   RollbackOptions,
-  RunItem,
-  RunSink,
+  SortedRunItem,
+  SortedRunSink,
 } from "./types/restoring.ts";
 export type { ScanOptions } from "./scans/scan.ts";
 export type { OperationCaller, OperationExecutor } from "./ports/executor-port.ts";

@@ -7,7 +7,7 @@ export { COMMIT_QUEUE_BYTES_MAX, GROUP_BYTES_MAX } from "./writing/group-commit.
 export type { Durability, Operation } from "./types/operation.ts";
 export { ItemsAtRest, type ItemsAtRestOptions } from "./store/items-at-rest.ts";
 export { ItemStore, type ItemStoreStats } from "./store/item-store.ts";
-export type { ItemStoreOptions } from "./store/store-options.ts";
+export type { ItemStoreOptions } from "./store/item-store-options.ts";
 export { ARENA_CHUNK_BYTES } from "./memtable/arena.ts";
 export { LONG_VALUE_BYTES_MAX } from "@holdfast/segment/internal";
 export { checkStoredLength } from "./keys/value-limit.ts";
@@ -41,7 +41,7 @@ export type * from "./past/estimate.ts";
 export type * from "./ports/past-ports.ts";
 export type { Snapshot } from "./past/snapshot.ts";
 export type * from "./types/past.ts";
-export type * from "./ports/store-ports.ts";
+export type * from "./ports/item-store-ports.ts";
 export * from "./caching/read-cache.ts";
 export {
   isUnreadableJournal,

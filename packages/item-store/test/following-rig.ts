@@ -1,7 +1,12 @@
 /* Two stores: the host executes all calls on the range of "k", and the guest follows its feed. No timer fires. */
 import { deferred, invariant, makeAborter, SILENT_LOGGER } from "@holdfast/environment/internal";
 import { ManualClock, MemorySharedFiles, settle } from "@holdfast/memory-ports";
-import { type FollowPorts, lockRangeOf, type OperationExecutor, type StoreServer } from "../src/internal.ts";
+import {
+  type FollowPorts,
+  type ItemStoreServer,
+  lockRangeOf,
+  type OperationExecutor,
+} from "../src/internal.ts";
 import { fromText, key, type Member, openMember, Server, text } from "./world.ts";
 
 /** The size of the ring. */
@@ -32,7 +37,7 @@ export class FollowingRig {
       invariant(offered.feed !== undefined, "a store offers its feed");
       return offered.feed;
     });
-    const server: StoreServer = {
+    const server: ItemStoreServer = {
       acquireUnlessServed: () => Promise.resolve(undefined),
       isServedHere: () => false,
       offer: (offered) => executor.resolve(offered),

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { MergePace } from "../src/flushing/merge-pace.ts";
-import type { StoreManifestView } from "../src/ports/store-ports.ts";
+import type { ItemStoreManifestView } from "../src/ports/item-store-ports.ts";
 import { WaitingClock } from "./waiting-clock.ts";
 
 /** A member that learns the size of level 0 only when it asks the server. */
@@ -11,7 +11,7 @@ function paceOf(sourcesAt: (nowMs: number) => number) {
     clock,
     manifest: () => ({
       version: 1n,
-      view: { levelZero: { sources: { length: known.sourcesCount } } } as StoreManifestView,
+      view: { levelZero: { sources: { length: known.sourcesCount } } } as ItemStoreManifestView,
     }),
     refreshManifest: async () => {
       known.sourcesCount = sourcesAt(clock.now());

@@ -2,10 +2,10 @@
 import { deferred, makeAborter } from "@holdfast/environment/internal";
 import {
   type ItemStoreOptions,
+  type ItemStoreServer,
   type OperationCaller,
   type OperationExecutor,
   SLOT_RANGE,
-  type StoreServer,
 } from "../src/internal.ts";
 import { fromText, key, type Member, openMember, Server, text } from "./world.ts";
 
@@ -30,7 +30,7 @@ export class ServedRig {
   constructor(limits: Partial<ItemStoreOptions> = {}) {
     const offered = deferred<OperationExecutor>();
     this.executor = offered.promise;
-    const server: StoreServer = {
+    const server: ItemStoreServer = {
       acquireUnlessServed: () => Promise.resolve(undefined),
       isServedHere: () => false,
       offer: (executor) => offered.resolve(executor),

@@ -1,33 +1,33 @@
 /* A store that may take spans. The locks of its world do not revoke them, so a test does that itself. */
 import { deferred, deviceWith } from "@holdfast/environment/internal";
 import type { KeyRange } from "@holdfast/wire-format";
-import { datasetRange, placeOfLock, type StoreLocks } from "../src/internal.ts";
+import { datasetRange, type ItemStoreLocks, placeOfLock } from "../src/internal.ts";
 import { contents, DATASET, fromText, key, openMember, Server, text } from "./world.ts";
 
 /** Locks that note their requests. Spans over `written` are refused. */
-export class NotingLocks implements StoreLocks {
+export class NotingLocks implements ItemStoreLocks {
   readonly asked: KeyRange[] = [];
   written: readonly number[] = [];
   tryCount = 0;
-  readonly #inner: StoreLocks;
+  readonly #inner: ItemStoreLocks;
 
   constructor(server: Server, rid: bigint) {
     this.#inner = server.locks.port(rid);
   }
 
-  tryAcquire: StoreLocks["tryAcquire"] = (range, mode) => {
+  tryAcquire: ItemStoreLocks["tryAcquire"] = (range, mode) => {
     this.tryCount += 1;
     return this.#inner.tryAcquire(range, mode);
   };
 
-  acquire: StoreLocks["acquire"] = (range, mode) => {
+  acquire: ItemStoreLocks["acquire"] = (range, mode) => {
     const cached = this.#inner.tryAcquire(range, mode);
     if (cached !== undefined) return Promise.resolve(cached);
     this.asked.push(range);
     return this.#inner.acquire(range, mode);
   };
 
-  acquireSpan: NonNullable<StoreLocks["acquireSpan"]> = (span) => {
+  acquireSpan: NonNullable<ItemStoreLocks["acquireSpan"]> = (span) => {
     const { first = 0, last = 0 } = placeOfLock(span) ?? {};
     const obstacles = Uint8Array.from(this.written.filter((byte) => first <= byte && byte <= last));
     return obstacles.length > 0 ? Promise.resolve({ obstacles }) : this.acquire(span, "read");

@@ -3,7 +3,7 @@
  */
 import { type LockMode, covers } from "@holdfast/lock-protocol";
 import { type KeyRange, toHex } from "@holdfast/wire-format/internal";
-import type { ItemStore, StoreLockHold, StoreLocks } from "../src/index.ts";
+import type { ItemStore, ItemStoreLockHold, ItemStoreLocks } from "../src/index.ts";
 
 interface LockState {
   readonly range: KeyRange;
@@ -33,7 +33,7 @@ export class Locks {
     }
   }
 
-  port(rid: bigint): StoreLocks {
+  port(rid: bigint): ItemStoreLocks {
     return {
       tryAcquire: (range, mode) => this.#use(this.#state(range), rid, mode),
       acquire: async (range, mode, signal) => {
@@ -58,7 +58,7 @@ export class Locks {
     return state;
   }
 
-  #use(state: LockState, rid: bigint, mode: LockMode): StoreLockHold | undefined {
+  #use(state: LockState, rid: bigint, mode: LockMode): ItemStoreLockHold | undefined {
     const grant = state.grants.get(rid);
     if (grant === undefined || !covers(grant.mode, mode)) return undefined;
     grant.users += 1;
@@ -74,7 +74,7 @@ export class Locks {
     };
   }
 
-  async #grant(state: LockState, rid: bigint, mode: LockMode): Promise<StoreLockHold> {
+  async #grant(state: LockState, rid: bigint, mode: LockMode): Promise<ItemStoreLockHold> {
     const cached = this.#use(state, rid, mode);
     if (cached !== undefined) return cached;
     for (const [other, grant] of Array.from(state.grants)) {

@@ -9,10 +9,10 @@ import { SegmentReader, type SegmentRef, SegmentWriter, mergeCursors } from "@ho
 import { FIRST_KEY, type Key, type KeyRange, LAST_KEY } from "@holdfast/wire-format/internal";
 import {
   ItemStore,
+  type ItemStoreExtent,
   type ItemStoreOptions,
   type JournalHalf,
   type JournalRegion,
-  type StoreExtent,
   type StorePorts,
   replayJournal,
   userKey,
@@ -51,7 +51,7 @@ interface Manifest {
 /** The server: manifest, space, segment ids, recorded epochs, evictions. */
 export class Server {
   /** The extents that the long scans of each member read. */
-  readonly spared: Map<bigint, readonly StoreExtent[]> = new Map();
+  readonly spared: Map<bigint, readonly ItemStoreExtent[]> = new Map();
   /** False: the volume needs that space. */
   isSparing = true;
   readonly device: MemoryDevice;
@@ -67,7 +67,7 @@ export class Server {
   runBlocksMax = Infinity;
   /** How often blocks were asked for. */
   takeCount = 0;
-  #free: StoreExtent[];
+  #free: ItemStoreExtent[];
   #segmentCount = 0n;
   #orderCount = 0n;
 
@@ -81,7 +81,7 @@ export class Server {
     return this.#free.reduce((sum, { lengthBlocks }) => sum + lengthBlocks, 0);
   }
 
-  take(blocks: number, isPledged = false): StoreExtent {
+  take(blocks: number, isPledged = false): ItemStoreExtent {
     this.takeCount += 1;
     if (this.isFull && !isPledged) throw new FullForTest(this.fullCode);
     const found = this.#free.find(({ lengthBlocks }) => lengthBlocks >= blocks) ?? this.#free[0];
@@ -97,7 +97,7 @@ export class Server {
   }
 
   /** Freed space is used again as soon as possible, so that stale readers are found out. */
-  put(extent: StoreExtent): void {
+  put(extent: ItemStoreExtent): void {
     this.#free.unshift(extent);
   }
 

@@ -155,5 +155,5 @@ export type {
   ReceiveOptions,
   Receiver,
 } from "@holdfast/volume-endpoint";
-export { ReadOnlyError } from "./resting/store-at-rest.ts";
-export { NoRestError } from "./resting/volume-at-rest.ts";
+export { ReadOnlyError } from "./at-rest/item-store-at-rest.ts";
+export { NoRestError } from "./at-rest/volume-at-rest.ts";

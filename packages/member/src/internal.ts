@@ -20,18 +20,18 @@ export {
   type TuneChange,
   tuneRequestOf,
 } from "./wiring/operator-arguments.ts";
-export type { MemberCalls } from "./resting/member-calls.ts";
-export * from "./resting/read-only-member.ts";
-export * from "./resting/volume-at-rest.ts";
+export type { MemberCalls } from "./at-rest/member-calls.ts";
+export * from "./at-rest/read-only-member.ts";
+export * from "./at-rest/volume-at-rest.ts";
 export { checkedStore } from "./objects/checked-store.ts";
 export { ReceiveError, type ReceiveErrorCode } from "./receiving/errors.ts";
 export type { Receiving } from "./receiving/receiving.ts";
 export { EndedMembers } from "./leaving/ended-members.ts";
 export { Receipts } from "./receipts/receipts.ts";
 export { UploadTrail } from "./receipts/upload-trail.ts";
-export type { DamageCalls } from "./resting/damage-at-rest.ts";
-export { damageOfEvicted, type JournalLoss, journalLosses } from "./resting/damaged-journals.ts";
-export { PRESENT } from "./resting/past-at-rest.ts";
+export type { DamageCalls } from "./at-rest/damage-at-rest.ts";
+export { damageOfEvicted, type JournalLoss, journalLosses } from "./at-rest/damaged-journals.ts";
+export { PRESENT } from "./at-rest/past-at-rest.ts";
 export type { Awaited } from "./status/awaited-server.ts";
 export { BACKUP_OPTIONS, backupFrames, restoreBytesOf } from "./backup/write-backup.ts";
 export { BackupBegin, BackupFrame, SavedDataset, SavedStore } from "./backup/backup-format.ts";

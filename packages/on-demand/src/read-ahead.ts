@@ -13,7 +13,7 @@ export interface AheadRange extends ByteRange {
   readonly runStart: number;
 }
 
-interface Run {
+interface SequentialRead {
   readonly start: number;
   /** The end of the first call, until a second call continues it. */
   bound: number;
@@ -26,7 +26,7 @@ export class ReadAhead {
   readonly #size: number;
   readonly #aheadBytesMax: number;
   /** The most recent one first. */
-  readonly #runs: Run[] = [];
+  readonly #runs: SequentialRead[] = [];
 
   constructor({ size, aheadBytesMax }: { readonly size: number; readonly aheadBytesMax: number }) {
     this.#size = size;
@@ -57,7 +57,7 @@ export class ReadAhead {
     return { start, end: Math.max(end, run?.aheadEnd ?? end), runStart: run?.start ?? start };
   }
 
-  #prefer(run: Run): void {
+  #prefer(run: SequentialRead): void {
     const index = this.#runs.indexOf(run);
     this.#runs.splice(index < 0 ? RUNS_MAX - 1 : index, 1);
     this.#runs.unshift(run);

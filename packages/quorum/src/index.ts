@@ -44,7 +44,7 @@ export {
   type PreparationEffect,
   type PreparationEvent,
   type Winner,
-  type WriteRuns,
+  type WriteBlockRuns,
 } from "./preparation.ts";
 export type { QuorumTiming } from "./quorum-timing.ts";
 export type { CommitRecord } from "./commit-record.ts";

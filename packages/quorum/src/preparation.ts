@@ -26,7 +26,7 @@ export interface BlockRun {
 }
 
 /** Write all of these, in any order, durably, and answer only then. */
-export interface WriteRuns {
+export interface WriteBlockRuns {
   readonly type: "write-runs";
   readonly id: number;
   readonly runs: readonly BlockRun[];
@@ -47,7 +47,7 @@ export interface Winner {
 /** The effects of a preparation. */
 export type PreparationEffect =
   | ReadBlocks
-  | WriteRuns
+  | WriteBlockRuns
   | AskForEnds
   /** All is durable. */
   | { readonly type: "prepared"; readonly freeCount: number };

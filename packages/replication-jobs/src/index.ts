@@ -1,25 +1,31 @@
 export {
-  JobStates,
   type KnownDataset,
-  type KnownJob,
+  type KnownReplicationJob,
+  ReplicationJobStates,
   stateFolder,
   targetsOf,
   wasKilled,
   withTargets,
 } from "./jobs/job-state.ts";
 export { doubtOf, type KnownTarget } from "./jobs/job-targets.ts";
-export { checkJobName, JOB_FIELDS, type JobValues, readJob, type ReplicationJob } from "./jobs/job.ts";
+export {
+  checkJobName,
+  JOB_FIELDS,
+  readJob,
+  type ReplicationJob,
+  type ReplicationJobValues,
+} from "./jobs/replication-job.ts";
 export type { SidePruning } from "./jobs/prune-dataset.ts";
 export { JobBusyError, recordRun } from "./jobs/record-run.ts";
 export { resetDataset, setDatasetAside } from "./jobs/resolve-conflict.ts";
 export {
   type DatasetResult,
-  type JobPorts,
-  type JobReport,
-  type JobRunOptions,
+  type ReplicationJobPorts,
+  type ReplicationJobReport,
+  type ReplicationJobRunOptions,
   runJob,
 } from "./jobs/run-job.ts";
-export { JobAlarm, repeat } from "./jobs/schedule.ts";
+export { repeat, ReplicationJobAlarm } from "./jobs/schedule.ts";
 export { withHooks } from "./jobs/snapshot-hooks.ts";
 export { checkConfined, type JoinWords, readJoinRequest, readJoinSettings } from "./sides/joined-side.ts";
 export { joinMeeting } from "./sides/meeting.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { JobTargets } from "../src/jobs/job-targets.ts";
+import { ReplicationJobTargets } from "../src/jobs/job-targets.ts";
 import { jobOf, MemoryWorld } from "./memory-world.ts";
 import { type Adapt, contentOf, volumePair } from "./volume-pair.ts";
 
@@ -36,7 +36,7 @@ test("a job takes its snapshots while the target's disk is not mounted", async (
   const world = Object.assign(new MemoryWorld(), {
     mountOf: async () => ({ path: "/mnt/usb/backup", point: "/" }),
   });
-  const targets = new JobTargets(jobOf({}), [
+  const targets = new ReplicationJobTargets(jobOf({}), [
     {
       id: "usb",
       cursor: "usb",

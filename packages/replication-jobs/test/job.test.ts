@@ -1,6 +1,6 @@
 import { formatDuration, parseDuration } from "@holdfast/text";
 import { expect, test } from "vitest";
-import { isOwnSnapshot, snapshotName } from "../src/jobs/job.ts";
+import { isOwnSnapshot, snapshotName } from "../src/jobs/replication-job.ts";
 import { jobOf } from "./memory-world.ts";
 
 test("a job without a name has the same one as long as its sides are the same", () => {

@@ -1,8 +1,13 @@
 import { MemoryDatasets } from "@holdfast/memory-ports";
 import { nodeClock } from "@holdfast/platform-node";
 import { UsageError } from "@holdfast/text";
-import { type JobValues, readJob, type ReplicationJob } from "../src/jobs/job.ts";
-import { type JobReport, type JobRunOptions, runJob, type Side } from "../src/jobs/run-job.ts";
+import { readJob, type ReplicationJob, type ReplicationJobValues } from "../src/jobs/replication-job.ts";
+import {
+  type ReplicationJobReport,
+  type ReplicationJobRunOptions,
+  runJob,
+  type Side,
+} from "../src/jobs/run-job.ts";
 
 /** Two pools in memory, `zfs:tank` and `zfs:backup`, in place of real ones. */
 export class MemoryWorld {
@@ -24,7 +29,10 @@ export class MemoryWorld {
     return found;
   };
 
-  run(values: JobValues, options: Partial<JobRunOptions> = {}): Promise<JobReport> {
+  run(
+    values: ReplicationJobValues,
+    options: Partial<ReplicationJobRunOptions> = {},
+  ): Promise<ReplicationJobReport> {
     return runJob(jobOf(values), this, {
       isDryRun: false,
       makesSnapshots: true,
@@ -36,7 +44,7 @@ export class MemoryWorld {
 }
 
 /** A job from the first pool to a place in the second one. */
-export function jobOf(values: JobValues, name?: string): ReplicationJob {
+export function jobOf(values: ReplicationJobValues, name?: string): ReplicationJob {
   return readJob(
     name,
     { source: "zfs:tank", target: "zfs:backup", ...values },

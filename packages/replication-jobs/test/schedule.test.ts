@@ -1,12 +1,12 @@
 import { ManualClock } from "@holdfast/memory-ports";
 import { expect, test } from "vitest";
-import { JobAlarm, repeat } from "../src/jobs/schedule.ts";
+import { repeat, ReplicationJobAlarm } from "../src/jobs/schedule.ts";
 
 /** Runs a task that takes some time, every minute, and notes when it starts. */
 function started(outcomes: readonly boolean[] = [], takesMs: number = 0) {
   const [clock, alarm, ending, starts] = [
     new ManualClock(),
-    new JobAlarm(),
+    new ReplicationJobAlarm(),
     new AbortController(),
     [] as number[],
   ];

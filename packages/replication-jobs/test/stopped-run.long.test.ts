@@ -1,7 +1,7 @@
 /* A signal is the normal end of a service, wherever its run is then. */
 import { CancelledError } from "@holdfast/environment";
 import { expect, test } from "vitest";
-import { JobTargets } from "../src/jobs/job-targets.ts";
+import { ReplicationJobTargets } from "../src/jobs/job-targets.ts";
 import { jobOf } from "./memory-world.ts";
 import { type Adapt, cutting, volumePair, type VolumePair } from "./volume-pair.ts";
 
@@ -44,7 +44,7 @@ async function runUntil(
     answers.push(answer);
     return answer;
   });
-  const targets = new JobTargets(jobOf({}), [FORGOTTEN]);
+  const targets = new ReplicationJobTargets(jobOf({}), [FORGOTTEN]);
   const report = await pair
     .run(PRUNING, sides, { signal: stop.signal, targets, warn: (text) => warnings.push(text) })
     .catch((error: unknown) => {

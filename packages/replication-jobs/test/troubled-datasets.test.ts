@@ -3,7 +3,7 @@ import { EndpointError } from "@holdfast/dataset-endpoints";
 import { deferred } from "@holdfast/environment";
 import { ManualClock } from "@holdfast/memory-ports";
 import { expect, test } from "vitest";
-import { type JobReport, runJob } from "../src/jobs/run-job.ts";
+import { type ReplicationJobReport, runJob } from "../src/jobs/run-job.ts";
 import { jobOf, MemoryWorld } from "./memory-world.ts";
 
 const JOB = { snapshot: true };
@@ -27,7 +27,7 @@ function refusing(world: MemoryWorld, path: string, error: Error): (readonly str
   return calls;
 }
 
-const statesOf = ({ datasets }: JobReport): object =>
+const statesOf = ({ datasets }: ReplicationJobReport): object =>
   Object.fromEntries(datasets.map(({ source, state }) => [source, state]));
 
 test("a dataset that is destroyed just before the snapshots does not stop the others", async () => {
@@ -121,7 +121,7 @@ test("a job's next run does not send again while the last run's receive is at wo
     signal: new AbortController().signal,
     onEvent: () => {},
   };
-  const run = async (): Promise<JobReport> => {
+  const run = async (): Promise<ReplicationJobReport> => {
     const running = new Set([runJob(job, { open: world.open, clock }, options)]);
     const result = Promise.race(running).finally(() => running.clear());
     while (running.size > 0) await clock.advance(500);

@@ -6,8 +6,8 @@ import { nodeClock } from "@holdfast/platform-node";
 import { makeVolume, type Volume } from "@holdfast/volume-node";
 import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { onTestFinished } from "vitest";
-import type { JobValues } from "../src/jobs/job.ts";
-import { type JobReport, type JobRunOptions, runJob } from "../src/jobs/run-job.ts";
+import type { ReplicationJobValues } from "../src/jobs/replication-job.ts";
+import { type ReplicationJobReport, type ReplicationJobRunOptions, runJob } from "../src/jobs/run-job.ts";
 import type { SideAddress } from "../src/sides/side-address.ts";
 import { jobOf } from "./memory-world.ts";
 
@@ -18,7 +18,11 @@ export interface VolumePair {
   readonly source: Volume;
   readonly target: Volume;
   /** Runs a job from "a.hf" to "b.hf", with a snapshot. */
-  readonly run: (values?: JobValues, adapt?: Adapt, options?: Partial<JobRunOptions>) => Promise<JobReport>;
+  readonly run: (
+    values?: ReplicationJobValues,
+    adapt?: Adapt,
+    options?: Partial<ReplicationJobRunOptions>,
+  ) => Promise<ReplicationJobReport>;
 }
 
 /** They are closed after the test. Each pair takes the memory of the one before. */

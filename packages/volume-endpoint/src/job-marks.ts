@@ -9,7 +9,7 @@ import { JOB_MARK_PREFIX } from "@holdfast/volume/internal";
 import { GONE, tolerating } from "./endpoint-parts.ts";
 
 /** A job, and the signal of its call. */
-export interface JobCall {
+export interface ReplicationJobCall {
   readonly job: string;
   readonly signal: AbortSignal | undefined;
 }
@@ -18,7 +18,7 @@ export interface JobCall {
 export async function holdStep(
   dataset: Dataset,
   { from, to }: TransferStep,
-  { job, signal }: JobCall,
+  { job, signal }: ReplicationJobCall,
 ): Promise<void> {
   for (const version of [to, from]) {
     if (version?.kind !== "snapshot") continue;
@@ -36,7 +36,7 @@ export async function holdStep(
 export async function moveBookmark(
   dataset: Dataset,
   to: DatasetVersion,
-  { job, signal }: JobCall,
+  { job, signal }: ReplicationJobCall,
 ): Promise<void> {
   const prefix = `${tagOf(job)}:`;
   const all = await dataset.bookmarks({ signal });
@@ -57,14 +57,14 @@ export async function moveBookmark(
 }
 
 /** Destroys the job's bookmarks. */
-export async function destroyBookmarks(dataset: Dataset, { job, signal }: JobCall): Promise<void> {
+export async function destroyBookmarks(dataset: Dataset, { job, signal }: ReplicationJobCall): Promise<void> {
   for (const { name, guid } of await dataset.bookmarks({ signal }))
     if (name.startsWith(`${tagOf(job)}:`))
       await tolerating(GONE, dataset.destroyBookmark(name, { guid, signal }));
 }
 
 /** Releases all holds of the job. */
-export async function releaseHolds(dataset: Dataset, { job, signal }: JobCall): Promise<void> {
+export async function releaseHolds(dataset: Dataset, { job, signal }: ReplicationJobCall): Promise<void> {
   for (const { name, guid, holds } of await dataset.snapshots({ signal }))
     if (holds.includes(tagOf(job))) await dataset.release(name, tagOf(job), { guid, signal });
 }

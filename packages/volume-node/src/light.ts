@@ -13,8 +13,8 @@ export { makeClientKey } from "./access/client-key.ts";
 export { clientPorts } from "./access/client-ports.ts";
 export { CommandAccess, writtenDataset } from "./access/command-access.ts";
 export { MemberCaller } from "./access/member-caller.ts";
-export { RestingCaller } from "./access/resting-caller.ts";
-export { restingPages } from "./access/resting-scan.ts";
+export { CallerAtRest } from "./access/caller-at-rest.ts";
+export { pagesAtRest } from "./access/scan-at-rest.ts";
 export { localProof, socketCaller } from "./access/socket-caller.ts";
 export { chooseAddress, type RouteSources } from "./addresses/choose-address.ts";
 export { FileShelf } from "./checking/file-shelf.ts";
@@ -104,7 +104,7 @@ export {
   shownEncodingOf,
   VALUES_PROPERTY,
 } from "./recorded-encoding.ts";
-export { restingPorts } from "./resting-ports.ts";
+export { restingPorts } from "./ports-at-rest.ts";
 export { withWaitNotices } from "./wait-notice.ts";
 export { watchPorts } from "./watch-ports.ts";
 export { isUnfinishedCopy } from "./monitoring/unfinished-copy.ts";

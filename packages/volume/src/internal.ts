@@ -31,7 +31,7 @@ export * from "./loans.ts";
 export * from "./node-store.ts";
 export * from "./recorded-writers.ts";
 export * from "./remedies.ts";
-export * from "./unused-runs.ts";
+export * from "./unused-block-runs.ts";
 export * from "./process-record.ts";
 export { DRAIN_DOUBTS_MAX, DrainNotice } from "./drain-notice.ts";
 export * from "./protocol.ts";

@@ -14,7 +14,7 @@ import type { Suspect } from "./recorded-writers.ts";
 import { type Evidence, ownerOf } from "./records/owner-record.ts";
 import { sizesFor } from "./sizes.ts";
 import { canOpen, orphansAfter, sparesFrom, withSpares } from "./spares.ts";
-import { isAbandoned, unusedRuns } from "./unused-runs.ts";
+import { isAbandoned, unusedBlockRuns } from "./unused-block-runs.ts";
 import { type OrphanedGrant, ORPHANS_MAX, SPARES_MAX, VolumeState } from "./volume-state.ts";
 
 /** A process whose end a renewal records. */
@@ -66,7 +66,7 @@ export async function renewedState(source: TermRenewalSource): Promise<Uint8Arra
   const { grantBlocks, sparesCount } = sizes;
   const roomBlocks = trees.dirtyNodeCount + TAKING_NODES;
   const wish = { blocks: roomBlocks + sparesCount * grantBlocks, runBlocks: grantBlocks / 2 };
-  const runs = await unusedRuns({ state, nodes, data, dead }, wish);
+  const runs = await unusedBlockRuns({ state, nodes, data, dead }, wish);
   // The shortest first: a spare needs a long one.
   const forRoom = runs.filter(({ lengthBlocks }) => lengthBlocks >= ROOM_RUN_BLOCKS_MIN).toReversed();
   const room = firstBlocks(forRoom, roomBlocks);

@@ -6,7 +6,7 @@ import type { Extent } from "@holdfast/alloc-extent";
 import type { NodeReader } from "@holdfast/btree";
 import type { CommitRecord } from "@holdfast/quorum";
 import type { VolumeSizes } from "./sizes.ts";
-import { reachedBy } from "./unused-runs.ts";
+import { reachedBy } from "./unused-block-runs.ts";
 import { ORPHANS_MAX, type OrphanedGrant, SPARES_MAX, VolumeState } from "./volume-state.ts";
 
 /** Options of {@link withSpares}. */

@@ -43,7 +43,7 @@ export const ITEM_MUTATIONS: readonly Mutation[] = [
     omission: "a value that is cached by its text outlasts the member's own write",
     edits: [
       {
-        file: "packages/item-store/src/store/store-parts.ts",
+        file: "packages/item-store/src/store/item-store-parts.ts",
         text: "if (cache.hasTexts) cache.forgetText(key, this.ranges.of(key), this.memtables.active);",
         replacement: "",
       },

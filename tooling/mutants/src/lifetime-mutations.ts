@@ -86,7 +86,7 @@ export const LIFETIME_MUTATIONS: readonly Mutation[] = [
     omission: "a member waits for news of an owner that only the server gets",
     edits: [
       {
-        file: "packages/member/src/wiring/store-ports.ts",
+        file: "packages/member/src/wiring/item-store-ports.ts",
         text: "parts.itemOwners.isOwn(owner)",
         replacement: "true",
       },

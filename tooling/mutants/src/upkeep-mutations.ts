@@ -37,7 +37,7 @@ export const UPKEEP_MUTATIONS: readonly Mutation[] = [
     omission: "a server without a spare borrows quarantined blocks of a process that is not confirmed dead",
     edits: [
       {
-        file: "packages/volume/src/unused-runs.ts",
+        file: "packages/volume/src/unused-block-runs.ts",
         text: "if (owner === 0n || dead.has(owner))",
         replacement: "if (owner >= 0n)",
       },

@@ -15,11 +15,11 @@ import {
   settingsOf,
 } from "@holdfast/remote/internal";
 import {
+  CallerAtRest,
   clientPorts,
   CommandAccess,
   localProof,
   MemberCaller,
-  RestingCaller,
   socketCaller,
   superOf,
   type VolumeCaller,
@@ -70,7 +70,7 @@ async function atRest(url: string): Promise<VolumeCaller> {
   const volume = await VolumeAtRest.find((await superOf(url)).superBlock, { device, clock: nodePorts.clock });
   if (volume === undefined) throw new Error("a process has the volume open");
   const join = async (): Promise<MemberCaller> => new MemberCaller(await openPatientVolume(url));
-  return new RestingCaller({ volume, join, close: () => device.close() });
+  return new CallerAtRest({ volume, join, close: () => device.close() });
 }
 
 async function throughSocket(url: string): Promise<VolumeCaller> {

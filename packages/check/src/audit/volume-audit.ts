@@ -7,7 +7,7 @@
  * It reads nothing: `holdfast check` and the simulator feed it.
  */
 import type { QuarantineEntry, QuarantineTotals } from "@holdfast/alloc-extent";
-import type { RunRecord } from "@holdfast/compaction";
+import type { SortedRunRecord } from "@holdfast/compaction";
 import { type BlockExtent, hexId } from "@holdfast/environment/internal";
 import { MAIN_DATASET } from "@holdfast/item-store/internal";
 import type { ObjectTreeEntry } from "@holdfast/object-store/internal";
@@ -110,7 +110,7 @@ export class VolumeAudit {
     this.#owners.add(extent, `segment ${id}`);
   }
 
-  addRun(record: RunRecord): void {
+  addRun(record: SortedRunRecord): void {
     this.#runs.add(record.run);
     if (!("ref" in record)) this.#ownRun(record.run);
   }

@@ -1,10 +1,16 @@
 /* Validates a result's segments of old versions and its input remainders, before they enter the manifest. */
 import type { SegmentExtent, SegmentRef } from "@holdfast/segment";
 import { compareBytes } from "@holdfast/wire-format/stable";
-import { type CompactionJob, type CompactionResult, type EarlyStop, endOf, writtenBy } from "../job.ts";
+import {
+  type CompactionJob,
+  type CompactionResult,
+  type EarlyStop,
+  endOf,
+  writtenBy,
+} from "../compaction-job.ts";
 import { hullOf } from "../manifest-view.ts";
 import { ASIDE_LEVEL, datasetOf, groupCutOf } from "./aside.ts";
-import { SPARE_IDS } from "./job-past.ts";
+import { SPARE_IDS } from "./compaction-job-past.ts";
 
 /** Describes the first rule that these segments break; undefined if they are valid. */
 export function faultOfVersions(job: CompactionJob, result: CompactionResult): string | undefined {

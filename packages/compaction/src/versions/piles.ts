@@ -7,7 +7,7 @@ import { BLOCK_BYTES } from "@holdfast/environment";
 import type { ItemPosition, SegmentRef } from "@holdfast/segment";
 import { RowBuffer } from "@holdfast/segment/stable";
 import { SHARING_BLOCKS, inGroup } from "./aside.ts";
-import { PILED_BYTES_MAX, PILE_END_BLOCKS, PILE_REF_BYTES } from "./job-past.ts";
+import { PILED_BYTES_MAX, PILE_END_BLOCKS, PILE_REF_BYTES } from "./compaction-job-past.ts";
 import type { SideWriter } from "./side-writer.ts";
 
 interface Pile {

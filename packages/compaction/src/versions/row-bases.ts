@@ -5,7 +5,7 @@ import type { ItemPosition } from "@holdfast/segment";
 import { keyAt } from "@holdfast/segment/stable";
 import { DATASET_OFFSET, datasetOf } from "./aside.ts";
 import type { VolumeBases } from "./bases.ts";
-import type { JobPast } from "./job-past.ts";
+import type { CompactionJobPast } from "./compaction-job-past.ts";
 
 /** The cuts of the snapshots and bookmarks for the dataset of the last visited row. */
 export class RowBases {
@@ -14,12 +14,12 @@ export class RowBases {
   all: readonly number[] = [];
   /** False if the job does not include the bases of this dataset. */
   isKnown = true;
-  readonly #known: JobPast["known"];
+  readonly #known: CompactionJobPast["known"];
   #zone = -1;
   #high = 0;
   #low = 0;
 
-  constructor({ bases, known }: JobPast) {
+  constructor({ bases, known }: CompactionJobPast) {
     this.ofJob = new Map(bases.map((each) => [each.dataset, each]));
     this.#known = known;
   }

@@ -12,14 +12,14 @@ import {
   SegmentWriter,
 } from "@holdfast/segment";
 import { CHUNK_BLOCKS } from "@holdfast/segment/stable";
+import type { CompactionJob, CompactionOutput } from "../compaction-job.ts";
 import { CompactionSpaceError } from "../errors.ts";
-import type { CompactionJob, CompactionOutput } from "../job.ts";
-import { leastBlocksAt } from "../output-run.ts";
+import { leastBlocksAt } from "../live-outputs.ts";
 import { Pace } from "../pace.ts";
 import { occupiedBlocks } from "../rewrite.ts";
 import type { CompactionPorts } from "../ports.ts";
 import { SHARING_BLOCKS } from "./aside.ts";
-import { SPARE_IDS } from "./job-past.ts";
+import { SPARE_IDS } from "./compaction-job-past.ts";
 
 /** Rows in key order. */
 interface Rows {

@@ -10,7 +10,7 @@ import { CHUNK_BLOCKS } from "@holdfast/segment/stable";
 import { FIRST_KEY, rangesOverlap } from "@holdfast/wire-format/stable";
 import { type ManifestChange, type ManifestView, blocksOf, compareFirst, rangeOf } from "../manifest-view.ts";
 import { runEndBlocksOf, segmentBlocksOf } from "../output-room.ts";
-import { type BusySegments, type CompactionPlan, type JobSpan, extentsFor } from "../plan.ts";
+import { type BusySegments, type CompactionJobSpan, type CompactionPlan, extentsFor } from "../plan.ts";
 import { ASIDE_LEVEL, datasetsIn, inGroup, leastCutOf, sharesChunk } from "./aside.ts";
 import { type DatasetBases, type VolumeBases, basesBetween, countBases, newestWithin } from "./bases.ts";
 import { type Group, segmentsIn } from "./groups.ts";
@@ -33,7 +33,7 @@ export interface UpkeepState {
   /** The bases of the datasets. They must be read after the view. */
   readonly bases: VolumeBases;
   readonly busy: BusySegments;
-  readonly spans: readonly JobSpan[];
+  readonly spans: readonly CompactionJobSpan[];
   readonly segmentBlocks: number;
 }
 

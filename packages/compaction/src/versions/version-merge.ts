@@ -9,15 +9,15 @@ import type { ItemPosition, MergedCursor, SegmentRef } from "@holdfast/segment";
 import { cutAt, setCutsAt, sinceAt } from "@holdfast/segment/stable";
 import type { Key } from "@holdfast/wire-format";
 import { compareBytes } from "@holdfast/wire-format/stable";
+import type { CompactionJob, Written } from "../compaction-job.ts";
 import { CompactionSpaceError } from "../errors.ts";
 import { NewerKeys, chainSegments, mergeInputs } from "../inputs.ts";
-import type { CompactionJob, Written } from "../job.ts";
-import { OutputRun } from "../output-run.ts";
+import { LiveOutputs } from "../live-outputs.ts";
 import { Pace } from "../pace.ts";
 import type { CompactionPorts } from "../ports.ts";
 import { ASIDE_LEVEL, groupCutOf } from "./aside.ts";
 import { newestWithin } from "./bases.ts";
-import type { JobPast } from "./job-past.ts";
+import type { CompactionJobPast } from "./compaction-job-past.ts";
 import { Piles } from "./piles.ts";
 import { RowBases } from "./row-bases.ts";
 import { SideWriter } from "./side-writer.ts";
@@ -30,18 +30,18 @@ export class RowVersionMerge {
   readonly #pace: Pace;
   readonly #merged: MergedCursor;
   readonly #bases: RowBases;
-  readonly #output: OutputRun;
+  readonly #output: LiveOutputs;
   readonly #side: SideWriter;
   readonly #piles: Piles;
 
-  constructor(job: CompactionJob, past: JobPast, ports: CompactionPorts) {
+  constructor(job: CompactionJob, past: CompactionJobPast, ports: CompactionPorts) {
     this.#job = job;
     this.#ports = ports;
     this.#pilesMax = past.pilesMax;
     this.#pace = new Pace(ports);
     this.#merged = mergeInputs(job, ports);
     this.#bases = new RowBases(past);
-    this.#output = new OutputRun(job, ports, this.#bases);
+    this.#output = new LiveOutputs(job, ports, this.#bases);
     this.#side = new SideWriter(job, ports, this.#output.grants);
     this.#piles = new Piles(this.#side);
   }

@@ -22,7 +22,7 @@ import { type Durability } from "@holdfast/item-store/internal";
 import type { IndependenceOptions, OpenVolumeOptions, ValueEncoding } from "@holdfast/volume-node";
 import { encodingOf, FIRST_SIZE_BYTES } from "@holdfast/volume-node/light";
 import type { ContinuousBackupOptions } from "../backup/backup-option.ts";
-import { type StoreRange, storeRangeOf } from "../items/key-bounds.ts";
+import { type ItemStoreRange, storeRangeOf } from "../items/key-bounds.ts";
 
 /** The action for a write that does not fit the limit of its dataset. */
 export type WhenFull = "refuse" | "drop-oldest";
@@ -215,7 +215,7 @@ function checkBound(name: string, key: unknown): void {
 export function rangeOf(
   given: KeyRangeOptions | undefined,
   checks: OptionChecks<KeyRangeOptions> = RANGE_OPTIONS,
-): StoreRange {
+): ItemStoreRange {
   return storeRangeOf(optionsOf(given, checks));
 }
 
@@ -223,7 +223,7 @@ export function rangeOf(
  * Validates the options of `page`, and converts them to the item store's range. The limit is required, because a
  * default would silently leave items out.
  */
-export function pageRangeOf(given: KeyRangeOptions): StoreRange {
+export function pageRangeOf(given: KeyRangeOptions): ItemStoreRange {
   const range = rangeOf(given, PAGE_OPTIONS);
   if (range.limit === undefined) throw new TypeError("options needs a limit, such as { limit: 20 }");
   return range;

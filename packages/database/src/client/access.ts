@@ -6,10 +6,10 @@
  * order, as those of `open` do, and the writes that wait together share a transaction.
  */
 import type {
+  CollectionStore,
   ReadAccess,
   Reads,
   BodyRunner,
-  Store,
   Subject,
   WriteAccess,
   WritePlan,
@@ -41,7 +41,7 @@ interface RecordWrite extends WritePlan {
 /** Writes share a transaction up to this size. A larger one would conflict more often with other writers. */
 const SHARED_BYTES_MAX = 128 * KIB;
 
-export function handleAccess(parts: ClientParts): Store & WriteAccess {
+export function handleAccess(parts: ClientParts): CollectionStore & WriteAccess {
   const { dataset, line, checks } = parts;
   const store = unorderedStore(parts);
   const gathering = gatheringOf(store);
@@ -69,7 +69,7 @@ export function handleAccess(parts: ClientParts): Store & WriteAccess {
 }
 
 /** Access that bypasses the call order. */
-export function unorderedStore({ subject, dataset }: ClientParts): Store {
+export function unorderedStore({ subject, dataset }: ClientParts): CollectionStore {
   return storeOver(subject, (body, { signal } = {}) =>
     withRepairs(() => dataset.transaction(body, { signal }), signal),
   );
@@ -84,7 +84,7 @@ export function snapshotAccess(parts: ClientParts, snapshot: string): ReadAccess
   return fixedAccess(parts, async (body) => await body(reads));
 }
 
-function gatheringOf(store: Store): Gathering<RecordWrite> {
+function gatheringOf(store: CollectionStore): Gathering<RecordWrite> {
   return {
     bytesMax: SHARED_BYTES_MAX,
     maySplit: (error) => hasCode(error, "ERR_HOLDFAST_CLIENT_LIMIT") || maySplit(error, []),

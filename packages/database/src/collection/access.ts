@@ -1,10 +1,10 @@
 /* How a database accesses the items of a collection: through its handle, within a program's transaction, and in a snapshot. */
 import type {
+  CollectionStore,
   ReadAccess,
   QueryReads,
   Reads,
   BodyRunner,
-  Store,
   Subject,
   WriteAccess,
   Writes as ItemWrites,
@@ -47,7 +47,7 @@ const mutexesOfRuns: WeakMap<LaterWork, Mutex> = new WeakMap();
  * The access of a collection's handle. The call order knows only the keys of records, and not those of index entries. So
  * a query waits for all earlier writes of its thread, and delays no later one.
  */
-export function handleAccess(collection: CollectionParts): Store & WriteAccess {
+export function handleAccess(collection: CollectionParts): CollectionStore & WriteAccess {
   const { subject, parts, checks } = collection;
   const items = new Items(subject.name, parts);
   const { scope, dataset } = parts;
@@ -114,8 +114,8 @@ export function handleAccess(collection: CollectionParts): Store & WriteAccess {
  * Access for work that pending writes wait for, such as building a missing index. It bypasses the call order, where it
  * would deadlock with those writes. `close` waits for the writes, and so for this work too.
  */
-export function unorderedStore({ subject, parts }: CollectionParts): Store {
-  const transact: Store["transact"] = (body, { signal } = {}) =>
+export function unorderedStore({ subject, parts }: CollectionParts): CollectionStore {
+  const transact: CollectionStore["transact"] = (body, { signal } = {}) =>
     transactWithin(parts, (within) => body(within(parts)), { signal });
   return { ...subject, read: transact, transact };
 }

@@ -1,5 +1,5 @@
 /* The ports of a collection over the calls that clients and commands send to a member. It does not load the code of collections. */
-import type { Item, Reads, Store, Subject, Writes } from "@holdfast/collection/internal";
+import type { CollectionStore, Item, Reads, Subject, Writes } from "@holdfast/collection/internal";
 import { cancellable, checkLive, type SignalOptions } from "@holdfast/environment/internal";
 import {
   COLLECTION_DEFINITIONS,
@@ -35,7 +35,7 @@ export function subjectOf(name: string): Subject {
 export function storeOver(
   subject: Subject,
   inTransaction: <R>(body: (part: TransactionPart) => Promise<R>, options?: SignalOptions) => Promise<R>,
-): Store {
+): CollectionStore {
   return {
     ...subject,
     read: (body, options) => inTransaction(async (part) => body(writesOver(part)), options),

@@ -5,6 +5,7 @@ import {
   checkRelease,
   checkSchema,
   checkStoredArrays,
+  type CollectionStore,
   type Declaration,
   declaredOf,
   decodeRecord,
@@ -19,7 +20,6 @@ import {
   RecordWriter,
   redeclarer,
   type Release,
-  type Store,
   tryRelease,
   WORK_OPTIONS,
   type WriteAccess,
@@ -64,16 +64,16 @@ export interface DatasetCalls extends Pick<
 
 /** The accessors of one collection's items. */
 interface Accessors {
-  readonly store: Store & WriteAccess;
+  readonly store: CollectionStore & WriteAccess;
   /**
    * Access for the transactions of long work, such as a migration. They run within a call that `close` already waits
    * for (`asOneCall`), or while the collection is opened.
    */
-  readonly steps: Store & WriteAccess;
+  readonly steps: CollectionStore & WriteAccess;
   /** Runs work that `close` waits for. */
   readonly asOneCall: <R>(work: () => Promise<R>) => Promise<R>;
   /** Bypasses the call order, for work that pending writes wait for. */
-  readonly unordered: Store;
+  readonly unordered: CollectionStore;
   readonly items: DatasetCalls;
   /** The position at which a watch would begin now. */
   readonly watchHead: () => Promise<string>;

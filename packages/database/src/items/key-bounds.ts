@@ -28,11 +28,14 @@ export interface IncludedBounds {
 const NO_KEYS: IncludedBounds = { from: Uint8Array.of(1), to: Uint8Array.of(0) };
 
 /** A key range as the item store's scans take it. A field that is undefined counts as missing. */
-export type StoreRange = Pick<DatasetScanOptions, "from" | "to" | "prefix" | "limit" | "reverse" | "signal">;
+export type ItemStoreRange = Pick<
+  DatasetScanOptions,
+  "from" | "to" | "prefix" | "limit" | "reverse" | "signal"
+>;
 
 /** Converts a validated key range to the form that the item store takes, which has no exclusive bounds. */
-export function storeRangeOf(range: KeyLimits): StoreRange {
-  if ((range.after ?? range.before) === undefined) return range as StoreRange;
+export function storeRangeOf(range: KeyLimits): ItemStoreRange {
+  if ((range.after ?? range.before) === undefined) return range as ItemStoreRange;
   const { from: _from, to: _to, after: _after, before: _before, ...rest } = range;
   return { ...rest, ...includedBounds(range) };
 }

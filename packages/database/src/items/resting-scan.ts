@@ -7,7 +7,7 @@ import {
   type ScanPlan,
 } from "@holdfast/item-store/internal";
 import { NoRestError } from "@holdfast/member";
-import { type BoundHandle, type Lasting, restingPages } from "@holdfast/volume-node/light";
+import { type BoundHandle, type Lasting, pagesAtRest } from "@holdfast/volume-node/light";
 
 interface ReaderScan {
   readonly planIn: (present: Dataset) => ScanPlan;
@@ -26,7 +26,7 @@ export async function* pagesOfReader(
 ): Pages {
   const begun = await dataset.repeat(async (value, membership) => {
     if (!membership.volume.isReadOnly) return undefined;
-    const pages = pagesAtRest(dataset, { value, membership }, planIn(value));
+    const pages = scanPagesAtRest(dataset, { value, membership }, planIn(value));
     return { pages, first: await pages.next() };
   }, signal);
   if (begun === undefined) return yield* asMember();
@@ -42,11 +42,11 @@ export async function* pagesOfReader(
  * Scans a volume at rest. Only the opening on which the scan began can read its snapshot, so the scan keeps that
  * opening alive while other calls move on to a newer one.
  */
-async function* pagesAtRest(dataset: Lasting<Dataset>, own: BoundHandle<Dataset>, plan: ScanPlan): Pages {
+async function* scanPagesAtRest(dataset: Lasting<Dataset>, own: BoundHandle<Dataset>, plan: ScanPlan): Pages {
   const release = own.membership.keep();
   let latest = own.membership;
   try {
-    yield* restingPages({
+    yield* pagesAtRest({
       pages: portOf(own.value).pages(plan),
       async confirm() {
         if (latest.isOver) throw new NoRestError();

@@ -8,7 +8,7 @@
  * state of the volume.
  */
 import type { Clock } from "@holdfast/environment";
-import type { StorePool } from "../ports/store-ports.ts";
+import type { ItemStorePool } from "../ports/item-store-ports.ts";
 import { isShortOfSpace } from "./shortage.ts";
 
 /** The number of refusals after which a transaction fails. One is not enough: other members may be about to return blocks. */
@@ -29,7 +29,7 @@ export interface BlockNeed {
 
 /** The dependencies of {@link Admission}. */
 export interface AdmissionOptions {
-  readonly space: StorePool;
+  readonly space: ItemStorePool;
   readonly clock: Clock;
   /** Throws if the store has ended. */
   check(): void;

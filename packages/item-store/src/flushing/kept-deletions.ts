@@ -5,9 +5,9 @@
  * has none stays valid until the next cut, because a dataset's first snapshot or bookmark always raises the cut.
  */
 import type { Key } from "@holdfast/wire-format";
-import type { StorePorts } from "../ports/store-ports.ts";
 import { SNAPSHOT_DATASETS_MAX } from "../keys/snapshot-limits.ts";
 import { DATASET_ZONE, datasetOf } from "../keys/user-key.ts";
+import type { StorePorts } from "../ports/item-store-ports.ts";
 
 /** The keys of a transaction. */
 export type Writes = readonly { readonly key: Key }[];

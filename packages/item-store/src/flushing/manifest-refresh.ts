@@ -7,7 +7,7 @@
  */
 import type { Cancel } from "@holdfast/environment";
 import type { SegmentRef } from "@holdfast/segment";
-import type { StorePorts } from "../ports/store-ports.ts";
+import type { StorePorts } from "../ports/item-store-ports.ts";
 
 /** A scan triggers a refresh if it meets a segment with at least this many deletions. */
 const DELETIONS_MIN = 1000;

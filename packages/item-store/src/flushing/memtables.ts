@@ -17,12 +17,12 @@ import { type Cancel, type Mutex, invariant } from "@holdfast/environment";
 import { CHUNK_BLOCKS, STORED_VALUE_BYTES_MAX } from "@holdfast/segment/internal";
 import type { Key, KeyRange } from "@holdfast/wire-format";
 import { ItemTable } from "../memtable/item-table.ts";
+import type { ItemStoreExtent, ItemStoreSpace, StorePorts } from "../ports/item-store-ports.ts";
 import { Admission, type BlockNeed } from "./admission.ts";
 import { type BlockRequest, BlockWait } from "./block-wait.ts";
 import type { Journal } from "../journal/journal.ts";
 import type { JournalSize } from "../journal/journal-size.ts";
 import { type Writes, KeptDeletions } from "./kept-deletions.ts";
-import type { StoreExtent, StorePorts, StoreSpace } from "../ports/store-ports.ts";
 import { type Lookup, type ReadCache, UNKNOWN } from "../caching/read-cache.ts";
 import type { ManifestRefresh } from "./manifest-refresh.ts";
 import { FLUSH_FAILURES_MAX, isShortOfSpace, Shortage } from "./shortage.ts";
@@ -112,32 +112,32 @@ interface Frozen {
 }
 
 /** Wraps the member's pool of free blocks, and counts the blocks that a flush takes from it. */
-class CountedSpace implements StoreSpace {
+class CountedSpace implements ItemStoreSpace {
   takenBlocks = 0;
-  readonly #space: StoreSpace;
+  readonly #space: ItemStoreSpace;
 
-  constructor(space: StoreSpace) {
+  constructor(space: ItemStoreSpace) {
     this.#space = space;
   }
 
-  async take(blocks: number): Promise<StoreExtent> {
+  async take(blocks: number): Promise<ItemStoreExtent> {
     const extent = await this.#space.take(blocks);
     this.takenBlocks += extent.lengthBlocks;
     return extent;
   }
 
-  put(extent: StoreExtent): void {
+  put(extent: ItemStoreExtent): void {
     this.takenBlocks -= extent.lengthBlocks;
     this.#space.put(extent);
   }
 
-  async takeRun(blocks: number): Promise<StoreExtent> {
+  async takeRun(blocks: number): Promise<ItemStoreExtent> {
     const extent = await (this.#space.takeRun?.(blocks) ?? this.#space.take(blocks));
     this.takenBlocks += extent.lengthBlocks;
     return extent;
   }
 
-  abandon(extent: StoreExtent): void {
+  abandon(extent: ItemStoreExtent): void {
     this.takenBlocks -= extent.lengthBlocks;
     this.#space.abandon?.(extent);
   }
@@ -159,7 +159,7 @@ export class Memtables {
   /** The newest wait of a transaction for free blocks, until its request for them is answered. */
   #wait: BlockWait | undefined;
   /** An extent that was allocated to make the journal long enough for the first queued transaction. */
-  #run: StoreExtent | undefined;
+  #run: ItemStoreExtent | undefined;
   #hasEnded = false;
   /** The bytes that this store's memtables have charged to the write budget that several stores share. */
   #countedBytes = 0;
@@ -541,7 +541,7 @@ export class Memtables {
     recorded.catch((error: unknown) => this.#options.failed(error));
   }
 
-  async #record(table: ItemTable, epoch: bigint, space: StoreSpace): Promise<void> {
+  async #record(table: ItemTable, epoch: bigint, space: ItemStoreSpace): Promise<void> {
     const { ports, journal, cache } = this.#options;
     const segments = await this.#shortage.retry(() => writeWithRetries(table, { ...ports, space }));
     invariant(segments.length > 0, "an epoch is recorded with the segments that hold its items");

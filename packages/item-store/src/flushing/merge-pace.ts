@@ -5,7 +5,7 @@
  * the remaining room in level 0 to the other writers.
  */
 import { cancellable, sleep } from "@holdfast/environment/internal";
-import type { StorePorts } from "../ports/store-ports.ts";
+import type { StorePorts } from "../ports/item-store-ports.ts";
 
 /**
  * Background work pauses when level 0 has this many sorted runs. By default a server defers merges up to 12 runs, and

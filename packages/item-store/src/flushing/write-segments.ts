@@ -25,8 +25,8 @@ import {
 import { FIRST_KEY, KEY_TAIL_BYTES_MAX, LAST_KEY } from "@holdfast/wire-format/internal";
 import { SpaceFragmentedError } from "../errors/store-errors.ts";
 import type { ItemTable } from "../memtable/item-table.ts";
-import type { StoreExtent, StoreSpace } from "../ports/store-ports.ts";
 import { JOURNAL_ITEM_BYTES } from "../journal/journal-format.ts";
+import type { ItemStoreExtent, ItemStoreSpace } from "../ports/item-store-ports.ts";
 import { isShortOfSpace } from "./shortage.ts";
 import type { TableCursor } from "../memtable/table-cursor.ts";
 import { blocksFor } from "@holdfast/segment/internal";
@@ -50,7 +50,7 @@ export interface SegmentTarget {
   /** The writing member. */
   readonly rid: bigint;
   readonly clock: Clock;
-  readonly space: StoreSpace;
+  readonly space: ItemStoreSpace;
   term(): bigint;
   nextSegmentId(): bigint;
 }
@@ -111,7 +111,7 @@ async function writeAll(table: ItemTable, target: SegmentTarget, segments: Segme
   const all = { start: FIRST_KEY, end: LAST_KEY };
   const hasCuts = table.cut > 0;
   let itemsBytes = itemsBytesOf(table);
-  let rest: StoreExtent | undefined;
+  let rest: ItemStoreExtent | undefined;
   for (const layer of table.layers) {
     const layerBytes = layer.rows.length * JOURNAL_ITEM_BYTES + layer.dataBytes;
     itemsBytes -= layerBytes;
@@ -130,7 +130,7 @@ interface LayerWork {
   readonly itemsBytes: number;
   readonly hasCuts: boolean;
   /** The unused part of the previous layer's last extent. Small layers thus share one extent. */
-  readonly rest: StoreExtent | undefined;
+  readonly rest: ItemStoreExtent | undefined;
 }
 
 /** Returns the unused end of the last extent. */
@@ -138,7 +138,7 @@ async function writeLayer(
   work: LayerWork,
   target: SegmentTarget,
   segments: SegmentRef[],
-): Promise<StoreExtent | undefined> {
+): Promise<ItemStoreExtent | undefined> {
   const { cursor, hasCuts } = work;
   let { rest, itemsBytes: remainingBytes } = work;
   let hasItem = cursor.nextSync();
@@ -180,7 +180,7 @@ async function writeLayer(
   return rest;
 }
 
-function holdsAll(extent: StoreExtent | undefined, itemsBytes: number): boolean {
+function holdsAll(extent: ItemStoreExtent | undefined, itemsBytes: number): boolean {
   return extent !== undefined && extent.lengthBlocks >= leastSegmentBlocks(2 * itemsBytes);
 }
 
@@ -195,13 +195,13 @@ async function fill(writer: SegmentWriter, cursor: TableCursor, clock: Clock): P
 
 /** Allocates an extent for as many of the remaining items as possible, and at least for the next one. */
 async function takeExtent(
-  space: StoreSpace,
+  space: ItemStoreSpace,
   remainingBytes: number,
   { valueLength, tailLength = 0 }: ItemPosition,
-): Promise<StoreExtent> {
+): Promise<ItemStoreExtent> {
   const leastBlocks = leastSegmentBlocks(tailLength + Math.max(0, valueLength));
   const wantedBlocks = Math.max(leastBlocks, Math.min(blocksToWrite(remainingBytes), SEGMENT_BLOCKS));
-  const small: StoreExtent[] = [];
+  const small: ItemStoreExtent[] = [];
   try {
     for (;;) {
       const needsRun = small.length > 0 && leastBlocks > SEGMENT_BLOCKS_MIN;

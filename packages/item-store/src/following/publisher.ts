@@ -9,12 +9,12 @@ import { invariant } from "@holdfast/environment";
 import type { LockRange } from "@holdfast/lock-protocol";
 import type { KeyRange } from "@holdfast/wire-format";
 import { OutcomeUnknownError } from "../errors/store-errors.ts";
+import type { StorePorts } from "../ports/item-store-ports.ts";
 import type { Operation } from "../types/operation.ts";
 import type { Journal } from "../journal/journal.ts";
 import { familyOf, keysOfRun, LOCK_RANGES_PER_FAMILY, type LockRanges } from "../keys/lock-ranges.ts";
 import type { Memtables } from "../flushing/memtables.ts";
 import { keysOfSpan, spanLockOf } from "../ports/span-names.ts";
-import type { StorePorts } from "../ports/store-ports.ts";
 import { Feed } from "./feed.ts";
 import { type FeedRecord, RecordKind } from "./feed-format.ts";
 import {

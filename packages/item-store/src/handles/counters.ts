@@ -10,7 +10,7 @@ import { storedValueOf } from "../lifetimes/stored-value.ts";
 import type { LifetimeOptions } from "../types/lifetimes.ts";
 import { keyName } from "../keys/key-names.ts";
 import { type Increment, type Counted, digitsOf, apply, cancelled } from "../transactions/counter-steps.ts";
-import type { LiveStore } from "./stores.ts";
+import type { LiveItemStore } from "./stores.ts";
 import type { DatasetPort } from "./dataset-port.ts";
 
 /** The maximum number of increments in one write that is sent to the server. */
@@ -92,7 +92,7 @@ function commit(port: DatasetPort, key: Key, counting: Counting): Promise<Counte
 
 /** Sends increments to the server. Resolves with undefined if the server has written nothing. */
 async function ship(
-  { live, durability }: { readonly live: LiveStore; readonly durability: DatasetPort["durability"] },
+  { live, durability }: { readonly live: LiveItemStore; readonly durability: DatasetPort["durability"] },
   key: Key,
   { steps: all, signal, mayTakeLane }: Counting,
 ): Promise<Counted | undefined> {

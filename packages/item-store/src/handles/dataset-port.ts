@@ -37,7 +37,7 @@ import { type DatasetExistence, duringAll } from "./existence.ts";
 import { readEach, readInIsolation } from "./get-many.ts";
 import { ownOperations } from "./own-operations.ts";
 import { hasRange, type ScanPlan } from "./scan-options.ts";
-import { isLive, type LiveStore, type RestingStore } from "./stores.ts";
+import { isLive, type LiveItemStore, type ReadOnlyItemStore } from "./stores.ts";
 import { unchangingPages } from "./unchanging-scan.ts";
 
 /**
@@ -58,7 +58,7 @@ export interface DatasetIdentity {
   readonly kind?: HandleKind;
 }
 
-type Store = (RestingStore & Partial<Pick<LiveStore, "copyOf">>) | LiveStore;
+type PortItemStore = (ReadOnlyItemStore & Partial<Pick<LiveItemStore, "copyOf">>) | LiveItemStore;
 type Signal = AbortSignal | undefined;
 type Value = Uint8Array | undefined;
 
@@ -69,9 +69,9 @@ export const PORTS: WeakMap<object, DatasetPort> = new WeakMap();
 
 /** The items of one dataset in one store. */
 export class DatasetPort {
-  readonly store: Store;
+  readonly store: PortItemStore;
   /** `store` if it is a live one, and undefined while the volume is read at rest. */
-  readonly live: LiveStore | undefined;
+  readonly live: LiveItemStore | undefined;
   readonly id: bigint;
   readonly name: string;
   readonly kind: HandleKind;
@@ -86,7 +86,7 @@ export class DatasetPort {
   valueGate: ValueGate | undefined;
   #hasWarned = false;
 
-  constructor(store: Store, settings: PortSettings) {
+  constructor(store: PortItemStore, settings: PortSettings) {
     this.store = store;
     this.live = isLive(store) ? store : undefined;
     ({ id: this.id, name: this.name, kind: this.kind, life: this.life } = settings);
@@ -184,7 +184,7 @@ export class DatasetPort {
   }
 
   /** A copy of a row that is in memory, if the dataset is known to exist. */
-  tryRow(key: Bytes): ReturnType<Store["tryGet"]> {
+  tryRow(key: Bytes): ReturnType<PortItemStore["tryGet"]> {
     this.checkReadable();
     const { life, live, store, keys } = this;
     const stored = typeof key === "string" && live !== undefined ? live.findText(keys, key, false) : UNKNOWN;
@@ -284,7 +284,7 @@ export class DatasetPort {
   }
 
   /** Copies of rows that are in memory, if none needs a check of its lifetime. */
-  #tryRows(live: LiveStore, keys: readonly Key[]): Value[] | undefined {
+  #tryRows(live: LiveItemStore, keys: readonly Key[]): Value[] | undefined {
     return live.tryAtOneMoment(() => {
       const rows: Value[] = [];
       for (const key of keys) {
@@ -337,7 +337,7 @@ export function portOf(dataset: object): DatasetPort {
 }
 
 /** The port of the argument `name`. @throws TypeError unless it is a dataset of this store. */
-export function portIn(store: Store, name: string, dataset: unknown): DatasetPort {
+export function portIn(store: PortItemStore, name: string, dataset: unknown): DatasetPort {
   const port = PORTS.get(Object(dataset));
   if (port === undefined) throw wrongType(name, "a dataset, as returned by volume.dataset()", dataset);
   if (port.store !== store)
@@ -348,7 +348,7 @@ export function portIn(store: Store, name: string, dataset: unknown): DatasetPor
 /** Writes inside the gates of the datasets. The values are copied first, because entering may have to wait. */
 export function writeDuring(
   lives: Iterable<DatasetExistence>,
-  { store, operations }: { readonly store: Store; readonly operations: readonly Operation[] },
+  { store, operations }: { readonly store: PortItemStore; readonly operations: readonly Operation[] },
   signal: Signal,
 ): Promise<void> {
   const own = store.copyOf?.(operations) ?? ownOperations(operations);

@@ -8,12 +8,12 @@
  */
 import { CancelledError, checkLive, Mutex, unlessAborted } from "@holdfast/environment/internal";
 import type { Key, KeyRange } from "@holdfast/wire-format";
-import type { StoreLockHold, StoreLocks } from "../ports/store-ports.ts";
 import { datasetOfGate, gateLockOf } from "../keys/dataset-locks.ts";
+import type { ItemStoreLockHold, ItemStoreLocks } from "../ports/item-store-ports.ts";
 
 /** The services of the store that gates use. */
 export interface GatePorts {
-  readonly locks: Pick<StoreLocks, "acquire" | "tryAcquire" | "obstacle">;
+  readonly locks: Pick<ItemStoreLocks, "acquire" | "tryAcquire" | "obstacle">;
   /** Resolves when the writes in flight have settled, including those whose callers have cancelled them. */
   settled(): Promise<void>;
 }
@@ -124,7 +124,7 @@ export class Gate {
     }
   }
 
-  #stay<T>(hold: StoreLockHold, work: () => Promise<T>): Promise<T> {
+  #stay<T>(hold: ItemStoreLockHold, work: () => Promise<T>): Promise<T> {
     this.#insideCount += 1;
     const leave = (): void => {
       this.#insideCount -= 1;

@@ -2,7 +2,7 @@
 import { copyBytes, type MaybePromise } from "@holdfast/environment/internal";
 import type { Key, KeyRange } from "@holdfast/wire-format";
 import { TRANSACTION_READS_MAX, type TrustingTransaction } from "../transactions/transaction.ts";
-import type { LiveStore } from "./stores.ts";
+import type { LiveItemStore } from "./stores.ts";
 
 /**
  * The maximum number of concurrent reads per call: enough to keep a disk busy, few enough that other calls do not queue
@@ -44,7 +44,7 @@ export function readEach<K, T>(keys: readonly K[], read: (key: K) => MaybePromis
  * their whole dataset, `range`.
  */
 export async function readInIsolation(
-  store: LiveStore,
+  store: LiveItemStore,
   { keys, range }: { readonly keys: readonly Key[]; readonly range: KeyRange },
   signal: AbortSignal | undefined,
 ): Promise<(Uint8Array | undefined)[]> {

@@ -7,9 +7,9 @@ import type { Lookup } from "../caching/read-cache.ts";
 import type { DatasetKeys } from "../keys/user-key.ts";
 import type { Lifetimes } from "../lifetimes/lifetimes.ts";
 import type { DatasetDirectory } from "../ports/directory.ts";
+import type { ItemStoreManifestView } from "../ports/item-store-ports.ts";
 import type { LaneCall, LaneVerdict } from "../ports/lane-frames.ts";
 import type { ProcedureCall } from "../ports/served-messages.ts";
-import type { StoreManifestView } from "../ports/store-ports.ts";
 import type { Wakes } from "../routing/wakes.ts";
 import type { Scan, ScanOptions } from "../scans/scan.ts";
 import type { ScanAttempt, ShortScan } from "../scans/short-scan.ts";
@@ -32,15 +32,15 @@ interface StoreCalls {
 }
 
 /** A store without locks or a server: a volume at rest, or a snapshot. Both refuse writes. */
-export interface RestingStore extends StoreCalls {
+export interface ReadOnlyItemStore extends StoreCalls {
   /** Finds the volume's datasets by name. The store of a snapshot has no directory. */
   readonly directory?: DatasetDirectory | undefined;
   /** The one manifest that a volume at rest reads. */
-  readonly fixedManifest?: { readonly version: bigint; readonly view: StoreManifestView };
+  readonly fixedManifest?: { readonly version: bigint; readonly view: ItemStoreManifestView };
 }
 
 /** The store of a member. */
-export interface LiveStore extends StoreCalls {
+export interface LiveItemStore extends StoreCalls {
   readonly isLive: true;
   readonly directory: DatasetDirectory | undefined;
   readonly gates: DatasetGates;
@@ -69,7 +69,7 @@ export interface LiveStore extends StoreCalls {
   holdCaches(): Cancel;
   /** @internal */
   awaitMerges(signal: AbortSignal | undefined): Promise<void>;
-  spare(manifest: { readonly view: StoreManifestView }, range: KeyRange): Promise<Cancel>;
+  spare(manifest: { readonly view: ItemStoreManifestView }, range: KeyRange): Promise<Cancel>;
 
   copyOf(operations: readonly Operation[]): readonly Operation[];
   settled(): Promise<void>;
@@ -86,6 +86,6 @@ export interface LiveStore extends StoreCalls {
 }
 
 /** True for the store of a member. */
-export function isLive(store: StoreCalls): store is LiveStore {
+export function isLive(store: StoreCalls): store is LiveItemStore {
   return "isLive" in store && store.isLive === true;
 }

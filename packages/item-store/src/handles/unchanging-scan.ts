@@ -8,14 +8,14 @@ import type { ScanItem } from "../types/items.ts";
 import { hasUserKey } from "../keys/user-key.ts";
 import { rest } from "../keys/key-ranges.ts";
 import type { Scan } from "../scans/scan.ts";
-import type { RestingStore } from "./stores.ts";
+import type { ReadOnlyItemStore } from "./stores.ts";
 
 /** The page size of a short scan after it has had to skip expired items. */
 const SKIPPING_PAGE_ITEMS = 64;
 
 /** Like `ItemStore.scanLiving`, from the plain scan of a store. */
 export async function* unchangingPages(
-  { store, lifetimes }: { readonly store: Pick<RestingStore, "scan">; readonly lifetimes: Lifetimes },
+  { store, lifetimes }: { readonly store: Pick<ReadOnlyItemStore, "scan">; readonly lifetimes: Lifetimes },
   { range, limit = Infinity, isReverse, signal, onKeyless }: Omit<Scan, "isLiving">,
 ): AsyncGenerator<readonly ScanItem[]> {
   const ends = { nowMs: lifetimes.nowMs, owners: new Set<bigint>() };

@@ -13,9 +13,9 @@
  */
 import { type Clock, invariant } from "@holdfast/environment";
 import { CHUNK_BLOCKS } from "@holdfast/segment/internal";
+import type { ItemStoreExtent, StorePorts } from "../ports/item-store-ports.ts";
 import { type Journal, entryItemsBytesMax } from "./journal.ts";
 import { entrySizeBlocks } from "./journal-format.ts";
-import type { StoreExtent, StorePorts } from "../ports/store-ports.ts";
 
 /** A half that fills up faster than this is too short. At one write per second, a half lasts for minutes. */
 const FILLED_SOON_MS = 60_000;
@@ -143,7 +143,7 @@ export class JournalSize {
   }
 
   /** Moves the present half, which is still empty, to a run that {@link growFor} has asked for. */
-  async moveTo(run: StoreExtent): Promise<void> {
+  async moveTo(run: ItemStoreExtent): Promise<void> {
     const { journal, ports } = this.#options;
     const { epoch } = journal;
     const moved = await ports.moveJournalTo?.(journal.half(epoch), run);

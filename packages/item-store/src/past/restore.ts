@@ -12,7 +12,7 @@ import { itemsOf, pastPages } from "./past-pages.ts";
 import type { PastDataset } from "../ports/past-ports.ts";
 import { type PastSources, Reading } from "./reading.ts";
 import { datasetRange, USER_KEY_OFFSET, userKeyLength } from "../keys/user-key.ts";
-import type { CloneOptions, RollbackOptions, RunItem } from "../types/restoring.ts";
+import type { CloneOptions, RollbackOptions, SortedRunItem } from "../types/restoring.ts";
 
 /** The number of old values that are read concurrently. Each may have 1 MiB. */
 const READS_AT_ONCE = 32;
@@ -78,7 +78,7 @@ async function restore(
   });
 }
 
-async function* copies({ reading, source, target, signal }: Walk): AsyncGenerator<readonly RunItem[]> {
+async function* copies({ reading, source, target, signal }: Walk): AsyncGenerator<readonly SortedRunItem[]> {
   const prefix = datasetRange(target).start.subarray(0, USER_KEY_OFFSET);
   for await (const items of itemsOf(pastPages(reading, datasetRange(source), { signal }))) {
     for (const { key } of items) key.set(prefix);
@@ -86,7 +86,7 @@ async function* copies({ reading, source, target, signal }: Walk): AsyncGenerato
   }
 }
 
-async function* undoing({ reading, source, signal }: Walk): AsyncGenerator<readonly RunItem[]> {
+async function* undoing({ reading, source, signal }: Walk): AsyncGenerator<readonly SortedRunItem[]> {
   const { items } = reading.sources;
   for await (const { page, deleted } of pastPages(sinceSnapshot(reading), datasetRange(source), { signal }))
     for (let from = 0; from < page.items.length; from += READS_AT_ONCE) {

@@ -13,7 +13,7 @@ import { itemsOf as rowsOf, pastPages } from "./past-pages.ts";
 import type { WantedBase } from "../ports/past-ports.ts";
 import { type PastSources, Reading } from "./reading.ts";
 import type { PastOptions, SnapshotInfo } from "../types/past.ts";
-import type { RestingStore } from "../handles/stores.ts";
+import type { ReadOnlyItemStore } from "../handles/stores.ts";
 import { countRange, scanPagesOf } from "../handles/ranges.ts";
 import { itemsOf, ownEntryOf } from "../scans/scan-steps.ts";
 
@@ -84,7 +84,7 @@ export class Snapshot {
   }
 }
 
-function storeOf(reading: Reading): RestingStore {
+function storeOf(reading: Reading): ReadOnlyItemStore {
   const { items, pace } = reading.sources;
   const get = async (key: Key, signal?: AbortSignal): Promise<Uint8Array | undefined> => {
     const value = await reading.attempt(({ view, to }) => items.get(view, key, to), signal);

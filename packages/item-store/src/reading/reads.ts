@@ -19,8 +19,8 @@ import type { CommitDeadlines } from "../lifetimes/deadlines.ts";
 import type { CachedRange } from "../keys/lock-ranges.ts";
 import { textIn } from "../keys/text-key.ts";
 import type { Memtables } from "../flushing/memtables.ts";
+import type { StorePorts } from "../ports/item-store-ports.ts";
 import type { IsMerged } from "./open-segments.ts";
-import type { StorePorts } from "../ports/store-ports.ts";
 import { type Lookup, type ReadCache, UNKNOWN } from "../caching/read-cache.ts";
 import type { MemoryRows, SegmentLookup } from "./segment-lookup.ts";
 

@@ -16,8 +16,8 @@ import {
 import type { Key, KeyRange } from "@holdfast/wire-format";
 import type { DamagedSegments, Witness } from "../damage/damaged-segments.ts";
 import type { ManifestRefresh } from "../flushing/manifest-refresh.ts";
+import type { ItemStoreManifestView } from "../ports/item-store-ports.ts";
 import { type IsMerged, OpenSegments, type OpenSegmentsOptions } from "./open-segments.ts";
-import type { StoreManifestView } from "../ports/store-ports.ts";
 import { type Lookup, UNKNOWN } from "../caching/read-cache.ts";
 
 /** Cursors over the rows in memory that are newer than all segments. */
@@ -71,7 +71,7 @@ export class SegmentLookup {
    */
   async get(
     key: Key,
-    view: StoreManifestView,
+    view: ItemStoreManifestView,
     memory?: MemoryRows,
     isMerged?: IsMerged,
   ): Promise<Uint8Array | undefined> {
@@ -100,7 +100,7 @@ export class SegmentLookup {
    * they are reached.
    * @param cursors - Cursors over newer rows, to which the result is appended.
    */
-  cursors(view: StoreManifestView, walk: SegmentWalk, cursors: ItemCursor[] = []): readonly ItemCursor[] {
+  cursors(view: ItemStoreManifestView, walk: SegmentWalk, cursors: ItemCursor[] = []): readonly ItemCursor[] {
     const runs = view.walksIn?.(walk.range, walk.isReverse) ?? runsOf(view, walk);
     const open = (ref: SegmentRef): ReturnType<OpenCursor> => this.#cursorOf(ref, view, walk);
     for (const run of runs) cursors.push(new ConcatenatedCursor(run, open));
@@ -118,7 +118,7 @@ export class SegmentLookup {
     else this.#readers.close(segment);
   }
 
-  #cursorOf(ref: SegmentRef, view: StoreManifestView, walk: SegmentWalk): ReturnType<OpenCursor> {
+  #cursorOf(ref: SegmentRef, view: ItemStoreManifestView, walk: SegmentWalk): ReturnType<OpenCursor> {
     const { range, isReverse, isPassing, renewal } = walk;
     renewal?.walked(ref);
     let made: ReturnType<DamagedSegments["passFor"]> | undefined;
@@ -140,7 +140,7 @@ export class SegmentLookup {
    */
   #passFor(
     ref: SegmentRef,
-    view: StoreManifestView,
+    view: ItemStoreManifestView,
     {
       range,
       memory,
@@ -169,7 +169,10 @@ export class SegmentLookup {
  * Groups the segments of a range into sorted runs: one for each segment of level 0, and one for each deeper level. Used
  * for manifest views that lack the method `walksIn`.
  */
-function runsOf(view: StoreManifestView, { range, isReverse }: SegmentWalk): readonly Iterable<SegmentRef>[] {
+function runsOf(
+  view: ItemStoreManifestView,
+  { range, isReverse }: SegmentWalk,
+): readonly Iterable<SegmentRef>[] {
   const sources = view.sourcesIn(range);
   const levels = [...new Set(sources.map(({ level }) => level))].sort((a, b) => a - b);
   return levels.flatMap((level) => {

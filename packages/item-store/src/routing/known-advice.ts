@@ -2,8 +2,8 @@
 import { type LockRange, lockIdOf } from "@holdfast/lock-protocol";
 import type { Key } from "@holdfast/wire-format";
 import { type CachedRange, familyNameOf, familyOf } from "../keys/lock-ranges.ts";
+import type { StorePorts } from "../ports/item-store-ports.ts";
 import { OperateOutcome, type OperateReply } from "../ports/served-messages.ts";
-import type { StorePorts } from "../ports/store-ports.ts";
 
 /** The maximum number of ranges, and of datasets, remembered as served. Forgetting one costs a refused request for a lock. */
 const ADVICE_MAX = 4096;

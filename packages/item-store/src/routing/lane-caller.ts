@@ -6,6 +6,7 @@
  */
 import { DONE } from "@holdfast/environment/internal";
 import type { CachedRange, LockRanges } from "../keys/lock-ranges.ts";
+import type { ItemStoreLane, StorePorts } from "../ports/item-store-ports.ts";
 import {
   callBytes,
   FRAME_BYTES_MAX,
@@ -14,13 +15,12 @@ import {
   type LaneVerdict,
   REQUEST_HEAD_BYTES,
 } from "../ports/lane-frames.ts";
-import type { StoreLane, StorePorts } from "../ports/store-ports.ts";
 import type { Router } from "./router.ts";
 import type { Shipping } from "./shipping.ts";
 
 /** The dependencies of a {@link LaneCaller}. */
 export interface LaneSources {
-  readonly lane: StoreLane;
+  readonly lane: ItemStoreLane;
   readonly ports: Pick<StorePorts, "clock">;
   readonly ranges: LockRanges;
   readonly router: Router;

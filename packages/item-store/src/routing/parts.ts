@@ -1,7 +1,7 @@
 /* The parts of split ranges that this member holds (D21 to D24). */
 import { type LockMode, LockRange } from "@holdfast/lock-protocol";
 import { compareBytes, type Key, type KeyRange, rangeHas } from "@holdfast/wire-format/internal";
-import type { StoreLockHold, StoreLocks, StoreServer } from "../ports/store-ports.ts";
+import type { ItemStoreLockHold, ItemStoreLocks, ItemStoreServer } from "../ports/item-store-ports.ts";
 import type { RangePart } from "../ports/served-messages.ts";
 import { partOfLock } from "../ports/part-names.ts";
 
@@ -12,10 +12,10 @@ export function partHas({ from, before }: RangePart, key: Key): boolean {
 
 /** The parts that one member holds, at most one of each range. */
 export class OwnParts {
-  readonly #locks: StoreLocks;
+  readonly #locks: ItemStoreLocks;
   readonly #parts: Map<string, { readonly part: RangePart; readonly lock: LockRange }> = new Map();
 
-  constructor(locks: StoreLocks) {
+  constructor(locks: ItemStoreLocks) {
     this.#locks = locks;
   }
 
@@ -23,7 +23,7 @@ export class OwnParts {
    * Fetches the lock of an offered part. This cannot deadlock: the caller holds no lock, and nothing else ever waits
    * for the lock of a part.
    */
-  async adopt(server: StoreServer, part: RangePart, signal: AbortSignal | undefined): Promise<void> {
+  async adopt(server: ItemStoreServer, part: RangePart, signal: AbortSignal | undefined): Promise<void> {
     const lock = new LockRange({ start: part.lock, end: part.lock });
     const whole = partOfLock(lock)?.whole;
     if (whole === undefined) return;
@@ -34,7 +34,7 @@ export class OwnParts {
   }
 
   /** The cached lock of this member's part of `whole`, if the part has all those `keys` that lie in `whole`. */
-  tryAcquire(whole: LockRange, mode: LockMode, keys: () => readonly Key[]): StoreLockHold | undefined {
+  tryAcquire(whole: LockRange, mode: LockMode, keys: () => readonly Key[]): ItemStoreLockHold | undefined {
     const own = this.#parts.get(whole.id);
     if (own === undefined || keys().some((key) => rangeHas(whole, key) && !partHas(own.part, key)))
       return undefined;

@@ -10,9 +10,9 @@ import type { LockMode, LockRange } from "@holdfast/lock-protocol";
 import { type Key, rangesOverlap } from "@holdfast/wire-format/internal";
 import type { Follower } from "../following/follower.ts";
 import type { CachedRange, LockRanges } from "../keys/lock-ranges.ts";
-import type { HeldLocks, StoreLockHold, StorePorts, StoreServer } from "../ports/store-ports.ts";
 import { UNKNOWN } from "../caching/read-cache.ts";
 import { overlapOf } from "../keys/key-ranges.ts";
+import type { HeldLocks, ItemStoreLockHold, ItemStoreServer, StorePorts } from "../ports/item-store-ports.ts";
 import { type Locking, Spans } from "./spans.ts";
 import { acquireAll, inKeyOrder, releaseAll } from "../writing/submit.ts";
 import {
@@ -95,12 +95,12 @@ export class Router {
   }
 
   /** The lock for reading one key, if it is cached. */
-  tryRead(key: Key, range: CachedRange): StoreLockHold | undefined {
+  tryRead(key: Key, range: CachedRange): ItemStoreLockHold | undefined {
     return this.#ports.locks.tryAcquire(range.range, "read") ?? this.#tryReadPart(key, range);
   }
 
   /** A cached lock that covers those of `keys` that lie in `range`: that of the range, or of this member's part. */
-  tryFor(range: LockRange, mode: LockMode, keys: () => readonly Key[]): StoreLockHold | undefined {
+  tryFor(range: LockRange, mode: LockMode, keys: () => readonly Key[]): ItemStoreLockHold | undefined {
     return this.#ports.locks.tryAcquire(range, mode) ?? this.parts.tryAcquire(range, mode, keys);
   }
 
@@ -109,7 +109,7 @@ export class Router {
     key: Key,
     range: CachedRange,
     signal: AbortSignal | undefined,
-  ): Promise<Pick<StoreLockHold, "release"> | { readonly value: Uint8Array | undefined }> {
+  ): Promise<Pick<ItemStoreLockHold, "release"> | { readonly value: Uint8Array | undefined }> {
     const known = this.#follower.tryGet(key, range);
     if (known !== UNKNOWN) return { value: known };
     const following = this.#follower.get(key, range, signal);
@@ -128,7 +128,7 @@ export class Router {
   tryAcquire(call: Call): HeldLocks | undefined {
     if (call.scanned !== undefined) return this.spans.tryHold(call, (singles) => this.tryAcquire(singles));
     if (this.needsServer(call)) return undefined;
-    const held = new Map<CachedRange, StoreLockHold>();
+    const held = new Map<CachedRange, ItemStoreLockHold>();
     for (const [range, mode] of call.wanted) {
       const hold = this.tryFor(range.range, mode, () => keysOf(call.shipment, range.range));
       if (hold === undefined) {
@@ -262,7 +262,7 @@ export class Router {
     range: LockRange,
     mode: LockMode,
     signal: AbortSignal | undefined,
-  ): Promise<StoreLockHold | undefined> {
+  ): Promise<ItemStoreLockHold | undefined> {
     const { server, locks } = this.#ports;
     if (server === undefined) return await locks.acquire(range, mode, signal);
     if (this.#advice.has(range)) return undefined;
@@ -303,7 +303,7 @@ export class Router {
   }
 
   /** Separate from {@link tryRead}, so that a warm read allocates no closure. */
-  #tryReadPart(key: Key, { range }: CachedRange): StoreLockHold | undefined {
+  #tryReadPart(key: Key, { range }: CachedRange): ItemStoreLockHold | undefined {
     return this.parts.tryAcquire(range, "read", () => [key]);
   }
 
@@ -341,13 +341,13 @@ export class Router {
     return this.#budget.run(ask, signal);
   }
 
-  #cached({ shipment }: Wish, range: LockRange, mode: LockMode): StoreLockHold | undefined {
+  #cached({ shipment }: Wish, range: LockRange, mode: LockMode): ItemStoreLockHold | undefined {
     return shipment === undefined
       ? this.#ports.locks.tryAcquire(range, mode)
       : this.tryFor(range, mode, () => keysOf(shipment, range));
   }
 
-  async #followAdvice(server: StoreServer, call: Call): Promise<Route | undefined> {
+  async #followAdvice(server: ItemStoreServer, call: Call): Promise<Route | undefined> {
     for (let round = 1; round <= ROUNDS_MAX; round += 1) {
       const held = this.needsServer(call) || this.#lacksServed(call) ? undefined : await this.#ask(call);
       // Checked after locking, because a grant may have revealed that the dataset is watched.
@@ -370,7 +370,7 @@ export class Router {
     return { result };
   }
 
-  #ship(server: StoreServer, call: Call): Promise<OperateReply> {
+  #ship(server: ItemStoreServer, call: Call): Promise<OperateReply> {
     const { signal, gather } = call;
     const answered = this.#shipping.ship(server, call, this.#advice.inherited(call.wanted.keys()));
     return gather === undefined ? cancellable(answered, signal, "the operation") : answered;
@@ -392,7 +392,7 @@ export class Router {
 
   /** Takes all locks in key order, or none if one of the ranges is served. */
   async #ask(call: Wish): Promise<HeldLocks | undefined> {
-    const held = new Map<CachedRange, StoreLockHold>();
+    const held = new Map<CachedRange, ItemStoreLockHold>();
     try {
       for (const [range, mode] of inKeyOrder(call.wanted)) {
         const hold =

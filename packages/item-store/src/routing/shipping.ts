@@ -10,9 +10,9 @@
 import { checkLive } from "@holdfast/environment/internal";
 import type { Key } from "@holdfast/wire-format";
 import { OutcomeUnknownError } from "../errors/store-errors.ts";
+import type { ItemStoreLane, ItemStoreServer, StorePorts } from "../ports/item-store-ports.ts";
 import { decodeVerdicts, type LaneCall, type LaneRequest, type LaneVerdict } from "../ports/lane-frames.ts";
 import { itemsOfResult, resultInSlot, slotKey } from "../ports/outcome-slots.ts";
-import type { StoreLane, StorePorts, StoreServer } from "../ports/store-ports.ts";
 import type { Receipt } from "../ports/receipt.ts";
 import {
   mayWrite,
@@ -70,7 +70,7 @@ export class Shipping {
    * @throws {@link OutcomeUnknownError}; what ended the store.
    */
   async ship(
-    server: StoreServer,
+    server: ItemStoreServer,
     { shipment, signal, gather }: Departure,
     inherited: readonly Key[],
   ): Promise<OperateReply> {
@@ -114,7 +114,7 @@ export class Shipping {
   }
 
   /** Like {@link ship}, for calls of the lane. An empty list means that nothing was written. */
-  async shipCalls(lane: StoreLane, calls: readonly LaneCall[]): Promise<readonly LaneVerdict[]> {
+  async shipCalls(lane: ItemStoreLane, calls: readonly LaneCall[]): Promise<readonly LaneVerdict[]> {
     this.#sources.check();
     const slot = this.#slots.tryTake();
     if (slot === undefined) return [];
@@ -156,7 +156,7 @@ export class Shipping {
     return values;
   }
 
-  async #write(server: StoreServer, request: OperateRequest): Promise<OperateReply> {
+  async #write(server: ItemStoreServer, request: OperateRequest): Promise<OperateReply> {
     try {
       const reply = await server.operate(request);
       if (reply.outcome !== OperateOutcome.otherTerm) return reply;
@@ -169,7 +169,7 @@ export class Shipping {
     }
   }
 
-  async #send(lane: StoreLane, request: LaneRequest): Promise<readonly LaneVerdict[]> {
+  async #send(lane: ItemStoreLane, request: LaneRequest): Promise<readonly LaneVerdict[]> {
     const { calls } = request;
     try {
       const verdicts = await lane.send(request);

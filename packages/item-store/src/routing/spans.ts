@@ -20,7 +20,7 @@ import {
   type LockRun,
   runOf,
 } from "../keys/lock-ranges.ts";
-import type { HeldLocks, StoreLockHold, StoreLocks } from "../ports/store-ports.ts";
+import type { HeldLocks, ItemStoreLockHold, ItemStoreLocks } from "../ports/item-store-ports.ts";
 import type { RequestBudget } from "./request-budget.ts";
 import { acquireAll, releaseAll, tryAcquireAll, want } from "../writing/submit.ts";
 import { keysOfSpan, spanLockOf } from "../ports/span-names.ts";
@@ -97,12 +97,12 @@ interface Plan {
 
 /** The spans of one store. */
 export class Spans {
-  readonly #locks: StoreLocks;
+  readonly #locks: ItemStoreLocks;
   readonly #ranges: LockRanges;
   readonly #budget: RequestBudget;
   readonly #datasets: Map<string, Known> = new Map();
 
-  constructor(locks: StoreLocks, ranges: LockRanges, budget: RequestBudget) {
+  constructor(locks: ItemStoreLocks, ranges: LockRanges, budget: RequestBudget) {
     this.#locks = locks;
     this.#ranges = ranges;
     this.#budget = budget;
@@ -120,7 +120,7 @@ export class Spans {
   }
 
   /** The one lock that has all of `range`, if it is cached: that of a lock range, or a span. */
-  tryHoldOne(range: KeyRange): StoreLockHold | undefined {
+  tryHoldOne(range: KeyRange): ItemStoreLockHold | undefined {
     const { first, last } = runOf(range);
     const known = first === last ? undefined : this.#datasets.get(familyNameOf(range.start));
     const lock =

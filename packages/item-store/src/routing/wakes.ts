@@ -4,7 +4,7 @@
  * A server keeps its sleepers only in memory, so an answer from a new server wakes all callers. So does the end of the store.
  */
 import { type Cancel, onAbort } from "@holdfast/environment/internal";
-import type { StoreServer } from "../ports/store-ports.ts";
+import type { ItemStoreServer } from "../ports/item-store-ports.ts";
 
 /** A caller that asks to be woken. */
 export interface Waker {
@@ -16,13 +16,13 @@ export interface Waker {
 
 /** The waits of one store. */
 export class Wakes {
-  readonly #server: StoreServer | undefined;
+  readonly #server: ItemStoreServer | undefined;
   readonly #byDataset: Map<bigint, Map<Waker, Cancel>> = new Map();
   /** The term of the server that answered last. */
   #term = 0n;
   #isListening = false;
 
-  constructor(server: StoreServer | undefined) {
+  constructor(server: ItemStoreServer | undefined) {
     this.#server = server;
   }
 

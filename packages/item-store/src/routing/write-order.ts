@@ -8,9 +8,9 @@
 import { CancelledError, checkLive, unlessAborted } from "@holdfast/environment/internal";
 import { isWriteBan } from "../errors/dataset-errors.ts";
 import { CommitQueueFullError } from "../errors/store-errors.ts";
+import type { HeldLocks } from "../ports/item-store-ports.ts";
 import type { Operation } from "../types/operation.ts";
 import { familyOf } from "../keys/lock-ranges.ts";
-import type { HeldLocks } from "../ports/store-ports.ts";
 import { isShippable, type Shipment, SHIPPED_BYTES_MAX, shippedBytes } from "../ports/served-messages.ts";
 import { NameQueues, type QueuePlace } from "../keys/name-queues.ts";
 import type { Call, Router } from "./router.ts";

@@ -6,10 +6,10 @@
  */
 import type { LockMode } from "@holdfast/lock-protocol";
 import { equalBytes, type KeyRange } from "@holdfast/wire-format/internal";
+import type { HeldLocks } from "../ports/item-store-ports.ts";
 import type { Census } from "../types/lifetimes.ts";
 import { type CachedRange, runOf } from "../keys/lock-ranges.ts";
 import { releaseAll } from "../writing/submit.ts";
-import type { HeldLocks } from "../ports/store-ports.ts";
 import type { Following, Sight } from "../following/following.ts";
 import { ReadView, type ReadViewSources } from "./read-view.ts";
 

@@ -16,10 +16,10 @@ import type { Follower } from "../following/follower.ts";
 import type { ItemTable, ReadViewTable } from "../memtable/item-table.ts";
 import type { CommitDeadlines } from "../lifetimes/deadlines.ts";
 import type { Lifetimes } from "../lifetimes/lifetimes.ts";
+import type { HeldLocks, ItemStoreManifestView, StorePorts } from "../ports/item-store-ports.ts";
 import type { Census } from "../types/lifetimes.ts";
 import type { LockRanges } from "../keys/lock-ranges.ts";
 import type { Memtables } from "../flushing/memtables.ts";
-import type { HeldLocks, StoreManifestView, StorePorts } from "../ports/store-ports.ts";
 import type { ReadCache } from "../caching/read-cache.ts";
 import type { DeletedStretches, ReadViewRows } from "./deleted-stretches.ts";
 import type { ScanPace } from "./scan-pace.ts";
@@ -71,7 +71,7 @@ export interface ReadViewEnds {
 export class ReadView {
   readonly sources: ReadViewSources;
   readonly signal: AbortSignal | undefined;
-  readonly view: StoreManifestView;
+  readonly view: ItemStoreManifestView;
   readonly version: bigint;
   /**
    * The read cache's logical time (stamp) when this snapshot was captured. A snapshot of another store or of followed

@@ -10,12 +10,12 @@
 import type { Cancel } from "@holdfast/environment";
 import type { KeyRange } from "@holdfast/wire-format";
 import { leadingKeys, runOf } from "../keys/lock-ranges.ts";
+import type { HeldLocks } from "../ports/item-store-ports.ts";
 import { SCAN_PAGE_ITEMS_MAX } from "../reading/page.ts";
 import type { ScanItem } from "../types/items.ts";
 import { OperateOutcome } from "../ports/served-messages.ts";
 import type { Call, Route } from "../routing/router.ts";
 import { releaseAll } from "../writing/submit.ts";
-import type { HeldLocks } from "../ports/store-ports.ts";
 import { rest } from "../keys/key-ranges.ts";
 import type { Spans } from "../routing/spans.ts";
 import { ReadViewTaker } from "./read-view-taker.ts";

@@ -5,8 +5,8 @@
 import { type Cancel, cancellable, visible, warnProgrammer } from "@holdfast/environment/internal";
 import type { SegmentRef } from "@holdfast/segment";
 import { compareBytes, type KeyRange, rangesOverlap } from "@holdfast/wire-format/internal";
-import type { StoreManifestView, StorePorts } from "../ports/store-ports.ts";
 import { hullOf } from "../keys/key-ranges.ts";
+import type { ItemStoreManifestView, StorePorts } from "../ports/item-store-ports.ts";
 
 /**
  * Segments stay spared for this time after their last scan, so that scans in direct succession cost one message. It must
@@ -33,7 +33,7 @@ export interface SparedHold {
 }
 
 interface Entry {
-  readonly view: StoreManifestView;
+  readonly view: ItemStoreManifestView;
   readonly range: KeyRange;
   readonly refs: readonly SegmentRef[];
   isWhole: Promise<boolean>;
@@ -63,7 +63,7 @@ export class SparedSegments {
    * the reader is garbage-collected.
    */
   async hold(
-    reader: { readonly view: StoreManifestView },
+    reader: { readonly view: ItemStoreManifestView },
     range: KeyRange,
     signal: AbortSignal | undefined,
     line?: string,
@@ -88,7 +88,7 @@ export class SparedSegments {
     this.#cancelSweep?.();
   }
 
-  #entryFor(view: StoreManifestView, wanted: KeyRange): Entry {
+  #entryFor(view: ItemStoreManifestView, wanted: KeyRange): Entry {
     let range = wanted;
     for (const entry of this.#entries) {
       if (entry.view !== view || !rangesOverlap(entry.range, wanted)) continue;

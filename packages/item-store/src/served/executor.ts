@@ -10,6 +10,7 @@ import type { LockMode } from "@holdfast/lock-protocol";
 import { hasLifetime, readLifetime } from "@holdfast/segment/internal";
 import type { Key, KeyRange } from "@holdfast/wire-format";
 import type { Publisher } from "../following/publisher.ts";
+import type { HeldLocks } from "../ports/item-store-ports.ts";
 import {
   type OutcomeSlot,
   ownerOfSlot,
@@ -30,7 +31,6 @@ import { type Lookup, UNKNOWN } from "../caching/read-cache.ts";
 import { firstPage } from "../scans/scan.ts";
 import { holdAt, spansOf } from "../transactions/range-reads.ts";
 import { acquireAll, checkedSizeBytes, releaseAll, tryAcquireAll, want } from "../writing/submit.ts";
-import type { HeldLocks } from "../ports/store-ports.ts";
 import { incremented } from "../transactions/counter-steps.ts";
 import { keyName, rangeNames } from "../keys/key-names.ts";
 import { ALL_KEYS, hullOf } from "../keys/key-ranges.ts";

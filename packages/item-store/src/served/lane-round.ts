@@ -10,9 +10,9 @@ import { itemSizeBytes } from "../journal/journal-format.ts";
 import { keyName } from "../keys/key-names.ts";
 import type { CachedRange } from "../keys/lock-ranges.ts";
 import type { OperationCaller } from "../ports/executor-port.ts";
+import type { ItemStoreLockHold } from "../ports/item-store-ports.ts";
 import { encodeVerdicts, type LaneCall, type LaneRequest, type LaneVerdict } from "../ports/lane-frames.ts";
 import { slotItem } from "../ports/outcome-slots.ts";
-import type { StoreLockHold } from "../ports/store-ports.ts";
 import type { ExecutorSources } from "./executor-sources.ts";
 import { LOGGED_GROWTH } from "./rounds.ts";
 import { incremented } from "../transactions/counter-steps.ts";
@@ -40,7 +40,7 @@ const CALL_GROWTH_BYTES = 128;
 /** The calls of the lane that are committed together as one transaction. */
 export class LaneRound {
   readonly #sources: LaneRoundSources;
-  readonly #held: Map<CachedRange, StoreLockHold> = new Map();
+  readonly #held: Map<CachedRange, ItemStoreLockHold> = new Map();
   readonly #operations: Operation[] = [];
   readonly #seqs: bigint[] = [];
   readonly #bytesMax: number;

@@ -10,6 +10,7 @@
 import { HoldfastError, settling } from "@holdfast/environment/internal";
 import type { Key } from "@holdfast/wire-format";
 import { CommitQueueFullError, StoreClosedError, ValueTooLongError } from "../errors/store-errors.ts";
+import type { HeldLocks } from "../ports/item-store-ports.ts";
 import { ReadViewTaker } from "../scans/read-view-taker.ts";
 import { GROUP_BYTES_MAX } from "../writing/group-commit.ts";
 import type { Operation, RangeRead } from "../types/operation.ts";
@@ -19,7 +20,6 @@ import { isSameValue } from "../reading/one-moment.ts";
 import { type Lookup, UNKNOWN } from "../caching/read-cache.ts";
 import { isShortOfSpace } from "../flushing/shortage.ts";
 import { submit } from "../writing/submit.ts";
-import type { HeldLocks } from "../ports/store-ports.ts";
 import { findChanged } from "../transactions/range-reads.ts";
 import type { TransactionSources } from "../transactions/transaction.ts";
 import { findWritten, type Watcher } from "../transactions/conflicts.ts";

@@ -14,10 +14,10 @@ import { LONG_VALUE_BYTES_MAX } from "@holdfast/segment/internal";
 import { checkKey, copyRange, type Key } from "@holdfast/wire-format/internal";
 import { CACHE_BYTES_MIN } from "../caching/read-cache-pool.ts";
 import { copyOf } from "../handles/dataset-port.ts";
-import type { ItemStoreOptions } from "./store-options.ts";
 import { JOURNAL_HALF_BLOCKS_MAX, JOURNAL_HALF_BLOCKS_MIN } from "../journal/journal.ts";
 import type { ScanOptions } from "../scans/scan.ts";
 import type { LivingTransaction, TrustingTransaction } from "../transactions/transaction.ts";
+import type { ItemStoreOptions } from "./item-store-options.ts";
 
 const SCAN_OPTIONS: OptionChecks<ScanOptions> = {
   isReverse: checkBoolean,

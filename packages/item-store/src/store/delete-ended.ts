@@ -12,7 +12,7 @@ import { SHIPPED_BYTES_MAX } from "../ports/served-messages.ts";
 import type { Transaction } from "../transactions/transaction.ts";
 import { type Ends, hasEnded } from "../lifetimes/lifetimes.ts";
 import { BATCH_KEY_BYTES } from "../types/operation.ts";
-import type { LiveStore } from "../handles/stores.ts";
+import type { LiveItemStore } from "../handles/stores.ts";
 
 /** The maximum bytes of values that one transaction reads, so that it is small enough to send to the server. */
 const BATCH_VALUE_BYTES = SHIPPED_BYTES_MAX / 4;
@@ -22,7 +22,7 @@ const BATCHES_AT_ONCE = 8;
 
 /** The store and the dataset in which expired items are deleted. */
 export interface Deleting {
-  readonly store: Pick<LiveStore, "view" | "transaction">;
+  readonly store: Pick<LiveItemStore, "view" | "transaction">;
   readonly life: DatasetExistence | undefined;
   readonly ends: Ends;
   readonly signal: AbortSignal;

@@ -21,6 +21,7 @@ import {
 import { LOCK_MODE_NUMBERS, type LockMode } from "@holdfast/lock-protocol/internal";
 import { checkKey, copyRange, type Key, type KeyRange } from "@holdfast/wire-format/internal";
 import { isSmallVolume } from "../caching/read-cache-budget.ts";
+import type { HeldLocks, ItemStoreManifestView, StorePorts } from "../ports/item-store-ports.ts";
 import type { LaneCall, LaneVerdict } from "../ports/lane-frames.ts";
 import { type ReadViewReader, takeReadViewReader } from "../transactions/read-view-reader.ts";
 import { checkStoreOptions, guardedTransaction, ownScanOptions } from "./arguments.ts";
@@ -31,6 +32,8 @@ import { IdPools } from "../handles/id-pools.ts";
 import { OutcomeUnknownError, StoreClosedError } from "../errors/store-errors.ts";
 import type { Operation } from "../types/operation.ts";
 import { Lifetimes } from "../lifetimes/lifetimes.ts";
+import type { ItemStoreOptions } from "./item-store-options.ts";
+import { ItemStoreParts } from "./item-store-parts.ts";
 import { Reaper } from "./reaper.ts";
 import type { CachedRange } from "../keys/lock-ranges.ts";
 import { ASCII_END } from "../keys/text-key.ts";
@@ -38,7 +41,6 @@ import type { DatasetKeys } from "../keys/user-key.ts";
 import type { ScanItem } from "../types/items.ts";
 import { Past } from "../past/past.ts";
 import { PastItems } from "../past/past-items.ts";
-import type { HeldLocks, StoreManifestView, StorePorts } from "../ports/store-ports.ts";
 import { Wakes } from "../routing/wakes.ts";
 import { type Lookup, UNKNOWN } from "../caching/read-cache.ts";
 import type { Receipt } from "../ports/receipt.ts";
@@ -53,10 +55,8 @@ import type {
   TrustingTransaction,
 } from "../transactions/transaction.ts";
 import { LogReader } from "../watch/log-reader.ts";
-import type { ItemStoreOptions } from "./store-options.ts";
-import { StoreParts } from "./store-parts.ts";
 import { ownOperations } from "../handles/own-operations.ts";
-import type { LiveStore } from "../handles/stores.ts";
+import type { LiveItemStore } from "../handles/stores.ts";
 
 /** Cached reads yield to the event loop after this many, so that a tight loop of them cannot block a lock's revocation. */
 const WARM_READS_PER_ITERATION = 1000;
@@ -78,7 +78,7 @@ export interface ItemStoreStats {
  *
  * Arguments are copied before a call returns, and results are copies, so callers may change their arrays.
  */
-export class ItemStore implements LiveStore {
+export class ItemStore implements LiveItemStore {
   /** Tells a {@link Dataset} that this is the store of a member. */
   readonly isLive = true;
   /** Prevents writes from overlapping with the destruction of their dataset. Used by {@link Catalog}. */
@@ -101,7 +101,7 @@ export class ItemStore implements LiveStore {
    */
   readonly wakes: Wakes;
   readonly #ports: StorePorts;
-  readonly #parts: StoreParts;
+  readonly #parts: ItemStoreParts;
   #failure: unknown;
   #closing: Promise<void> | undefined;
   #isClosed = false;
@@ -114,7 +114,7 @@ export class ItemStore implements LiveStore {
     this.directory = ports.directory;
     this.wakes = new Wakes(ports.server);
     this.gates = new DatasetGates({ locks: ports.locks, settled: () => this.settled() });
-    const parts = new StoreParts(ports, options, {
+    const parts = new ItemStoreParts(ports, options, {
       check: () => this.#check(),
       checkFailure: () => this.#checkFailure(),
       checkEnded: () => this.#checkEnded(),
@@ -438,7 +438,7 @@ export class ItemStore implements LiveStore {
    * Asks the server to postpone reusing the segments that another reader's `manifest` lists in `range`, until the
    * request is cancelled or `manifest` is garbage-collected.
    */
-  async spare(manifest: { readonly view: StoreManifestView }, range: KeyRange): Promise<Cancel> {
+  async spare(manifest: { readonly view: ItemStoreManifestView }, range: KeyRange): Promise<Cancel> {
     this.#check();
     return (await this.#parts.spared.hold(manifest, range, undefined)).release;
   }

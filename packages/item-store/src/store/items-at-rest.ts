@@ -17,12 +17,12 @@ import type { Key, KeyRange } from "@holdfast/wire-format";
 import { ReadCacheBudget } from "../caching/read-cache-budget.ts";
 import { ManifestDamagedError, ScanExpiredError } from "../errors/store-errors.ts";
 import { Lifetimes } from "../lifetimes/lifetimes.ts";
+import type { ItemStoreManifestView } from "../ports/item-store-ports.ts";
 import { type Page, readPage } from "../reading/page.ts";
 import type { ScanItem } from "../types/items.ts";
 import { Past } from "../past/past.ts";
 import { PastItems } from "../past/past-items.ts";
 import type { PastPorts } from "../ports/past-ports.ts";
-import type { StoreManifestView } from "../ports/store-ports.ts";
 import type { ScanOptions } from "../scans/scan.ts";
 import { ScanPace } from "../scans/scan-pace.ts";
 import { SegmentLookup } from "../reading/segment-lookup.ts";
@@ -32,7 +32,7 @@ export interface ItemsAtRestOptions {
   readonly device: BlockDevice;
   readonly fsid: bigint;
   readonly clock: Clock;
-  readonly manifest: { readonly version: bigint; readonly view: StoreManifestView };
+  readonly manifest: { readonly version: bigint; readonly view: ItemStoreManifestView };
   /** The caches to use, which the caller closes. By default, private caches are created. */
   readonly budget?: ReadCacheBudget | undefined;
   /** Without this port, snapshots cannot be read. */

@@ -13,15 +13,15 @@ import { DatasetDestroyedError, isWriteBan, writeBanOf } from "../errors/dataset
 import { MAIN_DATASET } from "../keys/dataset-names.ts";
 import { existenceOf } from "../handles/existence.ts";
 import type { ItemTable } from "../memtable/item-table.ts";
+import type { StorePorts } from "../ports/item-store-ports.ts";
 import type { OpenSegments } from "../reading/open-segments.ts";
-import type { StorePorts } from "../ports/store-ports.ts";
 import { ALL_KEYS } from "../keys/key-ranges.ts";
 import { datasetOf, hasUserKey, USER_KEY_OFFSET } from "../keys/user-key.ts";
 import { SegmentExpiryIndex, TableExpiryIndex } from "./expiry-indexes.ts";
 import { deleteEnded } from "./delete-ended.ts";
 import type { Ends, Lifetimes } from "../lifetimes/lifetimes.ts";
 import type { LifetimePorts } from "../types/lifetimes.ts";
-import type { LiveStore } from "../handles/stores.ts";
+import type { LiveItemStore } from "../handles/stores.ts";
 
 /** The shortest pause between two rounds. Items that expire within it share locks and commits. */
 const ROUND_MS = 250;
@@ -52,7 +52,7 @@ const ROUND_KEYS = 8192;
 
 /** The dependencies of a {@link Reaper}. */
 export interface ReaperSources {
-  readonly store: LiveStore;
+  readonly store: LiveItemStore;
   readonly ports: Pick<StorePorts, "clock" | "random" | "manifest" | "refreshManifest">;
   readonly member: LifetimePorts;
   readonly lifetimes: Lifetimes;

@@ -7,13 +7,13 @@ import { hasLifetime, type Lifetime, LIFETIME_BYTES, readLifetime } from "@holdf
 import type { Key, KeyRange } from "@holdfast/wire-format";
 import { ScanExpiredError } from "../errors/store-errors.ts";
 import type { Following } from "../following/following.ts";
+import type { ItemStoreLockHold } from "../ports/item-store-ports.ts";
 import type { Durability, Operation, RangeRead } from "../types/operation.ts";
 import { hasEnded } from "../lifetimes/lifetimes.ts";
 import { AliveTally, outlasts } from "../lifetimes/seen-alive.ts";
 import type { CachedRange } from "../keys/lock-ranges.ts";
 import type { PastRead } from "../reading/one-moment.ts";
 import type { ScanItem } from "../types/items.ts";
-import type { StoreLockHold } from "../ports/store-ports.ts";
 import { type Lookup, UNKNOWN } from "../caching/read-cache.ts";
 import { scanPages } from "../scans/scan.ts";
 import { inSameReadView, Walk } from "../scans/walk.ts";
@@ -229,7 +229,7 @@ export class Body implements TrustingTransaction, Watcher {
   async #load(name: string, key: Key, range: CachedRange): Promise<PastRead> {
     const { router, reads, follower, watches } = this.#sources;
     const { lasting } = this.#given;
-    let hold: Pick<StoreLockHold, "release"> | undefined;
+    let hold: Pick<ItemStoreLockHold, "release"> | undefined;
     try {
       const readView = lasting?.covering(range.range);
       if (readView !== undefined) {

@@ -17,6 +17,7 @@
  */
 import type { LockMode } from "@holdfast/lock-protocol";
 import type { KeyRange } from "@holdfast/wire-format";
+import type { HeldLocks } from "../ports/item-store-ports.ts";
 import { ReadViewTaker } from "../scans/read-view-taker.ts";
 import type { Operation, RangeRead } from "../types/operation.ts";
 import type { DeadlineCheck } from "../lifetimes/deadlines.ts";
@@ -28,7 +29,6 @@ import { isSameValue, type PastRead, readAtOneMoment } from "../reading/one-mome
 import { OperateOutcome, type ShipmentResult } from "../ports/served-messages.ts";
 import type { Call } from "../routing/router.ts";
 import { checkedSizeBytes, releaseAll, submit, want } from "../writing/submit.ts";
-import type { HeldLocks } from "../ports/store-ports.ts";
 import { keyName, rangeName } from "../keys/key-names.ts";
 import type { Body, Given } from "./body.ts";
 import { findChanged, holdAt, readAt, spansOf } from "./range-reads.ts";

@@ -25,17 +25,17 @@ export interface RollbackOptions extends CloneOptions {
 }
 
 /** An item or a deletion, under a key of the store. */
-export interface RunItem {
+export interface SortedRunItem {
   readonly key: Key;
   readonly value: Uint8Array | undefined;
 }
 
 /** Receives the sorted items (the run) of a rollback or a clone. */
-export interface RunSink {
+export interface SortedRunSink {
   /** The id of the dataset, which is part of every key in the run. */
   readonly dataset: bigint;
   /** Adds items, which must be in ascending key order. */
-  write(items: Iterable<RunItem>): Promise<void>;
+  write(items: Iterable<SortedRunItem>): Promise<void>;
 }
 
 /** A rollback or a clone. */
@@ -48,5 +48,5 @@ export interface Restore {
   readonly isDemotion: boolean;
   readonly signal: AbortSignal | undefined;
   /** Writes the run. In a rollback, the manifest already has all writes to the dataset at this point, and no further writes follow. */
-  readonly fill: (sink: RunSink) => Promise<void>;
+  readonly fill: (sink: SortedRunSink) => Promise<void>;
 }

@@ -8,11 +8,11 @@ import type { LockMode } from "@holdfast/lock-protocol";
 import type { Key } from "@holdfast/wire-format";
 import { datasetOfItemLock } from "../keys/dataset-locks.ts";
 import { TransactionTooLargeError } from "../errors/store-errors.ts";
+import type { HeldLocks, ItemStoreLockHold, StorePorts } from "../ports/item-store-ports.ts";
 import { SERVED_ZONE } from "../ports/outcome-slots.ts";
 import type { Operation } from "../types/operation.ts";
 import { itemSizeBytes, JournalEntryHeader, LOGGED_ENTRY_BYTES_MAX } from "../journal/journal-format.ts";
 import type { CachedRange, LockRanges } from "../keys/lock-ranges.ts";
-import type { HeldLocks, StoreLockHold, StorePorts } from "../ports/store-ports.ts";
 import { acquireAll, type LockedTransaction, releaseAll } from "../writing/submit.ts";
 import { datasetOf, hasUserKey, userKeyBytes } from "../keys/user-key.ts";
 import { LOG_ZONE, type LoggedChange, logKey, LogRow, rowsOf } from "./log-format.ts";
@@ -65,7 +65,7 @@ export class LogWriter {
   }
 
   /** Like {@link lock}, from the cache. Undefined, with nothing held, if that would need a wait. */
-  tryLock(wanted: Wanted, held: Map<CachedRange, StoreLockHold>): HeldLocks | undefined {
+  tryLock(wanted: Wanted, held: Map<CachedRange, ItemStoreLockHold>): HeldLocks | undefined {
     for (const log of this.#logsOf(wanted).keys()) {
       const hold = this.#ports.locks.tryAcquire(log.range, "write");
       if (hold === undefined) {
@@ -78,7 +78,7 @@ export class LogWriter {
   }
 
   /** Adds the cached lock of the log that writes to `range` need, if there is one and `held` lacks it. False if that would need a wait. */
-  tryLockFor(range: CachedRange, held: Map<CachedRange, StoreLockHold>): boolean {
+  tryLockFor(range: CachedRange, held: Map<CachedRange, ItemStoreLockHold>): boolean {
     if ((this.#ports.watch?.watched().size ?? 0) === 0) return true;
     const [log] = this.#logsOf(new Map([[range, "write"]])).keys();
     if (log === undefined || held.has(log)) return true;
@@ -179,7 +179,7 @@ export class LogWriter {
    * Wraps a log's lock so that its release calls `onChange`. A write releases its locks when it is applied, even if it
    * was cancelled.
    */
-  #announcing({ range }: CachedRange, hold: StoreLockHold): StoreLockHold {
+  #announcing({ range }: CachedRange, hold: ItemStoreLockHold): ItemStoreLockHold {
     return {
       writeSeq: hold.writeSeq,
       release: () => {

@@ -27,11 +27,11 @@ import {
 import { hasLifetime } from "@holdfast/segment/internal";
 import type { BlockWait } from "../flushing/block-wait.ts";
 import { CommitQueueFullError } from "../errors/store-errors.ts";
+import type { HeldLocks, ItemStorePool } from "../ports/item-store-ports.ts";
 import { HoldUp } from "./hold-up.ts";
 import type { Journal } from "../journal/journal.ts";
 import type { EntrySize, Memtables } from "../flushing/memtables.ts";
 import { overtakers } from "./overtaking.ts";
-import type { HeldLocks, StorePool } from "../ports/store-ports.ts";
 import { type JournalEnd, type Receipt, wasReplayed } from "../ports/receipt.ts";
 import { isShortOfSpace } from "../flushing/shortage.ts";
 import type { Operation } from "../types/operation.ts";
@@ -82,7 +82,7 @@ export interface GroupCommitOptions {
   /** Held for each group, so that other holders never see a group half applied. */
   readonly commitMutex: Mutex;
   readonly clock: Clock;
-  readonly space: StorePool;
+  readonly space: ItemStorePool;
   readonly queueBytesMax: number;
   checkCommitted(): Promise<void>;
   /** True while relaxed writes need not wait for the device. Default: never. */

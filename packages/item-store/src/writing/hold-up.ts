@@ -7,7 +7,7 @@
  */
 import type { Clock } from "@holdfast/environment";
 import type { BlockWait } from "../flushing/block-wait.ts";
-import type { StorePool } from "../ports/store-ports.ts";
+import type { ItemStorePool } from "../ports/item-store-ports.ts";
 
 /** How long a shortage may hold up other calls, in milliseconds. Compaction frees what it can within this time, as a rule. */
 const HOLD_UP_MS_MAX = 2000;
@@ -21,12 +21,12 @@ const SHORTAGE_MEMORY_MS = 3000;
  */
 export class HoldUp {
   readonly #clock: Clock;
-  readonly #space: StorePool;
+  readonly #space: ItemStorePool;
   #sinceMs = 0;
   #lastMs = Number.NEGATIVE_INFINITY;
   #isAsking = false;
 
-  constructor(clock: Clock, space: StorePool) {
+  constructor(clock: Clock, space: ItemStorePool) {
     this.#clock = clock;
     this.#space = space;
   }

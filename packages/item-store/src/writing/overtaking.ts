@@ -5,8 +5,8 @@
  * order. Under each lock the order of the queue is kept.
  */
 import type { KeyRange } from "@holdfast/wire-format";
+import type { HeldLocks } from "../ports/item-store-ports.ts";
 import { keysOfSpan } from "../ports/span-names.ts";
-import type { HeldLocks } from "../ports/store-ports.ts";
 import { rangeName, rangeNames } from "../keys/key-names.ts";
 
 /** The maximum number of transactions that one search examines. The search is repeated for each group. */

@@ -7,11 +7,11 @@ import { covers, type LockMode } from "@holdfast/lock-protocol";
 import { LONG_VALUE_BYTES_MAX, STORED_VALUE_BYTES_MAX } from "@holdfast/segment/internal";
 import { KEY_BYTES, checkKey, compareBytes } from "@holdfast/wire-format/internal";
 import { TransactionTooLargeError, ValueTooLongError } from "../errors/store-errors.ts";
+import type { HeldLocks, ItemStoreLockHold, ItemStoreLocks } from "../ports/item-store-ports.ts";
 import type { GroupCommit, Submission } from "./group-commit.ts";
 import type { Operation } from "../types/operation.ts";
 import { ENTRY_MARGIN_BYTES, itemSizeBytes, JOURNAL_ENTRY_BYTES_MAX } from "../journal/journal-format.ts";
 import type { CachedRange } from "../keys/lock-ranges.ts";
-import type { HeldLocks, StoreLockHold, StoreLocks } from "../ports/store-ports.ts";
 
 /** Operations with their locks. */
 export interface LockedTransaction extends Pick<Submission, "operations" | "seqs" | "itemsBytes" | "lean"> {
@@ -64,11 +64,11 @@ export function want(wanted: Map<CachedRange, LockMode>, range: CachedRange, mod
  * @throws what the lock port throws; nothing is held then.
  */
 export async function acquireAll(
-  locks: StoreLocks,
+  locks: ItemStoreLocks,
   wanted: ReadonlyMap<CachedRange, LockMode>,
   signal: AbortSignal | undefined,
 ): Promise<HeldLocks> {
-  const held = new Map<CachedRange, StoreLockHold>();
+  const held = new Map<CachedRange, ItemStoreLockHold>();
   try {
     for (const [range, mode] of inKeyOrder(wanted)) {
       const hold = locks.tryAcquire(range.range, mode) ?? (await locks.acquire(range.range, mode, signal));
@@ -83,10 +83,10 @@ export async function acquireAll(
 
 /** Like {@link acquireAll}, but returns undefined unless all locks are cached. Nothing waits, so their order does not matter. */
 export function tryAcquireAll(
-  locks: StoreLocks,
+  locks: ItemStoreLocks,
   wanted: ReadonlyMap<CachedRange, LockMode>,
-): Map<CachedRange, StoreLockHold> | undefined {
-  const held = new Map<CachedRange, StoreLockHold>();
+): Map<CachedRange, ItemStoreLockHold> | undefined {
+  const held = new Map<CachedRange, ItemStoreLockHold>();
   for (const [range, mode] of wanted) {
     const hold = locks.tryAcquire(range.range, mode);
     if (hold === undefined) {

@@ -18,10 +18,10 @@ import {
   decodeVerdicts,
   encodeRequest,
   FrameReader,
+  type ItemStoreLane,
   LANE_SECRET_BYTES,
   type LaneRequest,
   type LaneVerdict,
-  type StoreLane,
   verdictsFor,
 } from "@holdfast/item-store/internal";
 import { CHALLENGE_FRAME_BYTES } from "@holdfast/net-reliable/internal";
@@ -57,7 +57,7 @@ interface Pending {
 }
 
 /** The member's end of the lane. */
-export class LaneLink implements StoreLane {
+export class LaneLink implements ItemStoreLane {
   readonly #options: LaneLinkOptions;
   #stream: ByteStream | undefined;
   /** The term of the server that has authenticated itself on `#stream`. */

@@ -4,12 +4,12 @@
  */
 import { type Deferred, deferred, type Logger } from "@holdfast/environment";
 import {
+  type ItemStoreServer,
   LOG_ZONE,
   OperateReply,
   OperateRequest,
   type OperationExecutor,
   SLOT_RANGE,
-  type StoreServer,
   WakeReply,
   WakeRequest,
 } from "@holdfast/item-store/internal";
@@ -29,7 +29,7 @@ export interface OperationLinkOptions {
 }
 
 /** The link of one member. */
-export class OperationLink implements StoreServer, OperationHost {
+export class OperationLink implements ItemStoreServer, OperationHost {
   readonly rid: bigint;
   server: NearServer | undefined;
   onDatasetDestroyed: () => void = () => {};

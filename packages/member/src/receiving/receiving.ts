@@ -25,7 +25,7 @@ import {
   TokenEpochReply,
 } from "@holdfast/volume/internal";
 import { explained } from "./errors.ts";
-import type { ReceivePorts } from "./run-session.ts";
+import type { ReceivePorts } from "./sorted-run-session.ts";
 import { StreamReceiver } from "./stream-receiver.ts";
 import type { PartialStream, ReceiveOptions, Receiver } from "@holdfast/volume-endpoint/internal";
 

@@ -13,13 +13,13 @@ import {
 import {
   checkStoredLength,
   DatasetKeys,
-  type RunItem,
+  type SortedRunItem,
   storedValueOf,
   userKeyBytes,
 } from "@holdfast/item-store/internal";
 import { RECEIVED_EPOCH_MAX, type ReceiveState } from "@holdfast/volume/internal";
 import { compareBytes, FIRST_KEY, type Key } from "@holdfast/wire-format/internal";
-import { type ReceiveCall, type ReceivePorts, RunSession } from "./run-session.ts";
+import { type ReceiveCall, type ReceivePorts, SortedRunSession } from "./sorted-run-session.ts";
 import type { AcceptOptions, ReceivedChange, Receiver } from "@holdfast/volume-endpoint/internal";
 import { withGrace } from "./with-grace.ts";
 
@@ -28,7 +28,7 @@ export class StreamReceiver implements Receiver {
   readonly after: Uint8Array | undefined;
   readonly #ports: ReceivePorts;
   readonly #call: ReceiveCall;
-  readonly #session: RunSession;
+  readonly #session: SortedRunSession;
   readonly #keys: DatasetKeys;
   readonly #mutex: Mutex = new Mutex();
   readonly #staged: Key | undefined;
@@ -40,7 +40,7 @@ export class StreamReceiver implements Receiver {
     this.after = state.after && userKeyBytes(state.after);
     this.#ports = ports;
     this.#call = call;
-    this.#session = new RunSession(ports, state, call);
+    this.#session = new SortedRunSession(ports, state, call);
     this.#keys = new DatasetKeys(state.dataset);
     this.#staged = state.after;
   }
@@ -95,7 +95,7 @@ export class StreamReceiver implements Receiver {
     return withGrace(this.#mutex.run(work), this.#call, this.#ports.clock);
   }
 
-  *#itemsOf(changes: readonly ReceivedChange[]): Generator<RunItem, void, void> {
+  *#itemsOf(changes: readonly ReceivedChange[]): Generator<SortedRunItem, void, void> {
     const valueBytesMax = this.#ports.valueBytesMax();
     for (const change of changes) {
       const key = this.#keys.key(change.key);

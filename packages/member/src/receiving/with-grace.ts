@@ -1,5 +1,5 @@
 import { type Cancel, CancelledError, type Clock, onAbort } from "@holdfast/environment/internal";
-import type { ReceiveCall } from "./run-session.ts";
+import type { ReceiveCall } from "./sorted-run-session.ts";
 
 /** How long a cancelled call waits for its clean-up: enough for a few commits. */
 const GRACE_MS = 2000;

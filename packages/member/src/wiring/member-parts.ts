@@ -41,6 +41,7 @@ import {
   VOLUME_FORMAT_HASH,
   VolumeGeometry,
 } from "@holdfast/volume/internal";
+import { MemberSortedRuns } from "../receiving/member-sorted-runs.ts";
 import type { OwnVote } from "../status/awaited-server.ts";
 import { CompactionWorker } from "../manifest/compaction-worker.ts";
 import { DamageLink } from "../manifest/damage-link.ts";
@@ -72,6 +73,7 @@ import { LockRelay } from "../locks/lock-relay.ts";
 import type { LockClientDriver } from "../link/locking.ts";
 import { createNamedLocks } from "../locks/named-locks.ts";
 import { HOLD_TIME_MS } from "../locks/hold-times.ts";
+import { MemberItemStorePorts } from "./item-store-ports.ts";
 import type { OpenMemberOptions } from "./member-options.ts";
 import { type Listening, openWitness } from "./member-socket.ts";
 import { MemberObjects } from "../stores/member-objects.ts";
@@ -79,10 +81,8 @@ import { Departure } from "./departure.ts";
 import { rescue, rescueOf } from "./rescue.ts";
 import { ServerRequests } from "./server-requests.ts";
 import { ServerSearch } from "./server-search.ts";
-import { MemberStorePorts } from "./store-ports.ts";
 import { Voting } from "./voting.ts";
 import { fetchReceipt } from "../receipts/fetch-receipt.ts";
-import { MemberRuns } from "../receiving/member-runs.ts";
 import type { Reign } from "../voter/reign.ts";
 import { Standby } from "../voter/standby.ts";
 import { restingConnection } from "./resting-connection.ts";
@@ -141,7 +141,7 @@ export class MemberParts {
   readonly search: ServerSearch;
   readonly voting: Voting;
   readonly departure: Departure;
-  readonly storePorts: MemberStorePorts = new MemberStorePorts(this);
+  readonly storePorts: MemberItemStorePorts = new MemberItemStorePorts(this);
   readonly #requests: ServerRequests = new ServerRequests(this);
   readonly rid: bigint;
   readonly superBlock: SuperBlock;
@@ -160,7 +160,7 @@ export class MemberParts {
   readonly notices: WriteNotices;
   readonly backup: BackupLink;
   readonly damage: DamageLink;
-  readonly runs: MemberRuns;
+  readonly runs: MemberSortedRuns;
   readonly sweeper: DatasetSweeper;
   readonly reign: Reign | undefined;
   readonly timing: MemberTiming;
@@ -300,7 +300,7 @@ export class MemberParts {
       writtenBytes: this.#writes.writtenBytes,
       mayRelax: () => this.store?.mayRelax() ?? false,
     });
-    this.runs = new MemberRuns({
+    this.runs = new MemberSortedRuns({
       ...common,
       directory: this.directory,
       doubtful: this.#writes.doubtful,

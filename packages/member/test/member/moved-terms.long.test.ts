@@ -11,7 +11,7 @@ import {
 } from "@holdfast/volume/internal";
 import { BlockHeader, BlockType } from "@holdfast/wire-format";
 import { expect, test } from "vitest";
-import { VolumeAtRest } from "../../src/resting/volume-at-rest.ts";
+import { VolumeAtRest } from "../../src/at-rest/volume-at-rest.ts";
 import { MemberWorld, type TestMember, textOf } from "../world/member-world.ts";
 
 const TERMS = 32;

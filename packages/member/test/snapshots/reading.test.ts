@@ -1,7 +1,7 @@
 import { readSuper, VOLUME_FORMAT_HASH } from "@holdfast/volume";
 import { expect, test } from "vitest";
+import { VolumeAtRest } from "../../src/at-rest/volume-at-rest.ts";
 import type { ScanOptions } from "../../src/index.ts";
-import { VolumeAtRest } from "../../src/resting/volume-at-rest.ts";
 import { textOf } from "../world/member-world.ts";
 import { listed, sleep, withPast, write } from "./past-rig.ts";
 

@@ -63,7 +63,7 @@ export interface WriterPorts {
 }
 
 /** One run of bytes to write. */
-export interface WriteJob {
+export interface ObjectWrite {
   readonly place: ObjectPlace;
   /** Where the first byte belongs in the object. */
   readonly offset: number;
@@ -99,7 +99,7 @@ interface OpenExtent {
 /** The writer of one job. */
 export class ObjectWriter {
   readonly #ports: WriterPorts;
-  readonly #job: WriteJob;
+  readonly #job: ObjectWrite;
   /** These promises never reject; they set `#failure`. */
   readonly #writes: Set<Promise<void>> = new Set();
   #recording: Promise<void> | undefined;
@@ -110,7 +110,7 @@ export class ObjectWriter {
   #doneBytes: number;
   #size: number | undefined;
 
-  constructor(ports: WriterPorts, job: WriteJob) {
+  constructor(ports: WriterPorts, job: ObjectWrite) {
     this.#ports = ports;
     this.#job = job;
     this.#size = job.size;

@@ -14,7 +14,7 @@ export class TaskTable {
   readonly #all: Set<Task> = new Set();
   readonly #byQuestion: Map<string, Task> = new Map();
   /** For each object, its missing runs in order. */
-  readonly #runs: Map<number, Run[]> = new Map();
+  readonly #runs: Map<number, TaskRange[]> = new Map();
 
   /** All tasks, oldest first. */
   get all(): ReadonlySet<Task> {
@@ -68,7 +68,7 @@ export class TaskTable {
   }
 }
 
-interface Run extends ByteRange {
+interface TaskRange extends ByteRange {
   readonly task: Task;
 }
 
@@ -76,11 +76,11 @@ function questionKey({ name, after }: Question): string {
   return JSON.stringify([name, after]);
 }
 
-function within(runs: readonly Run[], { start, end }: ByteRange): readonly Run[] {
+function within(runs: readonly TaskRange[], { start, end }: ByteRange): readonly TaskRange[] {
   return runs.slice(firstBeyond(runs, start), firstBeyond(runs, end) + 1).filter((run) => run.start < end);
 }
 
 /** The index of the first run that ends after `offset`. */
-function firstBeyond(runs: readonly Run[], offset: number): number {
+function firstBeyond(runs: readonly TaskRange[], offset: number): number {
   return partitionPoint(runs.length, (at) => (runs[at]?.end ?? Infinity) <= offset);
 }

@@ -32,7 +32,7 @@ export interface Call<Request, Reply> {
   readonly isBulk?: boolean;
   /** Counted for the answer while a read runs; 1 MiB by default. A read that may wait for an origin must not crowd out other calls. */
   readonly reserveBytes?: number;
-  /** True if a volume at rest can answer. The call then uses only a `RestingVolume`. */
+  /** True if a volume at rest can answer. The call then uses only a `ServedVolumeAtRest`. */
   readonly worksAtRest?: boolean;
   /** Its time grows with the data, so a command waits as long as a server answers. */
   readonly isLong?: boolean;

@@ -32,7 +32,10 @@ export interface ServedVolume extends Pick<
 }
 
 /** The part that a volume at rest has. */
-export type RestingVolume = Pick<ServedVolume, "dataset" | "datasetInfos" | "space" | "status" | "locks">;
+export type ServedVolumeAtRest = Pick<
+  ServedVolume,
+  "dataset" | "datasetInfos" | "space" | "status" | "locks"
+>;
 
 /** The parts of a member that are needed to serve clients with a key. */
 export type ServingMember = Pick<Member, "label" | "lockRelay" | "sessionOwners" | "ending">;

@@ -15,8 +15,8 @@ import { isAbsolute, join } from "node:path";
 import { hasCode } from "@holdfast/environment/internal";
 import { currentHost } from "@holdfast/host";
 import { FileError, UsageError } from "@holdfast/text";
-import { checkJobName, JOB_FIELDS, readJob, type ReplicationJob } from "./job.ts";
 import { type FieldPair, type Fields, readSettingsText, SettingsFile, startOf } from "../settings-file.ts";
+import { checkJobName, JOB_FIELDS, readJob, type ReplicationJob } from "./replication-job.ts";
 
 /** The default paths of the file. The user's own comes first. */
 export function defaultJobFiles(environment: NodeJS.ProcessEnv = process.env): readonly string[] {
@@ -28,7 +28,7 @@ export function defaultJobFiles(environment: NodeJS.ProcessEnv = process.env): r
 }
 
 /** A file with jobs. */
-export interface JobFile {
+export interface ReplicationJobFile {
   readonly path: string;
   readonly jobs: readonly ReplicationJob[];
 }
@@ -38,7 +38,7 @@ export interface JobFile {
  *
  * @throws UsageError with the line of the error; FileError if the file cannot be read.
  */
-export async function readJobFile(path: string | undefined): Promise<JobFile> {
+export async function readJobFile(path: string | undefined): Promise<ReplicationJobFile> {
   const places = path === undefined ? defaultJobFiles() : [path];
   for (const place of places) {
     try {

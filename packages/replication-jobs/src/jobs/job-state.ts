@@ -10,9 +10,9 @@ import { despiteHolds, isThere, rename, rm } from "@holdfast/host/internal";
 import type { OutcomeState } from "@holdfast/replication";
 import { FileError } from "@holdfast/text";
 import { tryLockFile } from "@holdfast/volume-node/light";
-import type { ReplicationJob } from "./job.ts";
 import { basesOfTargets, type KnownTarget, UNIDENTIFIED } from "./job-targets.ts";
-import type { JobReport } from "./run-job.ts";
+import type { ReplicationJob } from "./replication-job.ts";
+import type { ReplicationJobReport } from "./run-job.ts";
 
 /** A snapshot, for display. All times in this file are in milliseconds since 1970. */
 export interface KnownSnapshot {
@@ -42,7 +42,7 @@ export interface KnownDataset {
 }
 
 /** The stored state of a job. */
-export interface KnownJob {
+export interface KnownReplicationJob {
   /** Absent in the states of release 0.2, which have no `targets` and no `totals`. */
   readonly format?: typeof STATE_FORMAT;
   readonly job: string;
@@ -94,10 +94,11 @@ export function stateFolder(
 }
 
 /** Access to the stored states of the replication jobs in one folder. */
-export class JobStates {
+export class ReplicationJobStates {
   readonly #folder: string;
   /** The states last read, by path. A run asks again for each dataset that it prunes. */
-  readonly #read: Map<string, { readonly writtenNs: bigint; readonly known: KnownJob }> = new Map();
+  readonly #read: Map<string, { readonly writtenNs: bigint; readonly known: KnownReplicationJob }> =
+    new Map();
 
   constructor(folder: string) {
     this.#folder = folder;
@@ -117,7 +118,7 @@ export class JobStates {
   }
 
   /** Undefined if the job has no state. @throws {@link FileError} if its state cannot be read. */
-  async read(job: string): Promise<KnownJob | undefined> {
+  async read(job: string): Promise<KnownReplicationJob | undefined> {
     const path = this.#pathOf(job);
     try {
       const { mtimeNs: writtenNs } = await stat(path, { bigint: true });
@@ -140,7 +141,7 @@ export class JobStates {
   }
 
   /** All jobs that have a state, sorted by name. */
-  async readAll(): Promise<readonly KnownJob[]> {
+  async readAll(): Promise<readonly KnownReplicationJob[]> {
     let names: readonly string[];
     try {
       names = await readdir(this.#folder);
@@ -153,7 +154,7 @@ export class JobStates {
     return known.filter((job) => job !== undefined);
   }
 
-  async write(known: KnownJob): Promise<void> {
+  async write(known: KnownReplicationJob): Promise<void> {
     const path = this.#pathOf(known.job);
     // Only the process that has locked the job writes, so one temporary name is enough.
     const draft = `${path}.new`;
@@ -177,7 +178,7 @@ export class JobStates {
 const SUFFIX = ".json";
 
 /** Guids of the bases of these jobs' next transfers. */
-export function basesOf(jobs: readonly KnownJob[]): ReadonlySet<string> {
+export function basesOf(jobs: readonly KnownReplicationJob[]): ReadonlySet<string> {
   return new Set(jobs.flatMap((known) => basesOfTargets(targetsOf(known))));
 }
 
@@ -189,7 +190,7 @@ export function targetsOf({
   datasets,
   arrived,
   targets,
-}: KnownJob): readonly KnownTarget[] {
+}: KnownReplicationJob): readonly KnownTarget[] {
   if (targets !== undefined) return targets;
   const newest = datasets.flatMap(({ source, newest: base }) =>
     base === undefined ? [] : [[source, base.guid] as const],
@@ -199,12 +200,19 @@ export function targetsOf({
 }
 
 /** Returns a job's state with its list of targets replaced. */
-export function withTargets(known: KnownJob, targets: readonly KnownTarget[]): KnownJob {
+export function withTargets(
+  known: KnownReplicationJob,
+  targets: readonly KnownTarget[],
+): KnownReplicationJob {
   return { ...known, format: STATE_FORMAT, targets };
 }
 
 /** The state at the start of a run. The previous results stay until the run ends. */
-export function begun(job: ReplicationJob, before: KnownJob | undefined, nowMs: number): KnownJob {
+export function begun(
+  job: ReplicationJob,
+  before: KnownReplicationJob | undefined,
+  nowMs: number,
+): KnownReplicationJob {
   const { succeededMs, datasets = [], arrived, totals } = before ?? {};
   return {
     job: job.name,
@@ -223,16 +231,16 @@ export function begun(job: ReplicationJob, before: KnownJob | undefined, nowMs: 
 }
 
 /** True if the process of the last run is known to have died before the run ended. */
-export function wasKilled({ runner }: KnownJob): boolean {
+export function wasKilled({ runner }: KnownReplicationJob): boolean {
   return runner?.host === hostname() && !isThere(runner.pid);
 }
 
 /** The state after a run, from its report or its error. */
 export function ended(
-  { runner: _runner, ...known }: KnownJob,
-  result: JobReport | Error,
+  { runner: _runner, ...known }: KnownReplicationJob,
+  result: ReplicationJobReport | Error,
   nowMs: number,
-): KnownJob {
+): KnownReplicationJob {
   const { runsCount = 0, failuresCount = 0, bytes = 0 } = known.totals ?? {};
   const totals = {
     runsCount: runsCount + 1,
@@ -274,9 +282,9 @@ function toKnown({ guid, name, createdMs }: KnownSnapshot): KnownSnapshot {
   return { guid, name, createdMs };
 }
 
-function isKnownJob(value: unknown): value is KnownJob {
+function isKnownJob(value: unknown): value is KnownReplicationJob {
   if (typeof value !== "object" || value === null) return false;
-  const { job, startedMs, datasets, targets = [] } = value as Partial<KnownJob>;
+  const { job, startedMs, datasets, targets = [] } = value as Partial<KnownReplicationJob>;
   const hasTargets = Array.isArray(targets) && targets.every(isKnownTarget);
   return typeof job === "string" && typeof startedMs === "number" && Array.isArray(datasets) && hasTargets;
 }

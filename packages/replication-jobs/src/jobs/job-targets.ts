@@ -7,8 +7,8 @@
  */
 import { type DatasetState, HoldfastError, suggestedCommand } from "@holdfast/environment";
 import { cursorName } from "@holdfast/volume-node/light";
-import type { ReplicationJob } from "./job.ts";
 import type { TargetMount } from "../sides/target-mount.ts";
+import type { ReplicationJob } from "./replication-job.ts";
 
 /** One target of a job. */
 export interface KnownTarget {
@@ -63,7 +63,7 @@ export class TargetAbsentError extends HoldfastError<
 }
 
 /** The targets of a job, as one run reads and updates them. */
-export class JobTargets {
+export class ReplicationJobTargets {
   readonly #job: ReplicationJob;
   /** Least recently used first. */
   #others: readonly KnownTarget[];

@@ -1,6 +1,6 @@
 /* A job between volumes as a command line, for advice. */
 import { pathOperand } from "@holdfast/environment/internal";
-import type { ReplicationJob } from "./job.ts";
+import type { ReplicationJob } from "./replication-job.ts";
 
 /** The two sides, then the options that decide what is sent and how the sides are reached. */
 export function jobWords(job: ReplicationJob): readonly string[] {

@@ -5,8 +5,8 @@
 import type { DatasetEndpoint, DatasetState } from "@holdfast/environment";
 import { SNAPSHOTS_MAX } from "@holdfast/item-store/internal";
 import { namesText, planPruning, snapshotsOf, withPatience } from "@holdfast/replication/internal";
-import { isOwnSnapshot } from "./job.ts";
 import type { Pruner } from "./prune-dataset.ts";
+import { isOwnSnapshot } from "./replication-job.ts";
 import { listDatasets } from "./target-run.ts";
 
 /** The target loses no moment over two weeks of failed nightly runs. */

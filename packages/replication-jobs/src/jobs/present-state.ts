@@ -4,7 +4,7 @@
  */
 import type { DatasetState } from "@holdfast/environment";
 import { parseKeepRules } from "@holdfast/replication/internal";
-import { isOwnSnapshot, type ReplicationJob } from "./job.ts";
+import { isOwnSnapshot, type ReplicationJob } from "./replication-job.ts";
 
 /** Differs from the prefix of `--snapshot`, so that a run without options never prunes the history of another job. */
 const COPY_PREFIX = "holdfast-copy";

@@ -12,7 +12,7 @@ import {
   changeDataset,
   withPatience,
 } from "@holdfast/replication/internal";
-import { isOwnSnapshot, type ReplicationJob } from "./job.ts";
+import { isOwnSnapshot, type ReplicationJob } from "./replication-job.ts";
 
 /** The job to prune, and the context of its run. */
 export interface Pruner {

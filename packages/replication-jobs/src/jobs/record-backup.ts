@@ -6,7 +6,7 @@ import {
   snapshotsOf,
   withPatience,
 } from "@holdfast/replication/internal";
-import type { ReplicationJob } from "./job.ts";
+import type { ReplicationJob } from "./replication-job.ts";
 import type { RunVolumes } from "./volume-run.ts";
 
 /** A run that has succeeded. */

@@ -4,10 +4,23 @@
  */
 import { HoldfastError, isError, messageOf } from "@holdfast/environment/internal";
 import type { ReplicationEvent } from "@holdfast/replication";
-import type { ReplicationJob } from "./job.ts";
-import { basesOf, begun, ended, type JobStates, type KnownJob, targetsOf, withTargets } from "./job-state.ts";
-import { JobTargets, UNIDENTIFIED } from "./job-targets.ts";
-import { type JobPorts, type JobReport, type JobRunOptions, runJob } from "./run-job.ts";
+import {
+  basesOf,
+  begun,
+  ended,
+  type KnownReplicationJob,
+  type ReplicationJobStates,
+  targetsOf,
+  withTargets,
+} from "./job-state.ts";
+import { ReplicationJobTargets, UNIDENTIFIED } from "./job-targets.ts";
+import type { ReplicationJob } from "./replication-job.ts";
+import {
+  type ReplicationJobPorts,
+  type ReplicationJobReport,
+  type ReplicationJobRunOptions,
+  runJob,
+} from "./run-job.ts";
 
 /** Another process runs this job. */
 export class JobBusyError extends HoldfastError<"ERR_HOLDFAST_REPLICATION_BUSY", { readonly job: string }> {
@@ -24,27 +37,27 @@ export class JobBusyError extends HoldfastError<"ERR_HOLDFAST_REPLICATION_BUSY",
 }
 
 /** Options of the run, and the store for its state. */
-export interface RecordedRunOptions extends JobRunOptions {
-  readonly states: JobStates;
+export interface RecordedRunOptions extends ReplicationJobRunOptions {
+  readonly states: ReplicationJobStates;
   readonly warn: (message: string) => void;
 }
 
 /** Runs a job once, as {@link runJob} does. @throws {@link JobBusyError}, and whatever that throws. */
 export async function recordRun(
   job: ReplicationJob,
-  ports: JobPorts,
+  ports: ReplicationJobPorts,
   options: RecordedRunOptions,
-): Promise<JobReport> {
+): Promise<ReplicationJobReport> {
   const { states, warn } = options;
-  const run = (targets: JobTargets, onEvent = options.onEvent): Promise<JobReport> =>
+  const run = (targets: ReplicationJobTargets, onEvent = options.onEvent): Promise<ReplicationJobReport> =>
     runJob(job, ports, { ...options, targets, onEvent, neededGuids: () => needed(job, states) });
-  const read = (): Promise<KnownJob | undefined> =>
+  const read = (): Promise<KnownReplicationJob | undefined> =>
     states.read(job.name).catch((error: unknown) => {
       warn(messageOf(error));
       return undefined;
     });
-  const targetsIn = (known: KnownJob | undefined): JobTargets =>
-    new JobTargets(job, known === undefined ? [] : targetsOf(known));
+  const targetsIn = (known: KnownReplicationJob | undefined): ReplicationJobTargets =>
+    new ReplicationJobTargets(job, known === undefined ? [] : targetsOf(known));
   // A dry run changes nothing, so it is not recorded.
   if (options.isDryRun) return run(targetsIn(await read()));
   const lock = await states.lock(job.name).catch((error: unknown) => {
@@ -58,7 +71,7 @@ export async function recordRun(
     const { clock } = ports;
     const before = await read();
     const targets = targetsIn(before);
-    const keep = (known: KnownJob): Promise<void> =>
+    const keep = (known: KnownReplicationJob): Promise<void> =>
       states.write(withTargets(known, targets.all)).catch((error: unknown) => warn(messageOf(error)));
     if (before !== undefined && isElsewhere(job, before))
       warn(
@@ -91,15 +104,19 @@ export async function recordRun(
  * source. Snapshots that arrive during one write go into the next.
  */
 class Arrivals {
-  known: KnownJob;
+  known: KnownReplicationJob;
   /** Resolves when all is written; never rejects. */
   written: Promise<void> = Promise.resolve();
-  readonly #keep: (known: KnownJob) => Promise<void>;
-  readonly #targets: JobTargets;
+  readonly #keep: (known: KnownReplicationJob) => Promise<void>;
+  readonly #targets: ReplicationJobTargets;
   #isWaiting = false;
   #hasTarget = false;
 
-  constructor(known: KnownJob, targets: JobTargets, keep: (known: KnownJob) => Promise<void>) {
+  constructor(
+    known: KnownReplicationJob,
+    targets: ReplicationJobTargets,
+    keep: (known: KnownReplicationJob) => Promise<void>,
+  ) {
     this.known = known;
     this.#targets = targets;
     this.#keep = keep;
@@ -126,13 +143,13 @@ class Arrivals {
 }
 
 /** The bases of the other jobs of this host. An unreadable state might name more, so the run then fails instead of pruning. */
-async function needed(job: ReplicationJob, states: JobStates): Promise<ReadonlySet<string>> {
+async function needed(job: ReplicationJob, states: ReplicationJobStates): Promise<ReadonlySet<string>> {
   if (job.keepAtSource.length + job.keepAtTarget.length === 0) return new Set();
   return basesOf((await states.readAll()).filter((known) => known.job !== job.name));
 }
 
 /** The run itself reports a different target, if targets have an identity. */
-function isElsewhere(job: ReplicationJob, before: KnownJob): boolean {
+function isElsewhere(job: ReplicationJob, before: KnownReplicationJob): boolean {
   const isUnidentified = before.targets?.at(-1)?.id === UNIDENTIFIED;
   return before.source !== job.source.text || (isUnidentified && before.target !== job.target.text);
 }

@@ -18,8 +18,8 @@ import {
   snapshotsOf,
   withPatience,
 } from "@holdfast/replication/internal";
-import { isOwnSnapshot, type ReplicationJob } from "./job.ts";
 import type { SidePruning } from "./prune-dataset.ts";
+import { isOwnSnapshot, type ReplicationJob } from "./replication-job.ts";
 import type { RunVolume } from "./volume-run.ts";
 
 /** The end of the name of a replaced replica, with the time of its successor's first snapshot. */

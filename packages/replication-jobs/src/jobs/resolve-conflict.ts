@@ -17,7 +17,7 @@ import {
 import { nodeClock } from "@holdfast/platform-node";
 import { COPY_MARK, copyMarkOf, type DatasetVersion, encodeJson } from "@holdfast/environment/internal";
 import type { Volume } from "@holdfast/volume-node";
-import { snapshotName } from "./job.ts";
+import { snapshotName } from "./replication-job.ts";
 
 /** Items that one transaction deletes. */
 const DELETED_AT_ONCE = 256;

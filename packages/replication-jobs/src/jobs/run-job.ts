@@ -31,8 +31,7 @@ import {
 import { NotFoundError, UsageError, warningText } from "@holdfast/text";
 import { SNAPSHOTS_MAX } from "@holdfast/item-store/internal";
 import { chooseDatasets, type DatasetChoice } from "./dataset-rules.ts";
-import { DEFAULT_SNAPSHOT_PREFIX, type ReplicationJob, snapshotName } from "./job.ts";
-import { JobTargets, type SideListings } from "./job-targets.ts";
+import { ReplicationJobTargets, type SideListings } from "./job-targets.ts";
 import { jobWords } from "./job-words.ts";
 import { readKeyFile } from "../sides/key-file.ts";
 import type { SideOptions } from "../sides/open-side.ts";
@@ -41,6 +40,7 @@ import { copyingPresent, isCopySnapshot, keepingOneCopy, ONLY_READING } from "./
 import { renamingWarnings } from "./renamed-copies.ts";
 import { replicaNotes } from "./replica-notes.ts";
 import { type SideAddress, targetWithin } from "../sides/side-address.ts";
+import { DEFAULT_SNAPSHOT_PREFIX, type ReplicationJob, snapshotName } from "./replication-job.ts";
 import { takeSnapshots } from "./take-snapshots.ts";
 import { whichCopy } from "./target-copies.ts";
 import type { TargetMount } from "../sides/target-mount.ts";
@@ -66,14 +66,14 @@ import { isMomentLost, MOMENT_ATTEMPTS_MAX, type RunMoment } from "./whole-momen
 export type Side = DatasetSender & DatasetReceiver;
 
 /** The external dependencies of a run. */
-export interface JobPorts {
+export interface ReplicationJobPorts {
   readonly open: (address: SideAddress, options: SideOptions) => Promise<Side>;
   readonly clock: Clock;
   readonly mountOf?: (address: SideAddress) => Promise<TargetMount | undefined>;
 }
 
 /** How to run a job this time. */
-export interface JobRunOptions {
+export interface ReplicationJobRunOptions {
   /** Receives warnings as they occur. */
   readonly warn?: (message: string) => void;
   /** Plans only, and changes nothing. */
@@ -89,7 +89,7 @@ export interface JobRunOptions {
   /** Returns the guids of snapshots that other jobs need now. They are never destroyed. */
   readonly neededGuids?: () => Promise<ReadonlySet<string>>;
   /** The targets that the job has had. The run adds what it learns. */
-  readonly targets?: JobTargets;
+  readonly targets?: ReplicationJobTargets;
   /** Receives each event, with the name of its dataset. */
   readonly onEvent: (event: ReplicationEvent, dataset: string) => void;
 }
@@ -116,7 +116,7 @@ export interface DatasetResult {
 }
 
 /** How a run ended. */
-export interface JobReport {
+export interface ReplicationJobReport {
   readonly datasets: readonly DatasetResult[];
   /** True if all datasets are good, and there is no `failure`. */
   readonly isGood: boolean;
@@ -160,9 +160,9 @@ const GOOD: ReadonlySet<OutcomeState> = new Set(["in-sync", "replicated", "nothi
  */
 export async function runJob(
   job: ReplicationJob,
-  ports: JobPorts,
-  options: JobRunOptions,
-): Promise<JobReport> {
+  ports: ReplicationJobPorts,
+  options: ReplicationJobRunOptions,
+): Promise<ReplicationJobReport> {
   const { signal } = options;
   const { keyFile, sshProgram, remoteCommand, listen } = job.reach;
   const patience = { clock: ports.clock, stallMs: job.stallMs ?? STALL_MS, signal };
@@ -240,7 +240,7 @@ function isMistake(error: unknown): boolean {
 async function snapshotAlone(
   job: ReplicationJob,
   { source, patience }: Omit<RunMoment, "name">,
-  { isDryRun, makesSnapshots, neededGuids, targets, onSnapshots, warn = () => {} }: JobRunOptions,
+  { isDryRun, makesSnapshots, neededGuids, targets, onSnapshots, warn = () => {} }: ReplicationJobRunOptions,
 ): Promise<void> {
   if (job.snapshotPrefix === undefined || !makesSnapshots || isDryRun) return;
   const choice = chooseDatasets(job.rules, source);
@@ -271,14 +271,14 @@ class JobRun {
   #job: ReplicationJob;
   readonly #clock: Clock;
   readonly #patience: PatienceOptions;
-  readonly #options: JobRunOptions;
+  readonly #options: ReplicationJobRunOptions;
   /** The name of the snapshots that this run takes before it sends. */
   #snapshot: string | undefined;
   readonly #volumes: RunVolumes | undefined;
   readonly #source: WatchedListing<Side>;
   readonly #target: WatchedListing<Side>;
   readonly #choice: DatasetChoice;
-  readonly #targets: JobTargets;
+  readonly #targets: ReplicationJobTargets;
   /** If the target lies within the source's own tree of datasets: its path there. */
   readonly #copies: string | undefined;
   readonly #prunings: Map<string, Promise<readonly SidePruning[] | Error>> = new Map();
@@ -292,7 +292,7 @@ class JobRun {
   constructor(
     job: ReplicationJob,
     patience: PatienceOptions,
-    options: JobRunOptions,
+    options: ReplicationJobRunOptions,
     {
       source,
       target,
@@ -309,7 +309,7 @@ class JobRun {
     keepUnfinishedAt(job.source, this.#source.endpoint);
     keepUnfinishedAt(job.target, this.#target.endpoint);
     this.#choice = chooseDatasets(job.rules, source, target);
-    this.#targets = options.targets ?? new JobTargets(job, []);
+    this.#targets = options.targets ?? new ReplicationJobTargets(job, []);
     this.#volumes = volumes;
     this.#copies = volumes?.copies ?? targetWithin(job.source.address, job.target.address);
   }
@@ -326,7 +326,7 @@ class JobRun {
     return { id, mount };
   }
 
-  async run({ id, mount }: FoundTarget): Promise<JobReport> {
+  async run({ id, mount }: FoundTarget): Promise<ReplicationJobReport> {
     const { isDryRun, signal } = this.#options;
     const startedMs = this.#clock.now();
     if (this.#volumes !== undefined && this.#job.isSilentOnSnapshots)
@@ -530,7 +530,7 @@ class JobRun {
   }
 
   /** Makes a first run work without preparation: creates a missing target, and grows a small one. */
-  async #prepareVolumes(): Promise<JobReport["created"]> {
+  async #prepareVolumes(): Promise<ReplicationJobReport["created"]> {
     const volumes = this.#volumes;
     if (volumes === undefined) return undefined;
     if (this.#job.snapshots !== undefined) checkSelection(this.#job, await this.#chosenDatasets());
@@ -571,7 +571,7 @@ class JobRun {
   async #finishVolumes(
     { outcomes, volume }: ReplicationReport,
     datasets: readonly DatasetResult[],
-  ): Promise<Pick<JobReport, "warnings" | "volume">> {
+  ): Promise<Pick<ReplicationJobReport, "warnings" | "volume">> {
     const volumes = this.#volumes;
     if (volumes === undefined || volume === undefined) return { warnings: [] };
     const { deletedObjects, discards: _discards, ...told } = volume;

@@ -20,7 +20,7 @@ export interface Schedule {
 }
 
 /** Wakes jobs that wait for their next run. */
-export class JobAlarm {
+export class ReplicationJobAlarm {
   #isRung = false;
   #ring: Deferred<void> = deferred();
 
@@ -54,7 +54,7 @@ export class JobAlarm {
  */
 export async function repeat(
   schedule: Schedule,
-  alarm: JobAlarm,
+  alarm: ReplicationJobAlarm,
   task: (isRetry: boolean) => Promise<boolean>,
 ): Promise<void> {
   const { everyMs, clock, signal } = schedule;

@@ -15,7 +15,7 @@ import {
   endsWithin,
 } from "@holdfast/environment/internal";
 import { killGroup } from "@holdfast/host/internal";
-import type { ReplicationJob } from "./job.ts";
+import type { ReplicationJob } from "./replication-job.ts";
 
 /** The run whose snapshots are made. */
 export interface HookRun {

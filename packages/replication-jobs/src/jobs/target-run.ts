@@ -10,7 +10,7 @@ import {
 } from "@holdfast/environment/internal";
 import { changeDataset, type PatienceOptions, withPatience } from "@holdfast/replication/internal";
 import { targetId } from "@holdfast/volume-node/light";
-import { type JobTargets, UNIDENTIFIED } from "./job-targets.ts";
+import { type ReplicationJobTargets, UNIDENTIFIED } from "./job-targets.ts";
 import type { WatchedListing } from "./watched-listing.ts";
 
 /** Gets the id of a target. Undefined if its volume or pool does not exist. */
@@ -52,7 +52,7 @@ export function listDatasets(
 
 /** Removes the cursors of forgotten targets, and resolves with warnings. The next run retries failed removals. */
 export async function removeForgotten(
-  targets: JobTargets,
+  targets: ReplicationJobTargets,
   { endpoint, states }: WatchedListing<DatasetSender>,
   patience: PatienceOptions,
 ): Promise<readonly string[]> {

@@ -28,7 +28,7 @@ import {
 } from "@holdfast/replication/internal";
 import { NotFoundError, UsageError } from "@holdfast/text";
 import { VOLUME_NAME } from "@holdfast/volume-node/light";
-import type { ReplicationJob } from "./job.ts";
+import type { ReplicationJob } from "./replication-job.ts";
 
 type Side = DatasetSender & DatasetReceiver;
 

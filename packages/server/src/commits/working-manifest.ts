@@ -10,8 +10,8 @@ import {
   type ManifestChange,
   ManifestMirror,
   type ManifestView,
-  type RunChange,
-  type RunRecord,
+  type SortedRunChange,
+  type SortedRunRecord,
 } from "@holdfast/compaction";
 import { type Clock, invariant } from "@holdfast/environment";
 import type { SegmentRef } from "@holdfast/segment";
@@ -95,7 +95,7 @@ export class WorkingManifest {
   }
 
   /** Stages segments, or takes staged ones out. */
-  async changeRuns(runs: RunChange): Promise<void> {
+  async changeRuns(runs: SortedRunChange): Promise<void> {
     await this.#stored.runs.apply(runs);
     this.#pending = { change: { removed: [], added: [], runs }, earlier: this.#pending };
   }
@@ -117,7 +117,7 @@ export class WorkingManifest {
   }
 
   /** The staged and accepted runs, which {@link list} leaves out. */
-  runRecords(): Promise<RunRecord[]> {
+  runRecords(): Promise<SortedRunRecord[]> {
     return this.#stored.runs.list();
   }
 

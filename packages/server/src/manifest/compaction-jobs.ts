@@ -12,9 +12,9 @@ import {
   applyResult,
   chunkLengthsOf,
   CompactionJob,
+  type CompactionJobSpan,
   type CompactionPlan,
   CompactionResult,
-  type JobSpan,
   type ManifestView,
   occupiedBlocks,
   replacedBy,
@@ -38,7 +38,7 @@ const REST_MS = 5000;
 const LARGE_MERGE_BLOCKS = 1024;
 
 /** A job that is assigned to a member. */
-export interface RunningJob {
+export interface RunningCompactionJob {
   readonly job: CompactionJob;
   readonly worker: bigint;
   /** The planner of rewrites, with its record of their results, that was in use when the job was planned. */
@@ -66,7 +66,7 @@ interface RestingJob {
 }
 
 /** The callbacks through which the jobs reach the planner. */
-export interface JobPlanner {
+export interface CompactionJobPlanner {
   readonly rewrites: () => Rewrites;
   readonly view: () => ManifestView | undefined;
   readonly lookForWork: () => void;
@@ -77,8 +77,8 @@ export interface JobPlanner {
 /** The jobs of one server. */
 export class CompactionJobs {
   readonly #options: CompactorOptions;
-  readonly #planner: JobPlanner;
-  readonly #running: Map<bigint, RunningJob> = new Map();
+  readonly #planner: CompactionJobPlanner;
+  readonly #running: Map<bigint, RunningCompactionJob> = new Map();
   readonly #resting: Map<bigint, RestingJob> = new Map();
   /** Segments of jobs that failed. */
   readonly #failed: Map<bigint, SegmentRef> = new Map();
@@ -87,12 +87,12 @@ export class CompactionJobs {
   #warmWorker: bigint | undefined;
   #isStopped = false;
 
-  constructor(options: CompactorOptions, planner: JobPlanner) {
+  constructor(options: CompactorOptions, planner: CompactionJobPlanner) {
     this.#options = options;
     this.#planner = planner;
   }
 
-  get running(): readonly RunningJob[] {
+  get running(): readonly RunningCompactionJob[] {
     return [...this.#running.values()];
   }
 
@@ -101,7 +101,7 @@ export class CompactionJobs {
   }
 
   /** The key ranges, each with its level, in which the running jobs may put segments. */
-  spans(): readonly JobSpan[] {
+  spans(): readonly CompactionJobSpan[] {
     return this.running.flatMap(({ job }) => spansOf(job));
   }
 
@@ -190,7 +190,7 @@ export class CompactionJobs {
     this.#planner.lookForWork();
   }
 
-  #took({ job, rewrites }: RunningJob, result: CompactionResult): void {
+  #took({ job, rewrites }: RunningCompactionJob, result: CompactionResult): void {
     const facts = { outputs: occupiedBlocksOf(result.outputs), isKept: result.isKept };
     this.#options.log.debug({ event: "compaction.done", ...factsOf(job), ...facts }, "a compaction is done");
     if (job.isRewrite && job.isUpkeep !== true) rewrites.done(job, result);

@@ -30,7 +30,7 @@ import { CHUNK_BLOCKS, SEGMENT_BLOCKS, type SegmentRef } from "@holdfast/segment
 import type { BlockUse } from "@holdfast/volume/internal";
 import type { VolumeTrees } from "../commits/volume-trees.ts";
 import { KnownDamage } from "../damage/known-damage.ts";
-import { sinkRuns } from "../receives/sink-runs.ts";
+import { sinkSortedRuns } from "../receives/sink-sorted-runs.ts";
 import { segmentsReadBy } from "./assign-compaction-job.ts";
 import { type Alongside, CompactionJobs, occupiedBlocksOf, type Start } from "./compaction-jobs.ts";
 import type { CompactorOptions } from "./compactor-options.ts";
@@ -483,7 +483,7 @@ export class Compactor {
     const moves = planSinking(await this.#readView(), { busy, spans });
     if (moves.length === 0) return undefined;
     this.#wake();
-    return (await sinkRuns(this.#options.committer, moves)) ? "started" : "no-space";
+    return (await sinkSortedRuns(this.#options.committer, moves)) ? "started" : "no-space";
   }
 
   /** Starts the first plan that there is room for. */

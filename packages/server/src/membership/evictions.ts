@@ -28,6 +28,7 @@ import {
 import {
   hasUserKey,
   isUnreadableJournal,
+  type ItemStoreSpace,
   JournalDamagedError,
   lostItemsText,
   type ReplayedJournal,
@@ -35,7 +36,6 @@ import {
   salvageJournal,
   userKeyBytes,
   SpaceFragmentedError,
-  type StoreSpace,
   writeSegments,
 } from "@holdfast/item-store/internal";
 import type { SegmentRef } from "@holdfast/segment";
@@ -320,7 +320,7 @@ export class Evictions {
     const written: StoredExtent[] = [];
     this.#written.set(rid, written);
     const unused: StoredExtent[] = [];
-    const space: StoreSpace = {
+    const space: ItemStoreSpace = {
       take: async (blocks) => {
         const extent = await this.#take(blocks, written);
         taken.push(extent);

@@ -21,7 +21,7 @@ import {
   sizesFor,
   SPARES_ENOUGH,
   truncationOf,
-  unusedRuns,
+  unusedBlockRuns,
   type VolumeLayout,
   VolumeState,
 } from "@holdfast/volume/internal";
@@ -72,7 +72,7 @@ export async function loanFor(
   const state = { ...found, orphans: orphansAfter(found, adopted) };
   const dead = new Set([...fenced, ...(await recordedWriters(adopted, nodes)).confirmed]);
   const data = { start: layout.dataBlock, lengthBlocks: Number(layout.dataCount) };
-  const runs = await unusedRuns(
+  const runs = await unusedBlockRuns(
     { state, nodes, data, dead },
     { blocks: grantBlocks, runBlocks: LOAN_BLOCKS_MIN },
   );

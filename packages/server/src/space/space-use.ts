@@ -12,7 +12,7 @@ import { NOBODY, type VolumeTrees } from "../commits/volume-trees.ts";
 export type SpaceUse = "items" | "objects" | "journals" | "granted" | "metadata" | "quarantine";
 
 /** A run of blocks in use. */
-export interface UsedRun {
+export interface UsedBlockRun {
   readonly use: SpaceUse;
   readonly extent: StoredExtent;
   /** Describes the owner, for messages. */
@@ -26,7 +26,7 @@ export interface UsedRun {
 export async function* grantedRuns(
   trees: VolumeTrees,
   mkfsNode: bigint,
-): AsyncGenerator<UsedRun, void, void> {
+): AsyncGenerator<UsedBlockRun, void, void> {
   yield { use: "metadata", extent: { start: mkfsNode, lengthBlocks: 1 }, owner: "metadata of mkfs" };
   const { metadataGrants, spares, orphans } = trees.state;
   for (const extent of metadataGrants) yield { use: "metadata", extent, owner: "metadata of the server" };

@@ -4,9 +4,9 @@ import { VolumeAtRest } from "@holdfast/member/internal";
 import { nodePorts } from "@holdfast/platform-node";
 import { useWorkplace } from "@holdfast/workplace";
 import { expect, onTestFinished, test, vi } from "vitest";
+import { CallerAtRest } from "../../src/access/caller-at-rest.ts";
 import { CommandAccess } from "../../src/access/command-access.ts";
 import { MemberCaller } from "../../src/access/member-caller.ts";
-import { RestingCaller } from "../../src/access/resting-caller.ts";
 import type { Volume } from "../../src/index.ts";
 import { superOf } from "../../src/files/super-of.ts";
 import { openPatientVolume } from "../patient-volume.ts";
@@ -43,7 +43,7 @@ async function accessTo(
   const device = await openBlockDevice(url, { readOnly: true });
   const volume = await VolumeAtRest.find((await superOf(url)).superBlock, { device, clock: nodePorts.clock });
   if (volume === undefined) throw new Error("somebody has the volume open");
-  const access = new CommandAccess(new RestingCaller({ volume, join, close: () => device.close() }));
+  const access = new CommandAccess(new CallerAtRest({ volume, join, close: () => device.close() }));
   onTestFinished(() => access.close());
   return access;
 }

@@ -7,9 +7,9 @@ import { VolumeAtRest } from "@holdfast/member/internal";
 import { nodePorts } from "@holdfast/platform-node";
 import { digestOf, errorOf, type RunSettings, useWorkplace } from "@holdfast/workplace";
 import { expect, test } from "vitest";
+import { CallerAtRest } from "../../src/access/caller-at-rest.ts";
 import { CommandAccess } from "../../src/access/command-access.ts";
 import { MemberCaller } from "../../src/access/member-caller.ts";
-import { RestingCaller } from "../../src/access/resting-caller.ts";
 import { superOf } from "../../src/files/super-of.ts";
 import { openPatientVolume } from "../patient-volume.ts";
 
@@ -118,7 +118,7 @@ test.each([{ reverse: false }, { reverse: true }])(
     const volume = await VolumeAtRest.find(superBlock, { device, clock: nodePorts.clock });
     if (volume === undefined) throw new Error("somebody has the volume open");
     const join = async (): Promise<MemberCaller> => new MemberCaller(await openPatientVolume(url));
-    const access = new CommandAccess(new RestingCaller({ volume, join, close: () => device.close() }));
+    const access = new CommandAccess(new CallerAtRest({ volume, join, close: () => device.close() }));
     const found: string[] = [];
     let other: Awaited<ReturnType<typeof openPatientVolume>> | undefined;
 

@@ -2,7 +2,7 @@
  * Datasets, snapshots and receives of a committed state, held against the segments that stand for them.
  */
 import type { DatasetItem } from "@holdfast/check/internal";
-import { ASIDE_LEVEL, datasetOf, groupCutOf, type RunRecord } from "@holdfast/compaction/internal";
+import { ASIDE_LEVEL, datasetOf, groupCutOf, type SortedRunRecord } from "@holdfast/compaction/internal";
 import { DATASET_ZONE, MAIN_DATASET } from "@holdfast/item-store/internal";
 import type { SegmentRef } from "@holdfast/segment";
 import { NAMELESS_DATASET } from "../scenario/contention-load.ts";
@@ -11,7 +11,7 @@ import { NAMELESS_DATASET } from "../scenario/contention-load.ts";
 export interface DatasetsImage {
   /** Live, set aside and staged. */
   readonly segments: readonly SegmentRef[];
-  readonly runs: readonly RunRecord[];
+  readonly runs: readonly SortedRunRecord[];
   readonly datasets: readonly DatasetItem[];
 }
 

@@ -1,6 +1,6 @@
 /* The part of `holdfast check` that compares indexes with records. It joins the volume only if other processes have it open. */
 import type { CollectionCheck, IndexProblem } from "@holdfast/collection";
-import { checkIndexes, type Store } from "@holdfast/collection/internal";
+import { checkIndexes, type CollectionStore } from "@holdfast/collection/internal";
 import { SILENT_LOGGER } from "@holdfast/environment/internal";
 import { type DatasetInfo, isCollection } from "@holdfast/item-store/internal";
 import { NoRestError } from "@holdfast/member/internal";
@@ -95,14 +95,14 @@ async function checkAtRest(
 }
 
 async function checkEach(
-  stores: readonly Omit<Store, "transact">[],
+  stores: readonly Omit<CollectionStore, "transact">[],
   { signal, isQuiet, isJson }: Options & { readonly signal: AbortSignal },
 ): Promise<readonly CheckedCollection[]> {
   const progress = new Progress({ mayRedraw: !isJson });
   const results: CheckedCollection[] = [];
   for (const store of stores) {
     const { name } = store;
-    const read: Store["read"] = (body) => {
+    const read: CollectionStore["read"] = (body) => {
       signal.throwIfAborted();
       if (!isQuiet)
         progress.show(

@@ -1,5 +1,5 @@
 /* The ports of a collection, built on `CommandAccess`, so that they work however the command reaches the volume. */
-import type { ReadAccess, Reads, BodyRunner, Store } from "@holdfast/collection/internal";
+import type { CollectionStore, ReadAccess, Reads, BodyRunner } from "@holdfast/collection/internal";
 import { type ByteReads, readsOver, storeOver, subjectOf } from "@holdfast/database/light";
 import type { DatasetInfo, DatasetScanOptions } from "@holdfast/item-store/internal";
 import { nodeClock } from "@holdfast/platform-node";
@@ -7,7 +7,7 @@ import { transactThrough } from "@holdfast/remote/internal";
 import type { CommandAccess } from "@holdfast/volume-node/light";
 
 /** A collection as commands reach it. */
-export type CommandStore = Store & ReadAccess;
+export type CommandStore = CollectionStore & ReadAccess;
 
 /** @param source - The name of the collection, or of one of its snapshots. */
 export function commandStore(
@@ -34,7 +34,7 @@ export function commandStore(
 }
 
 /** A collection in a volume that does not change. */
-export function restingStore(name: string, dataset: ByteReads): Omit<Store, "transact"> {
+export function restingStore(name: string, dataset: ByteReads): Omit<CollectionStore, "transact"> {
   return { ...subjectOf(name), read: async (body) => await body(readsOver(dataset)) };
 }
 

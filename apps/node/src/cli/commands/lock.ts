@@ -6,8 +6,8 @@ import { checkLockName, type Lock } from "@holdfast/lock-client/internal";
 import { LockTimeoutError, type NamedLockMode } from "@holdfast/lock-protocol";
 import { isMemberAddress } from "@holdfast/remote/internal";
 import type { Volume } from "@holdfast/volume-node";
+import { CommandStartError, runGuarded } from "../command-tree/guarded-command.ts";
 import { withEnding } from "../ending.ts";
-import { CommandStartError, runGuarded } from "../job/guarded-command.ts";
 import { printError, printWarning } from "../output/output.ts";
 import { joinVolume, type ReachOptions, reachRemote, superForCommand } from "../reach/reach.ts";
 

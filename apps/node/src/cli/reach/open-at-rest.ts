@@ -1,9 +1,9 @@
 import { openBlockDevice } from "@holdfast/block-device";
-import { NoRestError, type RestingPorts, VolumeAtRest } from "@holdfast/member/internal";
+import { NoRestError, type PortsAtRest, VolumeAtRest } from "@holdfast/member/internal";
 import {
+  CallerAtRest,
   type LocalSuper,
   type MemberCaller,
-  RestingCaller,
   restingPorts,
   type VolumeCaller,
 } from "@holdfast/volume-node/light";
@@ -22,7 +22,7 @@ export async function openAtRest(
   } finally {
     if (volume === undefined) await device.close();
   }
-  return volume && new RestingCaller({ volume, join, close: () => device.close() });
+  return volume && new CallerAtRest({ volume, join, close: () => device.close() });
 }
 
 /**
@@ -31,7 +31,7 @@ export async function openAtRest(
  */
 async function find(
   superBlock: SuperBlock,
-  ports: RestingPorts,
+  ports: PortsAtRest,
   tell: (message: string) => void,
 ): Promise<VolumeAtRest | undefined> {
   const volume = await VolumeAtRest.find(superBlock, ports);

@@ -8,7 +8,7 @@ import { print } from "../output/output.ts";
 import { runJobs, type RunSettings } from "./replicate.ts";
 
 /** Which jobs of which file, and how. */
-export interface JobsCommand extends RunSettings {
+export interface ReplicationJobsCommand extends RunSettings {
   /** Undefined: the first default file that exists. */
   readonly path: string | undefined;
   /** Empty: all of them. */
@@ -18,7 +18,12 @@ export interface JobsCommand extends RunSettings {
 }
 
 /** Runs jobs of a file. Resolves with the exit code. */
-export async function runJobsOfFile({ path, names, isOnce, ...settings }: JobsCommand): Promise<number> {
+export async function runJobsOfFile({
+  path,
+  names,
+  isOnce,
+  ...settings
+}: ReplicationJobsCommand): Promise<number> {
   const file = await readJobFile(path);
   const missing = names.find((name) => !file.jobs.some((job) => job.name === name));
   if (missing !== undefined)

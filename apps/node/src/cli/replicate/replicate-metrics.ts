@@ -2,20 +2,20 @@
  * Job states in the text format of Prometheus. Prometheus reserves the labels "job" and "instance".
  */
 import { type Labels, type Metric, metricsText, type Sample } from "@holdfast/http/internal";
-import { type KnownDataset, type KnownJob, targetsOf } from "@holdfast/replication-jobs";
+import { type KnownDataset, type KnownReplicationJob, targetsOf } from "@holdfast/replication-jobs";
 
 /** A job, and how `replicate status` judges it. */
-export interface MeasuredJob {
+export interface MeasuredReplicationJob {
   readonly name: string;
   /** Undefined if it has never run. */
-  readonly known: KnownJob | undefined;
+  readonly known: KnownReplicationJob | undefined;
   readonly isFine: boolean;
 }
 
 /** The metrics of these jobs. A success that never happened has the time 0, so that an alert on its age fires. */
-export function jobMetrics(jobs: readonly MeasuredJob[]): string {
+export function jobMetrics(jobs: readonly MeasuredReplicationJob[]): string {
   const ran = jobs.flatMap(({ known }) => known ?? []);
-  const each = (figure: (known: KnownJob) => number | undefined): readonly Sample[] =>
+  const each = (figure: (known: KnownReplicationJob) => number | undefined): readonly Sample[] =>
     ran.map((known) => [labelsOf(known), figure(known)]);
   const eachDataset = (figure: (dataset: KnownDataset) => number): readonly Sample[] =>
     ran.flatMap((known) =>
@@ -68,13 +68,13 @@ export function jobMetrics(jobs: readonly MeasuredJob[]): string {
   return metricsText(metrics, {});
 }
 
-function targetSamples(known: KnownJob): readonly Sample[] {
+function targetSamples(known: KnownReplicationJob): readonly Sample[] {
   return targetsOf(known)
     .filter(({ standing }) => standing !== "forgotten")
     .map(({ id, succeededMs }) => [{ ...labelsOf(known), target: id }, seconds(succeededMs)]);
 }
 
-function labelsOf({ job }: KnownJob): Labels {
+function labelsOf({ job }: KnownReplicationJob): Labels {
   return { replication: job };
 }
 

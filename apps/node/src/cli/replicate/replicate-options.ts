@@ -1,7 +1,7 @@
 /*
  * The arguments and options of `holdfast replicate` and its subcommands. Their code is loaded when one of them runs.
  */
-import type { JobValues } from "@holdfast/replication-jobs";
+import type { ReplicationJobValues } from "@holdfast/replication-jobs";
 import { UsageError, parseDuration } from "@holdfast/text";
 import { type Command, Option } from "commander";
 import { logLevelOption, repeatable } from "../options/common-options.ts";
@@ -306,7 +306,12 @@ function addEndpointOptions(command: Command): void {
     .option("--confine", "btrfs refuses streams that it can't keep within their folder");
 }
 
-function endpointValuesOf({ encrypted, property, compressed, confine }: EndpointOptions): JobValues {
+function endpointValuesOf({
+  encrypted,
+  property,
+  compressed,
+  confine,
+}: EndpointOptions): ReplicationJobValues {
   return { encrypted, properties: someOf(property), compressed, confine };
 }
 
@@ -321,7 +326,7 @@ function settingsOf({ dryRun = false, json = false, quiet = false }: OutputOptio
   return { isDryRun: dryRun, isJson: json, isQuiet: quiet };
 }
 
-function valuesOf(source: string, target: string, options: ReplicateOptions): JobValues {
+function valuesOf(source: string, target: string, options: ReplicateOptions): ReplicationJobValues {
   const { children, newestOnly, initial, snapshots, snapshot, rate, concurrency, attempts, stall, every } =
     options;
   const { keyFile, ssh, remoteCommand } = options;

@@ -3,7 +3,12 @@
  * were already in sync.
  */
 import type { DatasetVersion } from "@holdfast/environment";
-import type { DatasetResult, JobReport, ReplicationJob, SidePruning } from "@holdfast/replication-jobs";
+import type {
+  DatasetResult,
+  ReplicationJob,
+  ReplicationJobReport,
+  SidePruning,
+} from "@holdfast/replication-jobs";
 import { tableLines } from "@holdfast/text";
 import { counted } from "@holdfast/volume-node/light";
 import { sizeOf } from "./replicate-progress.ts";
@@ -30,7 +35,7 @@ export function wordOf(state: DatasetResult["state"]): string {
 }
 
 /** A run as JSON has it. */
-export function reportDocument(job: ReplicationJob, report: JobReport, isDryRun: boolean): object {
+export function reportDocument(job: ReplicationJob, report: ReplicationJobReport, isDryRun: boolean): object {
   return {
     job: job.name,
     source: job.source.text,
@@ -49,7 +54,7 @@ export function reportDocument(job: ReplicationJob, report: JobReport, isDryRun:
 }
 
 /** A run for people. */
-export function reportLines(job: ReplicationJob, report: JobReport): readonly string[] {
+export function reportLines(job: ReplicationJob, report: ReplicationJobReport): readonly string[] {
   const news = report.datasets.filter(
     ({ state, reason }) => reason !== undefined || (state !== "in-sync" && state !== "nothing-to-send"),
   );
@@ -64,7 +69,7 @@ export function reportLines(job: ReplicationJob, report: JobReport): readonly st
 }
 
 /** A plan for people: what would be sent, and what would become of old snapshots. */
-export function planLines(job: ReplicationJob, report: JobReport): readonly string[] {
+export function planLines(job: ReplicationJob, report: ReplicationJobReport): readonly string[] {
   const { datasets, snapshot, plannedObjectsCount = 0 } = report;
   const prunings = datasets.flatMap((dataset) => dataset.prunings);
   return [
@@ -92,7 +97,7 @@ export function planLines(job: ReplicationJob, report: JobReport): readonly stri
   ];
 }
 
-function volumeDocument({ volume, isGood }: JobReport): object {
+function volumeDocument({ volume, isGood }: ReplicationJobReport): object {
   if (volume === undefined) return {};
   const { objectsCount, leftOutObjects, lacks, notes } = volume;
   // A run that has failed may not have compared the objects.
@@ -100,7 +105,7 @@ function volumeDocument({ volume, isGood }: JobReport): object {
   return { objects: objectsCount, ...(isKnown && { leftOutObjects }), lacks, notes };
 }
 
-function volumeLines({ volume }: JobReport): readonly string[] {
+function volumeLines({ volume }: ReplicationJobReport): readonly string[] {
   const { objectsCount = 0, notes = [], lacks = [] } = volume ?? {};
   return [
     ...(objectsCount === 0 ? [] : [`sent ${counted(objectsCount, "object")} that no item names`]),
@@ -109,7 +114,7 @@ function volumeLines({ volume }: JobReport): readonly string[] {
   ];
 }
 
-function createdLines({ created }: JobReport, verb: string): readonly string[] {
+function createdLines({ created }: ReplicationJobReport, verb: string): readonly string[] {
   return created === undefined
     ? []
     : [`${created.url} ${verb} made as a volume of ${sizeOf(created.sizeBytes)}`];
@@ -152,7 +157,7 @@ function resultOf(dataset: DatasetResult): string {
   return `${wordOf(state)}${sent}${pruned}${reason === undefined ? "" : `: ${reason}`}`;
 }
 
-function countsOf({ datasets }: JobReport): string {
+function countsOf({ datasets }: ReplicationJobReport): string {
   const counts = new Map<string, number>();
   for (const { state } of datasets) counts.set(wordOf(state), (counts.get(wordOf(state)) ?? 0) + 1);
   const parts = [...counts].map(([word, count]) => `${count} ${word}`);

@@ -4,16 +4,16 @@
 import {
   checkJobName,
   doubtOf,
-  JobStates,
   type KnownDataset,
-  type KnownJob,
+  type KnownReplicationJob,
+  ReplicationJobStates,
   stateFolder,
   wasKilled,
 } from "@holdfast/replication-jobs";
 import { formatDuration, tableLines } from "@holdfast/text";
 import { ExitCode } from "../exit-codes.ts";
 import { print, writeOut } from "../output/output.ts";
-import { jobMetrics, type MeasuredJob } from "./replicate-metrics.ts";
+import { jobMetrics, type MeasuredReplicationJob } from "./replicate-metrics.ts";
 import { wordOf } from "./replicate-report.ts";
 
 /** The parameters of the query. */
@@ -45,7 +45,7 @@ export async function runReplicationStatus({
 }: StatusQuestion & { readonly isJson: boolean }): Promise<number> {
   const { document, lines, code } = await replicationStatus(
     question,
-    new JobStates(stateFolder()),
+    new ReplicationJobStates(stateFolder()),
     Date.now(),
   );
   await print(isJson, document, lines);
@@ -54,8 +54,8 @@ export async function runReplicationStatus({
 
 /** Prints the state of jobs for Prometheus. A failed job is a metric, and does not fail this command. */
 export async function printJobMetrics({ names, maxAgeMs }: StatusQuestion): Promise<void> {
-  const jobs = await readJobs(new JobStates(stateFolder()), [...new Set(names)]);
-  const measured = jobs.map((job): MeasuredJob => ({
+  const jobs = await readJobs(new ReplicationJobStates(stateFolder()), [...new Set(names)]);
+  const measured = jobs.map((job): MeasuredReplicationJob => ({
     ...(typeof job === "string" ? { name: job, known: undefined } : { name: job.job, known: job }),
     isFine: describeJob(job, maxAgeMs, Date.now()).healths.every((health) => health === "fine"),
   }));
@@ -65,7 +65,7 @@ export async function printJobMetrics({ names, maxAgeMs }: StatusQuestion): Prom
 /** The state of jobs at the given time. */
 export async function replicationStatus(
   { names, maxAgeMs }: StatusQuestion,
-  states: JobStates,
+  states: ReplicationJobStates,
   nowMs: number,
 ): Promise<ReplicationStatus> {
   const jobs = await readJobs(states, names);
@@ -87,13 +87,20 @@ interface JobDescription {
 }
 
 /** A job that has never run is only its name. */
-function readJobs(states: JobStates, names: readonly string[]): Promise<readonly (KnownJob | string)[]> {
+function readJobs(
+  states: ReplicationJobStates,
+  names: readonly string[],
+): Promise<readonly (KnownReplicationJob | string)[]> {
   for (const name of names) checkJobName(name);
   if (names.length === 0) return states.readAll();
   return Promise.all(names.map(async (name) => (await states.read(name)) ?? name));
 }
 
-function describeJob(job: KnownJob | string, maxAgeMs: number | undefined, nowMs: number): JobDescription {
+function describeJob(
+  job: KnownReplicationJob | string,
+  maxAgeMs: number | undefined,
+  nowMs: number,
+): JobDescription {
   if (typeof job === "string")
     return {
       document: { job, health: "unknown", datasets: [] },
@@ -146,7 +153,7 @@ function describeJob(job: KnownJob | string, maxAgeMs: number | undefined, nowMs
 }
 
 /** A first run may take days. Until it ends, only its age can be judged. */
-function stillNew({ startedMs }: KnownJob, maxAgeMs: number | undefined, nowMs: number): Health {
+function stillNew({ startedMs }: KnownReplicationJob, maxAgeMs: number | undefined, nowMs: number): Health {
   return nowMs - startedMs > (maxAgeMs ?? Infinity) ? "too old" : "unknown";
 }
 

@@ -4,9 +4,9 @@
 import {
   checkJobName,
   JobBusyError,
-  JobStates,
-  type KnownJob,
+  type KnownReplicationJob,
   type KnownTarget,
+  ReplicationJobStates,
   stateFolder,
   targetsOf,
   withTargets,
@@ -24,7 +24,7 @@ export interface TargetsOptions {
 /** Applies the requested changes, and lists the targets. */
 export async function runTargets(job: string, options: TargetsOptions): Promise<void> {
   checkJobName(job);
-  const states = new JobStates(stateFolder());
+  const states = new ReplicationJobStates(stateFolder());
   const known = await knownJob(states, job);
   const isChange = options.accept.length + options.forget.length > 0;
   const targets = isChange ? await change(states, job, options) : targetsOf(known);
@@ -44,7 +44,7 @@ export async function runTargets(job: string, options: TargetsOptions): Promise<
 }
 
 async function change(
-  states: JobStates,
+  states: ReplicationJobStates,
   job: string,
   { accept, forget }: TargetsOptions,
 ): Promise<readonly KnownTarget[]> {
@@ -73,7 +73,7 @@ async function change(
   }
 }
 
-async function knownJob(states: JobStates, job: string): Promise<KnownJob> {
+async function knownJob(states: ReplicationJobStates, job: string): Promise<KnownReplicationJob> {
   const known = await states.read(job);
   if (known === undefined) throw new NotFoundError(`the job "${job}" has never run here`);
   return known;

@@ -5,17 +5,17 @@ import { HoldfastError } from "@holdfast/environment";
 import { nodeClock } from "@holdfast/platform-node";
 import {
   checkJobName,
-  JobAlarm,
-  type JobPorts,
-  type JobReport,
-  type JobRunOptions,
-  JobStates,
-  type JobValues,
   openSide,
   readJob,
   recordRun,
   repeat,
   type ReplicationJob,
+  ReplicationJobAlarm,
+  type ReplicationJobPorts,
+  type ReplicationJobReport,
+  type ReplicationJobRunOptions,
+  ReplicationJobStates,
+  type ReplicationJobValues,
   stateFolder,
   targetMount,
 } from "@holdfast/replication-jobs";
@@ -34,8 +34,8 @@ export interface RunSettings {
 }
 
 /** The external dependencies of running jobs. */
-export interface ReplicatePorts extends JobPorts {
-  readonly states: JobStates;
+export interface ReplicatePorts extends ReplicationJobPorts {
+  readonly states: ReplicationJobStates;
 }
 
 /** Asks for a run at once. Node.js keeps SIGUSR1 for its debugger. */
@@ -53,7 +53,7 @@ export class JobFailedError extends HoldfastError {
 /** Runs the job that the command line describes. Resolves with the exit code. */
 export function runReplicate(
   name: string | undefined,
-  values: JobValues,
+  values: ReplicationJobValues,
   settings: RunSettings,
 ): Promise<number> {
   if (name !== undefined) checkJobName(name);
@@ -86,7 +86,7 @@ export function runJobs(
       openSide(address, { ...options, warn: (message) => printWarning(settings.isJson, message) }),
     clock: nodeClock,
     mountOf: targetMount,
-    states: new JobStates(stateFolder()),
+    states: new ReplicationJobStates(stateFolder()),
   },
 ): Promise<number> {
   return withEnding((ending) => {
@@ -96,7 +96,7 @@ export function runJobs(
   });
 }
 
-type RunWay = Pick<JobRunOptions, "makesSnapshots" | "onSnapshots">;
+type RunWay = Pick<ReplicationJobRunOptions, "makesSnapshots" | "onSnapshots">;
 
 class JobsRunner {
   /** False while jobs run concurrently. */
@@ -131,7 +131,7 @@ class JobsRunner {
   /** Resolves with 0 after a signal, which is the normal way to stop a service. */
   async repeatAll(jobs: readonly ReplicationJob[]): Promise<number> {
     this.#isAlone = jobs.length === 1;
-    const alarms = jobs.map(() => new JobAlarm());
+    const alarms = jobs.map(() => new ReplicationJobAlarm());
     const wake = (): void => {
       for (const alarm of alarms) alarm.wake();
     };
@@ -139,7 +139,7 @@ class JobsRunner {
     try {
       await Promise.all(
         jobs.map(async (job, index) => {
-          const alarm = alarms[index] ?? new JobAlarm();
+          const alarm = alarms[index] ?? new ReplicationJobAlarm();
           const { clock } = this.#world;
           const schedule = { everyMs: job.everyMs ?? Infinity, clock, signal: this.#ending };
           let hasSnapshots = false;
@@ -162,7 +162,7 @@ class JobsRunner {
   }
 
   /** Undefined if the run could not begin. */
-  async #attempt(job: ReplicationJob, way: RunWay): Promise<JobReport | undefined> {
+  async #attempt(job: ReplicationJob, way: RunWay): Promise<ReplicationJobReport | undefined> {
     try {
       return await this.#run(job, way);
     } catch (error) {
@@ -171,10 +171,10 @@ class JobsRunner {
     }
   }
 
-  async #run(job: ReplicationJob, way: RunWay): Promise<JobReport> {
+  async #run(job: ReplicationJob, way: RunWay): Promise<ReplicationJobReport> {
     const { isDryRun, isJson, isQuiet } = this.#settings;
     const progress = showReplication({ isQuiet: isQuiet || isJson, isAlone: this.#isAlone });
-    let report: JobReport;
+    let report: ReplicationJobReport;
     try {
       report = await recordRun(job, this.#world, {
         isDryRun,
@@ -206,7 +206,7 @@ class JobsRunner {
 }
 
 /** In a dry run, a planned transfer counts as a success. */
-function isAsWanted({ datasets, volume, failure }: JobReport): boolean {
+function isAsWanted({ datasets, volume, failure }: ReplicationJobReport): boolean {
   if (volume !== undefined && volume.lacks.length > 0) return false;
   return failure === undefined && datasets.every(({ isGood, state }) => isGood || state === "planned");
 }

@@ -3,7 +3,7 @@ import { mkdir, mkdtemp, rm, truncate, writeFile } from "node:fs/promises";
 import { hostname, tmpdir } from "node:os";
 import { join } from "node:path";
 import { openPatiently } from "@holdfast/database/test/stage";
-import { JobStates, stateFolder } from "@holdfast/replication-jobs";
+import { ReplicationJobStates, stateFolder } from "@holdfast/replication-jobs";
 import type { Result } from "@holdfast/workplace";
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test, vi } from "vitest";
 import { objectReference } from "../../../src/index.ts";
@@ -63,7 +63,7 @@ test.for([
 ] as const)("the status tells a killed run from one that goes on (%#)", async ([pid, health]) => {
   const runner = { host: hostname(), pid };
   await mkdir(stateFolder(), { recursive: true });
-  await new JobStates(stateFolder()).write({
+  await new ReplicationJobStates(stateFolder()).write({
     job: "cut",
     source: "a",
     target: "b",

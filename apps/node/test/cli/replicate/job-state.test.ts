@@ -1,7 +1,12 @@
 import { mkdir, mkdtemp, readdir, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type JobReport, JobStates, recordRun, stateFolder } from "@holdfast/replication-jobs";
+import {
+  recordRun,
+  type ReplicationJobReport,
+  ReplicationJobStates,
+  stateFolder,
+} from "@holdfast/replication-jobs";
 import { jobOf, MemoryWorld } from "@holdfast/replication-jobs/test/memory-world";
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
 import { type ReplicationStatus, replicationStatus } from "../../../src/cli/replicate/replicate-status.ts";
@@ -22,8 +27,8 @@ async function recorded(name: string) {
   world.tank.create("home");
   await world.tank.createSnapshots(["", "home"], "1");
   const home = join(folder, name);
-  const states = new JobStates(stateFolder({ XDG_STATE_HOME: home }));
-  const run = (job: string, values: object = {}): Promise<JobReport> =>
+  const states = new ReplicationJobStates(stateFolder({ XDG_STATE_HOME: home }));
+  const run = (job: string, values: object = {}): Promise<ReplicationJobReport> =>
     recordRun(jobOf(values, job), world, {
       states,
       isDryRun: false,

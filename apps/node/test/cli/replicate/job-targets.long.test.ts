@@ -5,7 +5,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { MemoryDatasets } from "@holdfast/memory-ports";
 import { nodeClock } from "@holdfast/platform-node";
-import { type JobReport, JobStates, recordRun, targetMount } from "@holdfast/replication-jobs";
+import {
+  recordRun,
+  type ReplicationJobReport,
+  ReplicationJobStates,
+  targetMount,
+} from "@holdfast/replication-jobs";
 import { jobOf } from "@holdfast/replication-jobs/test/memory-world";
 import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import type { Result } from "@holdfast/workplace";
@@ -132,9 +137,9 @@ describe("from a file system without bookmarks", () => {
     const tank = new MemoryDatasets({ name: "tank", traits: { bookmarks: false } });
     tank.create("");
     Object.assign(tank, { protect: async () => {}, settle: async () => {} });
-    const [states, warnings] = [new JobStates(at("holdfast/replication")), [] as string[]];
+    const [states, warnings] = [new ReplicationJobStates(at("holdfast/replication")), [] as string[]];
     let count = 0;
-    const run = async (disk: MemoryDatasets, point = "/mnt/usb"): Promise<JobReport> => {
+    const run = async (disk: MemoryDatasets, point = "/mnt/usb"): Promise<ReplicationJobReport> => {
       count += 1;
       await tank.createSnapshots([""], `auto_${count}`);
       return await recordRun(

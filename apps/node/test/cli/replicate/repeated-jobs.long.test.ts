@@ -2,7 +2,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { ManualClock } from "@holdfast/memory-ports";
-import { JobStates } from "@holdfast/replication-jobs";
+import { ReplicationJobStates } from "@holdfast/replication-jobs";
 import { jobOf, MemoryWorld } from "@holdfast/replication-jobs/test/memory-world";
 import { expect, test, vi } from "vitest";
 import { runJobs } from "../../../src/cli/replicate/replicate.ts";
@@ -32,7 +32,7 @@ test.each(["receive", "open"])(
     const running = runJobs(
       [jobOf({ every: "1h", snapshot: true, attempts: 1 }, "a")],
       { isDryRun: false, isJson: false, isQuiet: true },
-      { open, clock, states: new JobStates(folder) },
+      { open, clock, states: new ReplicationJobStates(folder) },
     );
     await vi.waitFor(async () => {
       await clock.advance(1000);

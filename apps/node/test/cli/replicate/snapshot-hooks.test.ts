@@ -3,7 +3,7 @@ import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { ManualClock } from "@holdfast/memory-ports";
-import { JobStates, withHooks } from "@holdfast/replication-jobs";
+import { ReplicationJobStates, withHooks } from "@holdfast/replication-jobs";
 import { jobOf, MemoryWorld } from "@holdfast/replication-jobs/test/memory-world";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { runJobs } from "../../../src/cli/replicate/replicate.ts";
@@ -102,7 +102,7 @@ test("a process that the first hook leaves behind lives until the second one end
 });
 
 test("a failure of the second hook fails the run and its status, and the snapshot is sent", async () => {
-  const states = new JobStates(folder);
+  const states = new ReplicationJobStates(folder);
 
   const { result, stdout } = await captureOutput(() =>
     runJobs(

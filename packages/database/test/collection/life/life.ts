@@ -6,7 +6,7 @@
  */
 import { join } from "node:path";
 import { isDeepStrictEqual, inspect } from "node:util";
-import type { Store } from "@holdfast/collection/internal";
+import type { CollectionStore } from "@holdfast/collection/internal";
 import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { newFolder } from "@holdfast/workplace";
 import { timeOptions } from "@holdfast/workplace/times";
@@ -66,10 +66,10 @@ export class Life {
   readonly #peers: Peer[] = [];
   readonly #newPeer: () => Promise<Peer>;
   readonly #bare: Collection<Thing>;
-  readonly #raw: Store;
+  readonly #raw: CollectionStore;
   #count = 0;
 
-  private constructor(bare: Collection<Thing>, raw: Store, newPeer: () => Promise<Peer>) {
+  private constructor(bare: Collection<Thing>, raw: CollectionStore, newPeer: () => Promise<Peer>) {
     [this.#bare, this.#raw, this.#newPeer] = [bare, raw, newPeer];
   }
 

@@ -1,0 +1,79 @@
+/*
+ * A read-only store for datasets.
+ */
+import { checkLive, HoldfastError } from "@holdfast/environment/internal";
+import type {
+  ItemsAtRest,
+  Past,
+  ScanItem,
+  ScanOptions,
+  DatasetDirectory,
+  DatasetStore,
+} from "@holdfast/item-store/internal";
+import type { Key, KeyRange } from "@holdfast/wire-format";
+
+/** A write was attempted on a volume that is open for reading only. */
+export class ReadOnlyError extends HoldfastError<"ERR_HOLDFAST_READ_ONLY", Record<string, never>> {
+  static override readonly name: string = "ReadOnlyError";
+
+  constructor() {
+    super(
+      "ERR_HOLDFAST_READ_ONLY",
+      "usage",
+      "the volume is open for reading only: writes, locks and snapshots need a member, which must have the right to write to it",
+      {},
+    );
+  }
+}
+
+/** Reads items, and refuses to write. */
+export class ItemStoreAtRest implements DatasetStore {
+  readonly past: Past | undefined;
+  readonly lifetimes: ItemsAtRest["lifetimes"];
+  readonly fixedManifest: ItemsAtRest["fixedManifest"];
+  directory: DatasetDirectory | undefined;
+  readonly #items: ItemsAtRest;
+
+  constructor(items: ItemsAtRest) {
+    this.#items = items;
+    this.fixedManifest = items.fixedManifest;
+    this.past = items.past;
+    this.lifetimes = items.lifetimes;
+  }
+
+  async get(key: Key, signal?: AbortSignal): Promise<Uint8Array | undefined> {
+    checkLive(signal, "the read");
+    return await this.#items.get(key);
+  }
+
+  async view<T>(key: Key, read: (value: Uint8Array | undefined) => T, signal?: AbortSignal): Promise<T> {
+    return read(await this.get(key, signal));
+  }
+
+  /** Always misses: every answer needs a check of the device. */
+  tryGet(): undefined {
+    return undefined;
+  }
+
+  scan(range: KeyRange, options?: ScanOptions): AsyncGenerator<readonly ScanItem[]> {
+    return this.#items.scan(range, options);
+  }
+
+  transact(): Promise<void> {
+    return Promise.reject(new ReadOnlyError());
+  }
+
+  transaction<T>(): Promise<T> {
+    return Promise.reject(new ReadOnlyError());
+  }
+}
+
+/** Rejects with {@link ReadOnlyError}, for any call that needs a member. */
+export function refuseWrite(): Promise<never> {
+  return Promise.reject(new ReadOnlyError());
+}
+
+/** Like {@link refuseWrite}, for a synchronous call. */
+export function refuseAtOnce(): never {
+  throw new ReadOnlyError();
+}
