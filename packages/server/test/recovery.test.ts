@@ -49,7 +49,7 @@ async function crashAtEachWrite(
 
 const NEVER_BOTH = ["not granted, accepted", "not granted, refused", "granted, refused"];
 
-test("Y8, Recovery 1: a holder reports to the next server and keeps its lock, and the grace period ends at once", async () => {
+test("a holder reports to the next server and keeps its lock, and the grace period ends at once (Y8, Recovery 1)", async () => {
   const { volume, x } = await held();
   await volume.crash();
 
@@ -59,7 +59,7 @@ test("Y8, Recovery 1: a holder reports to the next server and keeps its lock, an
   expect((await volume.lock(OWN, X)).held).toBeUndefined();
 });
 
-test("Edge 1, Recovery 2: a lock that went to another member is never reported again, wherever the server crashes", async () => {
+test("a lock that went to another member is never reported again, wherever the server crashes (Edge 1, Recovery 2)", async () => {
   const outcomes = await crashAtEachWrite(
     async (volume) => volume.silence(A),
     async (volume) => {
@@ -73,7 +73,7 @@ test("Edge 1, Recovery 2: a lock that went to another member is never reported a
 });
 
 test.each(["nothing", "one of two locks"])(
-  "Edge 2, Recovery 3: a member that reported %s in one grace period is refused in the next",
+  "a member that reported %s in one grace period is refused in the next (Edge 2, Recovery 3)",
   async (what) => {
     const { volume, x } = await held();
     const y = await volume.lock(A, Y);
@@ -89,7 +89,7 @@ test.each(["nothing", "one of two locks"])(
 );
 
 test.each([2, 3, 10])(
-  "Edge 3, Recovery 4, Recovery 24: after %i crashes within grace periods complete, partial and absent members keep their locks",
+  "after %i crashes within grace periods complete, partial and absent members keep their locks (Edge 3, Recovery 4, Recovery 24)",
   async (count) => {
     const { volume, x } = await held(B, C);
     const [y, z] = [await volume.lock(B, Y), await volume.lock(C, 3)];
@@ -109,7 +109,7 @@ test.each([2, 3, 10])(
   },
 );
 
-test("Edge 4, Recovery 5: after a crash at any write that ends a grace period, an absent member has all its rights or none", async () => {
+test("after a crash at any write that ends a grace period, an absent member has all its rights or none (Edge 4, Recovery 5)", async () => {
   const outcomes = await crashAtEachWrite(
     (volume) => volume.crash(),
     async (volume) => {
@@ -122,7 +122,7 @@ test("Edge 4, Recovery 5: after a crash at any write that ends a grace period, a
   expect(outcomes).toEqual(NEVER_BOTH);
 });
 
-test("Edge 5, Recovery 21: a member that was away may report to the next server, unless its lock has gone to another", async () => {
+test("a member that was away may report to the next server, unless its lock has gone to another (Edge 5, Recovery 21)", async () => {
   const outcomes = await crashAtEachWrite(
     (volume) => {
       volume.silence(A);
@@ -138,7 +138,7 @@ test.each([
   ["lands", "refused"],
   ["never lands", "accepted"],
 ])(
-  "Recovery 6: while the write that ends a grace period hangs, nothing is granted or reported; it %s",
+  "while the write that ends a grace period hangs, nothing is granted or reported; it %s (Recovery 6)",
   async (end, later) => {
     const { volume, x } = await held();
     await volume.crash();
@@ -162,7 +162,7 @@ test.each([
   },
 );
 
-test("Edge 7, Recovery 7: a member that got a lock is recorded, wherever the server crashes", async () => {
+test("a member that got a lock is recorded, wherever the server crashes (Edge 7, Recovery 7)", async () => {
   const outcomes = new Set<string>();
   for (let writeCount = 0, hasFailed = true; hasFailed; writeCount++) {
     const volume = await RecoveryStage.start([]);
@@ -179,7 +179,7 @@ test("Edge 7, Recovery 7: a member that got a lock is recorded, wherever the ser
   expect(outcomes).not.toContain("granted true, recorded false");
 });
 
-test("Y3, Recovery 8: a process that cannot be recorded gets no lock, others go on, and the want of space ends a courtesy", async () => {
+test("a process that cannot be recorded gets no lock, others go on, and the want of space ends a courtesy (Y3, Recovery 8)", async () => {
   const volume = await RecoveryStage.start([A], 16 * MIB);
   volume.silence(A);
   await volume.wait(memberTimeoutMs + 30);
@@ -193,7 +193,7 @@ test("Y3, Recovery 8: a process that cannot be recorded gets no lock, others go 
   expect(await volume.members()).not.toContain(A);
 });
 
-test("Edge 6, Recovery 9, Recovery 10: a restarted process is a new member, and gets its old lock only after the grace period", async () => {
+test("a restarted process is a new member, and gets its old lock only after the grace period (Edge 6, Recovery 9, Recovery 10)", async () => {
   const { volume, x } = await held();
   await volume.crash();
 
@@ -206,7 +206,7 @@ test("Edge 6, Recovery 9, Recovery 10: a restarted process is a new member, and 
 });
 
 test.each(["the same lock", "a stronger mode", "a wider range"])(
-  "Recovery 11: a member that reports %s against another one's report is evicted",
+  "a member that reports %s against another one's report is evicted (Recovery 11)",
   async (what) => {
     const volume = await RecoveryStage.start([A, B]);
     const x = await volume.lock(A, X, what === "a stronger mode" ? "read" : "write");
@@ -226,7 +226,7 @@ test.each(["the same lock", "a stronger mode", "a wider range"])(
 test.each([
   [-5, "accepted"],
   [1, "refused"],
-])("Recovery 12: a report %i ms after the end of the grace period is %s", async (lateMs, outcome) => {
+])("a report %i ms after the end of the grace period is %s (Recovery 12)", async (lateMs, outcome) => {
   const { volume, x } = await held();
   const { clock } = volume.stage.world;
   const endMs = clock.now() + recoveryMs;
@@ -238,7 +238,7 @@ test.each([
   expect(await volume.report(A, [x])).toBe(outcome);
 });
 
-test("Recovery 13: a new lock is refused before the member's own report, and waits for the reports of the others", async () => {
+test("a new lock is refused before the member's own report, and waits for the reports of the others (Recovery 13)", async () => {
   const { volume, x } = await held(B);
   await volume.crash();
 
@@ -251,7 +251,7 @@ test("Recovery 13: a new lock is refused before the member's own report, and wai
   expect([early.held, later.held?.mode]).toEqual([undefined, "write"]);
 });
 
-test("Recovery 14: a complete report may be repeated, also at the next server, but adds no lock", async () => {
+test("a complete report may be repeated, also at the next server, but adds no lock (Recovery 14)", async () => {
   const { volume, x } = await held();
   const y = await volume.lock(A, Y);
   await volume.crash();
@@ -263,7 +263,7 @@ test("Recovery 14: a complete report may be repeated, also at the next server, b
   expect(await volume.report(A, [x])).toBe("accepted");
 });
 
-test("Recovery 15: when all members have left there is no grace period", async () => {
+test("when all members have left there is no grace period (Recovery 15)", async () => {
   const { volume } = await held();
   await volume.peer(A).ask(COMMAND_FAREWELL, FAREWELL);
 
@@ -272,7 +272,7 @@ test("Recovery 15: when all members have left there is no grace period", async (
   expect((await volume.lock(OWN, X)).held).toBeDefined();
 });
 
-test("Recovery 16: one of five stays absent: it is evicted at the deadline, and may join as a new member", async () => {
+test("one of five stays absent: it is evicted at the deadline, and may join as a new member (Recovery 16)", async () => {
   const { volume, x } = await held(B, C, D);
   await volume.crash();
   for (const rid of [B, C, D]) await volume.report(rid);
@@ -288,7 +288,7 @@ test("Recovery 16: one of five stays absent: it is evicted at the deadline, and 
   expect(await volume.members()).toEqual([B, C, D, E]);
 });
 
-test("Y7, Recovery 17: a report that never ends prolongs the grace period up to recoveryMaxMs", async () => {
+test("a report that never ends prolongs the grace period up to recoveryMaxMs (Y7, Recovery 17)", async () => {
   const { volume, x } = await held();
   const { clock } = volume.stage.world;
   const sinceMs = clock.now();
@@ -312,7 +312,7 @@ test("reports of strangers and of present members do not prolong the grace perio
   expect((await volume.lock(OWN, X)).held).toBeDefined();
 });
 
-test("Recovery 18: a server that has a successor grants nothing, although it was never told", async () => {
+test("a server that has a successor grants nothing, although it was never told (Recovery 18)", async () => {
   const { volume } = await held();
   await volume.stage.world.elect(B);
 
@@ -321,7 +321,7 @@ test("Recovery 18: a server that has a successor grants nothing, although it was
 });
 
 test.each([1, -1])(
-  "Recovery 19: two elections within a second, and a wall clock that jumps by %i year, change nothing",
+  "two elections within a second, and a wall clock that jumps by %i year, change nothing (Recovery 19)",
   async (years) => {
     const { volume, x } = await held(B);
     const { clock } = volume.stage.world;
@@ -338,7 +338,7 @@ test.each([1, -1])(
   },
 );
 
-test("Recovery 23: a member that an operator has fenced is refused by the next server", async () => {
+test("a member that an operator has fenced is refused by the next server (Recovery 23)", async () => {
   const { volume, x } = await held();
   const fence = FenceRequest.encode({ rid: A, isForced: true, operator: "ada" });
   await volume.peer(OWN).ask(Command.fence, fence);
@@ -351,7 +351,7 @@ test("Recovery 23: a member that an operator has fenced is refused by the next s
 });
 
 test.each([Infinity, 1])(
-  "Recovery 25: members keep their locks when a server resigns with %d writes left",
+  "members keep their locks when a server resigns with %d writes left (Recovery 25)",
   async (writeCount) => {
     const { volume, x } = await held();
     volume.failAfter(writeCount);
@@ -365,7 +365,7 @@ test.each([Infinity, 1])(
   },
 );
 
-test("Y7, Recovery 26: a crowd with 100 locks each that takes twice recoveryMs to report loses nobody, and needs no commit", async () => {
+test("a crowd with 100 locks each that takes twice recoveryMs to report loses nobody, and needs no commit (Y7, Recovery 26)", async () => {
   const crowd = Array.from({ length: 40 }, (_, index) => BigInt(100 + index));
   const locks = Array.from({ length: 100 }, (_, index) => rangeOf(index)).map(({ start, end }) => ({
     start,
@@ -393,7 +393,7 @@ test("Y7, Recovery 26: a crowd with 100 locks each that takes twice recoveryMs t
 });
 
 test.each([1, 2, 3, 4, 5, 6])(
-  "Recovery 28: in any order of events, a report is accepted only if its lock was not granted since (seed %i)",
+  "in any order of events, a report is accepted only if its lock was not granted since (seed %i) (Recovery 28)",
   async (seed) => {
     const random = new SeededRandom(seed);
     const below = (count: number): number => Number(random.u64() % BigInt(count));

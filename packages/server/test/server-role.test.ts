@@ -63,7 +63,7 @@ test.each([
   },
 );
 
-test("Recovery 20: a server that cannot read the members does not start, hangs up, and leaves nothing behind", async () => {
+test("a server that cannot read the members does not start, hangs up, and leaves nothing behind (Recovery 20)", async () => {
   const stage = await Stage.make();
   const first = await stage.serve();
   const peer = await stage.peer(5n);

@@ -3,6 +3,7 @@ export { appImports } from "./rules/assembly.ts";
 export { documentedImports, internalPins, namedExports, ownerImports } from "./rules/boundary.ts";
 export { byteCopies } from "./rules/byte-copies.ts";
 export { commandLine, errorCodes, logEvents } from "./rules/catalogues.ts";
+export { oneMeaning } from "./rules/glossaries.ts";
 export { guideLength, guidePages, guideWords } from "./rules/guide.ts";
 export { importRows, circles } from "./rules/import-order.ts";
 export { lateImports } from "./rules/late-imports.ts";

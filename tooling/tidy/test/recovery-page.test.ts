@@ -15,7 +15,7 @@ test("each rule, edge condition and possible scenario of the pages on recovery, 
 
   const carried = tree
     .filter(({ path }) => path.endsWith(".test.ts"))
-    .flatMap(({ text }) => text.match(/\b(?:Y|Edge |Recovery )\d+(?=[,:] )/g) ?? []);
+    .flatMap(({ text }) => text.match(/\b(?:Y|Edge |Recovery )\d+(?=(?:, [A-Z]\w* ?\d+)*\)")/g) ?? []);
 
   expect(new Set(carried)).toEqual(new Set(names));
 });

@@ -34,6 +34,7 @@ const RULES: readonly (readonly [string, tidy.Rule])[] = [
   ["the guide stays within its number of words", tidy.guideLength],
   ["every page of the guide is listed, begins with a program and leads to the next", tidy.guidePages],
   ["the guide has no word of the protocols", tidy.guideWords],
+  ["each word of the glossaries has one meaning", tidy.oneMeaning],
   ["every page that a message or a comment names is there", tidy.namedPages],
   ["every error code is in docs/reference/errors.md", tidy.errorCodes],
   ["every log event is in docs/reference/logs.md", tidy.logEvents],

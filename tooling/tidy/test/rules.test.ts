@@ -444,3 +444,34 @@ describe("patient times", () => {
     expect(found(tidy.patientTimes, { [path]: text })).toEqual([]);
   });
 });
+
+describe("one meaning", () => {
+  const [INTERNALS, USERS] = ["docs/internals/glossary.md", "docs/reference/glossary.md"];
+  const HEAD = "| word | meaning |\n| --- | --- |\n";
+
+  test("a word and its compound pass", () => {
+    const tree = { [INTERNALS]: `${HEAD}| term slot | blocks |\n`, [USERS]: `${HEAD}| slot | a place |\n` };
+
+    expect(found(tidy.oneMeaning, tree)).toEqual([]);
+  });
+
+  test("a word with a row in each glossary is found", () => {
+    const tree = { [INTERNALS]: `${HEAD}| job (task) | a merge |\n`, [USERS]: `${HEAD}| job | work |\n` };
+
+    expect(found(tidy.oneMeaning, tree)).toEqual([`${USERS}:3: "job" has a row already, at ${INTERNALS}:3`]);
+  });
+
+  test("a word with two rows in one glossary is found", () => {
+    const tree = { [USERS]: `${HEAD}| job | work |\n| Job | a merge |\n` };
+
+    expect(found(tidy.oneMeaning, tree)).toEqual([`${USERS}:4: "job" has a row already, at ${USERS}:3`]);
+  });
+
+  test("numbered meanings are found", () => {
+    const tree = { [INTERNALS]: `${HEAD}| slot | (1) a place; (2) blocks |\n` };
+
+    expect(found(tidy.oneMeaning, tree)).toEqual([
+      `${INTERNALS}:3: "slot" has numbered meanings: give each a term of its own`,
+    ]);
+  });
+});

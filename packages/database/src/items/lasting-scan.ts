@@ -16,8 +16,8 @@ import { callersOf } from "../calls/caller.ts";
 import { steps } from "../handle/dropped.ts";
 import { type CallLine, type ReadTurn, readyUnlessAborted } from "../order/call-line.ts";
 import { type KeyBounds, overlaps } from "../order/extents.ts";
-import { pagesOfReader } from "./resting-scan.ts";
 import type { Scope } from "../handle/scope.ts";
+import { pagesOfReader } from "./scan-at-rest.ts";
 
 type SinglePass = ReturnType<ScanWays["tryAll"]>;
 

@@ -47,7 +47,7 @@ function cutOff(world: MemberWorld, { host: { transport } }: TestMember): () => 
   return () => void Object.assign(transport, { dial });
 }
 
-test("Y1, Recovery 21: a member that stood still beyond every time-out goes on, and status shows it meanwhile", async () => {
+test("a member that stood still beyond every time-out goes on, and status shows it meanwhile (Y1, Recovery 21)", async () => {
   const { world, loop, server, idle, put, get, goAway } = await pair();
   const shown = async (): Promise<unknown> =>
     (await world.finish(server.member.status())).members.find(({ rid }) => rid === idle.member.rid);
@@ -80,7 +80,7 @@ test("a member whose network was cut goes on, although others have read what it 
   expect(idle.losses).toEqual([]);
 });
 
-test("Y2, Recovery 21: a conflicting request evicts a member that is away at once, and finds its writes", async () => {
+test("a conflicting request evicts a member that is away at once, and finds its writes (Y2, Recovery 21)", async () => {
   const { loop, server, idle, put, get, goAway, timed } = await pair();
   await goAway();
 

@@ -8,7 +8,7 @@ const MEMBER_COUNT = 24;
 /** Time for one block, such that this crowd loads the device as 1,000 members load one of 200 MB/s. */
 const BLOCK_MS = (0.02 * 1000) / MEMBER_COUNT;
 
-test("Y7, Recovery 26: members that search for the next server on one slow device do not starve each other until all are evicted", async () => {
+test("members that search for the next server on one slow device do not starve each other until all are evicted (Y7, Recovery 26)", async () => {
   const world = await MemberWorld.format({ sizeBytes: 128 * MIB });
   const { clock } = world;
   const [server, next] = [await world.open(), await world.open()];

@@ -57,7 +57,7 @@ test("a member that computes for less than its own time-out goes on, though othe
   expect([textOf(await world.finish(own.get("k"))), busy.losses]).toEqual(["2", []]);
 });
 
-test("Recovery 22: a new server gives up each silent member after that member's own time", async () => {
+test("a new server gives up each silent member after that member's own time (Recovery 22)", async () => {
   const world = await MemberWorld.format();
   const [server, next] = [await world.open(), await world.open()];
   const silent = [await world.open({ timing: PATIENT }), await world.open()];

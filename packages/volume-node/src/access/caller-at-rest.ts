@@ -111,8 +111,8 @@ export class CallerAtRest implements VolumeCaller {
     let rest = range;
     try {
       if (this.#joined === undefined) {
-        const pagesAtRest = await this.#scannerAtRest(source);
-        for await (const page of pagesIn((scan) => pagesAtRest({ ...scan, signal }), range)) {
+        const scanPages = await this.#scannerAtRest(source);
+        for await (const page of pagesIn((scan) => scanPages({ ...scan, signal }), range)) {
           const final = page.at(-1);
           rest = { ...rest, after: final && copyBytes(final.key), limit: rest.limit - page.length };
           yield page;

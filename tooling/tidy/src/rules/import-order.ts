@@ -41,7 +41,7 @@ const ORDERS: readonly Rows[] = [
   {
     root: "packages/member/src/",
     rows: [
-      ["resting", "restoring", "fencing"],
+      ["at-rest", "restoring", "fencing"],
       ["wiring"],
       ["backup", "voter"],
       ["stores", "status"],

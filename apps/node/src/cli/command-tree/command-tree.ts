@@ -1,11 +1,11 @@
 /*
- * A command and its descendants. A process belongs to the job if it
+ * A command and its descendants. A process belongs to the command tree if it
  *
  *   - has the descriptors that the command was given, as with flock(1), or
  *   - is in the command's own process group, or
  *   - is in the command's session, and has the variable that the command was given.
  *
- * So a daemon leaves the job by closing its descriptors and starting a session.
+ * So a daemon leaves the command tree by closing its descriptors and starting a session.
  */
 import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
@@ -35,7 +35,7 @@ import { spawnMarked } from "./spawn-marked.ts";
 import { CommandTreeWatchdog } from "./watchdog.ts";
 
 /** What to start. */
-export interface JobOptions {
+export interface CommandTreeOptions {
   readonly words: readonly string[];
   readonly env: NodeJS.ProcessEnv;
   /** The command gets a session and a process group of its own, and so has no controlling terminal. */
@@ -49,9 +49,9 @@ const POLL_MS = 50;
 /** A process may fork before the signal reaches it. */
 const KILL_ROUNDS_MAX = 10;
 
-/** One job. */
+/** One command tree. */
 export class CommandTree {
-  readonly #options: JobOptions;
+  readonly #options: CommandTreeOptions;
   readonly #marks: CommandTreeMarks;
   readonly #watchdog: CommandTreeWatchdog;
   readonly #hasTable: boolean = hasProcessTable();
@@ -61,7 +61,7 @@ export class CommandTree {
   #group: number | undefined;
   #session: number | undefined;
 
-  constructor(options: JobOptions) {
+  constructor(options: CommandTreeOptions) {
     this.#options = options;
     this.#marks = makeMarks(options.warn);
     this.#watchdog = new CommandTreeWatchdog(this.#marks, options.warn);

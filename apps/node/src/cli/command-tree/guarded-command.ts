@@ -56,42 +56,42 @@ const NAMED_MAX = 10;
 export async function runGuarded(command: GuardedCommand): Promise<number> {
   const { words, env, signal, graceMs, leavesChildren, ignoresHangup, warn } = command;
   const isDetached = ignoresHangup || !isatty(0) || !hasProcessTable();
-  const job = new CommandTree({ words, env, isDetached, warn });
+  const tree = new CommandTree({ words, env, isDetached, warn });
   const forward = (name: NodeJS.Signals): void => {
     if (name === "SIGTSTP" || (name === "SIGHUP" && ignoresHangup)) return;
-    if (name === "SIGUSR1" || name === "SIGUSR2" || name === "SIGWINCH") job.signalCommand(name);
+    if (name === "SIGUSR1" || name === "SIGUSR2" || name === "SIGWINCH") tree.signalCommand(name);
     // A terminal sends these to the whole group, so the processes in this group have got them already.
-    else if (!isDetached && (name === "SIGINT" || name === "SIGQUIT")) job.signalOtherGroups(name);
-    else job.signalAll(name);
+    else if (!isDetached && (name === "SIGINT" || name === "SIGQUIT")) tree.signalOtherGroups(name);
+    else tree.signalAll(name);
   };
   // Ctrl-Z would stop the renewals of the lease, but not a command in another group. That group does not hear of a resized terminal either.
   const handled: readonly NodeJS.Signals[] = isDetached ? [...FORWARDED, "SIGTSTP", "SIGWINCH"] : FORWARDED;
   for (const name of handled) process.on(name, forward);
   const killed = new AbortController();
   const timers: NodeJS.Timeout[] = [];
-  onAbort(killed.signal, () => job.kill());
+  onAbort(killed.signal, () => tree.kill());
   const unwatch = onAbort(signal, () => {
     timers.push(setTimeout(() => killed.abort(), graceMs));
-    job.signalAll("SIGTERM");
+    tree.signalAll("SIGTERM");
   });
   try {
-    const code = await job.run().catch((error: unknown) => {
+    const code = await tree.run().catch((error: unknown) => {
       throw new CommandStartError(words[0] ?? "", env, error);
     });
     if (leavesChildren && !signal.aborted) return code;
-    timers.push(setTimeout(() => warn(noticeOf(job)), NOTICE_MS));
-    await job.ended(killed.signal);
+    timers.push(setTimeout(() => warn(noticeOf(tree)), NOTICE_MS));
+    await tree.ended(killed.signal);
     return code;
   } finally {
-    job.close();
+    tree.close();
     unwatch();
     for (const timer of timers) clearTimeout(timer);
     for (const name of handled) process.off(name, forward);
   }
 }
 
-function noticeOf(job: CommandTree): string {
-  const pids = job.processes().map(({ pid }) => pid);
+function noticeOf(tree: CommandTree): string {
+  const pids = tree.processes().map(({ pid }) => pid);
   const list = pids.length === 0 ? "" : ` (process ${pids.slice(0, NAMED_MAX).join(", ")})`;
   return `the command has ended, and the lock stays held until its children have ended${list}; --leave-children would not wait`;
 }

@@ -1,5 +1,5 @@
 /*
- * Marks that the processes of a job inherit, so that they can be found after their parents have ended. Node.js cannot adopt orphans.
+ * Marks that the processes of a command tree inherit, so that they can be found after their parents have ended. Node.js cannot adopt orphans.
  */
 import { randomUUID } from "node:crypto";
 import { openSync, unlinkSync } from "node:fs";
@@ -9,13 +9,13 @@ import { join } from "node:path";
 /** A socket. Its other end closes with the last process that has it, also one that `/proc` does not show. Scripts use lower numbers. */
 export const PRESENCE_DESCRIPTOR = 40;
 
-/** A deleted file, which distinguishes the processes of one job from all others. */
+/** A deleted file, which distinguishes the processes of one command tree from all others. */
 export const MARK_DESCRIPTOR = 41;
 
-/** Marks the children of programs that close descriptors. A nested `holdfast lock` replaces all marks, and manages its own job. */
+/** Marks the children of programs that close descriptors. A nested `holdfast lock` replaces all marks, and manages its own command tree. */
 export const MARK_VARIABLE = "HOLDFAST_LOCK_JOB";
 
-/** The marks of one job. */
+/** The marks of one command tree. */
 export interface CommandTreeMarks {
   /** The value of the variable, and part of the file's name. */
   readonly id: string;

@@ -7,7 +7,7 @@ import { closeSync, openSync } from "node:fs";
 import { devNull } from "node:os";
 import { MARK_DESCRIPTOR } from "./marks.ts";
 
-/** `spawn`, for a child whose `stdio` reaches up to the marks of a job. */
+/** `spawn`, for a child whose `stdio` reaches up to the marks of a command tree. */
 export function spawnMarked(program: string, args: readonly string[], options: SpawnOptions): ChildProcess {
   const fillers: number[] = [];
   try {

@@ -1,5 +1,5 @@
 /*
- * A process that kills a job when this process is killed. It is a shell, which needs little memory and is quick to act. It finds the
+ * A process that kills a command tree when this process is killed. It is a shell, which needs little memory and is quick to act. It finds the
  * processes that command-tree.ts finds, by the quickest ways first.
  *
  * It is the guard of this process (K7): a server keeps the lock until the watchdog exits, or the lease ends. So it exits only when the
@@ -25,7 +25,7 @@ const QUICK_ROUNDS = 40;
 const ROUNDS_MAX = QUICK_ROUNDS + 600;
 
 /**
- * Each input line replaces the target and session. The rounds repeat, since a process may fork before it is killed. The job of a nested
+ * Each input line replaces the target and session. The rounds repeat, since a process may fork before it is killed. The command tree of a nested
  * `holdfast lock` has a watchdog of its own, which is awaited if that `holdfast` has ended.
  */
 const SCRIPT = `
@@ -75,7 +75,7 @@ while [ $((round += 1)) -le ${ROUNDS_MAX} ]; do
   [ $round -le ${QUICK_ROUNDS} ] && sleep 0.02 || sleep 1
 done`;
 
-/** The watchdog of one job. */
+/** The watchdog of one command tree. */
 export class CommandTreeWatchdog {
   readonly pid: number | undefined;
   readonly #input: Writable | undefined;
@@ -83,7 +83,7 @@ export class CommandTreeWatchdog {
   constructor({ id, file }: CommandTreeMarks, warn: (message: string) => void) {
     const word = guardWordOf({ ...nodeProcesses.own, pid: process.pid });
     const child = spawnMarked("/bin/sh", ["-c", SCRIPT, "holdfast-watchdog", id, word], {
-      // Its own mark covers that of an enclosing job, whose end would otherwise kill this watchdog before it can act.
+      // Its own mark covers that of an enclosing command tree, whose end would otherwise kill this watchdog before it can act.
       stdio: Array.from({ length: MARK_DESCRIPTOR + 1 }, (_, descriptor) => {
         if (descriptor === 0) return "pipe";
         return descriptor === MARK_DESCRIPTOR ? (file ?? "ignore") : "ignore";
