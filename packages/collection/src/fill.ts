@@ -155,7 +155,7 @@ async function doCountsAgree(
       if (unique && (await items.count({ prefix: ENTRIES + id })) !== recordsCount) return false;
     return true;
   };
-  // The records and index entries are counted in a read snapshot if there is one, because a transaction would read
+  // The records and index entries are counted in a read view if there is one, because a transaction would read
   // everything again at its commit.
   const readView = await store.takeReadView?.(options);
   const releaseCaches = store.holdCaches?.();

@@ -206,7 +206,7 @@ export class CollectionIndex<
     const { takeReadView, attempt } = this.#access;
     if (attempt !== undefined) return yield* this.#scanInTransaction(call, range, load);
     const { limit, likelyCount = SCAN_PAGE_COUNT, signal } = range;
-    // The first page is read by a single query. Most scans end there, which is cheaper than holding a read snapshot.
+    // The first page is read by a single query. Most scans end there, which is cheaper than holding a read view.
     const firstCount = Math.min(limit, SCAN_PAGE_COUNT);
     const first = await this.#call(call, () =>
       this.#query((items, index) => this.#stretch(items, index, { ...range, limit: firstCount }, load), {
@@ -264,7 +264,7 @@ export class CollectionIndex<
   }
 
   /**
-   * The scan for a client, which has no read snapshot. One scan of the entries fixes the set of records and their order,
+   * The scan for a client, which has no read view. One scan of the entries fixes the set of records and their order,
    * so no concurrent write makes a record appear twice. The records are read page by page, and a record that has left
    * the range by then is skipped.
    */

@@ -35,7 +35,7 @@ export type BodyRunner<Calls> = <R>(
   options?: SignalOptions,
 ) => Promise<R>;
 
-/** A read snapshot, which stays readable until it is released. */
+/** A read view, which stays readable until it is released. */
 export interface LastingReads {
   readonly read: BodyRunner<Reads>;
   release(): void;
@@ -88,7 +88,7 @@ export interface ReadAccess extends Subject {
     options: SignalOptions,
   ) => MaybePromise<R>;
   /**
-   * Takes a read snapshot. Absent in a transaction, which is consistent by itself, and in a client without the disk,
+   * Takes a read view. Absent in a transaction, which is consistent by itself, and in a client without the disk,
    * where only a single scan is consistent.
    */
   readonly takeReadView?: ((options: SignalOptions) => Promise<LastingReads>) | undefined;

@@ -70,7 +70,7 @@ export type LockServerEvent =
   /** The members that may hold locks from earlier terms. The event is sent once, even if the list is empty. */
   | { readonly type: "begin-recovery"; readonly members: readonly bigint[] }
   /** A part of what an awaited member holds. */
-  | { readonly type: "reclaim"; readonly rid: bigint; readonly claims: readonly ReportedLock[] }
+  | { readonly type: "reclaim"; readonly rid: bigint; readonly locks: readonly ReportedLock[] }
   /** An awaited member has reported everything. */
   | { readonly type: "reclaimed"; readonly rid: bigint }
   /** A member said farewell or was evicted; may be repeated. */
@@ -167,7 +167,7 @@ export class LockServer {
         this.#beginRecovery(event.members, effects);
         break;
       case "reclaim":
-        this.#reclaim(event.rid, event.claims, effects);
+        this.#reclaim(event.rid, event.locks, effects);
         break;
       case "reclaimed":
         if (!this.#condemned.has(event.rid)) this.#awaited.delete(event.rid);

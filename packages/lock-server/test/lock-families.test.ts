@@ -62,7 +62,7 @@ test.each([0, 20])(
 test("a reported part keeps the whole from others (D22)", () => {
   const table = new Table([1n]);
   table.ask(2n, 0, "read");
-  table.tell({ type: "reclaim", rid: 1n, claims: [{ range: lockOf(10), mode: "write", writeSeq: 1n }] });
+  table.tell({ type: "reclaim", rid: 1n, locks: [{ range: lockOf(10), mode: "write", writeSeq: 1n }] });
 
   expect(table.tell({ type: "reclaimed", rid: 1n })).toEqual(["finish-recovery", "invalidate 10 of 1"]);
 });

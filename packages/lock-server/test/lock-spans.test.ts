@@ -107,7 +107,7 @@ test("a new server keeps reported spans from writers, and reported writers from 
     { range: lockOf(14), mode: "read", writeSeq: 0n },
     { range: lockOf(7), mode: "write", writeSeq: 1n },
   ] as const;
-  table.tell({ type: "reclaim", rid: 1n, claims: reportedLocks });
+  table.tell({ type: "reclaim", rid: 1n, locks: reportedLocks });
 
   expect(table.tell({ type: "reclaimed", rid: 1n })).toEqual([
     "finish-recovery",
@@ -122,5 +122,5 @@ test("a member that wants or reports a span for writing is rejected", () => {
 
   expect(table.ask(2n, 19, "write")).toEqual(["refuse", "reject-peer"]);
   expect(table.server.counts().lockCount).toBe(0);
-  expect(table.tell({ type: "reclaim", rid: 1n, claims: reportedLocks })).toEqual(["reject-peer"]);
+  expect(table.tell({ type: "reclaim", rid: 1n, locks: reportedLocks })).toEqual(["reject-peer"]);
 });

@@ -153,7 +153,7 @@ test("a reported range that overlaps another one condemns its reporter", () => {
     server.handle({
       type: "reclaim",
       rid: B,
-      claims: [{ range: inside, mode: "read", writeSeq: 0n }],
+      locks: [{ range: inside, mode: "read", writeSeq: 0n }],
     }),
   ).toEqual([{ type: "reject-peer", rid: B, reason: "a reported range that is refused" }]);
 });
@@ -181,7 +181,7 @@ function reportedLock(
   mode: LockMode,
   writeSeq: bigint,
 ): readonly LockServerEffect[] {
-  return server.handle({ type: "reclaim", rid, claims: [{ range, mode, writeSeq }] });
+  return server.handle({ type: "reclaim", rid, locks: [{ range, mode, writeSeq }] });
 }
 
 function ask(

@@ -67,7 +67,7 @@ export interface NodeTransportOptions {
    * Returns the key of a client by its name, or undefined for an unknown name. It replaces the single `key` for all clients. A stream
    * reports the name as its `identity`.
    */
-  keyOf?(identity: string): Uint8Array | undefined;
+  findKey?(identity: string): Uint8Array | undefined;
   /** Logs peers that do not know the key, at most one line in 10 s; silent by default. */
   readonly log?: Logger;
   /**
@@ -82,7 +82,7 @@ export interface NodeTransportOptions {
 const TRANSPORT_OPTIONS: OptionChecks<NodeTransportOptions> = {
   key: secretly(checkBytes, "a Uint8Array"),
   identity: textUpTo(IDENTITY_LENGTH_MAX),
-  keyOf: checkFunction,
+  findKey: checkFunction,
   log: objectWith("debug", "info", "warn", "error"),
   pollMaxUs: numberIn(0, Infinity),
   keepsAlive: checkBoolean,
@@ -123,7 +123,7 @@ export function createNodeTransport(options: NodeTransportOptions = {}): NodeTra
 class SocketTransport implements NodeTransport {
   readonly #psk: Buffer | undefined;
   readonly #identity: string;
-  readonly #keyOf: ((identity: string) => Uint8Array | undefined) | undefined;
+  readonly #findKey: ((identity: string) => Uint8Array | undefined) | undefined;
   readonly #log: Logger;
   readonly #polling: Polling;
   readonly #keepsAlive: boolean;
@@ -133,7 +133,7 @@ class SocketTransport implements NodeTransport {
     const { key, identity = SHARED_IDENTITY, log = SILENT_LOGGER, pollMaxUs = defaultPollMaxUs() } = options;
     this.#psk = key === undefined ? undefined : derivePsk(key);
     this.#identity = identity;
-    this.#keyOf = options.keyOf?.bind(options);
+    this.#findKey = options.findKey?.bind(options);
     this.#log = log;
     this.#polling = new Polling(pollMaxUs);
     this.#keepsAlive = options.keepsAlive ?? true;
@@ -205,16 +205,16 @@ class SocketTransport implements NodeTransport {
 
   /** The key of who dials and calls it `identity`. */
   #pskOf(identity: string): Buffer | undefined {
-    if (this.#keyOf === undefined) return identity === SHARED_IDENTITY ? this.#psk : undefined;
-    const key = this.#keyOf(identity);
+    if (this.#findKey === undefined) return identity === SHARED_IDENTITY ? this.#psk : undefined;
+    const key = this.#findKey(identity);
     return key === undefined ? undefined : derivePsk(key);
   }
 
   #tlsServer(address: string, accept: (stream: ByteStream) => void): Server {
-    if (this.#keyOf === undefined) this.#requirePsk(address);
+    if (this.#findKey === undefined) this.#requirePsk(address);
     const handshakes = new Handshakes(address, this.#log, () => (this.#refusedHandshakesCount += 1));
     const identities = new WeakMap<TLSSocket, string>();
-    const isNamed = this.#keyOf !== undefined;
+    const isNamed = this.#findKey !== undefined;
     const named = (socket: TLSSocket, identity: string): void => void identities.set(socket, identity);
     const server = createTlsServer({
       ...listenWithPsk((identity) => this.#pskOf(identity), named, HANDSHAKE_TIMEOUT_MS),

@@ -14,6 +14,6 @@ export function startClientService(
 ): Promise<ClientService> {
   return serveClients(host, options, {
     ...nodePorts,
-    transportOf: (keyOf, log) => createNodeTransport({ keyOf, log, pollMaxUs: 0 }),
+    transportOf: (findKey, log) => createNodeTransport({ findKey, log, pollMaxUs: 0 }),
   });
 }

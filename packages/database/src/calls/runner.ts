@@ -92,7 +92,7 @@ export class Runner {
           for await (const page of pagesOf(scan)) count += page.length;
           return count;
         } catch (error) {
-          // The count restarts if its read snapshot was reclaimed because this process lost its membership, as in a
+          // The count restarts if its read view was reclaimed because this process lost its membership, as in a
           // pause. Unlike a scan, it has returned nothing yet.
           if (!(error instanceof ScanExpiredError) || membership?.isOver === false) throw error;
         }

@@ -205,7 +205,7 @@ export class DatasetPort {
 
   /**
    * Yields the pages of a scan, and advances `plan` past each. After a rejoin, the port of the new membership can thus
-   * continue the scan from the same read snapshot (W15).
+   * continue the scan from the same read view (W15).
    */
   async *pages(plan: ScanPlan): AsyncGenerator<readonly Entry[], void, void> {
     this.checkReadable();
@@ -222,7 +222,7 @@ export class DatasetPort {
       for await (const page of (scan && (live?.scanLiving(scan) ?? unchangingPages(this, scan))) ?? []) {
         if (life?.isCertain === false) await life.confirm(signal);
         if (this.valueGate?.isClosed() === true) await this.settled(signal);
-        // Advances the plan, so that a resumed scan continues after this page. A scan without a read snapshot has only
+        // Advances the plan, so that a resumed scan continues after this page. A scan without a read view has only
         // one page, so nothing of it remains.
         plan.range = readView && plan.range && rest(plan.range, page.at(-1)?.key, isReverse);
         plan.limit -= page.length;

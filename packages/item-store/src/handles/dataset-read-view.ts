@@ -4,7 +4,7 @@ import type { DatasetPort } from "./dataset-port.ts";
 import { TransactionAttempt, TransactionPort } from "./transaction-port.ts";
 
 /**
- * A read snapshot of a whole dataset, for any number of read-only bodies. As with a long scan, the server postpones
+ * A read view of a whole dataset, for any number of read-only bodies. As with a long scan, the server postpones
  * reusing its blocks until it is released.
  */
 export interface DatasetReadView {
@@ -12,7 +12,7 @@ export interface DatasetReadView {
   readonly release: Cancel;
 }
 
-/** Takes a read snapshot of a dataset. Undefined for a volume at rest, where nothing changes. */
+/** Takes a read view of a dataset. Undefined for a volume at rest, where nothing changes. */
 export async function takeReadView(
   port: DatasetPort,
   signal: AbortSignal | undefined,

@@ -51,7 +51,7 @@ export interface ScanPlan extends Pick<Scan, "values" | "expectedItems" | "isRev
   /** Undefined if the bounds select no key. */
   range: KeyRange | undefined;
   limit: number;
-  /** The read snapshot from which the scan continues. Undefined until the first page was delivered. */
+  /** The read view from which the scan continues. Undefined until the first page was delivered. */
   readView: Scan["readView"];
   callerLine?: Scan["callerLine"];
 }

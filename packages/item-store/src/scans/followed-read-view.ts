@@ -14,7 +14,7 @@ import type { Following, Sight } from "../following/following.ts";
 import { ReadView, type ReadViewSources } from "./read-view.ts";
 
 /**
- * The most attempts to capture a read snapshot from the server's feed. A local write, a new manifest or the end of an
+ * The most attempts to capture a read view from the server's feed. A local write, a new manifest or the end of an
  * ephemeral item's owner invalidates an attempt.
  */
 const ATTEMPTS_MAX = 3;
@@ -114,7 +114,7 @@ class Capture {
   }
 
   /**
-   * Captures a read snapshot from the feed, while it holds the locks of the ranges that are not followed.
+   * Captures a read view from the feed, while it holds the locks of the ranges that are not followed.
    *
    * @param scanned - The ranges whose datasets are not followed whole.
    */
@@ -135,7 +135,7 @@ class Capture {
   }
 
   /**
-   * Captures a read snapshot from the feed, together with the set of live owners of ephemeral items. The server may
+   * Captures a read view from the feed, together with the set of live owners of ephemeral items. The server may
    * commit at any time, so the attempt counts only if that set is the same before and after the feed is read.
    */
   async #withCensus(): Promise<ReadView | "spoiled" | undefined> {

@@ -152,7 +152,7 @@ export class ReadView {
   }
 
   /**
-   * True if all owners of ephemeral items that this read snapshot assumed to be alive still are, and so were when it
+   * True if all owners of ephemeral items that this read view assumed to be alive still are, and so were when it
    * was captured.
    */
   isExact(): true | Promise<boolean> {

@@ -112,7 +112,7 @@ export async function* stepwisePages(
 /**
  * Begins a scan, and reads its first page.
  *
- * @param use - "single": the caller reads no further page from the same read snapshot.
+ * @param use - "single": the caller reads no further page from the same read view.
  */
 export async function firstPage(
   sources: ScanSources,
@@ -149,7 +149,7 @@ export async function firstPage(
         releaseAll(held);
       }
     }
-    // The captured read snapshot is used only if the lease is still valid after the capture (W5). The snapshot is
+    // The captured read view is used only if the lease is still valid after the capture (W5). The view is
     // immutable, so a later pause of the process does no harm.
     if (!sources.ports.lease.isValid) {
       await sources.ports.lease.valid(signal);

@@ -428,7 +428,7 @@ export class ItemStore implements LiveItemStore {
     await this.#parts.mergePace.awaitRoom(signal);
   }
 
-  /** Takes a read snapshot of a range, for any number of reads. @internal */
+  /** Takes a read view of a range, for any number of reads. @internal */
   async takeReadView(range: KeyRange, signal: AbortSignal | undefined): Promise<ReadViewReader> {
     if (this.#isOver) await this.#refuse();
     return await takeReadViewReader(this.#sourcesWith(signal, "the scan"), range, signal);

@@ -7,7 +7,7 @@ import { takeLastingReadView } from "./lasting-read-view.ts";
 import { LockRangeSet } from "./lock-range-set.ts";
 import type { TrustingTransaction, TransactionSources } from "./transaction.ts";
 
-/** A read snapshot of a range of keys. The bodies must not read outside that range. */
+/** A read view of a range of keys. The bodies must not read outside that range. */
 export interface ReadViewReader {
   readonly read: <R>(run: (transaction: TrustingTransaction) => Promise<R>) => Promise<R>;
   readonly release: Cancel;

@@ -204,10 +204,10 @@ export class LockWorld {
     member.fromServer = [];
     member.toServer = [];
     this.#perform(member, member.client.handle({ type: "new-server", term: this.#term }));
-    const claims = member.client
+    const reported = member.client
       .report()
       .map(({ start, end, mode, writeSeq }) => ({ range: new LockRange({ start, end }), mode, writeSeq }));
-    this.#take(this.#server.handle({ type: "reclaim", rid: member.rid, claims }));
+    this.#take(this.#server.handle({ type: "reclaim", rid: member.rid, locks: reported }));
     this.#take(this.#server.handle({ type: "reclaimed", rid: member.rid }));
     member.toServer = [...member.asked.keys()].map((request) => ({ type: "ask", request }) as const);
     return true;

@@ -59,7 +59,7 @@ export async function serveClients(
       if (place === undefined) stream.destroy();
       else board.offer(place, stream);
     };
-    const transport = createNodeTransport({ keyOf: (name) => keys.get(name), log });
+    const transport = createNodeTransport({ findKey: (name) => keys.get(name), log });
     const listener = await transport.listen(listenAddress, accept);
     return { address: listener.address, close: () => closeAll(listener) };
   } catch (error) {

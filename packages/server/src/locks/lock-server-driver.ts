@@ -157,7 +157,7 @@ class RunningLockServer implements LockServerDriver {
       this.#reject(rid, "a malformed lock report");
       return { error: LOCK_REFUSALS.malformed, isLast: false };
     }
-    const effects = this.#machine.handle({ type: "reclaim", rid, claims: reportedLocks });
+    const effects = this.#machine.handle({ type: "reclaim", rid, locks: reportedLocks });
     this.#post(effects);
     const isRefused = effects.some(({ type }) => type === "refuse-reclaim");
     return { error: isRefused ? LOCK_REFUSALS.noGrace : 0, isLast: message.isLast };

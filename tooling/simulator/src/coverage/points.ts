@@ -28,7 +28,7 @@ export const COVERAGE_POINTS: readonly CoveragePoint[] = [
     "claimed-not-announced",
     "a commit was confirmed although a later term was claimed, but not announced",
   ),
-  rare("deposed-past-claims", "a server was deposed by a term behind one that was only claimed"),
+  rare("deposed-past-claims", "a server was deposed by a term behind one that was only bid for"),
   rare("term-marked-void", "a term that could not be read was marked"),
   common("unconfirmed-record-adopted", "a record whose server never heard that it is committed was adopted"),
   common("record-landed-late", "a record landed when a later term was won"),
