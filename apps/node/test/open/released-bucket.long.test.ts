@@ -1,4 +1,11 @@
-/* The continuous backups of a release are restored and continued. The makers of `bucket`, `histories`, `claims` and `deploys` say what they hold. */
+/*
+ * The continuous backups of a release are restored and continued. The makers of `bucket`, `histories` and `claims` say what they hold.
+ *
+ * Only 0.5 and 0.6 wrote `deploys.json`. They continued the backup of 0.3.0, without its history that follows:
+ *
+ * | former | was restored from the moments of format 6, and raised "count" to 34. Its history got a barrier |
+ * | quiet  | was restored last, and only opened the queue "new". It left a provisional moment and a sign    |
+ */
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { text } from "node:stream/consumers";

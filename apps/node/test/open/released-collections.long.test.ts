@@ -72,7 +72,10 @@ describe.each(["0.5.0", "0.6.0"])("in the collections of release %s", (release) 
 
       expect(await posts.check()).toMatchObject({ recordsCount: 3, problems: [] });
     }));
+});
 
+// The collection "codes" has a blind pass that has written over the entry of a duplicate. From 0.7 on, a rehearsal refuses such a build.
+describe.each(["0.5.0", "0.6.0"])("in the codes of release %s", (release) => {
   test("a blind pass that is resumed still finds its duplicate", () =>
     withFixture(`${release}/collections`, async (db) => {
       await expect(db.collection("codes", { indexes: CODE_INDEXES })).rejects.toMatchObject({
