@@ -2362,6 +2362,9 @@ importers:
       '@holdfast/volume':
         specifier: workspace:*
         version: link:../../packages/volume
+      '@holdfast/volume-node':
+        specifier: workspace:*
+        version: link:../../packages/volume-node
       holdfast:
         specifier: workspace:*
         version: link:../../apps/node

@@ -15,8 +15,7 @@ import { resolve, sep } from "node:path";
 import { devicePath } from "@holdfast/block-device/internal";
 import { BackupError, type BackupParts, type Member } from "@holdfast/member/internal";
 import { nodeClock, unlessCode } from "@holdfast/platform-node/internal";
-import type { Volume } from "@holdfast/volume-node";
-import { backupPartsOf, flushBackup } from "@holdfast/volume-node/internal";
+import { flushBackup, type VolumePort } from "@holdfast/volume-node/internal";
 import { locationOf } from "@holdfast/volume-node/light";
 import { BACKUP_CLOSE_MS, type BackupOffer, type BackupStop } from "@holdfast/volume/internal";
 import type { Bucket } from "./buckets/bucket.ts";
@@ -57,7 +56,7 @@ export interface BackupSettings extends Pick<BucketAccess, "onBytes"> {
 export interface Outdated {
   readonly refusal: BackupError;
   /** Checks again that the backup has all writes of the volume. */
-  readonly isStillInBackup: (volume: Volume, signal: AbortSignal | undefined) => Promise<boolean>;
+  readonly isStillInBackup: (volume: VolumePort, signal: AbortSignal | undefined) => Promise<boolean>;
 }
 
 const EVERY_MS = 1000;
@@ -85,7 +84,7 @@ export class ContinuousBackup {
   #stop: BackupStop | undefined;
   #active:
     | {
-        readonly volume: Volume;
+        readonly volume: VolumePort;
         readonly parts: BackupParts<Member>;
         readonly sender: Sender;
         readonly keeper: Keeper | undefined;
@@ -110,8 +109,8 @@ export class ContinuousBackup {
    *
    * @throws `ERR_HOLDFAST_BACKUP_REFUSED` or `ERR_HOLDFAST_BACKUP_CONFLICT`
    */
-  async checkAddress(volume: Volume, signal: AbortSignal | undefined): Promise<void> {
-    const { continuous } = await backupPartsOf(volume);
+  async checkAddress(volume: VolumePort, signal: AbortSignal | undefined): Promise<void> {
+    const { continuous } = await volume.joined().backupParts();
     const record = await continuous.record(signal);
     if (record?.target === this.#offer.target) return;
     const access = this.#access(signalWithin(CHECK_TIMEOUT_MS, signal));
@@ -141,13 +140,13 @@ export class ContinuousBackup {
    * @throws `ERR_HOLDFAST_BACKUP_CONFLICT` if another database answers, or if the backup has a change that the volume lacks.
    */
   async begin(
-    volume: Volume,
+    volume: VolumePort,
     signal: AbortSignal | undefined,
     isNew: boolean = false,
   ): Promise<Outdated | undefined> {
     await this.checkAddress(volume, signal);
     const outdated = await inTurn(volume, signal, async (): Promise<Outdated | undefined> => {
-      const isFirst = (await volume.status({ signal })).backup?.hasSender !== true;
+      const isFirst = (await volume.member.status({ signal })).backup?.hasSender !== true;
       const refusal = isFirst ? await this.#admit(volume, signal) : undefined;
       if (refusal === undefined) {
         await this.start(volume);
@@ -168,8 +167,8 @@ export class ContinuousBackup {
   }
 
   /** Resolves with the refusal, if there is one. A database that cannot reach the address goes on as it was. */
-  async #admit(volume: Volume, signal: AbortSignal | undefined): Promise<BackupError | undefined> {
-    const [{ continuous }, state] = [await backupPartsOf(volume), await stateOf(volume, signal)];
+  async #admit(volume: VolumePort, signal: AbortSignal | undefined): Promise<BackupError | undefined> {
+    const [{ continuous }, state] = [await volume.joined().backupParts(), await stateOf(volume, signal)];
     const look = this.#access(signalWithin(CHECK_TIMEOUT_MS, signal));
     const store = (next: SenderState): Promise<unknown> =>
       unlessCode(
@@ -201,8 +200,8 @@ export class ContinuousBackup {
   }
 
   /** True if the history that a restore gives has all writes of the volume. A round shows whether any are unsent. */
-  async #isInBackup(volume: Volume, signal: AbortSignal | undefined): Promise<boolean> {
-    const { continuous } = await backupPartsOf(volume);
+  async #isInBackup(volume: VolumePort, signal: AbortSignal | undefined): Promise<boolean> {
+    const { continuous } = await volume.joined().backupParts();
     const before = await continuous.record(signal);
     const state = parseState(before?.state);
     if (
@@ -232,7 +231,7 @@ export class ContinuousBackup {
   }
 
   /** True if this database has the last state of the history. */
-  async isEndOf(volume: Volume, history: string, signal: AbortSignal): Promise<boolean> {
+  async isEndOf(volume: VolumePort, history: string, signal: AbortSignal): Promise<boolean> {
     return await isEndOf(this.#access(signal), await stateOf(volume, signal), history);
   }
 
@@ -241,15 +240,15 @@ export class ContinuousBackup {
    *
    * @param isOfRestore - If true, the call fails if another database has sent data since this database's restore claimed the address.
    */
-  async takeOver(volume: Volume, signal: AbortSignal, isOfRestore: boolean = false): Promise<void> {
-    const { continuous } = await backupPartsOf(volume);
+  async takeOver(volume: VolumePort, signal: AbortSignal, isOfRestore: boolean = false): Promise<void> {
+    const { continuous } = await volume.joined().backupParts();
     const { target, state: former } = (await continuous.record(signal)) ?? {};
     // A take-over resets the volume's backup state. It is refused while a process sends this database to another
     // address, because that process would lose its history there.
     if (
       target &&
       target !== this.#offer.target &&
-      (await volume.status({ signal })).backup?.hasSender === true
+      (await volume.member.status({ signal })).backup?.hasSender === true
     )
       throw new BackupError(
         "ERR_HOLDFAST_BACKUP_CONFLICT",
@@ -262,8 +261,8 @@ export class ContinuousBackup {
   }
 
   /** Offers this membership as the sender. Idempotent. @param options.isKept - False for a single round that answers no question. */
-  async start(volume: Volume, { isKept = true }: { readonly isKept?: boolean } = {}): Promise<void> {
-    const parts = await backupPartsOf(volume);
+  async start(volume: VolumePort, { isKept = true }: { readonly isKept?: boolean } = {}): Promise<void> {
+    const parts = await volume.joined().backupParts();
     if (this.#active?.volume === volume) return;
     this.stop();
     const [{ url, onBytes }, stop] = [this.#settings, new AbortController()];
@@ -282,7 +281,7 @@ export class ContinuousBackup {
   }
 
   /** Acts as the sender until the bucket has the writes of all members, and merges and pruning are done. @throws {@link BackupError} */
-  async sendOnce(volume: Volume, signal: AbortSignal): Promise<void> {
+  async sendOnce(volume: VolumePort, signal: AbortSignal): Promise<void> {
     await this.begin(volume, signal);
     try {
       await flushBackup(volume, "for a program", signal);
@@ -381,7 +380,7 @@ export function waitMsOf({ everyMs = EVERY_MS }: Pick<BackupSettings, "everyMs">
 }
 
 async function inTurn<R>(
-  volume: Volume,
+  volume: VolumePort,
   signal: AbortSignal | undefined,
   work: () => Promise<R>,
 ): Promise<R> {
@@ -389,8 +388,8 @@ async function inTurn<R>(
   return await work().finally(() => lock.release());
 }
 
-async function stateOf(volume: Volume, signal: AbortSignal | undefined): Promise<SenderState> {
-  return parseState((await (await backupPartsOf(volume)).continuous.record(signal))?.state);
+async function stateOf(volume: VolumePort, signal: AbortSignal | undefined): Promise<SenderState> {
+  return parseState((await (await volume.joined().backupParts()).continuous.record(signal))?.state);
 }
 
 /**

@@ -12,7 +12,6 @@ export {
   type LastingDataset,
   type LastingDatasetOptions,
   openLastingDataset,
-  uncheckedDataset,
 } from "./opening/lasting-dataset.ts";
 export { DatasetFullError } from "./limits/errors.ts";
 export type { LeadOptions, TakeLockOptions } from "./locks/locks.ts";

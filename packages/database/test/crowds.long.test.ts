@@ -155,7 +155,7 @@ describe("a folder that the journals of its processes have filled", () => {
     const { path } = await madeFolder();
     const volume = await new Growth().open(path, {});
     onTestFinished(() => volume.close());
-    const items = await volume.dataset();
+    const items = await volume.member.dataset();
     await takeAllRoom(path);
 
     // Only the refusal of blocks tells the growth of these writes. They may fail before it has ended.

@@ -1,6 +1,6 @@
 /* The figures are in MiB, as a folder of 1 GiB reports them while a million jobs are added. */
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Volume } from "@holdfast/volume-node";
+import type { VolumePort } from "@holdfast/volume-node/internal";
 import { expect, test, vi } from "vitest";
 import { Growth } from "../src/growth/growth.ts";
 
@@ -19,13 +19,15 @@ test.each([
   const space = { totalBlocks: blocksIn(1022), freeBlocks: blocksIn(free) };
   const volume = {
     sizeBytes: 1024 * MIB,
-    statfs: async () => ({ ...space, availableBlocks: blocksIn(available) }),
-    status: async () => ({ ...space, grantedBlocks: blocksIn(granted) }),
+    member: {
+      statfs: async () => ({ ...space, availableBlocks: blocksIn(available) }),
+      status: async () => ({ ...space, grantedBlocks: blocksIn(granted) }),
+    },
     grow: async ({ sizeBytes }: { sizeBytes: number }) => sizes.push(sizeBytes / MIB),
   };
   const growth = new Growth(expect.unreachable);
 
-  growth.wrote(volume as unknown as Volume, MIB);
+  growth.wrote(volume as unknown as VolumePort, MIB);
   await growth.settled();
 
   expect(sizes).toEqual(expected);
@@ -39,7 +41,7 @@ test("a slow writer does not leave a folder nearly full until it has written a m
     freeBlocks: blocksIn(freeMib),
     availableBlocks: blocksIn(freeMib - 60),
   });
-  const volume = { sizeBytes: 1024 * MIB, statfs, grow } as unknown as Volume;
+  const volume = { sizeBytes: 1024 * MIB, member: { statfs }, grow } as unknown as VolumePort;
   const growth = new Growth(expect.unreachable);
   growth.wrote(volume, 1);
   await growth.settled();

@@ -50,7 +50,7 @@ test(
     const come = async (): Promise<unknown> => {
       const volume = await new Growth().open(join(folder, "volume.hf"), {});
       onTestFinished(() => volume.close());
-      return volume.rid;
+      return volume.member.rid;
     };
 
     const rids = await Promise.all(Array.from({ length: 16 }, come));

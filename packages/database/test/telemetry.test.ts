@@ -1,7 +1,5 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import { callsIn } from "@holdfast/item-store/internal";
-import { meterOf } from "@holdfast/volume-node/internal";
-import type { Volume } from "@holdfast/volume-node";
 import { newFolder } from "@holdfast/workplace";
 import { context, metrics, SpanKind, SpanStatusCode, trace } from "@opentelemetry/api";
 import { AsyncLocalStorageContextManager } from "@opentelemetry/context-async-hooks";
@@ -20,6 +18,7 @@ import {
 import { expect, onTestFinished, test } from "vitest";
 import { openLastingDataset } from "../src/index.ts";
 import { all, openHere } from "./stage.ts";
+import { readVolume } from "../src/internal.ts";
 
 function startSdk(): {
   spansBelow: (id: string | undefined) => ReadableSpan[];
@@ -115,8 +114,12 @@ test("calls that share commits are counted one by one", async () => {
     increment: { count: 100 },
     add: { count: 100 },
   });
-  const volume: Volume = Reflect.get(db, "presentVolume").call(db);
-  const { write, transaction } = meterOf(volume).read();
+  const meter = await readVolume(
+    db,
+    async (port) => port.joined().monitoring.meter,
+    new AbortController().signal,
+  );
+  const { write, transaction } = meter.read();
   expect([callsIn(write), callsIn(transaction)]).toEqual([100, 200]);
 });
 

@@ -79,18 +79,21 @@ export * from "./watch/when-aborted.ts";
 export type * from "./types/watch.ts";
 export * from "./datasets/catalog.ts";
 export { checkPromotion } from "./datasets/check-promotion.ts";
-export * from "./datasets/dataset-arguments.ts";
+export * from "./handles/dataset-arguments.ts";
 export * from "./errors/dataset-errors.ts";
 export { datasetOfItemLock, gateLockOf, itemLockOf } from "./keys/dataset-locks.ts";
 export type * from "./ports/directory.ts";
 export * from "./datasets/item-catalog.ts";
 export type * from "./datasets/any-dataset.ts";
-export * from "./datasets/identity.ts";
+export { portOf } from "./datasets/handle-ports.ts";
+export { addProperties, allocateIds, readInfo, setProperties } from "./handles/directory-calls.ts";
+export { pastOf } from "./past/past.ts";
+export { watchDataset } from "./watch/watch-dataset.ts";
 export { deleteRemains } from "./store/remains.ts";
 export { itemsOf, ownEntryOf, type Pages, pagesOf, type ScanWays } from "./scans/scan-steps.ts";
 export { isWaiting } from "./scans/short-scan.ts";
 export { type DatasetReadView, takeReadView } from "./handles/dataset-read-view.ts";
-export { type DatasetIdentity, type DatasetPort, portOf } from "./handles/dataset-port.ts";
+export { type DatasetIdentity, copyOf, DatasetPort } from "./handles/dataset-port.ts";
 export { type PresentItems, readPresent } from "./handles/present-items.ts";
 export {
   itemsOfCursor,
@@ -98,11 +101,11 @@ export {
   type TransactionAttempt,
   TransactionPort,
 } from "./handles/transaction-port.ts";
-export { partSignalOf, readWith } from "./datasets/part-options.ts";
-export { openCursor, partOf } from "./datasets/transaction-part.ts";
+export { partSignalOf, readWith } from "./handles/part-options.ts";
+export { openCursor, partOf, transactIn } from "./handles/transaction-part.ts";
 export type { VolumeTransaction } from "./datasets/volume-transaction.ts";
 export { planOf, scanOptionsOf, type ScanPlan } from "./handles/scan-options.ts";
-export { addProperties, begun, Dataset, skipIds } from "./datasets/dataset.ts";
+export { begun, Dataset, withDurability } from "./datasets/dataset.ts";
 export { type GatedCodec, VALUE_GATE } from "./values/value-gate.ts";
 export type {
   Bytes,
@@ -137,7 +140,7 @@ export { getterOf, hasHiddenFields, isPlain, kindOf } from "./values/kinds.ts";
 export { checkAwaited, isThenable, placeOf } from "./values/slips.ts";
 export { type JournalGap, type SalvagedJournal, salvageJournal } from "./damage/salvage-journal.ts";
 export type * from "./values/item-calls.ts";
-export * from "./datasets/call-procedure.ts";
+export * from "./handles/call-procedure.ts";
 export type { ProcedureItems, ProcedureResult, TextItem, TextReads } from "./ports/procedure.ts";
 export type { Waker } from "./routing/wakes.ts";
 export * from "./ports/lane-frames.ts";
@@ -164,3 +167,4 @@ export { mistakeInDuration, mistakeInLifetime } from "./mistakes/lifetimes.ts";
 export { type Mistake, refusalOf } from "./mistakes/mistake.ts";
 export { type GivenRange, mistakeInRange } from "./mistakes/ranges.ts";
 export { encodeChanges, farTooLarge, leastWriteBytes, WriteSize } from "./writing/write-size.ts";
+export { writeBatch } from "./datasets/changes.ts";

@@ -2,11 +2,12 @@ import { SeededRandom } from "@holdfast/memory-ports";
 import { expect, test } from "vitest";
 import { type Bytes, Dataset, ItemTable, LockRanges, ReadCache, UNKNOWN } from "../src/internal.ts";
 import { DATASET, fromText, key, openMember, Server, text } from "./world.ts";
+import { DatasetPort } from "../src/handles/dataset-port.ts";
 
 function open(server: Server, rid: bigint, options: Parameters<typeof openMember>[2] = {}) {
   const member = openMember(server, rid, options);
   const { store } = member;
-  const items = new Dataset(store, "items", DATASET);
+  const items = new Dataset(new DatasetPort(store, { id: DATASET, name: "items" }));
   /** The first get may wait for a lock or a block, the second caches the text, and the third finds it. */
   const read = async (name: string | Uint8Array) => {
     const values = [await items.get(name), await items.get(name), await items.get(name)].map(fromText);

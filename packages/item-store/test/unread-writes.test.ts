@@ -2,6 +2,7 @@ import { SeededRandom } from "@holdfast/memory-ports";
 import { expect, test } from "vitest";
 import { Dataset, ItemTable, LockRanges, ReadCache, UNKNOWN } from "../src/internal.ts";
 import { DATASET, fromText, key, openMember, Server, text } from "./world.ts";
+import { DatasetPort } from "../src/handles/dataset-port.ts";
 
 const MIB = 2 ** 20;
 const VALUE = new Uint8Array(4000);
@@ -107,7 +108,7 @@ test.each([
   { kind: "bytes", name: text("hot") },
 ])("a flush caches the key that gets name by its $kind, and not its unread neighbours", async ({ name }) => {
   const { store } = openMember(new Server(), 11n, { readCacheBytesMax: 40_000 });
-  const items = new Dataset(store, "items", DATASET);
+  const items = new Dataset(new DatasetPort(store, { id: DATASET, name: "items" }));
   await items.put(name, "old");
   for (let count = 0; count < 3; count += 1) await items.get(name);
   await items.put(name, new Uint8Array(2000));

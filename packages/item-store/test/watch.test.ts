@@ -9,6 +9,7 @@ import {
   type WatchPorts,
 } from "../src/internal.ts";
 import { fromText, openMember, Server, text } from "./world.ts";
+import { DatasetPort } from "../src/handles/dataset-port.ts";
 
 /** A log in memory that gives one row for each request. The change at place N has the key "N/". */
 class CountedLog implements WatchPorts {
@@ -44,7 +45,7 @@ class CountedLog implements WatchPorts {
 function stage(): { log: CountedLog; items: Dataset } {
   const log = new CountedLog();
   const { store } = openMember(new Server(8 * 1024 * 1024), 1n, { ports: { watch: log } });
-  return { log, items: new Dataset(store, "main", 1n) };
+  return { log, items: new Dataset(new DatasetPort(store, { id: 1n, name: "main" })) };
 }
 
 /** The first change as text. Its arrays are then overwritten, as a user may do. */

@@ -1,6 +1,13 @@
 /* Sends the requests of a queue. */
 import { encodeJson } from "@holdfast/environment/internal";
-import { callProcedure, type Dataset, type ProcedureAnswer, type Waker } from "@holdfast/item-store/internal";
+import {
+  callProcedure,
+  type Dataset,
+  type DatasetPort,
+  portOf,
+  type ProcedureAnswer,
+  type Waker,
+} from "@holdfast/item-store/internal";
 import type { Change } from "./changes.ts";
 import type { Cleaning } from "./clean.ts";
 import { HEAD_KEY } from "./records.ts";
@@ -30,8 +37,13 @@ export type Ask = <Verb extends QueueVerb>(
 
 /** Returns a function that sends requests to the queue in a member's dataset. Requests fail like transactions, but never with a conflict. */
 export function askQueue(dataset: Dataset): Ask {
+  return askQueueAt(portOf(dataset));
+}
+
+/** Like {@link askQueue}, for the port of the dataset. */
+export function askQueueAt(port: DatasetPort): Ask {
   return async <Verb extends QueueVerb>(verb: Verb, input: QueueRequests[Verb][0], options?: AskOptions) => {
-    const { reply, wasShipped, slowdown } = await callProcedure(dataset, {
+    const { reply, wasShipped, slowdown } = await callProcedure(port, {
       procedure: executeQueueRequest,
       key: HEAD_KEY,
       request: encodeJson([verb, input]),

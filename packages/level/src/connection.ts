@@ -1,12 +1,16 @@
-import { CallLine, LocationError, openLastingDataset, uncheckedDataset } from "@holdfast/database";
+import { CallLine, LocationError, openLastingDataset } from "@holdfast/database";
 import {
   type Change,
-  type Dataset,
+  Dataset,
+  type DatasetPort,
+  portOf,
+  withDurability,
   type Entry,
   OutcomeUnknownError,
   type DatasetScanOptions as ScanOptions,
-} from "@holdfast/item-store";
-import type { Volume } from "@holdfast/volume-node";
+} from "@holdfast/item-store/internal";
+import { Volume } from "@holdfast/volume-node";
+import type { VolumePort } from "@holdfast/volume-node/internal";
 import { hasCode, LevelLocationError } from "./errors.ts";
 import { sizeOf } from "./formats.ts";
 import { MAIN, openDataset } from "./open-dataset.ts";
@@ -31,10 +35,10 @@ export interface Connection {
 /** The connection to a dataset whose volume the program opens and closes itself. All its writes are durable. */
 export function borrowed(given: Dataset): Connection {
   // The program's handle refuses mistakes, such as swapped bounds, which Level must answer as LevelDB does.
-  const dataset = uncheckedDataset(given);
+  const dataset = withDurability(given, "strict");
   return {
     dataset,
-    line: CallLine.of(given),
+    line: CallLine.of(portOf(given)),
     read: (work) => work(dataset),
     pages: (scan) => dataset.pages(scan),
     write: (changes) => dataset.batch(changes),
@@ -47,11 +51,15 @@ export function borrowed(given: Dataset): Connection {
 export async function lasting(location: string, options: HoldfastLevelOptions): Promise<Connection> {
   const isMain = (options.dataset ?? MAIN) === MAIN;
   let opening = isMain ? { ...options, errorIfExists: false } : options;
-  const open = async (volume: Volume): Promise<Dataset> => {
-    const dataset = await openDataset(volume, opening);
+  const open = async (volume: VolumePort): Promise<DatasetPort> => {
+    const dataset = await openDataset(new Volume(volume), opening);
     opening = { ...options, createIfMissing: false, errorIfExists: false };
-    return dataset;
+    return portOf(dataset);
   };
+  // Level reads through the calls of a `Dataset`, because a program may also pass one.
+  let facade: Dataset | undefined;
+  const facadeOf = (port: DatasetPort): Dataset =>
+    facade !== undefined && portOf(facade) === port ? facade : (facade = new Dataset(port));
   const handle = await openLastingDataset(location, open, {
     // abstract-level fills in `true`, so that value does not say that the program wants a database in the output of a build.
     create: options.createIfMissing === false ? false : undefined,
@@ -66,12 +74,12 @@ export async function lasting(location: string, options: HoldfastLevelOptions): 
   });
   return {
     get dataset() {
-      return handle.dataset;
+      return handle.dataset && facadeOf(handle.dataset);
     },
     get line() {
       return handle.line;
     },
-    read: (work) => handle.read(work),
+    read: (work) => handle.read((port) => work(facadeOf(port))),
     pages: (scan) => handle.pages(scan),
     write: (changes, isSync) =>
       handle.batch(changes, sizeOf(changes), isSync ? "strict" : options.durability).catch(throwOfWrite),

@@ -1,5 +1,5 @@
 import { BackupError } from "@holdfast/member";
-import { backupPartsOf, type Volume } from "./volume.ts";
+import type { VolumePort } from "./volume-port.ts";
 
 /** The problems that need an operator. All others may be transient. */
 const LASTING_CODES = ["ERR_HOLDFAST_BACKUP_REFUSED", "ERR_HOLDFAST_BACKUP_CONFLICT"] as const;
@@ -12,11 +12,11 @@ const LASTING_CODES = ["ERR_HOLDFAST_BACKUP_REFUSED", "ERR_HOLDFAST_BACKUP_CONFL
  * @throws {@link BackupError}
  */
 export async function flushBackup(
-  volume: Volume,
+  volume: VolumePort,
   whose: "own" | "all" | "for a program",
   signal: AbortSignal | undefined,
 ): Promise<void> {
-  const { continuous } = await backupPartsOf(volume);
+  const { continuous } = await volume.joined().backupParts();
   const { problem } = await continuous.flush(whose, signal);
   if (problem === undefined) return;
   throw new BackupError(

@@ -1,6 +1,6 @@
 /* The data that a backup file does not contain. */
 import { HoldfastError } from "@holdfast/environment";
-import type { Volume } from "./volume.ts";
+import type { MemberCalls } from "@holdfast/member/internal";
 
 /** The kinds of data that a backup omits. */
 export const LEFT_BEHIND: readonly string[] = [
@@ -21,7 +21,10 @@ const LISTED_AT_ONCE = 16;
 const GONE: ReadonlySet<string> = new Set(["ERR_HOLDFAST_DATASET_UNKNOWN", "ERR_HOLDFAST_DATASET_DESTROYED"]);
 
 /** Counts the snapshots of all datasets, except ephemeral ones. */
-export async function countSnapshots(volume: Volume, signal: AbortSignal | undefined): Promise<number> {
+export async function countSnapshots(
+  volume: Pick<MemberCalls, "dataset" | "datasets">,
+  signal: AbortSignal | undefined,
+): Promise<number> {
   const countOf = async (name: string): Promise<number> => {
     try {
       const snapshots = await (await volume.dataset(name, { signal })).snapshots({ signal });

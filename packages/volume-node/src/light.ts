@@ -114,7 +114,7 @@ export { arrivesTwice } from "./mistakes/bypasses.ts";
 export { CallChecks, type Surroundings } from "./mistakes/call-checks.ts";
 export { datasetOptionsOf, VolumeChecks } from "./mistakes/volume-checks.ts";
 export { outsideBodies, WatchedBodies } from "./mistakes/watched-bodies.ts";
-export { EncodingRecord, type RecordedDataset, recordedOf } from "./values/encoding-record.ts";
+export { EncodingRecord, type RecordedDataset } from "./values/encoding-record.ts";
 export { encodingOf } from "./values/encodings.ts";
 export { HandleEncoding } from "./values/handle-encoding.ts";
 export { Packing } from "./values/packing.ts";

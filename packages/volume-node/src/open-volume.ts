@@ -4,7 +4,9 @@ import { attempt } from "./opening/attempt.ts";
 import { type OpenVolumeOptions, VOLUME_OPTIONS } from "./opening/options.ts";
 import { type AutomaticRemedy, Opening, type OpeningPlan } from "./opening/plan.ts";
 import { TermsRemedy } from "./opening/remedies/renew-terms.ts";
-import { checkMistakes, type Volume } from "./volume.ts";
+import { Volume } from "./volume.ts";
+import { VolumeChecks } from "./mistakes/volume-checks.ts";
+import type { VolumePort } from "./volume-port.ts";
 
 export type { OpenVolumeOptions };
 
@@ -24,23 +26,17 @@ export type { OpenVolumeOptions };
  * invalid argument.
  */
 export async function openVolume(url: string, given?: OpenVolumeOptions): Promise<Volume> {
-  const volume = await openUnchecked(url, given);
-  checkMistakes(volume);
-  return volume;
+  const port = await openByPlan(url, given);
+  return new Volume(port, new VolumeChecks(port.device.url));
 }
 
-/** Like {@link openVolume}, for Holdfast's own use: the volume does not check its calls for the mistakes of programs. */
-export async function openUnchecked(url: string, given?: OpenVolumeOptions): Promise<Volume> {
-  checkText("url", url);
-  return await openByPlan(url, given, {});
-}
-
-/** Like {@link openVolume}, for the callers within this package. */
+/** Like {@link openVolume}, for Holdfast's own use. */
 export async function openByPlan(
   url: string,
-  given: OpenVolumeOptions | undefined,
-  plan: OpeningPlan,
-): Promise<Volume> {
+  given?: OpenVolumeOptions,
+  plan: OpeningPlan = {},
+): Promise<VolumePort> {
+  checkText("url", url);
   const options = optionsOf<OpenVolumeOptions>(given, VOLUME_OPTIONS);
   const opening = new Opening(url, options, plan);
   // A process that never serves needs no terms, and one that fences renews them by itself.
@@ -54,7 +50,7 @@ export async function openByPlan(
       for (const remedy of remedies) await remedy.prepare?.(opening);
       await opening.enter();
       try {
-        return await attempt(opening, openVolume);
+        return await attempt(opening, openByPlan);
       } catch (error) {
         if (!(await isMended(error, remedies, opening))) throw error;
       }

@@ -1,12 +1,10 @@
-/* The calls of an open volume. */
-import type { OpenedBlockDevice } from "@holdfast/block-device";
+/* The facade that `openVolume` returns. It adds the checks for mistakes to the port, and nothing of Holdfast reaches through it. */
 import type { CheckOptions, CheckReport } from "@holdfast/check";
-import { cancellable, optionsOf, signalOf, type SignalOptions } from "@holdfast/environment/internal";
+import { cancellable, signalOf, type SignalOptions } from "@holdfast/environment/internal";
 import type {
   AnyChange,
   BatchChanges,
   CreateDatasetOptions,
-  Dataset,
   DatasetInfo,
   DatasetInfosOptions,
   DestroyDatasetOptions,
@@ -17,7 +15,7 @@ import type {
   VolumeChange,
   VolumeTransaction,
 } from "@holdfast/item-store";
-import { asCollection, isCollection, MAIN_DATASET_NAME } from "@holdfast/item-store/internal";
+import { addProperties, Dataset, portOf } from "@holdfast/item-store/internal";
 import type {
   LeaderOptions,
   ListLocksOptions,
@@ -26,81 +24,39 @@ import type {
   TryLockOptions,
 } from "@holdfast/lock-client";
 import type { LockList } from "@holdfast/lock-protocol";
-import {
-  type CloseOptions,
-  type FenceOptions,
-  Member,
-  type MemberCalls,
-  type MemberReport,
-  ReadOnlyError,
-  type SpaceOptions,
-  type TuneChange,
+import type {
+  CloseOptions,
+  FenceOptions,
+  MemberCalls,
+  MemberReport,
+  SpaceOptions,
+  TuneChange,
 } from "@holdfast/member/internal";
 import type { EndpointOptions, VolumeEndpoint } from "@holdfast/volume-endpoint";
 import type { ObjectStore, ObjectStoreInfo, ObjectStoreOptions } from "@holdfast/object-store";
 import type { ClientService, ServeClientsOptions } from "@holdfast/remote";
-import {
-  ClosedError,
-  type FenceReply,
-  type StatusReply,
-  type VolumeSpace,
-  type VolumeStatfs,
-} from "@holdfast/volume";
-import { checkedBackup, type VolumeBackupOptions } from "./checked-backup.ts";
-import { checkOpenDevice } from "./checking/check-volume.ts";
-import { GROW_OPTIONS, type GrowOptions, type GrowReport } from "./growing/grow-options.ts";
-import { type DatasetOptions, datasetOptionsOf, VolumeChecks } from "./mistakes/volume-checks.ts";
-import { recordedOf } from "./values/encoding-record.ts";
-import { Monitor } from "./monitoring/monitor.ts";
+import type { FenceReply, StatusReply, VolumeSpace, VolumeStatfs } from "@holdfast/volume";
+import type { VolumeBackupOptions } from "./checked-backup.ts";
+import type { GrowOptions, GrowReport } from "./growing/grow-options.ts";
+import { type DatasetOptions, datasetOptionsOf, type VolumeChecks } from "./mistakes/volume-checks.ts";
+import type { RecordedDataset } from "./values/encoding-record.ts";
 import type { Overview } from "./monitoring/overview.ts";
 import type { RepairOptions, RepairReport } from "./repairing/repair-types.ts";
 import { startClientService } from "./client-service.ts";
-import { repairVolume } from "./repairing/repair-volume.ts";
-import { growDevice } from "./growing/grow-device.ts";
-
-/** Makes the status show that this member has relaxed handles. It is not a method, because only `open` may call it. */
-export let noteRelaxed: (volume: Volume) => void;
-
-/** Estimates the blocks of deleted items, which the next merges free. It is not a method, because only `open` needs it. */
-export let deletedBlocksOf: (volume: Volume) => Promise<number>;
-
-/** Returns the object that measures a member's calls. It is not a method, because only `open` needs it. */
-export let meterOf: (volume: Volume) => Member["monitoring"]["meter"];
-
-/** Returns a volume's label without asking the server. */
-export let labelOf: (volume: Volume) => string;
-
-/** The parts of a member that a continuous backup needs. It is not a method, because they are internal. */
-export let backupPartsOf: (volume: Volume) => ReturnType<Member["backupParts"]>;
-
-/** Makes a volume refuse mistakes, before a program gets it. The volumes that Holdfast uses itself have no such checks. */
-export let checkMistakes: (volume: Volume) => void;
+import type { VolumePort } from "./volume-port.ts";
 
 /** An open volume. */
 export class Volume implements AsyncDisposable {
+  readonly #port: VolumePort;
   readonly #member: MemberCalls;
-  readonly #device: OpenedBlockDevice;
-  readonly #stopTelemetry: (() => void) | undefined;
-  readonly #leave: (options: CloseOptions) => Promise<void>;
-  /**
-   * True once "main" is known not to be a collection, which release 0.4.0 could make it by a receive. A plain "main"
-   * stays plain, so it is not looked up again.
-   */
-  #isMainPlain = false;
-  #checks: VolumeChecks | undefined;
-  #monitor: Monitor | undefined;
+  readonly #checks: VolumeChecks | undefined;
   #closing: Promise<void> | undefined;
 
-  constructor(
-    member: MemberCalls,
-    device: OpenedBlockDevice,
-    stopTelemetry?: () => void,
-    leave: (options: CloseOptions) => Promise<void> = (options) => member.close(options),
-  ) {
-    this.#leave = leave;
-    this.#member = member;
-    this.#device = device;
-    this.#stopTelemetry = stopTelemetry;
+  /** @param checks - Given for a program. The volumes that Holdfast uses itself have none. */
+  constructor(port: VolumePort, checks?: VolumeChecks) {
+    this.#port = port;
+    this.#member = port.member;
+    this.#checks = checks;
   }
 
   /** The id of the volume. */
@@ -110,12 +66,12 @@ export class Volume implements AsyncDisposable {
 
   /** The size of the volume, as last seen by this process. For a read-only volume it is the size of the device. */
   get sizeBytes(): number {
-    return this.#member instanceof Member ? this.#member.sizeBytes : Number(this.#device.sizeBytes);
+    return this.#port.sizeBytes;
   }
 
   /** True if the volume was opened with `readOnly`. */
   get isReadOnly(): boolean {
-    return !(this.#member instanceof Member);
+    return this.#port.isReadOnly;
   }
 
   /** The member id of this handle; 0 if it is read-only. */
@@ -133,7 +89,7 @@ export class Volume implements AsyncDisposable {
 
   /** True once {@link close} was called, or the membership was lost. */
   get hasEnded(): boolean {
-    return this.#member.ending.aborted;
+    return this.#port.hasEnded;
   }
 
   /**
@@ -143,10 +99,7 @@ export class Volume implements AsyncDisposable {
    */
   async dataset(name?: string, options?: DatasetOptions): Promise<Dataset> {
     const { independent, signal } = datasetOptionsOf(options);
-    const found = await this.#member.dataset(name, { signal });
-    const isMain = found.name === MAIN_DATASET_NAME;
-    if (isMain) this.#isMainPlain ||= !isCollection(await found.info({ signal }));
-    const dataset = isMain && !this.#isMainPlain ? asCollection(found) : found;
+    const dataset = new Dataset(await this.#port.dataset(name, { signal }));
     return (await this.#checks?.dataset(dataset, recordedOf, { independent, signal })) ?? dataset;
   }
 
@@ -166,21 +119,12 @@ export class Volume implements AsyncDisposable {
     return this.#member.statfs(options);
   }
 
-  static {
-    checkMistakes = (volume) => void (volume.#checks = new VolumeChecks(volume.#device.url));
-    labelOf = (volume) => volume.#member.label;
-    meterOf = (volume) => volume.#joined().monitoring.meter;
-    noteRelaxed = (volume) => volume.#joined().monitoring.noteRelaxed();
-    backupPartsOf = (volume) => volume.#joined().backupParts();
-    deletedBlocksOf = (volume) => volume.#joined().deletedBlocks();
-  }
-
   /**
    * Creates an owner for `{ ephemeral: owner }`. Its items are deleted when the owner closes or this member ends.
    * An owner costs nothing until its first write.
    */
   itemOwner(): ItemOwner {
-    return this.#joined().itemOwner();
+    return this.#port.joined().itemOwner();
   }
 
   /** Gives a dataset another name; its handles keep working. @throws {@link DatasetError} when `name` is unknown or `newName` is taken. */
@@ -253,9 +197,8 @@ export class Volume implements AsyncDisposable {
    * await send(invoice, { token: lock.token, signal: lock.signal });
    * @throws {@link LockTimeoutError}, {@link DeadlockError}, {@link CancelledError}.
    */
-  async lock(name: string, options?: LockOptions): Promise<Lock> {
-    const { meter } = this.#joined().monitoring;
-    return await meter.time("lock", meter.begin(), this.#member.namedLocks.lock(name, options));
+  lock(name: string, options?: LockOptions): Promise<Lock> {
+    return this.#port.lock(name, options);
   }
 
   /** Takes a named lock if it is free, and resolves with undefined otherwise. */
@@ -280,8 +223,7 @@ export class Volume implements AsyncDisposable {
    */
   async serveClients(options: ServeClientsOptions): Promise<ClientService> {
     // A client checks its own calls for mistakes. The member continues its scans, and must not judge those ranges.
-    const volume = Object.assign(new Volume(this.#member, this.#device), { overview: () => this.overview() });
-    return await startClientService({ volume, member: this.#joined() }, options);
+    return await startClientService({ volume: new Volume(this.#port), member: this.#port.joined() }, options);
   }
 
   /** The volume, or a dataset with those below it, as a side for `replicate` of `@holdfast/replication`. */
@@ -294,11 +236,7 @@ export class Volume implements AsyncDisposable {
    * @throws {@link BackupError}, or `ERR_HOLDFAST_REPLICATION_MIXED` if the volume is an incomplete copy of another.
    */
   backup(options?: VolumeBackupOptions): AsyncGenerator<Uint8Array, void, void> {
-    const member: MemberCalls & Partial<Pick<Member, "backup">> = this.#member;
-    return checkedBackup(
-      { member, url: this.#device.url, backup: (own) => member.backup?.(own) ?? this.#joined().backup(own) },
-      options,
-    );
+    return this.#port.backup(options);
   }
 
   /** The state of this process as a member. */
@@ -312,10 +250,8 @@ export class Volume implements AsyncDisposable {
   }
 
   /** The figures of the status page, for the whole cluster; waits until there is a server. See docs/guide/operating.md. */
-  async overview(options?: SignalOptions): Promise<Overview> {
-    const signal = signalOf(options);
-    this.#monitor ??= new Monitor(this.#joined(), this.#device.url);
-    return await this.#monitor.overview(signal);
+  overview(options?: SignalOptions): Promise<Overview> {
+    return this.#port.overview(options);
   }
 
   /** The status of the volume, from the server. */
@@ -333,27 +269,16 @@ export class Volume implements AsyncDisposable {
   }
 
   /** Verifies every reference, checksum and block while all members keep running; see {@link checkVolume}. */
-  async check(options?: CheckOptions): Promise<CheckReport> {
-    if (this.#closing !== undefined) throw new ClosedError();
-    const report = await checkOpenDevice(this.#device, options);
-    const blocks = report.findings.flatMap(({ part, block = [] }) => (part === "segment" ? block : []));
-    // Damaged segments are reported to the server. A failure to do so is ignored, because the check's report is valid
-    // anyway.
-    if (blocks.length > 0 && this.#member instanceof Member)
-      await Promise.allSettled([this.#member.damage.reportAt(blocks)]);
-    return report;
+  check(options?: CheckOptions): Promise<CheckReport> {
+    return this.#port.check(options);
   }
 
   /**
    * Checks the volume, discards the data that was lost in damaged blocks, and lists it; see docs/guide/damage.md. All members keep
    * running.
    */
-  async repair(options?: RepairOptions): Promise<RepairReport> {
-    if (this.#closing !== undefined) throw new ClosedError();
-    return await repairVolume(
-      { member: this.#joined(), check: (own) => checkOpenDevice(this.#device, own) },
-      options,
-    );
+  repair(options?: RepairOptions): Promise<RepairReport> {
+    return this.#port.repair(options);
   }
 
   /**
@@ -362,20 +287,8 @@ export class Volume implements AsyncDisposable {
    * @example await volume.grow({ sizeBytes: 4 * 1024 ** 3 });
    * @throws {@link GrowRefusedError}; RangeError for a gain below 16 MiB, or a size that a disk or an export does not have.
    */
-  async grow(options?: GrowOptions): Promise<GrowReport> {
-    if (this.#closing !== undefined) throw new ClosedError();
-    const member = this.#joined();
-    const own = optionsOf(options, GROW_OPTIONS);
-    const { url, identity } = this.#device;
-    return await growDevice(
-      {
-        url,
-        identity,
-        commit: (blockCount) => member.grow(blockCount, { signal: own.signal }),
-        onAppended: (sizeBytes) => member.monitoring.noteGrowth(sizeBytes),
-      },
-      own,
-    );
+  grow(options?: GrowOptions): Promise<GrowReport> {
+    return this.#port.grow(options);
   }
 
   /** Changes how many voters must agree before one of them starts an election. @throws {@link TooFewVotersError} */
@@ -404,21 +317,18 @@ export class Volume implements AsyncDisposable {
     return this.close();
   }
 
-  /** Returns the member, for calls that need a membership. @throws {@link ReadOnlyError} */
-  #joined(): Member {
-    if (this.#member instanceof Member) return this.#member;
-    throw new ReadOnlyError();
-  }
-
   async #close(options: CloseOptions): Promise<void> {
-    try {
-      const passed = this.#checks?.held.passed;
-      // Leaving reports a cancellation.
-      if (passed !== undefined) await Promise.allSettled([cancellable(passed, options.signal, "closing")]);
-      await this.#leave(options);
-    } finally {
-      this.#stopTelemetry?.();
-      await this.#device.close();
-    }
+    const passed = this.#checks?.held.passed;
+    // Leaving reports a cancellation.
+    if (passed !== undefined) await Promise.allSettled([cancellable(passed, options.signal, "closing")]);
+    await this.#port.close(options);
   }
+}
+
+function recordedOf(dataset: Dataset): RecordedDataset {
+  return {
+    info: (options) => dataset.info(options),
+    count: (options) => dataset.count(options),
+    addProperties: (user, signal) => addProperties(portOf(dataset), user, signal),
+  };
 }

@@ -8,7 +8,9 @@ import { inspect } from "node:util";
 import type { ContinuousBackup } from "@holdfast/backup";
 import { type FeedReader, type Happening, type Notebook, Workload } from "@holdfast/real-faults/workload";
 import { DEFAULT_MEMBER_TIMING } from "@holdfast/volume/internal";
-import { HoldfastError, type Logger, openVolume, type Volume } from "holdfast";
+import { openByPlan, type VolumePort } from "@holdfast/volume-node/internal";
+import { VolumeChecks } from "@holdfast/volume-node/light";
+import { HoldfastError, type Logger, Volume } from "holdfast";
 import type { Message, Order, Settings } from "./worker-protocol.ts";
 
 /** A lost host, network or disk explains these errors; a fence cannot enrol without its storage. Any other one is a violation. */
@@ -75,8 +77,8 @@ async function work(settings: Settings): Promise<void> {
   process.stdout.write("", () => process.exit(ending.signal.aborted ? 0 : 1));
 }
 
-function open(member: string, { url, timingFactor, options }: Settings): Promise<Volume> {
-  return openVolume(url, {
+function open(member: string, { url, timingFactor, options }: Settings): Promise<VolumePort> {
+  return openByPlan(url, {
     name: member,
     timing: multiplied(DEFAULT_MEMBER_TIMING, timingFactor),
     lockLeaseMs: timingFactor * TIMES.lockLeaseMs,
@@ -102,7 +104,9 @@ async function backupOf(member: string, { backup, url }: Settings): Promise<Cont
 }
 
 /** Works until the end of the run or the first error, and closes the volume. */
-async function live(volume: Volume, member: string, settings: Settings): Promise<void> {
+async function live(port: VolumePort, member: string, settings: Settings): Promise<void> {
+  // As `openVolume` makes it. The sender of the backup needs the port itself.
+  const volume = new Volume(port, new VolumeChecks(settings.url));
   const { name, timingFactor } = settings;
   const backup = await backupOf(member, settings);
   current = { volume, member };
@@ -120,8 +124,8 @@ async function live(volume: Volume, member: string, settings: Settings): Promise
     }
   };
   const runAll = async (): Promise<void> => {
-    await backup?.begin(volume, over.signal);
-    await backup?.start(volume);
+    await backup?.begin(port, over.signal);
+    await backup?.start(port);
     const workload = await Workload.open(volume, member, notebookOf(member));
     reader ??= { name, position: await workload.books.feedPosition() };
     const watching = workload.watch(reader, over.signal).catch(fail);

@@ -445,22 +445,22 @@ describe("item-store", async () => {
     entryItemsBytesMax entrySizeBlocks halfOfEpoch hasUserKey lostItemsOf lostItemsText shownKey itemSizeBytes lockRangeOf partHas partLockName partOfLock
     keysOfSpan leadingKeys placeOfLock
     createOptionsOf deletedRangeOf itemRangeOf scanOptionsOf planOf checkStoredLength isWaiting itemsOf ownEntryOf pagesOf
-    changeInBytes isPlaceIn openCursor partOfView partSignalOf putOptionsOf readWith snapshotView isEntryWritten skipIds addProperties
+    changeInBytes isPlaceIn openCursor partOfView partSignalOf putOptionsOf readWith snapshotView isEntryWritten addProperties allocateIds readInfo setProperties
     EncodedDataset checkLifetime storedValueOf userValueOf writeOptionsOf
     ItemCatalog checkDatasetName datasetOfItemLock deleteRemains gateLockOf isDatasetName itemLockOf writeBanOf isWriteBan
     isShortOfSpace parseJournalHalf replayJournal salvageJournal verifyJournal visitItems writeSegments ReadCacheBudget ReadCachePool onBorrowing PastItems unknownBase
     begun checkIdCount checkPromotion checkSnapshotDatasets ownOptions ownStrictOptions propertiesOf wantedBase wantedSnapshot
-    checkAwaited codecOf countRange datasetBeside deleteRange encodeWith
+    checkAwaited codecOf countRange deleteRange encodeWith
     portOf partOf scanPagesOf readPresent runAttempts itemsOfCursor TransactionPort decodeEntry decodeKey decodeLent decodeValue decodeValues decodeWatcher
     flushedCountAt hasValidEnd withDurability
     FrameReader callBytes decodeRequest decodeVerdicts encodeAnswer encodeRequest encodeVerdicts verdictsFor writeByLane
     areSnapshotsAllowed isTemporarySnapshot temporarySnapshotName
     Expectation expectationOf getterOf hasHiddenFields isPlain isThenable encodeUserJson kindOf parseJson placeOf
-    checkStep incrementTogether callProcedure mayWrite procedureItemsOf slowdownOf textReadsOf
+    checkStep incrementTogether callProcedure mayWrite procedureItemsOf textReadsOf
     plausibleKeysOf openEntry cutsOfEntry keysOfRun runOf familyNameOf familyOf isPermanent shippedBytes isShippable isFolderBatch
     Shortage hullOf keyName hasUserKeyAt userKeyAt userKeyLength
     isCopySnapshot isUnreadableJournal DecodedWatcher isCollection takeReadView
-    asCollection collectionRefusal namesMark sparedBlocksMax
+    DatasetPort copyOf pastOf transactIn watchDataset writeBatch collectionRefusal namesMark sparedBlocksMax
   `,
   );
 });

@@ -408,12 +408,12 @@ test("values are readable and cut, also those of a program that starts later", a
   await readVolume(
     db,
     async (volume) => {
-      const main = await volume.dataset();
+      const main = await volume.member.dataset();
       await main.put(Uint8Array.of(0x61, 0xff), Uint8Array.of(0xfe, 1));
       await main.put("json", '{"id":12345678901234567891,"a":"{,"}');
       await main.put("<i>\u202E", "<script>\u001B");
       await (
-        await volume.objects("cache", { origin: directoryOrigin(workplace.path("origin")) })
+        await volume.member.objects("cache", { origin: directoryOrigin(workplace.path("origin")) })
       ).read("held");
     },
     signal,

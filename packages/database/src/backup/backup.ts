@@ -18,7 +18,7 @@ import {
 import type { BackupInfo } from "@holdfast/member";
 import type { ObjectProgress } from "@holdfast/object-store";
 import { FileError } from "@holdfast/text";
-import type { Volume } from "@holdfast/volume-node";
+import type { VolumePort } from "@holdfast/volume-node/internal";
 import {
   checkBackupTarget,
   countSnapshots,
@@ -114,12 +114,12 @@ async function saveUndisturbed(
 }
 
 async function save(
-  volume: Volume,
+  volume: VolumePort,
   { path, source }: Pick<WholeFile, "path" | "source">,
   { force, ...options }: SaveOptions,
 ): Promise<SavedBackup> {
   const seen: { info?: BackupInfo } = {};
-  const leftSnapshotsCount = await countSnapshots(volume, options.signal);
+  const leftSnapshotsCount = await countSnapshots(volume.member, options.signal);
   let sizeBytes = 0;
   await writeWholeFile({ path, mode: OWNER_MODE, replaces: force === true, source }, async (write) => {
     for await (const chunk of volume.backup({ ...options, onBegin: (info) => (seen.info = info) })) {

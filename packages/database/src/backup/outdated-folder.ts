@@ -12,7 +12,7 @@ import { isOnNetwork } from "@holdfast/block-device/internal";
 import { sleep } from "@holdfast/environment/internal";
 import { rename, rm } from "@holdfast/host/internal";
 import { nodeClock, unlessCode } from "@holdfast/platform-node/internal";
-import type { Volume } from "@holdfast/volume-node";
+import type { VolumePort } from "@holdfast/volume-node/internal";
 import { draftsIn, newDraftPath, VOLUME_NAME } from "@holdfast/volume-node/light";
 import { FORMER_NAME } from "../opening/folder.ts";
 import type { FoundVolume } from "../opening/location.ts";
@@ -87,10 +87,10 @@ async function moveAside(url: string, draft: string): Promise<void> {
 /** "alone": there is no other member. "first": no connected member has a lower id. "later": one has. */
 type Company = "alone" | "first" | "later";
 
-async function companyOf(volume: Volume, signal: AbortSignal | undefined): Promise<Company> {
-  const others = (await volume.status({ signal })).members.filter(
-    ({ rid, isEvicted }) => rid !== volume.rid && !isEvicted,
+async function companyOf(volume: VolumePort, signal: AbortSignal | undefined): Promise<Company> {
+  const others = (await volume.member.status({ signal })).members.filter(
+    ({ rid, isEvicted }) => rid !== volume.member.rid && !isEvicted,
   );
   if (others.length === 0) return "alone";
-  return others.some(({ rid, isConnected }) => isConnected && rid < volume.rid) ? "later" : "first";
+  return others.some(({ rid, isConnected }) => isConnected && rid < volume.member.rid) ? "later" : "first";
 }

@@ -6,7 +6,7 @@
  */
 import { type Cancel, cancellable, isError } from "@holdfast/environment/internal";
 import { OutcomeUnknownError } from "@holdfast/item-store";
-import type { Volume } from "@holdfast/volume-node";
+import type { VolumePort } from "@holdfast/volume-node/internal";
 import {
   Membership,
   ReopeningError,
@@ -17,11 +17,11 @@ import {
 
 /** The methods of `Growth` that the retry loop uses. */
 export interface Growing {
-  wrote(volume: Volume, sizeBytes: number): void;
+  wrote(volume: VolumePort, sizeBytes: number): void;
   remedyFor(
     error: unknown,
     refused: { readonly fromBytes: number; readonly writeBytes: number },
-  ): ((volume: Volume, signal: AbortSignal | undefined) => Promise<void>) | undefined;
+  ): ((volume: VolumePort, signal: AbortSignal | undefined) => Promise<void>) | undefined;
 }
 
 /** Describes a write to the retry loop: when it may be repeated, and how the volume can grow for it. */
@@ -154,11 +154,11 @@ export function afterAttempt(error: unknown): unknown {
 
 /** Makes a change within the present membership, and again on a larger volume if it finds no room. */
 export function withRoom<R>(
-  volume: Volume,
+  volume: VolumePort,
   work: () => Promise<R>,
   changing: Omit<Changing, "kind">,
 ): Promise<R> {
-  const now: BoundHandle<Volume> = { value: volume, membership: new Membership(volume) };
+  const now: BoundHandle<VolumePort> = { value: volume, membership: new Membership(volume) };
   const handle = { now, current: () => Promise.resolve(now), hold: (): Cancel => () => {} };
   return change(handle, work, { ...changing, kind: "bound" });
 }

@@ -4,14 +4,12 @@
  */
 import { andThen, type MaybePromise } from "@holdfast/environment/internal";
 import {
-  type Dataset,
   type DatasetPort,
   type DatasetScanOptions as ScanOptions,
   type Entry,
   itemsOf,
   type Pages,
   pagesOf,
-  portOf,
   ScanExpiredError,
 } from "@holdfast/item-store/internal";
 import type { CallReporter } from "./call-reporter.ts";
@@ -20,7 +18,7 @@ import type { CallKeys } from "../order/call-line.ts";
 import type { DatasetParts } from "../transactions/transaction-types.ts";
 
 /** A read that may be repeated. It may throw synchronously instead of rejecting. */
-type Read<R> = (port: DatasetPort, dataset: Dataset) => MaybePromise<R>;
+type Read<R> = (port: DatasetPort) => MaybePromise<R>;
 
 /** For a read whose keys are not known. It waits for all earlier writes, and delays no later call. */
 export const ANY_KEYS: CallKeys = {};
@@ -57,7 +55,7 @@ export class Runner {
     if (begun !== undefined) void Promise.allSettled([begun]);
     // The first attempt reuses the read that was already begun on the present dataset handle. After a rejoin there is a
     // new handle, and the read begins anew.
-    const attempt = async (on: Dataset): Promise<R> => await ((on === now && begun) || begin(work, on));
+    const attempt = async (on: DatasetPort): Promise<R> => await ((on === now && begun) || begin(work, on));
     const repeat = (): Promise<R> => dataset.repeat(attempt, signal);
     const all = typeof keys === "string" ? [keys] : keys;
     return scope.call(() =>
@@ -105,9 +103,9 @@ export class Runner {
  * Begins a read, and turns a synchronous error into a rejection. The error may mean that the membership has ended, and
  * the read must then be retried.
  */
-function begin<R>(work: Read<R>, dataset: Dataset): MaybePromise<R> {
+function begin<R>(work: Read<R>, port: DatasetPort): MaybePromise<R> {
   try {
-    return work(portOf(dataset), dataset);
+    return work(port);
   } catch (error) {
     return Promise.reject(error);
   }

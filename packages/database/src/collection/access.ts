@@ -11,12 +11,18 @@ import type {
 } from "@holdfast/collection/internal";
 import { checkLive, Mutex, type MaybePromise } from "@holdfast/environment/internal";
 import {
-  type Dataset,
+  copyOf,
+  countRange,
+  type DatasetPort,
+  itemsOf,
+  ownEntryOf,
   partOf,
-  portOf,
+  partSignalOf,
   type PresentItems,
   readPresent,
+  scanPagesOf,
   takeReadView,
+  transactIn,
 } from "@holdfast/item-store/internal";
 import { optionalToAwait } from "../calls/call-errors.ts";
 import { withinCall } from "../calls/within-call.ts";
@@ -61,29 +67,29 @@ export function handleAccess(collection: CollectionParts): CollectionStore & Wri
     query: (body, { signal }) =>
       runner.read(
         ANY_KEYS,
-        (port, present) => {
+        (port) => {
           checkLive(signal, "the query");
           return readPresent(
             port,
             (now) => body(queryReadsOf(now)),
-            () => readTogether(present, body, signal),
+            () => readTogether(port, body, signal),
           );
         },
         signal,
       ),
     loosely: async (body, { signal } = {}) =>
-      await runner.read(ANY_KEYS, (_port, present) => body(readsOver(present)), signal),
+      await runner.read(ANY_KEYS, (port) => body(readsOfPort(port)), signal),
     read: async (body, { signal } = {}) =>
-      await runner.read(ANY_KEYS, (_port, present) => readTogether(present, body, signal), signal),
+      await runner.read(ANY_KEYS, (port) => readTogether(port, body, signal), signal),
     async takeReadView({ signal }) {
       const [readView, present] = await runner.read(
         ANY_KEYS,
-        async (port, now) => [await takeReadView(port, signal), now] as const,
+        async (port) => [await takeReadView(port, signal), port] as const,
         signal,
       );
       const read: BodyRunner<Reads> = async (body) =>
         await (readView?.read(async (within) => await body(readsOver(partOf(within)))) ??
-          body(readsOver(present)));
+          body(readsOfPort(present)));
       return {
         read: (body) => scope.call(() => read(body).finally(dataset.hold())),
         release: () => readView?.release(),
@@ -100,11 +106,11 @@ export function handleAccess(collection: CollectionParts): CollectionStore & Wri
       }),
     inSteps: (work, { prefix, signal }) =>
       writes.alone({ prefix }, () => work(unorderedStore(collection).transact), signal),
-    holdCaches: () => dataset.now && portOf(dataset.now.value).holdCaches(),
+    holdCaches: () => dataset.now && dataset.now.value.holdCaches(),
     async afterStep(sizeBytes, { signal }) {
       const { now } = dataset;
       if (now !== undefined) scope.shared.growth?.wrote(now.membership.volume, sizeBytes);
-      await dataset.repeat((present) => portOf(present).awaitMerges(signal), signal);
+      await dataset.repeat((present) => present.awaitMerges(signal), signal);
     },
     transact: (body, options) => items.transaction(body, options),
   };
@@ -223,10 +229,20 @@ function queryReadsOf(items: PresentItems): QueryReads {
  * it does not change.
  */
 async function readTogether<R>(
-  dataset: Dataset,
+  dataset: DatasetPort,
   body: (items: Reads) => MaybePromise<R>,
   signal: AbortSignal | undefined,
 ): Promise<R> {
-  if (portOf(dataset).live === undefined) return await body(readsOver(dataset));
-  return await dataset.transaction(async (part) => await body(readsOver(part)), { signal });
+  if (dataset.live === undefined) return await body(readsOfPort(dataset));
+  return await transactIn(dataset, async (part) => await body(readsOver(part)), signal);
+}
+
+function readsOfPort(port: DatasetPort): Reads {
+  return readsOver({
+    get: async (key, options) => await port.view(key, copyOf, partSignalOf(options)),
+    getMany: async (keys, options) => await port.getMany(keys, partSignalOf(options)),
+    lifetime: (key, options) => port.lifetime(key, partSignalOf(options)),
+    scan: (range) => itemsOf(scanPagesOf(port, range, "lent"), ownEntryOf),
+    count: (range) => countRange(port, range),
+  });
 }

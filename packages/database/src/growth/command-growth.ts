@@ -2,8 +2,8 @@
 import { realpath } from "node:fs/promises";
 import { devicePath } from "@holdfast/block-device/internal";
 import { FileError } from "@holdfast/text";
-import type { OpenVolumeOptions, Volume } from "@holdfast/volume-node";
-import { openByPlan } from "@holdfast/volume-node/internal";
+import type { OpenVolumeOptions } from "@holdfast/volume-node";
+import { openByPlan, type VolumePort } from "@holdfast/volume-node/internal";
 import { capPathOf, isOfFolder, type OpeningPlan, readCap, statOf } from "@holdfast/volume-node/light";
 import { Growth } from "./growth.ts";
 
@@ -21,7 +21,7 @@ export async function openGrowing(
   url: string,
   options: OpenVolumeOptions,
   { tell, growsAnyFile, plan = {} }: CommandGrowth = {},
-): Promise<Volume> {
+): Promise<VolumePort> {
   const path = devicePath(url);
   if (path === undefined || options.readOnly === true) return await openByPlan(url, options, plan);
   const isAllowed = (await isOfFolder(url)) ? () => true : growsAnyFile;

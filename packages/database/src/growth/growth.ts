@@ -11,8 +11,8 @@ import { JOURNAL_ENTRY_BYTES_MAX, LONG_VALUE_BYTES_MAX } from "@holdfast/item-st
 import { formatSize } from "@holdfast/text";
 import { GrowRefusedError } from "@holdfast/volume";
 import { nodeClock } from "@holdfast/platform-node";
-import type { OpenVolumeOptions, Volume } from "@holdfast/volume-node";
-import { deletedBlocksOf, openByPlan } from "@holdfast/volume-node/internal";
+import type { OpenVolumeOptions } from "@holdfast/volume-node";
+import { openByPlan, type VolumePort } from "@holdfast/volume-node/internal";
 import {
   type AutomaticRemedy,
   FIRST_SIZE_BYTES,
@@ -133,13 +133,13 @@ export class Growth implements Growing {
   }
 
   /** Opens the volume, and grows it if it has no room for another member. @throws {@link FullError} */
-  open(path: string, options: OpenVolumeOptions, plan: OpeningPlan = {}): Promise<Volume> {
+  open(path: string, options: OpenVolumeOptions, plan: OpeningPlan = {}): Promise<VolumePort> {
     return this.join(path, options, { ...plan, rest: { isPrivate: false }, takesTurn: true });
   }
 
   /** Like {@link open}, but by default the member keeps its timers running while idle, and does not wait for a permit to open. */
-  async join(path: string, options: OpenVolumeOptions, plan: OpeningPlan = {}): Promise<Volume> {
-    let volume: Volume | undefined;
+  async join(path: string, options: OpenVolumeOptions, plan: OpeningPlan = {}): Promise<VolumePort> {
+    let volume: VolumePort | undefined;
     this.#room = () => {
       // A process that has no `maxSizeBytes` of its own and has not written, such as a health check, reports the room
       // for growth by the limit that the writers have recorded.
@@ -201,7 +201,7 @@ export class Growth implements Growing {
   remedyFor(
     error: unknown,
     refused: { readonly fromBytes: number; readonly writeBytes: number },
-  ): ((volume: Volume, signal: AbortSignal | undefined) => Promise<void>) | undefined {
+  ): ((volume: VolumePort, signal: AbortSignal | undefined) => Promise<void>) | undefined {
     if (!isRefusal(error, ...SHORTAGES, ...LENGTHS_MAX.keys())) return undefined;
     const leastBytes = sizeAfter(error, { ...refused, maxBytes: this.maxSizeBytes });
     if (leastBytes === undefined) return undefined;
@@ -215,7 +215,7 @@ export class Growth implements Growing {
   }
 
   /** Notes a write of about `sizeBytes`. */
-  wrote(volume: Volume, sizeBytes: number): void {
+  wrote(volume: VolumePort, sizeBytes: number): void {
     this.#unseenBytes += sizeBytes;
     if (sizeBytes === 0) return;
     const isRare = this.#unseenBytes < SLOW_CHECK.bytes;
@@ -229,7 +229,7 @@ export class Growth implements Growing {
    * Grows the volume in the background if its free space is low. Nothing waits for that: flushes, sweeps and replays
    * that found no room try again by themselves.
    */
-  #checkInBackground(volume: Volume, cause: Cause): void {
+  #checkInBackground(volume: VolumePort, cause: Cause): void {
     if (this.#growing !== undefined || !this.isAllowed()) return;
     this.#unseenBytes = 0;
     this.#checkedAtMs = nodeClock.now();
@@ -241,7 +241,7 @@ export class Growth implements Growing {
     });
   }
 
-  async #checkFreeSpace(volume: Volume, cause: Cause): Promise<void> {
+  async #checkFreeSpace(volume: VolumePort, cause: Cause): Promise<void> {
     const fromBytes = volume.sizeBytes;
     if (!(await needsGrowth(volume, cause))) return;
     const obstacle = await this.#grow(volume, { fromBytes, leastBytes: fromBytes + FIRST_SIZE_BYTES });
@@ -267,7 +267,7 @@ export class Growth implements Growing {
    * Grows the volume as `need` asks. Resolves with undefined if it has grown, and otherwise with the reason why it
    * cannot.
    */
-  async #grow(volume: Volume, need: Need): Promise<string | undefined> {
+  async #grow(volume: VolumePort, need: Need): Promise<string | undefined> {
     const hasGrown = (): boolean => volume.sizeBytes > need.fromBytes;
     if (hasGrown()) return undefined;
     const ended = new AbortController();
@@ -282,7 +282,7 @@ export class Growth implements Growing {
       if (hasGrown()) return undefined;
       // If the growth was cancelled because the membership ended, `statfs` is called only to throw the error that ended
       // it. The caller needs that error, and not the cancellation.
-      if (ended.signal.aborted) await volume.statfs();
+      if (ended.signal.aborted) await volume.member.statfs();
       throw error;
     }
   }
@@ -355,8 +355,8 @@ export class Growth implements Growing {
  * True if the volume is low on space. Space that will be freed anyway is no reason to grow, because the file never
  * shrinks by itself.
  */
-async function needsGrowth(volume: Volume, cause: Cause): Promise<boolean> {
-  const { totalBlocks, freeBlocks, availableBlocks } = await volume.statfs();
+async function needsGrowth(volume: VolumePort, cause: Cause): Promise<boolean> {
+  const { totalBlocks, freeBlocks, availableBlocks } = await volume.member.statfs();
   const freeBlocksMin = Number(totalBlocks) * FREE_SHARE_MIN;
   const isSmall = volume.sizeBytes < RECLAIMING_BYTES_MAX;
   const shareMin = AVAILABLE_SHARE_MIN[isSmall && cause === "rare writes" ? "withMargin" : "usual"];
@@ -366,11 +366,11 @@ async function needsGrowth(volume: Volume, cause: Cause): Promise<boolean> {
   if (cause === "refusal") return true;
   // A small volume grows only if compacting its deleted items would not free enough space. Otherwise the writers wait
   // for that compaction.
-  if (isSmall) return (await deletedBlocksOf(volume)) < lackingBlocks;
+  if (isSmall) return (await volume.joined().deletedBlocks()) < lackingBlocks;
   if (unavailableBlocks > 0) return true;
   // `freeBlocksMin` is the reserve that compaction needs. Blocks that are already granted to members count towards it
   // here.
-  const status = await volume.status();
+  const status = await volume.member.status();
   return Number(status.freeBlocks + status.grantedBlocks) < freeBlocksMin;
 }
 

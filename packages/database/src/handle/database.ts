@@ -2,8 +2,8 @@
 import type { CollectionRehearsal, IndexDeclarations } from "@holdfast/collection";
 import { type Mistake, refusalOf } from "@holdfast/item-store/internal";
 import { unlessCode } from "@holdfast/platform-node/internal";
-import { type DatabaseStatus, type ValueEncoding, type Volume } from "@holdfast/volume-node";
-import { flushBackup } from "@holdfast/volume-node/internal";
+import { type DatabaseStatus, type ValueEncoding, Volume } from "@holdfast/volume-node";
+import { flushBackup, type VolumePort } from "@holdfast/volume-node/internal";
 import {
   cancellable,
   checkText,
@@ -131,7 +131,7 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
     const signal = signalOf(options);
     const { lasting } = this.#scope.shared;
     const names = await this.#scope.call(() =>
-      lasting.repeat((volume) => volume.datasets({ signal }), signal),
+      lasting.repeat((volume) => volume.member.datasets({ signal }), signal),
     );
     return names.filter((name) => !isLedgerName(name));
   }
@@ -145,8 +145,8 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
     const { stamp } = places;
     const origin = shared.line.bodies.calling?.origin;
     let id: bigint | undefined;
-    const destroy = async (volume: Volume): Promise<void> => {
-      const listing = volume.datasetInfos({ under: name, signal });
+    const destroy = async (volume: VolumePort): Promise<void> => {
+      const listing = volume.member.datasetInfos({ under: name, signal });
       const infos = (await unlessCode(listing, "ERR_HOLDFAST_DATASET_UNKNOWN")) ?? [];
       const [found] = infos;
       // On a retry, the earlier attempt may have destroyed the dataset already. A new dataset with that name must stay.
@@ -223,11 +223,11 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
     if (isClosed) return undefined;
     shared.needMembership();
     const { now } = shared.lasting;
-    if (now?.value.isReadOnly === false) return now.value;
+    if (now?.value.isReadOnly === false) return new Volume(now.value);
     // This process has no membership now, so a dummy read makes it rejoin in the background. A failure shows as an
     // outage on the status page, whose next request retries. On a volume without members, the read detects whether
     // joining is possible now.
-    void Promise.allSettled([shared.lasting.repeat((volume) => volume.statfs(), undefined)]);
+    void Promise.allSettled([shared.lasting.repeat((volume) => volume.member.statfs(), undefined)]);
     return undefined;
   }
 

@@ -2,12 +2,11 @@
  * Makes relaxed writes durable on demand. All processes write through one page cache, so one flush of the file covers them all.
  */
 import { cancellable, checkLive, hasCode } from "@holdfast/environment/internal";
-import { portOf } from "@holdfast/item-store/internal";
-import type { Volume } from "@holdfast/volume-node";
+import type { VolumePort } from "@holdfast/volume-node/internal";
 import type { Lasting, BoundHandle } from "@holdfast/volume-node/light";
 
 /** Flushes the volume. If the membership ends meanwhile, the flush is retried after rejoining. */
-export async function flush(volume: Lasting<Volume>, signal: AbortSignal | undefined): Promise<void> {
+export async function flush(volume: Lasting<VolumePort>, signal: AbortSignal | undefined): Promise<void> {
   checkLive(signal, "the flush");
   const release = volume.hold();
   try {
@@ -23,7 +22,7 @@ export async function flush(volume: Lasting<Volume>, signal: AbortSignal | undef
  * retried once, because the kernel may have reported an old write-back failure of another process.
  */
 export async function flushForOthers(
-  volume: BoundHandle<Volume>,
+  volume: BoundHandle<VolumePort>,
   signal: AbortSignal | undefined,
 ): Promise<boolean> {
   try {
@@ -36,13 +35,13 @@ export async function flushForOthers(
 
 /** Flushes the volume. Returns false if the membership has ended for another reason than this flush. */
 export async function flushIfMember(
-  { value, membership }: BoundHandle<Volume>,
+  { value, membership }: BoundHandle<VolumePort>,
   signal: AbortSignal | undefined,
 ): Promise<boolean> {
   if (value.isReadOnly) return true;
   try {
     await cancellable(
-      value.dataset().then((main) => portOf(main).live?.flushWrites()),
+      value.dataset().then((main) => main.live?.flushWrites()),
       signal,
       "the flush",
     );

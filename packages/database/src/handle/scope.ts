@@ -140,7 +140,7 @@ export class Scope implements Caller {
   /** The owner of this handle's ephemeral items. */
   ownerIn(membership: Membership): ItemOwner {
     if (this.#owner?.membership !== membership)
-      this.#owner = { value: membership.volume.itemOwner(), membership };
+      this.#owner = { value: membership.volume.joined().itemOwner(), membership };
     return this.#owner.value;
   }
 

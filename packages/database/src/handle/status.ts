@@ -1,6 +1,7 @@
 /* The status of a database. It always answers: if the server or the disk does not, that is the status. */
 import { deferred, withAnySignal } from "@holdfast/environment/internal";
-import type { DatabaseStatus, Volume } from "@holdfast/volume-node";
+import type { DatabaseStatus } from "@holdfast/volume-node";
+import type { VolumePort } from "@holdfast/volume-node/internal";
 import { healthOf, readContents, sourceOfMember, unknownHealth } from "@holdfast/volume-node/light";
 import type { SharedVolume } from "../opening/shared-volume.ts";
 
@@ -16,12 +17,12 @@ export async function statusOf(
   const cancel = lasting.waits?.whenHeldUp(WAIT_MS, (problem) =>
     heldUp.resolve(unknownHealth(found.url, problem)),
   );
-  const read = async (volume: Volume, signal: AbortSignal): Promise<DatabaseStatus> => {
-    const status = await volume.status({ signal });
+  const read = async (volume: VolumePort, signal: AbortSignal): Promise<DatabaseStatus> => {
+    const status = await volume.member.status({ signal });
     const health = healthOf(
       status,
       found.url,
-      await readContents(sourceOfMember(volume, signal), shared.wallMs()),
+      await readContents(sourceOfMember(volume.member, signal), shared.wallMs()),
     );
     const problem = lasting.waits?.problem;
     return problem === undefined

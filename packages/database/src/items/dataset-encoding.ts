@@ -3,7 +3,14 @@
  * every program opens `main`, also one that only takes locks and leaves the items to scripts.
  */
 import { HoldfastError } from "@holdfast/environment";
-import { type Dataset, type DatasetIdentity, portOf } from "@holdfast/item-store/internal";
+import {
+  addProperties,
+  countRange,
+  type DatasetIdentity,
+  type DatasetPort,
+  readInfo,
+  setProperties,
+} from "@holdfast/item-store/internal";
 import type { ValueEncoding } from "@holdfast/volume-node";
 import {
   ENCODING_PROPERTY,
@@ -11,14 +18,14 @@ import {
   HandleEncoding,
   type Lasting,
   type RecordedEncoding,
-  recordedOf,
+  type RecordedDataset,
   VALUES_PROPERTY,
 } from "@holdfast/volume-node/light";
 import type { Scope } from "../handle/scope.ts";
 
 interface Parts {
   readonly scope: Scope;
-  readonly dataset: Lasting<Dataset>;
+  readonly dataset: Lasting<DatasetPort>;
   readonly identity: DatasetIdentity;
 }
 
@@ -43,12 +50,12 @@ export class DatasetEncoding<T = unknown> {
   }
 
   /** Makes the first value that is found through `dataset` wait for a new look at the record, which another process may have set. */
-  guard(dataset: Dataset): Dataset {
+  guard(dataset: DatasetPort): DatasetPort {
     const { record } = this.codec;
     if (record.isUnsettled)
-      portOf(dataset).valueGate = {
+      dataset.valueGate = {
         isClosed: () => record.isUnsettled,
-        open: (signal) => record.settle(dataset, { signal }),
+        open: (signal) => record.settle(recordedOf(dataset), { signal }),
       };
     return dataset;
   }
@@ -57,7 +64,7 @@ export class DatasetEncoding<T = unknown> {
   beforeCommit(signal: AbortSignal | undefined): Promise<void> | undefined {
     if (!this.codec.isUnconfirmed) return undefined;
     const { scope, dataset } = this.#parts;
-    const confirm = (items: Dataset): Promise<void> => this.codec.confirm(recordedOf(items), { signal });
+    const confirm = (items: DatasetPort): Promise<void> => this.codec.confirm(recordedOf(items), { signal });
     return scope.shared.recording.run(() => scope.shared.change(dataset, confirm, signal));
   }
 
@@ -70,11 +77,11 @@ export class DatasetEncoding<T = unknown> {
 
   async #tell(encoding: RecordedEncoding): Promise<void> {
     const { scope, dataset } = this.#parts;
-    const recordIfNew = async (items: Dataset): Promise<void> => {
-      const { user, isReceiving } = await items.info();
+    const recordIfNew = async (items: DatasetPort): Promise<void> => {
+      const { user, isReceiving } = await readInfo(items, undefined);
       if (ENCODING_PROPERTY in user || isReceiving || (user[VALUES_PROPERTY] ?? encoding) !== encoding)
         return;
-      await items.setProperties({ user: { [ENCODING_PROPERTY]: encoding } });
+      await setProperties(items, { user: { [ENCODING_PROPERTY]: encoding } }, undefined);
     };
     try {
       await scope.call(() => dataset.repeat(recordIfNew, undefined));
@@ -85,4 +92,12 @@ export class DatasetEncoding<T = unknown> {
       scope.shared.member.log?.info(facts, "commands do not know the encoding of this dataset yet");
     }
   }
+}
+
+function recordedOf(port: DatasetPort): RecordedDataset {
+  return {
+    info: (options) => readInfo(port, options?.signal),
+    count: (options) => countRange(port, options),
+    addProperties: (user, signal) => addProperties(port, user, signal),
+  };
 }

@@ -3,8 +3,8 @@
  * errors suggest commands instead.
  */
 import { hasCode, pathOperand, suggestedCommand } from "@holdfast/environment/internal";
-import { type DatasetInfo, DatasetStateError, isCopySnapshot } from "@holdfast/item-store/internal";
-import type { Volume } from "@holdfast/volume-node";
+import { type DatasetInfo, DatasetStateError, isCopySnapshot, pastOf } from "@holdfast/item-store/internal";
+import type { VolumePort } from "@holdfast/volume-node/internal";
 import { locationOf } from "@holdfast/volume-node/light";
 import { ledgerNameOf } from "../limits/ledger-name.ts";
 
@@ -21,7 +21,7 @@ export interface DoomedDataset {
 
 /** Destroys a dataset, unless it has a user's children, snapshots or holds. */
 export async function destroyWithLedger(
-  volume: Volume,
+  volume: VolumePort,
   { url, name, infos: [top, ...below] }: DoomedDataset,
   signal: AbortSignal | undefined,
 ): Promise<void> {
@@ -29,11 +29,11 @@ export async function destroyWithLedger(
   const recursive =
     below.length === 1 &&
     !hasChildren &&
-    (await (await volume.dataset(name, { signal })).snapshots({ signal })).every(
+    (await pastOf(await volume.dataset(name, { signal })).snapshots({ signal })).every(
       (snapshot) => top?.isReceiving === false && isCopySnapshot(snapshot.name),
     );
   try {
-    await volume.destroyDataset(name, { recursive, signal });
+    await volume.member.destroyDataset(name, { recursive, signal });
   } catch (error) {
     if (!hasCode(error, HELD, NOT_EMPTY)) throw error;
     const place = [pathOperand(locationOf(url)), name, "--recursive"];

@@ -20,22 +20,24 @@ import {
 import {
   ABORT_OPTIONS,
   type AbortOptions,
+  allocateIds,
   type AllocateIdsOptions,
-  checkIdCount,
   type Bytes,
+  checkIdCount,
   type Codec,
   decodeEntry,
   decodeKey,
   decodeLent,
   decodeWatcher,
   type Durability,
-  type EncodedEntry,
   encodeChanges,
+  type EncodedEntry,
   encodeWith,
   type Entry,
   expectationOf,
   IDS_OPTIONS,
   type ItemLifetime,
+  pastOf,
   type SnapshotInfo,
   type Watcher,
   type WatchEvent,
@@ -303,7 +305,7 @@ export class Items<T = unknown> {
     // A retry after rejoining is safe: it only leaves a gap in the ids.
     const { scope, dataset } = this.#parts;
     return await scope.write(() =>
-      scope.shared.change(dataset, (items) => items.allocateIds(count, own), own.signal),
+      scope.shared.change(dataset, (port) => allocateIds(port, count, own), own.signal),
     );
   }
 
@@ -385,7 +387,7 @@ export class Items<T = unknown> {
   async snapshots(options?: SignalOptions): Promise<readonly SnapshotInfo[]> {
     const signal = signalOf(options);
     return await this.#parts.dataset.repeat(
-      (dataset) => dataset.snapshots({ signal }),
+      async (port) => await pastOf(port).snapshots({ signal }),
       signal,
       this.#parts.scope,
     );

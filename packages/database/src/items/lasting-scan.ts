@@ -1,11 +1,10 @@
 /* Scans of a database. After a rejoin, a scan continues after its last item, at the same point in time. */
 import {
-  type Dataset,
+  type DatasetPort,
   type Entry,
   isWaiting,
   type Pages,
   planOf,
-  portOf,
   type DatasetScanOptions as ScanOptions,
   type ScanPlan,
   type ScanWays,
@@ -29,7 +28,7 @@ const FEW_ITEMS = 100;
 
 /** The context of a scan. A scan within another call has no `scope` and no `line`, because that call is already counted and ordered. */
 interface Surroundings {
-  readonly dataset: Lasting<Dataset>;
+  readonly dataset: Lasting<DatasetPort>;
   readonly scope?: Scope;
   readonly line?: CallLine;
 }
@@ -86,7 +85,7 @@ export class LastingScan implements ScanWays {
     const { scope, dataset } = this.#surroundings;
     scope?.check();
     const { now } = dataset;
-    const attempt = now && portOf(now.value).tryScan(this.#planIn(now.value));
+    const attempt = now && now.value.tryScan(this.#planIn(now.value));
     if (!isWaiting(attempt)) return attempt;
     // Waits for the attempt to read all items of the scan at once. If the process has rejoined meanwhile, the result is
     // undefined, and the scan restarts page by page.
@@ -159,13 +158,13 @@ export class LastingScan implements ScanWays {
       // collection or an adapter may have begun the scan on its behalf.
       return frames.find((frame) => !frame.includes("node_modules")) ?? frames[0];
     };
-    const rest = (present: Dataset): Pages =>
-      portOf(present).pages(Object.assign(this.#planIn(present), { callerLine }));
+    const rest = (present: DatasetPort): Pages =>
+      present.pages(Object.assign(this.#planIn(present), { callerLine }));
     return this.#surroundings.dataset.resume(rest, this.#range.signal, scope);
   }
 
-  #planIn(dataset: Dataset): ScanPlan {
-    return (this.#plan ??= planOf(portOf(dataset).keys, this.#range, this.#values));
+  #planIn(dataset: DatasetPort): ScanPlan {
+    return (this.#plan ??= planOf(dataset.keys, this.#range, this.#values));
   }
 }
 

@@ -1,9 +1,9 @@
 /* A watch of a database. After a rejoin, it continues from its position. It keeps the process alive until it ends. */
 import { type Cancel, invariant, onAbort, withoutSecrets } from "@holdfast/environment/internal";
 import {
-  type Dataset,
+  type DatasetPort,
   PagedWatcher,
-  portOf,
+  watchDataset,
   type Watcher,
   type WatchOptions,
   type WatchPage,
@@ -12,7 +12,7 @@ import {
 } from "@holdfast/item-store/internal";
 import { ReadOnlyError } from "@holdfast/member";
 import { VolumeError } from "@holdfast/volume";
-import type { Volume } from "@holdfast/volume-node";
+import type { VolumePort } from "@holdfast/volume-node/internal";
 import { hasEarlierFormat, type Lasting, type Work } from "@holdfast/volume-node/light";
 import { change } from "../calls/remedies.ts";
 import { replacePredecessor, type ReplacingOptions } from "../handle/replacing.ts";
@@ -49,7 +49,7 @@ export function lastingWatch(
 
 class Source {
   readonly #shared: SharedVolume;
-  readonly #dataset: Lasting<Dataset>;
+  readonly #dataset: Lasting<DatasetPort>;
   readonly #recorded: DatasetParts["recorded"];
   readonly #ending: AbortController = new AbortController();
   #pages: AsyncGenerator<WatchPage, void, void> | undefined;
@@ -70,9 +70,9 @@ class Source {
   }
 
   async begin({ prefix, from }: WatchWish, signal: AbortSignal): Promise<string> {
-    const start: Work<Dataset, Promise<string>> = async (dataset, { volume }) => {
+    const start: Work<DatasetPort, Promise<string>> = async (dataset, { volume }) => {
       if (volume.isReadOnly) throw await refusalAtRest(volume, this.#shared.found.url);
-      const first = dataset.watch({ prefix, from, signal });
+      const first = watchDataset(dataset, { prefix, from, signal });
       return await first.ready.finally(() => first.close());
     };
     this.#position = await change(this.#dataset, start, {
@@ -101,10 +101,9 @@ class Source {
     }
   }
 
-  #pagesOf(dataset: Dataset, prefix: Uint8Array): AsyncGenerator<WatchPage, void, void> {
+  #pagesOf(dataset: DatasetPort, prefix: Uint8Array): AsyncGenerator<WatchPage, void, void> {
     this.#position = this.#watcher?.position ?? this.#position;
-    const watcher = dataset.watch({ prefix, from: this.#position, signal: this.#ending.signal });
-    invariant(watcher instanceof PagedWatcher, "a member's watcher has pages");
+    const watcher = watchDataset(dataset, { prefix, from: this.#position, signal: this.#ending.signal });
     this.#watcher = watcher;
     return watcher.steps("own");
   }
@@ -114,7 +113,7 @@ class Source {
     invariant(step?.done === false, "a watch ends only with an error");
     if (this.#recorded?.codec.record.isUnsettled === true && step.value.events.length > 0) {
       const { signal } = this.#ending;
-      await this.#dataset.repeat(async (dataset) => await portOf(dataset).settled(signal), signal);
+      await this.#dataset.repeat(async (dataset) => await dataset.settled(signal), signal);
     }
     return step.value;
   }
@@ -130,8 +129,8 @@ class Source {
  * The error for a watch on a volume that this process could not join. If a writer has opened the volume since, `statfs`
  * throws instead, which triggers a join.
  */
-async function refusalAtRest(volume: Volume, url: string): Promise<Error> {
-  await volume.statfs();
+async function refusalAtRest(volume: VolumePort, url: string): Promise<Error> {
+  await volume.member.statfs();
   if (!(await hasEarlierFormat(url))) return new ReadOnlyError();
   const location = withoutSecrets(url);
   const message = `${location} has the format of an earlier release, and a watch would upgrade it: open it once without readOnly`;

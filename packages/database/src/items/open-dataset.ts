@@ -6,16 +6,15 @@ import { cancellable } from "@holdfast/environment/internal";
 import {
   COLLECTION_PROPERTIES,
   collectionRefusal,
-  type Dataset,
-  datasetBeside,
+  type DatasetPort,
+  readInfo,
   type DatasetIdentity,
   type DatasetProperties,
   isCollection,
   type Mistake,
-  portOf,
 } from "@holdfast/item-store/internal";
 import { unlessCode } from "@holdfast/platform-node/internal";
-import type { Volume } from "@holdfast/volume-node";
+import type { VolumePort } from "@holdfast/volume-node/internal";
 import { CallChecks, encodingOf } from "@holdfast/volume-node/light";
 import { DatasetEncoding } from "./dataset-encoding.ts";
 import { isLedgerName } from "../limits/ledger-name.ts";
@@ -37,7 +36,7 @@ export async function openItems<T>(
   const { encoding, independent, signal } = options;
   return await scope.call(async () => {
     const parts = await openOwnItems(scope, name, options);
-    const { user } = await parts.dataset.repeat((items) => items.info({ signal }), signal);
+    const { user } = await parts.dataset.repeat((port) => readInfo(port, signal), signal);
     const recorded = new DatasetEncoding(parts, encoding, user);
     const { codec } = recorded;
     const dataset = parts.dataset.derive(async (items) => recorded.guard(items));
@@ -111,9 +110,9 @@ async function openParts(
   }: Omit<ItemsOptions, "encoding"> & { readonly properties?: DatasetProperties },
 ): Promise<DatasetParts> {
   const { shared } = scope;
-  const find = async (volume: Volume): Promise<DatasetIdentity> => {
+  const find = async (volume: VolumePort): Promise<DatasetIdentity> => {
     const found = await (create ? openOrCreate(volume, name, properties) : volume.dataset(name));
-    const { id, holdsCollection } = portOf(found);
+    const { id, holdsCollection } = found;
     if (!holdsCollection) return { id, name };
     if (isCollection({ user: properties.user ?? {} })) return { id, name, kind: "records" };
     // The database object is itself a handle of "main", so it must open even if "main" is a collection.
@@ -124,18 +123,22 @@ async function openParts(
     cancellable(shared.change(shared.lasting, find, signal), signal, "opening the dataset"),
   );
   const dataset = shared.lasting.derive(async (volume) =>
-    datasetBeside(await volume.dataset(), identity, durability),
+    (await volume.dataset()).beside(identity, durability),
   );
   await dataset.current(signal).finally(dataset.hold());
   if (durability === "relaxed" && !scope.isReadOnly) shared.noteRelaxed();
   return { scope, dataset, identity, durability, line: new CallLine(shared.line, identity.id) };
 }
 
-async function openOrCreate(volume: Volume, name: string, properties: DatasetProperties): Promise<Dataset> {
+async function openOrCreate(
+  volume: VolumePort,
+  name: string,
+  properties: DatasetProperties,
+): Promise<DatasetPort> {
   const found = await unlessCode(volume.dataset(name), "ERR_HOLDFAST_DATASET_UNKNOWN");
   if (found !== undefined) return found;
   const made = await unlessCode(
-    volume.createDataset(name, { parents: true, properties }),
+    volume.member.catalog.createPort(name, { parents: true, properties }),
     "ERR_HOLDFAST_DATASET_EXISTS",
   );
   return made ?? (await volume.dataset(name));

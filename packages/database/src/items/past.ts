@@ -1,7 +1,7 @@
 /* The snapshots of a database's dataset. A change that is retried after a rejoin may already have been made. */
 import { checkText, copyBytes, signalOf, type SignalOptions } from "@holdfast/environment/internal";
 import {
-  type Dataset,
+  type DatasetPort,
   type DatasetScanOptions,
   decodeEntry,
   decodeKey,
@@ -11,6 +11,7 @@ import {
   type Entry,
   itemsOf,
   type Pages,
+  pastOf,
   type Snapshot,
   type SnapshotInfo,
 } from "@holdfast/item-store/internal";
@@ -35,13 +36,13 @@ export function takeSnapshot(
   signal: AbortSignal | undefined,
 ): Promise<SnapshotInfo> {
   let hasBegun = false;
-  const take = async (dataset: Dataset): Promise<SnapshotInfo> => {
+  const take = async (dataset: DatasetPort): Promise<SnapshotInfo> => {
     const find = async (): Promise<SnapshotInfo | undefined> =>
-      (await dataset.snapshots({ signal })).find((snapshot) => snapshot.name === name);
+      (await pastOf(dataset).snapshots({ signal })).find((snapshot) => snapshot.name === name);
     const found = await find();
     if (found !== undefined && hasBegun) return found;
     hasBegun = found === undefined;
-    return await dataset.snapshot(name, { signal });
+    return await pastOf(dataset).snapshot(name, { signal });
   };
   return scope.write(() => line.read({}, () => scope.shared.change(lasting, take, signal), { signal }));
 }
@@ -53,7 +54,11 @@ export function rollBack(
   signal: AbortSignal | undefined,
 ): Promise<void> {
   const { growth } = scope.shared;
-  return change(dataset, (items) => items.rollback(name, { signal }), { kind: "write", growth, signal });
+  return change(dataset, async (port) => await pastOf(port).rollback(name, { signal }), {
+    kind: "write",
+    growth,
+    signal,
+  });
 }
 
 /** Destroys a snapshot. */
@@ -63,12 +68,12 @@ export function destroySnapshot(
   signal: AbortSignal | undefined,
 ): Promise<void> {
   let guid: string | undefined;
-  const destroy = async (dataset: Dataset): Promise<void> => {
-    const found = (await dataset.snapshots({ signal })).find((snapshot) => snapshot.name === name);
+  const destroy = async (dataset: DatasetPort): Promise<void> => {
+    const found = (await pastOf(dataset).snapshots({ signal })).find((snapshot) => snapshot.name === name);
     // On a retry, a newer snapshot with the same name must not be destroyed.
     if (guid !== undefined && found?.guid !== guid) return;
     guid = found?.guid;
-    await dataset.destroySnapshot(name, { signal });
+    await pastOf(dataset).destroySnapshot(name, { signal });
   };
   return scope.write(() => scope.shared.change(lasting, destroy, signal));
 }
@@ -78,7 +83,7 @@ export function lastingSnapshot({ dataset }: DatasetParts, name: string): Lastin
   checkText("snapshot", name);
   let guid: string | undefined;
   return dataset.derive(async (current) => {
-    const snapshot = current.at(name, guid === undefined ? {} : { guid });
+    const snapshot = pastOf(current).at(name, guid === undefined ? {} : { guid }, current.kind);
     guid ??= (await snapshot.info()).guid;
     return snapshot;
   });

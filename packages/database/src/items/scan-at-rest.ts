@@ -1,16 +1,10 @@
 /* The scans of a database that was opened only for reading. Its volume may be *at rest*: without any member. */
-import {
-  type Dataset,
-  type Pages,
-  portOf,
-  ScanExpiredError,
-  type ScanPlan,
-} from "@holdfast/item-store/internal";
+import { type DatasetPort, type Pages, ScanExpiredError, type ScanPlan } from "@holdfast/item-store/internal";
 import { NoRestError } from "@holdfast/member";
 import { type BoundHandle, type Lasting, pagesAtRest } from "@holdfast/volume-node/light";
 
 interface ReaderScan {
-  readonly planIn: (present: Dataset) => ScanPlan;
+  readonly planIn: (present: DatasetPort) => ScanPlan;
   /** Runs the scan through this process's membership. */
   readonly asMember: () => Pages;
   readonly signal: AbortSignal | undefined;
@@ -21,7 +15,7 @@ interface ReaderScan {
  * opened it.
  */
 export async function* pagesOfReader(
-  dataset: Lasting<Dataset>,
+  dataset: Lasting<DatasetPort>,
   { planIn, asMember, signal }: ReaderScan,
 ): Pages {
   const begun = await dataset.repeat(async (value, membership) => {
@@ -42,21 +36,25 @@ export async function* pagesOfReader(
  * Scans a volume at rest. Only the opening on which the scan began can read its snapshot, so the scan keeps that
  * opening alive while other calls move on to a newer one.
  */
-async function* scanPagesAtRest(dataset: Lasting<Dataset>, own: BoundHandle<Dataset>, plan: ScanPlan): Pages {
+async function* scanPagesAtRest(
+  dataset: Lasting<DatasetPort>,
+  own: BoundHandle<DatasetPort>,
+  plan: ScanPlan,
+): Pages {
   const release = own.membership.keep();
   let latest = own.membership;
   try {
     yield* pagesAtRest({
-      pages: portOf(own.value).pages(plan),
+      pages: own.value.pages(plan),
       async confirm() {
         if (latest.isOver) throw new NoRestError();
-        await latest.volume.statfs();
+        await latest.volume.member.statfs();
       },
       async spare() {
         latest.outdateIfResting();
         const { value, membership } = await dataset.current(undefined);
         latest = membership;
-        return await portOf(value).spareFor(portOf(own.value));
+        return await value.spareFor(own.value);
       },
     });
   } catch (error) {

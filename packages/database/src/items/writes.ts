@@ -31,16 +31,18 @@ import {
   type Codec,
   CommitQueueFullError,
   type Counted,
-  type Dataset,
+  type DatasetPort,
+  type DatasetScanOptions,
   deletedRangeOf,
   deleteRange,
   type Expected,
   incrementTogether,
   type ItemLifetime,
   type ItemRangeOptions,
+  type Pages,
   pagesOf,
-  portOf,
   type PutOptions,
+  writeBatch,
   writeByLane,
 } from "@holdfast/item-store/internal";
 import { ReadOnlyError } from "@holdfast/member";
@@ -155,7 +157,7 @@ export class Writes<T> {
     queuesOfVolumes.set(scope.shared, this.#shared);
     this.#counted = limit && new WriteQueues(TRANSACTIONS, "one");
     this.#itemBytes = limit === undefined ? ITEM_BYTES : COUNTED_ITEM_BYTES;
-    this.#obstacle = () => dataset.now && portOf(dataset.now.value).live?.obstacle();
+    this.#obstacle = () => dataset.now && dataset.now.value.live?.obstacle();
   }
 
   put(key: string, encoded: Bytes, options: PutOptions | undefined): Promise<void> {
@@ -250,7 +252,7 @@ export class Writes<T> {
   deleteRange(given: ItemRangeOptions): Promise<number> {
     const options = deletedRangeOf(given);
     const { dataset } = this.#parts;
-    const pages: Dataset["pages"] = (scan) =>
+    const pages = (scan?: DatasetScanOptions): Pages =>
       // The cast is safe: `deleteRange` scans with the range options that it was given.
       pagesOf(new LastingScan({ dataset }, scan as ItemRangeOptions, "omitted"));
     const batch = (changes: readonly Change[]): Promise<void> => this.#deletePage(changes, options.signal);
@@ -335,7 +337,7 @@ export class Writes<T> {
       (this.#counted === undefined && !page.every(({ key }) => isUtf8(encodeValue(key))))
     ) {
       const step = { parts: this.#parts, sizeBytes: page.length * ITEM_BYTES };
-      return await commitWrite(step, (dataset) => dataset.batch(page, { signal }), signal);
+      return await commitWrite(step, (port) => writeBatch(port, page, signal), signal);
     }
     const changes = page.map(({ key }) => ({ key: utf8.decode(encodeValue(key)) }));
     const step = this.#blindStepOf(changes);
@@ -429,8 +431,7 @@ function commitBatch(steps: readonly BlindWrite[], signal: AbortSignal | undefin
     const recording = isGuessed ? parts.recorded?.beforeCommit(signal) : undefined;
     if (recording !== undefined) return recording.then(() => commitBatch(steps, signal));
   }
-  const write: Work<Dataset, Promise<void>> = (dataset, membership) => {
-    const port = portOf(dataset);
+  const write: Work<DatasetPort, Promise<void>> = (port, membership) => {
     const all: Change[] = [];
     for (const { parts, changes } of steps)
       for (const each of changes) all.push(owned(parts.scope, membership, each));
@@ -487,7 +488,7 @@ async function commitIncrements(
         by,
         options: owned(parts.scope, membership, life),
       }));
-      return incrementTogether(portOf(dataset), first.key, increments, signal);
+      return incrementTogether(dataset, first.key, increments, signal);
     },
     signal,
   );
@@ -520,7 +521,7 @@ function isStrict({ parts }: Pick<QueuedWrite, "parts">): boolean {
 
 function commitWrite<R>(
   { parts, sizeBytes }: Pick<QueuedWrite, "parts" | "sizeBytes">,
-  work: Work<Dataset, Promise<R>>,
+  work: Work<DatasetPort, Promise<R>>,
   signal: AbortSignal | undefined,
 ): Promise<R> {
   const { growth } = parts.scope.shared;
@@ -551,7 +552,7 @@ function gatheringOf<S extends Pick<QueuedWrite, "parts" | "isDeletion">>(
  * membership begins only after they have.
  */
 async function settled({ dataset: { now } }: DatasetParts): Promise<void> {
-  if (now !== undefined) await portOf(now.value).live?.settled();
+  if (now !== undefined) await now.value.live?.settled();
 }
 
 export function maySplit(error: unknown, steps: readonly Pick<QueuedWrite, "isDeletion">[]): boolean {

@@ -12,7 +12,7 @@ import {
 } from "@holdfast/environment/internal";
 import type { Lock } from "@holdfast/lock-client";
 import { nodeClock } from "@holdfast/platform-node";
-import type { Volume } from "@holdfast/volume-node";
+import type { VolumePort } from "@holdfast/volume-node/internal";
 import type { DatabaseLock, Lead } from "./database-lock.ts";
 import { Leadership } from "./leadership.ts";
 import { checkReplaces, replacePredecessor, type ReplacingOptions } from "../handle/replacing.ts";
@@ -72,7 +72,7 @@ export class DatabaseLocks {
 
   async tryLock(name: string, given: TakeLockOptions | undefined): Promise<DatabaseLock | undefined> {
     const options = optionsOf(given, LOCK_OPTIONS);
-    const lock = await this.#take(options, (volume, rest) => volume.tryLock(name, rest));
+    const lock = await this.#take(options, (volume, rest) => volume.member.namedLocks.tryLock(name, rest));
     return lock && this.#own(lock);
   }
 
@@ -157,7 +157,7 @@ export class DatabaseLocks {
 
   #take<R>(
     options: TakeLockOptions,
-    take: (volume: Volume, options: TakeLockOptions) => Promise<R>,
+    take: (volume: VolumePort, options: TakeLockOptions) => Promise<R>,
   ): Promise<R> {
     this.#scope.checkWritable();
     const untilMs = options.timeoutMs === undefined ? undefined : nodeClock.now() + options.timeoutMs;

@@ -17,7 +17,7 @@ import {
   type ObjectStore,
   type PutOptions,
 } from "@holdfast/object-store/internal";
-import type { Volume } from "@holdfast/volume-node";
+import type { VolumePort } from "@holdfast/volume-node/internal";
 import type { Membership, Work, Lasting } from "@holdfast/volume-node/light";
 import { ObjectStream } from "./object-stream.ts";
 import { afterAttempt } from "../calls/remedies.ts";
@@ -109,12 +109,12 @@ export class ObjectWrites {
   }
 
   /** Grows the volume until `sizeBytes` are free, as far as it can grow. The write itself finds out if that is enough. */
-  async #makeRoom(volume: Volume, sizeBytes: number, signal: AbortSignal | undefined): Promise<void> {
+  async #makeRoom(volume: VolumePort, sizeBytes: number, signal: AbortSignal | undefined): Promise<void> {
     if (this.#shared.growth === undefined) return;
     const neededBlocks = Math.ceil((sizeBytes * OVERHEAD) / BLOCK_BYTES);
     const probe = async (): Promise<void> => {
       checkLive(signal, "writing the object");
-      const { availableBlocks } = await volume.statfs({ signal });
+      const { availableBlocks } = await volume.member.statfs({ signal });
       if (availableBlocks < neededBlocks) throw new NoSpaceError(neededBlocks, "an object");
     };
     await unlessCode(this.#shared.withRoom(volume, sizeBytes, probe), "ERR_HOLDFAST_NO_SPACE");

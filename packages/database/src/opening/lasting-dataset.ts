@@ -14,18 +14,18 @@ import {
 import {
   type Change,
   collectionRefusal,
-  type Dataset,
   type DatasetIdentity,
+  type DatasetPort,
   type DatasetScanOptions as ScanOptions,
   type Durability,
   type Entry,
   pagesOf,
-  portOf,
   scanOptionsOf,
-  withDurability,
+  writeBatch,
   writeByLane,
 } from "@holdfast/item-store/internal";
-import type { OpenVolumeOptions, Volume } from "@holdfast/volume-node";
+import type { OpenVolumeOptions } from "@holdfast/volume-node";
+import type { VolumePort } from "@holdfast/volume-node/internal";
 import { FIRST_SIZE_BYTES, type Lasting, VOLUME_NAME } from "@holdfast/volume-node/light";
 import { scanOrRefusal } from "../calls/call-errors.ts";
 import { CallReporter } from "../calls/call-reporter.ts";
@@ -53,17 +53,21 @@ export interface LastingDatasetOptions {
 /** A dataset that stays usable across memberships. Only calls in progress keep the process alive. */
 export interface LastingDataset {
   /** Undefined while this process is not a member. */
-  readonly dataset: Dataset | undefined;
+  readonly dataset: DatasetPort | undefined;
   /** The call order that all handles of this dataset share. The methods below do not enter it; the caller must do so. */
   readonly line: CallLine;
   /** Runs an idempotent read, and retries it if the membership is lost. */
-  read<R>(work: (dataset: Dataset) => Promise<R>): Promise<R>;
+  read<R>(work: (dataset: DatasetPort) => Promise<R>): Promise<R>;
   /** A scan that continues at the same point in time under the next membership. Its values are views of caches: do not write to them. */
   pages(options: ScanOptions): AsyncGenerator<readonly Entry[], void, void>;
   /** Runs work that makes one write of about `sizeBytes`, after the earlier writes of this handle. The volume of a folder grows for it. It is strict by default. */
-  write<R>(work: (dataset: Dataset) => Promise<R>, sizeBytes: number, durability?: Durability): Promise<R>;
+  write<R>(
+    work: (dataset: DatasetPort) => Promise<R>,
+    sizeBytes: number,
+    durability?: Durability,
+  ): Promise<R>;
   /**
-   * Like {@link write} with `dataset.batch(changes)`, but on the fast path. The changes have no fields but `key` and
+   * Like {@link write} with `writeBatch`, but on the fast path. The changes have no fields but `key` and
    * `value`, and must stay unchanged.
    */
   batch(changes: readonly Change[], sizeBytes: number, durability?: Durability): Promise<void>;
@@ -89,7 +93,7 @@ const OPTIONS: OptionChecks<LastingDatasetOptions> = {
  */
 export async function openLastingDataset(
   location: string,
-  openDataset: (volume: Volume) => Promise<Dataset>,
+  openDataset: (volume: VolumePort) => Promise<DatasetPort>,
   given?: LastingDatasetOptions,
 ): Promise<LastingDataset> {
   checkText("location", location);
@@ -102,9 +106,9 @@ export async function openLastingDataset(
   if (location === MEMORY && existsSync(join(MEMORY, VOLUME_NAME)))
     throw new LocationError(MEMORY, "ambiguous");
   const listener = (error: Error): void => onLost?.(error);
-  const openPlain = async (joined: Volume): Promise<Dataset> => {
+  const openPlain = async (joined: VolumePort): Promise<DatasetPort> => {
     const dataset = await openDataset(joined);
-    if (portOf(dataset).holdsCollection) throw collectionRefusal(dataset.name);
+    if (dataset.holdsCollection) throw collectionRefusal(dataset.name);
     return dataset;
   };
   const open = async (found: FoundVolume): Promise<LastingDataset> => {
@@ -126,22 +130,17 @@ export async function openLastingDataset(
   return await openWithRoom(location, { create, sizeBytes, signal }, open);
 }
 
-/** Another handle of a program's dataset, with durable writes and without the checks for mistakes. */
-export function uncheckedDataset(dataset: Dataset): Dataset {
-  return withDurability(dataset, "strict");
-}
-
 interface Share {
   readonly shared: SharedVolume;
   readonly listener: (error: Error) => void;
-  readonly dataset: Lasting<Dataset>;
+  readonly dataset: Lasting<DatasetPort>;
   /** A handle of the same dataset with relaxed durability. It is created at the first relaxed write. */
-  relaxed?: Lasting<Dataset>;
+  relaxed?: Lasting<DatasetPort>;
 }
 
-function relaxedOf({ shared, dataset }: Share): Lasting<Dataset> {
+function relaxedOf({ shared, dataset }: Share): Lasting<DatasetPort> {
   shared.noteRelaxed();
-  return dataset.derive((strict) => Promise.resolve(withDurability(strict, "relaxed")));
+  return dataset.derive((strict) => Promise.resolve(strict.withDurability("relaxed")));
 }
 
 class Handle implements LastingDataset {
@@ -157,7 +156,7 @@ class Handle implements LastingDataset {
     this.#share = take();
   }
 
-  get dataset(): Dataset | undefined {
+  get dataset(): DatasetPort | undefined {
     return this.#share.dataset.now?.value;
   }
 
@@ -167,12 +166,12 @@ class Handle implements LastingDataset {
 
   async open(signal: AbortSignal | undefined): Promise<void> {
     this.#identity = await this.#share.dataset.repeat(
-      async (dataset) => ({ id: portOf(dataset).id, name: dataset.name }),
+      async (dataset) => ({ id: dataset.id, name: dataset.name }),
       signal,
     );
   }
 
-  read<R>(work: (dataset: Dataset) => Promise<R>): Promise<R> {
+  read<R>(work: (dataset: DatasetPort) => Promise<R>): Promise<R> {
     return this.#reporter.run("read", "other", () => this.#share.dataset.repeat(work, undefined));
   }
 
@@ -183,7 +182,11 @@ class Handle implements LastingDataset {
     return this.#reporter.isTraced ? this.#reporter.steps("scan", pages) : pages;
   }
 
-  write<R>(work: (dataset: Dataset) => Promise<R>, sizeBytes: number, durability?: Durability): Promise<R> {
+  write<R>(
+    work: (dataset: DatasetPort) => Promise<R>,
+    sizeBytes: number,
+    durability?: Durability,
+  ): Promise<R> {
     const share = this.#share;
     const { shared } = share;
     const dataset = durability === "relaxed" ? (share.relaxed ??= relaxedOf(share)) : share.dataset;
@@ -200,7 +203,7 @@ class Handle implements LastingDataset {
 
   batch(changes: readonly Change[], sizeBytes: number, durability?: Durability): Promise<void> {
     return this.write(
-      (dataset) => writeByLane(portOf(dataset), changes, () => dataset.batch(changes)),
+      (dataset) => writeByLane(dataset, changes, () => writeBatch(dataset, changes, undefined)),
       sizeBytes,
       durability,
     );

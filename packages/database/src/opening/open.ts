@@ -8,6 +8,7 @@ import {
   recordCap,
   VOLUME_OPTIONS,
 } from "@holdfast/volume-node/light";
+import { readInfo } from "@holdfast/item-store/internal";
 import { BackupOption } from "../backup/backup-option.ts";
 import { outcomeOfCall } from "../calls/call-errors.ts";
 import { Database } from "../handle/database.ts";
@@ -124,7 +125,7 @@ async function openFound<T>(
     // The volume may be open already without a membership, for an earlier read-only handle, and may have been
     // overwritten since. Only a read detects that, so a dummy one is made.
     if (shared.lasting.now?.value.isReadOnly === true)
-      await shared.lasting.repeat((volume) => volume.statfs(), signal);
+      await shared.lasting.repeat((volume) => volume.member.statfs(), signal);
     if (!found.isNew) await refuseUnfinished(shared, signal);
     const main = await openItems(scope, MAIN, options);
     const wanted = backup?.backupOf(found.url, () => queueMicrotask(() => shared.events.emit("superseded")));
@@ -150,7 +151,7 @@ async function openFound<T>(
  */
 async function refuseUnfinished(shared: SharedVolume, signal: AbortSignal | undefined): Promise<void> {
   const main = await shared.lasting.repeat(
-    async (volume) => await (await volume.dataset()).info({ signal }),
+    async (volume) => await readInfo(await volume.dataset(), signal),
     signal,
   );
   if (isUnfinishedCopy(main)) throw new LocationError(shared.found.url, "unfinished");

@@ -1,11 +1,11 @@
 /* For commands that need what a handle hides, such as keys in bytes and the properties of datasets. */
-import type { Volume } from "@holdfast/volume-node";
+import type { VolumePort } from "@holdfast/volume-node/internal";
 import { Database } from "../handle/database.ts";
 
 /** Reads from the volume below a handle. `read` runs again if the process has to join meanwhile. */
 export function readVolume<T>(
   db: Database,
-  read: (volume: Volume) => Promise<T>,
+  read: (volume: VolumePort) => Promise<T>,
   signal: AbortSignal,
 ): Promise<T> {
   const scope = Database.scopeOf(db);

@@ -9,8 +9,8 @@ import { DeviceError, hasCode, isError, sleep } from "@holdfast/environment/inte
 import { openForCopies } from "@holdfast/member/internal";
 import { nodeClock } from "@holdfast/platform-node";
 import { unlessCode } from "@holdfast/platform-node/internal";
-import type { OpenVolumeOptions, Volume } from "@holdfast/volume-node";
-import { openByPlan } from "@holdfast/volume-node/internal";
+import type { OpenVolumeOptions } from "@holdfast/volume-node";
+import { openByPlan, type VolumePort } from "@holdfast/volume-node/internal";
 import { hasEarlierFormat, Opening, type OpeningPlan, refuseOlderMembers } from "@holdfast/volume-node/light";
 
 /** The pause of a reader between two looks at a volume that another process is about to upgrade. */
@@ -27,11 +27,11 @@ export interface RestOrJoin {
   readonly need: () => Need;
   /** True if this process has been a member, which proves that the format is the present one. */
   readonly hasJoined: boolean;
-  readonly join: (plan: OpeningPlan) => Promise<Volume>;
+  readonly join: (plan: OpeningPlan) => Promise<VolumePort>;
 }
 
 /** @throws SessionRefusedError while processes of an earlier protocol use the volume. */
-export async function restOrJoin({ url, options, need, hasJoined, join }: RestOrJoin): Promise<Volume> {
+export async function restOrJoin({ url, options, need, hasJoined, join }: RestOrJoin): Promise<VolumePort> {
   const beganMs = nodeClock.now();
   const opening = new Opening(url, options, { beganMs });
   try {
@@ -71,7 +71,7 @@ async function pauseForUpgrade(opening: Opening): Promise<void> {
 }
 
 /** Opens the volume read-only without joining it. Returns undefined if a process has the volume open. */
-function openAtRest(url: string, options: OpenVolumeOptions): Promise<Volume | undefined> {
+function openAtRest(url: string, options: OpenVolumeOptions): Promise<VolumePort | undefined> {
   const opened = openByPlan(url, { ...options, readOnly: true }, { read: openForCopies });
   return unlessCode(opened, "ERR_HOLDFAST_NO_REST");
 }

@@ -7,16 +7,13 @@ import { queueMicrotask } from "@holdfast/environment/real-time";
 import type { CallMeter } from "@holdfast/item-store/internal";
 import { type CloseOptions, Receipts } from "@holdfast/member";
 import { nodeClock } from "@holdfast/platform-node";
-import type { Volume } from "@holdfast/volume-node";
 import {
   CallTelemetry,
   findTelemetry,
-  labelOf,
-  meterOf,
-  noteRelaxed,
   openByPlan,
   ServerThread,
   type TelemetryApi,
+  type VolumePort,
 } from "@holdfast/volume-node/internal";
 import {
   type Lasting,
@@ -160,16 +157,17 @@ export class SharedVolume implements Instruments {
       onJoined: (membership) => {
         const { volume } = membership;
         membership.beforeWrite = this.#whenCertain;
-        this.telemetry ??= api && new CallTelemetry(api, { label: labelOf(volume), fsid: volume.fsid });
+        this.telemetry ??=
+          api && new CallTelemetry(api, { label: volume.member.label, fsid: volume.member.fsid });
         if (volume.isReadOnly) return;
-        this.meter = meterOf(volume);
+        this.meter = volume.joined().monitoring.meter;
         this.meter.delegate();
         if (this.#hasJoined) queueMicrotask(() => this.events.emit("rejoined"));
         this.#hasJoined = true;
         // The new membership offers itself as the backup's sender. That fails only if the membership has already ended,
         // so the error is ignored.
         void Promise.allSettled([this.#backup?.start(volume)]);
-        if (this.#hasRelaxed) noteRelaxed(volume);
+        if (this.#hasRelaxed) volume.joined().monitoring.noteRelaxed();
         else this.#exit.flushAtExit(this.#file, "strict");
         // A process that has joined once always rejoins, even if it only reads. Its open scans can resume under a new
         // membership, but not on a volume that is read without one.
@@ -253,7 +251,7 @@ export class SharedVolume implements Instruments {
     this.#hasRelaxed = true;
     this.#exit.flushAtExit(this.#file, "relaxed");
     const volume = this.lasting.now?.value;
-    if (volume?.isReadOnly === false) noteRelaxed(volume);
+    if (volume?.isReadOnly === false) volume.joined().monitoring.noteRelaxed();
   }
 
   /**
@@ -290,7 +288,10 @@ export class SharedVolume implements Instruments {
   /** The size that the volume has, or may grow to. */
   async capacityBytes(): Promise<number> {
     if (this.#growth !== undefined) return this.#growth.maxSizeBytes;
-    const { totalBlocks, blockBytes } = await this.lasting.repeat((volume) => volume.statfs(), undefined);
+    const { totalBlocks, blockBytes } = await this.lasting.repeat(
+      (volume) => volume.member.statfs(),
+      undefined,
+    );
     return Number(totalBlocks) * blockBytes;
   }
 
@@ -305,7 +306,7 @@ export class SharedVolume implements Instruments {
   }
 
   /** Runs work that needs about `sizeBytes` within one membership. If space runs out, grows the volume and retries. */
-  withRoom<R>(volume: Volume, sizeBytes: number, work: () => Promise<R>): Promise<R> {
+  withRoom<R>(volume: VolumePort, sizeBytes: number, work: () => Promise<R>): Promise<R> {
     return withRoom(volume, work, { growth: this.#growth, sizeBytes, signal: undefined });
   }
 

@@ -9,7 +9,7 @@ import {
   Semaphore,
   unlessAborted,
 } from "@holdfast/environment/internal";
-import { type Bytes, type Dataset, portOf } from "@holdfast/item-store/internal";
+import type { Bytes, DatasetPort } from "@holdfast/item-store/internal";
 import { optionalToAwait } from "../calls/call-errors.ts";
 import { Bodies } from "./bodies.ts";
 import { endingOf, type TouchedKeys, extentOf, type KeyBounds } from "./extents.ts";
@@ -114,8 +114,8 @@ export class CallLine {
   }
 
   /** The line that all handles of this dataset share, on a volume that the program has opened. */
-  static of(dataset: Dataset): CallLine {
-    const { store, id } = portOf(dataset);
+  static of(dataset: DatasetPort): CallLine {
+    const { store, id } = dataset;
     const location = ofStores.get(store) ?? new CallLine();
     ofStores.set(store, location);
     return new CallLine(location, id);

@@ -54,7 +54,7 @@ export class Presence {
   }
 
   async open(signal: AbortSignal): Promise<void> {
-    const fsid = await this.#shared.lasting.repeat((volume) => Promise.resolve(volume.fsid), signal);
+    const fsid = await this.#shared.lasting.repeat((volume) => Promise.resolve(volume.member.fsid), signal);
     if (!this.isOpen) await (this.#opening ??= this.#open(fsid).finally(() => (this.#opening = undefined)));
   }
 

@@ -1,5 +1,5 @@
 /* Sends the requests of a queue for `open`. They are retried after a rejoin, or after the volume has grown. */
-import { type Ask, askQueue, REPEATABLE_VERBS } from "@holdfast/job-queue/internal";
+import { type Ask, askQueueAt, REPEATABLE_VERBS } from "@holdfast/job-queue/internal";
 import { change } from "../calls/remedies.ts";
 import type { DatasetParts } from "../transactions/transaction-types.ts";
 
@@ -12,7 +12,7 @@ export const USUAL_BYTES: number = 4096;
  */
 export function askOf({ scope, dataset }: DatasetParts, sizeBytes: number = USUAL_BYTES): Ask {
   return (verb, input, options) =>
-    change(dataset, (items) => askQueue(items)(verb, input, options), {
+    change(dataset, (port) => askQueueAt(port)(verb, input, options), {
       kind: verb === "follow" ? "preparing" : REPEATABLE_VERBS.has(verb) ? "repeatable" : "write",
       growth: scope.shared.growth,
       sizeBytes,

@@ -1,10 +1,8 @@
 /* A worker's access to its queue. If the queue is destroyed, the worker continues with the next queue of the same name. */
-import { slowdownOf } from "@holdfast/item-store/internal";
+import { decodeValues } from "@holdfast/item-store/internal";
 import { type Ask, QUEUES_DATASET } from "@holdfast/job-queue/internal";
 import { unlessCode } from "@holdfast/platform-node/internal";
-import { Items } from "../items/items.ts";
 import { openOwnItems } from "../items/open-dataset.ts";
-import { CallLine } from "../order/call-line.ts";
 import type { ItemsParts } from "../transactions/transaction-types.ts";
 import { askOf, USUAL_BYTES } from "./requests.ts";
 
@@ -32,8 +30,7 @@ export class WorkedQueue {
    * not a member.
    */
   get slowdown(): number {
-    const dataset = this.#parts.dataset.now?.value;
-    return dataset === undefined ? 1 : slowdownOf(dataset);
+    return this.#parts.dataset.now?.value.live?.slowdown() ?? 1;
   }
 
   /** Like `ask`, for a request that stores about `sizeBytes` of user data. */
@@ -41,9 +38,10 @@ export class WorkedQueue {
     return askOf(this.#parts, USUAL_BYTES + sizeBytes);
   }
 
-  read(keys: readonly string[], signal?: AbortSignal): Promise<readonly (string | undefined)[]> {
-    const parts = this.#parts;
-    return new Items(parts.identity.name, { ...parts, line: new CallLine() }).getMany(keys, { signal });
+  async read(keys: readonly string[], signal?: AbortSignal): Promise<readonly (string | undefined)[]> {
+    const { dataset, scope, encoding } = this.#parts;
+    const values = await dataset.repeat(async (port) => await port.getMany(keys, signal), signal, scope);
+    return decodeValues(encoding, keys, values);
   }
 
   /** Opens the queue again if it exists. A destroyed queue is not recreated until a program opens it. */

@@ -2,7 +2,7 @@
 import type { SignalOptions } from "@holdfast/environment";
 import type {
   Codec,
-  Dataset,
+  DatasetPort,
   DatasetIdentity,
   Durability,
   EncodedEntry,
@@ -56,7 +56,7 @@ export interface ItemsHandle<T = unknown> extends Omit<Transaction<T>, "put" | "
 /** The internal state through which a handle reads and writes its dataset. */
 export interface DatasetParts {
   readonly scope: Scope;
-  readonly dataset: Lasting<Dataset>;
+  readonly dataset: Lasting<DatasetPort>;
   readonly identity: DatasetIdentity;
   readonly line: CallLine;
   /** The durability with which `dataset` writes. */

@@ -16,10 +16,8 @@ import {
 } from "@holdfast/environment/internal";
 import {
   ConflictError,
-  type Dataset,
-  datasetBeside,
+  type DatasetPort,
   type LifetimeOptions,
-  portOf,
   runAttempts,
   TRANSACTION_ATTEMPTS_MAX,
   type TransactionAttempt,
@@ -110,14 +108,14 @@ export function transactWithin<R>(
   let shards: TallyShards | undefined;
   let ofBody: unknown;
   const rids: bigint[] = [];
-  const inMembership = (value: Dataset, membership: Membership): Promise<R> => {
+  const inMembership = (value: DatasetPort, membership: Membership): Promise<R> => {
     // Limits how many memberships one transaction may run in: a body that blocks for long while others need its locks
     // would get its member evicted in every attempt.
-    const { rid } = membership.volume;
+    const { rid } = membership.volume.member;
     if (rids.at(-1) !== rid && rids.push(rid) > TRANSACTION_ATTEMPTS_MAX)
       return Promise.reject(new ConflictError(TRANSACTION_ATTEMPTS_MAX));
     return runAttempts(
-      portOf(value).store,
+      value.store,
       async (attempt) => {
         const { inner } = attempt;
         if (keepsEachWrite) inner.keepEachWrite?.();
@@ -154,7 +152,7 @@ export function transactWithin<R>(
 interface RunOptions {
   readonly attempt: TransactionAttempt;
   /** The dataset in which the transaction began, as opened under the membership in which this attempt runs. */
-  readonly bound: BoundHandle<Dataset>;
+  readonly bound: BoundHandle<DatasetPort>;
   readonly home: DatasetParts;
   readonly trace: BodyTrace | undefined;
 }
@@ -192,11 +190,9 @@ class RunOfBody {
     if (parts.recorded !== undefined && (parts.isGuessed === true || parts.recorded.codec.isGuessing))
       (this.encodings ??= new Set()).add(parts.recorded);
     const present =
-      now?.membership === bound.membership
-        ? now.value
-        : datasetBeside(bound.value, identity, parts.durability);
+      now?.membership === bound.membership ? now.value : bound.value.beside(identity, parts.durability);
     if (present !== now?.value) parts.recorded?.guard(present);
-    return new TransactionCalls(new TransactionPort(attempt, portOf(present)), encoding, {
+    return new TransactionCalls(new TransactionPort(attempt, present), encoding, {
       checks: trace && parts.checks,
       touch: (keys, access) => this.#touch(line, keys, access),
       storing: (options = {}) => {

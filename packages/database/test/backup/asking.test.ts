@@ -1,5 +1,4 @@
 /* A newcomer asks the owner of an address, unless that one has released it. */
-// Without patient times: a sender needs the built class of a volume, so its opening passes them itself.
 import { existsSync } from "node:fs";
 import { readFile, rename, rm, truncate, writeFile } from "node:fs/promises";
 import { hostname } from "node:os";
@@ -9,7 +8,7 @@ import { type Bucket, ContinuousBackup, openBucket, withMoment } from "@holdfast
 import { SILENT_LOGGER } from "@holdfast/environment";
 import { BackupError } from "@holdfast/member";
 import { backgroundClock } from "@holdfast/platform-node/internal";
-import { openVolume } from "@holdfast/volume-node";
+import { openByPlan } from "@holdfast/volume-node/internal";
 import { newFolder, Program } from "@holdfast/workplace";
 import { timeOptions } from "@holdfast/workplace/times";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
@@ -79,7 +78,7 @@ test("a folder that is up to date is refused while another one runs, and starts 
 test("a laptop is refused after a rolling restart to a process with a longer interval", async () => {
   const { db, folder, address, reopen } = await answering();
   const url = join(folder, "volume.hf");
-  const volume = await openVolume(url, timeOptions());
+  const volume = await openByPlan(url, timeOptions());
   const slow = new ContinuousBackup(await openBucket(address), {
     url,
     everyMs: 86_400_000,
@@ -248,7 +247,7 @@ test.each([1, 3])(
       return at(timeMs, action);
     });
     for (let index = 0; index < count; index += 1) {
-      const volume = await openVolume(url, timeOptions());
+      const volume = await openByPlan(url, timeOptions());
       const backup = new ContinuousBackup(bucket, { url, everyMs: 86_400_000, log: SILENT_LOGGER });
       onTestFinished(async () => {
         backup.stop();

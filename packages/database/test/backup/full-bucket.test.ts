@@ -1,5 +1,4 @@
 /* A bucket that can be read, but takes no writes. */
-// Without patient times: the sender needs the built class of a volume, so its opening passes them itself.
 import { randomBytes } from "node:crypto";
 import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
@@ -7,8 +6,7 @@ import { type BackupSettings, type Bucket, ContinuousBackup, openBucket, withMom
 import { NoRoomError } from "@holdfast/backup/internal";
 import { SILENT_LOGGER } from "@holdfast/environment";
 import { BackupError } from "@holdfast/member";
-import { openVolume } from "@holdfast/volume-node";
-import { restoreVolumeBy } from "@holdfast/volume-node/internal";
+import { openByPlan, restoreVolumeBy } from "@holdfast/volume-node/internal";
 import { newFolder } from "@holdfast/workplace";
 import { timeOptions } from "@holdfast/workplace/times";
 import { expect, onTestFinished, test, vi } from "vitest";
@@ -37,7 +35,7 @@ async function sendOnce(
   const [bucket, url] = [await openBucket(address), join(folder, "volume.hf")];
   const put: Bucket["put"] = bucket.put.bind(bucket);
   bucket.put = async (key, ...rest) => ((await isFull(key)) ? Promise.reject(failure) : put(key, ...rest));
-  const volume = await openVolume(url, timeOptions());
+  const volume = await openByPlan(url, timeOptions());
   const backup = new ContinuousBackup(bucket, { url, everyMs: 0, log: SILENT_LOGGER, ...settings });
   await backup.sendOnce(volume, new AbortController().signal).finally(() => volume.close());
 }

@@ -1,10 +1,9 @@
 /* The only database that is left owns the address, and no other one confirms a write. */
-// Without patient times: a sender needs the built class of a volume, so its opening passes them itself.
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { ContinuousBackup, listMoments, openBucket } from "@holdfast/backup/internal";
 import { SILENT_LOGGER } from "@holdfast/environment";
-import { openVolume } from "@holdfast/volume-node";
+import { openByPlan } from "@holdfast/volume-node/internal";
 import { newFolder } from "@holdfast/workplace";
 import { timeOptions } from "@holdfast/workplace/times";
 import { expect, onTestFinished, test } from "vitest";
@@ -104,7 +103,7 @@ test(
     // In a folder, each look is a listing anyway.
     const bucket = Object.assign(await openBucket(address), { remembersMissing: false });
     const [old, url] = [await openHere(folder), join(folder, "volume.hf")];
-    const volume = await openVolume(url, timeOptions());
+    const volume = await openByPlan(url, timeOptions());
     onTestFinished(() => volume.close());
     await new ContinuousBackup(bucket, { url, everyMs: 86_400_000, log: SILENT_LOGGER }).start(volume);
     await send(old, "first");

@@ -15,7 +15,7 @@ import {
 import { batchAcross } from "./changes.ts";
 import { Dataset } from "./dataset.ts";
 import { DatasetError } from "../errors/dataset-errors.ts";
-import { createOptionsOf } from "./dataset-arguments.ts";
+import { createOptionsOf } from "../handles/dataset-arguments.ts";
 import type {
   CreateDatasetOptions,
   DatasetInfo,
@@ -34,6 +34,7 @@ import type { Change } from "../types/items.ts";
 import type { DatasetStore } from "./dataset-store.ts";
 import { transactAcross } from "./transact-across.ts";
 import { isCollection } from "../keys/collection-mark.ts";
+import { DatasetPort } from "../handles/dataset-port.ts";
 
 /** One change in a batch over several datasets. */
 export interface VolumeChange extends Change {
@@ -58,11 +59,18 @@ export class Catalog {
    * @throws {@link DatasetError} `ERR_HOLDFAST_DATASET_UNKNOWN`.
    */
   async open(name: string, options?: SignalOptions): Promise<Dataset> {
+    return new Dataset(await this.port(name, options));
+  }
+
+  /** Like {@link open}, for the port of the dataset. */
+  async port(name: string, options?: SignalOptions): Promise<DatasetPort> {
     checkText("name", name);
     const signal = signalOf(options);
     checkLive(signal, "opening the dataset");
-    if (name === MAIN_DATASET_NAME) return new Dataset(this.#store, name, MAIN_DATASET, this.#log);
-    return this.#handle(name, await this.#find(name, signal));
+    return this.#portOf(
+      name,
+      name === MAIN_DATASET_NAME ? { id: MAIN_DATASET } : await this.#find(name, signal),
+    );
   }
 
   /**
@@ -72,10 +80,15 @@ export class Catalog {
    * @throws RangeError when a part of the name is not 1 to 255 letters, digits, dots, dashes and underscores.
    */
   async create(name: string, options?: CreateDatasetOptions): Promise<Dataset> {
+    return new Dataset(await this.createPort(name, options));
+  }
+
+  /** Like {@link create}, for the port of the dataset. */
+  async createPort(name: string, options?: CreateDatasetOptions): Promise<DatasetPort> {
     checkNewName("name", name);
     const own = createOptionsOf(options);
     checkLive(own.signal, "creating the dataset");
-    return this.#handle(name, { id: await this.#directory.create(name, own), user: own.properties?.user });
+    return this.#portOf(name, { id: await this.#directory.create(name, own), user: own.properties?.user });
   }
 
   /**
@@ -150,13 +163,13 @@ export class Catalog {
     await batchAcross(this.#store, changes, signalOf(options));
   }
 
-  #handle(
+  #portOf(
     name: string,
-    { id, user = {} }: { readonly id: bigint; readonly user: DatasetProperties["user"] },
-  ): Dataset {
+    { id, user = {} }: { readonly id: bigint; readonly user?: DatasetProperties["user"] },
+  ): DatasetPort {
     const kind = isCollection({ user }) ? "collection" : "plain";
-    const life = existenceOf(this.#store, name, id, kind !== "plain");
-    return new Dataset(this.#store, name, id, this.#log, life, "strict", kind);
+    const life = id === MAIN_DATASET ? undefined : existenceOf(this.#store, name, id, kind !== "plain");
+    return new DatasetPort(this.#store, { id, name, kind }, { log: this.#log, life });
   }
 
   async #find(name: string, signal: AbortSignal | undefined): Promise<DatasetInfo> {

@@ -6,7 +6,8 @@ import type { Operation } from "../types/operation.ts";
 import { checkChangeFields, checkLifetime, isPermanent } from "../lifetimes/lifetime-arguments.ts";
 import { changeInBytes } from "../values/encoded-dataset.ts";
 import type { AnyChange } from "./any-dataset.ts";
-import { type DatasetPort, encodeBytes, portIn, PORTS, writeDuring } from "../handles/dataset-port.ts";
+import { type DatasetPort, encodeBytes, writeDuring } from "../handles/dataset-port.ts";
+import { portIn, PORTS } from "./handle-ports.ts";
 import type { Change } from "../types/items.ts";
 import type { DatasetExistence } from "../handles/existence.ts";
 import type { DatasetStore } from "./dataset-store.ts";
@@ -31,8 +32,20 @@ export async function batchAcross(
   await writeDuring(lives, { store, operations }, signal);
 }
 
+/** Checks the changes of one dataset, and applies them atomically. */
+export async function writeBatch(
+  port: DatasetPort,
+  changes: readonly Change[],
+  signal: AbortSignal | undefined,
+): Promise<void> {
+  const operations = encodeChanges(changes, (change, index) =>
+    operationOf(port, `changes[${index}]`, change),
+  );
+  await port.write(operations, signal);
+}
+
 /** Converts a change to an operation of the store. `name` identifies the argument in error messages. */
-export function operationOf(
+function operationOf(
   { store, id, keys, lifetimes, durability }: DatasetPort,
   name: string,
   change: Change & { readonly dataset?: unknown },

@@ -10,11 +10,10 @@ import type { ByteTypes, ItemCalls } from "../values/item-calls.ts";
 import { checkPromotion } from "./check-promotion.ts";
 import type { Durability } from "../types/operation.ts";
 import { putOptionsOf, writeOptionsOf } from "../lifetimes/lifetime-arguments.ts";
-import { Lifetimes } from "../lifetimes/lifetimes.ts";
 import { userValueOf } from "../lifetimes/stored-value.ts";
 import type { ItemLifetime, PutOptions, WriteOptions } from "../types/lifetimes.ts";
 import { isSameValue } from "../reading/one-moment.ts";
-import type { DatasetPast } from "../past/past.ts";
+import { type DatasetPast, pastOf } from "../past/past.ts";
 import type { Snapshot } from "../past/snapshot.ts";
 import type {
   BookmarkInfo,
@@ -37,59 +36,29 @@ import {
   checkLive,
   copyBytes,
   keepOutcome,
-  type Logger,
   optionsOf,
   ownBytes,
   signalOf,
   type SignalOptions,
-  SILENT_LOGGER,
   wrongType,
 } from "@holdfast/environment/internal";
 import { hasLifetime, readLifetime } from "@holdfast/segment/internal";
-import { copyOf, DatasetPort, encodeBytes, type HandleKind, portOf, PORTS } from "../handles/dataset-port.ts";
-import { operationOf } from "./changes.ts";
-import { checkIdCount, IDS_OPTIONS, propertiesOf } from "./dataset-arguments.ts";
+import { copyOf, type DatasetPort, encodeBytes } from "../handles/dataset-port.ts";
+import { writeBatch } from "./changes.ts";
+import { checkIdCount, IDS_OPTIONS, propertiesOf } from "../handles/dataset-arguments.ts";
 import type {
   AllocateIdsOptions,
-  DatasetCallOptions,
   DatasetInfo,
   DatasetProperties,
   PromoteOptions,
 } from "../types/datasets.ts";
-import type { DatasetDirectory, OpenedDataset } from "../ports/directory.ts";
-import { type DatasetExistence, existenceOf } from "../handles/existence.ts";
-import { DatasetDestroyedError } from "../errors/dataset-errors.ts";
 import type { Watcher, WatchOptions } from "../types/watch.ts";
 import { watchDataset } from "../watch/watch-dataset.ts";
 import type { Bytes, Change, Entry, ItemRangeOptions, ScanOptions } from "../types/items.ts";
 import type { TransactionPart } from "../types/transaction-part.ts";
-import type { DatasetStore } from "./dataset-store.ts";
-import { transactAcross } from "./transact-across.ts";
-import { namesMark } from "../keys/collection-mark.ts";
-import { checkMarkKept } from "./kept-mark.ts";
-import { encodeChanges } from "../writing/write-size.ts";
-
-/** Like {@link Dataset.allocateIds}, for any count. An import must catch up with a dataset whose ids have jumped after a restore. */
-export async function skipIds(
-  dataset: Dataset,
-  count: number,
-  signal: AbortSignal | undefined,
-): Promise<bigint> {
-  const { directory, opened } = directoryCallOf(portOf(dataset), { signal });
-  return await directory.editor().allocateIds(opened, count, signal);
-}
-
-/** Atomically sets those user properties that the dataset lacks, and describes the result. */
-export async function addProperties(
-  dataset: Dataset,
-  user: NonNullable<DatasetProperties["user"]>,
-  signal: AbortSignal | undefined,
-): Promise<DatasetInfo> {
-  const own = propertiesOf("properties", { user });
-  const { directory, opened } = directoryCallOf(portOf(dataset), { signal });
-  await directory.editor().setProperties({ ...opened, keepsPresent: true }, own, signal);
-  return await dataset.info({ signal });
-}
+import { portOf, PORTS } from "./handle-ports.ts";
+import { allocateIds, promote, readInfo, setProperties } from "../handles/directory-calls.ts";
+import { transactIn } from "../handles/transaction-part.ts";
 
 /**
  * A named, ordered map from keys to values.
@@ -102,31 +71,17 @@ export async function addProperties(
 export class Dataset implements ItemCalls<ByteTypes> {
   /** The name under which the dataset was opened. */
   readonly name: string;
-  readonly #store: DatasetStore;
   readonly #port: DatasetPort;
 
-  constructor(
-    store: DatasetStore,
-    name: string,
-    id: bigint,
-    log: Logger = SILENT_LOGGER,
-    life?: DatasetExistence,
-    durability: Durability = "strict",
-    kind: HandleKind = "plain",
-  ) {
-    this.#store = store;
-    this.name = name;
-    const lifetimes = store.lifetimes ?? Lifetimes.NONE;
-    this.#port = new DatasetPort(store, { id, name, kind, life, lifetimes, durability, log });
-    PORTS.set(this, this.#port);
+  constructor(port: DatasetPort) {
+    this.name = port.name;
+    this.#port = port;
+    PORTS.set(this, port);
   }
 
   /** Returns the current name and properties of the dataset. */
   async info(options?: SignalOptions): Promise<DatasetInfo> {
-    const { directory, signal } = directoryCallOf(this.#port, options);
-    const info = await directory.find(this.#port.id, signal);
-    if (info === undefined) throw new DatasetDestroyedError(this.name);
-    return info;
+    return await readInfo(this.#port, signalOf(options));
   }
 
   /**
@@ -135,10 +90,7 @@ export class Dataset implements ItemCalls<ByteTypes> {
    * @throws {@link DatasetStateError} `ERR_HOLDFAST_DATASET_LIMIT`; `ERR_HOLDFAST_DATASET_NOT_EMPTY` for a placeholder.
    */
   async setProperties(properties: DatasetProperties, options?: SignalOptions): Promise<void> {
-    const own = propertiesOf("properties", properties);
-    const { directory, opened, signal } = directoryCallOf(this.#port, options);
-    if (own.user !== undefined && namesMark(own.user)) checkMarkKept(await this.info({ signal }), own.user);
-    await directory.editor().setProperties(opened, own, signal);
+    await setProperties(this.#port, propertiesOf("properties", properties), signalOf(options));
   }
 
   /**
@@ -147,10 +99,7 @@ export class Dataset implements ItemCalls<ByteTypes> {
    * @throws {@link DatasetStateError} `ERR_HOLDFAST_REPLICATION_MIXED` if its restore is unfinished.
    */
   async promote(options?: PromoteOptions): Promise<void> {
-    const { directory, opened, signal } = directoryCallOf(this.#port, {
-      signal: await checkPromotion(this, options),
-    });
-    await directory.editor().promote(opened, signal);
+    await promote(this.#port, await checkPromotion(this, options));
   }
 
   /**
@@ -162,16 +111,7 @@ export class Dataset implements ItemCalls<ByteTypes> {
    */
   async allocateIds(count: number, options?: AllocateIdsOptions): Promise<bigint> {
     checkIdCount(count);
-    const { pooled = false, signal } = optionsOf(options, IDS_OPTIONS);
-    const { directory, opened } = directoryCallOf(this.#port, { signal });
-    const [editor, idPools] = [directory.editor(), this.#port.live?.idPools];
-    if (!pooled || idPools === undefined) return await editor.allocateIds(opened, count, signal);
-    await this.#port.life?.confirm(signal);
-    return await idPools.take(this.#port.id, {
-      count,
-      signal,
-      draw: editor.allocateIds.bind(editor, opened),
-    });
+    return await allocateIds(this.#port, count, optionsOf(options, IDS_OPTIONS));
   }
 
   /**
@@ -258,7 +198,7 @@ export class Dataset implements ItemCalls<ByteTypes> {
     const given = putOptionsOf(options);
     if (given.keepLifetime === true) {
       const [ownKey, ownValue] = [ownBytes("key", key), ownBytes("value", value)];
-      return await this.#transact(async (part) => part.put(ownKey, ownValue, given), given.signal);
+      return await transactIn(this.#port, async (part) => part.put(ownKey, ownValue, given), given.signal);
     }
     const { expiresMs, expiresAtMs, ephemeral, signal } = given;
     const change = { key, value: encodeBytes("value", value), expiresMs, expiresAtMs, ephemeral };
@@ -276,12 +216,16 @@ export class Dataset implements ItemCalls<ByteTypes> {
     const [own, given] = [ownBytes("key", key), putOptionsOf(options)];
     const before = expected === undefined ? undefined : ownBytes("expected", expected);
     const after = value === undefined ? undefined : ownBytes("value", value);
-    return await this.#transact(async (transaction) => {
-      if (!isSameValue(await transaction.get(own), before)) return false;
-      if (after !== undefined) transaction.put(own, after, given);
-      else if (before !== undefined) transaction.delete(own);
-      return true;
-    }, given.signal);
+    return await transactIn(
+      this.#port,
+      async (transaction) => {
+        if (!isSameValue(await transaction.get(own), before)) return false;
+        if (after !== undefined) transaction.put(own, after, given);
+        else if (before !== undefined) transaction.delete(own);
+        return true;
+      },
+      given.signal,
+    );
   }
 
   /**
@@ -318,10 +262,7 @@ export class Dataset implements ItemCalls<ByteTypes> {
 
   /** Applies all changes atomically. */
   async batch(changes: readonly Change[], options?: SignalOptions): Promise<void> {
-    const operations = encodeChanges(changes, (change, index) =>
-      operationOf(this.#port, `changes[${index}]`, change),
-    );
-    await this.#port.write(operations, signalOf(options));
+    await writeBatch(this.#port, changes, signalOf(options));
   }
 
   /**
@@ -335,7 +276,7 @@ export class Dataset implements ItemCalls<ByteTypes> {
     options?: SignalOptions,
   ): Promise<T> {
     checkFunction("run", run);
-    return await this.#transact(run, signalOf(options));
+    return await transactIn(this.#port, run, signalOf(options));
   }
 
   /**
@@ -363,7 +304,7 @@ export class Dataset implements ItemCalls<ByteTypes> {
    * for await (const { key, value } of settings.watch({ prefix: "mail/" })) apply(key, value);
    */
   watch(options?: WatchOptions): Watcher {
-    return watchDataset(this.#store.logReader, this.#port, options);
+    return watchDataset(this.#port, options);
   }
 
   /**
@@ -446,40 +387,17 @@ export class Dataset implements ItemCalls<ByteTypes> {
   /** Copies a snapshot into a new, independent dataset. The new dataset becomes visible only when the copy is complete. */
   async clone(snapshot: string, newName: string, options?: CloneOptions): Promise<Dataset> {
     const id = await this.#past.clone(snapshot, newName, options);
-    const { kind, log } = this.#port;
-    return new Dataset(
-      this.#store,
-      newName,
-      id,
-      log,
-      existenceOf(this.#store, newName, id, kind !== "plain"),
-      "strict",
-      kind,
-    );
-  }
-
-  #transact<T>(
-    run: (transaction: TransactionPart) => Promise<T>,
-    signal: AbortSignal | undefined,
-  ): Promise<T> {
-    return transactAcross(this.#store, (transaction) => run(transaction.in(this)), signal);
+    return new Dataset(this.#port.beside({ id, name: newName, kind: this.#port.kind }));
   }
 
   get #past(): DatasetPast {
-    const { past } = this.#store;
-    if (past === undefined) throw new TypeError("snapshots need the store of a volume");
-    return past.of({ id: this.#port.id, name: this.name }, this.#port.log);
+    return pastOf(this.#port);
   }
 }
 
-function directoryCallOf(
-  { store: { directory }, id, name }: DatasetPort,
-  options: SignalOptions | undefined,
-): DatasetCallOptions & { directory: DatasetDirectory; opened: OpenedDataset } {
-  const signal = signalOf(options);
-  checkLive(signal, "the call on the dataset");
-  if (directory === undefined) throw new TypeError("this call needs a dataset of a volume");
-  return { directory, opened: { id, name }, signal };
+/** Another handle of the same dataset, whose writes have this durability. It has no checks for mistakes. */
+export function withDurability(dataset: Dataset, durability: Durability): Dataset {
+  return new Dataset(portOf(dataset).withDurability(durability));
 }
 
 /** Defers `steps`, so that an invalid argument rejects the first `next` instead of throwing at the call. */

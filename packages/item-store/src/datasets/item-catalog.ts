@@ -11,6 +11,7 @@ import type { CreateDatasetOptions, DatasetInfo, DatasetInfosOptions } from "../
 import { MAIN_DATASET, MAIN_DATASET_NAME } from "../keys/dataset-names.ts";
 import type { DatasetDirectory } from "../ports/directory.ts";
 import type { DatasetStore } from "./dataset-store.ts";
+import { DatasetPort } from "../handles/dataset-port.ts";
 
 /** The id of the dataset that holds the catalog. */
 export const CATALOG = 0n;
@@ -35,7 +36,7 @@ export class ItemCatalog implements DatasetDirectory {
   readonly #items: Dataset;
 
   constructor(store: DatasetStore) {
-    this.#items = new Dataset(store, "", CATALOG);
+    this.#items = new Dataset(new DatasetPort(store, { id: CATALOG, name: "" }));
   }
 
   async find(which: string | bigint, signal: AbortSignal | undefined): Promise<DatasetInfo | undefined> {

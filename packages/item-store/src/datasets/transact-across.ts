@@ -1,12 +1,12 @@
 /* The facade of a transaction over the datasets of a volume. */
 import { checkFunction } from "@holdfast/environment/internal";
-import { portIn } from "../handles/dataset-port.ts";
+import { portIn } from "./handle-ports.ts";
 import { runAttempts, type TransactionAttempt, TransactionPort } from "../handles/transaction-port.ts";
 import type { TransactionPart } from "../types/transaction-part.ts";
 import { EncodedDataset, type EncodedTransaction, partOfView } from "../values/encoded-dataset.ts";
 import type { AnyDataset } from "./any-dataset.ts";
 import type { DatasetStore } from "./dataset-store.ts";
-import { partOf } from "./transaction-part.ts";
+import { partOf } from "../handles/transaction-part.ts";
 
 /** The calls that the body of a transaction gets. Users know them as `VolumeTransaction`. */
 export interface TransactionAcross {

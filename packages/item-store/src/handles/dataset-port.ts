@@ -15,6 +15,7 @@ import {
   invariant,
   type Logger,
   sealedBytes,
+  SILENT_LOGGER,
   type MaybePromise,
   wrongType,
 } from "@holdfast/environment/internal";
@@ -25,7 +26,7 @@ import { ScanExpiredError } from "../errors/store-errors.ts";
 import { collectionRefusal } from "../keys/collection-mark.ts";
 import { rest } from "../keys/key-ranges.ts";
 import { DatasetKeys } from "../keys/user-key.ts";
-import type { Lifetimes } from "../lifetimes/lifetimes.ts";
+import { Lifetimes } from "../lifetimes/lifetimes.ts";
 import { storedEntryOf, userValueOf } from "../lifetimes/stored-value.ts";
 import type { ReadView } from "../scans/read-view.ts";
 import { isWaiting, type ScanAttempt } from "../scans/short-scan.ts";
@@ -33,12 +34,13 @@ import type { Bytes, Change, Entry } from "../types/items.ts";
 import type { ItemLifetime } from "../types/lifetimes.ts";
 import type { Durability, Operation } from "../types/operation.ts";
 import type { ValueGate } from "../values/value-gate.ts";
-import { type DatasetExistence, duringAll } from "./existence.ts";
+import { type DatasetExistence, duringAll, existenceOf } from "./existence.ts";
 import { readEach, readInIsolation } from "./get-many.ts";
 import { ownOperations } from "./own-operations.ts";
 import { hasRange, type ScanPlan } from "./scan-options.ts";
 import { isLive, type LiveItemStore, type ReadOnlyItemStore } from "./stores.ts";
 import { unchangingPages } from "./unchanging-scan.ts";
+import { MAIN_DATASET } from "../keys/dataset-names.ts";
 
 /**
  * What a handle may do with the items. A collection has three kinds of handles:
@@ -58,14 +60,11 @@ export interface DatasetIdentity {
   readonly kind?: HandleKind;
 }
 
-type PortItemStore = (ReadOnlyItemStore & Partial<Pick<LiveItemStore, "copyOf">>) | LiveItemStore;
+type PortItemStore = ReadOnlyItemStore & Partial<LiveItemStore>;
 type Signal = AbortSignal | undefined;
 type Value = Uint8Array | undefined;
 
-type PortSettings = Pick<DatasetPort, keyof DatasetIdentity | "lifetimes" | "durability" | "log" | "life">;
-
-/** The port of each `Dataset`. */
-export const PORTS: WeakMap<object, DatasetPort> = new WeakMap();
+type PortSettings = Partial<Pick<DatasetPort, "durability" | "log" | "life" | "lifetimes">>;
 
 /** The items of one dataset in one store. */
 export class DatasetPort {
@@ -86,13 +85,30 @@ export class DatasetPort {
   valueGate: ValueGate | undefined;
   #hasWarned = false;
 
-  constructor(store: PortItemStore, settings: PortSettings) {
+  constructor(
+    store: PortItemStore,
+    { id, name, kind = "plain" }: DatasetIdentity,
+    { durability = "strict", log = SILENT_LOGGER, life, lifetimes }: PortSettings = {},
+  ) {
     this.store = store;
     this.live = isLive(store) ? store : undefined;
-    ({ id: this.id, name: this.name, kind: this.kind, life: this.life } = settings);
-    ({ lifetimes: this.lifetimes, durability: this.durability, log: this.log } = settings);
+    [this.id, this.name, this.kind] = [id, name, kind];
+    [this.durability, this.log, this.life] = [durability, log, life];
+    this.lifetimes = lifetimes ?? store.lifetimes ?? Lifetimes.NONE;
     this.holdsCollection = this.kind === "collection" || this.kind === "sealed";
     this.keys = new DatasetKeys(this.id);
+  }
+
+  /** The port of any dataset in the same store. No request is sent: its first call finds out whether the dataset still exists. */
+  beside(identity: DatasetIdentity, durability: Durability = "strict"): DatasetPort {
+    const { id, name, kind = "plain" } = identity;
+    const life = id === MAIN_DATASET ? undefined : existenceOf(this.store, name, id, kind !== "plain");
+    return new DatasetPort(this.store, identity, { durability, log: this.log, life });
+  }
+
+  /** Another port of the same dataset, whose writes have this durability. */
+  withDurability(durability: Durability): DatasetPort {
+    return new DatasetPort(this.store, this, { durability, log: this.log, life: this.life });
   }
 
   /** @throws TypeError for a sealed handle. */
@@ -327,22 +343,6 @@ export class DatasetPort {
       "an item has no key that anybody could name: scans leave it out",
     );
   }
-}
-
-/** The port of a `Dataset`. */
-export function portOf(dataset: object): DatasetPort {
-  const port = PORTS.get(dataset);
-  invariant(port !== undefined, "each dataset has a port");
-  return port;
-}
-
-/** The port of the argument `name`. @throws TypeError unless it is a dataset of this store. */
-export function portIn(store: PortItemStore, name: string, dataset: unknown): DatasetPort {
-  const port = PORTS.get(Object(dataset));
-  if (port === undefined) throw wrongType(name, "a dataset, as returned by volume.dataset()", dataset);
-  if (port.store !== store)
-    throw new TypeError(`${name} belongs to another volume, or to another opening of this one`);
-  return port;
 }
 
 /** Writes inside the gates of the datasets. The values are copied first, because entering may have to wait. */

@@ -2,7 +2,7 @@
  * The calls about snapshots, bookmarks and holds behind `Dataset`. Arguments are checked here; the server decides the rest.
  */
 import type { Logger } from "@holdfast/environment/internal";
-import { type HandleKind, portOf } from "../handles/dataset-port.ts";
+import { type DatasetPort, type HandleKind } from "../handles/dataset-port.ts";
 import { clone, rollback } from "./restore.ts";
 import type { CloneOptions, RollbackOptions } from "../types/restoring.ts";
 import { ScanPace } from "../scans/scan-pace.ts";
@@ -49,7 +49,7 @@ export class Past {
     return new DatasetPast(this.#sources, dataset, log);
   }
 
-  /** Takes snapshots of several datasets at one moment. @param open - Resolves with the handle of a dataset. */
+  /** Takes snapshots of several datasets at one moment. @param open - Resolves with the port of a dataset. */
   async take(
     {
       datasets,
@@ -60,16 +60,23 @@ export class Past {
       readonly name: string;
       readonly options: SnapshotOptions | undefined;
     },
-    open: (dataset: string, signal: AbortSignal | undefined) => Promise<object>,
+    open: (dataset: string, signal: AbortSignal | undefined) => Promise<DatasetPort>,
   ): Promise<readonly SnapshotInfo[]> {
     checkSnapshotDatasets(datasets);
     checkSnapshotName("name", name);
     const own = ownOptions(options, SNAPSHOT_OPTIONS, "taking the snapshot");
     const found: PastDataset[] = [];
     for (const dataset of new Set<string>(datasets))
-      found.push({ name: dataset, id: portOf(await open(dataset, own.signal)).id });
+      found.push({ name: dataset, id: (await open(dataset, own.signal)).id });
     return await this.#sources.ports.take(found, name, own);
   }
+}
+
+/** The snapshots and bookmarks of a port's dataset. */
+export function pastOf({ store, id, name, log }: DatasetPort): DatasetPast {
+  if (!("past" in store && store.past instanceof Past))
+    throw new TypeError("snapshots need the store of a volume");
+  return store.past.of({ id, name }, log);
 }
 
 /** The snapshots and bookmarks of one dataset. `Dataset` documents the calls. */

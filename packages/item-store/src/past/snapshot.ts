@@ -35,8 +35,7 @@ export class Snapshot {
     this.#reading = new Reading(sources, { to: wanted });
     const { id, name } = wanted.dataset;
     const { lifetimes } = sources;
-    const settings = { id, name, kind, lifetimes, log, life: undefined, durability: "strict" } as const;
-    this.#port = new DatasetPort(storeOf(this.#reading), settings);
+    this.#port = new DatasetPort(storeOf(this.#reading), { id, name, kind }, { lifetimes, log });
   }
 
   /** Returns the snapshot's identity and its current holds. */

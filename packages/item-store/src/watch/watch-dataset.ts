@@ -8,15 +8,19 @@ import type { LogReader } from "./log-reader.ts";
 import { PagedWatcher, type WantedPages, type WatchPage } from "./paged-watcher.ts";
 import { type LogProblem, WATCHED_DATASETS_MAX } from "../ports/watch-ports.ts";
 import { parsePosition, positionText } from "./position.ts";
-import type { LogPosition, Watcher, WatchEvent, WatchOptions } from "../types/watch.ts";
+import type { LogPosition, WatchEvent, WatchOptions } from "../types/watch.ts";
+
+/** What a watch needs of a dataset's port. */
+interface WatchedDataset {
+  readonly id: bigint;
+  readonly name: string;
+  readonly store: { readonly logReader?: LogReader | undefined };
+  checkReadable(): void;
+}
 
 /** Begins a watch. */
-export function watchDataset(
-  reader: LogReader | undefined,
-  dataset: { readonly id: bigint; readonly name: string; checkReadable(): void },
-  options: WatchOptions | undefined,
-): Watcher {
-  const { id, name } = dataset;
+export function watchDataset(dataset: WatchedDataset, options: WatchOptions | undefined): PagedWatcher {
+  const [{ id, name }, reader] = [dataset, dataset.store.logReader];
   return new PagedWatcher(options, async ({ prefix, from }) => {
     dataset.checkReadable();
     if (reader === undefined) throw new TypeError("a watch needs a volume that is open for writing");

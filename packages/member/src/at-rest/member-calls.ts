@@ -20,7 +20,7 @@ export type MemberCalls = Pick<
   | "statfs"
   | "report"
   | "close"
->;
+> & { readonly catalog: Pick<Member["catalog"], "port" | "createPort"> };
 
 /** The calls that a reader refuses. */
 export type Write =

@@ -130,6 +130,7 @@ function readOnlyMember(
           recoveryMs: 0,
         })),
     },
+    catalog: { port: async (name, options) => unlessAborted(options).port(name), createPort: refuseWrite },
     dataset: async (name, options) => unlessAborted(options).dataset(name),
     datasets: async (options) => unlessAborted(options).datasets(),
     datasetInfos: (options) => volume.datasetInfos(options),

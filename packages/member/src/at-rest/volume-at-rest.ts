@@ -28,6 +28,7 @@ import {
   type Dataset,
   type DatasetInfo,
   type DatasetInfosOptions,
+  type DatasetPort,
 } from "@holdfast/item-store/internal";
 import {
   type CommitRecord,
@@ -258,6 +259,11 @@ export class VolumeAtRest {
   /** Opens an existing dataset for reading. @throws {@link DatasetError} */
   async dataset(name = "main"): Promise<Dataset> {
     return (await this.#openCatalog()).open(name);
+  }
+
+  /** Like {@link dataset}, for the port of the dataset. */
+  async port(name: string): Promise<DatasetPort> {
+    return (await this.#openCatalog()).port(name);
   }
 
   /** Names of all datasets. */

@@ -133,8 +133,9 @@ export class Member {
     DamageLink,
     "reportAt" | "segmentsAt" | "isInSegment" | "examine" | "repair" | "giveUpJournal"
   >;
+  /** The datasets, also for the layers that stand on their ports. */
+  readonly catalog: Catalog;
   readonly #parts: MemberParts;
-  readonly #catalog: Catalog;
   readonly #space: SpaceReader;
   #closing: Promise<void> | undefined;
 
@@ -157,7 +158,7 @@ export class Member {
     this.monitoring = parts.monitoring;
     this.damage = parts.damage;
     this.receiving = parts.runs.receiving;
-    this.#catalog = new Catalog(store, parts.log);
+    this.catalog = new Catalog(store, parts.log);
   }
 
   /**
@@ -223,17 +224,17 @@ export class Member {
 
   /** Opens an existing dataset; "main" always exists. @throws {@link DatasetError} */
   dataset(name = "main", options?: SignalOptions): Promise<Dataset> {
-    return this.#catalog.open(name, options);
+    return this.catalog.open(name, options);
   }
 
   /** Creates a dataset. @throws {@link DatasetError} when it exists. */
   createDataset(name: string, options?: CreateDatasetOptions): Promise<Dataset> {
-    return this.#catalog.create(name, options);
+    return this.catalog.create(name, options);
   }
 
   /** Lists the datasets with their properties, each directly before its descendants. @throws {@link DatasetError} when `under` is unknown. */
   datasetInfos(options?: DatasetInfosOptions): Promise<readonly DatasetInfo[]> {
-    return this.#catalog.infos(options);
+    return this.catalog.infos(options);
   }
 
   /** Returns the size and the free space of the volume. This is cheaper for the server than {@link status}. */
@@ -250,17 +251,17 @@ export class Member {
 
   /** Gives a dataset another name; its handles keep working. @throws {@link DatasetError} when `name` is unknown or `newName` is taken. */
   renameDataset(name: string, newName: string, options?: RenameDatasetOptions): Promise<void> {
-    return this.#catalog.rename(name, newName, options);
+    return this.catalog.rename(name, newName, options);
   }
 
   /** Permanently deletes a dataset and all its items. Its space is freed in the background. @throws {@link DatasetError} when it is unknown. */
   destroyDataset(name: string, options?: DestroyDatasetOptions): Promise<void> {
-    return this.#catalog.destroy(name, options);
+    return this.catalog.destroy(name, options);
   }
 
   /** Like {@link Dataset.transaction}, over several datasets: `transaction.in(dataset)` reads and writes in one of them. */
   transaction<T>(run: (transaction: VolumeTransaction) => Promise<T>, options?: SignalOptions): Promise<T> {
-    return this.#catalog.transaction(run, options);
+    return this.catalog.transaction(run, options);
   }
 
   /** Applies changes to several datasets atomically. */
@@ -271,12 +272,12 @@ export class Member {
     options?: SignalOptions,
   ): Promise<void>;
   batch(changes: readonly AnyChange[], options?: SignalOptions): Promise<void> {
-    return this.#catalog.batch(changes, options);
+    return this.catalog.batch(changes, options);
   }
 
   /** Names of all datasets. */
   datasets(options?: SignalOptions): Promise<readonly string[]> {
-    return this.#catalog.list(options);
+    return this.catalog.list(options);
   }
 
   /** Atomically takes snapshots of several datasets at the same point in time; see {@link Dataset.snapshot}. */
@@ -287,7 +288,9 @@ export class Member {
   ): Promise<readonly SnapshotInfo[]> {
     const { past } = this.store;
     invariant(past !== undefined, "the store of a member has snapshots");
-    return past.take({ datasets, name, options }, (dataset, signal) => this.dataset(dataset, { signal }));
+    return past.take({ datasets, name, options }, (dataset, signal) =>
+      this.catalog.port(dataset, { signal }),
+    );
   }
 
   /** Opens a store of objects of any size, and creates it unless `create` is false. @throws {@link ObjectError} */

@@ -1,7 +1,7 @@
 /* The membership of a side. It begins with the first call, and ends when it is idle or lost. */
 import { NoRestError, openNewestCommit } from "@holdfast/member/internal";
 import { type VolumeEndpoint, VolumeEndpointError } from "@holdfast/volume-endpoint";
-import { openVolume, type OpenVolumeOptions } from "@holdfast/volume-node";
+import type { OpenVolumeOptions } from "@holdfast/volume-node";
 import { openByPlan } from "@holdfast/volume-node/internal";
 import { hasEarlierFormat, type Membership, LastingVolume, noticeLog } from "@holdfast/volume-node/light";
 import { openGrowing } from "@holdfast/database/internal";
@@ -61,7 +61,7 @@ export function sideCalls(
     // Another disk may be plugged in by the next opening.
     open: ({ onLost, signal }) =>
       isTarget === undefined
-        ? openVolume(url, { ...opening(), signal, onLost })
+        ? openByPlan(url, { ...opening(), signal, onLost })
         : openGrowing(
             url,
             { ...opening(), signal, onLost },
@@ -79,7 +79,7 @@ export function sideCalls(
   });
   const place = { url, dataset: root || undefined, stores };
   const endpoints = volume.derive(async (current, membership) => {
-    const endpoint = await current.endpoint(place);
+    const endpoint = await current.member.endpoint(place);
     opened.set(membership, endpoint);
     return endpoint;
   });
@@ -103,7 +103,7 @@ export function sideCalls(
       try {
         const reader = await openByPlan(url, { readOnly: true }, { read: openNewestCommit });
         try {
-          return await call(await reader.endpoint(place));
+          return await call(await reader.member.endpoint(place));
         } finally {
           await reader.close();
         }

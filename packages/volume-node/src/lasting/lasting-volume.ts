@@ -18,7 +18,7 @@ import {
 import type { CloseOptions, Receipts } from "@holdfast/member";
 import { ClosedError, EvictedError } from "@holdfast/volume";
 import { nodeClock } from "@holdfast/platform-node";
-import type { Volume } from "../volume.ts";
+import type { VolumePort } from "../volume-port.ts";
 import type { OpeningPlan } from "../opening/plan.ts";
 import { CallWaits, type CallWaitsOptions } from "./call-waits.ts";
 import { isOfDevice, ReopeningError } from "./errors.ts";
@@ -38,7 +38,7 @@ export interface Opening {
 /** Options of {@link LastingVolume}. */
 export interface LastingOptions extends Pick<CallWaitsOptions, "backlog" | "hasCalls"> {
   /** Opens the volume for one membership. If `patienceMs` is set, it must apply `plan` to that opening. */
-  readonly open: (opening: Opening, plan: Pick<OpeningPlan, "waitObserver">) => Promise<Volume>;
+  readonly open: (opening: Opening, plan: Pick<OpeningPlan, "waitObserver">) => Promise<VolumePort>;
   /** Ends a membership; by default the volume is just closed. */
   readonly close?: (membership: Membership, options: CloseOptions | undefined) => Promise<void>;
   /** If given, the volume is reopened as soon as a membership is lost. Otherwise the next call reopens it, with one attempt. */
@@ -59,7 +59,7 @@ export interface LastingOptions extends Pick<CallWaitsOptions, "backlog" | "hasC
 }
 
 /** A volume that opens with the first call, and again after each loss. */
-export class LastingVolume extends Lasting<Volume> {
+export class LastingVolume extends Lasting<VolumePort> {
   /** Limits how long calls wait while the device fails. Present only if the option `patienceMs` is set. */
   readonly waits: CallWaits | undefined;
   readonly #options: LastingOptions;
@@ -67,7 +67,7 @@ export class LastingVolume extends Lasting<Volume> {
   /** Aborted when this volume ends for good. Its reason is the error that all later calls get. */
   readonly #ending: AbortController = new AbortController();
   readonly #failure: Deferred<never> = deferred();
-  #bound: BoundHandle<Volume> | undefined;
+  #bound: BoundHandle<VolumePort> | undefined;
   #opening: Promise<void> | undefined;
   #leaving: Promise<unknown> = Promise.resolve();
   #closing: Promise<void> | undefined;
@@ -92,7 +92,7 @@ export class LastingVolume extends Lasting<Volume> {
     void Promise.allSettled([this.#failure.promise]);
   }
 
-  get now(): BoundHandle<Volume> | undefined {
+  get now(): BoundHandle<VolumePort> | undefined {
     return this.#bound?.membership.isOver === false ? this.#bound : undefined;
   }
 
@@ -115,7 +115,7 @@ export class LastingVolume extends Lasting<Volume> {
     return this.#release;
   }
 
-  async current(signal: AbortSignal | undefined): Promise<BoundHandle<Volume>> {
+  async current(signal: AbortSignal | undefined): Promise<BoundHandle<VolumePort>> {
     for (;;) {
       this.#ending.signal.throwIfAborted();
       const { now } = this;
@@ -193,10 +193,10 @@ export class LastingVolume extends Lasting<Volume> {
         await this.leave();
         const volume = await this.#openVolume();
         const membership = new Membership(volume, this.#options.receipts);
-        this.#fsid = volume.fsid;
+        this.#fsid = volume.member.fsid;
         this.#bound = { value: volume, membership };
         if (!membership.isOver) this.#trouble = undefined;
-        this.#rejoining?.joined(volume);
+        this.#rejoining?.joined(volume.member);
         this.#options.onJoined?.(membership);
       } while (this.now === undefined && !signal.aborted);
     } catch (error) {
@@ -210,7 +210,7 @@ export class LastingVolume extends Lasting<Volume> {
     }
   }
 
-  async #openVolume(): Promise<Volume> {
+  async #openVolume(): Promise<VolumePort> {
     const { signal } = this.#ending;
     const rejoining = this.#rejoining;
     const fsid = this.#fsid === undefined ? {} : { fsid: this.#fsid };
@@ -264,6 +264,6 @@ export class LastingVolume extends Lasting<Volume> {
       // Closing a lost member only rethrows the cause of the loss, and an evicted member has nothing left to close.
       if (!membership.isLost && !(error instanceof EvictedError)) throw error;
     }
-    if (membership.isLost) this.#rejoining?.lost(membership.volume);
+    if (membership.isLost) this.#rejoining?.lost(membership.volume.member);
   }
 }

@@ -2,11 +2,11 @@
 import { CancelledError, hasCode, HoldfastError } from "@holdfast/environment/internal";
 import { OutcomeUnknownError } from "@holdfast/item-store";
 import type { CloseOptions, Receipts } from "@holdfast/member";
-import type { Volume } from "../volume.ts";
+import type { VolumePort } from "../volume-port.ts";
 
 /** The period from one join to the next eviction or close. */
 export class Membership {
-  readonly volume: Volume;
+  readonly volume: VolumePort;
   /** Returns a promise if a write must wait for it. */
   beforeWrite: (() => Promise<void> | undefined) | undefined;
   readonly #knowsOutcomes: boolean;
@@ -14,9 +14,9 @@ export class Membership {
   #isCloseDue = false;
   #keptCount = 0;
 
-  constructor(volume: Volume, receipts?: Receipts) {
+  constructor(volume: VolumePort, receipts?: Receipts) {
     this.volume = volume;
-    this.#knowsOutcomes = receipts?.covers(volume.rid) === true;
+    this.#knowsOutcomes = receipts?.covers(volume.member.rid) === true;
   }
 
   /** True once the membership was lost or left. */
@@ -59,7 +59,7 @@ export class Membership {
     if (!(error instanceof HoldfastError)) return false;
     if (hasCode(error, "ERR_HOLDFAST_NO_REST", "ERR_HOLDFAST_DEVICE_REPLACED")) this.outdateIfResting();
     // A call may learn of an eviction before the member does. Any answer of the server informs the member.
-    if (!this.isOver && error.category === "fenced") await Promise.allSettled([this.volume.statfs()]);
+    if (!this.isOver && error.category === "fenced") await Promise.allSettled([this.volume.member.statfs()]);
     return this.isOver;
   }
 

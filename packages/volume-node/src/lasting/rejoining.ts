@@ -7,7 +7,7 @@
 import { type Clock, doubledPause, type Logger, sleep, TransportError } from "@holdfast/environment/internal";
 import { EvictedError } from "@holdfast/volume";
 import { backgroundClock, nodeClock } from "@holdfast/platform-node/internal";
-import type { Volume } from "../volume.ts";
+import type { MemberCalls } from "@holdfast/member/internal";
 import { isOfDevice } from "./errors.ts";
 
 /** The most memberships that may leave blocks in quarantine. The process must then end, which frees the blocks. */
@@ -38,7 +38,7 @@ export interface RejoiningOptions {
 export class Rejoining {
   readonly #options: RejoiningOptions;
   readonly #clock: Clock;
-  #writers: readonly Pick<Volume, "mayStillWrite">[] = [];
+  #writers: readonly Pick<MemberCalls, "mayStillWrite">[] = [];
   #pauseMs = PAUSE_MIN_MS;
   #joinedMs = 0;
   #formerRid: bigint | undefined;
@@ -55,12 +55,12 @@ export class Rejoining {
 
   /** True while too many former memberships may still write. */
   get isExhausted(): boolean {
-    this.#writers = this.#writers.filter((volume) => volume.mayStillWrite);
+    this.#writers = this.#writers.filter((member) => member.mayStillWrite);
     return this.#writers.length >= MEMBERSHIPS_MAX;
   }
 
   /** Notes a new membership. */
-  joined({ rid }: Pick<Volume, "rid">): void {
+  joined({ rid }: Pick<MemberCalls, "rid">): void {
     const formerRid = this.#formerRid;
     this.#formerRid = undefined;
     this.#joinedMs = this.#clock.now();
@@ -69,10 +69,10 @@ export class Rejoining {
   }
 
   /** Notes a membership that was lost, once it is closed. */
-  lost(volume: Pick<Volume, "rid" | "mayStillWrite">): void {
-    this.#formerRid = volume.rid;
+  lost(member: Pick<MemberCalls, "rid" | "mayStillWrite">): void {
+    this.#formerRid = member.rid;
     if (this.#clock.now() - this.#joinedMs > CALM_MS) this.#pauseMs = PAUSE_MIN_MS;
-    if (volume.mayStillWrite) this.#writers = [...this.#writers, volume];
+    if (member.mayStillWrite) this.#writers = [...this.#writers, member];
   }
 
   /** True if this error may be temporary. */

@@ -7,8 +7,8 @@ import type { CloseOptions } from "@holdfast/member";
 import type { StatusReply } from "@holdfast/volume";
 import type { ObjectStore, ObjectStoreInfo, ObjectStoreOptions, WaitOptions } from "@holdfast/object-store";
 import { LastingVolume } from "../lasting/lasting-volume.ts";
-import { openVolume, type OpenVolumeOptions } from "../open-volume.ts";
-import type { Volume } from "../volume.ts";
+import { openByPlan, type OpenVolumeOptions } from "../open-volume.ts";
+import type { VolumePort } from "../volume-port.ts";
 import { lastingStore, openStores } from "./lasting-store.ts";
 
 /** The object stores of a volume, across memberships. */
@@ -27,7 +27,7 @@ export interface LastingObjects {
 export async function openLastingObjects(
   url: string,
   options: OpenVolumeOptions = {},
-  open: (url: string, options: OpenVolumeOptions) => Promise<Volume> = openVolume,
+  open: (url: string, options: OpenVolumeOptions) => Promise<VolumePort> = openByPlan,
 ): Promise<LastingObjects> {
   const { openTimeoutMs: _, ...later } = options;
   const volume = new LastingVolume({
@@ -43,10 +43,10 @@ export async function openLastingObjects(
   return {
     objects: async (name, storeOptions = {}) =>
       lastingStore(await openStores(volume, name, storeOptions), name),
-    objectStores: (wait) => volume.repeat((current) => current.objectStores(wait), wait?.signal),
+    objectStores: (wait) => volume.repeat((current) => current.member.objectStores(wait), wait?.signal),
     dropObjectStore: (name, wait) =>
-      volume.once((current) => current.dropObjectStore(name, wait), wait?.signal),
-    status: ({ signal } = {}) => volume.repeat((current) => current.status({ signal }), signal),
+      volume.once((current) => current.member.dropObjectStore(name, wait), wait?.signal),
+    status: ({ signal } = {}) => volume.repeat((current) => current.member.status({ signal }), signal),
     ended: volume.ended,
     close: (closeOptions) => volume.close(closeOptions),
   };

@@ -11,19 +11,19 @@ import {
   type OpenObjectOptions,
 } from "@holdfast/object-store";
 import type { Lasting, Work } from "../lasting/lasting.ts";
-import type { Volume } from "../volume.ts";
+import type { VolumePort } from "../volume-port.ts";
 
 type Stores = Lasting<ObjectStore>;
 
 /** Opens a store under the current membership, and again under each later one. */
 export async function openStores(
-  volumes: Lasting<Volume>,
+  volumes: Lasting<VolumePort>,
   storeName: string,
   first: ObjectStoreOptions,
-  around: <R>(work: Work<Volume, Promise<R>>) => Work<Volume, Promise<R>> = (work) => work,
+  around: <R>(work: Work<VolumePort, Promise<R>>) => Work<VolumePort, Promise<R>> = (work) => work,
 ): Promise<Stores> {
   let opening = first;
-  const stores = volumes.derive(around((volume) => volume.objects(storeName, opening)));
+  const stores = volumes.derive(around((volume) => volume.member.objects(storeName, opening)));
   await stores.current(first.signal).finally(stores.hold());
   // A later opening must not undo the changes that others have made since.
   opening = { ...first, create: false, limitBytes: undefined, maxAgeMs: undefined, signal: undefined };

@@ -27,7 +27,7 @@ import { restingPorts } from "../ports-at-rest.ts";
 import { deputySettingsOf } from "../threads/server/deputy-settings.ts";
 import { type Principal, ServerThread } from "../threads/server/server-thread.ts";
 import { ThreadDeaths } from "../threads/thread-deaths.ts";
-import { Volume } from "../volume.ts";
+import { type Leaving, VolumePort } from "../volume-port.ts";
 import { withWaitNotices } from "../wait-notice.ts";
 import { refuseOlderMembers } from "./older-members.ts";
 import type { Opening } from "./plan.ts";
@@ -39,7 +39,7 @@ const MOVED_CLOCK_CHECK_MS = 250;
 export async function attempt(
   opening: Opening,
   openOther: Parameters<typeof originOpeners>[1],
-): Promise<Volume> {
+): Promise<VolumePort> {
   const { url, options, plan } = opening;
   const { listen = DEFAULT_LISTEN_ADDRESS, fsid, signal, onLost } = options;
   checkLive(signal, "opening the volume");
@@ -75,7 +75,7 @@ export async function attempt(
         ...restingPorts(device, superBlock),
         cacheLimits: memoryBudget().cacheLimits(options.cacheBytes),
       };
-      return new Volume(await read(superBlock, ports), device);
+      return new VolumePort(await read(superBlock, ports), device);
     }
     const { growsToBlocks, fencesFirst, givesUpJournals, rest, threadKeeper } = plan;
     const opened = { url, device, superBlock, log };
@@ -126,13 +126,15 @@ export async function attempt(
     });
     plan.onMember?.(member);
     const stopTelemetry = telemetry && startTelemetry(telemetry, member);
-    if (settings === undefined || thread === undefined) return new Volume(member, device, stopTelemetry);
-    const volume = new Volume(member, device, stopTelemetry, (closing) => {
+    if (settings === undefined || thread === undefined)
+      return new VolumePort(member, device, { stopTelemetry });
+    const leave: Leaving["leave"] = (closing) => {
       if (threadKeeper === undefined || !member.ending.aborted)
         return thread.close(closing.signal, () => member.close(closing));
       thread.detach();
       return member.close(closing);
-    });
+    };
+    const volume = new VolumePort(member, device, { stopTelemetry, leave });
     const withRoom: Principal["withRoom"] = (open) => threadKeeper?.withRoom(volume, open) ?? open();
     thread.attach(
       { member, settings, log, withRoom, grown: threadKeeper?.grown, onShortage: plan.grower?.onShortage },

@@ -4,7 +4,7 @@ import type { Awaited, Member, OpenMemberOptions, openReadOnly, Receipts } from 
 import { nodeClock } from "@holdfast/platform-node";
 import { OpenTimeoutError } from "@holdfast/volume";
 import type { ServerThread } from "../threads/server/server-thread.ts";
-import type { Volume } from "../volume.ts";
+import type { VolumePort } from "../volume-port.ts";
 import type { OpenVolumeOptions } from "./options.ts";
 import { type Permit, takePermit } from "./permit.ts";
 import { watchOpening } from "./watch.ts";
@@ -35,7 +35,7 @@ export interface OpeningPlan extends Pick<
   /** Keeps the server's thread across memberships. `withRoom` grows the volume and retries if the thread's opening finds no space. */
   readonly threadKeeper?: {
     readonly thread: ServerThread;
-    readonly withRoom: (volume: Volume, open: () => Promise<boolean>) => Promise<boolean>;
+    readonly withRoom: (volume: VolumePort, open: () => Promise<boolean>) => Promise<boolean>;
     /** Resolves when the growth under way has ended. */
     readonly grown?: () => Promise<void>;
   };

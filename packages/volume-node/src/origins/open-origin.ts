@@ -1,6 +1,6 @@
 import type { Origin } from "@holdfast/environment";
 import type { HttpOriginOptions } from "@holdfast/origins";
-import { openVolume } from "../open-volume.ts";
+import { openByPlan } from "../open-volume.ts";
 import { givenOrigin } from "./origin-at.ts";
 
 /**
@@ -11,5 +11,5 @@ import { givenOrigin } from "./origin-at.ts";
  * @throws RangeError when the address has none of these forms.
  */
 export function openOrigin(address: string, given?: HttpOriginOptions): Origin {
-  return givenOrigin(address, openVolume, given);
+  return givenOrigin(address, openByPlan, given);
 }

@@ -3,14 +3,14 @@
  */
 import { HoldfastError, type Origin } from "@holdfast/environment";
 import { LastingVolume } from "../lasting/lasting-volume.ts";
-import type { Volume } from "../volume.ts";
+import type { VolumePort } from "../volume-port.ts";
 import { failureOf, storeDriver } from "./store-driver.ts";
 
 /** Opens a volume. It is a parameter, because an opening in turn needs origins. */
 export type OpenVolume = (
   url: string,
   options: { readonly onLost: (error: Error) => void; readonly signal: AbortSignal },
-) => Promise<Volume>;
+) => Promise<VolumePort>;
 
 /** The driver behind `volumeOrigin(url, store)`. */
 export function volumeDriver({
@@ -27,7 +27,7 @@ export function volumeDriver({
   // No fsid is passed, because the URL may refer to a different volume by the next opening.
   const volume = new LastingVolume({ open: ({ onLost, signal }) => open(url, { onLost, signal }) });
   const drivers = volume.derive(async (current) =>
-    storeDriver(await current.objects(store, { create: false }), address, () => void leave()),
+    storeDriver(await current.member.objects(store, { create: false }), address, () => void leave()),
   );
   return {
     describe: async (name, signal, onProgress) => (await driver(signal)).describe(name, signal, onProgress),

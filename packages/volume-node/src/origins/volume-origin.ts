@@ -1,7 +1,7 @@
 import { checkText, objectWith, type Origin } from "@holdfast/environment/internal";
 import type { ObjectStore } from "@holdfast/object-store";
 import { lazyOrigin } from "@holdfast/origins";
-import { openVolume } from "../open-volume.ts";
+import { openByPlan } from "../open-volume.ts";
 import { storeOrigin } from "./volume-address.ts";
 import { storeDriver } from "./store-driver.ts";
 
@@ -16,5 +16,5 @@ export function volumeOrigin(source: string | ObjectStore, store?: string): Orig
   }
   checkText("url", source);
   checkText("store", store);
-  return storeOrigin(source, store, openVolume);
+  return storeOrigin(source, store, openByPlan);
 }

@@ -6,7 +6,7 @@ import { formatVolume } from "@holdfast/volume";
 import { FIRST_SIZE_BYTES, inSteps } from "../growing/growth-room.ts";
 import { makeVolumeBy } from "../make-volume.ts";
 import { openByPlan } from "../open-volume.ts";
-import type { Volume } from "../volume.ts";
+import type { VolumePort } from "../volume-port.ts";
 
 /** A volume is at least this factor larger than its content, because of journals, spares and reserves. */
 const OVERHEAD = 1.15;
@@ -58,7 +58,7 @@ export async function fillDraft(path: string, copy: VolumeCopy, limits: DraftLim
 
 async function withGrowth(
   step: () => Promise<unknown>,
-  volume: Volume,
+  volume: VolumePort,
   { maxBytes, signal }: DraftLimits,
 ): Promise<void> {
   for (;;) {

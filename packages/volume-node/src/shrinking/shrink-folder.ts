@@ -22,7 +22,7 @@ import { locationOf, VOLUME_NAME } from "../files/volume-in-folder.ts";
 import { findUser } from "../files/volume-users.ts";
 import { capPathOf, readCap } from "../growing/size-cap.ts";
 import type { OpeningPlan } from "../opening/plan.ts";
-import type { Volume } from "../volume.ts";
+import type { VolumePort } from "../volume-port.ts";
 import { fillDraft } from "./fill-draft.ts";
 
 /** The sizes of the file before and after. */
@@ -36,7 +36,7 @@ export interface ShrinkReport {
 /** How to shrink. */
 export interface Shrinking {
   /** Becomes a member of the volume. */
-  readonly join: (plan: OpeningPlan) => Promise<Volume>;
+  readonly join: (plan: OpeningPlan) => Promise<VolumePort>;
   readonly signal: AbortSignal;
 }
 
@@ -107,7 +107,7 @@ async function replaceablePathOf(url: string): Promise<string> {
 
 async function withMember<T>(
   shrinking: Shrinking,
-  work: (volume: Volume, member: Member) => Promise<T>,
+  work: (volume: VolumePort, member: Member) => Promise<T>,
 ): Promise<T> {
   const members: Member[] = [];
   const volume = await shrinking.join({ onMember: (member) => members.push(member) });
@@ -126,11 +126,11 @@ async function checkUnused(url: string, ownRid?: bigint): Promise<void> {
   if (user !== undefined) throw new InUseError(locationOf(url), { user, remedy: REMEDY });
 }
 
-async function checkAlone(volume: Volume, url: string, signal: AbortSignal): Promise<void> {
-  await checkUnused(url, volume.rid);
+async function checkAlone(volume: VolumePort, url: string, signal: AbortSignal): Promise<void> {
+  await checkUnused(url, volume.member.rid);
   for (const untilMs = nodeClock.now() + LEAVING_MS; ; await sleep(nodeClock, LOOK_EVERY_MS, signal)) {
-    const others = (await volume.status({ signal })).members.filter(
-      ({ rid, isEvicted }) => rid !== volume.rid && !isEvicted,
+    const others = (await volume.member.status({ signal })).members.filter(
+      ({ rid, isEvicted }) => rid !== volume.member.rid && !isEvicted,
     );
     if (others.length === 0) return;
     if (others.some(({ isConnected }) => isConnected) || nodeClock.now() >= untilMs)

@@ -6,7 +6,7 @@
  */
 import { hasCode, type SignalOptions } from "@holdfast/environment/internal";
 import type { Dataset, DatasetInfo } from "@holdfast/item-store";
-import { addProperties, isShortOfSpace } from "@holdfast/item-store/internal";
+import { isShortOfSpace } from "@holdfast/item-store/internal";
 import { ENCODING_PROPERTY, VALUES_PROPERTY } from "../recorded-encoding.ts";
 
 /** The encodings as a dataset records them. "json" stands for "structured" too. */
@@ -19,15 +19,6 @@ export interface RecordedDataset extends Pick<Dataset, "info" | "count"> {
     user: Readonly<Record<string, string>>,
     signal: AbortSignal | undefined,
   ): Promise<DatasetInfo>;
-}
-
-/** Those calls of a member's dataset. */
-export function recordedOf(dataset: Dataset): RecordedDataset {
-  return {
-    info: (options) => dataset.info(options),
-    count: (options) => dataset.count(options),
-    addProperties: (user, signal) => addProperties(dataset, user, signal),
-  };
 }
 
 /** The first write of a handle. */

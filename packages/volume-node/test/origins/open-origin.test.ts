@@ -6,7 +6,7 @@ import type { Origin, OriginError } from "@holdfast/environment";
 import { startTestOrigin } from "@holdfast/test-origin";
 import { openOrigin } from "../../src/origins/open-origin.ts";
 import { storedOrigin } from "../../src/origins/origin-at.ts";
-import { openPatientVolume } from "../patient-volume.ts";
+import { openPatientPort } from "../patient-volume.ts";
 
 const DENIED = "ERR_HOLDFAST_ORIGIN_DENIED";
 
@@ -41,11 +41,11 @@ test("credentials of the environment go to a given or listed address, and not to
   vi.stubEnv("HOLDFAST_ORIGIN_AUTHORIZATION", "Bearer secret");
 
   await lookUp(openOrigin(server.url));
-  await lookUp(storedOrigin(server.url, openPatientVolume, "memory:private"));
-  expect(await lookUp(storedOrigin(`${server.url}#private`, openPatientVolume))).toBe(DENIED);
+  await lookUp(storedOrigin(server.url, openPatientPort, "memory:private"));
+  expect(await lookUp(storedOrigin(`${server.url}#private`, openPatientPort))).toBe(DENIED);
   vi.stubEnv("HOLDFAST_ORIGINS", `/srv/other ${server.url}`);
-  await lookUp(storedOrigin(`${server.url}#private`, openPatientVolume));
-  await lookUp(storedOrigin(`${server.url}below/`, openPatientVolume));
+  await lookUp(storedOrigin(`${server.url}#private`, openPatientPort));
+  await lookUp(storedOrigin(`${server.url}below/`, openPatientPort));
 
   expect(server.requests.map(({ headers }) => headers.authorization)).toEqual([
     "Bearer secret",
@@ -70,7 +70,7 @@ test.each([
       await chmod(join(folder, name), mode);
     }
     await chmod(folder, folderMode);
-    const origin = storedOrigin(openOrigin(folder).address ?? "", openPatientVolume, join(folder, "volume"));
+    const origin = storedOrigin(openOrigin(folder).address ?? "", openPatientPort, join(folder, "volume"));
 
     expect([await lookUp(origin, "public"), await lookUp(origin, "own")]).toEqual(expected);
   },
@@ -84,12 +84,12 @@ test("a stored address cannot choose the server that receives signed requests", 
 
   expect(
     await lookUp(
-      storedOrigin(`s3://bucket/?region=x&%65ndpoint=${server.url}`, openPatientVolume, "memory:private"),
+      storedOrigin(`s3://bucket/?region=x&%65ndpoint=${server.url}`, openPatientPort, "memory:private"),
     ),
   ).toBe(DENIED);
   expect(server.requests).toEqual([]);
 });
 
 test("an address of an unknown kind is left to other members", async () => {
-  expect(await lookUp(storedOrigin("custom://things", openPatientVolume, "memory:private"))).toBe(DENIED);
+  expect(await lookUp(storedOrigin("custom://things", openPatientPort, "memory:private"))).toBe(DENIED);
 });

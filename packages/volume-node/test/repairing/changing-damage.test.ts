@@ -43,5 +43,5 @@ test.each([
   for (const key of [...before, ...after]) await flip(url, key);
 
   expect(report).toMatchObject({ isSound: false, items: [], remaining: [{ part: "segment" }] });
-  expect(await (await volume.dataset()).count()).toBe(KEYS.length);
+  expect(await (await volume.member.dataset()).count()).toBe(KEYS.length);
 });

@@ -40,8 +40,10 @@ export function internalPins(files: readonly SourceFile[]): readonly Finding[] {
       readonly dependencies?: Readonly<Record<string, string>>;
       readonly devDependencies?: Readonly<Record<string, string>>;
     };
-    // The private packages in the app's bundle are never installed.
-    const ranges = folder === "apps/node" ? { ...devDependencies, ...dependencies } : dependencies;
+    // The sources of these two are published only in the bundle, so what they import is never installed.
+    const ranges = ["apps/node", "packages/level"].includes(folder)
+      ? { ...devDependencies, ...dependencies }
+      : dependencies;
     return [...text.matchAll(INTERNAL_IMPORT)]
       .filter(([, name = ""]) => ranges[name] !== "workspace:*")
       .map(({ 1: name, index }) => ({

@@ -4,7 +4,7 @@ import { utf8 } from "@holdfast/environment";
 import { HttpRefusal, queueQueryOf, type QueueView, viewQueue } from "@holdfast/http/internal";
 import { type DatasetInfo, isCollection } from "@holdfast/item-store/internal";
 import { QUEUES_DATASET } from "@holdfast/job-queue/internal";
-import type { Volume } from "@holdfast/volume-node";
+import { Volume } from "@holdfast/volume-node";
 import { readsOfDataset, shownEncodingOf } from "@holdfast/volume-node/light";
 import { readJson, readRecords } from "./read-records.ts";
 import { typedBytes, typedPrefix } from "./stored-text.ts";
@@ -32,7 +32,7 @@ const QUEUES = `${QUEUES_DATASET}/`;
  * Reads what one web page shows. If the query names nothing, that is the first collection, or else the dataset `main`.
  */
 export async function readView({ db, signal }: Visit, query: Query): Promise<View> {
-  const sources = await readVolume(db, (volume) => readSources(volume, signal), signal);
+  const sources = await readVolume(db, (port) => readSources(new Volume(port), signal), signal);
   const name =
     query.store ??
     (query.queue === undefined ? query.dataset : QUEUES + query.queue) ??
@@ -51,14 +51,14 @@ export async function readView({ db, signal }: Visit, query: Query): Promise<Vie
       return {
         sources,
         source,
-        queue: await readVolume(db, (volume) => readJobs(volume, { source, query }, signal), signal),
+        queue: await readVolume(db, (port) => readJobs(new Volume(port), { source, query }, signal), signal),
       };
     if (source.kind !== "collection") {
       const read = isStore ? readObjects : readItems;
       return {
         sources,
         source,
-        found: await readVolume(db, (volume) => read(volume, { source, query }, signal), signal),
+        found: await readVolume(db, (port) => read(new Volume(port), { source, query }, signal), signal),
       };
     }
     const records = await db.collection(name, { signal });

@@ -6,11 +6,12 @@ import { type DatasetInfo, isCollection } from "@holdfast/item-store/internal";
 import { NoRestError } from "@holdfast/member/internal";
 import { describeDatasets } from "@holdfast/remote/internal";
 import { counted, superOf } from "@holdfast/volume-node/light";
+import { Volume } from "@holdfast/volume-node";
 import { interruptible } from "../ending.ts";
 import { reindexCommand } from "../output/loss-text.ts";
 import { toJson } from "../output/output.ts";
 import { Progress } from "../output/progress.ts";
-import { openUnchecked } from "../reach/joining.ts";
+import { openByPlan } from "../reach/joining.ts";
 import { openBesideMembers, type ReachOptions, withReadAccess } from "../reach/reach.ts";
 import { commandStore, restingStore } from "./command-store.ts";
 
@@ -72,7 +73,7 @@ async function listDatasets(url: string, options: Options): Promise<readonly Dat
   for (let count = 0; count < LISTINGS_MAX; count += 1)
     try {
       const newest = await openBesideMembers(url, found);
-      return await newest.datasetInfos().finally(() => newest.close());
+      return await newest.member.datasetInfos().finally(() => newest.close());
     } catch (error) {
       if (!(error instanceof NoRestError)) throw error;
     }
@@ -85,7 +86,7 @@ async function checkAtRest(
   infos: readonly DatasetInfo[],
   options: Options & { readonly signal: AbortSignal },
 ): Promise<readonly CheckedCollection[]> {
-  const volume = await openUnchecked(url, { readOnly: true, signal: options.signal });
+  const volume = new Volume(await openByPlan(url, { readOnly: true, signal: options.signal }));
   try {
     const stores = infos.map(async ({ name }) => restingStore(name, await volume.dataset(name)));
     return await checkEach(await Promise.all(stores), options);

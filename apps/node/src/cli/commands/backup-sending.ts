@@ -5,9 +5,9 @@ import { openGrowing } from "@holdfast/database/internal";
 import { hasCode, signalWithin, unlessAborted } from "@holdfast/environment/internal";
 import { BackupError } from "@holdfast/member";
 import { formatDuration } from "@holdfast/text";
-import type { Volume } from "@holdfast/volume-node";
-import { backupPartsOf, flushBackup } from "@holdfast/volume-node/internal";
+import { flushBackup, type VolumePort } from "@holdfast/volume-node/internal";
 import { isUnfinishedCopy, LastingVolume, locationOf } from "@holdfast/volume-node/light";
+import { readInfo } from "@holdfast/item-store/internal";
 import { withEnding } from "../ending.ts";
 import { byteCounter, type Transfer, transferText, withByteProgress } from "../output/byte-progress.ts";
 import { makeLog } from "../output/make-log.ts";
@@ -123,13 +123,13 @@ export function runSendEvery(command: SendCommand, everyMs: number): Promise<voi
 /** Removes the backup's record and bookmarks from the volume. */
 export async function runForget(url: string, reach: ReachOptions): Promise<void> {
   const isForgotten = await withGrowingVolume(url, reach, async (volume, signal) => {
-    const { backup } = await volume.status({ signal });
+    const { backup } = await volume.member.status({ signal });
     if (backup?.hasSender === true)
       throw new BackupError(
         "ERR_HOLDFAST_BACKUP_CONFLICT",
         `a process still sends the backup of ${locationOf(url)}: stop it, or restart it without the option backup`,
       );
-    await (await backupPartsOf(volume)).continuous.reset(undefined, signal);
+    await (await volume.joined().backupParts()).continuous.reset(undefined, signal);
     return backup !== undefined;
   });
   await print(reach.isJson, { url, isForgotten }, [
@@ -142,19 +142,20 @@ export async function runForget(url: string, reach: ReachOptions): Promise<void>
 function withGrowingVolume<T>(
   url: string,
   reach: ReachOptions,
-  use: (volume: Volume, signal: AbortSignal) => Promise<T>,
+  use: (volume: VolumePort, signal: AbortSignal) => Promise<T>,
 ): Promise<T> {
   const tell = (warning: string): void => printWarning(reach.isJson, warning);
-  return withOwnVolume(url, { ...reach, open: (path, options) => openGrowing(path, options, { tell }) }, use);
+  const open: typeof openGrowing = (path, options) => openGrowing(path, options, { tell });
+  return withOwnVolume(url, { ...reach, open }, (_volume, signal, port) => use(port, signal));
 }
 
 async function prepare(
   backup: ContinuousBackup,
-  volume: Volume,
+  volume: VolumePort,
   { url, takesOver, signal }: SendCommand & { readonly signal: AbortSignal },
 ): Promise<void> {
   const main = await volume.dataset(undefined, { signal });
-  if (isUnfinishedCopy(await main.info({ signal }))) throw new LocationError(url, "unfinished");
+  if (isUnfinishedCopy(await readInfo(main, signal))) throw new LocationError(url, "unfinished");
   if (typeof takesOver === "object" && !(await backup.isEndOf(volume, takesOver.history, signal)))
     throw takesOver.refusal;
   if (takesOver !== false) await backup.takeOver(volume, signal, takesOver === "restored");

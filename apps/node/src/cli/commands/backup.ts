@@ -3,7 +3,7 @@ import { devicePath } from "@holdfast/block-device/internal";
 import { invariant, OWNER_MODE } from "@holdfast/environment/internal";
 import type { BackupInfo, BackupOptions, SkippedDamage } from "@holdfast/member";
 import { FileError, timeText, UsageError } from "@holdfast/text";
-import type { Volume } from "@holdfast/volume-node";
+import { Volume } from "@holdfast/volume-node";
 import {
   checkBackupTarget,
   counted,
@@ -147,7 +147,7 @@ async function save(
     if (begun.hasOutput || !isWithoutRoom(error)) throw error;
     printWarning(isJson, readsAloneText(error));
     if (command.skipsDamage) return await saveFrom((await openSalvage(url)).volume, command, output, ending);
-    return await saveFrom(await openBesideMembers(url, found), command, output, ending);
+    return await saveFrom(new Volume(await openBesideMembers(url, found)), command, output, ending);
   }
 }
 

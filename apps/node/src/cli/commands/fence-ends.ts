@@ -70,7 +70,7 @@ export async function confirmOn(confirmation: Confirmation, signal: AbortSignal)
           signal,
         );
         return {
-          fence: (rid, options) => volume.fence(rid, options),
+          fence: (rid, options) => volume.member.fence(rid, options),
           close: () => leave(volume, confirmation.isJson),
         };
       },

@@ -3,7 +3,7 @@ import { openGrowing } from "@holdfast/database/internal";
 import type { Logger } from "@holdfast/environment";
 import { nodeClock } from "@holdfast/platform-node";
 import { DirectCaller, type Hosting } from "@holdfast/remote/internal";
-import type { OpenVolumeOptions, Volume } from "@holdfast/volume-node";
+import { type OpenVolumeOptions, Volume } from "@holdfast/volume-node";
 import { CommandAccess, LastingVolume } from "@holdfast/volume-node/light";
 
 /** A caller gets `ReopeningError` after this time, well before a command gives up by itself. */
@@ -35,10 +35,10 @@ export async function joinToRun(
       openGrowing(url, { ...options, onLost, ...(fsid === undefined ? {} : { signal }) }, { plan }),
     rejoining: { role: "service", outlastsEvictions: false, log: options.log },
     patienceMs: PATIENCE_MS,
-    onJoined: ({ volume }) => (latest = volume),
+    onJoined: ({ volume }) => (latest = new Volume(volume)),
   });
   await lasting.current(undefined);
-  const hosting: Hosting = (work) => lasting.once(work, undefined);
+  const hosting: Hosting = (work) => lasting.once(() => work(latest), undefined);
   const direct = new DirectCaller(hosting, nodeClock);
   return {
     get volume() {

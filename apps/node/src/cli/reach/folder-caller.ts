@@ -10,31 +10,34 @@ import {
   type Write,
   writeItems,
 } from "@holdfast/remote/internal";
-import type { OpenVolumeOptions, Volume } from "@holdfast/volume-node";
+import { type OpenVolumeOptions, Volume } from "@holdfast/volume-node";
 import { MemberCaller } from "@holdfast/volume-node/light";
+import type { VolumePort } from "@holdfast/volume-node/internal";
 
 /** Beside a batch, these calls make one write, so that a refusal has done nothing. */
 const SINGLE_WRITES: ReadonlySet<number> = new Set([compareAndSet.command, increment.command]);
 
 /** @param join - Becomes a member through the given function. */
 export async function joinFolder(
-  join: (open: (path: string, options: OpenVolumeOptions) => Promise<Volume>) => Promise<Volume>,
+  join: (open: (path: string, options: OpenVolumeOptions) => Promise<VolumePort>) => Promise<VolumePort>,
   tell: (warning: string) => void,
 ): Promise<MemberCaller> {
   const growth = new Growth(tell);
-  const volume = await join(async (url, options) => {
+  const port = await join(async (url, options) => {
     const path = devicePath(url) ?? url;
     await obeyCap(growth, path);
     return await growth.open(path, { ...options, longValues: true });
   });
-  return new FolderCaller(volume, growth);
+  return new FolderCaller(port, growth);
 }
 
 class FolderCaller extends MemberCaller {
+  readonly #port: VolumePort;
   readonly #growth: Growth;
 
-  constructor(volume: Volume, growth: Growth) {
-    super(volume, withGrowingTransactions(volume, growth));
+  constructor(port: VolumePort, growth: Growth) {
+    super(new Volume(port), withGrowingTransactions(port, growth));
+    this.#port = port;
     this.#growth = growth;
   }
 
@@ -51,21 +54,16 @@ class FolderCaller extends MemberCaller {
       requestOf(createDataset, call, request)?.parents === false;
     const sizeBytes = sizeOf(batch?.writes ?? []);
     return isSingle
-      ? withRoom(this.volume, run, { growth: this.#growth, sizeBytes, signal: undefined })
+      ? withRoom(this.#port, run, { growth: this.#growth, sizeBytes, signal: undefined })
       : run();
   }
 }
 
 /** A transaction that finds no room runs again in the grown volume. To its caller, that looks like a conflict. */
-function withGrowingTransactions(volume: Volume, growth: Growth): Volume {
+function withGrowingTransactions(port: VolumePort, growth: Growth): Volume {
   const transaction: Volume["transaction"] = (...call) =>
-    withRoom(volume, () => volume.transaction(...call), { growth, signal: undefined });
-  return new Proxy(volume, {
-    get(target, name) {
-      const member: unknown = name === "transaction" ? transaction : Reflect.get(target, name);
-      return typeof member === "function" ? member.bind(target) : member;
-    },
-  });
+    withRoom(port, () => port.member.transaction(...call), { growth, signal: undefined });
+  return Object.assign(new Volume(port), { transaction });
 }
 
 /** The request, if `call` is the wanted one. */

@@ -3,7 +3,7 @@ import { deferred, hexId, sleep } from "@holdfast/environment/internal";
 import { type JournalLoss, type Member, unconfirmedEnds } from "@holdfast/member/internal";
 import { nodeClock } from "@holdfast/platform-node";
 import type { OpenVolumeOptions, Volume } from "@holdfast/volume-node";
-import { openByPlan } from "@holdfast/volume-node/internal";
+import { openByPlan, type VolumePort } from "@holdfast/volume-node/internal";
 import { watchPorts } from "@holdfast/volume-node/light";
 import { UnavailableError } from "../exit-codes.ts";
 import { type ReachOptions, withOwnVolume } from "./reach.ts";
@@ -28,7 +28,7 @@ export async function withJournalsGivenUp<T>(
   // No other voter can start before the repair.
   const votes = hasVoters ? {} : { campaignVotes: 1 };
   const joined = deferred<Member>();
-  const open = (_url: string, options: OpenVolumeOptions): Promise<Volume> =>
+  const open = (_url: string, options: OpenVolumeOptions): Promise<VolumePort> =>
     openByPlan(url, options, { givesUpJournals, onMember: (member) => joined.resolve(member) });
   return await withOwnVolume(url, { ...reach, ...votes, open }, async (volume, signal) => {
     const givenUp: JournalLoss[] = [];

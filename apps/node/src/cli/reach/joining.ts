@@ -1,2 +1,3 @@
 /* A command loads this only when it joins a volume. An `import()` of the package itself would put all of its exports into the bundle's chunk. */
-export { openByPlan, openUnchecked } from "@holdfast/volume-node/internal";
+export { Volume } from "@holdfast/volume-node";
+export { openByPlan } from "@holdfast/volume-node/internal";

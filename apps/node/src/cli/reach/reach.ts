@@ -30,6 +30,7 @@ import {
   type VolumeCaller,
 } from "@holdfast/volume-node/light";
 import { FORMAT_VERSION, VolumeError } from "@holdfast/volume/internal";
+import type { VolumePort } from "@holdfast/volume-node/internal";
 import type { RemoteCaller } from "../clients/remote-caller.ts";
 import { withEnding } from "../ending.ts";
 import { UnavailableError } from "../exit-codes.ts";
@@ -114,16 +115,23 @@ export function withRunningMember<T>(
 /** Like {@link withAccess}, for work that needs a membership of its own, also beside a running member. */
 export function withOwnVolume<T>(
   url: string,
-  options: ReachOptions & { readonly open?: (url: string, options: OpenVolumeOptions) => Promise<Volume> },
-  use: (volume: Volume, signal: AbortSignal) => Promise<T>,
+  options: ReachOptions & {
+    readonly open?: (url: string, options: OpenVolumeOptions) => Promise<VolumePort>;
+  },
+  use: (volume: Volume, signal: AbortSignal, port: VolumePort) => Promise<T>,
 ): Promise<T> {
   return withEnding(async (ending) => {
     const found = await superForCommand(url, options);
-    const open = options.open ?? (await import("./joining.ts")).openUnchecked;
-    const volume = await joinWith(open, { ...options, purpose: "any", url, found }, ending);
+    const joining = await import("./joining.ts");
+    const port = await joinWith(
+      options.open ?? joining.openByPlan,
+      { ...options, purpose: "any", url, found },
+      ending,
+    );
+    const volume = new joining.Volume(port);
     const access = patientCaller(new MemberCaller(volume), { ...options, url }, ending);
     return await useAndLeave(access, options.isJson, () =>
-      access.whileServed((signal) => use(volume, signal)),
+      access.whileServed((signal) => use(volume, signal, port)),
     );
   });
 }
@@ -299,8 +307,8 @@ export async function joinVolume(
   ending: AbortSignal,
 ): Promise<Volume> {
   // A command that goes through a running member never loads the engine.
-  const { openUnchecked } = await import("./joining.ts");
-  return await joinWith(openUnchecked, { ...options, url, found }, ending);
+  const joining = await import("./joining.ts");
+  return new joining.Volume(await joinWith(joining.openByPlan, { ...options, url, found }, ending));
 }
 
 /** The same with another way to open the volume. */
@@ -308,7 +316,7 @@ export async function joinWith<T>(
   open: (url: string, options: OpenVolumeOptions) => Promise<T>,
   options: JoinOptions & { readonly url: string; readonly found: LocalSuper },
   ending: AbortSignal,
-): Promise<T | Volume> {
+): Promise<T | VolumePort> {
   const { url, waitMs, listen, isJson, isCopy = false, campaignVotes, purpose, own } = options;
   const { superBlock, device } = options.found;
   const limit = new WaitLimit(waitMs, ending);
@@ -355,7 +363,10 @@ export async function joinWith<T>(
 }
 
 /** Reads a volume from the device alone, although members may run. */
-export async function openBesideMembers(url: string, { superBlock, device }: LocalSuper): Promise<Volume> {
+export async function openBesideMembers(
+  url: string,
+  { superBlock, device }: LocalSuper,
+): Promise<VolumePort> {
   const { openByPlan } = await import("./joining.ts");
   return await openByPlan(url, { fsid: superBlock.fsid, device, readOnly: true }, { read: openNewestCommit });
 }

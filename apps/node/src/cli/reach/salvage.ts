@@ -5,7 +5,7 @@ import { type JournalLoss, journalLosses, openSalvaged } from "@holdfast/member/
 import { readSuper, type SuperBlock, VOLUME_FORMAT_HASH } from "@holdfast/volume";
 import { nodeClock } from "@holdfast/platform-node";
 import { Volume } from "@holdfast/volume-node";
-import { isCachedFolder, type RepairParts } from "@holdfast/volume-node/internal";
+import { isCachedFolder, type RepairParts, VolumePort } from "@holdfast/volume-node/internal";
 import { watchPorts } from "@holdfast/volume-node/light";
 import { withEnding } from "../ending.ts";
 import { withDevice } from "./with-device.ts";
@@ -38,7 +38,7 @@ export async function openSalvage(url: string): Promise<Salvage> {
   const device = await openBlockDevice(url, { readOnly: true });
   try {
     const member = await openSalvaged(await superBlockOf(device), { device, clock: nodeClock });
-    return { volume: new Volume(member, device), member };
+    return { volume: new Volume(new VolumePort(member, device)), member };
   } catch (error) {
     await device.close();
     throw error;

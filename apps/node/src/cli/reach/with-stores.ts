@@ -6,9 +6,10 @@ import { signalWithin, unlessAborted } from "@holdfast/environment/internal";
 import { ReadOnlyError } from "@holdfast/member";
 import type { CacheWait, FetchOptions, ObjectStore } from "@holdfast/object-store";
 import { isMemberAddress } from "@holdfast/remote/internal";
-import { openLastingObjects } from "@holdfast/volume-node/internal";
+import { openLastingObjects, VolumePort } from "@holdfast/volume-node/internal";
 import { isNotableWait } from "@holdfast/volume-node/light";
 import { openGrowing } from "@holdfast/database/internal";
+import { Volume } from "@holdfast/volume-node";
 import { withEnding } from "../ending.ts";
 import { UnavailableError } from "../exit-codes.ts";
 import { printWarning } from "../output/output.ts";
@@ -55,13 +56,14 @@ export function withStores<T>(
     let shortage: Error | undefined;
     const onNoRoom = (error: Error): void => void (shortage = error);
     const tell = (warning: string): void => printWarning(isJson, warning);
-    const volume: StoresVolume = isMemberAddress(url)
+    const reached = isMemberAddress(url)
       ? await reachRemote(url, command, ending)
       : await joinWith(
           (path, options) => openLastingObjects(path, options, (...call) => openGrowing(...call, { tell })),
           { ...command, found: await superForCommand(url, command), purpose: "objects", onNoRoom },
           ending,
         );
+    const volume: StoresVolume = reached instanceof VolumePort ? new Volume(reached) : reached;
     const stopping = new AbortController();
     const stop = (reason: unknown): void => stopping.abort(reason);
     const signal = AbortSignal.any([ending, stopping.signal]);

@@ -3,7 +3,7 @@
  */
 import { parseLocalSide, resetDataset, setDatasetAside, type VolumeSide } from "@holdfast/replication-jobs";
 import { UsageError } from "@holdfast/text";
-import type { Volume } from "@holdfast/volume-node";
+import { Volume } from "@holdfast/volume-node";
 import { superOf } from "@holdfast/volume-node/light";
 import { DEFAULT_LISTEN_ADDRESS } from "@holdfast/volume-node/locations";
 import { openGrowing } from "@holdfast/database/internal";
@@ -62,7 +62,7 @@ function withVolume<T>(
       ending,
     );
     return await useAndLeave(volume, isJson, () =>
-      use(volume, ending).catch((error: unknown) => {
+      use(new Volume(volume), ending).catch((error: unknown) => {
         throw ending.aborted ? ending.reason : error;
       }),
     );

@@ -6,8 +6,7 @@ import { answering, backedUp } from "@holdfast/database/test/backup/stage";
 import { openHere } from "@holdfast/database/test/stage";
 import { SILENT_LOGGER } from "@holdfast/environment";
 import { listenHttp } from "@holdfast/http/internal";
-import { backupPartsOf } from "@holdfast/volume-node/internal";
-import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
+import { openPatientPort } from "@holdfast/volume-node/test/patient-volume";
 import { errorOf, keepDefaultTimes, MemberProcess, newFolder, useWorkplace } from "@holdfast/workplace";
 import { expect, onTestFinished, test } from "vitest";
 import { parseTime } from "../../../src/cli/options/parse-time.ts";
@@ -546,8 +545,8 @@ test("--keep is not lost when another process sends, or after --take-over", asyn
 
   await json("backup", folder, address, "--take-over");
 
-  const volume = await openPatientVolume(join(folder, "volume.hf"));
+  const volume = await openPatientPort(join(folder, "volume.hf"));
   onTestFinished(() => volume.close());
-  const record = await (await backupPartsOf(volume)).continuous.record(undefined);
+  const record = await (await volume.joined().backupParts()).continuous.record(undefined);
   expect(JSON.parse(record?.state ?? "")).toMatchObject({ keepMs: 90 * 86_400_000 });
 });

@@ -10,10 +10,10 @@ import { DeputyMain } from "./deputy-main.ts";
 /** Needed for origins on other volumes. It is loaded eagerly, before a deploy can remove this release's files. */
 const opener = import("../../open-volume.ts");
 
-opener.then(({ openVolume }) => {
+opener.then(({ openByPlan }) => {
   return parentPort?.on(
     "message",
-    (port: MessagePort) => void new DeputyMain(port, openVolume).run().catch(crash),
+    (port: MessagePort) => void new DeputyMain(port, openByPlan).run().catch(crash),
   );
 }, crash);
 

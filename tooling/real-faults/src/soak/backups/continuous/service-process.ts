@@ -6,7 +6,7 @@ import { buffer } from "node:stream/consumers";
 import { type Bucket, ContinuousBackup, openBucket, withMoment } from "@holdfast/backup";
 import { NoRoomError, TIMES } from "@holdfast/backup/internal";
 import { cancellable, messageOf, SILENT_LOGGER } from "@holdfast/environment/internal";
-import { backupPartsOf, restoreVolumeBy } from "@holdfast/volume-node/internal";
+import { restoreVolumeBy } from "@holdfast/volume-node/internal";
 import { BackupError, type ContinuousBackupOptions, type Database, open, restoreVolume } from "holdfast";
 import { Calls, type Message } from "./calls.ts";
 import type { BucketCalls, DrillCalls } from "./faulty-bucket.ts";
@@ -122,7 +122,7 @@ async function liesWithin(this: Bucket): Promise<boolean> {
 /** No request to the bucket lies between a sender's last save and its answer. So each sender asks the drill there. */
 const start = Reflect.get(ContinuousBackup.prototype, "start");
 ContinuousBackup.prototype.start = async function (opened) {
-  const { continuous } = await backupPartsOf(opened);
+  const { continuous } = await opened.joined().backupParts();
   continuous.setSender = (sender) =>
     Object.getPrototypeOf(continuous).setSender.call(
       continuous,

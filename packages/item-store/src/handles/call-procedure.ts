@@ -3,13 +3,17 @@
  * procedure as a transaction of its own (D5).
  */
 import { checkLive, utf8 } from "@holdfast/environment/internal";
-import { portOf } from "../handles/dataset-port.ts";
-import type { Dataset } from "./dataset.ts";
+import type { DatasetPort } from "./dataset-port.ts";
 import { ConflictError } from "../errors/store-errors.ts";
 import { SHIPPED_BYTES_MAX } from "../ports/served-messages.ts";
 import type { Procedure, ProcedureItems, TextItem, TextRange, TextReads } from "../ports/procedure.ts";
 import type { Waker } from "../routing/wakes.ts";
-import { transactAcross } from "./transact-across.ts";
+import { runAttempts, type TransactionAttempt, TransactionPort } from "./transaction-port.ts";
+import { partOf } from "./transaction-part.ts";
+import type { TransactionPart } from "../types/transaction-part.ts";
+import { codecOf } from "../values/codecs.ts";
+import { encodeWith } from "../values/encoded-dataset.ts";
+import { decodeEntry, decodeValues } from "../values/decoding.ts";
 
 /** The options of one call of the procedure. */
 export interface ProcedureOptions {
@@ -52,8 +56,8 @@ export interface TextTransaction extends TextSource {
  * Executes a request exactly once, unless the procedure marks it as repeatable.
  * @throws as a transaction, but never for a conflict.
  */
-export async function callProcedure(dataset: Dataset, options: ProcedureOptions): Promise<ProcedureAnswer> {
-  const { store, live, life, keys, id, lifetimes, durability } = portOf(dataset);
+export async function callProcedure(port: DatasetPort, options: ProcedureOptions): Promise<ProcedureAnswer> {
+  const { store, live, life, keys, id, lifetimes, durability } = port;
   const { procedure, waker, signal } = options;
   checkLive(signal, "the call");
   const call = {
@@ -69,29 +73,22 @@ export async function callProcedure(dataset: Dataset, options: ProcedureOptions)
     return (isShippable ? live?.shipCall(call, signal) : undefined) ?? Promise.resolve(undefined);
   };
   const shipped = await (life?.during(ship, signal) ?? ship());
-  const slowdown = slowdownOf(dataset);
+  const slowdown = live?.slowdown() ?? 1;
   if (shipped !== undefined) return { reply: utf8.decode(shipped), wasShipped: true, slowdown };
   for (;;) {
     try {
-      const { reply } = await transactAcross(
-        store,
-        (all) => {
-          const surroundings = { nowMs: lifetimes.nowMs, useReserve: () => all.useReserve?.() };
-          return procedure(procedureItemsOf(all.in(dataset.as("text")), surroundings), options.request);
-        },
-        signal,
-      );
+      const run = (attempt: TransactionAttempt): ReturnType<Procedure> => {
+        const items = textTransactionOf(partOf(new TransactionPort(attempt, port)));
+        const surroundings = { nowMs: lifetimes.nowMs, useReserve: () => attempt.inner.useReserve?.() };
+        return procedure(procedureItemsOf(items, surroundings), options.request);
+      };
+      const { reply } = await runAttempts(store, run, signal);
       return { reply, wasShipped: false, slowdown };
     } catch (error) {
       // Conflicts are retried without limit, because each means that another caller has made progress.
       if (!(error instanceof ConflictError)) throw error;
     }
   }
-}
-
-/** The factor by which a lack of processor time currently slows the dataset's server down; 1 if it does not. */
-export function slowdownOf(dataset: Dataset): number {
-  return portOf(dataset).live?.slowdown() ?? 1;
 }
 
 /** The reads of a procedure, from a dataset or a transaction. */
@@ -117,5 +114,17 @@ export function procedureItemsOf(
     put: (key, value, expiresMs) =>
       transaction.put(key, value, expiresMs === undefined ? undefined : { expiresMs }),
     delete: (key) => transaction.delete(key),
+  };
+}
+
+function textTransactionOf(part: TransactionPart): TextTransaction {
+  const text = codecOf<string>("text");
+  return {
+    getMany: async (keys) => decodeValues(text, keys, await part.getMany(keys)),
+    async *scan(range) {
+      for await (const entry of part.scan(range)) yield decodeEntry(text, entry);
+    },
+    put: (key, value, options) => part.put(key, encodeWith(text, value), options),
+    delete: (key) => part.delete(key),
   };
 }

@@ -1,10 +1,10 @@
 /* The facade of a transaction in one dataset, with keys and values in bytes. */
 import { invariant, keepOutcome } from "@holdfast/environment/internal";
-import { checkStep } from "../handles/counters.ts";
-import { copyOf } from "../handles/dataset-port.ts";
-import { deletedRangeOf, itemRangeOf } from "../handles/ranges.ts";
-import { scanOptionsOf } from "../handles/scan-options.ts";
-import { itemsOfCursor, type TransactionPort } from "../handles/transaction-port.ts";
+import { checkStep } from "./counters.ts";
+import { copyOf, type DatasetPort } from "./dataset-port.ts";
+import { deletedRangeOf, itemRangeOf } from "./ranges.ts";
+import { scanOptionsOf } from "./scan-options.ts";
+import { itemsOfCursor, runAttempts, TransactionPort } from "./transaction-port.ts";
 import { putOptionsOf, writeOptionsOf } from "../lifetimes/lifetime-arguments.ts";
 import { ownEntryOf } from "../scans/scan-steps.ts";
 import type { TransactionCursor } from "../transactions/range-cursor.ts";
@@ -26,6 +26,15 @@ export function openCursor(part: TransactionPart, options: ScanOptions): Transac
   invariant(PORT in part, "cursors are opened in a member's own transaction");
   // The cast is safe: only `partOf` makes objects that have the symbol `PORT`.
   return (part as OwnPart)[PORT].cursor(scanOptionsOf(options));
+}
+
+/** Calls `run` in a transaction over one dataset. */
+export function transactIn<T>(
+  port: DatasetPort,
+  run: (part: TransactionPart) => Promise<T>,
+  signal: AbortSignal | undefined,
+): Promise<T> {
+  return runAttempts(port.store, (attempt) => run(partOf(new TransactionPort(attempt, port))), signal);
 }
 
 /** Creates a transaction's calls for one dataset. They do not depend on `this`, so a body may destructure them. */
