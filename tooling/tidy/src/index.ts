@@ -1,5 +1,5 @@
 export { abortListeners } from "./rules/abort-listeners.ts";
-export { appImports } from "./rules/assembly.ts";
+export { appImports, facadeImports } from "./rules/assembly.ts";
 export { documentedImports, internalPins, namedExports, ownerImports } from "./rules/boundary.ts";
 export { byteCopies } from "./rules/byte-copies.ts";
 export { commandLine, errorCodes, logEvents } from "./rules/catalogues.ts";

@@ -84,3 +84,14 @@ test.each([
 
   expect(findings).toEqual(isFound ? ["b.mjs:1: closes a circle: a.ts → b.mjs"] : []);
 });
+
+test("a part of open that imports the facade of a dataset is found", () => {
+  const from = ' from "@holdfast/item-store/internal";';
+  const tree = {
+    "a.ts": `import { type DatasetPort }${from}`,
+    "b.ts": `import {\n  itemsOf,\n  portOf,\n}${from}`,
+  };
+  expect(found(tidy.facadeImports, "packages/database/src/", tree)).toEqual([
+    "b.ts:1: imports portOf: use the DatasetPort",
+  ]);
+});

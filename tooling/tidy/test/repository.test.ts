@@ -15,6 +15,7 @@ const RULES: readonly (readonly [string, tidy.Rule])[] = [
   ["a package that imports /internal pins that dependency", tidy.internalPins],
   ["pages and examples import documented names only", tidy.documentedImports],
   ["no package imports the app", tidy.appImports],
+  ["open does not reach through the facades of openVolume", tidy.facadeImports],
   ["the app imports each name from its owner", tidy.ownerImports],
   ["the root describes the package that a git URL gives, in versions of the catalog", tidy.rootPackage],
   ["every published package is staged, and a patch of it releases holdfast", tidy.publishing],

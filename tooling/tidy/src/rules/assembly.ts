@@ -33,3 +33,18 @@ export function appImports(files: readonly SourceFile[]): readonly Finding[] {
       })),
     );
 }
+
+const FACADE_IMPORT = /^import [^;]*?\b(portOf|Dataset)\b[^;]*? from "@holdfast\/item-store[/"]/gm;
+
+/** `open` stands on the ports of datasets, beside the facade that `openVolume` returns, and does not reach through it. */
+export function facadeImports(files: readonly SourceFile[]): readonly Finding[] {
+  return files
+    .filter(({ path }) => path.startsWith("packages/database/src/"))
+    .flatMap(({ path, text }) =>
+      [...text.matchAll(FACADE_IMPORT)].map(({ 1: name, index }) => ({
+        path,
+        line: lineAt(text, index),
+        message: `imports ${name}: use the DatasetPort`,
+      })),
+    );
+}
