@@ -50,6 +50,6 @@ function builderOf(folder: string): string | undefined {
   if (named !== undefined) return named;
   const has = (file: string): boolean => existsSync([folder, file].join(sep));
   // Output that was deployed without its project, for example to /app in an image, is not built again.
-  if (!has("../../package.json")) return undefined;
+  if (!has("../package.json")) return undefined;
   return [...MARKERS].find(([, files]) => files.every(has))?.[0];
 }
