@@ -33,10 +33,13 @@ export function* readTable(cursor: TextCursor, options: SourceOptions, notes: So
   // psql and grid tables print the further lines of a long cell as rows whose other cells are empty.
   let mayContinue = layout.dialect.drawing?.isMarkdown === false;
   const withDashes = dashReader(layout);
+  // The length of the lines that were left over because their quote is open. Only a further quote can end their row.
+  let openLength = 0;
   for (;;) {
     const [text, isLast] = [cursor.look(Infinity), cursor.isEnded];
+    const isStillOpen = openLength > 0 && !isLast && !text.includes(layout.dialect.quote || "", openLength);
     const lines = isLast ? text : text.slice(0, Math.max(text.lastIndexOf("\n"), text.lastIndexOf("\r")) + 1);
-    for (const found of rowsOf(lines, layout.dialect, { isLast })) {
+    for (const found of rowsOf(isStillOpen ? "" : lines, layout.dialect, { isLast })) {
       const row = withDashes(found);
       const { line } = cursor;
       cursor.take(row.text.length);
@@ -52,6 +55,7 @@ export function* readTable(cursor: TextCursor, options: SourceOptions, notes: So
       yield toRecord(isJoined ? { ...row, problem: row.problem ?? JOINED } : row, line);
     }
     if (isLast) break;
+    openLength = cursor.length - (text.length - lines.length);
     if (cursor.length > cursor.recordLengthMax)
       throw tooLong(cursor, `the row in line ${cursor.line}`, "; is a quote not closed?");
     yield* cursor.more();

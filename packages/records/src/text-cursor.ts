@@ -2,6 +2,7 @@
  * A place in a text that arrives in pieces. A reader is a generator that yields `undefined` when it needs the next piece, so it is written
  * as if it had the whole text, and awaits nothing for a record.
  */
+import { getHeapStatistics } from "node:v8";
 import { ITEM_VALUE_BYTES_MAX } from "@holdfast/item-store/internal";
 import { newlinesIn } from "./source-text.ts";
 import type { SourceRecord } from "./source-record.ts";
@@ -16,9 +17,12 @@ export type EndFinder = (text: string, start: number) => number | undefined;
 // oxlint-disable-next-line no-control-regex -- U+001E separates the records of RFC 7464
 const NO_SPACE = /[^\s\u001E]/g;
 
+/** A growing text of two bytes a character exists twice for a moment, and may then take half of the heap. */
+const HEAP_BYTES_PER_CHARACTER = 10;
+
 /** The unread part of a source. Offsets count from its first character. */
 export class TextCursor {
-  /** In characters: more than the longest value with each byte escaped in six. */
+  /** In characters: more than the longest value with each byte escaped in six, unless the heap is too small for that. */
   readonly recordLengthMax: number;
   #text = "";
   #at = 0;
@@ -27,7 +31,10 @@ export class TextCursor {
   #isEnded = false;
 
   constructor(valueBytesMax: number = ITEM_VALUE_BYTES_MAX) {
-    this.recordLengthMax = 8 * valueBytesMax;
+    this.recordLengthMax = Math.min(
+      8 * valueBytesMax,
+      Math.floor(getHeapStatistics().heap_size_limit / HEAP_BYTES_PER_CHARACTER),
+    );
   }
 
   get line(): number {
