@@ -15,8 +15,8 @@ export const REQUESTS_MAX = 64;
 /** The limit of calls that wait in the client. */
 export const QUEUED_CALLS_MAX = 100_000;
 
-/** Calls that continue a running operation have twice that limit, so that new calls are refused first. */
-export const QUEUED_CONTINUATIONS_MAX: number = 2 * QUEUED_CALLS_MAX;
+/** One call may wait for each such part of the JavaScript heap. It takes a third of that. */
+export const HEAP_BYTES_PER_QUEUED_CALL = 10_000;
 
 /** Watches of one client. Each may be answered with a value of 1 MiB at any time. */
 export const WATCHES_MAX = 32;

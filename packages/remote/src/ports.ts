@@ -13,6 +13,8 @@ export interface RemotePorts {
 export interface ClientPorts extends RemotePorts {
   /** The default name of the client in lists of locks. */
   readonly processName: string;
+  /** The limit of the JavaScript heap, if there is one. A small one lets fewer calls wait. */
+  readonly heapBytes?: number;
   /** Returns a transport whose connections authenticate with this key. */
   transportOf(key: ClientKey): Transport;
   /** Waits until this process may dial, and resolves with the function that ends its turn. Without it, no dial waits. */

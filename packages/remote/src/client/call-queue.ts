@@ -19,8 +19,8 @@ import type { Caller, CallOptions } from "../calls/caller.ts";
 import { outcomeUnknown, overLimit, SessionEndedError } from "../errors.ts";
 import {
   CLIENT_BYTES_MAX,
+  HEAP_BYTES_PER_QUEUED_CALL,
   QUEUED_CALLS_MAX,
-  QUEUED_CONTINUATIONS_MAX,
   REQUESTS_MAX,
   WATCHES_MAX,
 } from "../limits.ts";
@@ -57,6 +57,12 @@ interface Waiting extends AskOptions {
   drop: Cancel | undefined;
 }
 
+interface Room {
+  /** The limit for the bytes of unanswered calls. */
+  readonly bytesMax?: number;
+  readonly heapBytes?: number | undefined;
+}
+
 /** The queue of one client. */
 export class CallQueue implements Pick<Caller, "call"> {
   readonly clock: Clock;
@@ -70,6 +76,7 @@ export class CallQueue implements Pick<Caller, "call"> {
   readonly #writes: Set<Promise<unknown>> = new Set();
   readonly #owners: SessionOwners | undefined;
   readonly #bytesMax: number;
+  readonly #waitingMax: number;
   #sentBytes = 0;
   #link: Link | undefined;
   #isPaused = false;
@@ -80,7 +87,12 @@ export class CallQueue implements Pick<Caller, "call"> {
   #isOver = false;
 
   /** @param owners - Undefined for a local caller, whose ephemeral items belong to the member. */
-  constructor(owners: SessionOwners | undefined, clock: Clock, bytesMax: number = CLIENT_BYTES_MAX) {
+  constructor(
+    owners: SessionOwners | undefined,
+    clock: Clock,
+    { bytesMax = CLIENT_BYTES_MAX, heapBytes = Infinity }: Room = {},
+  ) {
+    this.#waitingMax = Math.min(QUEUED_CALLS_MAX, Math.floor(heapBytes / HEAP_BYTES_PER_QUEUED_CALL));
     this.#bytesMax = bytesMax;
     this.clock = clock;
     this.#owners = owners;
@@ -126,7 +138,8 @@ export class CallQueue implements Pick<Caller, "call"> {
     checkLive(signal, "the call");
     if (this.#refusal !== undefined && (!isStep || this.#isOver)) throw this.#refusal;
     const isNew = !isContinued && !isStep && link === undefined && kind !== "watch";
-    const countMax = isNew ? QUEUED_CALLS_MAX : QUEUED_CONTINUATIONS_MAX;
+    // Calls that continue a running operation have twice the limit, so that new calls are refused first.
+    const countMax = isNew ? this.#waitingMax : 2 * this.#waitingMax;
     if (this.#waiting.size >= countMax) throw overLimit(countMax, "waiting calls");
     const body = call.request.encode(request);
     if (body.length > this.#bytesMax) throw new TransactionTooLargeError(body.length, this.#bytesMax);

@@ -1,5 +1,6 @@
 /* The ports of Node.js for a client without the disk. */
 import { hostname } from "node:os";
+import { getHeapStatistics } from "node:v8";
 import { createNodeTransport, nodePorts } from "@holdfast/platform-node";
 import type { ClientPorts } from "@holdfast/remote";
 import { takeDialSlot } from "./dial-slots.ts";
@@ -9,6 +10,9 @@ export const clientPorts: ClientPorts = {
   ...nodePorts,
   get processName() {
     return `${hostname()}/${process.pid}`;
+  },
+  get heapBytes() {
+    return "bun" in process.versions ? Infinity : getHeapStatistics().heap_size_limit;
   },
   transportOf: ({ name, secret }) => createNodeTransport({ key: secret, identity: name, pollMaxUs: 0 }),
   takeDialTurn: takeDialSlot,
