@@ -59,12 +59,16 @@ export class Calls {
   }
 
   read<T>(keys: readonly Bytes[], work: () => Promise<T>): Promise<T> {
-    return this.#counted(this.#line.read(keys, work));
+    const line = this.#line;
+    const inTurn = (): Promise<T> => line.inTurn(keys.length, work);
+    return line.admit("get", keys.length, () => this.#counted(line.read(keys, inTurn)));
   }
 
   write(call: string, write: Write): Promise<unknown> {
     const keys = write.changes.map(({ key }) => key);
-    return this.connection.reportWrite(call, () => this.#write(keys, write));
+    return this.#line.admit(call, keys.length, () =>
+      this.connection.reportWrite(call, () => this.#write(keys, write)),
+    );
   }
 
   /** Runs work that deletes keys of the range through the function that it is given. */
@@ -74,9 +78,8 @@ export class Calls {
   ): Promise<void> {
     const remove = (changes: readonly Change[]): Promise<unknown> =>
       this.#write([], { changes, isAtomic: false, isSync });
-    return this.connection.reportWrite("clear", () =>
-      this.#counted(this.#line.alone(boundsOf(range), () => run(remove))),
-    );
+    const clear = (): Promise<void> => this.#counted(this.#line.alone(boundsOf(range), () => run(remove)));
+    return this.#line.admit("clear", 1, () => this.connection.reportWrite("clear", clear));
   }
 
   view(range: Range): View {

@@ -111,9 +111,11 @@ export class HoldfastLevel<K = string, V = string> extends AbstractLevel<Buffer 
   }
 
   /** @internal */
-  async _get(key: Bytes, options: ReadOptions): Promise<Bytes | undefined> {
-    const [value] = await this.#read([key], options);
-    return value && inFormat(value, options.valueEncoding);
+  _get(key: Bytes, options: ReadOptions): Promise<Bytes | undefined> {
+    // A refusal is thrown, so that abstract-level keeps nothing for the call.
+    return Promise.resolve(this.#read([key], options)).then(
+      ([value]) => value && inFormat(value, options.valueEncoding),
+    );
   }
 
   /** @internal */

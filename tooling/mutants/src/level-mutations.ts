@@ -24,7 +24,7 @@ export const LEVEL_MUTATIONS: readonly Mutation[] = [
   {
     rule: "level-reads-first",
     omission: "a write overtakes a read that was called before it",
-    edits: [{ file: CALLS, text: "this.#line.read(keys, work)", replacement: "work()" }],
+    edits: [{ file: CALLS, text: "line.read(keys, inTurn)", replacement: "inTurn()" }],
   },
   {
     rule: "level-clear-waits",

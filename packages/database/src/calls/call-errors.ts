@@ -108,6 +108,7 @@ function copyOf(error: Error): Error {
   return Object.setPrototypeOf(copy, Object.getPrototypeOf(error));
 }
 
-async function* failing(error: unknown): AsyncGenerator<never, void, void> {
+/** A scan whose first `next()` rejects. */
+export async function* failing(error: unknown): AsyncGenerator<never, void, void> {
   yield await Promise.reject(error);
 }

@@ -6,6 +6,7 @@
 import type { CallKind, CallMeter } from "@holdfast/item-store/internal";
 import type { CallTarget, CallTelemetry } from "@holdfast/volume-node/internal";
 import { errorOfCall, outcomeOfCall } from "./call-errors.ts";
+import { pendingCalls } from "./pending-calls.ts";
 
 /** Where the calls on a location are reported. */
 export interface Instruments {
@@ -40,8 +41,14 @@ export class CallReporter {
     return this.#instruments.telemetry !== undefined;
   }
 
-  /** Runs `work` as a counted and traced call. Throws synchronously if `work` does. */
-  run<R>(call: string, counting: Counting, work: () => Promise<R>): Promise<R> {
+  /**
+   * Runs `work` as a counted and traced call. Throws synchronously if `work` does.
+   * @param isAccepted - True for a call that must not be refused, however many others are pending.
+   */
+  run<R>(call: string, counting: Counting, work: () => Promise<R>, isAccepted = false): Promise<R> {
+    const refusal =
+      pendingCalls.heapBytes > pendingCalls.fewBytes && !isAccepted ? pendingCalls.refusal(call) : undefined;
+    if (refusal !== undefined) return refusal;
     const { meter, telemetry } = this.#instruments;
     const beganMs = counting === "other" ? undefined : meter?.begin();
     const traced = telemetry?.begin(call, this.#target);
@@ -87,7 +94,9 @@ export function reportCalls<Handle extends object>(
       const method = methods[name] as (this: Handle, ...given: unknown[]) => Promise<unknown>;
       const reported: typeof method = function (...given) {
         const work = (): Promise<unknown> => method.apply(this, given);
-        return reporterOf(this)?.run(name, counting, work) ?? work();
+        // A part of a transaction is not refused, because the transaction need not await it and would commit without it.
+        const isAccepted = name === "close" || Object(given.at(-1)).transaction !== undefined;
+        return reporterOf(this)?.run(name, counting, work, isAccepted) ?? work();
       };
       Object.defineProperties(reported, { name: { value: name }, length: { value: method.length } });
       Reflect.set(methods, name, reported);

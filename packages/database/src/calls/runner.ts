@@ -13,9 +13,10 @@ import {
   ScanExpiredError,
 } from "@holdfast/item-store/internal";
 import type { CallReporter } from "./call-reporter.ts";
-import { LastingScan } from "../items/lasting-scan.ts";
+import { LastingScan, type Surroundings } from "../items/lasting-scan.ts";
 import type { CallKeys } from "../order/call-line.ts";
 import type { DatasetParts } from "../transactions/transaction-types.ts";
+import { HEAP_BYTES } from "./pending-calls.ts";
 
 /** A read that may be repeated. It may throw synchronously instead of rejecting. */
 type Read<R> = (port: DatasetPort) => MaybePromise<R>;
@@ -38,7 +39,7 @@ export class Runner {
 
   /** Reports a read to metrics and traces. One that was answered from memory is only counted, which saves two promises. */
   report<R>(name: string, outcome: MaybePromise<R>): Promise<R> {
-    if (outcome instanceof Promise) return this.#reporter?.run(name, "other", () => outcome) ?? outcome;
+    if (outcome instanceof Promise) return this.#reporter?.run(name, "other", () => outcome, true) ?? outcome;
     this.#reporter?.answered(name);
     return Promise.resolve(outcome);
   }
@@ -47,7 +48,9 @@ export class Runner {
   read<R>(keys: string | CallKeys, work: Read<R>, signal: Signal): MaybePromise<R> {
     const { scope, dataset, line } = this.#parts;
     const isFree = typeof keys === "string" ? line.isKeyReadable(keys) : line.isReadable(keys);
-    const now = isFree && !scope.isClosed ? dataset.now?.value : undefined;
+    const { shared } = scope;
+    const isBehind = shared.callsCount >= shared.crowdCount && shared.readTurns.waitersCount > 0;
+    const now = isFree && !isBehind && !scope.isClosed ? dataset.now?.value : undefined;
     const begun = now && begin(work, now);
     // Most reads end here. They need not enter the call order, and nothing needs to keep the process alive.
     if (now !== undefined && !(begun instanceof Promise)) return begun as R;
@@ -56,10 +59,25 @@ export class Runner {
     // The first attempt reuses the read that was already begun on the present dataset handle. After a rejoin there is a
     // new handle, and the read begins anew.
     const attempt = async (on: DatasetPort): Promise<R> => await ((on === now && begun) || begin(work, on));
-    const repeat = (): Promise<R> => dataset.repeat(attempt, signal);
+    // Other reads may wait for a transaction that is being retried, so the reads of its body take no turn.
+    const repeat = (): Promise<R> =>
+      shared.callsCount < shared.crowdCount || line.bodies.calling !== undefined
+        ? dataset.repeat(attempt, signal)
+        : shared.readTurns.run(
+            () => dataset.repeat(attempt, signal),
+            signal,
+            Math.min(keysCount, shared.crowdCount),
+          );
     const all = typeof keys === "string" ? [keys] : keys;
-    return scope.call(() =>
-      keys === ANY_KEYS ? line.afterWrites(repeat, signal) : line.read(all, repeat, { signal }),
+    const keysCount = ("length" in all && all.length) || 1;
+    // A read without a reporter is a step of a larger call, such as one of a collection.
+    const heapBytes =
+      (this.#reporter === undefined ? HEAP_BYTES.running : HEAP_BYTES.waiting) +
+      HEAP_BYTES.key * (keysCount - 1) +
+      (signal === undefined ? 0 : HEAP_BYTES.signal);
+    return scope.call(
+      () => (keys === ANY_KEYS ? line.afterWrites(repeat, signal) : line.read(all, repeat, { signal })),
+      heapBytes,
     );
   }
 
@@ -79,14 +97,14 @@ export class Runner {
     return page instanceof Promise ? scope.call(() => page) : page;
   }
 
-  count(range: ScanOptions): Promise<number> {
+  count(range: ScanOptions): MaybePromise<number> {
     const { scope, dataset, line } = this.#parts;
-    return scope.call(async () => {
+    const countIn = async (surroundings: Surroundings): Promise<number> => {
       for (;;) {
         const membership = dataset.now?.membership;
         try {
           let count = 0;
-          const scan = new LastingScan({ dataset, line }, range, "counted");
+          const scan = new LastingScan(surroundings, range, "counted");
           for await (const page of pagesOf(scan)) count += page.length;
           return count;
         } catch (error) {
@@ -95,7 +113,11 @@ export class Runner {
           if (!(error instanceof ScanExpiredError) || membership?.isOver === false) throw error;
         }
       }
-    });
+    };
+    // Behind a crowd of scans, a count waits as a read. That takes less memory, but later writes wait for its end.
+    return line.firstPages.waitersCount < scope.shared.crowdCount
+      ? scope.call(() => countIn({ dataset, line }))
+      : this.read(range, () => countIn({ dataset }), range.signal);
   }
 }
 

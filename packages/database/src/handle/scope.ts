@@ -11,6 +11,7 @@ import { type CloseOptions, ReadOnlyError } from "@holdfast/member";
 import type { ItemOwner } from "@holdfast/item-store";
 import { ClosedError } from "@holdfast/volume";
 import type { Caller, Membership } from "@holdfast/volume-node/light";
+import { HEAP_BYTES, pendingCalls } from "../calls/pending-calls.ts";
 import { Shutdown } from "../queue/shutdown.ts";
 import type { SharedVolume } from "../opening/shared-volume.ts";
 
@@ -64,13 +65,13 @@ export class Scope implements Caller {
     if (this.isClosed) throw new ClosedError();
   }
 
-  /** Runs a call that `close` waits for. */
-  async call<R>(work: () => Promise<R>): Promise<R> {
-    this.begin();
+  /** Runs a call that `close` waits for, and that takes about `heapBytes` meanwhile. */
+  async call<R>(work: () => Promise<R>, heapBytes: number = HEAP_BYTES.running): Promise<R> {
+    this.begin(heapBytes);
     try {
       return await work();
     } finally {
-      this.end();
+      this.end(heapBytes);
     }
   }
 
@@ -80,24 +81,26 @@ export class Scope implements Caller {
   }
 
   /** The same as {@link call} for a change, which a read-only handle refuses. */
-  write<R>(work: () => Promise<R>): Promise<R> {
-    return this.isReadOnly ? Promise.reject(new ReadOnlyError()) : this.call(work);
+  write<R>(work: () => Promise<R>, heapBytes?: number): Promise<R> {
+    return this.isReadOnly ? Promise.reject(new ReadOnlyError()) : this.call(work, heapBytes);
   }
 
   /**
    * Counts the start of a call, for hot paths that avoid the extra promise of {@link call}.
    * @throws {@link ClosedError}
    */
-  begin(): void {
+  begin(heapBytes: number = HEAP_BYTES.waiting): void {
     this.check();
     this.#callsCount += 1;
     this.shared.callsCount += 1;
+    pendingCalls.heapBytes += heapBytes;
   }
 
   /** Counts the end of a call that {@link begin} has started. */
-  end(): void {
+  end(heapBytes: number = HEAP_BYTES.waiting): void {
     this.#callsCount -= 1;
     this.shared.callsCount -= 1;
+    pendingCalls.heapBytes -= heapBytes;
     if (this.#callsCount === 0) this.#drained?.resolve();
   }
 

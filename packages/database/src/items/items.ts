@@ -42,6 +42,7 @@ import {
   type Watcher,
   type WatchEvent,
 } from "@holdfast/item-store/internal";
+import { HEAP_BYTES, pendingCalls } from "../calls/pending-calls.ts";
 import {
   changeOf,
   INCREMENT_OPTIONS,
@@ -50,7 +51,7 @@ import {
   requireKey,
   timedOptionsOf,
 } from "./arguments.ts";
-import { scanOrRefusal, streamOfCall } from "../calls/call-errors.ts";
+import { failing, scanOrRefusal, streamOfCall } from "../calls/call-errors.ts";
 import { type CallReporter, type Counting, reportCalls } from "../calls/call-reporter.ts";
 import { withinCall } from "../calls/within-call.ts";
 import { lastingWatch } from "./lasting-watch.ts";
@@ -150,6 +151,9 @@ export class Items<T = unknown> {
   get(key: string, options?: SignalOptions): Promise<T | undefined> {
     // `get` does its checks and reporting inline. The usual wrapper `#call` and its closures would slow a cached read
     // by a tenth.
+    const refusal =
+      pendingCalls.heapBytes > pendingCalls.fewBytes && this.#reporter && pendingCalls.refusal("get");
+    if (refusal) return refusal;
     let value: MaybePromise<T | undefined>;
     try {
       this.#parts.checks?.plain("get");
@@ -304,8 +308,9 @@ export class Items<T = unknown> {
     const own = optionsOf(options, IDS_OPTIONS);
     // A retry after rejoining is safe: it only leaves a gap in the ids.
     const { scope, dataset } = this.#parts;
-    return await scope.write(() =>
-      scope.shared.change(dataset, (port) => allocateIds(port, count, own), own.signal),
+    return await scope.write(
+      () => scope.shared.change(dataset, (port) => allocateIds(port, count, own), own.signal),
+      HEAP_BYTES.runningWrite,
     );
   }
 
@@ -439,6 +444,8 @@ export class Items<T = unknown> {
     options: KeyRangeOptions | undefined,
     itemOf: (entry: Entry) => R,
   ): AsyncGenerator<R, void, void> {
+    const refusal = this.#reporter && pendingCalls.errorOf(name);
+    if (refusal !== undefined) return failing(refusal);
     return scanOrRefusal(() => {
       this.#parts.checks?.plain(name, options);
       return this.#runner.scan(name, rangeOf(options), itemOf);

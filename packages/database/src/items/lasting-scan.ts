@@ -11,6 +11,7 @@ import {
 } from "@holdfast/item-store/internal";
 import type { Lasting } from "@holdfast/volume-node/light";
 import { errorOfCall } from "../calls/call-errors.ts";
+import { HEAP_BYTES, pendingCalls } from "../calls/pending-calls.ts";
 import { callersOf } from "../calls/caller.ts";
 import { steps } from "../handle/dropped.ts";
 import { type CallLine, type ReadTurn, readyUnlessAborted } from "../order/call-line.ts";
@@ -27,7 +28,7 @@ type SinglePass = ReturnType<ScanWays["tryAll"]>;
 const FEW_ITEMS = 100;
 
 /** The context of a scan. A scan within another call has no `scope` and no `line`, because that call is already counted and ordered. */
-interface Surroundings {
+export interface Surroundings {
   readonly dataset: Lasting<DatasetPort>;
   readonly scope?: Scope;
   readonly line?: CallLine;
@@ -115,6 +116,13 @@ export class LastingScan implements ScanWays {
   async *#pagesInOrder(line: CallLine): Pages {
     const turn = this.#turn ?? line.turn(this.#range);
     let rest: Pages | undefined;
+    let heapBytes = this.#surroundings.scope === undefined ? 0 : HEAP_BYTES.running;
+    const endWait = (): void => {
+      turn.end();
+      pendingCalls.heapBytes -= heapBytes;
+      heapBytes = 0;
+    };
+    pendingCalls.heapBytes += heapBytes;
     try {
       if (turn.ready !== undefined) await readyUnlessAborted(turn, this.#range);
       // True if other scans are queued to fetch their first page. They will have fetched the range locks by the time
@@ -124,13 +132,13 @@ export class LastingScan implements ScanWays {
         const all = isCrowded ? await this.#onePass() : undefined;
         return all ?? (await (rest = this.#pagesOfVolume()).next()).value ?? [];
       }, this.#range.signal);
-      turn.end();
+      endWait();
       if (first.length > 0) yield first;
       if (rest !== undefined) yield* rest;
     } catch (error) {
       throw errorOfCall("scan", error);
     } finally {
-      turn.end();
+      endWait();
       await rest?.return();
     }
   }

@@ -47,6 +47,7 @@ import {
 } from "@holdfast/item-store/internal";
 import { ReadOnlyError } from "@holdfast/member";
 import { memoryBudget, type Work } from "@holdfast/volume-node/light";
+import { HEAP_BYTES } from "../calls/pending-calls.ts";
 import { SHORTAGES } from "../opening/errors.ts";
 import { LastingScan } from "./lasting-scan.ts";
 import type { SetOptions } from "../calls/options.ts";
@@ -77,6 +78,8 @@ export interface ExpiringCount extends TimedCount {
 interface QueuedWrite {
   readonly parts: DatasetParts;
   readonly sizeBytes: number;
+  /** What the write takes of the JavaScript heap while it is pending. */
+  readonly heapBytes: number;
   /** True if the write only deletes, so that a full volume accepts it. */
   readonly isDeletion: boolean;
   /** True if the write is an increment. Of the increments that share a commit, a watch sees only the last. */
@@ -93,7 +96,7 @@ interface BlindWrite extends QueuedWrite {
 }
 
 /** An increment. */
-interface QueuedIncrement extends Pick<QueuedWrite, "parts" | "sizeBytes" | "isDeletion"> {
+interface QueuedIncrement extends Pick<QueuedWrite, "parts" | "sizeBytes" | "heapBytes" | "isDeletion"> {
   readonly key: string;
   readonly by: number;
   readonly life: PutOptions;
@@ -108,6 +111,9 @@ interface QueuedIncrement extends Pick<QueuedWrite, "parts" | "sizeBytes" | "isD
 const ITEM_BYTES = 64;
 const COUNTED_ITEM_BYTES = 512;
 
+/** What an array of bytes takes of the heap. */
+const ARRAY_BYTES = 200;
+
 /** Writes share a commit up to this size. The server would not execute a much larger one on behalf of a member. */
 const SHARED_BYTES_MAX = 128 * KIB;
 
@@ -120,8 +126,8 @@ const ASSUMED_VALUE: Bytes = " ".repeat(4 * KIB);
 /** A codec that passes bytes through unchanged, for values that are already encoded and copied. */
 const AS_ENCODED: Codec<Bytes> = { encode: (value) => value, decode: (bytes) => bytes };
 
-const BATCHES: Gathering<BlindWrite> = gatheringOf(commitBatch);
-const INCREMENTS: Gathering<QueuedIncrement> = gatheringOf(commitIncrements);
+const BATCHES: Gathering<BlindWrite> = gatheringOf(commitBatch, "in-turn");
+const INCREMENTS: Gathering<QueuedIncrement> = gatheringOf(commitIncrements, "in-turn");
 const TRANSACTIONS: Gathering<QueuedWrite> = gatheringOf(commitTransaction);
 
 /** The write queues that all handles of one membership share. */
@@ -242,7 +248,8 @@ export class Writes<T> {
     const queues = isQuick
       ? (this.#quick ??= new WriteQueues(TRANSACTIONS, "one"))
       : this.#shared.transactions;
-    return this.#enter(keys, this.#forced ?? queues, { ...step, isCounting }, signal);
+    const heapBytes = (isQuick ? HEAP_BYTES.waiting : HEAP_BYTES.runningWrite) + sizeBytes;
+    return this.#enter(keys, this.#forced ?? queues, { ...step, heapBytes, isCounting }, signal);
   }
 
   /**
@@ -259,11 +266,22 @@ export class Writes<T> {
     return this.alone(options, () => deleteRange({ pages, batch }, options), options.signal);
   }
 
-  /** Runs a write with exclusive access to its keys. */
-  alone<R>(keys: CallKeys, work: () => Promise<R>, signal: AbortSignal | undefined): Promise<R> {
+  /** Runs a write with exclusive access to its keys. `textBytes` is what its texts take of the heap. */
+  alone<R>(
+    keys: CallKeys,
+    work: () => Promise<R>,
+    signal: AbortSignal | undefined,
+    textBytes = 0,
+  ): Promise<R> {
     const { scope, line } = this.#parts;
     const cancelling = { signal, obstacle: this.#obstacle, settled: () => this.#settled() };
-    return this.#refusal(keys) ?? scope.call(() => line.alone(keys, work, cancelling));
+    const { shared } = scope;
+    const inTurn = (): Promise<R> =>
+      shared.callsCount < shared.crowdCount || line.bodies.calling !== undefined
+        ? work()
+        : shared.commitTurns.run(work, signal);
+    const heapBytes = HEAP_BYTES.write + HEAP_BYTES.waiting + textBytes;
+    return this.#refusal(keys) ?? scope.call(() => line.alone(keys, inTurn, cancelling), heapBytes);
   }
 
   /**
@@ -292,7 +310,16 @@ export class Writes<T> {
     signal: AbortSignal | undefined,
   ): Promise<R> {
     checkStep("by", by);
-    const step = { parts: this.#parts, sizeBytes: ITEM_BYTES, isDeletion: false, key, by, life, isTimed };
+    const step = {
+      parts: this.#parts,
+      sizeBytes: ITEM_BYTES,
+      heapBytes: HEAP_BYTES.write + HEAP_BYTES.key,
+      isDeletion: false,
+      key,
+      by,
+      life,
+      isTimed,
+    };
     return this.#enter([key], this.#shared.increments, step, signal);
   }
 
@@ -321,7 +348,12 @@ export class Writes<T> {
     const forced = this.#forced;
     if (forced !== undefined) return this.#enter([key], forced, step, signal);
     // The cast is safe: the result of a step is that of its `apply`.
-    return this.alone([key], async () => (await commitTransaction([step], signal))[0] as R, signal);
+    return this.alone(
+      [key],
+      async () => (await commitTransaction([step], signal))[0] as R,
+      signal,
+      typeof value === "string" ? 2 * value.length : 0,
+    );
   }
 
   /**
@@ -346,7 +378,13 @@ export class Writes<T> {
 
   #blindStepOf(changes: readonly TextChange[]): BlindWrite {
     let [sizeBytes, isDeletion] = [0, true];
-    for (const { value } of changes) {
+    let heapBytes = HEAP_BYTES.write - HEAP_BYTES.key;
+    for (const { key, value } of changes) {
+      // A character takes up to two bytes. Of an array, only its object lies on the heap.
+      heapBytes +=
+        HEAP_BYTES.key +
+        2 * key.length +
+        (typeof value === "string" ? 2 * value.length : value ? ARRAY_BYTES : 0);
       sizeBytes += this.#itemBytes + (value?.length ?? 0);
       isDeletion &&= value === undefined;
     }
@@ -357,7 +395,7 @@ export class Writes<T> {
         if (value === undefined) items.delete(key);
         else items.put(key, value, lifeOf(life));
     };
-    return { parts: this.#parts, sizeBytes, isDeletion, apply, changes, isGuessed };
+    return { parts: this.#parts, sizeBytes, heapBytes, isDeletion, apply, changes, isGuessed };
   }
 
   #encodedOf(isGuessed: boolean): ItemsParts<Bytes> {
@@ -365,10 +403,10 @@ export class Writes<T> {
   }
 
   #stepOf(sizeBytes: number, isDeletion: boolean, apply: QueuedWrite["apply"]): QueuedWrite {
-    return { parts: this.#parts, sizeBytes, isDeletion, apply };
+    return { parts: this.#parts, sizeBytes, heapBytes: HEAP_BYTES.waiting + sizeBytes, isDeletion, apply };
   }
 
-  #enter<S extends Pick<QueuedWrite, "sizeBytes">, R>(
+  #enter<S extends Pick<QueuedWrite, "sizeBytes" | "heapBytes">, R>(
     keys: readonly string[],
     queues: WriteQueues<S>,
     step: S,
@@ -381,15 +419,21 @@ export class Writes<T> {
     const bytesMax = shared.budget.take(sizeBytes).waitingBytes;
     if (shared.waitingBytes > 0 && shared.waitingBytes + sizeBytes > bytesMax)
       return Promise.reject(new CommitQueueFullError(shared.waitingBytes, bytesMax));
+    const hasOwnCommit =
+      affinity === undefined && scope.shared.callsCount >= scope.shared.crowdCount && line.isReadable(keys);
+    const heapBytes =
+      step.heapBytes +
+      (hasOwnCommit ? HEAP_BYTES.commit : 0) +
+      (signal === undefined ? 0 : HEAP_BYTES.signal);
     try {
-      scope.begin();
+      scope.begin(heapBytes);
     } catch (error) {
       return Promise.reject(error);
     }
     shared.waitingBytes += sizeBytes;
     const onAnswered = (): void => {
       shared.waitingBytes -= sizeBytes;
-      scope.end();
+      scope.end(heapBytes);
     };
     const write = { step, sizeBytes, signal, obstacle: this.#obstacle, affinity, onAnswered };
     // The cast is safe: a queued write resolves with the result of its `apply` function, which is an `R`.
@@ -531,9 +575,12 @@ function commitWrite<R>(
 /**
  * Builds a gatherer's settings from its commit function. After a cancelled commit the next batch waits until the
  * outcome is final, because the store may still apply the cancelled writes.
+ *
+ * @param start - "in-turn" makes the commits take turns in a crowd. It is only for those that never wait for the program.
  */
 function gatheringOf<S extends Pick<QueuedWrite, "parts" | "isDeletion">>(
   commit: Gathering<S>["commit"],
+  start: "at-once" | "in-turn" = "at-once",
 ): Gathering<S> {
   const commitOrSettle: typeof commit = (steps, signal) =>
     commit(steps, signal).catch(async (error: unknown) => {
@@ -541,7 +588,12 @@ function gatheringOf<S extends Pick<QueuedWrite, "parts" | "isDeletion">>(
       throw error;
     });
   return {
-    commit: (steps, signal) => (signal === undefined ? commit : commitOrSettle)(steps, signal),
+    commit(steps, signal) {
+      const [run, shared] = [signal === undefined ? commit : commitOrSettle, steps[0]?.parts.scope.shared];
+      return start === "at-once" || shared === undefined || shared.callsCount < shared.crowdCount
+        ? run(steps, signal)
+        : shared.commitTurns.run(() => run(steps, signal), signal);
+    },
     maySplit,
     bytesMax: SHARED_BYTES_MAX,
   };

@@ -12,6 +12,7 @@ import {
 import type { AppendOptions, ObjectStore, OpenObject, PutOptions } from "@holdfast/object-store";
 import { lastingStore, openStores } from "@holdfast/volume-node/light";
 import { CallReporter, reportCalls } from "../calls/call-reporter.ts";
+import { HEAP_BYTES } from "../calls/pending-calls.ts";
 import { closerOf, closeWithScope, steps } from "../handle/dropped.ts";
 import { ObjectWrites } from "./object-writes.ts";
 import { checkedLater } from "../calls/options.ts";
@@ -82,10 +83,12 @@ export async function openObjects(
     reporter.steps(call, steps(scope, keepOutcome(begin)));
   const objects: Objects = {
     name,
-    put: (object, source, options) => scope.write(() => writes.put(object, source, optionsOf(options, PUT))),
+    put: (object, source, options) =>
+      scope.write(() => writes.put(object, source, optionsOf(options, PUT)), HEAP_BYTES.runningWrite),
     append: (object, source, options) =>
-      scope.write(() => writes.append(object, source, optionsOf(options, APPEND))),
-    delete: (object, options) => scope.write(() => writes.delete(object, optionsOf(options, DELETE))),
+      scope.write(() => writes.append(object, source, optionsOf(options, APPEND)), HEAP_BYTES.runningWrite),
+    delete: (object, options) =>
+      scope.write(() => writes.delete(object, optionsOf(options, DELETE)), HEAP_BYTES.runningWrite),
     stat: (object, options) => scope.call(() => store.stat(object, optionsOf(options, FETCH))),
     read: (object, options) => scope.call(() => store.read(object, optionsOf(options, READ))),
     usage: (options) => scope.call(() => store.usage(optionsOf(options, SIGNAL_OPTIONS))),

@@ -172,7 +172,7 @@ class Handle implements LastingDataset {
   }
 
   read<R>(work: (dataset: DatasetPort) => Promise<R>): Promise<R> {
-    return this.#reporter.run("read", "other", () => this.#share.dataset.repeat(work, undefined));
+    return this.#reporter.run("read", "other", () => this.#share.dataset.repeat(work, undefined), true);
   }
 
   pages(options: ScanOptions): AsyncGenerator<readonly Entry[], void, void> {
@@ -193,12 +193,12 @@ class Handle implements LastingDataset {
     const changing = { kind: "write", growth: shared.growth, sizeBytes, signal: undefined } as const;
     // The keys that `work` writes are unknown, so all writes are serialized.
     const write = (): Promise<R> => this.#writing.run(() => change(dataset, work, changing));
-    return this.#sharesCommits ? write() : this.#reporter.run("write", "write", write);
+    return this.#sharesCommits ? write() : this.#reporter.run("write", "write", write, true);
   }
 
   reportWrite<R>(call: string, work: () => Promise<R>): Promise<R> {
     this.#sharesCommits = true;
-    return this.#reporter.run(call, "write", work);
+    return this.#reporter.run(call, "write", work, true);
   }
 
   batch(changes: readonly Change[], sizeBytes: number, durability?: Durability): Promise<void> {

@@ -2,7 +2,7 @@
 import { EventEmitter } from "node:events";
 import { isDeepStrictEqual } from "node:util";
 import type { ContinuousBackup, Outdated } from "@holdfast/backup";
-import { hasCode, Mutex, SILENT_LOGGER } from "@holdfast/environment/internal";
+import { hasCode, Mutex, Semaphore, SILENT_LOGGER } from "@holdfast/environment/internal";
 import { queueMicrotask } from "@holdfast/environment/real-time";
 import type { CallMeter } from "@holdfast/item-store/internal";
 import { type CloseOptions, Receipts } from "@holdfast/member";
@@ -23,6 +23,7 @@ import {
   type Work,
 } from "@holdfast/volume-node/light";
 import type { Instruments } from "../calls/call-reporter.ts";
+import { runningCallsMax } from "../calls/pending-calls.ts";
 import { ExitWatch } from "./exit.ts";
 import { flushForOthers, flushIfMember } from "../handle/flush.ts";
 import { Growth } from "../growth/growth.ts";
@@ -72,6 +73,10 @@ export class SharedVolume implements Instruments {
   isServing = false;
   /** The pending calls of all handles. */
   callsCount = 0;
+  /** From this `callsCount` on, reads and commits take turns. Those that may wait for the program must not, or it could wait for them. */
+  readonly crowdCount: number = runningCallsMax();
+  readonly readTurns: Semaphore = new Semaphore(this.crowdCount);
+  readonly commitTurns: Semaphore = new Semaphore(this.crowdCount);
   meter: CallMeter | undefined;
   telemetry: CallTelemetry | undefined;
   readonly #exit: ExitWatch;

@@ -11,6 +11,7 @@ import {
 } from "@holdfast/environment/internal";
 import type { Bytes, DatasetPort } from "@holdfast/item-store/internal";
 import { optionalToAwait } from "../calls/call-errors.ts";
+import { HEAP_BYTES, pendingCalls, runningCallsMax } from "../calls/pending-calls.ts";
 import { Bodies } from "./bodies.ts";
 import { endingOf, type TouchedKeys, extentOf, type KeyBounds } from "./extents.ts";
 import { Places, READING, type KeyUse } from "./places.ts";
@@ -104,6 +105,7 @@ export class CallLine {
   /** Limits concurrent scans. A scan holds a slot from when it may begin until it has its first page. @internal */
   readonly firstPages: Semaphore;
   readonly #dataset: string;
+  #turns: Semaphore | undefined;
 
   /** @internal */
   constructor(location?: CallLine, datasetId?: bigint) {
@@ -152,6 +154,26 @@ export class CallLine {
     if (!this.places.hasWrites) return true;
     const ending = typeof key === "string" ? endingOf(key) : undefined;
     return (ending !== undefined && this.places.isUnused(ending)) || this.isReadable([key]);
+  }
+
+  /**
+   * Begins an adapter's call on `keysCount` keys, and counts it among the pending calls until it ends.
+   * @throws `ERR_HOLDFAST_COMMIT_QUEUE_FULL` at once, if those fill the heap.
+   */
+  admit<R>(call: string, keysCount: number, begin: () => Promise<R>): Promise<R> {
+    const refusal = pendingCalls.errorOf(call);
+    if (refusal !== undefined) throw refusal;
+    const [outcome, heapBytes] = [begin(), HEAP_BYTES.waiting + HEAP_BYTES.key * keysCount];
+    const end = (): void => void (pendingCalls.heapBytes -= heapBytes);
+    pendingCalls.heapBytes += heapBytes;
+    outcome.then(end, end);
+    return outcome;
+  }
+
+  /** Runs an adapter's read of `keysCount` keys. It waits while the heap has no room for more running reads. */
+  inTurn<R>(keysCount: number, work: () => Promise<R>): Promise<R> {
+    const countMax = runningCallsMax();
+    return (this.#turns ??= new Semaphore(countMax)).run(work, undefined, Math.min(keysCount, countMax));
   }
 
   /** Enters a read into the call order. The caller must call `end` on the result. */

@@ -21,6 +21,7 @@ import {
   dataTextOf,
 } from "@holdfast/job-queue/internal";
 import { nodeClock } from "@holdfast/platform-node";
+import { HEAP_BYTES } from "../calls/pending-calls.ts";
 import { SHORTAGES } from "../opening/errors.ts";
 import { WriteQueues } from "../order/call-line.ts";
 import type { ItemsParts } from "../transactions/transaction-types.ts";
@@ -102,9 +103,12 @@ export class Producer {
     signal: AbortSignal | undefined,
   ): Promise<boolean> {
     const { scope, line } = this.#parts;
+    // A character takes up to two bytes.
+    const heapBytes = HEAP_BYTES.waiting + 2 * (dataTextOf(step)?.length ?? 0);
     // The cast is safe, because the result comes from `#commit`.
     return scope.call(
       () => line.write(keys, queues, { step, sizeBytes: sizeOf(step), signal }) as Promise<boolean>,
+      heapBytes,
     );
   }
 

@@ -24,6 +24,7 @@ import {
   TransactionPort,
 } from "@holdfast/item-store/internal";
 import type { Membership, BoundHandle } from "@holdfast/volume-node/light";
+import { HEAP_BYTES } from "../calls/pending-calls.ts";
 import type { DatasetEncoding } from "../items/dataset-encoding.ts";
 import { Tally, TallyShards } from "../limits/tally.ts";
 import { noteThrownByProgram } from "../calls/call-errors.ts";
@@ -84,7 +85,7 @@ export async function transact<T, R>(
   const { scope, line, checks } = home;
   scope.checkWritable();
   const trace = new BodyTrace(line.bodies);
-  scope.begin();
+  scope.begin(HEAP_BYTES.runningWrite);
   try {
     const inHome = (within: Within): R | Promise<R> =>
       checks === undefined ? body(within(home)) : checks.bodies.run(body, within(home));
@@ -92,7 +93,7 @@ export async function transact<T, R>(
     trace.committed();
     return result;
   } finally {
-    scope.end();
+    scope.end(HEAP_BYTES.runningWrite);
   }
 }
 

@@ -25,21 +25,21 @@ export class Semaphore {
     return this.#waitersCount;
   }
 
-  /** Runs `task` while it holds one slot. @throws {@link CancelledError} when `signal` aborts before the task begins. */
-  async run<T>(task: () => Promise<T>, signal?: AbortSignal): Promise<T> {
+  /** Runs `task` while it holds `count` slots. @throws {@link CancelledError} when `signal` aborts before the task begins. */
+  async run<T>(task: () => Promise<T>, signal?: AbortSignal, count = 1): Promise<T> {
     checkLive(signal, "the call");
-    const turn = this.take(1);
+    const turn = this.take(count);
     try {
       if (turn !== undefined)
         await unlessAborted(turn, signal, () => new CancelledError("the call", { cause: signal?.reason }));
     } catch (error) {
-      void turn?.then(() => this.give(1));
+      void turn?.then(() => this.give(count));
       throw error;
     }
     try {
       return await task();
     } finally {
-      this.give(1);
+      this.give(count);
     }
   }
 

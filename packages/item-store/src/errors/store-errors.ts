@@ -79,18 +79,20 @@ export class TransactionTooLargeError extends HoldfastError<
   }
 }
 
-/** The queue of transactions that wait for the journal is full. */
+/** The queue of transactions that wait for the journal is full, or pending calls fill the heap. */
 export class CommitQueueFullError extends HoldfastError<
   "ERR_HOLDFAST_COMMIT_QUEUE_FULL",
   { readonly queuedBytes: number; readonly maxBytes: number }
 > {
   static override readonly name: string = "CommitQueueFullError";
 
-  constructor(queuedBytes: number, maxBytes: number) {
+  constructor(queuedBytes: number, maxBytes: number, full: "queue" | "heap" = "queue") {
     super(
       "ERR_HOLDFAST_COMMIT_QUEUE_FULL",
       "retry",
-      `${queuedBytes} bytes of transactions are waiting for the journal, but at most ${maxBytes} are allowed`,
+      full === "heap"
+        ? `pending calls take about ${queuedBytes} bytes of the JavaScript heap, but at most ${maxBytes} are allowed: await calls before you make more`
+        : `${queuedBytes} bytes of transactions are waiting for the journal, but at most ${maxBytes} are allowed`,
       { queuedBytes, maxBytes },
     );
   }

@@ -26,8 +26,8 @@ const REVIEW_BYTES = 4 * MIB;
 /** The memory limits of this thread, which are adjusted to the memory that is left in the container. */
 class MemoryBudget {
   /** The limit of this thread's heap. It is read only once, because Bun walks its whole heap for the answer. */
-  readonly #heapBytes: number = getHeapStatistics().heap_size_limit;
-  shares: MemoryShares = memorySharesOf(containerMemory(), this.#heapBytes);
+  readonly heapBytes: number = getHeapStatistics().heap_size_limit;
+  shares: MemoryShares = memorySharesOf(containerMemory(), this.heapBytes);
   readonly #caches: ReadCachePool = new ReadCachePool(this.shares, (review) => repeatTogether(1000, review));
   readonly writes: WriteBudget = { bytesMax: this.shares.memtableBytes, usedBytes: 0 };
   #takenBytes = 0;
@@ -47,7 +47,7 @@ class MemoryBudget {
     this.#takenBytes += sizeBytes;
     if (this.#takenBytes < REVIEW_BYTES) return this.shares;
     this.#takenBytes = 0;
-    this.shares = memorySharesOf(containerMemory(), this.#heapBytes);
+    this.shares = memorySharesOf(containerMemory(), this.heapBytes);
     // This cannot wait: a loop of refused writes leaves their copies behind, and never gets to a microtask.
     if (this.shares.isShort) limitGarbage(this.shares.garbageBytes);
     // The new limits are applied in a microtask, because the caller may be one of the caches that they resize.

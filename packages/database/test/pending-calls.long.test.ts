@@ -1,0 +1,109 @@
+/* Far more calls at once than a small heap could hold if all of them ran. Each call takes effect or is refused, and the process lives. */
+import { HOLDFAST, newFolder, Program } from "@holdfast/workplace";
+import { expect, test } from "vitest";
+
+/** Defines `flood`, which makes all calls in one loop. It counts those that succeed, and lists the different errors. */
+const FLOOD = `async function flood(count, call) {
+  const errors = new Set();
+  let [doneCount, leftCount] = [0, count];
+  const { promise, resolve } = Promise.withResolvers();
+  const ended = () => (leftCount -= 1) === 0 && resolve();
+  const done = () => ((doneCount += 1), ended());
+  const failed = (error) => (errors.add(error.code + ": " + error.message.replace(/\\d+/g, "N")), ended());
+  for (let index = 0; index < count; index += 1) call("row/" + index, index).then(done, failed);
+  await promise;
+  return { doneCount, errors: [...errors] };
+}`;
+
+const REFUSAL =
+  "ERR_HOLDFAST_COMMIT_QUEUE_FULL: pending calls take about N bytes of the JavaScript heap, but at most N are allowed: await calls before you make more";
+
+async function outcomeOf(heapMib: number, text: string): Promise<Record<string, unknown>> {
+  const program = new Program(await newFolder(), `${FLOOD}\n${text}`, {
+    env: { NODE_OPTIONS: `--max-old-space-size=${heapMib}` },
+  });
+  const line = await program.line();
+  expect(await program.exit()).toBe(0);
+  return JSON.parse(String(line));
+}
+
+const LEVEL = `new (await import(${JSON.stringify(new URL("level.js", HOLDFAST))})).HoldfastLevel(folder); await it.open()`;
+
+// oxfmt-ignore
+const WRITES: readonly (readonly [calls: string, handle: string, call: string, stored: string])[] = [
+  ["puts of texts", "db", "it.put(key, { key, text })", "it.count()"],
+  ["batches", "db", "it.batch(Array.from({ length: 10 }, (_, part) => ({ key: key + '/' + part, value: 1 })))", "it.count().then((count) => count / 10)"],
+  ["increments", "db", "it.increment(key)", "it.count()"],
+  ["conditional writes", "db", "it.compareAndSet(key, undefined, 1)", "it.count()"],
+  ["transactions", "db", "it.transaction(async (tx) => tx.put(key, (await tx.get(key)) ?? 1))", "it.count()"],
+  ["allocations of ids", "db", "it.allocateIds(1)", "it.allocateIds(1).then((id) => Number(id) - 1)"],
+  ["puts of records", "db.collection('posts')", "it.put(key, { index })", "it.count()"],
+  ["jobs", "db.queue('mail')", "it.add({ key, text })", "it.counts().then(({ waiting }) => waiting)"],
+  ["puts of objects", "db.objects('files')", "it.put(key, 'a')", "Array.fromAsync(it.list()).then(({ length }) => length)"],
+  ["puts of Level", LEVEL, "it.put(key, 'a')", "it.keys().all().then(({ length }) => length)"],
+];
+
+test.for(WRITES)("50,000 %s at once do not end the process", async ([, handle, call, stored]) => {
+  const { doneCount, errors, storedCount } = await outcomeOf(
+    128,
+    `const db = await open(folder);
+    const text = "語".repeat(1000);
+    const it = await ${handle};
+    const outcome = await flood(50_000, (key, index) => ${call});
+    console.log(JSON.stringify({ ...outcome, storedCount: await ${stored} }));`,
+  );
+
+  expect(errors).toEqual([REFUSAL]);
+  expect(doneCount).toBeGreaterThan(2000);
+  expect(storedCount).toBe(doneCount);
+});
+
+const ROWS = `const writer = await open(folder);
+  await writer.batch(Array.from({ length: 40_000 }, (_, index) => ({ key: "row/" + index, value: index })));
+  await writer.close();
+  const db = await open(folder, { volume: { usesPageCache: false } });`;
+
+test("40,000 gets that wait for the disk do not end the process, and keep their place among writes", async () => {
+  const outcome = await outcomeOf(
+    256,
+    `${ROWS}
+    let sum = 0;
+    const before = db.put("row/39998", 0);
+    const gets = flood(40_000, (key) => db.get(key).then((value) => (sum += value)));
+    await Promise.all([before, gets, db.put("row/39999", 0)]);
+    console.log(JSON.stringify({ ...(await gets), sum }));`,
+  );
+
+  expect(outcome).toEqual({ doneCount: 40_000, errors: [], sum: (39_999 * 40_000) / 2 - 39_998 });
+});
+
+test.for([
+  ["gets behind one write", "(db.deleteRange({ prefix: 'row/', limit: 1 }), db)", "it.get(key)"],
+  ["calls of getMany", "db", "it.getMany(Array.from({ length: 10 }, (_, part) => key + part))"],
+  ["gets of records", "await db.collection('posts'); void it.deleteRange({ prefix: 'row/' })", "it.get(key)"],
+  ["scans", "db", "it.scan({ prefix: key, limit: 1 }).next()"],
+  ["gets of Level", LEVEL, "it.get(key)"],
+] as const)("50,000 %s at once do not end the process", async ([, handle, call]) => {
+  const { doneCount, errors } = await outcomeOf(
+    128,
+    `${ROWS}
+    const it = ${handle};
+    console.log(JSON.stringify(await flood(50_000, (key) => ${call})));`,
+  );
+
+  expect(errors).toEqual([REFUSAL]);
+  expect(doneCount).toBeGreaterThan(2000);
+});
+
+test("200,000 puts at once do not end the process, and a close stores those that were accepted", async () => {
+  const { doneCount, errors, storedCount } = await outcomeOf(
+    256,
+    `const db = await open(folder);
+    const [outcome] = await Promise.all([flood(200_000, (key) => db.put(key, 1)), db.close()]);
+    console.log(JSON.stringify({ ...outcome, storedCount: await (await open(folder)).count() }));`,
+  );
+
+  expect(errors).toEqual([REFUSAL]);
+  expect(doneCount).toBeGreaterThan(70_000);
+  expect(storedCount).toBe(doneCount);
+});
