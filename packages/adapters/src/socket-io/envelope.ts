@@ -3,6 +3,7 @@ import { Buffer } from "node:buffer";
 import { randomUUID } from "node:crypto";
 import { types } from "node:util";
 import { copyBytes } from "@holdfast/environment/internal";
+import { LONG_VALUE_BYTES_MAX, ValueTooLongError } from "@holdfast/item-store/internal";
 import type { ClusterMessage, ClusterResponse, MessageType } from "socket.io-adapter";
 
 /** The answer of a server that lacks the namespace of a request. */
@@ -37,12 +38,17 @@ export function isEnvelope(value: unknown): value is Envelope {
   return ["namespace", "json", "mark"].every((name) => typeof Reflect.get(Object(value), name) === "string");
 }
 
-/** Copies the message, so its sender may change it afterwards. @throws TypeError if JSON cannot hold it. */
+/** Copies the message, so its sender may change it afterwards. @throws TypeError if JSON cannot hold it; {@link ValueTooLongError}. */
 export function envelopeOf(message: { readonly nsp: string }, to: string | undefined): Envelope {
   const [mark, binaries]: [string, Uint8Array[]] = [randomUUID(), []];
+  let leastBytes = 0;
   const json = JSON.stringify(message, function setApart(this: object, name: string, value: unknown) {
     // Checks the original property first, because `toJSON` has already converted a Buffer in `value`.
     const bytes = viewBytes(Reflect.get(this, name)) ?? viewBytes(value);
+    // A message far above the limit is refused before its copy fills the memory.
+    leastBytes += bytes?.length ?? (typeof value === "string" ? value.length : Number(value !== undefined));
+    if (leastBytes > LONG_VALUE_BYTES_MAX)
+      throw new ValueTooLongError(leastBytes, LONG_VALUE_BYTES_MAX, "this part of the message");
     return bytes === undefined ? value : { [mark]: binaries.push(copyBytes(bytes)) - 1 };
   });
   return { to, namespace: message.nsp, json, mark, binaries, isOfServer: true };
