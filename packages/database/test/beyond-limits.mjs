@@ -1,11 +1,15 @@
 // Runs the calls that `limits.long.test.ts` sends, and answers with their errors. Ends if a call has stored something, or a write fails after it.
 import assert from "node:assert/strict";
+import { once } from "node:events";
+import { mkdtemp, truncate, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
+import { Server } from "socket.io";
 
 const [module, folder, times] = process.argv.slice(2);
 const { connect, makeClientKey, makeVolume, open, openVolume } = await import(module);
 const { HoldfastLevel } = await import(new URL("level.js", module).href);
+const { createAdapter } = await import(new URL("socket.io.js", module).href);
 const MIB = 1024 * 1024;
 const options = { volume: JSON.parse(times) };
 
@@ -18,10 +22,13 @@ await level.open();
 
 await makeVolume(join(folder, "volume.hf"), { sizeBytes: 320 * MIB });
 const volume = await openVolume(join(folder, "volume.hf"), options.volume);
-const key = makeClientKey("shop");
+const [key, rareKey] = [makeClientKey("shop"), makeClientKey("rare")];
 const service = await volume.serveClients({
   listen: "tls://127.0.0.1:0",
-  clients: [{ key, write: ["*", "lock:*", "store:*"] }],
+  clients: [
+    { key, write: ["*", "lock:*", "store:*"] },
+    { key: rareKey, connections: 4, read: ["*"] },
+  ],
 });
 
 const numberedKey = (number) => `key${number}`;
@@ -41,6 +48,27 @@ async function refusalOf(call) {
     async fresh() {
       opened.push(await open(":memory:", options));
       return opened.at(-1);
+    },
+    async otherClient(name = "shop") {
+      const other = await connect(service.address, { key: name === "shop" ? key : rareKey });
+      opened.push(other);
+      return other;
+    },
+    async sparseOrigin(sizeBytes) {
+      const origin = await mkdtemp(join(folder, "origin-"));
+      await writeFile(join(origin, "a"), "");
+      await truncate(join(origin, "a"), sizeBytes);
+      return origin;
+    },
+    async emitting(emit) {
+      const source = await stage.fresh();
+      const io = new Server({ adapter: createAdapter(source) });
+      const warned = once(process, "warning");
+      emit(io);
+      const [warning] = await warned;
+      await source.close();
+      await io.of("/").adapter.close();
+      throw warning;
     },
     // Texts of one length are one string, so that the input itself fits the heap.
     text: (length) => texts.get(length) ?? texts.set(length, "x".repeat(length)).get(length),

@@ -9,6 +9,7 @@ import { type Child, startModule } from "@holdfast/processes";
 import type { Volume } from "@holdfast/volume-node";
 import { HOLDFAST } from "@holdfast/workplace";
 import { timeOptions } from "@holdfast/workplace/times";
+import type { Server } from "socket.io";
 import { afterAll, describe, test } from "vitest";
 import type { Collection, Database, Queue, RemoteVolume } from "../src/index.ts";
 
@@ -28,6 +29,12 @@ interface Stage {
   readonly client: RemoteVolume;
   /** Opens a database of its own, for a call that fills a table before it is refused. */
   readonly fresh: () => Promise<Database>;
+  /** Connects a further client. The key "rare" may have 4 sessions. */
+  readonly otherClient: (key?: "rare") => Promise<RemoteVolume>;
+  /** Makes a folder with the file "a", which takes no space. */
+  readonly sparseOrigin: (sizeBytes: number) => Promise<string>;
+  /** Calls `emit` with a server of Socket.IO, and rejects with the adapter's first warning. */
+  readonly emitting: (emit: (io: Server) => unknown) => Promise<never>;
   readonly MIB: number;
   readonly text: (length: number) => string;
   /** Lists what `make` gives for each of `count` different keys. */
@@ -47,6 +54,7 @@ const VALUE = /^ERR_HOLDFAST_VALUE_TOO_LONG: a value has at most 16777216 bytes/
 const SHORT_VALUE = /^ERR_HOLDFAST_VALUE_TOO_LONG: a value has at most 1048576 bytes/;
 const WRITES = /^ERR_HOLDFAST_TRANSACTION_TOO_LARGE: a transaction takes at most 33554368 bytes/;
 const READS = /^RangeError: a transaction can read at most 65536 keys and ranges/;
+const HEAP = /^ERR_HOLDFAST_COMMIT_QUEUE_FULL: pending calls take about \d+ bytes of the JavaScript heap/;
 const CHANGES = /^RangeError: a client can make at most 8192 changes/;
 
 // oxfmt-ignore
@@ -80,6 +88,9 @@ const ROWS: readonly Row[] = [
   ["keys that a transaction reads", READS, ({ db, inTurn }) => db.transaction((tx) => inTurn(655_360, (key) => tx.get(key)))],
   ["keys that a transaction reads at once", READS, ({ db, many }) => db.transaction((tx) => tx.getMany(many(655_360, String)))],
   ["texts that wait to be written", /^ERR_HOLDFAST_COMMIT_QUEUE_FULL: /, async ({ db, inTurn, text, MIB }) => { const stop = new AbortController(); await inTurn(2560, () => { stop.signal.throwIfAborted(); db.put("a", text(4 * MIB), { signal: stop.signal }).catch((error: unknown) => stop.abort(error)); }).finally(() => db.delete("a")); }],
+  ["pending calls", HEAP, async ({ fresh, loop }) => { const db = await fresh(); await new Promise((_, reject) => loop(85_000, () => db.transaction(() => {}).catch(reject))); }],
+  ["ids of one call", /^RangeError: .* to 4294967296/, ({ db }) => db.allocateIds(10 * 2 ** 32)],
+  ["a dataset's name", /^RangeError: .* 1024/, ({ db, many, text }) => db.dataset(many(32, () => text(255)).join("/").padEnd(10_240, "/x"))],
   ["the limit of a dataset", /^ERR_HOLDFAST_DATASET_FULL: .* limit of 10000/, async ({ db, text }) => (await db.dataset("small", { limitBytes: 10_000 })).put("a", text(100_000))],
   ["a part of a dataset's name", /^RangeError: .* 255/, ({ db, text }) => db.dataset(text(2550))],
   ["parts of a dataset's name", /^RangeError: .* 32/, ({ db, many }) => db.dataset(many(320, () => "a").join("/"))],
@@ -124,7 +135,13 @@ const ROWS: readonly Row[] = [
   ["a store's name", /^RangeError: .* 1 to 128 bytes/, ({ db, text }) => db.objects(text(1280))],
   ["stores", /^ERR_HOLDFAST_OBJECT_LIMIT: .* at most 512 stores/, async ({ fresh, inTurn }) => { const db = await fresh(); await inTurn(5120, (name) => db.objects(name)); }],
   ["the limit of a store", /^ERR_HOLDFAST_OBJECT_STORE_FULL: .* exceed the store's limit/, async ({ db, MIB }) => (await db.objects("small", { limitBytes: MIB })).put("a", new Uint8Array(10 * MIB))],
+  ["an object that is read whole", /^ERR_HOLDFAST_OBJECT_LIMIT: .* more than 2 GiB/, async ({ volume, sparseOrigin, MIB }) => (await volume.objects("cache", { origin: await sparseOrigin(20_480 * MIB) })).read("a")],
   ["open objects", /^ERR_HOLDFAST_OBJECT_LIMIT: .* 32768 open objects/, async ({ fresh, inTurn, many }) => { const files = await (await fresh()).objects("a"); await files.put("a", new Uint8Array(1000)); const kept: unknown[] = []; await inTurn(1280, async () => kept.push(await Promise.all(many(256, () => files.open("a"))))); }],
+
+  ["a text for Socket.IO", VALUE, ({ emitting, text, MIB }) => emitting((io) => io.serverSideEmit("a", text(160 * MIB)))],
+  ["repeated texts for Socket.IO", VALUE, ({ emitting, many, text, MIB }) => emitting((io) => io.serverSideEmit("a", many(160, () => text(MIB))))],
+  ["bytes for Socket.IO", VALUE, ({ emitting, MIB }) => emitting((io) => io.emit("a", new Uint8Array(160 * MIB)))],
+  ["messages of Socket.IO that wait", HEAP, ({ emitting, loop, text, MIB }) => emitting((io) => loop(880, () => io.serverSideEmit("a", text(MIB))))],
 
   ["a key of Level", KEY, ({ level, text }) => level.put(text(10_240), "a")],
   ["a value of Level", VALUE, ({ level, text, MIB }) => level.put("a", text(160 * MIB))],
@@ -153,6 +170,12 @@ const ROWS: readonly Row[] = [
   ["an endless transaction of a client", CHANGES, async ({ client, loop }) => (await client.dataset()).transaction(async (tx) => loop(Infinity, (key) => tx.put(key, "a")))],
   ["a client's transaction that catches its refusal", CHANGES, async ({ client, loop }) => (await client.dataset()).transaction(async (tx) => { try { loop(81_920, (key) => tx.put(key, "a")); } catch { await tx.get("key0"); } })],
   ["bytes in a client's transaction", WRITES, async ({ client, loop, text, MIB }) => (await client.dataset()).transaction(async (tx) => loop(320, (key) => tx.put(key, text(MIB / 2))))],
+  ["bytes that a client's transaction reads", /^ERR_HOLDFAST_CLIENT_LIMIT: .* 16777216 bytes in the .* of one client/, async ({ client, volume, inTurn, MIB }) => { const own = await volume.createDataset("read"); await inTurn(20, (key) => own.put(key, new Uint8Array(MIB))); await (await client.dataset("read")).transaction((tx) => inTurn(160, (key) => tx.get(key))); }],
+  ["bytes that the transactions of all clients read", /^ERR_HOLDFAST_CLIENT_LIMIT: .* 134217728 bytes in the .* of all clients/, async ({ otherClient, volume, inTurn, MIB }) => { const own = await volume.createDataset("read-by-all"); await inTurn(15, (key) => own.put(key, new Uint8Array(MIB))); const end = Promise.withResolvers<void>(); await inTurn(86, async () => { const items = await (await otherClient()).dataset("read-by-all"); await new Promise((resolve, reject) => items.transaction(async (tx) => { resolve(await inTurn(15, (key) => tx.get(key))); await end.promise; }).catch(reject)); }).finally(end.resolve); }],
+  ["calls that wait in a client", /^ERR_HOLDFAST_CLIENT_LIMIT: .* 36909 waiting calls/, async ({ client, inWaves }) => { const items = await client.dataset(); await items.get("a"); await inWaves(369_090, (key) => items.get(key)); }],
+  ["sessions of a key", /^ERR_HOLDFAST_CLIENT_LIMIT: .* no more clients with the key/, ({ otherClient, inTurn }) => inTurn(40, () => otherClient("rare"))],
+  ["a client's open scans", /^ERR_HOLDFAST_CLIENT_LIMIT: .* 256 open scans/, async ({ client, volume, many }) => { await (await volume.createDataset("scanned")).batch(many(2000, (key) => ({ key, value: "a" }))); const items = await client.dataset("scanned"); const scans = many(2560, () => items.scan()); await Promise.all(scans.map((scan) => scan.next())).finally(() => scans.map((scan) => scan.return())); }],
+  ["uploads of all clients", /^ERR_HOLDFAST_CLIENT_LIMIT: .* 64 uploads/, async ({ otherClient, inTurn, loop, MIB }) => { const end = Promise.withResolvers<void>(); const stop = new AbortController(); async function* source() { yield new Uint8Array(MIB / 2); await end.promise; } await inTurn(160, async (client) => { stop.signal.throwIfAborted(); const files = await (await otherClient()).objects("uploads"); loop(4, (name) => files.put(client + name, source(), { signal: stop.signal }).catch((error: unknown) => stop.abort(error))); }).finally(end.resolve); }],
   ["a client's watches", /^ERR_HOLDFAST_CLIENT_LIMIT: .* 32 watches/, async ({ client, many }) => { const items = await client.dataset(); await Promise.all(many(320, () => items.watch().ready)); }],
   ["a client's locks", /^ERR_HOLDFAST_LOCK_TABLE_FULL: .* table is full/, ({ client, many }) => Promise.all(many(2560, (name) => client.lock(name)))],
   ["a client's open objects", /^ERR_HOLDFAST_CLIENT_LIMIT: .* 256/, async ({ client, many }) => { const files = await client.objects("a"); await files.put("a", new Uint8Array(1000)); await Promise.all(many(2560, () => files.open("a"))); }],
@@ -174,7 +197,7 @@ describe.concurrent.each([0, 1])("process %i", (part) => {
     child ??= startModule(
       new URL("beyond-limits.mjs", import.meta.url),
       [HOLDFAST, await mkdtemp(join(folder, "stage-")), JSON.stringify(timeOptions())],
-      { flags: ["--max-old-space-size=256", "--disable-warning=HoldfastWarning"] },
+      { flags: ["--max-old-space-size=256", "--no-warnings"] },
     );
     const answer = await child.ask(String(call)).catch((error: unknown) => {
       child = undefined;
