@@ -33,6 +33,9 @@ export const SCANS_MAX = 256;
 /** The same for all clients of a member, in addition to one for each client. */
 export const MEMBER_SCANS_MAX = 1024;
 
+/** One scan may be open for each such part of a member's JavaScript heap. */
+export const HEAP_BYTES_PER_SCAN: number = 2 * MIB;
+
 /** How long a further scan waits for a place while no open scan of its client goes on. */
 export const SCAN_PATIENCE_MS = 5000;
 

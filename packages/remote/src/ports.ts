@@ -7,14 +7,14 @@ export interface RemotePorts {
   readonly clock: Clock;
   readonly random: Random;
   readonly cryptography: Cryptography;
+  /** The limit of the JavaScript heap, if there is one. A small one lets fewer calls wait, and fewer scans be open. */
+  readonly heapBytes?: number;
 }
 
 /** The ports of a client. */
 export interface ClientPorts extends RemotePorts {
   /** The default name of the client in lists of locks. */
   readonly processName: string;
-  /** The limit of the JavaScript heap, if there is one. A small one lets fewer calls wait. */
-  readonly heapBytes?: number;
   /** Returns a transport whose connections authenticate with this key. */
   transportOf(key: ClientKey): Transport;
   /** Waits until this process may dial, and resolves with the function that ends its turn. Without it, no dial waits. */

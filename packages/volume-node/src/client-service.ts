@@ -1,4 +1,5 @@
 import { createNodeTransport, nodePorts } from "@holdfast/platform-node";
+import { heapLimitBytes } from "./memory/heap-limit.ts";
 import {
   type ClientService,
   serveClients,
@@ -14,6 +15,7 @@ export function startClientService(
 ): Promise<ClientService> {
   return serveClients(host, options, {
     ...nodePorts,
+    heapBytes: heapLimitBytes(),
     transportOf: (findKey, log) => createNodeTransport({ findKey, log, pollMaxUs: 0 }),
   });
 }

@@ -94,7 +94,7 @@ export function newListenerState(
       transactions: { what: "reads of transactions", bytes: 0 },
     },
     turns: new FairScheduler(given.ports.clock),
-    scans: { count: 0 },
+    scans: { count: 0, heapBytes: given.ports.heapBytes },
     clients: new KnownClients(),
     sessionsCount: 0,
     uploadsCount: 0,

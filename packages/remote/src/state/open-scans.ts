@@ -5,7 +5,7 @@
  */
 import type { DatasetReadView, Entry } from "@holdfast/item-store/internal";
 import { overLimit } from "../errors.ts";
-import { MEMBER_SCANS_MAX, SCANS_MAX, type StepSize } from "../limits.ts";
+import { HEAP_BYTES_PER_SCAN, MEMBER_SCANS_MAX, SCANS_MAX, type StepSize } from "../limits.ts";
 import type { ScanPage } from "../messages/item-messages.ts";
 
 /** What an answer has. */
@@ -19,6 +19,7 @@ export interface AnswerSize {
 /** The open scans of all clients. */
 export interface ScanPool {
   count: number;
+  readonly heapBytes?: number | undefined;
 }
 
 interface OpenScan {
@@ -103,8 +104,9 @@ export class OpenScans {
   /** A client always gets one place, whatever the others take. */
   #admit(scan: OpenScan): void {
     if (this.#count >= SCANS_MAX) throw overLimit(SCANS_MAX, "open scans of one client");
-    if (this.#count > 0 && this.#pool.count >= MEMBER_SCANS_MAX)
-      throw overLimit(MEMBER_SCANS_MAX, "open scans of all clients");
+    const { count, heapBytes = Infinity } = this.#pool;
+    const countMax = Math.min(MEMBER_SCANS_MAX, Math.floor(heapBytes / HEAP_BYTES_PER_SCAN));
+    if (this.#count > 0 && count >= countMax) throw overLimit(countMax, "open scans of all clients");
     scan.isCounted = true;
     this.#add(1);
   }

@@ -1,8 +1,8 @@
 /* The ports of Node.js for a client without the disk. */
 import { hostname } from "node:os";
-import { getHeapStatistics } from "node:v8";
 import { createNodeTransport, nodePorts } from "@holdfast/platform-node";
 import type { ClientPorts } from "@holdfast/remote";
+import { heapLimitBytes } from "../memory/heap-limit.ts";
 import { takeDialSlot } from "./dial-slots.ts";
 
 /** The client's ports. Connections use TLS with the client's key. */
@@ -12,7 +12,7 @@ export const clientPorts: ClientPorts = {
     return `${hostname()}/${process.pid}`;
   },
   get heapBytes() {
-    return "bun" in process.versions ? Infinity : getHeapStatistics().heap_size_limit;
+    return heapLimitBytes();
   },
   transportOf: ({ name, secret }) => createNodeTransport({ key: secret, identity: name, pollMaxUs: 0 }),
   takeDialTurn: takeDialSlot,
