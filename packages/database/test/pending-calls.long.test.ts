@@ -107,3 +107,33 @@ test("200,000 puts at once do not end the process, and a close stores those that
   expect(doneCount).toBeGreaterThan(70_000);
   expect(storedCount).toBe(doneCount);
 });
+
+const VOLUME = `const { connect, makeClientKey, makeVolume, openVolume } = await import(${JSON.stringify(HOLDFAST)});
+  await makeVolume("memory:flooded?size=256M");
+  const volume = await openVolume("memory:flooded");
+  const items = await volume.dataset();`;
+
+const CLIENT = `const key = makeClientKey("app");
+  const service = await volume.serveClients({ listen: "tls://127.0.0.1:0", clients: [{ key, write: ["*"] }] });
+  const client = await connect(service.address, { key });`;
+
+test.for([
+  ["puts of a volume", "const it = items", "it.put(key, 'a')"],
+  ["puts of a view", "const it = items.as()", "it.put(key, { index })"],
+  ["batches of a volume", "", "volume.batch([{ dataset: items, key, value: 'a' }])"],
+  ["transactions of a volume", "", "volume.transaction(async (tx) => tx.in(items).put(key, 'a'))"],
+  ["puts of a client", `${CLIENT} const it = await client.dataset()`, "it.put(key, 'a')"],
+] as const)("100,000 %s at once do not end the process", async ([, handle, call]) => {
+  const { doneCount, errors, storedCount } = await outcomeOf(
+    128,
+    `${VOLUME}
+    ${handle};
+    const outcome = await flood(100_000, (key, index) => ${call});
+    console.log(JSON.stringify({ ...outcome, storedCount: await items.count() }));
+    process.exit(0);`,
+  );
+
+  expect(errors).toContain(REFUSAL);
+  expect(doneCount).toBeGreaterThan(2000);
+  expect(storedCount).toBe(doneCount);
+});

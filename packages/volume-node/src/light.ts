@@ -119,3 +119,4 @@ export { encodingOf } from "./values/encodings.ts";
 export { HandleEncoding } from "./values/handle-encoding.ts";
 export { Packing } from "./values/packing.ts";
 export { MARK, packedBytes, STRUCTURED } from "./values/structured.ts";
+export { HEAP_BYTES, pendingCalls, runningCallsMax } from "./memory/pending-calls.ts";

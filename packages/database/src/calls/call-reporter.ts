@@ -5,8 +5,8 @@
  */
 import type { CallKind, CallMeter } from "@holdfast/item-store/internal";
 import type { CallTarget, CallTelemetry } from "@holdfast/volume-node/internal";
+import { pendingCalls } from "@holdfast/volume-node/light";
 import { errorOfCall, outcomeOfCall } from "./call-errors.ts";
-import { pendingCalls } from "./pending-calls.ts";
 
 /** Where the calls on a location are reported. */
 export interface Instruments {
@@ -47,7 +47,9 @@ export class CallReporter {
    */
   run<R>(call: string, counting: Counting, work: () => Promise<R>, isAccepted = false): Promise<R> {
     const refusal =
-      pendingCalls.heapBytes > pendingCalls.fewBytes && !isAccepted ? pendingCalls.refusal(call) : undefined;
+      pendingCalls.heapBytes > pendingCalls.fewBytes && !isAccepted
+        ? pendingCalls.refusal(call, errorOfCall)
+        : undefined;
     if (refusal !== undefined) return refusal;
     const { meter, telemetry } = this.#instruments;
     const beganMs = counting === "other" ? undefined : meter?.begin();

@@ -12,11 +12,11 @@ import {
   pagesOf,
   ScanExpiredError,
 } from "@holdfast/item-store/internal";
+import { HEAP_BYTES } from "@holdfast/volume-node/light";
 import type { CallReporter } from "./call-reporter.ts";
 import { LastingScan, type Surroundings } from "../items/lasting-scan.ts";
 import type { CallKeys } from "../order/call-line.ts";
 import type { DatasetParts } from "../transactions/transaction-types.ts";
-import { HEAP_BYTES } from "./pending-calls.ts";
 
 /** A read that may be repeated. It may throw synchronously instead of rejecting. */
 type Read<R> = (port: DatasetPort) => MaybePromise<R>;

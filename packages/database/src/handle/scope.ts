@@ -10,8 +10,7 @@ import {
 import { type CloseOptions, ReadOnlyError } from "@holdfast/member";
 import type { ItemOwner } from "@holdfast/item-store";
 import { ClosedError } from "@holdfast/volume";
-import type { Caller, Membership } from "@holdfast/volume-node/light";
-import { HEAP_BYTES, pendingCalls } from "../calls/pending-calls.ts";
+import { type Caller, HEAP_BYTES, type Membership, pendingCalls } from "@holdfast/volume-node/light";
 import { Shutdown } from "../queue/shutdown.ts";
 import type { SharedVolume } from "../opening/shared-volume.ts";
 

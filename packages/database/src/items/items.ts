@@ -42,7 +42,7 @@ import {
   type Watcher,
   type WatchEvent,
 } from "@holdfast/item-store/internal";
-import { HEAP_BYTES, pendingCalls } from "../calls/pending-calls.ts";
+import { HEAP_BYTES, pendingCalls } from "@holdfast/volume-node/light";
 import {
   changeOf,
   INCREMENT_OPTIONS,
@@ -51,7 +51,7 @@ import {
   requireKey,
   timedOptionsOf,
 } from "./arguments.ts";
-import { failing, scanOrRefusal, streamOfCall } from "../calls/call-errors.ts";
+import { errorOfCall, failing, scanOrRefusal, streamOfCall } from "../calls/call-errors.ts";
 import { type CallReporter, type Counting, reportCalls } from "../calls/call-reporter.ts";
 import { withinCall } from "../calls/within-call.ts";
 import { lastingWatch } from "./lasting-watch.ts";
@@ -152,7 +152,9 @@ export class Items<T = unknown> {
     // `get` does its checks and reporting inline. The usual wrapper `#call` and its closures would slow a cached read
     // by a tenth.
     const refusal =
-      pendingCalls.heapBytes > pendingCalls.fewBytes && this.#reporter && pendingCalls.refusal("get");
+      pendingCalls.heapBytes > pendingCalls.fewBytes &&
+      this.#reporter &&
+      pendingCalls.refusal("get", errorOfCall);
     if (refusal) return refusal;
     let value: MaybePromise<T | undefined>;
     try {
@@ -444,7 +446,7 @@ export class Items<T = unknown> {
     options: KeyRangeOptions | undefined,
     itemOf: (entry: Entry) => R,
   ): AsyncGenerator<R, void, void> {
-    const refusal = this.#reporter && pendingCalls.errorOf(name);
+    const refusal = this.#reporter && pendingCalls.errorOf(name, errorOfCall);
     if (refusal !== undefined) return failing(refusal);
     return scanOrRefusal(() => {
       this.#parts.checks?.plain(name, options);

@@ -9,9 +9,8 @@ import {
   type ScanPlan,
   type ScanWays,
 } from "@holdfast/item-store/internal";
-import type { Lasting } from "@holdfast/volume-node/light";
+import { HEAP_BYTES, type Lasting, pendingCalls } from "@holdfast/volume-node/light";
 import { errorOfCall } from "../calls/call-errors.ts";
-import { HEAP_BYTES, pendingCalls } from "../calls/pending-calls.ts";
 import { callersOf } from "../calls/caller.ts";
 import { steps } from "../handle/dropped.ts";
 import { type CallLine, type ReadTurn, readyUnlessAborted } from "../order/call-line.ts";

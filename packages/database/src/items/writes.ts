@@ -46,8 +46,7 @@ import {
   writeByLane,
 } from "@holdfast/item-store/internal";
 import { ReadOnlyError } from "@holdfast/member";
-import { memoryBudget, type Work } from "@holdfast/volume-node/light";
-import { HEAP_BYTES } from "../calls/pending-calls.ts";
+import { HEAP_BYTES, memoryBudget, type Work } from "@holdfast/volume-node/light";
 import { SHORTAGES } from "../opening/errors.ts";
 import { LastingScan } from "./lasting-scan.ts";
 import type { SetOptions } from "../calls/options.ts";

@@ -10,9 +10,8 @@ import {
   type SignalOptions,
 } from "@holdfast/environment/internal";
 import type { AppendOptions, ObjectStore, OpenObject, PutOptions } from "@holdfast/object-store";
-import { lastingStore, openStores } from "@holdfast/volume-node/light";
+import { HEAP_BYTES, lastingStore, openStores } from "@holdfast/volume-node/light";
 import { CallReporter, reportCalls } from "../calls/call-reporter.ts";
-import { HEAP_BYTES } from "../calls/pending-calls.ts";
 import { closerOf, closeWithScope, steps } from "../handle/dropped.ts";
 import { ObjectWrites } from "./object-writes.ts";
 import { checkedLater } from "../calls/options.ts";

@@ -19,11 +19,11 @@ import {
   type Lasting,
   LastingVolume,
   type OpeningPlan,
+  runningCallsMax,
   WatchedBodies,
   type Work,
 } from "@holdfast/volume-node/light";
 import type { Instruments } from "../calls/call-reporter.ts";
-import { runningCallsMax } from "../calls/pending-calls.ts";
 import { ExitWatch } from "./exit.ts";
 import { flushForOthers, flushIfMember } from "../handle/flush.ts";
 import { Growth } from "../growth/growth.ts";

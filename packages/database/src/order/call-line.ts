@@ -10,8 +10,8 @@ import {
   unlessAborted,
 } from "@holdfast/environment/internal";
 import type { Bytes, DatasetPort } from "@holdfast/item-store/internal";
-import { optionalToAwait } from "../calls/call-errors.ts";
-import { HEAP_BYTES, pendingCalls, runningCallsMax } from "../calls/pending-calls.ts";
+import { HEAP_BYTES, pendingCalls, runningCallsMax } from "@holdfast/volume-node/light";
+import { errorOfCall, optionalToAwait } from "../calls/call-errors.ts";
 import { Bodies } from "./bodies.ts";
 import { endingOf, type TouchedKeys, extentOf, type KeyBounds } from "./extents.ts";
 import { Places, READING, type KeyUse } from "./places.ts";
@@ -161,7 +161,7 @@ export class CallLine {
    * @throws `ERR_HOLDFAST_COMMIT_QUEUE_FULL` at once, if those fill the heap.
    */
   admit<R>(call: string, keysCount: number, begin: () => Promise<R>): Promise<R> {
-    const refusal = pendingCalls.errorOf(call);
+    const refusal = pendingCalls.errorOf(call, errorOfCall);
     if (refusal !== undefined) throw refusal;
     const [outcome, heapBytes] = [begin(), HEAP_BYTES.waiting + HEAP_BYTES.key * keysCount];
     const end = (): void => void (pendingCalls.heapBytes -= heapBytes);

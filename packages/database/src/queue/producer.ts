@@ -21,7 +21,7 @@ import {
   dataTextOf,
 } from "@holdfast/job-queue/internal";
 import { nodeClock } from "@holdfast/platform-node";
-import { HEAP_BYTES } from "../calls/pending-calls.ts";
+import { HEAP_BYTES } from "@holdfast/volume-node/light";
 import { SHORTAGES } from "../opening/errors.ts";
 import { WriteQueues } from "../order/call-line.ts";
 import type { ItemsParts } from "../transactions/transaction-types.ts";

@@ -23,8 +23,7 @@ import {
   type TransactionAttempt,
   TransactionPort,
 } from "@holdfast/item-store/internal";
-import type { Membership, BoundHandle } from "@holdfast/volume-node/light";
-import { HEAP_BYTES } from "../calls/pending-calls.ts";
+import { type BoundHandle, HEAP_BYTES, type Membership } from "@holdfast/volume-node/light";
 import type { DatasetEncoding } from "../items/dataset-encoding.ts";
 import { Tally, TallyShards } from "../limits/tally.ts";
 import { noteThrownByProgram } from "../calls/call-errors.ts";

@@ -21,6 +21,7 @@ import { type ViewedDataset, ViewEncoding } from "../values/view-encodings.ts";
 import { arrivesTwice } from "./bypasses.ts";
 import { CallChecks, type IndependenceOptions, type Surroundings } from "./call-checks.ts";
 import { WatchedBodies } from "./watched-bodies.ts";
+import { pendingCalls } from "../memory/pending-calls.ts";
 
 /** How to open a dataset of a volume or a client. */
 export interface DatasetOptions extends IndependenceOptions, SignalOptions {}
@@ -215,7 +216,7 @@ export class VolumeChecks implements Surroundings {
     } catch (error) {
       return rejection(error);
     }
-    return this.inTurn(work, options);
+    return pendingCalls.sampled(() => this.inTurn(work, options));
   }
 
   /** Runs `work` after the calls that are held. @param options - Those of its call, for their signal. */
@@ -237,7 +238,7 @@ export class VolumeChecks implements Surroundings {
         const encoding = this.#views.get(change?.dataset)?.encoding;
         if (encoding?.isGuessing === true) guessing.add(encoding);
       }
-      if (guessing.size === 0 && this.held.isFree) return write(changes, options);
+      if (guessing.size === 0 && this.held.isFree) return pendingCalls.sampled(() => write(changes, options));
       // The cast is safe: a batch takes the changes of views and of datasets alike.
       const encoded = encodeChanges(changes, (change) =>
         this.#views.has(change?.dataset) ? changeInBytes(change) : change,
@@ -279,7 +280,7 @@ export class VolumeChecks implements Surroundings {
   }
 }
 
-/** Makes each call of the table that the handle has run `check` first, and then wait for the calls that are `held`. */
+/** Makes each call of the table that the handle has run `check` first, and then wait for the calls that are `held`. Such calls count as pending. */
 function checkCalls<Handle extends object>(
   handle: Handle,
   shapes: Shapes,
@@ -294,9 +295,11 @@ function checkCalls<Handle extends object>(
         if (result === "value") throw error;
         return result === "promise" ? rejection(error) : failing(error);
       }
-      if (held === undefined || result === "value" || held.isFree) return method(...given);
+      if (held === undefined || result === "value") return method(...given);
+      if (result === "promise")
+        return pendingCalls.sampled(() => Object(held.isFree ? method(...given) : held.hold(method, given)));
+      if (held.isFree) return method(...given);
       const made = held.hold(method, given);
-      if (result === "promise") return made;
       // The first step of the loop reports the error.
       void Promise.allSettled([made]);
       return stepsOf(made);

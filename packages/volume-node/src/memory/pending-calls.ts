@@ -9,8 +9,7 @@
 import { getHeapSpaceStatistics } from "node:v8";
 import { KIB, MIB } from "@holdfast/environment/internal";
 import { CommitQueueFullError } from "@holdfast/item-store/internal";
-import { memoryBudget } from "@holdfast/volume-node/light";
-import { errorOfCall, optionalToAwait } from "./call-errors.ts";
+import { memoryBudget } from "./budget.ts";
 
 /** The heap that a pending call takes, without its texts. Measured on Node.js 26. */
 export const HEAP_BYTES = {
@@ -39,6 +38,9 @@ const USED_SHARE_MIN = 1 / 2;
 /** The heap is looked at again when the charges have changed by this much. */
 const REVIEW_BYTES = MIB;
 
+/** A prime, so that the sample does not keep to one step of a loop. */
+const SAMPLE_CALLS = 31;
+
 /** One read and one commit may run for each such part of the heap, so that together they take a sixteenth. */
 const HEAP_BYTES_PER_RUNNING_CALL = 512 * KIB;
 
@@ -46,6 +48,9 @@ const HEAP_BYTES_PER_RUNNING_CALL = 512 * KIB;
 export function runningCallsMax(): number {
   return Math.ceil(memoryBudget().heapBytes / HEAP_BYTES_PER_RUNNING_CALL);
 }
+
+/** Adds the name of a call to its error. */
+type Annotate = (call: string, error: unknown) => unknown;
 
 interface Refusal {
   readonly error: unknown;
@@ -58,29 +63,48 @@ class PendingCalls {
   /** Up to this sum, a call need not ask for its {@link refusal}. */
   readonly fewBytes: number = 8 * MIB;
   #reviewedBytes = 0;
+  #unsampledCount = 0;
   /** Present while calls are refused. Those of one name share an error, since an error takes more than a pending write. */
   #refusing: { readonly maxBytes: number; readonly refusals: Map<string, Refusal> } | undefined;
 
   /** The outcome of a new call of the program, if the heap has no room for it. */
-  refusal(call: string): Promise<never> | undefined {
+  refusal(call: string, annotate?: Annotate): Promise<never> | undefined {
     // Each call gets its own promise, so that an unhandled refusal is reported as one. It rejects only in a microtask,
     // when it usually has a handler, so that Node.js need not track it.
-    return this.#refusalOf(call)?.rejected.then();
+    return this.#refusalOf(call, annotate)?.rejected.then();
   }
 
   /** The error of that refusal. */
-  errorOf(call: string): unknown {
-    return this.#refusalOf(call)?.error;
+  errorOf(call: string, annotate?: Annotate): unknown {
+    return this.#refusalOf(call, annotate)?.error;
   }
 
-  #refusalOf(call: string): Refusal | undefined {
+  /**
+   * Begins a call of a volume's or a client's dataset, unless the heap has no room for it. Learning of a call's end costs a promise, so one
+   * call in {@link SAMPLE_CALLS} is charged for all of them.
+   */
+  sampled<R>(begin: () => Promise<R>): Promise<R> {
+    const refusal = this.refusal("dataset");
+    if (refusal !== undefined) return refusal;
+    const outcome = begin();
+    this.#unsampledCount = (this.#unsampledCount + 1) % SAMPLE_CALLS;
+    if (this.#unsampledCount > 0) return outcome;
+    const heapBytes = SAMPLE_CALLS * HEAP_BYTES.runningWrite;
+    this.heapBytes += heapBytes;
+    return outcome.finally(() => void (this.heapBytes -= heapBytes));
+  }
+
+  #refusalOf(call: string, annotate: Annotate | undefined): Refusal | undefined {
     if (this.heapBytes <= this.fewBytes) return undefined;
     if (Math.abs(this.heapBytes - this.#reviewedBytes) >= REVIEW_BYTES) this.#review();
     if (this.#refusing === undefined) return undefined;
     const { maxBytes, refusals } = this.#refusing;
     if (!refusals.has(call)) {
-      const error = errorOfCall(call, new CommitQueueFullError(this.heapBytes, maxBytes, "heap"));
-      refusals.set(call, { error, rejected: optionalToAwait(Promise.reject(error)) });
+      const full = new CommitQueueFullError(this.heapBytes, maxBytes, "heap");
+      const error = annotate?.(call, full) ?? full;
+      const rejected = Promise.reject(error);
+      void Promise.allSettled([rejected]);
+      refusals.set(call, { error, rejected });
     }
     return refusals.get(call);
   }
