@@ -7,7 +7,7 @@ import { setImmediate } from "node:timers/promises";
 import { Server } from "socket.io";
 
 const [module, folder, times] = process.argv.slice(2);
-const { connect, makeClientKey, makeVolume, open, openVolume } = await import(module);
+const { connect, httpOrigin, makeClientKey, makeVolume, open, openVolume } = await import(module);
 const { HoldfastLevel } = await import(new URL("level.js", module).href);
 const { createAdapter } = await import(new URL("socket.io.js", module).href);
 const MIB = 1024 * 1024;
@@ -45,6 +45,8 @@ async function refusalOf(call) {
     volume,
     client,
     MIB,
+    httpOrigin,
+    unusedAddress: service.address.replace("tls:", "https:"),
     async fresh() {
       opened.push(await open(":memory:", options));
       return opened.at(-1);

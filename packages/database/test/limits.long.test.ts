@@ -6,7 +6,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type Child, startModule } from "@holdfast/processes";
-import type { Volume } from "@holdfast/volume-node";
+import type { httpOrigin, Volume } from "@holdfast/volume-node";
 import { HOLDFAST } from "@holdfast/workplace";
 import { timeOptions } from "@holdfast/workplace/times";
 import type { Server } from "socket.io";
@@ -33,6 +33,9 @@ interface Stage {
   readonly otherClient: (key?: "rare") => Promise<RemoteVolume>;
   /** Makes a folder with the file "a", which takes no space. */
   readonly sparseOrigin: (sizeBytes: number) => Promise<string>;
+  readonly httpOrigin: typeof httpOrigin;
+  /** An HTTPS address of this process, for an origin that is refused before it connects. */
+  readonly unusedAddress: string;
   /** Calls `emit` with a server of Socket.IO, and rejects with the adapter's first warning. */
   readonly emitting: (emit: (io: Server) => unknown) => Promise<never>;
   readonly MIB: number;
@@ -136,6 +139,8 @@ const ROWS: readonly Row[] = [
   ["stores", /^ERR_HOLDFAST_OBJECT_LIMIT: .* at most 512 stores/, async ({ fresh, inTurn }) => { const db = await fresh(); await inTurn(5120, (name) => db.objects(name)); }],
   ["the limit of a store", /^ERR_HOLDFAST_OBJECT_STORE_FULL: .* exceed the store's limit/, async ({ db, MIB }) => (await db.objects("small", { limitBytes: MIB })).put("a", new Uint8Array(10 * MIB))],
   ["an object that is read whole", /^ERR_HOLDFAST_OBJECT_LIMIT: .* more than 2 GiB/, async ({ volume, sparseOrigin, MIB }) => (await volume.objects("cache", { origin: await sparseOrigin(20_480 * MIB) })).read("a")],
+  ["an object that is fetched in advance", /^ERR_HOLDFAST_OBJECT_STORE_FULL: .* the cache's limit is 16777216/, async ({ volume, sparseOrigin, MIB }) => (await volume.objects("small-cache", { origin: await sparseOrigin(160 * MIB), limitBytes: 16 * MIB })).warm("a")],
+  ["the certificates of an origin", /^ERR_HOLDFAST_ORIGIN_DENIED: .* more than 4 MiB/, async ({ volume, sparseOrigin, httpOrigin, unusedAddress, MIB }) => (await volume.objects("trusting", { origin: httpOrigin(unusedAddress, { caFile: `${await sparseOrigin(40 * MIB)}/a` }) })).read("a")],
   ["open objects", /^ERR_HOLDFAST_OBJECT_LIMIT: .* 32768 open objects/, async ({ fresh, inTurn, many }) => { const files = await (await fresh()).objects("a"); await files.put("a", new Uint8Array(1000)); const kept: unknown[] = []; await inTurn(1280, async () => kept.push(await Promise.all(many(256, () => files.open("a"))))); }],
 
   ["a text for Socket.IO", VALUE, ({ emitting, text, MIB }) => emitting((io) => io.serverSideEmit("a", text(160 * MIB)))],
@@ -179,6 +184,12 @@ const ROWS: readonly Row[] = [
   ["a client's watches", /^ERR_HOLDFAST_CLIENT_LIMIT: .* 32 watches/, async ({ client, many }) => { const items = await client.dataset(); await Promise.all(many(320, () => items.watch().ready)); }],
   ["a client's locks", /^ERR_HOLDFAST_LOCK_TABLE_FULL: .* table is full/, ({ client, many }) => Promise.all(many(2560, (name) => client.lock(name)))],
   ["a client's open objects", /^ERR_HOLDFAST_CLIENT_LIMIT: .* 256/, async ({ client, many }) => { const files = await client.objects("a"); await files.put("a", new Uint8Array(1000)); await Promise.all(many(2560, () => files.open("a"))); }],
+  // Each client stays below its own limit of 256.
+  ["locks that all clients request", /^ERR_HOLDFAST_LOCK_TABLE_FULL: .* table is full/, async ({ volume, otherClient, many }) => { const held = await volume.lock("wanted"); const clients = await Promise.all(many(128, () => otherClient())); const stop = new AbortController(); await Promise.all(clients.flatMap((client) => many(240, () => client.lock("wanted", { signal: stop.signal })))).finally(() => { stop.abort(); return held.release(); }); }],
+  // Only twice the limit: the clients are in this process too, and each copies its batch.
+  ["bytes in the unanswered calls of all clients", /^ERR_HOLDFAST_CLIENT_LIMIT: .* 134217728 bytes in the requests of all clients/, async ({ otherClient, volume, many, MIB }) => { await volume.createDataset("crowded"); const value = new Uint8Array(MIB); const datasets = await Promise.all(many(20, async () => (await otherClient()).dataset("crowded"))); const stop = new AbortController(); await Promise.all(datasets.map((items) => items.batch(many(15, (key) => ({ key, value })), { signal: stop.signal }))).finally(() => stop.abort()); }],
+
+  ["owners of ephemeral items", /^RangeError: .* fewer than 65536 owners/, async ({ volume, inTurn, many }) => { const items = await volume.createDataset("owned"); const owners: AsyncDisposable[] = []; await inTurn(2560, (prefix) => { const wave = many(256, () => volume.itemOwner()); owners.push(...wave); return Promise.all(wave.map((ephemeral, index) => items.put(`${prefix}/${index}`, "a", { ephemeral }))); }).finally(() => Promise.all(owners.map((owner) => owner[Symbol.asyncDispose]()))); }],
 ];
 
 describe.concurrent.each([0, 1])("process %i", (part) => {

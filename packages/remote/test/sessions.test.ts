@@ -1,6 +1,6 @@
 /* How sessions begin and end, and what ends with them. */
 import { expect, test } from "vitest";
-import { RemoteWorld } from "./remote-world.ts";
+import { KEY, RemoteWorld } from "./remote-world.ts";
 
 test("a client has one session, with the first member that answers", async () => {
   const world = await RemoteWorld.start();
@@ -63,4 +63,16 @@ test("a key has no more sessions at a member than it is allowed", async () => {
   await world.connect();
 
   await expect(world.connect()).rejects.toMatchObject({ code: "ERR_HOLDFAST_CLIENT_LIMIT" });
+});
+
+test("a member with 4,096 sessions sends a client of any key to the next", { tags: "long" }, async () => {
+  const world = await RemoteWorld.start();
+  const rareKey = `rare:${"r".repeat(32)}`;
+  const clients = [KEY, rareKey].map((key) => ({ key, read: ["main"], connections: 4096 }));
+  for (const { service } of [world.first, world.other]) await world.finish(service.setClients(clients));
+  for (let count = 0; count < 4096; count += 1) await world.connect();
+
+  await world.connect({ key: rareKey });
+
+  expect([world.first.service.clientsCount, world.other.service.clientsCount]).toEqual([4096, 1]);
 });

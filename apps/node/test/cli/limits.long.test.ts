@@ -1,8 +1,10 @@
 /* Each limit of the command, passed ten times over under a heap of 256 MiB. `packages/database/test/limits.long.test.ts` has those of the library. */
+import { once } from "node:events";
 import { writeFile } from "node:fs/promises";
+import { connect, type Socket } from "node:net";
 import { gzipSync } from "node:zlib";
-import { useWorkplace } from "@holdfast/workplace";
-import { expect, test } from "vitest";
+import { MemberProcess, useWorkplace } from "@holdfast/workplace";
+import { expect, onTestFinished, test } from "vitest";
 
 const workplace = useWorkplace();
 const SMALL_HEAP = { env: { NODE_OPTIONS: "--max-old-space-size=256" }, isNewProcess: true } as const;
@@ -75,4 +77,61 @@ test("columns of an exported table", async () => {
     code: 2,
     stderr: expect.stringMatching(/more than 16383 different fields/),
   });
+});
+
+// oxfmt-ignore
+const NBD_URLS: readonly (readonly [limit: string, refusal: RegExp, url: (socket: string, file: string) => string])[] = [
+  ["connections", /connections must be 1 to 16/, (socket) => `nbd+unix:///volume?socket=${socket}&connections=160`],
+  ["a file of keys", /has more than 1 MiB/, (socket, file) => `nbds+unix://ada@/volume?socket=${socket}&tls-psk-file=${file}`],
+];
+
+test.for(NBD_URLS)("NBD: %s", async ([_limit, refusal, url]) => {
+  const file = workplace.path("keys.psk");
+  await writeFile(file, Buffer.alloc(10 * 1024 * 1024, "ada:00\n"), { mode: 0o600 });
+
+  const result = await workplace.run(["status", url(workplace.path("nbd.sock"), file)], SMALL_HEAP);
+
+  expect(result).toMatchObject({ code: 1, stderr: expect.stringMatching(refusal) });
+});
+
+/** The first line of the server's response; empty if it closes the connection instead. */
+function statusLineOf(socket: Socket): Promise<string> {
+  return new Promise((resolve) => {
+    socket.once("data", (data) => resolve(String(data).split("\r\n", 1).join("")));
+    socket.on("error", () => resolve("")).once("close", () => resolve(""));
+    socket.write("HEAD /files/a HTTP/1.1\r\nHost: localhost\r\n\r\n");
+  });
+}
+
+// One address has too few ports for ten times the limit, and other systems have too few for the limit itself.
+test.runIf(process.platform === "linux")("connections to the HTTP server", async () => {
+  const volume = await workplace.volume("served");
+  await workplace.succeed(["object", "put", volume, "files", "a"], { input: "a" });
+  const words = ["serve", volume, "files", "--http", "0", "--json"];
+  const server = new MemberProcess(workplace.spawn(words, SMALL_HEAP));
+  const port = Number(new URL(Reflect.get(await server.started, "url")).port);
+  const sockets: Socket[] = [];
+  // A reset leaves no port in TIME_WAIT.
+  onTestFinished(() => {
+    for (const socket of sockets) if (!socket.destroyed) socket.resetAndDestroy();
+  });
+  const dial = async (): Promise<Socket> => {
+    const socket = connect(port, "127.0.0.1")
+      .on("error", () => {})
+      .resume();
+    sockets.push(socket);
+    await once(socket, "connect");
+    return socket;
+  };
+  // The server accepts in order, so the response on a wave's last connection shows that it has accepted them all.
+  for (let wave = 0; wave < 16; wave += 1) {
+    await Promise.all(many(1023).map(dial));
+    expect(await statusLineOf(await dial())).toBe("HTTP/1.1 200 OK");
+  }
+
+  // On a slow machine the server has ended idle connections by now, and further ones take their places.
+  while ((await statusLineOf(await dial())) !== "")
+    expect(sockets.filter((socket) => !socket.destroyed).length).toBeLessThanOrEqual(16_384);
+
+  expect(await statusLineOf(sockets.at(-2) as Socket)).toBe("HTTP/1.1 200 OK");
 });
