@@ -21,6 +21,7 @@ import {
   CallChecks,
   clientPorts,
   datasetOptionsOf,
+  HEAP_BYTES,
   type RecordedDataset,
   VolumeChecks,
 } from "@holdfast/volume-node/light";
@@ -55,7 +56,7 @@ export async function connect(
 export class RemoteVolume extends DatasetsVolume {
   readonly #connection: Connection;
   readonly #connectTimeoutMs: number;
-  readonly #checks: VolumeChecks = new VolumeChecks("VOLUME");
+  readonly #checks: VolumeChecks = new VolumeChecks("VOLUME", HEAP_BYTES.waiting);
   /** Undefined until a collection is opened, so that other clients do not pay for the call order. */
   #client: Client | undefined;
 

@@ -83,13 +83,13 @@ class PendingCalls {
    * Begins a call of a volume's or a client's dataset, unless the heap has no room for it. Learning of a call's end costs a promise, so one
    * call in {@link SAMPLE_CALLS} is charged for all of them.
    */
-  sampled<R>(begin: () => Promise<R>): Promise<R> {
+  sampled<R>(callBytes: number, begin: () => Promise<R>): Promise<R> {
     const refusal = this.refusal("dataset");
     if (refusal !== undefined) return refusal;
     const outcome = begin();
     this.#unsampledCount = (this.#unsampledCount + 1) % SAMPLE_CALLS;
     if (this.#unsampledCount > 0) return outcome;
-    const heapBytes = SAMPLE_CALLS * HEAP_BYTES.runningWrite;
+    const heapBytes = SAMPLE_CALLS * callBytes;
     this.heapBytes += heapBytes;
     return outcome.finally(() => void (this.heapBytes -= heapBytes));
   }

@@ -21,7 +21,7 @@ import { type ViewedDataset, ViewEncoding } from "../values/view-encodings.ts";
 import { arrivesTwice } from "./bypasses.ts";
 import { CallChecks, type IndependenceOptions, type Surroundings } from "./call-checks.ts";
 import { WatchedBodies } from "./watched-bodies.ts";
-import { pendingCalls } from "../memory/pending-calls.ts";
+import { HEAP_BYTES, pendingCalls } from "../memory/pending-calls.ts";
 
 /** How to open a dataset of a volume or a client. */
 export interface DatasetOptions extends IndependenceOptions, SignalOptions {}
@@ -92,14 +92,19 @@ export class VolumeChecks implements Surroundings {
   readonly #own: CallChecks = new CallChecks(this, { of: "volume" });
   readonly held: HeldCalls = new HeldCalls();
   readonly #location: string;
+  readonly #callBytes: number;
   /** What each view needs for its calls in transactions and batches. */
   readonly #views: WeakMap<object, View> = new WeakMap();
   /** For each running transaction, the encodings that were guessing when it began to use them. */
   readonly #guessed: WeakMap<object, Set<ViewEncoding>> = new WeakMap();
 
-  /** @param location - For the commands in refusals. */
-  constructor(location: string) {
+  /**
+   * @param location - For the commands in refusals.
+   * @param callBytes - What a pending call takes of the heap. A member's calls all run, and most of a client's wait.
+   */
+  constructor(location: string, callBytes: number = HEAP_BYTES.running) {
     this.#location = location;
+    this.#callBytes = callBytes;
   }
 
   /** @param recordedOf - Returns the calls that the record of the encoding needs. */
@@ -130,7 +135,7 @@ export class VolumeChecks implements Surroundings {
           options,
         ),
     );
-    checkCalls(dataset, OF_DATASET, plain, held);
+    checkCalls(dataset, OF_DATASET, plain, { held, callBytes: this.#callBytes });
     replace(
       dataset,
       "snapshot",
@@ -216,7 +221,7 @@ export class VolumeChecks implements Surroundings {
     } catch (error) {
       return rejection(error);
     }
-    return pendingCalls.sampled(() => this.inTurn(work, options));
+    return pendingCalls.sampled(HEAP_BYTES.runningWrite, () => this.inTurn(work, options));
   }
 
   /** Runs `work` after the calls that are held. @param options - Those of its call, for their signal. */
@@ -238,7 +243,8 @@ export class VolumeChecks implements Surroundings {
         const encoding = this.#views.get(change?.dataset)?.encoding;
         if (encoding?.isGuessing === true) guessing.add(encoding);
       }
-      if (guessing.size === 0 && this.held.isFree) return pendingCalls.sampled(() => write(changes, options));
+      if (guessing.size === 0 && this.held.isFree)
+        return pendingCalls.sampled(this.#callBytes, () => write(changes, options));
       // The cast is safe: a batch takes the changes of views and of datasets alike.
       const encoded = encodeChanges(changes, (change) =>
         this.#views.has(change?.dataset) ? changeInBytes(change) : change,
@@ -285,7 +291,7 @@ function checkCalls<Handle extends object>(
   handle: Handle,
   shapes: Shapes,
   check: (call: string, options: unknown) => void,
-  held?: HeldCalls,
+  pending?: { readonly held: HeldCalls; readonly callBytes: number },
 ): Handle {
   for (const [call, [result, position]] of Object.entries(shapes))
     replace(handle, call, (method) => (...given) => {
@@ -295,9 +301,12 @@ function checkCalls<Handle extends object>(
         if (result === "value") throw error;
         return result === "promise" ? rejection(error) : failing(error);
       }
-      if (held === undefined || result === "value") return method(...given);
+      if (pending === undefined || result === "value") return method(...given);
+      const { held, callBytes } = pending;
       if (result === "promise")
-        return pendingCalls.sampled(() => Object(held.isFree ? method(...given) : held.hold(method, given)));
+        return pendingCalls.sampled(call === "transaction" ? HEAP_BYTES.runningWrite : callBytes, () =>
+          Object(held.isFree ? method(...given) : held.hold(method, given)),
+        );
       if (held.isFree) return method(...given);
       const made = held.hold(method, given);
       // The first step of the loop reports the error.
