@@ -50,6 +50,8 @@ function report(progress: Progress): void {
 
 /** Bytes that are still reachable, and those outside the heap. */
 function heapBytes(): number {
+  // Another thread frees the dead buffers of a collection, and the next collection waits for that.
+  globalThis.gc?.();
   globalThis.gc?.();
   const { heapUsed, external } = process.memoryUsage();
   return heapUsed + external;
