@@ -1385,7 +1385,7 @@ importers:
         specifier: 'catalog:'
         version: 3.1.1
       holdfast:
-        specifier: workspace:>=0.6.0 <1
+        specifier: workspace:>=0.7.0 <1
         version: link:../../apps/node
     devDependencies:
       '@holdfast/database':
