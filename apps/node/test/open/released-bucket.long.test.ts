@@ -1,5 +1,6 @@
 /*
- * The continuous backups of a release are restored and continued. The makers of `bucket`, `histories` and `claims` say what they hold.
+ * The continuous backups of a release are restored and continued. The makers of `bucket`, `histories`, `claims` and `hand-over` say what
+ * they hold.
  *
  * Only 0.5 and 0.6 wrote `deploys.json`. They continued the backup of 0.3.0, without its history that follows:
  *
@@ -18,7 +19,7 @@ import { newFolder } from "@holdfast/workplace";
 import { beforeEach, describe, expect, test } from "vitest";
 import { runHere } from "../run-here.ts";
 
-// The owners of these backups are gone, and have released nothing.
+// The owners of these backups are gone. Those of 0.6 and earlier have released nothing.
 beforeEach(() => setTimes({ waitMs: 50, pollMs: 10 }));
 
 function fixture(name: string): Buffer {
@@ -37,6 +38,12 @@ async function bucketWithout(pattern: RegExp, name = "0.3.0/bucket.json"): Promi
   return folder;
 }
 
+/** A random id in the keys of a bucket. */
+function idIn(name: string, pattern: RegExp): string {
+  const keys = Object.keys(JSON.parse(fixture(name).toString()));
+  return pattern.exec(keys.join("\n"))?.[0] ?? expect.unreachable(`${name} has no key like ${pattern}`);
+}
+
 async function folderOf(name: string): Promise<string> {
   const folder = await newFolder();
   write(join(folder, "volume.hf"), fixture(name));
@@ -53,6 +60,8 @@ test.each([
   ["0.5.0", "its steps without the merged one", /\/1\//, 34],
   ["0.6.0", "all files", /^$/, 34],
   ["0.6.0", "its steps without the merged one", /\/1\//, 34],
+  ["0.7.0", "all files", /^$/, 34],
+  ["0.7.0", "its steps without the merged one", /\/1\//, 34],
 ])("a backup of release %s is restored from %s", async (release, _, leftOut, count) => {
   const db = await openHere(await newFolder(), {
     backup: await bucketWithout(leftOut, `${release}/bucket.json`),
@@ -64,7 +73,7 @@ test.each([
   expect(await text((await db.objects("files")).stream("log"))).toBe(`${"x".repeat(100_000)}end`);
 });
 
-test.each(["0.3.0", "0.4.0", "0.5.0", "0.6.0"])(
+test.each(["0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0"])(
   "a database of release %s goes on with its backup",
   async (release) => {
     const folder = await folderOf(`${release}/backed-up.hf`);
@@ -190,6 +199,13 @@ describe.each([
   { release: "0.4.0", branch: "498bb0926ce0_2", replaced: "0e2ab381de2c", copy: "3087f827a520" },
   { release: "0.5.0", branch: "b01f666ed6b9_2", replaced: "a5bb8109aa9b", copy: "c336815d2c33" },
   { release: "0.6.0", branch: "0960ab1c207c_2", replaced: "f12e08de48af", copy: "0ccd550ce52a" },
+  {
+    release: "0.7.0",
+    branch: idIn("0.7.0/claims.json", /(?<=branches\/)\w+/),
+    replaced: idIn("0.7.0/histories.json", /(?<=\.replaces\.)\w+/),
+    // From this release on, a copy sends nothing.
+    copy: undefined,
+  },
 ])("in a backup of release $release with claims", ({ release, branch, replaced, copy }) => {
   const LOG = `${"x".repeat(100_000)} original restored`;
   const HEIR = { writer: "heir", log: `${LOG} heir` };
@@ -203,11 +219,14 @@ describe.each([
     expect(await restore(await bucketOf(bucket))).toEqual(contents);
   });
 
-  test.each([
+  const histories: [string, string, string, object][] = [
     ["a branch", "claims", branch, { writer: "superseded", late: true, log: "by original superseded" }],
     ["a replaced history", "histories", replaced, { writer: "restored", late: true, log: LOG }],
-    ["a copy", "histories", copy, { writer: "copy", log: `${LOG} copy` }],
-  ])("--history restores %s", async (_, bucket, id, contents) => {
+  ];
+  if (copy !== undefined)
+    histories.push(["a copy", "histories", copy, { writer: "copy", log: `${LOG} copy` }]);
+
+  test.each(histories)("--history restores %s", async (_, bucket, id, contents) => {
     expect(await restore(await bucketOf(bucket), "--history", id)).toEqual(contents);
   });
 
@@ -237,6 +256,48 @@ describe.each([
 
     await expect(start).rejects.toMatchObject({ code: "ERR_HOLDFAST_BACKUP_CONFLICT" });
   });
+});
+
+describe.each(["0.7.0"])("after a hand-over of release %s", (release) => {
+  const KEYS = ["writer", "last", "refused"];
+  const SUCCESSOR = ["successor", true, undefined];
+  const QUIET = { volume: { log: SILENT_LOGGER } };
+  const newBucket = () => bucketWithout(/^$/, `${release}/hand-over.json`);
+
+  // The last claim states a wait of three days, so a start that misses its release never ends.
+  test.each([
+    ["a start on an empty disk", undefined],
+    ["the successor", "successor"],
+  ])("%s has all confirmed writes, and goes on with new ids", async (_, name) => {
+    const address = await newBucket();
+    const folder = name === undefined ? await newFolder() : await folderOf(`${release}/${name}.hf`);
+    const db = await openHere(folder, { backup: { address, handOver: true }, ...QUIET });
+    expect(await db.getMany(KEYS)).toEqual(SUCCESSOR);
+    expect(await db.allocateIds(1)).toBeGreaterThan((await db.get<bigint>("id")) ?? Infinity);
+
+    await db.put("order", 1);
+    await db.flushBackup();
+    await db.close();
+
+    const heir = await openHere(await newFolder(), { backup: address, ...QUIET });
+    expect(await heir.getMany([...KEYS, "order"])).toEqual([...SUCCESSOR, 1]);
+  });
+
+  test("the former owner does not get the address back", async () => {
+    const start = openHere(await folderOf(`${release}/former.hf`), { backup: await newBucket(), ...QUIET });
+
+    await expect(start).rejects.toMatchObject({ code: "ERR_HOLDFAST_BACKUP_CONFLICT" });
+  });
+
+  test.each(["former", "superseded"])(
+    "the %s folder reads but refuses writes, also without a backup",
+    async (name) => {
+      const db = await openHere(await folderOf(`${release}/${name}.hf`), QUIET);
+
+      expect(await db.get("writer")).toBe(name);
+      await expect(db.put("order", 1)).rejects.toMatchObject({ code: "ERR_HOLDFAST_SUPERSEDED" });
+    },
+  );
 });
 
 async function restore(bucket: string, ...flags: string[]): Promise<unknown> {

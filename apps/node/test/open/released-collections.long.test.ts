@@ -29,7 +29,7 @@ interface Order {
 
 const keysOf = (records: readonly { key: string }[]): string[] => records.map(({ key }) => key);
 
-describe.each(["0.4.0", "0.5.0", "0.6.0"])("the collections of release %s", (release) => {
+describe.each(["0.4.0", "0.5.0", "0.6.0", "0.7.0"])("the collections of release %s", (release) => {
   test("are whole in a folder whose process was killed during a build", () =>
     withFixture(`${release}/collections`, async (db) => {
       const monday = (await db.collection("users")).at("monday");
@@ -56,7 +56,7 @@ describe.each(["0.4.0", "0.5.0", "0.6.0"])("the collections of release %s", (rel
   });
 });
 
-describe.each(["0.5.0", "0.6.0"])("in the collections of release %s", (release) => {
+describe.each(["0.5.0", "0.6.0", "0.7.0"])("in the collections of release %s", (release) => {
   test("the indexes with options answer, and are kept", () =>
     withFixture(`${release}/collections`, async (db) => {
       const posts = await db.collection("posts", {

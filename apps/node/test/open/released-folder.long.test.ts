@@ -26,7 +26,15 @@ const CLIENT = "192.0.2.1";
 /** The key, the value as JSON, and 128 bytes. */
 const ITEM_BYTES = "item/0".length + FILLING.length + 2 + 128;
 
-const SINCE_FORMAT_4 = ["0.3.0-dev+6fe6724d", "0.3.0-dev+311e78c2", "0.3.0", "0.4.0", "0.5.0", "0.6.0"];
+const SINCE_FORMAT_4 = [
+  "0.3.0-dev+6fe6724d",
+  "0.3.0-dev+311e78c2",
+  "0.3.0",
+  "0.4.0",
+  "0.5.0",
+  "0.6.0",
+  "0.7.0",
+];
 
 describe.each(["0.3.0-dev", ...SINCE_FORMAT_4])("in a folder of release %s", (release) => {
   const withFolder = withFixture.bind(undefined, `${release}/folder`);

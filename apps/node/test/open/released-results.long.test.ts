@@ -15,7 +15,7 @@ const REASON = {
   causes: ["no route"],
 };
 
-describe.each(["0.3.0-dev+311e78c2", "0.3.0", "0.4.0", "0.5.0", "0.6.0"])(
+describe.each(["0.3.0-dev+311e78c2", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0"])(
   "among the results of release %s",
   (release) => {
     const withResults = withFixture.bind(undefined, `${release}/results`);

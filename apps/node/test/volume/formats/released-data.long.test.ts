@@ -5,6 +5,7 @@ import { createReadStream } from "node:fs";
 import { mkdir, readFile, rename, rm } from "node:fs/promises";
 import { dirname } from "node:path";
 import { fileURLToPath } from "node:url";
+import { brotliDecompressSync } from "node:zlib";
 import { SILENT_LOGGER } from "@holdfast/environment";
 import { digestOf, unpackFixture, useDefaultTimes, useWorkplace } from "@holdfast/workplace";
 import { describe, expect, test } from "vitest";
@@ -37,6 +38,12 @@ const DATASETS = ["links", "main", "settings", "web", "web/sessions"];
 const LIVING = "living".padEnd(100, "!");
 const WALL_CLOCK = fileURLToPath(new URL("../../fixtures/wall-clock.cjs", import.meta.url));
 
+/** The state of the job has the random id of its target. */
+async function bookmarkPrefixOf(release: string): Promise<string> {
+  const packed = await readFile(new URL(`../../fixtures/${release}/nightly.json.br`, import.meta.url));
+  return `holdfast:nightly.to-${JSON.parse(brotliDecompressSync(packed).toString()).targets[0].id}:`;
+}
+
 const RELEASES = [
   { release: "0.2.0-dev", upgradedFrom: "2", bookmarkPrefix: "holdfast:nightly:" },
   { release: "0.3.0-dev", upgradedFrom: "3", bookmarkPrefix: "holdfast:nightly.to-6c2d9543:" },
@@ -46,6 +53,7 @@ const RELEASES = [
   { release: "0.4.0", upgradedFrom: undefined, bookmarkPrefix: "holdfast:nightly.to-a5dab8ba:" },
   { release: "0.5.0", upgradedFrom: undefined, bookmarkPrefix: "holdfast:nightly.to-9426fd8a:" },
   { release: "0.6.0", upgradedFrom: undefined, bookmarkPrefix: "holdfast:nightly.to-6e03739c:" },
+  { release: "0.7.0", upgradedFrom: undefined, bookmarkPrefix: await bookmarkPrefixOf("0.7.0") },
 ];
 
 /** The tests mostly wait, so the releases run side by side. The tests of one release share files, and run in turn. */
