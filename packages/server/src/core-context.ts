@@ -47,6 +47,8 @@ export interface CoreContext {
   readonly onCompany?: ((hasCompany: boolean) => void) | undefined;
   /** Called after each change, with true if any lease of named locks is recorded. */
   readonly onLeases?: ((hasLeases: boolean) => void) | undefined;
+  /** The limit of this thread's JavaScript heap, which bounds the named locks that it serves. */
+  readonly heapBytes?: number | undefined;
   /** Connects to a member's socket. Resolves with true if the member's process has received the connection. */
   readonly knock?: ((rid: bigint) => Promise<boolean>) | undefined;
   /** Set this if the server may grow the volume, instead of reusing the blocks of a running scan. */

@@ -58,6 +58,8 @@ export interface NamedLockServerOptions {
   readonly reserveTokens?: () => Promise<TokenRange | undefined>;
   /** The maximum number of holders and waiters together; 1,048,576 by default. Locks that clients report to a new server may exceed it. */
   readonly claimsMax?: number;
+  /** The JavaScript heap that holders and waiters may take, as estimated; unlimited by default. Reported locks may exceed it too. */
+  readonly tableBytesMax?: number;
   /** Called when `store`, `check` or `reserveTokens` has failed and the server has stopped. Without it the error is an unhandled rejection. */
   readonly onFatal?: (error: unknown) => void;
 }
@@ -72,6 +74,7 @@ const OPTIONS: OptionChecks<NamedLockServerOptions> = {
   confirmLease: checkFunction,
   reserveTokens: checkFunction,
   claimsMax: integerIn(1, Infinity),
+  tableBytesMax: numberIn(1, Infinity),
   onFatal: checkFunction,
 };
 

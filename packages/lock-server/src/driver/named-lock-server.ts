@@ -71,8 +71,11 @@ type Sender = Pick<Lessee, "rid" | "route">;
 /** Assumed bound on the ratio of two clocks' rates. */
 const CLOCK_RATE_MARGIN = 1.01;
 
-/** The default limit of holders and waiters together, which bounds the memory of the lock table. */
+/** The default limit of holders and waiters together. */
 const DEFAULT_ACQUISITIONS_MAX = 1 << 20;
+
+/** The heap that an acquisition takes: by itself, for each character of its name, and for each lock that its caller holds. */
+const HEAP_BYTES = { acquisition: 750, character: 2, holding: 64 } as const;
 
 /** The search for deadlocks between processes ignores waits that are shorter than this. */
 const SUSPECT_AFTER_MS = 1000;
@@ -128,6 +131,7 @@ export class NamedLockServer {
   #heldUpSinceMs: number | undefined;
   #tokensEnd = 0n;
   #acquisitionCount = 0;
+  #tableBytes = 0;
   #isClosed = false;
 
   constructor(options: NamedLockServerOptions) {
@@ -423,10 +427,11 @@ export class NamedLockServer {
   }
 
   #acquire(lessee: Lessee, { id, name, mode, mayWait, holding }: NameClaim, respond: Respond): void {
-    const { clock, claimsMax = DEFAULT_ACQUISITIONS_MAX } = this.#options;
+    const { clock, claimsMax = DEFAULT_ACQUISITIONS_MAX, tableBytesMax = Infinity } = this.#options;
     if (lessee.acquisitions.has(id)) return respond(LOCK_REFUSALS.malformed, EMPTY);
     const hasItsShare = lessee.route !== undefined && lessee.acquisitions.size >= RELAYED_CLAIMS_MAX;
-    if (hasItsShare || this.#acquisitionCount >= claimsMax) return respond(LOCK_REFUSALS.tableFull, EMPTY);
+    const isFull = this.#acquisitionCount >= claimsMax || this.#tableBytes >= tableBytesMax;
+    if (hasItsShare || isFull) return respond(LOCK_REFUSALS.tableFull, EMPTY);
     const sinceMs = clock.now();
     const acquisition = this.#keep({
       id,
@@ -500,12 +505,14 @@ export class NamedLockServer {
   #keep(acquisition: ServedAcquisition): ServedAcquisition {
     acquisition.acquirer.acquisitions.set(acquisition.id, acquisition);
     this.#acquisitionCount += 1;
+    this.#tableBytes += heapBytesOf(acquisition);
     return acquisition;
   }
 
   #forget(acquisition: ServedAcquisition): void {
     acquisition.acquirer.acquisitions.delete(acquisition.id);
     this.#acquisitionCount -= 1;
+    this.#tableBytes -= heapBytesOf(acquisition);
   }
 
   #list(prefix: string, respond: Respond): void {
@@ -558,6 +565,10 @@ export class NamedLockServer {
     if (this.#options.onFatal === undefined) throw error;
     this.#options.onFatal(error);
   }
+}
+
+function heapBytesOf({ name, holding }: NameClaim): number {
+  return HEAP_BYTES.acquisition + HEAP_BYTES.character * name.length + HEAP_BYTES.holding * holding.length;
 }
 
 function decoded<V>(codec: BodyCodec<V>, body: Uint8Array, respond: Respond, use: (value: V) => void): void {

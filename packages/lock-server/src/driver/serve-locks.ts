@@ -31,6 +31,7 @@ const KNOWN: Record<keyof ServeLocksOptions, true> = {
   confirmLease: true,
   reserveTokens: true,
   claimsMax: true,
+  tableBytesMax: true,
   onFatal: true,
 };
 

@@ -93,6 +93,7 @@ export class Voting {
         onCompany: onStanding && ((hasCompany) => onStanding(hasCompany ? "needed" : "alone")),
         servesDatasets: options.servesDatasets,
         onLeases: options.onLeases,
+        heapBytes: options.heapBytes,
         patience,
         knock,
         awaitTurn: async (other, signal) =>

@@ -210,6 +210,21 @@ test("independent tasks that wait crosswise are not refused, but the list and a 
   expect(await second).toMatchObject(HELD);
 });
 
+test("locks do not exhaust the server's heap, however long their names and lists of held locks are", async () => {
+  const { locks } = new NamedWorld({ tableBytesMax: 5000 }).client("ada");
+  const long = await Promise.all(["a", "b"].map((letter) => locks.lock(letter.repeat(1024))));
+  await expect(locks.lock("x")).rejects.toThrow("table is full");
+  for (const lock of long) await lock.release();
+
+  const first = await locks.lock("x");
+  const holding = await locks.lock("y", { holding: Array.from({ length: 100 }, () => first) });
+  await expect(locks.lock("z")).rejects.toThrow("table is full");
+  await holding.release();
+
+  await Promise.all(["1", "2", "3", "4", "5", "6"].map((name) => locks.lock(name)));
+  await expect(locks.lock("z")).rejects.toThrow("table is full");
+});
+
 test("what exceeds a limit is refused at once", async () => {
   const world = new NamedWorld({ claimsMax: 1 });
   const [{ locks }, away] = [world.client("ada"), world.client("bob")];

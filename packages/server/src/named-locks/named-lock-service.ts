@@ -26,6 +26,9 @@ import type { DirectHandler, Handler, Removal, Service, ServiceContext } from ".
 /** Late lock holders postpone a hand-over by at most this many milliseconds in total. */
 const PUT_OFF_MS_MAX = 10_000;
 
+/** The part of the server's heap that named locks may take. In 256 MiB, it holds more than the 100,000 that one process may have. */
+const HEAP_SHARE = 3 / 8;
+
 /** The named locks of one reign. */
 export class NamedLockService implements Service {
   readonly commands: ReadonlyMap<number, Handler> = new Map();
@@ -58,13 +61,14 @@ export class NamedLockService implements Service {
   }
 
   opened(members: readonly bigint[]): void {
-    const { leadership, rollCall, roster, clock, log, onFatal } = this.#context;
+    const { leadership, rollCall, roster, clock, log, onFatal, heapBytes = Infinity } = this.#context;
     const isNewcomer = members.length > 0 && (!members.includes(roster.own) || roster.isBarred(roster.own));
     this.#server = new NamedLockServer({
       term: leadership.term,
       clock,
       log,
       leaseMaxMs: LOCK_LEASE_MAX_MS,
+      tableBytesMax: HEAP_SHARE * heapBytes,
       store: {
         list: () => this.#list(isNewcomer),
         put: (lease) => this.#put(lease),

@@ -127,6 +127,7 @@ export class ServerParts {
       onCompany: options.onCompany,
       servesDatasets: options.servesDatasets,
       onLeases: options.onLeases,
+      heapBytes: options.heapBytes,
       knock: options.knock,
       enlarge: options.enlarge,
       sessions,

@@ -59,6 +59,8 @@ export interface ServerRoleOptions extends Required<SessionPorts> {
   readonly onWake?: RestingConnectionsOptions["onWake"] | undefined;
   /** Told whether any lease of named locks is recorded, after each change. */
   readonly onLeases?: ((hasLeases: boolean) => void) | undefined;
+  /** The limit of this thread's JavaScript heap, which bounds the named locks that it serves. */
+  readonly heapBytes?: number | undefined;
   /** Connects to a member's socket. True if its process has the connection. */
   readonly knock?: ((rid: bigint) => Promise<boolean>) | undefined;
   /** Knocks at a member's socket, and stays pending while its event loop has not taken the knock and `signal` has not aborted. */
