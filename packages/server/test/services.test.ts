@@ -17,7 +17,7 @@ import {
   TakeExtentRequest,
 } from "@holdfast/volume/internal";
 import { MessageError } from "@holdfast/wire-format";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { RefusedError, refusalFor } from "../src/internal.ts";
 
 const A = 11n;
@@ -107,7 +107,8 @@ test("a full volume whose free blocks are in runs shorter than a chunk can still
   await expect(server.join(A)).resolves.toBeDefined();
 });
 
-test("a volume has no more members than one status can name", async () => {
+/** A server whose volume has the most members, A among them. */
+async function fullRig(): Promise<ServerRig> {
   const server = await rig();
   await server.join(A);
   const record = await server.server.trees.members.get(A);
@@ -118,10 +119,27 @@ test("a volume has no more members than one status can name", async () => {
       for (const rid of rids.slice(from, from + 64)) await trees.members.put(rid, record);
     });
   // A server does not expect records that it has not admitted itself.
-  const next = await ServerRig.start(server.world, 2n);
+  return await ServerRig.start(server.world, 2n);
+}
 
-  await expect(next.join(B)).rejects.toMatchObject({ facts: { refusal: Refusal.tooManyMembers } });
-  await expect(next.join(A)).resolves.toMatchObject({ number: 1 });
+test("a volume has no more members than one status can name", async () => {
+  const server = await fullRig();
+
+  await expect(server.join(B)).rejects.toMatchObject({ facts: { refusal: Refusal.tooManyMembers } });
+  await expect(server.join(A)).resolves.toMatchObject({ number: 1 });
+});
+
+test("ten times too many joins do not each make the server read all members", async () => {
+  const server = await fullRig();
+  const list = vi.spyOn(server.server.trees.members, "list");
+  const refusalOf = (rid: bigint): Promise<unknown> => server.join(rid).then(() => "joined", refusalFor);
+  const refusals = new Set<unknown>();
+
+  for (let rid = 10_000n; rid < 10_000 + 9 * MEMBERS_MAX; rid += 1n) refusals.add(await refusalOf(rid));
+
+  expect([[...refusals], list.mock.calls.length]).toEqual([[Refusal.tooManyMembers], 1]);
+  await server.members.farewell(A, DRAINED);
+  expect([await refusalOf(B), await refusalOf(B + 1n)]).toEqual(["joined", Refusal.tooManyMembers]);
 });
 
 test("numbers of members end before they meet those of compactions", async () => {

@@ -6,7 +6,7 @@ import {
   suggestedCommand,
   withoutSecrets,
 } from "@holdfast/environment/internal";
-import { Refusal } from "./protocol.ts";
+import { MEMBERS_MAX, Refusal } from "./protocol.ts";
 import { otherBuild, RELEASE } from "./format-version.ts";
 import { fenceRemedy } from "./remedies.ts";
 
@@ -107,7 +107,9 @@ export class OperationRefusedError extends HoldfastError<
     super(
       "ERR_HOLDFAST_OPERATION_REFUSED",
       "protocol",
-      `the server refused command ${command} with code ${refusal}`,
+      refusal === Refusal.tooManyMembers
+        ? `the volume has ${MEMBERS_MAX} members, or has used up its numbers for members: close it in another process, or connect as a client`
+        : `the server refused command ${command} with code ${refusal}`,
       { command, refusal },
       options,
     );

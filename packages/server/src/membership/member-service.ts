@@ -73,6 +73,8 @@ export class MemberService implements Service {
   readonly #operations: Operations;
   /** An upper bound on the number of members. */
   #countMax: number = MEMBERS_MAX;
+  /** The count of removals at which the volume was last found full. */
+  #fullAt: number | undefined;
 
   constructor(options: MemberServiceOptions) {
     this.#options = options;
@@ -261,9 +263,12 @@ export class MemberService implements Service {
     return record;
   }
 
-  /** Counts the members only when the limit may be reached, so that a crowd joins in linear time. */
-  async #isFull(trees: VolumeTrees): Promise<boolean> {
-    if (this.#countMax >= MEMBERS_MAX) this.#countMax = (await trees.members.list()).size;
+  /** Counts the members only when the answer may have changed, so that a crowd is admitted or refused in linear time. */
+  async #isFull({ members }: VolumeTrees): Promise<boolean> {
+    if (this.#countMax >= MEMBERS_MAX && this.#fullAt !== members.removalsCount) {
+      this.#countMax = (await members.list()).size;
+      if (this.#countMax >= MEMBERS_MAX) this.#fullAt = members.removalsCount;
+    }
     return this.#countMax >= MEMBERS_MAX;
   }
 

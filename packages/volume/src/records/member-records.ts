@@ -102,9 +102,15 @@ const FORMAT = 11;
 /** Reads and writes the members tree; changes belong to the commit that is being made. */
 export class MemberRecords {
   readonly #tree: BTree;
+  #removalsCount = 0;
 
   constructor(tree: BTree) {
     this.#tree = tree;
+  }
+
+  /** Rises with each removal of a member, even if that is undone. While it stays the same, the members have not become fewer. */
+  get removalsCount(): number {
+    return this.#removalsCount;
   }
 
   /** The record of a member; undefined if `rid` is not a member. */
@@ -351,6 +357,7 @@ export class MemberRecords {
     await this.#tree.delete(encodeMemberKey(rid, WANTS_RECEIPT));
     if ((await this.owner(rid)) === undefined) await this.#forgetHost(rid);
     await this.#tree.delete(encodeMemberKey(rid, RECORD));
+    this.#removalsCount += 1;
   }
 
   async #forgetHost(rid: bigint): Promise<void> {
