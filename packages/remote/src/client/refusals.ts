@@ -32,7 +32,7 @@ export function greetingFailure(address: string, client: string, refusal: number
     return refused(address, "runs a release of Holdfast with another protocol for clients");
   if (refusal !== REFUSAL_CROWDED)
     return unreachable(address, `has ended the session (${refusalName(refusal)})`);
-  const message = `${address} takes no more clients with the key of "${client}"`;
+  const message = `${address} takes no more clients with the key of "${client}": it is at the key's limit of sessions or at its own, or it is stopping`;
   return new ClientError("ERR_HOLDFAST_CLIENT_LIMIT", message, { address });
 }
 

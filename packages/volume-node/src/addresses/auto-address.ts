@@ -3,6 +3,7 @@
  */
 import { devicePath, isNbdUrl, mountOf, parseNbdUrl } from "@holdfast/block-device/internal";
 import { blockOffset, TransportError, unlessAborted } from "@holdfast/environment/internal";
+import { currentHost } from "@holdfast/host";
 import { formatHostAddress, nodeClock, parseAddress } from "@holdfast/platform-node/internal";
 import { readNewestRecord } from "@holdfast/quorum/internal";
 import { layoutFor, quorumRegionOf } from "@holdfast/volume/internal";
@@ -81,9 +82,12 @@ function autoPortOf(listen: string): number {
   const match = AUTO.exec(listen);
   const port = Number(match?.[1] ?? 0);
   if (match !== null && port <= PORT_MAX) return port;
+  const form = listen.startsWith("unix:")
+    ? `a path of 1 to ${currentHost().sockets.pathBytesMax} bytes`
+    : `auto, auto:PORT, tls://HOST:PORT, tcp://HOST:PORT or unix:/PATH, with a port of up to ${PORT_MAX}`;
   throw new TransportError(
     "ERR_HOLDFAST_ADDRESS_INVALID",
-    `cannot listen at ${listen}: write auto, auto:PORT, tls://HOST:PORT, tcp://HOST:PORT or unix:/PATH, with a port of up to ${PORT_MAX}`,
+    `cannot listen at ${listen}: write ${form}`,
     listen,
   );
 }
