@@ -5,6 +5,7 @@ import { mkdtemp, truncate, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import { Server } from "socket.io";
+import { startCrowd } from "./limits-crowd.mjs";
 
 const [module, folder, times] = process.argv.slice(2);
 const { connect, httpOrigin, makeClientKey, makeVolume, open, openVolume } = await import(module);
@@ -46,9 +47,21 @@ async function refusalOf(call) {
     client,
     MIB,
     httpOrigin,
+    connect,
+    openVolume,
     unusedAddress: service.address.replace("tls:", "https:"),
-    async fresh() {
-      opened.push(await open(":memory:", options));
+    async fresh(more) {
+      opened.push(await open(":memory:", { ...options, ...more }));
+      return opened.at(-1);
+    },
+    async freshVolume(sizeBytes, more) {
+      const path = join(await mkdtemp(join(folder, "volume-")), "volume.hf");
+      await makeVolume(path, { sizeBytes });
+      opened.push(await openVolume(path, { ...options.volume, ...more }));
+      return opened.at(-1);
+    },
+    async crowd() {
+      opened.push(await startCrowd(module, await mkdtemp(join(folder, "crowd-"))));
       return opened.at(-1);
     },
     async otherClient(name = "shop") {

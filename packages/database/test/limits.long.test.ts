@@ -6,12 +6,36 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type Child, startModule } from "@holdfast/processes";
-import type { httpOrigin, Volume } from "@holdfast/volume-node";
+import type { httpOrigin, openVolume, Volume } from "@holdfast/volume-node";
 import { HOLDFAST } from "@holdfast/workplace";
 import { timeOptions } from "@holdfast/workplace/times";
 import type { Server } from "socket.io";
 import { afterAll, describe, test } from "vitest";
-import type { Collection, Database, Queue, RemoteVolume } from "../src/index.ts";
+import type { Collection, connect, Database, Queue, RemoteVolume } from "../src/index.ts";
+
+/** What `limits-crowd.mjs` gives to a call in the crowd's process. */
+interface CrowdStage {
+  /** Opens the volume as a further member that does not vote. */
+  readonly join: () => Promise<Volume>;
+  /** Connects a further client with the key of this number, from 0 to 39. Each key has the default limit of sessions. */
+  readonly connect: (key: number) => Promise<RemoteVolume>;
+  /** Calls `call` ten times `limit` times, in groups, and keeps the results. Rejects with the first refusal after `limit` results. */
+  readonly tenfold: (limit: number, call: (number: number) => Promise<unknown>) => Promise<void>;
+  /** Counts up to `count`. */
+  readonly numbers: (count: number) => number[];
+  readonly MIB: number;
+}
+
+/** A volume that the process with the small heap serves, and a process with a heap of 2 GiB for its other members and clients. */
+interface Crowd {
+  /** Runs `call` in the other process. */
+  readonly run: (call: (stage: CrowdStage) => Promise<unknown>) => Promise<void>;
+  /** Connects this process to a member in the other one. */
+  readonly clientOfOther: () => Promise<RemoteVolume>;
+  readonly volume: Volume;
+  /** Throws if the server has more members or sessions. */
+  readonly hasAtMost: (most: { readonly members?: number; readonly sessions?: number }) => Promise<void>;
+}
 
 /** What `beyond-limits.mjs` gives to each call. */
 interface Stage {
@@ -28,12 +52,16 @@ interface Stage {
   readonly volume: Volume;
   readonly client: RemoteVolume;
   /** Opens a database of its own, for a call that fills a table before it is refused. */
-  readonly fresh: () => Promise<Database>;
+  readonly fresh: (options?: { readonly maxSizeBytes: number }) => Promise<Database>;
+  readonly freshVolume: (sizeBytes: number, options?: Parameters<typeof openVolume>[1]) => Promise<Volume>;
+  readonly crowd: () => Promise<Crowd>;
   /** Connects a further client. The key "rare" may have 4 sessions. */
   readonly otherClient: (key?: "rare") => Promise<RemoteVolume>;
   /** Makes a folder with the file "a", which takes no space. */
   readonly sparseOrigin: (sizeBytes: number) => Promise<string>;
   readonly httpOrigin: typeof httpOrigin;
+  readonly connect: typeof connect;
+  readonly openVolume: typeof openVolume;
   /** An HTTPS address of this process, for an origin that is refused before it connects. */
   readonly unusedAddress: string;
   /** Calls `emit` with a server of Socket.IO, and rejects with the adapter's first warning. */
@@ -58,6 +86,8 @@ const SHORT_VALUE = /^ERR_HOLDFAST_VALUE_TOO_LONG: a value has at most 1048576 b
 const WRITES = /^ERR_HOLDFAST_TRANSACTION_TOO_LARGE: a transaction takes at most 33554368 bytes/;
 const READS = /^RangeError: a transaction can read at most 65536 keys and ranges/;
 const HEAP = /^ERR_HOLDFAST_COMMIT_QUEUE_FULL: pending calls take about \d+ bytes of the JavaScript heap/;
+const SESSIONS = /^ERR_HOLDFAST_CLIENT_LIMIT: .* no more clients with the key .* limit of sessions/;
+const LOCKS = /^ERR_HOLDFAST_LOCK_TABLE_FULL: the server's lock table is full/;
 const CHANGES = /^RangeError: a client can make at most 8192 changes/;
 
 // oxfmt-ignore
@@ -92,6 +122,9 @@ const ROWS: readonly Row[] = [
   ["keys that a transaction reads at once", READS, ({ db, many }) => db.transaction((tx) => tx.getMany(many(655_360, String)))],
   ["texts that wait to be written", /^ERR_HOLDFAST_COMMIT_QUEUE_FULL: /, async ({ db, inTurn, text, MIB }) => { const stop = new AbortController(); await inTurn(2560, () => { stop.signal.throwIfAborted(); db.put("a", text(4 * MIB), { signal: stop.signal }).catch((error: unknown) => stop.abort(error)); }).finally(() => db.delete("a")); }],
   ["pending calls", HEAP, async ({ fresh, loop }) => { const db = await fresh(); await new Promise((_, reject) => loop(85_000, () => db.transaction(() => {}).catch(reject))); }],
+  ["the size of a database", /^ERR_HOLDFAST_NO_SPACE: /, async ({ fresh, inTurn, MIB }) => { const db = await fresh({ maxSizeBytes: 32 * MIB }); await inTurn(1280, (key) => db.put(key, new Uint8Array(MIB / 4))); }],
+  ["a value in a small database", VALUE, async ({ fresh, MIB }) => (await fresh({ maxSizeBytes: 32 * MIB })).put("a", new Uint8Array(40 * MIB))],
+  ["a batch in a small database", WRITES, async ({ fresh, many, text, MIB }) => (await fresh({ maxSizeBytes: 32 * MIB })).batch(many(40, (key) => ({ key, value: text(MIB) })))],
   ["ids of one call", /^RangeError: .* to 4294967296/, ({ db }) => db.allocateIds(10 * 2 ** 32)],
   ["a dataset's name", /^RangeError: .* 1024/, ({ db, many, text }) => db.dataset(many(32, () => text(255)).join("/").padEnd(10_240, "/x"))],
   ["the limit of a dataset", /^ERR_HOLDFAST_DATASET_FULL: .* limit of 10000/, async ({ db, text }) => (await db.dataset("small", { limitBytes: 10_000 })).put("a", text(100_000))],
@@ -108,6 +141,7 @@ const ROWS: readonly Row[] = [
   ["a record", VALUE, ({ posts, text, MIB }) => posts.put("a", { body: text(160 * MIB) })],
   ["an indexed value", /^ERR_HOLDFAST_NOT_INDEXABLE: .* too long/, ({ posts, text }) => posts.put("a", { name: text(10_000) })],
   ["indexed elements", /^ERR_HOLDFAST_NOT_INDEXABLE: .* more than 1000 distinct/, ({ posts, many }) => posts.put("a", { tags: many(10_000, String) })],
+  ["elements that have moved and lost unknown fields", /^ERR_HOLDFAST_RECORD_INVALID: .* too many/, async ({ fresh, many }) => { const db = await fresh(); await (await db.collection("a")).put("a", { list: many(10_000, (key) => ({ kept: key, lost: key, other: 1 })) }); const validate = () => ({ value: { list: many(10_000, () => ({})) } }); const older = await db.collection("a", { validator: { "~standard": { version: 1, validate } } }); await older.put("a", { list: many(10_000, (key) => (key.length % 2 === 0 ? { kept: key } : { lost: key })).toReversed() }); }],
   ["indexes", /^RangeError: .* at most 32 indexes/, ({ db, many }) => db.collection("other", { indexes: Object.fromEntries(many(320, (name) => [name, { fields: [name] }])) })],
   ["fields of an index", /^RangeError: .* from 1 to 16/, ({ db, many }) => db.collection("other", { indexes: { a: { fields: many(160, String) } } })],
   ["fields with each", /^RangeError: .* only one may have it/, ({ db, many }) => db.collection("other", { indexes: { a: { fields: many(10, (path) => ({ path, each: true })) } } })],
@@ -154,18 +188,27 @@ const ROWS: readonly Row[] = [
   ["a chained batch of Level", WRITES, ({ level, loop, text, MIB }) => { const batch = level.batch(); loop(320, (key) => batch.put(key, text(MIB))); return batch.write(); }],
 
   ["a value of a volume", SHORT_VALUE, async ({ volume, MIB }) => (await volume.dataset()).put("a", new Uint8Array(10 * MIB))],
+  ["a value of a small volume", /^ERR_HOLDFAST_VALUE_TOO_LONG: a value has at most 102400 bytes/, async ({ freshVolume, MIB }) => (await (await freshVolume(16 * MIB)).dataset()).put("a", new Uint8Array(MIB))],
+  ["a batch of a small volume", /^ERR_HOLDFAST_TRANSACTION_TOO_LARGE: a transaction takes at most \d{6,7} bytes/, async ({ freshVolume, many, text, MIB }) => (await (await freshVolume(16 * MIB)).dataset()).batch(many(11_000, (key) => ({ key, value: text(1000) })))],
   ["a batch of a volume's dataset", WRITES, async ({ volume, many, text }) => (await volume.dataset()).batch(many(320_000, (key) => ({ key, value: text(1000) })))],
   ["a batch of a volume's view", WRITES, async ({ volume, many, text }) => (await volume.dataset()).as().batch(many(320_000, (key) => ({ key, value: text(1000) })))],
   ["a batch of a volume", WRITES, async ({ volume, many, text }) => { const dataset = (await volume.dataset()).as(); await volume.batch(many(320_000, (key) => ({ dataset, key, value: text(1000) }))); }],
   ["a transaction of a volume", WRITES, async ({ volume, loop, text }) => (await volume.dataset()).transaction(async (tx) => loop(320_000, (key) => tx.put(key, text(1000))))],
   ["waiting writes of a volume", /^ERR_HOLDFAST_COMMIT_QUEUE_FULL: .* 67108864/, async ({ volume, many, MIB }) => { const [items, value] = [await volume.createDataset("flooded"), new Uint8Array(MIB / 2)]; await Promise.all(many(1280, () => items.put("a", value))); }],
   ["holds of a snapshot", /^ERR_HOLDFAST_SNAPSHOT_LIMIT: .* 16 holds/, async ({ volume, inTurn }) => { const items = await volume.createDataset("held"); await items.snapshot("a"); await inTurn(160, (tag) => items.hold("a", tag)); }],
+  ["temporary snapshots", /^ERR_HOLDFAST_SNAPSHOT_LIMIT: .* at most 256 snapshots/, async ({ freshVolume, inTurn, MIB }) => { const volume = await freshVolume(64 * MIB); const items = await volume.dataset(); await inTurn(256, (name) => items.snapshot(name)); const backups = new AsyncDisposableStack(); await inTurn(160, () => backups.adopt(volume.backup()[Symbol.asyncIterator](), async (chunks) => void (await chunks.return?.())).next()).finally(() => backups.disposeAsync()); }],
+  ["datasets in a backup", /^RangeError: datasets .* at most 10000 names/, async ({ freshVolume, inTurn, many, MIB }) => { const volume = await freshVolume(64 * MIB); await inTurn(10, async (round) => { await inTurn(100, (wave) => Promise.all(many(100, (name) => volume.createDataset(round + wave + name)))); for await (const chunk of volume.backup()) void chunk; }); }],
+  ["a hold's tag", /^RangeError: .* 1 to 160/, async ({ volume, text }) => (await volume.dataset()).hold("a", text(1600))],
   ["bookmarks", /^ERR_HOLDFAST_SNAPSHOT_LIMIT: .* 1024 bookmarks/, async ({ volume, inTurn }) => { const items = await volume.createDataset("marked"); await items.snapshot("a"); await inTurn(10_240, (name) => items.bookmark("a", name)); }],
   ["properties of a dataset", /^RangeError: .* at most 32 are allowed/, async ({ volume, many }) => (await volume.dataset()).setProperties({ user: Object.fromEntries(many(320, (name) => [name, "a"])) })],
   ["a property's text", /^RangeError: .* more than 1024 bytes/, async ({ volume, text }) => (await volume.dataset()).setProperties({ user: { a: text(10_240) } })],
   ["a property's name", /^RangeError: .* 1 to 128 letters/, async ({ volume, text }) => (await volume.dataset()).setProperties({ user: { [text(1280)]: "a" } })],
   ["datasets in one snapshot", /^RangeError: .* at most 10000 names/, ({ volume, many }) => volume.snapshot(many(100_000, String), "a")],
   ["locks that a caller holds", /^RangeError: .* at most 1024 locks/, ({ volume, many }) => volume.lock("a", { holding: many(10_240, () => 1n) })],
+  ["the path of a socket", /^ERR_HOLDFAST_ADDRESS_INVALID: .* a path of 1 to 107 bytes/, async ({ freshVolume, sparseOrigin, text, MIB }) => freshVolume(16 * MIB, { listen: `unix:${await sparseOrigin(0)}/${text(1070)}` })],
+  ["the drain of a fence", /^ERR_HOLDFAST_FENCE_SETUP: .* from 1 to 120/, ({ freshVolume, MIB }) => freshVolume(16 * MIB, { fence: "reservations?drain=1200" })],
+  ["connections to an NBD server", /^ERR_HOLDFAST_DEVICE_OPEN: .* connections must be 1 to 16/, async ({ openVolume, sparseOrigin }) => openVolume(`nbd+unix:///a?socket=${await sparseOrigin(0)}/socket&connections=160`)],
+  ["a key file for NBD", /^ERR_HOLDFAST_DEVICE_OPEN: .* 1 MiB/, async ({ openVolume, sparseOrigin, MIB }) => { const folder = await sparseOrigin(10 * MIB); await openVolume(`nbds+unix://a@/a?socket=${folder}/socket&tls-psk-file=${folder}/a`); }],
 
   ["a client's key", KEY, async ({ client, text }) => (await client.dataset()).put(text(10_240), "a")],
   ["a client's value", SHORT_VALUE, async ({ client, text, MIB }) => (await client.dataset()).put("a", text(10 * MIB))],
@@ -178,7 +221,7 @@ const ROWS: readonly Row[] = [
   ["bytes that a client's transaction reads", /^ERR_HOLDFAST_CLIENT_LIMIT: .* 16777216 bytes in the .* of one client/, async ({ client, volume, inTurn, MIB }) => { const own = await volume.createDataset("read"); await inTurn(20, (key) => own.put(key, new Uint8Array(MIB))); await (await client.dataset("read")).transaction((tx) => inTurn(160, (key) => tx.get(key))); }],
   ["bytes that the transactions of all clients read", /^ERR_HOLDFAST_CLIENT_LIMIT: .* 134217728 bytes in the .* of all clients/, async ({ otherClient, volume, inTurn, MIB }) => { const own = await volume.createDataset("read-by-all"); await inTurn(15, (key) => own.put(key, new Uint8Array(MIB))); const end = Promise.withResolvers<void>(); await inTurn(86, async () => { const items = await (await otherClient()).dataset("read-by-all"); await new Promise((resolve, reject) => items.transaction(async (tx) => { resolve(await inTurn(15, (key) => tx.get(key))); await end.promise; }).catch(reject)); }).finally(end.resolve); }],
   ["calls that wait in a client", /^ERR_HOLDFAST_CLIENT_LIMIT: .* 36909 waiting calls/, async ({ client, inWaves }) => { const items = await client.dataset(); await items.get("a"); await inWaves(369_090, (key) => items.get(key)); }],
-  ["sessions of a key", /^ERR_HOLDFAST_CLIENT_LIMIT: .* no more clients with the key/, ({ otherClient, inTurn }) => inTurn(40, () => otherClient("rare"))],
+  ["sessions of a key", SESSIONS, ({ otherClient, inTurn }) => inTurn(40, () => otherClient("rare"))],
   ["open scans of all clients", /^ERR_HOLDFAST_CLIENT_LIMIT: .* 176 open scans/, async ({ client, volume, many }) => { await (await volume.createDataset("scanned")).batch(many(2000, (key) => ({ key, value: "a" }))); const items = await client.dataset("scanned"); const scans = many(2560, () => items.scan()); await Promise.all(scans.map((scan) => scan.next())).finally(() => scans.map((scan) => scan.return())); }],
   ["uploads of all clients", /^ERR_HOLDFAST_CLIENT_LIMIT: .* 64 uploads/, async ({ otherClient, inTurn, loop, MIB }) => { const end = Promise.withResolvers<void>(); const stop = new AbortController(); async function* source() { yield new Uint8Array(MIB / 2); await end.promise; } await inTurn(160, async (client) => { stop.signal.throwIfAborted(); const files = await (await otherClient()).objects("uploads"); loop(4, (name) => files.put(client + name, source(), { signal: stop.signal }).catch((error: unknown) => stop.abort(error))); }).finally(end.resolve); }],
   ["a client's watches", /^ERR_HOLDFAST_CLIENT_LIMIT: .* 32 watches/, async ({ client, many }) => { const items = await client.dataset(); await Promise.all(many(320, () => items.watch().ready)); }],
@@ -186,8 +229,19 @@ const ROWS: readonly Row[] = [
   ["a client's open objects", /^ERR_HOLDFAST_CLIENT_LIMIT: .* 256/, async ({ client, many }) => { const files = await client.objects("a"); await files.put("a", new Uint8Array(1000)); await Promise.all(many(2560, () => files.open("a"))); }],
   // Each client stays below its own limit of 256.
   ["locks that all clients request", /^ERR_HOLDFAST_LOCK_TABLE_FULL: .* table is full/, async ({ volume, otherClient, many }) => { const held = await volume.lock("wanted"); const clients = await Promise.all(many(128, () => otherClient())); const stop = new AbortController(); await Promise.all(clients.flatMap((client) => many(240, () => client.lock("wanted", { signal: stop.signal })))).finally(() => { stop.abort(); return held.release(); }); }],
-  // Only twice the limit: the clients are in this process too, and each copies its batch.
-  ["bytes in the unanswered calls of all clients", /^ERR_HOLDFAST_CLIENT_LIMIT: .* 134217728 bytes in the requests of all clients/, async ({ otherClient, volume, many, MIB }) => { await volume.createDataset("crowded"); const value = new Uint8Array(MIB); const datasets = await Promise.all(many(20, async () => (await otherClient()).dataset("crowded"))); const stop = new AbortController(); await Promise.all(datasets.map((items) => items.batch(many(15, (key) => ({ key, value })), { signal: stop.signal }))).finally(() => stop.abort()); }],
+  ["a client's lease", /^RangeError: .* from 100 to 60000/, ({ connect, unusedAddress, text }) => connect(unusedAddress.replace("https:", "tls:"), { key: `a:${text(32)}`, lockLeaseMs: 600_000 })],
+
+  // The server is the first member.
+  ["members", /^ERR_HOLDFAST_OPERATION_REFUSED: the volume has 1024 members/, async ({ crowd }) => { const { run, hasAtMost } = await crowd(); await run(({ tenfold, join }) => tenfold(1024, async (number) => number === 0 || join())).finally(() => hasAtMost({ members: 1024 })); }],
+  ["sessions of a member", SESSIONS, async ({ crowd }) => { const { run, hasAtMost } = await crowd(); await run(({ tenfold, connect }) => tenfold(4096, (number) => connect(number % 40))).finally(() => hasAtMost({ sessions: 4096 })); }],
+  ["sessions of a key by default", SESSIONS, async ({ crowd }) => { const { run, hasAtMost } = await crowd(); await run(({ tenfold, connect }) => tenfold(1024, () => connect(0))).finally(() => hasAtMost({ sessions: 1024 })); }],
+  // Each member stays within its own limit of 100,000. The server's heap is full long before 1,048,576.
+  ["locks of all processes", LOCKS, async ({ crowd }) => (await crowd()).run(async ({ join, numbers }) => { for (const member of numbers(105)) { const volume = await join(); for (const wave of numbers(100)) await Promise.all(numbers(1000).map((name) => volume.lock(`${member}/${wave}/${name}`))); } })],
+  ["locks of all processes with long names", LOCKS, async ({ crowd }) => (await crowd()).run(async ({ join, numbers }) => { for (const member of numbers(105)) { const volume = await join(); for (const wave of numbers(100)) await Promise.all(numbers(1000).map((name) => volume.lock(`€${member}/${wave}/${name}`.padEnd(1022)))); } })],
+  // A member with a small heap reaches its limit for all clients first. So here the client has the small heap.
+  ["a client's open scans", /^ERR_HOLDFAST_CLIENT_LIMIT: .* 256 open scans of one client/, async ({ crowd, many }) => { const { volume, clientOfOther } = await crowd(); await (await volume.createDataset("scanned")).batch(many(2000, (key) => ({ key, value: "a" }))); const items = await (await clientOfOther()).dataset("scanned"); const scans = many(2560, () => items.scan()); await Promise.all(scans.map((scan) => scan.next())).finally(() => scans.map((scan) => scan.return())); }],
+  // Batches that the member has taken may pass its limit of waiting writes, which has its own row.
+  ["bytes in the unanswered calls of all clients", /^ERR_HOLDFAST_CLIENT_LIMIT: .* 134217728 bytes in the requests of all clients/, async ({ crowd }) => (await crowd()).run(async ({ connect, numbers, MIB }) => { const [value, witness, stop] = [new Uint8Array(MIB), await (await connect(0)).dataset(), new AbortController()]; const batches: Promise<void>[] = []; for (const group of numbers(8)) { if (stop.signal.aborted) break; const datasets = await Promise.all(numbers(11).map(async () => (await connect(0)).dataset())); batches.push(...datasets.map((items, client) => items.batch(numbers(15).map((key) => ({ key: `${group}/${client}/${key}`, value })), { signal: stop.signal }).catch((error: { code?: string }) => { if (error.code !== "ERR_HOLDFAST_COMMIT_QUEUE_FULL") stop.abort({ error, prefix: `${group}/${client}/` }); }))); } await Promise.all(batches); const { error, prefix } = stop.signal.reason; if ((await witness.count({ prefix })) === 0) throw error; })],
 
   ["owners of ephemeral items", /^RangeError: .* fewer than 65536 owners/, async ({ volume, inTurn, many }) => { const items = await volume.createDataset("owned"); const owners: AsyncDisposable[] = []; await inTurn(2560, (prefix) => { const wave = many(256, () => volume.itemOwner()); owners.push(...wave); return Promise.all(wave.map((ephemeral, index) => items.put(`${prefix}/${index}`, "a", { ephemeral }))); }).finally(() => Promise.all(owners.map((owner) => owner[Symbol.asyncDispose]()))); }],
 ];
