@@ -64,6 +64,22 @@ test("writing on Bun does not stall the program each second by a walk of its hea
   expect([await program.line(), await program.exit()]).toEqual(["[1,1]", 0]);
 });
 
+test("on Bun, whose heap has no limit, calls at once are refused before they fill the memory", async ({
+  skip,
+}) => {
+  skipWithout("bun", skip);
+  const before = "process.constrainedMemory = () => 128 * 2 ** 20;";
+  const text = `const db = await open(":memory:");
+    const outcomes = await Promise.allSettled(Array.from({ length: 30_000 }, (_, index) => db.put("k" + index, 1)));
+    const refusedCount = outcomes.filter(({ reason }) => reason?.code === "ERR_HOLDFAST_COMMIT_QUEUE_FULL").length;
+    console.log(JSON.stringify([refusedCount > 0, refusedCount + (await db.count())]));
+    await db.close();`;
+
+  const program = new Program(await newFolder(), text, { before, command: BUN, env });
+
+  expect([await program.line(), await program.exit()]).toEqual(["[true,30000]", 0]);
+});
+
 test.for(["read write net env sys", "read env sys=osUptime,hostname,cpus,uid"])(
   "a database in memory opens on Deno with the single permissions %s",
   async (names, { skip }) => {

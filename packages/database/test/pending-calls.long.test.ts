@@ -1,4 +1,6 @@
 /* Far more calls at once than a small heap could hold if all of them ran. Each call takes effect or is refused, and the process lives. */
+import { once } from "node:events";
+import { Worker } from "node:worker_threads";
 import { HOLDFAST, newFolder, Program } from "@holdfast/workplace";
 import { expect, test } from "vitest";
 
@@ -10,7 +12,12 @@ const FLOOD = `async function flood(count, call) {
   const ended = () => (leftCount -= 1) === 0 && resolve();
   const done = () => ((doneCount += 1), ended());
   const failed = (error) => (errors.add(error.code + ": " + error.message.replace(/\\d+/g, "N")), ended());
-  for (let index = 0; index < count; index += 1) call("row/" + index, index).then(done, failed);
+  for (let index = 0; index < count; index += 1)
+    try {
+      call("row/" + index, index).then(done, failed);
+    } catch (error) {
+      failed(error);
+    }
   await promise;
   return { doneCount, errors: [...errors] };
 }`;
@@ -106,6 +113,102 @@ test("200,000 puts at once do not end the process, and a close stores those that
   expect(errors).toEqual([REFUSAL]);
   expect(doneCount).toBeGreaterThan(70_000);
   expect(storedCount).toBe(doneCount);
+});
+
+test("the promises of a million refused puts do not end the process", async () => {
+  const { code, storedCount } = await outcomeOf(
+    256,
+    `const db = await open(folder);
+      const putAll = async () => await Promise.all(Array.from({ length: 1_000_000 }, (_, index) => db.put("row/" + index, 1)));
+      const { code } = await putAll().catch((error) => error);
+      await db.close();
+      console.log(JSON.stringify({ code, storedCount: await (await open(folder)).count() }));`,
+  );
+
+  expect(code).toBe("ERR_HOLDFAST_COMMIT_QUEUE_FULL");
+  expect(storedCount).toBeGreaterThan(70_000);
+});
+
+/** Fills that part of the heap with objects of the program. */
+const own = (mib: number): string =>
+  `globalThis.own = Array.from({ length: ${mib} * 128 }, (_, index) => new Array(1018).fill(index));`;
+
+test.for([
+  ["puts", "db.put(key, 1)"],
+  ["increments", "db.increment(key)"],
+  ["transactions", "db.transaction(async (tx) => tx.put(key, (await tx.get(key)) ?? 1))"],
+  ["calls of getMany", "db.getMany(Array.from({ length: 10 }, (_, part) => key + part))"],
+] as const)("30,000 %s at once do not end a program that holds most of its heap", async ([, call]) => {
+  const { doneCount, errors } = await outcomeOf(
+    256,
+    `${ROWS}
+    ${own(180)}
+    console.log(JSON.stringify(await flood(30_000, (key) => ${call})));`,
+  );
+
+  expect(errors).toEqual([REFUSAL]);
+  expect(doneCount).toBeGreaterThan(1000);
+});
+
+test("a loop of puts does not end a program that keeps more and more beside them", async () => {
+  const { errors } = await outcomeOf(
+    256,
+    `const db = await open(folder);
+    const kept = [];
+    const put = (key, index) => (index < 18_000 && kept.push(new Array(1018).fill(index)), db.put(key, 1));
+    console.log(JSON.stringify(await flood(80_000, put)));`,
+  );
+
+  expect(errors).toEqual([REFUSAL]);
+});
+
+test("the garbage of a program gets no call refused", async () => {
+  const outcome = await outcomeOf(
+    256,
+    `const db = await open(folder);
+    ${own(200)}
+    await db.put("a", 1);
+    globalThis.own = undefined;
+    console.log(JSON.stringify(await flood(40_000, (key) => db.put(key, 1))));`,
+  );
+
+  expect(outcome).toEqual({ doneCount: 40_000, errors: [] });
+});
+
+test("calls are not refused for good, although none ends, when the program has freed its heap", async () => {
+  const outcome = await outcomeOf(
+    256,
+    `const db = await open(folder);
+    await db.lock("a");
+    ${own(190)}
+    let refusal;
+    for (let count = 0; count < 9000; count += 1) db.lock("a").catch((error) => (refusal ??= error.code));
+    await new Promise((resolve) => setImmediate(resolve));
+    globalThis.own = undefined;
+    while (await db.put("a", 1).catch(() => true)) await new Promise((resolve) => setTimeout(resolve, 10));
+    console.log(JSON.stringify({ refusal, stored: await db.get("a") }));
+    process.exit(0);`,
+  );
+
+  expect(outcome).toEqual({ refusal: "ERR_HOLDFAST_COMMIT_QUEUE_FULL", stored: 1 });
+});
+
+test("puts at once do not end a worker thread that holds most of its heap", async () => {
+  const text = `${FLOOD}
+    const { parentPort, workerData } = await import("node:worker_threads");
+    const db = await (await import(${JSON.stringify(HOLDFAST)})).open(workerData);
+    ${own(180)}
+    parentPort.postMessage(await flood(30_000, (key) => db.put(key, 1)));
+    await db.close();`;
+  const worker = new Worker(new URL(`data:text/javascript,${encodeURIComponent(text)}`), {
+    workerData: await newFolder(),
+    resourceLimits: { maxOldGenerationSizeMb: 256 },
+    execArgv: [],
+  });
+
+  const [[outcome], [code]] = await Promise.all([once(worker, "message"), once(worker, "exit")]);
+
+  expect([outcome.errors, code]).toEqual([[REFUSAL], 0]);
 });
 
 const VOLUME = `const { connect, makeClientKey, makeVolume, openVolume } = await import(${JSON.stringify(HOLDFAST)});

@@ -1,5 +1,5 @@
 /*
- * Bounds the dead buffers and long strings of a thread while memory is short.
+ * Makes V8 collect garbage, above all to bound the dead buffers and long strings of a thread while memory is short.
  *
  * V8 starts a full collection only when buffers have grown by 64 MiB or more, in each thread and whatever the container's limit. Four processes
  * would fill half a gigabyte that way.
@@ -28,17 +28,24 @@ export function limitGarbage(bytesMax: number): void {
   // A garbage collection takes longer on a larger heap, so the threshold for starting one is at least a quarter of the
   // heap.
   if (usedBytes - leastBytes < Math.max(bytesMax, heapBytes / 4)) return;
-  startCollection();
+  pressWith(V8_GROWTH_BYTES);
   leastBytes = Infinity;
+}
+
+/** Collects all garbage before it returns. The first collection may only finish one that has already marked dead objects as alive. */
+export function collectGarbage(): void {
+  const { heap_size_limit: limitBytes } = getHeapStatistics();
+  pressWith(limitBytes);
+  pressWith(limitBytes);
 }
 
 /**
  * Node.js has no call for a collection, and changing a flag of V8 can end the process. So this allocates a buffer that is large enough
- * to make V8 collect. The pages of that buffer are never touched, and take no memory.
+ * to make V8 collect: in steps, or at once if it exceeds half of the heap's limit. Its pages are never touched, and take no memory.
  */
-function startCollection(): void {
+function pressWith(sizeBytes: number): void {
   try {
-    void new ArrayBuffer(V8_GROWTH_BYTES);
+    void new ArrayBuffer(sizeBytes);
   } catch (error) {
     // The allocation may fail if the address space is limited. That is harmless, because V8 collects all garbage before
     // it gives up.

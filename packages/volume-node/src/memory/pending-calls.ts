@@ -2,14 +2,13 @@
  * Keeps the pending calls of this thread within its JavaScript heap, because an exhausted heap ends the process.
  *
  * A call that runs takes up to 20 KB, and one that waits for its turn 2 to 4 KB. So only some reads and commits of a database run at once.
- * Each call is charged for what it takes, and past a part of the heap the program's new calls are refused. Steps of accepted calls never are.
- *
- * The charges decide, because the size of the heap includes garbage. That size only excuses charges that prove too high.
+ * Each call is charged for what it takes. Past a part of the heap that the program leaves, its new calls are refused. Steps of accepted
+ * calls never are.
  */
-import { getHeapSpaceStatistics } from "node:v8";
-import { KIB, MIB } from "@holdfast/environment/internal";
+import { MIB } from "@holdfast/environment/internal";
 import { CommitQueueFullError } from "@holdfast/item-store/internal";
 import { memoryBudget } from "./budget.ts";
+import { HeapRoom } from "./heap-room.ts";
 
 /** The heap that a pending call takes, without its texts. Measured on Node.js 26. */
 export const HEAP_BYTES = {
@@ -27,13 +26,9 @@ export const HEAP_BYTES = {
   running: 8000,
   /** A write that begins at once, since it may wait for the program: for its function or its stream. */
   runningWrite: 20_000,
+  /** The promise of a refused call and its handlers, until the loop that made it ends. */
+  refused: 400,
 } as const;
-
-/** The part of the heap for pending calls. The rest is for the calls that run, the promises of refused ones, and the program. */
-const PENDING_SHARE = 5 / 8;
-
-/** No call is refused while less than this part of the heap is in use. */
-const USED_SHARE_MIN = 1 / 2;
 
 /** The heap is looked at again when the charges have changed by this much. */
 const REVIEW_BYTES = MIB;
@@ -41,8 +36,8 @@ const REVIEW_BYTES = MIB;
 /** A prime, so that the sample does not keep to one step of a loop. */
 const SAMPLE_CALLS = 31;
 
-/** One read and one commit may run for each such part of the heap, so that together they take a sixteenth. */
-const HEAP_BYTES_PER_RUNNING_CALL = 512 * KIB;
+/** One read and one commit may run for each such part of the heap, so that together they take a sixty-fourth. */
+const HEAP_BYTES_PER_RUNNING_CALL = 2 * MIB;
 
 /** How many reads of one database may run at once, and how many commits. */
 export function runningCallsMax(): number {
@@ -57,26 +52,51 @@ interface Refusal {
   readonly rejected: Promise<never>;
 }
 
+/** The refusals of one loop of calls. */
+interface Refusing {
+  readonly maxBytes: number;
+  /** Calls of one name share an error, since an error takes more than a pending write. */
+  readonly refusals: Map<string, Refusal>;
+  readonly promises: Promise<never>[];
+  refusedCount: number;
+}
+
 class PendingCalls {
   /** The sum of the charges. Calls change it directly, which keeps functions off their path. */
   heapBytes = 0;
   /** Up to this sum, a call need not ask for its {@link refusal}. */
-  readonly fewBytes: number = 8 * MIB;
+  readonly fewBytes: number = 4 * MIB;
   #reviewedBytes = 0;
   #unsampledCount = 0;
-  /** Present while calls are refused. Those of one name share an error, since an error takes more than a pending write. */
-  #refusing: { readonly maxBytes: number; readonly refusals: Map<string, Refusal> } | undefined;
+  readonly #room: HeapRoom = new HeapRoom();
+  #refusing: Refusing | undefined;
 
-  /** The outcome of a new call of the program, if the heap has no room for it. */
+  /**
+   * The outcome of a new call of the program, if the heap has no room for it.
+   * @throws its error instead, once the heap has no room for the promises of refused calls either. That ends the program's loop.
+   */
   refusal(call: string, annotate?: Annotate): Promise<never> | undefined {
+    const refusing = this.#refusingNow();
+    if (refusing === undefined) return undefined;
+    const { error, rejected } = this.#refusalOf(refusing, call, annotate);
+    refusing.refusedCount += 1;
+    if (refusing.refusedCount * HEAP_BYTES.refused > refusing.maxBytes / 2) {
+      // The loop may have meant to await these, and now learns of their error by the exception.
+      const handle = (): unknown => error;
+      for (const promise of refusing.promises.splice(0)) promise.catch(handle);
+      throw error;
+    }
     // Each call gets its own promise, so that an unhandled refusal is reported as one. It rejects only in a microtask,
     // when it usually has a handler, so that Node.js need not track it.
-    return this.#refusalOf(call, annotate)?.rejected.then();
+    const promise = rejected.then();
+    refusing.promises.push(promise);
+    return promise;
   }
 
   /** The error of that refusal. */
   errorOf(call: string, annotate?: Annotate): unknown {
-    return this.#refusalOf(call, annotate)?.error;
+    const refusing = this.#refusingNow();
+    return refusing && this.#refusalOf(refusing, call, annotate).error;
   }
 
   /**
@@ -94,43 +114,33 @@ class PendingCalls {
     return outcome.finally(() => void (this.heapBytes -= heapBytes));
   }
 
-  #refusalOf(call: string, annotate: Annotate | undefined): Refusal | undefined {
-    if (this.heapBytes <= this.fewBytes) return undefined;
-    if (Math.abs(this.heapBytes - this.#reviewedBytes) >= REVIEW_BYTES) this.#review();
-    if (this.#refusing === undefined) return undefined;
-    const { maxBytes, refusals } = this.#refusing;
-    if (!refusals.has(call)) {
-      const full = new CommitQueueFullError(this.heapBytes, maxBytes, "heap");
-      const error = annotate?.(call, full) ?? full;
-      const rejected = Promise.reject(error);
-      void Promise.allSettled([rejected]);
-      refusals.set(call, { error, rejected });
-    }
-    return refusals.get(call);
+  #refusalOf({ maxBytes, refusals }: Refusing, call: string, annotate: Annotate | undefined): Refusal {
+    const known = refusals.get(call);
+    if (known !== undefined) return known;
+    const full = new CommitQueueFullError(this.heapBytes, maxBytes, "heap");
+    const error = annotate?.(call, full) ?? full;
+    const refusal = { error, rejected: Promise.reject(error) };
+    void Promise.allSettled([refusal.rejected]);
+    refusals.set(call, refusal);
+    return refusal;
   }
 
-  #review(): void {
+  #refusingNow(): Refusing | undefined {
+    if (this.heapBytes <= this.fewBytes) return undefined;
+    if (this.#refusing !== undefined || Math.abs(this.heapBytes - this.#reviewedBytes) < REVIEW_BYTES)
+      return this.#refusing;
     this.#reviewedBytes = this.heapBytes;
-    const heap = heapNow();
-    const maxBytes = Math.floor(PENDING_SHARE * heap.limitBytes);
-    const isFull = this.heapBytes > maxBytes && heap.usedBytes > USED_SHARE_MIN * heap.limitBytes;
-    this.#refusing = isFull ? { maxBytes, refusals: new Map() } : undefined;
+    const roomBytes = this.#room.exceededBytes(this.heapBytes);
+    if (roomBytes === undefined) return undefined;
+    // The program may free memory while no call ends, so the verdict holds only for the loop that met it.
+    void Promise.resolve().then(() => {
+      this.#refusing = undefined;
+      this.#reviewedBytes = 0;
+    });
+    const maxBytes = Math.max(roomBytes, this.fewBytes);
+    return (this.#refusing = { maxBytes, refusals: new Map(), promises: [], refusedCount: 0 });
   }
 }
 
 /** The pending calls of this thread. */
 export const pendingCalls: PendingCalls = new PendingCalls();
-
-/** The limit is that for lasting objects, which `--max-old-space-size` sets. Bun has none, and Deno does not tell the details. */
-function heapNow(): { readonly limitBytes: number; readonly usedBytes: number } {
-  if ("bun" in process.versions) return { limitBytes: Infinity, usedBytes: 0 };
-  const heap = { limitBytes: memoryBudget().heapBytes, usedBytes: 0 };
-  if ("deno" in process.versions) return { ...heap, usedBytes: Infinity };
-  for (const space of getHeapSpaceStatistics()) {
-    heap.usedBytes += space.space_used_size;
-    // V8's limit includes three times the capacity for young objects. Many pending calls bring that to its maximum.
-    if (space.space_name === "new_space")
-      heap.limitBytes -= 3 * (space.space_used_size + space.space_available_size);
-  }
-  return heap;
-}
