@@ -73,6 +73,8 @@ export async function startCrowd(module, folder) {
       for (const client of clients) await client.close();
       child.kill("SIGKILL");
       await ended;
+      // Revoking the keys ends their sessions at once. `close` alone would give the dead clients time to leave.
+      await service.setClients([]);
       await service.close();
       await volume.close();
       await rm(folder, { recursive: true });
