@@ -142,7 +142,8 @@ export class HttpExchange {
   }
 }
 
-function hangUpOf(socket: Socket): AbortSignal {
+/** Aborts when the connection closes. */
+export function hangUpOf(socket: Socket): AbortSignal {
   const known = hangUps.get(socket);
   if (known !== undefined) return known;
   const closing = new AbortController();

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { createServer, type RequestListener, type ServerResponse } from "node:http";
 import { type AddressInfo, type Socket, Server as TcpServer } from "node:net";
 import { type Logger, TransportError } from "@holdfast/environment";
-import { clearTimeout, setTimeout } from "@holdfast/environment/real-time";
+import { clearTimeout, monotonicMs, setTimeout } from "@holdfast/environment/real-time";
 
 /** Where to listen. Port 0 is any free port. */
 export interface HttpAddress {
@@ -21,6 +21,9 @@ export interface Listener {
 
 /** Each one takes a file descriptor, and the member needs some too. */
 const CONNECTIONS_MAX = 16_384;
+
+/** Between two warnings about refused connections, which may come by the thousand. */
+const WARNING_PAUSE_MS = 60_000;
 
 /** For the arrival of a whole request. */
 const REQUEST_MS = 30_000;
@@ -63,6 +66,15 @@ export async function listenHttp(
     },
   );
   server.maxConnections = CONNECTIONS_MAX;
+  let warnedMs = -Infinity;
+  server.on("drop", () => {
+    if (monotonicMs() < warnedMs + WARNING_PAUSE_MS) return;
+    warnedMs = monotonicMs();
+    log.warn(
+      { event: "http.accept-failed" },
+      `new connections are closed, because this server accepts at most ${CONNECTIONS_MAX} connections`,
+    );
+  });
   // The handler limits its own waits. This ends silent connections before a request and after the last write.
   server.setTimeout(IDLE_MS, (socket) => {
     if (connections.get(socket)?.writableEnded !== false) socket.destroy();

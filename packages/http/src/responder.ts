@@ -12,6 +12,7 @@ import { prefersJson } from "./content-type.ts";
 import { HttpExchange, type Patience } from "./exchange.ts";
 import { checkHost } from "./host-check.ts";
 import { originHeadersOf, HttpRefusal, refusalFor } from "./refusal.ts";
+import { RequestRoom } from "./request-room.ts";
 import { targetOf } from "./request-target.ts";
 import { type RouteOptions, HttpRouter } from "./router.ts";
 import type { StoreSource } from "./served-stores.ts";
@@ -39,6 +40,7 @@ export class Responder {
   readonly #requestsMax: number;
   readonly #patience: Patience;
   readonly #log: Logger;
+  readonly #room: RequestRoom = new RequestRoom();
   #requestsCount = 0;
 
   constructor(source: StoreSource, options: ObjectHandlerOptions) {
@@ -58,6 +60,8 @@ export class Responder {
   }
 
   async respond(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    // Node.js still delivers the pipelined requests that it has read from a closed connection.
+    if (request.socket.destroyed) return;
     const startMs = monotonicMs();
     // A query may hold a client's token.
     const facts = { method: request.method, path: request.url?.split("?", 1)[0] };
@@ -67,6 +71,7 @@ export class Responder {
     });
     this.#requestsCount += 1;
     try {
+      this.#room.enter(request, response);
       await this.#admit(exchange);
     } catch (thrown) {
       const error: unknown = exchange.signal.aborted ? exchange.signal.reason : thrown;
