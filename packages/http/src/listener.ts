@@ -71,8 +71,8 @@ export async function listenHttp(
     if (monotonicMs() < warnedMs + WARNING_PAUSE_MS) return;
     warnedMs = monotonicMs();
     log.warn(
-      { event: "http.accept-failed" },
-      `new connections are closed, because this server accepts at most ${CONNECTIONS_MAX} connections`,
+      { event: "http.accept-failed", connectionsMax: CONNECTIONS_MAX },
+      "new connections are closed, because the server has reached its limit",
     );
   });
   // The handler limits its own waits. This ends silent connections before a request and after the last write.
