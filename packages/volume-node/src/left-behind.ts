@@ -20,7 +20,7 @@ const LISTED_AT_ONCE = 16;
 
 const GONE: ReadonlySet<string> = new Set(["ERR_HOLDFAST_DATASET_UNKNOWN", "ERR_HOLDFAST_DATASET_DESTROYED"]);
 
-/** Counts the snapshots of all datasets, except ephemeral ones. */
+/** Counts the snapshots of all datasets, except ephemeral ones. It opens each dataset, so call it once the backup has accepted their number. */
 export async function countSnapshots(
   volume: Pick<MemberCalls, "dataset" | "datasets">,
   signal: AbortSignal | undefined,

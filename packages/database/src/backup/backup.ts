@@ -118,16 +118,17 @@ async function save(
   { path, source }: Pick<WholeFile, "path" | "source">,
   { force, ...options }: SaveOptions,
 ): Promise<SavedBackup> {
-  const seen: { info?: BackupInfo } = {};
-  const leftSnapshotsCount = await countSnapshots(volume.member, options.signal);
+  const seen: { info?: BackupInfo; snapshotsCount?: number } = {};
   let sizeBytes = 0;
   await writeWholeFile({ path, mode: OWNER_MODE, replaces: force === true, source }, async (write) => {
     for await (const chunk of volume.backup({ ...options, onBegin: (info) => (seen.info = info) })) {
+      seen.snapshotsCount ??= await countSnapshots(volume.member, options.signal);
       await write(chunk);
       sizeBytes += chunk.length;
     }
   });
-  invariant(seen.info !== undefined, "a whole backup has begun");
+  invariant(seen.info !== undefined && seen.snapshotsCount !== undefined, "a whole backup has begun");
+  const leftSnapshotsCount = seen.snapshotsCount;
   const { createdMs, datasetsCount, storesCount, objectsCount } = seen.info;
   return { path, sizeBytes, createdMs, datasetsCount, storesCount, objectsCount, leftSnapshotsCount };
 }

@@ -6,6 +6,7 @@ import { checkLive } from "@holdfast/environment/internal";
 import {
   type Dataset,
   type DatasetInfo,
+  SNAPSHOT_DATASETS_MAX,
   type SnapshotInfo,
   temporarySnapshotName,
 } from "@holdfast/item-store/internal";
@@ -78,6 +79,11 @@ export class VolumeMoment {
     this.#keep = keep;
     this.#name = temporarySnapshotName("backup", member.rid, keep.number);
     const before = await member.datasetInfos({ signal });
+    // The snapshot would refuse them too, but only after each has been opened.
+    if (before.length > SNAPSHOT_DATASETS_MAX)
+      throw new RangeError(
+        `a backup covers at most ${SNAPSHOT_DATASETS_MAX} datasets, and this volume has ${before.length}`,
+      );
     const names = before.map(({ name }) => name);
     for (const name of names) this.#datasets.push(await member.dataset(name, { signal }));
     await keep.begin();

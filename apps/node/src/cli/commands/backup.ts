@@ -163,8 +163,11 @@ async function saveFrom(
   const [, transfer] = await useAndLeave(access, isJson, () =>
     withByteProgress("backup", command, (onProgress) => {
       async function* chunks(signal: AbortSignal): AsyncGenerator<Uint8Array> {
-        if (onDamage === undefined) seen.snapshotsCount = await countSnapshots(volume, signal);
-        yield* volume.backup({ signal, onProgress, onDamage, onBegin: (info) => (seen.info = info) });
+        const onBegin = (info: BackupInfo): void => void (seen.info = info);
+        for await (const chunk of volume.backup({ signal, onProgress, onDamage, onBegin })) {
+          if (onDamage === undefined) seen.snapshotsCount ??= await countSnapshots(volume, signal);
+          yield chunk;
+        }
         seen.isWhole = true;
       }
       return access.whileServed(async (signal) => await output(await started(chunks(signal)), signal));
