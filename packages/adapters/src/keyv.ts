@@ -5,8 +5,9 @@
  * no `capabilities`.
  */
 import { EventEmitter } from "node:events";
+import { types } from "node:util";
 import { checkText, numberIn, type OptionChecks } from "@holdfast/environment/internal";
-import { checkAwaited } from "@holdfast/item-store/internal";
+import { checkAwaited, LONG_VALUE_BYTES_MAX, ValueTooLongError } from "@holdfast/item-store/internal";
 import { Keyv } from "keyv";
 import type { ItemLifetimeOptions, Transaction } from "@holdfast/database";
 import { checkLimit, type AdapterItems } from "@holdfast/database/internal";
@@ -259,6 +260,11 @@ class OrderedStore extends KeyvHoldfast {
     Object.assign(this, { setMany: undefined });
   }
 
+  /** Keyv emits only the errors of its store, so `createKeyv` passes a refusal here in place of the serialized entry. */
+  override set(key: string, value: unknown, ttl?: number): Promise<boolean> {
+    return value instanceof ValueTooLongError ? Promise.reject(value) : super.set(key, value, ttl);
+  }
+
   override get<Value>(key: string): Promise<Value | undefined> {
     return Promise.resolve().then(() => super.get<Value>(key));
   }
@@ -322,11 +328,32 @@ export function createKeyv(
   if (serialize !== undefined)
     keyv.serialize = (entry) => {
       checkAwaited("value", entry.value);
-      return serialize(entry);
+      // An entry far above the limit is refused before its copy fills the heap.
+      const bytes = leastBytesOf(entry.value);
+      if (bytes <= LONG_VALUE_BYTES_MAX) return serialize(entry);
+      // Keyv passes the result to the store without looking at it.
+      return new ValueTooLongError(
+        bytes,
+        LONG_VALUE_BYTES_MAX,
+        "this part of the entry",
+      ) as unknown as string;
     };
   // Keyv 5 provides `iterator` only for the stores that it knows by name.
   keyv.iterator ??= keyv.generateIterator((name?: string) => store.iterator(name));
   return keyv;
+}
+
+/** A lower bound for the length of a serialized value. It stops counting above the limit for values. */
+function leastBytesOf(value: unknown): number {
+  if (typeof value === "string" || types.isTypedArray(value)) return value.length;
+  if (typeof value !== "object" || value === null || "toJSON" in value)
+    return typeof value === "number" ? 1 : 0;
+  let bytes = 1;
+  for (const part of Array.isArray(value) ? value : Object.values(value)) {
+    bytes += leastBytesOf(part);
+    if (bytes > LONG_VALUE_BYTES_MAX) break;
+  }
+  return bytes;
 }
 
 /** Deletes an entry. True if there was one. */

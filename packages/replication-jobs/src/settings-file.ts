@@ -1,10 +1,21 @@
 /*
  * A settings file in YAML. Every error is reported with its line and column. Unknown fields are errors.
  */
+import { getHeapStatistics } from "node:v8";
 import { messageOf } from "@holdfast/environment/internal";
 import { decodeSource, withNewlines } from "@holdfast/records/source-text";
 import { FileError, UsageError } from "@holdfast/text";
-import { isMap, isScalar, LineCounter, type Node, type Pair, parseDocument, visit, type YAMLMap } from "yaml";
+import {
+  isMap,
+  isScalar,
+  Lexer,
+  LineCounter,
+  type Node,
+  type Pair,
+  parseDocument,
+  visit,
+  type YAMLMap,
+} from "yaml";
 import { readSmallFile } from "./small-file.ts";
 
 /** A field: its name and its value, each with its place. */
@@ -15,6 +26,9 @@ export type Fields = ReadonlyMap<string, FieldPair>;
 
 /** Room for thousands of jobs or clients. */
 const SETTINGS_BYTES_MAX = 1024 * 1024;
+
+/** The parser keeps several objects for each token, so a dense file within that size can fill a small heap. */
+const HEAP_BYTES_PER_TOKEN = 768;
 
 /**
  * The text of a file; editors of Windows write UTF-16, and byte order marks.
@@ -48,6 +62,7 @@ export class SettingsFile {
   /** @throws UsageError if the text is not YAML. */
   constructor(path: string, text: string) {
     this.#path = path;
+    checkTokens(path, text);
     this.#document = parseDocument(text, {
       lineCounter: this.#lines,
       prettyErrors: false,
@@ -113,6 +128,14 @@ export class SettingsFile {
       seen.add(name);
     }
   }
+}
+
+function checkTokens(path: string, text: string): void {
+  const tokensMax = Math.floor(getHeapStatistics().heap_size_limit / HEAP_BYTES_PER_TOKEN);
+  if (new Lexer().lex(text).drop(tokensMax).next().done !== true)
+    throw new UsageError(
+      `${path} has more than ${tokensMax} words and signs, too many for this JavaScript heap: is it the right file?`,
+    );
 }
 
 /** Text pasted from a web page or a chat has these characters, and the parser's message does not point to them. */
