@@ -97,6 +97,16 @@ test("Retry-After holds back every request to the origin, and readers learn it",
   expect(rig.replies.get(other)?.cause?.message).toContain("ends in 6 s");
 });
 
+test("a Retry-After of 100 minutes pauses the origin for 10", () => {
+  const rig = new Rig(1n);
+  rig.want(1n);
+  rig.fail("unavailable", rig.last, 6_000_000);
+  rig.advance(599_000);
+  rig.want(1n);
+  rig.untilGranted();
+  expect(rig.now).toBe(600_000);
+});
+
 test("a permanent error fails the readers of that object only", () => {
   const rig = new Rig(1n);
   rig.want(1n, { object: 2 });

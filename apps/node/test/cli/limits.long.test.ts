@@ -1,13 +1,17 @@
-/* Each limit of the command, passed ten times over under a heap of 256 MiB. `packages/database/test/limits.long.test.ts` has those of the library. */
+/* Each limit of the command, passed ten times over under a heap of 256 MiB. `packages/database/test/limits.long.test.ts` has those of the library, and `serving-limits.long.test.ts` those of serving. */
 import { once } from "node:events";
 import { writeFile } from "node:fs/promises";
-import { connect, type Socket } from "node:net";
+import { type AddressInfo, createServer } from "node:net";
 import { gzipSync } from "node:zlib";
-import { MemberProcess, useWorkplace } from "@holdfast/workplace";
-import { expect, onTestFinished, test } from "vitest";
+import { makeClientKey, type openVolume as OpenVolume } from "@holdfast/volume-node";
+import { HOLDFAST, useWorkplace } from "@holdfast/workplace";
+import { timeOptions } from "@holdfast/workplace/times";
+import { expect, test } from "vitest";
 
 const workplace = useWorkplace();
 const SMALL_HEAP = { env: { NODE_OPTIONS: "--max-old-space-size=256" }, isNewProcess: true } as const;
+
+const MIB = 1024 * 1024;
 
 /** The limit under this heap. */
 const RECORD = /has more than 36909875 characters, the limit for a record/;
@@ -56,6 +60,15 @@ test.for(IMPORTS)("import: %s", async ([limit, refusal, file, content, flags]) =
 // oxfmt-ignore
 const COMMANDS: readonly (readonly [limit: string, refusal: RegExp, words: (folder: string) => string[]])[] = [
   ["keys of del", /8192/, (folder) => ["del", folder, ...many(81_920)]],
+  ["--wait", /--wait .* 86400/, (folder) => ["get", folder, "a", "--wait", "864000"]],
+  ["--lease", /--lease .* 600/, (folder) => ["lock", folder, "a", "--lease", "6000", "--", "true"]],
+  ["--every of status", /--every .* 60/, (folder) => ["status", folder, "--watch", "--every", "600"]],
+  ["--hosts", /--hosts .* 16/, (folder) => ["doctor", folder, "--hosts", "160"]],
+  ["--wait of doctor", /--wait .* 3600/, (folder) => ["doctor", folder, "--wait", "36000"]],
+  ["--votes of mkfs", /--votes .* 64/, (folder) => ["mkfs", `${folder}.hf`, "--size", "16M", "--votes", "640"]],
+  ["--votes of tune", /--votes .* 64/, (folder) => ["tune", folder, "--votes", "640"]],
+  ["--timing", /--timing.* 1000/, (folder) => ["run", folder, "--timing", "10000"]],
+  ["--requests", /--requests .* 16000/, (folder) => ["serve", folder, "files", "--http", "0", "--requests", "160000"]],
   ["a label", /64 bytes/, (folder) => ["mkfs", `${folder}.hf`, "--size", "16M", "--label", "x".repeat(640)]],
 ];
 
@@ -63,6 +76,59 @@ test.for(COMMANDS)("%s", async ([limit, refusal, words]) => {
   const result = await workplace.run(words(workplace.path(limit)), SMALL_HEAP);
 
   expect(result).toMatchObject({ code: 2, stderr: expect.stringMatching(refusal) });
+});
+
+const SETTINGS = /has more than 1 MiB, the limit for a file of settings/;
+
+/** What a command gets: a file, a database, and an address of this process at which nothing answers. */
+type Words = (file: string, folder: string, address: string) => string[];
+
+// oxfmt-ignore
+const FILES: readonly (readonly [limit: string, refusal: RegExp, code: number, content: () => string, words: Words])[] = [
+  ["a file of jobs", SETTINGS, 2, () => "a".repeat(10 * MIB), (file) => ["replicate", "check", file]],
+  ["a file of replication clients", SETTINGS, 2, () => "a".repeat(10 * MIB), (file) => ["replicate", "serve", file]],
+  ["a file of clients", SETTINGS, 2, () => "a".repeat(10 * MIB), (file) => ["client", "list", file]],
+  ["a dense file of jobs does not exhaust the heap", /too many for this JavaScript heap/, 2, () => `jobs: [${"1,".repeat(500_000)}]`, (file) => ["replicate", "check", file]],
+  ["a key file", /has 40960 bytes, but a key must have 16 to 4096/, 2, () => "a".repeat(40_960), (file, folder, address) => ["replicate", folder, `tls://ada@${address}/a`, "--key-file", file]],
+  ["--lease of a client", /from 100 to 60000, not 600000/, 2, () => makeClientKey("ada"), (_file, _folder, address) => ["--connect", `tls://${address}`, "lock", "a", "--lease", "600", "--", "true"]],
+  ["--wait of a client", /no member gave a session within 1 s/, 4, () => makeClientKey("ada"), (_file, _folder, address) => ["--connect", `tls://${address}`, "get", "a", "--wait", "1"]],
+  ["--hook-timeout", /hook did not end within 1 s \(hook-timeout\)/, 1, () => "", (_file, folder) => ["replicate", folder, `${folder}.hf`, "--snapshot", "--before-snapshot", "sleep 600", "--hook-timeout", "1s"]],
+  ["--stall", /made no progress for 1 s/, 4, () => "#!/bin/sh\nexec sleep 600\n", (file, folder) => ["replicate", folder, "ssh://localhost/a.hf", "--ssh", file, "--stall", "1s", "--attempts", "1"]],
+];
+
+// Some rows need a POSIX shell.
+test.skipIf(process.platform === "win32").for(FILES)("%s", async ([limit, refusal, code, content, words]) => {
+  const folder = workplace.path(limit.replaceAll(" ", "-"));
+  const file = `${folder}.txt`;
+  await workplace.succeed(["init", folder]);
+  await writeFile(file, content(), { mode: 0o700 });
+  await using silent = createServer((socket) => socket.on("error", () => socket.destroy()).resume());
+  await once(silent.listen(0, "127.0.0.1"), "listening");
+  const address = `127.0.0.1:${(silent.address() as AddressInfo).port}`;
+  const env = { ...SMALL_HEAP.env, HOLDFAST_KEY_FILE: file, XDG_STATE_HOME: workplace.path("state") };
+
+  const result = await workplace.run(words(file, folder, address), { ...SMALL_HEAP, env });
+
+  expect(result).toMatchObject({ code, stderr: expect.stringMatching(refusal) });
+  expect(await workplace.succeed(["count", folder])).toBe("0\n");
+});
+
+// Only just above the limit: ten times as many datasets take a minute to create.
+test("a backup of too many datasets is refused before it opens them", async () => {
+  const url = await workplace.volume("many");
+  const { openVolume }: { readonly openVolume: typeof OpenVolume } = await import(HOLDFAST);
+  {
+    await using volume = await openVolume(url, timeOptions());
+    for (const wave of many(20))
+      await Promise.all(many(501).map((name) => volume.createDataset(wave + name)));
+  }
+
+  const result = await workplace.run(["backup", url, workplace.path("many.backup")], SMALL_HEAP);
+
+  expect(result).toMatchObject({
+    code: 2,
+    stderr: expect.stringMatching(/a backup covers at most 10000 datasets/),
+  });
 });
 
 test("columns of an exported table", async () => {
@@ -87,51 +153,9 @@ const NBD_URLS: readonly (readonly [limit: string, refusal: RegExp, url: (socket
 
 test.for(NBD_URLS)("NBD: %s", async ([_limit, refusal, url]) => {
   const file = workplace.path("keys.psk");
-  await writeFile(file, Buffer.alloc(10 * 1024 * 1024, "ada:00\n"), { mode: 0o600 });
+  await writeFile(file, Buffer.alloc(10 * MIB, "ada:00\n"), { mode: 0o600 });
 
   const result = await workplace.run(["status", url(workplace.path("nbd.sock"), file)], SMALL_HEAP);
 
   expect(result).toMatchObject({ code: 1, stderr: expect.stringMatching(refusal) });
-});
-
-/** The first line of the server's response; empty if it closes the connection instead. */
-function statusLineOf(socket: Socket): Promise<string> {
-  return new Promise((resolve) => {
-    socket.once("data", (data) => resolve(String(data).split("\r\n", 1).join("")));
-    socket.on("error", () => resolve("")).once("close", () => resolve(""));
-    socket.write("HEAD /files/a HTTP/1.1\r\nHost: localhost\r\n\r\n");
-  });
-}
-
-// One address has too few ports for ten times the limit, and other systems have too few for the limit itself.
-test.runIf(process.platform === "linux")("connections to the HTTP server", async () => {
-  const volume = await workplace.volume("served");
-  await workplace.succeed(["object", "put", volume, "files", "a"], { input: "a" });
-  const words = ["serve", volume, "files", "--http", "0", "--json"];
-  const server = new MemberProcess(workplace.spawn(words, SMALL_HEAP));
-  const port = Number(new URL(Reflect.get(await server.started, "url")).port);
-  const sockets: Socket[] = [];
-  // A reset leaves no port in TIME_WAIT.
-  onTestFinished(() => {
-    for (const socket of sockets) if (!socket.destroyed) socket.resetAndDestroy();
-  });
-  const dial = async (): Promise<Socket> => {
-    const socket = connect(port, "127.0.0.1")
-      .on("error", () => {})
-      .resume();
-    sockets.push(socket);
-    await once(socket, "connect");
-    return socket;
-  };
-  // The server accepts in order, so the response on a wave's last connection shows that it has accepted them all.
-  for (let wave = 0; wave < 16; wave += 1) {
-    await Promise.all(many(1023).map(dial));
-    expect(await statusLineOf(await dial())).toBe("HTTP/1.1 200 OK");
-  }
-
-  // On a slow machine the server has ended idle connections by now, and further ones take their places.
-  while ((await statusLineOf(await dial())) !== "")
-    expect(sockets.filter((socket) => !socket.destroyed).length).toBeLessThanOrEqual(16_384);
-
-  expect(await statusLineOf(sockets.at(-2) as Socket)).toBe("HTTP/1.1 200 OK");
 });

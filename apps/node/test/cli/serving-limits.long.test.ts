@@ -2,6 +2,7 @@
 import { connect, type Socket } from "node:net";
 import type { Origin } from "@holdfast/environment";
 import type { ObjectHandlerOptions } from "@holdfast/http";
+import type { ObjectStoreOptions } from "@holdfast/object-store";
 import { startModule } from "@holdfast/processes";
 import { type Behaviour, generatedContent, startTestOrigin, type TestOrigin } from "@holdfast/test-origin";
 import type { httpOrigin, Volume } from "@holdfast/volume-node";
@@ -18,6 +19,7 @@ const MIB = 1024 * 1024;
 const BEHAVIOURS: Readonly<Record<string, Behaviour>> = {
   silent: { hangs: true },
   stalling: { hangsAfterBytes: 1 },
+  digested: { headers: { "repr-digest": `sha-256=:${Buffer.alloc(32).toString("base64")}:` } },
   bare: { headers: { "content-length": undefined, etag: undefined, "last-modified": undefined } },
 };
 
@@ -27,6 +29,7 @@ let served: string;
 beforeAll(async () => {
   origin = await startTestOrigin({
     stalling: "abc",
+    digested: generatedContent(10 * MIB),
     bare: generatedContent(10 * MIB),
     large: generatedContent(32 * MIB),
   });
@@ -135,7 +138,7 @@ type ServingRow = readonly [
 // oxfmt-ignore
 const SERVING: readonly ServingRow[] = [
   ["requests", /^HTTP\/1.1 503 .*Retry-After: 1.* at most 1024 requests/s, "--log-level error", async (site) => firstResponse(await site.crowd(10, waiting))],
-  ["connections, whose waiting requests do not exhaust the heap", /"http.accept-failed".* at most 16384 connections/, "--requests 16000 --timeout 86400", async (site) => {
+  ["connections, whose waiting requests do not exhaust the heap", /"connectionsMax":16384.* has reached its limit/, "--requests 16000 --timeout 86400", async (site) => {
     expect(await firstResponse(await site.crowd(16, (number) => waiting(number, COOKIE)))).toMatch(HEAP);
     for (let wave = 16; wave < 160; wave += 1) expect(new Set(await Promise.all(many(1024, () => site.ask(""))))).toEqual(new Set([""]));
     return site.server.logged("http.accept-failed");
@@ -176,11 +179,15 @@ type Store = Awaited<ReturnType<Volume["objects"]>>;
 interface Stage {
   /** The origin of this file. */
   readonly originWith: (options?: Parameters<typeof httpOrigin>[1]) => Origin;
-  readonly cacheOf: (origin: Origin, options?: { readonly limitBytes: number }) => Promise<Store>;
+  readonly cacheOf: (origin: Origin, options?: ObjectStoreOptions) => Promise<Store>;
   /** Serves that cache. `failure` is the first one in the handler's log. */
   readonly serve: (
     options: ObjectHandlerOptions,
   ) => Promise<{ readonly url: string; readonly failure: Promise<string> }>;
+  /** A bucket at the origin of this file. */
+  readonly bucket: (name: string, options: { readonly silenceMs: number }) => Origin;
+  /** Sets an entry in a new Keyv. Gives the result, and the error that Keyv has emitted. */
+  readonly setInKeyv: (length: number, options?: { readonly limitBytes: number }) => Promise<string>;
   readonly signal: AbortSignal;
 }
 
@@ -189,11 +196,16 @@ const SILENCE = /^ERR_HOLDFAST_ORIGIN_UNAVAILABLE: .* silent for 200 ms/;
 // oxfmt-ignore
 const PROGRAMS: readonly (readonly [limit: string, outcome: RegExp, call: (stage: Stage) => Promise<unknown>])[] = [
   ["spoolBytes", /^ERR_HOLDFAST_ORIGIN_INVALID: .* larger than spoolBytes \(1048576\)/, async ({ cacheOf, originWith }) => (await cacheOf(originWith({ spoolBytes: 1 << 20 }))).read("bare")],
-  ["silenceMs before the header", SILENCE, async ({ cacheOf, originWith, signal }) => { const origin = originWith({ silenceMs: 200 }); await cacheOf(origin); return origin.describe("silent", signal); }],
-  ["silenceMs within the body", SILENCE, async ({ cacheOf, originWith, signal }) => { const origin = originWith({ silenceMs: 200 }); await cacheOf(origin); const { version } = await originWith().describe("stalling", signal); for await (const _ of origin.read("stalling", version, 0, 3, signal)); }],
+  ["silenceMs before the header", SILENCE, ({ originWith, signal }) => originWith({ silenceMs: 200 }).describe("silent", signal)],
+  ["silenceMs within the body", SILENCE, async ({ originWith, signal }) => { const origin = originWith({ silenceMs: 200 }); const { version } = await originWith().describe("stalling", signal); for await (const _ of origin.read("stalling", version, 0, 3, signal)); }],
+  ["silenceMs of S3", SILENCE, ({ bucket, signal }) => bucket("silent", { silenceMs: 200 }).describe("a", signal)],
+  ['an object with verify: "first"', /^ERR_HOLDFAST_OBJECT_STORE_FULL: .* limit is 1048576/, async ({ cacheOf, originWith }) => (await cacheOf(originWith(), { limitBytes: 1 << 20, verify: "first" })).open("digested")],
+  ["a value of Keyv", /^false ERR_HOLDFAST_VALUE_TOO_LONG: .* 16777216 bytes, .* this part of the entry/, ({ setInKeyv }) => setInKeyv(160 << 20)],
+  ["limitBytes of Keyv", /^false ERR_HOLDFAST_DATASET_FULL: .* limit of 1048576/, ({ setInKeyv }) => setInKeyv(10 << 20, { limitBytes: 1 << 20 })],
   ["waitMs", /^504 .* delivered nothing for 0.2 s/, async ({ cacheOf, originWith, serve }) => { await cacheOf(originWith()); const response = await fetch(`${(await serve({ waitMs: 200 })).url}silent`); return `${response.status} ${await response.text()}`; }],
   ["stallMs", /^the client has stopped reading for 0.2 s; terminated$/, async ({ cacheOf, originWith, serve }) => { await cacheOf(originWith()); const { url, failure } = await serve({ stallMs: 200 }); const response = await fetch(`${url}large`); return `${await failure}; ${await response.bytes().then(() => "whole", ({ message }: Error) => message)}`; }],
-  ["the names of a cache", /^256$/, async ({ cacheOf, originWith }) => { const cache = await cacheOf(originWith(), { limitBytes: 1 << 20 }); for (let at = 0; at < 2560; at += 64) await Promise.all(Array.from({ length: 64 }, (_, name) => cache.stat(`names/${at + name}`))); return (await cache.usage()).objectsCount; }],
+  // Eviction may lag behind the calls.
+  ["the names of a cache", /^256$/, async ({ cacheOf, originWith }) => { const cache = await cacheOf(originWith(), { limitBytes: 1 << 20 }); for (let at = 0; at < 2560; at += 64) await Promise.all(Array.from({ length: 64 }, (_, name) => cache.stat(`names/${at + name}`))); let count; do count = (await cache.usage()).objectsCount; while (count > 256); return count; }],
   ["entries in a page of a listing", /^1000 .*after=/, async ({ cacheOf, originWith, serve }) => { const http = originWith(); await cacheOf({ describe: (...words) => http.describe(...words), read: (...words) => http.read(...words), async *list() { for (let name = 10_000; name < 20_000; name += 1) yield { type: "object", name: String(name), size: 1 }; } }); const { entries, next } = (await (await fetch(`${(await serve({ list: true })).url}?list=json&limit=10000`)).json()) as { entries: unknown[]; next: string }; return `${entries.length} ${next}`; }],
 ];
 
