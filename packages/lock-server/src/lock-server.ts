@@ -9,11 +9,11 @@
  *      whatever it held of that lock. A NULL request revokes nobody else.
  *   3. Nothing is granted while a member that may hold locks from an earlier term has neither reported them nor been
  *      removed. Before `begin-recovery` nobody knows who they are, so nothing is granted either.
- *   4. Locks are given up by conflict, by their holder, or when the holder is removed; never for want of memory, and
- *      never because a connection is gone.
+ *   4. Locks are given up by their holder, or when the holder is removed; never because a connection is gone.
  *   5. A lock and its parts (lock-families.ts) share one order of requests, and are never held together.
  *   6. A span (lock-spans.ts) is never held beside another member's WRITE under it. The request for WRITE revokes the span. The
  *      request for the span waits for no other member: it is refused.
+ *   7. While the table is crowded, each request revokes the oldest locks. Members cache their locks, so a refusal would never end.
  *
  * Effects happen in the order returned, and those for one member reach it in that order: it may see a grant and right
  * behind it the invalidation of that grant. Nothing here reads a clock, a socket or a disk.
@@ -40,6 +40,8 @@ export interface LockServerConfig {
   readonly term: bigint;
   /** The maximum number of locks in the table; a request that needs one more is refused. */
   readonly locksMax: number;
+  /** Above this number of locks, the oldest are revoked. Eight further holders count as one lock. No limit by default. */
+  readonly keptLocksMax?: number | undefined;
   /** Recognizes the locks that stand for a part of another lock. By default there are none. */
   readonly partOf?: ((range: LockRange) => LockPart | undefined) | undefined;
   /** Recognizes spans, and the locks that they may cover. By default there are none. */
@@ -122,10 +124,20 @@ export interface LockServerCounts {
 const CONFIG: OptionChecks<LockServerConfig> = {
   term: bigintIn(0n, U64_MAX),
   locksMax: integerIn(0, Infinity),
+  keptLocksMax: (name, value) => (value === undefined ? undefined : integerIn(0, Infinity)(name, value)),
   partOf: (name, value) => (value === undefined ? undefined : checkFunction(name, value)),
   placeOf: (name, value) => (value === undefined ? undefined : checkFunction(name, value)),
   writeRefusal: (name, value) => (value === undefined ? undefined : checkFunction(name, value)),
 };
+
+/** This many further holders take as much heap as a lock with its first holder. */
+const HOLDERS_PER_LOCK = 8;
+
+/** More than the one lock that a request adds, so that a crowded table shrinks. */
+const REVOKED_PER_REQUEST = 2;
+
+/** The oldest locks are looked up in batches, because each walk first passes those whose revocation is unanswered. */
+const OLDEST_BATCH = 1024;
 
 /** The lock table as one server keeps it. */
 export class LockServer {
@@ -139,6 +151,8 @@ export class LockServer {
   readonly #awaited: Set<bigint> = new Set();
   /** Members whose report was false: awaited until they are removed. */
   readonly #condemned: Set<bigint> = new Set();
+  /** The next locks to revoke in a crowded table, the oldest last. */
+  #oldest: LockEntry[] = [];
   #phase: "new" | "recovering" | "open" = "new";
   #writeCounter = 0n;
   #requestsTotal = 0;
@@ -231,6 +245,8 @@ export class LockServer {
 
   #request(event: LockServerEvent & { type: "request" }, effects: LockServerEffect[]): void {
     const { rid, request, range, mode } = event;
+    // Also before a refusal: reports to a new server may have filled the table.
+    if (mode !== "null") this.#makeRoom(range, effects);
     const lock = this.#lockFor(range, this.#config.locksMax);
     if (typeof lock === "number") {
       effects.push({ type: "refuse", rid, request, refusal: lock });
@@ -251,6 +267,19 @@ export class LockServer {
     lock.requests.push({ rid, request, order: this.#requestsTotal, mode });
     this.#byMember.add(rid, lock);
     this.#advance(lock, effects);
+  }
+
+  /** Rule 7: revokes the oldest locks that are not contended, if the table is crowded. */
+  #makeRoom(wanted: LockRange, effects: LockServerEffect[]): void {
+    const { keptLocksMax = Infinity } = this.#config;
+    const furtherHolders = Math.max(0, this.#byMember.size - this.#locks.size);
+    if (this.#phase !== "open" || this.#locks.size + furtherHolders / HOLDERS_PER_LOCK < keptLocksMax) return;
+    const isAtRest = (lock: LockEntry): boolean =>
+      lock.range.id !== wanted.id && lock.requests.length === 0 && lock.invalidationCount === 0;
+    if (this.#oldest.length === 0)
+      this.#oldest = this.#locks.values().filter(isAtRest).take(OLDEST_BATCH).toArray().reverse();
+    for (const lock of this.#oldest.splice(-REVOKED_PER_REQUEST))
+      if (isAtRest(lock)) this.#invalidateFor(lock, undefined, "write", effects);
   }
 
   #dismiss(

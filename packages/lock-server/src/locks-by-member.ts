@@ -4,6 +4,12 @@ import type { LockEntry } from "./lock-entry.ts";
 /** The locks that each member holds or waits for. */
 export class LocksByMember {
   readonly #locks: Map<bigint, Set<LockEntry>> = new Map();
+  #size = 0;
+
+  /** The sum of the numbers of all members' locks. */
+  get size(): number {
+    return this.#size;
+  }
 
   /** The locks of a member, as a copy. */
   of(rid: bigint): readonly LockEntry[] {
@@ -13,6 +19,7 @@ export class LocksByMember {
   /** Notes that a member holds a lock or waits for it. */
   add(rid: bigint, lock: LockEntry): void {
     const locks = this.#locks.get(rid);
+    if (locks?.has(lock) !== true) this.#size += 1;
     if (locks === undefined) this.#locks.set(rid, new Set([lock]));
     else locks.add(lock);
   }
@@ -21,7 +28,7 @@ export class LocksByMember {
   prune(rid: bigint, lock: LockEntry): void {
     if (lock.holders.has(rid) || lock.requests.some((request) => request.rid === rid)) return;
     const locks = this.#locks.get(rid);
-    locks?.delete(lock);
+    if (locks?.delete(lock) === true) this.#size -= 1;
     if (locks?.size === 0) this.#locks.delete(rid);
   }
 }

@@ -16,26 +16,29 @@ const step = fc.record({
   action: fc.constantFrom("ask", "ask", "answer", "answer", "remove"),
 });
 
-test("in any order of requests, answers and departures no two holders conflict, and every request is answered", async () => {
-  await fc.assert(
-    fc.property(fc.array(step, { maxLength: 120 }), (steps) => {
-      const world = new World();
-      for (const { member, lock, mode, action } of steps) {
-        if (action === "ask") world.ask(BigInt(member), lock, mode);
-        else if (action === "answer") world.answerOne(member);
-        else world.remove(BigInt(member));
-        world.check();
-      }
-      while (world.answerOne(0)) world.check();
-      expect(world.asked.size).toBe(0);
-    }),
-    { numRuns: 300 },
-  );
-});
+test.each([undefined, 1])(
+  "in any order of requests, answers and departures no two holders conflict, and every request is answered (keptLocksMax %s)",
+  async (keptLocksMax) => {
+    await fc.assert(
+      fc.property(fc.array(step, { maxLength: 120 }), (steps) => {
+        const world = new World(keptLocksMax);
+        for (const { member, lock, mode, action } of steps) {
+          if (action === "ask") world.ask(BigInt(member), lock, mode);
+          else if (action === "answer") world.answerOne(member);
+          else world.remove(BigInt(member));
+          world.check();
+        }
+        while (world.answerOne(0)) world.check();
+        expect(world.asked.size).toBe(0);
+      }),
+      { numRuns: 300 },
+    );
+  },
+);
 
 /** A server, and members that answer its invalidations when they are told to. */
 class World {
-  readonly server = new LockServer({ term: 1n, locksMax: 100 });
+  readonly server: LockServer;
   /** Requests without an answer. */
   readonly asked = new Map<number, { readonly rid: bigint; readonly lock: string }>();
   readonly #held = new Map<string, LockMode>();
@@ -43,7 +46,8 @@ class World {
   #lastRequest = 0;
   #lastWriteSeq = 0n;
 
-  constructor() {
+  constructor(keptLocksMax: number | undefined) {
+    this.server = new LockServer({ term: 1n, locksMax: 100, keptLocksMax });
     this.server.handle({ type: "begin-recovery", members: [] });
   }
 

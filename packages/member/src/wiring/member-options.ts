@@ -105,7 +105,7 @@ export interface OpenMemberOptions extends Required<SessionPorts>, FillingOption
   readonly onHeir?: (() => Promise<void>) | undefined;
   /** While this member serves, reports whether any named lock has a lease. Lease renewals must not be delayed by a blocking device request. */
   readonly onLeases?: ((hasLeases: boolean) => void) | undefined;
-  /** The limit of this thread's JavaScript heap, which bounds the named locks that it serves. */
+  /** The limit of this thread's JavaScript heap, which bounds the locks that it serves. */
   readonly heapBytes?: number | undefined;
   /**
    * If true, the volume keeps its format on disk while this member is in it. It is for a reader that joins members of

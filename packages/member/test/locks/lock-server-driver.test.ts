@@ -92,14 +92,49 @@ test("a malformed request is answered as such and its sender is rejected", async
   expect(wiring.badPeers.map(({ rid }) => rid)).toEqual([A, A, A]);
 });
 
+test.each([
+  { held: "their own", step: 20 },
+  { held: "the same", step: 0 },
+])("members that cache $held locks do not exhaust the server's heap, and none is refused", async (load) => {
+  // A quarter of this heap holds ten locks.
+  const wiring = new Wiring({ heapBytes: 48_000 });
+  for (let member = 0; member < 12; member += 1) {
+    const client = wiring.join(BigInt(member + 1));
+    for (let index = 0; index < 9; index += 1)
+      (await client.acquire(rangeOf(member * load.step + index), "read")).release();
+    await quiet();
+    const { lockCount, holderCount } = wiring.server.stats();
+    expect(lockCount + (holderCount - lockCount) / 8).toBeLessThanOrEqual(11);
+  }
+  expect([wiring.badPeers, wiring.errors]).toEqual([[], []]);
+});
+
+test("a lock that is in use outlasts a crowded table, and does not keep others from being revoked", async () => {
+  const wiring = new Wiring({ heapBytes: 48_000 });
+  const [a, b] = [wiring.join(A), wiring.join(B)];
+  const hold = await a.acquire(range, "write");
+  for (let index = 2; index < 100; index += 1) (await b.acquire(rangeOf(index), "write")).release();
+  let isGranted = false;
+  const waiting = b.acquire(range, "read").then(() => (isGranted = true));
+  await quiet();
+  expect(isGranted).toBe(false);
+  expect(wiring.server.stats().lockCount).toBeLessThanOrEqual(11);
+
+  hold.release();
+  await waiting;
+});
+
 test("a full table is told to the user as worth another try", async () => {
-  const a = new Wiring({ locksMax: 1 }).join(A);
-  (await a.acquire(range, "read")).release();
+  const a = new Wiring({ heapBytes: 2000 }).join(A);
+  const hold = await a.acquire(range, "read");
 
   await expect(a.acquire(rangeOf(2), "read")).rejects.toMatchObject({
     code: "ERR_HOLDFAST_LOCK_TABLE_FULL",
     category: "retry",
   });
+  hold.release();
+  await quiet();
+  expect(await a.acquire(rangeOf(2), "read")).toMatchObject({ mode: "read" });
 });
 
 test("a new server waits for reports, keeps their tokens, and gives greater ones", async () => {

@@ -31,16 +31,25 @@ import { decodeIfValid, type Respond, SESSION_ERRORS_MIN } from "@holdfast/volum
 import { FullWindows } from "./full-windows.ts";
 import { isSeizure, Seizures } from "./seizures.ts";
 
-/** Most locks in one server's table: about 300 bytes each. */
+/** Most locks in one server's table. */
 export const LOCKS_MAX: number = 1 << 20;
+
+/** The heap that a lock with one holder takes. */
+const LOCK_BYTES = 1200;
+
+/** The parts of the heap above which the oldest locks are revoked, and new ones are refused. Locks that are in use fill the gap. */
+const HEAP_SHARE = { kept: 1 / 4, most: 3 / 4 } as const;
+
+/** In a large heap too, revocations must begin well before the table is full. */
+const KEPT_LOCKS_MAX = (3 / 4) * LOCKS_MAX;
 
 /** The ports and settings of a lock server. */
 export interface LockServerOptions {
   readonly term: bigint;
   /** Command number of INVALIDATE. */
   readonly commandInvalidate: number;
-  /** Most locks in the table; {@link LOCKS_MAX} by default. */
-  readonly locksMax?: number;
+  /** The limit of this thread's JavaScript heap, which bounds the table. */
+  readonly heapBytes?: number | undefined;
   /** Sends a request to a member, as `ServerSessions.call`. */
   call(
     rid: bigint,
@@ -120,9 +129,11 @@ class RunningLockServer implements LockServerDriver {
 
   constructor(options: LockServerOptions) {
     this.#options = options;
+    const locksInHeap = (options.heapBytes ?? Infinity) / LOCK_BYTES;
     this.#machine = new LockServer({
       term: options.term,
-      locksMax: options.locksMax ?? LOCKS_MAX,
+      locksMax: Math.min(LOCKS_MAX, Math.floor(HEAP_SHARE.most * locksInHeap)),
+      keptLocksMax: Math.min(KEPT_LOCKS_MAX, Math.floor(HEAP_SHARE.kept * locksInHeap)),
       partOf: partOfLock,
       placeOf: placeOfLock,
       writeRefusal: (rid, range) => (isSeizure(rid) ? undefined : this.#banOn(range)),

@@ -205,9 +205,10 @@ export class ServerParts {
   }
 
   #makeLocks(): LockServerDriver {
-    const { leadership, clock, log } = this.#options;
+    const { leadership, clock, log, heapBytes } = this.#options;
     return createLockServer({
       term: leadership.term,
+      heapBytes,
       commandInvalidate: Command.invalidate,
       call: this.#call,
       gate: () => leadership.check(),

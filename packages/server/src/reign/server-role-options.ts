@@ -59,7 +59,7 @@ export interface ServerRoleOptions extends Required<SessionPorts> {
   readonly onWake?: RestingConnectionsOptions["onWake"] | undefined;
   /** Told whether any lease of named locks is recorded, after each change. */
   readonly onLeases?: ((hasLeases: boolean) => void) | undefined;
-  /** The limit of this thread's JavaScript heap, which bounds the named locks that it serves. */
+  /** The limit of this thread's JavaScript heap, which bounds the locks that it serves. */
   readonly heapBytes?: number | undefined;
   /** Connects to a member's socket. True if its process has the connection. */
   readonly knock?: ((rid: bigint) => Promise<boolean>) | undefined;
