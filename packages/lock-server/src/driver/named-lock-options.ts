@@ -58,7 +58,7 @@ export interface NamedLockServerOptions {
   readonly reserveTokens?: () => Promise<TokenRange | undefined>;
   /** The maximum number of holders and waiters together; 1,048,576 by default. Locks that clients report to a new server may exceed it. */
   readonly claimsMax?: number;
-  /** The JavaScript heap that holders and waiters may take, as estimated; unlimited by default. Reported locks may exceed it too. */
+  /** The JavaScript heap that holders and waiters may take, as estimated; unlimited by default. Reported locks may take twice as much. */
   readonly tableBytesMax?: number;
   /** Called when `store`, `check` or `reserveTokens` has failed and the server has stopped. Without it the error is an unhandled rejection. */
   readonly onFatal?: (error: unknown) => void;

@@ -77,6 +77,9 @@ const DEFAULT_ACQUISITIONS_MAX = 1 << 20;
 /** The heap that an acquisition takes: by itself, for each character of its name, and for each lock that its caller holds. */
 const HEAP_BYTES = { acquisition: 750, character: 2, holding: 64 } as const;
 
+/** Reported locks may take this many times `tableBytesMax`: a holder should lose them only to keep the server alive. */
+const REPORTED_FACTOR = 2;
+
 /** The search for deadlocks between processes ignores waits that are shorter than this. */
 const SUSPECT_AFTER_MS = 1000;
 
@@ -270,7 +273,7 @@ export class NamedLockServer {
   }
 
   #report({ rid, route }: Sender, report: NamesReport, respond: Respond): void {
-    const { term, clock, store } = this.#options;
+    const { term, clock, store, tableBytesMax = Infinity } = this.#options;
     const { member, leaseMs, held } = report;
     const known = this.#lessees.get(rid);
     // A client that has switched to another relaying member reports its locks again, although this server already has
@@ -298,6 +301,7 @@ export class NamedLockServer {
         [...lessee.acquisitions.keys()].filter((id) => !kept.has(id)),
       );
     for (const { id, name, mode, token, forMs } of restored) {
+      if (this.#tableBytes >= REPORTED_FACTOR * tableBytesMax) return this.#refuseReport(lessee, respond);
       if (lessee.acquisitions.has(id)) return respond(LOCK_REFUSALS.malformed, EMPTY);
       const sinceMs = clock.now() - forMs;
       this.#table.restore(
@@ -330,6 +334,19 @@ export class NamedLockServer {
       if (isRecorded !== false) this.#renew(lessee, respond);
       else respond(NAMED_LOCK_REFUSALS.leaseNotRecorded, EMPTY);
     });
+  }
+
+  /**
+   * Makes a client's lease lapse, so that the locks of the others fit. The client is still awaited, so nothing is
+   * granted until its holders have stopped and it has reported again, or its lease has ended (K5).
+   */
+  #refuseReport(lessee: Lessee, respond: Respond): void {
+    this.#options.log?.warn(
+      { event: "lock.report-refused", rid: lessee.rid, name: lessee.member },
+      "a member loses its named locks, because they do not fit into the new server's heap",
+    );
+    this.#release(lessee, lessee.acquisitions.keys());
+    respond(NAMED_LOCK_REFUSALS.noLease, EMPTY);
   }
 
   #admit(lease: RecordedLease): Lessee {

@@ -225,6 +225,22 @@ test("locks do not exhaust the server's heap, however long their names and lists
   await expect(locks.lock("z")).rejects.toThrow("table is full");
 });
 
+test("reported locks do not exhaust the heap of a smaller successor: their holder stops before another gets them", async () => {
+  const world = new NamedWorld();
+  const [ada, bob] = [world.client("ada"), world.client("bob")];
+  const lost = await Promise.all(["1", "2", "3", "4", "5"].map((name) => ada.locks.lock(name)));
+  const kept = await bob.locks.lock("x");
+  world.elect({ tableBytesMax: 1500 });
+  ada.follow();
+  bob.follow();
+
+  const next = bob.locks.lock("1");
+  expect(await world.after(150, next)).toBe("waits");
+  expect(lost.filter(({ signal }) => !signal.aborted)).toEqual([]);
+  expect(await world.after(100, next)).toMatchObject(HELD);
+  expect(kept.isHeld).toBe(true);
+});
+
 test("what exceeds a limit is refused at once", async () => {
   const world = new NamedWorld({ claimsMax: 1 });
   const [{ locks }, away] = [world.client("ada"), world.client("bob")];
