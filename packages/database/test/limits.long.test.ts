@@ -84,6 +84,8 @@ const KEY = /^ERR_HOLDFAST_KEY_TOO_LONG: a key must have 1 to 1024 bytes/;
 const VALUE = /^ERR_HOLDFAST_VALUE_TOO_LONG: a value has at most 16777216 bytes/;
 const SHORT_VALUE = /^ERR_HOLDFAST_VALUE_TOO_LONG: a value has at most 1048576 bytes/;
 const WRITES = /^ERR_HOLDFAST_TRANSACTION_TOO_LARGE: a transaction takes at most 33554368 bytes/;
+/** In this heap, very small writes fill the heap before the journal. */
+const HEAP_WRITES = /^ERR_HOLDFAST_TRANSACTION_TOO_LARGE: this transaction needs .* of the JavaScript heap/;
 const READS = /^RangeError: a transaction can read at most 65536 keys and ranges/;
 const HEAP = /^ERR_HOLDFAST_COMMIT_QUEUE_FULL: pending calls take about \d+ bytes of the JavaScript heap/;
 const SESSIONS = /^ERR_HOLDFAST_CLIENT_LIMIT: .* no more clients with the key .* limit of sessions/;
@@ -114,8 +116,8 @@ const ROWS: readonly Row[] = [
   ["a batch that repeats a deletion", WRITES, ({ db }) => db.batch(Array(7_700_000).fill(Object.freeze({ key: "a" })))],
   ["a transaction of long values", WRITES, ({ db, loop, text, MIB }) => db.transaction((tx) => loop(320, (key) => tx.put(key, text(MIB))))],
   ["a transaction of short values", WRITES, ({ db, loop, text }) => db.transaction((tx) => loop(2_400_000, (key) => tx.put(key, text(100))))],
-  ["a transaction of numbers", WRITES, ({ db, loop }) => db.transaction((tx) => loop(7_700_000, (key) => tx.put(key, 1)))],
-  ["a transaction of deletions", WRITES, ({ db, loop }) => db.transaction((tx) => loop(7_700_000, (key) => tx.delete(key)))],
+  ["a transaction of numbers", HEAP_WRITES, ({ db, loop }) => db.transaction((tx) => loop(7_700_000, (key) => tx.put(key, 1)))],
+  ["a transaction of deletions", HEAP_WRITES, ({ db, loop }) => db.transaction((tx) => loop(7_700_000, (key) => tx.delete(key)))],
   ["a transaction behind a pending write", WRITES, ({ db, loop, text }) => db.transaction((tx) => { void tx.increment("a"); loop(320_000, (key) => tx.put(key, text(1000))); })],
   ["a transaction that catches its refusal", WRITES, ({ db, loop, text, MIB }) => db.transaction(async (tx) => { try { loop(320, (key) => tx.put(key, text(MIB))); } catch { await tx.get("key0"); } })],
   ["keys that a transaction reads", READS, ({ db, inTurn }) => db.transaction((tx) => inTurn(655_360, (key) => tx.get(key)))],
@@ -125,6 +127,9 @@ const ROWS: readonly Row[] = [
   ["the size of a database", /^ERR_HOLDFAST_NO_SPACE: /, async ({ fresh, inTurn, MIB }) => { const db = await fresh({ maxSizeBytes: 32 * MIB }); await inTurn(1280, (key) => db.put(key, new Uint8Array(MIB / 4))); }],
   ["a value in a small database", VALUE, async ({ fresh, MIB }) => (await fresh({ maxSizeBytes: 32 * MIB })).put("a", new Uint8Array(40 * MIB))],
   ["a batch in a small database", WRITES, async ({ fresh, many, text, MIB }) => (await fresh({ maxSizeBytes: 32 * MIB })).batch(many(40, (key) => ({ key, value: text(MIB) })))],
+  ["pending puts", HEAP, async ({ fresh, loop }) => { const db = await fresh(); await new Promise((_, reject) => loop(750_000, (key) => db.put(key, 1).catch(reject))); }],
+  ["changes in a batch", HEAP_WRITES, ({ db }) => db.batch(Array(700_000).fill(Object.freeze({ key: "a", value: 1 })))],
+  ["keys that are read at once", /^RangeError: reading 4000000 keys .* of the JavaScript heap/, ({ db }) => db.getMany(Array(4_000_000).fill("a"))],
   ["ids of one call", /^RangeError: .* to 4294967296/, ({ db }) => db.allocateIds(10 * 2 ** 32)],
   ["a dataset's name", /^RangeError: .* 1024/, ({ db, many, text }) => db.dataset(many(32, () => text(255)).join("/").padEnd(10_240, "/x"))],
   ["the limit of a dataset", /^ERR_HOLDFAST_DATASET_FULL: .* limit of 10000/, async ({ db, text }) => (await db.dataset("small", { limitBytes: 10_000 })).put("a", text(100_000))],
@@ -197,7 +202,7 @@ const ROWS: readonly Row[] = [
   ["waiting writes of a volume", /^ERR_HOLDFAST_COMMIT_QUEUE_FULL: .* 67108864/, async ({ volume, many, MIB }) => { const [items, value] = [await volume.createDataset("flooded"), new Uint8Array(MIB / 2)]; await Promise.all(many(1280, () => items.put("a", value))); }],
   ["holds of a snapshot", /^ERR_HOLDFAST_SNAPSHOT_LIMIT: .* 16 holds/, async ({ volume, inTurn }) => { const items = await volume.createDataset("held"); await items.snapshot("a"); await inTurn(160, (tag) => items.hold("a", tag)); }],
   ["temporary snapshots", /^ERR_HOLDFAST_SNAPSHOT_LIMIT: .* at most 256 snapshots/, async ({ freshVolume, inTurn, MIB }) => { const volume = await freshVolume(64 * MIB); const items = await volume.dataset(); await inTurn(256, (name) => items.snapshot(name)); const backups = new AsyncDisposableStack(); await inTurn(160, () => backups.adopt(volume.backup()[Symbol.asyncIterator](), async (chunks) => void (await chunks.return?.())).next()).finally(() => backups.disposeAsync()); }],
-  ["datasets in a backup", /^RangeError: datasets .* at most 10000 names/, async ({ freshVolume, inTurn, many, MIB }) => { const volume = await freshVolume(64 * MIB); await inTurn(10, async (round) => { await inTurn(100, (wave) => Promise.all(many(100, (name) => volume.createDataset(round + wave + name)))); for await (const chunk of volume.backup()) void chunk; }); }],
+  ["datasets in a backup", /^RangeError: a backup covers at most 10000 datasets/, async ({ freshVolume, inTurn, many, MIB }) => { const volume = await freshVolume(64 * MIB); await inTurn(10, async (round) => { await inTurn(100, (wave) => Promise.all(many(100, (name) => volume.createDataset(round + wave + name)))); for await (const chunk of volume.backup()) void chunk; }); }],
   ["a hold's tag", /^RangeError: .* 1 to 160/, async ({ volume, text }) => (await volume.dataset()).hold("a", text(1600))],
   ["bookmarks", /^ERR_HOLDFAST_SNAPSHOT_LIMIT: .* 1024 bookmarks/, async ({ volume, inTurn }) => { const items = await volume.createDataset("marked"); await items.snapshot("a"); await inTurn(10_240, (name) => items.bookmark("a", name)); }],
   ["properties of a dataset", /^RangeError: .* at most 32 are allowed/, async ({ volume, many }) => (await volume.dataset()).setProperties({ user: Object.fromEntries(many(320, (name) => [name, "a"])) })],

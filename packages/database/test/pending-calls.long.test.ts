@@ -45,6 +45,7 @@ const WRITES: readonly (readonly [calls: string, handle: string, call: string, s
   ["transactions", "db", "it.transaction(async (tx) => tx.put(key, (await tx.get(key)) ?? 1))", "it.count()"],
   ["allocations of ids", "db", "it.allocateIds(1)", "it.allocateIds(1).then((id) => Number(id) - 1)"],
   ["puts of records", "db.collection('posts')", "it.put(key, { index })", "it.count()"],
+  ["updates of records", "db.collection('posts')", "it.update(key, () => ({ index }), { initial: {} })", "it.count()"],
   ["jobs", "db.queue('mail')", "it.add({ key, text })", "it.counts().then(({ waiting }) => waiting)"],
   ["puts of objects", "db.objects('files')", "it.put(key, 'a')", "Array.fromAsync(it.list()).then(({ length }) => length)"],
   ["puts of Level", LEVEL, "it.put(key, 'a')", "it.keys().all().then(({ length }) => length)"],
@@ -173,6 +174,55 @@ test("the garbage of a program gets no call refused", async () => {
   );
 
   expect(outcome).toEqual({ doneCount: 40_000, errors: [] });
+});
+
+test("the garbage of one round of calls gets none of the next round refused", async () => {
+  const outcome = await outcomeOf(
+    128,
+    `const db = await open(folder);
+    ${own(65)}
+    const errors = [];
+    for (let round = 0; round < 6; round += 1) errors.push(...(await flood(5000, (key) => db.put(round + key, 1))).errors);
+    console.log(JSON.stringify({ errors }));`,
+  );
+
+  expect(outcome).toEqual({ errors: [] });
+});
+
+test("60,000 reads at once in one transaction do not end the process", async () => {
+  const outcome = await outcomeOf(
+    256,
+    `${ROWS}
+    let sum = 0;
+    const read = (tx) => flood(60_000, (key) => tx.get(key).then((value) => (sum += value ?? 0)));
+    console.log(JSON.stringify({ ...(await db.transaction((tx) => ((sum = 0), read(tx)))), sum }));`,
+  );
+
+  expect(outcome).toEqual({ doneCount: 60_000, errors: [], sum: (39_999 * 40_000) / 2 });
+});
+
+const TOO_LARGE = /^ERR_HOLDFAST_TRANSACTION_TOO_LARGE: .* of the JavaScript heap, but only \d+ are free/;
+
+// oxfmt-ignore
+test.for([
+  ["batch", "db", "it.batch(keys.map((key) => ({ key, value: 1 })))", 30_000, TOO_LARGE],
+  ["batch of Level", LEVEL, "it.batch(keys.map((key) => ({ type: 'put', key, value: 'a' })))", 30_000, /JavaScript heap/],
+  ["transaction", "db", "it.transaction((tx) => keys.forEach((key) => tx.put(key, 1)))", 80_000, TOO_LARGE],
+  ["getMany", "db", "it.getMany(keys)", 100_000, /^RangeError: reading 300000 keys at once needs \d+ bytes of the JavaScript heap/],
+] as const)("one %s of many keys does not end the process, and works with fewer", async ([, handle, call, fewCount, refusal]) => {
+  const { error, sizeBytes } = await outcomeOf(
+    128,
+    `const db = await open(folder);
+    const it = ${handle};
+    const call = (count, keys = Array.from({ length: count }, (_, index) => "row/" + index)) => ${call};
+    const error = await call(300_000).catch((error) => (error.code ?? error.name) + ": " + error.message);
+    const { size: sizeBytes } = (await import("node:fs")).statSync(folder + "/volume.hf");
+    await call(${fewCount});
+    console.log(JSON.stringify({ error, sizeBytes }));`,
+  );
+
+  expect(error).toMatch(refusal);
+  expect(sizeBytes).toBeLessThanOrEqual(32 * 2 ** 20);
 });
 
 test("calls are not refused for good, although none ends, when the program has freed its heap", async () => {

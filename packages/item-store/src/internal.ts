@@ -166,5 +166,6 @@ export { mistakeInCounting } from "./mistakes/counting.ts";
 export { mistakeInDuration, mistakeInLifetime } from "./mistakes/lifetimes.ts";
 export { type Mistake, refusalOf } from "./mistakes/mistake.ts";
 export { type GivenRange, mistakeInRange } from "./mistakes/ranges.ts";
+export { onHeapNeed } from "./metering/heap-need.ts";
 export { encodeChanges, farTooLarge, leastWriteBytes, WriteSize } from "./writing/write-size.ts";
 export { writeBatch } from "./datasets/changes.ts";

@@ -2,6 +2,7 @@
  * The database. Methods with an underscore are those that abstract-level calls, with encoded keys and values, while it is open.
  */
 import { type Bytes, type Change, Dataset } from "@holdfast/item-store";
+import { encodeChanges } from "@holdfast/item-store/internal";
 import { ClosedError } from "@holdfast/volume";
 import { Volume } from "@holdfast/volume-node";
 import {
@@ -149,13 +150,17 @@ export class HoldfastLevel<K = string, V = string> extends AbstractLevel<Buffer 
   }
 
   #write(call: string, operations: readonly Operation[], options: SyncOptions): Promise<unknown> {
-    const changes: Change[] = [];
     const copyOf = operations.length > 1 ? batchCopier() : bufferOf;
-    for (const operation of operations) {
+    const changeOf = (operation: Operation): Change => {
       const key = storedKey(operation.key);
-      if (operation.type === "put") changes.push({ key, value: copyOf(operation.value) });
-      else if (canExist(key)) changes.push({ key });
-    }
+      return operation.type === "put" ? { key, value: copyOf(operation.value) } : { key };
+    };
+    // A batch that must fit one transaction is refused as soon as it cannot, before its copy fills the heap.
+    const all =
+      this.#isAtomic && operations.length > 1
+        ? encodeChanges(operations, changeOf)
+        : operations.map(changeOf);
+    const changes = all.filter(({ key, value }) => value !== undefined || canExist(key));
     return this.#calls.write(call, { changes, isAtomic: this.#isAtomic, isSync: Boolean(options.sync) });
   }
 

@@ -46,7 +46,7 @@ import {
   writeByLane,
 } from "@holdfast/item-store/internal";
 import { ReadOnlyError } from "@holdfast/member";
-import { HEAP_BYTES, memoryBudget, type Work } from "@holdfast/volume-node/light";
+import { HEAP_BYTES, memoryBudget, pendingCalls, type Work } from "@holdfast/volume-node/light";
 import { SHORTAGES } from "../opening/errors.ts";
 import { LastingScan } from "./lasting-scan.ts";
 import type { SetOptions } from "../calls/options.ts";
@@ -248,6 +248,7 @@ export class Writes<T> {
       ? (this.#quick ??= new WriteQueues(TRANSACTIONS, "one"))
       : this.#shared.transactions;
     const heapBytes = (isQuick ? HEAP_BYTES.waiting : HEAP_BYTES.runningWrite) + sizeBytes;
+    if (!isQuick) pendingCalls.foresee(HEAP_BYTES.runningWrite - HEAP_BYTES.waiting);
     return this.#enter(keys, this.#forced ?? queues, { ...step, heapBytes, isCounting }, signal);
   }
 

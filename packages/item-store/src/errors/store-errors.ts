@@ -62,19 +62,21 @@ function largerVolumeFor(lengthBytes: number, maxBytes: number): string {
     : "";
 }
 
-/** A transaction does not fit into one journal entry, so it cannot be committed atomically. */
+/** A transaction does not fit into one journal entry, or into the JavaScript heap, so it cannot be committed atomically. */
 export class TransactionTooLargeError extends HoldfastError<
   "ERR_HOLDFAST_TRANSACTION_TOO_LARGE",
-  { readonly lengthBytes: number; readonly maxBytes: number }
+  { readonly lengthBytes: number; readonly maxBytes: number; readonly isHeap?: true }
 > {
   static override readonly name: string = "TransactionTooLargeError";
 
-  constructor(lengthBytes: number, maxBytes: number) {
+  constructor(lengthBytes: number, maxBytes: number, full: "journal" | "heap" = "journal") {
     super(
       "ERR_HOLDFAST_TRANSACTION_TOO_LARGE",
       "usage",
-      `a transaction takes at most ${maxBytes} bytes of journal, this one takes ${lengthBytes} or more: split it`,
-      { lengthBytes, maxBytes },
+      full === "heap"
+        ? `this transaction needs ${lengthBytes} bytes or more of the JavaScript heap, but only ${maxBytes} are free: split it`
+        : `a transaction takes at most ${maxBytes} bytes of journal, this one takes ${lengthBytes} or more: split it`,
+      { lengthBytes, maxBytes, ...(full === "heap" && { isHeap: true }) },
     );
   }
 }

@@ -2,7 +2,7 @@
  * One attempt of a transaction's body: it records what the body reads and writes. No lock is kept, and nothing is
  * validated here.
  */
-import { andThen, type MaybePromise } from "@holdfast/environment/internal";
+import { andThen, type MaybePromise, Semaphore } from "@holdfast/environment/internal";
 import { hasLifetime, type Lifetime, LIFETIME_BYTES, readLifetime } from "@holdfast/segment/internal";
 import type { Key, KeyRange } from "@holdfast/wire-format";
 import { ScanExpiredError } from "../errors/store-errors.ts";
@@ -29,6 +29,9 @@ import {
   type TrustingTransaction,
 } from "./transaction.ts";
 import { WriteSet } from "./write-set.ts";
+
+/** Further reads of one attempt wait for their turn, because a read takes three times the heap while it runs. */
+const LOADS_AT_ONCE_MAX = 256;
 
 /**
  * What an attempt of a transaction inherits, mostly from the failed attempt before it. The attempt reads these values
@@ -80,6 +83,7 @@ export class Body implements TrustingTransaction, Watcher {
   #judged: Map<string, Promise<boolean>> | undefined;
   /** The feed that this attempt has already caught up with. Once is enough, because the commit validates all reads. */
   #looked: Following | undefined;
+  #loads: Semaphore | undefined;
   #isEnded = false;
 
   constructor(sources: TransactionSources, given: Given, signal: AbortSignal | undefined) {
@@ -230,7 +234,10 @@ export class Body implements TrustingTransaction, Watcher {
     const { router, reads, follower, watches } = this.#sources;
     const { lasting } = this.#given;
     let hold: Pick<ItemStoreLockHold, "release"> | undefined;
+    const loads = (this.#loads ??= new Semaphore(LOADS_AT_ONCE_MAX));
+    const turn = loads.take(1);
     try {
+      if (turn !== undefined) await turn;
       const readView = lasting?.covering(range.range);
       if (readView !== undefined) {
         const value = await inSameReadView(readView, () => readView.get(key)).catch((error: unknown) =>
@@ -253,6 +260,7 @@ export class Body implements TrustingTransaction, Watcher {
       return this.#record(name, { key, range, value: await reads.get(key, range) });
     } finally {
       hold?.release();
+      loads.give(1);
       // If the transaction's body ended without awaiting this read, the key must be removed from conflict detection
       // here.
       if (this.#isEnded) watches.unwatch([name], this);

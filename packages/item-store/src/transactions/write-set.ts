@@ -3,6 +3,7 @@ import { partitionPoint } from "@holdfast/environment/internal";
 import type { KeyRange } from "@holdfast/wire-format";
 import type { Operation } from "../types/operation.ts";
 import { bytesOfName, keyName } from "../keys/key-names.ts";
+import { KEY_HEAP_BYTES } from "../metering/heap-need.ts";
 import { HEAP_ARRAY_BYTES_MAX } from "../reading/page.ts";
 import { leastWriteBytes, WriteSize } from "../writing/write-size.ts";
 
@@ -65,6 +66,7 @@ export class WriteSet {
   set(write: Operation): void {
     if (this.#each === undefined) return this.#name(write);
     this.#size.add(leastWriteBytes(write));
+    this.#size.addHeap(KEY_HEAP_BYTES.committed);
     this.#each.push(write);
     this.#unnamedCount += 1;
   }
@@ -87,7 +89,8 @@ export class WriteSet {
     const name = keyName(write.key);
     const before = this.#byName.get(name);
     if (this.#each === undefined) {
-      if (before !== undefined) this.#size.remove(leastWriteBytes(unpacked(name, before)));
+      if (before === undefined) this.#size.addHeap(KEY_HEAP_BYTES.committed);
+      else this.#size.remove(leastWriteBytes(unpacked(name, before)));
       this.#size.add(leastWriteBytes(write));
     }
     if (before === undefined) this.#unsorted.push(name);

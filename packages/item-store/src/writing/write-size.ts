@@ -11,6 +11,7 @@ import {
   JOURNAL_ENTRY_BYTES_MAX,
   JOURNAL_ITEM_BYTES,
 } from "../journal/journal-format.ts";
+import { CHECKED_HEAP_BYTES, freeHeapBelow, KEY_HEAP_BYTES } from "../metering/heap-need.ts";
 
 /** A write with an encoded value. Its fields may be unchecked. */
 interface EncodedWrite {
@@ -21,12 +22,25 @@ interface EncodedWrite {
 /** The size of the writes that one batch or one attempt of a transaction holds. */
 export class WriteSize {
   #bytes = 0;
+  #heapBytes = 0;
+  #checkedHeapBytes = 0;
   #refusal: TransactionTooLargeError | undefined;
 
   /** @throws {@link TransactionTooLargeError} beyond the limit, and in each later call. */
   add(bytes: number): void {
     this.#bytes += bytes;
     if (this.#bytes > JOURNAL_ENTRY_BYTES_MAX) this.#refusal ??= farTooLarge(this.#bytes);
+    this.check();
+  }
+
+  /** Counts heap that the commit will take. @throws {@link TransactionTooLargeError} as {@link add} does, if that much is not free. */
+  addHeap(bytes: number): void {
+    this.#heapBytes += bytes;
+    if (this.#heapBytes - this.#checkedHeapBytes < CHECKED_HEAP_BYTES) return;
+    this.#checkedHeapBytes = this.#heapBytes;
+    const freeBytes = freeHeapBelow(this.#heapBytes);
+    if (freeBytes !== undefined)
+      this.#refusal ??= new TransactionTooLargeError(this.#heapBytes, freeBytes, "heap");
     this.check();
   }
 
@@ -59,6 +73,7 @@ export function encodeChanges<Given, Encoded extends EncodedWrite>(
   return Array.from(changes, (change: Given, index) => {
     const encoded = encode(change, index);
     size.add(leastWriteBytes(encoded) - JOURNAL_ITEM_BYTES);
+    size.addHeap(encoded.value === undefined ? KEY_HEAP_BYTES.batchDeletion : KEY_HEAP_BYTES.batchPut);
     return encoded;
   });
 }

@@ -9,12 +9,14 @@ import { containerMemory } from "@holdfast/block-device/internal";
 import { MIB } from "@holdfast/environment/internal";
 import {
   onBorrowing,
+  onHeapNeed,
   type ReadCacheLimits,
   ReadCachePool,
   type WriteBudget,
 } from "@holdfast/item-store/internal";
 import { repeatTogether } from "@holdfast/platform-node/internal";
 import { limitGarbage } from "./garbage.ts";
+import { freeHeapBelow } from "./heap-room.ts";
 import { type MemoryShares, memorySharesOf } from "./shares.ts";
 
 /**
@@ -34,6 +36,7 @@ class MemoryBudget {
 
   constructor() {
     onBorrowing((sizeBytes) => this.take(sizeBytes));
+    onHeapNeed(freeHeapBelow);
   }
 
   /** The limits of one member's caches. Those with `cacheBytes` stand outside the budget. */

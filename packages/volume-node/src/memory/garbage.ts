@@ -17,7 +17,7 @@ let leastBytes = 0;
 
 /** Starts a garbage collection if buffers and large objects have grown by `bytesMax`. It does nothing on Bun and Deno. */
 export function limitGarbage(bytesMax: number): void {
-  if ("bun" in process.versions || "deno" in process.versions) return;
+  if (!canCollect()) return;
   const { external_memory: bufferBytes, used_heap_size: heapBytes } = getHeapStatistics();
   // Long strings, such as the text of long values, lie in V8's spaces for large objects, so those are counted together
   // with the buffers.
@@ -32,11 +32,14 @@ export function limitGarbage(bytesMax: number): void {
   leastBytes = Infinity;
 }
 
-/** Collects all garbage before it returns. The first collection may only finish one that has already marked dead objects as alive. */
+/** Makes a full collection, which has ended when it returns. */
 export function collectGarbage(): void {
-  const { heap_size_limit: limitBytes } = getHeapStatistics();
-  pressWith(limitBytes);
-  pressWith(limitBytes);
+  pressWith(getHeapStatistics().heap_size_limit);
+}
+
+/** False on Bun and Deno, which do not answer a large buffer with a collection. */
+export function canCollect(): boolean {
+  return !("bun" in process.versions || "deno" in process.versions);
 }
 
 /**

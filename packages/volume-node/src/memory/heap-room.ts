@@ -2,15 +2,13 @@
  * How much of this thread's JavaScript heap its pending calls may take: a part of what the program leaves free.
  *
  * Whatever the heap holds beside the charges of the calls counts as the program's, so a charge that is too low corrects itself. Garbage
- * counts too, until it is collected.
+ * counts too, until it is collected. Where that cannot be ordered, only the charges count.
  */
 import { getHeapSpaceStatistics } from "node:v8";
-import { resourceLimits } from "node:worker_threads";
-import { containerMemory } from "@holdfast/block-device/internal";
 import { MIB } from "@holdfast/environment/internal";
 import { monotonicMs } from "@holdfast/environment/real-time";
-import { collectGarbage } from "./garbage.ts";
-import { heapLimitBytes } from "./heap-limit.ts";
+import { canCollect, collectGarbage } from "./garbage.ts";
+import { lastingLimitBytes } from "./heap-limit.ts";
 
 /** The part of the free heap for pending calls. The rest is for the calls that run, and for the promises of refused ones. */
 const PENDING_SHARE = 5 / 8;
@@ -24,77 +22,81 @@ const WORKING_BYTES = 16 * MIB;
 /** With this much room, V8 collects the program's garbage by itself before the calls have filled the room. */
 const AMPLE_BYTES = 256 * MIB;
 
-/** After a collection that freed little, the next one waits for this many times its duration. */
-const PAUSE_FACTOR = 20;
+/** Calls that fill this part of the room which a collection has just confirmed are refused without another one. */
+const CONFIRMED_SHARE = 3 / 4;
 
-/** By default, young objects have up to a twentieth of the heap, and no more than this. */
-const YOUNG_BYTES_MAX = 96 * MIB;
+/** A collection confirms the room for this many times its duration. */
+const CONFIRMED_FACTOR = 20;
 
 /** The room of pending calls. */
 export class HeapRoom {
   #programBytes = 0;
-  #collectsAfterMs = 0;
+  #confirmed = { roomBytes: 0, untilMs: 0 };
 
-  /** The most that calls may be charged, if `chargedBytes` is more than that. */
-  exceededBytes(chargedBytes: number): number | undefined {
-    // Bun's heap grows until the system ends the process. Neither Bun nor Deno can be made to collect, so only the charges count there.
-    if ("bun" in process.versions) return exceeded(chargedBytes, containerMemory().usableBytes / 2, 0);
-    const { limitBytes, oldBytes, usedBytes } = heapNow();
-    if ("deno" in process.versions) return exceeded(chargedBytes, limitBytes, 0);
+  /**
+   * The most that calls may be charged, if `chargedBytes` is more than that.
+   * @param dueBytes - The part of the charges that is not in the heap yet.
+   */
+  exceededBytes(chargedBytes: number, dueBytes: number): number | undefined {
+    const roomBytes = this.#roomBytes(chargedBytes, chargedBytes - dueBytes);
+    return chargedBytes > roomBytes ? Math.max(0, Math.floor(roomBytes)) : undefined;
+  }
+
+  #roomBytes(chargedBytes: number, takenBytes: number): number {
+    const limitBytes = lastingLimitBytes();
+    if (!canCollect()) return roomOf(limitBytes, 0);
 
     // Young objects are mostly garbage or pending calls, so the last figure stands as long as they can explain it.
+    const { oldBytes, usedBytes } = heapUse();
     this.#programBytes = Math.min(
-      Math.max(this.#programBytes, oldBytes - chargedBytes),
-      usedBytes - chargedBytes,
+      Math.max(this.#programBytes, oldBytes - takenBytes),
+      usedBytes - takenBytes,
     );
-    // Charges may also be too high.
-    if (usedBytes < limitBytes / 2) return undefined;
-    const maxBytes = exceeded(chargedBytes, limitBytes, this.#programBytes);
-    if (maxBytes === undefined || maxBytes > Math.min(AMPLE_BYTES, limitBytes / 2)) return maxBytes;
+    const roomBytes = roomOf(limitBytes, this.#programBytes);
+    if (chargedBytes <= roomBytes || roomBytes > Math.min(AMPLE_BYTES, limitBytes / 2)) return roomBytes;
     const beganMs = monotonicMs();
-    if (beganMs < this.#collectsAfterMs) return maxBytes;
+    if (beganMs < this.#confirmed.untilMs && chargedBytes > CONFIRMED_SHARE * this.#confirmed.roomBytes)
+      return roomBytes;
 
-    collectGarbage();
-    const liveBytes = heapNow().usedBytes - chargedBytes;
-    if (this.#programBytes - liveBytes < WORKING_BYTES)
-      this.#collectsAfterMs = beganMs + PAUSE_FACTOR * (monotonicMs() - beganMs);
-    this.#programBytes = liveBytes;
-    return exceeded(chargedBytes, limitBytes, liveBytes);
+    this.#programBytes =
+      usedAfterCollecting((bytes) => chargedBytes <= roomOf(limitBytes, bytes - takenBytes)) - takenBytes;
+    this.#confirmed = {
+      roomBytes: roomOf(limitBytes, this.#programBytes),
+      untilMs: beganMs + CONFIRMED_FACTOR * (monotonicMs() - beganMs),
+    };
+    return this.#confirmed.roomBytes;
   }
 }
 
-function exceeded(chargedBytes: number, limitBytes: number, programBytes: number): number | undefined {
-  const roomBytes = Math.min(
+/** The free bytes of the heap, if they are fewer than one call needs. */
+export function freeHeapBelow(neededBytes: number): number | undefined {
+  const usableBytes = Math.floor(USABLE_SHARE * lastingLimitBytes());
+  const isEnough = (usedBytes: number): boolean => usedBytes + neededBytes <= usableBytes;
+  let usedBytes = canCollect() ? heapUse().usedBytes : 0;
+  if (canCollect() && !isEnough(usedBytes)) usedBytes = usedAfterCollecting(isEnough);
+  return isEnough(usedBytes) ? undefined : Math.max(0, usableBytes - usedBytes);
+}
+
+function roomOf(limitBytes: number, programBytes: number): number {
+  return Math.min(
     PENDING_SHARE * (limitBytes - programBytes),
     USABLE_SHARE * limitBytes - programBytes - WORKING_BYTES,
   );
-  return chargedBytes > roomBytes ? Math.max(0, Math.floor(roomBytes)) : undefined;
 }
 
-/** The limit is that for lasting objects. The sizes include garbage, and only a full collection removes that of `oldBytes`. */
-function heapNow(): Readonly<Record<"limitBytes" | "oldBytes" | "usedBytes", number>> {
-  const totalBytes = heapLimitBytes();
-  let youngLimitBytes = Math.min(
-    YOUNG_BYTES_MAX,
-    totalBytes - (statedLimitBytes() ?? (19 / 20) * totalBytes),
-  );
-  let [oldBytes, usedBytes] = [0, 0];
-  for (const space of getHeapSpaceStatistics()) {
-    usedBytes += space.space_used_size;
-    if (!space.space_name.startsWith("new_")) oldBytes += space.space_used_size;
-    if (space.space_name === "new_space")
-      youngLimitBytes = Math.max(youngLimitBytes, 3 * (space.space_used_size + space.space_available_size));
+/** Collects a second time if need be, because the first may only finish a collection that has marked dead objects as alive. */
+function usedAfterCollecting(isEnough: (usedBytes: number) => boolean): number {
+  collectGarbage();
+  if (!isEnough(heapUse().usedBytes)) collectGarbage();
+  return heapUse().usedBytes;
+}
+
+/** The sizes include garbage, and only a full collection removes that of `oldBytes`. */
+function heapUse(): { readonly oldBytes: number; readonly usedBytes: number } {
+  const use = { oldBytes: 0, usedBytes: 0 };
+  for (const { space_name: name, space_used_size: bytes } of getHeapSpaceStatistics()) {
+    use.usedBytes += bytes;
+    if (!name.startsWith("new_")) use.oldBytes += bytes;
   }
-  return { limitBytes: totalBytes - youngLimitBytes, oldBytes, usedBytes };
-}
-
-/**
- * The limit for lasting objects that the thread was started with. V8 tells only its sum with three times the largest capacity for young
- * objects, and the present capacity may be far less, since it shrinks in a full heap.
- */
-function statedLimitBytes(): number | undefined {
-  const flags = [process.env["NODE_OPTIONS"], ...process.execArgv].join(" ");
-  const stated = [...flags.matchAll(/-max[-_]old[-_]space[-_]size=(\d+)/g)].at(-1)?.[1];
-  const limitMib = stated === undefined ? resourceLimits.maxOldGenerationSizeMb : Number(stated);
-  return limitMib === undefined ? undefined : limitMib * MIB;
+  return use;
 }

@@ -6,9 +6,10 @@
  * calls never are.
  */
 import { MIB } from "@holdfast/environment/internal";
+import { setImmediate } from "@holdfast/environment/real-time";
 import { CommitQueueFullError } from "@holdfast/item-store/internal";
 import { memoryBudget } from "./budget.ts";
-import { HeapRoom } from "./heap-room.ts";
+import { freeHeapBelow, HeapRoom } from "./heap-room.ts";
 
 /** The heap that a pending call takes, without its texts. Measured on Node.js 26. */
 export const HEAP_BYTES = {
@@ -26,12 +27,15 @@ export const HEAP_BYTES = {
   running: 8000,
   /** A write that begins at once, since it may wait for the program: for its function or its stream. */
   runningWrite: 20_000,
-  /** The promise of a refused call and its handlers, until the loop that made it ends. */
-  refused: 400,
+  /** The handlers that a refused call's promise may still get after its loop, as from `Promise.all`. */
+  refused: 250,
 } as const;
 
 /** The heap is looked at again when the charges have changed by this much. */
 const REVIEW_BYTES = MIB;
+
+/** While calls are refused, the heap is looked at again after this many. */
+const REVIEW_REFUSALS = 4096;
 
 /** A prime, so that the sample does not keep to one step of a loop. */
 const SAMPLE_CALLS = 31;
@@ -58,7 +62,8 @@ interface Refusing {
   /** Calls of one name share an error, since an error takes more than a pending write. */
   readonly refusals: Map<string, Refusal>;
   readonly promises: Promise<never>[];
-  refusedCount: number;
+  /** True once the heap has no room for more of them. */
+  isThrowing: boolean;
 }
 
 class PendingCalls {
@@ -68,6 +73,8 @@ class PendingCalls {
   readonly fewBytes: number = 4 * MIB;
   #reviewedBytes = 0;
   #unsampledCount = 0;
+  /** The part of the charges that the calls of this turn of the event loop have not taken yet. */
+  #dueBytes = 0;
   readonly #room: HeapRoom = new HeapRoom();
   #refusing: Refusing | undefined;
 
@@ -79,8 +86,10 @@ class PendingCalls {
     const refusing = this.#refusingNow();
     if (refusing === undefined) return undefined;
     const { error, rejected } = this.#refusalOf(refusing, call, annotate);
-    refusing.refusedCount += 1;
-    if (refusing.refusedCount * HEAP_BYTES.refused > refusing.maxBytes / 2) {
+    const { length } = refusing.promises;
+    if (length > 0 && length % REVIEW_REFUSALS === 0)
+      refusing.isThrowing = freeHeapBelow(length * HEAP_BYTES.refused + 2 * this.fewBytes) !== undefined;
+    if (refusing.isThrowing) {
       // The loop may have meant to await these, and now learns of their error by the exception.
       const handle = (): unknown => error;
       for (const promise of refusing.promises.splice(0)) promise.catch(handle);
@@ -97,6 +106,13 @@ class PendingCalls {
   errorOf(call: string, annotate?: Annotate): unknown {
     const refusing = this.#refusingNow();
     return refusing && this.#refusalOf(refusing, call, annotate).error;
+  }
+
+  /** Notes that a new call takes this part of its charge only after the loop that made it, so that the heap does not show it yet. */
+  foresee(heapBytes: number): void {
+    if (this.heapBytes <= this.fewBytes) return;
+    if (this.#dueBytes === 0) setImmediate(() => void (this.#dueBytes = 0));
+    this.#dueBytes += heapBytes;
   }
 
   /**
@@ -130,7 +146,7 @@ class PendingCalls {
     if (this.#refusing !== undefined || Math.abs(this.heapBytes - this.#reviewedBytes) < REVIEW_BYTES)
       return this.#refusing;
     this.#reviewedBytes = this.heapBytes;
-    const roomBytes = this.#room.exceededBytes(this.heapBytes);
+    const roomBytes = this.#room.exceededBytes(this.heapBytes, this.#dueBytes);
     if (roomBytes === undefined) return undefined;
     // The program may free memory while no call ends, so the verdict holds only for the loop that met it.
     void Promise.resolve().then(() => {
@@ -138,7 +154,7 @@ class PendingCalls {
       this.#reviewedBytes = 0;
     });
     const maxBytes = Math.max(roomBytes, this.fewBytes);
-    return (this.#refusing = { maxBytes, refusals: new Map(), promises: [], refusedCount: 0 });
+    return (this.#refusing = { maxBytes, refusals: new Map(), promises: [], isThrowing: false });
   }
 }
 
