@@ -27,8 +27,8 @@ export type Fields = ReadonlyMap<string, FieldPair>;
 /** Room for thousands of jobs or clients. */
 const SETTINGS_BYTES_MAX = 1024 * 1024;
 
-/** The parser keeps several objects for each token, so a dense file within that size can fill a small heap. */
-const HEAP_BYTES_PER_TOKEN = 768;
+/** The parser keeps several objects for each token, or an error with its stack, so a dense file within that size can fill a small heap. */
+const HEAP_BYTES_PER_TOKEN = 2048;
 
 /**
  * The text of a file; editors of Windows write UTF-16, and byte order marks.

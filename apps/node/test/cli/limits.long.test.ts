@@ -89,6 +89,7 @@ const FILES: readonly (readonly [limit: string, refusal: RegExp, code: number, c
   ["a file of replication clients", SETTINGS, 2, () => "a".repeat(10 * MIB), (file) => ["replicate", "serve", file]],
   ["a file of clients", SETTINGS, 2, () => "a".repeat(10 * MIB), (file) => ["client", "list", file]],
   ["a dense file of jobs does not exhaust the heap", /too many for this JavaScript heap/, 2, () => `jobs: [${"1,".repeat(500_000)}]`, (file) => ["replicate", "check", file]],
+  ["a file of stray brackets does not exhaust the heap", /too many for this JavaScript heap/, 2, () => "]".repeat(400_000), (file) => ["replicate", "check", file]],
   ["a key file", /has 40960 bytes, but a key must have 16 to 4096/, 2, () => "a".repeat(40_960), (file, folder, address) => ["replicate", folder, `tls://ada@${address}/a`, "--key-file", file]],
   ["--lease of a client", /from 100 to 60000, not 600000/, 2, () => makeClientKey("ada"), (_file, _folder, address) => ["--connect", `tls://${address}`, "lock", "a", "--lease", "600", "--", "true"]],
   ["--wait of a client", /no member gave a session within 1 s/, 4, () => makeClientKey("ada"), (_file, _folder, address) => ["--connect", `tls://${address}`, "get", "a", "--wait", "1"]],

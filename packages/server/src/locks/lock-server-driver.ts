@@ -40,8 +40,8 @@ const LOCK_BYTES = 1200;
 /** The parts of the heap above which the oldest locks are revoked, and new ones are refused. Locks that are in use fill the gap. */
 const HEAP_SHARE = { kept: 1 / 4, most: 3 / 4 } as const;
 
-/** In a large heap too, revocations must begin well before the table is full. */
-const KEPT_LOCKS_MAX = (3 / 4) * LOCKS_MAX;
+/** A large heap keeps no more, because the next server must take over all locks, and may have only 256 MiB. */
+const KEPT_LOCKS_MAX = 1 << 17;
 
 /** The ports and settings of a lock server. */
 export interface LockServerOptions {
