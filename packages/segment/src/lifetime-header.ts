@@ -71,16 +71,20 @@ export function lifetimeAt({ values, valueOffset, valueLength }: ItemPosition): 
   return hasLifetime(header) ? readLifetime(header) : undefined;
 }
 
+/** A scratch header. A view of a short value itself would move the value out of V8's heap, which is slow. */
+const HEADER = new Uint8Array(LIFETIME_BYTES);
+const HEADER_VIEW = new DataView(HEADER.buffer);
+
 /** A copy of a value behind a header. */
 export function withLifetime(value: Uint8Array, { endMs, owner }: Lifetime): Uint8Array {
   const stored = new Uint8Array(LIFETIME_BYTES + value.length);
-  const view = new DataView(stored.buffer);
-  stored.set(MARK);
-  if (endMs !== Infinity) view.setBigUint64(END, BigInt(endMs), true);
+  HEADER.fill(0).set(MARK);
+  if (endMs !== Infinity) HEADER_VIEW.setBigUint64(END, BigInt(endMs), true);
   if (owner !== undefined) {
-    view.setBigUint64(RID, owner >> 32n, true);
-    view.setUint32(SCOPE, Number(BigInt.asUintN(32, owner)), true);
+    HEADER_VIEW.setBigUint64(RID, owner >> 32n, true);
+    HEADER_VIEW.setUint32(SCOPE, Number(BigInt.asUintN(32, owner)), true);
   }
+  stored.set(HEADER);
   stored.set(value, LIFETIME_BYTES);
   return stored;
 }

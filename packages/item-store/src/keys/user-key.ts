@@ -40,7 +40,7 @@ const HEAD_BYTES = 21;
 export const USER_KEY_OFFSET = 10;
 const LENGTH_OFFSET = KEY_BYTES - 1;
 
-/** A scratch buffer for encoding a dataset id. A view of the key itself would move the key out of V8's heap, which is slow. */
+/** A scratch buffer for a dataset id. A view of the key itself would move the key out of V8's heap, which is slow. */
 const ID = new DataView(new ArrayBuffer(8));
 
 const checkDataset = bigintIn(0n, U64_MAX);
@@ -174,7 +174,8 @@ export function userKeyAt(position: ItemPosition): Uint8Array {
 /** Identity of the dataset that a key belongs to. */
 export function datasetOf(key: Key): bigint {
   checkKey("key", key);
-  return new DataView(key.buffer, key.byteOffset, KEY_BYTES).getBigUint64(1);
+  for (let index = 0; index < ID.byteLength; index += 1) ID.setUint8(index, key[1 + index] ?? 0);
+  return ID.getBigUint64(0);
 }
 
 /** All keys that users can have in a dataset. */
