@@ -143,7 +143,7 @@ test.for([
   const { doneCount, errors } = await outcomeOf(
     256,
     `${ROWS}
-    ${own(180)}
+    ${own(165)}
     console.log(JSON.stringify(await flood(30_000, (key) => ${call})));`,
   );
 
@@ -201,6 +201,28 @@ test("60,000 reads at once in one transaction do not end the process", async () 
   expect(outcome).toEqual({ doneCount: 60_000, errors: [], sum: (39_999 * 40_000) / 2 });
 });
 
+test("writes that wait for a slow transaction do not starve the write that it awaits", async () => {
+  const outcome = await outcomeOf(
+    256,
+    `const { setTimeout: sleep } = await import("node:timers/promises");
+    const db = await open(folder), audit = await db.dataset("audit"), lines = [];
+    const keys = Array.from({ length: 400 }, (_, index) => "row/" + index);
+    setInterval(() => lines.splice(0).forEach((resolve) => resolve(audit.put("line", 1))), 5);
+    for (const key of keys) void (async () => { for (;;) await db.increment(key).then(() => sleep(20)); })();
+    const count = await db.transaction(async (tx) => {
+      const { length } = await tx.getMany(keys);
+      await sleep(150);
+      await new Promise((resolve) => lines.push(resolve));
+      tx.put("count", length);
+      return length;
+    });
+    console.log(JSON.stringify({ count }));
+    process.exit(0);`,
+  );
+
+  expect(outcome).toEqual({ count: 400 });
+});
+
 const TOO_LARGE = /^ERR_HOLDFAST_TRANSACTION_TOO_LARGE: .* of the JavaScript heap, but only \d+ are free/;
 
 // oxfmt-ignore
@@ -247,7 +269,7 @@ test("puts at once do not end a worker thread that holds most of its heap", asyn
   const text = `${FLOOD}
     const { parentPort, workerData } = await import("node:worker_threads");
     const db = await (await import(${JSON.stringify(HOLDFAST)})).open(workerData);
-    ${own(180)}
+    ${own(165)}
     parentPort.postMessage(await flood(30_000, (key) => db.put(key, 1)));
     await db.close();`;
   const worker = new Worker(new URL(`data:text/javascript,${encodeURIComponent(text)}`), {

@@ -33,6 +33,9 @@ import { Range, type RangeOptions } from "./range.ts";
 import { readKeys } from "./read-keys.ts";
 import type { SharedSnapshot } from "./shared-snapshot.ts";
 
+/** Stands for the deletion of a key that cannot exist. */
+const NO_CHANGE: Change = { key: "" };
+
 interface ReadOptions {
   readonly valueEncoding: Format;
   readonly snapshot?: unknown;
@@ -153,14 +156,15 @@ export class HoldfastLevel<K = string, V = string> extends AbstractLevel<Buffer 
     const copyOf = operations.length > 1 ? batchCopier() : bufferOf;
     const changeOf = (operation: Operation): Change => {
       const key = storedKey(operation.key);
-      return operation.type === "put" ? { key, value: copyOf(operation.value) } : { key };
+      if (operation.type === "put") return { key, value: copyOf(operation.value) };
+      return canExist(key) ? { key } : NO_CHANGE;
     };
     // A batch that must fit one transaction is refused as soon as it cannot, before its copy fills the heap.
     const all =
       this.#isAtomic && operations.length > 1
         ? encodeChanges(operations, changeOf)
         : operations.map(changeOf);
-    const changes = all.filter(({ key, value }) => value !== undefined || canExist(key));
+    const changes = all.filter((change) => change !== NO_CHANGE);
     return this.#calls.write(call, { changes, isAtomic: this.#isAtomic, isSync: Boolean(options.sync) });
   }
 

@@ -58,7 +58,12 @@ export function lockErrorOf(refusal: number): LockError {
     );
   }
   if (refusal === LOCK_REFUSALS.tableFull) {
-    return new LockError("ERR_HOLDFAST_LOCK_TABLE_FULL", "retry", "the server's lock table is full", refusal);
+    return new LockError(
+      "ERR_HOLDFAST_LOCK_TABLE_FULL",
+      "retry",
+      "the server's lock table is full: release locks, or give its process a larger heap",
+      refusal,
+    );
   }
   return new LockError(
     "ERR_HOLDFAST_LOCK_REFUSED",

@@ -49,7 +49,7 @@ export class Runner {
     const { scope, dataset, line } = this.#parts;
     const isFree = typeof keys === "string" ? line.isKeyReadable(keys) : line.isReadable(keys);
     const { shared } = scope;
-    const isBehind = shared.callsCount >= shared.crowdCount && shared.readTurns.waitersCount > 0;
+    const isBehind = shared.callsCount >= shared.runningMax.reads && shared.readTurns.waitersCount > 0;
     const now = isFree && !isBehind && !scope.isClosed ? dataset.now?.value : undefined;
     const begun = now && begin(work, now);
     // Most reads end here. They need not enter the call order, and nothing needs to keep the process alive.
@@ -61,12 +61,12 @@ export class Runner {
     const attempt = async (on: DatasetPort): Promise<R> => await ((on === now && begun) || begin(work, on));
     // Other reads may wait for a transaction that is being retried, so the reads of its body take no turn.
     const repeat = (): Promise<R> =>
-      shared.callsCount < shared.crowdCount || line.bodies.calling !== undefined
+      shared.callsCount < shared.runningMax.reads || line.bodies.calling !== undefined
         ? dataset.repeat(attempt, signal)
         : shared.readTurns.run(
             () => dataset.repeat(attempt, signal),
             signal,
-            Math.min(keysCount, shared.crowdCount),
+            Math.min(keysCount, shared.runningMax.reads),
           );
     const all = typeof keys === "string" ? [keys] : keys;
     const keysCount = ("length" in all && all.length) || 1;
@@ -115,7 +115,7 @@ export class Runner {
       }
     };
     // Behind a crowd of scans, a count waits as a read. That takes less memory, but later writes wait for its end.
-    return line.firstPages.waitersCount < scope.shared.crowdCount
+    return line.firstPages.waitersCount < scope.shared.runningMax.reads
       ? scope.call(() => countIn({ dataset, line }))
       : this.read(range, () => countIn({ dataset }), range.signal);
   }

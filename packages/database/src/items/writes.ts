@@ -277,7 +277,7 @@ export class Writes<T> {
     const cancelling = { signal, obstacle: this.#obstacle, settled: () => this.#settled() };
     const { shared } = scope;
     const inTurn = (): Promise<R> =>
-      shared.callsCount < shared.crowdCount || line.bodies.calling !== undefined
+      shared.callsCount < shared.runningMax.commits || line.bodies.calling !== undefined
         ? work()
         : shared.commitTurns.run(work, signal);
     const heapBytes = HEAP_BYTES.write + HEAP_BYTES.waiting + textBytes;
@@ -420,7 +420,9 @@ export class Writes<T> {
     if (shared.waitingBytes > 0 && shared.waitingBytes + sizeBytes > bytesMax)
       return Promise.reject(new CommitQueueFullError(shared.waitingBytes, bytesMax));
     const hasOwnCommit =
-      affinity === undefined && scope.shared.callsCount >= scope.shared.crowdCount && line.isReadable(keys);
+      affinity === undefined &&
+      scope.shared.callsCount >= scope.shared.runningMax.commits &&
+      line.isReadable(keys);
     const heapBytes =
       step.heapBytes +
       (hasOwnCommit ? HEAP_BYTES.commit : 0) +
@@ -430,6 +432,7 @@ export class Writes<T> {
     } catch (error) {
       return Promise.reject(error);
     }
+    if (hasOwnCommit) pendingCalls.foresee(HEAP_BYTES.commit);
     shared.waitingBytes += sizeBytes;
     const onAnswered = (): void => {
       shared.waitingBytes -= sizeBytes;
@@ -590,7 +593,7 @@ function gatheringOf<S extends Pick<QueuedWrite, "parts" | "isDeletion">>(
   return {
     commit(steps, signal) {
       const [run, shared] = [signal === undefined ? commit : commitOrSettle, steps[0]?.parts.scope.shared];
-      return start === "at-once" || shared === undefined || shared.callsCount < shared.crowdCount
+      return start === "at-once" || shared === undefined || shared.callsCount < shared.runningMax.commits
         ? run(steps, signal)
         : shared.commitTurns.run(() => run(steps, signal), signal);
     },

@@ -73,10 +73,10 @@ export class SharedVolume implements Instruments {
   isServing = false;
   /** The pending calls of all handles. */
   callsCount = 0;
-  /** From this `callsCount` on, reads and commits take turns. Those that may wait for the program must not, or it could wait for them. */
-  readonly crowdCount: number = runningCallsMax();
-  readonly readTurns: Semaphore = new Semaphore(this.crowdCount);
-  readonly commitTurns: Semaphore = new Semaphore(this.crowdCount);
+  /** From these values of `callsCount` on, reads and commits take turns. Those that may wait for the program must not, or it could wait for them. */
+  readonly runningMax: ReturnType<typeof runningCallsMax> = runningCallsMax();
+  readonly readTurns: Semaphore = new Semaphore(this.runningMax.reads);
+  readonly commitTurns: Semaphore = new Semaphore(this.runningMax.commits);
   meter: CallMeter | undefined;
   telemetry: CallTelemetry | undefined;
   readonly #exit: ExitWatch;

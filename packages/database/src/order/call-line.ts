@@ -172,7 +172,7 @@ export class CallLine {
 
   /** Runs an adapter's read of `keysCount` keys. It waits while the heap has no room for more running reads. */
   inTurn<R>(keysCount: number, work: () => Promise<R>): Promise<R> {
-    const countMax = runningCallsMax();
+    const countMax = runningCallsMax().reads;
     return (this.#turns ??= new Semaphore(countMax)).run(work, undefined, Math.min(keysCount, countMax));
   }
 

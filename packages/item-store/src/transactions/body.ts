@@ -176,6 +176,8 @@ export class Body implements TrustingTransaction, Watcher {
   end(): void {
     if (this.#isEnded) return;
     this.#isEnded = true;
+    // Reads that nobody has awaited begin now, so that none begins after the store has closed.
+    this.#loads?.give(Infinity);
     this.#sources.watches.unwatch(this.#watched, this);
     this.#sources.watches.unwatchRanges(this);
     // Closing a scan's cursor is not awaited: it only releases segments that were protected from reuse, and cannot

@@ -74,8 +74,8 @@ const CLOCK_RATE_MARGIN = 1.01;
 /** The default limit of holders and waiters together. */
 const DEFAULT_ACQUISITIONS_MAX = 1 << 20;
 
-/** The heap that an acquisition takes: by itself, for each character of its name, and for each lock that its caller holds. */
-const HEAP_BYTES = { acquisition: 750, character: 2, holding: 64 } as const;
+/** The heap that an acquisition takes: by itself, and for each lock that its caller holds. Its name comes on top. */
+const HEAP_BYTES = { acquisition: 750, holding: 64 } as const;
 
 /** Reported locks may take this many times `tableBytesMax`: a holder should lose them only to keep the server alive. */
 const REPORTED_FACTOR = 2;
@@ -585,7 +585,8 @@ export class NamedLockServer {
 }
 
 function heapBytesOf({ name, holding }: NameClaim): number {
-  return HEAP_BYTES.acquisition + HEAP_BYTES.character * name.length + HEAP_BYTES.holding * holding.length;
+  const nameBytes = /[\u0100-\u{10FFFF}]/u.test(name) ? 2 * name.length : name.length;
+  return HEAP_BYTES.acquisition + nameBytes + HEAP_BYTES.holding * holding.length;
 }
 
 function decoded<V>(codec: BodyCodec<V>, body: Uint8Array, respond: Respond, use: (value: V) => void): void {

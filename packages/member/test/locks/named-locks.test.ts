@@ -212,7 +212,7 @@ test("independent tasks that wait crosswise are not refused, but the list and a 
 
 test("locks do not exhaust the server's heap, however long their names and lists of held locks are", async () => {
   const { locks } = new NamedWorld({ tableBytesMax: 5000 }).client("ada");
-  const long = await Promise.all(["a", "b"].map((letter) => locks.lock(letter.repeat(1024))));
+  const long = await Promise.all(["a", "b", "c"].map((letter) => locks.lock(letter.repeat(1024))));
   await expect(locks.lock("x")).rejects.toThrow("table is full");
   for (const lock of long) await lock.release();
 

@@ -22,14 +22,21 @@ export function lastingLimitBytes(): number {
   if (lastingBytes !== undefined) return lastingBytes;
   const totalBytes = heapLimitBytes();
   if (totalBytes === Infinity) return (lastingBytes = containerMemory().usableBytes / 2);
-  // The flag may be meant for child processes only, so the difference counts only as far as young objects can explain it.
-  return (lastingBytes = totalBytes - Math.min(YOUNG_BYTES_MAX, Math.max(0, youngLimitBytes(totalBytes))));
+  return (lastingBytes = totalBytes - youngLimitBytes(totalBytes));
 }
 
+/** A flag may be meant for child processes only, so it counts only as far as it is plausible. */
 function youngLimitBytes(totalBytes: number): number {
-  const flags = [process.env["NODE_OPTIONS"], ...process.execArgv].join(" ");
-  const lastingMib = [...flags.matchAll(/-max[-_]old[-_]space[-_]size=(\d+)/g)].at(-1)?.[1];
-  if (lastingMib !== undefined) return totalBytes - Number(lastingMib) * MIB;
+  const semiBytes = flagBytes(/-max[-_]semi[-_]space[-_]size=(\d+)/g);
+  if (semiBytes !== undefined && 3 * semiBytes < totalBytes) return 3 * semiBytes;
+  const oldBytes = flagBytes(/-max[-_]old[-_]space[-_]size=(\d+)/g);
+  if (oldBytes !== undefined && oldBytes < totalBytes)
+    return Math.min(YOUNG_BYTES_MAX, totalBytes - oldBytes);
   const youngMib = resourceLimits.maxYoungGenerationSizeMb;
-  return youngMib === undefined ? totalBytes / 20 : youngMib * MIB;
+  return youngMib === undefined ? Math.min(YOUNG_BYTES_MAX, totalBytes / 20) : youngMib * MIB;
+}
+
+function flagBytes(flag: RegExp): number | undefined {
+  const mib = [...[process.env["NODE_OPTIONS"], ...process.execArgv].join(" ").matchAll(flag)].at(-1)?.[1];
+  return mib === undefined ? undefined : Number(mib) * MIB;
 }

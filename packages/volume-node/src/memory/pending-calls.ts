@@ -40,12 +40,16 @@ const REVIEW_REFUSALS = 4096;
 /** A prime, so that the sample does not keep to one step of a loop. */
 const SAMPLE_CALLS = 31;
 
-/** One read and one commit may run for each such part of the heap, so that together they take a sixty-fourth. */
-const HEAP_BYTES_PER_RUNNING_CALL = 2 * MIB;
+/** One call may run for each such part of the heap. Commits need more turns, since they keep theirs while they wait for a transaction's keys. */
+const HEAP_BYTES_PER_RUNNING = { read: 2 * MIB, commit: MIB / 2 } as const;
 
 /** How many reads of one database may run at once, and how many commits. */
-export function runningCallsMax(): number {
-  return Math.ceil(memoryBudget().heapBytes / HEAP_BYTES_PER_RUNNING_CALL);
+export function runningCallsMax(): { readonly reads: number; readonly commits: number } {
+  const { heapBytes } = memoryBudget();
+  return {
+    reads: Math.ceil(heapBytes / HEAP_BYTES_PER_RUNNING.read),
+    commits: Math.ceil(heapBytes / HEAP_BYTES_PER_RUNNING.commit),
+  };
 }
 
 /** Adds the name of a call to its error. */
