@@ -30,5 +30,5 @@ export {
 } from "./versions/compaction-job-past.ts";
 export { GROUP_OVERLAP_MAX, Upkeep, type UpkeepState } from "./versions/upkeep.ts";
 export { type Assessment, assessSegment, LOST_KEYS_MAX, type Readers, segmentsOf } from "./damage/assess.ts";
-export { planRepair } from "./damage/plan-repair.ts";
+export { planRepair, type RepairNeed, repairNeedOf } from "./damage/plan-repair.ts";
 export { runRepair } from "./damage/repair.ts";

@@ -127,7 +127,8 @@ export class Salvage {
   /** Identifies the lost keys. The candidates are the keys found in the damaged blocks, and `others`. */
   identify(others: Iterable<Key>): LostKeys {
     const candidates = new Map<string, KeyHashes & { readonly key: Key }>();
-    for (const key of [...this.#candidates, ...others])
+    // Without a digest no key can be identified, and a list of all older keys would only take memory.
+    for (const key of this.#digest === undefined ? [] : [...this.#candidates, ...others])
       if (this.mayHaveLost(key)) candidates.set(key.join(), { key, ...hashesOf(PROBE.set(key)) });
     const matched = this.#digest?.match(candidates.values()) ?? [];
     const solved = new Set(matched.map(({ hash }) => bucketOf(hash)));

@@ -81,6 +81,8 @@ export interface SegmentLoss {
   readonly itemCount: number;
   /** Empty if nothing is lost. */
   readonly losses: readonly DatasetLoss[];
+  /** Why no repair is possible. The losses are then incomplete. */
+  readonly problem?: string | undefined;
 }
 
 /** Above the keys that one repair gives up. */
@@ -88,6 +90,7 @@ const LISTED_MAX = 1 << 20;
 
 const key = binary(USER_KEY_BYTES_MAX);
 const name = string(DATASET_NAME_LENGTH_MAX);
+const problemText = string(512);
 
 export const SegmentLoss: MessageCodec<SegmentLoss> = openMessage("SegmentLoss", {
   rowCount: uint,
@@ -105,6 +108,7 @@ export const SegmentLoss: MessageCodec<SegmentLoss> = openMessage("SegmentLoss",
     }),
     LISTED_MAX,
   ),
+  problem: optional(problemText),
 });
 
 /** The answer to `repair`. */
@@ -114,7 +118,7 @@ export interface RepairReply {
 }
 
 export const RepairReply: MessageCodec<RepairReply> = openMessage("RepairReply", {
-  problem: optional(string(512)),
+  problem: optional(problemText),
 });
 
 /** Asks the server to replay the readable part of a damaged journal. The sender need not be a member. */

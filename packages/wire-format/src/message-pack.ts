@@ -11,9 +11,6 @@ import { MessageError } from "./errors.ts";
 /** Deepest nesting of a body: a message, a list in it, an entry of the list, a list in the entry, a leaf. */
 export const MESSAGE_DEPTH_MAX = 8;
 
-/** No list of ours is longer. The kinds set the real limit of each field. */
-const ARRAY_LENGTH_MAX = 1 << 16;
-
 const [FIX_MAP, FIX_ARRAY, FIX_TEXT, NIL, FALSE, TRUE, NEGATIVE] = [0x80, 0x90, 0xa0, 0xc0, 0xc2, 0xc3, 0xe0];
 const [EXTENSION, FLOAT_32, FLOAT_64, UINT_64, INT_64] = [0xc7, 0xca, 0xcb, 0xcf, 0xd3];
 
@@ -66,7 +63,8 @@ export function unpackData(name: string, bytes: Uint8Array): unknown {
     }
   };
   const array = (length: number, depth: number): unknown[] => {
-    if (length > ARRAY_LENGTH_MAX) throw malformed(`an array announces ${length} entries`);
+    // Each entry takes a byte. The kinds set the real limit of each field.
+    if (length > bytes.length - offset) throw malformed(`an array announces ${length} entries`);
     if (length > 0 && depth === MESSAGE_DEPTH_MAX)
       throw new MessageError("ERR_HOLDFAST_MESSAGE_LIMIT", `${name} nests deeper than ${depth}`, name);
     // The array is not allocated in advance, so a false length takes no memory.
@@ -103,7 +101,6 @@ export function unpackData(name: string, bytes: Uint8Array): unknown {
 function addPieces(pieces: (number | Uint8Array)[], data: unknown, depth: number): number {
   if (Array.isArray(data)) {
     if (data.length > 0 && depth === MESSAGE_DEPTH_MAX) throw new RangeError(`nests deeper than ${depth}`);
-    if (data.length > ARRAY_LENGTH_MAX) throw new RangeError(`an array has over ${ARRAY_LENGTH_MAX} entries`);
     if (data.length < 16) pieces.push(FIX_ARRAY + data.length);
     else addSized(pieces, ARRAY, data.length, Math.max(data.length, 0x100));
     let sizeBytes = 0;

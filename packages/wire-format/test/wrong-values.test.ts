@@ -43,8 +43,10 @@ test.each(CODECS)("$signature writes no value that comes back as another one", (
 
 test("nothing is written that its reader would refuse", () => {
   const Long = message("Long", { values: array(uint, 100_000) });
+  const values = Array.from({ length: 100_000 }, () => 1);
 
-  expect(() => Long.encode({ values: Array.from({ length: 70_000 }, () => 1) })).toThrow("65536 entries");
+  expect(Long.decode(Long.encode({ values }))).toEqual({ values });
+  expect(() => Long.encode({ values: [...values, 1] })).toThrow("at most 100000");
   expect(() => wire.encodeFrame({ flags: 2 }, new Uint8Array(0))).toThrow("flags must be 0 or");
   expect(() => wire.refTo(new Uint8Array(8192).subarray(0, 3))).toThrow("a block must have 4096 bytes");
   expect(() => message("Loose", { value: optional(uint) }).encode(anyway(5))).toThrow("not an object");

@@ -5,7 +5,7 @@ import { Socket } from "node:net";
 const IDLE_TIMES_MS = new Set([65_000, 66_000]);
 const held = new Set();
 
-const { setTimeout } = Socket.prototype;
+const setTimeout = Reflect.get(Socket.prototype, "setTimeout");
 Socket.prototype.setTimeout = function (ms, ...others) {
   held.delete(this);
   if (!IDLE_TIMES_MS.has(ms)) return setTimeout.call(this, ms, ...others);

@@ -1,9 +1,10 @@
 /* Each limit of the command, passed ten times over under a heap of 256 MiB. `packages/database/test/limits.long.test.ts` has those of the library, and `serving-limits.long.test.ts` those of serving. */
 import { once } from "node:events";
-import { writeFile } from "node:fs/promises";
+import { readFile, writeFile } from "node:fs/promises";
 import { type AddressInfo, createServer } from "node:net";
 import { gzipSync } from "node:zlib";
 import { makeClientKey, type openVolume as OpenVolume } from "@holdfast/volume-node";
+import type { open as Open } from "@holdfast/database";
 import { HOLDFAST, useWorkplace } from "@holdfast/workplace";
 import { timeOptions } from "@holdfast/workplace/times";
 import { expect, test } from "vitest";
@@ -130,6 +131,50 @@ test("a backup of too many datasets is refused before it opens them", async () =
     code: 2,
     stderr: expect.stringMatching(/a backup covers at most 10000 datasets/),
   });
+});
+
+/** A folder with that many keys, and above them a segment that is wholly lost and whose range covers them all. */
+async function withLostSegment(name: string, keysCount: number): Promise<string> {
+  const folder = workplace.path(name);
+  const { open }: { readonly open: typeof Open } = await import(HOLDFAST);
+  {
+    await using db = await open(folder, { volume: timeOptions() });
+    for (let from = 0; from < keysCount; from += 10_000)
+      await db.batch(
+        Array.from({ length: 10_000 }, (_, index) => ({ key: String(1e7 + from + index), value: 1 })),
+      );
+  }
+  {
+    await using db = await open(folder, { volume: timeOptions() });
+    await db.batch(["0", "9"].map((key) => ({ key, value: "<rot>" })));
+  }
+  const bytes = await readFile(`${folder}/volume.hf`);
+  // The segment has three blocks: the rows, the index and the footer.
+  for (let at = bytes.indexOf("<rot>"); at >= 0; at = bytes.indexOf("<rot>", at + 1))
+    bytes.fill(0, at - (at % 4096), at - (at % 4096) + 3 * 4096);
+  await writeFile(`${folder}/volume.hf`, bytes);
+  return folder;
+}
+
+test("keys that a repair discards", async () => {
+  const folder = await withLostSegment("too-wide", 2_500_000);
+
+  const result = await workplace.run(["repair", folder, "--dry-run"], SMALL_HEAP);
+
+  expect(result).toMatchObject({
+    code: 6,
+    stdout: expect.stringContaining("more than 250000 older keys lie in its range"),
+  });
+});
+
+test("a repair of more than 65,536 keys does not fail with a code of the server", async () => {
+  const folder = await withLostSegment("lost", 70_000);
+  await workplace.succeed(["grow", folder, "--size", "96M"]);
+
+  const result = await workplace.run(["repair", folder, "--json"], SMALL_HEAP);
+
+  expect([result.code, JSON.parse(result.stdout).items[0].keys.length]).toEqual([0, 70_000]);
+  expect(await workplace.succeed(["check", folder])).toContain("is sound");
 });
 
 test("columns of an exported table", async () => {

@@ -57,7 +57,7 @@ export interface Assessment {
   readonly unknownCount: number;
   /** For each gap, the readers that may have needed a lost row whose key is not certain. */
   readonly unknownReaders: ReadonlyMap<Gap, Readers>;
-  /** True if the damage may affect more than {@link LOST_KEYS_MAX} keys. `keys` is then incomplete, and no repair is possible. */
+  /** True if the damage may affect more than {@link LOST_KEYS_MAX} keys. `keys` then lacks the older ones, and no repair is possible. */
   readonly isTooWide: boolean;
 }
 
@@ -192,10 +192,15 @@ class OtherVersions {
   #versionsOf(key: Key, { start, end }: KeyRange): RowVersions | undefined {
     if (!this.#salvage.mayHaveLost(key) || this.byKey.size > LOST_KEYS_MAX) return undefined;
     if (compareBytes(key, start) < 0 || compareBytes(key, end) > 0) return undefined;
-    const versions = this.byKey.get(key.join()) ?? noVersions(Uint8Array.from(key));
-    this.byKey.set(key.join(), versions);
+    const name = nameOf(key);
+    const versions = this.byKey.get(name) ?? noVersions(Uint8Array.from(key));
+    this.byKey.set(name, versions);
     return versions;
   }
+}
+
+function nameOf(key: Key): string {
+  return String.fromCharCode(...key);
 }
 
 function noVersions(key: Key): RowVersions {
@@ -208,15 +213,20 @@ function assessmentOf(
   bases: VolumeBases | undefined,
 ): Assessment {
   const { ref } = salvage;
+  const isTooWide = byKey.size > LOST_KEYS_MAX;
+  // A part of the list helps nobody, and describing it takes much memory.
+  if (isTooWide) byKey.clear();
   const isAside = ref.level === ASIDE_LEVEL;
   const lastCut = isAside ? groupCutOf(ref) : Infinity;
   const unknownReaders = new Map(
     salvage.gaps.map((gap) => [gap, { isLive: !isAside, since: leastCutIn(salvage, gap), cut: lastCut }]),
   );
   const lost = salvage.identify(Array.from(byKey.values(), ({ key }) => key));
-  const all = new Map([...lost.known.map((key) => [key.join(), noVersions(key)] as const), ...byKey]);
+  for (const key of lost.known) if (!byKey.has(nameOf(key))) byKey.set(nameOf(key), noVersions(key));
   const keys: LostKey[] = [];
-  for (const versions of all.values()) {
+  for (const [name, versions] of byKey) {
+    // A small heap has no room for both lists.
+    byKey.delete(name);
     const { key, olderCut, aside } = versions;
     const gap = salvage.gapAt(key);
     if (gap === undefined || !lost.mayInclude(key)) continue;
@@ -245,7 +255,6 @@ function assessmentOf(
     keys.push({ key, gap, readers: { isLive: until === Infinity, since: cut, cut: until }, deletion });
   }
   keys.sort((a, b) => compareBytes(a.key, b.key));
-  const isTooWide = byKey.size > LOST_KEYS_MAX;
   return { salvage, keys, unknownCount: lost.unknownCount, unknownReaders, isTooWide };
 }
 

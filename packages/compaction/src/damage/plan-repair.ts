@@ -8,9 +8,21 @@ import type { Assessment } from "./assess.ts";
 /** The size of a deletion without its key: the rest of its row, and its share of index and filter. */
 const DELETION_BYTES = 24;
 
+/** What the plan of a repair needs of an assessment, whose keys may fill much of a small heap. */
+export interface RepairNeed extends Pick<Assessment, "salvage"> {
+  readonly deletionBytes: number;
+}
+
+/** The need of a repair with this assessment. */
+export function repairNeedOf({ salvage, keys }: Assessment): RepairNeed {
+  return { salvage, deletionBytes: keys.reduce((sum, { key }) => sum + key.length + DELETION_BYTES, 0) };
+}
+
 /** Plans the rewrite of a damaged segment. */
-export function planRepair({ salvage: { ref }, keys }: Assessment, segmentBlocks: number): CompactionPlan {
-  const deletionBytes = keys.reduce((sum, { key }) => sum + key.length + DELETION_BYTES, 0);
+export function planRepair(
+  { salvage: { ref }, deletionBytes }: RepairNeed,
+  segmentBlocks: number,
+): CompactionPlan {
   const blocks = ref.extent.lengthBlocks + Math.ceil(deletionBytes / BLOCK_BYTES);
   return {
     upperLevel: ref.level,

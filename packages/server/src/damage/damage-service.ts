@@ -4,7 +4,7 @@
  * The server does so by itself only if no dataset and no snapshot needs a lost row (V19). Any other loss waits for an operator, and is
  * examined again from time to time, since its keys may have been replaced.
  */
-import { type Assessment, assessSegment } from "@holdfast/compaction/internal";
+import { assessSegment, type RepairNeed, repairNeedOf } from "@holdfast/compaction/internal";
 import { type Cancel, HoldfastError, isRangeError, Mutex } from "@holdfast/environment";
 import {
   DamageCommand,
@@ -36,7 +36,7 @@ const REPORTS_MAX = 1024;
 const REPAIR_ATTEMPTS_MAX = 3;
 
 interface Finding {
-  readonly assessment: Assessment;
+  readonly need: RepairNeed;
   readonly loss: DescribedLoss;
 }
 
@@ -184,7 +184,7 @@ export class DamageService implements Service {
       if (segments.delete(segment)) compactor.lookForWork();
       return undefined;
     }
-    const [{ ref }, { itemCount }] = [found.assessment.salvage, found.loss];
+    const [{ ref }, { itemCount }] = [found.need.salvage, found.loss];
     const text = lossText(segment, found.loss);
     if (!segments.has(segment))
       log.warn(
@@ -192,7 +192,11 @@ export class DamageService implements Service {
         "a segment is damaged",
       );
     segments.set(segment, { ref, itemCount, ...text });
-    return found;
+    // The keys are left out, because the worker of a repair lists them anew, perhaps in this heap.
+    return {
+      ...found,
+      loss: { ...found.loss, losses: found.loss.losses.map((loss) => ({ ...loss, keys: [] })) },
+    };
   }
 
   async #find(segment: bigint, { includesSound = false } = {}): Promise<Finding | undefined> {
@@ -201,17 +205,19 @@ export class DamageService implements Service {
     const pause = () => this.#pause();
     const assessment = await assessSegment(segment, { device, fsid, look, pause, includesSound });
     return (
-      assessment && { assessment, loss: await committer.read((trees) => describeLoss(trees, assessment)) }
+      assessment && {
+        need: repairNeedOf(assessment),
+        loss: await committer.read((trees) => describeLoss(trees, assessment)),
+      }
     );
   }
 
   /** Rewrites a damaged segment. Returns the reason if it could not be replaced. */
-  async #repair({ assessment, loss }: Finding): Promise<string | undefined> {
+  async #repair({ need, loss }: Finding): Promise<string | undefined> {
     const { compactor, hooks, log } = this.#context;
-    const segment = assessment.salvage.ref.id;
-    if (assessment.isTooWide)
-      return "it has lost its index, and too many older keys lie in its range: restore a backup, or make one with --skip-damage";
-    const problem = await compactor.repair(assessment, async (trees) => {
+    const segment = need.salvage.ref.id;
+    if (loss.problem !== undefined) return loss.problem;
+    const problem = await compactor.repair(need, async (trees) => {
       for (const dataset of loss.unwatched) await endLogging(trees, dataset);
     });
     if (problem !== undefined) return problem;

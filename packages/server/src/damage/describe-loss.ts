@@ -1,5 +1,6 @@
 /* Determines which datasets and snapshots have lost items in a damaged segment. Rows of destroyed datasets and of logs do not count. */
 import type { Assessment, Readers } from "@holdfast/compaction";
+import { LOST_KEYS_MAX } from "@holdfast/compaction/internal";
 import { U64_MAX } from "@holdfast/environment/internal";
 import {
   DATASET_ZONE,
@@ -32,6 +33,8 @@ interface Owner {
 /** The most datasets, and snapshots of each, that one message names. */
 const NAMED_MAX = 3;
 
+const TOO_WIDE = `it has lost its index, and more than ${LOST_KEYS_MAX} older keys lie in its range: restore a backup, or make one with --skip-damage`;
+
 /** The losses of the datasets that `trees` have. */
 export async function describeLoss(trees: VolumeTrees, assessment: Assessment): Promise<DescribedLoss> {
   const { salvage, keys, unknownCount, unknownReaders } = assessment;
@@ -60,7 +63,15 @@ export async function describeLoss(trees: VolumeTrees, assessment: Assessment): 
     for (const id of await logsIn(trees, gap)) unwatched.add(id);
   }
   const itemCount = knownCount + (hasUnknown ? unknownCount : 0);
-  return { rowCount: salvage.lostCount, mark: salvage.mark, itemCount, losses, unwatched: [...unwatched] };
+  const problem = assessment.isTooWide ? TOO_WIDE : undefined;
+  return {
+    rowCount: salvage.lostCount,
+    mark: salvage.mark,
+    itemCount,
+    losses,
+    problem,
+    unwatched: [...unwatched],
+  };
 }
 
 /** The sentences for a status. */

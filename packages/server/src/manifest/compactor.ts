@@ -6,7 +6,6 @@
  * have held, and keeps the groups of the others in shape (docs/internals/protocols/snapshots.md). Damaged segments rest until they are repaired.
  */
 import {
-  type Assessment,
   type CompactionPlan,
   DEFAULT_COMPACTION_LIMITS,
   type LevelCursors,
@@ -16,6 +15,7 @@ import {
   planCompaction,
   planPast,
   planRepair,
+  type RepairNeed,
   planSinking,
   Rewrites,
   sharesChunk,
@@ -25,7 +25,7 @@ import {
   type VolumeBases,
   WaitingMemtableFlushes,
 } from "@holdfast/compaction/internal";
-import { type Cancel, type Deferred, deferred } from "@holdfast/environment";
+import { type Cancel, type Deferred, deferred, BLOCK_BYTES } from "@holdfast/environment";
 import { CHUNK_BLOCKS, SEGMENT_BLOCKS, type SegmentRef } from "@holdfast/segment/internal";
 import type { BlockUse } from "@holdfast/volume/internal";
 import type { VolumeTrees } from "../commits/volume-trees.ts";
@@ -239,12 +239,12 @@ export class Compactor {
   }
 
   /** Makes a member rewrite a damaged segment. Resolves when the job has ended, with the reason if the segment was not replaced. */
-  async repair(assessment: Assessment, alongside: Alongside): Promise<string | undefined> {
+  async repair(need: RepairNeed, alongside: Alongside): Promise<string | undefined> {
     const { committer, sizes, workers } = this.#options;
-    const { ref, lostCount, mark } = assessment.salvage;
+    const { ref, lostCount, mark } = need.salvage;
     const worker = this.#jobs.nextWorker() ?? workers()[0];
     if (worker === undefined) return "no member is there to write it anew";
-    const plan = { ...planRepair(assessment, sizes.segmentBlocks), lostCount, lostMark: mark };
+    const plan = { ...planRepair(need, sizes.segmentBlocks), lostCount, lostMark: mark };
     // A repair writes deletions for lost items. Once the volume has snapshots, these need a cut (snapshot epoch), so
     // the segment is planned as having cuts even if its rows have none.
     const upper = committer.committed.cut === 0 ? [ref] : [{ cuts: { max: 0, isFixed: true }, ...ref }];
@@ -253,17 +253,19 @@ export class Compactor {
     // Rewriting the damaged segment frees as many chunks as its output takes, so it may use the reserve of a full
     // volume.
     const bare = { ...plan, outputBlocks: [occupiedBlocks(ref.extent.lengthBlocks)] };
-    if (start === "no-space")
-      start = await this.#jobs.give(bare, { worker, use: "rewrite", past }, alongside);
-    if (start === "no-space")
-      return 'no space is free to write it anew: delete something, or see "holdfast grow"';
+    const isTight = start === "no-space";
+    if (isTight) start = await this.#jobs.give(bare, { worker, use: "rewrite", past }, alongside);
+    const noSpace = 'no space is free to write it anew: delete something, or see "holdfast grow"';
+    if (start === "no-space") return noSpace;
     const running = this.#jobs.running.find((each) => each.alongside === alongside);
     const isRunning = (): boolean => running !== undefined && this.#jobs.running.includes(running);
     while (isRunning()) await this.#change();
     if (this.#failure !== undefined) throw this.#failure.error;
     const isDone = running?.result !== undefined && !(await this.#readView()).has(ref);
-    return isDone
-      ? undefined
+    if (isDone) return undefined;
+    // The deletions of older keys may take far more than the segment frees.
+    return isTight && need.deletionBytes > ref.extent.lengthBlocks * BLOCK_BYTES
+      ? noSpace
       : "it could not be written anew: see the members' logs, and run the repair again";
   }
 

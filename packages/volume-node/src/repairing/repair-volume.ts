@@ -94,7 +94,7 @@ class Repair {
       // The check has found damage, but the server may list no loss because it can read the whole segment from the page
       // cache. The segment is rewritten anyway, to save that last good copy.
       const loss = listed ?? NO_LOSS;
-      let problem = namesLoss(finding, loss) ? undefined : NOT_AS_CHECKED;
+      let problem = loss.problem ?? (namesLoss(finding, loss) ? undefined : NOT_AS_CHECKED);
       if (!this.#isDry) problem ??= await damage.repair(segment, loss);
       if (problem !== undefined) this.remaining.push({ ...finding, remedy: problem });
       else {
