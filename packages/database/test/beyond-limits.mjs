@@ -5,7 +5,6 @@ import { mkdtemp, truncate, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import { Server } from "socket.io";
-import { startCrowd } from "./limits-crowd.mjs";
 
 const [module, folder, times] = process.argv.slice(2);
 const { connect, httpOrigin, makeClientKey, makeVolume, open, openVolume } = await import(module);
@@ -61,7 +60,8 @@ async function refusalOf(call) {
       return opened.at(-1);
     },
     async crowd() {
-      opened.push(await startCrowd(module, await mkdtemp(join(folder, "crowd-"))));
+      const { startCrowd } = await import("./limits-crowd.mjs");
+      opened.push(await startCrowd(await mkdtemp(join(folder, "crowd-"))));
       return opened.at(-1);
     },
     async otherClient(name = "shop") {

@@ -4,6 +4,9 @@ import { fork } from "node:child_process";
 import { once } from "node:events";
 import { rm, truncate, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { CLIENT_LIMITS, CLIENT_TIMING } from "@holdfast/remote/internal";
+import { makeClientKey, makeVolume, openVolume } from "@holdfast/volume-node";
+import { connect } from "../dist/index.js";
 
 const MIB = 1024 * 1024;
 
@@ -20,6 +23,16 @@ const TIMES = {
   },
 };
 
+// The times of clients are no option, so both processes use the modules in place of the bundle. On a busy machine, thousands of
+// heartbeats a second would end sessions as quickly as new ones begin, and the member would never be full.
+Object.assign(CLIENT_TIMING, {
+  heartbeatMs: 30_000,
+  peerTimeoutMs: 120_000,
+  greetingTimeoutMs: 60_000,
+  forgetMs: 240_000,
+});
+Object.assign(CLIENT_LIMITS, { silenceMs: CLIENT_TIMING.peerTimeoutMs });
+
 /** Members that join together share a commit. */
 const AT_ONCE = 60;
 
@@ -29,8 +42,7 @@ const serve = (volume, keys) =>
   volume.serveClients({ listen: "tls://127.0.0.1:0", clients: keys.map((key) => ({ key, write: ["*"] })) });
 
 /** Serves a new volume in `folder`, and starts the crowd's process. */
-export async function startCrowd(module, folder) {
-  const { connect, makeClientKey, makeVolume, openVolume } = await import(module);
+export async function startCrowd(folder) {
   // The file is sparse, and has room for the journals of 1,024 members.
   const path = join(folder, "volume.hf");
   await writeFile(path, "");
@@ -39,7 +51,7 @@ export async function startCrowd(module, folder) {
   const volume = await openVolume(path, TIMES);
   const keys = numbers(40).map((number) => makeClientKey(`key${number}`));
   const service = await serve(volume, keys);
-  const child = fork(import.meta.filename, [module, path, service.address, ...keys], {
+  const child = fork(import.meta.filename, [path, service.address, ...keys], {
     execArgv: ["--max-old-space-size=2048", "--no-warnings"],
   });
   const ended = once(child, "exit");
@@ -83,8 +95,7 @@ export async function startCrowd(module, folder) {
 }
 
 if (import.meta.main) {
-  const [module, path, address, ...keys] = process.argv.slice(2);
-  const { connect, openVolume } = await import(module);
+  const [path, address, ...keys] = process.argv.slice(2);
   const kept = [];
   const stage = {
     MIB,

@@ -251,6 +251,9 @@ const ROWS: readonly Row[] = [
   ["owners of ephemeral items", /^RangeError: .* fewer than 65536 owners/, async ({ volume, inTurn, many }) => { const items = await volume.createDataset("owned"); const owners: AsyncDisposable[] = []; await inTurn(2560, (prefix) => { const wave = many(256, () => volume.itemOwner()); owners.push(...wave); return Promise.all(wave.map((ephemeral, index) => items.put(`${prefix}/${index}`, "a", { ephemeral }))); }).finally(() => Promise.all(owners.map((owner) => owner[Symbol.asyncDispose]()))); }],
 ];
 
+/** Thousands of members or sessions take minutes to arrive on a busy machine. */
+const ROW_MS = 900_000;
+
 describe.concurrent.each([0, 1])("process %i", (part) => {
   let folder: string | undefined;
   let child: Child<string, string> | undefined;
@@ -261,19 +264,23 @@ describe.concurrent.each([0, 1])("process %i", (part) => {
   });
 
   const rows = ROWS.filter((_, index) => index % 2 === part);
-  test.for(rows)("%s", { concurrent: false }, async ([_limit, refusal, call], { expect }) => {
-    folder ??= await mkdtemp(join(tmpdir(), "holdfast-limits-"));
-    // The process serves the next row too, unless this one ends it.
-    child ??= startModule(
-      new URL("beyond-limits.mjs", import.meta.url),
-      [HOLDFAST, await mkdtemp(join(folder, "stage-")), JSON.stringify(timeOptions())],
-      { flags: ["--max-old-space-size=256", "--no-warnings"] },
-    );
-    const answer = await child.ask(String(call)).catch((error: unknown) => {
-      child = undefined;
-      throw error;
-    });
+  test.for(rows)(
+    "%s",
+    { concurrent: false, timeout: ROW_MS },
+    async ([_limit, refusal, call], { expect }) => {
+      folder ??= await mkdtemp(join(tmpdir(), "holdfast-limits-"));
+      // The process serves the next row too, unless this one ends it.
+      child ??= startModule(
+        new URL("beyond-limits.mjs", import.meta.url),
+        [HOLDFAST, await mkdtemp(join(folder, "stage-")), JSON.stringify(timeOptions())],
+        { flags: ["--max-old-space-size=256", "--no-warnings"] },
+      );
+      const answer = await child.ask(String(call)).catch((error: unknown) => {
+        child = undefined;
+        throw error;
+      });
 
-    expect(answer).toMatch(refusal);
-  });
+      expect(answer).toMatch(refusal);
+    },
+  );
 });
