@@ -66,7 +66,7 @@ export class WriteSet {
   set(write: Operation): void {
     if (this.#each === undefined) return this.#name(write);
     this.#size.add(leastWriteBytes(write));
-    this.#size.addHeap(KEY_HEAP_BYTES.committed);
+    this.#size.addHeap(commitHeapBytesOf(write));
     this.#each.push(write);
     this.#unnamedCount += 1;
   }
@@ -89,7 +89,7 @@ export class WriteSet {
     const name = keyName(write.key);
     const before = this.#byName.get(name);
     if (this.#each === undefined) {
-      if (before === undefined) this.#size.addHeap(KEY_HEAP_BYTES.committed);
+      if (before === undefined) this.#size.addHeap(commitHeapBytesOf(write));
       else this.#size.remove(leastWriteBytes(unpacked(name, before)));
       this.#size.add(leastWriteBytes(write));
     }
@@ -116,6 +116,12 @@ export class WriteSet {
   #placeOf(name: string): number {
     return partitionPoint(this.#sorted.length, (at) => (this.#sorted[at] ?? name) < name);
   }
+}
+
+function commitHeapBytesOf({ value }: Operation): number {
+  return (value?.length ?? 0) > HEAP_ARRAY_BYTES_MAX
+    ? KEY_HEAP_BYTES.committedLong
+    : KEY_HEAP_BYTES.committed;
 }
 
 function packed(write: Operation): Operation | PackedWrite {
