@@ -1,13 +1,14 @@
 /* Visits each state of the model in the order of its distance from the start, and checks the promises there. */
+import { CodeLists } from "./code-lists.ts";
 import { end, isRound, Protocol } from "./protocol.ts";
 import type { Rule } from "./rules.ts";
 import {
+  addWorld,
   change,
   changeDisk,
   databaseOf,
   diskOf,
   EMPTY,
-  fingerprint,
   idOf,
   isSuperseded,
   leadsToNewest,
@@ -48,10 +49,16 @@ export interface Result {
   readonly moves?: readonly string[];
 }
 
+/** The last move on the way to a state. */
+interface Way {
+  readonly self: number;
+  readonly move: string;
+  readonly before: Way | undefined;
+}
+
 interface Visit {
   readonly world: World;
-  readonly move: string;
-  readonly before: Visit | undefined;
+  readonly way: Way | undefined;
 }
 
 type Moves = Generator<readonly [string, World | undefined]>;
@@ -60,18 +67,23 @@ const ALL = [0, 1, 2] as const;
 
 export function search(bounds: Bounds, without?: Rule): Result {
   const protocol = new Protocol(without, bounds.handOver);
-  const queue: Visit[] = [{ world: START, move: "", before: undefined }];
-  const [seen, checked] = [new Set([fingerprint(START)]), new Set<string>()];
-  for (const visit of queue) {
-    const breach = breachIn(protocol, visit.world, bounds, checked);
-    if (breach !== undefined) return { statesCount: seen.size, breach, moves: movesTo(visit) };
-    for (const self of ALL)
-      for (const moves of [movesOf, mishapsOf])
-        for (const [move, world] of moves(protocol, visit.world, self, bounds)) {
-          if (world === undefined || !isWithin(world, bounds)) continue;
-          if (seen.size < seen.add(fingerprint(world)).size)
-            queue.push({ world, move: `${self} ${move}`, before: visit });
-        }
+  const [seen, checked] = [new CodeLists(), new CodeLists()];
+  addWorld(seen, START);
+  // Only the states at two distances are kept. The others would burden the garbage collector.
+  let visits: Visit[] = [{ world: START, way: undefined }];
+  while (visits.length > 0) {
+    const further: Visit[] = [];
+    for (const { world: from, way } of visits) {
+      const breach = breachIn(protocol, from, bounds, checked);
+      if (breach !== undefined) return { statesCount: seen.size, breach, moves: movesTo(way) };
+      for (const self of ALL)
+        for (const moves of [movesOf, mishapsOf])
+          for (const [move, world] of moves(protocol, from, self, bounds)) {
+            if (world === undefined || !isWithin(world, bounds)) continue;
+            if (addWorld(seen, world)) further.push({ world, way: { self, move, before: way } });
+          }
+    }
+    visits = further;
   }
   return { statesCount: seen.size };
 }
@@ -159,12 +171,7 @@ function isWithin({ claims, steps, databases, mishapsCount }: World, bounds: Bou
 }
 
 /** @param checked - The states with a single database that are known to be good. */
-function breachIn(
-  protocol: Protocol,
-  world: World,
-  bounds: Bounds,
-  checked: Set<string>,
-): Breach | undefined {
+function breachIn(protocol: Protocol, world: World, bounds: Bounds, checked: CodeLists): Breach | undefined {
   const { writes } = newestIn(world);
   if ((world.flushed & ~world.givenUp & ~writes) !== 0) return "a flushed write is lost";
   if (bounds.isPatient) {
@@ -185,7 +192,7 @@ function breachIn(
     if (database.task !== undefined) continue;
     const databases = ALL.map((each) => (each === self ? database : EMPTY));
     const alone = { ...world, databases, confirmed: 0, flushed: 0, mishapsCount: 0 };
-    const breach = checked.size < checked.add(fingerprint(alone)).size && breachAlone(protocol, alone, self);
+    const breach = addWorld(checked, alone) && breachAlone(protocol, alone, self);
     if (breach) return breach;
   }
   return undefined;
@@ -222,6 +229,6 @@ function breachAlone(protocol: Protocol, start: World, self: number): Breach | u
     : "the advice does not keep the database";
 }
 
-function movesTo({ move, before }: Visit): readonly string[] {
-  return before === undefined ? [] : [...movesTo(before), move];
+function movesTo(way: Way | undefined): readonly string[] {
+  return way === undefined ? [] : [...movesTo(way.before), `${way.self} ${way.move}`];
 }

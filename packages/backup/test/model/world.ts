@@ -3,6 +3,7 @@ import type { BackupStop } from "@holdfast/volume/internal";
 import { MOMENTS_PER_CLAIM, parseClaim } from "../../src/format/claim-names.ts";
 import { type History, type Moment, newMoment } from "../../src/format/names.ts";
 import { type Standing, standingOf } from "../../src/sending/standing.ts";
+import type { CodeLists, Codes } from "./code-lists.ts";
 
 /** A set of writes. The bit of a database stands for the one write that it makes. */
 export type Writes = number;
@@ -65,7 +66,7 @@ export interface Database {
   readonly task?: Task;
   readonly next: (typeof REQUESTS)[number];
   /** True if the thread that sends has written the claim on the disk. */
-  readonly isHeld?: boolean;
+  readonly isHeld: boolean;
   /** The number of the claim that it is going to write. */
   readonly wanted: number;
   /** The step that it is sending, or that a restore has read before its claim. */
@@ -90,7 +91,17 @@ export interface World {
 const BASE: Step = { number: MOMENTS_PER_CLAIM + 1, owner: 0, writer: 0, writes: 0, from: 0 };
 const FIRST: Claim = { number: 1, owner: 0, writer: 0 };
 const HISTORY: History = { name: "history", id: "history", number: 1, createdMs: 0, link: undefined };
-export const EMPTY: Database = { life: "off", next: "begin", wanted: 0 };
+
+/** It has each field, as each disk does. Copies of objects with one shape are several times quicker. */
+export const EMPTY: Database = {
+  disk: undefined,
+  life: "off",
+  task: undefined,
+  next: "begin",
+  isHeld: false,
+  wanted: 0,
+  step: undefined,
+};
 
 /** The first database owns the address, and the two others have empty disks. */
 export const START: World = {
@@ -110,21 +121,25 @@ const STANDINGS = new Map<string, Standing>();
 /** What the product's `standingOf` says of a disk. */
 export function standingIn(world: World, disk: Disk): Standing {
   const newest = newestIn(world);
-  const key = String.fromCharCode(...stepCodes(newest), ...diskCodes(disk), ...world.claims.map(claimCode));
-  const standing =
-    STANDINGS.get(key) ??
-    standingOf({
-      state: {
-        history: HISTORY.name,
-        moment: momentOf(disk.moment).name,
-        lastNumber: disk.lastNumber,
-        claim: claimName(disk.claim),
-        supersededMs: isSuperseded(disk) ? 0 : undefined,
-        copy: disk.isCopy === true ? "declared" : undefined,
-      },
-      main: { history: HISTORY, tail: [], stored: momentOf(newest), newest: undefined },
-      claims: world.claims.flatMap((claim) => parseClaim(claimName(claim)) ?? []),
-    });
+  const codes: number[] = [];
+  addStep(codes, newest);
+  addDisk(codes, disk);
+  for (const claim of world.claims) codes.push(claimCode(claim));
+  const key = String.fromCharCode(...codes);
+  const known = STANDINGS.get(key);
+  if (known !== undefined) return known;
+  const standing = standingOf({
+    state: {
+      history: HISTORY.name,
+      moment: momentOf(disk.moment).name,
+      lastNumber: disk.lastNumber,
+      claim: claimName(disk.claim),
+      supersededMs: isSuperseded(disk) ? 0 : undefined,
+      copy: disk.isCopy === true ? "declared" : undefined,
+    },
+    main: { history: HISTORY, tail: [], stored: momentOf(newest), newest: undefined },
+    claims: world.claims.flatMap((claim) => parseClaim(claimName(claim)) ?? []),
+  });
   STANDINGS.set(key, standing);
   return standing;
 }
@@ -153,7 +168,7 @@ export function highest({ claims }: World): number {
 }
 
 export function diskOf(moment: Step, claim: Claim): Disk {
-  return { writes: moment.writes, claim, moment, lastNumber: moment.number };
+  return { writes: moment.writes, claim, moment, lastNumber: moment.number, stop: undefined, isCopy: false };
 }
 
 export function databaseOf({ databases }: World, index: number): Database {
@@ -161,7 +176,20 @@ export function databaseOf({ databases }: World, index: number): Database {
 }
 
 export function change(world: World, self: number, changes: Partial<Database>): World {
-  return { ...world, databases: world.databases.with(self, { ...databaseOf(world, self), ...changes }) };
+  const { disk, life, task, next, isHeld, wanted, step } = databaseOf(world, self);
+  const { claims, ends, steps, confirmed, flushed, givenUp, mishapsCount } = world;
+  // Each move comes here, and spreads of objects with many shapes are slow.
+  const databases = world.databases.slice();
+  databases[self] = {
+    disk: "disk" in changes ? changes.disk : disk,
+    life: changes.life ?? life,
+    task: "task" in changes ? changes.task : task,
+    next: changes.next ?? next,
+    isHeld: changes.isHeld ?? isHeld,
+    wanted: changes.wanted ?? wanted,
+    step: "step" in changes ? changes.step : step,
+  };
+  return { claims, ends, steps, confirmed, flushed, givenUp, mishapsCount, databases };
 }
 
 export function changeDisk(world: World, self: number, changes: Partial<Disk>): World {
@@ -174,28 +202,38 @@ export function idOf({ number, writer }: Step): number {
   return shortNumber(number) * 10 + writer;
 }
 
-/** Equal for equal states. */
-export function fingerprint(world: World): string {
+/** Adds a state to a set. True if that had no equal one. */
+export function addWorld(codes: CodeLists, world: World): boolean {
   const { claims, ends, steps, databases, confirmed, flushed, givenUp, mishapsCount } = world;
-  const codes = [ends, confirmed * 256 + flushed * 16 + givenUp, mishapsCount, claims.length, steps.length];
-  codes.push(...claims.map(claimCode), ...steps.flatMap(stepCodes));
-  for (const { disk, life, task, next, isHeld, wanted, step } of databases)
-    codes.push(
-      LIVES.indexOf(life) * 100 + TASKS.indexOf(task) * 10 + REQUESTS.indexOf(next),
-      wanted * 2 + Number(isHeld === true),
-      ...(step === undefined ? [0] : stepCodes(step)),
-      ...(disk === undefined ? [0] : diskCodes(disk)),
-    );
-  return String.fromCharCode(...codes);
+  codes.push(ends);
+  codes.push(confirmed * 256 + flushed * 16 + givenUp);
+  codes.push(mishapsCount);
+  codes.push(claims.length);
+  codes.push(steps.length);
+  for (const claim of claims) codes.push(claimCode(claim));
+  for (const step of steps) addStep(codes, step);
+  for (const { disk, life, task, next, isHeld, wanted, step } of databases) {
+    codes.push(LIVES.indexOf(life) * 100 + TASKS.indexOf(task) * 10 + REQUESTS.indexOf(next));
+    codes.push(wanted * 2 + Number(isHeld));
+    if (step === undefined) codes.push(0);
+    else addStep(codes, step);
+    if (disk === undefined) codes.push(0);
+    else addDisk(codes, disk);
+  }
+  return codes.add();
 }
 
-function diskCodes({ moment, lastNumber, claim, writes, stop, isCopy }: Disk): readonly number[] {
-  const flags = STOPS.indexOf(stop) * 2 + Number(isCopy === true);
-  return [...stepCodes(moment), shortNumber(lastNumber), claimCode(claim), writes * 16 + flags];
+function addDisk(codes: Codes, { moment, lastNumber, claim, writes, stop, isCopy }: Disk): void {
+  addStep(codes, moment);
+  codes.push(shortNumber(lastNumber));
+  codes.push(claimCode(claim));
+  codes.push(writes * 16 + STOPS.indexOf(stop) * 2 + Number(isCopy === true));
 }
 
-function stepCodes(step: Step): readonly number[] {
-  return [idOf(step), step.from, step.writes * 64 + step.owner];
+function addStep(codes: Codes, step: Step): void {
+  codes.push(idOf(step));
+  codes.push(step.from);
+  codes.push(step.writes * 64 + step.owner);
 }
 
 function claimCode({ number, owner, writer, isReleased }: Claim): number {
@@ -203,7 +241,9 @@ function claimCode({ number, owner, writer, isReleased }: Claim): number {
 }
 
 function shortNumber(number: number): number {
-  return Math.floor(number / MOMENTS_PER_CLAIM) * 16 + (number % MOMENTS_PER_CLAIM);
+  const claim = Math.floor(number / MOMENTS_PER_CLAIM);
+  // `%` is slow for numbers beyond 32 bits.
+  return claim * 16 + (number - claim * MOMENTS_PER_CLAIM);
 }
 
 function nameOf(id: number): string {
