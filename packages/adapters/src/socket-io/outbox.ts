@@ -7,7 +7,7 @@
 import { Buffer } from "node:buffer";
 import { KIB, MIB } from "@holdfast/environment/internal";
 import { CommitQueueFullError } from "@holdfast/item-store/internal";
-import { memoryBudget } from "@holdfast/volume-node/light";
+import { heapLimitBytes } from "@holdfast/volume-node/light";
 import type { Envelope } from "./envelope.ts";
 
 /** Half the size of the change log of a new database. A larger message is sent alone. */
@@ -60,10 +60,7 @@ export class Outbox {
     if (this.#waitingBytes > 0 && this.#waitingBytes + sizeBytes > WAITING_BYTES_MAX)
       throw new CommitQueueFullError(this.#waitingBytes, WAITING_BYTES_MAX);
     // A character takes up to two bytes.
-    const [heapBytes, heapBytesMax] = [
-      MESSAGE_HEAP_BYTES + 2 * envelope.json.length,
-      memoryBudget().heapBytes / 2,
-    ];
+    const [heapBytes, heapBytesMax] = [MESSAGE_HEAP_BYTES + 2 * envelope.json.length, heapLimitBytes() / 2];
     if (this.#heapBytes + heapBytes > heapBytesMax)
       throw new CommitQueueFullError(this.#heapBytes, heapBytesMax, "heap");
     // The write starts synchronously if possible, so that a `close` of the handle right afterwards waits for it.

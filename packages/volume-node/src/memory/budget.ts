@@ -4,7 +4,6 @@
  * Memory is measured again whenever the thread has taken a few megabytes. So a quick writer cannot outrun the measurement, and an idle
  * thread needs no timer.
  */
-import { getHeapStatistics } from "node:v8";
 import { containerMemory } from "@holdfast/block-device/internal";
 import { MIB } from "@holdfast/environment/internal";
 import {
@@ -16,6 +15,7 @@ import {
 } from "@holdfast/item-store/internal";
 import { repeatTogether } from "@holdfast/platform-node/internal";
 import { limitGarbage } from "./garbage.ts";
+import { heapLimitBytes } from "./heap-limit.ts";
 import { freeHeapBelow } from "./heap-room.ts";
 import { type MemoryShares, memorySharesOf } from "./shares.ts";
 
@@ -27,9 +27,7 @@ const REVIEW_BYTES = 4 * MIB;
 
 /** The memory limits of this thread, which are adjusted to the memory that is left in the container. */
 class MemoryBudget {
-  /** The limit of this thread's heap. It is read only once, because Bun walks its whole heap for the answer. */
-  readonly heapBytes: number = getHeapStatistics().heap_size_limit;
-  shares: MemoryShares = memorySharesOf(containerMemory(), this.heapBytes);
+  shares: MemoryShares = memorySharesOf(containerMemory(), heapLimitBytes());
   readonly #caches: ReadCachePool = new ReadCachePool(this.shares, (review) => repeatTogether(1000, review));
   readonly writes: WriteBudget = { bytesMax: this.shares.memtableBytes, usedBytes: 0 };
   #takenBytes = 0;
@@ -50,7 +48,7 @@ class MemoryBudget {
     this.#takenBytes += sizeBytes;
     if (this.#takenBytes < REVIEW_BYTES) return this.shares;
     this.#takenBytes = 0;
-    this.shares = memorySharesOf(containerMemory(), this.heapBytes);
+    this.shares = memorySharesOf(containerMemory(), heapLimitBytes());
     // This cannot wait: a loop of refused writes leaves their copies behind, and never gets to a microtask.
     if (this.shares.isShort) limitGarbage(this.shares.garbageBytes);
     // The new limits are applied in a microtask, because the caller may be one of the caches that they resize.

@@ -7,22 +7,23 @@ import { MIB } from "@holdfast/environment/internal";
 /** By default, young objects have up to a twentieth of the heap, and no more than this. */
 const YOUNG_BYTES_MAX = 96 * MIB;
 
+let limitBytes: number | undefined;
 let lastingBytes: number | undefined;
 
-/** The limit for young and lasting objects together. Bun has no such limit. */
-export function heapLimitBytes(): number {
-  return "bun" in process.versions ? Infinity : getHeapStatistics().heap_size_limit;
-}
-
 /**
- * The limit for lasting objects, which `--max-old-space-size` sets. V8 tells only the sum with the limit for young objects.
+ * The limit for young and lasting objects together.
  * Bun's heap grows until the system ends the process, so half of the memory stands for its limit.
  */
+export function heapLimitBytes(): number {
+  return (limitBytes ??=
+    "bun" in process.versions
+      ? Math.floor(containerMemory().usableBytes / 2)
+      : getHeapStatistics().heap_size_limit);
+}
+
+/** The limit for lasting objects, which `--max-old-space-size` sets. V8 tells only the sum with the limit for young objects. */
 export function lastingLimitBytes(): number {
-  if (lastingBytes !== undefined) return lastingBytes;
-  const totalBytes = heapLimitBytes();
-  if (totalBytes === Infinity) return (lastingBytes = containerMemory().usableBytes / 2);
-  return (lastingBytes = totalBytes - youngLimitBytes(totalBytes));
+  return (lastingBytes ??= heapLimitBytes() - youngLimitBytes(heapLimitBytes()));
 }
 
 /** A flag may be meant for child processes only, so it counts only as far as it is plausible. */

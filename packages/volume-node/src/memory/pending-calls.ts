@@ -8,7 +8,7 @@
 import { MIB } from "@holdfast/environment/internal";
 import { setImmediate } from "@holdfast/environment/real-time";
 import { CommitQueueFullError } from "@holdfast/item-store/internal";
-import { memoryBudget } from "./budget.ts";
+import { heapLimitBytes } from "./heap-limit.ts";
 import { freeHeapBelow, HeapRoom } from "./heap-room.ts";
 
 /** The heap that a pending call takes, without its texts. Measured on Node.js 26. */
@@ -45,7 +45,7 @@ const HEAP_BYTES_PER_RUNNING = { read: 2 * MIB, commit: MIB / 2 } as const;
 
 /** How many reads of one database may run at once, and how many commits. */
 export function runningCallsMax(): { readonly reads: number; readonly commits: number } {
-  const { heapBytes } = memoryBudget();
+  const heapBytes = heapLimitBytes();
   return {
     reads: Math.ceil(heapBytes / HEAP_BYTES_PER_RUNNING.read),
     commits: Math.ceil(heapBytes / HEAP_BYTES_PER_RUNNING.commit),
