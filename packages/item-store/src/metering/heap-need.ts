@@ -7,7 +7,7 @@ export const KEY_HEAP_BYTES = {
   /** A write of a transaction, at its commit. */
   committed: 450,
   /** The same for a longer value, which is not packed and so has most of its heap already. */
-  committedLong: 100,
+  committedLong: 150,
   /** The changes of a batch. One that must wait for a larger volume is held twice. */
   batchPut: 1600,
   batchDeletion: 1000,
