@@ -4,21 +4,8 @@
  * Version 6 awaits hooks and its serializer before a call reaches the store, for a different number of microtasks in each call. So a call
  * waits here for the earlier calls on its keys, unless all of them only read.
  */
-import { checkAwaited } from "@holdfast/item-store/internal";
-
-type Method = (...words: unknown[]) => Promise<unknown>;
-
-const READS = new Set(["get", "getMany", "getRaw", "getManyRaw", "has", "hasMany"]);
-const WRITES = new Set([
-  "set",
-  "setMany",
-  "setRaw",
-  "setManyRaw",
-  "delete",
-  "deleteMany",
-  "clear",
-  "disconnect",
-]);
+import type { Keyv } from "keyv";
+import { checked, type Method, READS, WRITES } from "./keyv-calls.ts";
 
 interface Call {
   /** Undefined for a call on all keys. */
@@ -31,14 +18,13 @@ interface Call {
  * Wraps a Keyv in a proxy that orders its calls. Calls between Keyv's own methods bypass the proxy, so they cannot
  * deadlock on their caller.
  */
-export function likeKeyv5<Keyv extends object>(keyv: Keyv): Keyv {
+export function likeKeyv5(keyv: Keyv): Keyv {
   const order = new KeyvCallOrder();
   const call = (name: string, words: unknown[]): Promise<unknown> =>
     // The names are those of asynchronous methods.
     (Reflect.get(keyv, name) as Method).apply(keyv, words);
   const run = (name: string, words: unknown[]): Promise<unknown> => {
     const [first, second] = words;
-    if (name === "set") checkAwaited("value", second);
     // cache-manager requests raw entries with the option `raw` of Keyv 5. Without this translation, its `wrap` would
     // cache nothing.
     const wantsRaw = name === "get" && Reflect.get(Object(second), "raw") === true;
@@ -47,10 +33,12 @@ export function likeKeyv5<Keyv extends object>(keyv: Keyv): Keyv {
   return new Proxy(keyv, {
     get(target, name): unknown {
       if (name === "iterator") return () => entriesOf(keyv, order);
+      if (name === "disconnect") return () => order.run(undefined, true, () => keyv.disconnect());
       if (typeof name !== "string" || !(READS.has(name) || WRITES.has(name)))
         return Reflect.get(target, name);
-      return (...words: unknown[]) =>
-        order.run(keysOf(words[0]), WRITES.has(name), async () => await run(name, words));
+      return checked(keyv, name, (...words) =>
+        order.run(keysOf(words[0]), WRITES.has(name), () => Promise.try(run, name, words)),
+      );
     },
   });
 }
@@ -85,7 +73,16 @@ class KeyvCallOrder {
       keys === undefined
         ? [...this.#calls.values()]
         : [undefined, ...keys].map((key) => this.#calls.get(key));
-    const earlier = sets.flatMap((calls) => [...(calls ?? [])]).filter((other) => isWrite || other.isWrite);
+    // A write is the first call of its set, so a read need not look at the others.
+    const earlier = sets
+      .flatMap(
+        (calls) =>
+          calls
+            ?.values()
+            .take(isWrite ? Infinity : 1)
+            .toArray() ?? [],
+      )
+      .filter((other) => isWrite || other.isWrite);
     const result = earlier.length === 0 ? work() : Promise.all(earlier.map(({ ended }) => ended)).then(work);
     const places = keys ?? [undefined];
     const call: Call = {

@@ -5,14 +5,15 @@
  * no `capabilities`.
  */
 import { EventEmitter } from "node:events";
-import { types } from "node:util";
 import { checkText, numberIn, type OptionChecks } from "@holdfast/environment/internal";
-import { checkAwaited, LONG_VALUE_BYTES_MAX, ValueTooLongError } from "@holdfast/item-store/internal";
+import { checkAwaited } from "@holdfast/item-store/internal";
+import { HEAP_BYTES, pendingCalls } from "@holdfast/volume-node/light";
 import { Keyv } from "keyv";
 import type { ItemLifetimeOptions, Transaction } from "@holdfast/database";
 import { checkLimit, type AdapterItems } from "@holdfast/database/internal";
 import { KeySpace } from "./key-space.ts";
 import { likeKeyv5 } from "./keyv-6.ts";
+import { checked, IS_KEYV_5, type Method, READS, WRITES } from "./keyv-calls.ts";
 import { OwnItems } from "./own-items.ts";
 import { argumentsOf, type OtherOptions, type Source, SOURCE_OPTIONS, type SourceOptions } from "./source.ts";
 
@@ -126,7 +127,7 @@ export class KeyvHoldfast extends EventEmitter {
   /** Undefined for a miss. */
   async get<Value>(key: string): Promise<Value | undefined> {
     const itemKey = this.#keys.itemKeyOf(key);
-    const stored = await this.#items.use((items) => items.get(itemKey));
+    const stored = await this.#use((items) => items.get(itemKey));
     // The caller declares the type of its entries.
     return stored?.value as Value | undefined;
   }
@@ -134,7 +135,7 @@ export class KeyvHoldfast extends EventEmitter {
   /** The values in the order of the keys. */
   async getMany<Value>(keys: readonly string[]): Promise<(Value | undefined)[]> {
     const itemKeys = this.#itemKeysOf(keys);
-    const found = await this.#items.use((items) => items.getMany(itemKeys));
+    const found = await this.#use((items) => items.getMany(itemKeys));
     // The caller declares the type of its entries.
     return found.map((stored) => stored?.value as Value | undefined);
   }
@@ -142,12 +143,13 @@ export class KeyvHoldfast extends EventEmitter {
   /** True if the key has an entry. */
   async has(key: string): Promise<boolean> {
     const itemKey = this.#keys.itemKeyOf(key);
-    return await this.#items.use((items) => items.has(itemKey));
+    return await this.#use((items) => items.has(itemKey));
   }
 
   /** Returns for each key whether it has an entry. */
-  hasMany(keys: readonly string[]): Promise<boolean[]> {
-    return Promise.all(keys.map((key) => this.has(key)));
+  async hasMany(keys: readonly string[]): Promise<boolean[]> {
+    const itemKeys = this.#itemKeysOf(keys);
+    return await this.#use((items) => Promise.all(itemKeys.map((key) => items.has(key))));
   }
 
   /** `ttl` is in milliseconds; without it, or with 0, the entry does not expire. */
@@ -156,32 +158,33 @@ export class KeyvHoldfast extends EventEmitter {
     const keys = this.#keys;
     const itemKey = keys.itemKeyOf(key);
     const stored = keys.frameworkKey(itemKey) === undefined ? { key, value } : { value };
-    await this.#items.use((items) => items.put(itemKey, stored, lifeOf(ttl)));
+    await this.#use((items) => items.put(itemKey, stored, lifeOf(ttl)));
     return true;
   }
 
-  /** Returns for each entry whether it was stored, and emits the errors of the entries that were not. */
+  /** Returns for each entry whether it was stored, and emits the errors of the entries that were not. It fails if the heap cannot hold them all. */
   setMany(entries: readonly KeyvHoldfastEntry[]): Promise<boolean[]> & Promise<void> {
-    const results = entries.map(({ key, value, ttl }) =>
+    const setOne = ({ key, value, ttl }: KeyvHoldfastEntry): Promise<boolean> =>
       this.set(key, value, ttl).catch((error: unknown) => {
         this.emit("error", error);
         return false;
-      }),
-    );
+      });
+    const setAll = (): Promise<boolean[]> => Promise.all(entries.map(setOne));
+    const results = pendingCalls.throughFramework(HEAP_BYTES.waiting * entries.length, setAll);
     // Keyv 5 declares that a store returns nothing, but passes the store's result on.
-    return Promise.all(results) as Promise<boolean[]> & Promise<void>;
+    return results as Promise<boolean[]> & Promise<void>;
   }
 
   /** True if the key had an entry. */
   async delete(key: string): Promise<boolean> {
     const itemKey = this.#keys.itemKeyOf(key);
-    return await this.#items.use((items) => take(items, itemKey));
+    return await this.#use((items) => take(items, itemKey));
   }
 
   /** True if each key had an entry. Keyv 6 gets an array with the answer for each key. */
   async deleteMany(keys: readonly string[]): Promise<boolean> {
     const itemKeys = this.#itemKeysOf(keys);
-    const existed = await this.#items.use((items) => Promise.all(itemKeys.map((key) => take(items, key))));
+    const existed = await this.#use((items) => Promise.all(itemKeys.map((key) => take(items, key))));
     // The cast is needed because the class declares the store interface of Keyv 5.
     return this.#isOfKeyv6 ? (existed as unknown as boolean) : existed.every(Boolean);
   }
@@ -189,7 +192,7 @@ export class KeyvHoldfast extends EventEmitter {
   /** Deletes the entries of the namespace. */
   async clear(): Promise<void> {
     const { prefix } = this.#keys;
-    await this.#items.use((items) => items.deleteRange({ prefix }));
+    await this.#use((items) => items.deleteRange({ prefix }));
   }
 
   /** The keys and values of a namespace, by default of the store's own. */
@@ -197,7 +200,7 @@ export class KeyvHoldfast extends EventEmitter {
     namespace: string | undefined = this.namespace,
   ): AsyncGenerator<[string, Awaited<Value>], void> {
     const keys = new KeySpace(namespace ?? "");
-    const { entries, first } = await this.#items.use(async (items) => {
+    const { entries, first } = await this.#use(async (items) => {
       const scan = items.scan({ prefix: keys.prefix });
       return { entries: scan, first: await scan.next() };
     });
@@ -220,6 +223,13 @@ export class KeyvHoldfast extends EventEmitter {
   /** Keyv's name for {@link close}. */
   disconnect(): Promise<void> {
     return this.close();
+  }
+
+  /** Throws a refusal at once, so that the caller's async function keeps nothing while Keyv passes on further calls. */
+  #use<R>(work: (items: AdapterItems<Stored>) => Promise<R>): Promise<R> {
+    const refusal = pendingCalls.errorOf("keyv");
+    if (refusal !== undefined) throw refusal;
+    return this.#items.use(work);
   }
 
   #noteErrorListener(): void {
@@ -246,9 +256,6 @@ export class KeyvHoldfast extends EventEmitter {
 /** @alias */
 export default KeyvHoldfast;
 
-/** Keyv 5 has this method, and Keyv 6 does not. */
-const IS_KEYV_5 = "generateIterator" in Keyv.prototype;
-
 /**
  * Keyv 5 passes `set` to its store one microtask later than other calls, because it awaits the serialization. So a later `delete` would
  * overtake it. This store delays the other calls equally.
@@ -258,11 +265,6 @@ class OrderedStore extends KeyvHoldfast {
     super(source, options);
     // Hides `setMany`, which Keyv would forward even later than `set`. Keyv then falls back to its own `set`.
     Object.assign(this, { setMany: undefined });
-  }
-
-  /** Keyv emits only the errors of its store, so `createKeyv` passes a refusal here in place of the serialized entry. */
-  override set(key: string, value: unknown, ttl?: number): Promise<boolean> {
-    return value instanceof ValueTooLongError ? Promise.reject(value) : super.set(key, value, ttl);
   }
 
   override get<Value>(key: string): Promise<Value | undefined> {
@@ -275,6 +277,10 @@ class OrderedStore extends KeyvHoldfast {
 
   override has(key: string): Promise<boolean> {
     return Promise.resolve().then(() => super.has(key));
+  }
+
+  override hasMany(keys: readonly string[]): Promise<boolean[]> {
+    return Promise.resolve().then(() => super.hasMany(keys));
   }
 
   override delete(key: string): Promise<boolean> {
@@ -323,37 +329,18 @@ export function createKeyv(
     ...(ttl === undefined ? {} : { ttl }),
   });
   if (!IS_KEYV_5) return likeKeyv5(keyv);
-  // A forgotten `await` must be detected before serialization, which turns a promise into {}.
-  const { serialize } = keyv;
-  if (serialize !== undefined)
-    keyv.serialize = (entry) => {
-      checkAwaited("value", entry.value);
-      // An entry far above the limit is refused before its copy fills the heap.
-      const bytes = leastBytesOf(entry.value);
-      if (bytes <= LONG_VALUE_BYTES_MAX) return serialize(entry);
-      // Keyv passes the result to the store without looking at it.
-      return new ValueTooLongError(
-        bytes,
-        LONG_VALUE_BYTES_MAX,
-        "this part of the entry",
-      ) as unknown as string;
-    };
+  for (const name of READS.union(WRITES)) {
+    const method: Method | undefined = Reflect.get(keyv, name);
+    if (method !== undefined)
+      Object.defineProperty(keyv, name, {
+        value: checked(keyv, name, method.bind(keyv)),
+        writable: true,
+        configurable: true,
+      });
+  }
   // Keyv 5 provides `iterator` only for the stores that it knows by name.
   keyv.iterator ??= keyv.generateIterator((name?: string) => store.iterator(name));
   return keyv;
-}
-
-/** A lower bound for the length of a serialized value. It stops counting above the limit for values. */
-function leastBytesOf(value: unknown): number {
-  if (typeof value === "string" || types.isTypedArray(value)) return value.length;
-  if (typeof value !== "object" || value === null || "toJSON" in value)
-    return typeof value === "number" ? 1 : 0;
-  let bytes = 1;
-  for (const part of Array.isArray(value) ? value : Object.values(value)) {
-    bytes += leastBytesOf(part);
-    if (bytes > LONG_VALUE_BYTES_MAX) break;
-  }
-  return bytes;
 }
 
 /** Deletes an entry. True if there was one. */

@@ -8,7 +8,7 @@
  */
 import { unlessCode } from "@holdfast/platform-node/internal";
 import { ClosedError } from "@holdfast/volume";
-import { outsideBodies } from "@holdfast/volume-node/light";
+import { HEAP_BYTES, outsideBodies, pendingCalls } from "@holdfast/volume-node/light";
 import { type Database, type Items, open } from "@holdfast/database";
 import { type AdapterItems, adapterItemsOf } from "@holdfast/database/internal";
 import { isLocation, mayBeSame, type Source } from "./source.ts";
@@ -25,6 +25,17 @@ export interface Home<T> {
   readonly open: (db: Database) => Promise<Items<T>>;
 }
 
+/** Calls of one adapter that wait together. They begin in their order, as the handlers of one promise. */
+interface Group<T> {
+  readonly opening: Promise<Opened<T>>;
+  /** Settles as `opening` does, when all earlier calls have begun. */
+  readonly turn: Promise<Opened<T>>;
+  readonly begun: PromiseWithResolvers<void>;
+  /** The entries of {@link waiting} that a call may stand behind and still join this group. */
+  readonly places: ReadonlySet<Promise<unknown>>;
+  count: number;
+}
+
 /** For each adapter whose calls wait, a promise that settles when the last of them has begun. */
 const waiting: Map<Pick<Home<unknown>, "source" | "dataset">, Promise<unknown>> = new Map();
 
@@ -35,6 +46,9 @@ export class OwnItems<T> {
   #opening: Promise<Opened<T>> | undefined;
   #items: AdapterItems<T> | undefined;
   #closing: Promise<void> | undefined;
+  #group: Group<T> | undefined;
+  /** The charges of the calls that wait for the database. Undefined while it is not being opened. */
+  #waitingBytes: number | undefined;
 
   constructor(home: Home<T>) {
     this.#home = home;
@@ -91,23 +105,41 @@ export class OwnItems<T> {
     );
   }
 
-  async #later<R>(
-    work: (items: AdapterItems<T>) => Promise<R>,
-    earlier: readonly Promise<unknown>[],
-  ): Promise<R> {
-    const opening = this.#opened();
-    // Errors of earlier calls are ignored here, because their own callers receive them.
-    const begun = Promise.allSettled([opening, ...earlier]).then(async () => {
-      const call = work((await opening).items);
-      // Prevents an unhandled rejection. The call is awaited below, after the next call has been allowed to begin.
-      void Promise.allSettled([call]);
-      return { call };
-    });
-    waiting.set(this.#home, begun);
-    const { call } = await begun.finally(() => {
-      if (waiting.get(this.#home) === begun) waiting.delete(this.#home);
-    });
-    return await call;
+  #later<R>(work: (items: AdapterItems<T>) => Promise<R>, earlier: readonly Promise<unknown>[]): Promise<R> {
+    const refusal = pendingCalls.errorOf("open");
+    if (refusal !== undefined) throw refusal;
+    const group = this.#groupBehind(earlier);
+    group.count += 1;
+    if (this.#waitingBytes !== undefined) {
+      this.#waitingBytes += HEAP_BYTES.opening;
+      pendingCalls.heapBytes += HEAP_BYTES.opening;
+    }
+    return group.turn.then(
+      ({ items }) => (this.#leave(group), work(items)),
+      (error: unknown) => {
+        this.#leave(group);
+        throw error;
+      },
+    );
+  }
+
+  /** The latest group, unless calls of another adapter or a new opening have come between. */
+  #groupBehind(earlier: readonly Promise<unknown>[]): Group<T> {
+    const [opening, latest] = [this.#opened(), this.#group];
+    if (latest?.opening === opening && earlier.every((begun) => latest.places.has(begun))) return latest;
+    const begun = Promise.withResolvers<void>();
+    waiting.set(this.#home, begun.promise);
+    const turn = Promise.allSettled([opening, ...earlier]).then(() => opening);
+    return (this.#group = { opening, turn, begun, places: new Set([...earlier, begun.promise]), count: 0 });
+  }
+
+  #leave(group: Group<T>): void {
+    group.count -= 1;
+    if (group.count > 0) return;
+    group.begun.resolve();
+    if (this.#group !== group) return;
+    this.#group = undefined;
+    waiting.delete(this.#home);
   }
 
   #opened(): Promise<Opened<T>> {
@@ -119,7 +151,15 @@ export class OwnItems<T> {
 
   async #open(): Promise<Opened<T>> {
     const { source } = this.#home;
-    const db = await (isLocation(source) ? open(source) : source);
+    let db: Database;
+    this.#waitingBytes = 0;
+    try {
+      db = await (isLocation(source) ? open(source) : source);
+    } finally {
+      // Otherwise the waiting calls could get the opening of their own dataset refused.
+      pendingCalls.heapBytes -= this.#waitingBytes;
+      this.#waitingBytes = undefined;
+    }
     try {
       const items = await outsideBodies(() => this.#home.open(db));
       this.#items = adapterItemsOf(items);

@@ -130,6 +130,29 @@ test("the promises of a million refused puts do not end the process", async () =
   expect(storedCount).toBeGreaterThan(70_000);
 });
 
+// oxfmt-ignore
+test.for([
+  ["puts of Level", "level", true, "it.put(key, 'a')"],
+  ["gets of a sublevel", "level.sublevel('a').sublevel('b')", true, "it.get(key)"],
+  ["puts of a sublevel that is opening", "level.sublevel('a')", false, "it.put(key, 'a')"],
+  ["batches of Level while it is opening", "level", false, "it.batch(Array.from({ length: 10 }, (_, part) => ({ type: 'put', key: key + part, value: 'a' })))"],
+] as const)("a loop of 400,000 %s does not end the process", async ([, handle, isOpen, call]) => {
+  const outcome = await outcomeOf(
+    128,
+    `const level = new (await import(${JSON.stringify(new URL("level.js", HOLDFAST))})).HoldfastLevel(folder);
+    const it = ${handle};
+    if (${isOpen}) await it.open();
+    const all = async () => await Promise.all(Array.from({ length: 400_000 }, (_, index, key = "row/" + index) => ${call}));
+    const { code } = await all().catch((error) => error);
+    await level.close();
+    await level.open();
+    await level.put("a", "b");
+    console.log(JSON.stringify({ code, stored: await level.get("a") }));`,
+  );
+
+  expect(outcome).toEqual({ code: "ERR_HOLDFAST_COMMIT_QUEUE_FULL", stored: "b" });
+});
+
 /** Fills that part of the heap with objects of the program. */
 const own = (mib: number): string =>
   `globalThis.own = Array.from({ length: ${mib} * 128 }, (_, index) => new Array(1018).fill(index));`;
@@ -245,6 +268,26 @@ test.for([
 
   expect(error).toMatch(refusal);
   expect(sizeBytes).toBeLessThanOrEqual(32 * 2 ** 20);
+});
+
+test("a transaction of longer values just below the heap's limit does not end the process", async () => {
+  const { error, storedCount, fewCount } = await outcomeOf(
+    256,
+    `const db = await open(folder);
+    ${own(165)}
+    let index;
+    const write = (count) => db.transaction((tx) => {
+      for (index = 0; index < count; index += 1) tx.put("row/" + index, "x".repeat(80));
+    });
+    const error = await write(3_000_000).catch((error) => error.code + ": " + error.message);
+    const fewCount = Math.floor(0.9 * index);
+    await write(fewCount);
+    console.log(JSON.stringify({ error, fewCount, storedCount: await db.count() }));`,
+  );
+
+  expect(error).toMatch(TOO_LARGE);
+  expect(fewCount).toBeGreaterThan(50_000);
+  expect(storedCount).toBe(fewCount);
 });
 
 test("calls are not refused for good, although none ends, when the program has freed its heap", async () => {

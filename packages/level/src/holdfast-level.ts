@@ -27,6 +27,7 @@ import {
 } from "./import-entries.ts";
 import { type EntryOptions, LevelIterator } from "./level-iterator.ts";
 import { LevelSnapshot } from "./level-snapshot.ts";
+import { guardLoops } from "./loops.ts";
 import { openDataset } from "./open-dataset.ts";
 import type { HoldfastLevelOptions, SyncOptions } from "./options.ts";
 import { Range, type RangeOptions } from "./range.ts";
@@ -69,6 +70,10 @@ export class HoldfastLevel<K = string, V = string> extends AbstractLevel<Buffer 
   readonly #options: HoldfastLevelOptions;
   readonly #isAtomic: boolean;
   #opened: Calls | undefined;
+
+  static {
+    guardLoops(this.prototype);
+  }
 
   /** @param location - A folder, which is created; the path or URL of a volume; or an open volume or dataset, which the caller must close. */
   constructor(location: string | Volume | Dataset, options?: HoldfastLevelOptions<K, V>) {

@@ -95,10 +95,33 @@ assert.ok((await createKeyv("./cache", { namespace: "workers" }).hasMany(acknowl
 console.log("ok");
 `;
 
+/** Loops of far more calls than a heap of 128 MiB could hold. */
+const LOOPS = `
+import assert from "node:assert/strict";
+import { createKeyv } from "holdfast/keyv";
+
+const range = (length, itemOf) => Array.from({ length }, (_, index) => itemOf("row/" + index));
+const [bytes, numbers] = [Buffer.alloc(200_000), range(2000, () => 1 / 7)];
+for (const call of [
+  (keyv, key) => keyv.set(key, { key }),
+  (keyv, key) => keyv.set(key, bytes),
+  (keyv, key) => keyv.set(key, numbers),
+  (keyv) => keyv.get("a"),
+  (keyv, key) => keyv.deleteMany(range(100, (part) => key + part)),
+]) {
+  const keyv = createKeyv("./loops").on("error", ({ code }) => assert.equal(code, "ERR_HOLDFAST_COMMIT_QUEUE_FULL"));
+  await keyv.get("a");
+  await assert.rejects(async () => Promise.all(range(400_000, (key) => call(keyv, key))), { code: "ERR_HOLDFAST_COMMIT_QUEUE_FULL" });
+  await keyv.disconnect();
+}
+`;
+
 /** Installs Keyv 6 and cache-manager, and uses both with four workers under kills. Holdfast is installed already. */
 export async function useKeyv6(machine: NewMachine): Promise<void> {
   await machine.run("npm", "install", ...PACKAGES);
   machine.write("keyv-6.mjs", PROGRAM);
   const output = await machine.run(process.execPath, "keyv-6.mjs");
   if (output !== "ok\n") throw new Error(`the program for Keyv 6 prints ${JSON.stringify(output)}`);
+  machine.write("loops.mjs", LOOPS);
+  await machine.run(process.execPath, "--max-old-space-size=128", "loops.mjs");
 }

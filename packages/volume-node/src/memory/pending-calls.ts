@@ -8,8 +8,9 @@
 import { MIB } from "@holdfast/environment/internal";
 import { setImmediate } from "@holdfast/environment/real-time";
 import { CommitQueueFullError } from "@holdfast/item-store/internal";
+import { CallLoop } from "./call-loop.ts";
 import { heapLimitBytes } from "./heap-limit.ts";
-import { freeHeapBelow, HeapRoom } from "./heap-room.ts";
+import { HeapRoom } from "./heap-room.ts";
 
 /** The heap that a pending call takes, without its texts. Measured on Node.js 26. */
 export const HEAP_BYTES = {
@@ -19,6 +20,8 @@ export const HEAP_BYTES = {
   key: 400,
   /** A call that waits for its turn to run. */
   waiting: 3300,
+  /** A call of an adapter that waits for its database. */
+  opening: 1000,
   /** A commit that waits for its turn. */
   commit: 2500,
   /** The listeners of a call's signal. */
@@ -33,9 +36,6 @@ export const HEAP_BYTES = {
 
 /** The heap is looked at again when the charges have changed by this much. */
 const REVIEW_BYTES = MIB;
-
-/** While calls are refused, the heap is looked at again after this many. */
-const REVIEW_REFUSALS = 4096;
 
 /** A prime, so that the sample does not keep to one step of a loop. */
 const SAMPLE_CALLS = 31;
@@ -65,9 +65,6 @@ interface Refusing {
   readonly maxBytes: number;
   /** Calls of one name share an error, since an error takes more than a pending write. */
   readonly refusals: Map<string, Refusal>;
-  readonly promises: Promise<never>[];
-  /** True once the heap has no room for more of them. */
-  isThrowing: boolean;
 }
 
 class PendingCalls {
@@ -81,6 +78,8 @@ class PendingCalls {
   #dueBytes = 0;
   readonly #room: HeapRoom = new HeapRoom();
   #refusing: Refusing | undefined;
+  #loop: CallLoop | undefined;
+  #isInFramework = false;
 
   /**
    * The outcome of a new call of the program, if the heap has no room for it.
@@ -90,26 +89,30 @@ class PendingCalls {
     const refusing = this.#refusingNow();
     if (refusing === undefined) return undefined;
     const { error, rejected } = this.#refusalOf(refusing, call, annotate);
-    const { length } = refusing.promises;
-    if (length > 0 && length % REVIEW_REFUSALS === 0)
-      refusing.isThrowing = freeHeapBelow(length * HEAP_BYTES.refused + 2 * this.fewBytes) !== undefined;
-    if (refusing.isThrowing) {
-      // The loop may have meant to await these, and now learns of their error by the exception.
-      const handle = (): unknown => error;
-      for (const promise of refusing.promises.splice(0)) promise.catch(handle);
-      throw error;
-    }
     // Each call gets its own promise, so that an unhandled refusal is reported as one. It rejects only in a microtask,
     // when it usually has a handler, so that Node.js need not track it.
-    const promise = rejected.then();
-    refusing.promises.push(promise);
-    return promise;
+    return this.#loopNow().add(HEAP_BYTES.refused, () => rejected.then(), error);
   }
 
   /** The error of that refusal. */
   errorOf(call: string, annotate?: Annotate): unknown {
     const refusing = this.#refusingNow();
     return refusing && this.#refusalOf(refusing, call, annotate).error;
+  }
+
+  /**
+   * Begins a call of a framework, whose async functions would turn the exception of a {@link refusal} into one more promise.
+   * @param dueBytes - The heap that the call takes after its loop, with the calls that it makes at once.
+   * @throws once the heap has no room for that, which ends the program's loop.
+   */
+  throughFramework<R>(dueBytes: number, begin: () => Promise<R>): Promise<R> {
+    if (this.#isInFramework) return begin();
+    this.#isInFramework = true;
+    try {
+      return this.#loopNow().add(dueBytes, begin);
+    } finally {
+      this.#isInFramework = false;
+    }
   }
 
   /** Notes that a new call takes this part of its charge only after the loop that made it, so that the heap does not show it yet. */
@@ -132,6 +135,12 @@ class PendingCalls {
     const heapBytes = SAMPLE_CALLS * callBytes;
     this.heapBytes += heapBytes;
     return outcome.finally(() => void (this.heapBytes -= heapBytes));
+  }
+
+  #loopNow(): CallLoop {
+    if (this.#loop !== undefined) return this.#loop;
+    void Promise.resolve().then(() => void (this.#loop = undefined));
+    return (this.#loop = new CallLoop());
   }
 
   #refusalOf({ maxBytes, refusals }: Refusing, call: string, annotate: Annotate | undefined): Refusal {
@@ -158,7 +167,7 @@ class PendingCalls {
       this.#reviewedBytes = 0;
     });
     const maxBytes = Math.max(roomBytes, this.fewBytes);
-    return (this.#refusing = { maxBytes, refusals: new Map(), promises: [], isThrowing: false });
+    return (this.#refusing = { maxBytes, refusals: new Map() });
   }
 }
 
