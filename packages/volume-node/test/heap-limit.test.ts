@@ -11,6 +11,11 @@ test.for([
   ["NODE_OPTIONS", ["-e", PRINT], "--max_old_space_size=200"],
   ["an argument over NODE_OPTIONS", ["--max-old-space-size=200", "-e", PRINT], "--max-old-space-size=100"],
   ["a large young generation", ["--max-old-space-size=200", "--max-semi-space-size=128", "-e", PRINT], ""],
+  [
+    "a young generation that V8 rounds up",
+    ["--max-old-space-size=200", "--max-semi-space-size=24", "-e", PRINT],
+    "",
+  ],
   ["a worker's resourceLimits", ["-e", IN_WORKER], ""],
 ] as const)("the limit is right with %s", ([, words, NODE_OPTIONS]) => {
   const env = { ...process.env, NODE_OPTIONS };

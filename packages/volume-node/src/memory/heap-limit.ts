@@ -29,7 +29,9 @@ export function lastingLimitBytes(): number {
 /** A flag may be meant for child processes only, so it counts only as far as it is plausible. */
 function youngLimitBytes(totalBytes: number): number {
   const semiBytes = flagBytes(/-max[-_]semi[-_]space[-_]size=(\d+)/g);
-  if (semiBytes !== undefined && 3 * semiBytes < totalBytes) return 3 * semiBytes;
+  // V8 has three such spaces, and rounds their size up to a power of two.
+  const youngBytes = semiBytes && 3 * 2 ** Math.ceil(Math.log2(semiBytes));
+  if (youngBytes && youngBytes < totalBytes) return youngBytes;
   const oldBytes = flagBytes(/-max[-_]old[-_]space[-_]size=(\d+)/g);
   if (oldBytes !== undefined && oldBytes < totalBytes)
     return Math.min(YOUNG_BYTES_MAX, totalBytes - oldBytes);
