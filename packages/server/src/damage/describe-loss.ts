@@ -75,7 +75,7 @@ export async function describeLoss(trees: VolumeTrees, assessment: Assessment): 
 }
 
 /** The sentences for a status. */
-export function lossText(segment: bigint, { losses }: SegmentLoss): DamageText {
+export function lossText(segment: bigint, { losses, problem }: SegmentLoss): DamageText {
   const head = `Segment ${segment} is damaged.`;
   if (losses.length === 0) {
     const text = `${head} No item is lost, and it will be written anew.`;
@@ -85,7 +85,7 @@ export function lossText(segment: bigint, { losses }: SegmentLoss): DamageText {
   const more = losses.length > NAMED_MAX ? "; and more" : "";
   const parts = named.map((loss) => `${holdersText(loss)}: ${lostItemsText(loss)}`);
   return {
-    summary: `${head} Items are lost in ${[...new Set(named.map(holdersText))].join("; ")}${more}: "holdfast repair --dry-run" lists their keys.`,
+    summary: `${head} Items are lost in ${[...new Set(named.map(holdersText))].join("; ")}${more}: "holdfast repair --dry-run" ${problem === undefined ? "lists their keys" : "says more"}.`,
     detail: `${head} Lost in ${parts.join("; in ")}${more}. Write these keys again, or see "holdfast repair --dry-run".`,
   };
 }
