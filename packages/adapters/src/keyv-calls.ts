@@ -5,7 +5,7 @@
  */
 import { types } from "node:util";
 import { checkAwaited, LONG_VALUE_BYTES_MAX, ValueTooLongError } from "@holdfast/item-store/internal";
-import { pendingCalls } from "@holdfast/volume-node/light";
+import { freeHeapBelow, heapLimitBytes, pendingCalls } from "@holdfast/volume-node/light";
 import { Keyv } from "keyv";
 
 /** An asynchronous method of Keyv. */
@@ -39,61 +39,69 @@ export const IS_KEYV_5: boolean = "generateIterator" in Keyv.prototype;
  * The heap that a call takes after its loop, in Keyv and in the store: by itself, for each further key, and for each byte of its value.
  * Keyv 6 begins to serialize only then. Measured on Node.js 26.
  */
-const DUE_BYTES = IS_KEYV_5 ? { call: 2500, key: 0, byte: 1 } : { call: 3500, key: 600, byte: 3 };
+const DUE_BYTES = IS_KEYV_5 ? { call: 3000, key: 0, byte: 1 } : { call: 3500, key: 600, byte: 3 };
 
-/** The usual length of a serialized number or flag with its name, and of an object's own signs. */
-const PART_BYTES = 16;
+/** A deeper value is not measured. It is probably circular. */
+const DEPTH_MAX = 64;
 
 /** Wraps a method, so that it refuses what would exhaust the heap. */
 export function checked(keyv: Keyv, name: string, method: Method): Method {
-  return (...words) => {
-    let dueBytes: number;
-    try {
-      dueBytes = dueBytesOf(name, words);
-    } catch (error) {
-      return error instanceof ValueTooLongError ? failed(keyv, error) : Promise.reject(error);
-    }
-    return pendingCalls.throughFramework(dueBytes, () => method(...words));
-  };
-}
-
-function dueBytesOf(name: string, [first, value]: readonly unknown[]): number {
   const isSet = name.startsWith("set");
-  if (Array.isArray(first))
-    return isSet
-      ? first.reduce((sum: number, entry: unknown) => sum + dueBytesOfSet(lengthOf(entry, PART_BYTES)), 0)
-      : DUE_BYTES.call + DUE_BYTES.key * first.length;
-  if (!isSet) return DUE_BYTES.call;
-  checkAwaited("value", value);
-  const usualBytes = lengthOf(value, PART_BYTES);
-  const leastBytes = usualBytes > LONG_VALUE_BYTES_MAX ? lengthOf(value, 1) : 0;
-  if (leastBytes > LONG_VALUE_BYTES_MAX)
-    throw new ValueTooLongError(leastBytes, LONG_VALUE_BYTES_MAX, "this part of the entry");
-  return dueBytesOfSet(usualBytes);
-}
-
-function dueBytesOfSet(valueBytes: number): number {
-  return DUE_BYTES.call + DUE_BYTES.byte * valueBytes;
+  return (...words) => {
+    const [first, value] = words;
+    let dueBytes = DUE_BYTES.call;
+    if (Array.isArray(first))
+      dueBytes += isSet
+        ? first.reduce((sum: number, entry) => sum + DUE_BYTES.call + DUE_BYTES.byte * leastBytesOf(entry), 0)
+        : DUE_BYTES.key * first.length;
+    else if (isSet) {
+      const bytes = leastBytesOf(value);
+      dueBytes += DUE_BYTES.byte * bytes;
+      // While the heap has room, Keyv gets the value, because a hook or a compression may shorten it.
+      if (bytes > LONG_VALUE_BYTES_MAX && freeHeapBelow(dueBytes + bytes) !== undefined)
+        return failed(keyv, new ValueTooLongError(bytes, LONG_VALUE_BYTES_MAX, "this part of the entry"));
+    }
+    return pendingCalls.throughFramework(dueBytes, () => {
+      try {
+        if (isSet) checkAwaited("value", value);
+      } catch (error) {
+        return Promise.reject(error);
+      }
+      return method(...words);
+    });
+  };
 }
 
 /** Reports the failure of a `set` as Keyv reports that of its store. */
 function failed(keyv: Keyv, error: Error): Promise<boolean> {
   return Promise.try(() => {
     keyv.emit("error", error);
-    if (keyv.throwOnErrors) throw error;
+    if (IS_KEYV_5 && keyv.throwOnErrors) throw error;
     return false;
   });
 }
 
-/** The length of a serialized value, if each part but texts and bytes takes `partBytes`. It stops counting above the limit for values. */
-function lengthOf(value: unknown, partBytes: number): number {
-  if (typeof value === "string" || types.isTypedArray(value)) return value.length;
-  if (typeof value !== "object" || value === null || "toJSON" in value)
-    return value === undefined ? 0 : partBytes;
-  let bytes = partBytes;
-  for (const part of Array.isArray(value) ? value : Object.values(value)) {
-    bytes += lengthOf(part, partBytes);
-    if (bytes > LONG_VALUE_BYTES_MAX) break;
+/** A lower bound for the length of a serialized value. */
+function leastBytesOf(value: unknown): number {
+  try {
+    return lengthOf(value, DEPTH_MAX) || 0;
+  } catch {
+    // A getter has thrown. Keyv meets that error too, and reports it by its own rules.
+    return 0;
+  }
+}
+
+/** NaN for a value that is too deep. It stops counting at the limit of the heap. */
+function lengthOf(value: unknown, depthMax: number): number {
+  if (typeof value === "string" || types.isTypedArray(value)) return value.length + 2;
+  if (value === null || typeof value === "number" || typeof value === "boolean") return String(value).length;
+  if (typeof value !== "object" || "toJSON" in value) return 0;
+  if (depthMax === 0) return NaN;
+  let bytes = 1;
+  for (const [name, part] of Array.isArray(value) ? value.entries() : Object.entries(value)) {
+    const partBytes = lengthOf(part, depthMax - 1);
+    if (partBytes !== 0) bytes += partBytes + (typeof name === "string" ? name.length + 4 : 1);
+    if (!(bytes <= heapLimitBytes())) break;
   }
   return bytes;
 }

@@ -124,12 +124,17 @@ export class KeyvHoldfast extends EventEmitter {
     return this.#opts;
   }
 
-  /** Undefined for a miss. */
+  /** Undefined for a miss. Its error is emitted too, because Keyv 5 takes it for a miss. */
   async get<Value>(key: string): Promise<Value | undefined> {
-    const itemKey = this.#keys.itemKeyOf(key);
-    const stored = await this.#use((items) => items.get(itemKey));
-    // The caller declares the type of its entries.
-    return stored?.value as Value | undefined;
+    try {
+      const itemKey = this.#keys.itemKeyOf(key);
+      const stored = await this.#use((items) => items.get(itemKey));
+      // The caller declares the type of its entries.
+      return stored?.value as Value | undefined;
+    } catch (error) {
+      if (!this.#isOfKeyv6) this.emit("error", error);
+      throw error;
+    }
   }
 
   /** The values in the order of the keys. */
@@ -330,10 +335,10 @@ export function createKeyv(
   });
   if (!IS_KEYV_5) return likeKeyv5(keyv);
   for (const name of READS.union(WRITES)) {
-    const method: Method | undefined = Reflect.get(keyv, name);
-    if (method !== undefined)
+    const inherited: Method = (...words) => Reflect.get(Keyv.prototype, name).apply(keyv, words);
+    if (name in keyv)
       Object.defineProperty(keyv, name, {
-        value: checked(keyv, name, method.bind(keyv)),
+        value: checked(keyv, name, inherited),
         writable: true,
         configurable: true,
       });

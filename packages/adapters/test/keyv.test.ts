@@ -203,3 +203,26 @@ test("a second Keyv on one store is refused, and the first keeps its entries and
   users.namespace = "guests";
   expect(await users.get("ada")).toBeUndefined();
 });
+
+test("a circular value reaches the hooks of createKeyv, and fails setMany as in any Keyv", async () => {
+  const keyv = createKeyv(await openHere(await newFolder()));
+  const value: Record<string, unknown> = { id: 1 };
+  value["self"] = value["other"] = value;
+
+  expect(await keyv.setMany([{ key: "a", value }])).toEqual([false]);
+  keyv.hooks.addHandler("preSet", (entry) => (entry.value = { id: entry.value.id }));
+
+  expect([await keyv.set("a", value), await keyv.get("a")]).toEqual([true, { id: 1 }]);
+});
+
+test("a value above the limit is stored if the compression of createKeyv shortens it", async () => {
+  const keyv = createKeyv(await openHere(await newFolder()));
+  keyv.compression = {
+    compress: async (text) => String(text.length),
+    decompress: async (length) => "x".repeat(Number(length)),
+    serialize: JSON.stringify,
+    deserialize: JSON.parse,
+  };
+
+  expect([await keyv.set("a", "x".repeat(17 << 20)), (await keyv.get("a")).length]).toEqual([true, 17 << 20]);
+});

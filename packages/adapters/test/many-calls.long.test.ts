@@ -53,6 +53,29 @@ test("a setMany that the heap cannot hold stores nothing, and a smaller one may 
   expect(outcome).toEqual({ code: FULL, setCount: 5000, hasFirst: false });
 });
 
+test("a refused setMany does not fail the calls beside it", async () => {
+  const outcome = await outcomeOf(`const keyv = createKeyv(folder);
+    const refused = codeOf(keyv.setMany(range(200_000, (key) => ({ key, value: 1 }))));
+    return { isSet: await keyv.set("a", 1), code: await refused };`);
+
+  expect(outcome).toEqual({ isSet: true, code: FULL });
+});
+
+test("a refused get does not pass for a miss", async () => {
+  const { missesCount, errorsCount } = await outcomeOf(`const writer = createKeyv(folder);
+    const entries = range(22_000, (key) => ({ key, value: 1 }));
+    while (entries.length > 0) await writer.setMany(entries.splice(0, 2000));
+    await writer.disconnect();
+    const keyv = new Keyv(new KeyvHoldfast(folder));
+    let errorsCount = 0;
+    keyv.on("error", () => (errorsCount += 1));
+    const values = await all(22_000, (key) => keyv.get(key));
+    return { missesCount: values.filter((value) => value !== 1).length, errorsCount };`);
+
+  expect(missesCount).toBeGreaterThan(0);
+  expect(errorsCount).toBe(missesCount);
+});
+
 test("a hasMany of 300,000 keys does not end the process", async () => {
   const outcome = await outcomeOf(`const keyv = createKeyv(folder);
     await keyv.get("a");

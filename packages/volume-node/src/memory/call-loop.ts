@@ -10,40 +10,49 @@ import { freeHeapBelow } from "./heap-room.ts";
 /** The heap is looked at again when the calls are due to take this much more. */
 const REVIEW_BYTES = MIB;
 
-/** The heap that stays free for the calls between two reviews, and for working off the loop. */
-const SPARE_BYTES = 16 * MIB;
+/** The heap that stays free for the calls between two reviews, and for working off the loop. A long loop keeps up to twice as much. */
+const SPARE_BYTES = 8 * MIB;
 
 /** One loop of calls. */
 export class CallLoop {
   readonly #promises: Promise<unknown>[] = [];
   #dueBytes = 0;
   #reviewedBytes = 0;
-  #shortage: CommitQueueFullError | undefined;
+  #hasRejected = false;
+  #ending: CommitQueueFullError | undefined;
 
   /**
-   * Begins a call that will take `dueBytes` after the loop. The first call without that room is rejected, so a single large one ends no loop.
+   * Begins a call that will take `dueBytes` after the loop. The first call without that room is only rejected, so a single large one
+   * concerns no other.
    * @param error - Stands for the loop's own error.
-   * @throws that error in each later call.
+   * @throws that error from the second such call on.
    */
   add<R>(dueBytes: number, begin: () => Promise<R>, error?: unknown): Promise<R> {
-    if (this.#shortage !== undefined) {
+    const shortage = this.#ending ?? this.#count(dueBytes);
+    if (shortage !== undefined && this.#hasRejected) {
+      this.#ending = shortage;
       // The loop may have meant to await these, and now learns of their errors by the exception.
       for (const promise of this.#promises.splice(0)) promise.catch(ignore);
-      throw error ?? this.#shortage;
+      throw error ?? shortage;
     }
-    const shortage = (this.#shortage = this.#shortageWith(dueBytes));
+    this.#hasRejected ||= shortage !== undefined;
     const promise = shortage === undefined ? begin() : Promise.reject(error ?? shortage);
     this.#promises.push(promise);
     return promise;
   }
 
-  #shortageWith(dueBytes: number): CommitQueueFullError | undefined {
-    this.#dueBytes += dueBytes;
-    if (this.#dueBytes - this.#reviewedBytes < REVIEW_BYTES) return undefined;
-    this.#reviewedBytes = this.#dueBytes;
-    const freeBytes = freeHeapBelow(this.#dueBytes + SPARE_BYTES);
-    if (freeBytes === undefined) return undefined;
-    return new CommitQueueFullError(this.#dueBytes, Math.max(0, freeBytes - SPARE_BYTES), "heap");
+  /** Counts a call, or returns the error if the heap has no room for it. */
+  #count(callBytes: number): CommitQueueFullError | undefined {
+    const dueBytes = this.#dueBytes + callBytes;
+    if (dueBytes - this.#reviewedBytes >= REVIEW_BYTES) {
+      const spareBytes = SPARE_BYTES + Math.min(SPARE_BYTES, dueBytes / 2);
+      const freeBytes = freeHeapBelow(dueBytes + spareBytes);
+      if (freeBytes !== undefined)
+        return new CommitQueueFullError(dueBytes, Math.max(0, Math.floor(freeBytes - spareBytes)), "heap");
+      this.#reviewedBytes = dueBytes;
+    }
+    this.#dueBytes = dueBytes;
+    return undefined;
   }
 }
 

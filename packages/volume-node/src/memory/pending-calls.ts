@@ -5,7 +5,7 @@
  * Each call is charged for what it takes. Past a part of the heap that the program leaves, its new calls are refused. Steps of accepted
  * calls never are.
  */
-import { MIB } from "@holdfast/environment/internal";
+import { KIB, MIB } from "@holdfast/environment/internal";
 import { setImmediate } from "@holdfast/environment/real-time";
 import { CommitQueueFullError } from "@holdfast/item-store/internal";
 import { CallLoop } from "./call-loop.ts";
@@ -36,6 +36,9 @@ export const HEAP_BYTES = {
 
 /** The heap is looked at again when the charges have changed by this much. */
 const REVIEW_BYTES = MIB;
+
+/** Watching for a loop costs a microtask, so of the cheapest calls through a framework only every fourth begins it. */
+const UNWATCHED_BYTES_MAX = 2 * KIB;
 
 /** A prime, so that the sample does not keep to one step of a loop. */
 const SAMPLE_CALLS = 31;
@@ -79,6 +82,7 @@ class PendingCalls {
   readonly #room: HeapRoom = new HeapRoom();
   #refusing: Refusing | undefined;
   #loop: CallLoop | undefined;
+  #unwatchedBytes = 0;
   #isInFramework = false;
 
   /**
@@ -106,7 +110,10 @@ class PendingCalls {
    * @throws once the heap has no room for that, which ends the program's loop.
    */
   throughFramework<R>(dueBytes: number, begin: () => Promise<R>): Promise<R> {
-    if (this.#isInFramework) return begin();
+    this.#unwatchedBytes += dueBytes;
+    const isFew = this.#unwatchedBytes < UNWATCHED_BYTES_MAX && this.heapBytes <= this.fewBytes;
+    if ((isFew && this.#loop === undefined) || this.#isInFramework) return begin();
+    this.#unwatchedBytes = 0;
     this.#isInFramework = true;
     try {
       return this.#loopNow().add(dueBytes, begin);
