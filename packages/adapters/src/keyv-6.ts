@@ -37,7 +37,7 @@ export function likeKeyv5(keyv: Keyv): Keyv {
       if (typeof name !== "string" || !(READS.has(name) || WRITES.has(name)))
         return Reflect.get(target, name);
       return checked(keyv, name, (...words) =>
-        order.run(keysOf(words[0]), WRITES.has(name), () => Promise.try(run, name, words)),
+        order.run(keysOf(words[0]), WRITES.has(name), async () => await run(name, words)),
       );
     },
   });

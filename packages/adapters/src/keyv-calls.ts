@@ -4,6 +4,7 @@
  * Keyv serializes a value before it calls its store: a promise turns into {}, and the copies of long or many values fill the JavaScript heap.
  */
 import { types } from "node:util";
+import { settling } from "@holdfast/environment/internal";
 import { checkAwaited, LONG_VALUE_BYTES_MAX, ValueTooLongError } from "@holdfast/item-store/internal";
 import { freeHeapBelow, heapLimitBytes, pendingCalls } from "@holdfast/volume-node/light";
 import { Keyv } from "keyv";
@@ -61,24 +62,19 @@ export function checked(keyv: Keyv, name: string, method: Method): Method {
       if (bytes > LONG_VALUE_BYTES_MAX && freeHeapBelow(dueBytes + bytes) !== undefined)
         return failed(keyv, new ValueTooLongError(bytes, LONG_VALUE_BYTES_MAX, "this part of the entry"));
     }
-    return pendingCalls.throughFramework(dueBytes, () => {
-      try {
-        if (isSet) checkAwaited("value", value);
-      } catch (error) {
-        return Promise.reject(error);
-      }
+    const call = (): Promise<unknown> => {
+      if (isSet) checkAwaited("value", value);
       return method(...words);
-    });
+    };
+    return pendingCalls.throughFramework(dueBytes, () => settling(call));
   };
 }
 
 /** Reports the failure of a `set` as Keyv reports that of its store. */
-function failed(keyv: Keyv, error: Error): Promise<boolean> {
-  return Promise.try(() => {
-    keyv.emit("error", error);
-    if (IS_KEYV_5 && keyv.throwOnErrors) throw error;
-    return false;
-  });
+async function failed(keyv: Keyv, error: Error): Promise<boolean> {
+  keyv.emit("error", error);
+  if (IS_KEYV_5 && keyv.throwOnErrors) throw error;
+  return false;
 }
 
 /** A lower bound for the length of a serialized value. */

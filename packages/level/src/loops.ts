@@ -3,6 +3,7 @@
  *
  * The calls of abstract-level are async functions, so a refusal below them is one more rejected promise, and the loop goes on.
  */
+import { settling } from "@holdfast/environment/internal";
 import { pendingCalls } from "@holdfast/volume-node/light";
 import { AbstractLevel, AbstractSublevel } from "abstract-level";
 
@@ -36,7 +37,7 @@ export function guardLoops(prototype: object): void {
   }
   // The calls that have waited for the opening begin in one loop of abstract-level, which an exception must not end.
   override("deferAsync", function (call: unknown, options: unknown) {
-    const tried = typeof call === "function" ? () => Promise.try(() => call()) : call;
+    const tried = typeof call === "function" ? () => settling(() => call()) : call;
     return inherited("deferAsync").call(this, tried, options);
   });
   override("_sublevel", function (...given: unknown[]) {
