@@ -55,6 +55,8 @@ test("writing on Bun does not stall the program each second by a walk of its hea
     let walkCount = 0;
     v8.getHeapStatistics = () => ((walkCount += 1), getHeapStatistics());`;
   const text = `const db = await open(folder);
+    // This call shows that walks are counted.
+    (await import("node:v8")).getHeapStatistics();
     const atOpen = walkCount;
     for (let count = 0; count < 15; count += 1) await Promise.all([db.put("k" + count, "x".repeat(1e6)), Bun.sleep(100)]);
     console.log(JSON.stringify([atOpen, walkCount]));`;

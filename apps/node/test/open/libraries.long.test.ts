@@ -21,7 +21,7 @@ changed.validate = changed;`;
 const PROGRAMS = [
   {
     name: "abstract-level",
-    exports: ["AbstractLevel", "AbstractIterator", "AbstractSnapshot"],
+    exports: ["AbstractLevel", "AbstractIterator", "AbstractSnapshot", "AbstractSublevel"],
     ways: ["import"],
     entry: "holdfast/level",
     use: 'new holdfast.HoldfastLevel("data");',
