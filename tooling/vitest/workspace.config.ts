@@ -12,8 +12,11 @@ import { PATIENCE } from "./patience.ts";
 import { reporters } from "./reporters.ts";
 import { SlowestFiles } from "./slow-files.ts";
 
-/** These stand among the tests of real processes, but only compute, on volumes in memory. */
-const IN_MEMORY = ["packages/level/test/{abstract-suite,model,rules,write-order}.test.ts"];
+/** These stand among the tests of real processes, but only compute, on models or on volumes in memory. */
+const IN_MEMORY = [
+  "packages/level/test/{abstract-suite,model,rules,write-order}.test.ts",
+  "packages/backup/test/model/ownership-model.long.test.ts",
+];
 
 const ON_NODE =
   "adapters|backup|block-device|database|dataset-endpoints|fences|fuse|host|http|level|origins|platform-node|records|replication-jobs|text|volume-node";

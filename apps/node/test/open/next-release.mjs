@@ -1,6 +1,5 @@
 // node --import next-release.mjs: makes this build pass for a release with another protocol and a later format.
-import { register } from "node:module";
-import { isMainThread } from "node:worker_threads";
+import { registerHooks } from "node:module";
 
 const CHANGES = [
   ["/volume/dist/release.js", /(?<=const RELEASE = )"[^"]+"/, '"99.0.0"'],
@@ -12,10 +11,10 @@ const CHANGES = [
   ],
 ];
 
-if (isMainThread) register(import.meta.url);
+registerHooks({ load });
 
-export async function load(url, context, next) {
-  const loaded = await next(url, context);
+function load(url, context, next) {
+  const loaded = next(url, context);
   const change = CHANGES.find(([file]) => url.endsWith(file));
   if (change === undefined) return loaded;
   const [, pattern, replacement] = change;
