@@ -63,13 +63,21 @@ export class OwnItems<T> {
   async use<R>(work: (items: AdapterItems<T>) => Promise<R>): Promise<R> {
     if (this.#closing !== undefined) throw new ClosedError();
     const earlier = waiting.size === 0 ? [] : this.#earlier();
+    let heapBytes = 0;
+    const begin = (items: AdapterItems<T>): Promise<R> => {
+      const begun = work(items);
+      heapBytes = HEAP_BYTES.adapter;
+      pendingCalls.heapBytes += heapBytes;
+      return begun;
+    };
     const call =
-      this.#items !== undefined && earlier.length === 0 ? work(this.#items) : this.#later(work, earlier);
+      this.#items !== undefined && earlier.length === 0 ? begin(this.#items) : this.#later(begin, earlier);
     this.#calls.add(call);
     try {
       return await call;
     } finally {
       this.#calls.delete(call);
+      pendingCalls.heapBytes -= heapBytes;
     }
   }
 

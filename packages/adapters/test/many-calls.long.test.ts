@@ -40,6 +40,17 @@ test.for([
   expect(outcome).toEqual({ code: FULL, isSet: true });
 });
 
+test("the sets that a loop of Keyv gets accepted leave a part of the heap for their commits", async () => {
+  const { acceptedCount } = await outcomeOf(`const keyv = createKeyv(folder);
+    await keyv.get("a");
+    const results = await all(22_000, (key) => keyv.set(key, { key }));
+    return { acceptedCount: results.filter(Boolean).length };`);
+
+  // A pending set takes 4.3 KB, and pending calls get 5/8 of the 110 MiB that are free: about 16,000 sets.
+  expect(acceptedCount).toBeGreaterThan(10_000);
+  expect(acceptedCount).toBeLessThan(19_000);
+});
+
 test("a setMany that the heap cannot hold stores nothing, and a smaller one may follow at once", async () => {
   const outcome = await outcomeOf(`const keyv = createKeyv(folder);
     const entries = range(200_000, (key) => ({ key, value: 1 }));

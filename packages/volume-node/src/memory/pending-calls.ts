@@ -20,6 +20,8 @@ export const HEAP_BYTES = {
   key: 400,
   /** A call that waits for its turn to run. */
   waiting: 3300,
+  /** The async functions of an adapter and its framework, around a call that has begun. */
+  adapter: 2200,
   /** A call of an adapter that waits for its database. */
   opening: 1000,
   /** A commit that waits for its turn. */
