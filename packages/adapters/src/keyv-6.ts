@@ -5,7 +5,7 @@
  * waits here for the earlier calls on its keys, unless all of them only read.
  */
 import type { Keyv } from "keyv";
-import { checked, type Method, READS, WRITES } from "./keyv-calls.ts";
+import { checksOf, type Method, READS, WRITES } from "./keyv-calls.ts";
 
 interface Call {
   /** Undefined for a call on all keys. */
@@ -19,7 +19,7 @@ interface Call {
  * deadlock on their caller.
  */
 export function likeKeyv5(keyv: Keyv): Keyv {
-  const order = new KeyvCallOrder();
+  const [order, checked] = [new KeyvCallOrder(), checksOf(keyv)];
   const call = (name: string, words: unknown[]): Promise<unknown> =>
     // The names are those of asynchronous methods.
     (Reflect.get(keyv, name) as Method).apply(keyv, words);
@@ -36,7 +36,7 @@ export function likeKeyv5(keyv: Keyv): Keyv {
       if (name === "disconnect") return () => order.run(undefined, true, () => keyv.disconnect());
       if (typeof name !== "string" || !(READS.has(name) || WRITES.has(name)))
         return Reflect.get(target, name);
-      return checked(keyv, name, (...words) =>
+      return checked(name, (...words) =>
         order.run(keysOf(words[0]), WRITES.has(name), async () => await run(name, words)),
       );
     },

@@ -6,7 +6,7 @@
 import { types } from "node:util";
 import { settling } from "@holdfast/environment/internal";
 import { checkAwaited, LONG_VALUE_BYTES_MAX, ValueTooLongError } from "@holdfast/item-store/internal";
-import { freeHeapBelow, heapLimitBytes, pendingCalls } from "@holdfast/volume-node/light";
+import { pendingCalls } from "@holdfast/volume-node/light";
 import { Keyv } from "keyv";
 
 /** An asynchronous method of Keyv. */
@@ -45,29 +45,42 @@ const DUE_BYTES = IS_KEYV_5 ? { call: 3000, key: 0, byte: 1 } : { call: 3500, ke
 /** A deeper value is not measured. It is probably circular. */
 const DEPTH_MAX = 64;
 
-/** Wraps a method, so that it refuses what would exhaust the heap. */
-export function checked(keyv: Keyv, name: string, method: Method): Method {
-  const isSet = name.startsWith("set");
-  return (...words) => {
-    const [first, value] = words;
-    let dueBytes = DUE_BYTES.call;
-    if (Array.isArray(first))
-      dueBytes += isSet
-        ? first.reduce((sum: number, entry) => sum + DUE_BYTES.call + DUE_BYTES.byte * leastBytesOf(entry), 0)
-        : DUE_BYTES.key * first.length;
-    else if (isSet) {
-      const bytes = leastBytesOf(value);
-      dueBytes += DUE_BYTES.byte * bytes;
-      // While the heap has room, Keyv gets the value, because a hook or a compression may shorten it.
-      if (bytes > LONG_VALUE_BYTES_MAX && freeHeapBelow(dueBytes + bytes) !== undefined)
-        return failed(keyv, new ValueTooLongError(bytes, LONG_VALUE_BYTES_MAX, "this part of the entry"));
-    }
-    const call = (): Promise<unknown> => {
-      if (isSet) checkAwaited("value", value);
-      return method(...words);
+/** Returns a function that wraps the methods of a new Keyv, so that they refuse what would exhaust the heap. */
+export function checksOf(keyv: Keyv): (name: string, method: Method) => Method {
+  const serializerOf = (): unknown => Reflect.get(keyv, IS_KEYV_5 ? "serialize" : "serialization");
+  const firstSerializer = serializerOf();
+  // A hook, a compression or another serializer may store something else than the value.
+  const bytesOf = (value: unknown): number =>
+    hasHooks(keyv) || keyv.compression !== undefined || serializerOf() !== firstSerializer
+      ? 0
+      : leastBytesOf(value);
+
+  return (name, method) =>
+    (...words) => {
+      const [first, value] = words;
+      const isSet = name.startsWith("set");
+      let dueBytes = DUE_BYTES.call;
+      if (Array.isArray(first))
+        dueBytes += isSet
+          ? first.reduce((sum: number, entry) => sum + DUE_BYTES.call + DUE_BYTES.byte * bytesOf(entry), 0)
+          : DUE_BYTES.key * first.length;
+      else if (isSet) {
+        const bytes = bytesOf(value);
+        if (bytes > LONG_VALUE_BYTES_MAX)
+          return failed(keyv, new ValueTooLongError(bytes, LONG_VALUE_BYTES_MAX, "this part of the entry"));
+        dueBytes += DUE_BYTES.byte * bytes;
+      }
+      const call = (): Promise<unknown> => {
+        if (isSet) checkAwaited("value", value);
+        return method(...words);
+      };
+      return pendingCalls.throughFramework(dueBytes, () => settling(call));
     };
-    return pendingCalls.throughFramework(dueBytes, () => settling(call));
-  };
+}
+
+function hasHooks({ hooks }: Keyv): boolean {
+  // The cast is needed because the types are those of Keyv 5.
+  return (IS_KEYV_5 ? hooks.handlers : (hooks as unknown as ReadonlyMap<string, unknown>)).size > 0;
 }
 
 /** Reports the failure of a `set` as Keyv reports that of its store. */
@@ -87,7 +100,7 @@ function leastBytesOf(value: unknown): number {
   }
 }
 
-/** NaN for a value that is too deep. It stops counting at the limit of the heap. */
+/** NaN for a value that is too deep. It stops counting above the limit for values. */
 function lengthOf(value: unknown, depthMax: number): number {
   if (typeof value === "string" || types.isTypedArray(value)) return value.length + 2;
   if (value === null || typeof value === "number" || typeof value === "boolean") return String(value).length;
@@ -97,7 +110,7 @@ function lengthOf(value: unknown, depthMax: number): number {
   for (const [name, part] of Array.isArray(value) ? value.entries() : Object.entries(value)) {
     const partBytes = lengthOf(part, depthMax - 1);
     if (partBytes !== 0) bytes += partBytes + (typeof name === "string" ? name.length + 4 : 1);
-    if (!(bytes <= heapLimitBytes())) break;
+    if (!(bytes <= LONG_VALUE_BYTES_MAX)) break;
   }
   return bytes;
 }

@@ -13,7 +13,7 @@ import type { ItemLifetimeOptions, Transaction } from "@holdfast/database";
 import { checkLimit, type AdapterItems } from "@holdfast/database/internal";
 import { KeySpace } from "./key-space.ts";
 import { likeKeyv5 } from "./keyv-6.ts";
-import { checked, IS_KEYV_5, type Method, READS, WRITES } from "./keyv-calls.ts";
+import { checksOf, IS_KEYV_5, type Method, READS, WRITES } from "./keyv-calls.ts";
 import { OwnItems } from "./own-items.ts";
 import { argumentsOf, type OtherOptions, type Source, SOURCE_OPTIONS, type SourceOptions } from "./source.ts";
 
@@ -334,11 +334,12 @@ export function createKeyv(
     ...(ttl === undefined ? {} : { ttl }),
   });
   if (!IS_KEYV_5) return likeKeyv5(keyv);
+  const checked = checksOf(keyv);
   for (const name of READS.union(WRITES)) {
     const inherited: Method = (...words) => Reflect.get(Keyv.prototype, name).apply(keyv, words);
     if (name in keyv)
       Object.defineProperty(keyv, name, {
-        value: checked(keyv, name, inherited),
+        value: checked(name, inherited),
         writable: true,
         configurable: true,
       });

@@ -226,3 +226,12 @@ test("a value above the limit is stored if the compression of createKeyv shorten
 
   expect([await keyv.set("a", "x".repeat(17 << 20)), (await keyv.get("a")).length]).toEqual([true, 17 << 20]);
 });
+
+test("a value with shared parts is stored if a hook of createKeyv shortens it", async () => {
+  const keyv = createKeyv(await openHere(await newFolder()));
+  const modules: object[] = [];
+  for (let id = 0; id < 30; id += 1) modules.push({ id, needs: [...modules] });
+  keyv.hooks.addHandler("preSet", (entry) => (entry.value = { id: entry.value.id }));
+
+  expect([await keyv.set("a", modules.at(-1)), await keyv.get("a")]).toEqual([true, { id: 29 }]);
+});

@@ -87,6 +87,14 @@ test("a refused get does not pass for a miss", async () => {
   expect(errorsCount).toBe(missesCount);
 });
 
+test("an entry of many small objects above the limit does not end the process", async () => {
+  const outcome = await outcomeOf(`const [keyv, errors] = [createKeyv(folder), []];
+    keyv.on("error", ({ code }) => errors.push(code));
+    return { isSet: await keyv.set("a", range(320_000, () => ({ name: "name of the user", city: "Amsterdam", isKnown: true }))), errors };`);
+
+  expect(outcome).toEqual({ isSet: false, errors: ["ERR_HOLDFAST_VALUE_TOO_LONG"] });
+});
+
 test("a hasMany of 300,000 keys does not end the process", async () => {
   const outcome = await outcomeOf(`const keyv = createKeyv(folder);
     await keyv.get("a");

@@ -110,7 +110,6 @@ export { watchPorts } from "./watch-ports.ts";
 export { isUnfinishedCopy } from "./monitoring/unfinished-copy.ts";
 export { memoryBudget } from "./memory/budget.ts";
 export { heapLimitBytes } from "./memory/heap-limit.ts";
-export { freeHeapBelow } from "./memory/heap-room.ts";
 export { ReopeningError } from "./lasting/errors.ts";
 export { arrivesTwice } from "./mistakes/bypasses.ts";
 export { CallChecks, type Surroundings } from "./mistakes/call-checks.ts";

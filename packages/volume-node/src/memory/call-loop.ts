@@ -25,7 +25,7 @@ export class CallLoop {
    * Begins a call that will take `dueBytes` after the loop. The first call without that room is only rejected, so a single large one
    * concerns no other.
    * @param error - Stands for the loop's own error.
-   * @throws that error from the second such call on.
+   * @throws that error in the second such call, and in each call after it.
    */
   add<R>(dueBytes: number, begin: () => Promise<R>, error?: unknown): Promise<R> {
     const shortage = this.#ending ?? this.#count(dueBytes);
