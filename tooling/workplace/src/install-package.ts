@@ -1,4 +1,4 @@
-/* The tests start the command and the examples as people install them: bundled, the command with bytecode. */
+/* The tests start the command and the examples as people install them: bundled, and with bytecode. */
 import { execFileSync } from "node:child_process";
 import { chmod, copyFile, mkdir, mkdtemp, rm, symlink } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { installLibraries, writePackageCode } from "@holdfast/dev";
 import type { TestProject } from "vitest/node";
+import { runFirstProgram } from "./first-program.ts";
 
 const ROOT = fileURLToPath(new URL("../../../", import.meta.url));
 
@@ -42,5 +43,6 @@ async function install(folder: string): Promise<string> {
   const command = await writePackageCode(join(target, "dist"), PROGRAMS);
   // The first run saves the bytecode.
   execFileSync(process.execPath, [command, "--version"], { env: { ...process.env, NODE_OPTIONS: "" } });
+  runFirstProgram(target, join(folder, "first"));
   return command;
 }
