@@ -3,7 +3,7 @@ import { FORMAT_VERSION } from "@holdfast/volume/internal";
 import { HOLDFAST, newFolder, Program } from "@holdfast/workplace";
 import { expect, test } from "vitest";
 import { makeClientKey } from "../../src/index.ts";
-import { LATER_RELEASE, makeLaterBuild } from "./later-build.ts";
+import { FURTHER_FIELDS, LATER_RELEASE, makeLaterBuild } from "./later-build.ts";
 
 const KEY = JSON.stringify(makeClientKey("shop"));
 
@@ -57,8 +57,12 @@ function client(addresses: readonly string[]): string {
     ${STATUS} ${LOAD}`;
 }
 
+async function laterModule(): Promise<string> {
+  return (await makeLaterBuild(await newFolder(), FURTHER_FIELDS)).module;
+}
+
 test("three members and a client move to a later release one by one under load, and the format follows the last member", async () => {
-  const [folder, later] = [await newFolder(), await makeLaterBuild()];
+  const [folder, later] = [await newFolder(), await laterModule()];
   const all: Process[] = [];
   const addresses: string[] = [];
   for (let at = 0; at < 3; at += 1)
@@ -99,7 +103,7 @@ test("three members and a client move to a later release one by one under load, 
 });
 
 test("a later server keeps the format for an older member and for a reader, and upgrades when they are dead", async () => {
-  const [folder, module] = [await newFolder(), await makeLaterBuild()];
+  const [folder, module] = [await newFolder(), await laterModule()];
   const first = new Process(folder, MEMBER + OBEY);
   await first.ask("items.increment('count')");
   const reader = new Process(folder, MEMBER + OBEY, { module, env: { READS: "1" } });

@@ -2,7 +2,6 @@
 import { existsSync } from "node:fs";
 import { copyFile, mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { NBDKIT, start } from "@holdfast/processes";
 import { openHere } from "@holdfast/database/test/stage";
 import {
@@ -17,24 +16,27 @@ import {
 } from "@holdfast/workplace";
 import { expect, onTestFinished, test } from "vitest";
 import { open, openVolume } from "../../src/index.ts";
+import { type LaterBuild, makeLaterBuild, OTHER_PROTOCOL } from "./later-build.ts";
 
 // A process that cannot talk to the former members waits until their times have expired.
 useDefaultTimes();
 
 const place = useWorkplace();
 
-const HOOK = new URL("next-release.mjs", import.meta.url).href;
+let building: Promise<LaterBuild> | undefined;
 
-const NEXT: Launch = {
-  // The hook changes single modules.
-  module: new URL("../../dist/index.js", import.meta.url).href,
-  command: [process.execPath, "--no-warnings", "--import", HOOK, "--input-type=module", "-e"],
-};
+/** Only the long tests need it. */
+function nextBuild(): Promise<LaterBuild> {
+  return (building ??= makeLaterBuild(place.path("next"), OTHER_PROTOCOL));
+}
 
 /** What a process of the next release prints: the result of `text`, or its error. */
 async function next(folder: string, text: string): Promise<string> {
   const source = `console.log(await ${text}.catch(({ code, message }) => code + " " + message));`;
-  const program = new Program(folder, source, NEXT);
+  const program = new Program(folder, source, {
+    module: (await nextBuild()).module,
+    env: { NODE_NO_WARNINGS: "1" },
+  });
   const line = await program.line();
   await program.exit();
   return String(line);
@@ -66,12 +68,10 @@ test("a new release names the old processes, and upgrades only without them", { 
   await expect(open(folder)).rejects.toMatchObject({ code: "ERR_HOLDFAST_FORMAT_VERSION" });
 });
 
-const MAIN = fileURLToPath(new URL("../../dist/main.js", import.meta.url));
-const NEXT_COMMAND = [process.execPath, "--no-warnings", "--import", HOOK, MAIN];
-
 /** Runs a line of bash in which `holdfast` is the next release. */
-function nextShell(line: string): ReturnType<typeof place.shell> {
-  return place.shell(`holdfast() { ${NEXT_COMMAND.map((word) => `'${word}'`).join(" ")} "$@"; }; ${line}`);
+async function nextShell(line: string): ReturnType<typeof place.shell> {
+  const { command } = await nextBuild();
+  return await place.shell(`holdfast() { '${process.execPath}' --no-warnings '${command}' "$@"; }; ${line}`);
 }
 
 /** An old process that counts at its start, and for each line of input. */
