@@ -25,6 +25,9 @@ const FLOOD = `async function flood(count, call) {
 const REFUSAL =
   "ERR_HOLDFAST_COMMIT_QUEUE_FULL: pending calls take about N bytes of the JavaScript heap, but at most N are allowed: await calls before you make more";
 
+/** For the tables of calls, whose time grows with the heap. In a smaller one, a fixed reserve would hide a charge that is too low. */
+const SMALL_MIB = 80;
+
 async function outcomeOf(heapMib: number, text: string): Promise<Record<string, unknown>> {
   const program = new Program(await newFolder(), `${FLOOD}\n${text}`, {
     env: { NODE_OPTIONS: `--max-old-space-size=${heapMib}` },
@@ -51,23 +54,24 @@ const WRITES: readonly (readonly [calls: string, handle: string, call: string, s
   ["puts of Level", LEVEL, "it.put(key, 'a')", "it.keys().all().then(({ length }) => length)"],
 ];
 
-test.for(WRITES)("50,000 %s at once do not end the process", async ([, handle, call, stored]) => {
+test.for(WRITES)("30,000 %s at once do not end the process", async ([, handle, call, stored]) => {
   const { doneCount, errors, storedCount } = await outcomeOf(
-    128,
+    SMALL_MIB,
     `const db = await open(folder);
     const text = "語".repeat(1000);
     const it = await ${handle};
-    const outcome = await flood(50_000, (key, index) => ${call});
+    const outcome = await flood(30_000, (key, index) => ${call});
     console.log(JSON.stringify({ ...outcome, storedCount: await ${stored} }));`,
   );
 
   expect(errors).toEqual([REFUSAL]);
-  expect(doneCount).toBeGreaterThan(2000);
+  expect(doneCount).toBeGreaterThan(1000);
   expect(storedCount).toBe(doneCount);
 });
 
 const ROWS = `const writer = await open(folder);
-  await writer.batch(Array.from({ length: 40_000 }, (_, index) => ({ key: "row/" + index, value: index })));
+  for (let from = 0; from < 40_000; from += 5000)
+    await writer.batch(Array.from({ length: 5000 }, (_, index) => ({ key: "row/" + (from + index), value: from + index })));
   await writer.close();
   const db = await open(folder, { volume: { usesPageCache: false } });`;
 
@@ -91,16 +95,16 @@ test.for([
   ["gets of records", "await db.collection('posts'); void it.deleteRange({ prefix: 'row/' })", "it.get(key)"],
   ["scans", "db", "it.scan({ prefix: key, limit: 1 }).next()"],
   ["gets of Level", LEVEL, "it.get(key)"],
-] as const)("50,000 %s at once do not end the process", async ([, handle, call]) => {
+] as const)("30,000 %s at once do not end the process", async ([, handle, call]) => {
   const { doneCount, errors } = await outcomeOf(
-    128,
+    SMALL_MIB,
     `${ROWS}
     const it = ${handle};
-    console.log(JSON.stringify(await flood(50_000, (key) => ${call})));`,
+    console.log(JSON.stringify(await flood(30_000, (key) => ${call})));`,
   );
 
   expect(errors).toEqual([REFUSAL]);
-  expect(doneCount).toBeGreaterThan(2000);
+  expect(doneCount).toBeGreaterThan(1000);
 });
 
 test("200,000 puts at once do not end the process, and a close stores those that were accepted", async () => {
@@ -341,17 +345,17 @@ test.for([
   ["batches of a volume", "", "volume.batch([{ dataset: items, key, value: 'a' }])"],
   ["transactions of a volume", "", "volume.transaction(async (tx) => tx.in(items).put(key, 'a'))"],
   ["puts of a client", `${CLIENT} const it = await client.dataset()`, "it.put(key, 'a')"],
-] as const)("100,000 %s at once do not end the process", async ([, handle, call]) => {
+] as const)("60,000 %s at once do not end the process", async ([, handle, call]) => {
   const { doneCount, errors, storedCount } = await outcomeOf(
-    128,
+    SMALL_MIB,
     `${VOLUME}
     ${handle};
-    const outcome = await flood(100_000, (key, index) => ${call});
+    const outcome = await flood(60_000, (key, index) => ${call});
     console.log(JSON.stringify({ ...outcome, storedCount: await items.count() }));
     process.exit(0);`,
   );
 
   expect(errors).toContain(REFUSAL);
-  expect(doneCount).toBeGreaterThan(2000);
+  expect(doneCount).toBeGreaterThan(1000);
   expect(storedCount).toBe(doneCount);
 });
