@@ -56,18 +56,19 @@ export function checksOf(keyv: Keyv): (name: string, method: Method) => Method {
       : leastBytesOf(value);
 
   return (name, method) =>
-    (...words) => {
+    function checked(...words): Promise<unknown> {
       const [first, value] = words;
       const isSet = name.startsWith("set");
       let dueBytes = DUE_BYTES.call;
-      if (Array.isArray(first))
-        dueBytes += isSet
-          ? first.reduce((sum: number, entry) => sum + DUE_BYTES.call + DUE_BYTES.byte * bytesOf(entry), 0)
-          : DUE_BYTES.key * first.length;
+      if (Array.isArray(first) && isSet) {
+        const sizes = first.map((entry) => bytesOf(Reflect.get(Object(entry), "value")));
+        if (sizes.some(isTooLong))
+          return withRefusals(keyv, sizes, checked(first.filter((_, index) => !isTooLong(sizes[index]))));
+        dueBytes += sizes.reduce((sum, bytes) => sum + DUE_BYTES.call + DUE_BYTES.byte * bytes, 0);
+      } else if (Array.isArray(first)) dueBytes += DUE_BYTES.key * first.length;
       else if (isSet) {
         const bytes = bytesOf(value);
-        if (bytes > LONG_VALUE_BYTES_MAX)
-          return failed(keyv, new ValueTooLongError(bytes, LONG_VALUE_BYTES_MAX, "this part of the entry"));
+        if (isTooLong(bytes)) return refuse(keyv, bytes);
         dueBytes += DUE_BYTES.byte * bytes;
       }
       const call = (): Promise<unknown> => {
@@ -83,11 +84,29 @@ function hasHooks({ hooks }: Keyv): boolean {
   return (IS_KEYV_5 ? hooks.handlers : (hooks as unknown as ReadonlyMap<string, unknown>)).size > 0;
 }
 
-/** Reports the failure of a `set` as Keyv reports that of its store. */
-async function failed(keyv: Keyv, error: Error): Promise<boolean> {
+function isTooLong(bytes = 0): boolean {
+  return bytes > LONG_VALUE_BYTES_MAX;
+}
+
+/** Reports a value that is too long as Keyv reports the failure of its store. */
+async function refuse(keyv: Keyv, bytes: number): Promise<boolean> {
+  const error = new ValueTooLongError(bytes, LONG_VALUE_BYTES_MAX, "this part of the entry");
   keyv.emit("error", error);
   if (IS_KEYV_5 && keyv.throwOnErrors) throw error;
   return false;
+}
+
+/** The results of a `setMany` with values of these sizes. `others` has the results of those that are not too long. */
+async function withRefusals(
+  keyv: Keyv,
+  sizes: readonly number[],
+  others: Promise<unknown>,
+): Promise<unknown> {
+  // Keyv answers with a boolean for each entry.
+  const results = ((await others) as readonly boolean[]).values();
+  return await Promise.all(
+    sizes.map(async (bytes) => (isTooLong(bytes) ? await refuse(keyv, bytes) : results.next().value)),
+  );
 }
 
 /** A lower bound for the length of a serialized value. */

@@ -95,6 +95,19 @@ test("an entry of many small objects above the limit does not end the process", 
   expect(outcome).toEqual({ isSet: false, errors: ["ERR_HOLDFAST_VALUE_TOO_LONG"] });
 });
 
+test("an entry far above the limit in a setMany does not end the process, and the others are stored", async () => {
+  const outcome = await outcomeOf(`const [keyv, errors] = [createKeyv(folder), []];
+    keyv.on("error", ({ code }) => errors.push(code));
+    const entries = [1, Array(2500).fill("x".repeat(200_000)), 3].map((value, index) => ({ key: "row/" + index, value }));
+    return { results: await keyv.setMany(entries), errors, stored: await keyv.get(range(3, String)) };`);
+
+  expect(outcome).toEqual({
+    results: [true, false, true],
+    errors: ["ERR_HOLDFAST_VALUE_TOO_LONG"],
+    stored: [1, null, 3],
+  });
+});
+
 test("a hasMany of 300,000 keys does not end the process", async () => {
   const outcome = await outcomeOf(`const keyv = createKeyv(folder);
     await keyv.get("a");

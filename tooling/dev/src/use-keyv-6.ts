@@ -95,7 +95,7 @@ assert.ok((await createKeyv("./cache", { namespace: "workers" }).hasMany(acknowl
 console.log("ok");
 `;
 
-/** Loops of far more calls than a heap of 128 MiB could hold. */
+/** Loops of far more calls than a heap of 128 MiB could hold, and a value that it could not hold as text. */
 const LOOPS = `
 import assert from "node:assert/strict";
 import { createKeyv } from "holdfast/keyv";
@@ -114,6 +114,12 @@ for (const call of [
   await assert.rejects(async () => Promise.all(range(400_000, (key) => call(keyv, key))), { code: "ERR_HOLDFAST_COMMIT_QUEUE_FULL" });
   await keyv.disconnect();
 }
+
+const codes = [];
+const keyv = createKeyv("./long").on("error", ({ code }) => codes.push(code));
+const long = Array(2500).fill("x".repeat(200_000));
+assert.deepEqual(await keyv.setMany([{ key: "a", value: 1 }, { key: "b", value: long }, { key: "c", value: 3 }]), [true, false, true]);
+assert.deepEqual([codes, await keyv.getMany(["a", "b", "c"])], [["ERR_HOLDFAST_VALUE_TOO_LONG"], [1, undefined, 3]]);
 `;
 
 /** Installs Keyv 6 and cache-manager, and uses both with four workers under kills. Holdfast is installed already. */
