@@ -28,9 +28,13 @@ const TEXT = `
   }
   use().then(() => open(folder)).then((db) => db.get("a").then(() => db.close()));`;
 
+/** No time limit of Vitest covers the setup of a run. */
+const LIMIT_MS = 300_000;
+
 /** Makes the usual calls in `folder`, with the package in the folder `library`. */
 export function runFirstProgram(library: string, folder: string): void {
   execFileSync(process.execPath, ["-e", TEXT, library, folder], {
     env: { ...process.env, NODE_OPTIONS: "" },
+    timeout: LIMIT_MS,
   });
 }

@@ -46,6 +46,8 @@ const COUNT = 'open(folder).then((db) => db.increment("count").finally(() => db.
 const READ = 'open(folder, { readOnly: true }).then((db) => db.get("count").finally(() => db.close()))';
 
 test("a new release names the old processes, and upgrades only without them", { tags: "long" }, async () => {
+  // The build blocks this process, whose member would lose its place meanwhile.
+  await nextBuild();
   const [folder, copy] = [await newFolder(), await newFolder()];
   const old = await openHere(folder, { volume: { name: "old" } });
   await old.put("count", 1);
