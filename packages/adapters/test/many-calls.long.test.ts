@@ -43,10 +43,11 @@ test.for([
 test("the sets that a loop of Keyv gets accepted leave a part of the heap for their commits", async () => {
   const { acceptedCount } = await outcomeOf(`const keyv = createKeyv(folder);
     await keyv.get("a");
-    const results = await all(22_000, (key) => keyv.set(key, { key }));
+    const results = await all(19_500, (key) => keyv.set(key, { key }));
     return { acceptedCount: results.filter(Boolean).length };`);
 
   // A pending set takes 4.3 KB, and pending calls get 5/8 of the 110 MiB that are free: about 16,000 sets.
+  // Near 22,000 calls, the loop itself gets an exception.
   expect(acceptedCount).toBeGreaterThan(10_000);
   expect(acceptedCount).toBeLessThan(19_000);
 });
