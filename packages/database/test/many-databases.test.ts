@@ -18,6 +18,8 @@ const TIMING = {
 const HOST = `
   const threads = [];
   process.on("worker", (worker) => threads.push(worker));
+  // Other threads come and go with the load of the machine. One that has ended has no name.
+  const serverThreads = () => threads.filter(({ threadName }) => threadName === "holdfast server");
   let servedCount = 0;
   const served = async (count) => { while (servedCount < count) await new Promise((later) => setTimeout(later, 10)); };
   const all = {};
@@ -62,14 +64,13 @@ async function serverOf(db: Database | undefined): Promise<string | undefined> {
 test("one thread serves all folders of a process, and ends with the last one", { tags: "long" }, async () => {
   const { run, guests, count } = await scene();
   expect(await count()).toEqual([1, 1, 1]);
-  // The thread for file calls comes and goes with the load of the machine. Nothing listens for its end.
-  expect(await run(`return threads.filter((thread) => thread.listenerCount("exit") > 0).length`)).toBe("1");
+  expect(await run(`return serverThreads().length`)).toBe("1");
 
   await run(`await all.a.close(); await all.b.close({ signal: AbortSignal.abort() }).catch(() => {})`);
 
   expect(await count()).toEqual([2, 2, 2]);
   expect(await Promise.all(guests.map(serverOf))).toEqual(["guest", "guest", "host"]);
-  const ends = `const [thread] = threads.filter((each) => each.listenerCount("exit") > 0); await all.c.close(); return thread.threadId`;
+  const ends = `const [thread] = serverThreads(); await all.c.close(); return thread.threadId`;
   expect(await run(ends)).toBe("-1");
   expect(await count()).toEqual([3, 3, 3]);
 });
@@ -78,9 +79,7 @@ test("all folders go on when the thread that serves them dies", { tags: "long" }
   const { run, count } = await scene();
   await count();
 
-  await run(
-    `await Promise.all(threads.filter((each) => each.listenerCount("exit") > 0).map((each) => each.terminate()))`,
-  );
+  expect(await run(`const [thread] = serverThreads(); await thread.terminate(); return "dead"`)).toBe("dead");
 
   expect(await count()).toEqual([2, 2, 2]);
   expect(
