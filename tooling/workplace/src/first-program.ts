@@ -1,6 +1,6 @@
 /*
  * The first program that runs beside the installed package saves the bytecode for all later ones. Left to chance, that may be a test
- * that makes one call, or one whose collections have made V8 drop its bytecode. Each later process would then compile the library again.
+ * that makes one call. Each later process would then compile most of the library again.
  */
 import { execFileSync } from "node:child_process";
 

@@ -42,6 +42,7 @@ export class Bytecode {
   readonly #folder: string;
   readonly #maySave: boolean;
   readonly #unsaved: { readonly file: string; readonly seed: number; readonly script: Script }[] = [];
+  #isIntact: (() => boolean) | undefined;
 
   constructor(dist: string, role: string) {
     const tag = v8.cachedDataVersionTag();
@@ -63,6 +64,7 @@ export class Bytecode {
     const cachedData = readChecked(file, seed);
     const script = new vm.Script(source, { ...options, cachedData });
     if (cachedData === undefined && this.#maySave && this.#unsaved.push({ file, seed, script }) === 1) {
+      this.#isIntact = watchBytecode();
       process.getBuiltinModule("node:timers").setTimeout(this.#save, SAVE_AFTER_MS).unref();
       process.once("exit", this.#save);
     }
@@ -107,7 +109,7 @@ export class Bytecode {
     for (const { file, seed, script } of this.#unsaved.splice(0))
       unlessRefused(() => {
         // Of the processes that have started together, only the first pays for the saving.
-        if (readChecked(file, seed) === undefined && this.#makeFolder())
+        if (readChecked(file, seed) === undefined && this.#isIntact?.() === true && this.#makeFolder())
           writeChecked(file, seed, script.createCachedData());
       });
   };
@@ -123,6 +125,17 @@ export class Bytecode {
   #fileOf(name: string): string {
     return `${this.#folder}/${encodeURIComponent(name)}.bin`;
   }
+}
+
+/**
+ * V8 drops the bytecode of functions that have not run for about six full collections. Without that of the start, a cache is useless, and
+ * would never be replaced. The returned function tells whether a function that runs now still has its bytecode.
+ */
+function watchBytecode(): () => boolean {
+  const script = new vm.Script("(() => { function bytecodeWitness() {} bytecodeWitness(); })()");
+  script.runInThisContext();
+  const { length } = script.createCachedData();
+  return () => script.createCachedData().length >= length;
 }
 
 function writeChecked(file: string, seed: number, bytes: Buffer): void {

@@ -30,7 +30,11 @@ const TWO_PROCESSES = `
     const { prototype } = require("node:vm").Script;
     const { createCachedData } = Object.getPrototypeOf(prototype);
     let savedCount = 0;
-    prototype.createCachedData = function () { savedCount += 1; return createCachedData.call(this); };
+    prototype.createCachedData = function () {
+      const data = createCachedData.call(this);
+      if (!data.includes("bytecodeWitness")) savedCount += 1;
+      return data;
+    };
     require("holdfast").open("../data").then((db) => process.stdin.resume().on("end", () => db.close().then(() => console.log(savedCount))));\`;
   let child;
   const info = ({ event }) => event === "server.thread-started" && setTimeout(() => child.stdin.end(), 6000);
@@ -63,6 +67,19 @@ test("the second process starts from bytecode", async () => {
     expect.stringMatching(/^1815 false/),
     expect.stringMatching(/^1815 true/),
   ]);
+});
+
+test("a first process whose collections have dropped its bytecode does not slow all later starts", async () => {
+  const { node, files } = await installation();
+  // With these flags, one collection does what otherwise takes about six.
+  const start = (rest: string) =>
+    node(["--expose-gc", "--stress-flush-code", "-e", `require("holdfast"); ${rest}`]);
+
+  await start("gc()");
+  expect(await files(/\.bin$/)).toEqual([]);
+
+  await start("");
+  expect(await files(/\.bin$/)).not.toEqual([]);
 });
 
 test(
