@@ -19,7 +19,7 @@ export { openBlockDevice } from "./open-block-device.ts";
 export { checkMayFlush } from "./permission-model.ts";
 export { isOnNetwork, keepsSockets, lastingIdentity } from "./file-place.ts";
 export { checkRoomForThread } from "./room-for-thread.ts";
-export { isThreadPoolFull } from "./thread-pool.ts";
+export { isThreadPoolFull, threadPool } from "./thread-pool.ts";
 export { type ContainerMemory, containerMemory, usableMemoryBytes } from "./container-memory.ts";
 export { isOnLocalDisk } from "./system-facts.ts";
 export type { OpenedBlockDevice, OpenOptions } from "./opened-block-device.ts";

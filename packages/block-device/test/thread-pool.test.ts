@@ -18,7 +18,8 @@ const TOOLS = `
   const free = () => fs.openSync("pool", "r+");
   const block = (byte, length = 4096) => new Uint8Array(length).fill(byte);
   let threadCount = 0;
-  process.on("worker", () => (threadCount += 1));`;
+  // On a busy machine, the watchdog of hanging requests may start too.
+  process.on("worker", ({ threadName }) => (threadCount += threadName === "holdfast files" ? 1 : 0));`;
 
 /** What a program prints, in a folder with the file "volume" and the named pipes "pool" and "disk". */
 async function printed(text: string, flags: readonly string[] = []): Promise<string> {

@@ -1,7 +1,7 @@
 /* The removal of drafts keeps a database shut only if a `shrink` could still replace its volume. */
 import fs from "node:fs";
 import { SILENT_LOGGER } from "@holdfast/environment";
-import { newFolder } from "@holdfast/workplace";
+import { keepFileCallsInPool, newFolder } from "@holdfast/workplace";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { openHere, openPatiently } from "./stage.ts";
 
@@ -10,6 +10,7 @@ const NFS_MAGIC = 0x6969;
 async function unlistableFolder({ isOnNfs }: { readonly isOnNfs: boolean }): Promise<string> {
   const folder = await newFolder();
   await (await openPatiently(folder)).close();
+  keepFileCallsInPool();
   const { readdir, statfs } = fs.promises;
   const isOwn = (path: fs.PathLike) => String(path).startsWith(fs.realpathSync(folder));
   const listing = vi.spyOn(fs.promises, "readdir").mockImplementation((path, options) => {

@@ -23,9 +23,11 @@ if (SYSTEM_NAME !== "linux") {
   before(net.Server.prototype, "listen", checkPath);
   before(net.Socket.prototype, "connect", checkPath);
   // The number of APFS, which is not that of any file system of Linux.
-  const { statfs } = fs.promises;
-  fs.promises.statfs = async (...given) =>
-    Object.assign(await statfs(...given), { type: given[1]?.bigint === true ? 26n : 26 });
+  const asApfs = (facts) => Object.assign(facts, { type: typeof facts.type === "bigint" ? 26n : 26 });
+  const [{ statfs }, { statfsSync }] = [fs.promises, fs];
+  fs.promises.statfs = async (...given) => asApfs(await statfs(...given));
+  // The spare thread for file calls uses this one.
+  fs.statfsSync = (...given) => asApfs(statfsSync(...given));
   const { execFile } = childProcess;
   childProcess.execFile = Object.assign((...given) => execFile(...given), {
     async [promisify.custom](program, ...rest) {

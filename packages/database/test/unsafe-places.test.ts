@@ -16,6 +16,8 @@ const put = (options: string = "{}"): string => `
 describe.skipIf(process.platform !== "linux")("an NFS mount that can lose data", () => {
   const imitation = (folder: string): string => `
     const fs = process.getBuiltinModule("node:fs"), { readFileSync } = fs, { statfs } = fs.promises;
+    // Under the permission model no spare thread starts, whose calls would miss this imitation.
+    process.permission = { has: () => true };
     const point = fs.realpathSync(${JSON.stringify(dirname(folder))});
     fs.readFileSync = (path, ...rest) => path === "/proc/self/mountinfo"
       ? readFileSync(path, ...rest) + "9999 1 0:999 / " + point + " rw - nfs nas.example:/data rw,vers=4.1,soft\\n"

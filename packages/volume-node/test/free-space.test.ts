@@ -1,6 +1,7 @@
 import fs from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { keepFileCallsInPool } from "@holdfast/workplace";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { freeSpaceOf } from "../src/light.ts";
 
@@ -17,6 +18,7 @@ test.skipIf(process.platform !== "linux").for([
 ] as const)("free space is not counted in the size of a transfer if %s", async ([, facts, stat, sizes]) => {
   const folder = fs.mkdtempSync(join(tmpdir(), "hf-free-"));
   if (stat !== undefined) fs.writeFileSync(join(folder, "stat"), `#!/bin/sh\n${stat}\n`, { mode: 0o755 });
+  keepFileCallsInPool();
   const { statfs } = fs.promises;
   const spy = vi
     .spyOn(fs.promises, "statfs")

@@ -78,7 +78,7 @@ describe("block-device", async () => {
     isOnNetwork mountHazards parseNbdUrl
     deviceNumberOf
     checkRoomForThread closeDescriptor isThreadPoolFull openDescriptor readTextFile realPath statDescriptor statFileSystem statLink statPath syncDescriptor writeSome
-    syncNow
+    syncNow threadPool
   `,
   );
 });

@@ -1,3 +1,4 @@
+export { keepFileCallsInPool } from "./file-calls-in-pool.ts";
 export { withGrowingWait } from "./growing-wait.ts";
 export { HOLDFAST } from "./installed-module.ts";
 export { needPrograms } from "./need-programs.ts";

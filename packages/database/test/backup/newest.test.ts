@@ -3,7 +3,7 @@ import fs from "node:fs";
 import { cp, readdir, rm, stat, truncate } from "node:fs/promises";
 import { join } from "node:path";
 import { SILENT_LOGGER } from "@holdfast/environment";
-import { newFolder, Program } from "@holdfast/workplace";
+import { keepFileCallsInPool, newFolder, Program } from "@holdfast/workplace";
 import { expect, onTestFinished, test, vi } from "vitest";
 import type { Database } from "../../src/index.ts";
 import { openHere } from "../stage.ts";
@@ -149,6 +149,7 @@ test("an outdated folder is not lost if its restore fails", async () => {
 
 test("on a disk with room for one copy, each start names the outdated file, and works once that is deleted", async () => {
   const { folder, restart } = await behind();
+  keepFileCallsInPool();
   const [former, { statfs }] = [join(folder, "volume.hf.outdated"), fs.promises];
   const disk = vi
     .spyOn(fs.promises, "statfs")
