@@ -1,4 +1,4 @@
-# What a newcomer does first, and the portable tests of `open`, on each system. `.ci/run` has everything else, for Linux.
+# What a newcomer does first, and the portable tests of `open`, on each system. `.ci/run all` has everything else, for Linux.
 name: Systems
 
 on:

@@ -1,6 +1,7 @@
 // Copies the versions that changesets gave into the files that changesets does not know. `npm run version-packages` runs it.
 //
 // It needs no build.
+import { execFileSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 
 const root = new URL("../../", import.meta.url);
@@ -21,6 +22,8 @@ replace("pnpm-lock.yaml", /(?<=holdfast:\s+specifier: workspace:)>=.+/, peerRang
 // A note with headings of its own needs no "Minor Changes" above it.
 const changelog = new URL("apps/node/CHANGELOG.md", root);
 writeFileSync(changelog, readFileSync(changelog, "utf8").replace(/^### \w+ Changes\n\n(?=[^-])/m, ""));
+// A landing prefers the tests that have changed since this commit, to which the release adds only its versions.
+writeFileSync(new URL(".ci/last-release", root), execFileSync("git", ["rev-parse", "HEAD"], { cwd: root }));
 console.log(`The version of holdfast is ${version}.`);
 
 function versionOf(folder) {

@@ -1,13 +1,15 @@
 import { defineConfig } from "vitest/config";
 // @boundaries-ignore The settings of tests are no code of this package.
 import { reporters } from "../vitest/reporters.ts";
+// @boundaries-ignore The same holds here.
+import { SlowestFiles } from "../vitest/slow-files.ts";
 
 // Node.js parses these certificates whenever it starts, and these tests start many processes. They make their own certificates.
 delete process.env["NODE_EXTRA_CA_CERTS"];
 
 export default defineConfig({
   test: {
-    reporters: reporters("default"),
+    reporters: reporters("default", new SlowestFiles()),
     globalSetup: "test/bundle-programs.ts",
     // Node.js loads the compiled packages itself. Vitest would transform them, and evaluate the result again for each file.
     server: { deps: { external: [/\/dist\//] } },

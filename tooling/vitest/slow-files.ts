@@ -1,13 +1,13 @@
 /*
- * The durations of slow test files, so that they can start first. `slow-files.json` is committed, because Vitest's own cache is empty in a
- * fresh clone and does not tell a file's short tests from its long ones.
+ * The durations of slow test files, so that they can start first, and so that the shares of `.ci/run` take the same time. `slow-files.json`
+ * is committed, because Vitest's own cache is empty in a fresh clone and does not tell a file's short tests from its long ones.
  */
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
-import { relative, sep } from "node:path";
+import { basename, relative, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { Reporter, TestModule, TestSpecification, Vitest } from "vitest/node";
 
-type Kind = "short" | "long";
+type Kind = "short" | "long" | "faults";
 
 interface Duration {
   readonly path: string;
@@ -34,7 +34,8 @@ export class SlowestFiles implements Reporter {
   onInit(vitest: Vitest): void {
     if (process.env["RECORD_SLOW_FILES"] !== "1") return;
     const kinds = kindsOf(vitest);
-    if (kinds.length > 1) throw new Error("RECORD_SLOW_FILES needs `npm test` or `npm run test:long`");
+    if (kinds.length > 1)
+      throw new Error("RECORD_SLOW_FILES needs `npm test`, `npm run test:long` or `npm run faults`");
     [this.#kindToRecord] = kinds;
   }
 
@@ -68,6 +69,7 @@ function record(kind: Kind, durations: readonly Duration[]): void {
 }
 
 function kindsOf({ config }: Vitest): readonly Kind[] {
+  if (basename(config.root) === "real-faults") return ["faults"];
   const [filter] = config.tagsFilter ?? [];
   if (filter === "long") return ["long"];
   return filter === "!long" ? ["short"] : ["short", "long"];

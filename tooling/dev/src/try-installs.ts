@@ -2,14 +2,17 @@
  * Installs Holdfast in every way that the README names, each time on a new machine, and does there what users do first.
  *
  *     npm run installs
- *     npm run installs -- registry      only the ways with one of these words in their names
+ *     npm run installs -- registry      only the ways with one of these words in their names; a whole name chooses one way
+ *     npm run installs -- --list        prints the names
  *
  * Git URLs are tried with the files as they are here, committed or not. Ends with `N passed, N failed`; status 1 if any failed.
  */
+import { ok } from "node:assert";
 import { appendFileSync, mkdirSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { commitSources } from "./committed-sources.ts";
+import { commitSources, type Sources } from "./committed-sources.ts";
+import { TRIALS, tryFramework } from "./frameworks/trials.ts";
 import { typeInstallLine } from "./install-lines.ts";
 import { checkInstalledPages } from "./installed-pages.ts";
 import { CommandError, NewMachine } from "./new-machine.ts";
@@ -29,10 +32,8 @@ mkdirSync(join(scratch, "bin"));
 symlinkSync(join(ROOT, "node_modules/pnpm/bin/pnpm.cjs"), join(scratch, "bin/pnpm"));
 
 const root = readManifest(".");
-const sources = commitSources(join(scratch, "sources"));
-const broken = commitSources(join(scratch, "broken"), (folder) =>
-  appendFileSync(join(folder, "packages/wire-format/src/index.ts"), "export x y;\n"),
-);
+let committed: Sources | undefined;
+const sources = (): Sources => (committed ??= commitSources(join(scratch, "sources")));
 
 /** What is tried; the slowest first. */
 const ATTEMPTS: { readonly name: string; readonly tools?: readonly string[]; readonly attempt: Attempt }[] = [
@@ -41,20 +42,23 @@ const ATTEMPTS: { readonly name: string; readonly tools?: readonly string[]; rea
     name: "pnpm, from a git URL",
     tools: pnpm,
     attempt: async (machine) => {
-      await typeInstallLine(machine, "pnpm add --allow-build", sources);
+      await typeInstallLine(machine, "pnpm add --allow-build", sources());
       await useHoldfast(machine, "pnpm");
     },
   },
   {
     name: "npm, from a git URL",
     attempt: async (machine) => {
-      await typeInstallLine(machine, "npm install", sources);
+      await typeInstallLine(machine, "npm install", sources());
       await useHoldfast(machine, "npm");
     },
   },
   {
     name: "npm, from a git URL whose sources do not compile",
     attempt: async (machine) => {
+      const broken = commitSources(join(scratch, "broken"), (folder) =>
+        appendFileSync(join(folder, "packages/wire-format/src/index.ts"), "export x y;\n"),
+      );
       const error: unknown = await typeInstallLine(machine, "npm install", broken).catch(
         (reason: unknown) => reason,
       );
@@ -73,6 +77,14 @@ const ATTEMPTS: { readonly name: string; readonly tools?: readonly string[]; rea
       for (const { name } of packages) checkInstalledPages(join(machine.project, "node_modules", name));
       await useLevel(machine, "@holdfast/level");
       await tryReadmes(machine);
+    },
+  },
+  {
+    name: "npm, into a build of Nitro",
+    attempt: async (machine) => {
+      const trial = TRIALS.get("nitro");
+      ok(trial, "there is no trial of Nitro");
+      await tryFramework(machine, trial);
     },
   },
   {
@@ -102,14 +114,20 @@ const ATTEMPTS: { readonly name: string; readonly tools?: readonly string[]; rea
 type Attempt = (machine: NewMachine) => Promise<void>;
 
 const words = process.argv.slice(2);
+const names = ATTEMPTS.map(({ name }) => name);
 const attempts = ATTEMPTS.filter(
-  ({ name }) => words.length === 0 || words.some((word) => name.includes(word)),
+  ({ name }) =>
+    words.length === 0 || words.some((word) => (names.includes(word) ? name === word : name.includes(word))),
 );
 const count = { passed: 0, failed: 0 };
-await Promise.all(Array.from({ length: AT_A_TIME }, runQueue));
+if (words.includes("--list")) {
+  console.log(names.join("\n"));
+} else {
+  await Promise.all(Array.from({ length: AT_A_TIME }, runQueue));
+  console.log(`${count.passed} passed, ${count.failed} failed`);
+  process.exitCode = count.failed === 0 && count.passed > 0 ? 0 : 1;
+}
 rmSync(scratch, { recursive: true });
-console.log(`${count.passed} passed, ${count.failed} failed`);
-process.exitCode = count.failed === 0 && count.passed > 0 ? 0 : 1;
 
 async function runQueue(): Promise<void> {
   for (let next = attempts.shift(); next !== undefined; next = attempts.shift()) {

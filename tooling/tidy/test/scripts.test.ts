@@ -13,9 +13,9 @@ const runs: Record<string, { readonly program: string; readonly options: string 
 const names = Object.keys(runs);
 
 test("each file in tooling/vitest/slow-files.json is there", () => {
-  const { short, long } = JSON.parse(texts.get("tooling/vitest/slow-files.json") ?? "");
+  const { short, long, faults } = JSON.parse(texts.get("tooling/vitest/slow-files.json") ?? "");
 
-  expect(Object.keys({ ...short, ...long }).filter((path) => !texts.has(path))).toEqual([]);
+  expect(Object.keys({ ...short, ...long, ...faults }).filter((path) => !texts.has(path))).toEqual([]);
 });
 
 test("each script that a page or a source names is there", () => {

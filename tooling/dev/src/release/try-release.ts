@@ -156,6 +156,7 @@ async function checkVersions(clone: NewMachine, version: string, released: reado
     tags.trim().split("\n").sort(),
     released.map((name) => `${name}@${String(versions.get(name))}`).sort(),
   );
+  strictEqual(clone.read(".ci/last-release"), await clone.run("git", "rev-parse", "HEAD~"));
   strictEqual(await clone.run("git", "status", "--porcelain"), "");
 }
 
