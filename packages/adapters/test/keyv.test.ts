@@ -1,11 +1,13 @@
 import { newFolder, Program } from "@holdfast/workplace";
 import keyvTestSuite, { keyvIteratorTests } from "@keyv/test-suite";
 import { createCache } from "cache-manager";
-import { Keyv, type KeyvOptions } from "keyv";
+import type { Keyv } from "keyv";
+import type { Keyv as Keyv5, KeyvOptions } from "keyv-5";
 import * as vitest from "vitest";
-import DefaultStore, { createKeyv, KeyvHoldfast } from "../src/keyv.ts";
+import DefaultStore, { KeyvHoldfast } from "../src/keyv.ts";
 import type { Database } from "@holdfast/database";
 import { all, evictable, openHere, openPatiently } from "@holdfast/database/test/stage";
+import { KEYV_5, KEYV_VERSIONS } from "./keyv-versions.ts";
 import { closedLater, imported } from "./stage.ts";
 
 const { afterAll, beforeAll, describe, expect, test } = vitest;
@@ -19,22 +21,39 @@ const retryingExpiry = {
     vitest.it(name, { retry: /ttl|expir/i.test(name + String(run)) ? 10 : 0 }, run),
 } as typeof vitest;
 
-describe("the suite of Keyv", () => {
+describe("the suite of Keyv 5", () => {
   let db: Database;
   beforeAll(async () => void (db = await openPatiently(":memory:")));
   afterAll(() => db.close());
 
-  describe("with the store", () => keyvTestSuite(retryingExpiry, Keyv, () => new KeyvHoldfast(db)));
+  describe("with the store", () => keyvTestSuite(retryingExpiry, KEYV_5.Keyv, () => new KeyvHoldfast(db)));
 
   describe("with createKeyv", () => {
     function CreatedKeyv({ namespace }: KeyvOptions): Keyv {
-      return createKeyv(db, { namespace });
+      return KEYV_5.createKeyv(db, { namespace });
     }
     keyvIteratorTests(retryingExpiry, CreatedKeyv as unknown as typeof Keyv, () => undefined);
   });
 });
 
-describe("holdfast/keyv", () => {
+describe.each(KEYV_VERSIONS)("holdfast/keyv with Keyv $version", ({ version, Keyv, createKeyv }) => {
+  /** Makes a Keyv store only the `id` of each value. */
+  function keepOnlyIds(keyv: Keyv): void {
+    const shorten = (entry: { value: { id: unknown } }): void => void (entry.value = { id: entry.value.id });
+    if (version === 5) (keyv as unknown as Keyv5).hooks.addHandler("preSet", shorten);
+    else keyv.onHook("before:set", shorten);
+  }
+
+  test("createKeyv makes an instance of the program's Keyv", async () => {
+    expect(createKeyv(await openHere(":memory:"))).toBeInstanceOf(Keyv);
+  });
+
+  test("cache-manager caches in a program's own Keyv", async () => {
+    const cache = createCache({ stores: [new Keyv(closedLater(new KeyvHoldfast(":memory:")))] });
+
+    expect([await cache.wrap("a", () => 1, 3_600_000), await cache.wrap("a", () => 2)]).toEqual([1, 1]);
+  });
+
   test("works under cache-manager", async () => {
     const cache = createCache({ stores: [createKeyv(":memory:")] });
     let loadsCount = 0;
@@ -61,7 +80,7 @@ describe("holdfast/keyv", () => {
     expect(await cache.setMany(keys.map((key, value) => ({ key, value })))).toEqual([true, true]);
 
     expect(await cache.get(keys)).toEqual([0, 1]);
-    const entries = await all<[string, number]>(cache.iterator?.(undefined) ?? expect.unreachable());
+    const entries = await all(cache.iterator());
     expect(new Map(entries)).toEqual(new Map(keys.map((key, value) => [key, value])));
   });
 
@@ -99,7 +118,7 @@ describe("holdfast/keyv", () => {
     const errors: unknown[] = [];
     cache.on("error", (error) => errors.push(error));
 
-    const results = await cache.setMany([
+    const results = await cache.setMany<unknown>([
       { key: "large", value: "x".repeat(5000) },
       { key: "small", value: 1 },
     ]);
@@ -132,7 +151,6 @@ describe("holdfast/keyv", () => {
       const other = new Program(
         folder,
         `const cache = ${imported("holdfast/keyv")}.createKeyv(open(folder), { limitBytes: 50000 });
-      cache.throwOnErrors = true;
       await cache.setMany(Array.from({ length: 400 }, (_, index) => ({ key: "other" + index, value: 1 })));
       console.log("full");
       for (let index = 400; ; index++) await cache.set("other" + index, 1);`,
@@ -140,12 +158,11 @@ describe("holdfast/keyv", () => {
       expect(await other.line()).toBe("full");
       const db = await openHere(folder);
       const cache = createKeyv(db);
-      cache.throwOnErrors = true;
-      for (let index = 0; index < 12; index += 1) await cache.set(`own${index}`, 1);
+      for (let index = 0; index < 12; index += 1) expect(await cache.set(`own${index}`, 1)).toBe(true);
 
       other.child.kill("SIGKILL");
       expect(await other.exit()).toBe("SIGKILL");
-      await cache.set("last", 1);
+      expect(await cache.set("last", 1)).toBe(true);
 
       const items = await db.dataset("keyv", { encoding: "text" });
       const sizes = (await all(items.scan())).map(({ key, value }) => 128 + key.length + value.length);
@@ -169,69 +186,71 @@ describe("holdfast/keyv", () => {
     expect(await cache.set("after", 2)).toBe(true);
     expect(await cache.get(["before", "after"])).toEqual([1, 2]);
   });
-});
 
-test("the iterator of createKeyv does not overtake a set that was not awaited", async () => {
-  const keyv = createKeyv(await openHere(":memory:"));
+  test("the iterator of createKeyv does not overtake a set that was not awaited", async () => {
+    const keyv = createKeyv(await openHere(":memory:"));
 
-  const [, first] = await Promise.all([keyv.set("a", 1), keyv.iterator?.(undefined).next()]);
+    const [, first] = await Promise.all([keyv.set("a", 1), keyv.iterator().next()]);
 
-  expect(first?.value).toEqual(["a", 1]);
-});
+    expect(first?.value).toEqual(["a", 1]);
+  });
 
-test("a Keyv may change its namespace after the program has added an error listener to its store", async () => {
-  const store = closedLater(new KeyvHoldfast(":memory:"));
-  const keyv = new Keyv({ store });
+  test("a Keyv may change its namespace after the program has added an error listener to its store", async () => {
+    const store = closedLater(new KeyvHoldfast(":memory:"));
+    const keyv = new Keyv({ store });
 
-  store.on("error", () => {});
-  keyv.namespace = "users";
-  await keyv.set("ada", 1815);
+    store.on("error", () => {});
+    keyv.namespace = "users";
+    await keyv.set("ada", 1815);
 
-  expect([store.namespace, await keyv.get("ada")]).toEqual(["users", 1815]);
-  expect(() => new Keyv({ store })).toThrow("give each Keyv a store of its own");
-  expect(store.namespace).toBe("users");
-});
+    expect([store.namespace, await keyv.get("ada")]).toEqual(["users", 1815]);
+    expect(() => new Keyv({ store })).toThrow("give each Keyv a store of its own");
+    expect(store.namespace).toBe("users");
+  });
 
-test("a second Keyv on one store is refused, and the first keeps its entries and may change its namespace", async () => {
-  const store = closedLater(new KeyvHoldfast(":memory:")).on("error", () => {});
-  const users = new Keyv({ store, namespace: "users" });
-  await users.set("ada", 1815);
+  test("a second Keyv on one store is refused, and the first keeps its entries and may change its namespace", async () => {
+    const store = closedLater(new KeyvHoldfast(":memory:")).on("error", () => {});
+    const users = new Keyv({ store, namespace: "users" });
+    await users.set("ada", 1815);
 
-  expect(() => new Keyv({ store, namespace: "cache" })).toThrow("give each Keyv a store of its own");
+    expect(() => new Keyv({ store, namespace: "cache" })).toThrow("give each Keyv a store of its own");
 
-  expect(await users.get("ada")).toBe(1815);
-  users.namespace = "guests";
-  expect(await users.get("ada")).toBeUndefined();
-});
+    expect(await users.get("ada")).toBe(1815);
+    users.namespace = "guests";
+    expect(await users.get("ada")).toBeUndefined();
+  });
 
-test("a circular value reaches the hooks of createKeyv, and fails setMany as in any Keyv", async () => {
-  const keyv = createKeyv(await openHere(await newFolder()));
-  const value: Record<string, unknown> = { id: 1 };
-  value["self"] = value["other"] = value;
+  test("a circular value reaches the hooks of createKeyv, and fails setMany as in any Keyv", async () => {
+    const keyv = createKeyv(await openHere(await newFolder()));
+    const errors: unknown[] = [];
+    keyv.on("error", (error) => errors.push(error));
+    const value: Record<string, unknown> = { id: 1 };
+    value["self"] = value["other"] = value;
 
-  expect(await keyv.setMany([{ key: "a", value }])).toEqual([false]);
-  keyv.hooks.addHandler("preSet", (entry) => (entry.value = { id: entry.value.id }));
+    expect(await keyv.setMany([{ key: "a", value }])).toEqual([false]);
+    expect(errors).toMatchObject([{ name: "RangeError" }]);
+    keepOnlyIds(keyv);
 
-  expect([await keyv.set("a", value), await keyv.get("a")]).toEqual([true, { id: 1 }]);
-});
+    expect([await keyv.set("a", value), await keyv.get("a")]).toEqual([true, { id: 1 }]);
+  });
 
-test("a value above the limit is stored if the compression of createKeyv shortens it", async () => {
-  const keyv = createKeyv(await openHere(await newFolder()));
-  keyv.compression = {
-    compress: async (text) => String(text.length),
-    decompress: async (length) => "x".repeat(Number(length)),
-    serialize: JSON.stringify,
-    deserialize: JSON.parse,
-  };
+  test("a value above the limit is stored if the compression of createKeyv shortens it", async () => {
+    const keyv = createKeyv(await openHere(await newFolder()));
+    const long = "x".repeat(17 << 20);
+    keyv.compression = {
+      compress: async (text) => text.replace(long, "short"),
+      decompress: async (text) => text.replace("short", long),
+    };
 
-  expect([await keyv.set("a", "x".repeat(17 << 20)), (await keyv.get("a")).length]).toEqual([true, 17 << 20]);
-});
+    expect([await keyv.set("a", long), (await keyv.get("a")).length]).toEqual([true, 17 << 20]);
+  });
 
-test("a value with shared parts is stored if a hook of createKeyv shortens it", async () => {
-  const keyv = createKeyv(await openHere(await newFolder()));
-  const modules: object[] = [];
-  for (let id = 0; id < 30; id += 1) modules.push({ id, needs: [...modules] });
-  keyv.hooks.addHandler("preSet", (entry) => (entry.value = { id: entry.value.id }));
+  test("a value with shared parts is stored if a hook of createKeyv shortens it", async () => {
+    const keyv = createKeyv(await openHere(await newFolder()));
+    const modules: object[] = [];
+    for (let id = 0; id < 30; id += 1) modules.push({ id, needs: [...modules] });
+    keepOnlyIds(keyv);
 
-  expect([await keyv.set("a", modules.at(-1)), await keyv.get("a")]).toEqual([true, { id: 29 }]);
+    expect([await keyv.set("a", modules.at(-1)), await keyv.get("a")]).toEqual([true, { id: 29 }]);
+  });
 });

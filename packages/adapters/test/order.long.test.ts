@@ -6,7 +6,7 @@ import session from "express-session";
 import { newFolder } from "@holdfast/workplace";
 import { expect, onTestFinished, test } from "vitest";
 import { HoldfastStore } from "../src/express-session.ts";
-import { createKeyv } from "../src/keyv.ts";
+import { KEYV_VERSIONS } from "./keyv-versions.ts";
 import { openHere } from "@holdfast/database/test/stage";
 import { closedLater, imported, serve, startWorker } from "./stage.ts";
 
@@ -60,47 +60,53 @@ test("a request that changes its session does not undo a logout beside it", asyn
   expect(await store.length()).toBe(0);
 });
 
-test("a cache entry does not survive its deletion, also while its stores open", async () => {
-  const folder = await newFolder();
-  // Without patient times: the calls must come while the stores open the folder themselves.
-  const [one, other] = [createKeyv(folder), createKeyv(folder)];
-  onTestFinished(async () => void (await Promise.all([one.disconnect(), other.disconnect()])));
+test.for(KEYV_VERSIONS)(
+  "an entry of Keyv $version does not survive its deletion, also while its stores open",
+  async ({ createKeyv }) => {
+    const folder = await newFolder();
+    // Without patient times: the calls must come while the stores open the folder themselves.
+    const [one, other] = [createKeyv(folder), createKeyv(folder)];
+    onTestFinished(async () => void (await Promise.all([one.disconnect(), other.disconnect()])));
 
-  for (const [writer, deleter] of [
-    [other, one],
-    [one, other],
-    [one, one],
-  ] as const) {
-    const [, wasThere, isThere] = await Promise.all([
-      writer.store.set("page", "old"),
-      deleter.store.delete("page"),
-      writer.store.has("page"),
-    ]);
-    expect([wasThere, isThere]).toEqual([true, false]);
-  }
-});
+    for (const [writer, deleter] of [
+      [other, one],
+      [one, other],
+      [one, one],
+    ] as const) {
+      const [, wasThere, isThere] = await Promise.all([
+        writer.store.set("page", "old"),
+        deleter.store.delete("page"),
+        writer.store.has("page"),
+      ]);
+      expect([wasThere, isThere]).toEqual([true, false]);
+    }
+  },
+);
 
-test("no call of createKeyv overtakes a set that was not awaited", async () => {
-  const folder = await newFolder();
-  // Without patient times: the store must open and close the folder itself.
-  const cache = createKeyv(folder);
+test.for(KEYV_VERSIONS)(
+  "no call of createKeyv with Keyv $version overtakes a set that was not awaited",
+  async ({ createKeyv }) => {
+    const folder = await newFolder();
+    // Without patient times: the store must open and close the folder itself.
+    const cache = createKeyv(folder);
 
-  const calls = [
-    cache.set("cleared", 1),
-    cache.clear(),
-    cache.set("read", 1),
-    cache.get("read"),
-    cache.has("read"),
-    cache.set("deleted", 1),
-    cache.delete("deleted"),
-    cache.setMany([{ key: "many", value: 1 }]),
-    cache.set("many", 2),
-    cache.delete("last"),
-    cache.set("last", 3),
-    cache.disconnect(),
-  ];
+    const calls = [
+      cache.set("cleared", 1),
+      cache.clear(),
+      cache.set("read", 1),
+      cache.get("read"),
+      cache.has("read"),
+      cache.set("deleted", 1),
+      cache.delete("deleted"),
+      cache.setMany([{ key: "many", value: 1 }]),
+      cache.set("many", 2),
+      cache.delete("last"),
+      cache.set("last", 3),
+      cache.disconnect(),
+    ];
 
-  expect((await Promise.all(calls)).slice(3, 5)).toEqual([1, true]);
-  const next = createKeyv(await openHere(folder));
-  expect(await next.getMany(["cleared", "deleted", "many", "last"])).toEqual([undefined, undefined, 2, 3]);
-});
+    expect((await Promise.all(calls)).slice(3, 5)).toEqual([1, true]);
+    const next = createKeyv(await openHere(folder));
+    expect(await next.getMany(["cleared", "deleted", "many", "last"])).toEqual([undefined, undefined, 2, 3]);
+  },
+);

@@ -8,14 +8,14 @@ import fastifySession from "@fastify/session";
 import { MemoryStore as MemoryLimits, type Options as LimitOptions } from "express-rate-limit";
 import session, { type SessionData } from "express-session";
 import * as fc from "fast-check";
-import { Keyv } from "keyv";
+import type { Keyv } from "keyv";
 import { createStorage, normalizeKey, type Storage } from "unstorage";
 import { afterEach, expect, test, vi } from "vitest";
 import type { Database } from "@holdfast/database";
 import { HoldfastStore as LimitStore } from "../src/express-rate-limit.ts";
 import { HoldfastStore as SessionStore } from "../src/express-session.ts";
 import { HoldfastStore as FastifyStore } from "../src/fastify-session.ts";
-import { createKeyv } from "../src/keyv.ts";
+import { KEYV_VERSIONS } from "./keyv-versions.ts";
 import { holdfastDriver } from "../src/unstorage.ts";
 import { openHere } from "@holdfast/database/test/stage";
 import {
@@ -232,54 +232,58 @@ test(`the store for express-rate-limit answers like its MemoryStore (seed ${SEED
   await expect(done).resolves.toBeUndefined();
 });
 
-test(`createKeyv answers like a Keyv with a Map (seed ${SEED})`, PATIENT, async () => {
-  const ttl = fc.oneof(lifeMs, fc.constantFrom(undefined, 0, 499.5, Infinity));
-  const value = fc.oneof(
-    jsonValue,
-    fc.uint8Array().map((bytes) => Buffer.from(bytes)),
-    fc.constant(undefined),
-  );
-  const entries = async (keyv: Keyv): Promise<unknown> => {
-    const found: unknown[] = [];
-    for await (const entry of keyv.iterator?.(undefined) ?? []) found.push(entry);
-    return sorted(found);
-  };
-  const calls = [
-    call("set", [value, ttl], (keyv: Keyv, key, given, ms) => keyv.set(key, given, ms)),
-    call("setMany", [value, ttl], (keyv: Keyv, key, given, ms) =>
-      keyv.setMany([
-        { key, value: 1 },
-        { key: "a", value: 2 },
-        { key, value: given, ...(ms === undefined ? {} : { ttl: ms }) },
-      ]),
-    ),
-    call("get", [], (keyv: Keyv, key) => keyv.get(key)),
-    call("iterator", [], entries),
-    fc.oneof(
-      call("getMany", [], (keyv: Keyv, key) => keyv.getMany([key, "a", key])),
-      call("getRaw", [], (keyv: Keyv, key) => keyv.getRaw(key)),
-      call("has", [], (keyv: Keyv, key) => keyv.has(key)),
-      call("hasMany", [], (keyv: Keyv, key) => keyv.hasMany([key, "a"])),
-    ),
-    fc.oneof(
-      call("delete", [], (keyv: Keyv, key) => keyv.delete(key)),
-      call("deleteMany", [], (keyv: Keyv, key) => keyv.deleteMany([key, "a"])),
-      call("clear", [], (keyv: Keyv) => keyv.clear()),
-    ),
-  ];
-
-  const done = compare(calls, (db, namespace) => {
-    const [reference, adapter] = [new Keyv({ namespace }), createKeyv(db, { namespace })];
-    return {
-      reference,
-      adapter,
-      close: () => adapter.disconnect(),
-      expire: (keys) => reference.getMany([...keys, "a"]),
+test.for(KEYV_VERSIONS)(
+  `createKeyv answers like Keyv $version with a Map (seed ${SEED})`,
+  PATIENT,
+  async ({ Keyv, createKeyv }) => {
+    const ttl = fc.oneof(lifeMs, fc.constantFrom(undefined, 0, 499.5, Infinity));
+    const value = fc.oneof(
+      jsonValue,
+      fc.uint8Array().map((bytes) => Buffer.from(bytes)),
+      fc.constant(undefined),
+    );
+    const entries = async (keyv: Keyv): Promise<unknown> => {
+      const found: unknown[] = [];
+      for await (const entry of keyv.iterator()) found.push(entry);
+      return sorted(found);
     };
-  });
+    const calls = [
+      call("set", [value, ttl], (keyv: Keyv, key, given, ms) => keyv.set(key, given, ms)),
+      call("setMany", [value, ttl], (keyv: Keyv, key, given, ms) =>
+        keyv.setMany([
+          { key, value: 1 },
+          { key: "a", value: 2 },
+          { key, value: given, ...(ms === undefined ? {} : { ttl: ms }) },
+        ]),
+      ),
+      call("get", [], (keyv: Keyv, key) => keyv.get(key)),
+      call("iterator", [], entries),
+      fc.oneof(
+        call("getMany", [], (keyv: Keyv, key) => keyv.getMany([key, "a", key])),
+        call("getRaw", [], (keyv: Keyv, key) => keyv.getRaw(key)),
+        call("has", [], (keyv: Keyv, key) => keyv.has(key)),
+        call("hasMany", [], (keyv: Keyv, key) => keyv.hasMany([key, "a"])),
+      ),
+      fc.oneof(
+        call("delete", [], (keyv: Keyv, key) => keyv.delete(key)),
+        call("deleteMany", [], (keyv: Keyv, key) => keyv.deleteMany([key, "a"])),
+        call("clear", [], (keyv: Keyv) => keyv.clear()),
+      ),
+    ];
 
-  await expect(done).resolves.toBeUndefined();
-});
+    const done = compare(calls, (db, namespace) => {
+      const [reference, adapter] = [new Keyv({ namespace }), createKeyv(db, { namespace })];
+      return {
+        reference,
+        adapter,
+        close: () => adapter.disconnect(),
+        expire: (keys) => reference.getMany([...keys, "a"]),
+      };
+    });
+
+    await expect(done).resolves.toBeUndefined();
+  },
+);
 
 test(`the driver for unstorage answers like its memory driver (seed ${SEED})`, PATIENT, async () => {
   // unstorage reports each field `__proto__` that it drops.

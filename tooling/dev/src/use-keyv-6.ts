@@ -1,4 +1,4 @@
-/* The workspace has Keyv 5, for its suite of tests. Keyv 6 is tried where users have it: beside the installed package. */
+/* Tries Keyv where users have it: beside the installed package. The workspace tests cache-manager 8, and this program version 7. */
 import type { NewMachine } from "./new-machine.ts";
 
 const PACKAGES = ["keyv@6.3.0", "cache-manager@7.2.12"];
@@ -49,38 +49,6 @@ let runsCount = 0;
 for (const _ of [1, 2]) assert.equal(await cache.wrap("answer", () => (runsCount += 1) * 42, 60_000), 42);
 assert.ok((await cache.ttl("answer")) > Date.now());
 
-// Random calls that are not awaited, against a Keyv with a Map that gets one call after the other. The clock moves between the rounds.
-let [seed, nowMs] = [Number(process.env.SEED ?? 1), Date.now()];
-const oneOf = (choices) => choices[(seed = (seed * 48_271) % 0x7fff_ffff) % choices.length];
-const KEYS = ["a", "a:b", "a/b", "a\\0", "__proto__", "\\ufeffa", "\\ud800", "\\ud801", "k".repeat(800) + 1, "k".repeat(800) + 2];
-const VALUES = [null, 0, "", ":x", "\\ufeff" + "x".repeat(300), "\\udc00", { a: [1.5] }, Buffer.of(0xff)];
-const entryOf = () => ({ key: oneOf(KEYS), value: oneOf(VALUES), ttl: oneOf([undefined, 0, 500, 1500]) });
-const CALLS = [
-  ...["set", "set", "set"].map((name) => () => [name, ...Object.values(entryOf())]),
-  ...["get", "getRaw", "has", "delete"].map((name) => () => [name, oneOf(KEYS)]),
-  ...["getMany", "hasMany", "deleteMany"].map((name) => () => [name, [oneOf(KEYS), oneOf(KEYS)]]),
-  () => ["setMany", [entryOf(), entryOf()]],
-  () => [oneOf(["iterator", "iterator", "clear"])],
-];
-const answerOf = async (one, [name, ...words]) => {
-  if (name !== "iterator") return await one[name](...words);
-  const entries = new Map();
-  for await (const [key, value] of one.iterator()) entries.set(key, value);
-  return entries;
-};
-const realNow = Date.now;
-Date.now = () => nowMs;
-const [reference, adapter] = [new Keyv(), createKeyv(":memory:")];
-for (let round = 0; round < Number(process.env.PROGRAMS ?? 100); round += 1, nowMs += oneOf([0, 1000])) {
-  const told = "SEED=" + (process.env.SEED ?? 1) + ", round " + round;
-  const calls = Array.from({ length: 12 }, () => oneOf(CALLS)());
-  await reference.getMany(KEYS);
-  const found = await Promise.all(calls.map((call) => answerOf(adapter, call)));
-  for (const [index, call] of calls.entries())
-    assert.deepEqual([told, call, found[index]], [told, call, await answerOf(reference, call)]);
-}
-Date.now = realNow;
-
 const acknowledged = [];
 const start = () => fork(process.argv[1], ["worker"]).on("message", (key) => acknowledged.push(key));
 const workers = [start(), start(), start(), start()];
@@ -122,7 +90,23 @@ assert.deepEqual(await keyv.setMany([{ key: "a", value: 1 }, { key: "b", value: 
 assert.deepEqual([codes, await keyv.getMany(["a", "b", "c"])], [["ERR_HOLDFAST_VALUE_TOO_LONG"], [1, undefined, 3]]);
 `;
 
-/** Installs Keyv 6 and cache-manager, and uses both with four workers under kills. Holdfast is installed already. */
+const PROGRAM_5 = `
+import assert from "node:assert/strict";
+import { createCache } from "cache-manager";
+import { createKeyv, KeyvHoldfast } from "holdfast/keyv";
+import { Keyv } from "keyv";
+
+const keyv = createKeyv("./cache-5");
+assert.ok(keyv instanceof Keyv && "generateIterator" in keyv);
+assert.deepEqual(await Promise.all([keyv.set("k", 1), keyv.get("k"), keyv.delete("k"), keyv.has("k")]), [true, 1, true, false]);
+for (const store of [keyv, new Keyv(new KeyvHoldfast("./cache-5"), { namespace: "plain" })]) {
+  const cache = createCache({ stores: [store] });
+  for (const answer of [42, 43]) assert.equal(await cache.wrap("answer", () => answer, 60_000), 42);
+}
+assert.deepEqual(await Array.fromAsync(keyv.iterator()), [["answer", 42]]);
+`;
+
+/** Installs Keyv 6 and cache-manager, and uses both with four workers under kills. Then it tries Keyv 5. Holdfast is installed already. */
 export async function useKeyv6(machine: NewMachine): Promise<void> {
   await machine.run("npm", "install", ...PACKAGES);
   machine.write("keyv-6.mjs", PROGRAM);
@@ -130,4 +114,7 @@ export async function useKeyv6(machine: NewMachine): Promise<void> {
   if (output !== "ok\n") throw new Error(`the program for Keyv 6 prints ${JSON.stringify(output)}`);
   machine.write("loops.mjs", LOOPS);
   await machine.run(process.execPath, "--max-old-space-size=128", "loops.mjs");
+  await machine.run("npm", "install", "keyv@5.6.0");
+  machine.write("keyv-5.mjs", PROGRAM_5);
+  await machine.run(process.execPath, "keyv-5.mjs");
 }

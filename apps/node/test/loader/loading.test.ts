@@ -52,7 +52,7 @@ test("an adapter uses the copy of its package that the program has, by import an
   const said = await run(`
     const [imported, required] = [await import("holdfast/keyv"), require("holdfast/keyv")];
     const own = require("node:module").createRequire(require.resolve("holdfast"));
-    const { Keyv } = await import("file://" + own.resolve("keyv").replace(/cjs$/, "js"));
+    const { Keyv } = await import("file://" + own.resolve("keyv").replace(/cjs$/, "mjs"));
     console.log(imported.createKeyv(":memory:") instanceof Keyv, required.createKeyv(":memory:") instanceof own("keyv").Keyv);`);
 
   expect(said).toBe("true true\n");

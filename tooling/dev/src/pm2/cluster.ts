@@ -12,7 +12,7 @@ import { ask } from "./visitor.ts";
 export const WORKERS_COUNT = 4;
 
 const FRAMEWORKS = ["express", "express-rate-limit", "express-session", "keyv"];
-const PM2 = "pm2@7.0.4";
+const PM2 = "pm2@7.1.5";
 
 /** No banner, and no daily question to the makers of pm2 for its newest version. */
 const QUIET = ["PM2_DISCRETE_MODE=true", "PM2_DISABLE_VERSION_CHECK=true"];
