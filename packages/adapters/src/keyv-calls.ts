@@ -80,8 +80,8 @@ export function checksOf(keyv: Keyv): (name: string, method: Method) => Method {
 }
 
 function hasHooks({ hooks }: Keyv): boolean {
-  // The cast is needed because the types are those of Keyv 5.
-  return (IS_KEYV_5 ? hooks.handlers : (hooks as unknown as ReadonlyMap<string, unknown>)).size > 0;
+  // The cast is needed because the types are those of Keyv 6.
+  return (IS_KEYV_5 ? (hooks as unknown as { readonly handlers: typeof hooks }).handlers : hooks).size > 0;
 }
 
 function isTooLong(bytes = 0): boolean {
@@ -92,7 +92,7 @@ function isTooLong(bytes = 0): boolean {
 async function refuse(keyv: Keyv, bytes: number): Promise<boolean> {
   const error = new ValueTooLongError(bytes, LONG_VALUE_BYTES_MAX, "this part of the entry");
   keyv.emit("error", error);
-  if (IS_KEYV_5 && keyv.throwOnErrors) throw error;
+  if (IS_KEYV_5 && Reflect.get(keyv, "throwOnErrors")) throw error;
   return false;
 }
 

@@ -345,7 +345,7 @@ export function createKeyv(
       });
   }
   // Keyv 5 provides `iterator` only for the stores that it knows by name.
-  keyv.iterator ??= keyv.generateIterator((name?: string) => store.iterator(name));
+  keyv.iterator = Reflect.get(keyv, "generateIterator").call(keyv, (name?: string) => store.iterator(name));
   return keyv;
 }
 
