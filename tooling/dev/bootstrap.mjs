@@ -8,7 +8,7 @@ import { readFileSync, rmSync } from "node:fs";
 const root = new URL("../../", import.meta.url);
 const { packageManager, engines } = JSON.parse(read("package.json"));
 
-if (Number.parseInt(process.versions.node, 10) < Number(/\d+/.exec(engines.node)[0])) {
+if (process.versions.node.localeCompare(engines.node.replace(">=", ""), "en", { numeric: true }) < 0) {
   console.error(`Node.js ${engines.node} is needed; this is ${process.versions.node}.`);
   process.exit(1);
 }

@@ -268,6 +268,8 @@ declare function withoutKey(path: string): string;
 declare function codeOf(error: unknown): string | undefined;
 declare function hasCode(error: unknown, ...codes: readonly string[]): boolean;
 declare function messageOf(error: unknown): string;
+declare function defer(cleanUp: () => void): Disposable;
+declare function deferAsync(cleanUp: () => Promise<unknown> | undefined): AsyncDisposable;
 interface Aborter {
     readonly signal: AbortSignal;
     abort(reason?: unknown): void;
@@ -568,6 +570,8 @@ export { crc32c as "@holdfast/wire-format/stable crc32c" };
 export { crc32cOfView as "@holdfast/wire-format/stable crc32cOfView" };
 export { cutAt as "@holdfast/segment/stable cutAt" };
 export { decodeFrame as "@holdfast/wire-format/stable decodeFrame" };
+export { defer as "@holdfast/environment/stable defer" };
+export { deferAsync as "@holdfast/environment/stable deferAsync" };
 export { describeCycle as "@holdfast/lock-protocol/stable describeCycle" };
 export { described as "@holdfast/environment/stable described" };
 export { despiteHolds as "@holdfast/host/stable despiteHolds" };

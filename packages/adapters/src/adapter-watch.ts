@@ -1,5 +1,5 @@
 /* A watch for an adapter. A framework cannot be told that its watch has failed, so the process warns, and the watch begins again. */
-import { deferred, type Deferred, hasCode, isError, sleep } from "@holdfast/environment/internal";
+import { hasCode, isError, sleep } from "@holdfast/environment/internal";
 import type { WatchEvent } from "@holdfast/item-store";
 import { nodeClock } from "@holdfast/platform-node";
 import type { OwnItems } from "./own-items.ts";
@@ -16,7 +16,7 @@ export interface Watching {
 /** Passes each change to a listener, until {@link AdapterWatch.close} or until its database closes. */
 export class AdapterWatch<T> {
   readonly #ending: AbortController = new AbortController();
-  readonly #begun: Deferred<void> = deferred();
+  readonly #begun: PromiseWithResolvers<void> = Promise.withResolvers();
   readonly #ended: Promise<void>;
 
   constructor(items: OwnItems<T>, watching: Watching, listener: (event: WatchEvent<string, T>) => void) {

@@ -6,6 +6,7 @@
  */
 import type { ServerResponse } from "node:http";
 import type { Socket } from "node:net";
+import { defer } from "@holdfast/environment/internal";
 
 /** The fields of a request that this file uses. Only Express gives it `res`, and `Store.load` makes one without a socket. */
 export interface SessionRequest {
@@ -23,13 +24,14 @@ export async function holdingAnswers<R>(
   change: () => Promise<R>,
 ): Promise<R> {
   const releases = requests.map(hold);
+  using _ = defer(() => {
+    for (const release of releases) release();
+  });
   try {
     return await change();
   } catch (error) {
     for (const { res } of requests) if (res?.headersSent === true) res.destroy();
     throw error;
-  } finally {
-    for (const release of releases) release();
   }
 }
 

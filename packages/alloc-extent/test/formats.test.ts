@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { BTree } from "@holdfast/btree";
-import { NO_BLOCK, toHex } from "@holdfast/wire-format/internal";
+import { NO_BLOCK } from "@holdfast/wire-format/internal";
 import { expect, test } from "vitest";
 import {
   Extent,
@@ -31,7 +31,7 @@ test("a free extent stands in its tree by start and by length", async () => {
     lengthBlocks: 0x0304,
   });
 
-  const entries = (await entriesOf(tree)).map(({ key, value }) => [toHex(key), toHex(value)]);
+  const entries = (await entriesOf(tree)).map(({ key, value }) => [key.toHex(), value.toHex()]);
 
   expect(entries).toEqual([
     ["010000000000000102", "0403000000000000"],
@@ -42,8 +42,8 @@ test("a free extent stands in its tree by start and by length", async () => {
 test("an extent in quarantine stands in its tree by owner and start", () => {
   const entry = { extent: { start: 0x0102n, lengthBlocks: 3 }, owner: 0xabn, term: 4n };
 
-  expect(toHex(quarantineKey(entry.owner, entry.extent.start))).toBe("00000000000000ab0000000000000102");
-  expect(toHex(quarantineValue(entry))).toBe("03000000000000000400000000000000");
+  expect(quarantineKey(entry.owner, entry.extent.start).toHex()).toBe("00000000000000ab0000000000000102");
+  expect(quarantineValue(entry).toHex()).toBe("03000000000000000400000000000000");
 });
 
 test("the signature of the free-space tree changes with its layout", () => {

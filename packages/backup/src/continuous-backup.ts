@@ -2,6 +2,7 @@
 import {
   type Cancel,
   cancellable,
+  defer,
   encodeJson,
   hasCode,
   HoldfastError,
@@ -283,13 +284,10 @@ export class ContinuousBackup {
   /** Acts as the sender until the bucket has the writes of all members, and merges and pruning are done. @throws {@link BackupError} */
   async sendOnce(volume: VolumePort, signal: AbortSignal): Promise<void> {
     await this.begin(volume, signal);
-    try {
-      await flushBackup(volume, "for a program", signal);
-      await cancellable(Promise.resolve(this.#active?.sender.settled()), signal, "merging");
-      await this.leave(signal);
-    } finally {
-      this.stop();
-    }
+    using _ = defer(() => this.stop());
+    await flushBackup(volume, "for a program", signal);
+    await cancellable(Promise.resolve(this.#active?.sender.settled()), signal, "merging");
+    await this.leave(signal);
   }
 
   /**

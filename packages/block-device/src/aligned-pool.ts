@@ -6,7 +6,7 @@
  * memory of a resizable buffer serves, which starts on a page too. There are three sizes of slots, so that a burst of
  * large requests does not starve the small ones; who finds none waits in line.
  */
-import { type Deferred, deferred, invariant, isRangeError } from "@holdfast/environment";
+import { invariant, isRangeError } from "@holdfast/environment";
 import { webAssemblyHost } from "@holdfast/wire-format/stable";
 
 /** One piece of a pool's memory, in use by one request. */
@@ -93,7 +93,7 @@ class FreeSlots {
   readonly sizeBytes: number;
   readonly #count: number;
   readonly #free: PoolBuffer[];
-  readonly #waiting: Deferred<PoolBuffer>[] = [];
+  readonly #waiting: PromiseWithResolvers<PoolBuffer>[] = [];
 
   constructor(sizeBytes: number, free: PoolBuffer[]) {
     this.sizeBytes = sizeBytes;
@@ -108,7 +108,7 @@ class FreeSlots {
   take(): PoolBuffer | Promise<PoolBuffer> {
     const slot = this.#free.pop();
     if (slot !== undefined) return slot;
-    const waiting = deferred<PoolBuffer>();
+    const waiting = Promise.withResolvers<PoolBuffer>();
     this.#waiting.push(waiting);
     return waiting.promise;
   }

@@ -17,6 +17,7 @@ import {
   checkSignal,
   checkText,
   codeOf,
+  defer,
   messageOf,
   objectWith,
 } from "@holdfast/environment/stable";
@@ -286,6 +287,7 @@ async function openDirect(
 async function sectorOfFile({ descriptor, isDirect }: Descriptors): Promise<number> {
   if (!isDirect) return SECTOR_BYTES_MIN;
   const slot = await sharedPool().take(SECTOR_BYTES_MIN);
+  using _ = defer(() => sharedPool().give(slot));
   try {
     await readSome(descriptor, sharedPool().view(slot, SECTOR_BYTES_MIN), SECTOR_BYTES_MIN);
     return SECTOR_BYTES_MIN;
@@ -294,7 +296,5 @@ async function sectorOfFile({ descriptor, isDirect }: Descriptors): Promise<numb
     // The file system has accepted the request, and the disk has a bad sector there.
     if (BAD_SECTOR_CODES.has(codeOf(error))) return SECTOR_BYTES_MIN;
     throw error;
-  } finally {
-    sharedPool().give(slot);
   }
 }

@@ -5,7 +5,6 @@
  * only between system calls. So whatever proves the end of a member's process or thread proves the end of these writes too.
  */
 import { Worker } from "node:worker_threads";
-import { type Deferred, deferred } from "@holdfast/environment";
 import { clearTimeout, setTimeout, type Timer } from "@holdfast/environment/real-time";
 import { canStartThread, checkRoomForThread, TEXT_THREAD } from "./room-for-thread.ts";
 
@@ -49,7 +48,7 @@ export class SpareThread {
   readonly #changed: () => void;
   #state: "absent" | "starting" | "free" | "busy" | "impossible" = "absent";
   #worker: Worker | undefined;
-  #answer: Deferred<unknown> | undefined;
+  #answer: PromiseWithResolvers<unknown> | undefined;
   #idleTimer: Timer | undefined;
   /**
    * The buffer that both threads share, because messages would copy the bytes three times. A growable buffer is
@@ -101,7 +100,7 @@ export class SpareThread {
     this.#worker?.ref();
     clearTimeout(this.#idleTimer);
     this.#state = "busy";
-    this.#answer = deferred();
+    this.#answer = Promise.withResolvers();
     // The cast relies on the caller, which knows the result type of the call that it has named.
     return this.#answer.promise as Promise<T>;
   }

@@ -23,9 +23,7 @@ export class SparseBytes {
   /** Copies `bytes` to `start`. */
   write(start: number, bytes: Uint8Array): void {
     for (const { number, offset, part } of partsOf(start, bytes)) {
-      const page = this.#pages.get(number) ?? new Uint8Array(PAGE_BYTES);
-      this.#pages.set(number, page);
-      page.set(part, offset);
+      this.#pages.getOrInsertComputed(number, () => new Uint8Array(PAGE_BYTES)).set(part, offset);
     }
   }
 }

@@ -8,6 +8,7 @@
  */
 import { randomFill } from "node:crypto";
 import { monotonicMs, setTimeout, type Timer } from "@holdfast/environment/real-time";
+import { defer } from "@holdfast/environment/stable";
 import { ProbeNaps } from "./probe-naps.ts";
 import { SpareThread } from "./spare-thread.ts";
 
@@ -104,11 +105,8 @@ export class ThreadPool {
 
   async #counted<T>(inPool: () => Promise<T>): Promise<T> {
     this.#inPoolCount += 1;
-    try {
-      return await inPool();
-    } finally {
-      this.#inPoolCount -= 1;
-    }
+    using _ = defer(() => (this.#inPoolCount -= 1));
+    return await inPool();
   }
 
   /** True if the pool has a free thread now. */

@@ -21,6 +21,7 @@ import {
   checkOptions,
   checkUnknownFields,
   copyBytes,
+  defer,
   integerIn,
   keepOutcome,
   objectWith,
@@ -268,14 +269,11 @@ export class BTree {
 
   async #change(change: Change): Promise<boolean> {
     this.#beginWriting();
-    try {
-      const state = await applyChange(this.#state, change, this.#source, this.#payloadBytesMax);
-      if (state === undefined) return false;
-      this.#state = state;
-      return true;
-    } finally {
-      this.#isWriting = false;
-    }
+    using _ = defer(() => (this.#isWriting = false));
+    const state = await applyChange(this.#state, change, this.#source, this.#payloadBytesMax);
+    if (state === undefined) return false;
+    this.#state = state;
+    return true;
   }
 
   #beginWriting(): void {

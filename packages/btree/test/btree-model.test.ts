@@ -1,5 +1,5 @@
 import { SeededRandom } from "@holdfast/memory-ports";
-import { type BlockRef, NO_BLOCK, compareBytes, toHex } from "@holdfast/wire-format/internal";
+import { type BlockRef, NO_BLOCK, compareBytes } from "@holdfast/wire-format/internal";
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { BTree, type TreeSnapshot } from "../src/index.ts";
@@ -29,12 +29,12 @@ function sorted(contents: Contents): { readonly key: Uint8Array; readonly value:
 
 async function entriesOf(scan: ReturnType<BTree["scan"]>): Promise<[string, string][]> {
   const entries: [string, string][] = [];
-  for await (const { key, value } of scan) entries.push([toHex(key), toHex(value)]);
+  for await (const { key, value } of scan) entries.push([key.toHex(), value.toHex()]);
   return entries;
 }
 
 function inHex(entries: ReturnType<typeof sorted>): [string, string][] {
-  return entries.map(({ key, value }) => [toHex(key), toHex(value)]);
+  return entries.map(({ key, value }) => [key.toHex(), value.toHex()]);
 }
 
 type Command = fc.AsyncCommand<Model, Real>;
@@ -45,11 +45,11 @@ function putting(entries: readonly (readonly [Uint8Array, Uint8Array])[]): Comma
     async run(model, real) {
       for (const [key, value] of entries) {
         await real.tree.put(key, value);
-        model.contents.set(toHex(key), { key, value });
+        model.contents.set(key.toHex(), { key, value });
         expect(await real.tree.get(key)).toEqual(value);
       }
     },
-    toString: () => `put ${entries.map(([key, value]) => `${toHex(key)}=${value.length}`).join(" ")}`,
+    toString: () => `put ${entries.map(([key, value]) => `${key.toHex()}=${value.length}`).join(" ")}`,
   };
 }
 
@@ -58,11 +58,11 @@ function deleting(all: readonly Uint8Array[]): Command {
     check: () => true,
     async run(model, real) {
       for (const key of all) {
-        expect(await real.tree.delete(key)).toBe(model.contents.delete(toHex(key)));
+        expect(await real.tree.delete(key)).toBe(model.contents.delete(key.toHex()));
         expect(await real.tree.get(key)).toBeUndefined();
       }
     },
-    toString: () => `delete ${all.map(toHex).join(" ")}`,
+    toString: () => `delete ${all.map((bytes) => bytes.toHex()).join(" ")}`,
   };
 }
 
@@ -79,7 +79,7 @@ function scanning(from: Uint8Array | undefined, to: Uint8Array | undefined, isRe
       const expected = inHex(isReverse ? inside.reverse() : inside);
       expect(await entriesOf(real.tree.scan(range))).toEqual(expected);
     },
-    toString: () => `scan ${from && toHex(from)} ${to && toHex(to)} ${isReverse}`,
+    toString: () => `scan ${from && from.toHex()} ${to && to.toHex()} ${isReverse}`,
   };
 }
 
@@ -180,12 +180,12 @@ test(`thousands of random changes keep every node at least a quarter full and le
   async function putRandomly(step: number): Promise<void> {
     const [key, value] = [randomKey(), new Uint8Array(random.u32() % 50).fill(step)];
     await tree.put(key, value);
-    contents.set(toHex(key), { key, value });
+    contents.set(key.toHex(), { key, value });
   }
 
   async function deleteRandomly(): Promise<void> {
     const key = randomKey();
-    expect(await tree.delete(key)).toBe(contents.delete(toHex(key)));
+    expect(await tree.delete(key)).toBe(contents.delete(key.toHex()));
   }
 
   async function check(): Promise<void> {

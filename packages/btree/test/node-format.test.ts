@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { BlockRef, NO_BLOCK, toHex } from "@holdfast/wire-format/internal";
+import { BlockRef, NO_BLOCK } from "@holdfast/wire-format/internal";
 import { expect, test } from "vitest";
 import { BTree, TREE_NODE_FORMAT, TreeEntryHeader, TreeNodeHeader } from "../src/internal.ts";
 import { BlockStore } from "./block-store.ts";
@@ -19,7 +19,7 @@ test("a leaf's bytes are header, then lengths, key and value of each entry", asy
 
   const payload = await store.read(await tree.flush(store, 1n));
 
-  expect(toHex(payload)).toBe("00000200020000010101020002aabb");
+  expect(payload.toHex()).toBe("00000200020000010101020002aabb");
 });
 
 test("a branch's bytes name each child by its least key and its reference", async () => {
@@ -33,14 +33,14 @@ test("a branch's bytes name each child by its least key and its reference", asyn
     free: (ref: BlockRef) => store.free(ref),
     async write(address: bigint, seq: bigint, payload: Uint8Array): Promise<BlockRef> {
       const ref = await store.write(address, seq, payload);
-      children.push(toHex(BlockRef.encode(ref)));
+      children.push(BlockRef.encode(ref).toHex());
       return ref;
     },
   };
 
   const payload = await store.read(await tree.flush(writer, 1n));
 
-  expect(toHex(payload)).toBe(`01000200002000${children[0]}01200002${children[1]}`);
+  expect(payload.toHex()).toBe(`01000200002000${children[0]}01200002${children[1]}`);
 });
 
 test("the format's signature changes with any of its layouts", () => {

@@ -122,12 +122,9 @@ export class CacheStore implements ObjectStore {
       const chunks = streamByName(this, name, options);
       return { first: await chunks.next(), rest: chunks };
     });
-    try {
-      if (first.done !== true) yield first.value;
-      yield* rest;
-    } finally {
-      await rest.return();
-    }
+    await using _ = rest;
+    if (first.done !== true) yield first.value;
+    yield* rest;
   }
 
   delete(name: string, options?: DeleteOptions): Promise<boolean> {
@@ -141,18 +138,15 @@ export class CacheStore implements ObjectStore {
   warm(name: string, options: WarmOptions = {}): Promise<ObjectInfo> {
     return withNewestVersion(async () => {
       const cached = await this.#open(name, options);
-      try {
-        if (await this.#mustNotKeep(cached.object, options))
-          throw new OriginError(
-            "ERR_HOLDFAST_ORIGIN_INVALID",
-            `the origin forbids shared caches to keep ${JSON.stringify(name)}; give the cache a maximum age to keep it all the same`,
-            { name },
-          );
-        await warmObject(this.#cache, cached, options);
-        return objectInfo(name, (await this.#cache.plain.head(name, options)) ?? cached.gaps.head);
-      } finally {
-        await cached.object.close();
-      }
+      await using _ = cached.object;
+      if (await this.#mustNotKeep(cached.object, options))
+        throw new OriginError(
+          "ERR_HOLDFAST_ORIGIN_INVALID",
+          `the origin forbids shared caches to keep ${JSON.stringify(name)}; give the cache a maximum age to keep it all the same`,
+          { name },
+        );
+      await warmObject(this.#cache, cached, options);
+      return objectInfo(name, (await this.#cache.plain.head(name, options)) ?? cached.gaps.head);
     });
   }
 

@@ -1,7 +1,5 @@
 /** The bytes of a SHA-256 digest in hexadecimal. @throws RangeError */
 export function digestOf(hex: string): Uint8Array {
   if (!/^[\da-f]{64}$/i.test(hex)) throw new RangeError("sha256: not 64 hexadecimal digits");
-  return Uint8Array.from({ length: 32 }, (_, index) =>
-    Number.parseInt(hex.slice(2 * index, 2 * index + 2), 16),
-  );
+  return Uint8Array.fromHex(hex);
 }

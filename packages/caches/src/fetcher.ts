@@ -5,8 +5,7 @@
 import {
   type Clock,
   type Cryptography,
-  type Deferred,
-  deferred,
+  defer,
   InvariantError,
   type Logger,
   onAbort,
@@ -63,7 +62,7 @@ export class Fetcher {
   readonly #pages: FolderPages;
   readonly #running: Map<Attempt, Promise<void>> = new Map();
   readonly #copies: RunningCopies = new RunningCopies();
-  readonly #fills: Map<Deferred<void>, FillOptions> = new Map();
+  readonly #fills: Map<PromiseWithResolvers<void>, FillOptions> = new Map();
   #role: FetcherRole = "none";
   #offersCount = 0;
   #failure: { readonly error: unknown } | undefined;
@@ -85,17 +84,16 @@ export class Fetcher {
   /** Fetches for all members until the signal aborts. */
   async fill(options: FillOptions): Promise<void> {
     if (this.#failure !== undefined) throw this.#failure.error;
-    const done = deferred<void>();
+    const done = Promise.withResolvers<void>();
     this.#fills.set(done, options);
     this.enrol();
     const unwatch = onAbort(options.signal, () => done.resolve());
-    try {
-      await done.promise;
-    } finally {
+    using _ = defer(() => {
       unwatch();
       this.#fills.delete(done);
       if (this.#role !== "none") this.enrol();
-    }
+    });
+    await done.promise;
   }
 
   /** Gives all claims back. Resolves when no write is in progress. */

@@ -51,8 +51,7 @@ export class Filling {
     const { settings } = plain.state;
     if (settings.note === undefined) return plain;
     if (this.#ports.ended.aborted) throw this.#ports.ended.reason;
-    const cache = this.#caches.get(plain.id) ?? new MemberCache(plain, this.#ports);
-    this.#caches.set(plain.id, cache);
+    const cache = this.#caches.getOrInsertComputed(plain.id, () => new MemberCache(plain, this.#ports));
     cache.learn(settings);
     if (options.fetch !== false) {
       const origin = options.origin ?? cache.fetcher?.origin ?? this.#open("stored", settings.origin);
@@ -83,7 +82,6 @@ export class Filling {
   #open(how: keyof OriginOpeners, address: string | undefined): Origin | undefined {
     if (address === undefined) return undefined;
     const opened = this.#opened[how];
-    if (!opened.has(address)) opened.set(address, this.#openers?.[how](address));
-    return opened.get(address);
+    return opened.getOrInsertComputed(address, () => this.#openers?.[how](address));
   }
 }

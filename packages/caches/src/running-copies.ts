@@ -2,7 +2,7 @@
  * The ranges that a member is copying. After a broken connection or a change of servers, it gets new claims for ranges that it is still
  * working on. Such a claim waits for the earlier copy instead of asking the origin again.
  */
-import { deferred } from "@holdfast/environment";
+import { defer } from "@holdfast/environment/internal";
 import type { ClaimedRange } from "@holdfast/on-demand";
 
 interface Running {
@@ -26,16 +26,15 @@ export class RunningCopies {
 
   /** Tracks a copy while it runs. `work` reports its progress through `onRecorded`. */
   async track<T>(range: ClaimedRange, work: (onRecorded: (end: number) => void) => Promise<T>): Promise<T> {
-    const done = deferred<void>();
+    const done = Promise.withResolvers<void>();
     const copy = { range, done: done.promise, recordedEnd: range.start };
     this.#running.add(copy);
-    try {
-      return await work((end) => {
-        copy.recordedEnd = end;
-      });
-    } finally {
+    using _ = defer(() => {
       this.#running.delete(copy);
       done.resolve();
-    }
+    });
+    return await work((end) => {
+      copy.recordedEnd = end;
+    });
   }
 }

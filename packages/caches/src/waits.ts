@@ -4,14 +4,7 @@
  *
  * An unanswered request goes to the next server by itself, so a change of servers needs no code here.
  */
-import {
-  CancelledError,
-  checkLive,
-  type Clock,
-  type Deferred,
-  deferred,
-  onAbort,
-} from "@holdfast/environment/internal";
+import { CancelledError, checkLive, type Clock, defer, onAbort } from "@holdfast/environment/internal";
 import type { FetchOptions } from "@holdfast/object-store";
 import {
   ClaimCommand,
@@ -34,7 +27,7 @@ export type Wish = Pick<
   readonly hasStale?: boolean;
 };
 
-interface Reader extends Deferred<WaitReply> {
+interface Reader extends PromiseWithResolvers<WaitReply> {
   readonly sinceMs: number;
   readonly onWait: FetchOptions["onWait"];
 }
@@ -75,17 +68,16 @@ export class Waits {
   async wait(wish: Wish, { signal, onWait }: FetchOptions): Promise<WaitReply> {
     checkLive(signal, "the wait for the origin");
 
-    const reader = { ...deferred<WaitReply>(), sinceMs: this.#clock.now(), onWait };
+    const reader = { ...Promise.withResolvers<WaitReply>(), sinceMs: this.#clock.now(), onWait };
     const wait = this.#join(wish, reader);
     const unwatch = onAbort(signal, () =>
       reader.reject(new CancelledError("the wait for the origin", { cause: signal?.reason })),
     );
-    try {
-      return await reader.promise;
-    } finally {
+    using _ = defer(() => {
       unwatch();
       this.#leave(wait, reader);
-    }
+    });
+    return await reader.promise;
   }
 
   /** Asks for a range without waiting for it. */
@@ -111,14 +103,13 @@ export class Waits {
       wantedAgeMs,
       refusesStale,
     ]);
-    const wait = this.#waits.get(key) ?? {
+    const wait = this.#waits.getOrInsertComputed(key, () => ({
       key,
       wish,
       sinceMs: reader.sinceMs,
       readers: new Set(),
       ticket: undefined,
-    };
-    this.#waits.set(key, wait);
+    }));
     wait.readers.add(reader);
     if (wait.readers.size === 1) this.#tiers[wish.hasStale === true ? "stale" : "first"].queued.add(wait);
     this.#sendQueued();

@@ -4,7 +4,7 @@
  */
 import { createHash } from "node:crypto";
 import type { SignalOptions } from "@holdfast/environment";
-import { encodeJson } from "@holdfast/environment/internal";
+import { defer, encodeJson } from "@holdfast/environment/internal";
 import { arrayMisfitOf } from "./array-paths.ts";
 import { readIndexes } from "./definitions.ts";
 import { entriesOf } from "./entries.ts";
@@ -26,22 +26,19 @@ export async function countIfBalanced(
 ): Promise<Pick<CollectionCheck, "recordsCount" | "entriesCount"> | undefined> {
   const readView = await store.takeReadView?.(options);
   const read: BodyRunner<Reads> = (body) => (readView ?? store).read(body, options);
-  try {
-    const indexes = await read(readIndexes);
-    const needed = await sumOver(read, RECORDS, ({ key: itemKey, value, expiresAtMs }) => {
-      const key = recordKeyOf(itemKey);
-      const record = { key, value: decodeRecord(store, key, value) };
-      return indexes
-        .flatMap<unknown>((index) => arrayMisfitOf(index, record.value) ?? entriesOf(index, record))
-        .map((entry) => [entry, key, expiresAtMs]);
-    });
-    const stored = await sumOver(read, ENTRIES, ({ key, value, expiresAtMs }) => [
-      [key, ownerOf(value), expiresAtMs],
-    ]);
-    return needed.sum === stored.sum ? { recordsCount: needed.count, entriesCount: stored.count } : undefined;
-  } finally {
-    readView?.release();
-  }
+  using _ = defer(() => readView?.release());
+  const indexes = await read(readIndexes);
+  const needed = await sumOver(read, RECORDS, ({ key: itemKey, value, expiresAtMs }) => {
+    const key = recordKeyOf(itemKey);
+    const record = { key, value: decodeRecord(store, key, value) };
+    return indexes
+      .flatMap<unknown>((index) => arrayMisfitOf(index, record.value) ?? entriesOf(index, record))
+      .map((entry) => [entry, key, expiresAtMs]);
+  });
+  const stored = await sumOver(read, ENTRIES, ({ key, value, expiresAtMs }) => [
+    [key, ownerOf(value), expiresAtMs],
+  ]);
+  return needed.sum === stored.sum ? { recordsCount: needed.count, entriesCount: stored.count } : undefined;
 }
 
 async function sumOver(

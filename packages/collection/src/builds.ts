@@ -6,7 +6,7 @@
  * violates one of them.
  */
 import type { SignalOptions } from "@holdfast/environment";
-import { encodeJson } from "@holdfast/environment/internal";
+import { defer, encodeJson } from "@holdfast/environment/internal";
 import type { Declared } from "./declared.ts";
 import { checkDeclared, type Index, named, readIndexes, writeIndexes } from "./definitions.ts";
 import { IndexError, NotIndexableError, NotUniqueError } from "./errors.ts";
@@ -52,6 +52,7 @@ export async function declareIndexes(
 export function redeclarer(store: CollectionStore): (declared: readonly Declared[]) => Promise<void> {
   let building: Promise<void> | undefined;
   const build = async (declared: readonly Declared[]): Promise<void> => {
+    using _ = defer(() => (building = undefined));
     try {
       await declareIndexes(store, declared, {});
     } catch (cause) {
@@ -61,8 +62,6 @@ export function redeclarer(store: CollectionStore): (declared: readonly Declared
       const { collection, index } = cause.facts;
       const reason = `was removed, and cannot be built again: ${cause.message}; correct that record through a handle without the index`;
       throw new IndexError("ERR_HOLDFAST_INDEX_UNKNOWN", { collection, index }, reason, { cause });
-    } finally {
-      building = undefined;
     }
   };
   return (declared) => {

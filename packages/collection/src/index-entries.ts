@@ -86,10 +86,7 @@ export async function moveEntries(
       if (index.unique) owners.set(entry, key);
     } else if (waiting === undefined) throw refusalOf(subject, { ...indexEntry, otherKey });
     else {
-      waiting.set(
-        entry,
-        (waiting.get(entry) ?? new Map<string, Refused>()).set(key, { ...indexEntry, otherKey }),
-      );
+      waiting.getOrInsertComputed(entry, () => new Map()).set(key, { ...indexEntry, otherKey });
       hasRefused = true;
     }
   }
@@ -110,10 +107,9 @@ export function checkNoneWaits(subject: Subject, isInRange: (entry: string) => b
 }
 
 function waitingIn({ run }: NonNullable<Subject["attempt"]>, collection: string): Waiting {
-  const collections = waitingInAttempts.get(run) ?? new Map<string, Waiting>();
-  const waiting: Waiting = collections.get(collection) ?? new Map();
-  waitingInAttempts.set(run, collections.set(collection, waiting));
-  return waiting;
+  return waitingInAttempts
+    .getOrInsertComputed(run, () => new Map())
+    .getOrInsertComputed(collection, () => new Map());
 }
 
 export function refusalOf(

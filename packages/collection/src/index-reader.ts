@@ -2,6 +2,7 @@
 import { Buffer } from "node:buffer";
 import {
   andThen,
+  defer,
   described,
   type MaybePromise,
   optionsOf,
@@ -216,20 +217,17 @@ export class CollectionIndex<
     if (first.cursor === undefined || firstCount === limit) return yield first;
     if (takeReadView === undefined) return yield* this.#scanEntries(call, range, load);
     const readView = await takeReadView({ signal });
-    try {
-      let cursor: string | undefined = range.cursor ?? "";
-      for (let [leftCount, count] = [limit, likelyCount]; leftCount > 0 && cursor !== undefined; count *= 2) {
-        const next = { ...range, cursor, limit: Math.min(leftCount, count, SCAN_PAGE_COUNT) };
-        const stretch: PagedStretch<R> = await readView.read(
-          (items) => andThen(this.#index(items), (index) => this.#stretch(items, index, next, load)),
-          { signal },
-        );
-        ({ cursor } = stretch);
-        leftCount -= stretch.results.length;
-        yield stretch;
-      }
-    } finally {
-      readView.release();
+    using _ = defer(() => readView.release());
+    let cursor: string | undefined = range.cursor ?? "";
+    for (let [leftCount, count] = [limit, likelyCount]; leftCount > 0 && cursor !== undefined; count *= 2) {
+      const next = { ...range, cursor, limit: Math.min(leftCount, count, SCAN_PAGE_COUNT) };
+      const stretch: PagedStretch<R> = await readView.read(
+        (items) => andThen(this.#index(items), (index) => this.#stretch(items, index, next, load)),
+        { signal },
+      );
+      ({ cursor } = stretch);
+      leftCount -= stretch.results.length;
+      yield stretch;
     }
   }
 
@@ -288,16 +286,13 @@ export class CollectionIndex<
       }
     };
     const scan = await this.#call(call, () => access.loosely(begin, { signal }));
-    try {
-      for (let [found, leftCount] = [scan.first, limit]; found.length > 0;) {
-        const page = found;
-        const loaded = await this.#call(call, () => load.later(scan, page, { signal }));
-        yield { ...loaded, span: scan.span };
-        leftCount -= loaded.results.length;
-        found = await take(scan.entries, Math.min(leftCount, SCAN_PAGE_COUNT));
-      }
-    } finally {
-      await scan.entries.return();
+    await using _ = scan.entries;
+    for (let [found, leftCount] = [scan.first, limit]; found.length > 0;) {
+      const page = found;
+      const loaded = await this.#call(call, () => load.later(scan, page, { signal }));
+      yield { ...loaded, span: scan.span };
+      leftCount -= loaded.results.length;
+      found = await take(scan.entries, Math.min(leftCount, SCAN_PAGE_COUNT));
     }
   }
 

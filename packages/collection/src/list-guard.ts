@@ -111,15 +111,11 @@ export class ListGuard {
       count: (range) => checked(() => items.count(range)),
       page: (range) => checked(async () => await items.page(range)),
       async *scan(range) {
-        const scan = items.scan(range);
-        try {
-          const first = await checked(() => scan.next());
-          if (first.done === true) return;
-          yield first.value;
-          yield* scan;
-        } finally {
-          await scan.return();
-        }
+        await using scan = items.scan(range);
+        const first = await checked(() => scan.next());
+        if (first.done === true) return;
+        yield first.value;
+        yield* scan;
       },
     };
   }

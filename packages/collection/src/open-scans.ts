@@ -18,9 +18,9 @@ const scansOfAttempts: WeakMap<object, Set<OpenScan>> = new WeakMap();
 
 export function openScan({ name: collection, attempt }: Subject): OpenScan {
   const run = attempt?.run ?? {};
-  const scans = scansOfAttempts.get(run) ?? new Set();
+  const scans = scansOfAttempts.getOrInsertComputed(run, () => new Set());
   const scan: OpenScan = { collection, replaced: new Map(), close: () => void scans.delete(scan) };
-  scansOfAttempts.set(run, scans.add(scan));
+  scans.add(scan);
   return scan;
 }
 

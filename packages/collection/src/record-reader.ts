@@ -115,15 +115,12 @@ export class RecordReader<T = unknown, Indexes extends KnownIndexes = IndexDecla
       const scan = items.scan(rangeOfRecords({ ...range, limit: readLimitOf({ filter, limit }) }));
       return { first: await scan.next(), rest: scan, filter, limit };
     });
-    try {
-      for (let [step, count] = [first, 0]; step.done !== true; step = await rest.next()) {
-        const record = this.#recordOf(step.value);
-        if (filter !== undefined && !isMatch(filter, record)) continue;
-        yield record;
-        if ((count += 1) === limit) return;
-      }
-    } finally {
-      await rest.return();
+    await using _ = rest;
+    for (let [step, count] = [first, 0]; step.done !== true; step = await rest.next()) {
+      const record = this.#recordOf(step.value);
+      if (filter !== undefined && !isMatch(filter, record)) continue;
+      yield record;
+      if ((count += 1) === limit) return;
     }
   }
 
@@ -185,12 +182,9 @@ export class RecordReader<T = unknown, Indexes extends KnownIndexes = IndexDecla
       const scan = scanSpan(items, span);
       return { first: await scan.next(), rest: scan };
     });
-    try {
-      for (let step = first; step.done !== true; step = await rest.next())
-        yield { span, results: [this.#recordOf(step.value)], places: [step.value.key] };
-    } finally {
-      await rest.return();
-    }
+    await using _ = rest;
+    for (let step = first; step.done !== true; step = await rest.next())
+      yield { span, results: [this.#recordOf(step.value)], places: [step.value.key] };
   }
 
   #recordOf(item: Item): KeyedRecord<T> {

@@ -4,7 +4,13 @@
  */
 import { Buffer } from "node:buffer";
 import { createHash, type Hash } from "node:crypto";
-import { checkLive, hasCode, type MaybePromise, type SignalOptions } from "@holdfast/environment/internal";
+import {
+  checkLive,
+  defer,
+  hasCode,
+  type MaybePromise,
+  type SignalOptions,
+} from "@holdfast/environment/internal";
 import { monotonicMs, nextTurn } from "@holdfast/environment/real-time";
 import type { Index } from "./definitions.ts";
 import { entriesOf, type StoredRecord } from "./entries.ts";
@@ -181,34 +187,30 @@ async function visitRecords(
     const positions: Item[] = [];
     let pending: readonly Pending[] | undefined;
     let [skipped, visited]: [Buffer | undefined, string | undefined] = [last, undefined];
-    try {
-      for await (const item of scan) {
-        if (item.key.startsWith(MIGRATIONS)) positions.push(item);
-        if (!item.key.startsWith(RECORDS)) continue;
-        if (skipped !== undefined && Buffer.from(item.key).compare(skipped) <= 0) continue;
-        pending ??= migrations.length === 0 ? [] : pendingOf(stage, migrations, begunIn(positions));
-        await visit(item, pending);
-        [skipped, visited, expiriesCount] = [undefined, item.key, 0];
-        checkLive(signal, "the rehearsal");
-        if (monotonicMs() - turnMs < TURN_MS) continue;
-        await nextTurn();
-        turnMs = monotonicMs();
-      }
-    } finally {
+    using _ = defer(() => {
       if (visited !== undefined) last = Buffer.from(visited);
+    });
+    for await (const item of scan) {
+      if (item.key.startsWith(MIGRATIONS)) positions.push(item);
+      if (!item.key.startsWith(RECORDS)) continue;
+      if (skipped !== undefined && Buffer.from(item.key).compare(skipped) <= 0) continue;
+      pending ??= migrations.length === 0 ? [] : pendingOf(stage, migrations, begunIn(positions));
+      await visit(item, pending);
+      [skipped, visited, expiriesCount] = [undefined, item.key, 0];
+      checkLive(signal, "the rehearsal");
+      if (monotonicMs() - turnMs < TURN_MS) continue;
+      await nextTurn();
+      turnMs = monotonicMs();
     }
   };
   const release = stage.holdCaches?.();
-  try {
-    for (;;)
-      try {
-        return await stage.direct((items) => scanOnce(items.scan({ after: MIGRATIONS, signal })));
-      } catch (error) {
-        if (!hasCode(error, "ERR_HOLDFAST_SCAN_EXPIRED") || (expiriesCount += 1) > EXPIRIES_MAX) throw error;
-      }
-  } finally {
-    release?.();
-  }
+  using _ = defer(() => release?.());
+  for (;;)
+    try {
+      return await stage.direct((items) => scanOnce(items.scan({ after: MIGRATIONS, signal })));
+    } catch (error) {
+      if (!hasCode(error, "ERR_HOLDFAST_SCAN_EXPIRED") || (expiriesCount += 1) > EXPIRIES_MAX) throw error;
+    }
 }
 
 function withItem(hash: Hash, { key, value }: Item): Hash {

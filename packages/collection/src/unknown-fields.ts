@@ -103,7 +103,7 @@ class Comparison {
     const positions = new Map<string, number[]>();
     for (const [at, element] of stored.entries()) {
       const summary = this.#summaryAt(places, element);
-      if (positions.get(summary)?.push(at) === undefined) positions.set(summary, [at]);
+      positions.getOrInsert(summary, []).push(at);
     }
     const owners = new Map<number, Element>();
     const elements = parts.map((part) => ({ ...part, summary: summaryOf(part.unknown) }));
@@ -195,16 +195,15 @@ class Comparison {
   }
 
   #entriesOf(map: ReadonlyMap<unknown, unknown>): ReadonlyMap<string, unknown> {
-    const entries = this.#entries.get(map) ?? new Map(Array.from(map, ([key, own]) => [textOf(key), own]));
-    this.#entries.set(map, entries);
-    return entries;
+    return this.#entries.getOrInsertComputed(
+      map,
+      () => new Map(Array.from(map, ([key, own]) => [textOf(key), own])),
+    );
   }
 
   #textOf(value: unknown): string {
     if (typeof value !== "object" || value === null) return textOf(value);
-    const text = this.#texts.get(value) ?? textOf(value);
-    this.#texts.set(value, text);
-    return text;
+    return this.#texts.getOrInsertComputed(value, () => textOf(value));
   }
 }
 
@@ -243,11 +242,9 @@ function joined(type: UnknownWithin["type"], parts: readonly Summarized[]): stri
 }
 
 function addPlaces(places: Places, unknown: Unknown): void {
-  const inner = places.get(unknown.type) ?? new Map<string, Places>();
-  places.set(unknown.type, inner);
+  const inner = places.getOrInsertComputed(unknown.type, () => new Map<string, Places>());
   for (const { name, unknown: own } of unknown.type === "value" ? [] : unknown.parts) {
-    const below: Places = inner.get(name) ?? new Map();
-    inner.set(name, below);
+    const below: Places = inner.getOrInsertComputed(name, () => new Map());
     addPlaces(below, own);
   }
 }

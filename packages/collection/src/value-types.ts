@@ -73,7 +73,7 @@ export function checkTypes(items: QueryReads, query: Query): MaybePromise<void> 
         throw new TypeError(
           `the index "${index.name}" was asked for ${given}, but the field ${index.fields[at]} holds ${held}: convert the value`,
         );
-      heldTypes.set(index, (heldTypes.get(index) ?? new Set<string>()).add(topic));
+      heldTypes.getOrInsertComputed(index, () => new Set()).add(topic);
     });
   }
   return checked;

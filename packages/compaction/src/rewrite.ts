@@ -172,8 +172,7 @@ export class Rewrites {
     for (const other of newer) {
       if (known?.newer.has(other.id) === true) continue;
       const name = `${other.id} ${ref.level}`;
-      const coveredCount = covered.get(name) ?? coveredBy(other, ref.level, view).length;
-      covered.set(name, coveredCount);
+      const coveredCount = covered.getOrInsertComputed(name, () => coveredBy(other, ref.level, view).length);
       hiddenItems += other.itemCount / Math.max(1, coveredCount);
     }
     if (ref.tombstoneCount > 0 && ref.keptDeletions === undefined && !hasOlder([ref], view))

@@ -1,4 +1,4 @@
-import { compareBytes, packKey, toHex, type Key } from "@holdfast/wire-format/internal";
+import { compareBytes, packKey, type Key } from "@holdfast/wire-format/internal";
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { type CompactionJob, type CompactionLimits, levelLimit } from "../src/internal.ts";
@@ -63,8 +63,8 @@ async function runSteps(
       const items = itemsOf(next.writes, BigInt(1 + Math.floor(index / 8)), index);
       await store.record(items);
       for (const { key, value } of items) {
-        if (value === undefined) model.delete(toHex(key));
-        else model.set(toHex(key), textOf(value));
+        if (value === undefined) model.delete(key.toHex());
+        else model.set(key.toHex(), textOf(value));
       }
     } else if (next.type !== "complete") {
       const plan =
@@ -103,7 +103,7 @@ test("whatever is written and compacted, in any order and several jobs at once, 
       expect([...(await store.content())]).toEqual(sorted);
       const view = await store.manifest.view();
       for (let number = 0; number <= 40; number += 9)
-        expect(await store.get(view, numberedKey(number))).toBe(model.get(toHex(numberedKey(number))));
+        expect(await store.get(view, numberedKey(number))).toBe(model.get(numberedKey(number).toHex()));
     }),
     { numRuns: 25 },
   );

@@ -1,6 +1,6 @@
 import { SeededRandom } from "@holdfast/memory-ports";
 import type { SegmentRef } from "@holdfast/segment";
-import { FIRST_KEY, KEY_BYTES, LAST_KEY, toHex } from "@holdfast/wire-format/internal";
+import { FIRST_KEY, KEY_BYTES, LAST_KEY } from "@holdfast/wire-format/internal";
 import { expect, test } from "vitest";
 import {
   type CompactionJob,
@@ -111,8 +111,8 @@ test.each(SEEDS)(
       [...new Set([from, from + below(length), from + length - 1])].map((number) => {
         const key = new Uint8Array(KEY_BYTES).fill(number, 0, 1);
         const value = below(6) === 0 ? undefined : Uint8Array.of(below(256), below(256));
-        if (value === undefined) model.delete(toHex(key));
-        else model.set(toHex(key), textOf(value));
+        if (value === undefined) model.delete(key.toHex());
+        else model.set(key.toHex(), textOf(value));
         return { key, seq: 0n, value };
       });
     const receive = async (): Promise<void> => {

@@ -9,7 +9,7 @@ import {
   concatenateCursors,
   mergeCursors,
 } from "@holdfast/segment";
-import { FIRST_KEY, type Key, LAST_KEY, NO_BLOCK, crc32c, toHex } from "@holdfast/wire-format/internal";
+import { FIRST_KEY, type Key, LAST_KEY, NO_BLOCK, crc32c } from "@holdfast/wire-format/internal";
 import {
   type CompactionJob,
   type CompactionLimits,
@@ -156,7 +156,7 @@ export class Store {
       );
     const merged = mergeCursors(cursors, { dropTombstones: true });
     const content = new Map<string, string>();
-    while (await merged.next()) content.set(toHex(merged.key), textOf(merged.value));
+    while (await merged.next()) content.set(merged.key.toHex(), textOf(merged.value));
     return content;
   }
 

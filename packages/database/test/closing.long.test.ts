@@ -8,7 +8,6 @@ import { cpSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
-import { deferred } from "@holdfast/environment/internal";
 import { KEY, serve, volumeOfFile } from "@holdfast/volume-node/test/remote/stage";
 import { newFolder } from "@holdfast/workplace";
 import type { SessionData } from "express-session";
@@ -80,7 +79,7 @@ beforeAll(async () => {
   await (await usersOf(db)).snapshot("then");
   await (await db.objects("files")).put("file", FILE);
   const mail = await db.queue("mail", { attempts: 1 });
-  const failed = deferred<void>();
+  const failed = Promise.withResolvers<void>();
   await Promise.all(KEYS.map((id) => mail.add(TEXT, { id })));
   const worker = mail.work(
     ({ id }) => {
@@ -522,7 +521,7 @@ test.each([1, 2])(
     const folder = await filledFolder();
     const db = await openPatiently(folder);
     if (count === 2) await openHere(folder);
-    const [impatience, closed] = [new AbortController(), deferred<void>()];
+    const [impatience, closed] = [new AbortController(), Promise.withResolvers<void>()];
     const passed = new Set<string>();
     const slowly = async (user: User, key: string): Promise<User> => {
       // The first call for a record is that of the rehearsal.
@@ -605,7 +604,7 @@ async function outcomeAt(call: Promise<unknown>, closed: Promise<unknown>): Prom
 async function pendingIn<Argument extends object>(
   run: (body: (argument: Argument) => Promise<void>) => Promise<void>,
 ): Promise<Argument> {
-  const [begun, ended] = [deferred<Argument>(), deferred<void>()];
+  const [begun, ended] = [Promise.withResolvers<Argument>(), Promise.withResolvers<void>()];
   const ran = run((argument) => {
     endings.set(argument, () => ended.resolve());
     begun.resolve(argument);

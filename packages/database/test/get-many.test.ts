@@ -1,7 +1,6 @@
 /* `getMany` shows one moment, through each interface. */
 import { join } from "node:path";
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { deferred } from "@holdfast/environment/internal";
 import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { newFolder } from "@holdfast/workplace";
 import { expect, onTestFinished, test } from "vitest";
@@ -77,7 +76,7 @@ test("a client's getMany takes more keys and bytes than its transactions may rea
 
 test("a long getMany does not hang while the client has 32 open transactions", async () => {
   const { client, independent } = await served();
-  const all = deferred<void>();
+  const all = Promise.withResolvers<void>();
   let openCount = 0;
 
   const counts = await Promise.all(

@@ -1,5 +1,4 @@
 /* A development server runs a module again: it opens the folder anew, and starts what it had started before. */
-import { deferred } from "@holdfast/environment/internal";
 import { withTimes } from "@holdfast/volume-node/test/patient-volume";
 import { HOLDFAST, newFolder } from "@holdfast/workplace";
 import { expect, onTestFinished, test } from "vitest";
@@ -39,12 +38,12 @@ test.for(["the same", "another"])(
 
 test("a worker that is replaced finishes its running job", async () => {
   const mail = await (await openHere(":memory:")).queue("mail");
-  const [begun, mayEnd] = [deferred<AbortSignal>(), deferred<void>()];
+  const [begun, mayEnd] = [Promise.withResolvers<AbortSignal>(), Promise.withResolvers<void>()];
   mail.work(({ signal }) => (begun.resolve(signal), mayEnd.promise), { replaces });
   await mail.add("first");
   const signal = await begun.promise;
 
-  const next = deferred<unknown>();
+  const next = Promise.withResolvers<unknown>();
   mail.work(({ data }) => next.resolve(data), { replaces });
   await mail.add("second");
 
@@ -55,7 +54,7 @@ test("a worker that is replaced finishes its running job", async () => {
 
 test("other names, queues and databases replace nothing, nor does a call that is refused", async () => {
   const [db, other] = [await openHere(":memory:"), await openHere(":memory:")];
-  const [mail, ran] = [await db.queue("mail"), deferred<void>()];
+  const [mail, ran] = [await db.queue("mail"), Promise.withResolvers<void>()];
   mail.work(() => ran.resolve(), { replaces });
   const watcher = db.watch({ replaces });
   await watcher.ready;

@@ -1,5 +1,4 @@
 import { once } from "node:events";
-import { deferred } from "@holdfast/environment";
 import { keepDefaultTimes, newFolder, Program } from "@holdfast/workplace";
 import { expect, test } from "vitest";
 import type { Database } from "../src/index.ts";
@@ -14,7 +13,7 @@ test.each(["close", "signal"])(
   "after %s the next leader does not start while the old one works",
   async (way) => {
     const [first, second] = await twoHandles();
-    const [stopping, begun] = [new AbortController(), deferred<void>()];
+    const [stopping, begun] = [new AbortController(), Promise.withResolvers<void>()];
     const seen: unknown[] = [];
     const leading = first.leader(
       "billing",
@@ -37,7 +36,7 @@ test.each(["close", "signal"])(
 
 test("a candidate of a closing handle does not begin to lead", async () => {
   const db = await openHere(await newFolder());
-  const begun = deferred<void>();
+  const begun = Promise.withResolvers<void>();
   let leadersCount = 0;
   const candidates = [1, 2].map(() =>
     db.leader("billing", async ({ signal }) => {
@@ -56,7 +55,7 @@ test("a candidate of a closing handle does not begin to lead", async () => {
 test("close with an aborted signal does not wait for a leader", async () => {
   const folder = await newFolder();
   const [first, second] = [await openPatiently(folder), await openHere(folder)];
-  const [begun, done] = [deferred<void>(), deferred<void>()];
+  const [begun, done] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
   const leading = first.leader("billing", () => {
     begun.resolve();
     return done.promise;

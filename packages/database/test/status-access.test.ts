@@ -3,7 +3,6 @@ import { once } from "node:events";
 import { writeFile } from "node:fs/promises";
 import { createServer, type RequestListener } from "node:http";
 import type { AddressInfo } from "node:net";
-import { deferred } from "@holdfast/environment/internal";
 import { createStatusHandler } from "@holdfast/http";
 import { makeVolume } from "@holdfast/volume-node";
 import { openTextOf, textOf, warningsOf } from "@holdfast/volume-node/light";
@@ -67,7 +66,7 @@ async function markedDatabase(): ReturnType<typeof openHere> {
   await mail.add("marked-data", { id: "marked-delayed", delayMs: 3_600_000 });
   for (const state of ["completed", "failed", "active", "waiting", "waiting2"])
     await mail.add("marked-data", { id: `marked-${state}` });
-  const ended = deferred<void>();
+  const ended = Promise.withResolvers<void>();
   onTestFinished(() => ended.resolve());
   const worker = mail.work(async (job) => {
     await job.updateProgress("marked-progress");

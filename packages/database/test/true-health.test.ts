@@ -2,7 +2,7 @@
 import { once } from "node:events";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
-import { deferred, SILENT_LOGGER } from "@holdfast/environment/internal";
+import { SILENT_LOGGER } from "@holdfast/environment/internal";
 import { readQueues, sourceOfMember } from "@holdfast/volume-node/light";
 import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { keepDefaultTimes, newFolder, Program, useWorkplace } from "@holdfast/workplace";
@@ -63,7 +63,7 @@ test("a worker whose end nobody can see counts as gone a minute after its lease"
   const folder = await newFolder();
   const mail = await (await openHere(folder)).queue("mail");
   await mail.add({});
-  const [begun, ended] = [deferred<void>(), deferred<void>()];
+  const [begun, ended] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
   onTestFinished(() => ended.resolve());
   mail.work(() => (begun.resolve(), ended.promise), { leaseMs: 3_600_000 });
   await begun.promise;

@@ -35,6 +35,7 @@ export * from "./privacy/file-modes.ts";
 export * from "./privacy/secrets.ts";
 export * from "./release.ts";
 export * from "./runtime/any-realm.ts";
+export * from "./runtime/defer.ts";
 export { type Aborter, makeAborter, utf8, type Utf8, warnProgrammer } from "./runtime/web-globals.ts";
 export * from "./text/hex-id.ts";
 export * from "./text/encode-json.ts";

@@ -41,6 +41,7 @@ export { BOOTLESS_NAMESPACE, isBootless, isTraceable, UNKNOWN_PROCESS } from "./
 export { VOLUME_MODE, warnOfOpenKey } from "./privacy/file-modes.ts";
 export { HIDDEN, mayHavePassword, withoutKey } from "./privacy/secrets.ts";
 export { codeOf, hasCode, messageOf } from "./runtime/any-realm.ts";
+export { defer, deferAsync } from "./runtime/defer.ts";
 export { type Aborter, makeAborter, warnProgrammer } from "./runtime/web-globals.ts";
 export { hexId } from "./text/hex-id.ts";
 export { pathOperand, quoteForShell } from "./text/shell-words.ts";

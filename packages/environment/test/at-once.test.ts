@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { after, both, deferred, DONE, Mutex, settling } from "../src/internal.ts";
+import { after, both, DONE, Mutex, settling } from "../src/internal.ts";
 
 test("a step that is done lets the next one run at once, and any other one later", async () => {
   const ran: string[] = [];
@@ -13,7 +13,7 @@ test("a step that is done lets the next one run at once, and any other one later
 });
 
 test("two steps are done when both are, and fail when one does", async () => {
-  const waiting = deferred<void>();
+  const waiting = Promise.withResolvers<void>();
   const failure = new Error("the second has failed");
 
   expect(both(DONE, DONE)).toBe(DONE);
@@ -26,7 +26,7 @@ test("what a step throws becomes a rejection", async () => {
 });
 
 test("a free mutex runs a task at once, and keeps out a task that this one adds", async () => {
-  const [mutex, waiting, ran] = [new Mutex(), deferred<void>(), [] as string[]];
+  const [mutex, waiting, ran] = [new Mutex(), Promise.withResolvers<void>(), [] as string[]];
   let inner: Promise<unknown> = DONE;
 
   const outer = mutex.runNow(() => {

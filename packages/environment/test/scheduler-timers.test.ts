@@ -1,5 +1,4 @@
 import { expect, test } from "vitest";
-import { deferred } from "../src/index.ts";
 import { type Timers, timersOn } from "../src/runtime/scheduler-timers.ts";
 
 interface Wait {
@@ -14,7 +13,7 @@ function stage(): { timers: Timers; pass: (ms: number) => Promise<void>; keepsAl
   const timers = timersOn({
     yield: () => Promise.resolve(),
     wait(ms, { signal, ref }) {
-      const done = deferred<void>();
+      const done = Promise.withResolvers<void>();
       const wait = { ms, ref, end: () => void (waits.delete(wait) && done.resolve()) };
       waits.add(wait);
       signal.addEventListener("abort", () => void (waits.delete(wait) && done.reject(new Error("aborted"))));

@@ -1,7 +1,7 @@
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
-import { expect, test } from "vitest";
-import { deferred, onAbort, signalWithin } from "../src/internal.ts";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { onAbort, signalWithin } from "../src/internal.ts";
 
 function collectGarbage() {
   setFlagsFromString("--expose-gc");
@@ -10,7 +10,7 @@ function collectGarbage() {
 
 test("a wait with a time limit ends, though the garbage is collected meanwhile", async () => {
   const caller = new AbortController();
-  const ended = deferred();
+  const ended = Promise.withResolvers();
   // After this function returns, only the signal's own listener refers to it.
   (() => {
     const signal = signalWithin(100, caller.signal);
@@ -21,6 +21,20 @@ test("a wait with a time limit ends, though the garbage is collected meanwhile",
   const reason = await ended.promise.finally(() => clearInterval(collecting));
 
   expect(reason).toMatchObject({ name: "TimeoutError" });
+});
+
+test("the caller's time limit still ends a wait after another wait for it is over", async () => {
+  const signal = ((limit) => {
+    const combined = signalWithin(600_000, limit);
+    onAbort(limit, () => {})();
+    return combined;
+  })(AbortSignal.timeout(100));
+  const collecting = setInterval(collectGarbage, 10);
+  onTestFinished(() => clearInterval(collecting));
+
+  await vi.waitUntil(() => signal.aborted, { timeout: 60_000 });
+
+  expect(signal.reason).toMatchObject({ name: "TimeoutError" });
 });
 
 test("the caller's signal ends it with its own reason, also where there is no limit", () => {
@@ -36,7 +50,7 @@ test("the caller's signal ends it with its own reason, also where there is no li
 
 test("without a caller's signal the limit is all there is; without both nothing ends it", async () => {
   const limit = signalWithin(0.5);
-  const ended = deferred();
+  const ended = Promise.withResolvers();
   onAbort(limit, () => ended.resolve(limit.reason));
 
   expect(await ended.promise).toMatchObject({ name: "TimeoutError" });

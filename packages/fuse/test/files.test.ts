@@ -2,7 +2,6 @@ import { hash, randomBytes } from "node:crypto";
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { setTimeout } from "node:timers/promises";
-import { deferred } from "@holdfast/environment";
 import { expect, test } from "vitest";
 import type { FileSystem } from "../src/index.ts";
 import { flatFiles, MountRig, needMounts } from "./mount-rig.ts";
@@ -118,7 +117,7 @@ test.for(["stat", "open", "read"])(
   async (call) => {
     const rig = new MountRig();
     const files = flatFiles({ file: "1" });
-    const called = deferred<AbortSignal>();
+    const called = Promise.withResolvers<AbortSignal>();
     const hangIn = async (name: string, signal: AbortSignal): Promise<void> => {
       if (name !== call) return;
       called.resolve(signal);

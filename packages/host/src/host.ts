@@ -55,8 +55,6 @@ export interface HostFiles {
   unnamedFlag(): number;
   /** Makes a new file vanish with its last descriptor. Without this flag, the file is unlinked while it is open. */
   readonly temporaryFlag: number;
-  /** False if a deleted file keeps its name while it is open. Other programs then list it, and fail to open it. */
-  readonly unlinksOpenFiles: boolean;
   readonly holdCodes: HoldCodes;
   /** True if the owner and the mode of a file determine which users may open it. */
   readonly hasModes: boolean;

@@ -32,7 +32,6 @@ export const posix: Host = {
     keepFlags: constants.O_WRONLY,
     unnamedFlag: () => 0,
     temporaryFlag: 0,
-    unlinksOpenFiles: true,
     holdCodes: { opening: [], removing: [] },
     hasModes: true,
     mountOf: () => Promise.resolve(undefined),

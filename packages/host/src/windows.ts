@@ -19,9 +19,6 @@ const WITHOUT_SHARING = 0x10000000;
 /** `UV_FS_O_TEMPORARY`. */
 const DELETE_ON_CLOSE = 0x40;
 
-/** libuv deletes as POSIX does from 1.49 on. */
-const POSIX_DELETE_MINOR = 49;
-
 /** A mapped drive has become such a path when its links are resolved. Several hosts mount the volumes of a cluster. */
 const SHARED_PATH = /^(?:\\\\(?![?.]\\[a-z]:)|[a-z]:\\ClusterStorage\\)/i;
 
@@ -43,7 +40,6 @@ export const windows: Host = {
     // Many programs refuse to share a file with a writer.
     keepFlags: constants.O_RDONLY,
     temporaryFlag: DELETE_ON_CLOSE,
-    unlinksOpenFiles: Number(/^1\.(\d+)/.exec(process.versions.uv)?.[1]) >= POSIX_DELETE_MINOR,
     // A sharing violation is EBUSY. EPERM: the file to replace is open, or is being deleted. Such a file also keeps its folder from being empty.
     holdCodes: { opening: ["EBUSY"], removing: ["EBUSY", "EPERM", "EACCES", "ENOTEMPTY"] },
     hasModes: false,

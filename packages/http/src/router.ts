@@ -79,19 +79,15 @@ export class HttpRouter {
       throw new HttpRefusal(404, "there is no such object", { cause: error });
     }
     if (object === undefined) return this.#list(exchange, place);
-    try {
-      // Clients check these files against their sizes or digests.
-      const isExact = isRegistryContent(name) || object.headers !== undefined;
-      const isRewritten =
-        this.#options.rewriteLinks === true && isIndexType(contentTypeOf(object)) && !isExact;
-      await sendObject(
-        exchange,
-        object,
-        isRewritten ? await this.#links(exchange, target, storeName) : undefined,
-      );
-    } finally {
-      await object.close();
-    }
+    await using _ = object;
+    // Clients check these files against their sizes or digests.
+    const isExact = isRegistryContent(name) || object.headers !== undefined;
+    const isRewritten = this.#options.rewriteLinks === true && isIndexType(contentTypeOf(object)) && !isExact;
+    await sendObject(
+      exchange,
+      object,
+      isRewritten ? await this.#links(exchange, target, storeName) : undefined,
+    );
   }
 
   #list(exchange: HttpExchange, place: Place): Promise<void> {

@@ -1,4 +1,3 @@
-import { deferred } from "@holdfast/environment";
 import { SparseDevice } from "@holdfast/memory-ports";
 import { type SegmentRef, SegmentWriter } from "@holdfast/segment";
 import { expect, test } from "vitest";
@@ -120,7 +119,7 @@ test("sixteen gets at a time are sixteen reads of one block at a time", async ()
   const server = await filled();
   const { store } = openMember(server, 12n);
   await store.get(key("k1599"));
-  const [reads, allAsked] = [[] as number[], deferred<void>()];
+  const [reads, allAsked] = [[] as number[], Promise.withResolvers<void>()];
   server.device.onRead = (_block, count) => {
     if (reads.push(count) === 16) allAsked.resolve();
     return allAsked.promise;

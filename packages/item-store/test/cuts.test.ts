@@ -1,4 +1,4 @@
-import { BLOCK_BYTES, deferred, MIB } from "@holdfast/environment/internal";
+import { BLOCK_BYTES, MIB } from "@holdfast/environment/internal";
 import { cutsOf, SegmentReader } from "@holdfast/segment";
 import { FIRST_KEY, LAST_KEY } from "@holdfast/wire-format/internal";
 import { expect, test } from "vitest";
@@ -17,7 +17,7 @@ function rig() {
   };
   /** Holds flushes back until the returned function is called. */
   const holdFlushes = (): (() => void) => {
-    const released = deferred<void>();
+    const released = Promise.withResolvers<void>();
     member.beforeRecord = () => released.promise;
     return () => released.resolve();
   };
@@ -95,7 +95,7 @@ test("a member whose last entry has filled its half enters the cut when that epo
 
 test("a member does not enter a cut behind a write whose check has failed (U2)", async () => {
   const { member, store, put } = rig();
-  const [checking, check] = [deferred<void>(), deferred<void>()];
+  const [checking, check] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
   member.checkCommitted = () => {
     checking.resolve();
     return check.promise;

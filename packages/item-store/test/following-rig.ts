@@ -1,5 +1,5 @@
 /* Two stores: the host executes all calls on the range of "k", and the guest follows its feed. No timer fires. */
-import { deferred, invariant, makeAborter, SILENT_LOGGER } from "@holdfast/environment/internal";
+import { invariant, makeAborter, SILENT_LOGGER } from "@holdfast/environment/internal";
 import { ManualClock, MemorySharedFiles, settle } from "@holdfast/memory-ports";
 import {
   type FollowPorts,
@@ -32,7 +32,7 @@ export class FollowingRig {
   #route: Way | "shipped" = "file";
 
   private constructor(way: Way) {
-    const executor = deferred<OperationExecutor>();
+    const executor = Promise.withResolvers<OperationExecutor>();
     const feed = executor.promise.then((offered) => {
       invariant(offered.feed !== undefined, "a store offers its feed");
       return offered.feed;

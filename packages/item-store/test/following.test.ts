@@ -1,5 +1,4 @@
 /* The rules of following (docs/internals/protocols/served-ranges.md), between two stores without members. */
-import { deferred } from "@holdfast/environment";
 import { describe, expect, test } from "vitest";
 import { FEED_BYTES, FollowingRig } from "./following-rig.ts";
 import { openMember } from "./world.ts";
@@ -7,7 +6,7 @@ import { openMember } from "./world.ts";
 describe.each(["file", "request"] as const)("a follower that reads the feed by %s", (route) => {
   test("sees no write before its check has passed (D31)", async () => {
     const rig = await FollowingRig.start(route);
-    const [reached, passed] = [deferred<void>(), deferred<void>()];
+    const [reached, passed] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
     rig.host.checkCommitted = () => {
       reached.resolve();
       return passed.promise;

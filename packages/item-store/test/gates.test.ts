@@ -1,11 +1,10 @@
-import { deferred } from "@holdfast/environment";
 import { ManualClock } from "@holdfast/memory-ports";
 import { expect, test } from "vitest";
 import { gateLockOf } from "../src/keys/dataset-locks.ts";
 import { DatasetGates } from "../src/handles/gates.ts";
 
 test("a destruction waits for a write whose caller gave up, and later writes look for the dataset again (X1)", async () => {
-  const journal = deferred<void>();
+  const journal = Promise.withResolvers<void>();
   const steps: string[] = [];
   const step = (name: string) => async (): Promise<void> => void steps.push(name);
   const hold = { writeSeq: 1n, release: (): void => void steps.push("release") };

@@ -1,12 +1,11 @@
-import { type Deferred, deferred } from "@holdfast/environment";
 import { expect, test } from "vitest";
 import { readEach } from "../src/handles/get-many.ts";
 
 test("getMany has 32 reads under way, and starts none after one has failed", async () => {
-  const reads: Deferred<undefined>[] = [];
+  const reads: PromiseWithResolvers<undefined>[] = [];
   const keys = Array.from({ length: 100 }, (_, index) => String(index));
   const values = readEach(keys, () => {
-    const read = deferred<undefined>();
+    const read = Promise.withResolvers<undefined>();
     reads.push(read);
     return read.promise;
   });

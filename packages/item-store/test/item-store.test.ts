@@ -1,6 +1,5 @@
 import { importMutant } from "@holdfast/mutants";
 import { expect, test } from "vitest";
-import { deferred } from "@holdfast/environment";
 import {
   CommitQueueFullError,
   ItemStore,
@@ -78,7 +77,7 @@ test("transactions that queue in the same breath share one journal write and one
 
 test("nobody reads a write before its check is done (W2)", async () => {
   const member = openMember(new Server(), 11n);
-  const check = deferred<void>();
+  const check = Promise.withResolvers<void>();
   member.checkCommitted = () => check.promise;
   const written = member.store.transact([put("a", "1")]);
   for (let turn = 0; turn < 20; turn += 1) await Promise.resolve();
@@ -138,7 +137,7 @@ test("a failed journal write ends the store; what queued behind it fails alike",
 test("a full half of the journal turns to the other and waits until the flush is recorded", async () => {
   const server = new Server();
   const member = openMember(server, 11n, { halfBlocks: 16 });
-  const recording = deferred<void>();
+  const recording = Promise.withResolvers<void>();
   member.beforeRecord = () => recording.promise;
   const value = "x".repeat(4000);
   let doneCount = 0;
@@ -185,7 +184,7 @@ test("invalidation waits for the flush of what is dirty under the range, and for
 test("invalidation waits for a flush already under way that holds its items", async () => {
   const server = new Server();
   const member = openMember(server, 11n);
-  const recording = deferred<void>();
+  const recording = Promise.withResolvers<void>();
   member.beforeRecord = () => recording.promise;
   await member.store.transact([put("a", "1")]);
   const flushed = member.store.flush();
@@ -269,7 +268,7 @@ test("a read that raced with a delete and its flush does not bring the item back
   const member = openMember(server, 12n);
   // It has the WRITE lock, so that reader and writer at this member do not exclude each other.
   await member.store.transact([put("a9", "2")]);
-  const reading = deferred<void>();
+  const reading = Promise.withResolvers<void>();
   server.device.onRead = () => {
     // The next ones are of the journal.
     server.device.onRead = () => {};
@@ -290,7 +289,7 @@ test("a cancelled write that is still queued is not written", async () => {
   const server = new Server();
   const member = openMember(server, 11n);
   await member.store.transact([put("z", "")]);
-  const check = deferred<void>();
+  const check = Promise.withResolvers<void>();
   member.checkCommitted = () => check.promise;
   const first = member.store.transact([put("a", "1")]);
   for (let turn = 0; turn < 5; turn += 1) await server.clock.yield();
@@ -309,7 +308,7 @@ test("a cancelled write that is still queued is not written", async () => {
 test("a cancelled write that is under way goes on, whatever happens to the caller's arrays", async () => {
   const server = new Server();
   const member = openMember(server, 11n);
-  const check = deferred<void>();
+  const check = Promise.withResolvers<void>();
   member.checkCommitted = () => check.promise;
   const abort = new AbortController();
   const operation = put("a", "1");
@@ -329,7 +328,7 @@ test("a cancelled write that is under way goes on, whatever happens to the calle
 test("values, transactions and queues beyond their limits are refused", async () => {
   const member = openMember(new Server(), 11n, { queueBytesMax: 10_000 });
   const { store } = member;
-  const check = deferred<void>();
+  const check = Promise.withResolvers<void>();
 
   await expect(store.transact([{ key: key("a"), value: new Uint8Array(1_048_577) }])).rejects.toThrow(
     ValueTooLongError,

@@ -1,7 +1,7 @@
 import { SeededRandom } from "@holdfast/memory-ports";
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import { FIRST_KEY, LAST_KEY, compareBytes, toHex } from "@holdfast/wire-format/internal";
+import { FIRST_KEY, LAST_KEY, compareBytes } from "@holdfast/wire-format/internal";
 import { ITEM_VALUE_BYTES_MAX, ItemTable, type TableCursor } from "../src/internal.ts";
 import { key } from "./world.ts";
 
@@ -9,7 +9,7 @@ const WHOLE = { start: FIRST_KEY, end: LAST_KEY };
 
 function list(cursor: TableCursor): [string, bigint, Uint8Array | undefined][] {
   const found: [string, bigint, Uint8Array | undefined][] = [];
-  while (cursor.nextSync()) found.push([toHex(cursor.key), cursor.seq, cursor.value]);
+  while (cursor.nextSync()) found.push([cursor.key.toHex(), cursor.seq, cursor.value]);
   return found;
 }
 
@@ -25,7 +25,7 @@ test("a table is a sorted map: it finds the newest version and walks each key on
       const model = new Map<string, [string, bigint, Uint8Array | undefined]>();
       writes.forEach(({ name, value }, index) => {
         table.put(key(name), BigInt(index), value);
-        model.set(toHex(key(name)), [toHex(key(name)), BigInt(index), value]);
+        model.set(key(name).toHex(), [key(name).toHex(), BigInt(index), value]);
         // Walking in between leaves several sorted runs behind.
         if (index % (every + 1) === 0) table.hasIn(WHOLE);
       });
@@ -35,7 +35,7 @@ test("a table is a sorted map: it finds the newest version and walks each key on
       expect(list(table.cursor(WHOLE, true))).toEqual(expected.toReversed());
       expect(list(table.wholeCursor(WHOLE))).toEqual(expected);
       for (const { name } of writes)
-        expect(table.valueAt(table.find(key(name)))).toEqual(model.get(toHex(key(name)))?.[2]);
+        expect(table.valueAt(table.find(key(name)))).toEqual(model.get(key(name).toHex())?.[2]);
       expect(table.find(key("absent"))).toBe(-1);
     }),
     { numRuns: 40 },
@@ -48,7 +48,10 @@ test("a range of a table has its ends and nothing beyond", () => {
 
   const range = { start: key("b"), end: key("c") };
 
-  expect(list(table.cursor(range, false)).map(([name]) => name)).toEqual([toHex(key("b")), toHex(key("c"))]);
+  expect(list(table.cursor(range, false)).map(([name]) => name)).toEqual([
+    key("b").toHex(),
+    key("c").toHex(),
+  ]);
   expect(table.hasIn({ start: key("bb"), end: key("bz") })).toBe(false);
 });
 
@@ -60,7 +63,7 @@ test("a cursor is a snapshot: what is written after it was made does not show", 
   for (let index = 0; index < 100; index += 1) table.put(key(`b${index}`), 2n, Uint8Array.of(2));
   table.put(key("a"), 2n, Uint8Array.of(9));
 
-  expect(list(cursor)).toEqual([[toHex(key("a")), 1n, Uint8Array.of(1)]]);
+  expect(list(cursor)).toEqual([[key("a").toHex(), 1n, Uint8Array.of(1)]]);
 });
 
 test("ten thousand random keys come out in order by radix sort as by comparison", () => {
@@ -71,7 +74,7 @@ test("ten thousand random keys come out in order by radix sort as by comparison"
 
   const found = list(table.wholeCursor(WHOLE));
 
-  const distinct = new Map(keys.map((each, index) => [toHex(each), BigInt(index)]));
+  const distinct = new Map(keys.map((each, index) => [each.toHex(), BigInt(index)]));
   expect(found.map(([name, seq]) => [name, seq])).toEqual([...distinct].sort(([a], [b]) => (a < b ? -1 : 1)));
 });
 

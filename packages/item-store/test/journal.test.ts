@@ -2,7 +2,7 @@ import { MemoryDevice } from "@holdfast/memory-ports";
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { BLOCK_BYTES } from "@holdfast/environment";
-import { FIRST_KEY, LAST_KEY, toHex } from "@holdfast/wire-format/internal";
+import { FIRST_KEY, LAST_KEY } from "@holdfast/wire-format/internal";
 import {
   EntryBuilder,
   Journal,
@@ -295,7 +295,7 @@ test("no bytes make the parser throw, and what it accepts can be visited", async
       half.set(JournalEntryHeader.encode({ checksum: 0, ...whole }));
       half.set(noise, 64);
       const parsed = parseJournalHalf(half, { fsid: FSID, rid: RID }, 0n);
-      for (const entry of parsed.entries) visitItems(half, entry, (each) => toHex(each));
+      for (const entry of parsed.entries) visitItems(half, entry, (each) => each.toHex());
       expect(parsed.usedBlocks).toBeLessThanOrEqual(2);
     }),
   );
@@ -303,7 +303,7 @@ test("no bytes make the parser throw, and what it accepts can be visited", async
 
 test("an entry's header and a journal's place keep their bytes", () => {
   expect(JournalEntryHeader.sizeBytes).toBe(64);
-  expect(toHex(JournalRegion.encode(REGION))).toBe("0a0000000000000010000000280000000000000010000000");
+  expect(JournalRegion.encode(REGION).toHex()).toBe("0a0000000000000010000000280000000000000010000000");
 });
 
 test("halves that are too small or too great are refused", () => {

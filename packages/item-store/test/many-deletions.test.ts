@@ -1,5 +1,4 @@
 /* Scans walk over deletions until compaction has dropped them, so none may be left waiting when a store falls idle. */
-import { deferred } from "@holdfast/environment";
 import { ManualClock } from "@holdfast/memory-ports";
 import { expect, test } from "vitest";
 import { datasetRange, type ItemStore } from "../src/internal.ts";
@@ -29,7 +28,7 @@ async function writeAll(store: ItemStore, value?: Uint8Array): Promise<void> {
 
 test("deletions that came during a slow flush do not stay in memory for good", async () => {
   const { server, clock, member } = begin();
-  const slowServer = deferred<void>();
+  const slowServer = Promise.withResolvers<void>();
   member.beforeRecord = () => slowServer.promise;
   await writeAll(member.store, text("x"));
   const flushed = member.store.flush();

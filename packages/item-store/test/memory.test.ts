@@ -1,5 +1,5 @@
 /* The set-up of all tests overwrites each returned buffer, so a view that outlives its buffer changes. */
-import { deferred, KIB, MIB, sealedBytes } from "@holdfast/environment/internal";
+import { KIB, MIB, sealedBytes } from "@holdfast/environment/internal";
 import { FIRST_KEY, LAST_KEY } from "@holdfast/wire-format/internal";
 import { expect, test } from "vitest";
 import { ownOperations } from "../src/handles/own-operations.ts";
@@ -51,7 +51,7 @@ test("writers wait for a slow flush once the budget is used up, and a closed sto
   const server = new Server();
   const writeBudget = { bytesMax: 2 * MIB, usedBytes: 0 };
   const member = openMember(server, 11n, { halfBlocks: 2048, writeBudget });
-  const [{ store }, flushed] = [member, deferred<void>()];
+  const [{ store }, flushed] = [member, Promise.withResolvers<void>()];
   member.beforeRecord = () => flushed.promise;
 
   let writtenCount = 0;

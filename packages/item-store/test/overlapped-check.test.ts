@@ -1,4 +1,3 @@
-import { deferred } from "@holdfast/environment";
 import { expect, test } from "vitest";
 import { key, openMember, Server, text } from "./world.ts";
 
@@ -7,7 +6,7 @@ test.each(["durable", "ERR_HOLDFAST_JOURNAL_WRITE"])(
   async (outcome) => {
     const server = new Server();
     const member = openMember(server, 11n);
-    const [checked, durable] = [deferred<void>(), deferred<void>()];
+    const [checked, durable] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
     const write = server.device.write.bind(server.device);
     server.device.write = async (offsetBytes, bytes, options) => {
       await write(offsetBytes, bytes, options);

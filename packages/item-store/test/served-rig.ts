@@ -1,5 +1,5 @@
 /* A store that serves every range, and one that ships to it, with the faults that need exact timing. */
-import { deferred, makeAborter } from "@holdfast/environment/internal";
+import { makeAborter } from "@holdfast/environment/internal";
 import {
   type ItemStoreOptions,
   type ItemStoreServer,
@@ -28,7 +28,7 @@ export class ServedRig {
   confirmCount = 0;
 
   constructor(limits: Partial<ItemStoreOptions> = {}) {
-    const offered = deferred<OperationExecutor>();
+    const offered = Promise.withResolvers<OperationExecutor>();
     this.executor = offered.promise;
     const server: ItemStoreServer = {
       acquireUnlessServed: () => Promise.resolve(undefined),
@@ -50,7 +50,7 @@ export class ServedRig {
 
   /** Holds the host's next journal write before its check. */
   holdCheck(): { readonly reached: Promise<void>; pass(): void } {
-    const [reached, passed] = [deferred<void>(), deferred<void>()];
+    const [reached, passed] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
     this.host.checkCommitted = () => {
       reached.resolve();
       return passed.promise;

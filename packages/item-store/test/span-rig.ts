@@ -1,5 +1,5 @@
 /* A store that may take spans. The locks of its world do not revoke them, so a test does that itself. */
-import { deferred, deviceWith } from "@holdfast/environment/internal";
+import { deviceWith } from "@holdfast/environment/internal";
 import type { KeyRange } from "@holdfast/wire-format";
 import { datasetRange, type ItemStoreLocks, placeOfLock } from "../src/internal.ts";
 import { contents, DATASET, fromText, key, openMember, Server, text } from "./world.ts";
@@ -48,7 +48,11 @@ export async function getAfterOvertakenScan(): Promise<string | undefined> {
   const writer = openMember(server, 11n).store;
   await writer.transact([{ key: key("k"), value: text("old") }]);
   await writer.flush();
-  const [locks, reached, passed] = [new NotingLocks(server, 12n), deferred<void>(), deferred<void>()];
+  const [locks, reached, passed] = [
+    new NotingLocks(server, 12n),
+    Promise.withResolvers<void>(),
+    Promise.withResolvers<void>(),
+  ];
   let gate: Promise<void> | undefined = passed.promise;
   const device = deviceWith(server.device, {
     read: async (...call) => {

@@ -1,6 +1,5 @@
 import { SeededRandom } from "@holdfast/memory-ports";
 import { expect, test } from "vitest";
-import { deferred } from "@holdfast/environment";
 import { ConflictError, type ItemStore, TRANSACTION_ATTEMPTS_MAX, type Transaction } from "../src/index.ts";
 import { type Member, Server, fromText, key, openMember, text } from "./world.ts";
 
@@ -123,7 +122,7 @@ test("a write that was queued, but not applied, before the read is seen at commi
   const member = openMember(server, 11n);
   const { store } = member;
   await store.transact([{ key: key("a"), value: text("1") }]);
-  const check = deferred<void>();
+  const check = Promise.withResolvers<void>();
   member.checkCommitted = () => check.promise;
   const pending = store.transact([{ key: key("a"), value: text("2") }]);
   for (let turn = 0; turn < 5; turn += 1) await server.clock.yield();

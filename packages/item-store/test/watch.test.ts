@@ -1,4 +1,4 @@
-import { deferred, invariant } from "@holdfast/environment";
+import { invariant } from "@holdfast/environment";
 import { expect, test } from "vitest";
 import {
   Dataset,
@@ -15,7 +15,7 @@ import { DatasetPort } from "../src/handles/dataset-port.ts";
 class CountedLog implements WatchPorts {
   readCount = 0;
   #head = 0n;
-  #grown = deferred<void>();
+  #grown = Promise.withResolvers<void>();
 
   watched(): ReadonlySet<bigint> {
     return new Set();
@@ -38,7 +38,7 @@ class CountedLog implements WatchPorts {
   grow(count: number): void {
     this.#head += BigInt(count);
     this.#grown.resolve();
-    this.#grown = deferred();
+    this.#grown = Promise.withResolvers();
   }
 }
 

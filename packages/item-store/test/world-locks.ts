@@ -2,7 +2,7 @@
  * Cluster locks on key ranges without a network, for a world of item stores.
  */
 import { type LockMode, covers } from "@holdfast/lock-protocol";
-import { type KeyRange, toHex } from "@holdfast/wire-format/internal";
+import type { KeyRange } from "@holdfast/wire-format/internal";
 import type { ItemStore, ItemStoreLockHold, ItemStoreLocks } from "../src/index.ts";
 
 interface LockState {
@@ -50,7 +50,7 @@ export class Locks {
   }
 
   #state(range: KeyRange): LockState {
-    const name = toHex(range.start);
+    const name = range.start.toHex();
     const known = this.#states.get(name);
     if (known !== undefined) return known;
     const state = { range, grants: new Map(), tail: Promise.resolve(), idle: [] };

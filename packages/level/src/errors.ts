@@ -1,4 +1,3 @@
-/// <reference lib="esnext.error" />
 import { HoldfastError } from "@holdfast/environment";
 
 /** The database is missing, already exists, or is a LevelDB database. */

@@ -1,4 +1,4 @@
-import { KEY_BYTES, toHex } from "@holdfast/wire-format/internal";
+import { KEY_BYTES } from "@holdfast/wire-format/internal";
 import { expect, test } from "vitest";
 import {
   Invalidate,
@@ -20,7 +20,7 @@ const end = new Uint8Array(KEY_BYTES).fill(0x22);
 test("a request is its two keys, the mode and what is held, 66 bytes", () => {
   const body = LockRequest.encode({ start, end, mode: "write", held: "read" });
 
-  expect(toHex(body)).toBe(`${"11".repeat(32)}${"22".repeat(32)}0201`);
+  expect(body.toHex()).toBe(`${"11".repeat(32)}${"22".repeat(32)}0201`);
   expect(LockRequest.decode(body)).toEqual({ start, end, mode: "write", held: "read" });
 });
 
@@ -29,7 +29,7 @@ test("a grant is its key, the mode, the token, the term and the manifest's versi
 
   const body = LockGrant.encode(grant);
 
-  expect(toHex(body)).toBe(`${"11".repeat(32)}01020100000000000003000000000000000400000000000000`);
+  expect(body.toHex()).toBe(`${"11".repeat(32)}01020100000000000003000000000000000400000000000000`);
   expect(LockGrant.decode(body)).toEqual(grant);
 });
 
@@ -37,7 +37,7 @@ test("an invalidation and its answer name the lock and the mode that may be kept
   const demand = { start, to: "read", term: 5n, writeSeq: 6n } as const;
 
   expect(Invalidate.decode(Invalidate.encode(demand))).toEqual(demand);
-  expect(toHex(InvalidateDone.encode({ start, to: "null" }))).toBe(`${"11".repeat(32)}00`);
+  expect(InvalidateDone.encode({ start, to: "null" }).toHex()).toBe(`${"11".repeat(32)}00`);
 });
 
 test("bytes one short of a message, one more, or with an unknown mode are refused", () => {

@@ -32,9 +32,11 @@ export class LockFamilies {
 
   /** A part has entered the table. */
   add(lock: LockEntry, part: LockPart): void {
-    const family = this.#byWhole.get(part.whole.id) ?? { whole: part.whole, parts: new Set() };
+    const family = this.#byWhole.getOrInsertComputed(part.whole.id, () => ({
+      whole: part.whole,
+      parts: new Set(),
+    }));
     family.parts.add(lock);
-    this.#byWhole.set(part.whole.id, family);
     this.#parts.set(lock, part);
   }
 

@@ -24,8 +24,7 @@ export class LockSpans {
   /** A lock has entered the table. */
   add(lock: LockEntry, place: LockPlace): void {
     const byRow = place.isSpan ? this.#spansByRow : this.#singlesByRow;
-    const places: Places = byRow.get(place.row) ?? new Map();
-    byRow.set(place.row, places.set(lock, place));
+    byRow.getOrInsertComputed(place.row, () => new Map()).set(lock, place);
     this.#places.set(lock, place);
   }
 

@@ -18,10 +18,9 @@ export class LocksByMember {
 
   /** Notes that a member holds a lock or waits for it. */
   add(rid: bigint, lock: LockEntry): void {
-    const locks = this.#locks.get(rid);
-    if (locks?.has(lock) !== true) this.#size += 1;
-    if (locks === undefined) this.#locks.set(rid, new Set([lock]));
-    else locks.add(lock);
+    const locks = this.#locks.getOrInsertComputed(rid, () => new Set());
+    if (!locks.has(lock)) this.#size += 1;
+    locks.add(lock);
   }
 
   /** Forgets a member's lock, unless the member still holds it or waits for it. */

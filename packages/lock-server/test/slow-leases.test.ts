@@ -1,4 +1,4 @@
-import { type Clock, deferred, SILENT_LOGGER } from "@holdfast/environment/internal";
+import { type Clock, SILENT_LOGGER } from "@holdfast/environment/internal";
 import { NAMED_LOCK_COMMANDS, NameClaim, NamesReport } from "@holdfast/lock-protocol/internal";
 import { expect, test } from "vitest";
 import { NamedLockServer } from "../src/index.ts";
@@ -29,8 +29,8 @@ function steppedClock() {
 
 test("a client gets its lease although the store takes longer than that lease to record it", async () => {
   const { clock, pass } = steppedClock();
-  const [recorded, answers, removed]: [ReturnType<typeof deferred<void>>, number[], bigint[]] = [
-    deferred(),
+  const [recorded, answers, removed]: [PromiseWithResolvers<void>, number[], bigint[]] = [
+    Promise.withResolvers(),
     [],
     [],
   ];

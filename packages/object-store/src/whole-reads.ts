@@ -13,22 +13,18 @@ export async function readByName(
   name: string,
   options: ReadOptions = {},
 ): Promise<Uint8Array> {
-  const object = await store.open(name, options);
-  try {
-    const start = Number(options.start ?? 0);
-    const length = Math.max(0, Math.min(object.size, Number(options.end ?? Infinity)) - start);
-    if (length > READ_BYTES_MAX)
-      throw new ObjectError(
-        "ERR_HOLDFAST_OBJECT_LIMIT",
-        { store: store.name, name },
-        `has ${length} bytes to read, more than 2 GiB: use a stream or ranges`,
-      );
-    const bytes = new Uint8Array(length);
-    await object.read(start, bytes, options);
-    return bytes;
-  } finally {
-    await object.close();
-  }
+  await using object = await store.open(name, options);
+  const start = Number(options.start ?? 0);
+  const length = Math.max(0, Math.min(object.size, Number(options.end ?? Infinity)) - start);
+  if (length > READ_BYTES_MAX)
+    throw new ObjectError(
+      "ERR_HOLDFAST_OBJECT_LIMIT",
+      { store: store.name, name },
+      `has ${length} bytes to read, more than 2 GiB: use a stream or ranges`,
+    );
+  const bytes = new Uint8Array(length);
+  await object.read(start, bytes, options);
+  return bytes;
 }
 
 /** {@link ObjectStore.stream} in terms of `open`. */
@@ -37,10 +33,6 @@ export async function* streamByName(
   name: string,
   options: ReadOptions = {},
 ): AsyncGenerator<Uint8Array, void, void> {
-  const object = await store.open(name, options);
-  try {
-    yield* object.stream(options);
-  } finally {
-    await object.close();
-  }
+  await using object = await store.open(name, options);
+  yield* object.stream(options);
 }

@@ -2,7 +2,6 @@
 import { headersOfLines } from "@holdfast/environment/internal";
 import type { ObjectHead, ObjectInfo } from "@holdfast/object-store";
 import { noteOf } from "./object-note.ts";
-import { toHex } from "@holdfast/wire-format/internal";
 
 /** The public description of an object. */
 export function objectInfo(name: string, head: ObjectHead): ObjectInfo {
@@ -17,7 +16,7 @@ export function objectInfo(name: string, head: ObjectHead): ObjectInfo {
     modifiedMs,
     ...(contentType === undefined ? {} : { contentType }),
     ...(headers === undefined ? {} : { headers }),
-    ...(sha256 === undefined ? {} : { sha256: toHex(sha256) }),
+    ...(sha256 === undefined ? {} : { sha256: sha256.toHex() }),
     ...(reuse === undefined ? {} : { reuse }),
     filledBytes,
   };

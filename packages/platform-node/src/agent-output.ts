@@ -45,8 +45,7 @@ export class AgentOutput {
   /** Somebody else than `asked` whom it says that it fenced, if there is one; else `asked`. */
   namedBeside(asked: bigint): bigint {
     for (const endLine of this.#restOfLines) endLine();
-    for (const rid of this.#named) if (rid !== asked) return rid;
-    return asked;
+    return this.#named.values().find((rid) => rid !== asked) ?? asked;
   }
 
   #take(line: string): void {

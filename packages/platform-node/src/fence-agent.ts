@@ -7,13 +7,7 @@
  */
 import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
 import { Socket } from "node:net";
-import {
-  deferred,
-  type Fence,
-  type FenceAgent,
-  type FenceAnswer,
-  type FenceTarget,
-} from "@holdfast/environment";
+import type { Fence, FenceAgent, FenceAnswer, FenceTarget } from "@holdfast/environment";
 import { checkText, hexId, messageOf, numberIn } from "@holdfast/environment/stable";
 import { clearTimeout, setImmediate, setTimeout } from "@holdfast/environment/real-time";
 import { killGroup } from "@holdfast/host/stable";
@@ -39,7 +33,7 @@ export function executableFenceAgent(path: string, limitMs: number = AGENT_LIMIT
 
 function start(path: string, target: FenceTarget, limitMs: number): Fence {
   const { rid } = target;
-  const answer = deferred<FenceAnswer>();
+  const answer = Promise.withResolvers<FenceAnswer>();
   const refuse = (detail: string): void => answer.resolve({ rid, isConfirmed: false, detail });
   const cannotRun = (cause: unknown): void => refuse(`it cannot be run: ${messageOf(cause)}`);
   const child = tryToSpawn(path, target, cannotRun);

@@ -3,7 +3,7 @@
  */
 import { lstat, unlink } from "node:fs/promises";
 import { connect, type ListenOptions, type Server } from "node:net";
-import { codeOf, messageOf } from "@holdfast/environment/stable";
+import { codeOf, defer, messageOf } from "@holdfast/environment/stable";
 import { setImmediate } from "@holdfast/environment/real-time";
 import { currentHost } from "@holdfast/host";
 import type { StreamAddress } from "./address.ts";
@@ -95,13 +95,12 @@ async function failureOfConnecting(path: string): Promise<string | undefined> {
   if (currentHost().sockets.waitsWhileFull) return knockAtPipe(path);
   const short = await shortSocketPath(path);
   const probe = connect({ path: short.path });
-  try {
-    return await new Promise((resolve) => {
-      probe.on("connect", () => resolve(undefined));
-      probe.on("error", (error) => resolve(codeOf(error)));
-    });
-  } finally {
+  using _ = defer(() => {
     probe.destroy();
     short.release();
-  }
+  });
+  return await new Promise((resolve) => {
+    probe.on("connect", () => resolve(undefined));
+    probe.on("error", (error) => resolve(codeOf(error)));
+  });
 }

@@ -9,7 +9,6 @@ import { closeSync, constants, ftruncateSync, openSync, readSync, unlinkSync, wr
 import { join } from "node:path";
 import type { Logger, SharedFile, SharedFileReader, SharedFiles } from "@holdfast/environment";
 import { codeOf } from "@holdfast/environment/stable";
-import { currentHost } from "@holdfast/host";
 
 const { O_CREAT, O_EXCL, O_NOFOLLOW, O_NONBLOCK, O_RDONLY, O_WRONLY } = constants;
 
@@ -51,9 +50,7 @@ export class NodeSharedFiles implements SharedFiles {
         for (let done = 0; done < bytes.length;)
           done += writeSync(fd, bytes, done, bytes.length - done, offsetBytes + done);
       },
-      hide: () => {
-        if (currentHost().files.unlinksOpenFiles) this.#remove(path);
-      },
+      hide: () => this.#remove(path),
       discard: () => {
         ftruncateSync(fd, 0);
         closeSync(fd);

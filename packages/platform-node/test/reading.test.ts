@@ -1,5 +1,4 @@
 import { Socket } from "node:net";
-import { deferred } from "@holdfast/environment";
 import { expect, test } from "vitest";
 import { nodeTransport } from "../src/index.ts";
 import { readTarget, takeOver } from "../src/reading.ts";
@@ -40,7 +39,7 @@ test("a stream that was accepted reads into the memory of those that dial, not i
 
 test("a stream that was accepted reads to the place its user wants", async () => {
   const place = new Uint8Array(8);
-  const placed = deferred<boolean>();
+  const placed = Promise.withResolvers<boolean>();
   const listener = await nodeTransport.listen("tcp://127.0.0.1:0", (stream) => {
     let readsCount = 0;
     stream.start({

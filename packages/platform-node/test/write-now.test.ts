@@ -1,5 +1,4 @@
 import { randomBytes } from "node:crypto";
-import { deferred } from "@holdfast/environment/internal";
 import { expect, onTestFinished, test } from "vitest";
 import { createNodeTransport } from "../src/index.ts";
 
@@ -8,7 +7,7 @@ const PIECE_BYTES = 50_001;
 async function connect(scheme = "tcp") {
   const transport = createNodeTransport(scheme === "tls" ? { key: new Uint8Array(32).fill(3) } : {});
   const pieces: Buffer[] = [];
-  const [begun, all] = [deferred<void>(), deferred<Buffer>()];
+  const [begun, all] = [Promise.withResolvers<void>(), Promise.withResolvers<Buffer>()];
   const data = (bytes: Uint8Array): void => {
     pieces.push(Buffer.from(bytes));
     begun.resolve();

@@ -5,7 +5,6 @@
  * occurs, so voters ignore them. Each beacon is written to two blocks. If both are lost, the greeting is repeated.
  */
 import { BlockType, openBlock, sealBlock } from "@holdfast/wire-format";
-import { toHex } from "@holdfast/wire-format/stable";
 import { HintBody } from "./hint.ts";
 import type { QuorumRegion } from "./region.ts";
 import { unlessDamaged } from "./unless-damaged.ts";
@@ -43,7 +42,7 @@ export function sealBeacon({ fsid }: QuorumRegion, block: bigint, { id, secret }
     seq: BEACON_GENERATION,
     type: BlockType.hint,
   };
-  const body = { term: 0n, counter: 0, reachesServer: false, isServing: false, address: toHex(secret) };
+  const body = { term: 0n, counter: 0, reachesServer: false, isServing: false, address: secret.toHex() };
   return sealBlock(identity, HintBody.encode(body));
 }
 
@@ -57,12 +56,6 @@ export function readBeacon(
   return unlessDamaged(() => {
     const { header, payload } = openBlock(block, { fsid, address, types: [BlockType.hint] });
     if (header.seq !== BEACON_GENERATION || header.writer !== id) return undefined;
-    return fromHex(HintBody.decode(payload).address);
+    return Uint8Array.fromHex(HintBody.decode(payload).address);
   });
-}
-
-function fromHex(text: string): Uint8Array {
-  return Uint8Array.from({ length: text.length / 2 }, (_, index) =>
-    Number.parseInt(text.slice(2 * index, 2 * index + 2), 16),
-  );
 }

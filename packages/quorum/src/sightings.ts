@@ -181,9 +181,7 @@ export class Sightings {
 
   /** When the hint of the server of this term was last seen to have changed; undefined: it was not. */
   servingAt(term: bigint): number | undefined {
-    for (const { hint, changedAt } of this.#byRid.values())
-      if (hint.isServing && hint.term === term) return changedAt;
-    return undefined;
+    return this.#byRid.values().find(({ hint }) => hint.isServing && hint.term === term)?.changedAt;
   }
 
   #merge(before: Sighting | undefined, hint: Hint, now: number): Sighting {

@@ -164,6 +164,7 @@ function offsetsOf(timeZone: string): (instantMs: number) => number {
   const refusal = `--time-zone takes UTC, +01:00 or the name of a place such as Europe/Berlin, not "${timeZone}"`;
   if (!isPlainZoneName(timeZone)) throw new UsageError(refusal);
   try {
+    // Temporal would give the offset as a number, but Node.js lacks it where it is built with the system's ICU.
     const format = new Intl.DateTimeFormat("en-US", { timeZone, timeZoneName: "longOffset" });
     return (instantMs) => {
       const offsetMs = offsetMsOf(format.format(instantMs).replace(/.*\s/, "").replace("−", "-"));

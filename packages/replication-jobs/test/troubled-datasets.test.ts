@@ -1,6 +1,5 @@
 /* Datasets that go, refuse or are renamed, on a system that takes all snapshots of a call or none. */
 import { EndpointError } from "@holdfast/dataset-endpoints";
-import { deferred } from "@holdfast/environment";
 import { ManualClock } from "@holdfast/memory-ports";
 import { expect, test } from "vitest";
 import { type ReplicationJobReport, runJob } from "../src/jobs/run-job.ts";
@@ -112,7 +111,7 @@ test("a job's next run does not send again while the last run's receive is at wo
   await world.tank.createSnapshots([""], "one");
   let receivesCount = 0;
   world.backup.before = (call) =>
-    call === "receive" && (receivesCount += 1) ? deferred<void>().promise : undefined;
+    call === "receive" && (receivesCount += 1) ? Promise.withResolvers<void>().promise : undefined;
   const job = jobOf({ stall: "1s", attempts: 1 });
   const clock = new ManualClock();
   const options = {

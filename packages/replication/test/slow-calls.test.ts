@@ -1,5 +1,5 @@
 /* Sides whose calls go on after their signal has aborted, as a commit does. */
-import { type Deferred, deferred, sleep, type TransferStep } from "@holdfast/environment";
+import { sleep, type TransferStep } from "@holdfast/environment";
 import { ManualClock, MemoryDatasets } from "@holdfast/memory-ports";
 import { expect, test } from "vitest";
 import {
@@ -66,7 +66,7 @@ function sessionWith(endpoint: MemoryDatasets): EndpointSession {
     });
   return {
     request(command, body, signal) {
-      const answer: Deferred<Uint8Array> = deferred();
+      const answer: PromiseWithResolvers<Uint8Array> = Promise.withResolvers();
       handle(7n, command, body, (_, bytes) => answer.resolve(bytes));
       return until(signal, answer.promise);
     },
@@ -95,7 +95,7 @@ test.each(["local", "remote"])("a commit that outlasts stallMs is not applied tw
 
 test("a receive that does not end fails only its dataset, whose snapshots stay held", async () => {
   const world = await World.start();
-  world.slowCommit(() => deferred<void>().promise);
+  world.slowCommit(() => Promise.withResolvers<void>().promise);
 
   const report = await world.run();
 
@@ -109,7 +109,7 @@ test("a receive that does not end fails only its dataset, whose snapshots stay h
 
 test.each(["stalled", "cancelled"])("the next run does not repeat the commit of a %s run", async (kind) => {
   const world = await World.start();
-  const [commit, ender] = [deferred<void>(), new AbortController()];
+  const [commit, ender] = [Promise.withResolvers<void>(), new AbortController()];
   world.slowCommit(() => {
     if (kind === "cancelled") ender.abort();
     return commit.promise;
@@ -151,7 +151,9 @@ test("a send that never answers does not keep its dataset from being tried again
   const world = await World.start();
   let sendsCount = 0;
   world.source.before = (call, path) =>
-    call === "send" && path === "a" && (sendsCount += 1) === 1 ? deferred<void>().promise : undefined;
+    call === "send" && path === "a" && (sendsCount += 1) === 1
+      ? Promise.withResolvers<void>().promise
+      : undefined;
 
   expect(statesOf(await world.run())).toEqual(["replicated", "replicated"]);
 });

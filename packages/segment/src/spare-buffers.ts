@@ -49,9 +49,8 @@ export function returnBuffer(bytes: Uint8Array): void {
   if (host[FILLING] !== undefined) bytes.fill(host[FILLING]);
   if (bytes.length < SPARE_BYTES_MIN) return;
   const { buffer } = bytes;
-  const list = spares.get(buffer.byteLength) ?? [];
+  const list = spares.getOrInsert(buffer.byteLength, []);
   if (list.length < SPARES_MAX) list.push(new WeakRef(buffer));
-  spares.set(buffer.byteLength, list);
 }
 
 /** Rounds a length up to a power of two, for borrowers whose needs vary. They would otherwise leave buffers of many lengths in the pool. */

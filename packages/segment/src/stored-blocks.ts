@@ -100,11 +100,9 @@ export class StoredBlocks {
 
   /** Reads one block into the block cache; one read for all who ask at once. */
   load(number: number): Promise<DataBlock> {
-    const loading = this.#loading.get(number);
-    if (loading !== undefined) return loading;
-    const loaded = this.#load(number).finally(() => this.#loading.delete(number));
-    this.#loading.set(number, loaded);
-    return loaded;
+    return this.#loading.getOrInsertComputed(number, () =>
+      this.#load(number).finally(() => this.#loading.delete(number)),
+    );
   }
 
   /** Reads blocks `from` … `to` by one request, through the page cache if there is one. */

@@ -7,7 +7,6 @@ import {
   LONG_KEY_MARK,
   crc32c,
   packKey,
-  toHex,
 } from "@holdfast/wire-format/internal";
 import {
   type ItemCursor,
@@ -73,7 +72,7 @@ export function linesOf(items: readonly Item[]): string[] {
 }
 
 export function lineOf({ key, seq, value }: Item): string {
-  return `${toHex(key)} ${seq} ${value === undefined ? "deleted" : `${value.length} ${crc32c(value)}`}`;
+  return `${key.toHex()} ${seq} ${value === undefined ? "deleted" : `${value.length} ${crc32c(value)}`}`;
 }
 
 /** All that a cursor shows, as {@link linesOf} writes it. */

@@ -1,5 +1,5 @@
 import { SparseDevice } from "@holdfast/memory-ports";
-import { compareBytes, rangeHas, toHex } from "@holdfast/wire-format/internal";
+import { compareBytes, rangeHas } from "@holdfast/wire-format/internal";
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { type ItemCursor, KeyProbe, SegmentReader, SegmentRef, mergeCursors } from "../src/index.ts";
@@ -73,7 +73,7 @@ test("long and short keys are found, walked between any bounds in both direction
           );
 
         const all = sorted([
-          ...new Map([...older, ...newer].map((item) => [toHex(item.key), item])).values(),
+          ...new Map([...older, ...newer].map((item) => [item.key.toHex(), item])).values(),
         ]);
         const expected = linesOf(all.filter(({ key }) => rangeHas(range, key)));
         expect(await merged(false)).toEqual(expected);

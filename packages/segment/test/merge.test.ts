@@ -1,5 +1,5 @@
 import { SparseDevice } from "@holdfast/memory-ports";
-import { compareBytes, toHex } from "@holdfast/wire-format/internal";
+import { compareBytes } from "@holdfast/wire-format/internal";
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { type ItemCursor, SegmentReader, concatenateCursors, mergeCursors } from "../src/index.ts";
@@ -38,7 +38,7 @@ function modelOf(sources: readonly (readonly Item[])[], dropTombstones: boolean)
   const newest = new Map<string, Item>();
   for (const source of sources) {
     for (const candidate of source) {
-      const name = toHex(candidate.key);
+      const name = candidate.key.toHex();
       const known = newest.get(name);
       if (known === undefined || candidate.seq > known.seq) newest.set(name, candidate);
     }

@@ -1,6 +1,5 @@
 import { SparseDevice } from "@holdfast/memory-ports";
 import * as fc from "fast-check";
-import { toHex } from "@holdfast/wire-format/internal";
 import { expect, test } from "vitest";
 import {
   SegmentFooter,
@@ -89,8 +88,8 @@ test(
 
         const range = { start: numberedKey(start), end: numberedKey(end) };
         const numbers = new Set(parts.map(({ number }) => number).filter((n) => start <= n && n <= end));
-        const wanted = new Set([...numbers].map((number) => toHex(numberedKey(number))));
-        const expected = linesOf(items.filter(({ key }) => wanted.has(toHex(key))));
+        const wanted = new Set([...numbers].map((number) => numberedKey(number).toHex()));
+        const expected = linesOf(items.filter(({ key }) => wanted.has(key.toHex())));
         expect(await collect(reader.cursor(range))).toEqual(expected);
         expect(await collect(reader.stream(range))).toEqual(expected);
         expect(await collect(reader.cursor(range, true))).toEqual(expected.toReversed());

@@ -12,8 +12,7 @@ import {
   type ByteStream,
   CancelledError,
   type Clock,
-  type Deferred,
-  deferred,
+  defer,
   invariant,
   type Listener,
   type MemberSocket,
@@ -110,18 +109,17 @@ export class SharedListener {
    * @throws {@link TransportError} when the dial fails; {@link CancelledError} when `signal` aborts.
    */
   async checkAddress(signal?: AbortSignal): Promise<void> {
-    const arrival = deferred<void>();
+    const arrival = Promise.withResolvers<void>();
     const cancelled = (): Error =>
       new CancelledError(`the check of ${this.address}`, { cause: signal?.reason });
     let stream: ByteStream | undefined;
     this.#routing.checks.add(arrival);
-    try {
-      stream = await this.transport.dial(this.address, signal);
-      await unlessAborted(arrival.promise, signal, cancelled);
-    } finally {
+    using _ = defer(() => {
       this.#routing.checks.delete(arrival);
       stream?.destroy();
-    }
+    });
+    stream = await this.transport.dial(this.address, signal);
+    await unlessAborted(arrival.promise, signal, cancelled);
   }
 
   /** Releases the address and the socket. */
@@ -173,7 +171,7 @@ interface Routing {
   /** Undefined while this process does not serve. */
   server: AttachedServer | undefined;
   /** Checks of the address that wait for a connection. */
-  readonly checks: Set<Deferred<void>>;
+  readonly checks: Set<PromiseWithResolvers<void>>;
   answer: () => Uint8Array | undefined;
   onArrival: () => void;
 }

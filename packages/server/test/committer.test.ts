@@ -1,4 +1,3 @@
-import { type Deferred, deferred } from "@holdfast/environment";
 import { DeposedError, readNewestRecord } from "@holdfast/quorum";
 import { ServerWorld, type TestServer } from "./world/index.ts";
 import { ORPHANS_MAX, VolumeState } from "@holdfast/volume/internal";
@@ -181,7 +180,7 @@ test("a committer that was stopped makes no change", async () => {
 test("readers see what is not committed yet, and no change in the middle", async () => {
   const world = await ServerWorld.format();
   const server = await world.serve(1n);
-  const half = deferred<void>();
+  const half = Promise.withResolvers<void>();
   const change = server.committer.mutate(async (trees) => {
     trees.amend({ nextJob: 50n });
     await half.promise;
@@ -253,14 +252,14 @@ function refuseRecords(world: ServerWorld): void {
 }
 
 /** Keeps the device from finishing writes of records until it is opened. */
-function holdRecords(world: ServerWorld): { readonly held: Deferred<void>[]; open(): void } {
+function holdRecords(world: ServerWorld): { readonly held: PromiseWithResolvers<void>[]; open(): void } {
   const { device } = world;
-  const held: Deferred<void>[] = [];
+  const held: PromiseWithResolvers<void>[] = [];
   let isOpen = false;
   const write = device.write.bind(device);
   device.write = async (offset, bytes, options) => {
     if (!isOpen && isRecord(world, offset / 4096n)) {
-      const gate = deferred<void>();
+      const gate = Promise.withResolvers<void>();
       held.push(gate);
       await gate.promise;
     }

@@ -1,5 +1,5 @@
 import { CompactionResult, runCompaction } from "@holdfast/compaction";
-import { deferred, MIB } from "@holdfast/environment/internal";
+import { MIB } from "@holdfast/environment/internal";
 import { CALL_ABORTED } from "@holdfast/net-reliable";
 import { DRAINED, type SentJob, ServerRig, ServerWorld } from "./world/index.ts";
 import { Refusal } from "@holdfast/volume/internal";
@@ -344,7 +344,7 @@ test("on a busy server, a job that ends while the next one is planned does not l
   const result = await work(server, sent);
   const { committer } = server.server;
   const slowRequest = (): (() => void) => {
-    const end = deferred<void>();
+    const end = Promise.withResolvers<void>();
     void committer.read(() => end.promise);
     return () => end.resolve();
   };

@@ -1,5 +1,5 @@
 /* When a server calls its volume full. A health check that fails may restart a program, so it must not fail while writes succeed. */
-import { deferred, MIB } from "@holdfast/environment/internal";
+import { MIB } from "@holdfast/environment/internal";
 import { Command, EMPTY_BODY, TakeExtentRequest } from "@holdfast/volume/internal";
 import { expect, test } from "vitest";
 import { ServerRig, ServerWorld } from "./world/index.ts";
@@ -62,11 +62,11 @@ test("a volume is full as soon as a journal cannot grow", async () => {
 
 test("a volume is full as soon as a write gives up its wait for a slow member", async () => {
   const rig = await joined();
-  const asked = deferred<void>();
+  const asked = Promise.withResolvers<void>();
   rig.workers = [A];
   rig.onRound = () => {
     asked.resolve();
-    return deferred<void>().promise;
+    return Promise.withResolvers<void>().promise;
   };
   const fill = async (): Promise<never> => {
     for (;;) await rig.take(A, 100_000);

@@ -1,5 +1,5 @@
 /* The edge conditions and scenarios of docs/internals/protocols/recovery.md, by their numbers. */
-import { deferred, MIB } from "@holdfast/environment/internal";
+import { MIB } from "@holdfast/environment/internal";
 import { ReclaimRequest } from "@holdfast/lock-protocol";
 import { SeededRandom } from "@holdfast/memory-ports";
 import { COMMAND_FAREWELL } from "@holdfast/net-reliable/internal";
@@ -144,7 +144,7 @@ test.each([
     await volume.crash();
     await volume.report(A, [], PART);
     const rival = await volume.lock(OWN, X);
-    const landing = deferred<void>();
+    const landing = Promise.withResolvers<void>();
     const { device } = volume.stage.world;
     const write = device.write.bind(device);
     device.write = (...request) => landing.promise.then(() => write(...request));
@@ -450,7 +450,7 @@ test("the journals of a crowd that is evicted at once are not all in memory toge
   await volume.wait(30);
   const unread = new Set((await replies).map((reply) => JoinReply.decode(reply).journal[0]?.start));
   await volume.crash();
-  const reading = deferred<void>();
+  const reading = Promise.withResolvers<void>();
   volume.stage.world.device.onRead = (block) => (unread.delete(block) ? reading.promise : undefined);
 
   await volume.wait(recoveryMs + 30);

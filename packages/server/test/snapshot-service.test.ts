@@ -1,4 +1,3 @@
-import { deferred } from "@holdfast/environment";
 import {
   BOOKMARKS_MAX,
   HOLDS_MAX,
@@ -273,7 +272,7 @@ test("a slow answer to a reader names no manifest from after the snapshot's dest
   await take();
   const open = (): Promise<SnapshotReply> => ask(SnapshotCommand.open, BaseAddress.encode(BASE));
   const { manifestVersion } = await open();
-  const checked = deferred<void>();
+  const checked = Promise.withResolvers<void>();
   rig.server.leadership.check = () => checked.promise;
   const opened = open();
   await world.clock.advance(1);

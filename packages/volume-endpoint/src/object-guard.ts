@@ -1,5 +1,5 @@
 /* Uses a named lock to keep sweeps from deleting the objects of running transfers (sweep-objects.ts). */
-import { type Aborter, deferred, makeAborter, type ObjectVersion } from "@holdfast/environment/internal";
+import { type Aborter, defer, makeAborter, type ObjectVersion } from "@holdfast/environment/internal";
 import type { Lock } from "@holdfast/lock-client";
 import { VolumeEndpointError } from "./endpoint-error.ts";
 import type { EndpointParts } from "./endpoint-parts.ts";
@@ -62,16 +62,15 @@ export class ObjectGuard {
         () => true,
       );
     }
-    const late = deferred<false>();
+    const late = Promise.withResolvers<false>();
     const cancel = clock.at(clock.now() + SWEEP_ANSWER_MS, () => late.resolve(false));
     let isOver = true;
-    try {
-      isOver = await Promise.race([this.#sweep, late.promise]);
-      return isOver;
-    } finally {
+    using _ = defer(() => {
       cancel();
       if (isOver) this.#sweep = undefined;
-    }
+    });
+    isOver = await Promise.race([this.#sweep, late.promise]);
+    return isOver;
   }
 
   async close(): Promise<void> {

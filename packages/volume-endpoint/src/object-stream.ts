@@ -5,6 +5,7 @@
 import {
   checkLive,
   copyBytes,
+  deferAsync,
   hexId,
   type ObjectVersion,
   type TransferStep,
@@ -83,21 +84,17 @@ export async function* sendObjects(
     const version = isOfStores === true ? undefined : wanted.version;
     const object = await tolerating(OTHER_OBJECT, store.open(wanted.name, { version, signal }));
     if (object === undefined) continue;
-    try {
-      // The receiver's snapshot may refer to the version that the receiver has. So a version newer than the snapshot is sent with a later
-      // one.
-      const isEarly =
-        isOfStores === true && wanted.replacesNamed === true && object.modifiedMs > to.createdMs;
-      if (isEarly || object.version === wanted.replaces) continue;
-      const offset = object.version === wanted.version ? (wanted.offset ?? 0) : 0;
-      yield frames
-        .add(ObjectDescription.encode({ ...describedAs(object), store: wanted.store, offset }))
-        .seal(FrameType.object);
-      for await (const bytes of object.stream({ start: offset, allocate, signal }))
-        yield frames.add(bytes).seal(FrameType.data);
-    } finally {
-      await object.close();
-    }
+    await using _ = object;
+    // The receiver's snapshot may refer to the version that the receiver has. So a version newer than the snapshot is sent with a later
+    // one.
+    const isEarly = isOfStores === true && wanted.replacesNamed === true && object.modifiedMs > to.createdMs;
+    if (isEarly || object.version === wanted.replaces) continue;
+    const offset = object.version === wanted.version ? (wanted.offset ?? 0) : 0;
+    yield frames
+      .add(ObjectDescription.encode({ ...describedAs(object), store: wanted.store, offset }))
+      .seal(FrameType.object);
+    for await (const bytes of object.stream({ start: offset, allocate, signal }))
+      yield frames.add(bytes).seal(FrameType.data);
   }
   yield frames.seal(FrameType.end);
 }
@@ -110,29 +107,26 @@ export async function receiveObjects(
 ): Promise<void> {
   const { sender } = ObjectsBegin.decode(await frames.expect(FrameType.objectsBegin));
   const puts: Promise<void>[] = [];
-  try {
-    for (;;) {
-      checkLive(signal, "receiving objects");
-      const body = await frames.untilEnd(FrameType.object);
-      if (body === undefined) break;
-      const object = ObjectDescription.decode(copyBytes(body));
-      if (object.offset > object.size) throw foreignStream("resumes an object beyond its end");
-      if (object.size > SMALL_BYTES_MAX || object.offset > 0) {
-        await put(sender, object, dataOf(frames, object));
-        continue;
-      }
-      const chunks: Uint8Array[] = [];
-      for await (const bytes of dataOf(frames, object)(object.size)) chunks.push(copyBytes(bytes));
-      if (puts.length === SMALL_AT_ONCE) await puts.shift();
-      const putting = put(sender, object, () => chunks);
-      // Avoid an unhandled rejection: the promise is awaited later.
-      putting.catch(() => {});
-      puts.push(putting);
+  await using _ = deferAsync(() => Promise.allSettled(puts));
+  for (;;) {
+    checkLive(signal, "receiving objects");
+    const body = await frames.untilEnd(FrameType.object);
+    if (body === undefined) break;
+    const object = ObjectDescription.decode(copyBytes(body));
+    if (object.offset > object.size) throw foreignStream("resumes an object beyond its end");
+    if (object.size > SMALL_BYTES_MAX || object.offset > 0) {
+      await put(sender, object, dataOf(frames, object));
+      continue;
     }
-    await Promise.all(puts);
-  } finally {
-    await Promise.allSettled(puts);
+    const chunks: Uint8Array[] = [];
+    for await (const bytes of dataOf(frames, object)(object.size)) chunks.push(copyBytes(bytes));
+    if (puts.length === SMALL_AT_ONCE) await puts.shift();
+    const putting = put(sender, object, () => chunks);
+    // Avoid an unhandled rejection: the promise is awaited later.
+    putting.catch(() => {});
+    puts.push(putting);
   }
+  await Promise.all(puts);
 }
 
 function dataOf(frames: FrameReader, { name, size, offset }: SentObject): NextBytes {
@@ -156,6 +150,6 @@ function dataOf(frames: FrameReader, { name, size, offset }: SentObject): NextBy
 
 function describedAs(info: ObjectInfo): Omit<SentObject, "store" | "offset"> {
   const { name, version, size, modifiedMs, contentType, sha256 } = info;
-  const digest = sha256?.match(/../g)?.map((digits) => Number.parseInt(digits, 16));
-  return { name, version, size, modifiedMs, contentType, sha256: digest && Uint8Array.from(digest) };
+  const digest = sha256 === undefined ? undefined : Uint8Array.fromHex(sha256);
+  return { name, version, size, modifiedMs, contentType, sha256: digest };
 }

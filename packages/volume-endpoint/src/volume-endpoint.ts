@@ -10,6 +10,7 @@ import {
   type DatasetSettings,
   type DatasetState,
   type DatasetVersion,
+  defer,
   type EndpointTraits,
   hexId,
   HoldfastError,
@@ -250,6 +251,7 @@ class Endpoint implements VolumeEndpoint {
     if (this.#whole(path) === "")
       throw new RangeError(`${this.#url} is a whole volume: name the dataset that is to receive`);
     const frames = new FrameReader(bytes, signal);
+    using _ = defer(() => frames.close());
     try {
       if (step.objects === undefined) await this.#receiveItems(path, { step, frames }, signal);
       else await this.#receiveObjects(path, { step, frames }, signal);
@@ -257,8 +259,6 @@ class Endpoint implements VolumeEndpoint {
       // A lack of space is reported as a full target. If the error came from the sender, the code that runs the
       // transfer reports the sender's error instead.
       throw error instanceof NoSpaceError ? this.#full(error) : error;
-    } finally {
-      frames.close();
     }
   }
 

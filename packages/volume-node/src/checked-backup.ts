@@ -2,7 +2,7 @@
  * Refuses to back up replicas that are at different points in time. A backup file has no snapshots, so after a restore they could not be
  * rolled back to a common one.
  */
-import { checkBoolean, type DatasetState, optionsOf, withoutSecrets } from "@holdfast/environment/internal";
+import { checkBoolean, optionsOf, withoutSecrets } from "@holdfast/environment/internal";
 import { BACKUP_OPTIONS, BackupError, type BackupOptions, type MemberCalls } from "@holdfast/member/internal";
 import { findTear, ReplicationError, snapshotsOf } from "@holdfast/replication/internal";
 
@@ -51,8 +51,7 @@ async function wholeMoment(
   signal: AbortSignal | undefined,
 ): Promise<string | undefined> {
   if (!(await isCopy(member, signal))) return undefined;
-  const states: DatasetState[] = [];
-  for await (const state of (await member.endpoint()).datasets(signal)) states.push(state);
+  const states = await Array.fromAsync((await member.endpoint()).datasets(signal));
   const tear = findTear(states, withoutSecrets(url));
   if (tear === undefined) return states.map((state) => snapshotsOf(state).at(-1)?.guid).join();
   const finding = `a backup of ${withoutSecrets(url)} would not be of one moment: ${tear.finding}`;

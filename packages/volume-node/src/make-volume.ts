@@ -19,6 +19,7 @@ import {
   checkLive,
   checkSignal,
   checkText,
+  deferAsync,
   DeviceError,
   hexId,
   isError,
@@ -291,10 +292,10 @@ async function refuseLarge(url: string, place: Place, sizeBytes: bigint): Promis
     throw error;
   });
   const addedBytes = sizeBytes - (place.type === "file" ? place.sizeBytes : 0n);
-  if (room === undefined || addedBytes <= room.mostBytes) return;
+  if (room === undefined || addedBytes <= room.freeBytes) return;
   throw new DeviceError(
     "ERR_HOLDFAST_DEVICE_OPEN",
-    `${url} of ${sizeBytes} bytes does not fit: ${directory} has ${room.mostBytes} bytes free; ask for less, or make room`,
+    `${url} of ${sizeBytes} bytes does not fit: ${directory} has ${room.freeBytes} bytes free; ask for less, or make room`,
     { device: url, offsetBytes: 0n, lengthBytes: 0 },
   );
 }
@@ -333,20 +334,17 @@ function usedError(url: string, content: string): VolumeError {
 async function refuseOpen(url: string, place: Place): Promise<void> {
   if (place.type !== "device" && !(place.type === "file" && place.sizeBytes >= DEVICE_BYTES_MIN)) return;
   const device = await openBlockDevice(url, { readOnly: true });
-  try {
-    const refusal = (advice: string): VolumeError =>
-      new VolumeError(
-        "ERR_HOLDFAST_VOLUME_EXISTS",
-        `${url} is open: stop the processes that use it first${advice}`,
-        url,
-      );
-    if (await hasLivingVoters(device)) throw refusal(' ("holdfast status" lists them)');
-    const user = await findUser(device);
-    if (user !== undefined) throw refusal(`; one is ${user}`);
-    await warnOfUnseenWriters(device);
-  } finally {
-    await device.close();
-  }
+  await using _ = deferAsync(() => device.close());
+  const refusal = (advice: string): VolumeError =>
+    new VolumeError(
+      "ERR_HOLDFAST_VOLUME_EXISTS",
+      `${url} is open: stop the processes that use it first${advice}`,
+      url,
+    );
+  if (await hasLivingVoters(device)) throw refusal(' ("holdfast status" lists them)');
+  const user = await findUser(device);
+  if (user !== undefined) throw refusal(`; one is ${user}`);
+  await warnOfUnseenWriters(device);
 }
 
 /** True if any voter is writing hints. This also detects voters on other hosts. */

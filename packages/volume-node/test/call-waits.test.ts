@@ -1,4 +1,4 @@
-import { deferred, SILENT_LOGGER } from "@holdfast/environment/internal";
+import { SILENT_LOGGER } from "@holdfast/environment/internal";
 import type { Obstacle } from "@holdfast/member/internal";
 import { expect, onTestFinished, test } from "vitest";
 import { CallWaits } from "../src/lasting/call-waits.ts";
@@ -22,7 +22,7 @@ test("a status does not take a busy process for one that stands still", async ()
   };
   // Each look asks for the failure once.
   waits.attach({ ...member, obstacles, failure: () => void (looksCount += 1) });
-  const told = deferred<string>();
+  const told = Promise.withResolvers<string>();
 
   onTestFinished(waits.whenHeldUp(1000, (reason) => told.resolve(reason)));
 
@@ -44,7 +44,7 @@ test("closing waits for one answer while a slow disk makes progress, and gives u
     failure: () => void (looksCount += 1),
   });
 
-  const closing = waits.limitClosing(undefined, () => deferred<void>().promise);
+  const closing = waits.limitClosing(undefined, () => Promise.withResolvers<void>().promise);
 
   await expect(closing).rejects.toMatchObject({ code: "ERR_HOLDFAST_CLOSE_TIMEOUT" });
   expect(looksCount).toBe(5);

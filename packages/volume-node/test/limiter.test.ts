@@ -1,10 +1,13 @@
-import { deferred } from "@holdfast/environment";
 import { expect, test } from "vitest";
 import { createLimiter } from "../src/limiter.ts";
 
 test("work waits for a free slot, which a failure gives back too", async () => {
   const limit = createLimiter(2);
-  const ends = [deferred<number>(), deferred<number>(), deferred<number>()];
+  const ends = [
+    Promise.withResolvers<number>(),
+    Promise.withResolvers<number>(),
+    Promise.withResolvers<number>(),
+  ];
   const begun: number[] = [];
   const results = ends.map((end, index) => limit(() => (begun.push(index), end.promise)));
   const settled = Promise.allSettled(results);
@@ -26,7 +29,7 @@ test(
   async () => {
     const limit = createLimiter(1);
 
-    void limit(() => deferred<void>().promise);
+    void limit(() => Promise.withResolvers<void>().promise);
 
     expect(await limit(() => Promise.resolve("done"))).toBe("done");
   },

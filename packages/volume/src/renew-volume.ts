@@ -15,6 +15,7 @@ import {
   blockOffset,
   CancelledError,
   type Clock,
+  defer,
   type FenceAgent,
   type FenceTarget,
   hexId,
@@ -447,13 +448,9 @@ async function evidenceOf(
 async function isFenced(agent: FenceAgent, target: FenceTarget, signal: AbortSignal): Promise<boolean> {
   if (signal.aborted) return false;
   const { answer, cancel } = agent.fence(target);
-  const unwatch = onAbort(signal, cancel);
-  try {
-    const { rid, isConfirmed } = await answer;
-    return isConfirmed && rid === target.rid;
-  } finally {
-    unwatch();
-  }
+  using _ = defer(onAbort(signal, cancel));
+  const { rid, isConfirmed } = await answer;
+  return isConfirmed && rid === target.rid;
 }
 
 /** Writes both copies, each durable before the other. */

@@ -176,7 +176,5 @@ export function rangesOverlap(a: KeyRange, b: KeyRange): boolean {
 
 /** Lower-case hexadecimal of any bytes, for messages and for maps. */
 export function toHex(bytes: Uint8Array): string {
-  let out = "";
-  for (const value of bytes) out += value.toString(16).padStart(2, "0");
-  return out;
+  return bytes.toHex();
 }

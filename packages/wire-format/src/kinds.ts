@@ -36,14 +36,12 @@ export function string(charactersMax: number): Kind<string> {
     if (typeof value !== "string") throw new RangeError("not a string");
     if (value.length > charactersMax)
       throw new RangeError(`${value.length} characters, but at most ${charactersMax} are allowed`);
-    if (UNPAIRED_SURROGATE.test(value)) throw new RangeError("not well-formed Unicode");
+    if (!value.isWellFormed()) throw new RangeError("not well-formed Unicode");
     return value;
   }
 }
 
 // With the flag `u`, a surrogate that has its other half is part of one character and does not match.
-const UNPAIRED_SURROGATE = /\p{Surrogate}/u;
-
 /** At most `bytesMax` bytes; unpacking copies. */
 export function binary(bytesMax: number): Kind<Uint8Array> {
   return {

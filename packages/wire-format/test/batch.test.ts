@@ -10,7 +10,6 @@ import {
   FRAME_BODY_BYTES_MAX,
   FRAME_HEADER_BYTES,
   frameSpace,
-  toHex,
   verifyBatch,
   writeBatchHeader,
   xxhash32,
@@ -44,7 +43,7 @@ describe("a batch", () => {
       framesChecksum: xxhash32(frameSpace(FRAMES).view, 0, FRAMES.length),
       reserved: new Uint8Array(4),
     });
-    expect(toHex(bytes.subarray(4, 24))).toBe("140000000300000000000000ffffffffffff1f00");
+    expect(bytes.subarray(4, 24).toHex()).toBe("140000000300000000000000ffffffffffff1f00");
   });
 
   test("tells its length and its numbers", () => {

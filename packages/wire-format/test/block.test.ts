@@ -15,7 +15,6 @@ import {
   refTo,
   resealBlock,
   sealBlock,
-  toHex,
 } from "../src/internal.ts";
 
 const IDENTITY: BlockIdentity = {
@@ -33,7 +32,7 @@ describe("sealing", () => {
   test("the header says what the block is, where it belongs and who wrote it; zeros follow the payload", () => {
     const block = sealBlock(IDENTITY, PAYLOAD);
 
-    expect(toHex(block.subarray(0, 71))).toBe(
+    expect(block.subarray(0, 71).toHex()).toBe(
       [
         "38cc9397", // CRC-32C
         "48464231", // "HFB1"
@@ -174,7 +173,7 @@ describe("references", () => {
     const ref = refTo(block);
 
     expect(ref).toMatchObject({ address: 7n, seq: 9n });
-    expect(toHex(BlockRef.encode(ref))).toBe(
+    expect(BlockRef.encode(ref).toHex()).toBe(
       "070000000000000009000000000000005add4431c4bd591807f86f39ae8fb162",
     );
     expect(openReferencedBlock(block, ref, expected).payload).toEqual(PAYLOAD);
@@ -199,7 +198,7 @@ describe("references", () => {
   });
 
   test("the reference to nothing is that to block 0", () => {
-    expect(toHex(BlockRef.encode(NO_BLOCK))).toBe("00".repeat(32));
+    expect(BlockRef.encode(NO_BLOCK).toHex()).toBe("00".repeat(32));
   });
 });
 

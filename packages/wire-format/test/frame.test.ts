@@ -13,7 +13,6 @@ import {
   type BatchNumbers,
   LONE_FRAME_BYTES,
   frameSpace,
-  toHex,
   writeFrame,
   xxhash32,
 } from "../src/internal.ts";
@@ -34,7 +33,7 @@ const header: fc.Arbitrary<LoneHeader> = fc.record({
 
 describe("a frame", () => {
   test("stands in a batch that has its numbers, with a header of 16 bytes and its body behind that", () => {
-    expect(toHex(encodeFrame(HEADER, BODY))).toBe(
+    expect(encodeFrame(HEADER, BODY).toHex()).toBe(
       [
         "2a898455", // XXH32 of the batch's header
         "14000000", // bytes of frames

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { hash128, toHex } from "../src/internal.ts";
+import { hash128 } from "../src/internal.ts";
 
 test.each([
   // The published example of the algorithm (there as big-endian words): 9b5b7ba2 ef3f7866 889adeaf 00f3f98e.
@@ -9,7 +9,7 @@ test.each([
   ["hello", "a044242bf7de91dbb631db9ab631db9a"],
   ["The quick brown fox jumps over the lazy dog", "c383152f672ceeec6cf67b5d2c1de9e5"],
 ])("the hash of %j is MurmurHash3_x86_128", (text, expected) => {
-  expect(toHex(hash128(Buffer.from(text)))).toBe(expected);
+  expect(hash128(Buffer.from(text)).toHex()).toBe(expected);
 });
 
 test("the hash of a view is that of its bytes, wherever it stands", () => {
@@ -22,12 +22,12 @@ test("the hash of a view is that of its bytes, wherever it stands", () => {
 
 test("each single-bit flip of 64 bytes changes the hash", () => {
   const bytes = Uint8Array.from({ length: 64 }, (_, index) => index * 3);
-  const hashes = new Set([toHex(hash128(bytes))]);
+  const hashes = new Set([hash128(bytes).toHex()]);
 
   for (let bit = 0; bit < 512; bit += 1) {
     const flipped = bytes.slice();
     flipped[bit >> 3] = (flipped[bit >> 3] ?? 0) ^ (1 << (bit & 7));
-    hashes.add(toHex(hash128(flipped)));
+    hashes.add(hash128(flipped).toHex());
   }
 
   expect(hashes.size).toBe(513);

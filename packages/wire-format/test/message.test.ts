@@ -11,7 +11,6 @@ import {
   openMessage,
   optional,
   string,
-  toHex,
   uint,
   uint64,
 } from "../src/internal.ts";
@@ -61,7 +60,7 @@ const Data: MessageCodec<{ readonly data: Uint8Array }> = message("Data", { data
 
 describe("a message", () => {
   test("is a MessagePack array in the order of its declaration", () => {
-    expect(toHex(Probe.encode(EXAMPLE))).toBe(
+    expect(Probe.encode(EXAMPLE).toHex()).toBe(
       [
         "98",
         "cd012c",

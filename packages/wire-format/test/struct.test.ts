@@ -9,7 +9,6 @@ import {
   type StructCodec,
   struct,
   text,
-  toHex,
   u16,
   u32,
   u53,
@@ -80,7 +79,7 @@ const EXAMPLE: Probe = {
 
 describe("a struct", () => {
   test("stands in its bytes in the order of its declaration, little-endian, unused room zero", () => {
-    expect(toHex(Probe.encode(EXAMPLE))).toBe(
+    expect(Probe.encode(EXAMPLE).toHex()).toBe(
       [
         "01",
         "0302",

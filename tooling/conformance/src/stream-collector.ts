@@ -1,4 +1,4 @@
-import { type ByteStream, type ByteStreamHandlers, type Deferred, deferred } from "@holdfast/environment";
+import type { ByteStream, ByteStreamHandlers } from "@holdfast/environment";
 
 /** One end of a stream, and all that happened there since it was started. */
 export class StreamCollector implements ByteStreamHandlers {
@@ -10,7 +10,7 @@ export class StreamCollector implements ByteStreamHandlers {
   /** Bytes that arrived. */
   receivedBytes = 0;
   readonly #parts: Uint8Array[] = [];
-  readonly #waiting = new Map<Deferred<void>, () => boolean>();
+  readonly #waiting = new Map<PromiseWithResolvers<void>, () => boolean>();
 
   constructor(stream: ByteStream) {
     this.stream = stream;
@@ -61,7 +61,7 @@ export class StreamCollector implements ByteStreamHandlers {
 
   /** Resolves when `condition` holds, looked at after each event of this end. */
   until(condition: () => boolean): Promise<void> {
-    const waiting = deferred<void>();
+    const waiting = Promise.withResolvers<void>();
     if (condition()) waiting.resolve();
     else this.#waiting.set(waiting, condition);
     return waiting.promise;

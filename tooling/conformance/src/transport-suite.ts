@@ -1,13 +1,7 @@
 /*
  * What every `Transport` owes its users, as vitest tests.
  */
-import {
-  type ByteStream,
-  type Listener,
-  type Transport,
-  TransportError,
-  deferred,
-} from "@holdfast/environment";
+import { type ByteStream, type Listener, type Transport, TransportError } from "@holdfast/environment";
 import { describe, expect, test } from "vitest";
 import { type Fixture, type FixtureFactory, pattern, sameBytes, withFixture } from "./fixture.ts";
 import { StreamCollector } from "./stream-collector.ts";
@@ -338,7 +332,7 @@ function withListener(
   ) => Promise<void>,
 ): Promise<void> {
   return withFixture(factory, async (fixture) => {
-    const arrivals = Array.from({ length: 4 }, () => deferred<ByteStream>());
+    const arrivals = Array.from({ length: 4 }, () => Promise.withResolvers<ByteStream>());
     let count = 0;
     const listener = await fixture.settle(
       fixture.server.listen(fixture.listenAddress(), (stream) => {

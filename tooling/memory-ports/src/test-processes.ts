@@ -1,14 +1,13 @@
 /*
  * Processes and their fence agent, of which a test says what becomes of them.
  */
-import {
-  deferred,
-  type FenceAgent,
-  type FenceAnswer,
-  type FenceScope,
-  type FenceTarget,
-  type ProcessIdentity,
-  type Processes,
+import type {
+  FenceAgent,
+  FenceAnswer,
+  FenceScope,
+  FenceTarget,
+  ProcessIdentity,
+  Processes,
 } from "@holdfast/environment";
 
 /** A process, and whether its device is on its host. */
@@ -49,7 +48,7 @@ export class TestAgent implements FenceAgent {
   }
 
   fence(target: FenceTarget): ReturnType<FenceAgent["fence"]> {
-    const answer = deferred<FenceAnswer>();
+    const answer = Promise.withResolvers<FenceAnswer>();
     this.asked.push(target);
     this.#answers.push((said) => answer.resolve(said));
     const cancel = (): void => {

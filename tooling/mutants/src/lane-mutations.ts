@@ -113,7 +113,7 @@ export const LANE_MUTATIONS: readonly Mutation[] = [
     edits: [
       {
         file: LANES,
-        text: "this.#byTicket.get(toHex(first))",
+        text: "this.#byTicket.get(first.toHex())",
         replacement: "[...this.#byTicket.values()][0]",
       },
     ],

@@ -1,3 +1,4 @@
+import { defer } from "@holdfast/environment/internal";
 import { InterruptedError } from "./exit-codes.ts";
 
 /** Signals that request a clean shutdown. */
@@ -27,12 +28,8 @@ export function onEnding(end: (signal: NodeJS.Signals) => void): () => void {
 /** Runs `use` with a signal that aborts {@link onEnding}, with an {@link InterruptedError} as its reason. */
 export async function withEnding<T>(use: (ending: AbortSignal) => Promise<T>): Promise<T> {
   const ending = new AbortController();
-  const stopListening = onEnding((signal) => ending.abort(new InterruptedError(signal)));
-  try {
-    return await use(ending.signal);
-  } finally {
-    stopListening();
-  }
+  using _ = defer(onEnding((signal) => ending.abort(new InterruptedError(signal))));
+  return await use(ending.signal);
 }
 
 /** Like {@link withEnding}, but any failure after the signal is reported as the interruption. */

@@ -1,7 +1,7 @@
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { writeFile } from "node:fs/promises";
-import { deferred, SILENT_LOGGER } from "@holdfast/environment";
+import { SILENT_LOGGER } from "@holdfast/environment";
 import { needPrograms, useWorkplace } from "@holdfast/workplace";
 import { expect, onTestFinished, test } from "vitest";
 import { supervise } from "../../src/cli/systemd/supervision.ts";
@@ -66,9 +66,9 @@ test("a member that lacks systemd-notify says so, and goes on", async () => {
 
 test("the watchdog hears nothing of a member whose requests hang, but of one that waits for a server", async () => {
   const report = { isConnected: true, isServing: false };
-  const [sent, warned] = [[] as string[], deferred<void>()];
+  const [sent, warned] = [[] as string[], Promise.withResolvers<void>()];
   const supervision = supervise({
-    membership: { volume: { rid: 1n, report: () => report, status: () => deferred().promise } },
+    membership: { volume: { rid: 1n, report: () => report, status: () => Promise.withResolvers().promise } },
     notifier: { send: (state, status) => sent.push(`${state} ${status}`), close: () => {} },
     environment: { WATCHDOG_USEC: "20000" },
     log: { ...SILENT_LOGGER, warn: () => warned.resolve() },

@@ -1,6 +1,6 @@
 /* A client that begins a new session while its former member still keeps the old one. */
 import { readFile } from "node:fs/promises";
-import { deferred, SILENT_LOGGER } from "@holdfast/environment";
+import { SILENT_LOGGER } from "@holdfast/environment";
 import { nodeClock } from "@holdfast/platform-node";
 import { claimOwner, SessionOwners } from "@holdfast/remote/internal";
 import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
@@ -27,7 +27,7 @@ async function twoMembers(options: Partial<ConnectOptions> = {}) {
   const member = await openPatientVolume(url, { listen: false, pollMaxUs: 0 });
   onTestFinished(() => member.close());
   const wire = await wireTo(await serve(volume));
-  const renewed = deferred<void>();
+  const renewed = Promise.withResolvers<void>();
   const client = await clientOf([wire, await serve(member)], {
     ...options,
     onNewSession: () => renewed.resolve(),

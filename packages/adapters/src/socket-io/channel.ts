@@ -5,7 +5,7 @@
  * those of one key in their order. The item is ephemeral, so it also signals that the server is alive, and an idle server writes nothing.
  */
 import { randomUUID } from "node:crypto";
-import { type Deferred, deferred, hasCode, isError } from "@holdfast/environment/internal";
+import { hasCode, isError } from "@holdfast/environment/internal";
 import { nextTurn } from "@holdfast/environment/real-time";
 import type { Durability, WatchEvent } from "@holdfast/item-store";
 import { backgroundClock } from "@holdfast/platform-node/internal";
@@ -54,7 +54,7 @@ export class Channel {
   readonly #outbox: Outbox;
   readonly #receivers: Map<string, Receiver> = new Map();
   readonly #requests: Requests = new Requests();
-  readonly #started: Deferred<void> = deferred();
+  readonly #started: PromiseWithResolvers<void> = Promise.withResolvers();
   /** The keys of the other servers. Undefined until the dataset was read. */
   #peers: Set<string> | undefined;
   #closing: Promise<void> | undefined;

@@ -5,7 +5,7 @@
  * request comes back through the watch are those that get it too. The request waits until each has answered or lost its item.
  */
 import { randomUUID } from "node:crypto";
-import { type Cancel, type Deferred, deferred } from "@holdfast/environment/internal";
+import type { Cancel } from "@holdfast/environment/internal";
 import { nodeClock } from "@holdfast/platform-node";
 import { type ClusterResponse, MessageType } from "socket.io-adapter";
 import type { Answer } from "./envelope.ts";
@@ -15,7 +15,7 @@ export type Collector = (response: ClusterResponse) => boolean;
 
 interface Waiting {
   readonly collect: Collector;
-  readonly done: Deferred<void>;
+  readonly done: PromiseWithResolvers<void>;
   /** The servers that still have to answer. Undefined until the request has come back through the watch. */
   missing?: Set<string>;
   answeredCount: number;
@@ -32,7 +32,7 @@ export class Requests {
 
   /** `done` resolves when no answer is missing. */
   begin(collect: Collector): { readonly id: string; readonly done: Promise<void> } {
-    const [id, done] = [randomUUID(), deferred<void>()];
+    const [id, done] = [randomUUID(), Promise.withResolvers<void>()];
     this.#waiting.set(id, { collect, done, answeredCount: 0 });
     return { id, done: done.promise };
   }
@@ -87,7 +87,7 @@ export class Requests {
     if (missing?.delete(key) === true && missing.size === 0) this.#take(id)?.resolve();
   }
 
-  #take(id: string): Deferred<void> | undefined {
+  #take(id: string): PromiseWithResolvers<void> | undefined {
     const request = this.#waiting.get(id);
     this.#waiting.delete(id);
     request?.cancelTimer?.();

@@ -7,6 +7,7 @@ import { type FileHandle, open, readdir, stat } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import {
   copyBytes,
+  defer,
   hasCode,
   MIB,
   OWNER_MODE,
@@ -69,6 +70,7 @@ export async function writeThroughPart(
   const write = (): Promise<void> => (writing = append());
   const close = async (): Promise<void> => await file?.close();
   ownParts.add(part);
+  using _ = defer(() => ownParts.delete(part));
   try {
     for await (const chunk of bytes) {
       batch.push(copyBytes(chunk));
@@ -89,8 +91,6 @@ export async function writeThroughPart(
     // The first error is the cause. A part that stays is removed as abandoned.
     await Promise.allSettled([unlessAborted(removal, signalWithin(REMOVAL_MS), () => error)]);
     throw error;
-  } finally {
-    ownParts.delete(part);
   }
 }
 

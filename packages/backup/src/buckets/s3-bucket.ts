@@ -153,8 +153,7 @@ export class S3Bucket implements Bucket {
       name: "",
       lead: `cannot ${verb} the backup ${address}`,
     });
-    const patience = this.#patience.get(signal) ?? new Patience();
-    this.#patience.set(signal, patience);
+    const patience = this.#patience.getOrInsertComputed(signal, () => new Patience());
     return { patience, client: this.#client, right: RIGHTS[verb], signal, silenceMs, failures };
   }
 }

@@ -2,7 +2,7 @@
  * Runs transfers side by side, because small ones spend their time in round trips. Their number grows only while they end quickly: on a slow
  * link, each of many would make so little progress that it passed for stalled.
  */
-import { MIB } from "@holdfast/environment/internal";
+import { deferAsync, MIB } from "@holdfast/environment/internal";
 import { monotonicMs } from "@holdfast/environment/real-time";
 
 /** The work on each item. */
@@ -49,17 +49,14 @@ export async function* sideBySide<Item, Result>(
       yield await first.result;
     }
   }
-  try {
-    for await (const item of items) {
-      const sizeBytes = sizeOf(item);
-      yield* takeUntil(() => hasRoomFor(sizeBytes));
-      const result = sizeBytes > 0 ? timed(item) : run(item);
-      // A failure is thrown in its turn.
-      void Promise.allSettled([result]);
-      begun.push({ sizeBytes, result });
-    }
-    yield* takeUntil(() => begun.length === 0);
-  } finally {
-    await Promise.allSettled(begun.map(({ result }) => result));
+  await using _ = deferAsync(() => Promise.allSettled(begun.map(({ result }) => result)));
+  for await (const item of items) {
+    const sizeBytes = sizeOf(item);
+    yield* takeUntil(() => hasRoomFor(sizeBytes));
+    const result = sizeBytes > 0 ? timed(item) : run(item);
+    // A failure is thrown in its turn.
+    void Promise.allSettled([result]);
+    begun.push({ sizeBytes, result });
   }
+  yield* takeUntil(() => begun.length === 0);
 }

@@ -7,6 +7,7 @@ import { constants, createGunzip, createGzip } from "node:zlib";
 import {
   codeOf,
   copyBytes,
+  defer,
   isRangeError,
   KIB,
   type Logger,
@@ -98,6 +99,7 @@ export async function* readEntries(
     through(compressedBytes(access, file, firstRange), createGunzip({ chunkSize: FRAME_BYTES })),
     undefined,
   );
+  using _ = defer(() => frames.close());
   try {
     if (ItemsBegin.decode(await frames.expect(FrameType.itemsBegin)).toGuid !== guidOf(file.key))
       throw new RangeError("it was written under another name");
@@ -120,8 +122,6 @@ export async function* readEntries(
     throw isDamage === true
       ? new DamagedFileError(file.key, `is damaged (${messageOf(cause)})`, { cause })
       : cause;
-  } finally {
-    frames.close();
   }
 }
 

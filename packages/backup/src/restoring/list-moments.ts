@@ -74,8 +74,7 @@ function linesOf(history: History, first: Look, final: Look): ReadonlyMap<string
   const lines = new Map<string, MomentRange[]>([[history.id, []]]);
   for (const moment of final.moments) {
     const id = final.isOnBranch(moment) ? branchId(history, moment) : history.id;
-    const ranges = lines.get(id) ?? [];
-    lines.set(id, ranges);
+    const ranges = lines.getOrInsert(id, []);
     const [isRestorable, last] = [final.gives(moment), ranges.at(-1)];
     const isBeingPruned = !isRestorable && first.gives(moment);
     if (isBeingPruned) continue;

@@ -4,7 +4,7 @@
 import { connect as connectSocket, type Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import { connect as connectTls, type ConnectionOptions } from "node:tls";
-import { type Cancel, type Deferred, deferred } from "@holdfast/environment";
+import type { Cancel } from "@holdfast/environment";
 import { onAbort } from "@holdfast/environment/stable";
 import { clearTimeout, setTimeout } from "@holdfast/environment/real-time";
 import { NbdConnection } from "./connection.ts";
@@ -45,7 +45,7 @@ export async function dial(settings: DialSettings): Promise<NbdConnection> {
 class Dial {
   readonly #settings: DialSettings;
   readonly #negotiation: Negotiation;
-  readonly #result: Deferred<NbdConnection> = deferred();
+  readonly #result: PromiseWithResolvers<NbdConnection> = Promise.withResolvers();
   readonly #unwatch: Cancel;
   readonly #failed = (error: unknown): void => this.#fail(error);
   readonly #ended = (): void =>

@@ -31,9 +31,7 @@ export class GuardedPieces {
 
   /** The number of pieces that are held. */
   get length(): number {
-    let length = 0;
-    for (const pieces of this.#held.values()) length += pieces.length;
-    return length;
+    return this.#held.values().reduce((length, pieces) => length + pieces.length, 0);
   }
 
   /** Writers may have been cut off until now. */

@@ -3,7 +3,6 @@
  */
 import { createServer } from "node:net";
 import { pattern, sameBytes } from "@holdfast/conformance";
-import { type Deferred, deferred } from "@holdfast/environment";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { openNbdDevice } from "../../src/index.ts";
 import { IN_FLIGHT_COUNT_MAX } from "../../src/nbd/connection.ts";
@@ -369,10 +368,13 @@ test("a trim of a range that is no range is refused", async () => {
 });
 
 /** A guard whose calls the test ends. */
-function manualGuard(): { readonly calls: Deferred<void>[]; readonly guard: () => Promise<void> } {
-  const calls: Deferred<void>[] = [];
+function manualGuard(): {
+  readonly calls: PromiseWithResolvers<void>[];
+  readonly guard: () => Promise<void>;
+} {
+  const calls: PromiseWithResolvers<void>[] = [];
   const guard = (): Promise<void> => {
-    const call = deferred<void>();
+    const call = Promise.withResolvers<void>();
     calls.push(call);
     return call.promise;
   };

@@ -37,7 +37,7 @@ export class DatasetNames {
     names.#isWhole = !hasItemCatalog && !isError(error);
     for (const item of copy.items("datasets", datasetItem))
       if (item.type === "base" && item.kind === "snapshot")
-        names.#snapshots.set(item.dataset, [...(names.#snapshots.get(item.dataset) ?? []), item]);
+        names.#snapshots.getOrInsert(item.dataset, []).push(item);
     return names;
   }
 

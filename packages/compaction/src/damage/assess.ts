@@ -193,9 +193,7 @@ class OtherVersions {
     if (!this.#salvage.mayHaveLost(key) || this.byKey.size > LOST_KEYS_MAX) return undefined;
     if (compareBytes(key, start) < 0 || compareBytes(key, end) > 0) return undefined;
     const name = nameOf(key);
-    const versions = this.byKey.get(name) ?? noVersions(Uint8Array.from(key));
-    this.byKey.set(name, versions);
-    return versions;
+    return this.byKey.getOrInsertComputed(name, () => noVersions(Uint8Array.from(key)));
   }
 }
 
@@ -222,7 +220,7 @@ function assessmentOf(
     salvage.gaps.map((gap) => [gap, { isLive: !isAside, since: leastCutIn(salvage, gap), cut: lastCut }]),
   );
   const lost = salvage.identify(Array.from(byKey.values(), ({ key }) => key));
-  for (const key of lost.known) if (!byKey.has(nameOf(key))) byKey.set(nameOf(key), noVersions(key));
+  for (const key of lost.known) byKey.getOrInsertComputed(nameOf(key), () => noVersions(key));
   const keys: LostKey[] = [];
   for (const [name, versions] of byKey) {
     // A small heap has no room for both lists.

@@ -77,8 +77,7 @@ export class Groups {
     let { blocks } = this;
     const edit = (ref: SegmentRef, how: typeof withSegment): void => {
       const [dataset, cut] = [datasetOf(ref.first), groupCutOf(ref)];
-      const groups = touched.get(dataset) ?? new Map(this.byDataset.get(dataset));
-      touched.set(dataset, groups);
+      const groups = touched.getOrInsertComputed(dataset, () => new Map(this.byDataset.get(dataset)));
       const layers = how(groups.get(cut)?.layers ?? [], ref);
       if (layers.length > 0) groups.set(cut, { dataset, cut, layers });
       else groups.delete(cut);

@@ -40,8 +40,7 @@ export class Piles {
 
   /** Copies a row into the pile of a snapshot. */
   add(snapshot: number, position: ItemPosition): void {
-    const pile = this.#piles.get(snapshot) ?? { rows: new RowBuffer(), weight: 0 };
-    if (pile.weight === 0) this.#piles.set(snapshot, pile);
+    const pile = this.#piles.getOrInsertComputed(snapshot, () => ({ rows: new RowBuffer(), weight: 0 }));
     const weight = Math.max(pile.weight, 1 + Math.round((2 * (position.tailLength ?? 0)) / PILE_REF_BYTES));
     this.#begunCount += weight - pile.weight;
     pile.weight = weight;

@@ -124,16 +124,12 @@ function inOrder(reads: Reads, line: CallLine): Reads {
     page: (range) => line.read({ prefix: range.prefix }, async () => await reads.page(range), range),
     count: (range) => line.read({ prefix: range.prefix }, () => reads.count(range), range),
     async *scan(range) {
-      const scan = reads.scan(range);
-      try {
-        // The member takes the scan's snapshot when it reads the first page, so only that read must be ordered.
-        const first = await line.read({ prefix: range.prefix }, () => scan.next(), range);
-        if (first.done === true) return;
-        yield first.value;
-        yield* scan;
-      } finally {
-        await scan.return();
-      }
+      await using scan = reads.scan(range);
+      // The member takes the scan's snapshot when it reads the first page, so only that read must be ordered.
+      const first = await line.read({ prefix: range.prefix }, () => scan.next(), range);
+      if (first.done === true) return;
+      yield first.value;
+      yield* scan;
     },
   };
 }

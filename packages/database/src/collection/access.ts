@@ -145,8 +145,7 @@ export function joinedAccess(
   items: ItemWrites,
   later: LaterWork,
 ): WriteAccess {
-  const mutex = mutexesOfRuns.get(later) ?? new Mutex();
-  mutexesOfRuns.set(later, mutex);
+  const mutex = mutexesOfRuns.getOrInsertComputed(later, () => new Mutex());
   const checked = innerCalls(checks);
   const serialized = <R>(body: (transaction: typeof items) => MaybePromise<R>): Promise<R> =>
     mutex.run(async () => await body(items));

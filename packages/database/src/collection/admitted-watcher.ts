@@ -1,4 +1,5 @@
 /* A watcher that delivers changes only while its handle may read them. After a refusal, its position is before the first change that it has held back. */
+import { defer } from "@holdfast/environment/internal";
 import type { Watcher, WatchEvent } from "@holdfast/item-store/internal";
 
 type Event = WatchEvent<string>;
@@ -59,11 +60,10 @@ export class AdmittedWatcher implements Watcher<Event> {
   async #isAdmitted(events: readonly Event[], before: string | undefined): Promise<boolean> {
     let isAdmitted = false;
     this.#heldAt = before ?? (await this.ready);
-    try {
-      return (isAdmitted = await this.#admit(events));
-    } finally {
+    using _ = defer(() => {
       if (isAdmitted) this.#heldAt = undefined;
       else this.#inner.close();
-    }
+    });
+    return (isAdmitted = await this.#admit(events));
   }
 }

@@ -1,20 +1,16 @@
 /*
  * Makes relaxed writes durable on demand. All processes write through one page cache, so one flush of the file covers them all.
  */
-import { cancellable, checkLive, hasCode } from "@holdfast/environment/internal";
+import { cancellable, checkLive, defer, hasCode } from "@holdfast/environment/internal";
 import type { VolumePort } from "@holdfast/volume-node/internal";
 import type { Lasting, BoundHandle } from "@holdfast/volume-node/light";
 
 /** Flushes the volume. If the membership ends meanwhile, the flush is retried after rejoining. */
 export async function flush(volume: Lasting<VolumePort>, signal: AbortSignal | undefined): Promise<void> {
   checkLive(signal, "the flush");
-  const release = volume.hold();
-  try {
-    for (let isFlushed = false; !isFlushed;)
-      isFlushed = await flushIfMember(await volume.current(signal), signal);
-  } finally {
-    release();
-  }
+  using _ = defer(volume.hold());
+  for (let isFlushed = false; !isFlushed;)
+    isFlushed = await flushIfMember(await volume.current(signal), signal);
 }
 
 /**

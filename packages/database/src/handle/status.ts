@@ -1,5 +1,5 @@
 /* The status of a database. It always answers: if the server or the disk does not, that is the status. */
-import { deferred, withAnySignal } from "@holdfast/environment/internal";
+import { withAnySignal } from "@holdfast/environment/internal";
 import type { DatabaseStatus } from "@holdfast/volume-node";
 import type { VolumePort } from "@holdfast/volume-node/internal";
 import { healthOf, readContents, sourceOfMember, unknownHealth } from "@holdfast/volume-node/light";
@@ -13,7 +13,7 @@ export async function statusOf(
   given: AbortSignal | undefined,
 ): Promise<DatabaseStatus> {
   const { lasting, found } = shared;
-  const [heldUp, over] = [deferred<DatabaseStatus>(), new AbortController()];
+  const [heldUp, over] = [Promise.withResolvers<DatabaseStatus>(), new AbortController()];
   const cancel = lasting.waits?.whenHeldUp(WAIT_MS, (problem) =>
     heldUp.resolve(unknownHealth(found.url, problem)),
   );

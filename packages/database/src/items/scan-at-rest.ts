@@ -24,12 +24,9 @@ export async function* pagesOfReader(
     return { pages, first: await pages.next() };
   }, signal);
   if (begun === undefined) return yield* asMember();
-  try {
-    if (begun.first.done !== true) yield begun.first.value;
-    yield* begun.pages;
-  } finally {
-    await begun.pages.return();
-  }
+  await using _ = begun.pages;
+  if (begun.first.done !== true) yield begun.first.value;
+  yield* begun.pages;
 }
 
 /**

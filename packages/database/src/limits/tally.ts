@@ -45,8 +45,7 @@ export class Tally {
 
   /** Returns a function that records the keys which a call writes under this limit. */
   noter(limit: Limit): (written: MaybePromise<readonly string[]>) => void {
-    const keys = this.#written.get(limit) ?? new Set();
-    this.#written.set(limit, keys);
+    const keys = this.#written.getOrInsertComputed(limit, () => new Set());
     return (written) => {
       const noted = andThen(written, (some) => some.forEach((key) => keys.add(key)));
       // A rejection is ignored here, because the transaction's body gets the error from the call itself.

@@ -2,13 +2,7 @@
  * One run of a leader's function. To stop it, its signal aborts first, and the lock is released when the function has ended. So the next
  * leader never overlaps with it. Only a function that waits for `close` itself, or overruns its time, loses the lock earlier.
  */
-import {
-  type Cancel,
-  type Deferred,
-  deferred,
-  onAbort,
-  warnProgrammer,
-} from "@holdfast/environment/internal";
+import { type Cancel, onAbort, warnProgrammer } from "@holdfast/environment/internal";
 import { LockReleasedError } from "@holdfast/lock-protocol";
 import { backgroundClock } from "@holdfast/platform-node/internal";
 import { isCalledFrom } from "../calls/caller.ts";
@@ -27,7 +21,7 @@ let lastNumber = 0;
 export class Leadership {
   readonly #lock: DatabaseLock;
   readonly #stopping: AbortController = new AbortController();
-  readonly #over: Deferred<void> = deferred();
+  readonly #over: PromiseWithResolvers<void> = Promise.withResolvers();
   /** The unique name of a wrapper function, by which this leader is recognized in stack traces. */
   readonly #frame: string = `holdfast_leader_${(lastNumber += 1)}_`;
   #cancelTimer: Cancel | undefined;

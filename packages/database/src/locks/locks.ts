@@ -3,6 +3,7 @@ import {
   type Cancel,
   checkFunction,
   checkSignal,
+  defer,
   numberIn,
   onAbort,
   oneOf,
@@ -100,25 +101,24 @@ export class DatabaseLocks {
     const { end, ...options } = this.#campaign(name, given);
     const isEnded = (): boolean => options.signal.aborted || this.#scope.isClosing;
     const release = this.#scope.shared.lasting.hold();
-    try {
-      while (!isEnded()) {
-        const lock = await this.lock(name, options)
-          .catch((error: unknown) => {
-            if (options.timeoutMs !== undefined) throw error;
-            // The wait for the leadership continues after a disk failure, because the program would not begin it again.
-            return this.#scope.wait(options.signal, (signal) =>
-              this.#scope.shared.lasting.outlast(error, signal),
-            );
-          })
-          .catch((error: unknown) => {
-            if (!isEnded()) throw error;
-          });
-        if (lock === undefined || isEnded()) await lock?.release();
-        else if (await this.#leadOnce(new Leadership(lock), lead, options.signal)) return;
-      }
-    } finally {
+    using _ = defer(() => {
       release();
       end();
+    });
+    while (!isEnded()) {
+      const lock = await this.lock(name, options)
+        .catch((error: unknown) => {
+          if (options.timeoutMs !== undefined) throw error;
+          // The wait for the leadership continues after a disk failure, because the program would not begin it again.
+          return this.#scope.wait(options.signal, (signal) =>
+            this.#scope.shared.lasting.outlast(error, signal),
+          );
+        })
+        .catch((error: unknown) => {
+          if (!isEnded()) throw error;
+        });
+      if (lock === undefined || isEnded()) await lock?.release();
+      else if (await this.#leadOnce(new Leadership(lock), lead, options.signal)) return;
     }
   }
 
@@ -146,13 +146,12 @@ export class DatabaseLocks {
     );
     const unwatch = onAbort(signal, () => void leadership.stop());
     this.#leaderships.add(leadership);
-    try {
-      return await leadership.run(lead);
-    } finally {
+    using _ = defer(() => {
       this.#leaderships.delete(leadership);
       unwatch();
       forget();
-    }
+    });
+    return await leadership.run(lead);
   }
 
   #take<R>(

@@ -82,10 +82,9 @@ export class ObjectStream {
   async #read(): Promise<boolean> {
     if (!(await this.#reader.hasMore())) return false;
     const [number, start] = [Math.floor(this.#readBytes / PAGE_BYTES), this.#readBytes % PAGE_BYTES];
-    const page = this.#pages.get(number) ?? new Uint8Array(PAGE_BYTES);
+    const page = this.#pages.getOrInsertComputed(number, () => new Uint8Array(PAGE_BYTES));
     const bytes = this.#reader.take(PAGE_BYTES - start);
     page.set(bytes, start);
-    this.#pages.set(number, page);
     this.#readBytes += bytes.length;
     this.#reading = undefined;
     return true;

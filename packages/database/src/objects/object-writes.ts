@@ -4,7 +4,7 @@
  * An object changes by one commit. The next membership learns from the receipt whether that commit was made. If not, it writes bytes
  * again from their start, and continues a stream after the part that the server has recorded (docs/internals/protocols/recovery.md).
  */
-import { BLOCK_BYTES, cancellable, checkLive, KIB, ownBytes } from "@holdfast/environment/internal";
+import { BLOCK_BYTES, cancellable, checkLive, defer, KIB, ownBytes } from "@holdfast/environment/internal";
 import { UploadTrail } from "@holdfast/member/internal";
 import { unlessCode } from "@holdfast/platform-node/internal";
 import { NoSpaceError } from "@holdfast/volume";
@@ -87,12 +87,11 @@ export class ObjectWrites {
       const write = (): Promise<ObjectInfo> => store[kind](name, trail.attempt(from), { ...options, size });
       return isStream ? write() : this.#shared.withRoom(volume, Math.min(content.length, SMALL_BYTES), write);
     };
-    try {
-      return await this.#repeat(attempt, signal);
-    } finally {
+    using _ = defer(() => {
       trail.end();
       if (isStream) content.close();
-    }
+    });
+    return await this.#repeat(attempt, signal);
   }
 
   #repeat<R>(work: Work<ObjectStore, Promise<R>>, signal: AbortSignal | undefined): Promise<R> {

@@ -129,10 +129,10 @@ async function isNamed(draft: string, file: string): Promise<boolean> {
 
 /** Checks the free disk space in advance, because the error of `makeVolume` would name the draft and advise a smaller size. */
 async function checkRoom(folder: string, sizeBytes: number): Promise<void> {
-  const { mostBytes, hasSize } = await freeSpaceOf(folder);
+  const { freeBytes, hasSize } = await freeSpaceOf(folder);
   // Only a volume of the default size is checked against the free space. A file system that reports no size (0 blocks)
   // is not checked.
-  if (sizeBytes !== FIRST_SIZE_BYTES || !hasSize || mostBytes >= sizeBytes) return;
-  const lack = `a new database needs ${formatSize(sizeBytes)}, and the file system has ${formatSize(mostBytes)} free`;
+  if (sizeBytes !== FIRST_SIZE_BYTES || !hasSize || freeBytes >= sizeBytes) return;
+  const lack = `a new database needs ${formatSize(sizeBytes)}, and the file system has ${formatSize(freeBytes)} free`;
   throw new LocationError(folder, "unusable", new Error(lack));
 }

@@ -1,5 +1,5 @@
 /* Refuses an opening if this process has too few file descriptors for another database. */
-import { cancellable, deferred, hasCode } from "@holdfast/environment/internal";
+import { cancellable, defer, hasCode } from "@holdfast/environment/internal";
 import { lackOfDescriptors } from "@holdfast/volume-node/light";
 import { TooManyDatabasesError } from "./errors.ts";
 import type { Creation } from "./folder.ts";
@@ -24,16 +24,15 @@ export async function openWithRoom<T>(
   let lack = lackNow();
   for (; lack !== undefined && pending.size > 0; lack = lackNow())
     await cancellable(Promise.all(pending), creation.signal, "the wait for other openings");
-  const end = deferred<void>();
+  const end = Promise.withResolvers<void>();
   pending.add(end.promise);
-  try {
-    return await open(
-      await (lack === undefined ? findVolume(location, creation) : findOpen(location, creation, lack)),
-    );
-  } finally {
+  using _ = defer(() => {
     pending.delete(end.promise);
     end.resolve();
-  }
+  });
+  return await open(
+    await (lack === undefined ? findVolume(location, creation) : findOpen(location, creation, lack)),
+  );
 }
 
 function lackNow(): string | undefined {

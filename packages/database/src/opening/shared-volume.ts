@@ -2,7 +2,7 @@
 import { EventEmitter } from "node:events";
 import { isDeepStrictEqual } from "node:util";
 import type { ContinuousBackup, Outdated } from "@holdfast/backup";
-import { hasCode, Mutex, Semaphore, SILENT_LOGGER } from "@holdfast/environment/internal";
+import { defer, hasCode, Mutex, Semaphore, SILENT_LOGGER } from "@holdfast/environment/internal";
 import { queueMicrotask } from "@holdfast/environment/real-time";
 import type { CallMeter } from "@holdfast/item-store/internal";
 import { type CloseOptions, Receipts } from "@holdfast/member";
@@ -272,18 +272,17 @@ export class SharedVolume implements Instruments {
           `this process already backs the database up to ${address}: a database has one address`,
         );
       if (this.#backup !== undefined) return undefined;
-      try {
-        const outdated = await this.lasting.repeat(
-          (volume) => wanted.begin(volume, signal, this.found.isNew),
-          signal,
-        );
-        if (outdated !== undefined) return outdated;
-        this.#backup = wanted;
-        await this.lasting.repeat((volume) => wanted.start(volume), signal);
-        return undefined;
-      } finally {
+      using _ = defer(() => {
         if (this.#backup === undefined) wanted.stop();
-      }
+      });
+      const outdated = await this.lasting.repeat(
+        (volume) => wanted.begin(volume, signal, this.found.isNew),
+        signal,
+      );
+      if (outdated !== undefined) return outdated;
+      this.#backup = wanted;
+      await this.lasting.repeat((volume) => wanted.start(volume), signal);
+      return undefined;
     });
   }
 

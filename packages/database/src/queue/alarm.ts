@@ -1,5 +1,4 @@
 /* The wake-up signal for the loop of a worker or a follower. */
-import { type Deferred, deferred } from "@holdfast/environment";
 import { nodeClock } from "@holdfast/platform-node";
 
 /** Timers stop while a machine sleeps, but due times pass. So a wait for such a time lasts at most this long. */
@@ -9,7 +8,7 @@ export const DUE_WAIT_MS_MAX: number = 60_000;
 export class Alarm {
   /** True if it has rung since the last reset. */
   hasRung = false;
-  #rung: Deferred<void> = deferred();
+  #rung: PromiseWithResolvers<void> = Promise.withResolvers();
 
   readonly ring = (): void => {
     this.hasRung = true;
@@ -31,6 +30,6 @@ export class Alarm {
 
   reset(): void {
     this.hasRung = false;
-    this.#rung = deferred();
+    this.#rung = Promise.withResolvers();
   }
 }

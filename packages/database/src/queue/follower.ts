@@ -1,5 +1,5 @@
 /* Follows one job from its current status to its end, for a stream of its events or a wait for its result. */
-import { checkLive } from "@holdfast/environment/internal";
+import { checkLive, defer } from "@holdfast/environment/internal";
 import { decodedEvent, type JobEvent, parsed, type StoredEvent } from "@holdfast/job-queue/internal";
 import { ClosedError } from "@holdfast/volume";
 import type { Scope } from "../handle/scope.ts";
@@ -98,29 +98,26 @@ export class Follower implements Subscriber {
   }
 
   async *#untilEnd(): AsyncGenerator<StoredEvent, void, void> {
-    try {
-      let { serial, isKnown, hasSuccessor, event } = await this.begun;
-      if (!isKnown && !this.inbox.isClosed) yield this.#missed();
-      while (isKnown) {
-        event ??= await this.#next(serial);
-        const sight: Sight | undefined = event?.type === "missed" ? await this.#sight() : undefined;
-        if (event === undefined || this.inbox.isClosed) return;
-        if (sight !== undefined && isUnchanged(sight, serial)) {
-          event = undefined;
-          continue;
-        }
-        yield event;
-        if (event.type === "removed") return;
-        if (event.type === "completed" || event.type === "failed") {
-          // If the job had a successor (`runAgain`) when the wait began, the caller wants the successor's outcome.
-          if (hasSuccessor !== true || event.runsAgain !== true) return;
-          hasSuccessor = undefined;
-        }
-        if (sight === undefined) event = undefined;
-        else ({ serial, isKnown, hasSuccessor, event } = sight);
+    using _ = defer(() => this.inbox.close());
+    let { serial, isKnown, hasSuccessor, event } = await this.begun;
+    if (!isKnown && !this.inbox.isClosed) yield this.#missed();
+    while (isKnown) {
+      event ??= await this.#next(serial);
+      const sight: Sight | undefined = event?.type === "missed" ? await this.#sight() : undefined;
+      if (event === undefined || this.inbox.isClosed) return;
+      if (sight !== undefined && isUnchanged(sight, serial)) {
+        event = undefined;
+        continue;
       }
-    } finally {
-      this.inbox.close();
+      yield event;
+      if (event.type === "removed") return;
+      if (event.type === "completed" || event.type === "failed") {
+        // If the job had a successor (`runAgain`) when the wait began, the caller wants the successor's outcome.
+        if (hasSuccessor !== true || event.runsAgain !== true) return;
+        hasSuccessor = undefined;
+      }
+      if (sight === undefined) event = undefined;
+      else ({ serial, isKnown, hasSuccessor, event } = sight);
     }
   }
 

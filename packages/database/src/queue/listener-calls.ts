@@ -2,6 +2,7 @@
  * Tracks the pending calls of workers' listeners. `close` waits for them, except for listeners that have called `close`
  * themselves.
  */
+import { defer } from "@holdfast/environment/internal";
 import { outsideBodies } from "@holdfast/volume-node/light";
 import { isCalledFrom } from "../calls/caller.ts";
 import { Alarm } from "./alarm.ts";
@@ -32,12 +33,11 @@ export class ListenerCalls {
    */
   async awaitHoldfastListener(result: unknown): Promise<void> {
     this.#pendingCount += 1;
-    try {
-      await result;
-    } finally {
+    using _ = defer(() => {
       this.#pendingCount -= 1;
       this.#alarm.ring();
-    }
+    });
+    await result;
   }
 
   /**

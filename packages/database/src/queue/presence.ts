@@ -42,8 +42,7 @@ export class Presence {
 
   /** Counts one more worker, which must {@link Presence.leave}. */
   static join(shared: SharedVolume): Presence {
-    const presence = presences.get(shared) ?? new Presence(shared);
-    presences.set(shared, presence);
+    const presence = presences.getOrInsertComputed(shared, () => new Presence(shared));
     presence.#workersCount += 1;
     return presence;
   }

@@ -4,7 +4,6 @@
  * A handler may block its thread right after a report, so it waits for a write that is due. Other reports are merged, and wait for no
  * write: a loop that reports each of its items must not run at the pace of commits.
  */
-import { type Deferred, deferred } from "@holdfast/environment";
 import type { Progress } from "@holdfast/job-queue/internal";
 import { nodeClock } from "@holdfast/platform-node";
 
@@ -27,8 +26,10 @@ export class ProgressReports {
   readonly #onDue: () => void;
   #pauseEndMs = -Infinity;
   /** Present while handlers wait for the next write. It resolves when that write is done. */
-  #awaited: Deferred<void> | undefined;
-  #writing: { readonly sinceMs: number; readonly awaited: Deferred<void> | undefined } | undefined;
+  #awaited: PromiseWithResolvers<void> | undefined;
+  #writing:
+    | { readonly sinceMs: number; readonly awaited: PromiseWithResolvers<void> | undefined }
+    | undefined;
 
   /** @param onDue - Called when {@link ProgressReports.dueAtMs} has moved earlier. */
   constructor(onDue: () => void) {
@@ -77,8 +78,8 @@ export class ProgressReports {
   }
 }
 
-function limitedWait(): Deferred<void> {
-  const wait = deferred<void>();
+function limitedWait(): PromiseWithResolvers<void> {
+  const wait = Promise.withResolvers<void>();
   void wait.promise.then(nodeClock.at(nodeClock.now() + WAIT_MS_MAX, () => wait.resolve()));
   return wait;
 }

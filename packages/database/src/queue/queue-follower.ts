@@ -1,5 +1,5 @@
 /* Follows all jobs of a queue. It never leaves out an event: serial numbers show whether an expired watch has lost one. */
-import { cancellable, MIB } from "@holdfast/environment/internal";
+import { cancellable, defer, MIB } from "@holdfast/environment/internal";
 import { WatchExpiredError } from "@holdfast/item-store";
 import { decodedEvent, type JobEvent, type StoredEvent } from "@holdfast/job-queue/internal";
 import { nodeClock } from "@holdfast/platform-node";
@@ -75,6 +75,7 @@ export class QueueFollower implements Subscriber {
 
   async *events<Result>(): AsyncGenerator<JobEvent<Result>, void, void> {
     const { inbox } = this;
+    using _ = defer(() => inbox.close());
     try {
       let formerSerial = await this.begun;
       let [lastSerial, yieldedAtMs] = [formerSerial, nodeClock.now()];
@@ -95,8 +96,6 @@ export class QueueFollower implements Subscriber {
     } catch (error) {
       // A stream that was closed ends without an error, even if it had not begun.
       if (!inbox.isClosed) throw error;
-    } finally {
-      inbox.close();
     }
   }
 

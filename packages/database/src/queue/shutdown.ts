@@ -5,7 +5,7 @@
  * A handler may wait for a job that no worker will take any more. So after a grace period, only the waits for the handle's own running
  * jobs go on. A job whose handler fails then returns to its queue.
  */
-import { type Cancel, deferred, onAbort } from "@holdfast/environment/internal";
+import { type Cancel, onAbort } from "@holdfast/environment/internal";
 import { nodeClock } from "@holdfast/platform-node";
 import { ClosedError } from "@holdfast/volume";
 import type { JobName } from "./job-errors.ts";
@@ -121,7 +121,7 @@ function settleWithin(
   limitMs: number,
   signal?: AbortSignal,
 ): Promise<boolean> {
-  const done = deferred<boolean>();
+  const done = Promise.withResolvers<boolean>();
   const giveUp = (): void => done.resolve(false);
   void Promise.allSettled(works).then(() => done.resolve(true));
   return done.promise

@@ -1,5 +1,5 @@
 /* The part of a worker that adds the jobs of schedules. It does so even while the worker has no free slot to run them. */
-import { onAbort } from "@holdfast/environment/internal";
+import { defer, onAbort } from "@holdfast/environment/internal";
 import type { Ask } from "@holdfast/job-queue/internal";
 import { nodeClock } from "@holdfast/platform-node";
 import { Alarm, DUE_WAIT_MS_MAX } from "./alarm.ts";
@@ -34,19 +34,16 @@ export class Ticker {
     if (signal.aborted || nodeClock.now() < this.#dueAtMs) return;
     this.#dueAtMs = Infinity;
     let tickInMs: number | undefined = 0;
-    try {
-      const { due, nowMs, ...rest } = (await this.#ask("due", null, { signal })).reply;
-      // A schedule that fails must not hold up the others.
-      const outcomes = await Promise.allSettled(
-        due.map(
-          async (schedule) =>
-            await this.#ask("tick", { ...ticksOf(schedule, nowMs), sinceMs: nowMs }, { signal }),
-        ),
-      );
-      for (const outcome of outcomes) if (outcome.status === "rejected") throw outcome.reason;
-      ({ tickInMs } = rest);
-    } finally {
-      this.see(tickInMs);
-    }
+    using _ = defer(() => this.see(tickInMs));
+    const { due, nowMs, ...rest } = (await this.#ask("due", null, { signal })).reply;
+    // A schedule that fails must not hold up the others.
+    const outcomes = await Promise.allSettled(
+      due.map(
+        async (schedule) =>
+          await this.#ask("tick", { ...ticksOf(schedule, nowMs), sinceMs: nowMs }, { signal }),
+      ),
+    );
+    for (const outcome of outcomes) if (outcome.status === "rejected") throw outcome.reason;
+    ({ tickInMs } = rest);
   }
 }

@@ -25,9 +25,10 @@ export function changeWithin(
   }: { readonly transaction: Transaction<string>; readonly later: LaterWork; readonly queue: DatasetParts },
   change: Change,
 ): Promise<boolean> {
-  const parts = partsOfRuns.get(later) ?? new Map<bigint, Part>();
-  const { items, changes } = parts.get(queue.identity.id) ?? partOf(transaction, queue.scope.shared.wallMs());
-  partsOfRuns.set(later, parts.set(queue.identity.id, { items, changes }));
+  const parts = partsOfRuns.getOrInsertComputed(later, () => new Map());
+  const { items, changes } = parts.getOrInsertComputed(queue.identity.id, () =>
+    partOf(transaction, queue.scope.shared.wallMs()),
+  );
   // Records of jobs are written only after the body, too late to stop one that adds far too many.
   const sizeBytes = "add" in change ? RECORD_BYTES_MIN + leastWriteBytes({ value: change.add.text }) : 0;
   later.checkOpen();

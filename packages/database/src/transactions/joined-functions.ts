@@ -6,7 +6,7 @@
  * A running function may join another by the outer handle, and must not wait for itself then. The stack trace shows that, unless a
  * callback or a shared promise lies between. So the wait has a time limit too.
  */
-import { deferred, type Deferred } from "@holdfast/environment/internal";
+import { defer } from "@holdfast/environment/internal";
 import { clearTimeout, setTimeout } from "@holdfast/environment/real-time";
 import { isCalledFrom } from "../calls/caller.ts";
 
@@ -24,7 +24,7 @@ const STUCK =
 export class JoinedFunctions {
   readonly #turnMsMax: number;
   readonly #depth: number;
-  readonly #waiting: Deferred<void>[] = [];
+  readonly #waiting: PromiseWithResolvers<void>[] = [];
   #isBusy = false;
   /** The queue for nested functions, which the running function joins to the transaction. */
   #inner: JoinedFunctions | undefined;
@@ -43,12 +43,9 @@ export class JoinedFunctions {
     if (this.#inner !== undefined && isCalledFrom(frame)) return this.#inner.run(work);
     const turn = async (): Promise<R> => {
       await this.#take();
-      try {
-        this.#inner = new JoinedFunctions({ turnMsMax: this.#turnMsMax, depth: this.#depth + 1 });
-        return await work(this.#inner);
-      } finally {
-        this.#startNext();
-      }
+      using _ = defer(() => this.#startNext());
+      this.#inner = new JoinedFunctions({ turnMsMax: this.#turnMsMax, depth: this.#depth + 1 });
+      return await work(this.#inner);
     };
     return Object.defineProperty(turn, "name", { value: frame })();
   }
@@ -58,7 +55,7 @@ export class JoinedFunctions {
       this.#isBusy = true;
       return Promise.resolve();
     }
-    const turn = deferred<void>();
+    const turn = Promise.withResolvers<void>();
     if (this.#waiting.push(turn) === 1) this.#limitTurn();
     return turn.promise;
   }

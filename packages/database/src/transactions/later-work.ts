@@ -1,4 +1,4 @@
-import { Mutex } from "@holdfast/environment";
+import { defer, Mutex } from "@holdfast/environment/internal";
 import { WriteSize } from "@holdfast/item-store/internal";
 
 /** Writes within a transaction that must read first, such as adding a job. As with `put`, the body need not await them. */
@@ -55,17 +55,14 @@ export class LaterWork {
    * callbacks.
    */
   async behind<R>(body: () => R | Promise<R>): Promise<R> {
-    try {
-      const result = await body();
-      this.waiting.check();
-      for (const work of this.#joined) {
-        const [outcome] = await work;
-        if (outcome?.status === "rejected") throw outcome.reason;
-      }
-      for (const end of this.#endings) await end();
-      return result;
-    } finally {
-      this.#isOver = true;
+    using _ = defer(() => (this.#isOver = true));
+    const result = await body();
+    this.waiting.check();
+    for (const work of this.#joined) {
+      const [outcome] = await work;
+      if (outcome?.status === "rejected") throw outcome.reason;
     }
+    for (const end of this.#endings) await end();
+    return result;
   }
 }

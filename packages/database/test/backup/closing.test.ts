@@ -4,13 +4,16 @@ import { promises } from "node:fs";
 import { syncBuiltinESMExports } from "node:module";
 import { setTimeout } from "node:timers/promises";
 import { type Bucket, openBucket } from "@holdfast/backup";
-import { deferred } from "@holdfast/environment";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { backedUp } from "./stage.ts";
 
 /** The disk does not open these files until `resume` is called. */
 function stall(paths: readonly string[]) {
-  const [reached, resumed, { open }] = [deferred<void>(), deferred<void>(), promises];
+  const [reached, resumed, { open }] = [
+    Promise.withResolvers<void>(),
+    Promise.withResolvers<void>(),
+    promises,
+  ];
   const slowOpen = vi.spyOn(promises, "open").mockImplementation(async (path, ...rest) => {
     if (paths.includes(String(path))) {
       reached.resolve();
@@ -48,11 +51,14 @@ test("closing one of several handles does not wait for a merge of the backup, an
 
 /** An order follows a large object, whose upload ends only when `resume` is called. */
 async function behindUpload(...[settings, options]: Parameters<typeof backedUp>) {
-  const [stage, resumed] = [await backedUp({ everyMs: 10, ...settings }, options), deferred<void>()];
+  const [stage, resumed] = [
+    await backedUp({ everyMs: 10, ...settings }, options),
+    Promise.withResolvers<void>(),
+  ];
   const bucket = await openBucket(stage.address);
   const put: Bucket["put"] = bucket.put.bind(bucket);
   const slowPut = vi.spyOn<Bucket, "put">(Object.getPrototypeOf(bucket), "put");
-  const uploading = deferred<void>();
+  const uploading = Promise.withResolvers<void>();
   slowPut.mockImplementation(async (key, ...rest) => {
     const sizeBytes = await put(key, ...rest);
     if (!key.startsWith("objects/")) return sizeBytes;

@@ -1,14 +1,13 @@
 /* Each request for a blob is held until a second one has begun, so these tests hang if objects travel one at a time. */
 import { randomBytes } from "node:crypto";
 import { type Bucket, openBucket, verifyMoments } from "@holdfast/backup/internal";
-import { deferred } from "@holdfast/environment/internal";
 import { expect, onTestFinished, test } from "vitest";
 import { backedUp, contentOf } from "./stage.ts";
 
 /** Holds back the first call for a blob in all buckets of this kind. Returns the keys of such calls. */
 function needPairs(bucket: Bucket, name: "put" | "read"): readonly string[] {
   const kind: Bucket = Object.getPrototypeOf(bucket);
-  const [call, second] = [Reflect.get(kind, name), deferred<void>()];
+  const [call, second] = [Reflect.get(kind, name), Promise.withResolvers<void>()];
   const keys: string[] = [];
   Reflect.set(kind, name, async function held(this: Bucket, key: string, ...rest: unknown[]) {
     if (key.startsWith("objects/")) {

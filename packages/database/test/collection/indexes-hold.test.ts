@@ -1,5 +1,4 @@
 /* An index holds what it says: the types of ranges, paths through arrays, declared indexes, and scans in transactions. */
-import { deferred } from "@holdfast/environment/internal";
 import { expect, test } from "vitest";
 import { all, openHere } from "../stage.ts";
 import { INDEXES, keysOf, manyUsers, migrateUsers, openUsers, type User, usersOf } from "./users.ts";
@@ -189,7 +188,7 @@ test("a handle that has dropped an index itself writes without it", async () => 
 test("a transaction that takes the first record of an index does not depend on the later ones", async () => {
   const { db, users } = await openUsers();
   await users.batch(manyUsers(20));
-  const begun = deferred<void>();
+  const begun = Promise.withResolvers<void>();
   const changed = begun.promise.then(() => users.update("00010", (user) => ({ ...user, email: "new" })));
   let runsCount = 0;
 

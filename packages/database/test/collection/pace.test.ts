@@ -1,5 +1,4 @@
 /* Long work on a collection leaves room for the other writers. */
-import { deferred } from "@holdfast/environment";
 import { ItemStore } from "@holdfast/item-store";
 import { newFolder } from "@holdfast/workplace";
 import { expect, onTestFinished, test, vi } from "vitest";
@@ -11,7 +10,7 @@ const ADA = { email: "ada@x", team: "red", points: 9 };
 
 /** Makes the next wait for merges last until `end` is called. */
 function lagMerges() {
-  const [begun, ended] = [deferred<void>(), deferred<void>()];
+  const [begun, ended] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
   // The declarations leave out internal methods.
   const stores = ItemStore.prototype as unknown as { awaitMerges: (signal?: AbortSignal) => Promise<void> };
   const { awaitMerges } = stores;

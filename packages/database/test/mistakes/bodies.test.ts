@@ -1,5 +1,4 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { deferred } from "@holdfast/environment/internal";
 import { newFolder, Program } from "@holdfast/workplace";
 import { expect, test } from "vitest";
 import { KeyvHoldfast } from "../adapters.ts";
@@ -89,7 +88,7 @@ test("requests, timers, workers, leaders, adapters and other databases are not t
   const [db, other] = [await newDatabase(), await newDatabase()];
   const [mail, cache] = [await db.queue("mail"), new KeyvHoldfast(db)];
   await mail.add(1);
-  const [begun, ended] = [deferred<void>(), deferred<void>()];
+  const [begun, ended] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
   const request = begun.promise.then(() => db.transaction((tx) => tx.put("request", 1)));
 
   const { later } = await db.transaction(async () => {

@@ -2,7 +2,6 @@
 import { createReadStream } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { deferred } from "@holdfast/environment";
 import { newFolder } from "@holdfast/workplace";
 import { onTestFinished } from "vitest";
 import type { Database, Transaction } from "../../src/index.ts";
@@ -63,7 +62,7 @@ export const bodyMayAwaitLaterCall: Play = async (holdfast, patienceMs) => {
 
 export const bodyPassesHeldWrite: Play = async (holdfast, patienceMs) => {
   const db = await openIn(holdfast);
-  const [secondRun, held] = [deferred<void>(), deferred<void>()];
+  const [secondRun, held] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
   const finish = secondRun.promise.then(() => (held.resolve(), slowWrite(db, "log")));
   let runCount = 0;
   const body = async (own: Transaction): Promise<void> => {

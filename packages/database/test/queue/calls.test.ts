@@ -1,6 +1,5 @@
 /* The calls of a queue, in one process. */
 import { once } from "node:events";
-import { deferred } from "@holdfast/environment";
 import { newFolder } from "@holdfast/workplace";
 import { describe, expect, test } from "vitest";
 import type { Job, QueueTransaction } from "../../src/index.ts";
@@ -174,7 +173,7 @@ describe("failing", () => {
 
   test("a worker whose queue is destroyed says so once, and goes on with the next queue of that name", async () => {
     const { db, mail } = await queueIn();
-    const [errors, begun] = [[] as Error[], deferred<void>()];
+    const [errors, begun] = [[] as Error[], Promise.withResolvers<void>()];
     const handler = ({ data, signal }: Job): unknown => {
       begun.resolve();
       return data === "old" && new Promise<void>((resolve) => signal.addEventListener("abort", resolve));
@@ -198,7 +197,7 @@ describe("workers", () => {
   test("a worker runs as many jobs as its concurrency, and closes when they have ended", async () => {
     const { mail } = await queueIn();
     await Promise.all([1, 2, 3, 4, 5].map((data) => mail.add(data)));
-    const gate = deferred<void>();
+    const gate = Promise.withResolvers<void>();
     const jobs: Job[] = [];
     const worker = mail.work((job) => jobs.push(job) && gate.promise, { concurrency: 3 });
     await until(() => jobs.length === 3);
@@ -215,7 +214,7 @@ describe("workers", () => {
   test("closing the database lets a running job go on using it", async () => {
     const folder = await newFolder();
     const { db, mail } = await queueIn(folder);
-    const [started, gate] = [deferred<void>(), deferred<void>()];
+    const [started, gate] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
     mail.work(async () => {
       started.resolve();
       await gate.promise;
@@ -234,7 +233,7 @@ describe("workers", () => {
 
   test("a close that is cancelled gives the jobs back, and their attempts do not count", async () => {
     const { mail } = await queueIn(":memory:", { attempts: 2 });
-    const started = deferred<Job>();
+    const started = Promise.withResolvers<Job>();
     const worker = mail.work((job) => new Promise(() => started.resolve(job)));
     await mail.add(1);
     const { signal } = await started.promise;
@@ -247,7 +246,7 @@ describe("workers", () => {
 
   test("a job with one attempt is not started again after a close that has given it back", async () => {
     const { mail } = await queueIn(":memory:", { attempts: 1 });
-    const started = deferred<void>();
+    const started = Promise.withResolvers<void>();
     const worker = mail.work(() => new Promise(() => started.resolve()));
     await mail.add(1);
     await started.promise;
@@ -291,7 +290,7 @@ describe("workers", () => {
     const db = await openPatiently(folder);
     const mail = await db.queue("mail");
     await mail.add(1);
-    const started = deferred<Job>();
+    const started = Promise.withResolvers<Job>();
     mail.work((job) => new Promise(() => started.resolve(job)));
     const aborted = once((await started.promise).signal, "abort");
 

@@ -1,6 +1,5 @@
 /* Looking at jobs, changing them, and steering a queue. */
 import { once } from "node:events";
-import { deferred } from "@holdfast/environment";
 import type { JobState } from "@holdfast/job-queue";
 import { newFolder, Program } from "@holdfast/workplace";
 import { describe, expect, test } from "vitest";
@@ -11,7 +10,7 @@ const HOUR_MS = 3_600_000;
 
 /** Runs the job with this id until the gate opens, and notes the data of all jobs. */
 async function holding(mail: Queue, id: string): Promise<{ seen: unknown[]; open: () => void }> {
-  const [seen, gate] = [[] as unknown[], deferred<void>()];
+  const [seen, gate] = [[] as unknown[], Promise.withResolvers<void>()];
   await mail.add("first", { id });
   mail.work(({ data }) => seen.push(data) && gate.promise);
   await until(() => seen.length === 1);

@@ -2,7 +2,6 @@
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
-import { deferred } from "@holdfast/environment";
 import { SeededRandom } from "@holdfast/memory-ports";
 import { HOLDFAST, keepDefaultTimes, newFolder, Program } from "@holdfast/workplace";
 import { expect, onTestFinished, test } from "vitest";
@@ -55,7 +54,7 @@ test("the job of a killed worker returns without its lease, and before those tha
   const worker = program(folder, HANG.replace(/\);$/, ", { leaseMs: 1e9 });"));
   expect(await worker.line()).toBe("first");
   const jobs: Job[] = [];
-  const gate = deferred<void>();
+  const gate = Promise.withResolvers<void>();
   mail.work((job) => jobs.push(job) && gate.promise);
   await mail.add(0, { id: "third" });
   await until(() => jobs.length === 1);
@@ -183,7 +182,7 @@ test(
     }, { leaseMs: 1000 });`,
     );
     await stopped.line();
-    const [started, gate] = [deferred<Job>(), deferred<void>()];
+    const [started, gate] = [Promise.withResolvers<Job>(), Promise.withResolvers<void>()];
     onTestFinished(() => gate.resolve());
 
     stopped.child.kill("SIGSTOP");
@@ -267,7 +266,7 @@ test(
       await deployed.exit();
     }
     const other = await db.queue("other");
-    const served = deferred<void>();
+    const served = Promise.withResolvers<void>();
 
     other.work(() => served.resolve());
     mail.work(() => other.add(0).then(() => served.promise));

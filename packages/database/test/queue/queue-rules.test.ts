@@ -1,5 +1,4 @@
 /* A worker's options of retries and time limits apply to the jobs that other handles add. */
-import { deferred } from "@holdfast/environment";
 import { expect, test } from "vitest";
 import type { Queue, QueueWorker } from "../../src/index.ts";
 import { drained, queueIn, until } from "./stage.ts";
@@ -77,7 +76,7 @@ test("a later worker replaces the options whole, and a handle without a worker c
 
 test("a job that has started keeps its attempts when another worker replaces the options", async () => {
   const { db, mail } = await queueIn();
-  const gate = deferred<void>();
+  const gate = Promise.withResolvers<void>();
   await mail.add(1, { id: "running" });
   const once = await db.queue("mail", { attempts: 1 });
   once.work(() => gate.promise.then(() => Promise.reject(new Error("no answer")))).on("failed", () => {});

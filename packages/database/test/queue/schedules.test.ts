@@ -1,5 +1,4 @@
 /* Jobs at fixed times. */
-import { deferred } from "@holdfast/environment";
 import { describe, expect, test } from "vitest";
 import type { Job, ScheduleOptions } from "../../src/index.ts";
 import { ticksOf, timingOf } from "../../src/queue/timing.ts";
@@ -32,7 +31,7 @@ test("each tick gives one job, however many workers make the same call", async (
 
 test("a worker without room still adds the jobs of a schedule that is made after its start", async () => {
   const { mail } = await queueIn();
-  const gate = deferred<void>();
+  const gate = Promise.withResolvers<void>();
   await mail.add(0);
   mail.work(() => gate.promise);
   await until(async () => (await mail.counts()).active === 1);

@@ -1,6 +1,5 @@
 /* What becomes of jobs, their listeners and their followers when a database closes. */
 import { setTimeout as sleep } from "node:timers/promises";
-import { deferred } from "@holdfast/environment";
 import { newFolder } from "@holdfast/workplace";
 import { expect, test } from "vitest";
 import { openHere, openPatiently } from "../stage.ts";
@@ -17,7 +16,7 @@ async function stage() {
   const db = await openPatiently(folder);
   const mail = await db.queue("mail", KEPT);
   await mail.add(0, { id: "a" });
-  return { db, mail, other, begun: deferred<void>(), gate: deferred<void>() };
+  return { db, mail, other, begun: Promise.withResolvers<void>(), gate: Promise.withResolvers<void>() };
 }
 
 test("a handler gets the result of a job that another worker ends during the close", async () => {

@@ -1,5 +1,4 @@
 /* Results, progress and events, as those see them who wait for jobs. */
-import { deferred } from "@holdfast/environment";
 import type { JobEvent } from "@holdfast/job-queue";
 import { newFolder } from "@holdfast/workplace";
 import { describe, expect, test } from "vitest";
@@ -147,7 +146,7 @@ describe("waiting for a job", () => {
 
   test("gives the run that was asked for, when an id is used again", async () => {
     const { mail } = await queueIn(":memory:", KEPT);
-    const gate = deferred<void>();
+    const gate = Promise.withResolvers<void>();
     const run = (data: string): Promise<unknown> => {
       void mail.add(data, { id: "a", runAgain: true });
       return mail.waitUntilFinished("a");
@@ -266,7 +265,7 @@ describe("events", () => {
 
   test("those of one job begin with its progress, merge frequent reports, and end with it", async () => {
     const { mail } = await queueIn(":memory:", KEPT);
-    const gate = deferred<void>();
+    const gate = Promise.withResolvers<void>();
     const { id } = await mail.add(0);
     mail.work(async ({ updateProgress }) => {
       await updateProgress("first");

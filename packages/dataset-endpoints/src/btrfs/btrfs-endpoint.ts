@@ -24,6 +24,7 @@ import {
   checkFunction,
   checkLive,
   checkText,
+  defer,
   objectWith,
   outOfRange,
 } from "@holdfast/environment/stable";
@@ -151,11 +152,8 @@ class BtrfsEndpoint implements DatasetSender, DatasetReceiver {
     checkLive(signal, "the snapshots");
     const view = await this.#existingView(signal, (seen) => paths.every((path) => seen.datasets.has(path)));
     const datasets = [...new Set(paths)].map((path) => this.#existingDataset(view, path));
-    try {
-      await makeSnapshots(this.#commands, view, { datasets, name }, signal);
-    } finally {
-      this.#viewer.forget();
-    }
+    using _ = defer(() => this.#viewer.forget());
+    await makeSnapshots(this.#commands, view, { datasets, name }, signal);
   }
 
   async destroySnapshots(
@@ -292,6 +290,13 @@ class BtrfsEndpoint implements DatasetSender, DatasetReceiver {
       isRead = true;
       yield* bytes;
     }
+    using _ = defer(() => {
+      // Ends a stream that was never read, because its sender may be waiting for a reader.
+      if (!isRead)
+        void bytes[Symbol.asyncIterator]()
+          .return?.()
+          .catch(() => undefined);
+    });
     try {
       const destination = await this.#destination(path, signal, step.from);
       // The snapshot may have arrived already: the sender retries if the acknowledgement was lost.
@@ -301,12 +306,6 @@ class BtrfsEndpoint implements DatasetSender, DatasetReceiver {
     } catch (error) {
       this.#viewer.forget();
       throw error;
-    } finally {
-      // Ends a stream that was never read, because its sender may be waiting for a reader.
-      if (!isRead)
-        void bytes[Symbol.asyncIterator]()
-          .return?.()
-          .catch(() => undefined);
     }
   }
 

@@ -68,8 +68,7 @@ export async function omittedFiles(
   const found = new Map<string, { readonly names: string[]; count: number }>();
   for await (const path of entriesOf(commands, view, [...folders], signal)) {
     if (folders.has(path) || view.isTaken(path) || mounted.has(path) || isSnapshotPlace(path)) continue;
-    const entries = found.get(parentOf(path)) ?? { names: [], count: 0 };
-    found.set(parentOf(path), entries);
+    const entries = found.getOrInsertComputed(parentOf(path), () => ({ names: [], count: 0 }));
     entries.count += 1;
     if (entries.count <= NAMED_MAX) entries.names.push(shownName(posix.join(view.root.folder, path)));
   }

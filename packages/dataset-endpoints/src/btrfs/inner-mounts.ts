@@ -36,8 +36,7 @@ export function readInnerMounts(root: MountedRoot, mountinfo: string): readonly 
   const device = mounts.find(({ id }) => id === root.mountId)?.device;
   const children = new Map<string, Mount[]>();
   for (const mount of mounts) {
-    const siblings = children.get(mount.parentId) ?? [];
-    children.set(mount.parentId, siblings);
+    const siblings = children.getOrInsert(mount.parentId, []);
     if (mount.id !== mount.parentId) siblings.push(mount);
   }
   return within(root.mountId);

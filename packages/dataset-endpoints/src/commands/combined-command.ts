@@ -2,7 +2,7 @@
  * Gathers what is asked for at the same time into one command, as databases gather commits: starting a command costs more than what it
  * does for one more name. While a command runs, requests wait for the next one; the first one after a pause starts at once.
  */
-import { CancelledError, type Deferred, deferred, isError } from "@holdfast/environment";
+import { CancelledError, isError } from "@holdfast/environment";
 import { onAbort } from "@holdfast/environment/stable";
 import { setImmediate } from "@holdfast/environment/real-time";
 
@@ -14,7 +14,7 @@ export type CombinedWork<Item, Outcome> = (
 
 interface Request<Item, Outcome> {
   readonly item: Item;
-  readonly outcome: Deferred<Outcome>;
+  readonly outcome: PromiseWithResolvers<Outcome>;
 }
 
 /** Requests that go into one command where they can. */
@@ -32,7 +32,7 @@ export class CombinedCommand<Item, Outcome> {
 
   /** The outcome of one item. A caller that leaves does not end the command for the others; it ends when all have left. */
   add(item: Item, signal?: AbortSignal): Promise<Outcome> {
-    const request = { item, outcome: deferred<Outcome>() };
+    const request = { item, outcome: Promise.withResolvers<Outcome>() };
     this.#waiting.push(request);
     const unwatch = onAbort(signal, () => {
       this.#waiting = this.#waiting.filter((other) => other !== request);

@@ -14,7 +14,7 @@
  *       56   256  name
  */
 import { CancelledError } from "@holdfast/environment";
-import { unlessAborted } from "@holdfast/environment/stable";
+import { deferAsync, unlessAborted } from "@holdfast/environment/stable";
 
 /** What the first record says. */
 export interface StreamHeader {
@@ -92,10 +92,7 @@ async function* rejoined(
   first: Uint8Array,
   rest: AsyncIterator<Uint8Array>,
 ): AsyncGenerator<Uint8Array, void, undefined> {
-  try {
-    if (first.byteLength > 0) yield first;
-    yield* { [Symbol.asyncIterator]: () => rest };
-  } finally {
-    await rest.return?.();
-  }
+  await using _ = deferAsync(() => rest.return?.());
+  if (first.byteLength > 0) yield first;
+  yield* { [Symbol.asyncIterator]: () => rest };
 }

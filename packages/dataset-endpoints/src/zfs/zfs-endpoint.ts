@@ -22,7 +22,7 @@ import {
   type TransferStep,
   type TransferStream,
 } from "@holdfast/environment";
-import { checkSignal, checkText, objectWith } from "@holdfast/environment/stable";
+import { checkSignal, checkText, defer, objectWith } from "@holdfast/environment/stable";
 
 import { commandLines, feedCommand, readCommand } from "../commands/run-command.ts";
 import { CommandFailedError } from "../commands/running-command.ts";
@@ -197,12 +197,9 @@ class ZfsEndpoint implements DatasetSender, DatasetReceiver {
     try {
       const written = readCommand(["zfs", ...words], { ...this.#commands.optionsOf(signal), bypass });
       const stream = await openStream(written, signal);
-      try {
-        checkIdentity(stream.header, step, versionName(dataset, step.to));
-        yield* stream.bytes;
-      } finally {
-        stream.leave();
-      }
+      using _ = defer(() => stream.leave());
+      checkIdentity(stream.header, step, versionName(dataset, step.to));
+      yield* stream.bytes;
     } catch (error) {
       throw zfsError(error, dataset);
     }
@@ -268,6 +265,7 @@ class ZfsEndpoint implements DatasetSender, DatasetReceiver {
     const looking = this.#commands.look(dataset, signal);
     looking.catch(() => undefined);
     const stream = await openStream(bytes, signal);
+    using _ = defer(() => stream.leave());
     try {
       checkIdentity(stream.header, step, versionName(dataset, step.to));
       const target = await looking;
@@ -315,8 +313,6 @@ class ZfsEndpoint implements DatasetSender, DatasetReceiver {
       // with a different error.
       const newest = step.from?.kind === "snapshot" ? versionName(dataset, step.from) : undefined;
       throw zfsError(error, dataset, newest);
-    } finally {
-      stream.leave();
     }
   }
 
@@ -359,9 +355,7 @@ class ZfsEndpoint implements DatasetSender, DatasetReceiver {
   async #marksOf(path: string, signal: AbortSignal | undefined): Promise<ZfsDatasetMarks> {
     const name = this.nameOf(path);
     if (!this.#marks.has(name)) await this.dataset(path, signal);
-    const marks = this.#marks.get(name) ?? new ZfsDatasetMarks([], undefined);
-    this.#marks.set(name, marks);
-    return marks;
+    return this.#marks.getOrInsertComputed(name, () => new ZfsDatasetMarks([], undefined));
   }
 
   /** Arguments of `zfs send` for a step. `dryRun` has the flags that ask for an estimate. */

@@ -27,8 +27,6 @@ export class ZfsDatasetMarks {
 
   /** Names of snapshots that may have a hold with this tag; the caller keeps them up to date. */
   heldWith(tag: string): Set<string> {
-    const names = this.#byTag.get(tag) ?? new Set(this.#held);
-    this.#byTag.set(tag, names);
-    return names;
+    return this.#byTag.getOrInsertComputed(tag, () => new Set(this.#held));
   }
 }

@@ -1,3 +1,4 @@
+import { defer } from "../runtime/defer.ts";
 import { CancelledError } from "../errors/holdfast-error.ts";
 import { onAbort, unlessAborted } from "./on-abort.ts";
 import { makeAborter } from "../runtime/web-globals.ts";
@@ -16,9 +17,8 @@ export async function withAnySignal<T>(
   if (given.length === 1 && given[0] !== undefined) return await work(given[0]);
   const any = makeAborter();
   const watches = given.map((signal) => onAbort(signal, () => any.abort(signal.reason)));
-  try {
-    return await work(any.signal);
-  } finally {
+  using _ = defer(() => {
     for (const unwatch of watches) unwatch();
-  }
+  });
+  return await work(any.signal);
 }

@@ -4,6 +4,7 @@
  * If a commit is refused for what one of its steps has asked, its halves are committed one after the other. So each step gets the outcome
  * that it would have had alone.
  */
+import { defer } from "../runtime/defer.ts";
 import { onAbort } from "./on-abort.ts";
 import { makeAborter } from "../runtime/web-globals.ts";
 
@@ -123,11 +124,10 @@ export class Gatherer<Step> {
         if (wantedCount === 0) all.abort(signal?.reason);
       }),
     );
-    try {
-      return await this.#gathering.commit(steps, all.signal);
-    } finally {
+    using _ = defer(() => {
       for (const unwatch of watches) unwatch();
-    }
+    });
+    return await this.#gathering.commit(steps, all.signal);
   }
 
   async #refused(round: readonly Gathered<Step>[], steps: readonly Step[], error: unknown): Promise<void> {

@@ -1,11 +1,10 @@
 import { CancelledError } from "../errors/holdfast-error.ts";
-import { type Deferred, deferred } from "./waiting.ts";
 import { checkLive } from "../arguments/arguments.ts";
 import { unlessAborted } from "./on-abort.ts";
 
 interface Waiter {
   readonly count: number;
-  readonly turn: Deferred<void>;
+  readonly turn: PromiseWithResolvers<void>;
   next?: Waiter;
 }
 
@@ -49,7 +48,7 @@ export class Semaphore {
       this.#freeCount -= count;
       return undefined;
     }
-    const waiter = { count, turn: deferred<void>() };
+    const waiter = { count, turn: Promise.withResolvers<void>() };
     if (this.#final === undefined) this.#first = waiter;
     else this.#final.next = waiter;
     this.#final = waiter;

@@ -1,8 +1,8 @@
 /*
  * A time limit on top of a caller's signal.
  *
- * `AbortSignal.any` holds its sources weakly, and the timer of `AbortSignal.timeout` holds its signal weakly. On Node.js 26.1 a limit
- * that is reachable only through `any` is therefore garbage-collected and never fires, unless the combined signal has a listener. Here the
+ * `AbortSignal.any` holds its sources weakly, and the timer of `AbortSignal.timeout` holds its signal weakly. On Node.js 26.15 a limit
+ * that is reachable only through `any` is therefore garbage-collected and never fires, once its last listener has been removed. Here the
  * combined signal keeps its sources alive for as long as it is referenced.
  */
 import { makeAborter } from "../runtime/web-globals.ts";

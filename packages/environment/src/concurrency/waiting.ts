@@ -1,4 +1,5 @@
 /* Waiting: deferred promises, sleeps and time limits on a `Clock`, and a mutex. */
+import { defer } from "../runtime/defer.ts";
 import { DONE, settling } from "./at-once.ts";
 import { CancelledError } from "../errors/holdfast-error.ts";
 import { onAbort } from "./on-abort.ts";
@@ -11,15 +12,9 @@ export interface Deferred<T> {
   reject(error: unknown): void;
 }
 
-/** Creates a promise that is settled from outside. Settling it again does nothing. */
+/** The same as `Promise.withResolvers`. */
 export function deferred<T>(): Deferred<T> {
-  let resolve: (value: T) => void = nothing;
-  let reject: (error: unknown) => void = nothing;
-  const promise = new Promise<T>((onResolve, onReject) => {
-    resolve = onResolve;
-    reject = onReject;
-  });
-  return { promise, resolve, reject };
+  return Promise.withResolvers<T>();
 }
 
 /**
@@ -28,7 +23,7 @@ export function deferred<T>(): Deferred<T> {
  * @throws {@link CancelledError} when `signal` aborts first.
  */
 export function sleep(clock: Clock, ms: number, signal?: AbortSignal): Promise<void> {
-  const done = deferred<void>();
+  const done = Promise.withResolvers<void>();
   if (signal?.aborted === true) {
     done.reject(new CancelledError("the wait", { cause: signal.reason }));
     return done.promise;
@@ -53,18 +48,17 @@ export async function endsWithin(
     signal,
   }: { readonly clock: Clock; readonly ms: number; readonly signal?: AbortSignal | undefined },
 ): Promise<boolean> {
-  const hasEnded = deferred<boolean>();
+  const hasEnded = Promise.withResolvers<boolean>();
   const giveUp = (): void => hasEnded.resolve(false);
   const cancels = [ms === Infinity ? nothing : clock.at(clock.now() + ms, giveUp), onAbort(signal, giveUp)];
   work.then(
     () => hasEnded.resolve(true),
     (error: unknown) => hasEnded.reject(error),
   );
-  try {
-    return await hasEnded.promise;
-  } finally {
+  using _ = defer(() => {
     for (const cancel of cancels) cancel();
-  }
+  });
+  return await hasEnded.promise;
 }
 
 /** Runs tasks strictly one after another, in the order they were given. A failed task does not stop the next. */
@@ -99,7 +93,7 @@ export class Mutex {
 
   /** Locks the mutex: later tasks wait until the returned function is called. */
   #hold(): () => void {
-    const over = deferred<void>();
+    const over = Promise.withResolvers<void>();
     this.#tail = over.promise;
     return () => {
       if (this.#tail === over.promise) this.#tail = DONE;

@@ -78,7 +78,7 @@ function listed(values: object): readonly PlainFact[] {
 
 /** The cut may split a character. */
 function fitted(text: string): string {
-  return text.slice(0, PLAIN_TEXT_LENGTH_MAX).replaceAll(/\p{Surrogate}/gu, "\uFFFD");
+  return text.slice(0, PLAIN_TEXT_LENGTH_MAX).toWellFormed();
 }
 
 function valueOf({ type, text }: PlainFact): Facts[string] {

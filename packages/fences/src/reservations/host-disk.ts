@@ -3,6 +3,7 @@ import { constants } from "node:fs";
 import { open, readFile, readlink, realpath, stat } from "node:fs/promises";
 import { basename, dirname } from "node:path";
 import { devicePath, type OpenedBlockDevice } from "@holdfast/block-device/internal";
+import { deferAsync } from "@holdfast/environment/internal";
 import { runProgram } from "@holdfast/host/internal";
 import { unlessCode } from "@holdfast/platform-node/internal";
 import { advising, FenceSetupError } from "../fence-setup-error.ts";
@@ -87,25 +88,22 @@ async function whileUnwritten(
   const exclusive = await unlessCode(open(path, constants.O_RDONLY | constants.O_EXCL), "EBUSY");
   if (exclusive === undefined)
     return { problem: "it is mounted, a path of dm-multipath, or in exclusive use", remedy: "end that use" };
-  try {
-    const { rdev } = await stat(path, { bigint: true });
-    const { pids, hiddenPids } = await findWriters((facts) => facts.isBlockDevice() && facts.rdev === rdev);
-    if (hiddenPids.length > 0) throw blind(`the open files of ${named(hiddenPids)}`);
-    if (pids.length > 0)
-      return {
-        problem: `it is open for writing in ${named(pids)}`,
-        remedy: `end ${named(pids)} or restart the host`,
-      };
-    if (!/\s0$/.test((await readFile(`${folder}/inflight`, "utf8")).trim()))
-      return {
-        problem: "the kernel has writes in flight to it",
-        remedy: "wait for them or restart the host",
-      };
-    await action();
-    return undefined;
-  } finally {
-    await exclusive.close();
-  }
+  await using _ = deferAsync(() => exclusive.close());
+  const { rdev } = await stat(path, { bigint: true });
+  const { pids, hiddenPids } = await findWriters((facts) => facts.isBlockDevice() && facts.rdev === rdev);
+  if (hiddenPids.length > 0) throw blind(`the open files of ${named(hiddenPids)}`);
+  if (pids.length > 0)
+    return {
+      problem: `it is open for writing in ${named(pids)}`,
+      remedy: `end ${named(pids)} or restart the host`,
+    };
+  if (!/\s0$/.test((await readFile(`${folder}/inflight`, "utf8")).trim()))
+    return {
+      problem: "the kernel has writes in flight to it",
+      remedy: "wait for them or restart the host",
+    };
+  await action();
+  return undefined;
 }
 
 function named(pids: readonly number[]): string {

@@ -1,7 +1,7 @@
 /*
  * The conversation with the kernel. All its state is here: nodes, open files and folders, unanswered requests. The backend has none that it cannot rebuild.
  */
-import { type Deferred, deferred, type Logger } from "@holdfast/environment";
+import type { Logger } from "@holdfast/environment";
 import { clearInterval, type Timer } from "@holdfast/environment/real-time";
 import type { Backend } from "../backend.ts";
 import { type Errno, ErrnoRefusal } from "../errno.ts";
@@ -55,7 +55,7 @@ export class KernelSession {
   readonly #resolver: PathResolver;
   readonly #folders: Map<number, OpenFolder> = new Map();
   readonly #waiting: Map<bigint, Waiting> = new Map();
-  readonly #started: Deferred<void> = deferred();
+  readonly #started: PromiseWithResolvers<void> = Promise.withResolvers();
   #lastHandle = 0;
 
   constructor(options: SessionOptions) {

@@ -1,7 +1,7 @@
 import type { ChildProcess } from "node:child_process";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { messageOf } from "@holdfast/environment/internal";
+import { defer, messageOf } from "@holdfast/environment/internal";
 import { clearTimeout, setTimeout } from "@holdfast/environment/real-time";
 import { runProgram } from "@holdfast/host/internal";
 
@@ -35,6 +35,7 @@ export async function tryProgram(
   const late = (): void =>
     limit.abort(new Error(`${program} did not end within ${PROGRAM_LIMIT_MS / 1000} s`));
   const timer = setTimeout(late, PROGRAM_LIMIT_MS);
+  using _ = defer(() => clearTimeout(timer));
   try {
     const { code, killedBy, errors } = await runProgram(line, {
       signal: limit.signal,
@@ -46,8 +47,6 @@ export async function tryProgram(
     return code === 0 ? undefined : oneLine(errors) || `${program} ended with ${killedBy ?? code}`;
   } catch (error) {
     return messageOf(error);
-  } finally {
-    clearTimeout(timer);
   }
 }
 

@@ -92,8 +92,7 @@ export class LocalBackend implements Backend {
   }
 
   async #open(call: CallOf<"open">): Promise<void> {
-    const served = this.#files.get(call.file) ?? new ServedFile(this.#fileSystem, call);
-    this.#files.set(call.file, served);
+    const served = this.#files.getOrInsertComputed(call.file, () => new ServedFile(this.#fileSystem, call));
     await served.open();
   }
 

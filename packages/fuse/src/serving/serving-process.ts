@@ -1,5 +1,5 @@
 import { type ChildProcess, spawn } from "node:child_process";
-import { deferred, HoldfastError } from "@holdfast/environment";
+import { HoldfastError } from "@holdfast/environment";
 import {
   clearInterval,
   clearTimeout,
@@ -61,7 +61,7 @@ export class ServingProcess {
     });
     const pingMs = silenceMs / MISSED_PINGS_MAX;
     const pings = setInterval(() => this.#ping(), pingMs);
-    const ended = deferred<ProcessEnd>();
+    const ended = Promise.withResolvers<ProcessEnd>();
     this.#child = child;
     this.#pingsLeft = MISSED_PINGS_MAX + LOADING_MS / pingMs;
     this.ended = ended.promise.finally(() => clearInterval(pings));

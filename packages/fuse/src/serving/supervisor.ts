@@ -4,7 +4,7 @@
  * A call stays here until it is answered, and an opening until it is closed. Each new process gets all of them. If its predecessor had already replied to a
  * read, the kernel refuses the second reply. So a take-over needs nothing from the kernel, not even FUSE_NOTIFY_RESEND of Linux 6.9.
  */
-import { type Deferred, deferred, doublingPause, type Logger, onAbort } from "@holdfast/environment/internal";
+import { defer, doublingPause, type Logger, onAbort } from "@holdfast/environment/internal";
 import { clearTimeout, monotonicMs, setTimeout, type Timer } from "@holdfast/environment/real-time";
 import type { Backend, Call, Results } from "../backend.ts";
 import { ErrnoRefusal } from "../errno.ts";
@@ -30,7 +30,7 @@ export interface SupervisorOptions extends ProcessOptions {
 
 interface Pending {
   readonly call: Call;
-  readonly outcome: Deferred<unknown>;
+  readonly outcome: PromiseWithResolvers<unknown>;
   failureCount: number;
 }
 
@@ -39,7 +39,7 @@ export class Supervisor implements Backend {
   readonly #options: SupervisorOptions;
   readonly #pending: Map<number, Pending> = new Map();
   readonly #openings: Map<number, Call> = new Map();
-  readonly #started: Deferred<void> = deferred();
+  readonly #started: PromiseWithResolvers<void> = Promise.withResolvers();
   #state: "starting" | "serving" | "replacing" | "stopped" = "starting";
   #process: ServingProcess | undefined;
   #pause: Timer | undefined;
@@ -67,7 +67,7 @@ export class Supervisor implements Backend {
   async call<C extends Call>(call: C, signal: AbortSignal): Promise<Results[C["type"]]> {
     if (this.#state === "stopped") throw new ErrnoRefusal("ENOTCONN");
     const id = ++this.#lastId;
-    const outcome = deferred<unknown>();
+    const outcome = Promise.withResolvers<unknown>();
     this.#pending.set(id, { call, outcome, failureCount: 0 });
     if (call.type === "open") this.#openings.set(call.file, call);
     if (call.type === "close") this.#openings.delete(call.file);
@@ -76,13 +76,12 @@ export class Supervisor implements Backend {
       this.#serving?.send({ type: "cancel", id });
       outcome.reject(signal.reason);
     });
-    try {
-      // The other end is a LocalBackend, which has checked the result.
-      return (await outcome.promise) as Results[C["type"]];
-    } finally {
+    using _ = defer(() => {
       unwatch();
       this.#pending.delete(id);
-    }
+    });
+    // The other end is a LocalBackend, which has checked the result.
+    return (await outcome.promise) as Results[C["type"]];
   }
 
   async stop(): Promise<void> {

@@ -2,6 +2,7 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import {
   codeOf,
+  defer,
   deviceTroubleOf,
   hexId,
   HoldfastError,
@@ -209,11 +210,8 @@ export class StatusSite {
     if (this.#waitingCount >= WAITING_MAX)
       throw new HttpRefusal(503, `this server answers at most ${WAITING_MAX} requests at a time`);
     this.#waitingCount += 1;
-    try {
-      return await ask();
-    } finally {
-      this.#waitingCount -= 1;
-    }
+    using _ = defer(() => (this.#waitingCount -= 1));
+    return await ask();
   }
 
   /** Resolves with the server's answer, or with the reason why there is none. */

@@ -139,8 +139,9 @@ export class DamagedSegments {
     if (!isBadRead(error)) throw error;
     const known = this.#salvages.get(ref.id);
     if (known !== undefined && explains(known, { number, error })) return known;
-    const reading = this.#reading.get(ref.id) ?? this.#read(ref).finally(() => this.#reading.delete(ref.id));
-    this.#reading.set(ref.id, reading);
+    const reading = this.#reading.getOrInsertComputed(ref.id, () =>
+      this.#read(ref).finally(() => this.#reading.delete(ref.id)),
+    );
     return await reading.catch((cause: unknown) => {
       throw cause instanceof DeviceError ? error : cause;
     });

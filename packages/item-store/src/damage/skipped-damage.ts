@@ -38,7 +38,6 @@ export class SkippedDamage implements Skips {
 
   /** True if a lost row may have replaced this one. */
   hides(position: ItemPosition): boolean {
-    for (const hides of this.#hiding.values()) if (hides(keyAt(position))) return true;
-    return false;
+    return this.#hiding.values().some((hides) => hides(keyAt(position)));
   }
 }

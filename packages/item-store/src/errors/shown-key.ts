@@ -10,5 +10,5 @@ export function shownKey(key: Uint8Array | string): string {
   } catch (error) {
     if (!isTypeError(error)) throw error;
   }
-  return `0x${Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("")}`;
+  return `0x${bytes.toHex()}`;
 }

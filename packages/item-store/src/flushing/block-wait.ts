@@ -1,5 +1,5 @@
 /* One transaction's wait for blocks from the server. The wait may end before its request does, which cannot be cancelled. */
-import { type Clock, deferred } from "@holdfast/environment";
+import type { Clock } from "@holdfast/environment";
 
 /** Asks for blocks until it has them, or until `isWanted` turns false. */
 export type BlockRequest = (isWanted: () => boolean) => Promise<void>;
@@ -56,7 +56,7 @@ export class BlockWait {
   /** Resolves when the wait is over, after `ms`, or at {@link wake}. One pause at a time. */
   async pause(clock: Clock, ms: number): Promise<void> {
     if (this.isOver) return;
-    const woken = deferred<void>();
+    const woken = Promise.withResolvers<void>();
     this.#wake = () => woken.resolve();
     const cancel = clock.at(clock.now() + ms, this.#wake);
     await woken.promise;

@@ -5,13 +5,7 @@
  * limit. The revocation of a lock needs the flush and waits indefinitely. A transaction, `flush` and `close` fail after a number of
  * attempts.
  */
-import {
-  doublingPause,
-  type Clock,
-  type Deferred,
-  HoldfastError,
-  deferred,
-} from "@holdfast/environment/internal";
+import { defer, doublingPause, type Clock, HoldfastError } from "@holdfast/environment/internal";
 
 /** Pause after the first failure, in milliseconds; doubles with each up to {@link SHORTAGE_PAUSE_MS_MAX}. */
 export const SHORTAGE_PAUSE_MS_MIN = 50;
@@ -39,7 +33,7 @@ export function isShortOfSpace(error: unknown): boolean {
 
 interface Wait {
   failuresLeft: number;
-  readonly done: Deferred<never>;
+  readonly done: PromiseWithResolvers<never>;
 }
 
 /** Tracks one store's shortage of space. */
@@ -81,13 +75,10 @@ export class Shortage {
 
   /** Settles like `flush`, or rejects with the last error once {@link retry} has failed `failuresMax` more times. */
   async awaitFlush(flush: Promise<void>, failuresMax: number): Promise<void> {
-    const wait: Wait = { failuresLeft: failuresMax, done: deferred<never>() };
+    const wait: Wait = { failuresLeft: failuresMax, done: Promise.withResolvers<never>() };
     this.#waits.add(wait);
-    try {
-      await Promise.race([flush, wait.done.promise]);
-    } finally {
-      this.#waits.delete(wait);
-    }
+    using _ = defer(() => this.#waits.delete(wait));
+    await Promise.race([flush, wait.done.promise]);
   }
 
   /** Like {@link awaitFlush}, for transactions. After {@link SHORTAGE_PATIENCE} consecutive failures, they all fail immediately. */
@@ -106,7 +97,7 @@ export class Shortage {
   }
 
   async #pause(): Promise<void> {
-    const woken = deferred<void>();
+    const woken = Promise.withResolvers<void>();
     const pauseMs = doublingPause(this.#failureCount, SHORTAGE_PAUSE_MS_MIN, SHORTAGE_PAUSE_MS_MAX);
     const cancelTimer = this.#clock.at(this.#clock.now() + pauseMs, () => woken.resolve());
     this.#wake = () => woken.resolve();

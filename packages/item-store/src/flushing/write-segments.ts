@@ -10,6 +10,7 @@ import {
   BLOCK_BYTES,
   type BlockDevice,
   type Clock,
+  defer,
   DeviceError,
   deviceWithCause,
   invariant,
@@ -202,17 +203,14 @@ async function takeExtent(
   const leastBlocks = leastSegmentBlocks(tailLength + Math.max(0, valueLength));
   const wantedBlocks = Math.max(leastBlocks, Math.min(blocksToWrite(remainingBytes), SEGMENT_BLOCKS));
   const small: ItemStoreExtent[] = [];
-  try {
-    for (;;) {
-      const needsRun = small.length > 0 && leastBlocks > SEGMENT_BLOCKS_MIN;
-      const extent = await ((needsRun ? space.takeRun?.(leastBlocks) : undefined) ??
-        space.take(wantedBlocks));
-      if (extent.lengthBlocks >= leastBlocks) return extent;
-      small.push(extent);
-      if (small.length === SMALL_EXTENTS_MAX)
-        throw new SpaceFragmentedError(extent.lengthBlocks, wantedBlocks);
-    }
-  } finally {
+  using _ = defer(() => {
     for (const extent of small) space.put(extent);
+  });
+  for (;;) {
+    const needsRun = small.length > 0 && leastBlocks > SEGMENT_BLOCKS_MIN;
+    const extent = await ((needsRun ? space.takeRun?.(leastBlocks) : undefined) ?? space.take(wantedBlocks));
+    if (extent.lengthBlocks >= leastBlocks) return extent;
+    small.push(extent);
+    if (small.length === SMALL_EXTENTS_MAX) throw new SpaceFragmentedError(extent.lengthBlocks, wantedBlocks);
   }
 }

@@ -77,8 +77,10 @@ export class Publisher {
     const ranges = wanted.map((key) => this.#sources.ranges.of(key).range);
     followers.add(rid);
     for (const range of ranges)
-      if (!fed.has(familyOf(range)))
-        fed.set(familyOf(range), { range: keysOfRun(range.start, WHOLE_FAMILY), isFlushed: false });
+      fed.getOrInsertComputed(familyOf(range), () => ({
+        range: keysOfRun(range.start, WHOLE_FAMILY),
+        isFlushed: false,
+      }));
     const start = isNew ? this.#startOf(publication) : undefined;
     // A new follower lacks all entries before its start, so those writes must first be flushed to the manifest (D38).
     const unflushed = [...fed.values()].filter(({ isFlushed }) => isNew || !isFlushed);

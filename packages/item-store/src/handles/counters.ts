@@ -24,8 +24,7 @@ export const checkStep: Check = integerIn(Number.MIN_SAFE_INTEGER, Number.MAX_SA
 
 /** Adds to a counter, and resolves with its new number. */
 export function increment(port: DatasetPort, key: Key, step: Increment): Promise<number> {
-  const busy = BUSY.get(port.store) ?? new Map<string, Gatherer<Increment>>();
-  BUSY.set(port.store, busy);
+  const busy = BUSY.getOrInsertComputed(port.store, () => new Map<string, Gatherer<Increment>>());
   const name = keyName(key);
   const gatherer =
     busy.get(name) ??

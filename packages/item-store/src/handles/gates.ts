@@ -29,12 +29,7 @@ export class DatasetGates {
 
   /** The gate of a dataset. After an await, fetch it again unless it is still open, because it may have been dropped. */
   of(dataset: bigint): Gate {
-    let gate = this.#gates.get(dataset);
-    if (gate === undefined) {
-      gate = new Gate(dataset, this.#ports);
-      this.#gates.set(dataset, gate);
-    }
-    return gate;
+    return this.#gates.getOrInsertComputed(dataset, () => new Gate(dataset, this.#ports));
   }
 
   /** The gate of a dataset, if this member keeps it. */

@@ -1,5 +1,5 @@
 /* Reads many keys. The keys that are in memory are read synchronously, and the others with bounded concurrency. */
-import { copyBytes, type MaybePromise } from "@holdfast/environment/internal";
+import { copyBytes, defer, type MaybePromise } from "@holdfast/environment/internal";
 import type { Key, KeyRange } from "@holdfast/wire-format";
 import { TRANSACTION_READS_MAX, type TrustingTransaction } from "../transactions/transaction.ts";
 import type { LiveItemStore } from "./stores.ts";
@@ -50,14 +50,11 @@ export async function readInIsolation(
 ): Promise<(Uint8Array | undefined)[]> {
   if (keys.length <= TRANSACTION_READS_MAX) return await store.trustingTransaction(reading(keys), signal);
   const readView = await store.takeReadView(range, signal);
-  try {
-    const parts = [];
-    for (let start = 0; start < keys.length; start += TRANSACTION_READS_MAX)
-      parts.push(await readView.read(reading(keys.slice(start, start + TRANSACTION_READS_MAX))));
-    return parts.flat();
-  } finally {
-    readView.release();
-  }
+  using _ = defer(() => readView.release());
+  const parts = [];
+  for (let start = 0; start < keys.length; start += TRANSACTION_READS_MAX)
+    parts.push(await readView.read(reading(keys.slice(start, start + TRANSACTION_READS_MAX))));
+  return parts.flat();
 }
 
 function reading(

@@ -11,8 +11,6 @@ import {
   cancellable,
   checkLive,
   copyBytes,
-  type Deferred,
-  deferred,
   sealedBytes,
   type MaybePromise,
   utf8,
@@ -69,14 +67,14 @@ export async function runAttempts<T>(
   run: (attempt: TransactionAttempt) => Promise<T>,
   signal: AbortSignal | undefined,
 ): Promise<T> {
-  let gatesHeld: Deferred<void> | undefined;
+  let gatesHeld: PromiseWithResolvers<void> | undefined;
   let hasFailed = false;
   /**
    * Enters the gates of the datasets that the transaction has used, and holds them until `gatesHeld` settles. Returns
    * undefined if that needed no wait.
    */
   const enter = (usedDatasets: ReadonlySet<DatasetExistence>): Promise<void> | undefined => {
-    gatesHeld = deferred();
+    gatesHeld = Promise.withResolvers();
     const { promise } = gatesHeld;
     const [first] = usedDatasets;
     if (usedDatasets.size === 1 && first?.tryDuring(() => promise) !== undefined) return undefined;

@@ -1,14 +1,13 @@
 /*
  * One first-in, first-out queue per name. An entry joins all its queues at once, so no two entries wait for each other.
  */
-import { type Deferred, deferred } from "@holdfast/environment";
 
 /** An entry of the queues. */
 export interface QueuePlace<T> {
   readonly item: T;
   readonly names: string[];
   /** Resolves when the entry is first in all its queues. Undefined if it never had to wait. */
-  ready: Deferred<void> | undefined;
+  ready: PromiseWithResolvers<void> | undefined;
   /** The number of queues in which this entry still waits behind another one. */
   blockedCount: number;
   /** The entries directly behind this entry, one for each of its queues that has one. */
@@ -38,7 +37,7 @@ export class NameQueues<T> {
       before.next.push(place);
       place.blockedCount += 1;
     }
-    if (place.blockedCount > 0) place.ready = deferred();
+    if (place.blockedCount > 0) place.ready = Promise.withResolvers();
     return place;
   }
 

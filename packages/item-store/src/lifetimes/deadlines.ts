@@ -4,7 +4,7 @@
  * Such a transaction precedes the item's expiry in the serial order. So once the item may have expired, the commit is overdue: readers
  * must see its writes, and reads of those keys wait for it. Other members wait anyway, for its locks.
  */
-import { type Cancel, type Clock, type Deferred, deferred } from "@holdfast/environment";
+import type { Cancel, Clock } from "@holdfast/environment";
 import { type Key, type KeyRange, rangeHas } from "@holdfast/wire-format/internal";
 import type { GroupCommit } from "../writing/group-commit.ts";
 import type { Operation } from "../types/operation.ts";
@@ -33,7 +33,7 @@ interface Pending {
    * is always overdue.
    */
   readonly dueMs: number;
-  readonly done: Deferred<void>;
+  readonly done: PromiseWithResolvers<void>;
 }
 
 /** The dependencies of {@link CommitDeadlines}. */
@@ -104,7 +104,7 @@ export class CommitDeadlines {
    * forever, and starve a scan that needs a moment without one.
    */
   pause(): Cancel {
-    const over = deferred<void>();
+    const over = Promise.withResolvers<void>();
     this.#pauses.add(over.promise);
     return () => {
       this.#pauses.delete(over.promise);
@@ -147,7 +147,7 @@ export class CommitDeadlines {
   }
 
   #enter(bound: readonly Committing[]): Cancel {
-    const done = deferred<void>();
+    const done = Promise.withResolvers<void>();
     const entries: (readonly [string, Pending])[] = [];
     const all = bound.map(({ writes, alive }) => {
       const dueMs = alive === undefined || alive.owners.length > 0 ? -Infinity : (alive.untilMs ?? Infinity);
@@ -157,7 +157,7 @@ export class CommitDeadlines {
       return pending;
     });
     for (const [name, pending] of entries)
-      this.#byKey.set(name, (this.#byKey.get(name) ?? new Set()).add(pending));
+      this.#byKey.getOrInsertComputed(name, () => new Set()).add(pending);
     this.#tellDue();
     return () => {
       for (const pending of all) this.#pending.delete(pending);

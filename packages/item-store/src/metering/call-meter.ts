@@ -1,5 +1,5 @@
 /* Measures the calls of one member. It reads no clock until it is started, so a volume that nobody looks at pays nothing. */
-import type { Clock } from "@holdfast/environment";
+import { type Clock, defer } from "@holdfast/environment/internal";
 import { BUCKET_BOUNDS_MS, byCallKind, type CallKind, EMPTY_TALLY, type Tally } from "./tally.ts";
 
 /** A call that has just ended. */
@@ -89,13 +89,12 @@ export class CallMeter {
   async *#timedScan<T>(pages: AsyncGenerator<T>): AsyncGenerator<T> {
     const beganMs = this.#clock.now();
     let failure: EndedCall["failure"];
+    using _ = defer(() => this.#end("scan", beganMs, failure));
     try {
       yield* pages;
     } catch (error) {
       failure = { error };
       throw error;
-    } finally {
-      this.#end("scan", beganMs, failure);
     }
   }
 

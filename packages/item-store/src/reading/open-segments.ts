@@ -51,10 +51,9 @@ export class OpenSegments {
 
   /** Opens a segment that {@link find} does not have. Concurrent calls share one opening. */
   open(ref: SegmentRef, isMerged?: IsMerged): Promise<SegmentReader> {
-    const opening =
-      this.#opening.get(ref.id) ?? this.#open(ref, isMerged).finally(() => this.#opening.delete(ref.id));
-    this.#opening.set(ref.id, opening);
-    return opening;
+    return this.#opening.getOrInsertComputed(ref.id, () =>
+      this.#open(ref, isMerged).finally(() => this.#opening.delete(ref.id)),
+    );
   }
 
   /** A cursor over the rows of a range that skips damaged blocks. It is used to assess damage in another segment. */

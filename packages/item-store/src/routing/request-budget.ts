@@ -2,13 +2,7 @@
  * Bounds the lock requests that calls make ahead of need. A scan asks for hundreds at once, so a few dozen scans would exceed the request
  * limit of the member's session, and their locks would push each other out of the cache.
  */
-import {
-  CancelledError,
-  type Deferred,
-  deferred,
-  Mutex,
-  unlessAborted,
-} from "@holdfast/environment/internal";
+import { CancelledError, Mutex, unlessAborted } from "@holdfast/environment/internal";
 
 /** A call waits while this many requests are unanswered. It is half the number of idle locks that a member caches. */
 const REQUESTS_MAX = 2048;
@@ -18,7 +12,7 @@ export class RequestBudget {
   readonly #mutex: Mutex = new Mutex();
   #openCount = 0;
   #waitingCount = 0;
-  #room: Deferred<void> | undefined;
+  #room: PromiseWithResolvers<void> | undefined;
 
   /**
    * Calls `ask` when there is room, first come, first served, and waits for its requests. Each answer makes room, so a paused holder uses up
@@ -29,7 +23,7 @@ export class RequestBudget {
     this.#waitingCount += 1;
     const cancelled = (): Error => new CancelledError("the wait for locks", { cause: signal?.reason });
     const asked = this.#mutex.run(async () => {
-      while (this.#openCount >= REQUESTS_MAX) await (this.#room = deferred()).promise;
+      while (this.#openCount >= REQUESTS_MAX) await (this.#room = Promise.withResolvers()).promise;
       this.#waitingCount -= 1;
       if (signal?.aborted === true) throw cancelled();
       return { answered: this.#count(ask()) };

@@ -7,7 +7,7 @@
  *
  * If the member is evicted meanwhile, its receipt has the slot (W14).
  */
-import { checkLive } from "@holdfast/environment/internal";
+import { checkLive, defer } from "@holdfast/environment/internal";
 import type { Key } from "@holdfast/wire-format";
 import { OutcomeUnknownError } from "../errors/store-errors.ts";
 import type { ItemStoreLane, ItemStoreServer, StorePorts } from "../ports/item-store-ports.ts";
@@ -208,10 +208,7 @@ export class Shipping {
     const range = ranges.of(key);
     // No lease is needed: the slot is final once its lock was granted, and stays as long as the member or its receipt.
     const hold = await ports.locks.acquire(range.range, "read");
-    try {
-      return await reads.get(key, range);
-    } finally {
-      hold.release();
-    }
+    using _ = defer(() => hold.release());
+    return await reads.get(key, range);
   }
 }

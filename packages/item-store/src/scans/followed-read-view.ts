@@ -4,6 +4,7 @@
  * The member holds the locks of the other ranges from before it reads the feed until the capture, and applies no write of its own in
  * between. So the view is as of that reading. If this is not possible, the caller sends its read to the server, or takes the locks.
  */
+import { defer } from "@holdfast/environment/internal";
 import type { LockMode } from "@holdfast/lock-protocol";
 import { equalBytes, type KeyRange } from "@holdfast/wire-format/internal";
 import type { HeldLocks } from "../ports/item-store-ports.ts";
@@ -123,15 +124,12 @@ class Capture {
     const call = { wanted: NO_WANTS, scanned, except: followed, signal: read.signal };
     const held = hasOthers ? await this.#sources.lockUnlessServed(call) : NO_LOCKS;
     if (held === undefined) return undefined;
-    try {
-      for (let count = 0; count < ATTEMPTS_MAX; count += 1) {
-        const readView = read.needsCensus ? await this.#withCensus() : await this.#look(undefined);
-        if (readView !== "spoiled") return readView;
-      }
-      return undefined;
-    } finally {
-      releaseAll(held);
+    using _ = defer(() => releaseAll(held));
+    for (let count = 0; count < ATTEMPTS_MAX; count += 1) {
+      const readView = read.needsCensus ? await this.#withCensus() : await this.#look(undefined);
+      if (readView !== "spoiled") return readView;
     }
+    return undefined;
   }
 
   /**

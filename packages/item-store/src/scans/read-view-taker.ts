@@ -3,7 +3,7 @@
  * or if its segments' blocks are reused before the caller has received anything. Both are rare, so a read first tries without asking the
  * server.
  */
-import type { Cancel } from "@holdfast/environment";
+import { type Cancel, defer } from "@holdfast/environment/internal";
 import type { KeyRange } from "@holdfast/wire-format";
 import { StaleRetry } from "../reading/reads.ts";
 import { followedReadView } from "./followed-read-view.ts";
@@ -97,18 +97,15 @@ export class ReadViewTaker {
   async #takeLater(ranges: readonly KeyRange[]): Promise<ReadView> {
     const { ports, deadlines, lifetimes } = this.#sources;
     let resume: Cancel | undefined;
-    try {
-      for (;;) {
-        const census = this.#needsCensus ? await lifetimes.census(this.#signal) : undefined;
-        const nowMs = ports.clock.wallMs();
-        const overdue = deadlines.overdueIn(ranges, nowMs);
-        if (overdue === undefined) return new ReadView(this.#sources, { nowMs, census }, this.#signal);
-        resume ??= deadlines.pause();
-        await overdue;
-        this.#sources.check();
-      }
-    } finally {
-      resume?.();
+    using _ = defer(() => resume?.());
+    for (;;) {
+      const census = this.#needsCensus ? await lifetimes.census(this.#signal) : undefined;
+      const nowMs = ports.clock.wallMs();
+      const overdue = deadlines.overdueIn(ranges, nowMs);
+      if (overdue === undefined) return new ReadView(this.#sources, { nowMs, census }, this.#signal);
+      resume ??= deadlines.pause();
+      await overdue;
+      this.#sources.check();
     }
   }
 }

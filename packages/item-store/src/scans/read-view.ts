@@ -176,7 +176,6 @@ export class ReadView {
   async #ask(owner: bigint): Promise<boolean> {
     const { owners } = await this.sources.lifetimes.ends(new Set([owner]), this.signal);
     this.#asked ??= new Map();
-    if (!this.#asked.has(owner)) this.#asked.set(owner, owners.has(owner));
-    return this.#asked.get(owner) === false;
+    return !this.#asked.getOrInsertComputed(owner, () => owners.has(owner));
   }
 }

@@ -7,7 +7,7 @@
  * Nothing is given to the caller until the first page is known to be valid. Up to then the scan may start over. A scan that ends with
  * its first page needs nothing else; a longer one has its segments protected from reuse (W8), and never changes its read view (W7).
  */
-import type { Cancel } from "@holdfast/environment";
+import { type Cancel, defer } from "@holdfast/environment/internal";
 import type { KeyRange } from "@holdfast/wire-format";
 import { leadingKeys, runOf } from "../keys/lock-ranges.ts";
 import type { HeldLocks } from "../ports/item-store-ports.ts";
@@ -76,20 +76,17 @@ export async function* scanPages(sources: ScanSources, scan: Scan): AsyncGenerat
   const { items, walk, release } = await (scan.readView === undefined
     ? firstPage(sources, scan, "lasting")
     : adopted(sources, scan, scan.readView));
-  try {
-    scan.onMoment?.(walk?.readView);
-    const missing = limit - items.length;
-    // A scan that the server executed arrives as one page, which is split here to the caller's page size.
-    if (items.length > pageItemsMax)
-      for (let from = 0; from < items.length; from += pageItemsMax) {
-        sources.check();
-        yield items.slice(from, from + pageItemsMax);
-      }
-    else if (items.length > 0) yield items;
-    if (walk !== undefined) yield* walk.pages(missing, pageItemsMax);
-  } finally {
-    release?.();
-  }
+  using _ = defer(() => release?.());
+  scan.onMoment?.(walk?.readView);
+  const missing = limit - items.length;
+  // A scan that the server executed arrives as one page, which is split here to the caller's page size.
+  if (items.length > pageItemsMax)
+    for (let from = 0; from < items.length; from += pageItemsMax) {
+      sources.check();
+      yield items.slice(from, from + pageItemsMax);
+    }
+  else if (items.length > 0) yield items;
+  if (walk !== undefined) yield* walk.pages(missing, pageItemsMax);
 }
 
 /**
@@ -143,11 +140,8 @@ export async function firstPage(
         continue;
       }
       if (held === undefined) return { items: result.items.filter(isItem) };
-      try {
-        readView = await taker.take([reach]);
-      } finally {
-        releaseAll(held);
-      }
+      using _ = defer(() => releaseAll(held));
+      readView = await taker.take([reach]);
     }
     // The captured read view is used only if the lease is still valid after the capture (W5). The view is
     // immutable, so a later pause of the process does no harm.

@@ -5,7 +5,7 @@
  * at once, and its next attempt starts from those tentative values. They only save time: rounds.ts validates every write, and an attempt
  * that only reads them is validated too.
  */
-import { copyBytes, deferred, HoldfastError, settling } from "@holdfast/environment/internal";
+import { copyBytes, defer, HoldfastError, settling } from "@holdfast/environment/internal";
 import type { LockMode } from "@holdfast/lock-protocol";
 import { hasLifetime, readLifetime } from "@holdfast/segment/internal";
 import type { Key, KeyRange } from "@holdfast/wire-format";
@@ -342,7 +342,7 @@ export class Executor implements OperationExecutor {
   #admit(work: Work, onPlaced?: () => void): Promise<Verdict> {
     const { caller, reads, ranges, alive, writes, usesReserve } = work;
     const { ports, logs } = this.#sources;
-    const verdict = deferred<Verdict>();
+    const verdict = Promise.withResolvers<Verdict>();
     let locks: HeldLocks | undefined;
     const end: LockedWrite["end"] = (outcome) => {
       if (locks !== undefined) releaseAll(locks);
@@ -420,12 +420,9 @@ export class Executor implements OperationExecutor {
     const { caller } = work;
     const holdTogether = async (): Promise<boolean> => {
       const held = await this.#acquire(work, this.#readLocksOf(work));
-      try {
-        const taker = new ReadViewTaker(this.#sources, caller.signal);
-        return await taker.read(spansOf(work), (readView) => holdAt(readView, work));
-      } finally {
-        releaseAll(held);
-      }
+      using _ = defer(() => releaseAll(held));
+      const taker = new ReadViewTaker(this.#sources, caller.signal);
+      return await taker.read(spansOf(work), (readView) => holdAt(readView, work));
     };
     const isValid = await this.#confirmed(holdTogether(), caller);
     if (reservation !== undefined) this.#kept.queues.leave(reservation);
@@ -500,12 +497,9 @@ export class Executor implements OperationExecutor {
     const wanted = new Map<CachedRange, LockMode>();
     for (const { range } of past.values()) want(wanted, range, "read");
     const held = await acquireAll(ports.locks, wanted, signal);
-    try {
-      const now = await readAtOneMoment(past, reads);
-      return now && items.map(({ name, key }) => ({ key, value: now.get(name)?.value }));
-    } finally {
-      releaseAll(held);
-    }
+    using _ = defer(() => releaseAll(held));
+    const now = await readAtOneMoment(past, reads);
+    return now && items.map(({ name, key }) => ({ key, value: now.get(name)?.value }));
   }
 
   /**

@@ -4,7 +4,6 @@
  * An entry holds all its names at once or none, so no two entries wait for each other. Names go to entries in the order of arrival. But an
  * entry may be blocked by a transaction whose body waits for a later entry. So a passing entry takes free names ahead of blocked entries.
  */
-import { type Deferred, deferred } from "@holdfast/environment";
 
 /** "in-order" waits for all earlier entries that share a name with it. "passing" waits only for the holders of its names. */
 export type Queueing = "in-order" | "passing";
@@ -14,7 +13,7 @@ export interface KeyPlace {
   readonly names: readonly string[];
   readonly queueing: Queueing;
   /** Resolves when the entry gets its names. Undefined once it has them. */
-  ready: Deferred<void> | undefined;
+  ready: PromiseWithResolvers<void> | undefined;
 }
 
 /** The holders of names, and the entries that wait for them. */
@@ -39,8 +38,8 @@ export class KeyQueues {
   enter(names: readonly string[], queueing: Queueing): KeyPlace {
     const place: KeyPlace = { names, queueing, ready: undefined };
     if (this.#tryGrant(place, queueing)) return place;
-    place.ready = deferred();
-    for (const name of names) this.#waiters.set(name, (this.#waiters.get(name) ?? new Set()).add(place));
+    place.ready = Promise.withResolvers();
+    for (const name of names) this.#waiters.getOrInsertComputed(name, () => new Set()).add(place);
     return place;
   }
 

@@ -88,7 +88,7 @@ export class ProcedureRun implements ProcedureItems {
 
   async #load(text: string, item: NamedItem): Promise<void> {
     const value = await this.#sources.committed(item.key);
-    if (!this.reads.has(text)) this.reads.set(text, { ...item, value: value && copyBytes(value) });
+    this.reads.getOrInsertComputed(text, () => ({ ...item, value: value && copyBytes(value) }));
   }
 
   #itemOf(text: string, value: Uint8Array | undefined): NamedItem {

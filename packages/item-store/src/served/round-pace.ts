@@ -7,7 +7,7 @@
  * With a synchronous device, a round never yields to the event loop. So it waits for one iteration first, in which the last round's answers
  * are sent and the requests of all members are read.
  */
-import { type BlockDevice, type Clock, deferred, DONE } from "@holdfast/environment/internal";
+import { type BlockDevice, type Clock, DONE } from "@holdfast/environment/internal";
 
 /** The longest wait of a round. */
 const WAIT_MS_MAX = 2;
@@ -49,7 +49,7 @@ export class RoundPace {
   gathered(waitingCount: number): Promise<void> {
     if (waitingCount >= this.#expectedCount)
       return this.#device.isBlocking === true ? this.#clock.yield() : DONE;
-    const over = deferred<void>();
+    const over = Promise.withResolvers<void>();
     this.#endWait = () => over.resolve();
     const cancel = this.#clock.at(this.#clock.now() + WAIT_MS_MAX, this.#endWait);
     return over.promise.then(cancel);

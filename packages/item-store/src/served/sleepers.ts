@@ -30,8 +30,8 @@ export class Sleepers {
 
   add(rid: bigint, key: Key): void {
     const [{ id }, name] = [this.#ranges.of(key).range, keyName(key)];
-    const byKey = this.#byRange.get(id) ?? new Map<string, Set<bigint>>();
-    this.#byRange.set(id, byKey.set(name, (byKey.get(name) ?? new Set<bigint>()).add(rid)));
+    const byKey = this.#byRange.getOrInsertComputed(id, () => new Map());
+    byKey.getOrInsertComputed(name, () => new Set()).add(rid);
   }
 
   /** Wakes the members that wait for the keys of these committed writes. */
@@ -96,8 +96,6 @@ export class Sleepers {
   }
 
   #sleeperOf(rid: bigint): Sleeper {
-    const sleeper = this.#byMember.get(rid) ?? { woken: new Set(), onWoken: undefined };
-    this.#byMember.set(rid, sleeper);
-    return sleeper;
+    return this.#byMember.getOrInsertComputed(rid, () => ({ woken: new Set(), onWoken: undefined }));
   }
 }

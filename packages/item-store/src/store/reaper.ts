@@ -181,8 +181,7 @@ export class Reaper {
 
   #followTables(): readonly TableExpiryIndex[] {
     return this.#sources.tables().map((table) => {
-      const index = this.#tables.get(table) ?? new TableExpiryIndex(table);
-      this.#tables.set(table, index);
+      const index = this.#tables.getOrInsertComputed(table, () => new TableExpiryIndex(table));
       index.catchUp();
       return index;
     });

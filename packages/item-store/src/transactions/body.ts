@@ -227,9 +227,7 @@ export class Body implements TrustingTransaction, Watcher {
    * key must agree, because only one value is validated.
    */
   #record(name: string, read: PastRead): PastRead {
-    const first = this.reads.get(name);
-    if (first === undefined) this.reads.set(name, read);
-    return first ?? read;
+    return this.reads.getOrInsert(name, read);
   }
 
   async #load(name: string, key: Key, range: CachedRange): Promise<PastRead> {
@@ -273,9 +271,7 @@ export class Body implements TrustingTransaction, Watcher {
     const header = keyName(stored.subarray(0, LIFETIME_BYTES));
     this.#judged ??= new Map();
     if (!outlasts(stored, this.#given.fromMs)) return Promise.resolve(false);
-    const verdict = this.#judged.get(header) ?? this.#judge(readLifetime(stored));
-    this.#judged.set(header, verdict);
-    return verdict;
+    return this.#judged.getOrInsertComputed(header, () => this.#judge(readLifetime(stored)));
   }
 
   #committedPages(scan: TransactionScan): AsyncGenerator<readonly ScanItem[]> {

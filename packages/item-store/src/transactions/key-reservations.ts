@@ -5,20 +5,13 @@
  * of attempts. Correctness does not depend on reservations. A reservation expires, because its holder may be waiting for a later
  * transaction in the queue, for example a nested one.
  */
-import {
-  type Cancel,
-  CancelledError,
-  type Clock,
-  type Deferred,
-  deferred,
-  onAbort,
-} from "@holdfast/environment/internal";
+import { type Cancel, CancelledError, type Clock, defer, onAbort } from "@holdfast/environment/internal";
 
 /** The timeout of a reservation. It is much longer than a commit takes. */
 const RESERVATION_MS_MAX = 500;
 
 interface KeyReservation {
-  readonly begun: Deferred<void>;
+  readonly begun: PromiseWithResolvers<void>;
   cancelEnd: Cancel;
 }
 
@@ -39,9 +32,8 @@ export class KeyReservations {
    * @throws {@link CancelledError} when `signal` aborts first.
    */
   async take(name: string, signal: AbortSignal | undefined): Promise<() => void> {
-    const reservation: KeyReservation = { begun: deferred(), cancelEnd: () => {} };
-    const queue = this.#queues.get(name) ?? [];
-    this.#queues.set(name, queue);
+    const reservation: KeyReservation = { begun: Promise.withResolvers(), cancelEnd: () => {} };
+    const queue = this.#queues.getOrInsert(name, []);
     queue.push(reservation);
     const end = (): void => this.#end(name, queue, reservation);
     const unwatch = onAbort(signal, () => {
@@ -49,12 +41,9 @@ export class KeyReservations {
       reservation.begun.reject(new CancelledError("the transaction", { cause: signal?.reason }));
     });
     if (queue[0] === reservation) this.#begin(name, queue, reservation);
-    try {
-      await reservation.begun.promise;
-      return end;
-    } finally {
-      unwatch();
-    }
+    using _ = defer(unwatch);
+    await reservation.begun.promise;
+    return end;
   }
 
   #begin(name: string, queue: KeyReservation[], reservation: KeyReservation): void {

@@ -2,7 +2,7 @@
  * A read view of whole lock ranges that an attempt of a transaction reads from (W11 in docs/internals/protocols/scans.md). If the attempt only reads,
  * and only there, it needs no validation, and no writer can make it fail.
  */
-import type { Cancel } from "@holdfast/environment";
+import { type Cancel, defer } from "@holdfast/environment/internal";
 import type { KeyRange } from "@holdfast/wire-format";
 import { hullOf } from "../keys/key-ranges.ts";
 import { ReadViewTaker } from "../scans/read-view-taker.ts";
@@ -34,11 +34,8 @@ export async function takeLastingReadView(
   const taker = new ReadViewTaker(sources, signal);
   const underLocks = async (): Promise<ReadView> => {
     const held = await router.insist({ wanted: new Map(), scanned: ranges, signal });
-    try {
-      return await taker.take(ranges);
-    } finally {
-      releaseAll(held);
-    }
+    using _ = defer(() => releaseAll(held));
+    return await taker.take(ranges);
   };
   for (;;) {
     await ports.lease.valid(signal);

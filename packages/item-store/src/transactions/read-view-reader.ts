@@ -1,5 +1,5 @@
 /* Runs any number of read-only transaction bodies on one read view. None of them needs a validation (W11). */
-import type { Cancel } from "@holdfast/environment";
+import { type Cancel, defer } from "@holdfast/environment/internal";
 import type { KeyRange } from "@holdfast/wire-format";
 import { Body } from "./body.ts";
 import { NOTHING_FOUND } from "./commit.ts";
@@ -25,11 +25,8 @@ export async function takeReadViewReader(
   return {
     async read(run) {
       const body = new Body(sources, { ...NOTHING_FOUND, lasting }, signal);
-      try {
-        return await run(body);
-      } finally {
-        body.end();
-      }
+      using _ = defer(() => body.end());
+      return await run(body);
     },
     release: lasting.release,
   };

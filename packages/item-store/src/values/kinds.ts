@@ -43,14 +43,11 @@ export function hidesState(value: object): boolean {
  */
 function usesPrivateFields(prototype: object | null): boolean {
   if (prototype === null) return false;
-  let uses = withPrivateFields.get(prototype);
-  if (uses === undefined) {
+  return withPrivateFields.getOrInsertComputed(prototype, () => {
     const maker: unknown = Reflect.get(prototype, "constructor");
     const source = typeof maker === "function" ? Function.prototype.toString.call(maker) : "";
-    uses = PRIVATE_FIELD.test(source) || usesPrivateFields(Reflect.getPrototypeOf(prototype));
-    withPrivateFields.set(prototype, uses);
-  }
-  return uses;
+    return PRIVATE_FIELD.test(source) || usesPrivateFields(Reflect.getPrototypeOf(prototype));
+  });
 }
 
 /**

@@ -94,9 +94,8 @@ export class HeadWait {
   }
 
   #add(prefix: string, sleeper: Sleeper): () => void {
-    const byPrefix = this.#sleepers.get(prefix.length) ?? new Map<string, Set<Sleeper>>();
-    const alike = byPrefix.get(prefix) ?? new Set();
-    this.#sleepers.set(prefix.length, byPrefix.set(prefix, alike.add(sleeper)));
+    const byPrefix = this.#sleepers.getOrInsertComputed(prefix.length, () => new Map());
+    const alike = byPrefix.getOrInsertComputed(prefix, () => new Set()).add(sleeper);
     return () => {
       alike.delete(sleeper);
       if (alike.size === 0) byPrefix.delete(prefix);

@@ -110,13 +110,11 @@ export class LogReader {
 
   /** Returns the state of a log, and advances its known head to at least this position. */
   #feedAt(dataset: bigint, { log, place }: LogPosition): Feed {
-    let feed = this.#feeds.get(log);
-    if (feed === undefined) {
+    const feed = this.#feeds.getOrInsertComputed(log, () => {
       // At this size, at least half of the logs have ended. Forgetting the live ones costs one request each.
       if (this.#feeds.size >= 2 * WATCHED_DATASETS_MAX) this.#feeds.clear();
-      feed = { dataset, head: place, waiting: undefined, fetchMutex: new Mutex() };
-      this.#feeds.set(log, feed);
-    }
+      return { dataset, head: place, waiting: undefined, fetchMutex: new Mutex() };
+    });
     if (place > feed.head) feed.head = place;
     return feed;
   }

@@ -195,9 +195,7 @@ function changesByDataset(operations: readonly Operation[]): ReadonlyMap<bigint,
   for (const { key, value } of operations) {
     if (!hasUserKey(key)) continue;
     const dataset = datasetOf(key);
-    const changes = byDataset.get(dataset) ?? [];
-    byDataset.set(dataset, changes);
-    changes.push({ key: userKeyBytes(key), value });
+    byDataset.getOrInsert(dataset, []).push({ key: userKeyBytes(key), value });
   }
   return byDataset;
 }

@@ -4,7 +4,7 @@ import {
   cancellable,
   checkLive,
   checkSignal,
-  deferred,
+  defer,
   type OptionChecks,
   optionsOf,
   ownBytes,
@@ -175,21 +175,18 @@ export class PagedWatcher implements Watcher {
     this.#hasLoop = true;
     const source = await this.#unlessClosed(() => this.#source);
     if (source === undefined) return;
-    try {
-      for (;;) {
-        const page = await this.#unlessClosed(() => source.next(wanted));
-        if (page === undefined) return;
-        yield page;
-        this.#position = page.position;
-      }
-    } finally {
-      source.stop?.();
+    using _ = defer(() => source.stop?.());
+    for (;;) {
+      const page = await this.#unlessClosed(() => source.next(wanted));
+      if (page === undefined) return;
+      yield page;
+      this.#position = page.position;
     }
   }
 
   #unlessClosed<T>(work: () => Promise<T>): Promise<T | undefined> {
     if (this.#isClosed) return Promise.resolve(undefined);
-    const done = deferred<T | undefined>();
+    const done = Promise.withResolvers<T | undefined>();
     this.#endWait = () => done.resolve(undefined);
     work().then(
       (result) => done.resolve(result),

@@ -4,7 +4,7 @@
  * Each call is an acquisition of its own at the server, and nothing is cached. So callers of one process exclude each other like any others, all
  * wait in one queue, and a hand-over takes two messages.
  */
-import { type Cancel, CancelledError, type Deferred, deferred, optionsOf } from "@holdfast/environment";
+import { type Cancel, CancelledError, optionsOf } from "@holdfast/environment";
 import { bigintIn, checkLive, copyBytes, onAbort, U64_MAX } from "@holdfast/environment/stable";
 import {
   DeadlockError,
@@ -65,7 +65,7 @@ const checkTerm = bigintIn(1n, U64_MAX);
 /** A call, which may make several acquisitions. */
 interface Wish {
   readonly acquisition: Omit<NameClaim, "id">;
-  readonly outcome: Deferred<Lock | undefined>;
+  readonly outcome: PromiseWithResolvers<Lock | undefined>;
   readonly signal: AbortSignal | undefined;
   readonly limitMs: number;
   readonly triesCount: number;
@@ -73,7 +73,7 @@ interface Wish {
 
 interface Waiter {
   readonly acquisition: NameClaim;
-  readonly outcome: Deferred<Lock | undefined>;
+  readonly outcome: PromiseWithResolvers<Lock | undefined>;
   readonly unwatch: Cancel;
   readonly cancelTimer: Cancel | undefined;
 }
@@ -167,7 +167,7 @@ export class NamedLockClient {
     const { prefix = "", signal } = options;
     checkLive(signal, "listing the locks");
     if (this.#failure !== undefined) throw this.#failure;
-    const answer = deferred<Uint8Array>();
+    const answer = Promise.withResolvers<Uint8Array>();
     const cancel = this.#options.call(
       NAMED_LOCK_COMMANDS.listNames,
       NamesQuery.encode({ prefix }),
@@ -197,7 +197,7 @@ export class NamedLockClient {
     const report = this.#lease.stop();
     this.fail(new LockError("ERR_HOLDFAST_LOCK_CLOSED", "usage", "the lock client is closed", 0));
     if (report === undefined) return;
-    const told = deferred<void>();
+    const told = Promise.withResolvers<void>();
     const cancelTimer = clock.at(clock.now() + this.#lease.lengthMs, () => told.resolve());
     call(NAMED_LOCK_COMMANDS.reportNames, report, () => told.resolve());
     await told.promise.finally(cancelTimer);
@@ -214,7 +214,7 @@ export class NamedLockClient {
     const acquisition = { name, mode, mayWait, holding: this.#tokensOf(options.holding) };
     const defaultMs = mayWait ? Infinity : this.#answerMs;
     const limitMs = timeoutMs > 0 ? timeoutMs : defaultMs;
-    const outcome = deferred<Lock | undefined>();
+    const outcome = Promise.withResolvers<Lock | undefined>();
     this.#enter({ acquisition, outcome, signal, limitMs, triesCount: 0 }, limitMs);
     return outcome.promise;
   }

@@ -1,7 +1,7 @@
 /*
  * The requests of a client from one report to the next. A new server or a lapse of the lease ends the round, and its answers are ignored.
  */
-import { type Cancel, type Deferred, deferred } from "@holdfast/environment";
+import type { Cancel } from "@holdfast/environment";
 import {
   NAMED_LOCK_COMMANDS,
   NAMED_LOCK_LIMITS,
@@ -25,8 +25,8 @@ export class Round {
   readonly #onNoLease: () => void;
   /** Unanswered requests, and pauses before their repetition. */
   readonly #pending: Set<Cancel> = new Set();
-  readonly #gathered: { readonly ids: number[]; readonly done: Deferred<void> }[] = [];
-  readonly #releasing: Set<Deferred<void>> = new Set();
+  readonly #gathered: { readonly ids: number[]; readonly done: PromiseWithResolvers<void> }[] = [];
+  readonly #releasing: Set<PromiseWithResolvers<void>> = new Set();
   #isReported = false;
 
   constructor(options: NamedLockClientOptions, onNoLease: () => void) {
@@ -77,7 +77,7 @@ export class Round {
   release(id: number): Promise<void> {
     let batch = this.#gathered.at(-1);
     if (batch === undefined || batch.ids.length === NAMED_LOCK_LIMITS.released) {
-      batch = { ids: [], done: deferred() };
+      batch = { ids: [], done: Promise.withResolvers() };
       this.#gathered.push(batch);
     }
     batch.ids.push(id);

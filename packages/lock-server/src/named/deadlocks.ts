@@ -25,7 +25,7 @@ export class Deadlocks {
   /** An acquisition begins to wait. */
   add(acquisition: Acquisition): void {
     for (const token of acquisition.holding)
-      this.#keepers.set(token, (this.#keepers.get(token) ?? new Set<Acquisition>()).add(acquisition));
+      this.#keepers.getOrInsertComputed(token, () => new Set()).add(acquisition);
   }
 
   /** An acquisition waits no more. */
@@ -47,7 +47,7 @@ export class Deadlocks {
       for (const { token } of this.#entries.get(holds)?.holders ?? []) {
         if (kept.has(token)) return stepsOf({ waiter: acquisition, holds }, ways);
         this.#keepers.get(token)?.forEach((waiter) => {
-          if (!ways.has(waiter.name)) ways.set(waiter.name, { waiter, holds });
+          ways.getOrInsert(waiter.name, { waiter, holds });
         });
       }
     }

@@ -116,12 +116,12 @@ export class NameTable<C extends Acquisition> {
   }
 
   #entryOf(name: string): NameEntry<C> {
-    let entry = this.#entries.get(name);
-    if (entry === undefined) {
-      entry = { name, holders: new Set(), exclusiveCount: 0, waiters: new Set() };
-      this.#entries.set(name, entry);
-    }
-    return entry;
+    return this.#entries.getOrInsertComputed(name, () => ({
+      name,
+      holders: new Set(),
+      exclusiveCount: 0,
+      waiters: new Set(),
+    }));
   }
 
   #dequeue(entry: NameEntry<C>, acquisition: C): void {

@@ -51,10 +51,9 @@ function waitsOf(contended: Iterable<NameEntry>, sinceMs: number): Waits {
         ),
     );
     for (const waiter of waiting) {
-      const awaited = waits.get(waiter) ?? new Map<Acquirer, string>();
+      const awaited = waits.getOrInsertComputed(waiter, () => new Map());
       for (const holder of holding) awaited.set(holder, name);
       awaited.delete(waiter);
-      waits.set(waiter, awaited);
     }
   }
   return waits;

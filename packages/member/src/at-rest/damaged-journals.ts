@@ -5,6 +5,7 @@
 import { BTree } from "@holdfast/btree";
 import {
   blockOffset,
+  defer,
   DeviceError,
   HoldfastError,
   makeAborter,
@@ -144,7 +145,7 @@ async function serverEvictsNone(superBlock: SuperBlock, ports: PortsAtRest & Cal
     layoutFor(blockOffset(superBlock.blockCount), superBlock.termsMax),
   );
   const limit = makeAborter();
-  const cancel = clock.at(clock.now() + timing.recoveryMs, () => limit.abort());
+  using _ = defer(clock.at(clock.now() + timing.recoveryMs, () => limit.abort()));
   try {
     const options = { ...ports, superBlock, region, log: SILENT_LOGGER, signal: limit.signal };
     await callServer(options, DamageCommand.checkEvictions, EMPTY_BODY);
@@ -152,8 +153,6 @@ async function serverEvictsNone(superBlock: SuperBlock, ports: PortsAtRest & Cal
   } catch (error) {
     if (error instanceof HoldfastError) return false;
     throw error;
-  } finally {
-    cancel();
   }
 }
 

@@ -1,5 +1,5 @@
 /* Reads a backup (docs/internals/formats/replication-stream.md). It passes on verified frames only, and succeeds only after the last frame. */
-import { copyBytes } from "@holdfast/environment/internal";
+import { copyBytes, defer } from "@holdfast/environment/internal";
 import { MessageError } from "@holdfast/wire-format";
 import {
   foreignStream,
@@ -48,6 +48,7 @@ export async function readBackup(
   use: (backup: OpenBackup) => Promise<unknown>,
 ): Promise<BackupInfo> {
   const frames = new FrameReader(bytes, signal);
+  using _ = defer(() => frames.close());
   try {
     const info = BackupBegin.decode(await frames.expect(BackupFrame.begin));
     await use({ info, signal, read: (sink = DISCARDING) => readParts(frames, { info, signal }, sink) });
@@ -59,8 +60,6 @@ export async function readBackup(
       ? "the backup is cut off or damaged"
       : "this is not a backup that this release can read";
     throw new BackupError("ERR_HOLDFAST_BACKUP_DAMAGED", `${verdict}: ${cause.message}`, { cause });
-  } finally {
-    frames.close();
   }
 }
 

@@ -2,7 +2,7 @@
  * Connects a member's store to the server for served ranges, in both directions: it ships the store's operations, and offers the store to a
  * server in this process.
  */
-import { type Deferred, deferred, type Logger } from "@holdfast/environment";
+import type { Logger } from "@holdfast/environment";
 import {
   type ItemStoreServer,
   LOG_ZONE,
@@ -36,7 +36,7 @@ export class OperationLink implements ItemStoreServer, OperationHost {
   onOwnerEnded: () => void = () => {};
   onLifetimes: (term: bigint) => void = () => {};
   readonly #options: OperationLinkOptions;
-  readonly #executor: Deferred<OperationExecutor> = deferred();
+  readonly #executor: PromiseWithResolvers<OperationExecutor> = Promise.withResolvers();
 
   constructor(options: OperationLinkOptions) {
     this.rid = options.rid;

@@ -1,7 +1,7 @@
 /*
  * One request to the server from a process that is no member. Its session has a rid of its own, because servers refuse an evicted one.
  */
-import { type BlockDevice, deferred, type MemberSockets, type Transport } from "@holdfast/environment";
+import { type BlockDevice, defer, type MemberSockets, type Transport } from "@holdfast/environment/internal";
 import { type SessionPorts, startClientSession } from "@holdfast/net-reliable";
 import {
   type CommitRecord,
@@ -40,7 +40,7 @@ export async function callServer(
   body: Uint8Array,
 ): Promise<void> {
   const { device, clock, random, sockets, superBlock, region, timing, rid, signal } = options;
-  const noServer = deferred<never>();
+  const noServer = Promise.withResolvers<never>();
   let found: CommitRecord | undefined;
   const findServer = async (): Promise<string | undefined> => {
     found = await readNewestRecord(region, { device, clock }, found?.term ?? 0n);
@@ -65,9 +65,6 @@ export async function callServer(
     },
     { clock, random, transport, cryptography: options.cryptography, log: options.log },
   );
-  try {
-    await Promise.race([session.request(command, body, signal), noServer.promise]);
-  } finally {
-    session.close();
-  }
+  using _ = defer(() => session.close());
+  await Promise.race([session.request(command, body, signal), noServer.promise]);
 }

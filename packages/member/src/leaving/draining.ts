@@ -10,7 +10,7 @@ import {
   type Aborter,
   type BlockExtent,
   type Cancel,
-  deferred,
+  defer,
   hexId,
   makeAborter,
   onAbort,
@@ -107,14 +107,13 @@ export class Draining {
       callServer({ ...this.#options, log: SILENT_LOGGER, signal }, command, body);
     const told = this.end().then((own) => (signal.aborted ? undefined : this.#deliver(own, ask)));
     const cancel = clock.at(clock.now() + timing.memberTimeoutMs, () => this.giveUp());
-    const over = deferred<void>();
+    const over = Promise.withResolvers<void>();
     const unwatch = onAbort(signal, () => over.resolve());
-    try {
-      await Promise.race([told, over.promise]);
-    } finally {
+    using _ = defer(() => {
       unwatch();
       cancel();
-    }
+    });
+    await Promise.race([told, over.promise]);
   }
 
   async #deliver(ended: EndedMember, ask: Ask): Promise<void> {

@@ -5,7 +5,6 @@
 import {
   CancelledError,
   type Clock,
-  deferred,
   HoldfastError,
   type Logger,
   onAbort,
@@ -68,7 +67,7 @@ const LOOK_MS = 250;
 export async function leaveInOrder(steps: readonly LeavingStep[], limits: LeavingLimits): Promise<void> {
   const { clock, log, waitMs, signal, facts } = limits;
   const since = clock.now();
-  const over = deferred<never>();
+  const over = Promise.withResolvers<never>();
   over.promise.catch(() => {});
   let current = "";
   const waitedMs = (): number => Math.round(clock.now() - since);

@@ -20,14 +20,7 @@
  * Slow renewals stretch both lengths (G5). A stretch counts once a server has recorded it, and ends before a server is told so. At every
  * moment the lease is therefore no longer than the volume says.
  */
-import {
-  type Cancel,
-  CancelledError,
-  type Clock,
-  type Deferred,
-  deferred,
-  onAbort,
-} from "@holdfast/environment/internal";
+import { type Cancel, CancelledError, type Clock, defer, onAbort } from "@holdfast/environment/internal";
 import type { Stretcher } from "@holdfast/quorum/internal";
 import { ReadCheck, type VolumeCheck } from "./read-check.ts";
 
@@ -98,14 +91,14 @@ export class Lease {
   /** True while the volume's metadata may still record a deputy for this member. */
   #mayHaveDeputy: boolean;
   /** The pending calls of {@link appoint} that have not been sent to a server yet. */
-  readonly #appointments: Deferred<boolean>[] = [];
+  readonly #appointments: PromiseWithResolvers<boolean>[] = [];
   /** When the lease was last checked. */
   #usedMs: number = Number.NEGATIVE_INFINITY;
   /** True while renewals are suspended for lack of use. The next read that needs the lease resumes them. */
   #isSuspended = false;
   #unusedRenewalsCount = 0;
   #failure: { readonly error: Error } | undefined;
-  readonly #waiters: Set<Deferred<void>> = new Set();
+  readonly #waiters: Set<PromiseWithResolvers<void>> = new Set();
 
   constructor(options: LeaseOptions) {
     this.#options = options;
@@ -124,7 +117,7 @@ export class Lease {
     if (this.#failure !== undefined) return Promise.resolve(false);
     this.#deputy = deputy;
     this.#mayHaveDeputy ||= deputy !== undefined;
-    const recorded = deferred<boolean>();
+    const recorded = Promise.withResolvers<boolean>();
     this.#appointments.push(recorded);
     this.#renew();
     return recorded.promise;
@@ -193,18 +186,17 @@ export class Lease {
   async valid(signal?: AbortSignal): Promise<void> {
     if (this.#failure !== undefined) throw this.#failure.error;
     if (this.isValid) return;
-    const waiter = deferred<void>();
+    const waiter = Promise.withResolvers<void>();
     const unwatch = onAbort(signal, () =>
       waiter.reject(new CancelledError("the wait for the lease", { cause: signal?.reason })),
     );
     this.#waiters.add(waiter);
-    try {
-      await waiter.promise;
-      this.#usedMs = this.time();
-    } finally {
+    using _ = defer(() => {
       this.#waiters.delete(waiter);
       unwatch();
-    }
+    });
+    await waiter.promise;
+    this.#usedMs = this.time();
   }
 
   /** Ends the lease for good. */

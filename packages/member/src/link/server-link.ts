@@ -6,9 +6,8 @@ import {
   copyBytes,
   type Cancel,
   type Clock,
-  type Deferred,
+  defer,
   DeviceError,
-  deferred,
   DONE,
   isError,
 } from "@holdfast/environment/internal";
@@ -153,12 +152,12 @@ export class ServerLink {
   readonly #clock: Clock;
   readonly #locks: () => LockClientDriver;
   readonly #session: ClientSession;
-  readonly #joined: Deferred<JoinReply> = deferred();
+  readonly #joined: PromiseWithResolvers<JoinReply> = Promise.withResolvers();
   #hasJoined = false;
   #isLeaving = false;
   #isVerifyingRefusal = false;
   #evictGeneration = 0n;
-  #waiters: { readonly after: bigint; readonly done: Deferred<void> }[] = [];
+  #waiters: { readonly after: bigint; readonly done: PromiseWithResolvers<void> }[] = [];
   #lastOperation = 0n;
   readonly #unseen: Set<bigint> = new Set();
 
@@ -355,7 +354,7 @@ export class ServerLink {
     // server has fallen silent.
     const mayBeIdle = this.lease.isStandingBy || (this.#options.sleep !== undefined && this.isCountedIn);
     if (mayBeIdle && this.#waiters.length === 0) this.#renew(EMPTY_BODY, () => {});
-    const done = deferred<void>();
+    const done = Promise.withResolvers<void>();
     this.#waiters.push({ after: term, done });
     return done.promise;
   }
@@ -396,16 +395,15 @@ export class ServerLink {
       patienceMs: this.#options.timing.farewellMs,
     });
     const answered = this.#asked(COMMAND_FAREWELL, this.#session.farewell(body));
-    const isGone = deferred<void>();
+    const isGone = Promise.withResolvers<void>();
     const cancel = this.#pollForRemoval(isGone);
-    try {
-      await Promise.race([answered, isGone.promise]);
-    } finally {
+    using _ = defer(() => {
       cancel();
       // Prevents an unhandled rejection: if the volume showed this member's removal first, the server never answers the
       // farewell.
       answered.catch(() => {});
-    }
+    });
+    await Promise.race([answered, isGone.promise]);
   }
 
   /** Disconnects. All pending calls fail with `error`. */
@@ -414,7 +412,7 @@ export class ServerLink {
   }
 
   /** Polls the volume for this member's removal until the returned function is called. */
-  #pollForRemoval(isGone: Deferred<void>): Cancel {
+  #pollForRemoval(isGone: PromiseWithResolvers<void>): Cancel {
     let isOver = false;
     let cancelTimer: Cancel | undefined;
     const pollLater = (): void => {
@@ -546,14 +544,13 @@ export class ServerLink {
   async #verifyRefusal(code: number): Promise<void> {
     if (this.#isVerifyingRefusal) return;
     this.#isVerifyingRefusal = true;
+    using _ = defer(() => (this.#isVerifyingRefusal = false));
     try {
       if (await this.#options.isServerHere()) this.#refused(code);
     } catch (error) {
       // After a device error it is unknown whether the refusing server uses this device. The session goes on searching
       // and is refused again.
       if (!(error instanceof DeviceError)) this.fail(isError(error) ? error : new Error(String(error)));
-    } finally {
-      this.#isVerifyingRefusal = false;
     }
   }
 
@@ -578,11 +575,8 @@ export class ServerLink {
     for (const { done } of this.#waiters.splice(0)) done.reject(error);
     // The loss of the membership is reported before the session closes, so that calls waiting for locks get the real
     // error. Closing the session would fail them only as "closed".
-    try {
-      this.#options.onLost(error);
-    } finally {
-      this.#session.close();
-    }
+    using _ = defer(() => this.#session.close());
+    this.#options.onLost(error);
   }
 
   /** The highest number up to which this member has the results of all operations. */
@@ -600,7 +594,7 @@ function isUnanswered(error: Error): boolean {
 }
 
 function promised(call: ClientSession["call"], command: number, body: Uint8Array): Promise<Uint8Array> {
-  const done = deferred<Uint8Array>();
+  const done = Promise.withResolvers<Uint8Array>();
   call(command, body, (error, reply) => {
     if (error === 0) done.resolve(copyBytes(reply));
     else done.reject(new RequestError(command, error, copyBytes(reply)));

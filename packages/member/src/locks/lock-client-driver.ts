@@ -4,15 +4,7 @@
  * Effects are performed strictly in order. An effect may cause an event synchronously, for example when a call is refused or a grant
  * is settled at once. The effects of that event go to the end of the queue.
  */
-import {
-  CancelledError,
-  copyBytes,
-  type Deferred,
-  deferred,
-  invariant,
-  Line,
-  onAbort,
-} from "@holdfast/environment/internal";
+import { CancelledError, copyBytes, invariant, Line, onAbort } from "@holdfast/environment/internal";
 import { LockClient, type LockClientEffect, type LockState } from "@holdfast/lock-client";
 import {
   Invalidate,
@@ -48,7 +40,7 @@ interface Wait {
   readonly range: LockRange;
   readonly mode: "read" | "write";
   readonly manner: Manner;
-  readonly done: Deferred<LockHold>;
+  readonly done: PromiseWithResolvers<LockHold>;
   stopListening(): void;
 }
 
@@ -219,7 +211,7 @@ class RunningLockClient implements LockClientDriver {
     signal: AbortSignal | undefined,
   ): Promise<LockHold> {
     const waiter = this.#nextId();
-    const done = deferred<LockHold>();
+    const done = Promise.withResolvers<LockHold>();
     const stopListening = onAbort(signal, () => {
       if (signal === undefined || this.#takeWait(waiter) === undefined) return;
       done.reject(cancelled(signal, this.obstacle()));

@@ -4,7 +4,7 @@
  * A signal stops an operation only before it is sent. Afterwards the caller must learn the outcome, which says who owns the blocks.
  */
 import type { Extent } from "@holdfast/alloc-extent";
-import { cancellable, checkLive, Semaphore } from "@holdfast/environment/internal";
+import { cancellable, checkLive, defer, Semaphore } from "@holdfast/environment/internal";
 import {
   AbandonDraftRequest,
   AdoptDraftRequest,
@@ -183,13 +183,12 @@ async function send(
   call: () => Promise<Uint8Array>,
 ): Promise<Uint8Array> {
   await slots.take(1);
+  using _ = defer(() => slots.give(1));
   try {
     checkLive(signal, "the request");
     return await call();
   } catch (error) {
     if (!(error instanceof OperationRefusedError) || place === undefined) throw error;
     throw refusalError(error.facts.refusal, place) ?? error;
-  } finally {
-    slots.give(1);
   }
 }

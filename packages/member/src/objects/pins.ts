@@ -97,13 +97,12 @@ export class OwnPins {
     const pin = this.#lastPin;
     const { head, located } = await this.#client.open({ store, name: place.name, pin }, { place });
     if (head === undefined) return undefined;
-    const shared = this.#objects.get(head.id) ?? {
+    const shared = this.#objects.getOrInsertComputed(head.id, () => ({
       map: new ExtentMap((start, end) => this.#client.locate({ object: head.id, start, end }, { place })),
       pinsCount: 0,
-    };
+    }));
     shared.pinsCount += 1;
     shared.map.learn(0, located);
-    this.#objects.set(head.id, shared);
     const pinned = { pin, place, head, map: shared.map };
     this.#held.add(pinned);
     return pinned;

@@ -9,6 +9,7 @@ import {
   CancelledError,
   type Clock,
   type Cryptography,
+  defer,
   type Digest,
   makeAborter,
   MIB,
@@ -33,7 +34,6 @@ import {
 } from "@holdfast/object-store/internal";
 import { NoSpaceError } from "@holdfast/volume";
 import type { ServerLink } from "../link/server-link.ts";
-import { toHex } from "@holdfast/wire-format/internal";
 import { TrailedSource, type UploadTrail } from "../receipts/upload-trail.ts";
 import { resumeUpload, type Successor } from "./resume-upload.ts";
 
@@ -157,11 +157,8 @@ export class Uploads {
       onUse();
     });
     this.#running.add(running);
-    try {
-      return await cancellable(running, signal, "writing the object");
-    } finally {
-      reader?.close();
-    }
+    using _ = defer(() => reader?.close());
+    return await cancellable(running, signal, "writing the object");
   }
 
   async #put(upload: Upload, { signal, trail, adopted, read }: Attempt): Promise<ObjectHead> {
@@ -205,16 +202,16 @@ export class Uploads {
       if (
         sha256 !== undefined &&
         typeof upload.sha256 === "string" &&
-        toHex(sha256) !== upload.sha256.toLowerCase()
+        sha256.toHex() !== upload.sha256.toLowerCase()
       ) {
         for (const extent of extents) blocks.put(extent);
         throw new ObjectError(
           "ERR_HOLDFAST_OBJECT_DIGEST",
           place,
-          `was not written: its SHA-256 is ${toHex(sha256)}, not ${upload.sha256}`,
+          `was not written: its SHA-256 is ${sha256.toHex()}, not ${upload.sha256}`,
         );
       }
-      const version = toHex(random.bytes(VERSION_BYTES));
+      const version = random.bytes(VERSION_BYTES).toHex();
       const attributes = upload.attributes ?? {
         size,
         version,

@@ -2,14 +2,14 @@
  * Connects the members that follow each other in one process. An evicted member asks for its receipt here, and the next one fetches it
  * (docs/internals/protocols/recovery.md).
  */
-import { type Cancel, type Deferred, deferred } from "@holdfast/environment";
+import type { Cancel } from "@holdfast/environment";
 import type { Receipt } from "@holdfast/item-store";
 
 /** An operation of a former member, and its result if it has taken effect. */
 export interface Question {
   readonly rid: bigint;
   readonly operation: bigint;
-  readonly result: Deferred<Uint8Array | undefined>;
+  readonly result: PromiseWithResolvers<Uint8Array | undefined>;
 }
 
 /** A former member's pending request for its receipt. */
@@ -17,7 +17,7 @@ export interface AwaitedReceipt {
   readonly rid: bigint;
   /** The slots (outcome records) of the writes that the member shipped to the server, and that got no answer. */
   readonly slots: readonly number[];
-  readonly receipt: Deferred<Receipt>;
+  readonly receipt: PromiseWithResolvers<Receipt>;
   /** The member's operations whose outcome is still unknown. */
   readonly questions: () => readonly Question[];
   /** Resolves when no upload of an object needs the evicted member's receipt any more, so that it may be dropped. */
@@ -41,7 +41,7 @@ export class Receipts {
 
   /** Resolves when a later member has fetched the receipt. */
   expect(rid: bigint, slots: readonly number[]): Promise<Receipt> {
-    const receipt = deferred<Receipt>();
+    const receipt = Promise.withResolvers<Receipt>();
     // Avoid an unhandled rejection: nothing awaits the receipt if no write was in flight.
     receipt.promise.catch(() => {});
     const released = (): Promise<unknown> =>
@@ -53,7 +53,7 @@ export class Receipts {
 
   /** Resolves with the result of a just-evicted member's unanswered operation, or with undefined if the operation had no effect (W20). */
   resultOf(rid: bigint, operation: bigint): Promise<Uint8Array | undefined> {
-    const question: Question = { rid, operation, result: deferred() };
+    const question: Question = { rid, operation, result: Promise.withResolvers() };
     this.#questions.add(question);
     return question.result.promise.finally(() => this.#questions.delete(question));
   }
@@ -63,7 +63,7 @@ export class Receipts {
    * `rid` after an eviction, until the returned function is called.
    */
   hold(rid: bigint): Cancel {
-    const ended = deferred<void>();
+    const ended = Promise.withResolvers<void>();
     const hold = { rid, end: ended.promise };
     this.#holds.add(hold);
     return () => {

@@ -44,7 +44,7 @@ export class UploadTrail {
 
   /** Notes that the member `rid` continues the upload. Returns the former members that may have the draft, the newest first. */
   enter(rid: bigint): readonly bigint[] {
-    if (!this.#holds.has(rid)) this.#holds.set(rid, this.#receipts.hold(rid));
+    this.#holds.getOrInsertComputed(rid, () => this.#receipts.hold(rid));
     return [...this.#holds.keys()].filter((other) => other !== rid).toReversed();
   }
 

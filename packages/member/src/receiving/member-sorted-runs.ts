@@ -3,7 +3,7 @@
  *
  * A farewell frees the member's blocks, also those of sessions that are still open. So no write of a run starts once the member closes.
  */
-import { deviceWith } from "@holdfast/environment/internal";
+import { defer, deviceWith } from "@holdfast/environment/internal";
 import type { Restore } from "@holdfast/item-store";
 import { BeginRestoreRequest, ClosedError, ReceiveCommand, ReceiveState } from "@holdfast/volume/internal";
 import { explained } from "./errors.ts";
@@ -77,10 +77,7 @@ export class MemberSortedRuns {
     if (this.#isClosed || failure !== undefined) throw failure ?? new ClosedError();
     const writing = write();
     this.#writes.add(writing);
-    try {
-      await writing;
-    } finally {
-      this.#writes.delete(writing);
-    }
+    using _ = defer(() => this.#writes.delete(writing));
+    await writing;
   }
 }

@@ -10,7 +10,7 @@
  * - Any other error, especially damage: the voter stops for good.
  */
 import { endsWithin } from "@holdfast/environment/internal";
-import { type Cancel, deferred, DeviceError } from "@holdfast/environment";
+import { type Cancel, DeviceError } from "@holdfast/environment";
 import {
   DeposedError,
   DeviceStalledError,
@@ -394,7 +394,7 @@ export class Reign {
     let role: ServerRole | undefined;
     let isOver = false;
     const gate = new WriteGate(this.#options.server.device);
-    const drained = deferred<void>();
+    const drained = Promise.withResolvers<void>();
     this.#unreleased.set(leadership.term, drained.promise);
     const end = (error: unknown): void => {
       if (isOver) return;

@@ -6,7 +6,7 @@
 import {
   type ByteStream,
   CancelledError,
-  deferred,
+  defer,
   hasCode,
   onAbort,
   type Transport,
@@ -67,7 +67,7 @@ export async function expectAnswer(
     if (!(error instanceof TransportError || error instanceof CancelledError)) throw error;
     return hasCode(error.cause, "ECONNREFUSED") ? "refused" : "unreached";
   }
-  const outcome = deferred<boolean>();
+  const outcome = Promise.withResolvers<boolean>();
   let matchedBytes = 0;
   const unwatch = onAbort(signal, () => outcome.resolve(false));
   stream.start({
@@ -79,10 +79,9 @@ export async function expectAnswer(
     closed: () => outcome.resolve(false),
     drained: () => {},
   });
-  try {
-    return !signal.aborted && (await outcome.promise) ? "expected" : "other";
-  } finally {
+  using _ = defer(() => {
     unwatch();
     stream.destroy();
-  }
+  });
+  return !signal.aborted && (await outcome.promise) ? "expected" : "other";
 }

@@ -1,5 +1,5 @@
 /* How a member leaves: with a farewell, by abandoning its place, or because it was lost. Its blocks are released only after its last write. */
-import { onAbort } from "@holdfast/environment/internal";
+import { defer, onAbort } from "@holdfast/environment/internal";
 import { ClosedError, NoSpaceError } from "@holdfast/volume/internal";
 import type { WriteWatch } from "../space/write-watch.ts";
 import { Draining } from "../leaving/draining.ts";
@@ -117,12 +117,11 @@ export class Departure {
     this.#hooks.onEnd();
     this.#parts.link.close(new ClosedError());
     if (this.#resigned !== undefined) await this.#resigned;
-    try {
-      await this.#parts.reign?.stop();
-    } finally {
+    using _ = defer(() => {
       if (this.#leavesBlocks) void this.#draining.end();
       else this.#draining.close();
-    }
+    });
+    await this.#parts.reign?.stop();
   }
 
   /** True if this member's end leaves blocks in quarantine, or still granted in its member record. */

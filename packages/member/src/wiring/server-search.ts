@@ -1,5 +1,5 @@
 /* Finds the server in the newest record of the volume, and judges whether it uses this device and whether its process lives. */
-import { type ByteStream, DeviceError, type Transport } from "@holdfast/environment/internal";
+import { type ByteStream, defer, DeviceError, type Transport } from "@holdfast/environment/internal";
 import { type CommitRecord, readNewestRecord, type Suspect } from "@holdfast/quorum/internal";
 import { ProcessWatch } from "@holdfast/server/internal";
 import {
@@ -185,6 +185,7 @@ export class ServerSearch {
     const { link, reign, region, options } = this.#parts;
     if (this.#isLookingForSuccessor || !link.isCountedIn || reign?.isServing === true) return;
     this.#isLookingForSuccessor = true;
+    using _ = defer(() => (this.#isLookingForSuccessor = false));
     try {
       const record = await readNewestRecord(region, options, link.term);
       if (record !== undefined) link.supersede(record.term);
@@ -192,8 +193,6 @@ export class ServerSearch {
       // A failed search for a newer server is only logged. The knock that prompted it has also started the time-out for
       // the current server, and the search after that time-out warns if the error persists.
       options.log.debug({ event: "session.find-failed", err: error }, "the search for the server failed");
-    } finally {
-      this.#isLookingForSuccessor = false;
     }
   }
 

@@ -1,4 +1,4 @@
-import { deferred, deviceWith, MIB } from "@holdfast/environment/internal";
+import { deviceWith, MIB } from "@holdfast/environment/internal";
 import { expect, test } from "vitest";
 import { failure, PIECE } from "../objects/store-rig.ts";
 import { EventLoop } from "../world/event-loop.ts";
@@ -9,7 +9,7 @@ test("fillers that die at each step of their work fail no reader, and waste at m
     const sum = origin.set("a", 3 * PIECE);
     const reading = cache.read("a");
     for (const fatal of ["describe", "chunk", "before-write", "after-write"]) {
-      const died = deferred<void>();
+      const died = Promise.withResolvers<void>();
       const step = (name: string): Promise<void> =>
         name === fatal
           ? sleep(1)
@@ -38,7 +38,7 @@ test("bytes are not fetched again because their fetcher died while they were bei
     const sum = origin.set("a", PIECE);
     const dying = await filler();
     const write = world.device.write.bind(world.device);
-    const written = deferred<void>();
+    const written = Promise.withResolvers<void>();
     let delayMs = 0;
     world.device.write = async (offset, bytes, options) => {
       if (delayMs > 0) await sleep(delayMs);
@@ -127,7 +127,7 @@ test("the late answer to a former server's claim does not bring an old version b
   withCache({}, async ({ origin, first, join, sleep }) => {
     origin.set("a", 1);
     const { cache } = await join({ origin }, { fillLimits: { stallMs: 60_000 } });
-    const askedAgain = deferred<void>();
+    const askedAgain = Promise.withResolvers<void>();
     origin.onDescribe = () => {
       if (first.host.isDead)
         return sleep(1)

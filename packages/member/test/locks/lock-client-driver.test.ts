@@ -1,4 +1,3 @@
-import { deferred } from "@holdfast/environment";
 import { LOCK_REFUSALS, termOfWriteSeq } from "@holdfast/lock-protocol/internal";
 import { CALL_OVERLOADED } from "@holdfast/net-reliable";
 import { LAST_KEY } from "@holdfast/wire-format/internal";
@@ -78,7 +77,7 @@ test("a second member gets the lock after the first has released and flushed it,
 
 test("a demand is not answered while the flush runs", async () => {
   const wiring = new Wiring();
-  const flush = deferred<void>();
+  const flush = Promise.withResolvers<void>();
   const a = wiring.join(A, { flush: () => flush.promise });
   const b = wiring.join(B);
   (await a.acquire(range, "write")).release();
@@ -124,7 +123,7 @@ test("members that fight for one lock all get it, again and again", async () => 
 test("waiters of a grant run after the owner has made use of it, and it learns the manifest's version", async () => {
   const wiring = new Wiring();
   wiring.manifestVersion = 77n;
-  const refresh = deferred<void>();
+  const refresh = Promise.withResolvers<void>();
   const versions: bigint[] = [];
   const a = wiring.join(A, {
     onGrant(_range, _mode, version) {

@@ -1,4 +1,4 @@
-import { deferred, SILENT_LOGGER } from "@holdfast/environment";
+import { SILENT_LOGGER } from "@holdfast/environment";
 import {
   InvalidateDone,
   LOCK_REFUSALS,
@@ -23,9 +23,9 @@ test("an answer leaves only after a gate that began after the request came; one 
   const wiring = new Wiring();
   const a = wiring.join(A);
   await quiet();
-  const gates: ReturnType<typeof deferred<void>>[] = [];
+  const gates: PromiseWithResolvers<void>[] = [];
   wiring.gate = () => {
-    const gate = deferred<void>();
+    const gate = Promise.withResolvers<void>();
     gates.push(gate);
     return gate.promise;
   };
@@ -62,7 +62,7 @@ test("a server whose gate fails is deposed: nothing leaves any more", async () =
 
 test("a grant carries the manifest's version of the moment it leaves", async () => {
   const wiring = new Wiring();
-  const gate = deferred<void>();
+  const gate = Promise.withResolvers<void>();
   await quiet();
   wiring.gate = () => gate.promise;
   const versions: bigint[] = [];

@@ -1,13 +1,12 @@
-import { type Deferred, deferred } from "@holdfast/environment";
 import type { TokenRange } from "@holdfast/lock-protocol";
 import { expect, test } from "vitest";
 import { NamedWorld } from "./named-world.ts";
 
 /** A server whose reservations the test answers. */
-function reserving(): { world: NamedWorld; asked: Deferred<TokenRange | undefined>[] } {
-  const asked: Deferred<TokenRange | undefined>[] = [];
+function reserving(): { world: NamedWorld; asked: PromiseWithResolvers<TokenRange | undefined>[] } {
+  const asked: PromiseWithResolvers<TokenRange | undefined>[] = [];
   const reserveTokens = (): Promise<TokenRange | undefined> => {
-    const answer = deferred<TokenRange | undefined>();
+    const answer = Promise.withResolvers<TokenRange | undefined>();
     asked.push(answer);
     return answer.promise;
   };

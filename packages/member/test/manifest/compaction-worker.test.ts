@@ -4,14 +4,7 @@ import {
   CompactionResult,
   ManifestView,
 } from "@holdfast/compaction";
-import {
-  BLOCK_BYTES,
-  blockOffset,
-  deferred,
-  deviceWith,
-  MIB,
-  SILENT_LOGGER,
-} from "@holdfast/environment/internal";
+import { BLOCK_BYTES, blockOffset, deviceWith, MIB, SILENT_LOGGER } from "@holdfast/environment/internal";
 import { type SentJob, ServerRig, ServerWorld } from "../server-world.ts";
 import {
   Command,
@@ -211,7 +204,7 @@ test("a long merge does not make closing time out: it is cancelled, and its bloc
   const prefixes = Array.from({ length: 60 }, (_, index) => `k${100 + index}`);
   const { world, answers, sent } = await fixture({ prefixes });
   const { fsid, clock } = world;
-  const gate = deferred<void>();
+  const gate = Promise.withResolvers<void>();
   const device = deviceWith(world.device, {
     read: (offset, into) => gate.promise.then(() => world.device.read(offset, into)),
   });

@@ -1,4 +1,4 @@
-import { deferred, MIB } from "@holdfast/environment/internal";
+import { MIB } from "@holdfast/environment/internal";
 import { datasetRange } from "@holdfast/item-store";
 import { expect, test } from "vitest";
 import type { Dataset } from "../../src/index.ts";
@@ -81,7 +81,7 @@ test("a scan whose dataset is destroyed fails instead of ending early (X2)", asy
 test("a transaction's body does not delay a destruction, and then writes to none of its datasets", async () => {
   const { world, server, user, old } = await stage();
   const main = await user.member.dataset();
-  const paused = deferred<void>();
+  const paused = Promise.withResolvers<void>();
   const running = user.member.transaction(async (transaction) => {
     for (const dataset of [main, old]) transaction.in(dataset).put("k", "2");
     await paused.promise;

@@ -1,7 +1,7 @@
 /*
  * Stories of processes that lose their membership or their reign and live on. Mutants run them too.
  */
-import { type BlockDevice, DeviceError, deviceWith, deferred } from "@holdfast/environment/internal";
+import { type BlockDevice, DeviceError, deviceWith } from "@holdfast/environment/internal";
 import { layoutFor } from "@holdfast/volume/internal";
 import { EventLoop } from "../world/event-loop.ts";
 import { MemberWorld, type TestMember, type TestOptions } from "../world/member-world.ts";
@@ -54,7 +54,7 @@ export class FaultyDevice {
 
   /** The write waits until the returned function is called. */
   hold(): () => void {
-    const released = deferred<void>();
+    const released = Promise.withResolvers<void>();
     this.#next = (write) => released.promise.then(write);
     return () => released.resolve();
   }

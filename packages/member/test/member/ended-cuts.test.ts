@@ -1,7 +1,7 @@
 /*
  * A host is cut off from the device and from all other hosts, and later reaches the device again (B9).
  */
-import { type BlockDevice, type Deferred, deferred, deviceWith } from "@holdfast/environment/internal";
+import { type BlockDevice, deviceWith } from "@holdfast/environment/internal";
 import { TestAgent } from "@holdfast/memory-ports";
 import { importMutant } from "@holdfast/mutants";
 import { expect, test } from "vitest";
@@ -13,7 +13,7 @@ class DevicePath {
   readonly device: BlockDevice;
   /** Writes that have reached the device since the cut began. */
   lateWriteCount = 0;
-  #cut: Deferred<void> | undefined;
+  #cut: PromiseWithResolvers<void> | undefined;
 
   constructor(device: BlockDevice) {
     const calls = deviceWith(device, {
@@ -34,7 +34,7 @@ class DevicePath {
   }
 
   cut(): void {
-    this.#cut = deferred();
+    this.#cut = Promise.withResolvers();
   }
 
   restore(): void {

@@ -1,4 +1,4 @@
-import { deferred, KIB, MIB, sleep, utf8 } from "@holdfast/environment/internal";
+import { KIB, MIB, sleep, utf8 } from "@holdfast/environment/internal";
 import { SPACE_PART_BYTES, SpacePart, SpaceRequest } from "@holdfast/volume/internal";
 import { expect, test } from "vitest";
 import { SpaceReader } from "../../src/space/space-reader.ts";
@@ -128,7 +128,7 @@ test("an account that its member's close overtakes fails as closed, and not with
   const leaving = (await world.open()).member;
   // The server holds the farewell of a voter that it needs.
   await world.finish(member.tune({ votes: 2 }));
-  const reading = deferred<void>();
+  const reading = Promise.withResolvers<void>();
   world.device.onRead = async (_block, count) => {
     if (count < 32) return;
     reading.resolve();

@@ -1,7 +1,7 @@
 /*
  * A device that stands still for all members, or for one (Y12, Y13, K12 and K13, docs/internals/protocols/patience.md).
  */
-import { type Deferred, deferred, deviceWith, MIB } from "@holdfast/environment/internal";
+import { deviceWith, MIB } from "@holdfast/environment/internal";
 import type { Lock } from "@holdfast/lock-client";
 import { describe, expect, test } from "vitest";
 import { linesOf } from "../world/hosts.ts";
@@ -10,14 +10,14 @@ import { RestingWorld } from "../world/resting-world.ts";
 
 /** One host's way to the device, on which requests can hang. */
 function pathTo({ device }: MemberWorld) {
-  let stall: Deferred<void> | undefined;
+  let stall: PromiseWithResolvers<void> | undefined;
   return {
     device: deviceWith(device, {
       read: (offset, into) => Promise.resolve(stall?.promise).then(() => device.read(offset, into)),
       write: (offset, bytes, how) =>
         Promise.resolve(stall?.promise).then(() => device.write(offset, bytes, how)),
     }),
-    hang: (): void => void (stall = deferred()),
+    hang: (): void => void (stall = Promise.withResolvers()),
     restore: (): void => stall?.resolve(),
   };
 }

@@ -1,6 +1,6 @@
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
-import { BLOCK_BYTES, deferred, MIB } from "@holdfast/environment/internal";
+import { BLOCK_BYTES, MIB } from "@holdfast/environment/internal";
 import { expect, test } from "vitest";
 import { collect, failure, noise, pause, PIECE, SMALL, withStore } from "./store-rig.ts";
 
@@ -109,7 +109,7 @@ test("a cancelled read returns while the device hangs, and leaves the buffer alo
   withStore({}, async ({ store, world, calls }) => {
     await store.put("a", MEDIUM);
     const object = await store.open("a");
-    const [thawed, aborter, into] = [deferred<void>(), new AbortController(), new Uint8Array(4)];
+    const [thawed, aborter, into] = [Promise.withResolvers<void>(), new AbortController(), new Uint8Array(4)];
     calls.read = (offset, buffer) => thawed.promise.then(() => world.device.read(offset, buffer));
     const reading = failure(object.read(0, into, { signal: aborter.signal }));
     await pause(world, 10);

@@ -1,13 +1,13 @@
 import { createHash } from "node:crypto";
 import { Readable } from "node:stream";
-import { deferred, MIB } from "@holdfast/environment/internal";
+import { MIB } from "@holdfast/environment/internal";
 import { expect, test } from "vitest";
 import { textOf } from "../world/member-world.ts";
 import { collect, failure, noise, pause, PIECE, SMALL, withStore } from "./store-rig.ts";
 
 async function* hangingAfter(bytes: Uint8Array): AsyncGenerator<Uint8Array> {
   yield bytes;
-  await deferred().promise;
+  await Promise.withResolvers().promise;
 }
 
 test("objects of every size arrive at another member, whether or not the size was announced", () =>
@@ -161,7 +161,7 @@ test("closing the volume ends puts and reads, and quarantines nothing", () =>
 
 test("an endless source waits for the device, fills the volume, and leaves it as it was", () =>
   withStore({}, async ({ store, world, calls, heldBlocks }) => {
-    const thawed = deferred<void>();
+    const thawed = Promise.withResolvers<void>();
     calls.write = () => thawed.promise;
     let takenMiB = 0;
     function* endless(chunk: Uint8Array): Generator<Uint8Array> {

@@ -3,8 +3,6 @@ import { BTree } from "@holdfast/btree";
 import {
   type BlockDevice,
   blockOffset,
-  type Deferred,
-  deferred,
   deviceWith,
   MIB,
   sleep,
@@ -57,7 +55,7 @@ export class Stage {
   readonly #loop: EventLoop = new EventLoop();
   readonly #ended: EndedMembers = new EndedMembers();
   #subject: Promise<Actor> | undefined;
-  #stopped: Deferred<void> | undefined;
+  #stopped: PromiseWithResolvers<void> | undefined;
 
   private constructor(world: MemberWorld, options: TestOptions) {
     this.world = world;
@@ -102,7 +100,7 @@ export class Stage {
   /** As SIGSTOP: no code of the process runs, and a write that it has begun lands only afterwards. It loses what its server sends. */
   stop(): void {
     this.#loop.block();
-    this.#stopped = deferred();
+    this.#stopped = Promise.withResolvers();
   }
 
   /** As SIGCONT. */

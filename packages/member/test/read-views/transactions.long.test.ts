@@ -1,4 +1,3 @@
-import { deferred } from "@holdfast/environment";
 import { SeededRandom } from "@holdfast/memory-ports";
 import { expect, test } from "vitest";
 import type { Dataset, ScanOptions, TransactionPart } from "../../src/index.ts";
@@ -226,7 +225,7 @@ test("a call that is refused within a transaction writes nothing, and the others
 
 test("a scan that outlives its transaction fails", () =>
   withPast(async ({ here }) => {
-    const escaped = deferred<AsyncGenerator>();
+    const escaped = Promise.withResolvers<AsyncGenerator>();
     await here.transaction(async (transaction) => escaped.resolve(transaction.scan()));
 
     await expect((await escaped.promise).next()).rejects.toThrow("the transaction has ended");
@@ -306,7 +305,7 @@ test("a cancelled transaction whose body ends later does not keep its dataset fr
   const world = await MemberWorld.format();
   const { member } = await world.open();
   const items = await world.finish(member.createDataset("short"));
-  const [cancel, pause] = [new AbortController(), deferred<void>()];
+  const [cancel, pause] = [new AbortController(), Promise.withResolvers<void>()];
   const running = member.transaction(
     async (transaction) => {
       transaction.in(items).put("a", "1");

@@ -1,6 +1,6 @@
 /* A crowd in which `one` follows the range of "counter", and stories that each turn on one rule of following. */
 import { MemorySharedFiles } from "@holdfast/memory-ports";
-import { deferred, MIB } from "@holdfast/environment/internal";
+import { MIB } from "@holdfast/environment/internal";
 import { PATIENT, USUAL } from "../member/mixed-times.ts";
 import { textOf } from "../world/member-world.ts";
 import { type Contender, gather } from "./crowd.ts";
@@ -42,7 +42,7 @@ const STORIES = {
   async lostWrite(): Promise<unknown> {
     const stage = await followed("file", 65_536, PATIENT);
     const { crowd, server, one, other } = stage;
-    const landing = deferred<void>();
+    const landing = Promise.withResolvers<void>();
     server.journal.hold = landing.promise;
     server.items.put("counter", "lost").catch(() => {});
     await crowd.finish(crowd.sleep(10));
@@ -125,7 +125,7 @@ const STORIES = {
 
   async renewalUnderWay(way: Way): Promise<unknown> {
     const { crowd, server, one, other } = await followed(way);
-    const landing = deferred<void>();
+    const landing = Promise.withResolvers<void>();
     await crowd.finish(other.items.put("counter", "old", { expiresMs: 50 }));
     server.journal.hold = landing.promise;
     const renewed = other.items.compareAndSet("counter", "old", "renewed");

@@ -1,5 +1,4 @@
 /* Schedules around the lane. Each resolves with what its callers have seen, so that a mutant can play it too. */
-import { deferred } from "@holdfast/environment/internal";
 import { LANE_SECRET_BYTES } from "@holdfast/item-store/internal";
 import { CHALLENGE_FRAME_BYTES } from "@holdfast/net-reliable/internal";
 import { completeTiming } from "@holdfast/volume/internal";
@@ -31,7 +30,7 @@ async function behindJournal(
   meanwhile: () => Promise<unknown>,
   key = "unserved",
 ): Promise<void> {
-  const hold = deferred<void>();
+  const hold = Promise.withResolvers<void>();
   server.journal.hold = hold.promise;
   const written = server.items.put(key, "");
   await crowd.finish(crowd.sleep(5).then(meanwhile));

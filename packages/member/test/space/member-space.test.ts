@@ -1,5 +1,5 @@
 import { type Extent, MemberPool } from "@holdfast/alloc-extent";
-import { deferred, SILENT_LOGGER } from "@holdfast/environment";
+import { SILENT_LOGGER } from "@holdfast/environment";
 import {
   NoSpaceError,
   type NoSpaceErrorCode,
@@ -98,7 +98,7 @@ test("without space a caller gets what is left in the pool, and an error when th
 
 test("callers at the same time ask one after another, and all are served while the server has blocks", async () => {
   const { free, space } = fixture([{ start: 1000n, lengthBlocks: 1000 }]);
-  const gate = deferred<void>();
+  const gate = Promise.withResolvers<void>();
   free.hold = gate.promise;
   const taken = Promise.all([space.take(100), space.take(100), space.take(60), space.take(40)]);
   gate.resolve();

@@ -1,4 +1,4 @@
-import { type Cancel, CancelledError, deferred } from "@holdfast/environment";
+import { type Cancel, CancelledError } from "@holdfast/environment";
 import { checkLive, copyBytes, onAbort } from "@holdfast/environment/stable";
 import { checkRequest } from "../check-request.ts";
 import { CALL_OVERLOADED } from "../codes.ts";
@@ -26,7 +26,7 @@ export class Requests {
 
   /** Sends a request and waits for its answer; see `ClientSession.request`. */
   request(command: number, body: Uint8Array, signal?: AbortSignal): Promise<Uint8Array> {
-    const answer = deferred<Uint8Array>();
+    const answer = Promise.withResolvers<Uint8Array>();
     try {
       checkRequest(command, body);
       checkLive(signal, "the request");

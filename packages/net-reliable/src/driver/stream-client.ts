@@ -1,8 +1,8 @@
 /*
  * The byte streams of a member's session. Each exchange has its own connection to the session's server, whichever side sends the request.
  */
-import { type ByteStream, CancelledError, type Deferred, deferred } from "@holdfast/environment";
-import { type Aborter, makeAborter, onAbort } from "@holdfast/environment/stable";
+import { type ByteStream, CancelledError } from "@holdfast/environment";
+import { type Aborter, defer, makeAborter, onAbort } from "@holdfast/environment/stable";
 import { CALL_ABORTED, CALL_OVERLOADED } from "../codes.ts";
 import { NONCE_BYTES } from "../greeting.ts";
 import type { Respond } from "../session-events.ts";
@@ -34,7 +34,7 @@ export class ClientStreams {
   /** Connections whose greeting is not complete. */
   readonly #greeters: Set<StreamGreeter> = new Set();
   /** Requests that wait for a server. */
-  readonly #waiting: Set<Deferred<void>> = new Set();
+  readonly #waiting: Set<PromiseWithResolvers<void>> = new Set();
   #server: StreamServer | undefined;
   #isReady = false;
   /** Exchanges that have no connection yet. */
@@ -114,11 +114,8 @@ export class ClientStreams {
     if (this.#exchanges.stats().activeCount + this.#beginningCount >= limits.streamsMax)
       throw streamLimitReached("too many streams");
     this.#beginningCount += 1;
-    try {
-      return await connect();
-    } finally {
-      this.#beginningCount -= 1;
-    }
+    using _ = defer(() => (this.#beginningCount -= 1));
+    return await connect();
   }
 
   /** A greeting that has timed out beside a working session has met a busy process. Nothing of the request is sent yet, so it may be repeated. */
@@ -141,15 +138,14 @@ export class ClientStreams {
     while (!this.#isReady) {
       if (this.#end !== undefined) throw this.#end;
       if (signal?.aborted === true) throw cancelled(signal);
-      const turn = deferred<void>();
+      const turn = Promise.withResolvers<void>();
       const unwatch = onAbort(signal, () => turn.reject(cancelled(signal)));
       this.#waiting.add(turn);
-      try {
-        await turn.promise;
-      } finally {
+      using _ = defer(() => {
         this.#waiting.delete(turn);
         unwatch();
-      }
+      });
+      await turn.promise;
     }
   }
 
@@ -173,13 +169,12 @@ export class ClientStreams {
     );
     this.#greeters.add(greeter);
     this.#dial(address, greeter, giveUp);
-    try {
-      return await greeter.connection;
-    } finally {
+    using _ = defer(() => {
       cancelTimer();
       unwatch();
       this.#greeters.delete(greeter);
-    }
+    });
+    return await greeter.connection;
   }
 
   #dial(address: string, greeter: StreamGreeter, giveUp: Aborter): void {

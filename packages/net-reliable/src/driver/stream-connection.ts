@@ -9,11 +9,9 @@ import {
   type ByteStreamHandlers,
   type Cancel,
   type Clock,
-  type Deferred,
-  deferred,
   HoldfastError,
 } from "@holdfast/environment";
-import { checkBytes, copyBytes } from "@holdfast/environment/stable";
+import { checkBytes, copyBytes, defer } from "@holdfast/environment/stable";
 import { Liveness } from "../liveness.ts";
 import type { SessionTiming } from "../timing.ts";
 import { Exchange } from "../streams/exchange.ts";
@@ -55,10 +53,10 @@ export class StreamConnection {
   readonly #clock: Clock;
   readonly #timing: SessionTiming;
   readonly #exchange: Exchange;
-  readonly #headingArrives: Deferred<Heading> = deferred();
-  readonly #ends: Deferred<Error | undefined> = deferred();
-  #readable: Deferred<void> | undefined;
-  #writable: Deferred<void> | undefined;
+  readonly #headingArrives: PromiseWithResolvers<Heading> = Promise.withResolvers();
+  readonly #ends: PromiseWithResolvers<Error | undefined> = Promise.withResolvers();
+  #readable: PromiseWithResolvers<void> | undefined;
+  #writable: PromiseWithResolvers<void> | undefined;
   #source: AsyncIterator<Uint8Array> | undefined;
   #error: Error | undefined;
   #hasEnded = false;
@@ -127,6 +125,7 @@ export class StreamConnection {
     // The source's iterator is kept, so that it can be ended as soon as the other side stops reading, even while it
     // waits for data.
     this.#source = pieces;
+    using _ = defer(() => (this.#source = undefined));
     try {
       for (;;) {
         const piece = this.#isWanted ? await pieces.next() : undefined;
@@ -142,8 +141,6 @@ export class StreamConnection {
       this.#dropSource();
       this.fail(error);
       return error;
-    } finally {
-      this.#source = undefined;
     }
   }
 
@@ -165,7 +162,7 @@ export class StreamConnection {
         return this.#throwOrEnd();
       }
       if (this.#readable !== undefined) throw new TypeError("a stream allows only one read at a time");
-      this.#readable = deferred();
+      this.#readable = Promise.withResolvers();
       await this.#readable.promise;
     }
   }
@@ -210,7 +207,7 @@ export class StreamConnection {
       const bytes = this.#isBlocked ? 0 : outgoing.frameBytes(piece.length - offset);
       if (!this.#isWanted) return false;
       if (bytes === 0) {
-        this.#writable ??= deferred();
+        this.#writable ??= Promise.withResolvers();
         await this.#writable.promise;
         continue;
       }
@@ -228,7 +225,7 @@ export class StreamConnection {
     this.#liveness.sent(this.#clock.now());
     const stream = this.#stream;
     if (stream.writeParts !== undefined) {
-      const written = deferred<void>();
+      const written = Promise.withResolvers<void>();
       return stream.writeParts([header, payload], () => written.resolve()) ? undefined : written.promise;
     }
     stream.write(header);

@@ -72,8 +72,7 @@ export class StreamExchanges {
   hasRoom(rid: bigint): boolean {
     const { streamsMax, streamsPerPeerMax } = this.limits;
     if (this.#active.size >= streamsMax) return false;
-    let count = 0;
-    for (const peer of this.#active.values()) if (peer === rid) count += 1;
+    const count = this.#active.values().reduce((sum, peer) => sum + Number(peer === rid), 0);
     return count < streamsPerPeerMax;
   }
 

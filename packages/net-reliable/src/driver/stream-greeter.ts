@@ -1,4 +1,4 @@
-import { type ByteStream, type ByteStreamHandlers, HoldfastError, deferred } from "@holdfast/environment";
+import { type ByteStream, type ByteStreamHandlers, HoldfastError } from "@holdfast/environment";
 import { COMMAND_CHALLENGE, COMMAND_STREAM_WELCOME, REFUSAL, isFinalRefusal, refusalName } from "../codes.ts";
 import { FirstFrame } from "../first-frame.ts";
 import { CHALLENGE_FRAME_BYTES, Challenge, PROTOCOL_VERSION, decodeGreetingPart } from "../greeting.ts";
@@ -27,7 +27,7 @@ export interface StreamGreeterParts {
 /** The dialling side of a stream's connection. It performs the greeting, then hands the connection to the exchange. */
 export class StreamGreeter {
   readonly #parts: StreamGreeterParts;
-  readonly #connection = deferred<StreamConnection>();
+  readonly #connection = Promise.withResolvers<StreamConnection>();
   #stream: ByteStream | undefined;
   #first: FirstFrame = new FirstFrame({ command: COMMAND_CHALLENGE, frameBytes: CHALLENGE_FRAME_BYTES });
   #challengeNonce: Uint8Array | undefined;

@@ -2,14 +2,8 @@
  * The byte streams of a server. Each connection with an accepted greeting carries one exchange. To send a request to a member, the server
  * invites it through its session to dial.
  */
-import {
-  type ByteStream,
-  type ByteStreamHandlers,
-  CancelledError,
-  type Deferred,
-  deferred,
-} from "@holdfast/environment";
-import { onAbort } from "@holdfast/environment/stable";
+import { type ByteStream, type ByteStreamHandlers, CancelledError } from "@holdfast/environment";
+import { defer, onAbort } from "@holdfast/environment/stable";
 import { REFUSAL } from "../codes.ts";
 import type { StreamOrigin } from "../server-connection.ts";
 import { cut, streamLimitReached } from "../streams/stream-errors.ts";
@@ -24,7 +18,7 @@ export type Invite = (rid: bigint, ticket: Uint8Array) => Promise<unknown>;
 interface Invitation {
   readonly rid: bigint;
   readonly secret: Uint8Array;
-  readonly arrival: Deferred<StreamConnection>;
+  readonly arrival: PromiseWithResolvers<StreamConnection>;
 }
 
 /** The streams of a server's sessions. */
@@ -106,7 +100,7 @@ export class ServerStreams {
     this.#lastTicket += 1;
     const number = this.#lastTicket;
     const secret = random.bytes(TICKET_SECRET_BYTES);
-    const arrival = deferred<StreamConnection>();
+    const arrival = Promise.withResolvers<StreamConnection>();
     this.#invitations.set(number, { rid, secret, arrival });
     const unwatch = onAbort(signal, () =>
       arrival.reject(new CancelledError("the stream", { cause: signal?.reason })),
@@ -117,12 +111,11 @@ export class ServerStreams {
     this.#invite(rid, encodeTicket({ number, secret })).catch((cause: unknown) =>
       arrival.reject(cut("the member could not be asked to connect", cause)),
     );
-    try {
-      return await arrival.promise;
-    } finally {
+    using _ = defer(() => {
       cancelTimer();
       unwatch();
       this.#invitations.delete(number);
-    }
+    });
+    return await arrival.promise;
   }
 }

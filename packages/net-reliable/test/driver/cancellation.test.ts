@@ -1,7 +1,6 @@
 /*
  * A request that is given up by its signal, in each state it can be in.
  */
-import { deferred } from "@holdfast/environment";
 import { expect, test } from "vitest";
 import { CALL_ABORTED, CALL_OVERLOADED, RequestError, WAITING_REQUESTS_MAX } from "../../src/index.ts";
 import { encodeText, type TestClient, World, text } from "./rig.ts";
@@ -55,7 +54,7 @@ test("a request given up while it waits for the introduction is not sent after i
   const world = new World();
   const server = await world.server(1n);
   const client = world.client();
-  const introduced = deferred<void>();
+  const introduced = Promise.withResolvers<void>();
   client.introduce = () => introduced.promise;
   const { outcome, abort } = ask(client, "a");
   await world.clock.advance(20);

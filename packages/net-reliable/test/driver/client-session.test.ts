@@ -1,4 +1,3 @@
-import { deferred } from "@holdfast/environment";
 import { expect, test } from "vitest";
 import { CALL_ABORTED, REFUSAL } from "../../src/index.ts";
 import { encodeText, World, identity, text, timing } from "./rig.ts";
@@ -22,7 +21,7 @@ test("calls wait until a new server has been introduced to the member; the intro
   const world = new World();
   const server = await world.server(1n);
   const client = world.client();
-  const introduced = deferred<void>();
+  const introduced = Promise.withResolvers<void>();
   client.introduce = ({ call }) => {
     call(3, encodeText("join"), () => {});
     return introduced.promise;

@@ -1,7 +1,7 @@
 /*
  * Ends: nothing that waits is left waiting, on either side, and no timer or map entry stays behind.
  */
-import { type Logger, deferred } from "@holdfast/environment";
+import type { Logger } from "@holdfast/environment";
 import { expect, test } from "vitest";
 import { CALL_ABORTED, DEFAULT_SESSION_TIMING, startClientSession } from "../../src/index.ts";
 import { encodeText, World, identity, text, timing } from "./rig.ts";
@@ -45,7 +45,7 @@ test("a session closed while it looks for the server, dials, greets or introduce
   for (const closeAt of ["find", "dial", "greet", "introduce"] as const) {
     const world = new World();
     const server = await world.server(1n);
-    const [found, introduced] = [deferred<string>(), deferred<void>()];
+    const [found, introduced] = [Promise.withResolvers<string>(), Promise.withResolvers<void>()];
     const session = startClientSession(
       { identity, findServer: () => found.promise, onServer: () => introduced.promise },
       world.ports,

@@ -26,9 +26,7 @@ export class BufferPool {
 
   give(buffer: Uint8Array): void {
     if (buffer.buffer !== this.#uncut?.buffer) return;
-    const free = this.#free.get(buffer.length);
-    if (free === undefined) this.#free.set(buffer.length, [buffer]);
-    else free.push(buffer);
+    this.#free.getOrInsert(buffer.length, []).push(buffer);
   }
 
   /** Leaves the arena to the garbage collector. Buffers in use stay valid. */

@@ -168,7 +168,7 @@ export class ExtentReader {
       () => undefined,
     );
     const window = { extent, start, end, loaded, sinceMs: this.#clock.now(), readersCount: 0 };
-    this.#windows.set(extent, (this.#windows.get(extent) ?? new Map<number, Window>()).set(start, window));
+    this.#windows.getOrInsertComputed(extent, () => new Map()).set(start, window);
     return window;
   }
 

@@ -5,6 +5,7 @@ import {
   type Aborter,
   cancellable,
   checkLive,
+  defer,
   makeAborter,
   unlessAborted,
   withAnySignal,
@@ -115,6 +116,7 @@ export class ObjectReader {
     const { at, options } = cursor;
     this.#check(options);
     gaps?.reading(at, Math.min(cursor.end, at + WINDOW_BYTES), cursor.end);
+    using _ = defer(onRead);
     try {
       for (let repairs = 0; ;) {
         const extent = map.find(at) ?? (await this.#awaitExtent(cursor));
@@ -151,8 +153,6 @@ export class ObjectReader {
       // Closing makes waits and the device fail. The caller gets the cause.
       this.#check(options);
       throw error;
-    } finally {
-      onRead();
     }
   }
 

@@ -10,6 +10,7 @@ import {
   type BlockDevice,
   type BlockExtent,
   blockOffset,
+  defer,
   MIB,
   type Semaphore,
 } from "@holdfast/environment/internal";
@@ -139,15 +140,12 @@ export class ObjectWriter {
     const { buffers, limits } = this.#ports;
     const wantedBytes = Math.min(limits.writeBytes, (this.#size ?? Infinity) - this.#doneBytes);
     const buffer = buffers.take(wantedBytes);
-    try {
-      const length = await this.#gather(source, buffer.subarray(0, wantedBytes));
-      this.#check();
-      this.#job.onBytes?.(buffer.subarray(0, length));
-      if (this.#doneBytes + length <= limits.inlineBytesMax) this.#keepInline(buffer.slice(0, length));
-      else await this.#store(buffer.fill(0, length, wholeBlocks(length) * BLOCK_BYTES), length);
-    } finally {
-      void Promise.all(this.#writes).then(() => buffers.give(buffer));
-    }
+    using _ = defer(() => void Promise.all(this.#writes).then(() => buffers.give(buffer)));
+    const length = await this.#gather(source, buffer.subarray(0, wantedBytes));
+    this.#check();
+    this.#job.onBytes?.(buffer.subarray(0, length));
+    if (this.#doneBytes + length <= limits.inlineBytesMax) this.#keepInline(buffer.slice(0, length));
+    else await this.#store(buffer.fill(0, length, wholeBlocks(length) * BLOCK_BYTES), length);
   }
 
   /** Fills `buffer` unless the source ends first, and learns or checks the size. */

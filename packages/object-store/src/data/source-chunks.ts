@@ -1,5 +1,5 @@
 /* The kinds of sources that a write of an object takes. They are told by their shape, because they may come from another realm. */
-import { wrongType } from "@holdfast/environment/internal";
+import { defer, wrongType } from "@holdfast/environment/internal";
 import type { ObjectSource } from "../api.ts";
 
 type Chunks = Iterable<Uint8Array | string> | AsyncIterable<Uint8Array | string>;
@@ -40,11 +40,8 @@ export function chunksOfSource(source: ObjectSource): Chunks {
 
 /** Destroying a request would reset its connection. So its rest is discarded, as Node.js does with a body that nobody reads. */
 async function* bodyOf(request: ServerRequest): AsyncGenerator<Uint8Array | string, void, void> {
-  try {
-    yield* request.iterator({ destroyOnReturn: false });
-  } finally {
-    request.resume();
-  }
+  using _ = defer(() => request.resume());
+  yield* request.iterator({ destroyOnReturn: false });
 }
 
 /** Cancelling the body would reset the connection too. */
@@ -53,12 +50,9 @@ async function* webBodyOf(body: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8
   const discardRest = async (): Promise<void> => {
     while ((await chunks.next()).done !== true);
   };
-  try {
-    for (let step = await chunks.next(); step.done !== true; step = await chunks.next()) yield step.value;
-  } finally {
-    // The write has its outcome already, and a sender that gives up now does not change it.
-    void Promise.allSettled([discardRest()]);
-  }
+  // The write has its outcome already, and a sender that gives up now does not change it.
+  using _ = defer(() => void Promise.allSettled([discardRest()]));
+  for (let step = await chunks.next(); step.done !== true; step = await chunks.next()) yield step.value;
 }
 
 function isWebRequest(source: object): source is WebRequest {

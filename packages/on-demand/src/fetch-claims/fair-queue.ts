@@ -11,7 +11,7 @@ export class FairQueue {
   /** A task that is already queued keeps its place. */
   add(task: Task): void {
     const { name } = task.question;
-    this.#byName.set(name, (this.#byName.get(name) ?? new Set<Task>()).add(task));
+    this.#byName.getOrInsertComputed(name, () => new Set()).add(task);
   }
 
   delete(task: Task): void {

@@ -63,9 +63,7 @@ export class Scheduler {
 
   /** Bytes that claims are going to add to the volume. */
   get claimedBytes(): number {
-    let bytes = 0;
-    for (const task of this.#claimed.keys()) bytes += task.nextBytes;
-    return bytes;
+    return this.#claimed.keys().reduce((bytes, task) => bytes + task.nextBytes, 0);
   }
 
   /** Adds a fetcher, or changes it. True if the candidates of tasks may have changed. */

@@ -23,8 +23,7 @@ export class TaskTable {
 
   /** The task for a version or a page. It is created if there is none. */
   ask(question: Question, now: number): Task {
-    const task = this.#byQuestion.get(questionKey(question)) ?? new Task(question, now);
-    this.#byQuestion.set(questionKey(question), task);
+    const task = this.#byQuestion.getOrInsertComputed(questionKey(question), () => new Task(question, now));
     this.#all.add(task);
     return task;
   }

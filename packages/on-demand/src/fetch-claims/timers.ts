@@ -17,7 +17,7 @@ export class Timers<T> {
   set(thing: T, deadlineMs: number): void {
     this.clear(thing);
     const slot = roundUp(deadlineMs, SLOT_MS);
-    this.#slots.set(slot, (this.#slots.get(slot) ?? new Set<T>()).add(thing));
+    this.#slots.getOrInsertComputed(slot, () => new Set()).add(thing);
     this.#deadlines.set(thing, slot);
     this.#earliest = Math.min(this.#earliest, slot);
   }

@@ -10,6 +10,7 @@ import { type FileHandle, lstat, open, readdir, readlink, realpath, stat } from 
 import { dirname, join, sep } from "node:path";
 import {
   checkLive,
+  deferAsync,
   integerIn,
   type Origin,
   type OriginEntry,
@@ -51,6 +52,7 @@ export class DirectoryDriver implements Origin {
   async describe(name: string, signal: AbortSignal): Promise<OriginObject> {
     const failures = new Failures({ origin: this.address, name });
     let file: FileHandle | undefined;
+    await using _ = deferAsync(() => file?.close());
     try {
       file = await this.#open(name, failures);
       const stats = await file.stat({ bigint: true });
@@ -64,14 +66,13 @@ export class DirectoryDriver implements Origin {
       return { size: Number(stats.size), version, modifiedMs: Math.max(0, Number(stats.mtimeMs)) };
     } catch (error) {
       throw failureOf(error, failures);
-    } finally {
-      await file?.close();
     }
   }
 
   async *read(name: string, version: string, start: number, end: number): AsyncIterable<Uint8Array> {
     const failures = new Failures({ origin: this.address, name });
     let file: FileHandle | undefined;
+    await using _ = deferAsync(() => file?.close());
     try {
       file = await this.#open(name, failures);
       const stats = await file.stat({ bigint: true });
@@ -83,8 +84,6 @@ export class DirectoryDriver implements Origin {
       }
     } catch (error) {
       throw failureOf(error, failures);
-    } finally {
-      await file?.close();
     }
   }
 

@@ -1,6 +1,7 @@
 import type { IncomingMessage } from "node:http";
 import { pipeline, type Transform } from "node:stream";
 import { constants, createBrotliDecompress, createGunzip, createInflate, gunzipSync } from "node:zlib";
+import { deferAsync } from "@holdfast/environment/internal";
 import { type Call, chunksOf } from "../body.ts";
 import { doubtfulCoding, isArchive } from "./codings.ts";
 
@@ -52,12 +53,9 @@ async function peek(
     first = Buffer.concat([first, next.value]);
   }
   async function* chunks(): AsyncIterable<Uint8Array> {
-    try {
-      yield first;
-      yield* { [Symbol.asyncIterator]: () => rest };
-    } finally {
-      await rest.return?.();
-    }
+    await using _ = deferAsync(() => rest.return?.());
+    yield first;
+    yield* { [Symbol.asyncIterator]: () => rest };
   }
   return { head: first.subarray(0, PEEK_BYTES), chunks: chunks() };
 }

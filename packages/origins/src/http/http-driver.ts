@@ -4,7 +4,7 @@
  * No byte of an answer is yielded before the answer has proved its version: by a strong validator and its size, or else by the digest
  * of its whole body.
  */
-import { integerIn, MIB, type Origin, type OriginObject } from "@holdfast/environment/internal";
+import { defer, integerIn, MIB, type Origin, type OriginObject } from "@holdfast/environment/internal";
 import {
   type Call,
   contentOf,
@@ -121,18 +121,15 @@ class HttpDriver implements Origin {
         call,
         isWhole ? {} : { range: `bytes=${offset}-${end - 1}`, ...condition },
       );
-      try {
-        checkStatus(answer, call);
-        const found = validatorOf(kind, call.url, answer.body.headers);
-        const isCodedApart =
-          codingOf(answer.body.headers) !== undefined && contentOf(answer.body, call).size !== size;
-        if (found === undefined || isCodedApart) this.#usesHead = false;
-        if (found !== value) throw call.failures.changed();
-        if (!isWhole && isUnplaced(answer.body, size)) trustsRanges = false;
-        else offset = yield* partOf(answer.body, { start: offset, end, size }, call);
-      } finally {
-        discard(answer.body);
-      }
+      using _ = defer(() => discard(answer.body));
+      checkStatus(answer, call);
+      const found = validatorOf(kind, call.url, answer.body.headers);
+      const isCodedApart =
+        codingOf(answer.body.headers) !== undefined && contentOf(answer.body, call).size !== size;
+      if (found === undefined || isCodedApart) this.#usesHead = false;
+      if (found !== value) throw call.failures.changed();
+      if (!isWhole && isUnplaced(answer.body, size)) trustsRanges = false;
+      else offset = yield* partOf(answer.body, { start: offset, end, size }, call);
     }
   }
 
@@ -156,26 +153,20 @@ class HttpDriver implements Origin {
     call: HttpCall,
     onProgress?: () => void,
   ): Promise<OriginObject | undefined> {
-    try {
-      // An empty object has no byte 0.
-      if (answer.status === 416) return undefined;
-      checkStatus(answer, call);
-      if (isPartial(answer.body) && statedObject(answer, call) === undefined) return undefined;
-      return await this.#describeByGet(answer, call, onProgress);
-    } finally {
-      discard(answer.body);
-    }
+    using _ = defer(() => discard(answer.body));
+    // An empty object has no byte 0.
+    if (answer.status === 416) return undefined;
+    checkStatus(answer, call);
+    if (isPartial(answer.body) && statedObject(answer, call) === undefined) return undefined;
+    return await this.#describeByGet(answer, call, onProgress);
   }
 
   async #describeByGet(answer: Answer, call: HttpCall, onProgress?: () => void): Promise<OriginObject> {
-    try {
-      checkStatus(answer, call);
-      const object = statedObject(answer, call);
-      if (object === undefined) return await this.#describeByCopy(answer, call, onProgress);
-      return { ...object, hasRanges: isPartial(answer.body) };
-    } finally {
-      discard(answer.body);
-    }
+    using _ = defer(() => discard(answer.body));
+    checkStatus(answer, call);
+    const object = statedObject(answer, call);
+    if (object === undefined) return await this.#describeByCopy(answer, call, onProgress);
+    return { ...object, hasRanges: isPartial(answer.body) };
   }
 
   async #describeByCopy(answer: Answer, call: HttpCall, onProgress?: () => void): Promise<OriginObject> {
@@ -207,19 +198,16 @@ class HttpDriver implements Origin {
   }
 
   async *#copy(answer: Answer, call: HttpCall): AsyncGenerator<Uint8Array, Copy> {
-    try {
-      checkStatus(answer, call);
-      const { start, end, size } = contentOf(answer.body, call);
-      if (answer.status === 206 || (isPartial(answer.body) && end - start !== size))
-        throw call.failures.invalid("the server sent a part when asked for the whole");
-      this.#spool.checkSize(size ?? 0, call);
-      const chunks = call.isPaged
-        ? joinedPages(answer.body, (query) => this.#page(query, call), call)
-        : decoded(answer.body, call);
-      return yield* this.#spool.write(chunks, call);
-    } finally {
-      discard(answer.body);
-    }
+    using _ = defer(() => discard(answer.body));
+    checkStatus(answer, call);
+    const { start, end, size } = contentOf(answer.body, call);
+    if (answer.status === 206 || (isPartial(answer.body) && end - start !== size))
+      throw call.failures.invalid("the server sent a part when asked for the whole");
+    this.#spool.checkSize(size ?? 0, call);
+    const chunks = call.isPaged
+      ? joinedPages(answer.body, (query) => this.#page(query, call), call)
+      : decoded(answer.body, call);
+    return yield* this.#spool.write(chunks, call);
   }
 
   async #page(query: string, call: HttpCall): Promise<Answer["body"]> {

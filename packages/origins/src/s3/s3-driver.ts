@@ -3,6 +3,7 @@
  * answer, since not every compatible server honours conditions.
  */
 import {
+  defer,
   integerIn,
   type Origin,
   type OriginEntry,
@@ -104,13 +105,10 @@ class S3Driver implements Origin {
       const answer = await ask(this.#client, call, (options) => this.#client.getObject(input, options));
       const { Body } = answer;
       if (Body === undefined) throw call.failures.invalid("the answer has no body");
-      try {
-        if (tagOf(answer) !== tag) throw call.failures.changed();
-        if (trustsRanges && isUnplaced(Body, size)) trustsRanges = false;
-        else offset = yield* partOf(Body, { start: offset, end, size }, call);
-      } finally {
-        discard(Body);
-      }
+      using _ = defer(() => discard(Body));
+      if (tagOf(answer) !== tag) throw call.failures.changed();
+      if (trustsRanges && isUnplaced(Body, size)) trustsRanges = false;
+      else offset = yield* partOf(Body, { start: offset, end, size }, call);
     }
   }
 

@@ -3,7 +3,7 @@
  * here, so that Holdfast compiles without it.
  */
 import type { IncomingMessage } from "node:http";
-import { OriginError } from "@holdfast/environment";
+import { defer, OriginError } from "@holdfast/environment/internal";
 import { DEFAULT_SILENCE_MS } from "../body.ts";
 import { codeOf } from "../failures.ts";
 import type { S3OriginOptions } from "../origin-options.ts";
@@ -126,13 +126,12 @@ const askTigris: Middleware = (next) => (command) => {
 };
 
 async function configuredRegion(probe: S3Client): Promise<string> {
+  using _ = defer(() => probe.destroy());
   try {
     return await probe.config.region();
   } catch {
     // No region is configured. A request to us-east-1 is redirected to the bucket's own region.
     return "us-east-1";
-  } finally {
-    probe.destroy();
   }
 }
 

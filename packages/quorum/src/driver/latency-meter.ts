@@ -4,7 +4,7 @@
  * A pause of the process looks like one slow request, so the value reported to others is a median.
  */
 import type { BlockDevice } from "@holdfast/environment";
-import { deviceWith } from "@holdfast/environment/stable";
+import { defer, deviceWith } from "@holdfast/environment/stable";
 import { type Latency, LATENCY_MS_MAX, slowestMs } from "../latency.ts";
 import type { QuorumTiming } from "../quorum-timing.ts";
 import type { QuorumPorts } from "./block-io.ts";
@@ -85,11 +85,8 @@ export class LatencyMeter {
       write: async (offset, bytes, options) => {
         if (options.isDurable) return this.#measure(this.#commits, device.write(offset, bytes, options));
         this.#hintSince = clock.now();
-        try {
-          await this.#measure(this.#hints, device.write(offset, bytes, options));
-        } finally {
-          this.#hintSince = undefined;
-        }
+        using _ = defer(() => (this.#hintSince = undefined));
+        await this.#measure(this.#hints, device.write(offset, bytes, options));
       },
     });
   }

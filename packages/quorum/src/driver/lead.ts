@@ -15,7 +15,6 @@ import {
   Mutex,
   type Random,
   SILENT_LOGGER,
-  deferred,
   type OptionChecks,
 } from "@holdfast/environment";
 import {
@@ -25,6 +24,7 @@ import {
   checkText,
   checkUnknownFields,
   copyBytes,
+  defer,
   deviceWith,
   hasCode,
   objectWith,
@@ -124,7 +124,7 @@ export async function lead(options: LeadOptions): Promise<Leader> {
     throw new TypeError(`${device.url} was opened read-only, but a candidate must write to it`);
   checkRecordFits({ address: name, payload: new Uint8Array(0) });
   const region = await openElection(device);
-  const outcome = deferred<Leader>();
+  const outcome = Promise.withResolvers<Leader>();
   let closure: unknown;
   // The election treats a block that it cannot read as written by a rival. On a closed device it would report a rival or
   // wait forever, so that error is caught here.
@@ -168,14 +168,12 @@ export async function lead(options: LeadOptions): Promise<Leader> {
     (newest) => newest?.address === "" && opening === undefined && voter.vacant(newest.term, newest.writer),
     (error: unknown) => outcome.reject(error),
   );
-  const unwatch = onAbort(signal, cancel);
+  using _ = defer(onAbort(signal, cancel));
   try {
     return await outcome.promise;
   } catch (error) {
     await abandon(voter, opening);
     throw error;
-  } finally {
-    unwatch();
   }
 }
 
@@ -226,7 +224,7 @@ class ElectedLeader implements Leader {
   readonly lost: Promise<Error | undefined>;
   readonly #options: ElectedLeaderOptions;
   readonly #commits: Mutex = new Mutex();
-  readonly #lost = deferred<Error | undefined>();
+  readonly #lost = Promise.withResolvers<Error | undefined>();
   #state: Uint8Array;
   /** The number of the last commit that has ended. */
   #seq = 0n;

@@ -4,7 +4,7 @@
  * The limit is counted in slices, each with its own timer. After a pause, a process finds its timers due and its I/O complete at the same
  * moment, and may handle either first. With slices, the pause uses up one slice instead of the whole limit.
  */
-import { type Clock, deferred } from "@holdfast/environment";
+import type { Clock } from "@holdfast/environment";
 
 const SLICES = 4;
 
@@ -25,7 +25,7 @@ export interface StallLimit {
  */
 export function unlessStalled<T>(task: Promise<T>, limit: StallLimit): Promise<T> {
   const { limitMs, longerLimitMs, clock, onStall } = limit;
-  const outcome = deferred<T>();
+  const outcome = Promise.withResolvers<T>();
   let slicesCount = 0;
   let cancelTimer = armSlice();
   task.then(

@@ -4,6 +4,7 @@
  * Elections and hints never wait for sessions or for the server.
  */
 import { blockOffset, type Cancel, type Clock, DeviceError } from "@holdfast/environment";
+import { defer } from "@holdfast/environment/stable";
 import { countIds } from "../block-reading.ts";
 import { Campaign, type CampaignEffect, type CampaignEvent } from "../campaign.ts";
 import type { QuorumTiming } from "../quorum-timing.ts";
@@ -346,13 +347,10 @@ class VoterDriver implements Voter {
 
   async #writeHints(): Promise<void> {
     this.#isWritingHint = true;
-    try {
-      for (let hint = this.#nextHint; hint !== undefined; hint = this.#nextHint) {
-        this.#nextHint = undefined;
-        await this.#writeHint(hint);
-      }
-    } finally {
-      this.#isWritingHint = false;
+    using _ = defer(() => (this.#isWritingHint = false));
+    for (let hint = this.#nextHint; hint !== undefined; hint = this.#nextHint) {
+      this.#nextHint = undefined;
+      await this.#writeHint(hint);
     }
   }
 

@@ -79,8 +79,7 @@ export class WaitWarnings {
   }
 
   #tell(facts: { readonly event: string } & Record<string, unknown>, message: string): void {
-    const warning = this.#byEvent.get(facts.event) ?? new RepeatedWarning(this.#ports);
-    this.#byEvent.set(facts.event, warning);
+    const warning = this.#byEvent.getOrInsertComputed(facts.event, () => new RepeatedWarning(this.#ports));
     warning.warn({ rid: this.#voter.rid, ...facts }, message);
   }
 }

@@ -1,11 +1,4 @@
-import {
-  BLOCK_BYTES,
-  type BlockDevice,
-  deferred,
-  DeviceError,
-  HoldfastError,
-  sleep,
-} from "@holdfast/environment";
+import { BLOCK_BYTES, type BlockDevice, DeviceError, HoldfastError, sleep } from "@holdfast/environment";
 import { describe, expect, test } from "vitest";
 import {
   DEFAULT_QUORUM_TIMING,
@@ -112,7 +105,7 @@ describe("a device for an election", () => {
     const world = new World();
     world.bytes.fill(0);
     const ports = world.ports();
-    const resumed = deferred<void>();
+    const resumed = Promise.withResolvers<void>();
     let flushesCount = 0;
     const flush = () => ((flushesCount += 1) === 1 ? resumed.promise : ports.device.flush());
     const first = follow(formatElection({ ...ports, device: { ...ports.device, flush } }));

@@ -1,5 +1,5 @@
 /* The member's side of one call of a watch. */
-import { type Cancel, type Clock, invariant } from "@holdfast/environment";
+import { type Cancel, type Clock, defer, invariant } from "@holdfast/environment/internal";
 import { PagedWatcher, type Watcher, type WatchEvent, type WatchPage } from "@holdfast/item-store/internal";
 import { WATCH_WAIT_MS } from "../limits.ts";
 
@@ -27,17 +27,16 @@ async function firstPage(
   const closeIn = (ms: number): Cancel => clock.at(clock.now() + ms, () => watcher.close());
   const timers = [closeIn(waitMs)];
   let totalBytes = 0;
-  try {
-    for await (const { events, passedBytes = 0 } of watcher.steps()) {
-      if (events.length > 0) return events;
-      const formerBytes = totalBytes;
-      totalBytes += passedBytes;
-      if (formerBytes === 0 && totalBytes > 0) timers.push(closeIn(FEW_PASSED_MS));
-      if (formerBytes < MANY_PASSED_BYTES && totalBytes >= MANY_PASSED_BYTES)
-        timers.push(closeIn(MANY_PASSED_MS));
-    }
-    return [];
-  } finally {
+  using _ = defer(() => {
     for (const cancel of timers) cancel();
+  });
+  for await (const { events, passedBytes = 0 } of watcher.steps()) {
+    if (events.length > 0) return events;
+    const formerBytes = totalBytes;
+    totalBytes += passedBytes;
+    if (formerBytes === 0 && totalBytes > 0) timers.push(closeIn(FEW_PASSED_MS));
+    if (formerBytes < MANY_PASSED_BYTES && totalBytes >= MANY_PASSED_BYTES)
+      timers.push(closeIn(MANY_PASSED_MS));
   }
+  return [];
 }

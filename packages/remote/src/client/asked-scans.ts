@@ -4,7 +4,15 @@
  * The member keeps a scan until its last answer. One that ends earlier is closed there: by `return`, by its signal, or when its generator is
  * collected as garbage.
  */
-import { checkLive, type Clock, copyBytes, hasCode, onAbort, sleep } from "@holdfast/environment/internal";
+import {
+  checkLive,
+  type Clock,
+  copyBytes,
+  defer,
+  hasCode,
+  onAbort,
+  sleep,
+} from "@holdfast/environment/internal";
 import type { Entry } from "@holdfast/item-store";
 import { SCAN_PATIENCE_MS } from "../limits.ts";
 import type { PageRange, ScanPage, Values } from "../messages/item-messages.ts";
@@ -108,22 +116,21 @@ export class AskedScans {
     if (scan.first.isLast) return yield scan.first;
     const close = closerOf(scan.close, signal);
     ABANDONED.register(scan, close, scan);
-    try {
-      let answer = scan.first;
-      while (!answer.isLast) {
-        this.#stalledMs = undefined;
-        yield answer;
-        checkLive(signal, "the scan");
-        this.#askingCount += 1;
-        answer = await scan.next().finally(() => (this.#askingCount -= 1));
-      }
-      this.#stalledMs = undefined;
-      close();
-      yield answer;
-    } finally {
+    using _ = defer(() => {
       ABANDONED.unregister(scan);
       close();
+    });
+    let answer = scan.first;
+    while (!answer.isLast) {
+      this.#stalledMs = undefined;
+      yield answer;
+      checkLive(signal, "the scan");
+      this.#askingCount += 1;
+      answer = await scan.next().finally(() => (this.#askingCount -= 1));
     }
+    this.#stalledMs = undefined;
+    close();
+    yield answer;
   }
 
   /** The wait for a place is limited, because the open scans may be waiting for this one. */

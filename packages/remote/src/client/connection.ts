@@ -6,8 +6,6 @@ import {
   type Cancel,
   CancelledError,
   checkLive,
-  type Deferred,
-  deferred,
   deviceTroubleOf,
   doublingPause,
   isError,
@@ -69,7 +67,7 @@ export class Connection {
   readonly #ports: ClientPorts;
   readonly #id: bigint;
   readonly #ending: Aborter = makeAborter();
-  readonly #first: Deferred<Welcome> = deferred();
+  readonly #first: PromiseWithResolvers<Welcome> = Promise.withResolvers();
   /** Why each address has failed since the last session. */
   readonly #failures: Map<string, Error> = new Map();
   #dialCount = 0;

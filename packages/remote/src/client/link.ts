@@ -8,8 +8,6 @@ import {
   type Cancel,
   concatBytes,
   copyBytes,
-  deferred,
-  type Deferred,
   type Logger,
   type Transport,
 } from "@holdfast/environment/internal";
@@ -70,7 +68,7 @@ export class Link {
   readonly #options: LinkOptions;
   readonly #ports: RemotePorts;
   readonly #session: ClientSession;
-  readonly #ended: Deferred<Error> = deferred();
+  readonly #ended: PromiseWithResolvers<Error> = Promise.withResolvers();
   #state: "dialling" | "ready" | "resuming" | "ended" = "dialling";
   #isDismissed = false;
   #leaving: Promise<void> | undefined;
@@ -125,7 +123,7 @@ export class Link {
   }
 
   send(command: number, body: Uint8Array): Sent {
-    const reply = deferred<Uint8Array>();
+    const reply = Promise.withResolvers<Uint8Array>();
     const parts = partsOf(body);
     const last = parts.pop() ?? NO_BYTES;
     for (const part of parts) this.#tell(Control.part, part);

@@ -3,7 +3,6 @@
  */
 import {
   adoptClasses,
-  deferred,
   HoldfastError,
   isRangeError,
   isTypeError,
@@ -35,7 +34,7 @@ export async function callLocally(
 ): Promise<Caller | undefined> {
   const { clock, cryptography, transport } = ports;
   const calls = new CallQueue(undefined, clock, { bytesMax: LOCAL_LIMITS.clientBytesMax });
-  const greeted = deferred<void>();
+  const greeted = Promise.withResolvers<void>();
   const route: Route = {
     identity: localIdentity(proof, cryptography),
     timing: LOCAL_LIMITS.timing,

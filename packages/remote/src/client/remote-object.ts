@@ -2,7 +2,14 @@
  * An open object through a member. The reader asks for pieces, a few ahead, so it sets the pace. In a new session the object is found again by
  * its name and version, so two versions never mix.
  */
-import { type Aborter, checkLive, hasCode, makeAborter, onAbort } from "@holdfast/environment/internal";
+import {
+  type Aborter,
+  checkLive,
+  defer,
+  hasCode,
+  makeAborter,
+  onAbort,
+} from "@holdfast/environment/internal";
 import {
   ObjectError,
   type ObjectInfo,
@@ -78,23 +85,22 @@ class Reader {
     const ahead: Promise<Uint8Array>[] = [];
     const over = makeAborter();
     const unwatch = onAbort(signal, () => over.abort(signal?.reason));
-    try {
-      for (let offset = Number(start); ;) {
-        this.#checkOpen();
-        checkLive(signal, "the read");
-        for (; offset < last && ahead.length < PIECES_AHEAD; offset += PAGE_BYTES) {
-          const piece = this.#read({ offset, length: Math.min(PAGE_BYTES, last - offset) }, over.signal);
-          // Its error is thrown in its turn, unless the reader has left by then.
-          piece.catch(() => {});
-          ahead.push(piece);
-        }
-        const next = ahead.shift();
-        if (next === undefined) return;
-        yield await next;
-      }
-    } finally {
+    using _ = defer(() => {
       unwatch();
       if (ahead.length > 0) over.abort();
+    });
+    for (let offset = Number(start); ;) {
+      this.#checkOpen();
+      checkLive(signal, "the read");
+      for (; offset < last && ahead.length < PIECES_AHEAD; offset += PAGE_BYTES) {
+        const piece = this.#read({ offset, length: Math.min(PAGE_BYTES, last - offset) }, over.signal);
+        // Its error is thrown in its turn, unless the reader has left by then.
+        piece.catch(() => {});
+        ahead.push(piece);
+      }
+      const next = ahead.shift();
+      if (next === undefined) return;
+      yield await next;
     }
   }
 
@@ -117,6 +123,7 @@ class Reader {
   }
 
   async #reopen(): Promise<void> {
+    using _ = defer(() => (this.#reopening = undefined));
     try {
       const { signal } = this.#closed;
       const request = { ...this.#place, version: this.#opened.reply.version };
@@ -127,8 +134,6 @@ class Reader {
       if (!hasCode(cause, "ERR_HOLDFAST_OBJECT_UNKNOWN", "ERR_HOLDFAST_OBJECT_VERSION")) throw cause;
       const predicate = "was changed or deleted, and this client lost the former version with its session";
       throw new ObjectError("ERR_HOLDFAST_OBJECT_GONE", this.#place, predicate, { cause });
-    } finally {
-      this.#reopening = undefined;
     }
   }
 

@@ -3,7 +3,7 @@
  *
  * If the session ends before a commit was sent, nothing has happened, and the body runs again through the next member.
  */
-import { cancellable, type Clock, invariant } from "@holdfast/environment/internal";
+import { cancellable, type Clock, defer, invariant } from "@holdfast/environment/internal";
 import { LONG_VALUE_BYTES_MAX, type TransactionPart } from "@holdfast/item-store/internal";
 import { beginTransaction } from "../calls/transaction-calls.ts";
 import { SessionEndedError } from "../errors.ts";
@@ -26,12 +26,11 @@ export function transact<T>(
   return transactions.run(async () => {
     for (;;) {
       const { link, handle } = await calls.open(beginTransaction, {}, { signal });
+      using _ = defer(() => link.drop(handle));
       try {
         return await repeat(cancellableBody, () => new TransactionRun(calls, handle, { link, signal }));
       } catch (error) {
         if (!(error instanceof SessionEndedError && link.state === "ended")) throw error;
-      } finally {
-        link.drop(handle);
       }
     }
   }, signal);

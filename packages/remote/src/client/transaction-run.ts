@@ -4,7 +4,7 @@
  * Writes are kept here, and sent ahead of the first call that must see them. If they are refused, the run cannot commit, even if the body
  * catches the error. Each call is queued before it returns, so the member gets the calls in their order.
  */
-import { type Clock, copyBytes } from "@holdfast/environment/internal";
+import { type Clock, copyBytes, defer } from "@holdfast/environment/internal";
 import { type Entry, keyName, leastWriteBytes, WriteSize } from "@holdfast/item-store/internal";
 import type { Call } from "../calls/call.ts";
 import {
@@ -80,8 +80,10 @@ export class TransactionRun {
     this.#checkOpen();
     this.#hasWritten = true;
     if (change.keepLifetime === true && this.#kept(dataset, change.key) !== undefined) this.#stage();
-    const write = this.#writes.get(dataset.id) ?? { dataset, changes: new Map<string, SentChange>() };
-    this.#writes.set(dataset.id, write);
+    const write = this.#writes.getOrInsertComputed(dataset.id, () => ({
+      dataset,
+      changes: new Map<string, SentChange>(),
+    }));
     const name = keyName(change.key);
     const before = write.changes.get(name);
     if (before === undefined) this.#keptCount += 1;
@@ -122,24 +124,23 @@ export class TransactionRun {
     const { cursor } = own;
     const left = [...this.#leftScans];
     this.#openScans.add(own);
-    try {
-      let { entries } = await unlessCancelled(() =>
-        this.read(scanInTransaction, { dataset, range, cursor, marks: left }),
-      );
-      // The request has told the member which earlier scans have ended. They are forgotten only after its answer,
-      // because the member may not have seen a request that failed.
-      for (const each of left) this.#leftScans.delete(each);
-      while (entries.length > 0) {
-        for (const entry of entries) {
-          own.takenCount += 1;
-          yield entry;
-        }
-        if (own.takenCount >= range.limit) return;
-        ({ entries } = await unlessCancelled(() => this.#ask(continueInTransaction, { cursor })));
-      }
-    } finally {
+    using _ = defer(() => {
       this.#openScans.delete(own);
       this.#leftScans.add(own);
+    });
+    let { entries } = await unlessCancelled(() =>
+      this.read(scanInTransaction, { dataset, range, cursor, marks: left }),
+    );
+    // The request has told the member which earlier scans have ended. They are forgotten only after its answer,
+    // because the member may not have seen a request that failed.
+    for (const each of left) this.#leftScans.delete(each);
+    while (entries.length > 0) {
+      for (const entry of entries) {
+        own.takenCount += 1;
+        yield entry;
+      }
+      if (own.takenCount >= range.limit) return;
+      ({ entries } = await unlessCancelled(() => this.#ask(continueInTransaction, { cursor })));
     }
   }
 

@@ -3,7 +3,7 @@
  * caller cannot enter the session of another key.
  */
 import { endsWithin } from "@holdfast/environment/internal";
-import { type Cancel, deferred, type Transport } from "@holdfast/environment";
+import type { Cancel, Transport } from "@holdfast/environment";
 import {
   rethrow,
   type IdentityOptions,
@@ -101,7 +101,7 @@ export class SessionGroup {
 
   /** Asks the clients to finish their writes and to go, and waits for that a short while. */
   async dismiss(): Promise<void> {
-    const empty = deferred<void>();
+    const empty = Promise.withResolvers<void>();
     this.#onEmpty = () => empty.resolve();
     if (this.#served.size === 0) return;
     for (const rid of this.#served.keys()) {

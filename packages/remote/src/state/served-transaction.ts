@@ -4,7 +4,7 @@
  *
  * Each call is passed to the store before it returns, so the calls take effect in their order.
  */
-import { CancelledError, type Deferred, deferred, onAbort } from "@holdfast/environment/internal";
+import { CancelledError, onAbort } from "@holdfast/environment/internal";
 import {
   type Dataset,
   type DatasetScanOptions as ScanOptions,
@@ -37,7 +37,7 @@ interface TransactionStart {
 /** The member's state for one execution of a transaction's body, which runs in the client. */
 interface Run {
   readonly transaction: VolumeTransaction;
-  readonly body: Deferred<void>;
+  readonly body: PromiseWithResolvers<void>;
   readonly cursors: ServedCursors;
   /**
    * The keys that this execution of the transaction has read, by dataset. The store keeps each value once, however
@@ -54,7 +54,7 @@ export class ServedTransaction {
   #run: Run | undefined;
   #failure: unknown;
   /** Resolves with false when an execution of the transaction's body begins, and with true after the commit. */
-  #step: Deferred<boolean> = deferred();
+  #step: PromiseWithResolvers<boolean> = Promise.withResolvers();
 
   constructor({ client, signal }: TransactionStart) {
     this.#allowance = client.transactionBytes;
@@ -64,7 +64,7 @@ export class ServedTransaction {
       const cursors = new ServedCursors((bytes) => this.#charge(run, bytes));
       const run: Run = {
         transaction,
-        body: deferred(),
+        body: Promise.withResolvers(),
         cursors,
         readKeys: new Map(),
         keptBytes: 0,
@@ -88,8 +88,7 @@ export class ServedTransaction {
   async getMany(dataset: Dataset, keys: readonly Uint8Array[]): Promise<(Uint8Array | undefined)[]> {
     const run = this.#present();
     const values = await run.transaction.in(dataset).getMany(keys);
-    const known = run.readKeys.get(dataset) ?? new Set();
-    run.readKeys.set(dataset, known);
+    const known = run.readKeys.getOrInsertComputed(dataset, () => new Set());
     for (const [index, key] of keys.entries()) {
       const name = keyName(key);
       if (!known.has(name)) this.#charge(run, sizeOf([{ key, value: values[index] }]));
@@ -193,7 +192,7 @@ export class ServedTransaction {
 
   #end(settle: (run: Run) => void): Promise<boolean> {
     const run = this.#present();
-    this.#step = deferred();
+    this.#step = Promise.withResolvers();
     this.#endRun();
     settle(run);
     return this.#step.promise;

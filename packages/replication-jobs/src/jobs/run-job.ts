@@ -7,7 +7,6 @@ import {
   type DatasetSender,
   type DatasetState,
   type DatasetVersion,
-  deferred,
   isError,
   Mutex,
   suggestedCommand,
@@ -828,7 +827,7 @@ function given<K extends string, T>(name: K, value: T | undefined): { readonly [
 }
 
 async function closeAll(sides: readonly Side[], clock: Clock): Promise<void> {
-  const late = deferred<void>();
+  const late = Promise.withResolvers<void>();
   const cancelTimer = clock.at(clock.now() + CLOSE_MS, () => late.resolve());
   await Promise.race([Promise.allSettled(sides.map((side) => side.close())), late.promise]);
   cancelTimer();

@@ -2,7 +2,7 @@
  * Schedules a job: one interval after its last start, at once when it is woken, and with growing pauses after a failure. A wake-up
  * during a run is remembered, because its cause may have come too late for that run.
  */
-import { doublingPause, type Clock, type Deferred, deferred, onAbort } from "@holdfast/environment/internal";
+import { doublingPause, type Clock, onAbort } from "@holdfast/environment/internal";
 
 /** Pause after a first failure, in milliseconds; each further one is twice as long. */
 const RETRY_MIN_MS = 5000;
@@ -22,7 +22,7 @@ export interface Schedule {
 /** Wakes jobs that wait for their next run. */
 export class ReplicationJobAlarm {
   #isRung = false;
-  #ring: Deferred<void> = deferred();
+  #ring: PromiseWithResolvers<void> = Promise.withResolvers();
 
   /** Starts a run at once, or right after the current one. */
   wake(): void {
@@ -33,7 +33,7 @@ export class ReplicationJobAlarm {
   /** Waits until it is woken (true), or until that time, or until the signal aborts. */
   async wait({ clock, signal }: Schedule, untilMs: number): Promise<boolean> {
     if (!this.#isRung && !signal.aborted) {
-      const ring = deferred<void>();
+      const ring = Promise.withResolvers<void>();
       this.#ring = ring;
       const cancelTimer = clock.at(untilMs, () => ring.resolve());
       const unwatch = onAbort(signal, () => ring.resolve());

@@ -6,14 +6,7 @@
  */
 import { spawn } from "node:child_process";
 import type { Socket } from "node:net";
-import {
-  type Clock,
-  deferred,
-  HoldfastError,
-  messageOf,
-  onAbort,
-  endsWithin,
-} from "@holdfast/environment/internal";
+import { type Clock, HoldfastError, messageOf, onAbort, endsWithin } from "@holdfast/environment/internal";
 import { killGroup } from "@holdfast/host/internal";
 import type { ReplicationJob } from "./replication-job.ts";
 
@@ -109,7 +102,11 @@ async function runShell(
     detached: true,
     stdio: ["ignore", "ignore", "pipe"],
   });
-  const [exit, close, late] = [deferred<string | undefined>(), deferred<void>(), deferred<string>()];
+  const [exit, close, late] = [
+    Promise.withResolvers<string | undefined>(),
+    Promise.withResolvers<void>(),
+    Promise.withResolvers<string>(),
+  ];
   child.once("error", (error) => exit.resolve(`could not start (${error.message})`));
   child.once("exit", (code, signalName) =>
     exit.resolve(code === 0 ? undefined : `ended with ${signalName ?? `exit code ${code}`}`),

@@ -4,7 +4,7 @@
  */
 import { connect, type Socket } from "node:net";
 import { pipeline } from "node:stream/promises";
-import { deferred, hasCode } from "@holdfast/environment/internal";
+import { hasCode } from "@holdfast/environment/internal";
 import { clearTimeout, setImmediate, setTimeout } from "@holdfast/environment/real-time";
 import { COMMAND_FAREWELL, type ServerSessions, startServerSessions } from "@holdfast/net-reliable/internal";
 import { nodePorts } from "@holdfast/platform-node";
@@ -47,7 +47,7 @@ interface Service {
 }
 
 async function serve(path: string, name: string, access: EndpointAccess): Promise<Service | undefined> {
-  const over = deferred<void>();
+  const over = Promise.withResolvers<void>();
   const { handle, handleStream } = serveEndpoint(access);
   let timer = setTimeout(end, IDLE_MS);
   let sessions: ServerSessions;

@@ -1,7 +1,7 @@
 /*
  * Opens a side of a replication, wherever it is.
  */
-import { cancellable, type DatasetReceiver, type DatasetSender } from "@holdfast/environment/internal";
+import { cancellable, type DatasetReceiver, type DatasetSender, defer } from "@holdfast/environment/internal";
 import type { ClientSession } from "@holdfast/net-reliable";
 import { connectEndpoint, endpointBelow } from "@holdfast/replication";
 import { UsageError } from "@holdfast/text";
@@ -95,11 +95,10 @@ async function connected(
 
 /** Announces the end of the session, so that the other host does not wait for a reconnection. */
 async function sayFarewell(session: ClientSession): Promise<void> {
+  using _ = defer(() => session.close());
   try {
     await session.farewell(new Uint8Array(), AbortSignal.timeout(FAREWELL_MS));
   } catch {
     // The other host detects the end by its timeout.
-  } finally {
-    session.close();
   }
 }

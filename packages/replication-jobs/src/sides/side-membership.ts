@@ -1,4 +1,5 @@
 /* The membership of a side. It begins with the first call, and ends when it is idle or lost. */
+import { defer } from "@holdfast/environment/internal";
 import { NoRestError, openNewestCommit } from "@holdfast/member/internal";
 import { type VolumeEndpoint, VolumeEndpointError } from "@holdfast/volume-endpoint";
 import type { OpenVolumeOptions } from "@holdfast/volume-node";
@@ -116,14 +117,13 @@ export function sideCalls(
     async *iterate(call) {
       const release = endpoints.hold();
       let membership: Membership | undefined;
+      using _ = defer(release);
       try {
         const bound = await endpoints.current(undefined);
         membership = bound.membership;
         yield* call(bound.value);
       } catch (error) {
         throw explained(error, membership);
-      } finally {
-        release();
       }
     },
     async commitSize(blockCount, signal) {

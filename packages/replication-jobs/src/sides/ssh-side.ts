@@ -5,7 +5,7 @@
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import type { Readable } from "node:stream";
-import { deferred, HoldfastError, utf8, visible } from "@holdfast/environment/internal";
+import { HoldfastError, utf8, visible } from "@holdfast/environment/internal";
 import { setImmediate } from "@holdfast/environment/real-time";
 import { type ClientSession, startClientSession } from "@holdfast/net-reliable";
 import { nodePorts, nodeRandom, pipeStream, Switchboard } from "@holdfast/platform-node";
@@ -74,7 +74,7 @@ const NOT_FOUND_STATUS = 127;
 /** Begins a session with the other host. */
 export function startSshSession(side: SshSide): SshSession {
   const key = nodeRandom.bytes(16);
-  const failure = deferred<never>();
+  const failure = Promise.withResolvers<never>();
   // Prevents an unhandled rejection: once the session works, nobody awaits `failure` any more.
   failure.promise.catch(() => undefined);
   const transport = new Switchboard(async () => {

@@ -65,9 +65,7 @@ export function volumeSide(side: VolumeSide, { mayCreate, ...options }: VolumeSi
       if (!(await hasEarlierFormat(url)))
         return yield* membership.iterate((endpoint) => endpoint.datasets(signal));
       yield* await membership.read(async (endpoint) => {
-        const states = [];
-        for await (const state of endpoint.datasets(signal)) states.push(state);
-        return states;
+        return await Array.fromAsync(endpoint.datasets(signal));
       });
     },
     dataset: async (...call) =>

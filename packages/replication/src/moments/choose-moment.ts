@@ -47,7 +47,7 @@ function momentsOf(group: readonly Replica[]): readonly ReplicaMoment[] {
   const all = new Map<string, Map<Replica, DatasetVersion>>();
   for (const replica of group)
     for (const [key, snapshot] of replica.snapshots)
-      all.set(key, (all.get(key) ?? new Map<Replica, DatasetVersion>()).set(replica, snapshot));
+      all.getOrInsertComputed(key, () => new Map()).set(replica, snapshot);
   const settled = new Set(group.flatMap(settledSnapshots).map(momentOf));
   const moments = [...all].map(([key, holders]): ReplicaMoment => {
     const snapshot = [...holders.values()].reduce((a, b) => (a.order > b.order ? a : b));

@@ -130,7 +130,7 @@ function mixtureWarnings(lasts: ReadonlyMap<string, DatasetVersion | undefined>)
   const byMoment = new Map<string, Set<string>>();
   for (const [path, last] of lasts) {
     const words = last === undefined ? "without data" : `at "${last.name}"`;
-    byMoment.set(words, (byMoment.get(words) ?? new Set<string>()).add(path));
+    byMoment.getOrInsertComputed(words, () => new Set()).add(path);
   }
   const parts = [...byMoment].map(([words, paths]) => `${namesText([...paths])} ${words}`);
   return parts.length < 2 ? [] : [`the datasets are not of one moment: ${parts.join("; ")}`];

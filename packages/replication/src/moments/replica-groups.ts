@@ -112,7 +112,7 @@ function volumeOf(path: string, paths: ReadonlySet<string>): string {
 function connected<T>(all: readonly T[], linksOf: (each: T) => readonly string[]): readonly (readonly T[])[] {
   const linked = new Map<string, Set<T>>();
   for (const each of all)
-    for (const link of linksOf(each)) linked.set(link, (linked.get(link) ?? new Set<T>()).add(each));
+    for (const link of linksOf(each)) linked.getOrInsertComputed(link, () => new Set()).add(each);
   const left = new Set(all);
   const groups: T[][] = [];
   for (const first of left) {

@@ -4,7 +4,7 @@
  * client may be gone without this end having noticed.
  */
 import type { DatasetReceiver, DatasetVersion, TransferStep } from "@holdfast/environment";
-import { type Aborter, makeAborter, onAbort } from "@holdfast/environment/stable";
+import { type Aborter, defer, makeAborter, onAbort } from "@holdfast/environment/stable";
 import { ReplicationError } from "../replication-error.ts";
 import type { EndpointCall } from "./endpoint-messages.ts";
 
@@ -55,12 +55,11 @@ export class ServedChanges {
       over: result.catch(() => undefined),
     };
     this.#newest.set(queue, own);
-    try {
-      return await result;
-    } finally {
+    using _ = defer(() => {
       unwatch();
       if (this.#newest.get(queue) === own) this.#newest.delete(queue);
-    }
+    });
+    return await result;
   }
 
   /**

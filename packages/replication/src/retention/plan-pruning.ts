@@ -81,7 +81,7 @@ export function planPruning(input: PruningInput): readonly PruningDecision[] {
 
   const ruleOf = new Map<DatasetVersion, string>();
   for (const { text, choose } of rules)
-    for (const { version } of choose(aged)) if (!ruleOf.has(version)) ruleOf.set(version, text);
+    for (const { version } of choose(aged)) ruleOf.getOrInsert(version, text);
 
   return snapshots.map((snapshot): PruningDecision => {
     const kept = (reason: PruningReason): PruningDecision => ({ snapshot, isKept: true, reason });

@@ -2,7 +2,7 @@
  * What a run tells while it goes on. Nobody has to listen, and who listens slowly neither stops the run nor makes it need more memory:
  * of the progress of a dataset only the newest word waits.
  */
-import { type Deferred, type DatasetVersion, deferred } from "@holdfast/environment";
+import type { DatasetVersion } from "@holdfast/environment";
 import type { DatasetOutcome } from "./outcome.ts";
 
 /** Events that wait for a reader at most, progress not counted; the oldest go first. */
@@ -52,7 +52,7 @@ export class EventFeed implements AsyncIterable<ReplicationEvent> {
   #error: unknown;
   readonly #waiting: Map<string, ReplicationEvent> = new Map();
   #count = 0;
-  #news: Deferred<void> = deferred();
+  #news: PromiseWithResolvers<void> = Promise.withResolvers();
 
   tell(event: ReplicationEvent): void {
     if (!this.isRead) return;
@@ -87,7 +87,7 @@ export class EventFeed implements AsyncIterable<ReplicationEvent> {
       if (this.#waiting.size > 0) continue;
       if (this.#error !== undefined) throw this.#error;
       if (this.#isOver) return;
-      this.#news = deferred();
+      this.#news = Promise.withResolvers();
       await this.#news.promise;
     }
   }

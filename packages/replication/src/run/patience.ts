@@ -3,7 +3,7 @@
  * its last progress has. The limit applies to each phase of a run, so that none can hang forever.
  */
 import { type Cancel, CancelledError, type Clock, sleep } from "@holdfast/environment";
-import { makeAborter, onAbort, unlessAborted } from "@holdfast/environment/stable";
+import { defer, makeAborter, onAbort, unlessAborted } from "@holdfast/environment/stable";
 import { ReplicationError } from "../replication-error.ts";
 
 /** The settings of a {@link StallLimit}. */
@@ -103,9 +103,6 @@ export async function withPatience<T>(
   call: (signal: AbortSignal, moved: () => void) => Promise<T>,
 ): Promise<T> {
   const patience = new StallLimit(options, what);
-  try {
-    return await patience.wait(call(patience.signal, () => patience.moved()));
-  } finally {
-    patience.end();
-  }
+  using _ = defer(() => patience.end());
+  return await patience.wait(call(patience.signal, () => patience.moved()));
 }

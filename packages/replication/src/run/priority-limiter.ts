@@ -2,14 +2,14 @@
  * Who transfers next: a few at a time, and of those who wait the one with the lowest rank. With the age of its snapshot as rank, one
  * large dataset does not keep the others waiting until all its snapshots are sent.
  */
-import { CancelledError, type Deferred, deferred } from "@holdfast/environment";
-import { onAbort } from "@holdfast/environment/stable";
+import { CancelledError } from "@holdfast/environment";
+import { defer, onAbort } from "@holdfast/environment/stable";
 
 interface Waiter {
   readonly rank: number;
   /** Who came first goes first among equals. */
   readonly ticket: number;
-  readonly turn: Deferred<void>;
+  readonly turn: PromiseWithResolvers<void>;
 }
 
 /** Hands out turns. */
@@ -31,11 +31,8 @@ export class PriorityLimiter {
    */
   async run<T>(rank: number, signal: AbortSignal, task: () => Promise<T>): Promise<T> {
     await this.#take(rank, signal);
-    try {
-      return await task();
-    } finally {
-      this.#pass();
-    }
+    using _ = defer(() => this.#pass());
+    return await task();
   }
 
   async #take(rank: number, signal: AbortSignal): Promise<void> {
@@ -44,10 +41,10 @@ export class PriorityLimiter {
       this.#free -= 1;
       return;
     }
-    const waiter = { rank, ticket: (this.#ticket += 1), turn: deferred<void>() };
+    const waiter = { rank, ticket: (this.#ticket += 1), turn: Promise.withResolvers<void>() };
     this.#push(waiter);
-    const unwatch = onAbort(signal, () =>
-      waiter.turn.reject(new CancelledError("the transfer", { cause: signal.reason })),
+    using _ = defer(
+      onAbort(signal, () => waiter.turn.reject(new CancelledError("the transfer", { cause: signal.reason }))),
     );
     try {
       await waiter.turn.promise;
@@ -57,8 +54,6 @@ export class PriorityLimiter {
       if (place < 0) this.#pass();
       else this.#remove(place);
       throw error;
-    } finally {
-      unwatch();
     }
   }
 

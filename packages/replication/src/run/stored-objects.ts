@@ -205,12 +205,10 @@ class StoreSender {
     const reason = "it has another object of that name";
     if (options.skipsTakenObjects) return { weight: "warnings", reason };
     if (this.#step.hasFailedDataset) return { weight: "lacks", reason };
-    const omission = this.#taken.get(object.store) ?? {
+    return this.#taken.getOrInsertComputed(object.store, () => ({
       weight: "lacks",
       reason: `${reason}. ${takenRemedy(volumes.target.url, object)}`,
-    };
-    this.#taken.set(object.store, omission);
-    return omission;
+    }));
   }
 }
 

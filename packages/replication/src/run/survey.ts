@@ -2,6 +2,7 @@
  * Lists both sides once, and pairs each dataset of the source with its path at the target.
  */
 import type { DatasetEndpoint, DatasetState, EndpointTraits } from "@holdfast/environment";
+import { defer } from "@holdfast/environment/stable";
 import { planRestore, type RestorePlan } from "../moments/plan-restore.ts";
 import { ReplicationError } from "../replication-error.ts";
 import type { DatasetPair } from "./dataset-pair.ts";
@@ -144,20 +145,17 @@ async function list(
 ): Promise<ReadonlyMap<string, DatasetState>> {
   const states = new Map<string, DatasetState>();
   const patience = new StallLimit(options, what);
-  try {
-    const listing = endpoint.datasets(patience.signal)[Symbol.asyncIterator]();
-    for (;;) {
-      const next = await patience.wait(listing.next());
-      if (next.done === true) return states;
-      states.set(next.value.path, next.value);
-      if (states.size > DATASETS_MAX)
-        throw new ReplicationError(
-          "ERR_HOLDFAST_REPLICATION_PEER",
-          `${endpoint.nameOf("")} has more than ${DATASETS_MAX} datasets: replicate parts of it`,
-        );
-      patience.moved();
-    }
-  } finally {
-    patience.end();
+  using _ = defer(() => patience.end());
+  const listing = endpoint.datasets(patience.signal)[Symbol.asyncIterator]();
+  for (;;) {
+    const next = await patience.wait(listing.next());
+    if (next.done === true) return states;
+    states.set(next.value.path, next.value);
+    if (states.size > DATASETS_MAX)
+      throw new ReplicationError(
+        "ERR_HOLDFAST_REPLICATION_PEER",
+        `${endpoint.nameOf("")} has more than ${DATASETS_MAX} datasets: replicate parts of it`,
+      );
+    patience.moved();
   }
 }

@@ -3,7 +3,7 @@
  * parent has nothing to send, or is not replicated, an empty placeholder is created for it. If a parent's first transfer
  * fails, its descendants fail too in this run.
  */
-import { type DatasetReceiver, type Deferred, deferred } from "@holdfast/environment";
+import type { DatasetReceiver } from "@holdfast/environment";
 import type { PatienceOptions } from "./patience.ts";
 import { type DatasetPair, parentOf } from "./survey.ts";
 import { PriorityLimiter } from "./priority-limiter.ts";
@@ -18,7 +18,7 @@ export class TargetPlaces {
   readonly #options: PatienceOptions;
   readonly #existing: Set<string>;
   /** One promise for each dataset of the run: true when it exists at the target, false when it will not be sent. */
-  readonly #arrivals: Map<string, Deferred<boolean>> = new Map();
+  readonly #arrivals: Map<string, PromiseWithResolvers<boolean>> = new Map();
   readonly #turns: PriorityLimiter = new PriorityLimiter(PLACEHOLDERS_AT_ONCE);
   readonly #placeholders: Map<string, Promise<void>> = new Map();
 
@@ -31,7 +31,7 @@ export class TargetPlaces {
     this.#options = options;
     this.#existing = new Set(existing);
     for (const { targetPath } of pairs) {
-      const arrival = deferred<boolean>();
+      const arrival = Promise.withResolvers<boolean>();
       // Prevents an unhandled rejection: many datasets have no child that waits for them.
       arrival.promise.catch(() => undefined);
       this.#arrivals.set(targetPath, arrival);
@@ -66,11 +66,7 @@ export class TargetPlaces {
     const isThere = await this.#arrivals.get(parent)?.promise;
     if (isThere === true || this.#existing.has(parent)) return;
     await this.makeRoom(parent);
-    let placeholder = this.#placeholders.get(parent);
-    if (placeholder === undefined) {
-      placeholder = this.#makePlaceholder(parent);
-      this.#placeholders.set(parent, placeholder);
-    }
+    const placeholder = this.#placeholders.getOrInsertComputed(parent, () => this.#makePlaceholder(parent));
     await placeholder;
   }
 

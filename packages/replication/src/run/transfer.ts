@@ -6,7 +6,7 @@
  * holds.
  */
 import type { DatasetVersion, StreamBypass, TransferStep, TransferStream } from "@holdfast/environment";
-import { unlessAborted } from "@holdfast/environment/stable";
+import { defer, unlessAborted } from "@holdfast/environment/stable";
 import { ReplicationError } from "../replication-error.ts";
 import { bringObjects, withOmitted } from "./bring-objects.ts";
 import type { EventFeed } from "./events.ts";
@@ -128,6 +128,7 @@ async function stream(
   const patience = new StallLimit(options, what);
   const { signal } = patience;
   const bytes = new MeteredStream(context, pair, step, tally, patience);
+  using _ = defer(() => patience.end());
   try {
     const receiving = target.receive(pair.targetPath, step, bytes, signal);
     await patience.wait(noteIfGivenUp({ side: target, path: pair.targetPath }, { what, signal }, receiving));
@@ -136,8 +137,6 @@ async function stream(
   } catch (error) {
     // The sender's error is preferred, because the receiver sees only that the stream was cut short.
     throw signal.aborted ? error : (bytes.error ?? error);
-  } finally {
-    patience.end();
   }
 }
 

@@ -6,7 +6,7 @@
  * Calls that only read are not recorded. They change nothing, and the stall limit exists to get past those that hang.
  */
 import type { DatasetEndpoint } from "@holdfast/environment";
-import { onAbort } from "@holdfast/environment/stable";
+import { defer, onAbort } from "@holdfast/environment/stable";
 import { type PatienceOptions, StallLimit, withPatience } from "./patience.ts";
 
 /** A dataset of one side. */
@@ -58,11 +58,8 @@ export async function changeDataset<T>(
 export async function awaitUnfinished(options: PatienceOptions, { side, path }: SideDataset): Promise<void> {
   for (const { what, over } of callsOf(side).get(path) ?? []) {
     const patience = new StallLimit(options, what, "was told to stop, but has gone on");
-    try {
-      await patience.wait(over);
-    } finally {
-      patience.end();
-    }
+    using _ = defer(() => patience.end());
+    await patience.wait(over);
   }
 }
 
@@ -87,7 +84,5 @@ export function noteIfGivenUp<T>(
 }
 
 function callsOf(side: object): Map<string, readonly UnfinishedCall[]> {
-  const calls = callsBySide.get(side) ?? new Map<string, readonly UnfinishedCall[]>();
-  callsBySide.set(side, calls);
-  return calls;
+  return callsBySide.getOrInsertComputed(side, () => new Map<string, readonly UnfinishedCall[]>());
 }

@@ -72,10 +72,8 @@ export async function viewAfter({ read }: AccountSources, error: StaleSegmentErr
 
 function enter(pieces: Map<bigint, Map<number, Piece[]>>, dataset: bigint, piece: Piece): void {
   const group = piece.ref.level === ASIDE_LEVEL ? groupCutOf(piece.ref) : Infinity;
-  const groups = pieces.get(dataset) ?? new Map<number, Piece[]>();
-  const list = groups.get(group) ?? [];
-  list.push(piece);
-  pieces.set(dataset, groups.set(group, list));
+  const groups = pieces.getOrInsertComputed(dataset, () => new Map());
+  groups.getOrInsert(group, []).push(piece);
 }
 
 async function totalsOf(trees: VolumeTrees): Promise<Omit<Census, "pieces">> {

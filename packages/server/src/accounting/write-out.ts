@@ -19,7 +19,7 @@ export async function writeOut(
   const writers = new Map<bigint, Set<bigint>>();
   for (const { rid, range } of context.locks.writeLocks()) {
     const dataset = datasetOfItemLock(partOfLock(range)?.whole ?? range);
-    if (dataset !== undefined) writers.set(rid, (writers.get(rid) ?? new Set<bigint>()).add(dataset));
+    if (dataset !== undefined) writers.getOrInsertComputed(rid, () => new Set()).add(dataset);
   }
   const waiting = [...writers.keys()].filter((rid) => context.roster.isConnected(rid));
   if (kind === "quick") waiting.splice(MEMBERS_AT_ONCE);

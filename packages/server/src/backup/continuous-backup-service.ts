@@ -1,5 +1,5 @@
 /* The server's part of a continuous backup: it collects the changes, orders a member to send them, and records the progress. */
-import { type Cancel, type Deferred, deferred, Mutex } from "@holdfast/environment";
+import { type Cancel, Mutex } from "@holdfast/environment";
 import {
   BackupCommand,
   BackupMoment,
@@ -81,7 +81,7 @@ export class ContinuousBackupService implements Service {
    */
   readonly #mutex: Mutex = new Mutex();
   /** The senders that wait for the next change. */
-  readonly #sleepers: Map<bigint, Deferred<Uint8Array>> = new Map();
+  readonly #sleepers: Map<bigint, PromiseWithResolvers<Uint8Array>> = new Map();
   #cancelCommit: Cancel | undefined;
   #loaded: Promise<void> | undefined;
   /** The backup's record as of the end of the last attempt to send changes. */
@@ -187,8 +187,7 @@ export class ContinuousBackupService implements Service {
   async #awaitUnsent(rid: bigint): Promise<Uint8Array> {
     await this.#loaded;
     if (this.#unsent.sinceMs !== undefined || !this.#context.roster.isPresent(rid)) return EMPTY_BODY;
-    const sleeper = this.#sleepers.get(rid) ?? deferred();
-    this.#sleepers.set(rid, sleeper);
+    const sleeper = this.#sleepers.getOrInsertComputed(rid, () => Promise.withResolvers());
     return await sleeper.promise;
   }
 

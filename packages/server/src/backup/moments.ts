@@ -5,7 +5,7 @@
  *   2. All writers enter the cut. Only then is it known which datasets were written before it.
  *   3. Those datasets get a snapshot, which shares the commit of their flush. Until then, merges assume that every dataset has one.
  */
-import { BLOCK_BYTES } from "@holdfast/environment";
+import { BLOCK_BYTES, defer } from "@holdfast/environment/internal";
 import {
   BACKUP_SNAPSHOT,
   type BackupChange,
@@ -82,26 +82,23 @@ export class Moments {
     await this.release();
     await this.#writers.known();
     const { evictionCount } = this.#writers;
-    try {
-      const raised = await committer.mutate((trees) => this.#raise(trees, request));
-      await this.#writers.ask(SnapshotCommand.enterCut, "all", raised);
-      // Until now, a new write could still fall before the cut. A restore of an earlier time must not have it.
-      const cut = { ...raised, createdMs: Number(wallTime(clock.wallMs())) };
-      // The last entry of a replayed journal does not say on which side of the cut it lies (U3).
-      if (this.#writers.evictionCount !== evictionCount)
-        throw new RefusedError(Refusal.busy, "a member was evicted");
-      const written = new Set([...cut.written, ...this.#unsent.written.keys()]);
-      const state = this.#unsent.written.size > 0 ? request.state : undefined;
-      await stageEdits(committer, [
-        ...Array.from(written, (id) => addSnapshot(id, cut, request.rid)),
-        ...(state === undefined ? [] : [amendRecord({ state })]),
-      ]);
-      await this.#writers.ask(SnapshotCommand.flushCut, written, cut);
-      await committer.commitStaged();
-      return (this.current = { ...cut, hasState: state !== undefined });
-    } finally {
-      compactor.assumeSnapshot(undefined);
-    }
+    using _ = defer(() => compactor.assumeSnapshot(undefined));
+    const raised = await committer.mutate((trees) => this.#raise(trees, request));
+    await this.#writers.ask(SnapshotCommand.enterCut, "all", raised);
+    // Until now, a new write could still fall before the cut. A restore of an earlier time must not have it.
+    const cut = { ...raised, createdMs: Number(wallTime(clock.wallMs())) };
+    // The last entry of a replayed journal does not say on which side of the cut it lies (U3).
+    if (this.#writers.evictionCount !== evictionCount)
+      throw new RefusedError(Refusal.busy, "a member was evicted");
+    const written = new Set([...cut.written, ...this.#unsent.written.keys()]);
+    const state = this.#unsent.written.size > 0 ? request.state : undefined;
+    await stageEdits(committer, [
+      ...Array.from(written, (id) => addSnapshot(id, cut, request.rid)),
+      ...(state === undefined ? [] : [amendRecord({ state })]),
+    ]);
+    await this.#writers.ask(SnapshotCommand.flushCut, written, cut);
+    await committer.commitStaged();
+    return (this.current = { ...cut, hasState: state !== undefined });
   }
 
   /** Makes the moment the base of the next changes. The record decides which bookmarks count, so it changes while old and new ones exist. */

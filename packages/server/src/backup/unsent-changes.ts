@@ -24,7 +24,7 @@ export class MetadataChanges {
     if (this.#count >= ENTRIES_MAX) this.isIncomplete = true;
     else if (change.type === "dataset") this.datasets.add(change.id);
     else if (change.type === "store") this.stores.add(change.id);
-    else if (!this.objects.has(changeKey(change))) this.objects.set(changeKey(change), change);
+    else this.objects.getOrInsert(changeKey(change), change);
   }
 
   addAll(later: MetadataChanges): void {

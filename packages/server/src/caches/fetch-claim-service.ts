@@ -219,8 +219,10 @@ export class FetchClaimService implements Service {
   async #find(trees: VolumeTrees, store: number): Promise<ServedCache | undefined> {
     const state = await trees.objects.stores.get(store);
     if (state?.settings.note === undefined) return undefined;
-    const cache = this.#caches.get(store) ?? new ServedCache(this.#context, this.#evictor, state);
-    this.#caches.set(store, cache);
+    const cache = this.#caches.getOrInsertComputed(
+      store,
+      () => new ServedCache(this.#context, this.#evictor, state),
+    );
     if (this.#isClosed) cache.driver.stop();
     await cache.configure(trees, state);
     return cache;

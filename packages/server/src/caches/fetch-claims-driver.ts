@@ -1,5 +1,5 @@
 /* Runs the claims of one cache: holds the requests of readers and the offers of fetchers, and answers them as the machine decides. */
-import { type Cancel, type Deferred, deferred } from "@holdfast/environment";
+import type { Cancel } from "@holdfast/environment";
 import {
   type Asker,
   Claims,
@@ -24,11 +24,11 @@ export interface FetchClaimsDriverOptions extends Pick<
 
 interface Peer {
   /** The pending waits, by ticket. */
-  readonly waits: Map<number, Deferred<WaitReply>>;
+  readonly waits: Map<number, PromiseWithResolvers<WaitReply>>;
   /** The claims that are granted but not sent yet. */
   readonly claims: Map<number, FetchClaim>;
   offer?: OfferRequest;
-  poll?: Deferred<readonly FetchClaim[]> | undefined;
+  poll?: PromiseWithResolvers<readonly FetchClaim[]> | undefined;
 }
 
 /** The driver of one cache. */
@@ -64,7 +64,7 @@ export class FetchClaimsDriver {
   wait(event: FetchClaimsEvent & { readonly asker: Asker }): Promise<WaitReply> {
     const { rid, ticket } = event.asker;
     const { waits } = this.#peer(rid);
-    const answer = deferred<WaitReply>();
+    const answer = Promise.withResolvers<WaitReply>();
     if (ticket === 0) answer.resolve({});
     else if (waits.has(ticket) || waits.size >= HELD_WAITS_MAX)
       throw new RangeError(`wait ${ticket} is repeated, or one too many`);
@@ -77,7 +77,7 @@ export class FetchClaimsDriver {
   offer(rid: bigint, offer: OfferRequest): Promise<readonly FetchClaim[]> {
     const peer = this.#peer(rid);
     if (offer.serial < (peer.offer?.serial ?? 0)) return Promise.resolve([]);
-    const poll = deferred<readonly FetchClaim[]>();
+    const poll = Promise.withResolvers<readonly FetchClaim[]>();
     peer.poll?.resolve([]);
     peer.offer = offer;
     peer.poll = poll;
@@ -120,9 +120,7 @@ export class FetchClaimsDriver {
   }
 
   #peer(rid: bigint): Peer {
-    const peer = this.#peers.get(rid) ?? { waits: new Map(), claims: new Map() };
-    this.#peers.set(rid, peer);
-    return peer;
+    return this.#peers.getOrInsertComputed(rid, () => ({ waits: new Map(), claims: new Map() }));
   }
 
   #perform(effect: FetchClaimsEffect): void {

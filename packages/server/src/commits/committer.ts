@@ -5,7 +5,7 @@
  * A change that fails, or that no commit could hold, is undone and affects no other change. A failed commit ends the reign: its outcome is
  * unknown, and only the next server can determine it.
  */
-import { deferred, type Deferred, invariant, type Logger, Mutex } from "@holdfast/environment";
+import { invariant, type Logger, Mutex } from "@holdfast/environment";
 import type { Leadership } from "@holdfast/quorum";
 import { NoSpaceError, VolumeState } from "@holdfast/volume";
 import { ScanInTheWaySignal, type VolumeTrees } from "./volume-trees.ts";
@@ -38,7 +38,7 @@ export class Committer {
   growForScans: ((dataBlocks: number) => Promise<boolean>) | undefined;
   readonly #options: CommitterOptions;
   readonly #mutex: Mutex = new Mutex();
-  #pending: Deferred<void> | undefined;
+  #pending: PromiseWithResolvers<void> | undefined;
   #failure: { readonly error: unknown } | undefined;
   #committed: VolumeState;
   #commits = 0;
@@ -189,7 +189,7 @@ export class Committer {
   /** The commit that will hold every change made so far; started here if none is waiting. */
   #nextCommit(): Promise<void> {
     if (this.#pending === undefined) {
-      const pending = deferred<void>();
+      const pending = Promise.withResolvers<void>();
       this.#pending = pending;
       this.#mutex
         .run(() => {

@@ -1,5 +1,5 @@
 /* The damage that this server knows of. No merge is planned with these segments, since it would fail. */
-import { type Clock, deferred } from "@holdfast/environment";
+import type { Clock } from "@holdfast/environment";
 import { shownKey } from "@holdfast/item-store/internal";
 import type { SegmentRef } from "@holdfast/segment";
 import { DAMAGE_MESSAGES_MAX, type DamagedObjectReport, type DamageStatus } from "@holdfast/volume/internal";
@@ -38,7 +38,7 @@ export class KnownDamage {
    */
   async status(committer: Committer): Promise<DamageStatus | undefined> {
     if (this.examining !== undefined) {
-      const late = deferred<void>();
+      const late = Promise.withResolvers<void>();
       const cancel = this.#clock.at(this.#clock.now() + PATIENCE_MS, () => late.resolve());
       await Promise.race([this.examining, late.promise]);
       cancel();

@@ -3,7 +3,6 @@
  *
  * Requests name their term. One that is repeated at a later server is refused, since that server's member has taken the work over.
  */
-import { type Deferred, deferred } from "@holdfast/environment";
 import { datasetRange, MAIN_DATASET } from "@holdfast/item-store/internal";
 import type { SegmentRef } from "@holdfast/segment";
 import {
@@ -31,7 +30,7 @@ export class DatasetService implements Service {
     [Command.dropSegments, (_rid, body) => this.#dropSegments(body)],
   ]);
   readonly #context: Context;
-  readonly #recovered: Deferred<void> = deferred();
+  readonly #recovered: PromiseWithResolvers<void> = Promise.withResolvers();
   #awaited: Set<bigint> = new Set();
 
   constructor(context: Context) {

@@ -43,8 +43,11 @@ export class FullWindows {
   /** Queues an invalidation that found the window full. */
   add(invalidation: Invalidation): void {
     const { rid } = invalidation;
-    const window = this.#windows.get(rid) ?? { waiting: [], pauseMs: PAUSE_MIN_MS, cancelTimer: () => {} };
-    this.#windows.set(rid, window);
+    const window = this.#windows.getOrInsertComputed(rid, () => ({
+      waiting: [],
+      pauseMs: PAUSE_MIN_MS,
+      cancelTimer: () => {},
+    }));
     window.waiting.push(invalidation);
     if (window.waiting.length === 1) this.#arm(window);
   }

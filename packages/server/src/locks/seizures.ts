@@ -4,7 +4,7 @@
  * It takes its locks one at a time, in key order, as members do (X9). In another order it could wait for a transaction that waits for it.
  * It ignores revocations until its work is done.
  */
-import { CancelledError, type Deferred, deferred, isError } from "@holdfast/environment";
+import { CancelledError, defer, isError } from "@holdfast/environment/internal";
 import { lockErrorOf, type LockRange } from "@holdfast/lock-protocol/internal";
 import type { LockServerEffect, LockServerEvent } from "@holdfast/lock-server";
 
@@ -16,7 +16,7 @@ export function isSeizure(rid: bigint): boolean {
 /** The seizures in one lock table. */
 export class Seizures {
   readonly #post: (event: LockServerEvent) => void;
-  readonly #waits: Map<bigint, Deferred<void>> = new Map();
+  readonly #waits: Map<bigint, PromiseWithResolvers<void>> = new Map();
   #lastRid = 0n;
   #failure: Error | undefined;
 
@@ -28,13 +28,12 @@ export class Seizures {
   async run<T>(ranges: readonly LockRange[], work: () => Promise<T>): Promise<T> {
     this.#lastRid -= 1n;
     const rid = this.#lastRid;
-    try {
-      for (const range of ranges) await this.#take(rid, range);
-      return await work();
-    } finally {
+    using _ = defer(() => {
       this.#waits.delete(rid);
       this.#post({ type: "remove", rid });
-    }
+    });
+    for (const range of ranges) await this.#take(rid, range);
+    return await work();
   }
 
   /** Performs an effect if it concerns a seizure. Such an effect stays within this process, so it needs no check of the reign. */
@@ -53,7 +52,7 @@ export class Seizures {
 
   #take(rid: bigint, range: LockRange): Promise<void> {
     if (this.#failure !== undefined) return Promise.reject(this.#failure);
-    const granted = deferred<void>();
+    const granted = Promise.withResolvers<void>();
     this.#waits.set(rid, granted);
     this.#post({ type: "request", rid, request: 0, range, mode: "write" });
     return granted.promise;

@@ -25,7 +25,7 @@ import {
   type VolumeBases,
   WaitingMemtableFlushes,
 } from "@holdfast/compaction/internal";
-import { type Cancel, type Deferred, deferred, BLOCK_BYTES } from "@holdfast/environment";
+import { type Cancel, BLOCK_BYTES } from "@holdfast/environment";
 import { CHUNK_BLOCKS, SEGMENT_BLOCKS, type SegmentRef } from "@holdfast/segment/internal";
 import type { BlockUse } from "@holdfast/volume/internal";
 import type { VolumeTrees } from "../commits/volume-trees.ts";
@@ -99,7 +99,7 @@ export class Compactor {
   readonly #reclaiming: Reclaiming;
   readonly #load: LoadWatch;
   readonly #options: CompactorOptions;
-  readonly #waiting: Deferred<void>[] = [];
+  readonly #waiting: PromiseWithResolvers<void>[] = [];
   /** Members that are closing, and have waited long enough for room in level 0. */
   readonly #hurried: Set<bigint> = new Set();
   #cursors: LevelCursors = new Map();
@@ -394,7 +394,7 @@ export class Compactor {
 
   /** Resolves at the next change of jobs or plans. */
   async #change(): Promise<void> {
-    const waiter = deferred<void>();
+    const waiter = Promise.withResolvers<void>();
     this.#waiting.push(waiter);
     await waiter.promise;
   }

@@ -3,7 +3,7 @@
  * that hide older items and return unused blocks, then rewrites free as much as they can. A round lasts as long as it
  * makes progress, that is, as long as compaction jobs end.
  */
-import { type Cancel, type Deferred, deferred } from "@holdfast/environment";
+import type { Cancel } from "@holdfast/environment";
 import { Command, EMPTY_BODY } from "@holdfast/volume/internal";
 import type { CompactorOptions } from "./compactor-options.ts";
 
@@ -82,7 +82,7 @@ export class Reclaiming {
   #servedMs = Number.NEGATIVE_INFINITY;
   /** Requests that wait for blocks. */
   #wantedCount = 0;
-  #makingRoom: { readonly asked: Deferred<void>; readonly done: Promise<void> } | undefined;
+  #makingRoom: { readonly asked: PromiseWithResolvers<void>; readonly done: Promise<void> } | undefined;
   #askAgain: Cancel | undefined;
   #failure: { readonly error: unknown } | undefined;
 
@@ -230,7 +230,7 @@ export class Reclaiming {
   #makeRoom(): Promise<void> {
     if (this.#makingRoom !== undefined) return this.#makingRoom.done;
     const { clock, call, workers } = this.#options;
-    const asked = deferred<void>();
+    const asked = Promise.withResolvers<void>();
     const members = workers();
     let leftCount = members.length;
     const cancel = clock.at(clock.now() + MAKE_ROOM_MS, () => asked.resolve());

@@ -17,8 +17,7 @@
 import {
   type BlockDevice,
   type Clock,
-  type Deferred,
-  deferred,
+  defer,
   invariant,
   type Logger,
   Mutex,
@@ -119,7 +118,7 @@ export class Evictions {
   readonly #waiting: Set<bigint> = new Set();
   readonly #retries: Deadlines;
   /** Resolves when the server's own member is present, or evictions are to go on without it. */
-  readonly #mayBegin: Deferred<void> = deferred();
+  readonly #mayBegin: PromiseWithResolvers<void> = Promise.withResolvers();
   /** Evictions that wait for the server's own member, because they have items to write. */
   readonly #needingOwn: Set<bigint> = new Set();
   /** Serialises the journal reads that happen before the server's own member is present. */
@@ -239,6 +238,7 @@ export class Evictions {
 
   async #hasItems(rid: bigint): Promise<boolean> {
     this.#lookCount += 1;
+    using _ = defer(() => (this.#lookCount -= 1));
     try {
       return await this.#looking.run(async () => {
         const record = await this.#options.committer.read((trees) => trees.members.get(rid));
@@ -251,8 +251,6 @@ export class Evictions {
       // The server may still release the blocks of other members, which a repair may need.
       if (error instanceof JournalDamagedError || isUnreadableJournal(error)) return true;
       throw error;
-    } finally {
-      this.#lookCount -= 1;
     }
   }
 
@@ -300,13 +298,10 @@ export class Evictions {
     const unlessClosing = async (): Promise<Replayed | undefined> =>
       this.#isClosing ? undefined : await this.#replay(rid, record);
     const turn = this.#replays.take(1);
-    try {
-      if (turn === undefined && inTurn === undefined) return await this.#replay(rid, record);
-      if (turn !== undefined) await turn;
-      return await (inTurn?.(unlessClosing) ?? unlessClosing());
-    } finally {
-      this.#replays.give(1);
-    }
+    using _ = defer(() => this.#replays.give(1));
+    if (turn === undefined && inTurn === undefined) return await this.#replay(rid, record);
+    if (turn !== undefined) await turn;
+    return await (inTurn?.(unlessClosing) ?? unlessClosing());
   }
 
   /**

@@ -6,7 +6,7 @@
  * farewell ends. The server answers only after committing the removal of the member's record. A member that misses the answer finds its
  * record gone.
  */
-import { type Clock, type Deferred, deferred, type Logger } from "@holdfast/environment";
+import type { Clock, Logger } from "@holdfast/environment";
 import type { FarewellRequest, MemberRecord } from "@holdfast/volume/internal";
 import type { Committer } from "../commits/committer.ts";
 import { Deadlines } from "./deadlines.ts";
@@ -71,7 +71,7 @@ export interface FarewellsOptions {
 
 interface Held {
   readonly request: FarewellRequest;
-  readonly done: Deferred<void>;
+  readonly done: PromiseWithResolvers<void>;
   isForced: boolean;
   isReported: boolean;
 }
@@ -105,7 +105,12 @@ export class Farewells {
     const known = this.#held.get(rid);
     if (known !== undefined) return known.done.promise;
     const { patienceMs } = request;
-    const held = { request, done: deferred<void>(), isForced: patienceMs === 0, isReported: false };
+    const held = {
+      request,
+      done: Promise.withResolvers<void>(),
+      isForced: patienceMs === 0,
+      isReported: false,
+    };
     this.#held.set(rid, held);
     if (patienceMs > 0) this.#deadlines.arm(rid, patienceMs);
     this.review();

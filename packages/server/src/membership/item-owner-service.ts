@@ -2,7 +2,6 @@
  * Says which owners of ephemeral items have ended (Z5 to Z7 in docs/internals/protocols/lifetimes.md). It keeps nothing on the volume: members are
  * recorded anyway, and report their scopes to each server.
  */
-import { type Deferred, deferred } from "@holdfast/environment";
 import {
   CENSUS_ENTRIES_MAX,
   EMPTY_BODY,
@@ -34,7 +33,7 @@ export class ItemOwnerService implements Service {
   readonly openCommands: ReadonlySet<number> = new Set([ItemOwnerCommand.report]);
   readonly #members: Map<bigint, Scopes> = new Map();
   /** Recorded members that have neither reported nor been removed. */
-  readonly #awaited: Map<bigint, Deferred<void>> = new Map();
+  readonly #awaited: Map<bigint, PromiseWithResolvers<void>> = new Map();
   readonly #host: ServiceContext["operationHost"];
 
   constructor({ operationHost }: Pick<ServiceContext, "operationHost">) {
@@ -44,12 +43,12 @@ export class ItemOwnerService implements Service {
   opened(members: readonly bigint[]): void {
     for (const rid of members) {
       this.#members.set(rid, NO_SCOPES);
-      this.#awaited.set(rid, deferred());
+      this.#awaited.set(rid, Promise.withResolvers());
     }
   }
 
   memberEntered(rid: bigint): void {
-    if (!this.#members.has(rid)) this.#members.set(rid, NO_SCOPES);
+    this.#members.getOrInsert(rid, NO_SCOPES);
     this.#settle(rid);
   }
 

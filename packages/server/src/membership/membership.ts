@@ -9,7 +9,7 @@
  * docs/internals/protocols/leaving.md). A farewell therefore waits for earlier reports, and later reports are refused. A member that says farewell
  * has drained, so its locks are released at once, even while its farewell is held.
  */
-import { copyBytes, type Deferred, deferred } from "@holdfast/environment/internal";
+import { copyBytes } from "@holdfast/environment/internal";
 import type { QuorumRegion } from "@holdfast/quorum";
 import {
   Command,
@@ -86,10 +86,10 @@ export class Membership implements Service {
   /** Reports of locks that are under way, by member. */
   readonly #reports: Map<bigint, Promise<unknown>> = new Map();
   /** Resolves when the server's own member is present. */
-  readonly #ownMember: Deferred<void> = deferred();
+  readonly #ownMember: PromiseWithResolvers<void> = Promise.withResolvers();
   #hasOwnArrived = false;
   /** Resolves when the server's own member lacks room to join, or fences before it joins. */
-  readonly #alone: Deferred<void> = deferred();
+  readonly #alone: PromiseWithResolvers<void> = Promise.withResolvers();
   #isSettled = false;
   /** True once all recovery work that does not need the server's own member has started, and no more blocks are expected to be freed. */
   #isSettledAlone = false;
@@ -467,7 +467,7 @@ export class Membership implements Service {
   /** Gives former members that still live the time to connect and return their blocks, before the own member is refused. */
   async #awaitReturns(opened: Promise<void>): Promise<void> {
     const { clock, timing } = this.#options;
-    const over = deferred<void>();
+    const over = Promise.withResolvers<void>();
     const cancel = clock.at(clock.now() + timing.memberTimeoutMs, () => over.resolve());
     try {
       await Promise.race([Promise.all([opened, over.promise]), this.#ownMember.promise]);

@@ -3,7 +3,6 @@
  *
  * A missing receipt proves nothing, so dropping one too early makes an outcome unknown, never wrong.
  */
-import { type Deferred, deferred } from "@holdfast/environment";
 import {
   Command,
   EMPTY_BODY,
@@ -24,7 +23,7 @@ export class ReceiptService implements Service {
   ]);
   readonly #context: Context;
   /** Members whose removal is awaited. */
-  readonly #removals: Map<bigint, Deferred<void>> = new Map();
+  readonly #removals: Map<bigint, PromiseWithResolvers<void>> = new Map();
   #tidying: Promise<void> = Promise.resolve();
   #isTidyDue = false;
   #isClosed = false;
@@ -55,9 +54,7 @@ export class ReceiptService implements Service {
     // Register the waiter inside the read, so that no removal can happen between the lookup and the wait.
     const removal = await committer.read(async ({ members }) => {
       if ((await members.get(rid)) === undefined) return undefined;
-      const awaited = this.#removals.get(rid) ?? deferred<void>();
-      this.#removals.set(rid, awaited);
-      return awaited;
+      return this.#removals.getOrInsertComputed(rid, () => Promise.withResolvers<void>());
     });
     roster.want(rid);
     await removal?.promise;

@@ -176,9 +176,7 @@ export class Roster {
 
   /** The voters that stand by. */
   standbyVoters(): readonly bigint[] {
-    const voters: bigint[] = [];
-    for (const [rid, isVoter] of this.#standbys) if (isVoter) voters.push(rid);
-    return voters;
+    return [...this.#standbys].flatMap(([rid, isVoter]) => (isVoter ? rid : []));
   }
 
   /** The extra time between the heartbeats of a member's idle connection, in milliseconds. */
@@ -251,8 +249,7 @@ export class Roster {
 
   /** The member that has named `deputy` as its deputy. */
   principalOf(deputy: bigint): bigint | undefined {
-    for (const [rid, times] of this.#times) if (times.deputy === deputy) return rid;
-    return undefined;
+    return this.#times.entries().find(([, times]) => times.deputy === deputy)?.[0];
   }
 
   /** True if a member has a deputy that is a member too. The deputy then represents both as one voter. */

@@ -2,7 +2,6 @@
  * Sums the call statistics of all members. Collection starts with the first request for the sum. A statistic does not justify an eviction
  * or a long wait, so a silent member is skipped, and has at most one query pending.
  */
-import { deferred } from "@holdfast/environment";
 import { addTallies, callsIn, EMPTY_TALLY, type Tally } from "@holdfast/item-store/internal";
 import {
   ActivityReport,
@@ -50,7 +49,7 @@ export class ActivityService implements Service {
     const { clock, roster, leadership } = this.#context;
     this.#isWanted = true;
     const servedMs = Math.round(clock.now() - this.#sinceMs);
-    const late = deferred<void>();
+    const late = Promise.withResolvers<void>();
     const cancel = clock.at(clock.now() + PATIENCE_MS, () => late.resolve());
     await Promise.race([Promise.all(roster.workers().map((rid) => this.#ask(rid))), late.promise]);
     cancel();
@@ -66,7 +65,7 @@ export class ActivityService implements Service {
     if (this.#unanswered.has(rid)) return;
     const { sessions, roster } = this.#context;
     this.#unanswered.add(rid);
-    const answered = deferred<void>();
+    const answered = Promise.withResolvers<void>();
     sessions.call(rid, Command.reportActivity, EMPTY_BODY, (error, body) => {
       this.#unanswered.delete(rid);
       answered.resolve();

@@ -46,8 +46,7 @@ export class PausedWriters {
   async mayReturn({ members }: VolumeTrees, rid: bigint): Promise<boolean> {
     const receipt = await members.receipt(rid);
     if (receipt === undefined && !(await members.wantsReceipt(rid))) return false;
-    const writer = this.#writers.get(rid) ?? { isGivenUp: false };
-    this.#writers.set(rid, writer);
+    const writer = this.#writers.getOrInsertComputed(rid, () => ({ isGivenUp: false }));
     if (receipt !== undefined)
       writer.watch ??= { process: receipt.process, untilMs: this.#endOf(receipt.process) };
     this.#lookLater();

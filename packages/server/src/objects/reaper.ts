@@ -5,7 +5,14 @@
  * All of this work is marked in the tree, and the last step removes the mark (O7). Any server can continue it, and steps may be repeated.
  * A failure delays freeing and nothing else, so items stay available on a volume whose objects tree has a damaged leaf.
  */
-import { type Cancel, doublingPause, HoldfastError, invariant, utf8 } from "@holdfast/environment/internal";
+import {
+  type Cancel,
+  defer,
+  doublingPause,
+  HoldfastError,
+  invariant,
+  utf8,
+} from "@holdfast/environment/internal";
 import { ObjectKey } from "@holdfast/object-store/internal";
 import type { CoreContext } from "../core-context.ts";
 import type { ObjectChange } from "./object-change.ts";
@@ -72,11 +79,8 @@ export class ObjectReaper {
     if (this.#isSweeping) return;
     this.#isSweeping = true;
     void this.#run(async () => {
-      try {
-        while (this.#isSweepDue) await this.#sweepOnce();
-      } finally {
-        this.#isSweeping = false;
-      }
+      using _ = defer(() => (this.#isSweeping = false));
+      while (this.#isSweepDue) await this.#sweepOnce();
     });
   }
 

@@ -267,8 +267,7 @@ export class Advice {
   }
 
   #wait(rid: bigint, { id }: LockRange): () => void {
-    const waiting = this.#waiting.get(id) ?? new Set();
-    this.#waiting.set(id, waiting.add(rid));
+    const waiting = this.#waiting.getOrInsertComputed(id, () => new Set()).add(rid);
     return () => {
       waiting.delete(rid);
       if (waiting.size === 0) this.#waiting.delete(id);

@@ -96,8 +96,12 @@ export class HandOvers {
       return NO_HAND_OVER;
     if (rid < 0n && writer.rid < 0n)
       return { ...NO_HAND_OVER, isContended: now - writer.atMs < SHIPPED_PAUSE_MS };
-    const streak = this.#streaks.get(family) ?? { taker: undefined, count: 0, pendingCount: 0, untilMs: now };
-    this.#streaks.set(family, streak);
+    const streak = this.#streaks.getOrInsertComputed(family, () => ({
+      taker: undefined,
+      count: 0,
+      pendingCount: 0,
+      untilMs: now,
+    }));
     if (streak.pendingCount === 0 && now >= streak.untilMs) streak.count = 0;
     // Two overlapping hand-overs count as contention at once.
     if (streak.taker !== rid || streak.count === 0) streak.count += streak.pendingCount > 0 ? STREAK_MIN : 1;

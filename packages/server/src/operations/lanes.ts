@@ -11,7 +11,6 @@ import {
   LANE_SECRET_BYTES,
   type LaneRequest,
 } from "@holdfast/item-store/internal";
-import { toHex } from "@holdfast/wire-format/internal";
 import type { ServiceContext } from "../service.ts";
 
 /** Options of {@link Lanes}. */
@@ -51,7 +50,7 @@ export class Lanes {
     const secrets = this.#options.random.bytes(2 * LANE_SECRET_BYTES);
     this.#disconnect(lane);
     lane.ticket = {
-      name: toHex(secrets.subarray(0, LANE_SECRET_BYTES)),
+      name: secrets.subarray(0, LANE_SECRET_BYTES).toHex(),
       reply: secrets.subarray(LANE_SECRET_BYTES),
     };
     this.#byTicket.set(lane.ticket.name, lane);
@@ -60,7 +59,7 @@ export class Lanes {
 
   /** Takes a new connection if its first bytes are an unused secret. */
   accept(stream: ByteStream, first: Uint8Array): ByteStreamHandlers | undefined {
-    const lane = first.length === LANE_SECRET_BYTES ? this.#byTicket.get(toHex(first)) : undefined;
+    const lane = first.length === LANE_SECRET_BYTES ? this.#byTicket.get(first.toHex()) : undefined;
     if (lane?.ticket === undefined) return undefined;
     stream.write(lane.ticket.reply);
     this.#disconnect(lane);
@@ -127,9 +126,11 @@ export class Lanes {
   }
 
   #laneOf(rid: bigint): Lane {
-    let lane = this.#byMember.get(rid);
-    if (lane === undefined)
-      this.#byMember.set(rid, (lane = { rid, sequence: 0n, answer: NOT_HERE, isBusy: false }));
-    return lane;
+    return this.#byMember.getOrInsertComputed(rid, () => ({
+      rid,
+      sequence: 0n,
+      answer: NOT_HERE,
+      isBusy: false,
+    }));
   }
 }

@@ -7,7 +7,6 @@ import {
   type ByteStream,
   type ByteStreamHandlers,
   type Cancel,
-  deferred,
   HoldfastError,
   invariant,
   makeAborter,
@@ -216,7 +215,7 @@ export class OperationService implements Service, NearServer {
     // The store outlives reigns, so its sleepers may belong to a later reign by now.
     if (this.#isClosed) return { term, datasets: [] };
     const sleepers = this.#executor?.sleepers;
-    const over = deferred<void>();
+    const over = Promise.withResolvers<void>();
     const end = (): void => over.resolve();
     const cancelTimer = clock.at(clock.now() + WAKE_WAIT_MS_MAX, end);
     this.#waits.set(rid, end);

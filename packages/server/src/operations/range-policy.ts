@@ -221,15 +221,13 @@ export class RangePolicy {
 
   #historyOf({ id }: LockRange): History {
     if (this.#histories.size >= HISTORIES_MAX) this.#histories.clear();
-    const history = this.#histories.get(id) ?? {
+    return this.#histories.getOrInsertComputed(id, () => ({
       evidenceCount: LONE_WRITES_MIN,
       patienceMs: 0,
       delegatedMs: -Infinity,
       apartMs: 0,
       splitMs: -Infinity,
-    };
-    this.#histories.set(id, history);
-    return history;
+    }));
   }
 }
 

@@ -8,7 +8,7 @@
  *
  * The records of a void round are removed, and its requests join the next one. A new server does the same with the records that it finds.
  */
-import { type Deferred, deferred, sleep } from "@holdfast/environment";
+import { sleep } from "@holdfast/environment";
 import {
   type NamedDataset,
   NoSpaceError,
@@ -46,7 +46,7 @@ export type CutterContext = Pick<
 
 interface Waiting {
   readonly order: SnapshotOrder;
-  readonly done: Deferred<SnapshotMoment>;
+  readonly done: PromiseWithResolvers<SnapshotMoment>;
 }
 
 /** A request that has reached step 1. It has no targets if a former server has already decided it. */
@@ -88,7 +88,7 @@ export class Cutter {
 
   /** Resolves when the snapshot is decided. */
   take(order: SnapshotOrder): Promise<SnapshotMoment> {
-    const done = deferred<SnapshotMoment>();
+    const done = Promise.withResolvers<SnapshotMoment>();
     this.#waiting.push({ order, done });
     // Requests that a failure leaves unanswered go to the next server.
     if (!this.#isRunning) this.#run().catch(this.#context.onFatal);

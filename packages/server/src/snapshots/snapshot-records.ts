@@ -14,7 +14,7 @@ import {
   type SnapshotMoment,
   type TakeSnapshotRequest,
 } from "@holdfast/volume/internal";
-import { FRAME_BODY_BYTES_MAX, hash128, toHex } from "@holdfast/wire-format/internal";
+import { FRAME_BODY_BYTES_MAX, hash128 } from "@holdfast/wire-format/internal";
 import type { VolumeTrees } from "../commits/volume-trees.ts";
 import { existingDataset } from "./bases.ts";
 import { ProblemError } from "./problems.ts";
@@ -72,7 +72,7 @@ export function cuttingRecord(
   dataset: bigint,
   moment: SnapshotMoment,
 ): BaseRecord {
-  const guid = toHex(hash128(utf8.encode([fsid, rid, operation, dataset, moment.createdMs].join(" "))));
+  const guid = hash128(utf8.encode([fsid, rid, operation, dataset, moment.createdMs].join(" "))).toHex();
   return { ...moment, dataset, kind: "snapshot", name, guid, state: "cutting" };
 }
 

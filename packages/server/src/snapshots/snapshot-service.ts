@@ -178,9 +178,9 @@ export class SnapshotService implements Service {
     const { guid } = base;
     if (base.state === "whole" || guid === flushed)
       return { datasets: [{ name: dataset.name, bases: [entry] }], manifestVersion };
-    const completing =
-      this.#completing.get(guid) ?? this.#makeWhole(base).finally(() => this.#completing.delete(guid));
-    this.#completing.set(guid, completing);
+    const completing = this.#completing.getOrInsertComputed(guid, () =>
+      this.#makeWhole(base).finally(() => this.#completing.delete(guid)),
+    );
     await completing;
     // Look the snapshot up again, because it may have been destroyed meanwhile.
     return await this.#open(address, guid);

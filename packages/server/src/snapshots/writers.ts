@@ -4,7 +4,7 @@
  * Those are the holders of WRITE locks, because a lock is given up only when its items are recorded (G2). A member under eviction keeps
  * its locks until its journal is replayed, so it is waited for like any other.
  */
-import { type Cancel, type Deferred, deferred } from "@holdfast/environment";
+import { type Cancel, defer } from "@holdfast/environment/internal";
 import { DATASET_ZONE, partOfLock } from "@holdfast/item-store/internal";
 import { CutRequest, NoSpaceError, Refusal, SnapshotCommand } from "@holdfast/volume/internal";
 import { unpackKey } from "@holdfast/wire-format/internal";
@@ -34,14 +34,14 @@ interface Question {
   readonly body: Uint8Array;
   /** The members that have not answered, each with its timer for the next attempt. */
   readonly awaited: Map<bigint, Cancel | undefined>;
-  readonly done: Deferred<void>;
+  readonly done: PromiseWithResolvers<void>;
 }
 
 /** The writing members of one server. */
 export class Writers {
   readonly #context: WritersContext;
   readonly #questions: Set<Question> = new Set();
-  readonly #recovered: Deferred<void> = deferred();
+  readonly #recovered: PromiseWithResolvers<void> = Promise.withResolvers();
   #unreported: Set<bigint> = new Set();
   #evictionCount = 0;
   #recent: { readonly cut: number; readonly untilMs: number; readonly holders: Holders } | undefined;
@@ -76,21 +76,20 @@ export class Writers {
       command,
       body: CutRequest.encode(request),
       awaited: new Map(),
-      done: deferred(),
+      done: Promise.withResolvers(),
     };
     const holders = command === SnapshotCommand.flushCut ? this.#recentHolders(request) : this.#holders();
     for (const dataset of datasets === "all" ? holders.keys() : datasets)
       for (const rid of holders.get(dataset) ?? []) question.awaited.set(rid, undefined);
     if (question.awaited.size === 0) return;
     this.#questions.add(question);
-    try {
-      for (const rid of question.awaited.keys()) this.#send(question, rid);
-      await question.done.promise;
-    } finally {
+    using _ = defer(() => {
       this.#questions.delete(question);
       for (const cancel of question.awaited.values()) cancel?.();
       question.awaited.clear();
-    }
+    });
+    for (const rid of question.awaited.keys()) this.#send(question, rid);
+    await question.done.promise;
   }
 
   /** These members may hold locks of an earlier server. */
@@ -126,7 +125,7 @@ export class Writers {
     const holders = new Map<bigint, Set<bigint>>();
     for (const { rid, range } of this.#context.locks.writeLocks()) {
       const { zone, first } = unpackKey((partOfLock(range)?.whole ?? range).start);
-      if (zone === DATASET_ZONE) holders.set(first, (holders.get(first) ?? new Set<bigint>()).add(rid));
+      if (zone === DATASET_ZONE) holders.getOrInsertComputed(first, () => new Set()).add(rid);
     }
     return holders;
   }

@@ -4,6 +4,7 @@
  * A request is answered after the commit that holds its effect.
  */
 import { MEMBER_GRANT_BLOCKS_MAX } from "@holdfast/alloc-extent";
+import { defer } from "@holdfast/environment/internal";
 import { JOURNAL_HALF_BLOCKS_MAX, JOURNAL_HALF_BLOCKS_MIN } from "@holdfast/item-store/internal";
 import type { Leadership } from "@holdfast/quorum";
 import { CHUNK_BLOCKS } from "@holdfast/segment/internal";
@@ -105,11 +106,8 @@ export class SpaceService implements Service {
         if (error instanceof NoSpaceError) this.#waiting.set(attempt, { rid, shortage: error, wait });
         throw error;
       });
-    try {
-      return await withSpace(this.#options.compactor, isForFlush, attempt);
-    } finally {
-      this.#waiting.delete(attempt);
-    }
+    using _ = defer(() => this.#waiting.delete(attempt));
+    return await withSpace(this.#options.compactor, isForFlush, attempt);
   }
 
   /** Throws the `NoSpaceError` of a request of this member that waits for space, unless blocks are likely to come soon. That request keeps waiting. */

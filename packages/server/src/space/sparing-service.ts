@@ -41,7 +41,7 @@ export class SparingService implements Service {
   }
 
   memberEntered(rid: bigint): void {
-    if (!this.#members.has(rid)) this.#members.set(rid, undefined);
+    this.#members.getOrInsert(rid, undefined);
   }
 
   memberRemoved(rid: bigint): void {

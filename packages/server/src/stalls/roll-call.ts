@@ -4,7 +4,7 @@
  * If the device stalls for all members, no successor would do better, so the server stays. It cannot check its reign then, so the answers
  * of all voters confirm the leases of named locks instead (K12).
  */
-import { type Clock, type Deferred, deferred, elapsedOn } from "@holdfast/environment/internal";
+import { type Clock, elapsedOn } from "@holdfast/environment/internal";
 import type { ServerSessions } from "@holdfast/net-reliable";
 import type { Leadership } from "@holdfast/quorum";
 import { Command, EMPTY_BODY, RollCallReply } from "@holdfast/volume/internal";
@@ -65,7 +65,7 @@ interface Renewal {
   readonly callsCount: number;
   /** When the requested lease of named locks would end, on the clock that includes suspensions. */
   readonly endMs: number;
-  readonly confirmed: Deferred<void>;
+  readonly confirmed: PromiseWithResolvers<void>;
 }
 
 /** The roll calls of one server. */
@@ -114,7 +114,7 @@ export class RollCall {
   confirm(leaseMs: number): Promise<void> {
     const { clock, leadership } = this.#options;
     const moment = { nowMs: clock.now(), elapsedMs: elapsedOn(clock) };
-    const confirmed = deferred<void>();
+    const confirmed = Promise.withResolvers<void>();
     const renewal = { callsCount: this.#callsCount, endMs: moment.elapsedMs + leaseMs, confirmed };
     this.#renewals.add(renewal);
     leadership.check().then(
@@ -134,8 +134,11 @@ export class RollCall {
     this.#callsCount += 1;
     const call = this.#callsCount;
     for (const rid of this.#others(roster.connectedMembers())) {
-      const answers = this.#answers.get(rid) ?? { isAsked: false, vouchedCall: 0, workingCount: 0 };
-      this.#answers.set(rid, answers);
+      const answers = this.#answers.getOrInsertComputed(rid, () => ({
+        isAsked: false,
+        vouchedCall: 0,
+        workingCount: 0,
+      }));
       if (answers.isAsked) continue;
       answers.isAsked = true;
       sessions.call(rid, Command.rollCall, EMPTY_BODY, (refusal, body) => {

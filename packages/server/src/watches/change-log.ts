@@ -4,7 +4,7 @@
  * A position is checked after its rows were read (J5). A floor is committed before the rows below it are deleted (J7).
  * A watch begins only at a place that this log has (J9). A restored copy of the volume lacks the places of the lost history.
  */
-import { Mutex } from "@holdfast/environment";
+import { defer, Mutex } from "@holdfast/environment/internal";
 import {
   isPlaceIn,
   type LogAnswer,
@@ -77,16 +77,13 @@ export class ChangeLog {
     this.#usedMs = this.#nowMs();
     this.wasAsked = true;
     this.#openingCount += 1;
-    try {
-      const problem = await this.#mutex.run(() => this.#start());
-      if (problem !== undefined) return refusal(problem);
-      const { log } = this.#record;
-      await this.tail.catchUp();
-      await this.#context.leadership.check();
-      return { problem: undefined, head: { log, place: this.tail.head }, rows: [] };
-    } finally {
-      this.#openingCount -= 1;
-    }
+    using _ = defer(() => (this.#openingCount -= 1));
+    const problem = await this.#mutex.run(() => this.#start());
+    if (problem !== undefined) return refusal(problem);
+    const { log } = this.#record;
+    await this.tail.catchUp();
+    await this.#context.leadership.check();
+    return { problem: undefined, head: { log, place: this.tail.head }, rows: [] };
   }
 
   /** Tells whether a watch can begin at a position. */

@@ -2,7 +2,7 @@
  * Follows the end of one log. Reading leaves the log's lock at the server's member, which then either makes the next write or loses the
  * lock (J4). It reports both, so nothing polls.
  */
-import { type Deferred, deferred, Mutex } from "@holdfast/environment";
+import { Mutex } from "@holdfast/environment";
 import { itemSizeBytes, type LogSpan, type PlacedRow } from "@holdfast/item-store/internal";
 
 type ReadRows = (span: Omit<LogSpan, "dataset">) => AsyncIterable<readonly PlacedRow[]>;
@@ -16,7 +16,7 @@ export class LogTail {
   readonly #read: ReadRows;
   readonly #mutex: Mutex = new Mutex();
   readonly #pages: Map<bigint, Promise<readonly PlacedRow[]>> = new Map();
-  #news: Deferred<void> = deferred();
+  #news: PromiseWithResolvers<void> = Promise.withResolvers();
   #wakeCount = 1;
   /** The value of `#wakeCount` when the last complete read began. */
   #readCount = 0;
@@ -35,7 +35,7 @@ export class LogTail {
   wake(): void {
     this.#wakeCount += 1;
     this.#news.resolve();
-    this.#news = deferred();
+    this.#news = Promise.withResolvers();
   }
 
   /** Moves the head past all writes that were answered before the call. */
@@ -57,9 +57,9 @@ export class LogTail {
 
   /** The next rows up to the head. Members that ask at the same time share the read. */
   pageAfter(after: bigint): Promise<readonly PlacedRow[]> {
-    const page = this.#pages.get(after) ?? this.#firstPage(after).finally(() => this.#pages.delete(after));
-    this.#pages.set(after, page);
-    return page;
+    return this.#pages.getOrInsertComputed(after, () =>
+      this.#firstPage(after).finally(() => this.#pages.delete(after)),
+    );
   }
 
   async #firstPage(after: bigint): Promise<readonly PlacedRow[]> {

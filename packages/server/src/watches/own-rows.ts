@@ -1,5 +1,5 @@
 /* The rows of logs, as a server reaches them through its own member. */
-import { deferred, HoldfastError } from "@holdfast/environment";
+import { HoldfastError } from "@holdfast/environment";
 import type { LogSpan, OperationExecutor, PlacedRow } from "@holdfast/item-store";
 import { Refusal } from "@holdfast/volume/internal";
 import { RefusedError } from "../refusals.ts";
@@ -52,7 +52,8 @@ export class OwnRows {
     const { committer, log } = this.#context;
     if (!(err instanceof HoldfastError)) throw err;
     // This server is leaving. It never answers, so the request goes to the next one.
-    if (this.#executor?.isOpen !== true || committer.isStopped) return await deferred<never>().promise;
+    if (this.#executor?.isOpen !== true || committer.isStopped)
+      return await Promise.withResolvers<never>().promise;
     log.warn({ event: "watch.log-failed", dataset, err }, "the log of a watched dataset cannot be used now");
     throw new RefusedError(Refusal.busy, err.message);
   }

@@ -1,5 +1,5 @@
 /* Serves watchers, and looks after the logs of watched datasets (docs/internals/protocols/watches.md). Without a log it has no timer. */
-import { type Cancel, type Deferred, deferred, HoldfastError } from "@holdfast/environment";
+import { type Cancel, HoldfastError } from "@holdfast/environment";
 import type { LogAnswer } from "@holdfast/item-store";
 import { LogRecord, LogReply, LogRequest, WatchCommand } from "@holdfast/volume/internal";
 import type { Handler, Service, ServiceContext } from "../service.ts";
@@ -18,7 +18,7 @@ export class WatchService implements Service {
   readonly #context: LogContext;
   readonly #logs: Map<bigint, ChangeLog> = new Map();
   readonly #places: LogPlaces;
-  readonly #loaded: Deferred<void> = deferred();
+  readonly #loaded: PromiseWithResolvers<void> = Promise.withResolvers();
   readonly #due: Set<bigint> = new Set();
   readonly #tidying: Map<bigint, Promise<void>> = new Map();
   #cancelReview: Cancel | undefined;
@@ -87,8 +87,7 @@ export class WatchService implements Service {
   }
 
   #start(dataset: bigint): Promise<LogAnswer> {
-    const log = this.#logs.get(dataset) ?? new ChangeLog(this.#context, dataset);
-    this.#logs.set(dataset, log);
+    const log = this.#logs.getOrInsertComputed(dataset, () => new ChangeLog(this.#context, dataset));
     return log.open().finally(() => this.#tidySoon(dataset));
   }
 

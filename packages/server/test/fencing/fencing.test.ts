@@ -1,5 +1,4 @@
 import { FencingRig } from "../world/index.ts";
-import { deferred } from "@holdfast/environment/internal";
 import { processOf, TestAgent, TestProcesses } from "@holdfast/memory-ports";
 import { NO_EVIDENCE, NO_PROCESS } from "@holdfast/volume/internal";
 import { expect, test } from "vitest";
@@ -29,7 +28,7 @@ test("what a dead member could write to stays in quarantine while nothing confir
 
 test("a member that joins and dies while old sockets are removed keeps the socket that proves its end", async () => {
   const [late, stranger] = [12n, 13n];
-  const slowFolder = deferred<void>();
+  const slowFolder = Promise.withResolvers<void>();
   const removed: bigint[] = [];
   let isSlow = false;
   const rig = await FencingRig.start(undefined, 1n, {

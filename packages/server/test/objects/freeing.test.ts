@@ -1,4 +1,3 @@
-import { deferred } from "@holdfast/environment";
 import {
   LOCATED_EXTENTS_MAX,
   OBJECT_PINS_MAX,
@@ -30,7 +29,7 @@ test("a new server frees nothing until it knows all pins, and a late report revi
   const stage = await ObjectStage.start();
   const [own, reader] = [stage.own, await stage.join()];
   const heads = [await own.put("open", 1), await own.put("closed", 2)];
-  const report = deferred<readonly ObjectPin[]>();
+  const report = Promise.withResolvers<readonly ObjectPin[]>();
   reader.report = report.promise;
   await stage.failOver(reader);
 
@@ -120,7 +119,7 @@ test("a put on a full volume waits for space that a late report of pins holds ba
   const stage = await ObjectStage.start();
   const { own } = stage;
   await own.put("all", 16_384);
-  const report = deferred<readonly ObjectPin[]>();
+  const report = Promise.withResolvers<readonly ObjectPin[]>();
   own.report = report.promise;
   await stage.failOver();
   await own.delete("all");

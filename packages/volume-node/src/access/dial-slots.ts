@@ -2,7 +2,6 @@
  * Limits the concurrent dials of the clients in one process. A member cuts off more than 64 handshakes of one host, and hundreds of dials
  * at once would keep this process from finishing any of them in time.
  */
-import { deferred } from "@holdfast/environment";
 import { BoundedSemaphore } from "@holdfast/remote/internal";
 
 const DIALS_MAX = 32;
@@ -16,7 +15,7 @@ const dials = new BoundedSemaphore(DIALS_MAX);
 export function takeDialSlot(signal: AbortSignal): Promise<() => void> {
   return new Promise((resolve, reject) => {
     const holdSlot = async (): Promise<void> => {
-      const over = deferred<void>();
+      const over = Promise.withResolvers<void>();
       // oxlint-disable-next-line no-restricted-globals -- under fake timers a slot is held as long as its dial, which has a real limit
       const timer = setTimeout(() => over.resolve(), SLOT_MS_MAX);
       resolve(() => over.resolve());

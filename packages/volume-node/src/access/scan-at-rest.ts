@@ -3,7 +3,7 @@
  * point-in-time view until their blocks are reused. To delay that, it polls for a writer, even while its consumer pauses, and then asks
  * the server to spare the segments, as any long scan does.
  */
-import type { Cancel } from "@holdfast/environment";
+import { type Cancel, defer } from "@holdfast/environment/internal";
 import { clearInterval, setInterval, type Timer } from "@holdfast/environment/real-time";
 import { type Entry, ScanExpiredError } from "@holdfast/item-store";
 import { NoRestError } from "@holdfast/member";
@@ -23,6 +23,7 @@ const LOOK_EVERY_MS = 200;
 /** @throws {@link NoRestError} only before the first page; later {@link ScanExpiredError}. */
 export async function* pagesAtRest(scan: ScanAtRest): AsyncGenerator<readonly Entry[], void, void> {
   let poll: WriterPoll | undefined;
+  using _ = defer(() => poll?.end());
   try {
     for await (const page of scan.pages) {
       poll ??= new WriterPoll(scan);
@@ -31,8 +32,6 @@ export async function* pagesAtRest(scan: ScanAtRest): AsyncGenerator<readonly En
     }
   } catch (cause) {
     throw poll !== undefined && cause instanceof NoRestError ? new ScanExpiredError({ cause }) : cause;
-  } finally {
-    poll?.end();
   }
 }
 

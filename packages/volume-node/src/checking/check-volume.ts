@@ -1,7 +1,7 @@
 /* Checks a volume with the drivers of Node.js. */
 import { type OpenedBlockDevice, openBlockDevice } from "@holdfast/block-device";
 import { checkDevice, type CheckOptions, type CheckReport } from "@holdfast/check";
-import { deviceWith } from "@holdfast/environment/internal";
+import { defer, deferAsync, deviceWith } from "@holdfast/environment/internal";
 import { nodeClock } from "@holdfast/platform-node";
 import { FileShelf } from "./file-shelf.ts";
 
@@ -13,11 +13,8 @@ import { FileShelf } from "./file-shelf.ts";
  */
 export async function checkVolume(url: string, options?: CheckOptions): Promise<CheckReport> {
   const device = await openBlockDevice(url, { readOnly: true });
-  try {
-    return await checkOpenDevice(device, options);
-  } finally {
-    await device.close();
-  }
+  await using _ = deferAsync(() => device.close());
+  return await checkOpenDevice(device, options);
 }
 
 /** Like {@link checkVolume}, on a device that the caller closes. It bypasses the page cache, so that it checks the disk itself. */
@@ -28,9 +25,6 @@ export async function checkOpenDevice(
   const read = opened.isCached === true ? opened.readUncached?.bind(opened) : undefined;
   const device = read === undefined ? opened : deviceWith(opened, { read });
   const shelf = new FileShelf();
-  try {
-    return await checkDevice({ device, clock: nodeClock, shelf }, options);
-  } finally {
-    shelf.close();
-  }
+  using _ = defer(() => shelf.close());
+  return await checkDevice({ device, clock: nodeClock, shelf }, options);
 }

@@ -1,4 +1,5 @@
 import { openBlockDevice } from "@holdfast/block-device";
+import { deferAsync } from "@holdfast/environment/internal";
 import { memberProcesses } from "@holdfast/member/internal";
 import { nodeClock } from "@holdfast/platform-node";
 import { FORMAT_VERSION, SHARED_FORMAT_VERSION_MIN } from "@holdfast/volume/internal";
@@ -14,12 +15,9 @@ export async function hasEarlierFormat(url: string, signal?: AbortSignal): Promi
 
 async function mayHaveMembers(url: string, signal: AbortSignal | undefined): Promise<boolean> {
   const device = await openBlockDevice(url, { readOnly: true, ...(signal && { signal }) });
-  try {
-    const lifeOf = lifeOn(device);
-    for (const [rid, process] of await memberProcesses({ device, clock: nodeClock }))
-      if ((await lifeOf({ rid, process })) !== "ended") return true;
-    return false;
-  } finally {
-    await device.close();
-  }
+  await using _ = deferAsync(() => device.close());
+  const lifeOf = lifeOn(device);
+  for (const [rid, process] of await memberProcesses({ device, clock: nodeClock }))
+    if ((await lifeOf({ rid, process })) !== "ended") return true;
+  return false;
 }

@@ -15,23 +15,19 @@ export async function findForeignData(
   path: string,
   signal: AbortSignal | undefined,
 ): Promise<number | undefined> {
-  const file = await open(path, "r");
-  try {
-    const [part, zeros] = [Buffer.alloc(ZEROS_BYTES), Buffer.alloc(ZEROS_BYTES)];
-    // A completely sparse file has no data, however large it is.
-    if ((await file.stat()).blocks === 0) return undefined;
-    for (let offset = 0; ; offset += part.length) {
-      checkLive(signal, "making the volume");
-      const { bytesRead } = await file.read(part.fill(0), 0, part.length, offset);
-      if (bytesRead === 0) return undefined;
-      if (part.equals(zeros)) continue;
-      const first = part.findIndex((byte) => byte !== 0);
-      const start = first - (first % BLOCK_BYTES);
-      const { magic, address } = BlockHeader.decode(part.subarray(start, start + BlockHeader.sizeBytes));
-      const isOwn = magic === BLOCK_MAGIC && address === BigInt((offset + start) / BLOCK_BYTES);
-      return isOwn ? undefined : offset + first;
-    }
-  } finally {
-    await file.close();
+  await using file = await open(path, "r");
+  const [part, zeros] = [Buffer.alloc(ZEROS_BYTES), Buffer.alloc(ZEROS_BYTES)];
+  // A completely sparse file has no data, however large it is.
+  if ((await file.stat()).blocks === 0) return undefined;
+  for (let offset = 0; ; offset += part.length) {
+    checkLive(signal, "making the volume");
+    const { bytesRead } = await file.read(part.fill(0), 0, part.length, offset);
+    if (bytesRead === 0) return undefined;
+    if (part.equals(zeros)) continue;
+    const first = part.findIndex((byte) => byte !== 0);
+    const start = first - (first % BLOCK_BYTES);
+    const { magic, address } = BlockHeader.decode(part.subarray(start, start + BlockHeader.sizeBytes));
+    const isOwn = magic === BLOCK_MAGIC && address === BigInt((offset + start) / BLOCK_BYTES);
+    return isOwn ? undefined : offset + first;
   }
 }

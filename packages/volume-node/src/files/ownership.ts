@@ -13,16 +13,12 @@ const ROOT = 0;
 export async function handOver(path: string): Promise<void> {
   const owner = await userWhoOwns(dirname(path));
   if (owner === undefined) return;
-  const made = await open(path, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);
-  try {
-    const facts = await made.stat();
-    const isEmpty = facts.isDirectory()
-      ? (await readdir(path)).length === 0
-      : facts.isFile() && facts.size === 0 && facts.nlink === 1;
-    if (isEmpty && facts.uid === ROOT) await made.chown(owner.uid, owner.gid).catch(unlessImpossible);
-  } finally {
-    await made.close();
-  }
+  await using made = await open(path, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);
+  const facts = await made.stat();
+  const isEmpty = facts.isDirectory()
+    ? (await readdir(path)).length === 0
+    : facts.isFile() && facts.size === 0 && facts.nlink === 1;
+  if (isEmpty && facts.uid === ROOT) await made.chown(owner.uid, owner.gid).catch(unlessImpossible);
 }
 
 /** The owner of a path if this process is root and the owner is not. */

@@ -1,5 +1,5 @@
 import { openBlockDevice } from "@holdfast/block-device";
-import { type Logger, SILENT_LOGGER } from "@holdfast/environment";
+import { deferAsync, type Logger, SILENT_LOGGER } from "@holdfast/environment/internal";
 import { isMemberAddress, needsDisk } from "@holdfast/remote/internal";
 import {
   FOLDER_LABEL,
@@ -22,11 +22,8 @@ export async function superOf(
 ): Promise<LocalSuper> {
   if (isMemberAddress(url)) throw needsDisk("this command");
   const device = await openBlockDevice(url, { readOnly: true, log, ...(signal && { signal }) });
-  try {
-    return { ...(await readSuperToRenew(device, VOLUME_FORMAT_HASH)), device: device.identity };
-  } finally {
-    await device.close();
-  }
+  await using _ = deferAsync(() => device.close());
+  return { ...(await readSuperToRenew(device, VOLUME_FORMAT_HASH)), device: device.identity };
 }
 
 /** True for a volume that was made for a folder, or restored from one. False if it cannot be read: its next opening says why. */

@@ -53,10 +53,10 @@ async function appendZeros(
     const missing = async (): Promise<number> =>
       Math.max(0, sizeBytes - Number((await statDescriptor(file)).size));
     const totalBytes = await missing();
-    const { mostBytes } = await freeSpaceOf(path);
-    if (totalBytes > mostBytes)
+    const { freeBytes } = await freeSpaceOf(path);
+    if (totalBytes > freeBytes)
       throw new GrowRefusedError(
-        `${path} needs ${formatSize(totalBytes)} more, and its file system has ${formatSize(mostBytes)} free; make room there`,
+        `${path} needs ${formatSize(totalBytes)} more, and its file system has ${formatSize(freeBytes)} free; make room there`,
       );
     const zeros = lastZeros?.deref() ?? new Uint8Array(PIECE_BYTES);
     lastZeros = new WeakRef(zeros);

@@ -31,9 +31,9 @@ export function inSteps(bytes: number): number {
 export async function growthRoomOf(url: string, maxSizeBytes?: number): Promise<number> {
   const measure = async (): Promise<number> => {
     const path = await realPath(devicePath(url) ?? url);
-    const [{ size }, { leastBytes }] = await Promise.all([statPath(path), freeSpaceOf(path)]);
+    const [{ size }, { freeBytes }] = await Promise.all([statPath(path), freeSpaceOf(path)]);
     const capBytes = maxSizeBytes ?? (await readCap(capPathOf(path)));
-    return Math.floor(Math.min(capBytes - Number(size), leastBytes, Number.MAX_SAFE_INTEGER));
+    return Math.floor(Math.min(capBytes - Number(size), freeBytes, Number.MAX_SAFE_INTEGER));
   };
   // An error here would also prevent a growth, which then reports it.
   const [room] = await Promise.allSettled([measure()]);

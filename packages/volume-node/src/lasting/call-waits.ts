@@ -9,13 +9,7 @@
  * Time is counted in polls, so a pause of the process does not count as waiting. The polls run on the timer that keeps
  * the process alive during a call.
  */
-import {
-  type Cancel,
-  type Deferred,
-  deferred,
-  unlessAborted,
-  withAnySignal,
-} from "@holdfast/environment/internal";
+import { type Cancel, unlessAborted, withAnySignal } from "@holdfast/environment/internal";
 import {
   clearInterval,
   clearTimeout,
@@ -69,7 +63,7 @@ export interface CallWaitsOptions {
 export class CallWaits implements WaitObserver {
   readonly #options: CallWaitsOptions;
   readonly #keeper: Timer = setTimeout(() => this.#poll(), POLL_MS.usual).unref();
-  readonly #waiters: Set<Deferred<void>> = new Set();
+  readonly #waiters: Set<PromiseWithResolvers<void>> = new Set();
   #member: MemberWaits | undefined;
   #isBusy = false;
   #isKeeperSet = true;
@@ -122,7 +116,7 @@ export class CallWaits implements WaitObserver {
   /** Waits for an opening, unless the device fails for too long. */
   async awaitOpening(open: () => Promise<void>): Promise<void> {
     if (this.#refusal !== undefined) throw this.#refusal;
-    const waiter = deferred<void>();
+    const waiter = Promise.withResolvers<void>();
     open().then(
       () => waiter.resolve(),
       (error: unknown) => waiter.reject(error),

@@ -7,14 +7,7 @@
  * A failure is final only for a service. Otherwise the calls that waited for a failed opening get its error, and the next call tries
  * again.
  */
-import {
-  type Cancel,
-  cancellable,
-  type Deferred,
-  deferred,
-  isDeviceFenced,
-  isError,
-} from "@holdfast/environment/internal";
+import { type Cancel, cancellable, isDeviceFenced, isError } from "@holdfast/environment/internal";
 import type { CloseOptions, Receipts } from "@holdfast/member";
 import { ClosedError, EvictedError } from "@holdfast/volume";
 import { nodeClock } from "@holdfast/platform-node";
@@ -66,7 +59,7 @@ export class LastingVolume extends Lasting<VolumePort> {
   readonly #rejoining: Rejoining | undefined;
   /** Aborted when this volume ends for good. Its reason is the error that all later calls get. */
   readonly #ending: AbortController = new AbortController();
-  readonly #failure: Deferred<never> = deferred();
+  readonly #failure: PromiseWithResolvers<never> = Promise.withResolvers();
   #bound: BoundHandle<VolumePort> | undefined;
   #opening: Promise<void> | undefined;
   #leaving: Promise<unknown> = Promise.resolve();

@@ -51,12 +51,14 @@ export function lastingStore(stores: Stores, storeName: string): ObjectStore {
     open: (name, options = {}) => lastingObject(stores, name, options),
     async *stream(name, { version, maxAgeMs, allowStale, ...range } = {}) {
       const { onWait, signal } = range;
-      const object = await lastingObject(stores, name, { version, maxAgeMs, allowStale, onWait, signal });
-      try {
-        yield* object.stream(range);
-      } finally {
-        await object.close();
-      }
+      await using object = await lastingObject(stores, name, {
+        version,
+        maxAgeMs,
+        allowStale,
+        onWait,
+        signal,
+      });
+      yield* object.stream(range);
     },
   };
 }

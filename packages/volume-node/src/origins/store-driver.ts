@@ -2,6 +2,7 @@
  * An object store as an origin.
  */
 import {
+  deferAsync,
   HoldfastError,
   integerIn,
   isRangeError,
@@ -53,14 +54,13 @@ export function storeDriver(store: ObjectStore, origin: string, onDropped?: () =
     },
     async *read(name, version, start, end, signal) {
       let object: OpenObject | undefined;
+      await using _ = deferAsync(() => object?.close());
       try {
         object = await store.open(name, { version, signal });
         integerIn(start, object.size)("end", end);
         yield* object.stream({ start, end, signal });
       } catch (error) {
         throw failure(error, name);
-      } finally {
-        await object?.close();
       }
     },
     async *list(folder, signal, { withLeftOut = false } = {}) {

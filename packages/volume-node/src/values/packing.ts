@@ -31,8 +31,6 @@ interface Copy {
 
 const DEPTH_MAX = 64;
 
-const LONE_SURROGATE = /\p{Surrogate}/u;
-
 /**
  * The MessagePack encoder's options for the content of an extension. Most are short, and by default the library would
  * allocate 2 KiB for each.
@@ -72,7 +70,7 @@ export class Packing {
       this.#checkLength(value.length);
       this.leastBytes += value.length;
       if (value.length >= LONG_TEXT_LENGTH) this.#longTextBytes += value.length;
-      return LONE_SURROGATE.test(value) ? extension(Type.text, JSON.stringify(value)) : value;
+      return value.isWellFormed() ? value : extension(Type.text, JSON.stringify(value));
     }
     if (typeof value === "object") return value && this.#once(value);
     if (value === undefined) return UNDEFINED;
@@ -213,8 +211,6 @@ function isDecodable(name: string): boolean {
   const inherited =
     name in Object.prototype ? Object.getOwnPropertyDescriptor(Object.prototype, name) : undefined;
   return (
-    (inherited === undefined || inherited.writable === true) &&
-    name !== "__proto__" &&
-    !LONE_SURROGATE.test(name)
+    (inherited === undefined || inherited.writable === true) && name !== "__proto__" && name.isWellFormed()
   );
 }

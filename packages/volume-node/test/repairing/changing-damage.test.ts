@@ -1,6 +1,6 @@
 /* A repair whose later reads find other damage than its check. */
 import { open, readFile } from "node:fs/promises";
-import { deferred, MIB } from "@holdfast/environment/internal";
+import { MIB } from "@holdfast/environment/internal";
 import { useWorkplace } from "@holdfast/workplace";
 import { timeOptions } from "@holdfast/workplace/times";
 import { expect, test } from "vitest";
@@ -32,7 +32,7 @@ test.each([
   for (const key of before) await flip(url, key);
   const checked = await checkVolume(url);
   for (const key of after) await flip(url, key);
-  const joined = deferred<Member>();
+  const joined = Promise.withResolvers<Member>();
   await using volume = await openByPlan(
     url,
     { ...timeOptions() },

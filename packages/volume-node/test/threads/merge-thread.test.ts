@@ -1,13 +1,7 @@
 import { once } from "node:events";
 import { Worker } from "node:worker_threads";
 import { type CompactionJob, type CompactionPorts, runCompaction } from "@holdfast/compaction";
-import {
-  type BlockDevice,
-  deferred,
-  deviceWith,
-  type Logger,
-  SILENT_LOGGER,
-} from "@holdfast/environment/internal";
+import { type BlockDevice, deviceWith, type Logger, SILENT_LOGGER } from "@holdfast/environment/internal";
 import { userKey } from "@holdfast/item-store";
 import { SparseDevice } from "@holdfast/memory-ports";
 import { nodeClock } from "@holdfast/platform-node";
@@ -67,7 +61,7 @@ function watched(
 
 /** A device whose writes wait for `gate`, and fail if it does. */
 function gated(gate: Promise<void>): { slow: BlockDevice; writing: Promise<void>; offsets: bigint[] } {
-  const writing = deferred<void>();
+  const writing = Promise.withResolvers<void>();
   const offsets: bigint[] = [];
   const slow = deviceWith(device, {
     write: async (offsetBytes, bytes, options) => {
@@ -158,7 +152,7 @@ test("an error in the thread keeps its code, and an error of the device is the d
 });
 
 test("a cancelled merge starts no further write, ends when none is in flight, and leaves the thread usable", async () => {
-  const gate = deferred<void>();
+  const gate = Promise.withResolvers<void>();
   const { slow, writing, offsets } = gated(gate.promise);
   const aborter = new AbortController();
   const running = shared.run(job, { ...ports, device: slow, signal: aborter.signal });
@@ -176,7 +170,7 @@ test("a cancelled merge starts no further write, ends when none is in flight, an
 
 test("the merge of a dead thread is not done again over a write that may still land", async () => {
   const { merges, workers } = watched(startDying);
-  const gate = deferred<void>();
+  const gate = Promise.withResolvers<void>();
   const { slow, offsets } = gated(gate.promise);
   const running = merges.run(job, { ...ports, device: slow });
   await Promise.all(workers.map((worker) => once(worker, "exit")));

@@ -37,8 +37,7 @@ export class BaseTable {
 
   /** The bases of a dataset in every state, oldest first. */
   async of(dataset: bigint): Promise<readonly BaseRecord[]> {
-    const bases: BaseRecord[] = [];
-    for await (const base of this.between(dataset, dataset)) bases.push(base);
+    const bases = await Array.fromAsync(this.between(dataset, dataset));
     return bases.sort((a, b) => a.cut - b.cut || a.creation - b.creation);
   }
 

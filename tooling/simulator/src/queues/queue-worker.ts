@@ -1,5 +1,5 @@
 /* Works on jobs. An idle worker waits only to be woken, or for the time that it was told, so a wake that is lost leaves a job behind. */
-import { deferred, sleep } from "@holdfast/environment";
+import { sleep } from "@holdfast/environment";
 import {
   type Ask,
   askQueue,
@@ -48,12 +48,12 @@ export class QueueWorker {
 
   async work(): Promise<void> {
     const { clock, random, judge, limits, count } = this.#run;
-    let woken = deferred<void>();
+    let woken = Promise.withResolvers<void>();
     const waker = { wake: () => woken.resolve(), signal: undefined };
     let held: readonly TakenJob[] = [];
     let solo: StepRequest["solo"] = "pass";
     for (;;) {
-      woken = deferred();
+      woken = Promise.withResolvers();
       const ends = held.map((job) => ({ ...job, outcome: this.#outcomeOf(job) }));
       const ended = ends.map(({ key, outcome }) => ({ key, outcome }));
       const request = this.#request({ ended, wantedCount: 3, solo });

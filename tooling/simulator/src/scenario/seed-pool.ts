@@ -2,7 +2,6 @@
  * Seeds spread over processes. A run depends on its seed alone, so what is found does not depend on who runs it: results
  * are added up in the order of the seeds, and the first bad seed is the one of the smallest number.
  */
-import { type Deferred, deferred } from "@holdfast/environment";
 import { type Child, startModule } from "@holdfast/processes";
 import type { ScenarioResult } from "./run-scenario.ts";
 import { type SeedsOptions, type SeedsResult, Tally } from "./run-seeds.ts";
@@ -42,7 +41,7 @@ export async function runSeedsInParallel(options: SeedPoolOptions): Promise<Seed
 class SeedPool {
   readonly #options: SeedPoolOptions;
   readonly #tally: Tally;
-  readonly #done: Deferred<void> = deferred();
+  readonly #done: PromiseWithResolvers<void> = Promise.withResolvers();
   readonly #workers: Child<SeedOrder, ScenarioResult>[] = [];
   /** Runs that wait for those before them, by their place in the order of seeds. */
   readonly #finished: Map<number, ScenarioResult> = new Map();

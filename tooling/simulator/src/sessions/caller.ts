@@ -4,7 +4,7 @@
  *
  * Whoever has not given up a question gets its answer, unless its session ends.
  */
-import { CancelledError, deferred, makeAborter } from "@holdfast/environment/internal";
+import { CancelledError, makeAborter } from "@holdfast/environment/internal";
 import { CALL_ABORTED, type ClientSession, RequestError, startClientSession } from "@holdfast/net-reliable";
 import type { RandomStream } from "../world/random-stream.ts";
 import type { SimulatedPorts } from "../world/ports.ts";
@@ -110,7 +110,7 @@ export class Caller {
     while (this.#open.size > 0) await world.sleep(POLL_MS);
     let isAnswered = false;
     while (!isAnswered) {
-      const asked = deferred<boolean>();
+      const asked = Promise.withResolvers<boolean>();
       this.process.post("message", () => void this.#ask(false).then((is) => asked.resolve(is)));
       isAnswered = await asked.promise;
     }

@@ -1,7 +1,7 @@
 /*
  * The shared disk as one process sees it: the BlockDevice port.
  */
-import { BLOCK_BYTES, deferred, DeviceError, DONE } from "@holdfast/environment/internal";
+import { BLOCK_BYTES, DeviceError, DONE } from "@holdfast/environment/internal";
 import type { BlockDevice, PageCache, WriteOptions } from "@holdfast/environment";
 import type { DiskRequests } from "./disk-requests.ts";
 import { SECTOR_BYTES } from "./medium.ts";
@@ -36,7 +36,7 @@ export class SimulatedDevice implements BlockDevice {
   read(offsetBytes: bigint, into: Uint8Array): Promise<void> {
     const refusal = this.refusal(offsetBytes, into.length);
     if (refusal !== undefined) return Promise.reject(refusal);
-    const done = deferred<void>();
+    const done = Promise.withResolvers<void>();
     const offset = Number(offsetBytes);
     if (!this.#process.isDead && this.#disk.tryRead(offset, into)) return DONE;
     if (this.#blockedAtMs === this.#disk.world.nowMs && this.#disk.mayBlock(this.#process)) {
@@ -56,7 +56,7 @@ export class SimulatedDevice implements BlockDevice {
   write(offsetBytes: bigint, bytes: Uint8Array, options: WriteOptions): Promise<void> {
     const refusal = this.refusal(offsetBytes, bytes.length);
     if (refusal !== undefined) return Promise.reject(refusal);
-    const done = deferred<void>();
+    const done = Promise.withResolvers<void>();
     const offset = Number(offsetBytes);
     if (this.#process.isDead) return done.promise;
     const isFailing = this.#disk.chanceOfError("write", this.#process);
@@ -100,7 +100,7 @@ export class SimulatedDevice implements BlockDevice {
   flush(): Promise<void> {
     const refusal = this.refusal(0n, 0);
     if (refusal !== undefined) return Promise.reject(refusal);
-    const done = deferred<void>();
+    const done = Promise.withResolvers<void>();
     const { medium, world } = this.#disk;
     const mark = medium.beginFlush();
     const isFailing = this.#disk.chanceOfError("flush", this.#process);

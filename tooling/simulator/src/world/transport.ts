@@ -1,7 +1,7 @@
 /*
  * The transport of one simulated process: dials and listens on the world's network.
  */
-import { CancelledError, deferred, onAbort, TransportError } from "@holdfast/environment/internal";
+import { CancelledError, onAbort, TransportError } from "@holdfast/environment/internal";
 import type { ByteStream, Listener, Transport } from "@holdfast/environment/internal";
 import { parseAddress, type Endpoint, type SimulatedNetwork } from "./network.ts";
 import type { SimulatedProcess } from "./process.ts";
@@ -31,7 +31,7 @@ export class SimulatedTransport implements Transport {
   #connect(address: string, host: string, signal: AbortSignal | undefined): Promise<ByteStream> {
     const process = this.#process;
     const network = this.#network;
-    const done = deferred<ByteStream>();
+    const done = Promise.withResolvers<ByteStream>();
     let isSettled = false;
     const timeout = network.world.after(network.dialTimeoutMs, () => refuse("nobody answered in time"));
     const unwatch = onAbort(signal, cancel);
@@ -84,7 +84,7 @@ export class SimulatedTransport implements Transport {
   listen(address: string, accept: (stream: ByteStream) => void): Promise<Listener> {
     const network = this.#network;
     const process = this.#process;
-    const done = deferred<Listener>();
+    const done = Promise.withResolvers<Listener>();
     process.post("completion", () => {
       const endpoint: Endpoint = { process, accept };
       try {

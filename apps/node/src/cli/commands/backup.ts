@@ -187,11 +187,8 @@ async function saveFrom(
 async function started(chunks: AsyncGenerator<Uint8Array>): Promise<AsyncGenerator<Uint8Array>> {
   const first = await chunks.next();
   return (async function* (): AsyncGenerator<Uint8Array> {
-    try {
-      if (first.done !== true) yield first.value;
-      yield* chunks;
-    } finally {
-      await chunks.return(undefined);
-    }
+    await using _ = chunks;
+    if (first.done !== true) yield first.value;
+    yield* chunks;
   })();
 }

@@ -7,7 +7,7 @@
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
 import { open } from "@holdfast/database";
-import { signalWithin, SILENT_LOGGER } from "@holdfast/environment/internal";
+import { deferAsync, signalWithin, SILENT_LOGGER } from "@holdfast/environment/internal";
 import { HttpRefusal, listenHttp, parseHttpAddress } from "@holdfast/http/internal";
 import { isMemberAddress } from "@holdfast/remote/internal";
 import { UsageError } from "@holdfast/text";
@@ -65,12 +65,9 @@ export function runBrowse(
     const token = randomBytes(16).toString("hex");
     const handler = browseHandler({ title: locationOf(location), token, visit });
     const listener = await listenHttp(address, handler, { ...SILENT_LOGGER, ...printedWarnings(json) });
-    try {
-      const url = `${listener.url}${token}/`;
-      await print(json, { url, pid: process.pid }, [`open ${url} in a browser; stop with Ctrl-C`]);
-      if (!ending.aborted) await once(ending, "abort");
-    } finally {
-      await listener.close(0);
-    }
+    await using _ = deferAsync(() => listener.close(0));
+    const url = `${listener.url}${token}/`;
+    await print(json, { url, pid: process.pid }, [`open ${url} in a browser; stop with Ctrl-C`]);
+    if (!ending.aborted) await once(ending, "abort");
   });
 }

@@ -74,23 +74,19 @@ export async function runObjectGet(
   // Progress lines would be mixed with the content.
   const isQuiet = command.isQuiet || (isStandardOutput(path) && isatty(1));
   await withStore(command, async (store, options) => {
-    const object = await store.open(name, { ...options, version: flags.ifVersion });
-    try {
-      const range = rangeOf(spec, object.size);
-      const [, transfer] = await withByteProgress(name, { ...command, isQuiet }, (report) =>
-        output(
-          counted(
-            object.stream({ ...options, ...range, allocate: reusedMemory(() => true) }),
-            range.end - range.start,
-            report,
-          ),
-          options.signal,
+    await using object = await store.open(name, { ...options, version: flags.ifVersion });
+    const range = rangeOf(spec, object.size);
+    const [, transfer] = await withByteProgress(name, { ...command, isQuiet }, (report) =>
+      output(
+        counted(
+          object.stream({ ...options, ...range, allocate: reusedMemory(() => true) }),
+          range.end - range.start,
+          report,
         ),
-      );
-      if (!isStandardOutput(path)) await summarize(command, { verb: "read", object, transfer });
-    } finally {
-      await object.close();
-    }
+        options.signal,
+      ),
+    );
+    if (!isStandardOutput(path)) await summarize(command, { verb: "read", object, transfer });
   });
 }
 

@@ -1,7 +1,7 @@
 /*
  * `holdfast run`: runs a member until a signal stops it.
  */
-import { CancelledError, deferred, hexId } from "@holdfast/environment/internal";
+import { CancelledError, hexId } from "@holdfast/environment/internal";
 import { localProof, newSocketAddresses, startAdminServers, superOf } from "@holdfast/volume-node/light";
 import type { Logger } from "pino";
 import { onEnding } from "../ending.ts";
@@ -36,7 +36,7 @@ export async function runMember(command: RunCommand): Promise<number> {
   const { fsid } = found.superBlock;
   const addresses = await newSocketAddresses({ url, device });
   const stopping = new AbortController();
-  const stopped = deferred<void>();
+  const stopped = Promise.withResolvers<void>();
   onEnding((signal) => {
     log.info({ event: "run.stopping", signal }, "stopping");
     stopping.abort(new Error(`stopped by ${signal}`));

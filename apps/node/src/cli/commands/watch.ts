@@ -1,5 +1,5 @@
 /* `holdfast watch`: prints changes as they happen. If its member ends, it reconnects and resumes from its position. */
-import { HoldfastError, sleep } from "@holdfast/environment";
+import { defer, HoldfastError, sleep } from "@holdfast/environment/internal";
 import { type ChangedEntry, parsePosition } from "@holdfast/item-store/internal";
 import { nodeClock } from "@holdfast/platform-node";
 import { watchItems, watchThrough } from "@holdfast/remote/internal";
@@ -55,11 +55,8 @@ class PrintedWatch {
   }
 
   async run(url: string): Promise<void> {
-    try {
-      while (!(await this.#attempt(url))) await sleep(nodeClock, RETRY_PAUSE_MS);
-    } finally {
-      this.#tell("stopped");
-    }
+    using _ = defer(() => this.#tell("stopped"));
+    while (!(await this.#attempt(url))) await sleep(nodeClock, RETRY_PAUSE_MS);
   }
 
   /** False if the member has ended, and another one should be tried. */

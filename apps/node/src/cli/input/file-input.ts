@@ -79,12 +79,9 @@ async function* unpacked(chunks: AsyncGenerator<Uint8Array>, chunkSize: number):
     head = Buffer.concat([head, next.value]);
   }
   async function* all(): AsyncGenerator<Uint8Array> {
-    try {
-      yield head;
-      yield* chunks;
-    } finally {
-      await chunks.return(undefined);
-    }
+    await using _ = chunks;
+    yield head;
+    yield* chunks;
   }
   const isPacked = GZIP_MAGIC.equals(head.subarray(0, GZIP_MAGIC.length));
   yield* isPacked ? gunzipped(all(), chunkSize) : all();

@@ -1,5 +1,5 @@
 /* Joins a volume that a damaged journal keeps from opening, and has the server replay what is left of it. */
-import { deferred, hexId, sleep } from "@holdfast/environment/internal";
+import { hexId, sleep } from "@holdfast/environment/internal";
 import { type JournalLoss, type Member, unconfirmedEnds } from "@holdfast/member/internal";
 import { nodeClock } from "@holdfast/platform-node";
 import type { OpenVolumeOptions, Volume } from "@holdfast/volume-node";
@@ -27,7 +27,7 @@ export async function withJournalsGivenUp<T>(
   );
   // No other voter can start before the repair.
   const votes = hasVoters ? {} : { campaignVotes: 1 };
-  const joined = deferred<Member>();
+  const joined = Promise.withResolvers<Member>();
   const open = (_url: string, options: OpenVolumeOptions): Promise<VolumePort> =>
     openByPlan(url, options, { givesUpJournals, onMember: (member) => joined.resolve(member) });
   return await withOwnVolume(url, { ...reach, ...votes, open }, async (volume, signal) => {

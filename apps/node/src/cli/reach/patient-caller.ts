@@ -3,7 +3,7 @@
  *
  * The interrupted call may or may not take effect.
  */
-import { hexId, signalWithin, unlessAborted } from "@holdfast/environment/internal";
+import { defer, hexId, signalWithin, unlessAborted } from "@holdfast/environment/internal";
 import { type Call, type CallOptions, describeDatasets, readStatus } from "@holdfast/remote/internal";
 import { fullnessWarnings, type VolumeCaller } from "@holdfast/volume-node/light";
 import { type LongWait, longWaitText, type StatusReply } from "@holdfast/volume/internal";
@@ -55,15 +55,12 @@ export class PatientCaller implements VolumeCaller {
         await this.call(describeDatasets, { name: undefined, recursive: true });
       else this.#tell((await this.call(readStatus, {})).longWait);
     };
-    try {
-      return await unlessAborted(
-        Promise.race([work(over.signal), probeServer(ask, over.signal)]),
-        this.#signal,
-        () => this.#signal.reason,
-      );
-    } finally {
-      over.abort();
-    }
+    using _ = defer(() => over.abort());
+    return await unlessAborted(
+      Promise.race([work(over.signal), probeServer(ask, over.signal)]),
+      this.#signal,
+      () => this.#signal.reason,
+    );
   }
 
   /** Closes the volume cleanly, even when a signal asked to end. */

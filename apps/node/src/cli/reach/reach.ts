@@ -4,7 +4,7 @@
 import { basename } from "node:path";
 import { warnOfMount } from "@holdfast/block-device/internal";
 import {
-  deferred,
+  defer,
   DeviceError,
   hasCode,
   onAbort,
@@ -138,18 +138,17 @@ export function withOwnVolume<T>(
 
 /** A command that was told to end finishes what is under way, but does not wait for a reader of its output that has stopped. */
 export async function unlessStuck<T>(work: Promise<T>, ending: AbortSignal): Promise<T> {
-  const stuck = deferred<never>();
+  const stuck = Promise.withResolvers<never>();
   let timer: NodeJS.Timeout | undefined;
   const arm = (): void => {
     timer = setTimeout(() => stuck.reject(ending.reason), FINISHING_MS);
   };
   const unwatch = onAbort(ending, arm);
-  try {
-    return await Promise.race([work, stuck.promise]);
-  } finally {
+  using _ = defer(() => {
     unwatch();
     clearTimeout(timer);
-  }
+  });
+  return await Promise.race([work, stuck.promise]);
 }
 
 /** Limits the waits of a caller by `--wait`, and reports long waits of the server. */
@@ -329,6 +328,7 @@ export async function joinWith<T>(
       );
   };
   const log = new OpeningDiagnostics({ url, tell, onRecovery, onLongWait: (ms) => limit.postpone(ms) });
+  using _ = defer(() => limit.end());
   try {
     const votes = campaignVotes === undefined ? {} : { votes: campaignVotes };
     // The signal ends the wait. The later limit tells the member how long a pause before an election may be.
@@ -357,8 +357,6 @@ export async function joinWith<T>(
       return await openBesideMembers(url, options.found);
     }
     throw signal.aborted ? new UnavailableError(waitMs, log.latest) : error;
-  } finally {
-    limit.end();
   }
 }
 

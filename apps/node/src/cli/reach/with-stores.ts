@@ -2,7 +2,7 @@
  * How a one-shot command reaches objects. If it may write the disk, it becomes a member, also beside a running one: the bytes then pass straight between
  * this process and the device, and what it leaves unfinished ends with it.
  */
-import { signalWithin, unlessAborted } from "@holdfast/environment/internal";
+import { defer, signalWithin, unlessAborted } from "@holdfast/environment/internal";
 import { ReadOnlyError } from "@holdfast/member";
 import type { CacheWait, FetchOptions, ObjectStore } from "@holdfast/object-store";
 import { isMemberAddress } from "@holdfast/remote/internal";
@@ -71,6 +71,7 @@ export function withStores<T>(
     const close = (): Promise<void> =>
       unlessAborted(volume.close(), signalWithin(waitMs), () => new UnavailableError(waitMs));
     return useAndLeave({ close }, isJson, async () => {
+      using _ = defer(() => stopping.abort());
       try {
         const result = await unlessStuck(
           use(volume, { signal, onWait: waitReporter(command, stop) }),
@@ -82,8 +83,6 @@ export function withStores<T>(
         // The command came to write, and the lack of room is why it cannot.
         if (shortage !== undefined && error instanceof ReadOnlyError) throw shortage;
         throw signal.aborted ? signal.reason : error;
-      } finally {
-        stopping.abort();
       }
     });
   });

@@ -1,7 +1,7 @@
 /*
  * `holdfast replicate`: runs jobs, once or repeatedly, and reports the result of each run.
  */
-import { HoldfastError } from "@holdfast/environment";
+import { defer, HoldfastError } from "@holdfast/environment/internal";
 import { nodeClock } from "@holdfast/platform-node";
 import {
   checkJobName,
@@ -136,29 +136,26 @@ class JobsRunner {
       for (const alarm of alarms) alarm.wake();
     };
     process.on(WAKE_SIGNAL, wake);
-    try {
-      await Promise.all(
-        jobs.map(async (job, index) => {
-          const alarm = alarms[index] ?? new ReplicationJobAlarm();
-          const { clock } = this.#world;
-          const schedule = { everyMs: job.everyMs ?? Infinity, clock, signal: this.#ending };
-          let hasSnapshots = false;
-          await repeat(schedule, alarm, async (isRetry) => {
-            // A lasting failure must not fill the source with snapshots.
-            hasSnapshots &&= isRetry;
-            const report = await this.#attempt(job, {
-              makesSnapshots: !hasSnapshots,
-              onSnapshots: () => void (hasSnapshots = true),
-            });
-            if ((report?.volume?.lacks.length ?? 0) > 0) return false;
-            return report?.datasets.every(({ state }) => state !== "failed") ?? false;
+    using _ = defer(() => process.off(WAKE_SIGNAL, wake));
+    await Promise.all(
+      jobs.map(async (job, index) => {
+        const alarm = alarms[index] ?? new ReplicationJobAlarm();
+        const { clock } = this.#world;
+        const schedule = { everyMs: job.everyMs ?? Infinity, clock, signal: this.#ending };
+        let hasSnapshots = false;
+        await repeat(schedule, alarm, async (isRetry) => {
+          // A lasting failure must not fill the source with snapshots.
+          hasSnapshots &&= isRetry;
+          const report = await this.#attempt(job, {
+            makesSnapshots: !hasSnapshots,
+            onSnapshots: () => void (hasSnapshots = true),
           });
-        }),
-      );
-      return ExitCode.ok;
-    } finally {
-      process.off(WAKE_SIGNAL, wake);
-    }
+          if ((report?.volume?.lacks.length ?? 0) > 0) return false;
+          return report?.datasets.every(({ state }) => state !== "failed") ?? false;
+        });
+      }),
+    );
+    return ExitCode.ok;
   }
 
   /** Undefined if the run could not begin. */

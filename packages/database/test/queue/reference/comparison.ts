@@ -4,7 +4,6 @@
  */
 import { setImmediate } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
-import { deferred, type Deferred } from "@holdfast/environment";
 import { expect } from "vitest";
 import {
   type ActiveJob,
@@ -24,7 +23,7 @@ type NumberQueue = Queue<number, number>;
 export interface Running {
   readonly job: ActiveJob<number>;
   readonly worker: QueueWorker<number, number>;
-  readonly outcome: Deferred<number>;
+  readonly outcome: PromiseWithResolvers<number>;
 }
 
 /** What one observer has seen and should have seen since the last rest. */
@@ -100,7 +99,7 @@ export class Comparison {
 
   work(concurrency: number): void {
     const handler = (job: ActiveJob<number>): Promise<number> => {
-      const outcome = deferred<number>();
+      const outcome = Promise.withResolvers<number>();
       this.running.add({ job, worker, outcome });
       this.#starts.seen.push(shown(job));
       return outcome.promise;

@@ -1,14 +1,6 @@
 /* The fencing service: collects evidence that members are dead, from their processes and from operators, and has their blocks released. */
 import { NO_QUARANTINE } from "@holdfast/alloc-extent/internal";
-import {
-  type Clock,
-  type Deferred,
-  deferred,
-  type FenceAgent,
-  type Logger,
-  type MemberSockets,
-  type Processes,
-} from "@holdfast/environment";
+import type { Clock, FenceAgent, Logger, MemberSockets, Processes } from "@holdfast/environment";
 import type { ProcessRecord, Evidence } from "@holdfast/volume";
 import type { Committer } from "../../commits/committer.ts";
 import type { Roster } from "../roster.ts";
@@ -54,7 +46,7 @@ export class FencingService {
   /** Members whose process is gone, until their eviction is done. */
   readonly #gone: Map<bigint, Evidence> = new Map();
   /** Resolves when the grants of former servers are in quarantine. Until then, some of these servers have no record. */
-  readonly #opened: Deferred<void> = deferred();
+  readonly #opened: PromiseWithResolvers<void> = Promise.withResolvers();
 
   constructor(options: FencingServiceOptions) {
     const { own, committer, roster, isStalled, removeEnded, log } = options;

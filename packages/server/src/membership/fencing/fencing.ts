@@ -10,6 +10,7 @@
  * continues from the committed state.
  */
 import {
+  defer,
   doublingPause,
   type Clock,
   type Fence,
@@ -175,12 +176,11 @@ export class Fencing {
   async takeNotice(notice: DrainNotice): Promise<void> {
     const isEvidence = notice.belowTerm === undefined && notice.doubtful.length === 0;
     this.#noticeCount += 1;
-    try {
-      await (isEvidence ? this.confirm(notice.rid, this.evidence("farewell")) : this.#releaseDrained(notice));
-    } finally {
+    using _ = defer(() => {
       this.#noticeCount -= 1;
       this.#options.onLooked();
-    }
+    });
+    await (isEvidence ? this.confirm(notice.rid, this.evidence("farewell")) : this.#releaseDrained(notice));
   }
 
   /** Evidence of a kind, as of now. */
@@ -192,7 +192,7 @@ export class Fencing {
   problemOf(rid: bigint): string {
     const text = this.#problems.get(rid)?.text ?? "";
     // Truncation may split a surrogate pair, which a status cannot encode.
-    return text.slice(0, PROBLEM_LENGTH_MAX).replaceAll(/\p{Surrogate}/gu, "\uFFFD");
+    return text.slice(0, PROBLEM_LENGTH_MAX).toWellFormed();
   }
 
   /** True if {@link problemOf} reports a failure of the agent, rather than a living host that was spared. */
@@ -215,27 +215,26 @@ export class Fencing {
 
   async #search(rid: bigint): Promise<void> {
     this.#searching.add(rid);
-    try {
-      const owner = await this.#options.committer.read(async (trees) =>
-        (await trees.members.get(rid)) === undefined ? trees.members.owner(rid) : undefined,
-      );
-      // For a member under eviction, the search starts when the eviction is complete.
-      if (owner === undefined || this.#isClosed) return this.#forget(rid);
-      if (owner.evidence.kind !== "none") return await this.#release(rid);
-      // A server outlives the farewell of its own member. An agent would switch off this very process.
-      if (rid === this.#options.own) return;
-      const kind = await this.#find(rid, owner);
-      const lives = kind === "none" && (await livesHere(this.#options, { rid, process: owner.process }));
-      if (this.#isClosed) return;
-      if (kind === "none") this.#searchLater(rid, owner, lives);
-      else if (kind === "early")
-        this.#retries.arm(rid, Math.min(this.#graceLeftMs(rid, owner), PROCESS_RETRY_MAX_MS));
-      else if (kind === "busy") this.#retries.arm(rid, RETRY_MS);
-      else await this.confirm(rid, this.evidence(kind));
-    } finally {
+    using _ = defer(() => {
       this.#searching.delete(rid);
       this.#options.onLooked();
-    }
+    });
+    const owner = await this.#options.committer.read(async (trees) =>
+      (await trees.members.get(rid)) === undefined ? trees.members.owner(rid) : undefined,
+    );
+    // For a member under eviction, the search starts when the eviction is complete.
+    if (owner === undefined || this.#isClosed) return this.#forget(rid);
+    if (owner.evidence.kind !== "none") return await this.#release(rid);
+    // A server outlives the farewell of its own member. An agent would switch off this very process.
+    if (rid === this.#options.own) return;
+    const kind = await this.#find(rid, owner);
+    const lives = kind === "none" && (await livesHere(this.#options, { rid, process: owner.process }));
+    if (this.#isClosed) return;
+    if (kind === "none") this.#searchLater(rid, owner, lives);
+    else if (kind === "early")
+      this.#retries.arm(rid, Math.min(this.#graceLeftMs(rid, owner), PROCESS_RETRY_MAX_MS));
+    else if (kind === "busy") this.#retries.arm(rid, RETRY_MS);
+    else await this.confirm(rid, this.evidence(kind));
   }
 
   async #find(rid: bigint, owner: OwnerRecord): Promise<EvidenceKind | "busy" | "early"> {
@@ -298,11 +297,8 @@ export class Fencing {
   async #ask(agent: FenceAgent, target: FenceTarget): Promise<FenceAnswer> {
     const fence = agent.fence(target);
     this.#agents.add(fence);
-    try {
-      return await fence.answer;
-    } finally {
-      this.#agents.delete(fence);
-    }
+    using _ = defer(() => this.#agents.delete(fence));
+    return await fence.answer;
   }
 
   #searchLater(rid: bigint, owner: OwnerRecord, lives: boolean): void {

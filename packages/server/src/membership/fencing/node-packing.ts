@@ -79,9 +79,7 @@ async function retainedByChunk(
     if (entry.done === true) break;
     if (block < entry.value.extent.start) continue;
     const chunk = block / BigInt(CHUNK_BLOCKS);
-    const nodes = chunks.get(chunk) ?? [];
-    nodes.push(block);
-    chunks.set(chunk, nodes);
+    chunks.getOrInsert(chunk, []).push(block);
   }
   return chunks;
 }

@@ -7,7 +7,6 @@
  * The server answers only when all steps are complete, so an interrupted request starts
  * again at the next server. If the member's journal cannot be replayed for lack of room, it answers once the evidence is committed.
  */
-import { type Deferred, deferred } from "@holdfast/environment";
 import { FenceReply, FenceRequest, Refusal, type Evidence, NO_EVIDENCE } from "@holdfast/volume/internal";
 import type { Committer } from "../../commits/committer.ts";
 import { RefusedError } from "../../refusals.ts";
@@ -31,7 +30,7 @@ export interface OperatorFencingOptions {
 interface PendingFence {
   readonly evidence: Evidence;
   /** Resolves when the eviction is done or has stalled. */
-  readonly evicted: Deferred<void>;
+  readonly evicted: PromiseWithResolvers<void>;
 }
 
 /** Handles operators' requests to fence members. */
@@ -68,7 +67,7 @@ export class OperatorFencing {
     const pending = this.#pending.get(rid);
     if (pending === undefined) return;
     pending.evicted.resolve();
-    const evicted = deferred<void>();
+    const evicted = Promise.withResolvers<void>();
     // Avoid an unhandled rejection when the reign ends and nothing awaits this promise.
     evicted.promise.catch(() => {});
     this.#pending.set(rid, { ...pending, evicted });
@@ -102,9 +101,11 @@ export class OperatorFencing {
     const { roster } = this.#options;
     if (roster.isConnected(rid) && !isForced)
       throw new RefusedError(Refusal.living, "the member is connected");
-    const pending = this.#pending.get(rid) ?? { evidence, evicted: deferred() };
+    const pending = this.#pending.getOrInsertComputed(rid, () => ({
+      evidence,
+      evicted: Promise.withResolvers(),
+    }));
     pending.evicted.promise.catch(() => {});
-    this.#pending.set(rid, pending);
     // Does nothing if the member is already barred; its eviction is then under way.
     roster.condemn(rid);
     if (hasEnded === true) this.#options.removeEnded?.(rid);

@@ -4,7 +4,7 @@
  * A killed process disappears shortly after its connections break. The watch therefore checks at once, then at growing intervals while the
  * member is awaited or away. If it proves nothing, the member's deadline decides.
  */
-import { type Clock, deferred, doubledPause, type Processes } from "@holdfast/environment/internal";
+import { type Clock, defer, doubledPause, type Processes } from "@holdfast/environment/internal";
 import { isProvenGone, type MemberProcess, type ProcessRecord } from "@holdfast/volume/internal";
 
 /** Pause after the first check. */
@@ -61,11 +61,8 @@ export class ProcessWatch {
     this.#pauses.get(rid)?.();
     if (this.#options.processes === undefined || this.#watched.has(rid)) return;
     this.#watched.add(rid);
-    try {
-      await this.#look(rid);
-    } finally {
-      this.#watched.delete(rid);
-    }
+    using _ = defer(() => this.#watched.delete(rid));
+    await this.#look(rid);
   }
 
   /** Stops all watches. */
@@ -98,7 +95,7 @@ export class ProcessWatch {
 
   async #pause(rid: bigint, ms: number): Promise<void> {
     const { clock } = this.#options;
-    const over = deferred<void>();
+    const over = Promise.withResolvers<void>();
     const cancel = clock.at(clock.now() + ms, () => over.resolve());
     this.#pauses.set(rid, () => over.resolve());
     await over.promise;

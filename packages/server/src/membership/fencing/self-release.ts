@@ -5,7 +5,6 @@
  * keep their lease. The answer follows the release; an interrupted request starts again at the next server.
  */
 import { type Extent, extentEnd } from "@holdfast/alloc-extent/internal";
-import { type Deferred, deferred } from "@holdfast/environment";
 import { DrainNotice, EMPTY_BODY, Refusal } from "@holdfast/volume/internal";
 import type { Committer } from "../../commits/committer.ts";
 import { RefusedError } from "../../refusals.ts";
@@ -25,9 +24,9 @@ export interface SelfReleaseOptions {
 export class SelfRelease {
   readonly #options: SelfReleaseOptions;
   /** Resolves when the grants of former servers are in quarantine. */
-  readonly #opened: Deferred<void> = deferred();
+  readonly #opened: PromiseWithResolvers<void> = Promise.withResolvers();
   /** Members whose removal is awaited. */
-  readonly #removals: Map<bigint, Deferred<void>> = new Map();
+  readonly #removals: Map<bigint, PromiseWithResolvers<void>> = new Map();
 
   constructor(options: SelfReleaseOptions) {
     this.#options = options;
@@ -76,9 +75,7 @@ export class SelfRelease {
     // Register the waiter inside the read, so that no removal can happen between the lookup and the wait.
     const removal = await committer.read(async (trees) => {
       if ((await trees.members.get(rid)) === undefined) return undefined;
-      const awaited = this.#removals.get(rid) ?? deferred<void>();
-      this.#removals.set(rid, awaited);
-      return awaited;
+      return this.#removals.getOrInsertComputed(rid, () => Promise.withResolvers<void>());
     });
     if (removal === undefined) return;
     remove(rid);

@@ -11,8 +11,6 @@ import {
   type BlockDevice,
   CancelledError,
   checkLive,
-  deferred,
-  type Deferred,
   fromPlain,
   onAbort,
   Semaphore,
@@ -37,7 +35,7 @@ interface Merge {
   readonly device: BlockDevice;
   readonly requests: Set<Promise<void>>;
   /** Resolves with undefined if the merge ended without a result. */
-  readonly outcome: Deferred<CompactionResult | undefined>;
+  readonly outcome: PromiseWithResolvers<CompactionResult | undefined>;
   failure?: { readonly error: unknown };
 }
 
@@ -88,7 +86,7 @@ export class MergeThread {
       term,
       device: { url, sizeBytes, sectorBytes, isLocal, isCached },
     });
-    const merge: Merge = { device, requests: new Set(), outcome: deferred() };
+    const merge: Merge = { device, requests: new Set(), outcome: Promise.withResolvers() };
     this.#merges.set(number, merge);
     this.#worker.ref();
     const unwatch = onAbort(signal, () =>

@@ -6,8 +6,7 @@ import { runCompaction } from "@holdfast/compaction";
 import {
   type BlockDevice,
   CancelledError,
-  deferred,
-  type Deferred,
+  defer,
   HoldfastError,
   invariant,
   Semaphore,
@@ -30,7 +29,7 @@ type Call = Pick<DeviceRequest, "type" | "merge" | "offsetBytes">;
 const memory: SharedArrayBuffer = workerData;
 const slots = new Semaphore(SLOT_COUNT);
 const freeSlots = Array.from({ length: SLOT_COUNT }, (_, slot) => slot);
-const answers = new Map<number, Deferred<void>>();
+const answers = new Map<number, PromiseWithResolvers<void>>();
 
 parentPort?.on("message", (message: ToThread) => {
   if (message.type === "merge") run(message).catch(crash);
@@ -83,17 +82,14 @@ function ask(call: Call, bytes: Uint8Array): Promise<void> {
   return slots.run(async () => {
     const slot = freeSlots.pop();
     invariant(slot !== undefined, "the semaphore counts the free slots");
-    try {
-      const request = { ...call, slot, lengthBytes: bytes.length };
-      const answer = deferred<void>();
-      answers.set(slot, answer);
-      if (call.type !== "read") viewRequestBytes(memory, request).set(bytes);
-      send(request);
-      await answer.promise;
-      if (call.type === "read") bytes.set(viewRequestBytes(memory, request));
-    } finally {
-      freeSlots.push(slot);
-    }
+    using _ = defer(() => freeSlots.push(slot));
+    const request = { ...call, slot, lengthBytes: bytes.length };
+    const answer = Promise.withResolvers<void>();
+    answers.set(slot, answer);
+    if (call.type !== "read") viewRequestBytes(memory, request).set(bytes);
+    send(request);
+    await answer.promise;
+    if (call.type === "read") bytes.set(viewRequestBytes(memory, request));
   });
 }
 

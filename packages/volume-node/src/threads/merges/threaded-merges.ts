@@ -9,7 +9,7 @@ import {
   type CompactionResult,
   runCompaction,
 } from "@holdfast/compaction/internal";
-import { type Logger, Mutex } from "@holdfast/environment";
+import { defer, type Logger, Mutex } from "@holdfast/environment/internal";
 import { clearTimeout, monotonicMs, setTimeout, type Timer } from "@holdfast/environment/real-time";
 import type { MergeRunner } from "@holdfast/member";
 import { memoryBudget } from "../../memory/budget.ts";
@@ -95,15 +95,14 @@ export class ThreadedMerges implements MergeRunner {
   ): Promise<CompactionResult | undefined> {
     clearTimeout(this.#idleTimer);
     this.#runningCount += 1;
-    try {
-      const result = await thread.run(job, ports);
-      if (result !== undefined) this.#deathCount = 0;
-      return result;
-    } finally {
+    using _ = defer(() => {
       this.#runningCount -= 1;
       if (this.#runningCount === 0 && this.#thread !== undefined)
         this.#idleTimer = setTimeout(() => this.release(), this.#limits.idleMs).unref();
-    }
+    });
+    const result = await thread.run(job, ports);
+    if (result !== undefined) this.#deathCount = 0;
+    return result;
   }
 
   #threadFor(job: CompactionJob): MergeThread | undefined {

@@ -5,7 +5,7 @@
  */
 import type { MessagePort } from "node:worker_threads";
 import { openBlockDevice } from "@holdfast/block-device";
-import { type Deferred, deferred, type Logger, signalWithin } from "@holdfast/environment/internal";
+import { type Logger, signalWithin } from "@holdfast/environment/internal";
 import { clearTimeout, setTimeout, type Timer } from "@holdfast/environment/real-time";
 import type { Standing } from "@holdfast/member";
 import { readSuper, VOLUME_FORMAT_HASH } from "@holdfast/volume";
@@ -50,7 +50,7 @@ type OpenOther = Parameters<typeof originOpeners>[1];
 export class DeputyMain {
   readonly #port: MessagePort;
   readonly #openOther: OpenOther;
-  readonly #over: Deferred<void> = deferred();
+  readonly #over: PromiseWithResolvers<void> = Promise.withResolvers();
   readonly #abort: AbortController = new AbortController();
   readonly #log: Logger = {
     debug: () => {},

@@ -1,6 +1,6 @@
 /* One deputy, as its principal's thread sees it. It keeps the process alive only while its end is awaited. */
 import type { MessagePort } from "node:worker_threads";
-import { type Deferred, deferred, type Logger, onAbort } from "@holdfast/environment/internal";
+import { type Logger, onAbort } from "@holdfast/environment/internal";
 import type { DeputyHost } from "./deputy-host.ts";
 import { type DeputySettings, type FromDeputy, type ToDeputy, unpackError } from "./messages.ts";
 
@@ -12,10 +12,10 @@ export class Deputy {
   readonly #keepAlive: () => void;
   readonly #log: Logger;
   readonly #onShortage: () => void;
-  readonly #loaded: Deferred<boolean> = deferred();
-  readonly #served: Deferred<void> = deferred();
-  readonly #left: Deferred<unknown> = deferred();
-  #joined: Deferred<boolean> | undefined;
+  readonly #loaded: PromiseWithResolvers<boolean> = Promise.withResolvers();
+  readonly #served: PromiseWithResolvers<void> = Promise.withResolvers();
+  readonly #left: PromiseWithResolvers<unknown> = Promise.withResolvers();
+  #joined: PromiseWithResolvers<boolean> | undefined;
   #isOver = false;
 
   /** @param onShortage - Called when the deputy's server lacks blocks. @throws the error of starting the thread. */
@@ -52,7 +52,7 @@ export class Deputy {
    */
   join(rid: bigint, settings: DeputySettings): Promise<boolean> {
     if (this.#isOver) return Promise.resolve(false);
-    this.#joined = deferred();
+    this.#joined = Promise.withResolvers();
     this.#send({ type: "open", rid, settings });
     return this.#joined.promise;
   }

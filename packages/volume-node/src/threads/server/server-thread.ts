@@ -6,7 +6,7 @@
  *
  * No guarantee depends on this file. After any failure here, some voter serves.
  */
-import { type Deferred, deferred, doubledPause, type Logger, sleep } from "@holdfast/environment/internal";
+import { doubledPause, type Logger, sleep } from "@holdfast/environment/internal";
 import { clearTimeout, monotonicMs, setTimeout, type Timer } from "@holdfast/environment/real-time";
 import type { Member, OpenMemberOptions, Standing } from "@holdfast/member";
 import { backgroundClock, nodeRandom } from "@holdfast/platform-node/internal";
@@ -53,7 +53,7 @@ export class ServerThread {
   /** True once the present thread may serve. */
   #isHandedOver = false;
   /** Present while the server of another process waits for this thread. */
-  #awaited: Deferred<void> | undefined;
+  #awaited: PromiseWithResolvers<void> | undefined;
   #hasWarnedOfNoThread = false;
   #startMs = START_MS;
   #timer: Timer | undefined;
@@ -104,7 +104,7 @@ export class ServerThread {
 
   async #inherit(): Promise<void> {
     if (this.#principal === undefined || this.#thread !== undefined || this.#standing !== "member") return;
-    const { promise } = (this.#awaited = deferred());
+    const { promise } = (this.#awaited = Promise.withResolvers());
     void this.#run(this.#principal);
     await promise;
   }

@@ -1,5 +1,5 @@
 /* Calls in both directions over the channel between two processes. */
-import { codeOf, type Deferred, deferred, messageOf } from "@holdfast/environment/internal";
+import { codeOf, messageOf } from "@holdfast/environment/internal";
 
 export type Message = { readonly id: number } & (
   | { readonly type: "call"; readonly name: string; readonly values: readonly unknown[] }
@@ -11,7 +11,7 @@ export type Message = { readonly id: number } & (
 export class Calls<Other extends Record<keyof Other, (...values: never[]) => Promise<unknown>>> {
   readonly #own: object;
   readonly #send: (message: Message) => void;
-  readonly #waits: Map<number, Deferred<unknown>> = new Map();
+  readonly #waits: Map<number, PromiseWithResolvers<unknown>> = new Map();
   #lastId = 0;
 
   constructor(own: object, send: (message: Message) => void) {
@@ -23,7 +23,7 @@ export class Calls<Other extends Record<keyof Other, (...values: never[]) => Pro
     name: Name,
     ...values: Parameters<Other[Name]>
   ): ReturnType<Other[Name]> {
-    const [id, wait] = [(this.#lastId += 1), deferred<unknown>()];
+    const [id, wait] = [(this.#lastId += 1), Promise.withResolvers<unknown>()];
     this.#waits.set(id, wait);
     this.#send({ id, type: "call", name, values });
     // The other end answers with the result of that function.
