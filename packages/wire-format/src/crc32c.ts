@@ -2,13 +2,27 @@
  * CRC-32C (Castagnoli, RFC 3720 appendix B.4): reflected polynomial 0x82f63b78, register seeded with all ones,
  * inverted at the end. Slicing by sixteen (after Kounavis and Berry, 2005): one table of sixteen slices, sixteen
  * bytes a step; about 2 µs for 4 KiB. Short inputs go by eight without a view, which costs more than they do; whoever
- * has a view already, of many short inputs in one buffer, uses it.
+ * has a view already, of many short inputs in one buffer, uses it. Long inputs go to Node.js, if it has the same checksum.
  */
 
 const POLYNOMIAL = 0x82f63b78;
 
 /** From this length on, the view that reads words pays for itself. */
 const LONG_BYTES = 128;
+
+/** From this length on, the call into Node.js pays for itself. It is nearly three times as quick at 4 KiB. */
+const NATIVE_BYTES_MIN = 512;
+
+interface ZlibHost {
+  readonly process?: {
+    getBuiltinModule?(name: "node:zlib"): {
+      readonly crc32c?: (bytes: Uint8Array, previous: number) => number;
+    };
+  };
+}
+
+/** Bun, Deno and the first releases of Node.js 26 have none. */
+const nativeCrc32c = (globalThis as ZlibHost).process?.getBuiltinModule?.("node:zlib").crc32c;
 
 /** Slice s, value v at s * 256 + v: what byte v contributes to the register s bytes later. */
 const TABLE: Int32Array = makeTable();
@@ -37,6 +51,9 @@ export function crc32c(bytes: Uint8Array, start = 0, end: number = bytes.length,
 
 /** {@link crc32c} of the bytes `start..end` of a view. */
 export function crc32cOfView(view: DataView, start: number, end: number, previous = 0): number {
+  // A range beyond the view is left to the code below, which refuses it.
+  if (nativeCrc32c !== undefined && end - start >= NATIVE_BYTES_MIN && start >= 0 && end <= view.byteLength)
+    return nativeCrc32c(new Uint8Array(view.buffer, view.byteOffset + start, end - start), previous >>> 0);
   let crc = ~previous;
   let index = start;
   for (const stop = end - 15; index < stop; index += 16) crc = sixteen(crc, view, index);

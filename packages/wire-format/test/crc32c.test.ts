@@ -40,6 +40,18 @@ describe("CRC-32C", () => {
     );
   });
 
+  test.each([511, 512, 513, 4092])(
+    "of %i bytes inside a buffer is the same, whether or not Node.js computes it",
+    (length) => {
+      const bytes = Uint8Array.from({ length: length + 20 }, (_, index) => index * 131).subarray(3);
+
+      expect(crc32c(bytes, 5, 5 + length, crc32c(bytes, 0, 5))).toBe(
+        byDefinition(bytes.subarray(0, 5 + length)),
+      );
+      expect(() => crc32c(bytes.subarray(0, length), 0, length + 1)).toThrow(RangeError);
+    },
+  );
+
   test("of a whole is that of its parts, one continuing the other", async () => {
     await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 500 }), fc.nat(), (bytes, cut) => {

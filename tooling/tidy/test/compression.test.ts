@@ -22,6 +22,8 @@ const BOUNDED: ReadonlySet<string> = new Set([
   // It only names the codings.
   "packages/origins/src/http/codings.ts",
   "packages/origins/src/http/decoding.ts",
+  // It takes only a checksum.
+  "packages/wire-format/src/crc32c.ts",
 ]);
 
 /** Modules that inflate: Node's own, and whatever is named after a format. */
