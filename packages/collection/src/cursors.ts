@@ -1,8 +1,7 @@
 /*
  * The cursors of pages (docs/internals/formats/collections.md).
  *
- * A cursor has a tag of its order, because in another order it would mark an arbitrary place. Release 0.6 takes the key
- * and the tag together as its bound. So the tag is attached in such a way that this text sorts directly behind the key.
+ * A cursor has a tag of its order, because in another order it would mark an arbitrary place.
  */
 import { Buffer } from "node:buffer";
 import { hash } from "node:crypto";
@@ -23,22 +22,15 @@ export interface Order {
 const CURSOR_LENGTH_MAX = 1400;
 const CHECK_LENGTH = 4;
 
-/** The two forms of a place with a tag. U+FFFF is a noncharacter, which no text for people has. */
+/** A place with a tag. U+FFFF is a noncharacter, which no text for people has. Release 0.7 gives the second form in reverse. */
 // oxlint-disable-next-line no-control-regex
 const TAGGED = /^(?<head>.*)(?:\0\0|(?<lowered>.)\u{10FFFF})(?<tag>[\w-]{4})\uFFFF$/su;
 
-/** The cursor of the page that follows an item. It has no tag if that would make it too long, or lead it past `nextKey`. */
-export function cursorOf(order: Order, itemKey: string, nextKey?: string): string {
-  const { base, reverse } = order;
-  const key = itemKey.slice(base.length);
-  const beside = reverse === true ? justBelow(key) : `${key}\0\0`;
-  const place = `${beside}${tagOf(order)}\uFFFF`;
-  const bound = Buffer.from(base + place);
-  const hasRoom =
-    beside !== undefined &&
-    bound.length <= USER_KEY_BYTES_MAX &&
-    (nextKey === undefined || bound.compare(Buffer.from(nextKey)) === (reverse === true ? 1 : -1));
-  return encodePlace(hasRoom ? place : key);
+/** The cursor of the page that follows an item. It has no tag if that would make it too long. */
+export function cursorOf(order: Order, itemKey: string): string {
+  const key = itemKey.slice(order.base.length);
+  const place = `${key}\0\0${tagOf(order)}\uFFFF`;
+  return encodePlace(Buffer.byteLength(order.base + place) <= USER_KEY_BYTES_MAX ? place : key);
 }
 
 /** The key of the item at which a cursor stands. @throws RangeError `ERR_HOLDFAST_CURSOR_INVALID` */
@@ -49,7 +41,7 @@ export function itemKeyIn(order: Order, cursor: unknown): string {
       ? Buffer.from(cursor.slice(CHECK_LENGTH), "base64url").toString()
       : "";
   const { head = place, lowered, tag } = TAGGED.exec(place)?.groups ?? {};
-  const last = lowered === undefined ? "" : shifted(lowered, 1);
+  const last = lowered === undefined ? "" : nextCharacter(lowered);
   if (
     encodePlace(place) === cursor &&
     Buffer.byteLength(base + place) <= USER_KEY_BYTES_MAX &&
@@ -79,15 +71,9 @@ function checkOf(text: string): string {
   return hash("sha256", text, "base64url").slice(0, CHECK_LENGTH);
 }
 
-function justBelow(key: string): string | undefined {
-  const last = Array.from(key.slice(-2)).at(-1) ?? "";
-  const lowered = shifted(last, -1);
-  return lowered === undefined ? undefined : `${key.slice(0, -last.length)}${lowered}\u{10FFFF}`;
-}
-
-/** The character with the next or the previous code, if there is one. */
-function shifted(character: string, step: 1 | -1): string | undefined {
-  const code = (character.codePointAt(0) ?? 0) + step;
-  const isCharacter = (code >= 0 && code < 0xd8_00) || (code > 0xdf_ff && code <= 0x10_ff_ff);
+/** The character with the next code, if there is one. */
+function nextCharacter(character: string): string | undefined {
+  const code = (character.codePointAt(0) ?? 0) + 1;
+  const isCharacter = code < 0xd8_00 || (code > 0xdf_ff && code <= 0x10_ff_ff);
   return isCharacter ? String.fromCodePoint(code) : undefined;
 }

@@ -5,7 +5,7 @@
  * of the query's range.
  */
 import { Buffer } from "node:buffer";
-import { andThen, type MaybePromise, wrongType, utf8 } from "@holdfast/environment/internal";
+import { andThen, deferAsync, type MaybePromise, wrongType, utf8 } from "@holdfast/environment/internal";
 import { USER_KEY_BYTES_MAX } from "@holdfast/item-store/internal";
 import { cursorOf, itemKeyIn, type Order } from "./cursors.ts";
 import type { Index } from "./definitions.ts";
@@ -120,7 +120,7 @@ export function readPage(
   const { ranges, reverse } = afterCursor(span, cursor);
   return andThen(readRanges(items, reverse === true ? ranges.toReversed() : ranges, limit + 1), (found) => {
     const [[next], last] = [found.splice(limit), found.at(-1)];
-    return { found, cursor: next && last && cursorOf(span, last.key, next.key) };
+    return { found, cursor: next && last && cursorOf(span, last.key) };
   });
 }
 
@@ -142,17 +142,14 @@ async function* joined(
   scans: readonly AsyncGenerator<Item, void, void>[],
   limit: number,
 ): AsyncGenerator<Item, void, void> {
-  try {
-    const begun = await Promise.all(scans.map(async (scan) => ({ scan, first: await scan.next() })));
-    let count = 0;
-    for (const { scan, first } of begun)
-      for (let step = first; step.done !== true; step = await scan.next()) {
-        yield step.value;
-        if ((count += 1) === limit) return;
-      }
-  } finally {
-    await Promise.all(scans.map((scan) => scan.return()));
-  }
+  await using _ = deferAsync(() => Promise.all(scans.map((scan) => scan.return())));
+  const begun = await Promise.all(scans.map(async (scan) => ({ scan, first: await scan.next() })));
+  let count = 0;
+  for (const { scan, first } of begun)
+    for (let step = first; step.done !== true; step = await scan.next()) {
+      yield step.value;
+      if ((count += 1) === limit) return;
+    }
 }
 
 function checkBounds(index: Index, range: IndexRange<readonly unknown[]>): void {
@@ -202,7 +199,7 @@ function otherTypes(index: Index, range: IndexRange<readonly unknown[]>): Interv
     for (let at = range.prefix?.length ?? 0; at < values.length; at += 1) {
       const head = beginningOf(index, name, values.slice(0, at));
       const type = values[at] === null ? "" : beginningOf(index, name, values).charAt(head.length);
-      typesOfHeads.set(head, (typesOfHeads.get(head) ?? new Set<string>()).add(type));
+      typesOfHeads.getOrInsertComputed(head, () => new Set()).add(type);
     }
   }
   return [...typesOfHeads].flatMap(([head, [type, other]]): Interval[] =>

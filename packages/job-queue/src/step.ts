@@ -96,7 +96,7 @@ export interface Step {
   readonly isStartAwaited?: true | undefined;
   /** True if the worker's unbegun jobs have lost their slots in the rate limit. The worker must give them back. */
   readonly isStartRefused?: true | undefined;
-  /** True if the request's rules are stored. A server of 0.6 ignores them, so a worker sends them until it gets this. */
+  /** True if the request's rules are stored. A worker sends them until it gets this. */
   readonly hasStoredRules?: true | undefined;
   /** True if a job waits to be isolated. */
   readonly hasSolo: boolean;

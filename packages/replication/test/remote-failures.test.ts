@@ -29,14 +29,15 @@ test("an error of the other side keeps its classes and its facts", () => {
   ]);
 });
 
-test("an error of an earlier release, which has no classes and no facts, is understood", () => {
-  const sent = { code: "ERR_HOLDFAST_X", category: "retry", message: "later" };
-
-  expect(thrownBy(encodeMessage({ error: sent }))).toMatchObject({ ...sent, name: "RemoteError", facts: {} });
-});
-
 test("an error with malformed facts is refused as a fault of the other side", () => {
-  const error = { code: "ERR_HOLDFAST_X", category: "io", message: "", facts: [null] };
+  const error = {
+    code: "ERR_HOLDFAST_X",
+    category: "io",
+    message: "",
+    classes: [],
+    fields: [],
+    facts: [null],
+  };
 
   expect(thrownBy(encodeMessage({ error }))).toMatchObject({ code: "ERR_HOLDFAST_REPLICATION_PEER" });
 });

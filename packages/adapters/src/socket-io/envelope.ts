@@ -29,8 +29,6 @@ export interface Envelope {
   readonly json: string;
   readonly mark: string;
   readonly binaries: readonly Uint8Array[];
-  /** Without it, a worker of release 0.6 takes the key for that of one namespace. */
-  readonly isOfServer: true;
 }
 
 /** False for an item that a program has put into the dataset. */
@@ -51,7 +49,7 @@ export function envelopeOf(message: { readonly nsp: string }, to: string | undef
       throw new ValueTooLongError(leastBytes, LONG_VALUE_BYTES_MAX, "this part of the message");
     return bytes === undefined ? value : { [mark]: binaries.push(copyBytes(bytes)) - 1 };
   });
-  return { to, namespace: message.nsp, json, mark, binaries, isOfServer: true };
+  return { to, namespace: message.nsp, json, mark, binaries };
 }
 
 /** The message of an envelope that is for all servers. */

@@ -67,7 +67,7 @@ export type StateLink = Pick<BackupParts<Member>["continuous"], "record" | "repl
 
 /**
  * Changes the state outside a round, and ends a round that is running. Resolves with the new state, or with undefined
- * if `change` declines or a server of release 0.6 cannot store it.
+ * if `change` declines.
  */
 export async function updateState(
   link: StateLink,
@@ -78,8 +78,7 @@ export async function updateState(
     const before = (await link.record(signal))?.state ?? "";
     const state = change(parseState(before));
     if (state === undefined || encodeJson(state) === before) return state;
-    const outcome = await link.replace({ before, after: encodeJson(state) }, signal);
-    if (outcome !== "changed") return outcome === "stored" ? state : undefined;
+    if (await link.replace({ before, after: encodeJson(state) }, signal)) return state;
   }
 }
 

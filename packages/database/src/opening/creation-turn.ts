@@ -7,7 +7,7 @@
  */
 import { utimes, writeFile } from "node:fs/promises";
 import { dirname } from "node:path";
-import { sleep, VOLUME_MODE } from "@holdfast/environment/internal";
+import { deferAsync, sleep, VOLUME_MODE } from "@holdfast/environment/internal";
 import { clearInterval, setInterval } from "@holdfast/environment/real-time";
 import { rm } from "@holdfast/host/internal";
 import { nodeClock } from "@holdfast/platform-node";
@@ -20,9 +20,6 @@ const DRAFT_SILENCE_MS = 3000;
 const POLL_MS_MIN = 20;
 const POLL_MS_MAX = 500;
 
-/** Ends the names of these drafts. A process of release 0.6 overlooks a later draft without it. */
-const SUFFIX = "-turn";
-
 /** What a process does in its turn. */
 export interface Turn {
   /** True if it may restore. Otherwise its turn is short and harmless, and not worth the child process that a lock costs. */
@@ -34,7 +31,7 @@ export interface Turn {
 
 /** Waits for the turn, and creates the volume `file`. False if another process has created it. */
 export async function createInTurn(file: string, turn: Turn): Promise<boolean> {
-  const draft = newDraftPath(dirname(file)) + SUFFIX;
+  const draft = newDraftPath(dirname(file));
   // Touching fails while the draft is withdrawn.
   const touching = turn.restores
     ? setInterval(() => void Promise.allSettled([touch(draft)]), DRAFT_SILENCE_MS / 6)
@@ -95,12 +92,9 @@ async function survives(draft: string, { restores }: Turn): Promise<boolean> {
   if (Math.abs(nodeClock.wallMs() - facts.mtimeMs) < DRAFT_SILENCE_MS) return true;
   const lock = await tryLockFile(draft, { isAbsent: false });
   if (lock === "taken") return true;
-  try {
-    if (restores) await rm(draft, { force: true, recursive: true });
-    return false;
-  } finally {
-    await lock?.release();
-  }
+  await using _ = deferAsync(() => lock?.release());
+  if (restores) await rm(draft, { force: true, recursive: true });
+  return false;
 }
 
 async function exists(path: string): Promise<boolean> {

@@ -57,22 +57,19 @@ test("the draft of a killed restore is gone before the next restore needs its sp
   expect(await createInTurn(file, { restores: true, create, signal: undefined })).toBe(true);
 });
 
-test.for(["1-turn", "9-turn"])(
-  "a paused restore keeps its turn with the draft %s",
-  async (name, { skip }) => {
-    const { folder, file, silent } = await withSilentDraft(name);
-    const lock = await tryLockFile(silent, { isAbsent: false });
-    if (typeof lock !== "object") throw new Error("the draft is not free");
-    onTestFinished(() => lock.release());
-    skip(!lock.isLocked, "files cannot be locked");
-    const create = vi.fn<() => Promise<boolean>>().mockResolvedValue(true);
+test.for(["1", "9"])("a paused restore keeps its turn with the draft %s", async (name, { skip }) => {
+  const { folder, file, silent } = await withSilentDraft(name);
+  const lock = await tryLockFile(silent, { isAbsent: false });
+  if (typeof lock !== "object") throw new Error("the draft is not free");
+  onTestFinished(() => lock.release());
+  skip(!lock.isLocked, "files cannot be locked");
+  const create = vi.fn<() => Promise<boolean>>().mockResolvedValue(true);
 
-    // The signal ends the first pause.
-    await expect(createInTurn(file, { restores: true, create, signal: AbortSignal.abort() })).rejects.toThrow(
-      /cancel|abort/,
-    );
+  // The signal ends the first pause.
+  await expect(createInTurn(file, { restores: true, create, signal: AbortSignal.abort() })).rejects.toThrow(
+    /cancel|abort/,
+  );
 
-    expect(create).not.toHaveBeenCalled();
-    expect(await draftsIn(folder)).toEqual([silent]);
-  },
-);
+  expect(create).not.toHaveBeenCalled();
+  expect(await draftsIn(folder)).toEqual([silent]);
+});

@@ -1,5 +1,3 @@
-import { Buffer } from "node:buffer";
-import { hash } from "node:crypto";
 import { newFolder } from "@holdfast/workplace";
 import { expect, test } from "vitest";
 import { all, evictable, openHere } from "../stage.ts";
@@ -149,18 +147,14 @@ test("the cursors that release 0.6 and this one hand out stay valid", async () =
     expect(keysOf((await users.by("rank").page({ limit: 2, cursor })).items)).toBe("b c");
 });
 
-/** Release 0.6 verifies the checksum, and takes all the rest as its bound. */
-function boundOf06(cursor: string): Buffer {
-  const bound = Buffer.from(cursor.slice(4), "base64url");
-  expect(hash("sha256", bound.toString(), "base64url").slice(0, 4) + bound.toString("base64url")).toBe(
-    cursor,
-  );
-  expect(bound.length).toBeLessThan(1024);
-  return bound;
-}
+test("a cursor that release 0.7 has handed out in reverse stays valid", async () => {
+  const page = await (await league()).page({ limit: 2, reverse: true, cursor: "jr_6YvSPv790cVFO77-_" });
+
+  expect(keysOf(page.items)).toBe("b a");
+});
 
 test.each([false, true])(
-  "paging goes on in a process of 0.6 during a rolling restart (reverse: %s)",
+  "paging meets each key once, however the keys end (reverse: %s)",
   async (reverse) => {
     const records = await (await openHere(":memory:")).collection("records");
     const ends = [
@@ -186,10 +180,6 @@ test.each([false, true])(
       expect(keysOf(page.items)).toBe(key);
       ({ cursor } = page);
       if (cursor === undefined) continue;
-      const bound = boundOf06(cursor);
-      expect(keys.filter((each) => Buffer.from(each).compare(bound) === (reverse ? -1 : 1))).toEqual(
-        keys.slice(at + 1),
-      );
       const back = await records.page({ limit: 99, reverse: !reverse, cursor });
       expect(back.items.map((item) => item.key)).toEqual(keys.slice(0, at).toReversed());
     }

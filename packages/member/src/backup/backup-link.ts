@@ -10,7 +10,6 @@ import {
   FlushBackupRequest,
   LookReply,
   LookRequest,
-  OperationRefusedError,
   Refusal,
   ReplaceStateRequest,
   RESERVED_PER_PAGE,
@@ -99,52 +98,32 @@ export class BackupLink {
     everyMs: number,
     signal: AbortSignal,
   ): Promise<StoredBackup & { readonly turn: "none" | "first" | "again" }> {
-    const body = await this.#ask(
+    const body = await this.server.request(
       BackupCommand.look,
       LookRequest.encode({ everyMs: Math.ceil(everyMs) }),
       signal,
     );
-    if (body === undefined) return { record: await this.record(signal), turn: "first" };
     const { record, isTurn, isAgain } = LookReply.decode(body);
     return { record, turn: isAgain ? "again" : isTurn ? "first" : "none" };
   }
 
-  /** Replaces the senders' state, unless it has changed. */
-  async replace(
-    request: ReplaceStateRequest,
-    signal: AbortSignal | undefined,
-  ): Promise<"stored" | "changed" | "unknown"> {
-    const ask = (): Promise<Uint8Array | undefined> =>
-      this.#ask(BackupCommand.replace, ReplaceStateRequest.encode(request), signal);
+  /** Replaces the senders' state. False if it has changed meanwhile. */
+  async replace(request: ReplaceStateRequest, signal: AbortSignal | undefined): Promise<boolean> {
+    const ask = (): Promise<Uint8Array> =>
+      this.server.request(BackupCommand.replace, ReplaceStateRequest.encode(request), signal);
     const body = await this.server.withRoom(0, ask, signal);
-    if (body === undefined) return "unknown";
-    return BackupVerdict.decode(body).isSo ? "stored" : "changed";
+    return BackupVerdict.decode(body).isSo;
   }
 
   /** Tells the server that this member has withdrawn its sender. True if no other member has one. */
   async withdraw(signal: AbortSignal | undefined): Promise<boolean> {
-    const body = await this.#ask(BackupCommand.withdraw, EMPTY_BODY, signal);
-    return body !== undefined && BackupVerdict.decode(body).isSo;
+    const body = await this.server.request(BackupCommand.withdraw, EMPTY_BODY, signal);
+    return BackupVerdict.decode(body).isSo;
   }
 
   /** @throws {@link SupersededError} while the volume takes no writes. */
   async checkWritable(): Promise<void> {
-    await this.#ask(BackupCommand.mayWrite, EMPTY_BODY, undefined);
-  }
-
-  /** Undefined if the server is of release 0.6, which lacks the command. */
-  async #ask(
-    command: number,
-    body: Uint8Array,
-    signal: AbortSignal | undefined,
-  ): Promise<Uint8Array | undefined> {
-    try {
-      return await this.server.request(command, body, signal);
-    } catch (error) {
-      if (error instanceof OperationRefusedError && error.facts.refusal === Refusal.unknownCommand)
-        return undefined;
-      throw error;
-    }
+    await this.server.request(BackupCommand.mayWrite, EMPTY_BODY, undefined);
   }
 
   /** Creates empty datasets, object stores and drafts of objects under given ids, in a volume that has none yet. */

@@ -153,7 +153,7 @@ export const allocateIds: Call<{ dataset: DatasetName; count: number; pooled: bo
 
 interface PropertiesRequest extends Named {
   readonly changes: PropertyChanges;
-  /** True: only those user properties are set that the dataset lacks. A member of 0.6 replaces them. */
+  /** True: only those user properties are set that the dataset lacks. */
   readonly keepsPresent?: boolean | undefined;
 }
 

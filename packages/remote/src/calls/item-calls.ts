@@ -1,6 +1,6 @@
 /* The calls on single items, and batches. */
 import { type Dataset, portOf } from "@holdfast/item-store/internal";
-import { array, bool, openMessage, optional, toHex, uint53 } from "@holdfast/wire-format/internal";
+import { array, bool, openMessage, optional, uint53 } from "@holdfast/wire-format/internal";
 import { MESSAGE_ITEMS_MAX } from "../limits.ts";
 import {
   DatasetName,
@@ -36,7 +36,7 @@ export const getValue: Call<{ source: Source; key: Uint8Array }, { value: Uint8A
   }),
 };
 
-/** Asks for values. A member of 0.6 skips the optional fields, and reads each part by itself. */
+/** Asks for values. */
 export interface ValuesRequest {
   readonly source: Source;
   readonly keys: readonly Uint8Array[];
@@ -177,7 +177,7 @@ export const deleteKeys: Call<{ dataset: DatasetName; keys: readonly Uint8Array[
   needs: ({ dataset }) => [toWrite("dataset", dataset.name)],
   async run(request, { client }) {
     const items = await client.inOrder(client.openings.dataset(request.dataset));
-    const keys = [...new Map(request.keys.map((key) => [toHex(key), key])).values()];
+    const keys = [...new Map(request.keys.map((key) => [key.toHex(), key])).values()];
     if (keys.length <= READ_KEYS)
       return await items.transaction(async (transaction) => {
         const deleted = await countPresent(transaction, keys);

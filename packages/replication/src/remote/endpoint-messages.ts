@@ -132,11 +132,10 @@ export function encodeFailure(error: unknown): Uint8Array {
 export function decodeAnswer(bytes: Uint8Array): unknown {
   const { error, value } = decodeMessage(bytes);
   if (error === undefined) return value;
-  // Earlier releases send only a code, a category and a message.
-  const plain = { isOfType: false, classes: [], facts: [], fields: [], ...(isRecord(error) && error) };
-  if (!isPlainError(plain)) throw unexpected("the error", "one with a code, a category and a message", error);
+  if (!isRecord(error) || !isPlainError(error))
+    throw unexpected("the error", "one with a code, a category and a message", error);
   throw fromPlain(
-    { ...plain, classes: [RemoteError.name, ...plain.classes] },
+    { ...error, classes: [RemoteError.name, ...error.classes] },
     (details) => new RemoteError(details),
   );
 }

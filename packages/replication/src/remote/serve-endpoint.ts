@@ -177,9 +177,6 @@ class Service {
           hasForget: endpoint.forget !== undefined,
           hasBases: endpoint.bases !== undefined,
           hasStorageId: endpoint.storageId !== undefined,
-          // A client of release 0.6 makes these calls of a volume only if they are offered.
-          copiesVolumes: true,
-          hasUpkeep: true,
         };
       case "volume":
         return (

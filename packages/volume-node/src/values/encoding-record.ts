@@ -67,13 +67,9 @@ export class EncodingRecord {
     try {
       this.#learn((await dataset.addProperties({ [VALUES_PROPERTY]: family }, signal)).user);
     } catch (error) {
-      // Values are written without a record if the dataset has all the properties that it may have, or a member of 0.6 denies a client the property.
+      // Values are written without a record if the dataset has all the properties that it may have.
       // A full volume refuses properties while journals still take writes, so there the write itself decides.
-      if (
-        !isShortOfSpace(error) &&
-        !hasCode(error, "ERR_HOLDFAST_DATASET_LIMIT", "ERR_HOLDFAST_CLIENT_DENIED")
-      )
-        throw error;
+      if (!isShortOfSpace(error) && !hasCode(error, "ERR_HOLDFAST_DATASET_LIMIT")) throw error;
     }
   }
 

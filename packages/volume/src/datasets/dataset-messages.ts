@@ -178,7 +178,7 @@ export const DestroyDatasetRequest: MessageCodec<DestroyDatasetRequest> = openMe
 
 /** Changes properties. */
 export interface SetPropertiesRequest extends RecallingOperation, OpenedDataset, PropertyChanges {
-  /** True: a user property that exists keeps its value. A server of 0.6 replaces it. */
+  /** True: a user property that exists keeps its value. */
   readonly keepsPresent?: boolean | undefined;
 }
 

@@ -246,8 +246,6 @@ class ImportRun {
       {
         records,
         repeatedKeys: this.#tallies.repeatedCount,
-        // Such a record is invalid, but scripts that follow the manual of 0.6 check the field.
-        shortenedRecords: 0,
         replacedItems: replacedCount,
         skippedRecords: skipped.count,
         skippedPath: skipped.path,
