@@ -31,7 +31,8 @@ export function usableMemoryBytes(): number {
 /** Reads the present state. @param root - The folder that has `proc` and `sys`. */
 export function containerMemory(root: string = "/"): ContainerMemory {
   // Without a limit the runtime says 0, or a number far above any memory.
-  let usableBytes = Math.min(ifReadable(totalmem) ?? Infinity, process.constrainedMemory() || Infinity);
+  const constrainedBytes = ifReadable(() => process.constrainedMemory()) ?? 0;
+  let usableBytes = Math.min(ifReadable(totalmem) ?? Infinity, constrainedBytes || Infinity);
   let leftBytes = Infinity;
   for (const [limitBytes, freeBytes] of hardLimits(root)) {
     usableBytes = Math.min(usableBytes, limitBytes);
