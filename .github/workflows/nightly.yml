@@ -19,10 +19,10 @@ jobs:
       # The real faults make network namespaces, control groups, loop devices and mounts. Killed processes need a parent that reaps them.
       options: --privileged --init --cgroupns=host --volume /dev:/dev
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
