@@ -363,6 +363,25 @@ describe("a long value", () => {
   });
 });
 
+test("the memory of a process does not grow with each session that has passed", async () => {
+  const program = `
+    import { open } from ${JSON.stringify(HOLDFAST)};
+    const db = await open(${JSON.stringify(await newFolder())}, { durability: "relaxed" });
+    for (let round = 0; round < 100; round += 1) {
+      const keys = Array.from({ length: 300 }, () => "session/" + crypto.randomUUID());
+      await db.batch(keys.map((key) => ({ key, value: "x".repeat(3000) })));
+      await db.getMany(keys);
+      await db.batch(keys.map((key) => ({ key })));
+    }
+    for (const _ of [1, 2]) await new Promise((resolve) => setTimeout(resolve, 50, gc()));
+    console.log(process.memoryUsage().arrayBuffers / 2 ** 20);
+    await db.close();`;
+
+  const { stdout } = await run(process.execPath, ["--expose-gc", "--input-type=module", "-e", program]);
+
+  expect(Number.parseFloat(stdout)).toBeLessThan(60);
+});
+
 test(
   '":memory:" listens on no socket, takes little memory, and gives it back although its handle is kept',
   { tags: "long" },

@@ -224,6 +224,11 @@ export function openMember(
   const halfBlocks = options.halfBlocks ?? 64;
   const journal = { first: server.take(halfBlocks), second: server.take(halfBlocks) };
   let known = server.manifest;
+  let onManifest: (() => void) | undefined;
+  const learnManifest = (): void => {
+    known = server.manifest;
+    onManifest?.();
+  };
   const ports: StorePorts = {
     device: server.device,
     fsid: FSID,
@@ -260,14 +265,15 @@ export function openMember(
       },
     },
     manifest: () => known,
+    onManifest: (listener) => (onManifest = listener),
     async refreshManifest() {
       await Promise.resolve();
       member.refreshCount += 1;
-      known = server.manifest;
+      learnManifest();
     },
     async spareBlocks(extents) {
       server.spared.set(rid, extents);
-      known = server.manifest;
+      learnManifest();
     },
     async checkCommitted() {
       member.checkCount += 1;
@@ -285,7 +291,7 @@ export function openMember(
       if (server.evicted.has(rid)) throw new EvictedForTest("evicted");
       member.recordCount += 1;
       server.record(segments, rid, epoch);
-      known = server.manifest;
+      learnManifest();
     },
     nextSegmentId: () => server.nextSegmentId(),
     term: () => 1n,
@@ -315,9 +321,7 @@ export function openMember(
     recordCount: 0,
     refreshCount: 0,
   };
-  server.locks.join(rid, member.store, () => {
-    known = server.manifest;
-  });
+  server.locks.join(rid, member.store, learnManifest);
   return member;
 }
 

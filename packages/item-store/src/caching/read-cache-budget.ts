@@ -1,7 +1,8 @@
 /*
  * Divides the memory that a store may spend on reading between indexes, data blocks and items.
  *
- * Indexes with their filters come first: about 2 bytes for each item save a read in every lookup. Blocks and items share the rest.
+ * Indexes with their filters come first: about 2 bytes for each item save a read in every lookup. Blocks and items share the rest, as
+ * far as the size of the data justifies it.
  */
 import { BLOCK_BYTES, type Cancel, MIB } from "@holdfast/environment/internal";
 import { BLOCK_CACHE_BYTES, BlockCache } from "@holdfast/segment";
@@ -18,6 +19,9 @@ const INDEX_SHARE = 7 / 8;
 
 /** The smallest limit for items, and for blocks, while {@link ReadCacheBudget.hold} keeps the caches from growing. */
 const HELD_BYTES_MIN = 8 * MIB;
+
+/** The cached blocks of a manifest's segments, with their bookkeeping, take less than this multiple of their stored bytes. */
+const BLOCK_BYTES_PER_STORED_BYTE = 1.25;
 
 const SMALL_VOLUME_BLOCKS_MAX = (64 * MIB) / BLOCK_BYTES;
 
@@ -51,7 +55,10 @@ export class ReadCacheBudget {
   readonly close: Cancel;
   /** Called when the limit of the indexes has fallen below their current size. */
   onIndexesTooLarge: (() => void) | undefined;
+  /** Called when the cached blocks exceed the data, so that some are of segments that a merge has replaced. */
+  onBlocksOutdated: (() => void) | undefined;
   #totalBytes: number;
+  #storedBytes = Infinity;
   readonly #itemBytesMax: number;
   readonly #blockBytesMax: number;
   #textHeapBytesMax: number | undefined;
@@ -95,6 +102,14 @@ export class ReadCacheBudget {
     this.items.textHeapBytesMax = textHeapBytesMax;
     if (this.#lent !== undefined) this.#lent.textHeapBytesMax = textHeapBytesMax;
     if (this.#indexBytes > this.indexBytesMax) this.onIndexesTooLarge?.();
+    this.addIndexBytes(0);
+  }
+
+  /** Fits the caches to the segments of a new manifest, and evicts any excess. */
+  fit({ blocks = Infinity }: { readonly blocks?: number | undefined }): void {
+    this.#storedBytes = blocks * BLOCK_BYTES;
+    if (this.blocks.usedBytes > MIB + BLOCK_BYTES_PER_STORED_BYTE * this.#storedBytes)
+      this.onBlocksOutdated?.();
     this.addIndexBytes(0);
   }
 
@@ -154,8 +169,8 @@ export class ReadCacheBudget {
       held?.itemBytes ?? Infinity,
       this.#lent === undefined ? halfBytes : halfBytes / 2,
     );
-    this.items.resize(itemBytes);
-    this.#lent?.resize(itemBytes);
+    this.items.resize(itemBytes, this.#storedBytes);
+    this.#lent?.resize(itemBytes, this.#storedBytes);
     this.blocks.resize(Math.min(this.#blockBytesMax, held?.blockBytes ?? Infinity, halfBytes));
   }
 }

@@ -3,6 +3,7 @@
  *
  * The cache is a list of generations, newest first, each an item table. Items that are read go into the newest one. When the cache
  * exceeds its limit, the oldest generation is dropped; an item that is found there before that moves to the newest (second chance).
+ * Absent keys and replaced values leave only in that way, so the limit follows the size of the data, however large the budget is.
  *
  * Writes alone do not fill the cache. A flushed row is wanted if it was read, or if the cached value that it replaces was. A memtable with
  * many wanted rows is taken whole, and a large one becomes a generation without being copied. Of any other, only the wanted rows are taken.
@@ -40,7 +41,16 @@ export const READ_CACHE_BYTES_MAX: number = 64 * 1024 * 1024;
 /** The number of generations searched before a read goes to the segments. Searching more would cost more than it saves. */
 export const CACHE_GENERATIONS_MAX = 6;
 
-/** The share of the cache that one scan may fill. The rest is left to the items of point reads. */
+/** The limit of a cache over no segments. It has room for the items of two memtables. */
+const BASE_BYTES = 16 * 1024 * 1024;
+
+/**
+ * The limit rises by this much with each byte of the segments. A cached row takes at most 1.25 times its stored bytes,
+ * so all items fit before the cache is crowded.
+ */
+const BYTES_PER_STORED_BYTE = 2;
+
+/** The share of the budget that one scan may fill. The rest is left to the items of point reads. */
 const SCAN_SHARE = 1 / 4;
 
 /**
@@ -136,6 +146,8 @@ export class ReadCache {
    * their binary keys.
    */
   textHeapBytesMax: number;
+  /** The most bytes of items that one scan may add to the cache. */
+  scanBytesMax: number;
   #bytesMax: number;
   #generations: Cohort[] = [];
   /** A superset of the ranges whose items are all in the cache. */
@@ -160,14 +172,19 @@ export class ReadCache {
   /** @param bytesMax - The size limit of the cache in bytes. With 0, nothing is cached. */
   constructor(bytesMax: number, textHeapBytesMax: number = TEXT_HEAP_BYTES_MAX) {
     this.textHeapBytesMax = textHeapBytesMax;
+    this.scanBytesMax = bytesMax * SCAN_SHARE;
     this.#bytesMax = bytesMax;
     this.#begin();
   }
 
-  /** Changes the size limit, and evicts any excess immediately. The limit must not change to or from 0. */
-  resize(bytesMax: number): void {
-    this.#bytesMax = bytesMax;
-    if (sizeOf(this.#newest()) > bytesMax) this.#begin();
+  /**
+   * Changes the size limit, and evicts any excess immediately. The budget must not change to or from 0.
+   * @param storedBytes - The size of the segments whose items are cached.
+   */
+  resize(budgetBytes: number, storedBytes: number = Infinity): void {
+    this.scanBytesMax = budgetBytes * SCAN_SHARE;
+    this.#bytesMax = Math.min(budgetBytes, BASE_BYTES + BYTES_PER_STORED_BYTE * storedBytes);
+    if (sizeOf(this.#newest()) > this.#bytesMax) this.#begin();
     else this.#trim();
   }
 
@@ -277,11 +294,6 @@ export class ReadCache {
     if (this.accepts(range, stamp)) this.#insertRead(key, value);
   }
 
-  /** True while the cache is far from its limit. */
-  get hasRoom(): boolean {
-    return this.sizeBytes < this.#bytesMax * ROOMY_SHARE;
-  }
-
   /**
    * Caches a key's value, unless the cache has it already. The caller must not have awaited since it read the value, so
    * that it is still the newest.
@@ -292,11 +304,6 @@ export class ReadCache {
     if (text !== undefined && (range.texts?.has(text) === true || this.addText(text, value, range))) return;
     const hash = hashKey(key);
     if (this.find(key, range, hash) === UNKNOWN) this.#insert(key, value, hash);
-  }
-
-  /** The most bytes of items that one scan may add to the cache. */
-  get scanBytesMax(): number {
-    return this.#bytesMax * SCAN_SHARE;
   }
 
   /** True if the cache has every item of the lock range. */

@@ -201,6 +201,8 @@ export interface StorePorts {
   readonly space: ItemStorePool;
   /** The newest committed manifest that this member knows. */
   manifest(): { readonly version: bigint; readonly view: ItemStoreManifestView };
+  /** Sets the one function that is called whenever {@link manifest} has changed. Without it, caches grow to their limits. */
+  onManifest?(listener: () => void): void;
   /** Fetches the newest committed manifest from the server. */
   refreshManifest(): Promise<void>;
   /**

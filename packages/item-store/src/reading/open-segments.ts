@@ -40,6 +40,7 @@ export class OpenSegments {
     this.#options = options;
     this.damage = new DamagedSegments(options);
     options.budget.onIndexesTooLarge = () => this.#makeRoom(0);
+    options.budget.onBlocksOutdated = () => this.#sweep();
   }
 
   /** The reader of a segment if it is open. */

@@ -133,6 +133,11 @@ export class ItemStoreParts {
       onSuspect: reportDamage,
       isListed: (ref) => ports.manifest().view.has?.(ref) ?? true,
     });
+    if (ports.onManifest !== undefined) {
+      const fit = (): void => this.budget.fit(ports.manifest().view);
+      ports.onManifest(fit);
+      fit();
+    }
     const lifetimes = new Lifetimes({
       clock: ports.clock,
       owners: ports.lifetimes?.owners,

@@ -19,6 +19,8 @@ export class ManifestFollower {
   };
   /** The datasets whose writes are logged, as of {@link current} or later. */
   watched: ReadonlySet<bigint> = new Set();
+  /** Called whenever {@link current} has changed. */
+  onChange: (() => void) | undefined;
   readonly #link: Pick<ServerLink, "request" | "learnCut">;
   readonly #mirror: ManifestMirror;
   readonly #mutex: Mutex = new Mutex();
@@ -61,6 +63,7 @@ export class ManifestFollower {
       if (version === this.current.version) return;
       try {
         this.current = { version, view: await this.#mirror.follow(BlockRef.decode(root)) };
+        this.onChange?.();
         return;
       } catch (error) {
         if (!(error instanceof BlockError) || failed === version) throw error;

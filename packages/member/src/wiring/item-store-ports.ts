@@ -126,6 +126,7 @@ export class MemberItemStorePorts {
         term: () => link.term,
         cut: () => link.cut,
         manifest: () => manifest.current,
+        onManifest: (listener) => (manifest.onChange = listener),
         refreshManifest: () => manifest.refresh(),
         noteWrite: (key, cut) => parts.notices.note(key, cut),
         reportDamage: (segment) => parts.damage.report(segment),

@@ -78,8 +78,8 @@ export interface OpenVolumeOptions extends HostOptions {
    */
   readonly pollMaxUs?: number;
   /**
-   * Memory for reading, in bytes: items, blocks, indexes and filters together; at least 1 MiB. By default a sixteenth of the memory
-   * of the machine or container, from 4 MiB to 1 GiB, and less while memory is short. See docs/reference/space.md.
+   * The most memory for reading, in bytes: items, blocks, indexes and filters together; at least 1 MiB. By default a sixteenth of the memory
+   * of the machine or container, from 4 MiB to 1 GiB, and less while memory is short. A small database takes less. See docs/reference/space.md.
    */
   readonly cacheBytes?: number;
   /**
