@@ -7,7 +7,8 @@ export interface Memory {
   readonly residentBytes: number;
   /** What the heaps of the main thread and of the largest other one reach, with their buffers. Smaller threads come and go. */
   readonly liveBytes: number;
-  readonly threadCount: number;
+  /** The main thread is first. */
+  readonly threads: readonly { readonly heapBytes: number; readonly bufferBytes: number }[];
 }
 
 /** The part of a diagnostic report that is used. */
@@ -23,7 +24,11 @@ export async function measureMemory(): Promise<Memory> {
   for (let round = 0; round < 2; round += 1) await collectGarbage();
   const report = process.report.getReport() as Report;
   const liveBytes = liveBytesOf(report) + Math.max(0, ...report.workers.map(liveBytesOf));
-  return { residentBytes, liveBytes, threadCount: 1 + report.workers.length };
+  const threads = [report, ...report.workers].map(({ javascriptHeap }) => ({
+    heapBytes: javascriptHeap.usedMemory,
+    bufferBytes: javascriptHeap.externalMemory,
+  }));
+  return { residentBytes, liveBytes, threads };
 }
 
 function liveBytesOf({ javascriptHeap }: Report): number {

@@ -11,7 +11,7 @@ import { fileURLToPath, pathToFileURL } from "node:url";
 import { parseArgs } from "node:util";
 import { type Child, startModule } from "@holdfast/processes";
 import { installPackage } from "../../install-package.ts";
-import type { Memory } from "./memory.ts";
+import type { Memory } from "../driver/memory.ts";
 import type { Order } from "./program.ts";
 
 const PROGRAM = fileURLToPath(new URL("program.js", import.meta.url));
@@ -82,7 +82,7 @@ async function joinUntil(lastJoin: number, visitor: Program, server: Program): P
 
 function judge([warm, last]: readonly Memory[]): void {
   if (warm === undefined || last === undefined) throw new Error("there are too few reports");
-  if (last.threadCount < 2) throw new Error("the measured process does not serve in a thread");
+  if (last.threads.length < 2) throw new Error("the measured process does not serve in a thread");
   const [live, resident] = [last.liveBytes - warm.liveBytes, last.residentBytes - warm.residentBytes];
   const rise = `${mibOf(resident)} resident, ${mibOf(live)} live`;
   if (live > LIVE_RISE_MAX || resident > RESIDENT_RISE_MAX) throw new Error(`memory has risen by ${rise}`);

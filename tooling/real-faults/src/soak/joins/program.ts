@@ -1,6 +1,6 @@
 /* A process of `npm run soak -- joins`. It does what its parent sends, and answers each order. */
 import type * as Holdfast from "holdfast";
-import { measureMemory } from "./memory.ts";
+import { measureMemory } from "../driver/memory.ts";
 
 /** "open" keeps the database open, "visit" closes it after the writes. */
 export type Order =
