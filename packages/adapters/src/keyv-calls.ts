@@ -5,7 +5,12 @@
  */
 import { types } from "node:util";
 import { settling } from "@holdfast/environment/internal";
-import { checkAwaited, LONG_VALUE_BYTES_MAX, ValueTooLongError } from "@holdfast/item-store/internal";
+import {
+  checkAwaited,
+  LONG_VALUE_BYTES_MAX,
+  ValueTooLongError,
+  WEIGHTS,
+} from "@holdfast/item-store/internal";
 import { pendingCalls } from "@holdfast/volume-node/light";
 import { Keyv } from "keyv";
 
@@ -36,16 +41,16 @@ export const WRITES: ReadonlySet<string> = new Set([
 /** Keyv 5 has this method, and Keyv 6 does not. */
 export const IS_KEYV_5: boolean = "generateIterator" in Keyv.prototype;
 
-/**
- * The heap that a call takes after its loop, in Keyv and in the store: by itself, for each further key, and for each byte of its value.
- * Keyv 6 begins to serialize only then. Measured on Node.js 26.
- */
-const DUE_BYTES = IS_KEYV_5 ? { call: 3000, key: 0, byte: 1 } : { call: 3500, key: 600, byte: 3 };
+/** The weight of the calls that have been made since the last microtask. Their store sees them, and counts them, only after that. */
+let earlyWeight = 0;
+
+/** True while a call begins. Keyv 5 makes some of its calls from others, which must not count twice. */
+let isCalling = false;
 
 /** A deeper value is not measured. It is probably circular. */
 const DEPTH_MAX = 64;
 
-/** Returns a function that wraps the methods of a new Keyv, so that they refuse what would exhaust the heap. */
+/** Returns a function that wraps the methods of a new Keyv, so that they refuse long values, and calls beyond the limit of pending ones. */
 export function checksOf(keyv: Keyv): (name: string, method: Method) => Method {
   const serializerOf = (): unknown => Reflect.get(keyv, IS_KEYV_5 ? "serialize" : "serialization");
   const firstSerializer = serializerOf();
@@ -59,24 +64,47 @@ export function checksOf(keyv: Keyv): (name: string, method: Method) => Method {
     function checked(...words): Promise<unknown> {
       const [first, value] = words;
       const isSet = name.startsWith("set");
-      let dueBytes = DUE_BYTES.call;
+      let weight = WEIGHTS.usual;
       if (Array.isArray(first) && isSet) {
         const sizes = first.map((entry) => bytesOf(Reflect.get(Object(entry), "value")));
         if (sizes.some(isTooLong))
           return withRefusals(keyv, sizes, checked(first.filter((_, index) => !isTooLong(sizes[index]))));
-        dueBytes += sizes.reduce((sum, bytes) => sum + DUE_BYTES.call + DUE_BYTES.byte * bytes, 0);
-      } else if (Array.isArray(first)) dueBytes += DUE_BYTES.key * first.length;
+        weight = sizes.reduce((sum, bytes) => sum + WEIGHTS.usual + WEIGHTS.character * bytes, 0);
+      } else if (Array.isArray(first)) weight += WEIGHTS.key * first.length;
       else if (isSet) {
         const bytes = bytesOf(value);
-        if (isTooLong(bytes)) return refuse(keyv, bytes);
-        dueBytes += DUE_BYTES.byte * bytes;
+        if (isTooLong(bytes)) return report(keyv, tooLong(bytes), false);
+        weight += WEIGHTS.character * bytes;
       }
-      const call = (): Promise<unknown> => {
-        if (isSet) checkAwaited("value", value);
-        return method(...words);
-      };
-      return pendingCalls.throughFramework(dueBytes, () => settling(call));
+      if (isCalling) return begin(method, words, isSet);
+      const refusal = pendingCalls.errorOf("keyv", undefined, weight);
+      if (refusal !== undefined)
+        return name === "set" || (name === "get" && !Array.isArray(first))
+          ? report(keyv, refusal, isSet ? false : undefined)
+          : Promise.reject(refusal);
+      countEarly(weight);
+      isCalling = true;
+      const outcome = begin(method, words, isSet);
+      isCalling = false;
+      return outcome;
     };
+}
+
+function begin(method: Method, words: readonly unknown[], isSet: boolean): Promise<unknown> {
+  return settling(() => {
+    if (isSet) checkAwaited("value", words[1]);
+    return method(...words);
+  });
+}
+
+function countEarly(weight: number): void {
+  if (earlyWeight === 0)
+    void Promise.resolve().then(() => {
+      pendingCalls.weight -= earlyWeight;
+      earlyWeight = 0;
+    });
+  earlyWeight += weight;
+  pendingCalls.weight += weight;
 }
 
 function hasHooks({ hooks }: Keyv): boolean {
@@ -88,12 +116,15 @@ function isTooLong(bytes = 0): boolean {
   return bytes > LONG_VALUE_BYTES_MAX;
 }
 
-/** Reports a value that is too long as Keyv reports the failure of its store. */
-async function refuse(keyv: Keyv, bytes: number): Promise<boolean> {
-  const error = new ValueTooLongError(bytes, LONG_VALUE_BYTES_MAX, "this part of the entry");
+function tooLong(bytes: number): Error {
+  return new ValueTooLongError(bytes, LONG_VALUE_BYTES_MAX, "this part of the entry");
+}
+
+/** Reports a refusal as Keyv reports the failure of its store. */
+async function report<R>(keyv: Keyv, error: unknown, result: R): Promise<R> {
   keyv.emit("error", error);
   if (IS_KEYV_5 && Reflect.get(keyv, "throwOnErrors")) throw error;
-  return false;
+  return result;
 }
 
 /** The results of a `setMany` with values of these sizes. `others` has the results of those that are not too long. */
@@ -105,7 +136,9 @@ async function withRefusals(
   // Keyv answers with a boolean for each entry.
   const results = ((await others) as readonly boolean[]).values();
   return await Promise.all(
-    sizes.map(async (bytes) => (isTooLong(bytes) ? await refuse(keyv, bytes) : results.next().value)),
+    sizes.map(async (bytes) =>
+      isTooLong(bytes) ? await report(keyv, tooLong(bytes), false) : results.next().value,
+    ),
   );
 }
 

@@ -7,7 +7,7 @@
 import { EventEmitter } from "node:events";
 import { checkText, numberIn, type OptionChecks } from "@holdfast/environment/internal";
 import { checkAwaited } from "@holdfast/item-store/internal";
-import { HEAP_BYTES, pendingCalls } from "@holdfast/volume-node/light";
+import { pendingCalls } from "@holdfast/volume-node/light";
 import { Keyv } from "keyv";
 import type { ItemLifetimeOptions, Transaction } from "@holdfast/database";
 import { checkLimit, type AdapterItems } from "@holdfast/database/internal";
@@ -167,17 +167,15 @@ export class KeyvHoldfast extends EventEmitter {
     return true;
   }
 
-  /** Returns for each entry whether it was stored, and emits the errors of the entries that were not. It fails if the heap cannot hold them all. */
+  /** Returns for each entry whether it was stored, and emits the errors of the entries that were not. */
   setMany(entries: readonly KeyvHoldfastEntry[]): Promise<boolean[]> & Promise<void> {
     const setOne = ({ key, value, ttl }: KeyvHoldfastEntry): Promise<boolean> =>
       this.set(key, value, ttl).catch((error: unknown) => {
         this.emit("error", error);
         return false;
       });
-    const setAll = (): Promise<boolean[]> => Promise.all(entries.map(setOne));
-    const results = pendingCalls.throughFramework(HEAP_BYTES.waiting * entries.length, setAll);
     // Keyv 5 declares that a store returns nothing, but passes the store's result on.
-    return results as Promise<boolean[]> & Promise<void>;
+    return Promise.all(entries.map(setOne)) as Promise<boolean[]> & Promise<void>;
   }
 
   /** True if the key had an entry. */

@@ -6,9 +6,10 @@
  *
  * No failure is final: the calls that waited for a failed opening get its error, and the next call tries again.
  */
+import { WEIGHTS } from "@holdfast/item-store/internal";
 import { unlessCode } from "@holdfast/platform-node/internal";
 import { ClosedError } from "@holdfast/volume";
-import { HEAP_BYTES, outsideBodies, pendingCalls } from "@holdfast/volume-node/light";
+import { outsideBodies, pendingCalls } from "@holdfast/volume-node/light";
 import { type Database, type Items, open } from "@holdfast/database";
 import { type AdapterItems, adapterItemsOf } from "@holdfast/database/internal";
 import { isLocation, mayBeSame, type Source } from "./source.ts";
@@ -47,8 +48,8 @@ export class OwnItems<T> {
   #items: AdapterItems<T> | undefined;
   #closing: Promise<void> | undefined;
   #group: Group<T> | undefined;
-  /** The charges of the calls that wait for the database. Undefined while it is not being opened. */
-  #waitingBytes: number | undefined;
+  /** The weight of the calls that wait for the database. Undefined while it is not being opened. */
+  #waitingWeight: number | undefined;
 
   constructor(home: Home<T>) {
     this.#home = home;
@@ -63,11 +64,11 @@ export class OwnItems<T> {
   async use<R>(work: (items: AdapterItems<T>) => Promise<R>): Promise<R> {
     if (this.#closing !== undefined) throw new ClosedError();
     const earlier = waiting.size === 0 ? [] : this.#earlier();
-    let heapBytes = 0;
+    let weight = 0;
     const begin = (items: AdapterItems<T>): Promise<R> => {
       const begun = work(items);
-      heapBytes = HEAP_BYTES.adapter;
-      pendingCalls.heapBytes += heapBytes;
+      weight = WEIGHTS.light;
+      pendingCalls.weight += weight;
       return begun;
     };
     const call =
@@ -77,7 +78,7 @@ export class OwnItems<T> {
       return await call;
     } finally {
       this.#calls.delete(call);
-      pendingCalls.heapBytes -= heapBytes;
+      pendingCalls.weight -= weight;
     }
   }
 
@@ -118,9 +119,9 @@ export class OwnItems<T> {
     if (refusal !== undefined) throw refusal;
     const group = this.#groupBehind(earlier);
     group.count += 1;
-    if (this.#waitingBytes !== undefined) {
-      this.#waitingBytes += HEAP_BYTES.opening;
-      pendingCalls.heapBytes += HEAP_BYTES.opening;
+    if (this.#waitingWeight !== undefined) {
+      this.#waitingWeight += WEIGHTS.light;
+      pendingCalls.weight += WEIGHTS.light;
     }
     return group.turn.then(
       ({ items }) => (this.#leave(group), work(items)),
@@ -160,13 +161,13 @@ export class OwnItems<T> {
   async #open(): Promise<Opened<T>> {
     const { source } = this.#home;
     let db: Database;
-    this.#waitingBytes = 0;
+    this.#waitingWeight = 0;
     try {
       db = await (isLocation(source) ? open(source) : source);
     } finally {
       // Otherwise the waiting calls could get the opening of their own dataset refused.
-      pendingCalls.heapBytes -= this.#waitingBytes;
-      this.#waitingBytes = undefined;
+      pendingCalls.weight -= this.#waitingWeight;
+      this.#waitingWeight = undefined;
     }
     try {
       const items = await outsideBodies(() => this.#home.open(db));

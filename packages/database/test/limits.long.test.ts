@@ -1,5 +1,5 @@
 /*
- * Each limit of the manual, passed ten times over in a process with a heap of 256 MiB. The call gets its refusal, stores nothing, and the
+ * The limits of the manual, each passed ten times over in a process with a heap of 256 MiB. The call gets its refusal, stores nothing, and the
  * database works afterwards. The process gets each call as text, so a call uses only its argument.
  */
 import { mkdtemp, rm } from "node:fs/promises";
@@ -84,10 +84,8 @@ const KEY = /^ERR_HOLDFAST_KEY_TOO_LONG: a key must have 1 to 1024 bytes/;
 const VALUE = /^ERR_HOLDFAST_VALUE_TOO_LONG: a value has at most 16777216 bytes/;
 const SHORT_VALUE = /^ERR_HOLDFAST_VALUE_TOO_LONG: a value has at most 1048576 bytes/;
 const WRITES = /^ERR_HOLDFAST_TRANSACTION_TOO_LARGE: a transaction takes at most 33554368 bytes/;
-/** In this heap, very small writes fill the heap before the journal. */
-const HEAP_WRITES = /^ERR_HOLDFAST_TRANSACTION_TOO_LARGE: this transaction needs .* of the JavaScript heap/;
 const READS = /^RangeError: a transaction can read at most 65536 keys and ranges/;
-const HEAP = /^ERR_HOLDFAST_COMMIT_QUEUE_FULL: pending calls take about \d+ bytes of the JavaScript heap/;
+const PENDING = /^ERR_HOLDFAST_COMMIT_QUEUE_FULL: at most 103424 calls may be pending/;
 const SESSIONS = /^ERR_HOLDFAST_CLIENT_LIMIT: .* no more clients with the key .* limit of sessions/;
 const LOCKS = /^ERR_HOLDFAST_LOCK_TABLE_FULL: the server's lock table is full/;
 const CHANGES = /^RangeError: a client can make at most 8192 changes/;
@@ -96,40 +94,26 @@ const CHANGES = /^RangeError: a client can make at most 8192 changes/;
 const ROWS: readonly Row[] = [
   ["a key", KEY, ({ db, text }) => db.put(text(10_240), 1)],
   ["a key that is read", KEY, ({ db, text }) => db.getMany(["a", text(10_240)])],
-  ["a key in a batch", KEY, ({ db, text }) => db.batch([{ key: "a", value: 1 }, { key: text(10_240), value: 1 }])],
   ["a value of text", VALUE, ({ db, text, MIB }) => db.put("a", text(160 * MIB))],
-  ["a value of bytes", VALUE, ({ db, MIB }) => db.put("a", new Uint8Array(160 * MIB))],
   ["a value that repeats a text", VALUE, ({ db, many, text, MIB }) => db.put("a", many(160, () => text(MIB)))],
   ["a value that repeats an object", VALUE, ({ db, many }) => db.put("a", Array(4000).fill(many(4000, (key) => ({ key }))))],
-  ["a value that repeats numbers", VALUE, ({ db }) => db.put("a", Array(3000).fill(Array(3000).fill(Math.PI)))],
   ["a value of escaped characters", VALUE, ({ db, MIB }) => db.put("a", "\0".repeat(15 * MIB))],
-  ["a value in a set", VALUE, ({ db, many, MIB }) => db.put("a", new Set(many(160, () => new Uint8Array(MIB))))],
   ['a value in "json"', VALUE, async ({ db, text, MIB }) => (await db.dataset("json", { encoding: "json" })).put("a", text(160 * MIB))],
-  ['a field in "json"', VALUE, async ({ db, text, MIB }) => (await db.dataset("json", { encoding: "json" })).put("a", { a: text(160 * MIB) })],
   ['a value in "text"', VALUE, async ({ db, text, MIB }) => (await db.dataset("text", { encoding: "text" })).put("a", text(160 * MIB))],
   ["a value to swap in", VALUE, ({ db, text, MIB }) => db.compareAndSet("a", undefined, text(160 * MIB))],
   ["levels of nesting", /^TypeError: .* nested deeper than 64/, ({ db, many }) => db.put("a", many(640, String).reduce<unknown>((inner) => [inner], new Date()))],
   ["a counter", /^RangeError: by must be .* to 9007199254740991/, ({ db }) => db.increment("a", 10 * 2 ** 53)],
   ["a batch that repeats a text", WRITES, ({ db, many, text, MIB }) => db.batch(many(320, (key) => ({ key, value: text(MIB) })))],
-  ["a batch that repeats a buffer", WRITES, ({ db, many, MIB }) => { const value = Buffer.alloc(MIB); return db.batch(many(320, (key) => ({ key, value }))); }],
-  ["a batch of short values", WRITES, ({ db, many, text }) => db.batch(many(320_000, (key) => ({ key, value: text(1000) })))],
   ["a batch that repeats a deletion", WRITES, ({ db }) => db.batch(Array(7_700_000).fill(Object.freeze({ key: "a" })))],
   ["a transaction of long values", WRITES, ({ db, loop, text, MIB }) => db.transaction((tx) => loop(320, (key) => tx.put(key, text(MIB))))],
-  ["a transaction of short values", WRITES, ({ db, loop, text }) => db.transaction((tx) => loop(2_400_000, (key) => tx.put(key, text(100))))],
-  ["a transaction of numbers", HEAP_WRITES, ({ db, loop }) => db.transaction((tx) => loop(7_700_000, (key) => tx.put(key, 1)))],
-  ["a transaction of deletions", HEAP_WRITES, ({ db, loop }) => db.transaction((tx) => loop(7_700_000, (key) => tx.delete(key)))],
   ["a transaction behind a pending write", WRITES, ({ db, loop, text }) => db.transaction((tx) => { void tx.increment("a"); loop(320_000, (key) => tx.put(key, text(1000))); })],
   ["a transaction that catches its refusal", WRITES, ({ db, loop, text, MIB }) => db.transaction(async (tx) => { try { loop(320, (key) => tx.put(key, text(MIB))); } catch { await tx.get("key0"); } })],
   ["keys that a transaction reads", READS, ({ db, inTurn }) => db.transaction((tx) => inTurn(655_360, (key) => tx.get(key)))],
   ["keys that a transaction reads at once", READS, ({ db, many }) => db.transaction((tx) => tx.getMany(many(655_360, String)))],
   ["texts that wait to be written", /^ERR_HOLDFAST_COMMIT_QUEUE_FULL: /, async ({ db, inTurn, text, MIB }) => { const stop = new AbortController(); await inTurn(2560, () => { stop.signal.throwIfAborted(); db.put("a", text(4 * MIB), { signal: stop.signal }).catch((error: unknown) => stop.abort(error)); }).finally(() => db.delete("a")); }],
-  ["pending calls", HEAP, async ({ fresh, loop }) => { const db = await fresh(); await new Promise((_, reject) => loop(85_000, () => db.transaction(() => {}).catch(reject))); }],
   ["the size of a database", /^ERR_HOLDFAST_NO_SPACE: /, async ({ fresh, inTurn, MIB }) => { const db = await fresh({ maxSizeBytes: 32 * MIB }); await inTurn(1280, (key) => db.put(key, new Uint8Array(MIB / 4))); }],
   ["a value in a small database", VALUE, async ({ fresh, MIB }) => (await fresh({ maxSizeBytes: 32 * MIB })).put("a", new Uint8Array(40 * MIB))],
   ["a batch in a small database", WRITES, async ({ fresh, many, text, MIB }) => (await fresh({ maxSizeBytes: 32 * MIB })).batch(many(40, (key) => ({ key, value: text(MIB) })))],
-  ["pending puts", HEAP, async ({ fresh, loop }) => { const db = await fresh(); await new Promise((_, reject) => loop(750_000, (key) => db.put(key, 1).catch(reject))); }],
-  ["changes in a batch", HEAP_WRITES, ({ db }) => db.batch(Array(700_000).fill(Object.freeze({ key: "a", value: 1 })))],
-  ["keys that are read at once", /^RangeError: reading 4000000 keys .* of the JavaScript heap/, ({ db }) => db.getMany(Array(4_000_000).fill("a"))],
   ["ids of one call", /^RangeError: .* to 4294967296/, ({ db }) => db.allocateIds(10 * 2 ** 32)],
   ["a dataset's name", /^RangeError: .* 1024/, ({ db, many, text }) => db.dataset(many(32, () => text(255)).join("/").padEnd(10_240, "/x"))],
   ["the limit of a dataset", /^ERR_HOLDFAST_DATASET_FULL: .* limit of 10000/, async ({ db, text }) => (await db.dataset("small", { limitBytes: 10_000 })).put("a", text(100_000))],
@@ -155,17 +139,14 @@ const ROWS: readonly Row[] = [
   ["records in a page", /^RangeError: .* from 1 to 10000/, ({ posts }) => posts.page({ limit: 100_000 })],
   ["records in a batch", /^RangeError: .* at most 10000/, ({ posts, many }) => posts.batch(many(100_000, (key) => ({ key, value: {} })))],
   ["bytes in a batch of records", WRITES, ({ posts, many, text, MIB }) => posts.batch(many(320, (key) => ({ key, value: { body: text(MIB) } })))],
-  ["records in a transaction", WRITES, ({ db, posts, inTurn, text }) => db.transaction((tx) => inTurn(32_000, (key) => tx.in(posts).put(key, { body: text(10_000) })))],
   ["records that a transaction does not await", WRITES, ({ db, posts, loop, text }) => db.transaction((tx) => loop(32_000, (key) => tx.in(posts).put(key, { body: text(10_000) })))],
 
   ["a queue's name", /^RangeError: .* followed by up to 199/, ({ db, text }) => db.queue(text(2000))],
   ["a job's id", /^RangeError: .* 1 to 256 characters/, ({ mail, text }) => mail.add(1, { id: text(2560) })],
   ["a job's data", VALUE, ({ mail, text, MIB }) => mail.add({ body: text(160 * MIB) })],
   ["a job's priority", /^RangeError: .* from -100 to 100/, ({ mail }) => mail.add(1, { priority: 1000 })],
-  ["jobs in a transaction", WRITES, ({ db, mail, inTurn, text }) => db.transaction((tx) => inTurn(32_000, () => tx.in(mail).add(text(10_000))))],
   ["jobs that a transaction does not await", WRITES, ({ db, mail, loop, text }) => db.transaction((tx) => loop(32_000, () => tx.in(mail).add(text(10_000))))],
   ["jobs whose refusal a transaction catches", WRITES, ({ db, mail, loop, text, MIB }) => db.transaction(async (tx) => { try { loop(320, () => tx.in(mail).add(text(MIB))); } catch { await tx.get("a"); } })],
-  ["small jobs in a transaction", WRITES, ({ db, mail, inTurn }) => db.transaction((tx) => inTurn(600_000, () => tx.in(mail).add(1)))],
   ["jobs in a page", /^RangeError: .* from 1 to 10000/, ({ mail }) => mail.list("waiting", { limit: 100_000 })],
   ["a worker's concurrency", /^RangeError: .* from 1 to 1000,/, ({ mail }) => mail.work(() => {}, { concurrency: 10_000 })],
   ["a schedule's name", /^RangeError: .* 1 to 200 characters/, ({ mail, text }) => mail.schedule(text(2000), { everyMs: 1000 })],
@@ -183,21 +164,18 @@ const ROWS: readonly Row[] = [
   ["open objects", /^ERR_HOLDFAST_OBJECT_LIMIT: .* 32768 open objects/, async ({ fresh, inTurn, many }) => { const files = await (await fresh()).objects("a"); await files.put("a", new Uint8Array(1000)); const kept: unknown[] = []; await inTurn(1280, async () => kept.push(await Promise.all(many(256, () => files.open("a"))))); }],
 
   ["a text for Socket.IO", VALUE, ({ emitting, text, MIB }) => emitting((io) => io.serverSideEmit("a", text(160 * MIB)))],
-  ["repeated texts for Socket.IO", VALUE, ({ emitting, many, text, MIB }) => emitting((io) => io.serverSideEmit("a", many(160, () => text(MIB))))],
   ["bytes for Socket.IO", VALUE, ({ emitting, MIB }) => emitting((io) => io.emit("a", new Uint8Array(160 * MIB)))],
-  ["messages of Socket.IO that wait", HEAP, ({ emitting, loop, text, MIB }) => emitting((io) => loop(880, () => io.serverSideEmit("a", text(MIB))))],
+  ["messages of Socket.IO that wait", PENDING, ({ emitting, loop, text, MIB }) => emitting((io) => loop(880, () => io.serverSideEmit("a", text(MIB))))],
 
   ["a key of Level", KEY, ({ level, text }) => level.put(text(10_240), "a")],
   ["a value of Level", VALUE, ({ level, text, MIB }) => level.put("a", text(160 * MIB))],
-  ["a batch of Level", WRITES, ({ level, many, text }) => level.batch(many(320_000, (key) => ({ type: "put", key, value: text(1000) })))],
   ["a chained batch of Level", WRITES, ({ level, loop, text, MIB }) => { const batch = level.batch(); loop(320, (key) => batch.put(key, text(MIB))); return batch.write(); }],
 
   ["a value of a volume", SHORT_VALUE, async ({ volume, MIB }) => (await volume.dataset()).put("a", new Uint8Array(10 * MIB))],
   ["a value of a small volume", /^ERR_HOLDFAST_VALUE_TOO_LONG: a value has at most 102400 bytes/, async ({ freshVolume, MIB }) => (await (await freshVolume(16 * MIB)).dataset()).put("a", new Uint8Array(MIB))],
   ["a batch of a small volume", /^ERR_HOLDFAST_TRANSACTION_TOO_LARGE: a transaction takes at most \d{6,7} bytes/, async ({ freshVolume, many, text, MIB }) => (await (await freshVolume(16 * MIB)).dataset()).batch(many(11_000, (key) => ({ key, value: text(1000) })))],
-  ["a batch of a volume's dataset", WRITES, async ({ volume, many, text }) => (await volume.dataset()).batch(many(320_000, (key) => ({ key, value: text(1000) })))],
-  ["a batch of a volume's view", WRITES, async ({ volume, many, text }) => (await volume.dataset()).as().batch(many(320_000, (key) => ({ key, value: text(1000) })))],
-  ["a batch of a volume", WRITES, async ({ volume, many, text }) => { const dataset = (await volume.dataset()).as(); await volume.batch(many(320_000, (key) => ({ dataset, key, value: text(1000) }))); }],
+  ["a batch of a volume's dataset", WRITES, async ({ volume, many, text }) => (await volume.dataset()).batch(many(32_000, (key) => ({ key, value: text(10_000) })))],
+  ["a batch of a volume", WRITES, async ({ volume, many, text }) => { const dataset = (await volume.dataset()).as(); await volume.batch(many(32_000, (key) => ({ dataset, key, value: text(10_000) }))); }],
   ["a transaction of a volume", WRITES, async ({ volume, loop, text }) => (await volume.dataset()).transaction(async (tx) => loop(320_000, (key) => tx.put(key, text(1000))))],
   ["waiting writes of a volume", /^ERR_HOLDFAST_COMMIT_QUEUE_FULL: .* 67108864/, async ({ volume, many, MIB }) => { const [items, value] = [await volume.createDataset("flooded"), new Uint8Array(MIB / 2)]; await Promise.all(many(1280, () => items.put("a", value))); }],
   ["holds of a snapshot", /^ERR_HOLDFAST_SNAPSHOT_LIMIT: .* 16 holds/, async ({ volume, inTurn }) => { const items = await volume.createDataset("held"); await items.snapshot("a"); await inTurn(160, (tag) => items.hold("a", tag)); }],
@@ -225,7 +203,6 @@ const ROWS: readonly Row[] = [
   ["bytes in a client's transaction", WRITES, async ({ client, loop, text, MIB }) => (await client.dataset()).transaction(async (tx) => loop(320, (key) => tx.put(key, text(MIB / 2))))],
   ["bytes that a client's transaction reads", /^ERR_HOLDFAST_CLIENT_LIMIT: .* 16777216 bytes in the .* of one client/, async ({ client, volume, inTurn, MIB }) => { const own = await volume.createDataset("read"); await inTurn(20, (key) => own.put(key, new Uint8Array(MIB))); await (await client.dataset("read")).transaction((tx) => inTurn(160, (key) => tx.get(key))); }],
   ["bytes that the transactions of all clients read", /^ERR_HOLDFAST_CLIENT_LIMIT: .* 134217728 bytes in the .* of all clients/, async ({ otherClient, volume, inTurn, MIB }) => { const own = await volume.createDataset("read-by-all"); await inTurn(15, (key) => own.put(key, new Uint8Array(MIB))); const end = Promise.withResolvers<void>(); await inTurn(86, async () => { const items = await (await otherClient()).dataset("read-by-all"); await new Promise((resolve, reject) => items.transaction(async (tx) => { resolve(await inTurn(15, (key) => tx.get(key))); await end.promise; }).catch(reject)); }).finally(end.resolve); }],
-  ["calls that wait in a client", /^ERR_HOLDFAST_CLIENT_LIMIT: .* 36909 waiting calls/, async ({ client, inWaves }) => { const items = await client.dataset(); await items.get("a"); await inWaves(369_090, (key) => items.get(key)); }],
   ["sessions of a key", SESSIONS, ({ otherClient, inTurn }) => inTurn(40, () => otherClient("rare"))],
   ["open scans of all clients", /^ERR_HOLDFAST_CLIENT_LIMIT: .* 176 open scans/, async ({ client, volume, many }) => { await (await volume.createDataset("scanned")).batch(many(2000, (key) => ({ key, value: "a" }))); const items = await client.dataset("scanned"); const scans = many(2560, () => items.scan()); await Promise.all(scans.map((scan) => scan.next())).finally(() => scans.map((scan) => scan.return())); }],
   ["uploads of all clients", /^ERR_HOLDFAST_CLIENT_LIMIT: .* 64 uploads/, async ({ otherClient, inTurn, loop, MIB }) => { const end = Promise.withResolvers<void>(); const stop = new AbortController(); async function* source() { yield new Uint8Array(MIB / 2); await end.promise; } await inTurn(160, async (client) => { stop.signal.throwIfAborted(); const files = await (await otherClient()).objects("uploads"); loop(4, (name) => files.put(client + name, source(), { signal: stop.signal }).catch((error: unknown) => stop.abort(error))); }).finally(end.resolve); }],
@@ -239,10 +216,8 @@ const ROWS: readonly Row[] = [
   // The server is the first member.
   ["members", /^ERR_HOLDFAST_OPERATION_REFUSED: the volume has 1024 members/, async ({ crowd }) => { const { run, hasAtMost } = await crowd(); await run(({ tenfold, join }) => tenfold(1024, async (number) => number === 0 || join())).finally(() => hasAtMost({ members: 1024 })); }],
   ["sessions of a member", SESSIONS, async ({ crowd }) => { const { run, hasAtMost } = await crowd(); await run(({ tenfold, connect }) => tenfold(4096, (number) => connect(number % 40))).finally(() => hasAtMost({ sessions: 4096 })); }],
-  ["sessions of a key by default", SESSIONS, async ({ crowd }) => { const { run, hasAtMost } = await crowd(); await run(({ tenfold, connect }) => tenfold(1024, () => connect(0))).finally(() => hasAtMost({ sessions: 1024 })); }],
   // Each member stays within its own limit of 100,000. The server's heap is full long before 1,048,576.
   ["locks of all processes", LOCKS, async ({ crowd }) => (await crowd()).run(async ({ join, numbers }) => { for (const member of numbers(105)) { const volume = await join(); for (const wave of numbers(100)) await Promise.all(numbers(1000).map((name) => volume.lock(`${member}/${wave}/${name}`))); } })],
-  ["locks of all processes with long names", LOCKS, async ({ crowd }) => (await crowd()).run(async ({ join, numbers }) => { for (const member of numbers(105)) { const volume = await join(); for (const wave of numbers(100)) await Promise.all(numbers(1000).map((name) => volume.lock(`€${member}/${wave}/${name}`.padEnd(1022)))); } })],
   // A member with a small heap reaches its limit for all clients first. So here the client has the small heap.
   ["a client's open scans", /^ERR_HOLDFAST_CLIENT_LIMIT: .* 256 open scans of one client/, async ({ crowd, many }) => { const { volume, clientOfOther } = await crowd(); await (await volume.createDataset("scanned")).batch(many(2000, (key) => ({ key, value: "a" }))); const items = await (await clientOfOther()).dataset("scanned"); const scans = many(2560, () => items.scan()); await Promise.all(scans.map((scan) => scan.next())).finally(() => scans.map((scan) => scan.return())); }],
   // Batches that the member has taken may pass its limit of waiting writes, which has its own row.

@@ -1,7 +1,7 @@
 /* Bounds the JavaScript heap that the requests of one handler take, from their arrival until their responses are sent. */
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { KIB, onAbort } from "@holdfast/environment/internal";
-import { heapLimitBytes } from "@holdfast/volume-node/light";
+import { HEAP_LIMIT_BYTES } from "@holdfast/volume-node/light";
 import { hangUpOf } from "./exchange.ts";
 import { HttpRefusal } from "./refusal.ts";
 
@@ -23,7 +23,7 @@ export class RequestRoom {
 
   /** @throws HttpRefusal 503 if the request does not fit. */
   enter({ socket, rawHeaders, url = "" }: IncomingMessage, response: ServerResponse): void {
-    const bytesMax = Math.floor(HEAP_SHARE * heapLimitBytes());
+    const bytesMax = Math.floor(HEAP_SHARE * HEAP_LIMIT_BYTES);
     const bytes = rawHeaders.reduce(
       (sum, text) => sum + TEXT_BYTES + text.length,
       REQUEST_BYTES + BYTES_PER_URL_CHARACTER * url.length,

@@ -166,6 +166,12 @@ export { mistakeInCounting } from "./mistakes/counting.ts";
 export { mistakeInDuration, mistakeInLifetime } from "./mistakes/lifetimes.ts";
 export { type Mistake, refusalOf } from "./mistakes/mistake.ts";
 export { type GivenRange, mistakeInRange } from "./mistakes/ranges.ts";
-export { onHeapNeed } from "./metering/heap-need.ts";
+export {
+  AttemptWeight,
+  type PendingCalls,
+  pendingCalls,
+  WEIGHT_BYTES,
+  WEIGHTS,
+} from "./metering/pending-calls.ts";
 export { encodeChanges, farTooLarge, leastWriteBytes, WriteSize } from "./writing/write-size.ts";
 export { writeBatch } from "./datasets/changes.ts";

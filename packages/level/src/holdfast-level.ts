@@ -1,14 +1,17 @@
 /*
  * The database. Methods with an underscore are those that abstract-level calls, with encoded keys and values, while it is open.
  */
+import { checkFunction } from "@holdfast/environment/internal";
 import { type Bytes, type Change, Dataset } from "@holdfast/item-store";
-import { encodeChanges } from "@holdfast/item-store/internal";
+import { encodeChanges, WEIGHTS } from "@holdfast/item-store/internal";
 import { ClosedError } from "@holdfast/volume";
 import { Volume } from "@holdfast/volume-node";
+import { pendingCalls } from "@holdfast/volume-node/light";
 import {
   type AbstractBatchOperation,
   type AbstractBatchOptions,
   type AbstractChainedBatch,
+  type AbstractDeferOptions,
   type AbstractDelOptions,
   AbstractLevel,
   type AbstractPutOptions,
@@ -27,7 +30,6 @@ import {
 } from "./import-entries.ts";
 import { type EntryOptions, LevelIterator } from "./level-iterator.ts";
 import { LevelSnapshot } from "./level-snapshot.ts";
-import { guardLoops } from "./loops.ts";
 import { openDataset } from "./open-dataset.ts";
 import type { HoldfastLevelOptions, SyncOptions } from "./options.ts";
 import { Range, type RangeOptions } from "./range.ts";
@@ -71,10 +73,6 @@ export class HoldfastLevel<K = string, V = string> extends AbstractLevel<Buffer 
   readonly #isAtomic: boolean;
   #opened: Calls | undefined;
 
-  static {
-    guardLoops(this.prototype);
-  }
-
   /** @param location - A folder, which is created; the path or URL of a volume; or an open volume or dataset, which the caller must close. */
   constructor(location: string | Volume | Dataset, options?: HoldfastLevelOptions<K, V>) {
     const { dataset, durability, sizeBytes, volume, splitsLargeBatches, ...common } = options ?? {};
@@ -89,6 +87,22 @@ export class HoldfastLevel<K = string, V = string> extends AbstractLevel<Buffer 
   override snapshot(options?: object): LevelSnapshot {
     // The cast is safe: the result comes from `_snapshot`.
     return super.snapshot(options) as LevelSnapshot;
+  }
+
+  /** Counts a call that waits for the opening among the pending calls. @internal */
+  override deferAsync<T>(call: () => Promise<T>, options?: AbstractDeferOptions): Promise<T> {
+    checkFunction("call", call);
+    const refusal = pendingCalls.refusal("open");
+    if (refusal !== undefined) return refusal;
+    // The call counts itself once it begins.
+    let weight = WEIGHTS.light + WEIGHTS.change;
+    const end = (): void => {
+      pendingCalls.weight -= weight;
+      weight = 0;
+    };
+    const outcome = super.deferAsync(() => (end(), call()), options);
+    pendingCalls.weight += weight;
+    return outcome.finally(end);
   }
 
   /** Copies all entries of another Level database, such as a LevelDB folder opened by classic-level. It runs no hooks and emits no events. */

@@ -15,9 +15,6 @@ export const REQUESTS_MAX = 64;
 /** The limit of calls that wait in the client. */
 export const QUEUED_CALLS_MAX = 100_000;
 
-/** One call may wait for each such part of the JavaScript heap. It takes a third of that. */
-export const HEAP_BYTES_PER_QUEUED_CALL = 10_000;
-
 /** Watches of one client. Each may be answered with a value of 1 MiB at any time. */
 export const WATCHES_MAX = 32;
 

@@ -7,7 +7,7 @@ export interface RemotePorts {
   readonly clock: Clock;
   readonly random: Random;
   readonly cryptography: Cryptography;
-  /** The limit of the JavaScript heap, if there is one. A small one lets fewer calls wait, and fewer scans be open. */
+  /** The limit of the JavaScript heap, if there is one. A small one lets fewer scans be open. */
   readonly heapBytes?: number;
 }
 

@@ -1,5 +1,5 @@
 import { createNodeTransport, nodePorts } from "@holdfast/platform-node";
-import { heapLimitBytes } from "./memory/heap-limit.ts";
+import { HEAP_LIMIT_BYTES } from "./memory/heap-limit.ts";
 import {
   type ClientService,
   serveClients,
@@ -15,7 +15,7 @@ export function startClientService(
 ): Promise<ClientService> {
   return serveClients(host, options, {
     ...nodePorts,
-    heapBytes: heapLimitBytes(),
+    heapBytes: HEAP_LIMIT_BYTES,
     transportOf: (findKey, log) => createNodeTransport({ findKey, log, pollMaxUs: 0 }),
   });
 }

@@ -31,7 +31,7 @@ import { createLimiter } from "./limiter.ts";
 import { DEFAULT_LISTEN_ADDRESS } from "./listen-address.ts";
 import type { OpenedVolume } from "./opened-volume.ts";
 import { memoryBudget } from "./memory/budget.ts";
-import { lastingLimitBytes } from "./memory/heap-limit.ts";
+import { HEAP_ROOM_BYTES } from "./memory/heap-limit.ts";
 import { sharedMerges } from "./threads/merges/shared-merges.ts";
 import { privateTransport, withoutNeedOfLoopback } from "./private-transport.ts";
 
@@ -158,7 +158,7 @@ async function join(volume: OpenedVolume, settings: MemberSettings, more: MoreOp
     endedMembers,
     merges: sharedMerges(log),
     replayInTurn,
-    heapBytes: lastingLimitBytes(),
+    heapBytes: HEAP_ROOM_BYTES,
     enlarge: folderEnlarger(device, superBlock, more),
     processes: processesBeside(device, superBlock, processes),
     ...(sockets === undefined ? {} : { sockets, sharedFiles: sockets.sharedFiles }),

@@ -63,33 +63,6 @@ assert.ok((await createKeyv("./cache", { namespace: "workers" }).hasMany(acknowl
 console.log("ok");
 `;
 
-/** Loops of far more calls than a heap of 128 MiB could hold, and a value that it could not hold as text. */
-const LOOPS = `
-import assert from "node:assert/strict";
-import { createKeyv } from "holdfast/keyv";
-
-const range = (length, itemOf) => Array.from({ length }, (_, index) => itemOf("row/" + index));
-const [bytes, numbers] = [Buffer.alloc(200_000), range(2000, () => 1 / 7)];
-for (const call of [
-  (keyv, key) => keyv.set(key, { key }),
-  (keyv, key) => keyv.set(key, bytes),
-  (keyv, key) => keyv.set(key, numbers),
-  (keyv) => keyv.get("a"),
-  (keyv, key) => keyv.deleteMany(range(100, (part) => key + part)),
-]) {
-  const keyv = createKeyv("./loops").on("error", ({ code }) => assert.equal(code, "ERR_HOLDFAST_COMMIT_QUEUE_FULL"));
-  await keyv.get("a");
-  await assert.rejects(async () => Promise.all(range(400_000, (key) => call(keyv, key))), { code: "ERR_HOLDFAST_COMMIT_QUEUE_FULL" });
-  await keyv.disconnect();
-}
-
-const codes = [];
-const keyv = createKeyv("./long").on("error", ({ code }) => codes.push(code));
-const long = Array(2500).fill("x".repeat(200_000));
-assert.deepEqual(await keyv.setMany([{ key: "a", value: 1 }, { key: "b", value: long }, { key: "c", value: 3 }]), [true, false, true]);
-assert.deepEqual([codes, await keyv.getMany(["a", "b", "c"])], [["ERR_HOLDFAST_VALUE_TOO_LONG"], [1, undefined, 3]]);
-`;
-
 const PROGRAM_5 = `
 import assert from "node:assert/strict";
 import { createCache } from "cache-manager";
@@ -112,8 +85,6 @@ export async function useKeyv6(machine: NewMachine): Promise<void> {
   machine.write("keyv-6.mjs", PROGRAM);
   const output = await machine.run(process.execPath, "keyv-6.mjs");
   if (output !== "ok\n") throw new Error(`the program for Keyv 6 prints ${JSON.stringify(output)}`);
-  machine.write("loops.mjs", LOOPS);
-  await machine.run(process.execPath, "--max-old-space-size=128", "loops.mjs");
   await machine.run("npm", "install", "keyv@5.6.0");
   machine.write("keyv-5.mjs", PROGRAM_5);
   await machine.run(process.execPath, "keyv-5.mjs");

@@ -120,7 +120,7 @@ export const ORDER_MUTATIONS: readonly Mutation[] = [
     edits: [
       {
         file: "packages/database/src/order/call-line.ts",
-        text: "gatherer?.withdraw(gathered) !== false",
+        text: "this.#gatherer?.withdraw(this) !== false",
         replacement: "false",
       },
     ],

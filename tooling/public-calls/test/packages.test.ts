@@ -448,7 +448,7 @@ describe("item-store", async () => {
     changeInBytes isPlaceIn openCursor partOfView partSignalOf putOptionsOf readWith snapshotView isEntryWritten addProperties allocateIds readInfo setProperties
     EncodedDataset checkLifetime storedValueOf userValueOf writeOptionsOf
     ItemCatalog checkDatasetName datasetOfItemLock deleteRemains gateLockOf isDatasetName itemLockOf writeBanOf isWriteBan
-    isShortOfSpace parseJournalHalf replayJournal salvageJournal verifyJournal visitItems writeSegments ReadCacheBudget ReadCachePool onBorrowing onHeapNeed PastItems unknownBase
+    isShortOfSpace parseJournalHalf replayJournal salvageJournal verifyJournal visitItems writeSegments ReadCacheBudget ReadCachePool onBorrowing AttemptWeight PastItems unknownBase
     begun checkIdCount checkPromotion checkSnapshotDatasets ownOptions ownStrictOptions propertiesOf wantedBase wantedSnapshot
     checkAwaited codecOf countRange deleteRange encodeWith
     portOf partOf scanPagesOf readPresent runAttempts itemsOfCursor TransactionPort decodeEntry decodeKey decodeLent decodeValue decodeValues decodeWatcher

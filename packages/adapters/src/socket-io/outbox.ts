@@ -6,8 +6,8 @@
  */
 import { Buffer } from "node:buffer";
 import { KIB, MIB } from "@holdfast/environment/internal";
-import { CommitQueueFullError } from "@holdfast/item-store/internal";
-import { heapLimitBytes } from "@holdfast/volume-node/light";
+import { CommitQueueFullError, WEIGHTS } from "@holdfast/item-store/internal";
+import { pendingCalls } from "@holdfast/volume-node/light";
 import type { Envelope } from "./envelope.ts";
 
 /** Half the size of the change log of a new database. A larger message is sent alone. */
@@ -15,9 +15,6 @@ const UNCONFIRMED_BYTES_MAX = 256 * KIB;
 
 /** The maximum size of queued messages. It equals the limit for a handle's pending writes. */
 const WAITING_BYTES_MAX = 1024 * MIB;
-
-/** What a queued message takes of the JavaScript heap, without its text. Together they may take half of it. */
-const MESSAGE_HEAP_BYTES = 3000;
 
 /** The approximate size of a change without its message. */
 const CHANGE_BYTES = 200;
@@ -39,7 +36,8 @@ export class Outbox {
   #confirmed: Promise<void> | undefined;
   #isReady = false;
   #waitingBytes = 0;
-  #heapBytes = 0;
+  /** The weight of the queued messages. They become pending calls only when they are written, so a backlog gets no other call refused. */
+  #weight = 0;
   #unconfirmedBytes = 0;
   /** The bytes written since the last request for confirmation. */
   #unaskedBytes = 0;
@@ -59,21 +57,20 @@ export class Outbox {
     const sizeBytes = sizeOf(envelope);
     if (this.#waitingBytes > 0 && this.#waitingBytes + sizeBytes > WAITING_BYTES_MAX)
       throw new CommitQueueFullError(this.#waitingBytes, WAITING_BYTES_MAX);
-    // A character takes up to two bytes.
-    const [heapBytes, heapBytesMax] = [MESSAGE_HEAP_BYTES + 2 * envelope.json.length, heapLimitBytes() / 2];
-    if (this.#heapBytes + heapBytes > heapBytesMax)
-      throw new CommitQueueFullError(this.#heapBytes, heapBytesMax, "heap");
+    const weight = WEIGHTS.usual + WEIGHTS.character * envelope.json.length;
+    const refusal = pendingCalls.errorOf("socket.io", undefined, this.#weight + weight);
+    if (refusal !== undefined) throw refusal;
     // The write starts synchronously if possible, so that a `close` of the handle right afterwards waits for it.
     if (this.#isReady && this.#waitingBytes === 0 && this.#hasRoomFor(sizeBytes))
       return await this.#write(envelope, sizeBytes);
     this.#waitingBytes += sizeBytes;
-    this.#heapBytes += heapBytes;
+    this.#weight += weight;
     await new Promise<void>((resolve) => {
       this.#emptied = this.#emptied.then(async () => {
         if (!this.#hasRoomFor(sizeBytes)) await this.#confirmed;
         if (!this.#hasRoomFor(sizeBytes)) await this.#confirm();
         this.#waitingBytes -= sizeBytes;
-        this.#heapBytes -= heapBytes;
+        this.#weight -= weight;
         resolve(this.#write(envelope, sizeBytes));
       });
     });

@@ -47,9 +47,9 @@ export class CallReporter {
    */
   run<R>(call: string, counting: Counting, work: () => Promise<R>, isAccepted = false): Promise<R> {
     const refusal =
-      pendingCalls.heapBytes > pendingCalls.fewBytes && !isAccepted
-        ? pendingCalls.refusal(call, errorOfCall)
-        : undefined;
+      pendingCalls.weight < pendingCalls.limit || isAccepted
+        ? undefined
+        : pendingCalls.refusal(call, errorOfCall);
     if (refusal !== undefined) return refusal;
     const { meter, telemetry } = this.#instruments;
     const beganMs = counting === "other" ? undefined : meter?.begin();

@@ -11,8 +11,9 @@ import {
   type Pages,
   pagesOf,
   ScanExpiredError,
+  WEIGHTS,
 } from "@holdfast/item-store/internal";
-import { HEAP_BYTES } from "@holdfast/volume-node/light";
+import { RUNNING_CALLS_MAX } from "@holdfast/volume-node/light";
 import type { CallReporter } from "./call-reporter.ts";
 import { LastingScan, type Surroundings } from "../items/lasting-scan.ts";
 import type { CallKeys } from "../order/call-line.ts";
@@ -49,7 +50,7 @@ export class Runner {
     const { scope, dataset, line } = this.#parts;
     const isFree = typeof keys === "string" ? line.isKeyReadable(keys) : line.isReadable(keys);
     const { shared } = scope;
-    const isBehind = shared.callsCount >= shared.runningMax.reads && shared.readTurns.waitersCount > 0;
+    const isBehind = shared.callsCount >= RUNNING_CALLS_MAX.reads && shared.readTurns.waitersCount > 0;
     const now = isFree && !isBehind && !scope.isClosed ? dataset.now?.value : undefined;
     const begun = now && begin(work, now);
     // Most reads end here. They need not enter the call order, and nothing needs to keep the process alive.
@@ -61,23 +62,22 @@ export class Runner {
     const attempt = async (on: DatasetPort): Promise<R> => await ((on === now && begun) || begin(work, on));
     // Other reads may wait for a transaction that is being retried, so the reads of its body take no turn.
     const repeat = (): Promise<R> =>
-      shared.callsCount < shared.runningMax.reads || line.bodies.calling !== undefined
+      shared.callsCount < RUNNING_CALLS_MAX.reads || line.bodies.calling !== undefined
         ? dataset.repeat(attempt, signal)
         : shared.readTurns.run(
             () => dataset.repeat(attempt, signal),
             signal,
-            Math.min(keysCount, shared.runningMax.reads),
+            Math.min(keysCount, RUNNING_CALLS_MAX.reads),
           );
     const all = typeof keys === "string" ? [keys] : keys;
     const keysCount = ("length" in all && all.length) || 1;
     // A read without a reporter is a step of a larger call, such as one of a collection.
-    const heapBytes =
-      (this.#reporter === undefined ? HEAP_BYTES.running : HEAP_BYTES.waiting) +
-      HEAP_BYTES.key * (keysCount - 1) +
-      (signal === undefined ? 0 : HEAP_BYTES.signal);
+    const weight =
+      (this.#reporter === undefined || signal !== undefined ? WEIGHTS.usual : WEIGHTS.light) +
+      WEIGHTS.key * (keysCount - 1);
     return scope.call(
       () => (keys === ANY_KEYS ? line.afterWrites(repeat, signal) : line.read(all, repeat, { signal })),
-      heapBytes,
+      weight,
     );
   }
 
@@ -115,7 +115,7 @@ export class Runner {
       }
     };
     // Behind a crowd of scans, a count waits as a read. That takes less memory, but later writes wait for its end.
-    return line.firstPages.waitersCount < scope.shared.runningMax.reads
+    return line.firstPages.waitersCount < RUNNING_CALLS_MAX.reads
       ? scope.call(() => countIn({ dataset, line }))
       : this.read(range, () => countIn({ dataset }), range.signal);
   }

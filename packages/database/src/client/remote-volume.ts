@@ -7,6 +7,7 @@ import {
   signalOf,
   type SignalOptions,
 } from "@holdfast/environment/internal";
+import { AttemptWeight } from "@holdfast/item-store/internal";
 import { nodeClock } from "@holdfast/platform-node";
 import {
   Connection,
@@ -21,7 +22,6 @@ import {
   CallChecks,
   clientPorts,
   datasetOptionsOf,
-  HEAP_BYTES,
   type RecordedDataset,
   VolumeChecks,
 } from "@holdfast/volume-node/light";
@@ -56,7 +56,7 @@ export async function connect(
 export class RemoteVolume extends DatasetsVolume {
   readonly #connection: Connection;
   readonly #connectTimeoutMs: number;
-  readonly #checks: VolumeChecks = new VolumeChecks("VOLUME", HEAP_BYTES.waiting);
+  readonly #checks: VolumeChecks = new VolumeChecks("VOLUME");
   /** Undefined until a collection is opened, so that other clients do not pay for the call order. */
   #client: Client | undefined;
 
@@ -111,8 +111,11 @@ export class RemoteVolume extends DatasetsVolume {
   ): Promise<T> {
     const checks = this.#checks;
     const body = (inner: DatasetsTransaction): Promise<T> => {
-      const later = new LaterWork();
-      return later.behind(() => checks.run(run, transactionOf({ inner, later, checks }), options));
+      const weight = new AttemptWeight();
+      const later = new LaterWork(weight);
+      return later
+        .behind(() => checks.run(run, transactionOf({ inner, later, checks }), options))
+        .finally(() => weight.end());
     };
     return checks.call("transaction", options, async () => {
       checkFunction("run", run);

@@ -158,10 +158,7 @@ export function joinedAccess(
     },
     call(name, options, work) {
       if (!WRITES.has(name)) return checked(name, options, work);
-      later.checkOpen();
-      const written = optionalToAwait(checked(name, options, work));
-      later.addBegun(written);
-      return written;
+      return later.begin(() => optionalToAwait(checked(name, options, work)));
     },
     confine: (work) => checks.bodies.confine(work),
     direct: serialized,

@@ -399,7 +399,7 @@ function sizeAfter(
   const isAtLimit = Number(refusal.facts["maxBytes"]) > lengthMax - 1024;
   // No growth helps a write that exceeds the limit of even a large volume. That is judged by the length that the store
   // has measured, because `writeBytes` is an estimate, and may be twice as much.
-  if (lengthBytes > lengthMax || isAtLimit || refusal.facts["isHeap"] === true) return undefined;
+  if (lengthBytes > lengthMax || isAtLimit || "callsMax" in refusal.facts) return undefined;
   // A write was refused as too long, but the volume is already much larger than that length requires. So another limit
   // was hit, and growing would not help.
   if (fromBytes > 2 * LONGEST_SHARE * lengthBytes) return undefined;

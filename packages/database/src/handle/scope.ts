@@ -8,9 +8,9 @@ import {
   withAnySignal,
 } from "@holdfast/environment/internal";
 import { type CloseOptions, ReadOnlyError } from "@holdfast/member";
-import type { ItemOwner } from "@holdfast/item-store";
+import { type ItemOwner, WEIGHTS } from "@holdfast/item-store/internal";
 import { ClosedError } from "@holdfast/volume";
-import { type Caller, HEAP_BYTES, type Membership, pendingCalls } from "@holdfast/volume-node/light";
+import { type Caller, type Membership, pendingCalls } from "@holdfast/volume-node/light";
 import { Shutdown } from "../queue/shutdown.ts";
 import type { SharedVolume } from "../opening/shared-volume.ts";
 
@@ -64,13 +64,13 @@ export class Scope implements Caller {
     if (this.isClosed) throw new ClosedError();
   }
 
-  /** Runs a call that `close` waits for, and that takes about `heapBytes` meanwhile. */
-  async call<R>(work: () => Promise<R>, heapBytes: number = HEAP_BYTES.running): Promise<R> {
-    this.begin(heapBytes);
+  /** Runs a call that `close` waits for, and that has this weight among the pending calls. */
+  async call<R>(work: () => Promise<R>, weight: number = WEIGHTS.usual): Promise<R> {
+    this.begin(weight);
     try {
       return await work();
     } finally {
-      this.end(heapBytes);
+      this.end(weight);
     }
   }
 
@@ -80,26 +80,26 @@ export class Scope implements Caller {
   }
 
   /** The same as {@link call} for a change, which a read-only handle refuses. */
-  write<R>(work: () => Promise<R>, heapBytes?: number): Promise<R> {
-    return this.isReadOnly ? Promise.reject(new ReadOnlyError()) : this.call(work, heapBytes);
+  write<R>(work: () => Promise<R>, weight?: number): Promise<R> {
+    return this.isReadOnly ? Promise.reject(new ReadOnlyError()) : this.call(work, weight);
   }
 
   /**
    * Counts the start of a call, for hot paths that avoid the extra promise of {@link call}.
    * @throws {@link ClosedError}
    */
-  begin(heapBytes: number = HEAP_BYTES.waiting): void {
+  begin(weight: number = WEIGHTS.light): void {
     this.check();
     this.#callsCount += 1;
     this.shared.callsCount += 1;
-    pendingCalls.heapBytes += heapBytes;
+    pendingCalls.weight += weight;
   }
 
   /** Counts the end of a call that {@link begin} has started. */
-  end(heapBytes: number = HEAP_BYTES.waiting): void {
+  end(weight: number = WEIGHTS.light): void {
     this.#callsCount -= 1;
     this.shared.callsCount -= 1;
-    pendingCalls.heapBytes -= heapBytes;
+    pendingCalls.weight -= weight;
     if (this.#callsCount === 0) this.#drained?.resolve();
   }
 

@@ -42,7 +42,7 @@ import {
   type Watcher,
   type WatchEvent,
 } from "@holdfast/item-store/internal";
-import { HEAP_BYTES, pendingCalls } from "@holdfast/volume-node/light";
+import { pendingCalls } from "@holdfast/volume-node/light";
 import {
   changeOf,
   INCREMENT_OPTIONS,
@@ -152,9 +152,7 @@ export class Items<T = unknown> {
     // `get` does its checks and reporting inline. The usual wrapper `#call` and its closures would slow a cached read
     // by a tenth.
     const refusal =
-      pendingCalls.heapBytes > pendingCalls.fewBytes &&
-      this.#reporter &&
-      pendingCalls.refusal("get", errorOfCall);
+      pendingCalls.weight >= pendingCalls.limit && this.#reporter && pendingCalls.refusal("get", errorOfCall);
     if (refusal) return refusal;
     let value: MaybePromise<T | undefined>;
     try {
@@ -310,9 +308,8 @@ export class Items<T = unknown> {
     const own = optionsOf(options, IDS_OPTIONS);
     // A retry after rejoining is safe: it only leaves a gap in the ids.
     const { scope, dataset } = this.#parts;
-    return await scope.write(
-      () => scope.shared.change(dataset, (port) => allocateIds(port, count, own), own.signal),
-      HEAP_BYTES.runningWrite,
+    return await scope.write(() =>
+      scope.shared.change(dataset, (port) => allocateIds(port, count, own), own.signal),
     );
   }
 

@@ -8,8 +8,9 @@ import {
   type DatasetScanOptions as ScanOptions,
   type ScanPlan,
   type ScanWays,
+  WEIGHTS,
 } from "@holdfast/item-store/internal";
-import { HEAP_BYTES, type Lasting, pendingCalls } from "@holdfast/volume-node/light";
+import { type Lasting, pendingCalls } from "@holdfast/volume-node/light";
 import { errorOfCall } from "../calls/call-errors.ts";
 import { callersOf } from "../calls/caller.ts";
 import { steps } from "../handle/dropped.ts";
@@ -115,13 +116,13 @@ export class LastingScan implements ScanWays {
   async *#pagesInOrder(line: CallLine): Pages {
     const turn = this.#turn ?? line.turn(this.#range);
     let rest: Pages | undefined;
-    let heapBytes = this.#surroundings.scope === undefined ? 0 : HEAP_BYTES.running;
+    let weight = this.#surroundings.scope === undefined ? 0 : WEIGHTS.usual;
     const endWait = (): void => {
       turn.end();
-      pendingCalls.heapBytes -= heapBytes;
-      heapBytes = 0;
+      pendingCalls.weight -= weight;
+      weight = 0;
     };
-    pendingCalls.heapBytes += heapBytes;
+    pendingCalls.weight += weight;
     try {
       if (turn.ready !== undefined) await readyUnlessAborted(turn, this.#range);
       // True if other scans are queued to fetch their first page. They will have fetched the range locks by the time

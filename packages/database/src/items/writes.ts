@@ -42,15 +42,17 @@ import {
   type Pages,
   pagesOf,
   type PutOptions,
+  WEIGHT_BYTES,
+  WEIGHTS,
   writeBatch,
   writeByLane,
 } from "@holdfast/item-store/internal";
 import { ReadOnlyError } from "@holdfast/member";
-import { HEAP_BYTES, memoryBudget, pendingCalls, type Work } from "@holdfast/volume-node/light";
+import { memoryBudget, RUNNING_CALLS_MAX, type Work } from "@holdfast/volume-node/light";
 import { SHORTAGES } from "../opening/errors.ts";
 import { LastingScan } from "./lasting-scan.ts";
 import type { SetOptions } from "../calls/options.ts";
-import { type CallKeys, WriteQueues } from "../order/call-line.ts";
+import { type CallKeys, type LinedWrite, WriteQueues } from "../order/call-line.ts";
 import { change } from "../calls/remedies.ts";
 import { owned, type Transacting, transactWithin } from "../transactions/transaction.ts";
 import type { DatasetParts, ItemsParts, Transaction, Within } from "../transactions/transaction-types.ts";
@@ -77,25 +79,27 @@ export interface ExpiringCount extends TimedCount {
 interface QueuedWrite {
   readonly parts: DatasetParts;
   readonly sizeBytes: number;
-  /** What the write takes of the JavaScript heap while it is pending. */
-  readonly heapBytes: number;
+  /** Its weight among the pending calls. */
+  readonly weight: number;
   /** True if the write only deletes, so that a full volume accepts it. */
   readonly isDeletion: boolean;
   /** True if the write is an increment. Of the increments that share a commit, a watch sees only the last. */
   readonly isCounting?: boolean;
   /** Applies the write within a transaction. */
-  readonly apply: (within: Within) => unknown;
+  apply(within: Within): unknown;
 }
 
 /** A write that reads nothing. */
 interface BlindWrite extends QueuedWrite {
-  readonly changes: readonly Change[];
+  readonly changes: readonly TextChange[];
   /** True if its values were encoded before the handle knew the record of the encoding. */
   readonly isGuessed: boolean;
+  /** The parts of its handle for values that are encoded already. */
+  readonly encoded: ItemsParts<Bytes>;
 }
 
 /** An increment. */
-interface QueuedIncrement extends Pick<QueuedWrite, "parts" | "sizeBytes" | "heapBytes" | "isDeletion"> {
+interface QueuedIncrement extends Pick<QueuedWrite, "parts" | "sizeBytes" | "weight" | "isDeletion"> {
   readonly key: string;
   readonly by: number;
   readonly life: PutOptions;
@@ -109,9 +113,6 @@ interface QueuedIncrement extends Pick<QueuedWrite, "parts" | "sizeBytes" | "hea
  */
 const ITEM_BYTES = 64;
 const COUNTED_ITEM_BYTES = 512;
-
-/** What an array of bytes takes of the heap. */
-const ARRAY_BYTES = 200;
 
 /** Writes share a commit up to this size. The server would not execute a much larger one on behalf of a member. */
 const SHARED_BYTES_MAX = 128 * KIB;
@@ -247,9 +248,11 @@ export class Writes<T> {
     const queues = isQuick
       ? (this.#quick ??= new WriteQueues(TRANSACTIONS, "one"))
       : this.#shared.transactions;
-    const heapBytes = (isQuick ? HEAP_BYTES.waiting : HEAP_BYTES.runningWrite) + sizeBytes;
-    if (!isQuick) pendingCalls.foresee(HEAP_BYTES.runningWrite - HEAP_BYTES.waiting);
-    return this.#enter(keys, this.#forced ?? queues, { ...step, heapBytes, isCounting }, signal);
+    const weight =
+      (isQuick ? WEIGHTS.usual : WEIGHTS.heavy) +
+      WEIGHTS.change * Math.max(0, keys.length - 1) +
+      Math.floor(sizeBytes / WEIGHT_BYTES);
+    return this.#enter(keys, this.#forced ?? queues, { ...step, weight, isCounting }, signal);
   }
 
   /**
@@ -266,22 +269,22 @@ export class Writes<T> {
     return this.alone(options, () => deleteRange({ pages, batch }, options), options.signal);
   }
 
-  /** Runs a write with exclusive access to its keys. `textBytes` is what its texts take of the heap. */
+  /** Runs a write with exclusive access to its keys. `textLength` is the length of its value, if that is text. */
   alone<R>(
     keys: CallKeys,
     work: () => Promise<R>,
     signal: AbortSignal | undefined,
-    textBytes = 0,
+    textLength = 0,
   ): Promise<R> {
     const { scope, line } = this.#parts;
     const cancelling = { signal, obstacle: this.#obstacle, settled: () => this.#settled() };
     const { shared } = scope;
     const inTurn = (): Promise<R> =>
-      shared.callsCount < shared.runningMax.commits || line.bodies.calling !== undefined
+      shared.callsCount < RUNNING_CALLS_MAX.commits || line.bodies.calling !== undefined
         ? work()
         : shared.commitTurns.run(work, signal);
-    const heapBytes = HEAP_BYTES.write + HEAP_BYTES.waiting + textBytes;
-    return this.#refusal(keys) ?? scope.call(() => line.alone(keys, inTurn, cancelling), heapBytes);
+    const weight = WEIGHTS.usual + WEIGHTS.character * textLength;
+    return this.#refusal(keys) ?? scope.call(() => line.alone(keys, inTurn, cancelling), weight);
   }
 
   /**
@@ -313,7 +316,7 @@ export class Writes<T> {
     const step = {
       parts: this.#parts,
       sizeBytes: ITEM_BYTES,
-      heapBytes: HEAP_BYTES.write + HEAP_BYTES.key,
+      weight: WEIGHTS.change,
       isDeletion: false,
       key,
       by,
@@ -352,7 +355,7 @@ export class Writes<T> {
       [key],
       async () => (await commitTransaction([step], signal))[0] as R,
       signal,
-      typeof value === "string" ? 2 * value.length : 0,
+      typeof value === "string" ? value.length : 0,
     );
   }
 
@@ -378,24 +381,24 @@ export class Writes<T> {
 
   #blindStepOf(changes: readonly TextChange[]): BlindWrite {
     let [sizeBytes, isDeletion] = [0, true];
-    let heapBytes = HEAP_BYTES.write - HEAP_BYTES.key;
-    for (const { key, value } of changes) {
-      // A character takes up to two bytes. Of an array, only its object lies on the heap.
-      heapBytes +=
-        HEAP_BYTES.key +
-        2 * key.length +
-        (typeof value === "string" ? 2 * value.length : value ? ARRAY_BYTES : 0);
+    let weight = 0;
+    for (const { value } of changes) {
+      weight += WEIGHTS.change + (typeof value === "string" ? WEIGHTS.character * value.length : 0);
       sizeBytes += this.#itemBytes + (value?.length ?? 0);
       isDeletion &&= value === undefined;
     }
     const isGuessed = !isDeletion && this.#parts.recorded?.codec.isGuessing === true;
-    const apply = (within: Within): void => {
-      const items = within(this.#encodedOf(isGuessed));
-      for (const { key, value, ...life } of changes)
-        if (value === undefined) items.delete(key);
-        else items.put(key, value, lifeOf(life));
+    const encoded = this.#encodedOf(isGuessed);
+    return {
+      parts: this.#parts,
+      sizeBytes,
+      weight,
+      isDeletion,
+      apply: applyBlind,
+      changes,
+      isGuessed,
+      encoded,
     };
-    return { parts: this.#parts, sizeBytes, heapBytes, isDeletion, apply, changes, isGuessed };
   }
 
   #encodedOf(isGuessed: boolean): ItemsParts<Bytes> {
@@ -403,10 +406,16 @@ export class Writes<T> {
   }
 
   #stepOf(sizeBytes: number, isDeletion: boolean, apply: QueuedWrite["apply"]): QueuedWrite {
-    return { parts: this.#parts, sizeBytes, heapBytes: HEAP_BYTES.waiting + sizeBytes, isDeletion, apply };
+    return {
+      parts: this.#parts,
+      sizeBytes,
+      weight: WEIGHTS.usual + Math.floor(sizeBytes / WEIGHT_BYTES),
+      isDeletion,
+      apply,
+    };
   }
 
-  #enter<S extends Pick<QueuedWrite, "sizeBytes" | "heapBytes">, R>(
+  #enter<S extends Pick<QueuedWrite, "sizeBytes" | "weight">, R>(
     keys: readonly string[],
     queues: WriteQueues<S>,
     step: S,
@@ -419,29 +428,32 @@ export class Writes<T> {
     const bytesMax = shared.budget.take(sizeBytes).waitingBytes;
     if (shared.waitingBytes > 0 && shared.waitingBytes + sizeBytes > bytesMax)
       return Promise.reject(new CommitQueueFullError(shared.waitingBytes, bytesMax));
-    const hasOwnCommit =
-      affinity === undefined &&
-      scope.shared.callsCount >= scope.shared.runningMax.commits &&
-      line.isReadable(keys);
-    const heapBytes =
-      step.heapBytes +
-      (hasOwnCommit ? HEAP_BYTES.commit : 0) +
-      (signal === undefined ? 0 : HEAP_BYTES.signal);
+    // A write is cheap only if it shares a commit: by its affinity, or behind an earlier write of its keys.
+    const isAlone = affinity === undefined && (signal !== undefined || line.isReadable(keys));
+    const weight = isAlone ? Math.max(step.weight, WEIGHTS.usual) : step.weight;
     try {
-      scope.begin(heapBytes);
+      scope.begin(weight);
     } catch (error) {
       return Promise.reject(error);
     }
-    if (hasOwnCommit) pendingCalls.foresee(HEAP_BYTES.commit);
     shared.waitingBytes += sizeBytes;
-    const onAnswered = (): void => {
-      shared.waitingBytes -= sizeBytes;
-      scope.end(heapBytes);
+    const write = {
+      step,
+      sizeBytes,
+      signal,
+      obstacle: this.#obstacle,
+      affinity,
+      weight,
+      onAnswered: this.#onAnswered,
     };
-    const write = { step, sizeBytes, signal, obstacle: this.#obstacle, affinity, onAnswered };
     // The cast is safe: a queued write resolves with the result of its `apply` function, which is an `R`.
     return line.write(keys, queues, write) as Promise<R>;
   }
+
+  readonly #onAnswered = ({ sizeBytes, weight }: LinedWrite<unknown>): void => {
+    this.#shared.waitingBytes -= sizeBytes;
+    this.#parts.scope.end(weight);
+  };
 
   #refusal(keys: CallKeys): Promise<never> | undefined {
     const { line, scope } = this.#parts;
@@ -469,6 +481,14 @@ export interface Updating {
 function affinityOf(keys: readonly string[], { isDeletion }: QueuedWrite): number | undefined {
   const first = keys.length === 1 ? keys[0]?.codePointAt(0) : undefined;
   return first === undefined ? undefined : 2 * first + Number(isDeletion);
+}
+
+/** All blind writes share this method, because a closure for each would take a tenth of its heap. */
+function applyBlind(this: BlindWrite, within: Within): void {
+  const items = within(this.encoded);
+  for (const { key, value, ...life } of this.changes)
+    if (value === undefined) items.delete(key);
+    else items.put(key, value, lifeOf(life));
 }
 
 function commitBatch(steps: readonly BlindWrite[], signal: AbortSignal | undefined): Promise<void> {
@@ -509,7 +529,7 @@ async function commitTransaction(
   if (first === undefined) return [];
   const body = async (within: Within): Promise<unknown[]> => {
     const results: unknown[] = [];
-    for (const { apply } of steps) results.push(await apply(within));
+    for (const step of steps) results.push(await step.apply(within));
     return results;
   };
   const keepsEachWrite = steps.some(({ isCounting }) => isCounting !== true);
@@ -593,7 +613,7 @@ function gatheringOf<S extends Pick<QueuedWrite, "parts" | "isDeletion">>(
   return {
     commit(steps, signal) {
       const [run, shared] = [signal === undefined ? commit : commitOrSettle, steps[0]?.parts.scope.shared];
-      return start === "at-once" || shared === undefined || shared.callsCount < shared.runningMax.commits
+      return start === "at-once" || shared === undefined || shared.callsCount < RUNNING_CALLS_MAX.commits
         ? run(steps, signal)
         : shared.commitTurns.run(() => run(steps, signal), signal);
     },

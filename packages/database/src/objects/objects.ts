@@ -10,7 +10,8 @@ import {
   type SignalOptions,
 } from "@holdfast/environment/internal";
 import type { AppendOptions, ObjectStore, OpenObject, PutOptions } from "@holdfast/object-store";
-import { HEAP_BYTES, lastingStore, openStores } from "@holdfast/volume-node/light";
+import { WEIGHTS } from "@holdfast/item-store/internal";
+import { lastingStore, openStores } from "@holdfast/volume-node/light";
 import { CallReporter, reportCalls } from "../calls/call-reporter.ts";
 import { closerOf, closeWithScope, steps } from "../handle/dropped.ts";
 import { ObjectWrites } from "./object-writes.ts";
@@ -83,11 +84,11 @@ export async function openObjects(
   const objects: Objects = {
     name,
     put: (object, source, options) =>
-      scope.write(() => writes.put(object, source, optionsOf(options, PUT)), HEAP_BYTES.runningWrite),
+      scope.write(() => writes.put(object, source, optionsOf(options, PUT)), WEIGHTS.heavy),
     append: (object, source, options) =>
-      scope.write(() => writes.append(object, source, optionsOf(options, APPEND)), HEAP_BYTES.runningWrite),
+      scope.write(() => writes.append(object, source, optionsOf(options, APPEND)), WEIGHTS.heavy),
     delete: (object, options) =>
-      scope.write(() => writes.delete(object, optionsOf(options, DELETE)), HEAP_BYTES.runningWrite),
+      scope.write(() => writes.delete(object, optionsOf(options, DELETE)), WEIGHTS.heavy),
     stat: (object, options) => scope.call(() => store.stat(object, optionsOf(options, FETCH))),
     read: (object, options) => scope.call(() => store.read(object, optionsOf(options, READ))),
     usage: (options) => scope.call(() => store.usage(optionsOf(options, SIGNAL_OPTIONS))),

@@ -19,7 +19,7 @@ import {
   type Lasting,
   LastingVolume,
   type OpeningPlan,
-  runningCallsMax,
+  RUNNING_CALLS_MAX,
   WatchedBodies,
   type Work,
 } from "@holdfast/volume-node/light";
@@ -74,9 +74,8 @@ export class SharedVolume implements Instruments {
   /** The pending calls of all handles. */
   callsCount = 0;
   /** From these values of `callsCount` on, reads and commits take turns. Those that may wait for the program must not, or it could wait for them. */
-  readonly runningMax: ReturnType<typeof runningCallsMax> = runningCallsMax();
-  readonly readTurns: Semaphore = new Semaphore(this.runningMax.reads);
-  readonly commitTurns: Semaphore = new Semaphore(this.runningMax.commits);
+  readonly readTurns: Semaphore = new Semaphore(RUNNING_CALLS_MAX.reads);
+  readonly commitTurns: Semaphore = new Semaphore(RUNNING_CALLS_MAX.commits);
   meter: CallMeter | undefined;
   telemetry: CallTelemetry | undefined;
   readonly #exit: ExitWatch;

@@ -9,12 +9,12 @@ import {
   Semaphore,
   unlessAborted,
 } from "@holdfast/environment/internal";
-import type { Bytes, DatasetPort } from "@holdfast/item-store/internal";
-import { HEAP_BYTES, pendingCalls, runningCallsMax } from "@holdfast/volume-node/light";
+import { type Bytes, type DatasetPort, WEIGHTS } from "@holdfast/item-store/internal";
+import { pendingCalls, RUNNING_CALLS_MAX } from "@holdfast/volume-node/light";
 import { errorOfCall, optionalToAwait } from "../calls/call-errors.ts";
 import { Bodies } from "./bodies.ts";
 import { endingOf, type TouchedKeys, extentOf, type KeyBounds } from "./extents.ts";
-import { Places, READING, type KeyUse } from "./places.ts";
+import { type OrderedCall, type OrderRequest, Places, READING, type KeyUse } from "./places.ts";
 
 /** The keys of a call: a list, or all within bounds. */
 export type CallKeys = readonly Bytes[] | KeyBounds;
@@ -37,8 +37,10 @@ export interface LinedWrite<Step> extends Cancelling {
    * even on different keys. @internal
    */
   readonly affinity?: number | undefined;
+  /** Its weight among the pending calls. @internal */
+  readonly weight?: number;
   /** Called once, when the caller has its result or its error. @internal */
-  readonly onAnswered?: (() => void) | undefined;
+  readonly onAnswered?: ((write: LinedWrite<unknown>) => void) | undefined;
 }
 
 /** A read's entry in the call order. The reader ends it once later writes can no longer affect its result. */
@@ -158,21 +160,21 @@ export class CallLine {
 
   /**
    * Begins an adapter's call on `keysCount` keys, and counts it among the pending calls until it ends.
-   * @throws `ERR_HOLDFAST_COMMIT_QUEUE_FULL` at once, if those fill the heap.
+   * @throws `ERR_HOLDFAST_COMMIT_QUEUE_FULL` at once, if those have reached their limit.
    */
   admit<R>(call: string, keysCount: number, begin: () => Promise<R>): Promise<R> {
     const refusal = pendingCalls.errorOf(call, errorOfCall);
     if (refusal !== undefined) throw refusal;
-    const [outcome, heapBytes] = [begin(), HEAP_BYTES.waiting + HEAP_BYTES.key * keysCount];
-    const end = (): void => void (pendingCalls.heapBytes -= heapBytes);
-    pendingCalls.heapBytes += heapBytes;
+    const [outcome, weight] = [begin(), WEIGHTS.light + WEIGHTS.change * keysCount];
+    const end = (): void => void (pendingCalls.weight -= weight);
+    pendingCalls.weight += weight;
     outcome.then(end, end);
     return outcome;
   }
 
-  /** Runs an adapter's read of `keysCount` keys. It waits while the heap has no room for more running reads. */
+  /** Runs an adapter's read of `keysCount` keys. It waits while too many reads are running. */
   inTurn<R>(keysCount: number, work: () => Promise<R>): Promise<R> {
-    const countMax = runningCallsMax().reads;
+    const countMax = RUNNING_CALLS_MAX.reads;
     return (this.#turns ??= new Semaphore(countMax)).run(work, undefined, Math.min(keysCount, countMax));
   }
 
@@ -205,51 +207,9 @@ export class CallLine {
 
   /** Like {@link alone}, but writes of the same `queues` need not wait for each other. Resolves with the result that their commit gives. */
   write<Step>(keys: readonly Bytes[], queues: WriteQueues<Step>, write: LinedWrite<Step>): Promise<unknown> {
-    const { places } = this;
-    const { step, sizeBytes, signal } = write;
-    const { extent, origin } = this.useOf(keys, queues);
-    return new Promise((resolve, reject) => {
-      let gatherer: Gatherer<Step> | undefined;
-      let { onAnswered } = write;
-      const end = (): void => {
-        onAnswered?.();
-        unwatch?.();
-        places.leave(place);
-      };
-      const gathered: Gathered<Step> = {
-        step,
-        sizeBytes,
-        signal,
-        resolve(result) {
-          resolve(result);
-          end();
-        },
-        reject(error) {
-          reject(error);
-          end();
-        },
-      };
-      const begin = (followed: object | undefined): object => {
-        // A write that follows an earlier pending write joins that write's gatherer; any other gets one from `queues`.
-        // The cast is safe, because a write only joins the gatherer of writes with the same `queues`.
-        gatherer =
-          (followed as Gatherer<Step> | undefined) ??
-          (origin === undefined ? queues.next(this.#dataset, write) : queues.apart());
-        gatherer.add(gathered);
-        return gatherer;
-      };
-      const place = places.enter({ extent, kind: queues, origin, begin });
-      const unwatch =
-        signal &&
-        onAbort(signal, () => {
-          reject(cancelled("the write", write));
-          onAnswered?.();
-          onAnswered = undefined;
-          // A cancelled write leaves the call order only if it can still be withdrawn. If its commit has begun, it may
-          // still take effect, so later calls must keep waiting for it.
-          if (gatherer?.withdraw(gathered) !== false) places.leave(place);
-        });
-    });
+    const use = this.useOf(keys, queues);
+    return new OrderedWrite(write, use, { queues, dataset: this.#dataset, places: this.places }).outcome
+      .promise;
   }
 
   #takePlace({ extent, kind, origin }: KeyUse): ReadTurn {
@@ -258,6 +218,83 @@ export class CallLine {
     const place = places.enter({ extent, kind, origin, begin: () => begin?.() });
     const ready = place.state === "begun" ? undefined : new Promise<void>((resolve) => (begin = resolve));
     return { ready, end: () => places.leave(place) };
+  }
+}
+
+/** One write, as its place in the call order and as a step of its gatherer. It has no closures, because very many may be pending. */
+class OrderedWrite<Step> implements OrderRequest, Gathered<Step> {
+  readonly step: Step;
+  readonly sizeBytes: number;
+  readonly signal: AbortSignal | undefined;
+  readonly extent: TouchedKeys;
+  readonly kind: WriteQueues<Step>;
+  readonly origin: KeyUse["origin"];
+  readonly outcome: PromiseWithResolvers<unknown> = Promise.withResolvers();
+  readonly #write: LinedWrite<Step>;
+  readonly #dataset: string;
+  readonly #places: Places;
+  readonly #place: OrderedCall;
+  readonly #unwatch: Cancel | undefined;
+  #onAnswered: LinedWrite<Step>["onAnswered"];
+  #gatherer: Gatherer<Step> | undefined;
+
+  constructor(
+    write: LinedWrite<Step>,
+    { extent, origin }: KeyUse,
+    {
+      queues,
+      dataset,
+      places,
+    }: { readonly queues: WriteQueues<Step>; readonly dataset: string; readonly places: Places },
+  ) {
+    this.step = write.step;
+    this.sizeBytes = write.sizeBytes;
+    this.signal = write.signal;
+    this.extent = extent;
+    this.kind = queues;
+    this.origin = origin;
+    this.#write = write;
+    this.#dataset = dataset;
+    this.#places = places;
+    this.#onAnswered = write.onAnswered;
+    this.#place = places.enter(this);
+    this.#unwatch = this.signal && onAbort(this.signal, () => this.#cancel());
+  }
+
+  begin(followed: object | undefined): object {
+    const queues = this.kind;
+    // A write that follows an earlier pending write joins that write's gatherer; any other gets one from `queues`.
+    // The cast is safe, because a write only joins the gatherer of writes with the same `queues`.
+    this.#gatherer =
+      (followed as Gatherer<Step> | undefined) ??
+      (this.origin === undefined ? queues.next(this.#dataset, this.#write) : queues.apart());
+    this.#gatherer.add(this);
+    return this.#gatherer;
+  }
+
+  resolve(result: unknown): void {
+    this.outcome.resolve(result);
+    this.#end();
+  }
+
+  reject(error: unknown): void {
+    this.outcome.reject(error);
+    this.#end();
+  }
+
+  #end(): void {
+    this.#onAnswered?.(this.#write);
+    this.#unwatch?.();
+    this.#places.leave(this.#place);
+  }
+
+  #cancel(): void {
+    this.outcome.reject(cancelled("the write", this.#write));
+    this.#onAnswered?.(this.#write);
+    this.#onAnswered = undefined;
+    // A cancelled write leaves the call order only if it can still be withdrawn. If its commit has begun, it may
+    // still take effect, so later calls must keep waiting for it.
+    if (this.#gatherer?.withdraw(this) !== false) this.#places.leave(this.#place);
   }
 }
 

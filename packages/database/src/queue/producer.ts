@@ -6,6 +6,7 @@
  * one step between two refusals, although only they make room. So after a refusal the producer backs off while they have jobs.
  */
 import { checkLive, type Gathering, hasCode, KIB, sleep } from "@holdfast/environment/internal";
+import { WEIGHTS } from "@holdfast/item-store/internal";
 import {
   bytesIn,
   type Change,
@@ -21,7 +22,6 @@ import {
   dataTextOf,
 } from "@holdfast/job-queue/internal";
 import { nodeClock } from "@holdfast/platform-node";
-import { HEAP_BYTES } from "@holdfast/volume-node/light";
 import { SHORTAGES } from "../opening/errors.ts";
 import { WriteQueues } from "../order/call-line.ts";
 import type { ItemsParts } from "../transactions/transaction-types.ts";
@@ -103,12 +103,11 @@ export class Producer {
     signal: AbortSignal | undefined,
   ): Promise<boolean> {
     const { scope, line } = this.#parts;
-    // A character takes up to two bytes.
-    const heapBytes = HEAP_BYTES.waiting + 2 * (dataTextOf(step)?.length ?? 0);
+    const weight = WEIGHTS.light + WEIGHTS.character * (dataTextOf(step)?.length ?? 0);
     // The cast is safe, because the result comes from `#commit`.
     return scope.call(
       () => line.write(keys, queues, { step, sizeBytes: sizeOf(step), signal }) as Promise<boolean>,
-      heapBytes,
+      weight,
     );
   }
 

@@ -1,14 +1,22 @@
 import { defer, Mutex } from "@holdfast/environment/internal";
-import { WriteSize } from "@holdfast/item-store/internal";
+import { type AttemptWeight, WEIGHTS, WriteSize } from "@holdfast/item-store/internal";
+
+/** The write of a record waits with the whole view of its collection. */
+const BEGUN_WEIGHT = WEIGHTS.usual + WEIGHTS.light;
 
 /** Writes within a transaction that must read first, such as adding a job. As with `put`, the body need not await them. */
 export class LaterWork {
   /** The size of the records and jobs that were given, and that the store's transaction does not have yet. */
   readonly waiting: WriteSize = new WriteSize();
+  readonly #weight: AttemptWeight | undefined;
   readonly #mutex: Mutex = new Mutex();
   readonly #endings: (() => Promise<void>)[] = [];
   readonly #joined: Promise<PromiseSettledResult<void>[]>[] = [];
   #isOver = false;
+
+  constructor(weight: AttemptWeight | undefined) {
+    this.#weight = weight;
+  }
 
   /** The number of writes that were added. */
   get count(): number {
@@ -21,14 +29,21 @@ export class LaterWork {
    */
   add<R>(begin: () => Promise<R>, end: (result: R) => Promise<void>): Promise<R> {
     this.checkOpen();
+    this.#weight?.add(WEIGHTS.light);
     const begun = this.#mutex.run(begin);
     this.#endings.push(async () => await end(await begun));
     return begun;
   }
 
-  /** Adds a write that has already started. The transaction waits for it, and fails with its error. */
-  addBegun(write: Promise<unknown>): void {
-    this.addEnding(async () => void (await write));
+  /** Begins a write at once. The transaction waits for it, and fails with its error. */
+  begin<R>(write: () => Promise<R>): Promise<R> {
+    this.checkOpen();
+    this.#weight?.add(BEGUN_WEIGHT);
+    const written = write();
+    const end = (): void => this.#weight?.remove(BEGUN_WEIGHT);
+    written.then(end, end);
+    this.addEnding(async () => void (await written));
+    return written;
   }
 
   /** Runs `end` after the body. Its error fails the transaction. */
@@ -58,6 +73,7 @@ export class LaterWork {
     using _ = defer(() => (this.#isOver = true));
     const result = await body();
     this.waiting.check();
+    this.#weight?.check();
     for (const work of this.#joined) {
       const [outcome] = await work;
       if (outcome?.status === "rejected") throw outcome.reason;

@@ -22,8 +22,9 @@ import {
   TRANSACTION_ATTEMPTS_MAX,
   type TransactionAttempt,
   TransactionPort,
+  WEIGHTS,
 } from "@holdfast/item-store/internal";
-import { type BoundHandle, HEAP_BYTES, type Membership } from "@holdfast/volume-node/light";
+import { type BoundHandle, type Membership } from "@holdfast/volume-node/light";
 import type { DatasetEncoding } from "../items/dataset-encoding.ts";
 import { Tally, TallyShards } from "../limits/tally.ts";
 import { noteThrownByProgram } from "../calls/call-errors.ts";
@@ -84,7 +85,7 @@ export async function transact<T, R>(
   const { scope, line, checks } = home;
   scope.checkWritable();
   const trace = new BodyTrace(line.bodies);
-  scope.begin(HEAP_BYTES.runningWrite);
+  scope.begin(WEIGHTS.heavy);
   try {
     const inHome = (within: Within): R | Promise<R> =>
       checks === undefined ? body(within(home)) : checks.bodies.run(body, within(home));
@@ -92,7 +93,7 @@ export async function transact<T, R>(
     trace.committed();
     return result;
   } finally {
-    scope.end(HEAP_BYTES.runningWrite);
+    scope.end(WEIGHTS.heavy);
   }
 }
 
@@ -118,6 +119,7 @@ export function transactWithin<R>(
       value.store,
       async (attempt) => {
         const { inner } = attempt;
+        if (trace !== undefined && inner.weight !== undefined) inner.weight.isOfProgram = true;
         if (keepsEachWrite) inner.keepEachWrite?.();
         if (outer !== undefined) inner.goAlone?.(outer.attempt?.reservations?.());
         const run = new RunOfBody({ attempt, bound: { value, membership }, home, trace });
@@ -160,7 +162,7 @@ interface RunOptions {
 /** One attempt of a transaction's body. */
 class RunOfBody {
   readonly within: Within = (parts) => this.in(parts);
-  readonly later: LaterWork = new LaterWork();
+  readonly later: LaterWork;
   /**
    * Collects this run's writes to datasets that have a size limit, for counting them before the commit. Undefined while
    * it has used no such dataset.
@@ -176,6 +178,7 @@ class RunOfBody {
 
   constructor(options: RunOptions) {
     this.#options = options;
+    this.later = new LaterWork(options.attempt.inner.weight);
   }
 
   /**

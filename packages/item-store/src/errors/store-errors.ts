@@ -62,40 +62,40 @@ function largerVolumeFor(lengthBytes: number, maxBytes: number): string {
     : "";
 }
 
-/** A transaction does not fit into one journal entry, or into the JavaScript heap, so it cannot be committed atomically. */
+/** A transaction does not fit into one journal entry, or exceeds the limit of pending calls, so it cannot be committed atomically. */
 export class TransactionTooLargeError extends HoldfastError<
   "ERR_HOLDFAST_TRANSACTION_TOO_LARGE",
-  { readonly lengthBytes: number; readonly maxBytes: number; readonly isHeap?: true }
+  { readonly lengthBytes: number; readonly maxBytes: number; readonly callsMax?: number }
 > {
   static override readonly name: string = "TransactionTooLargeError";
 
-  constructor(lengthBytes: number, maxBytes: number, full: "journal" | "heap" = "journal") {
+  constructor(lengthBytes: number, maxBytes: number, callsMax?: number) {
     super(
       "ERR_HOLDFAST_TRANSACTION_TOO_LARGE",
       "usage",
-      full === "heap"
-        ? `this transaction needs ${lengthBytes} bytes or more of the JavaScript heap, but only ${maxBytes} are free: split it`
-        : `a transaction takes at most ${maxBytes} bytes of journal, this one takes ${lengthBytes} or more: split it`,
-      { lengthBytes, maxBytes, ...(full === "heap" && { isHeap: true }) },
+      callsMax === undefined
+        ? `a transaction takes at most ${maxBytes} bytes of journal, this one takes ${lengthBytes} or more: split it`
+        : `this transaction counts as more than the ${callsMax} calls that may be pending with this size of the JavaScript heap: split it`,
+      { lengthBytes, maxBytes, ...(callsMax !== undefined && { callsMax }) },
     );
   }
 }
 
-/** The queue of transactions that wait for the journal is full, or pending calls fill the heap. */
+/** The queue of transactions that wait for the journal is full, or the pending calls have reached their limit. */
 export class CommitQueueFullError extends HoldfastError<
   "ERR_HOLDFAST_COMMIT_QUEUE_FULL",
-  { readonly queuedBytes: number; readonly maxBytes: number }
+  { readonly queuedBytes: number; readonly maxBytes: number; readonly callsMax?: number }
 > {
   static override readonly name: string = "CommitQueueFullError";
 
-  constructor(queuedBytes: number, maxBytes: number, full: "queue" | "heap" = "queue") {
+  constructor(queuedBytes: number, maxBytes: number, callsMax?: number) {
     super(
       "ERR_HOLDFAST_COMMIT_QUEUE_FULL",
       "retry",
-      full === "heap"
-        ? `pending calls take about ${queuedBytes} bytes of the JavaScript heap, but at most ${maxBytes} are allowed: await calls before you make more`
-        : `${queuedBytes} bytes of transactions are waiting for the journal, but at most ${maxBytes} are allowed`,
-      { queuedBytes, maxBytes },
+      callsMax === undefined
+        ? `${queuedBytes} bytes of transactions are waiting for the journal, but at most ${maxBytes} are allowed`
+        : `at most ${callsMax} calls may be pending with this size of the JavaScript heap, and some count several times: await calls before you make more`,
+      { queuedBytes, maxBytes, ...(callsMax !== undefined && { callsMax }) },
     );
   }
 }

@@ -4,16 +4,22 @@
  */
 import { Mutex } from "@holdfast/environment";
 import { keyName } from "../keys/key-names.ts";
+import { type AttemptWeight, WEIGHTS } from "../metering/pending-calls.ts";
 import type { Operation } from "../types/operation.ts";
 import { leastWriteBytes, WriteSize } from "../writing/write-size.ts";
 
 /** Orders the calls of one attempt. It adds no overhead while no write is pending. */
 export class CallOrder {
+  readonly #weight: AttemptWeight | undefined;
   #mutex: Mutex | undefined;
   #waitingCount = 0;
   /** The last waiting write of each key, and the size of those writes. */
   #waiting: { readonly writes: Map<string, Operation>; readonly size: WriteSize } | undefined;
   #failure: { readonly error: unknown } | undefined;
+
+  constructor(weight: AttemptWeight | undefined) {
+    this.#weight = weight;
+  }
 
   /** True if no earlier call of the transaction's body is still waiting to make its writes. */
   get isIdle(): boolean {
@@ -33,12 +39,14 @@ export class CallOrder {
 
   /** Runs a call that reads and then writes. Later calls wait for it. */
   alone<T>(call: () => Promise<T>): Promise<T> {
+    this.#weight?.add(WEIGHTS.light);
     this.#waitingCount += 1;
     return (this.#mutex ??= new Mutex()).run(async () => {
       try {
         return await call();
       } finally {
         this.#waitingCount -= 1;
+        this.#weight?.remove(WEIGHTS.light);
       }
     });
   }

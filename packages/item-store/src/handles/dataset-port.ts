@@ -35,7 +35,7 @@ import type { ItemLifetime } from "../types/lifetimes.ts";
 import type { Durability, Operation } from "../types/operation.ts";
 import type { ValueGate } from "../values/value-gate.ts";
 import { type DatasetExistence, duringAll, existenceOf } from "./existence.ts";
-import { freeHeapBelow, KEY_HEAP_BYTES } from "../metering/heap-need.ts";
+import { pendingCalls, WEIGHTS } from "../metering/pending-calls.ts";
 import { readEach, readInIsolation } from "./get-many.ts";
 import { ownOperations } from "./own-operations.ts";
 import { hasRange, type ScanPlan } from "./scan-options.ts";
@@ -191,11 +191,10 @@ export class DatasetPort {
   /** Each key as it was given, and encoded. All are encoded before the first read, because the caller may change its bytes. */
   keysOf(keys: readonly Bytes[]): (readonly [given: Bytes, own: Key])[] {
     if (!Array.isArray(keys)) throw wrongType("keys", "an array", keys);
-    const neededBytes = keys.length * KEY_HEAP_BYTES.read;
-    const freeBytes = freeHeapBelow(neededBytes);
-    if (freeBytes !== undefined)
+    const keysMax = pendingCalls.limit / WEIGHTS.key;
+    if (keys.length > keysMax)
       throw new RangeError(
-        `reading ${keys.length} keys at once needs ${neededBytes} bytes of the JavaScript heap, but only ${freeBytes} are free: read them in parts`,
+        `a call reads at most ${keysMax} keys with this size of the JavaScript heap, this one has ${keys.length}: read them in parts`,
       );
     return Array.from(keys, (key: Bytes, index) => [key, this.keys.key(key, `keys[${index}]`)]);
   }

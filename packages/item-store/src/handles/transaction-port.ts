@@ -20,6 +20,7 @@ import { equalBytes, type Key } from "@holdfast/wire-format/internal";
 import { itemSizeBytes, JOURNAL_ENTRY_BYTES_MAX } from "../journal/journal-format.ts";
 import { COLLECTION_DEFINITIONS } from "../keys/collection-mark.ts";
 import { storedEntryOf, storedValueOf, userValueOf } from "../lifetimes/stored-value.ts";
+import { AttemptWeight } from "../metering/pending-calls.ts";
 import { countOf, sumOf } from "../transactions/counter-steps.ts";
 import type { TransactionCursor } from "../transactions/range-cursor.ts";
 import { TRANSACTION_READS_MAX, type TrustingTransaction } from "../transactions/transaction.ts";
@@ -41,7 +42,7 @@ export class TransactionAttempt {
   readonly inner: TrustingTransaction;
   readonly signal: Signal;
   /** Keeps the calls of the body in their order, also those that it does not await. */
-  readonly order: CallOrder = new CallOrder();
+  readonly order: CallOrder;
   /** The datasets that the attempt has used, and that could be destroyed. */
   readonly usedDatasets: Set<DatasetExistence> = new Set();
   /** The ids of the collections whose index definitions the attempt has read. */
@@ -50,6 +51,7 @@ export class TransactionAttempt {
   constructor(inner: TrustingTransaction, signal: Signal) {
     this.inner = inner;
     this.signal = signal;
+    this.order = new CallOrder(inner.weight);
   }
 
   /** Makes the later calls, and the commit, wait for `earlier`. */
@@ -69,6 +71,7 @@ export async function runAttempts<T>(
 ): Promise<T> {
   let gatesHeld: PromiseWithResolvers<void> | undefined;
   let hasFailed = false;
+  let latest: AttemptWeight | undefined;
   /**
    * Enters the gates of the datasets that the transaction has used, and holds them until `gatesHeld` settles. Returns
    * undefined if that needed no wait.
@@ -90,11 +93,15 @@ export async function runAttempts<T>(
   };
   const body = async (inner: TrustingTransaction): Promise<T> => {
     gatesHeld?.resolve();
+    latest?.end();
+    const weight = (latest = inner.weight = new AttemptWeight());
+    if (hasFailed) weight.end();
     const attempt = new TransactionAttempt(inner, signal);
     const { order, usedDatasets } = attempt;
     try {
       const result = await run(attempt);
       if (order.hasQueued) await order.finish();
+      weight.check();
       return result;
     } finally {
       // The body of a cancelled transaction may end late. It must not enter gates then, because nothing would release
@@ -113,6 +120,8 @@ export async function runAttempts<T>(
     hasFailed = true;
     gatesHeld?.reject(error);
     throw error;
+  } finally {
+    latest?.end();
   }
 }
 

@@ -12,6 +12,7 @@ import type { Durability, Operation, RangeRead } from "../types/operation.ts";
 import { hasEnded } from "../lifetimes/lifetimes.ts";
 import { AliveTally, outlasts } from "../lifetimes/seen-alive.ts";
 import type { CachedRange } from "../keys/lock-ranges.ts";
+import { type AttemptWeight, WEIGHTS } from "../metering/pending-calls.ts";
 import type { PastRead } from "../reading/one-moment.ts";
 import type { ScanItem } from "../types/items.ts";
 import { type Lookup, UNKNOWN } from "../caching/read-cache.ts";
@@ -54,6 +55,7 @@ export interface Given {
 /** The transaction object that one attempt of a body gets. */
 export class Body implements TrustingTransaction, Watcher {
   overtakenAt: string | undefined;
+  weight: AttemptWeight | undefined;
   readonly reads: Map<string, PastRead> = new Map();
   writes: WriteSet = new WriteSet();
   readonly alive: AliveTally;
@@ -160,13 +162,11 @@ export class Body implements TrustingTransaction, Watcher {
 
   put(key: Key, value: Uint8Array, durability?: Durability): void {
     checkStoredLength(value, this.#sources.valueBytesMax());
-    this.#checkOpen();
-    this.writes.set({ key, value, isRelaxed: durability === "relaxed" || undefined });
+    this.#write({ key, value, isRelaxed: durability === "relaxed" || undefined });
   }
 
   del(key: Key, durability?: Durability): void {
-    this.#checkOpen();
-    this.writes.set({ key, isRelaxed: durability === "relaxed" || undefined });
+    this.#write({ key, isRelaxed: durability === "relaxed" || undefined });
   }
 
   /**
@@ -190,12 +190,20 @@ export class Body implements TrustingTransaction, Watcher {
     this.writes = new WriteSet();
   }
 
+  #write(write: Operation): void {
+    this.#checkOpen();
+    const { count } = this.writes;
+    this.writes.set(write);
+    if (this.writes.count > count) this.weight?.add(WEIGHTS.key);
+  }
+
   #find(key: Key, name: string): Operation | Promise<Operation> {
     this.#checkOpen();
     const { watches, ranges, commits } = this.#sources;
     const known = this.writes.get(name) ?? this.reads.get(name);
     if (known !== undefined) return known;
     this.#checkRoom();
+    this.weight?.add(WEIGHTS.key);
     this.#watched.add(name);
     watches.watch(name, this);
     this.readPosition = commits.position;

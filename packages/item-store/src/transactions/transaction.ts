@@ -4,6 +4,7 @@ import type { Key, KeyRange } from "@holdfast/wire-format";
 import type { Durability } from "../types/operation.ts";
 import type { GroupCommit } from "../writing/group-commit.ts";
 import type { ScanItem } from "../types/items.ts";
+import type { AttemptWeight } from "../metering/pending-calls.ts";
 import type { Reads } from "../reading/reads.ts";
 import type { Scan, ScanSources } from "../scans/scan.ts";
 import type { Router } from "../routing/router.ts";
@@ -51,6 +52,8 @@ export interface LivingTransaction extends Transaction {
 export interface TrustingTransaction extends Omit<LivingTransaction, "get" | "getLiving"> {
   get(key: Key): MaybePromise<Uint8Array | undefined>;
   getLiving(key: Key): MaybePromise<Uint8Array | undefined>;
+  /** Counts the keys that the attempt reads and writes. */
+  weight?: AttemptWeight | undefined;
 }
 
 /** A scan within a transaction. */

@@ -3,7 +3,6 @@ import { partitionPoint } from "@holdfast/environment/internal";
 import type { KeyRange } from "@holdfast/wire-format";
 import type { Operation } from "../types/operation.ts";
 import { bytesOfName, keyName } from "../keys/key-names.ts";
-import { KEY_HEAP_BYTES } from "../metering/heap-need.ts";
 import { HEAP_ARRAY_BYTES_MAX } from "../reading/page.ts";
 import { leastWriteBytes, WriteSize } from "../writing/write-size.ts";
 
@@ -43,6 +42,11 @@ export class WriteSet {
     return this.#each ?? [...this.byName.values()];
   }
 
+  /** The number of writes to commit. */
+  get count(): number {
+    return this.#each?.length ?? this.#byName.size;
+  }
+
   /** From now on a write that is replaced is committed too, so that watches report it. */
   keepEach(): void {
     this.#each ??= [...this.byName.values()];
@@ -66,7 +70,6 @@ export class WriteSet {
   set(write: Operation): void {
     if (this.#each === undefined) return this.#name(write);
     this.#size.add(leastWriteBytes(write));
-    this.#size.addHeap(commitHeapBytesOf(write));
     this.#each.push(write);
     this.#unnamedCount += 1;
   }
@@ -89,8 +92,7 @@ export class WriteSet {
     const name = keyName(write.key);
     const before = this.#byName.get(name);
     if (this.#each === undefined) {
-      if (before === undefined) this.#size.addHeap(commitHeapBytesOf(write));
-      else this.#size.remove(leastWriteBytes(unpacked(name, before)));
+      if (before !== undefined) this.#size.remove(leastWriteBytes(unpacked(name, before)));
       this.#size.add(leastWriteBytes(write));
     }
     if (before === undefined) this.#unsorted.push(name);
@@ -116,12 +118,6 @@ export class WriteSet {
   #placeOf(name: string): number {
     return partitionPoint(this.#sorted.length, (at) => (this.#sorted[at] ?? name) < name);
   }
-}
-
-function commitHeapBytesOf({ value }: Operation): number {
-  return (value?.length ?? 0) > HEAP_ARRAY_BYTES_MAX
-    ? KEY_HEAP_BYTES.committedLong
-    : KEY_HEAP_BYTES.committed;
 }
 
 function packed(write: Operation): Operation | PackedWrite {

@@ -11,7 +11,7 @@ import {
   JOURNAL_ENTRY_BYTES_MAX,
   JOURNAL_ITEM_BYTES,
 } from "../journal/journal-format.ts";
-import { CHECKED_HEAP_BYTES, freeHeapBelow, KEY_HEAP_BYTES } from "../metering/heap-need.ts";
+import { pendingCalls, WEIGHTS } from "../metering/pending-calls.ts";
 
 /** A write with an encoded value. Its fields may be unchecked. */
 interface EncodedWrite {
@@ -22,25 +22,12 @@ interface EncodedWrite {
 /** The size of the writes that one batch or one attempt of a transaction holds. */
 export class WriteSize {
   #bytes = 0;
-  #heapBytes = 0;
-  #checkedHeapBytes = 0;
   #refusal: TransactionTooLargeError | undefined;
 
   /** @throws {@link TransactionTooLargeError} beyond the limit, and in each later call. */
   add(bytes: number): void {
     this.#bytes += bytes;
     if (this.#bytes > JOURNAL_ENTRY_BYTES_MAX) this.#refusal ??= farTooLarge(this.#bytes);
-    this.check();
-  }
-
-  /** Counts heap that the commit will take. @throws {@link TransactionTooLargeError} as {@link add} does, if that much is not free. */
-  addHeap(bytes: number): void {
-    this.#heapBytes += bytes;
-    if (this.#heapBytes - this.#checkedHeapBytes < CHECKED_HEAP_BYTES) return;
-    this.#checkedHeapBytes = this.#heapBytes;
-    const freeBytes = freeHeapBelow(this.#heapBytes);
-    if (freeBytes !== undefined)
-      this.#refusal ??= new TransactionTooLargeError(this.#heapBytes, freeBytes, "heap");
     this.check();
   }
 
@@ -60,7 +47,7 @@ export function leastWriteBytes({ key, value }: EncodedWrite): number {
   return JOURNAL_ITEM_BYTES + tailBytes + Math.min(lengthOf(value), LONG_VALUE_BYTES_MAX);
 }
 
-/** Encodes the argument `changes` of a batch. @throws {@link TransactionTooLargeError} as soon as no volume could take them. */
+/** Encodes the argument `changes` of a batch. @throws {@link TransactionTooLargeError} as soon as no volume could take them, or if they are too many. */
 export function encodeChanges<Given, Encoded extends EncodedWrite>(
   changes: readonly Given[],
   encode: (change: Given, index: number) => Encoded,
@@ -69,11 +56,12 @@ export function encodeChanges<Given, Encoded extends EncodedWrite>(
   const size = new WriteSize();
   // The fixed part of all changes counts first, because short changes take far more memory than journal.
   size.add(changes.length * JOURNAL_ITEM_BYTES);
+  const tooMany = pendingCalls.tooLarge(changes.length * WEIGHTS.change);
+  if (tooMany !== undefined) throw tooMany;
   // Unlike `map`, `Array.from` does not skip the holes of a sparse array.
   return Array.from(changes, (change: Given, index) => {
     const encoded = encode(change, index);
     size.add(leastWriteBytes(encoded) - JOURNAL_ITEM_BYTES);
-    size.addHeap(encoded.value === undefined ? KEY_HEAP_BYTES.batchDeletion : KEY_HEAP_BYTES.batchPut);
     return encoded;
   });
 }

@@ -17,13 +17,7 @@ import { TransactionTooLargeError } from "@holdfast/item-store";
 import type { Call, CallKind } from "../calls/call.ts";
 import type { Caller, CallOptions } from "../calls/caller.ts";
 import { outcomeUnknown, overLimit, SessionEndedError } from "../errors.ts";
-import {
-  CLIENT_BYTES_MAX,
-  HEAP_BYTES_PER_QUEUED_CALL,
-  QUEUED_CALLS_MAX,
-  REQUESTS_MAX,
-  WATCHES_MAX,
-} from "../limits.ts";
+import { CLIENT_BYTES_MAX, QUEUED_CALLS_MAX, REQUESTS_MAX, WATCHES_MAX } from "../limits.ts";
 import { Link } from "./link.ts";
 import type { SessionOwners } from "./session-owners.ts";
 
@@ -57,12 +51,6 @@ interface Waiting extends AskOptions {
   drop: Cancel | undefined;
 }
 
-interface Room {
-  /** The limit for the bytes of unanswered calls. */
-  readonly bytesMax?: number;
-  readonly heapBytes?: number | undefined;
-}
-
 /** The queue of one client. */
 export class CallQueue implements Pick<Caller, "call"> {
   readonly clock: Clock;
@@ -76,7 +64,6 @@ export class CallQueue implements Pick<Caller, "call"> {
   readonly #writes: Set<Promise<unknown>> = new Set();
   readonly #owners: SessionOwners | undefined;
   readonly #bytesMax: number;
-  readonly #waitingMax: number;
   #sentBytes = 0;
   #link: Link | undefined;
   #isPaused = false;
@@ -86,13 +73,11 @@ export class CallQueue implements Pick<Caller, "call"> {
   #refusal: Error | undefined;
   #isOver = false;
 
-  /** @param owners - Undefined for a local caller, whose ephemeral items belong to the member. */
-  constructor(
-    owners: SessionOwners | undefined,
-    clock: Clock,
-    { bytesMax = CLIENT_BYTES_MAX, heapBytes = Infinity }: Room = {},
-  ) {
-    this.#waitingMax = Math.min(QUEUED_CALLS_MAX, Math.floor(heapBytes / HEAP_BYTES_PER_QUEUED_CALL));
+  /**
+   * @param owners - Undefined for a local caller, whose ephemeral items belong to the member.
+   * @param bytesMax - The limit for the bytes of unanswered calls.
+   */
+  constructor(owners: SessionOwners | undefined, clock: Clock, bytesMax: number = CLIENT_BYTES_MAX) {
     this.#bytesMax = bytesMax;
     this.clock = clock;
     this.#owners = owners;
@@ -139,7 +124,7 @@ export class CallQueue implements Pick<Caller, "call"> {
     if (this.#refusal !== undefined && (!isStep || this.#isOver)) throw this.#refusal;
     const isNew = !isContinued && !isStep && link === undefined && kind !== "watch";
     // Calls that continue a running operation have twice the limit, so that new calls are refused first.
-    const countMax = isNew ? this.#waitingMax : 2 * this.#waitingMax;
+    const countMax = isNew ? QUEUED_CALLS_MAX : 2 * QUEUED_CALLS_MAX;
     if (this.#waiting.size >= countMax) throw overLimit(countMax, "waiting calls");
     const body = call.request.encode(request);
     if (body.length > this.#bytesMax) throw new TransactionTooLargeError(body.length, this.#bytesMax);

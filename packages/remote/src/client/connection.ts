@@ -84,7 +84,7 @@ export class Connection {
     this.#id = random.u64();
     this.scans = new AskedScans(clock);
     this.#owners = new SessionOwners(log, clock);
-    this.calls = new CallQueue(this.#owners, clock, { heapBytes: ports.heapBytes });
+    this.calls = new CallQueue(this.#owners, clock);
     this.rights = new Rights(key.name, { read: [], write: [], manage: [] });
     this.locks = new RelayedLocks({ clock, name, leaseMs: lockLeaseMs, log });
   }

@@ -33,7 +33,7 @@ export async function callLocally(
   ports: LocalPorts,
 ): Promise<Caller | undefined> {
   const { clock, cryptography, transport } = ports;
-  const calls = new CallQueue(undefined, clock, { bytesMax: LOCAL_LIMITS.clientBytesMax });
+  const calls = new CallQueue(undefined, clock, LOCAL_LIMITS.clientBytesMax);
   const greeted = Promise.withResolvers<void>();
   const route: Route = {
     identity: localIdentity(proof, cryptography),

@@ -26,8 +26,8 @@ import type { DirectHandler, Handler, Removal, Service, ServiceContext } from ".
 /** Late lock holders postpone a hand-over by at most this many milliseconds in total. */
 const PUT_OFF_MS_MAX = 10_000;
 
-/** The part of the server's heap that named locks may take. In 256 MiB, it holds more than the 100,000 that one process may have. */
-const HEAP_SHARE = 3 / 8;
+/** The part of the room in the server's heap that named locks may take. In a heap of 256 MiB, it holds more than the 100,000 that one process may have. */
+const HEAP_SHARE = 1 / 2;
 
 /** The named locks of one reign. */
 export class NamedLockService implements Service {

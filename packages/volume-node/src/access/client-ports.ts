@@ -2,7 +2,6 @@
 import { hostname } from "node:os";
 import { createNodeTransport, nodePorts } from "@holdfast/platform-node";
 import type { ClientPorts } from "@holdfast/remote";
-import { heapLimitBytes } from "../memory/heap-limit.ts";
 import { takeDialSlot } from "./dial-slots.ts";
 
 /** The client's ports. Connections use TLS with the client's key. */
@@ -10,9 +9,6 @@ export const clientPorts: ClientPorts = {
   ...nodePorts,
   get processName() {
     return `${hostname()}/${process.pid}`;
-  },
-  get heapBytes() {
-    return heapLimitBytes();
   },
   transportOf: ({ name, secret }) => createNodeTransport({ key: secret, identity: name, pollMaxUs: 0 }),
   takeDialTurn: takeDialSlot,

@@ -8,15 +8,13 @@ import { containerMemory } from "@holdfast/block-device/internal";
 import { MIB } from "@holdfast/environment/internal";
 import {
   onBorrowing,
-  onHeapNeed,
   type ReadCacheLimits,
   ReadCachePool,
   type WriteBudget,
 } from "@holdfast/item-store/internal";
 import { repeatTogether } from "@holdfast/platform-node/internal";
 import { limitGarbage } from "./garbage.ts";
-import { heapLimitBytes } from "./heap-limit.ts";
-import { freeHeapBelow } from "./heap-room.ts";
+import { HEAP_LIMIT_BYTES } from "./heap-limit.ts";
 import { type MemoryShares, memorySharesOf } from "./shares.ts";
 
 /**
@@ -27,14 +25,13 @@ const REVIEW_BYTES = 4 * MIB;
 
 /** The memory limits of this thread, which are adjusted to the memory that is left in the container. */
 class MemoryBudget {
-  shares: MemoryShares = memorySharesOf(containerMemory(), heapLimitBytes());
+  shares: MemoryShares = memorySharesOf(containerMemory(), HEAP_LIMIT_BYTES);
   readonly #caches: ReadCachePool = new ReadCachePool(this.shares, (review) => repeatTogether(1000, review));
   readonly writes: WriteBudget = { bytesMax: this.shares.memtableBytes, usedBytes: 0 };
   #takenBytes = 0;
 
   constructor() {
     onBorrowing((sizeBytes) => this.take(sizeBytes));
-    onHeapNeed(freeHeapBelow);
   }
 
   /** The limits of one member's caches. Those with `cacheBytes` stand outside the budget. */
@@ -48,7 +45,7 @@ class MemoryBudget {
     this.#takenBytes += sizeBytes;
     if (this.#takenBytes < REVIEW_BYTES) return this.shares;
     this.#takenBytes = 0;
-    this.shares = memorySharesOf(containerMemory(), heapLimitBytes());
+    this.shares = memorySharesOf(containerMemory(), HEAP_LIMIT_BYTES);
     // This cannot wait: a loop of refused writes leaves their copies behind, and never gets to a microtask.
     if (this.shares.isShort) limitGarbage(this.shares.garbageBytes);
     // The new limits are applied in a microtask, because the caller may be one of the caches that they resize.

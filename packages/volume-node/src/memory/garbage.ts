@@ -1,5 +1,5 @@
 /*
- * Makes V8 collect garbage, above all to bound the dead buffers and long strings of a thread while memory is short.
+ * Bounds the dead buffers and long strings of a thread while the memory of its container is short.
  *
  * V8 starts a full collection only when buffers have grown by 64 MiB or more, in each thread and whatever the container's limit. Four processes
  * would fill half a gigabyte that way.
@@ -15,9 +15,9 @@ const V8_GROWTH_BYTES = 64 * MIB;
  */
 let leastBytes = 0;
 
-/** Starts a garbage collection if buffers and large objects have grown by `bytesMax`. It does nothing on Bun and Deno. */
+/** Starts a garbage collection if buffers and large objects have grown by `bytesMax`. Bun and Deno offer no way to start one. */
 export function limitGarbage(bytesMax: number): void {
-  if (!canCollect()) return;
+  if ("bun" in process.versions || "deno" in process.versions) return;
   const { external_memory: bufferBytes, used_heap_size: heapBytes } = getHeapStatistics();
   // Long strings, such as the text of long values, lie in V8's spaces for large objects, so those are counted together
   // with the buffers.
@@ -28,27 +28,17 @@ export function limitGarbage(bytesMax: number): void {
   // A garbage collection takes longer on a larger heap, so the threshold for starting one is at least a quarter of the
   // heap.
   if (usedBytes - leastBytes < Math.max(bytesMax, heapBytes / 4)) return;
-  pressWith(V8_GROWTH_BYTES);
+  startCollection();
   leastBytes = Infinity;
-}
-
-/** Makes a full collection, which has ended when it returns. */
-export function collectGarbage(): void {
-  pressWith(getHeapStatistics().heap_size_limit);
-}
-
-/** False on Bun and Deno, which do not answer a large buffer with a collection. */
-export function canCollect(): boolean {
-  return !("bun" in process.versions || "deno" in process.versions);
 }
 
 /**
  * Node.js has no call for a collection, and changing a flag of V8 can end the process. So this allocates a buffer that is large enough
- * to make V8 collect: in steps, or at once if it exceeds half of the heap's limit. Its pages are never touched, and take no memory.
+ * to make V8 collect. Its pages are never touched, and take no memory.
  */
-function pressWith(sizeBytes: number): void {
+function startCollection(): void {
   try {
-    void new ArrayBuffer(sizeBytes);
+    void new ArrayBuffer(V8_GROWTH_BYTES);
   } catch (error) {
     // The allocation may fail if the address space is limited. That is harmless, because V8 collects all garbage before
     // it gives up.

@@ -1,45 +1,34 @@
-/* The limits of this thread's JavaScript heap. */
+/* The limits that follow from the size of this thread's JavaScript heap. They are derived once, and nothing looks at what the heap holds. */
 import { getHeapStatistics } from "node:v8";
-import { resourceLimits } from "node:worker_threads";
 import { containerMemory } from "@holdfast/block-device/internal";
 import { MIB } from "@holdfast/environment/internal";
+import { type PendingCalls, pendingCalls as calls, WEIGHT_BYTES } from "@holdfast/item-store/internal";
 
-/** By default, young objects have up to a twentieth of the heap, and no more than this. */
-const YOUNG_BYTES_MAX = 96 * MIB;
+/** V8's limit includes up to 96 MiB for young objects, and Holdfast needs about 50 MiB for itself. */
+const RESERVED_BYTES = 150 * MIB;
 
-let limitBytes: number | undefined;
-let lastingBytes: number | undefined;
+/** In a small container, young objects get far less of the heap. */
+const ROOM_BYTES_MIN = 32 * MIB;
+
+/** Bun's heap grows until the system ends the process, so half of the memory stands for its limit. */
+export const HEAP_LIMIT_BYTES: number =
+  "bun" in process.versions
+    ? Math.floor(containerMemory().usableBytes / 2)
+    : getHeapStatistics().heap_size_limit;
+
+/** The part of the heap that pending calls, or a server's tables, may take. */
+export const HEAP_ROOM_BYTES: number = Math.max(ROOM_BYTES_MIN, HEAP_LIMIT_BYTES - RESERVED_BYTES);
+
+/** The pending calls of this thread, with their limit. */
+export const pendingCalls: PendingCalls = Object.assign(calls, {
+  limit: Math.floor(HEAP_ROOM_BYTES / WEIGHT_BYTES),
+});
 
 /**
- * The limit for young and lasting objects together.
- * Bun's heap grows until the system ends the process, so half of the memory stands for its limit.
+ * How many reads of one database may run at once, and how many commits, since a call that runs takes five times the heap of one that waits.
+ * Commits need more turns, because they keep theirs while they wait for a transaction's keys.
  */
-export function heapLimitBytes(): number {
-  return (limitBytes ??=
-    "bun" in process.versions
-      ? Math.floor(containerMemory().usableBytes / 2)
-      : getHeapStatistics().heap_size_limit);
-}
-
-/** The limit for lasting objects, which `--max-old-space-size` sets. V8 tells only the sum with the limit for young objects. */
-export function lastingLimitBytes(): number {
-  return (lastingBytes ??= heapLimitBytes() - youngLimitBytes(heapLimitBytes()));
-}
-
-/** A flag may be meant for child processes only, so it counts only as far as it is plausible. */
-function youngLimitBytes(totalBytes: number): number {
-  const semiBytes = flagBytes(/-max[-_]semi[-_]space[-_]size=(\d+)/g);
-  // V8 has three such spaces, and rounds their size up to a power of two.
-  const youngBytes = semiBytes && 3 * 2 ** Math.ceil(Math.log2(semiBytes));
-  if (youngBytes && youngBytes < totalBytes) return youngBytes;
-  const oldBytes = flagBytes(/-max[-_]old[-_]space[-_]size=(\d+)/g);
-  if (oldBytes !== undefined && oldBytes < totalBytes)
-    return Math.min(YOUNG_BYTES_MAX, totalBytes - oldBytes);
-  const youngMib = resourceLimits.maxYoungGenerationSizeMb;
-  return youngMib === undefined ? Math.min(YOUNG_BYTES_MAX, totalBytes / 20) : youngMib * MIB;
-}
-
-function flagBytes(flag: RegExp): number | undefined {
-  const mib = [...[process.env["NODE_OPTIONS"], ...process.execArgv].join(" ").matchAll(flag)].at(-1)?.[1];
-  return mib === undefined ? undefined : Number(mib) * MIB;
-}
+export const RUNNING_CALLS_MAX: { readonly reads: number; readonly commits: number } = {
+  reads: Math.ceil(HEAP_LIMIT_BYTES / (2 * MIB)),
+  commits: Math.ceil(HEAP_LIMIT_BYTES / (MIB / 2)),
+};

@@ -12,7 +12,7 @@ import {
   type SignalOptions,
 } from "@holdfast/environment/internal";
 import type { ChangesOptions, Dataset } from "@holdfast/item-store";
-import { changeInBytes, encodeChanges, type Mistake } from "@holdfast/item-store/internal";
+import { changeInBytes, encodeChanges, type Mistake, WEIGHTS } from "@holdfast/item-store/internal";
 import { nodeClock } from "@holdfast/platform-node";
 import { EncodingRecord, type RecordedDataset } from "../values/encoding-record.ts";
 import type { ValueEncoding } from "../values/encodings.ts";
@@ -21,7 +21,7 @@ import { type ViewedDataset, ViewEncoding } from "../values/view-encodings.ts";
 import { arrivesTwice } from "./bypasses.ts";
 import { CallChecks, type IndependenceOptions, type Surroundings } from "./call-checks.ts";
 import { WatchedBodies } from "./watched-bodies.ts";
-import { HEAP_BYTES, pendingCalls } from "../memory/pending-calls.ts";
+import { pendingCalls } from "../memory/heap-limit.ts";
 
 /** How to open a dataset of a volume or a client. */
 export interface DatasetOptions extends IndependenceOptions, SignalOptions {}
@@ -92,19 +92,14 @@ export class VolumeChecks implements Surroundings {
   readonly #own: CallChecks = new CallChecks(this, { of: "volume" });
   readonly held: HeldCalls = new HeldCalls();
   readonly #location: string;
-  readonly #callBytes: number;
   /** What each view needs for its calls in transactions and batches. */
   readonly #views: WeakMap<object, View> = new WeakMap();
   /** For each running transaction, the encodings that were guessing when it began to use them. */
   readonly #guessed: WeakMap<object, Set<ViewEncoding>> = new WeakMap();
 
-  /**
-   * @param location - For the commands in refusals.
-   * @param callBytes - What a pending call takes of the heap. A member's calls all run, and most of a client's wait.
-   */
-  constructor(location: string, callBytes: number = HEAP_BYTES.running) {
+  /** @param location - For the commands in refusals. */
+  constructor(location: string) {
     this.#location = location;
-    this.#callBytes = callBytes;
   }
 
   /** @param recordedOf - Returns the calls that the record of the encoding needs. */
@@ -135,7 +130,7 @@ export class VolumeChecks implements Surroundings {
           options,
         ),
     );
-    checkCalls(dataset, OF_DATASET, plain, { held, callBytes: this.#callBytes });
+    checkCalls(dataset, OF_DATASET, plain, held);
     replace(
       dataset,
       "snapshot",
@@ -221,7 +216,7 @@ export class VolumeChecks implements Surroundings {
     } catch (error) {
       return rejection(error);
     }
-    return pendingCalls.sampled(HEAP_BYTES.runningWrite, () => this.inTurn(work, options));
+    return counted(call, undefined, () => this.inTurn(work, options));
   }
 
   /** Runs `work` after the calls that are held. @param options - Those of its call, for their signal. */
@@ -244,12 +239,14 @@ export class VolumeChecks implements Surroundings {
         if (encoding?.isGuessing === true) guessing.add(encoding);
       }
       if (guessing.size === 0 && this.held.isFree)
-        return pendingCalls.sampled(this.#callBytes, () => write(changes, options));
+        return counted("batch", changes, () => write(changes, options));
       // The cast is safe: a batch takes the changes of views and of datasets alike.
       const encoded = encodeChanges(changes, (change) =>
         this.#views.has(change?.dataset) ? changeInBytes(change) : change,
       ) as Changes;
-      return this.held.guessing([...guessing], () => this.held.hold(write, [encoded, options]));
+      return counted("batch", changes, () =>
+        this.held.guessing([...guessing], () => this.held.hold(write, [encoded, options])),
+      );
     } catch (error) {
       return rejection(error);
     }
@@ -291,7 +288,7 @@ function checkCalls<Handle extends object>(
   handle: Handle,
   shapes: Shapes,
   check: (call: string, options: unknown) => void,
-  pending?: { readonly held: HeldCalls; readonly callBytes: number },
+  held?: HeldCalls,
 ): Handle {
   for (const [call, [result, position]] of Object.entries(shapes))
     replace(handle, call, (method) => (...given) => {
@@ -301,10 +298,9 @@ function checkCalls<Handle extends object>(
         if (result === "value") throw error;
         return result === "promise" ? rejection(error) : failing(error);
       }
-      if (pending === undefined || result === "value") return method(...given);
-      const { held, callBytes } = pending;
+      if (held === undefined || result === "value") return method(...given);
       if (result === "promise")
-        return pendingCalls.sampled(call === "transaction" ? HEAP_BYTES.runningWrite : callBytes, () =>
+        return counted(call, given[0], () =>
           Object(held.isFree ? method(...given) : held.hold(method, given)),
         );
       if (held.isFree) return method(...given);
@@ -314,6 +310,15 @@ function checkCalls<Handle extends object>(
       return stepsOf(made);
     });
   return handle;
+}
+
+/** Begins a call and counts it as pending, unless it is refused. @param first - Its first argument, which may list keys or changes. */
+function counted<R>(call: string, first: unknown, begin: () => Promise<R>): Promise<R> {
+  const furtherCount = Array.isArray(first) ? Math.max(0, first.length - 1) : 0;
+  const weight =
+    (call === "transaction" ? WEIGHTS.heavy : WEIGHTS.usual) +
+    furtherCount * (call === "batch" ? WEIGHTS.change : WEIGHTS.key);
+  return pendingCalls.refusal(call) ?? pendingCalls.during(weight, begin());
 }
 
 /** Replaces a method of one object, if it has that method. */
