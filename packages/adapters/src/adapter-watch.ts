@@ -1,5 +1,5 @@
 /* A watch for an adapter. A framework cannot be told that its watch has failed, so the process warns, and the watch begins again. */
-import { hasCode, isError, sleep } from "@holdfast/environment/internal";
+import { defer, hasCode, isError, sleep } from "@holdfast/environment/internal";
 import type { WatchEvent } from "@holdfast/item-store";
 import { nodeClock } from "@holdfast/platform-node";
 import type { OwnItems } from "./own-items.ts";
@@ -42,16 +42,13 @@ export class AdapterWatch<T> {
     while (!signal.aborted) {
       try {
         const watcher = await items.use(async (dataset) => dataset.watch({ prefix, signal }));
-        try {
-          await watcher.ready;
-          await onBegun?.();
-          this.#begun.resolve();
-          // The listener runs detached, so its exception is an unhandled rejection of the program and does not fail the
-          // watch.
-          for await (const event of watcher) void Promise.resolve(event).then(listener);
-        } finally {
-          watcher.close();
-        }
+        using _ = defer(() => watcher.close());
+        await watcher.ready;
+        await onBegun?.();
+        this.#begun.resolve();
+        // The listener runs detached, so its exception is an unhandled rejection of the program and does not fail the
+        // watch.
+        for await (const event of watcher) void Promise.resolve(event).then(listener);
         return;
       } catch (error) {
         this.#begun.resolve();

@@ -259,11 +259,8 @@ export class BTree {
     objectWith("allocate", "write", "free")("writer", writer);
     checkSeq("seq", seq);
     this.#beginWriting();
-    try {
-      this.#state = await flushState(this.#state, this.#source, writer, seq);
-    } finally {
-      this.#isWriting = false;
-    }
+    using _ = defer(() => (this.#isWriting = false));
+    this.#state = await flushState(this.#state, this.#source, writer, seq);
     return this.#state.flushedRoot;
   }
 

@@ -3,7 +3,14 @@
  *
  * The request to the origin names the version of the cached object, because bytes of a different version belong to a different object (P6).
  */
-import { type Clock, type Cryptography, isBytes, type Origin, OriginError } from "@holdfast/environment";
+import {
+  type Clock,
+  type Cryptography,
+  defer,
+  isBytes,
+  type Origin,
+  OriginError,
+} from "@holdfast/environment/internal";
 import type { ClaimedRange } from "@holdfast/on-demand";
 import { equalBytes } from "@holdfast/wire-format/internal";
 import { abandon, type Attempt } from "./attempt.ts";
@@ -63,26 +70,21 @@ async function* chunksOf({ origin, name, range, attempt }: RangeFetch): AsyncGen
   const iterator = origin.read(name, version, start, end, attempt.signal)[Symbol.asyncIterator]();
   const asked = `bytes ${start} to ${end} of ${JSON.stringify(name)}`;
   let offset = start;
-  try {
-    for (
-      let next = await attempt.within(iterator.next());
-      next.done !== true;
-      next = await attempt.within(iterator.next())
-    ) {
-      if (!isBytes(next.value))
-        throw new OriginError(
-          "ERR_HOLDFAST_ORIGIN_INVALID",
-          `the origin yielded no Uint8Array for ${asked}`,
-          { name },
-        );
-      offset += next.value.length;
-      // The bytes so far may be those of another range, so the whole object must be discarded.
-      if (offset > end)
-        throw new OriginError("ERR_HOLDFAST_ORIGIN_CHANGED", `the origin sent more than ${asked}`, { name });
-      if (next.value.length > 0) yield next.value;
-    }
-  } finally {
-    abandon(iterator);
+  using _ = defer(() => abandon(iterator));
+  for (
+    let next = await attempt.within(iterator.next());
+    next.done !== true;
+    next = await attempt.within(iterator.next())
+  ) {
+    if (!isBytes(next.value))
+      throw new OriginError("ERR_HOLDFAST_ORIGIN_INVALID", `the origin yielded no Uint8Array for ${asked}`, {
+        name,
+      });
+    offset += next.value.length;
+    // The bytes so far may be those of another range, so the whole object must be discarded.
+    if (offset > end)
+      throw new OriginError("ERR_HOLDFAST_ORIGIN_CHANGED", `the origin sent more than ${asked}`, { name });
+    if (next.value.length > 0) yield next.value;
   }
   if (offset < end)
     throw new OriginError(

@@ -87,9 +87,8 @@ export class Fetcher {
     const done = Promise.withResolvers<void>();
     this.#fills.set(done, options);
     this.enrol();
-    const unwatch = onAbort(options.signal, () => done.resolve());
+    using _watch = defer(onAbort(options.signal, () => done.resolve()));
     using _ = defer(() => {
-      unwatch();
       this.#fills.delete(done);
       if (this.#role !== "none") this.enrol();
     });

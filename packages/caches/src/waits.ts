@@ -70,13 +70,12 @@ export class Waits {
 
     const reader = { ...Promise.withResolvers<WaitReply>(), sinceMs: this.#clock.now(), onWait };
     const wait = this.#join(wish, reader);
-    const unwatch = onAbort(signal, () =>
-      reader.reject(new CancelledError("the wait for the origin", { cause: signal?.reason })),
+    using _watch = defer(
+      onAbort(signal, () =>
+        reader.reject(new CancelledError("the wait for the origin", { cause: signal?.reason })),
+      ),
     );
-    using _ = defer(() => {
-      unwatch();
-      this.#leave(wait, reader);
-    });
+    using _ = defer(() => this.#leave(wait, reader));
     return await reader.promise;
   }
 

@@ -63,10 +63,9 @@ export class ObjectGuard {
       );
     }
     const late = Promise.withResolvers<false>();
-    const cancel = clock.at(clock.now() + SWEEP_ANSWER_MS, () => late.resolve(false));
+    using _timer = defer(clock.at(clock.now() + SWEEP_ANSWER_MS, () => late.resolve(false)));
     let isOver = true;
     using _ = defer(() => {
-      cancel();
       if (isOver) this.#sweep = undefined;
     });
     isOver = await Promise.race([this.#sweep, late.promise]);

@@ -144,11 +144,10 @@ export class DatabaseLocks {
     const forget = this.#scope.addLeader((impatience) =>
       leadership.stop().finally(onAbort(impatience, () => void leadership.release())),
     );
-    const unwatch = onAbort(signal, () => void leadership.stop());
+    using _watch = defer(onAbort(signal, () => void leadership.stop()));
     this.#leaderships.add(leadership);
     using _ = defer(() => {
       this.#leaderships.delete(leadership);
-      unwatch();
       forget();
     });
     return await leadership.run(lead);

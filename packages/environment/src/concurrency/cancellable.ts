@@ -1,4 +1,3 @@
-import { defer } from "../runtime/defer.ts";
 import { CancelledError } from "../errors/holdfast-error.ts";
 import { onAbort, unlessAborted } from "./on-abort.ts";
 import { makeAborter } from "../runtime/web-globals.ts";
@@ -16,9 +15,7 @@ export async function withAnySignal<T>(
   const given = signals.filter((signal) => signal !== undefined);
   if (given.length === 1 && given[0] !== undefined) return await work(given[0]);
   const any = makeAborter();
-  const watches = given.map((signal) => onAbort(signal, () => any.abort(signal.reason)));
-  using _ = defer(() => {
-    for (const unwatch of watches) unwatch();
-  });
+  using watches = new DisposableStack();
+  for (const signal of given) watches.defer(onAbort(signal, () => any.abort(signal.reason)));
   return await work(any.signal);
 }

@@ -4,7 +4,6 @@
  * If a commit is refused for what one of its steps has asked, its halves are committed one after the other. So each step gets the outcome
  * that it would have had alone.
  */
-import { defer } from "../runtime/defer.ts";
 import { onAbort } from "./on-abort.ts";
 import { makeAborter } from "../runtime/web-globals.ts";
 
@@ -118,15 +117,12 @@ export class Gatherer<Step> {
       return await this.#gathering.commit(steps, undefined);
     const all = makeAborter();
     let wantedCount = round.length;
-    const watches = round.map(({ signal }) =>
-      onAbort(signal, () => {
-        wantedCount -= 1;
-        if (wantedCount === 0) all.abort(signal?.reason);
-      }),
-    );
-    using _ = defer(() => {
-      for (const unwatch of watches) unwatch();
-    });
+    const giveUp = (signal: AbortSignal | undefined): void => {
+      wantedCount -= 1;
+      if (wantedCount === 0) all.abort(signal?.reason);
+    };
+    using watches = new DisposableStack();
+    for (const { signal } of round) watches.defer(onAbort(signal, () => giveUp(signal)));
     return await this.#gathering.commit(steps, all.signal);
   }
 

@@ -5,7 +5,7 @@ import { CancelledError } from "../errors/holdfast-error.ts";
 import { onAbort } from "./on-abort.ts";
 import type { Clock } from "../ports/ports.ts";
 
-/** A promise with its `resolve` and `reject` functions. */
+/** A promise with its `resolve` and `reject` functions. Published declarations use it, because `PromiseWithResolvers` needs a recent `lib`. */
 export interface Deferred<T> {
   readonly promise: Promise<T>;
   resolve(value: T): void;
@@ -50,14 +50,12 @@ export async function endsWithin(
 ): Promise<boolean> {
   const hasEnded = Promise.withResolvers<boolean>();
   const giveUp = (): void => hasEnded.resolve(false);
-  const cancels = [ms === Infinity ? nothing : clock.at(clock.now() + ms, giveUp), onAbort(signal, giveUp)];
+  using _timer = defer(ms === Infinity ? nothing : clock.at(clock.now() + ms, giveUp));
+  using _watch = defer(onAbort(signal, giveUp));
   work.then(
     () => hasEnded.resolve(true),
     (error: unknown) => hasEnded.reject(error),
   );
-  using _ = defer(() => {
-    for (const cancel of cancels) cancel();
-  });
   return await hasEnded.promise;
 }
 

@@ -72,14 +72,13 @@ export class Supervisor implements Backend {
     if (call.type === "open") this.#openings.set(call.file, call);
     if (call.type === "close") this.#openings.delete(call.file);
     this.#serving?.send({ type: "call", id, call });
-    const unwatch = onAbort(signal, () => {
-      this.#serving?.send({ type: "cancel", id });
-      outcome.reject(signal.reason);
-    });
-    using _ = defer(() => {
-      unwatch();
-      this.#pending.delete(id);
-    });
+    using _watch = defer(
+      onAbort(signal, () => {
+        this.#serving?.send({ type: "cancel", id });
+        outcome.reject(signal.reason);
+      }),
+    );
+    using _ = defer(() => this.#pending.delete(id));
     // The other end is a LocalBackend, which has checked the result.
     return (await outcome.promise) as Results[C["type"]];
   }

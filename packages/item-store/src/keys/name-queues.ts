@@ -1,13 +1,14 @@
 /*
  * One first-in, first-out queue per name. An entry joins all its queues at once, so no two entries wait for each other.
  */
+import type { Deferred } from "@holdfast/environment";
 
 /** An entry of the queues. */
 export interface QueuePlace<T> {
   readonly item: T;
   readonly names: string[];
   /** Resolves when the entry is first in all its queues. Undefined if it never had to wait. */
-  ready: PromiseWithResolvers<void> | undefined;
+  ready: Deferred<void> | undefined;
   /** The number of queues in which this entry still waits behind another one. */
   blockedCount: number;
   /** The entries directly behind this entry, one for each of its queues that has one. */

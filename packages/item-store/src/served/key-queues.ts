@@ -4,6 +4,7 @@
  * An entry holds all its names at once or none, so no two entries wait for each other. Names go to entries in the order of arrival. But an
  * entry may be blocked by a transaction whose body waits for a later entry. So a passing entry takes free names ahead of blocked entries.
  */
+import type { Deferred } from "@holdfast/environment";
 
 /** "in-order" waits for all earlier entries that share a name with it. "passing" waits only for the holders of its names. */
 export type Queueing = "in-order" | "passing";
@@ -13,7 +14,7 @@ export interface KeyPlace {
   readonly names: readonly string[];
   readonly queueing: Queueing;
   /** Resolves when the entry gets its names. Undefined once it has them. */
-  ready: PromiseWithResolvers<void> | undefined;
+  ready: Deferred<void> | undefined;
 }
 
 /** The holders of names, and the entries that wait for them. */

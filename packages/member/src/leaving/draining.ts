@@ -106,13 +106,9 @@ export class Draining {
     const ask: Ask = (command, body) =>
       callServer({ ...this.#options, log: SILENT_LOGGER, signal }, command, body);
     const told = this.end().then((own) => (signal.aborted ? undefined : this.#deliver(own, ask)));
-    const cancel = clock.at(clock.now() + timing.memberTimeoutMs, () => this.giveUp());
+    using _timer = defer(clock.at(clock.now() + timing.memberTimeoutMs, () => this.giveUp()));
     const over = Promise.withResolvers<void>();
-    const unwatch = onAbort(signal, () => over.resolve());
-    using _ = defer(() => {
-      unwatch();
-      cancel();
-    });
+    using _watch = defer(onAbort(signal, () => over.resolve()));
     await Promise.race([told, over.promise]);
   }
 

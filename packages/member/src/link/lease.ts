@@ -187,14 +187,13 @@ export class Lease {
     if (this.#failure !== undefined) throw this.#failure.error;
     if (this.isValid) return;
     const waiter = Promise.withResolvers<void>();
-    const unwatch = onAbort(signal, () =>
-      waiter.reject(new CancelledError("the wait for the lease", { cause: signal?.reason })),
+    using _watch = defer(
+      onAbort(signal, () =>
+        waiter.reject(new CancelledError("the wait for the lease", { cause: signal?.reason })),
+      ),
     );
     this.#waiters.add(waiter);
-    using _ = defer(() => {
-      this.#waiters.delete(waiter);
-      unwatch();
-    });
+    using _ = defer(() => this.#waiters.delete(waiter));
     await waiter.promise;
     this.#usedMs = this.time();
   }

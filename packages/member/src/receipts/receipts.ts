@@ -2,14 +2,14 @@
  * Connects the members that follow each other in one process. An evicted member asks for its receipt here, and the next one fetches it
  * (docs/internals/protocols/recovery.md).
  */
-import type { Cancel } from "@holdfast/environment";
+import type { Cancel, Deferred } from "@holdfast/environment";
 import type { Receipt } from "@holdfast/item-store";
 
 /** An operation of a former member, and its result if it has taken effect. */
 export interface Question {
   readonly rid: bigint;
   readonly operation: bigint;
-  readonly result: PromiseWithResolvers<Uint8Array | undefined>;
+  readonly result: Deferred<Uint8Array | undefined>;
 }
 
 /** A former member's pending request for its receipt. */
@@ -17,7 +17,7 @@ export interface AwaitedReceipt {
   readonly rid: bigint;
   /** The slots (outcome records) of the writes that the member shipped to the server, and that got no answer. */
   readonly slots: readonly number[];
-  readonly receipt: PromiseWithResolvers<Receipt>;
+  readonly receipt: Deferred<Receipt>;
   /** The member's operations whose outcome is still unknown. */
   readonly questions: () => readonly Question[];
   /** Resolves when no upload of an object needs the evicted member's receipt any more, so that it may be dropped. */

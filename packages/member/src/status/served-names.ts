@@ -1,5 +1,5 @@
 /* Adds the names of datasets to the served ranges of a status. The server knows only their numbers. */
-import { CancelledError, type Clock, makeAborter } from "@holdfast/environment/internal";
+import { CancelledError, type Clock, defer, makeAborter } from "@holdfast/environment/internal";
 import {
   type DatasetDirectory,
   MAIN_DATASET,
@@ -19,7 +19,7 @@ export async function withDatasetNames(
 ): Promise<StatusReply> {
   const names = new Map([[MAIN_DATASET, MAIN_DATASET_NAME]]);
   const limit = makeAborter();
-  const cancelLimit = clock.at(clock.now() + CATALOG_WAIT_MS, () => limit.abort());
+  using _ = defer(clock.at(clock.now() + CATALOG_WAIT_MS, () => limit.abort()));
   try {
     for (const { dataset } of status.served)
       if (!names.has(dataset)) names.set(dataset, (await directory.find(dataset, limit.signal))?.name ?? "");
@@ -30,8 +30,6 @@ export async function withDatasetNames(
       error instanceof ClosedError
     ))
       throw error;
-  } finally {
-    cancelLimit();
   }
   return {
     ...status,

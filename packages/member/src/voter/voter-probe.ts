@@ -69,7 +69,7 @@ export async function expectAnswer(
   }
   const outcome = Promise.withResolvers<boolean>();
   let matchedBytes = 0;
-  const unwatch = onAbort(signal, () => outcome.resolve(false));
+  using _watch = defer(onAbort(signal, () => outcome.resolve(false)));
   stream.start({
     data: (bytes) => {
       if (!bytes.every((byte, index) => byte === expected[matchedBytes + index])) outcome.resolve(false);
@@ -79,9 +79,6 @@ export async function expectAnswer(
     closed: () => outcome.resolve(false),
     drained: () => {},
   });
-  using _ = defer(() => {
-    unwatch();
-    stream.destroy();
-  });
+  using _ = defer(() => stream.destroy());
   return !signal.aborted && (await outcome.promise) ? "expected" : "other";
 }

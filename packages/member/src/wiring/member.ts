@@ -6,6 +6,8 @@ import {
   bigintIn,
   blockOffset,
   CancelledError,
+  defer,
+  endsWithin,
   invariant,
   makeAborter,
   onAbort,
@@ -13,7 +15,6 @@ import {
   type SignalOptions,
   U64_MAX,
   unlessAborted,
-  endsWithin,
 } from "@holdfast/environment/internal";
 import {
   type AnyChange,
@@ -194,10 +195,13 @@ export class Member {
         openTimeoutMs === Infinity
           ? undefined
           : clock.at(untilMs, () => limit.abort(new OpenTimeoutError(Math.round(openTimeoutMs), describe())));
-      const unwatch = onAbort(signal, () => {
-        const what = `opening the volume, which waited for ${describe()},`;
-        limit.abort(new CancelledError(what, { cause: signal?.reason }));
-      });
+      using _watch = defer(
+        onAbort(signal, () => {
+          const what = `opening the volume, which waited for ${describe()},`;
+          limit.abort(new CancelledError(what, { cause: signal?.reason }));
+        }),
+      );
+      using _ = defer(() => cancelLimit?.());
       try {
         const reply = await unlessAborted(parts.link.joined, limit.signal, () => limit.signal.reason);
         return new Member(parts, parts.makeStore(reply));
@@ -207,9 +211,6 @@ export class Member {
           throw error;
         const facts = { event: "member.opens-again", rid: parts.rid, opening, err: error };
         options.log.warn(facts, "the server has given up this process before it was a member");
-      } finally {
-        unwatch();
-        cancelLimit?.();
       }
     }
   }

@@ -139,12 +139,9 @@ export class ClientStreams {
       if (this.#end !== undefined) throw this.#end;
       if (signal?.aborted === true) throw cancelled(signal);
       const turn = Promise.withResolvers<void>();
-      const unwatch = onAbort(signal, () => turn.reject(cancelled(signal)));
+      using _watch = defer(onAbort(signal, () => turn.reject(cancelled(signal))));
       this.#waiting.add(turn);
-      using _ = defer(() => {
-        this.#waiting.delete(turn);
-        unwatch();
-      });
+      using _ = defer(() => this.#waiting.delete(turn));
       await turn.promise;
     }
   }
@@ -163,17 +160,15 @@ export class ClientStreams {
       open: (stream) => this.#exchanges.open(stream, this.#rid),
       failed: () => giveUp.abort(),
     });
-    const unwatch = onAbort(signal, () => greeter.fail(cancelled(signal)));
-    const cancelTimer = clock.at(clock.now() + this.#exchanges.timing.greetingTimeoutMs, () =>
-      greeter.fail(cut(`${address} did not complete the greeting in time`)),
+    using _watch = defer(onAbort(signal, () => greeter.fail(cancelled(signal))));
+    using _timer = defer(
+      clock.at(clock.now() + this.#exchanges.timing.greetingTimeoutMs, () =>
+        greeter.fail(cut(`${address} did not complete the greeting in time`)),
+      ),
     );
     this.#greeters.add(greeter);
     this.#dial(address, greeter, giveUp);
-    using _ = defer(() => {
-      cancelTimer();
-      unwatch();
-      this.#greeters.delete(greeter);
-    });
+    using _ = defer(() => this.#greeters.delete(greeter));
     return await greeter.connection;
   }
 

@@ -102,20 +102,18 @@ export class ServerStreams {
     const secret = random.bytes(TICKET_SECRET_BYTES);
     const arrival = Promise.withResolvers<StreamConnection>();
     this.#invitations.set(number, { rid, secret, arrival });
-    const unwatch = onAbort(signal, () =>
-      arrival.reject(new CancelledError("the stream", { cause: signal?.reason })),
+    using _watch = defer(
+      onAbort(signal, () => arrival.reject(new CancelledError("the stream", { cause: signal?.reason }))),
     );
-    const cancelTimer = clock.at(clock.now() + timing.peerTimeoutMs, () =>
-      arrival.reject(cut("the member did not connect in time")),
+    using _timer = defer(
+      clock.at(clock.now() + timing.peerTimeoutMs, () =>
+        arrival.reject(cut("the member did not connect in time")),
+      ),
     );
     this.#invite(rid, encodeTicket({ number, secret })).catch((cause: unknown) =>
       arrival.reject(cut("the member could not be asked to connect", cause)),
     );
-    using _ = defer(() => {
-      cancelTimer();
-      unwatch();
-      this.#invitations.delete(number);
-    });
+    using _ = defer(() => this.#invitations.delete(number));
     return await arrival.promise;
   }
 }

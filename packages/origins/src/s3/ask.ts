@@ -1,5 +1,5 @@
 /* Runs one request to S3 under a limit on silence, and names its failure. */
-import { onAbort, unlessAborted } from "@holdfast/environment/internal";
+import { defer, onAbort, unlessAborted } from "@holdfast/environment/internal";
 import { clearTimeout, setTimeout } from "@holdfast/environment/real-time";
 import { type Call, silence } from "../body.ts";
 import { type Asking, failureOf, type SdkError } from "./s3-failures.ts";
@@ -23,9 +23,10 @@ export async function ask<T>(
 ): Promise<T> {
   const request = new AbortController();
   const timer = setTimeout(() => request.abort(silence(call)), call.silenceMs);
-  const unwatch = onAbort(call.signal, () => request.abort());
+  using _watch = defer(onAbort(call.signal, () => request.abort()));
   const sending = { abortSignal: request.signal, onProgress: () => void timer.refresh() };
   const offsetMs = config.systemClockOffset;
+  using _ = defer(() => clearTimeout(timer));
   try {
     const answer = send(sending).catch((error: unknown) => {
       if (Math.abs(config.systemClockOffset - offsetMs) >= SKEW_MS_MIN) return send(sending);
@@ -37,8 +38,5 @@ export async function ask<T>(
     // A server that has refused an upload may never read the rest of it.
     request.abort();
     throw failureOf(error as SdkError, call);
-  } finally {
-    clearTimeout(timer);
-    unwatch();
   }
 }

@@ -84,9 +84,8 @@ class Reader {
     const last = Math.min(Number(end), this.#opened.reply.size);
     const ahead: Promise<Uint8Array>[] = [];
     const over = makeAborter();
-    const unwatch = onAbort(signal, () => over.abort(signal?.reason));
+    using _watch = defer(onAbort(signal, () => over.abort(signal?.reason)));
     using _ = defer(() => {
-      unwatch();
       if (ahead.length > 0) over.abort();
     });
     for (let offset = Number(start); ;) {

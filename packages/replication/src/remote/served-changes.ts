@@ -34,7 +34,7 @@ export class ServedChanges {
     if (queue === undefined) return work(signal);
     const older = this.#newest.get(queue);
     const aborter = makeAborter();
-    const unwatch = onAbort(signal, () => aborter.abort(signal?.reason));
+    using _watch = defer(onAbort(signal, () => aborter.abort(signal?.reason)));
     const result = (async () => {
       older?.aborter?.abort(
         new Error(
@@ -56,7 +56,6 @@ export class ServedChanges {
     };
     this.#newest.set(queue, own);
     using _ = defer(() => {
-      unwatch();
       if (this.#newest.get(queue) === own) this.#newest.delete(queue);
     });
     return await result;

@@ -9,7 +9,7 @@
  * docs/internals/protocols/leaving.md). A farewell therefore waits for earlier reports, and later reports are refused. A member that says farewell
  * has drained, so its locks are released at once, even while its farewell is held.
  */
-import { copyBytes } from "@holdfast/environment/internal";
+import { copyBytes, defer } from "@holdfast/environment/internal";
 import type { QuorumRegion } from "@holdfast/quorum";
 import {
   Command,
@@ -468,12 +468,8 @@ export class Membership implements Service {
   async #awaitReturns(opened: Promise<void>): Promise<void> {
     const { clock, timing } = this.#options;
     const over = Promise.withResolvers<void>();
-    const cancel = clock.at(clock.now() + timing.memberTimeoutMs, () => over.resolve());
-    try {
-      await Promise.race([Promise.all([opened, over.promise]), this.#ownMember.promise]);
-    } finally {
-      cancel();
-    }
+    using _ = defer(clock.at(clock.now() + timing.memberTimeoutMs, () => over.resolve()));
+    await Promise.race([Promise.all([opened, over.promise]), this.#ownMember.promise]);
     this.#isSettledAlone = true;
     this.#options.compactor.freed();
   }

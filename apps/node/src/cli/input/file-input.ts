@@ -4,7 +4,7 @@ import { access, constants, stat } from "node:fs/promises";
 import { addAbortSignal } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { createGunzip } from "node:zlib";
-import { HoldfastError } from "@holdfast/environment";
+import { defer, HoldfastError } from "@holdfast/environment/internal";
 import type { ObjectProgress } from "@holdfast/object-store";
 import { FileError } from "@holdfast/text";
 import { factsOfDescriptor } from "@holdfast/volume-node/locations";
@@ -102,12 +102,9 @@ async function* gunzipped(chunks: AsyncIterable<Uint8Array>, chunkSize: number):
   const feeding = pipeline(counted(), gunzip);
   // An error of either stream also reaches the reader below.
   feeding.catch(() => {});
-  try {
-    yield* gunzip.iterator({ destroyOnReturn: false });
-    await feeding;
-  } finally {
-    gunzip.destroy();
-  }
+  using _ = defer(() => gunzip.destroy());
+  yield* gunzip.iterator({ destroyOnReturn: false });
+  await feeding;
   if (dataBytes > gunzip.bytesWritten)
     throw new Error("more data follows the zeros behind its gzip data: unpack each part by itself");
 }

@@ -1,5 +1,5 @@
 /* The progress of a transfer: its size, its rate and the time that is left. */
-import { visible } from "@holdfast/environment";
+import { defer, visible } from "@holdfast/environment/internal";
 import type { ObjectProgress } from "@holdfast/object-store";
 import { formatDuration, formatSize } from "@holdfast/text";
 import { toJson } from "./output.ts";
@@ -37,15 +37,14 @@ export async function withByteProgress<T>(
     display.show(isJson ? toJson({ progress: { ...latest, bytesPerSecond } }) : text);
   };
   const timer = isQuiet ? undefined : setInterval(show, REDRAW_EVERY_MS);
-  try {
-    const result = await work((progress) => {
-      latest = progress;
-    });
-    return [result, transfer()];
-  } finally {
+  using _ = defer(() => {
     clearInterval(timer);
     display.end();
-  }
+  });
+  const result = await work((progress) => {
+    latest = progress;
+  });
+  return [result, transfer()];
 }
 
 /** Reports the sum of the lengths that it is given. */

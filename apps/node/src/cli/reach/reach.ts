@@ -143,11 +143,8 @@ export async function unlessStuck<T>(work: Promise<T>, ending: AbortSignal): Pro
   const arm = (): void => {
     timer = setTimeout(() => stuck.reject(ending.reason), FINISHING_MS);
   };
-  const unwatch = onAbort(ending, arm);
-  using _ = defer(() => {
-    unwatch();
-    clearTimeout(timer);
-  });
+  using _watch = defer(onAbort(ending, arm));
+  using _ = defer(() => clearTimeout(timer));
   return await Promise.race([work, stuck.promise]);
 }
 
