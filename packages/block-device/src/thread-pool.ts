@@ -8,7 +8,6 @@
  */
 import { randomFill } from "node:crypto";
 import { monotonicMs, setTimeout, type Timer } from "@holdfast/environment/real-time";
-import { defer } from "@holdfast/environment/stable";
 import { ProbeNaps } from "./probe-naps.ts";
 import { SpareThread } from "./spare-thread.ts";
 
@@ -105,8 +104,11 @@ export class ThreadPool {
 
   async #counted<T>(inPool: () => Promise<T>): Promise<T> {
     this.#inPoolCount += 1;
-    using _ = defer(() => (this.#inPoolCount -= 1));
-    return await inPool();
+    try {
+      return await inPool();
+    } finally {
+      this.#inPoolCount -= 1;
+    }
   }
 
   /** True if the pool has a free thread now. */

@@ -182,7 +182,7 @@ function transactionOf({
   // definitions are read only once.
   const joined = new Map<object, unknown>();
   const join = (collection: ClientJoinable<unknown>): unknown => {
-    if (!joined.has(collection)) joined.set(collection, collection[JOIN_CLIENT](inner, later));
+    joined.getOrInsertComputed(collection, () => collection[JOIN_CLIENT](inner, later));
     return joined.get(collection);
   };
   const within = (items: Parameters<DatasetsTransaction["in"]>[0] | ClientJoinable<unknown>): unknown =>

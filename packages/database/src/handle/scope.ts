@@ -1,12 +1,5 @@
 /* Tracks one handle of `open`: its calls in progress, and the resources that end when it closes. */
-import {
-  type Cancel,
-  cancellable,
-  deferred,
-  type Deferred,
-  onAbort,
-  withAnySignal,
-} from "@holdfast/environment/internal";
+import { type Cancel, cancellable, onAbort, withAnySignal } from "@holdfast/environment/internal";
 import { type CloseOptions, ReadOnlyError } from "@holdfast/member";
 import { type ItemOwner, WEIGHTS } from "@holdfast/item-store/internal";
 import { ClosedError } from "@holdfast/volume";
@@ -34,7 +27,7 @@ export class Scope implements Caller {
   #isClosed = false;
   #callsCount = 0;
   #steps: Scope | undefined;
-  #drained: Deferred<void> | undefined;
+  #drained: PromiseWithResolvers<void> | undefined;
   #closing: Promise<void> | undefined;
 
   constructor(shared: SharedVolume, { readOnly = false }: { readonly readOnly?: boolean } = {}) {
@@ -189,7 +182,7 @@ export class Scope implements Caller {
     if (this.#shutdown?.isNeeded === true) await this.#shutdown.run();
     if (leaders.length > 0) await Promise.all([closeAll(this.#watches), ...leaders]);
     this.#refuseCalls();
-    if (this.#callsCount > 0) await (this.#drained = deferred()).promise;
+    if (this.#callsCount > 0) await (this.#drained = Promise.withResolvers()).promise;
     await closeAll([...this.#watches, ...this.#holdings]);
     const owner = this.#owner;
     if (owner === undefined || owner.membership.isOver) return;

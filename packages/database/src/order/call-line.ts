@@ -120,8 +120,7 @@ export class CallLine {
   /** The line that all handles of this dataset share, on a volume that the program has opened. */
   static of(dataset: DatasetPort): CallLine {
     const { store, id } = dataset;
-    const location = ofStores.get(store) ?? new CallLine();
-    ofStores.set(store, location);
+    const location = ofStores.getOrInsertComputed(store, () => new CallLine());
     return new CallLine(location, id);
   }
 

@@ -1,4 +1,4 @@
-import { defer, Mutex } from "@holdfast/environment/internal";
+import { Mutex } from "@holdfast/environment";
 import { type AttemptWeight, WEIGHTS, WriteSize } from "@holdfast/item-store/internal";
 
 /** The write of a record waits with the whole view of its collection. */
@@ -70,15 +70,18 @@ export class LaterWork {
    * callbacks.
    */
   async behind<R>(body: () => R | Promise<R>): Promise<R> {
-    using _ = defer(() => (this.#isOver = true));
-    const result = await body();
-    this.waiting.check();
-    this.#weight?.check();
-    for (const work of this.#joined) {
-      const [outcome] = await work;
-      if (outcome?.status === "rejected") throw outcome.reason;
+    try {
+      const result = await body();
+      this.waiting.check();
+      this.#weight?.check();
+      for (const work of this.#joined) {
+        const [outcome] = await work;
+        if (outcome?.status === "rejected") throw outcome.reason;
+      }
+      for (const end of this.#endings) await end();
+      return result;
+    } finally {
+      this.#isOver = true;
     }
-    for (const end of this.#endings) await end();
-    return result;
   }
 }

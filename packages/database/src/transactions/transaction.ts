@@ -8,7 +8,6 @@
 import {
   checkFunction,
   checkLive,
-  deferred,
   hasCode,
   signalOf,
   type SignalOptions,
@@ -255,7 +254,7 @@ class RunOfBody {
     });
     // The transaction waits for this nested function through a separate promise, so that `outcome` has only one
     // handler. Only then does V8's async stack trace show the awaiting functions, which `JoinedFunctions` looks for.
-    const ended = deferred<void>();
+    const ended = Promise.withResolvers<void>();
     later.extendBody(ended.promise);
     try {
       return await outcome;

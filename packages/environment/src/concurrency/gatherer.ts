@@ -117,13 +117,17 @@ export class Gatherer<Step> {
       return await this.#gathering.commit(steps, undefined);
     const all = makeAborter();
     let wantedCount = round.length;
-    const giveUp = (signal: AbortSignal | undefined): void => {
-      wantedCount -= 1;
-      if (wantedCount === 0) all.abort(signal?.reason);
-    };
-    using watches = new DisposableStack();
-    for (const { signal } of round) watches.defer(onAbort(signal, () => giveUp(signal)));
-    return await this.#gathering.commit(steps, all.signal);
+    const watches = round.map(({ signal }) =>
+      onAbort(signal, () => {
+        wantedCount -= 1;
+        if (wantedCount === 0) all.abort(signal?.reason);
+      }),
+    );
+    try {
+      return await this.#gathering.commit(steps, all.signal);
+    } finally {
+      for (const unwatch of watches) unwatch();
+    }
   }
 
   async #refused(round: readonly Gathered<Step>[], steps: readonly Step[], error: unknown): Promise<void> {

@@ -2,7 +2,7 @@
  * Cleanups for `using`, which stand beside the step that they undo.
  *
  * A cleanup must not throw. If its block has failed too, the caller would get a `SuppressedError`, which has no `code`. So a close that can
- * fail stays in a `finally`. So does the cleanup of each `get` and `put`, because `using` takes a few hundred nanoseconds.
+ * fail stays in a `finally`. So does the cleanup of each read, write or transaction, because `using` takes a few hundred nanoseconds.
  */
 /// <reference lib="esnext.disposable" preserve="true" />
 

@@ -5,7 +5,7 @@
  * advice says (D4). A call that is sent to the server (shipped) holds no lock (D13). A call that the server declines, or that is too large,
  * takes its locks even in a served range (D5). The log of a watched dataset counts as a served range.
  */
-import { cancellable, defer } from "@holdfast/environment/internal";
+import { cancellable } from "@holdfast/environment/internal";
 import type { LockMode, LockRange } from "@holdfast/lock-protocol";
 import { type Key, rangesOverlap } from "@holdfast/wire-format/internal";
 import type { Follower } from "../following/follower.ts";
@@ -393,17 +393,18 @@ export class Router {
   /** Takes all locks in key order, or none if one of the ranges is served. */
   async #ask(call: Wish): Promise<HeldLocks | undefined> {
     const held = new Map<CachedRange, ItemStoreLockHold>();
-    using _ = defer(() => {
+    try {
+      for (const [range, mode] of inKeyOrder(call.wanted)) {
+        const hold =
+          this.#cached(call, range.range, mode) ??
+          (await this.acquireUnlessServed(range.range, mode, call.signal));
+        if (hold === undefined) return undefined;
+        held.set(range, hold);
+      }
+      return held;
+    } finally {
       if (held.size < call.wanted.size) releaseAll(held);
-    });
-    for (const [range, mode] of inKeyOrder(call.wanted)) {
-      const hold =
-        this.#cached(call, range.range, mode) ??
-        (await this.acquireUnlessServed(range.range, mode, call.signal));
-      if (hold === undefined) return undefined;
-      held.set(range, hold);
     }
-    return held;
   }
 }
 

@@ -5,7 +5,6 @@
  * It is only an attempt. It gives all items of the scan or none, and in the second case the caller falls back to a paged scan, at a
  * later moment.
  */
-import { defer } from "@holdfast/environment/internal";
 import {
   type ItemPosition,
   lifetimeAt,
@@ -88,16 +87,17 @@ function tryLockedReadView(
   const hold = sources.spans.tryHoldOne(reach);
   const held = hold === undefined ? sources.tryRoute(callOf(scan, reach, lockCount)) : undefined;
   if (hold === undefined && held === undefined) return undefined;
-  using _ = defer(() => {
+  try {
+    const nowMs = sources.follower.following?.sharedSight?.nowMs ?? sources.ports.clock.wallMs();
+    if (sources.deadlines.overdueIn([reach], nowMs) !== undefined) return undefined;
+    const readView = new ReadView(sources, { nowMs, census: undefined }, undefined);
+    // The captured read view is valid only if the lease still runs after the capture, since the cached locks might
+    // otherwise have been given to another member (W5).
+    return sources.ports.lease.isValid ? readView : undefined;
+  } finally {
     hold?.release();
     if (held !== undefined) releaseAll(held);
-  });
-  const nowMs = sources.follower.following?.sharedSight?.nowMs ?? sources.ports.clock.wallMs();
-  if (sources.deadlines.overdueIn([reach], nowMs) !== undefined) return undefined;
-  const readView = new ReadView(sources, { nowMs, census: undefined }, undefined);
-  // The captured read view is valid only if the lease still runs after the capture, since the cached locks might
-  // otherwise have been given to another member (W5).
-  return sources.ports.lease.isValid ? readView : undefined;
+  }
 }
 
 interface PassOptions {

@@ -5,7 +5,7 @@
  * at once, and its next attempt starts from those tentative values. They only save time: rounds.ts validates every write, and an attempt
  * that only reads them is validated too.
  */
-import { copyBytes, defer, HoldfastError, settling } from "@holdfast/environment/internal";
+import { copyBytes, HoldfastError, settling } from "@holdfast/environment/internal";
 import type { LockMode } from "@holdfast/lock-protocol";
 import { hasLifetime, readLifetime } from "@holdfast/segment/internal";
 import type { Key, KeyRange } from "@holdfast/wire-format";
@@ -420,9 +420,12 @@ export class Executor implements OperationExecutor {
     const { caller } = work;
     const holdTogether = async (): Promise<boolean> => {
       const held = await this.#acquire(work, this.#readLocksOf(work));
-      using _ = defer(() => releaseAll(held));
-      const taker = new ReadViewTaker(this.#sources, caller.signal);
-      return await taker.read(spansOf(work), (readView) => holdAt(readView, work));
+      try {
+        const taker = new ReadViewTaker(this.#sources, caller.signal);
+        return await taker.read(spansOf(work), (readView) => holdAt(readView, work));
+      } finally {
+        releaseAll(held);
+      }
     };
     const isValid = await this.#confirmed(holdTogether(), caller);
     if (reservation !== undefined) this.#kept.queues.leave(reservation);
@@ -497,9 +500,12 @@ export class Executor implements OperationExecutor {
     const wanted = new Map<CachedRange, LockMode>();
     for (const { range } of past.values()) want(wanted, range, "read");
     const held = await acquireAll(ports.locks, wanted, signal);
-    using _ = defer(() => releaseAll(held));
-    const now = await readAtOneMoment(past, reads);
-    return now && items.map(({ name, key }) => ({ key, value: now.get(name)?.value }));
+    try {
+      const now = await readAtOneMoment(past, reads);
+      return now && items.map(({ name, key }) => ({ key, value: now.get(name)?.value }));
+    } finally {
+      releaseAll(held);
+    }
   }
 
   /**

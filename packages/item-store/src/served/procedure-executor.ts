@@ -4,7 +4,7 @@
  * The requests of a dataset run one after the other, each on the state after all admitted writes. So they do not conflict, and many share
  * a round. The round validates each run like a transaction, and a run that conflicts with another writer is retried.
  */
-import { defer, utf8 } from "@holdfast/environment/internal";
+import { utf8 } from "@holdfast/environment/internal";
 import type { Key, KeyRange } from "@holdfast/wire-format";
 import { type OutcomeSlot, slotItem } from "../ports/outcome-slots.ts";
 import type { Operation } from "../types/operation.ts";
@@ -176,8 +176,11 @@ export class ProcedureExecutor {
       const hold =
         ports.locks.tryAcquire(range.range, "read") ??
         (await ports.locks.acquire(range.range, "read", signal));
-      using _ = defer(() => hold.release());
-      return await reads.get(key, range);
+      try {
+        return await reads.get(key, range);
+      } finally {
+        hold.release();
+      }
     };
     const committedIn = async (range: KeyRange, limit: number): Promise<readonly Operation[]> => {
       const rows: Operation[] = [];

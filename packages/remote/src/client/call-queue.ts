@@ -8,8 +8,6 @@ import {
   CancelledError,
   checkLive,
   type Clock,
-  deferred,
-  type Deferred,
   Line,
   onAbort,
 } from "@holdfast/environment/internal";
@@ -47,7 +45,7 @@ interface Waiting extends AskOptions {
   readonly body: Uint8Array;
   readonly isEphemeral: boolean;
   readonly sinceMs: number;
-  readonly outcome: Deferred<Answered<Uint8Array>>;
+  readonly outcome: PromiseWithResolvers<Answered<Uint8Array>>;
   drop: Cancel | undefined;
 }
 
@@ -128,7 +126,7 @@ export class CallQueue implements Pick<Caller, "call"> {
     if (this.#waiting.size >= countMax) throw overLimit(countMax, "waiting calls");
     const body = call.request.encode(request);
     if (body.length > this.#bytesMax) throw new TransactionTooLargeError(body.length, this.#bytesMax);
-    const outcome = deferred<Answered<Uint8Array>>();
+    const outcome = Promise.withResolvers<Answered<Uint8Array>>();
     const waiting: Waiting = {
       command,
       kind,

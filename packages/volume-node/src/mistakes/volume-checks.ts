@@ -174,7 +174,7 @@ export class VolumeChecks implements Surroundings {
   part<Part extends object>(part: Part, items?: unknown, transaction: object = part): Part {
     const view = this.#views.get(Object(items));
     if (view?.encoding.isGuessing === true)
-      this.#guessed.set(transaction, (this.#guessed.get(transaction) ?? new Set()).add(view.encoding));
+      this.#guessed.getOrInsertComputed(transaction, () => new Set()).add(view.encoding);
     const checks = view?.checks ?? this.#own;
     return checkCalls(part, OF_TRANSACTION, (call, options) => checks.given(call, options));
   }

@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
-import { deferred, SILENT_LOGGER } from "@holdfast/environment";
+import { SILENT_LOGGER } from "@holdfast/environment";
 import { nodeClock } from "@holdfast/platform-node";
 import {
   Allowance,
@@ -200,7 +200,7 @@ test("clients of one process that connect at once are not cut off as a flood", a
 test("a client that begins another session at its member is counted once", async () => {
   const service = await serve(volume);
   const wire = await wireTo(service);
-  const counted = deferred<number>();
+  const counted = Promise.withResolvers<number>();
   await clientOf([wire, service], { onNewSession: () => counted.resolve(service.clientsCount) });
 
   wire.strand();
@@ -219,7 +219,7 @@ test("an introduction that comes late does not end the client's newer session", 
 
 test("clients of one process dial 32 at a time, and a silent address holds up the next for half a second", async () => {
   const arrivalsMs: number[] = [];
-  const arrived = deferred<void>();
+  const arrived = Promise.withResolvers<void>();
   const silent = createServer((socket) => {
     socket.on("error", () => socket.destroy()).resume();
     if (arrivalsMs.push(performance.now()) === 33) arrived.resolve();
