@@ -1,4 +1,4 @@
-# pnpm stays at 10. Version 12 refuses two projects of one name, and the root must be named holdfast, like apps/node, for installations from a git URL.
+# pnpm stays at 10. Version 12.32 refuses `workspace:*` for a name and version that two projects have, and the root must be holdfast, like apps/node, for installations from a git URL.
 packages: [packages/*, apps/*, tooling/*, examples]
 engineStrict: true
 # better-sqlite3 brings its binaries. The script of protobufjs checks a version only.

@@ -5,7 +5,7 @@
 import { HoldfastStore as LimitStore } from "@holdfast/adapters/express-rate-limit";
 import { HoldfastStore as SessionStore } from "@holdfast/adapters/express-session";
 import { HoldfastStore as FastifyStore } from "@holdfast/adapters/fastify-session";
-import { createKeyv } from "@holdfast/adapters/keyv";
+import { KEYV_5 } from "@holdfast/adapters/test/keyv-versions";
 import { holdfastDriver } from "@holdfast/adapters/unstorage";
 import { all } from "@holdfast/database/test/stage";
 import { describe, expect, onTestFinished, test } from "vitest";
@@ -214,6 +214,8 @@ describe.each(["0.3.0-dev", ...SINCE_FORMAT_4])("in a folder of release %s", (re
 
   test("a Keyv cache has its entries, its namespaces and its limit", () =>
     withFolder(async (db) => {
+      // The folders were written through Keyv 5, which passes other keys to its store than Keyv 6.
+      const { createKeyv } = KEYV_5;
       const [cache, pages] = [createKeyv(db), createKeyv(db, { namespace: "pages" })];
       expect(await cache.get(["answer", "bytes", LONG_KEY, "ended"])).toEqual([
         { value: 42 },
