@@ -12,7 +12,7 @@ import { type Child, startModule } from "@holdfast/processes";
 import { installPackage } from "../../install-package.ts";
 import type { Memory } from "../driver/memory.ts";
 
-const PROGRAM = fileURLToPath(new URL("program.js", import.meta.url));
+const PROGRAM = fileURLToPath(new URL("churn-process.js", import.meta.url));
 
 /** Code is compiled and caches fill until this minute. */
 const WARM_MINUTE = 5;
