@@ -56,6 +56,7 @@ export function readBeacon(
   return unlessDamaged(() => {
     const { header, payload } = openBlock(block, { fsid, address, types: [BlockType.hint] });
     if (header.seq !== BEACON_GENERATION || header.writer !== id) return undefined;
-    return Uint8Array.fromHex(HintBody.decode(payload).address);
+    const { address: hex } = HintBody.decode(payload);
+    return /^(?:[\da-f]{2})*$/.test(hex) ? Uint8Array.fromHex(hex) : undefined;
   });
 }
