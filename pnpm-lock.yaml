@@ -1864,12 +1864,18 @@ importers:
         specifier: workspace:*
         version: link:../wire-format
     devDependencies:
+      '@holdfast/compaction':
+        specifier: workspace:*
+        version: link:../compaction
       '@holdfast/memory-ports':
         specifier: workspace:*
         version: link:../../tooling/memory-ports
       '@holdfast/on-demand':
         specifier: workspace:*
         version: link:../on-demand
+      '@holdfast/segment':
+        specifier: workspace:*
+        version: link:../segment
       '@holdfast/tsconfig':
         specifier: workspace:*
         version: link:../../tooling/tsconfig

@@ -204,15 +204,6 @@ test("a key that is written and read again and again does not use up the room fo
   expect([cache.hasTexts, cache.addText("a", undefined, range)]).toEqual([false, true]);
 });
 
-test("a neighbour that is met again after a merge takes no more room", () => {
-  const { cache, range } = cacheOf(1 << 30);
-  cache.addUnlessKnown(key("a"), new Uint8Array(1000), range);
-  const { sizeBytes } = cache;
-  cache.addUnlessKnown(key("a"), new Uint8Array(1000), range);
-
-  expect([cache.sizeBytes, cache.findText("a", range)]).toEqual([sizeBytes, new Uint8Array(1000)]);
-});
-
 test.each([4096, 60_000, 1 << 24])("gets agree with a Map under a cache of %i bytes", async (bytesMax) => {
   const [server, random, model] = [new Server(), new SeededRandom(bytesMax), new Map<string, string>()];
   const options = { readCacheBytesMax: bytesMax };

@@ -3,10 +3,8 @@
  *
  * An acquisition is one call for a lock, from its request to its release. The client numbers its acquisitions.
  */
-import { type Format, type Kind, type MessageCodec, openMessage, uint } from "@holdfast/wire-format";
+import { type Kind, type MessageCodec, openMessage, uint } from "@holdfast/wire-format";
 import { array, bool, optional, string, uint64 } from "@holdfast/wire-format/stable";
-import { NameGrant, NamesRelease } from "./hand-over-messages.ts";
-import { RelayedReply, RelayedRequest } from "./relay-messages.ts";
 import { termOfWriteSeq, WRITE_SEQ_COUNTER_BITS } from "./write-seq.ts";
 
 /** Command numbers of named locks on a session. */
@@ -227,17 +225,3 @@ export const LockList: MessageCodec<LockList> = openMessage("LockList", {
 export function wireDuration(ms: number): number {
   return Math.min(Math.max(0, Math.ceil(ms)), 0xffff_ffff);
 }
-
-/** Every format of named locks, for the format hash. */
-export const NAMED_LOCK_FORMATS: readonly Format[] = [
-  NamesReport,
-  NameClaim,
-  NameGrant,
-  NamesRelease,
-  WaitCycle,
-  NamesQuery,
-  LeaseLength,
-  LockList,
-  RelayedRequest,
-  RelayedReply,
-];

@@ -5,15 +5,6 @@
 import type { Key } from "@holdfast/wire-format";
 import { KEY_BYTES, KEY_BYTES_MAX, checkKey } from "@holdfast/wire-format/stable";
 
-/** Where a key stands in memory: its first 32 bytes, and the rest of a long one. */
-interface KeyPlace {
-  readonly row: DataView;
-  readonly rowOffset: number;
-  readonly tails?: DataView;
-  readonly tailOffset?: number;
-  readonly tailLength?: number;
-}
-
 /** A key prepared for lookups in many segments, with its words and its hash. It can be reused, because no lookup retains it. */
 export class KeyProbe {
   /** {@link hashKey} of the key. */
@@ -51,17 +42,6 @@ export class KeyProbe {
     if (key.length > this.#bytes.length) this.#grow();
     this.#bytes.set(key);
     this.tailLength = key.length - KEY_BYTES;
-    return this;
-  }
-
-  /** Replaces the key with the key at the position of a cursor. */
-  setAt({ row, rowOffset, tails = row, tailOffset = 0, tailLength = 0 }: KeyPlace): this {
-    if (KEY_BYTES + tailLength > this.#bytes.length) this.#grow();
-    const { view } = this;
-    copyWords(row, rowOffset, view, 0, KEY_BYTES);
-    copyWords(tails, tailOffset, view, KEY_BYTES, tailLength);
-    this.tailLength = tailLength;
-    this.hash = hashKey(view, 0, view, KEY_BYTES, tailLength);
     return this;
   }
 

@@ -25,7 +25,7 @@ export const LIFETIME_BYTES = 32;
  */
 export const OWNED_END_MS = 1;
 
-/** The layout of the lifetime header, as it enters the format hash. */
+/** The layout of the lifetime header, for the record of the protocol. */
 export const LIFETIME_FORMAT: Format = { signature: "Lifetime{mark 12,end u64,rid u64,scope u32}" };
 
 /**

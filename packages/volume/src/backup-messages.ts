@@ -16,7 +16,6 @@ import {
 import {
   array,
   bool,
-  type Format,
   message,
   type MessageCodec,
   openMessage,
@@ -486,23 +485,3 @@ export const ContinuousBackupStatus: MessageCodec<ContinuousBackupStatus> =
     problem: optional(BackupProblem),
     stop: optional(string(16)),
   });
-
-/** The formats of these messages. */
-export const BACKUP_MESSAGE_FORMATS: readonly Format[] = [
-  WriteNotice,
-  FlushBackupRequest,
-  BackupOutcome,
-  StoredBackup,
-  SendOrder,
-  BeginMomentRequest,
-  BackupMoment,
-  ChangesRequest,
-  ChangesPage,
-  SaveBackupRequest,
-  ReserveIdsRequest,
-  ResumeBackupRequest,
-  LookRequest,
-  LookReply,
-  ReplaceStateRequest,
-  BackupVerdict,
-];

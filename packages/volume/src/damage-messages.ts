@@ -168,13 +168,3 @@ export const DamageStatus: MessageCodec<DamageStatus> = openMessage("DamageStatu
   summaries: array(string(16_384), DAMAGE_MESSAGES_MAX),
   messages: array(string(16_384), DAMAGE_MESSAGES_MAX),
 });
-
-/** The messages of this file that no other one contains. */
-export const DAMAGE_MESSAGE_FORMATS: readonly MessageCodec<unknown>[] = [
-  DamageRequest,
-  DamagedObjectReport,
-  SegmentLoss,
-  RepairReply,
-  JournalRequest,
-  JournalReply,
-];

@@ -28,29 +28,18 @@ export const FIRST_FORMAT_VERSION = 1;
 /** The release that made volumes of {@link FIRST_FORMAT_VERSION}. */
 export const FIRST_RELEASE = "0.1.0";
 
-/** The format hash in the super block of a volume of {@link FIRST_FORMAT_VERSION}. */
-export const FIRST_FORMAT_HASH = 0xd173_e2b0_a9e4_e252n;
-
 /** The format version of release 0.2: its volumes have no epoch of tokens, and no times of members. */
 export const SECOND_FORMAT_VERSION = 2;
-
-/** The format hash in the super block of a volume of {@link SECOND_FORMAT_VERSION}. */
-export const SECOND_FORMAT_HASH = 0x7071_7680_5cc6_1ff2n;
-
-/** The format version whose queues have no priorities, no schedules and no index of their ids. */
-export const THIRD_FORMAT_VERSION = 3;
-
-/** The format hash in the super block of a volume of {@link THIRD_FORMAT_VERSION}. */
-export const THIRD_FORMAT_HASH = 0xd119_3d61_de7a_2fdfn;
 
 /** The format version whose folders bypass the page cache on Linux, and whose journals have only durable entries. */
 export const FOURTH_FORMAT_VERSION = 4;
 
-/** The format version whose jobs record neither the name and code of an error, nor the loss of a result. */
-export const FIFTH_FORMAT_VERSION = 5;
-
-/** The format version of release 0.3, which has no collections. */
-export const SIXTH_FORMAT_VERSION = 6;
-
-/** The format hash in the super block of a volume of {@link SIXTH_FORMAT_VERSION}. */
-export const SIXTH_FORMAT_HASH = 0x5bb1_4ae3_604d_6fbdn;
+/** The hash in the super block of each earlier format version. docs/internals/formats/volume.md says how the versions differ. */
+export const EARLIER_FORMAT_HASHES: ReadonlyMap<number, bigint> = new Map([
+  [1, 0xd173_e2b0_a9e4_e252n],
+  [2, 0x7071_7680_5cc6_1ff2n],
+  [3, 0xd119_3d61_de7a_2fdfn],
+  [4, 0xd119_3d61_de7a_2fdfn],
+  [5, 0xd119_3d61_de7a_2fdfn],
+  [6, 0x5bb1_4ae3_604d_6fbdn],
+]);

@@ -4,7 +4,6 @@
 import {
   array,
   bool,
-  type Format,
   type MessageCodec,
   openMessage,
   optional,
@@ -93,11 +92,3 @@ export function hasScopeEnded(
 ): boolean {
   return scope !== MEMBER_SCOPE && scope <= lastScope && !open.has(scope);
 }
-
-/** The formats of these messages. */
-export const ITEM_OWNER_FORMATS: readonly Format[] = [
-  ScopeReport,
-  FindEndedRequest,
-  FindEndedReply,
-  OwnerCensus,
-];

@@ -153,13 +153,6 @@ export const Inventory: MessageCodec<Inventory> = openMessage("Inventory", {
   marksCount: uint,
 });
 
-/** The messages of this file. */
-export const MONITORING_MESSAGE_FORMATS: readonly MessageCodec<unknown>[] = [
-  ActivityReport,
-  ClusterActivity,
-  Inventory,
-];
-
 function checkedDuration(value: unknown): number {
   if (typeof value !== "number" || !(value >= 0 && value < Infinity)) throw new RangeError("not a duration");
   return value;

@@ -11,7 +11,6 @@ import {
 import {
   array,
   bool,
-  type Format,
   type MessageCodec,
   openMessage,
   optional,
@@ -217,14 +216,3 @@ export const TakeForDeletionsRequest: MessageCodec<TakeForDeletionsRequest> = op
     leastBlocks: uint,
   },
 );
-
-/** The formats of these messages. */
-export const SNAPSHOT_MESSAGE_FORMATS: readonly Format[] = [
-  TakeSnapshotRequest,
-  ListBasesRequest,
-  DestroyBaseRequest,
-  LabelBaseRequest,
-  SnapshotReply,
-  CutRequest,
-  TakeForDeletionsRequest,
-];

@@ -1,14 +1,7 @@
 /*
  * A member tells the server which blocks its long scans still read (docs/internals/protocols/scans.md).
  */
-import {
-  array,
-  type Format,
-  type MessageCodec,
-  openMessage,
-  uint53,
-  uint64,
-} from "@holdfast/wire-format/internal";
+import { array, type MessageCodec, openMessage, uint53, uint64 } from "@holdfast/wire-format/internal";
 import { ExtentMessage } from "./protocol.ts";
 
 /** Command number. */
@@ -37,6 +30,3 @@ export interface SpareBlocksReply {
 export const SpareBlocksReply: MessageCodec<SpareBlocksReply> = openMessage("SpareBlocksReply", {
   manifestVersion: uint64,
 });
-
-/** The formats of these messages. */
-export const SPARED_BLOCKS_FORMATS: readonly Format[] = [SpareBlocksRequest, SpareBlocksReply];

@@ -1,12 +1,5 @@
 /* The messages about slow processes and devices (docs/internals/protocols/patience.md). */
-import {
-  bool,
-  type Format,
-  type MessageCodec,
-  openMessage,
-  uint53,
-  uint64,
-} from "@holdfast/wire-format/internal";
+import { bool, type MessageCodec, openMessage, uint53, uint64 } from "@holdfast/wire-format/internal";
 
 /** A member's device makes no progress. */
 export interface StallNotice {
@@ -41,6 +34,3 @@ export interface PaceOrder {
 }
 
 export const PaceOrder: MessageCodec<PaceOrder> = openMessage("PaceOrder", { idleMs: uint53 });
-
-/** The formats above. */
-export const STALL_MESSAGE_FORMATS: readonly Format[] = [StallNotice, RollCallReply, PaceOrder];

@@ -33,21 +33,13 @@ import {
 } from "@holdfast/wire-format/internal";
 import { layoutFor, SUPER_BLOCK, VolumeTooSmallError } from "./layout.ts";
 import {
-  FIFTH_FORMAT_VERSION,
-  FIRST_FORMAT_HASH,
+  EARLIER_FORMAT_HASHES,
   FIRST_FORMAT_VERSION,
   FIRST_RELEASE,
   FORMAT_VERSION,
-  FOURTH_FORMAT_VERSION,
   otherBuild,
   RELEASE,
   RELEASE_BYTES_MAX,
-  SECOND_FORMAT_HASH,
-  SECOND_FORMAT_VERSION,
-  SIXTH_FORMAT_HASH,
-  SIXTH_FORMAT_VERSION,
-  THIRD_FORMAT_HASH,
-  THIRD_FORMAT_VERSION,
 } from "./format-version.ts";
 import { ProcessRecord } from "./process-record.ts";
 import { renewCommand } from "./remedies.ts";
@@ -141,16 +133,6 @@ const NOT_OURS: ReadonlySet<BlockErrorCode> = new Set([
 
 /** The label of a volume that was made for a folder. It distinguishes such a volume from one of `mkfs` with the same name. */
 export const FOLDER_LABEL = "holdfast:folder";
-
-/** The format hashes of earlier releases, by format version. */
-const EARLIER_FORMAT_HASHES: ReadonlyMap<number, bigint> = new Map([
-  [FIRST_FORMAT_VERSION, FIRST_FORMAT_HASH],
-  [SECOND_FORMAT_VERSION, SECOND_FORMAT_HASH],
-  [THIRD_FORMAT_VERSION, THIRD_FORMAT_HASH],
-  [FOURTH_FORMAT_VERSION, THIRD_FORMAT_HASH],
-  [FIFTH_FORMAT_VERSION, THIRD_FORMAT_HASH],
-  [SIXTH_FORMAT_VERSION, SIXTH_FORMAT_HASH],
-]);
 
 /** A super block, and which of its copies were damaged. */
 export interface SuperReading {

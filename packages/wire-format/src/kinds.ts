@@ -41,7 +41,6 @@ export function string(charactersMax: number): Kind<string> {
   }
 }
 
-// With the flag `u`, a surrogate that has its other half is part of one character and does not match.
 /** At most `bytesMax` bytes; unpacking copies. */
 export function binary(bytesMax: number): Kind<Uint8Array> {
   return {

@@ -3,10 +3,8 @@ import {
   checkKey,
   compareBytes,
   FIRST_KEY,
-  KEY_BYTES_MAX,
   keyAfter,
   keyBefore,
-  keyField,
   keyKind,
   LAST_KEY,
   nextKey,
@@ -54,12 +52,8 @@ test.each([
   expect(() => keyKind.unpack(bytes)).toThrow(RangeError);
 });
 
-test.each([0, 1, 1003])("a key with a tail of %i bytes passes structs and messages", (count) => {
+test.each([0, 1, 1003])("a key with a tail of %i bytes passes messages", (count) => {
   const given = key(0x80, ...greatest(count));
-  const view = new DataView(new ArrayBuffer(2 + KEY_BYTES_MAX));
 
-  keyField.write(view, 0, given);
-
-  expect(keyField.read(view, 0)).toEqual(given);
   expect(keyKind.unpack(keyKind.pack(given))).toEqual(given);
 });

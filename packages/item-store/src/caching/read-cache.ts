@@ -294,18 +294,6 @@ export class ReadCache {
     if (this.accepts(range, stamp)) this.#insertRead(key, value);
   }
 
-  /**
-   * Caches a key's value, unless the cache has it already. The caller must not have awaited since it read the value, so
-   * that it is still the newest.
-   */
-  addUnlessKnown(key: Key, value: Uint8Array | undefined, range: CachedRange): void {
-    if (!this.accepts(range, this.#stamp)) return;
-    const text = textIn(range, key);
-    if (text !== undefined && (range.texts?.has(text) === true || this.addText(text, value, range))) return;
-    const hash = hashKey(key);
-    if (this.find(key, range, hash) === UNKNOWN) this.#insert(key, value, hash);
-  }
-
   /** True if the cache has every item of the lock range. */
   isComplete(range: CachedRange): boolean {
     return (

@@ -16,7 +16,7 @@ import { DATASET_ZONE, USER_ITEM_TYPE, USER_KEY_OFFSET } from "../keys/user-key.
 import type { Operation } from "../types/operation.ts";
 import { type OutcomeSlot, SLOTS_PER_MEMBER } from "./outcome-slots.ts";
 
-/** The signature of the frame layout. Members with different layouts refuse each other. */
+/** The signature of the frame layout, for the record of the protocol. */
 export const LANE_FORMAT: Format = {
   signature: "Lane{size u32,sequence u64,term u64,slot u8,[flags u8,count u16,[key u16,value i32]]}",
 };

@@ -1,36 +1,3 @@
-import type { Format } from "@holdfast/wire-format";
-import { KeepPage, KeepRequest } from "./keep-messages.ts";
-import {
-  ListObjectsReply,
-  ListObjectsRequest,
-  ListedObject,
-  LocateRequest,
-  LocatedExtents,
-  ObjectPin,
-  OpenObjectReply,
-  OpenObjectRequest,
-  PinReport,
-  UnpinRequest,
-} from "./read-messages.ts";
-import {
-  DropStoreRequest,
-  PutStoreRequest,
-  StoreOutcome,
-  StoreState,
-  StoresReply,
-  StoresRequest,
-} from "./store-messages.ts";
-import {
-  AbandonDraftRequest,
-  AdoptDraftRequest,
-  DeleteObjectRequest,
-  PublishObjectRequest,
-  RecordExtentsReply,
-  RecordExtentsRequest,
-  RemovalReply,
-  TakeObjectBlocksRequest,
-} from "./write-messages.ts";
-
 /** Numbers of the requests about objects, each with its body and its answer. */
 export const ObjectCommand = {
   /** StoresRequest → StoresReply */
@@ -84,33 +51,3 @@ export const ObjectRefusal = {
   /** An append to a cached object, or a hole in an object that is not cached. */
   wrongKind: 0x167,
 } as const;
-
-/** The formats of all messages about objects. */
-export const OBJECT_MESSAGE_FORMATS: readonly Format[] = [
-  OpenObjectRequest,
-  ObjectPin,
-  LocateRequest,
-  LocatedExtents,
-  OpenObjectReply,
-  UnpinRequest,
-  PinReport,
-  ListObjectsRequest,
-  ListedObject,
-  ListObjectsReply,
-  StoreState,
-  StoresRequest,
-  StoresReply,
-  PutStoreRequest,
-  StoreOutcome,
-  DropStoreRequest,
-  TakeObjectBlocksRequest,
-  RecordExtentsRequest,
-  RecordExtentsReply,
-  PublishObjectRequest,
-  AbandonDraftRequest,
-  AdoptDraftRequest,
-  DeleteObjectRequest,
-  RemovalReply,
-  KeepRequest,
-  KeepPage,
-];

@@ -1,13 +1,4 @@
 /* The commands of the claims service. Each may be repeated, also at another server. */
-import {
-  FetchClaimId,
-  FetchClaimReport,
-  OfferReply,
-  OfferRequest,
-  RenewalReply,
-} from "./fetch-claim-messages.ts";
-import { ActivityRequest, CacheActivity } from "./status-messages.ts";
-import { DamageNotice, ObjectNotice, WaitReply, WaitRequest, WithdrawRequest } from "./wait-messages.ts";
 
 /** Numbers of the commands. An answer is empty unless one is named. */
 export const ClaimCommand = {
@@ -32,19 +23,3 @@ export const ClaimCommand = {
   /** {@link ActivityRequest} → {@link CacheActivity} */
   activity: 69,
 } as const;
-
-/** The messages of these commands, for the hash of the protocol. */
-export const FETCH_CLAIM_MESSAGES: readonly { readonly name: string; readonly signature: string }[] = [
-  WaitRequest,
-  WaitReply,
-  WithdrawRequest,
-  OfferRequest,
-  OfferReply,
-  FetchClaimId,
-  RenewalReply,
-  FetchClaimReport,
-  ObjectNotice,
-  DamageNotice,
-  ActivityRequest,
-  CacheActivity,
-];

@@ -1,11 +1,13 @@
 /* After a compatible change, add it to the record: `npm test --prefix packages/remote -- recorded-messages --update`. */
 import { existsSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
+import * as compaction from "@holdfast/compaction/internal";
 import * as items from "@holdfast/item-store/internal";
 import * as locks from "@holdfast/lock-protocol/internal";
 import * as sessions from "@holdfast/net-reliable/internal";
 import * as objects from "@holdfast/object-store/internal";
 import * as caches from "@holdfast/on-demand/internal";
+import * as segments from "@holdfast/segment/internal";
 import * as volume from "@holdfast/volume/internal";
 import { expect, test } from "vitest";
 import { CALLS } from "../../src/calls/call-table.ts";
@@ -18,9 +20,12 @@ const RECORD = fileURLToPath(new URL(`version-${volume.PROTOCOL_VERSION}.txt`, i
 /** The names of numbers that travel, and of tables of them. */
 const NUMBERS = /(?:commands?|refusal|outcome|^control|^answer)$/i;
 
+/** The hash in the super block guards these. */
+const STORED = new Set<unknown>(volume.VOLUME_FORMATS);
+
 function linesOf([name, value]: [string, unknown]): string[] {
-  const signature = String(Reflect.get(Object(value), "signature"));
-  if (signature.endsWith("]+")) return [signature];
+  const signature: unknown = Reflect.get(Object(value), "signature");
+  if (typeof signature === "string") return STORED.has(value) ? [] : [signature];
   if (!NUMBERS.test(name) || typeof value === "function") return [];
   if (typeof value === "number") return [`${name} = ${value}`];
   return Object.entries(Object(value)).flatMap(([field, number]) =>
@@ -30,12 +35,12 @@ function linesOf([name, value]: [string, unknown]): string[] {
 
 test("the messages are compatible with those recorded for this version of the protocol", async () => {
   const present = [
-    ...[...volume.MESSAGE_FORMATS, Failure].map(({ signature }) => signature),
+    ...[segments.SegmentRef, segments.LIFETIME_FORMAT, Failure].map(({ signature }) => signature),
     ...Array.from(
       CALLS,
       ([number, { request, reply }]) => `call ${number}: ${request.signature} -> ${reply.signature}`,
     ),
-    ...[items, locks, sessions, objects, caches, volume, clients].flatMap((names) =>
+    ...[compaction, items, locks, sessions, objects, caches, volume, clients].flatMap((names) =>
       Object.entries(names).flatMap(linesOf),
     ),
   ];

@@ -12,7 +12,6 @@ import {
 import {
   array,
   bool,
-  type Format,
   type MessageCodec,
   openMessage,
   optional,
@@ -25,7 +24,6 @@ import type { Operation } from "../protocol.ts";
 import { DATASET_PROBLEMS, type DatasetProblem } from "./dataset-problems.ts";
 import { DatasetRecord } from "./dataset-records.ts";
 import { oneOf } from "./one-of.ts";
-import { DestroyedReply, RemainsReply } from "./sweep-messages.ts";
 
 /** Command numbers. Those from `listDestroyed` on are steps of the sweep. */
 export const DatasetCommand = {
@@ -261,21 +259,3 @@ export const VolumeStatfs: MessageCodec<VolumeStatfs> = openMessage("VolumeStatf
   freeBlocks: uint64,
   availableBlocks: uint64,
 });
-
-/** The formats of these messages. */
-export const DATASET_MESSAGE_FORMATS: readonly Format[] = [
-  FindDatasetRequest,
-  ListDatasetsRequest,
-  DatasetPage,
-  CreateDatasetRequest,
-  RenameDatasetRequest,
-  DestroyDatasetRequest,
-  SetPropertiesRequest,
-  PromoteRequest,
-  AllocateIdsRequest,
-  DatasetOutcome,
-  CarryOverRequest,
-  VolumeStatfs,
-  DestroyedReply,
-  RemainsReply,
-];

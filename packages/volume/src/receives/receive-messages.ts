@@ -7,7 +7,6 @@ import {
   array,
   binary,
   bool,
-  type Format,
   type Key,
   keyKind,
   type MessageCodec,
@@ -189,15 +188,3 @@ export interface TokenEpochReply {
 export const TokenEpochReply: MessageCodec<TokenEpochReply> = openMessage("TokenEpochReply", {
   tokenEpoch: uint64,
 });
-
-/** These messages, for the format hash. */
-export const RECEIVE_MESSAGE_FORMATS: readonly Format[] = [
-  BeginStreamRequest,
-  BeginRestoreRequest,
-  StageRequest,
-  AcceptRequest,
-  DiscardRequest,
-  PartialsRequest,
-  PartialsReply,
-  TokenEpochReply,
-];

@@ -13,10 +13,9 @@ import {
 import { concatBytes } from "@holdfast/environment/internal";
 import { SavedStore } from "@holdfast/member/internal";
 import { ObjectHead } from "@holdfast/object-store/internal";
-import { BACKUP_MESSAGE_FORMATS, ChangedDataset, PLAIN_DATASET } from "@holdfast/volume/internal";
+import { ChangedDataset, PLAIN_DATASET } from "@holdfast/volume/internal";
 import { equalBytes } from "@holdfast/wire-format/internal";
 import { FindingError, type FuzzTarget, isRefusal } from "../target.ts";
-import { family } from "./family.ts";
 
 const DATA = Uint8Array.of(1, 2, 3);
 const VOLUME = { fsid: 1n, label: "a", votes: 1, sizeBytes: 1 << 24, unusedBytes: 0, tokenEpoch: 1n };
@@ -73,7 +72,7 @@ export async function continuousBackupTargets(): Promise<readonly FuzzTarget[]> 
         : "accepted";
     },
   };
-  return [damaged, lying, family("messages of a continuous backup", BACKUP_MESSAGE_FORMATS)];
+  return [damaged, lying];
 }
 
 async function fileOf(key: string, entries: readonly BackupEntry[]): Promise<Uint8Array> {

@@ -1,39 +1,22 @@
 /*
- * Messages about datasets, snapshots and receives, values of the datasets tree, and the entries of runs in the manifest.
+ * Messages between members, values of the datasets tree, and the entries of runs in the manifest.
  */
 import { concatBytes } from "@holdfast/environment/internal";
 import { Acceptance, decodeRunEntries, ManifestView } from "@holdfast/compaction/internal";
 import { LogRow } from "@holdfast/item-store/internal";
 import { SegmentRef } from "@holdfast/segment";
-import {
-  DATASET_MESSAGE_FORMATS,
-  ITEM_OWNER_FORMATS,
-  DATASET_TREE_FORMATS,
-  LogRecord,
-  LogReply,
-  LogRequest,
-  MONITORING_MESSAGE_FORMATS,
-  GrowReply,
-  Growth,
-  RECEIVE_MESSAGE_FORMATS,
-  ReceiveRecord,
-  SNAPSHOT_MESSAGE_FORMATS,
-} from "@holdfast/volume/internal";
+import * as volume from "@holdfast/volume/internal";
+import { DATASET_TREE_FORMATS, LogRecord, ReceiveRecord } from "@holdfast/volume/internal";
 import { type FuzzTarget, verdictOf } from "../target.ts";
-import { family } from "./family.ts";
+import { family, messagesOf } from "./family.ts";
 import { sampleSegment } from "./samples.ts";
 
 /** The targets of this file. */
 export function datasetTargets(): readonly FuzzTarget[] {
   return [
-    family("messages about owners of items", ITEM_OWNER_FORMATS),
-    family("messages about datasets", DATASET_MESSAGE_FORMATS),
-    family("messages about snapshots", SNAPSHOT_MESSAGE_FORMATS),
-    family("messages about growth", [Growth, GrowReply]),
-    family("messages about receives", RECEIVE_MESSAGE_FORMATS),
-    family("messages of monitoring", MONITORING_MESSAGE_FORMATS),
+    family("messages between members", messagesOf(volume), 28),
     family("values of the datasets tree", [...DATASET_TREE_FORMATS, ReceiveRecord]),
-    family("messages and logs of watches", [LogRequest, LogReply, LogRecord, LogRow]),
+    family("logs of watches", [LogRecord, LogRow]),
     runEntries(),
   ];
 }

@@ -1,8 +1,8 @@
 /*
  * Messages about objects and caches, entries of the objects tree, and references to objects.
  */
+import * as objects from "@holdfast/object-store/internal";
 import {
-  OBJECT_MESSAGE_FORMATS,
   OBJECT_TREE_FORMATS,
   ObjectKey,
   objectReference,
@@ -10,18 +10,19 @@ import {
   objectTreeEntry,
   parseObjectReference,
 } from "@holdfast/object-store/internal";
-import { CacheNote, FETCH_CLAIM_MESSAGES, ObjectNote } from "@holdfast/on-demand/internal";
+import * as caches from "@holdfast/on-demand/internal";
+import { CacheNote, ObjectNote } from "@holdfast/on-demand/internal";
 import { crc32c, equalBytes } from "@holdfast/wire-format/internal";
 import { FindingError, type FuzzTarget, type Verdict, verdictOf } from "../target.ts";
-import { encodedSample, family, isCodec } from "./family.ts";
+import { encodedSample, family, isCodec, messagesOf } from "./family.ts";
 
 const CRC_BYTES = 4;
 
 /** The targets of this file. */
 export function objectTargets(): readonly FuzzTarget[] {
   return [
-    family("messages about objects", OBJECT_MESSAGE_FORMATS),
-    family("messages about caches", FETCH_CLAIM_MESSAGES),
+    family("messages about objects", messagesOf(objects)),
+    family("messages about caches", messagesOf(caches)),
     family("values of the objects tree", [...OBJECT_TREE_FORMATS, CacheNote, ObjectNote]),
     treeKeys(),
     {
