@@ -106,6 +106,8 @@ export default defineConfig({
 function project(test: TestProjectInlineConfiguration["test"]): TestProjectInlineConfiguration {
   return {
     plugins: [compiledSources],
+    // Otherwise `using` in a test would be compiled into helpers.
+    oxc: { target: "esnext" },
     test: {
       isolate: false,
       // One worker for each processor: each further one would optimise the same code again.

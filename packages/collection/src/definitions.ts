@@ -112,10 +112,8 @@ export function checkDeclared(subject: Subject, index: Index, declared: readonly
 
 /** The canonical text of a declaration, for comparisons and messages. It is cached. */
 function textOf(index: Declared): string {
-  const known = texts.get(index);
-  if (known !== undefined) return known;
-  const { fields, unique, where } = declarationOf(index);
-  const text = `${unique === true ? "unique " : ""}${JSON.stringify(fields)}${where === undefined ? "" : ` where ${JSON.stringify(where)}`}`;
-  texts.set(index, text);
-  return text;
+  return texts.getOrInsertComputed(index, () => {
+    const { fields, unique, where } = declarationOf(index);
+    return `${unique === true ? "unique " : ""}${JSON.stringify(fields)}${where === undefined ? "" : ` where ${JSON.stringify(where)}`}`;
+  });
 }

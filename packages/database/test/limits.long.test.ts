@@ -109,7 +109,7 @@ const ROWS: readonly Row[] = [
   ["a transaction behind a pending write", WRITES, ({ db, loop, text }) => db.transaction((tx) => { void tx.increment("a"); loop(320_000, (key) => tx.put(key, text(1000))); })],
   ["a transaction that catches its refusal", WRITES, ({ db, loop, text, MIB }) => db.transaction(async (tx) => { try { loop(320, (key) => tx.put(key, text(MIB))); } catch { await tx.get("key0"); } })],
   ["keys that a transaction reads", READS, ({ db, inTurn }) => db.transaction((tx) => inTurn(655_360, (key) => tx.get(key)))],
-  ["keys that a transaction reads at once", READS, ({ db, many }) => db.transaction((tx) => tx.getMany(many(655_360, String)))],
+  ["keys that a transaction reads at once", READS, ({ db, many }) => db.transaction((tx) => tx.getMany(many(200_000, String)))],
   ["texts that wait to be written", /^ERR_HOLDFAST_COMMIT_QUEUE_FULL: /, async ({ db, inTurn, text, MIB }) => { const stop = new AbortController(); await inTurn(2560, () => { stop.signal.throwIfAborted(); db.put("a", text(4 * MIB), { signal: stop.signal }).catch((error: unknown) => stop.abort(error)); }).finally(() => db.delete("a")); }],
   ["the size of a database", /^ERR_HOLDFAST_NO_SPACE: /, async ({ fresh, inTurn, MIB }) => { const db = await fresh({ maxSizeBytes: 32 * MIB }); await inTurn(1280, (key) => db.put(key, new Uint8Array(MIB / 4))); }],
   ["a value in a small database", VALUE, async ({ fresh, MIB }) => (await fresh({ maxSizeBytes: 32 * MIB })).put("a", new Uint8Array(40 * MIB))],

@@ -58,9 +58,7 @@ export function readsOver(items: ByteReads): Reads {
     count: (range) => items.count(storeRangeOf(range)),
     scan: (range) => withTextKeys(items.scan(storeRangeOf(range))),
     async page(range) {
-      const page: Item[] = [];
-      for await (const entry of items.scan(storeRangeOf(range))) page.push(itemOf(entry));
-      return page;
+      return await Array.fromAsync(items.scan(storeRangeOf(range)), (entry) => itemOf(entry));
     },
   };
   return reads;

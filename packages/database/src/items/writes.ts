@@ -159,8 +159,7 @@ export class Writes<T> {
     const { scope, dataset, limit } = parts;
     this.#parts = parts;
     this.#encoded = { ...parts, encoding: AS_ENCODED };
-    this.#shared = queuesOfVolumes.get(scope.shared) ?? new SharedQueues();
-    queuesOfVolumes.set(scope.shared, this.#shared);
+    this.#shared = queuesOfVolumes.getOrInsertComputed(scope.shared, () => new SharedQueues());
     this.#counted = limit && new WriteQueues(TRANSACTIONS, "one");
     this.#itemBytes = limit === undefined ? ITEM_BYTES : COUNTED_ITEM_BYTES;
     this.#obstacle = () => dataset.now && dataset.now.value.live?.obstacle();

@@ -164,11 +164,7 @@ export class CallLine {
   admit<R>(call: string, keysCount: number, begin: () => Promise<R>): Promise<R> {
     const refusal = pendingCalls.errorOf(call, errorOfCall);
     if (refusal !== undefined) throw refusal;
-    const [outcome, weight] = [begin(), WEIGHTS.light + WEIGHTS.change * keysCount];
-    const end = (): void => void (pendingCalls.weight -= weight);
-    pendingCalls.weight += weight;
-    outcome.then(end, end);
-    return outcome;
+    return pendingCalls.during(WEIGHTS.light + WEIGHTS.change * keysCount, begin());
   }
 
   /** Runs an adapter's read of `keysCount` keys. It waits while too many reads are running. */

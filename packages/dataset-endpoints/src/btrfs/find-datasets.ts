@@ -87,12 +87,10 @@ export function findDatasets(
 
   /** The dataset at this path; makes it and the folders that lead to it. */
   function at(path: string): Found {
-    const known = found.get(path);
-    if (known !== undefined) return known;
-    at(path.slice(0, Math.max(0, path.lastIndexOf("/"))));
-    const made = new Found();
-    found.set(path, made);
-    return made;
+    return found.getOrInsertComputed(path, () => {
+      at(path.slice(0, Math.max(0, path.lastIndexOf("/"))));
+      return new Found();
+    });
   }
 
   function addAncestors(dataset: Found): void {

@@ -1,19 +1,17 @@
 import { CancelledError } from "../errors/holdfast-error.ts";
 import { checkLive } from "../arguments/arguments.ts";
+import { Line } from "./line.ts";
 import { unlessAborted } from "./on-abort.ts";
 
 interface Waiter {
   readonly count: number;
   readonly turn: PromiseWithResolvers<void>;
-  next?: Waiter;
 }
 
 /** A counting semaphore that serves its waiters in order. */
 export class Semaphore {
   #freeCount: number;
-  #waitersCount = 0;
-  #first: Waiter | undefined;
-  #final: Waiter | undefined;
+  readonly #waiters: Line<Waiter> = new Line();
 
   constructor(count: number) {
     this.#freeCount = count;
@@ -21,7 +19,7 @@ export class Semaphore {
 
   /** A caller that was cancelled counts until its turn has come. */
   get waitersCount(): number {
-    return this.#waitersCount;
+    return this.#waiters.size;
   }
 
   /** Runs `task` while it holds `count` slots. @throws {@link CancelledError} when `signal` aborts before the task begins. */
@@ -44,26 +42,21 @@ export class Semaphore {
 
   /** Takes slots. Returns a promise only if the caller must wait. */
   take(count: number): Promise<void> | undefined {
-    if (this.#first === undefined && count <= this.#freeCount) {
+    if (this.#waiters.size === 0 && count <= this.#freeCount) {
       this.#freeCount -= count;
       return undefined;
     }
     const waiter = { count, turn: Promise.withResolvers<void>() };
-    if (this.#final === undefined) this.#first = waiter;
-    else this.#final.next = waiter;
-    this.#final = waiter;
-    this.#waitersCount += 1;
+    this.#waiters.push(waiter);
     return waiter.turn.promise;
   }
 
   give(count: number): void {
     this.#freeCount += count;
-    while (this.#first !== undefined && this.#first.count <= this.#freeCount) {
-      this.#freeCount -= this.#first.count;
-      this.#waitersCount -= 1;
-      this.#first.turn.resolve();
-      this.#first = this.#first.next;
+    for (let first; (first = this.#waiters.first) !== undefined && first.count <= this.#freeCount;) {
+      this.#freeCount -= first.count;
+      this.#waiters.shift();
+      first.turn.resolve();
     }
-    if (this.#first === undefined) this.#final = undefined;
   }
 }

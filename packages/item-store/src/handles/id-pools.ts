@@ -62,13 +62,11 @@ export class IdPools {
   }
 
   #poolOf(dataset: bigint): Pool {
-    const known = this.#pools.get(dataset);
-    if (known !== undefined) return known;
-    const [oldest = 0n] = this.#pools.keys();
-    if (this.#pools.size >= POOLS_MAX) this.#pools.delete(oldest);
-    const pool: Pool = { next: 0n, leftCount: 0, rangeCount: 0, drawing: undefined };
-    this.#pools.set(dataset, pool);
-    return pool;
+    return this.#pools.getOrInsertComputed(dataset, () => {
+      const [oldest = 0n] = this.#pools.keys();
+      if (this.#pools.size >= POOLS_MAX) this.#pools.delete(oldest);
+      return { next: 0n, leftCount: 0, rangeCount: 0, drawing: undefined };
+    });
   }
 }
 

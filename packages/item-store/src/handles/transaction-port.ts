@@ -23,7 +23,7 @@ import { storedEntryOf, storedValueOf, userValueOf } from "../lifetimes/stored-v
 import { AttemptWeight } from "../metering/pending-calls.ts";
 import { countOf, sumOf } from "../transactions/counter-steps.ts";
 import type { TransactionCursor } from "../transactions/range-cursor.ts";
-import { TRANSACTION_READS_MAX, type TrustingTransaction } from "../transactions/transaction.ts";
+import type { TrustingTransaction } from "../transactions/transaction.ts";
 import type { Bytes, Entry, ItemRangeOptions, ScanItem, ScanOptions } from "../types/items.ts";
 import type { ItemLifetime, PutOptions, WriteOptions } from "../types/lifetimes.ts";
 import { farTooLarge } from "../writing/write-size.ts";
@@ -151,13 +151,7 @@ export class TransactionPort {
   getMany(keys: readonly Bytes[], signal: Signal): MaybePromise<Value[]> {
     this.#port.checkReadable();
     checkLive(signal, "the read");
-    // A list that may exceed the limit of reads is converted key by key. Only texts cannot change meanwhile.
-    const values =
-      Array.isArray(keys) &&
-      keys.length > TRANSACTION_READS_MAX &&
-      keys.every((key) => typeof key === "string")
-        ? readEach([...keys], (key) => this.#view(this.#port.keys.key(key), copyOf))
-        : readEach(this.#port.keysOf(keys), ([, own]) => this.#view(own, copyOf));
+    const values = readEach(this.#port.keysOf(keys), ([, own]) => this.#view(own, copyOf));
     return unlessCancelled(values, signal);
   }
 

@@ -296,14 +296,11 @@ export class Spans {
   }
 
   #knownOf(key: Key): Known {
-    const name = familyNameOf(key);
-    const found = this.#datasets.get(name);
-    if (found !== undefined) return found;
-    const [oldest] = this.#datasets.keys();
-    if (oldest !== undefined && this.#datasets.size >= DATASETS_MAX) this.#datasets.delete(oldest);
-    const known = { spans: [], holes: new Set<number>(), crowdedCount: 0 };
-    this.#datasets.set(name, known);
-    return known;
+    return this.#datasets.getOrInsertComputed(familyNameOf(key), () => {
+      const [oldest] = this.#datasets.keys();
+      if (oldest !== undefined && this.#datasets.size >= DATASETS_MAX) this.#datasets.delete(oldest);
+      return { spans: [], holes: new Set<number>(), crowdedCount: 0 };
+    });
   }
 }
 

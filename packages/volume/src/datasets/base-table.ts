@@ -118,9 +118,7 @@ export class BaseTable {
 
   /** The tags of a snapshot's holds, in order. */
   async holds({ dataset, creation }: Held): Promise<readonly string[]> {
-    const tags: string[] = [];
-    for await (const entry of this.#holds.scan([dataset, creation])) tags.push(entry.text(2));
-    return tags;
+    return await Array.fromAsync(this.#holds.scan([dataset, creation]), (entry) => entry.text(2));
   }
 
   hold({ dataset, creation }: Held, tag: string): Promise<void> {
