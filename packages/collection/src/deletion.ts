@@ -1,5 +1,5 @@
 /* Deletes the records of a range in steps. Each step is a transaction that reads its own page, so it deletes only what is in the range then. */
-import { MIB, type MaybePromise } from "@holdfast/environment/internal";
+import { hasCode, MIB, type MaybePromise } from "@holdfast/environment/internal";
 import type { Declaration } from "./declaration.ts";
 import type { WriteAccess, Writes } from "./ports.ts";
 import type { CursorOptions, RecordRange } from "./types.ts";
@@ -10,6 +10,8 @@ import { applyChanges } from "./upkeep.ts";
  * transactions are small.
  */
 const STEP = { firstCount: 8, countMax: 500, bytes: MIB } as const;
+
+const TOO_LARGE = ["ERR_HOLDFAST_TRANSACTION_TOO_LARGE", "ERR_HOLDFAST_CLIENT_LIMIT"];
 
 /** Reads the keys of the next page of records in the range. */
 type PageOfKeys = (
@@ -33,7 +35,7 @@ export function deleteInSteps(
 ): Promise<number> {
   const { limit = Infinity, signal } = range;
   return access.inSteps(async (transact) => {
-    let [doneCount, stepCount]: [number, number] = [0, STEP.firstCount];
+    let [doneCount, stepCount, countMax]: [number, number, number] = [0, STEP.firstCount, STEP.countMax];
     for (let cursor: string | undefined = ""; cursor !== undefined && doneCount < limit;) {
       const options: CursorOptions = { cursor, limit: Math.min(stepCount, limit - doneCount) };
       const step = await transact(
@@ -47,11 +49,18 @@ export function deleteInSteps(
           };
         },
         { signal },
-      );
+      ).catch((error: unknown) => {
+        // The entries of indexes may make a step too large. Within the program's transaction, it may be half done.
+        if (stepCount === 1 || access.attempt !== undefined || !hasCode(error, ...TOO_LARGE)) throw error;
+      });
+      if (step === undefined) {
+        countMax = stepCount = Math.ceil(stepCount / 4);
+        continue;
+      }
       [cursor, doneCount] = [step.cursor, doneCount + step.count];
       stepCount = Math.min(
         4 * stepCount,
-        STEP.countMax,
+        countMax,
         Math.ceil((STEP.bytes * (step.count || 1)) / step.sizeBytes),
       );
     }

@@ -173,6 +173,33 @@ test("an index is built over more entries than the limit", async () => {
   expect(await posts.by("tag").count()).toBe(2000);
 });
 
+test("a flood of other calls does not stop a migration halfway", async () => {
+  const db = await settledDatabase();
+  await (await db.collection("posts")).batch(keysOf(100).map((key) => ({ key, value: {} })));
+  const [begun, flooded] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  const change = async () => (begun.resolve(), await flooded.promise, { isNew: true });
+  lowerLimit();
+
+  const migrated = db.collection("posts", { migrations: [{ name: "mark", change }] });
+  await begun.promise;
+  pendingCalls.weight += LIMIT;
+  flooded.resolve();
+  const posts = await migrated.finally(() => (pendingCalls.weight -= LIMIT));
+
+  expect(await posts.getMany(keysOf(100))).toEqual(keysOf(100).map(() => ({ isNew: true })));
+});
+
+test("deleteRange does not stop halfway at records with many entries of an index", async () => {
+  const db = await settledDatabase();
+  const posts = await db.collection("posts", {
+    indexes: { tag: { fields: [{ path: "tags", each: true }] } },
+  });
+  await posts.batch(keysOf(100).map((key) => ({ key, value: { tags: keysOf(20) } })));
+  lowerLimit();
+
+  expect([await posts.deleteRange({ prefix: "row/" }), await posts.by("tag").count()]).toEqual([100, 0]);
+});
+
 test("transactions that fail, conflict, are cancelled or lose their membership leave the limit as it was", async () => {
   const { db, evict } = await evictable();
   const [stop, late] = [new AbortController(), Promise.withResolvers<void>()];

@@ -38,6 +38,7 @@ export class LaterWork {
   /** Begins a write at once. The transaction waits for it, and fails with its error. */
   begin<R>(write: () => Promise<R>): Promise<R> {
     this.checkOpen();
+    this.waiting.check();
     this.#weight?.add(BEGUN_WEIGHT);
     const written = write();
     const end = (): void => this.#weight?.remove(BEGUN_WEIGHT);

@@ -59,6 +59,8 @@ export interface Transacting {
   readonly outer?: BodyTrace | undefined;
   /** True if the transaction combines several calls, each of which a watch must report. */
   readonly keepsEachWrite?: boolean;
+  /** False for the steps of an accepted call, such as a migration, which too many pending calls must not stop. */
+  readonly isOfProgram?: boolean;
 }
 
 /**
@@ -88,7 +90,8 @@ export async function transact<T, R>(
   try {
     const inHome = (within: Within): R | Promise<R> =>
       checks === undefined ? body(within(home)) : checks.bodies.run(body, within(home));
-    const result = await transactWithin(home, inHome, { signal, trace, outer: trace.outer });
+    const isOfProgram = checks !== undefined;
+    const result = await transactWithin(home, inHome, { signal, trace, outer: trace.outer, isOfProgram });
     trace.committed();
     return result;
   } finally {
@@ -103,7 +106,7 @@ export async function transact<T, R>(
 export function transactWithin<R>(
   home: DatasetParts,
   body: (within: Within, attempt: TransactionAttempt) => R | Promise<R>,
-  { sizeBytes = USUAL_BYTES, signal, trace, outer, keepsEachWrite = false }: Transacting,
+  { sizeBytes = USUAL_BYTES, signal, trace, outer, keepsEachWrite = false, isOfProgram = false }: Transacting,
 ): Promise<R> {
   let shards: TallyShards | undefined;
   let ofBody: unknown;
@@ -118,7 +121,7 @@ export function transactWithin<R>(
       value.store,
       async (attempt) => {
         const { inner } = attempt;
-        if (trace !== undefined && inner.weight !== undefined) inner.weight.isOfProgram = true;
+        if (isOfProgram && inner.weight !== undefined) inner.weight.isOfProgram = true;
         if (keepsEachWrite) inner.keepEachWrite?.();
         if (outer !== undefined) inner.goAlone?.(outer.attempt?.reservations?.());
         const run = new RunOfBody({ attempt, bound: { value, membership }, home, trace });
