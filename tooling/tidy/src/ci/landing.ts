@@ -29,11 +29,12 @@ export interface Landing {
   readonly hasElectionModel: boolean;
 }
 
-const LONG_SHARES_COUNT = 4;
-const FAULT_SHARES_COUNT = 3;
+/** With larger shares, a landing would take 45 minutes or more on two cores at 2 GHz. */
+const LONG_SHARES_COUNT = 6;
+const FAULT_SHARES_COUNT = 4;
 
 /** Changed long files add about this much of their recorded time. Three files run at once, so the landing grows by a third of it. */
-export const CHANGED_SECONDS = 300;
+export const CHANGED_SECONDS = 150;
 
 /** The files and folders that the election's model consists of. */
 export const ELECTION_INPUTS: RegExp = /^tooling\/model\/|\.pml$/;
