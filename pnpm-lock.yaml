@@ -520,6 +520,9 @@ importers:
       '@holdfast/tsconfig':
         specifier: workspace:*
         version: link:../../tooling/tsconfig
+      '@holdfast/values':
+        specifier: workspace:*
+        version: link:../../packages/values
       '@holdfast/volume-node':
         specifier: workspace:*
         version: link:../../packages/volume-node
@@ -609,6 +612,9 @@ importers:
       '@holdfast/tsconfig':
         specifier: workspace:*
         version: link:../../tooling/tsconfig
+      '@holdfast/values':
+        specifier: workspace:*
+        version: link:../values
       '@holdfast/workplace':
         specifier: workspace:*
         version: link:../../tooling/workplace
@@ -914,6 +920,9 @@ importers:
       '@holdfast/item-store':
         specifier: workspace:*
         version: link:../item-store
+      '@holdfast/values':
+        specifier: workspace:*
+        version: link:../values
     devDependencies:
       '@holdfast/tsconfig':
         specifier: workspace:*
@@ -1037,6 +1046,9 @@ importers:
       '@holdfast/text':
         specifier: workspace:*
         version: link:../text
+      '@holdfast/values':
+        specifier: workspace:*
+        version: link:../values
       '@holdfast/volume':
         specifier: workspace:*
         version: link:../volume
@@ -1808,6 +1820,9 @@ importers:
       '@holdfast/text':
         specifier: workspace:*
         version: link:../text
+      '@holdfast/values':
+        specifier: workspace:*
+        version: link:../values
       '@holdfast/wire-format':
         specifier: workspace:*
         version: link:../wire-format
@@ -2110,6 +2125,40 @@ importers:
         specifier: 'catalog:'
         version: 5.1.2(@opentelemetry/api@1.10.0)(@types/node@26.6.13)(@vitest/coverage-v8@5.1.2)(vite@8.4.6(@types/node@26.6.13)(jiti@2.7.0)(yaml@2.9.1))
 
+  packages/values:
+    dependencies:
+      '@holdfast/environment':
+        specifier: workspace:*
+        version: link:../environment
+      '@holdfast/item-store':
+        specifier: workspace:*
+        version: link:../item-store
+      '@holdfast/segment':
+        specifier: workspace:*
+        version: link:../segment
+      '@holdfast/text':
+        specifier: workspace:*
+        version: link:../text
+    devDependencies:
+      '@holdfast/tsconfig':
+        specifier: workspace:*
+        version: link:../../tooling/tsconfig
+      '@msgpack/msgpack':
+        specifier: 'catalog:'
+        version: 3.1.6
+      '@types/node':
+        specifier: 'catalog:'
+        version: 26.6.13
+      fast-check:
+        specifier: 'catalog:'
+        version: 5.0.1
+      typescript:
+        specifier: 'catalog:'
+        version: 7.1.2
+      vitest:
+        specifier: 'catalog:'
+        version: 5.1.2(@opentelemetry/api@1.10.0)(@types/node@26.6.13)(@vitest/coverage-v8@5.1.2)(vite@8.4.6(@types/node@26.6.13)(jiti@2.7.0)(yaml@2.9.1))
+
   packages/volume:
     dependencies:
       '@holdfast/alloc-extent':
@@ -2272,6 +2321,9 @@ importers:
       '@holdfast/text':
         specifier: workspace:*
         version: link:../text
+      '@holdfast/values':
+        specifier: workspace:*
+        version: link:../values
       '@holdfast/volume':
         specifier: workspace:*
         version: link:../volume
@@ -2281,9 +2333,6 @@ importers:
       '@holdfast/wire-format':
         specifier: workspace:*
         version: link:../wire-format
-      '@msgpack/msgpack':
-        specifier: 'catalog:'
-        version: 3.1.6
     devDependencies:
       '@holdfast/conformance':
         specifier: workspace:*

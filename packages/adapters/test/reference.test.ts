@@ -18,14 +18,7 @@ import { HoldfastStore as FastifyStore } from "../src/fastify-session.ts";
 import { KEYV_VERSIONS } from "./keyv-versions.ts";
 import { holdfastDriver } from "../src/unstorage.ts";
 import { openHere } from "@holdfast/database/test/stage";
-import {
-  anyText,
-  jsonValue,
-  PATIENT,
-  runs,
-  SEED,
-  structuredValue,
-} from "@holdfast/database/test/values/arbitraries";
+import { anyText, jsonValue, PATIENT, runs, SEED, structuredValue } from "@holdfast/values/test/arbitraries";
 
 /** The words of a call, and how to make it. `key` gives one of the keys of the program. */
 interface Call<Store> {

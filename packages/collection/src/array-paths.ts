@@ -54,7 +54,7 @@ export async function checkStoredArrays(
     let sizeBytes = 0;
     for await (const item of items.scan({ prefix: RECORDS, limit: SAMPLE.count, signal })) {
       const key = recordKeyOf(item.key);
-      const record = decodeRecord(access, key, item.value);
+      const record = decodeRecord(key, item.value);
       for (const index of indexes) {
         const { field, reason = "" } = arrayMisfitOf(index, record) ?? {};
         if (field !== undefined)

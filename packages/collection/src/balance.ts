@@ -30,7 +30,7 @@ export async function countIfBalanced(
   const indexes = await read(readIndexes);
   const needed = await sumOver(read, RECORDS, ({ key: itemKey, value, expiresAtMs }) => {
     const key = recordKeyOf(itemKey);
-    const record = { key, value: decodeRecord(store, key, value) };
+    const record = { key, value: decodeRecord(key, value) };
     return indexes
       .flatMap<unknown>((index) => arrayMisfitOf(index, record.value) ?? entriesOf(index, record))
       .map((entry) => [entry, key, expiresAtMs]);

@@ -8,7 +8,7 @@ import { countIfBalanced } from "./balance.ts";
 import { type Index, readIndexes } from "./definitions.ts";
 import { entriesOf, hasEntry } from "./entries.ts";
 import { decodeRecord, ENTRIES, GARBAGE, ownerOf, recordKeyOf, RECORDS } from "./layout.ts";
-import type { CollectionStore, Item, Reads, Subject } from "./ports.ts";
+import type { CollectionStore, Item, Reads } from "./ports.ts";
 import type { CollectionCheck, IndexProblem } from "./types.ts";
 import { readRecords } from "./upkeep.ts";
 
@@ -16,7 +16,6 @@ const STEP_COUNT = 100;
 const PROBLEMS_MAX = 100;
 
 interface View {
-  readonly subject: Subject;
   readonly items: Reads;
   readonly indexes: readonly Index[];
 }
@@ -35,7 +34,7 @@ export async function checkIndexes(
     for (let [count, position] = [0, prefix]; ;) {
       const after = position;
       const step = await store.read(async (items) => {
-        const view = { subject: store, items, indexes: await readIndexes(items) };
+        const view = { items, indexes: await readIndexes(items) };
         const page = await items.page({ prefix, after, limit: STEP_COUNT });
         const examined = page.map(async (item) => {
           const found = await examine(view, item);
@@ -58,9 +57,9 @@ export async function checkIndexes(
   return { recordsCount, entriesCount, problemsCount, problems };
 }
 
-async function examineRecord({ subject, items, indexes }: View, item: Item): ReturnType<Examiner> {
+async function examineRecord({ items, indexes }: View, item: Item): ReturnType<Examiner> {
   const key = recordKeyOf(item.key);
-  const record = { key, value: decodeRecord(subject, key, item.value) };
+  const record = { key, value: decodeRecord(key, item.value) };
   const problems: IndexProblem[] = [];
   for (const index of indexes) {
     const entries =
@@ -72,14 +71,14 @@ async function examineRecord({ subject, items, indexes }: View, item: Item): Ret
   return problems;
 }
 
-async function examineEntry({ subject, items, indexes }: View, item: Item): ReturnType<Examiner> {
+async function examineEntry({ items, indexes }: View, item: Item): ReturnType<Examiner> {
   const key = ownerOf(item.value);
   const index = indexes.find(({ id }) => item.key.startsWith(ENTRIES + id));
   // The entry belongs to no index. That is normal while the entries of a dropped index await deletion. Otherwise a
   // definition was lost.
   if (index === undefined)
     return (await items.get(GARBAGE)) === undefined ? [{ index: "", key, kind: "stray" }] : [];
-  const [record] = await readRecords(subject, items, [{ key }]);
+  const [record] = await readRecords(items, [{ key }]);
   const isRight =
     record !== undefined && hasEntry(index, record, item.key) && record.expiresAtMs === item.expiresAtMs;
   return isRight ? [] : [{ index: index.name, key, kind: "stray" }];

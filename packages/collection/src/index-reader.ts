@@ -312,7 +312,7 @@ export class CollectionIndex<
     const results = entries.flatMap((entry, at) => {
       const [key = "", bytes] = [keys[at], values[at]];
       // The cast relies on the program, which declares the type of its records.
-      const record = bytes && { key, value: decodeRecord(this.#access, key, bytes) as T };
+      const record = bytes && { key, value: decodeRecord(key, bytes) as T };
       const own = record && entriesOf(index, record);
       if (!Array.isArray(own) || !own.includes(entry.key)) doubted.push(entry);
       if (!record || !Array.isArray(own) || !own.some((each) => spanHas(span, each))) return [];
@@ -399,7 +399,7 @@ export class CollectionIndex<
         const key = keys[at] ?? "";
         const bytes = scan?.replaced.get(key) ?? values[at];
         // The cast relies on the program, which declares the type of its records.
-        const record = bytes && { key, value: decodeRecord(this.#access, key, bytes) as T };
+        const record = bytes && { key, value: decodeRecord(key, bytes) as T };
         if (record !== undefined && hasEntry(index, record, entry.key)) {
           results.push(record);
           places.push(entry.key);

@@ -24,7 +24,8 @@ import {
   parseJson,
   USER_KEY_BYTES_MAX,
 } from "@holdfast/item-store/internal";
-import type { Reads, Subject } from "./ports.ts";
+import { STRUCTURED } from "@holdfast/values";
+import type { Reads } from "./ports.ts";
 
 const BUILDS = "b";
 export const DEFINITIONS: string = COLLECTION_DEFINITIONS;
@@ -76,9 +77,9 @@ export function ownerOf(value: Uint8Array): string {
 }
 
 /** Decodes the stored bytes of a record. @throws {@link DecodingError} */
-export function decodeRecord({ codec }: Subject, key: string, bytes: Uint8Array): unknown {
+export function decodeRecord(key: string, bytes: Uint8Array): unknown {
   try {
-    return codec.decode(bytes);
+    return STRUCTURED.decode(bytes);
   } catch (cause) {
     throw new DecodingError("value", key, { cause });
   }

@@ -1,7 +1,8 @@
 /* Applies all pending migrations together, in one pass that writes only the records that change. */
 import { Buffer } from "node:buffer";
-import { encodeJson } from "@holdfast/environment/internal";
+import { described, encodeJson } from "@holdfast/environment/internal";
 import { isThenable } from "@holdfast/item-store/internal";
+import { checkFormat } from "@holdfast/values";
 import { readIndexes } from "./definitions.ts";
 import { InvalidRecordError, MigrationFailedError, MigrationPendingError } from "./errors.ts";
 import { decodeRecord, MIGRATING, MIGRATIONS, RECORDS } from "./layout.ts";
@@ -13,7 +14,7 @@ import {
   renewEdition,
   storeOrder,
 } from "./migration-list.ts";
-import { checkReturned, copyOf, type Packed, type Packer } from "./packer.ts";
+import { checkReturned, type Packed, type Packer, recordCopyOf } from "./packer.ts";
 import { type Pass, type PassedRecord, type Position, runPass } from "./pass.ts";
 import type { CollectionStore, Subject, Writes } from "./ports.ts";
 import type { CollectionWorkOptions } from "./types.ts";
@@ -64,7 +65,7 @@ export async function migrated(
       const returned = change(record as never, key);
       record = checkReturned(isThenable(returned) ? await returned : returned);
       // The next function gets what it would have read if this result had been stored.
-      if (migration !== due.at(-1)) record = copyOf(subject, record);
+      if (migration !== due.at(-1)) record = recordCopyOf(record);
       else packed = packer(key, record);
     } catch (cause) {
       throw failureOf(subject, { name, key }, cause);
@@ -76,7 +77,12 @@ export async function migrated(
           throw failureOf(subject, { name: due.at(-1)?.name ?? "", key }, cause);
         })
       : (packed ?? { bytes, value, unknown: undefined });
-  if (unknown !== undefined) checkUnknown(subject, key, unknown, decodeRecord(subject, key, bytes));
+  // A migration runs once, so it must not store the text that other writes store in place of a value of Temporal.
+  checkFormat(
+    subject.format,
+    result.ofNewFormat && `in the migrated record ${described(key)}, ${result.ofNewFormat}`,
+  );
+  if (unknown !== undefined) checkUnknown(subject, key, unknown, decodeRecord(key, bytes));
   return result;
 }
 
@@ -102,7 +108,7 @@ export async function runMigrations(store: CollectionStore, run: Run): Promise<v
       const record = await migrated(store, stored, isLevel ? pending : dueFor(pending, key), run.packer);
       if (Buffer.compare(record.bytes, bytes) === 0) return bytes.length;
       // The functions may have changed the value that they were given.
-      const value = entriesBytes === 0 ? undefined : decodeRecord(store, key, bytes);
+      const value = entriesBytes === 0 ? undefined : decodeRecord(key, bytes);
       changes.push({ key, record, expiresAtMs, before: { key, bytes, value, expiresAtMs } });
       return ENTRY_BYTES + bytes.length + record.bytes.length + entriesBytes;
     };

@@ -1,11 +1,12 @@
 /* Turns a program's value into the record to store. */
 import { sealedBytes, type MaybePromise, wrongType } from "@holdfast/environment/internal";
 import { checkAwaited, kindOf } from "@holdfast/item-store/internal";
+import { type Copy, copyOf, encodeRecord } from "@holdfast/values";
 import type { Subject } from "./ports.ts";
 import type { Unknown } from "./unknown-fields.ts";
 
 /** A record as bytes and as a value. The value equals the decoded bytes, so the indexes see exactly what readers will. */
-export interface Packed {
+export interface Packed extends Partial<Pick<Copy, "converted" | "ofNewFormat">> {
   readonly bytes: Uint8Array;
   readonly value: unknown;
   /** The fields that the validator does not know. The write must find them in the stored record. */
@@ -19,17 +20,17 @@ export interface Packed {
 export type Packer = (key: string, value: unknown) => MaybePromise<Packed>;
 
 /** Encodes a record without running a validator. */
-export function packedOf({ codec }: Subject, value: unknown): Packed {
-  checkRecord(value);
-  const { encoded, copy } = codec.encodeWithCopy?.(value) ?? { encoded: codec.encode(value) };
-  const bytes = sealedBytes("value", encoded);
-  return { bytes, value: copy ?? codec.decode(bytes) };
+export function packedOf({ format }: Pick<Subject, "format">, given: unknown): Packed {
+  checkRecord(given);
+  const copy = copyOf(given, { format });
+  const { value, converted, ofNewFormat } = copy;
+  return { bytes: sealedBytes("value", encodeRecord(copy)), value, converted, ofNewFormat };
 }
 
 /** What a reader would get if this record were stored. */
-export function copyOf(subject: Subject, value: unknown): unknown {
+export function recordCopyOf(value: unknown): unknown {
   checkRecord(value);
-  return subject.codec.plainCopyOf?.(value) ?? packedOf(subject, value).value;
+  return copyOf(value).value;
 }
 
 /** Checks the result of the function of an update or a migration. */

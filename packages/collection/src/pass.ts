@@ -105,7 +105,7 @@ async function runSteps(store: CollectionStore, pass: Pass): Promise<number> {
     const { position, step } = await pass.stepIn(items);
     if (step === undefined) return { position: { ...position, isDone: true } };
     if (known !== undefined && known.after !== position.after) return { position };
-    const outcome = await advance(store, items, { step, position, limit });
+    const outcome = await advance(items, { step, position, limit });
     await step.write(outcome.position);
     return outcome;
   };
@@ -139,7 +139,6 @@ async function runSteps(store: CollectionStore, pass: Pass): Promise<number> {
 }
 
 async function advance(
-  store: CollectionStore,
   items: Writes,
   { step, position, limit }: { readonly step: PassStep; readonly position: Position; readonly limit: number },
 ): Promise<Outcome> {
@@ -148,7 +147,7 @@ async function advance(
   for await (const item of items.scan({ prefix: RECORDS, after: position.after, limit })) {
     const key = recordKeyOf(item.key);
     const { value: bytes, expiresAtMs } = item;
-    const added = step.visit({ key, bytes, value: decodeRecord(store, key, bytes), expiresAtMs });
+    const added = step.visit({ key, bytes, value: decodeRecord(key, bytes), expiresAtMs });
     shippedBytes += ITEM_BYTES + (typeof added === "number" ? added : await added);
     [count, readBytes] = [count + 1, readBytes + bytes.length];
     const usedShare = Math.max(

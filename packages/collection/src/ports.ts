@@ -1,6 +1,7 @@
 /* What a collection needs from a database: reads and transactions on one dataset, with text keys and values in bytes. */
 import type { Cancel, SignalOptions, MaybePromise } from "@holdfast/environment/internal";
-import type { Bytes, Codec, EncodedEntry, ItemLifetime } from "@holdfast/item-store/internal";
+import type { Bytes, EncodedEntry, ItemLifetime } from "@holdfast/item-store/internal";
+import type { FormatState } from "@holdfast/values";
 import type { RecordRange } from "./types.ts";
 import type { WriteSize } from "@holdfast/item-store/internal";
 
@@ -41,19 +42,10 @@ export interface LastingReads {
   release(): void;
 }
 
-/** The encoding of records. */
-export interface RecordCodec extends Codec<unknown> {
-  /** Encodes a record. `copy` is what `decode` would make of the result, if that is known without decoding. */
-  encodeWithCopy?(value: unknown): { readonly encoded: Bytes; readonly copy?: unknown };
-  /** What encoding and decoding would make of a record, if that is known without them. */
-  plainCopyOf?(value: unknown): unknown;
-}
-
 /** The facts about a collection that are the same for a handle, a transaction and a snapshot. */
 export interface Subject {
   readonly name: string;
-  /** The encoding of records. It must not keep the bytes that it decodes. */
-  readonly codec: RecordCodec;
+  readonly format: FormatState;
   /** The clock by which items expire. */
   wallMs(): number;
   /** Present if the items are reached through a program's transaction. */

@@ -190,7 +190,7 @@ export class RecordReader<T = unknown, Indexes extends KnownIndexes = IndexDecla
   #recordOf(item: Item): KeyedRecord<T> {
     const key = recordKeyOf(item.key);
     // The cast relies on the program, which declares the type of its records.
-    return { key, value: decodeRecord(this.#access, key, item.value) as T };
+    return { key, value: decodeRecord(key, item.value) as T };
   }
 }
 

@@ -128,7 +128,7 @@ export class RecordWriter<
       const { initial, ...own } = timedOptionsOf<UpdateRecordOptions<unknown>>(options, UPDATE_OPTIONS);
       const { keepLifetime = (own.expiresMs ?? own.expiresAtMs) === undefined } = own;
       const outcome = await this.#rewrite(key, own, async (items) => {
-        const [stored] = await readRecords(access, items, [{ key }]);
+        const [stored] = await readRecords(items, [{ key }]);
         if (stored === undefined && initial === undefined) return undefined;
         const run = async (): Promise<Packed> => {
           // The cast relies on the program, which declares the type of its records.
@@ -154,7 +154,7 @@ export class RecordWriter<
       objectWith()("options", options);
       const own = timedOptionsOf(options, LIFETIME_OPTIONS);
       return this.#rewrite(key, own, async (items) => {
-        const [record] = await readRecords(access, items, [{ key }]);
+        const [record] = await readRecords(items, [{ key }]);
         if (record !== undefined) await this.#apply(items, [{ key, record, ...own }]);
         return record !== undefined;
       });

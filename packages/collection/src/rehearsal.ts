@@ -112,7 +112,7 @@ async function outcomeOf(
   pending: readonly Pending[],
 ): Promise<Outcome | RecordError> {
   const key = recordKeyOf(itemKey);
-  const stored = { key, bytes, value: decodeRecord(stage, key, bytes), expiresAtMs };
+  const stored = { key, bytes, value: decodeRecord(key, bytes), expiresAtMs };
   const had = uniqueEntriesOf(kept, stored);
   try {
     const due = dueFor(pending, key);

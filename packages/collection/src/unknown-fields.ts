@@ -8,6 +8,7 @@
 import { Buffer } from "node:buffer";
 import { types } from "node:util";
 import { kindOf } from "@holdfast/item-store/internal";
+import { isTemporalType, temporalTextOf } from "@holdfast/values";
 import { isList } from "./field-paths.ts";
 
 /** The names and positions that lead to a value within a record. */
@@ -60,6 +61,7 @@ export function textOf(value: unknown): string {
   if (Array.isArray(value)) return `[${value.map(textOf).join()}]`;
   const kind = kindOf(value);
   if (types.isDate(value)) return `${kind}(${value.getTime()})`;
+  if (isTemporalType(kind)) return JSON.stringify(temporalTextOf(value));
   if (types.isRegExp(value)) return `${kind}(${JSON.stringify(String(value))})`;
   if (types.isArrayBuffer(value)) return `${kind}(${Buffer.from(value).toString("base64")})`;
   if (ArrayBuffer.isView(value))

@@ -50,7 +50,7 @@ export async function applyChanges(
   const indexes = await readIndexes(items);
   if (declaration !== undefined) checkKept(subject, indexes, declaration);
   const latest = changes.length === 1 ? changes : lastOfEachKey(changes);
-  const stored = latest[0]?.before === undefined ? await readRecords(subject, items, latest) : undefined;
+  const stored = latest[0]?.before === undefined ? await readRecords(items, latest) : undefined;
   const moves: Moves = { given: [], wanted: [] };
   let [replacedBytes, entriesBytes] = [0, 0];
   for (const [at, change] of latest.entries()) {
@@ -70,7 +70,6 @@ export async function applyChanges(
 
 /** Reads records with their bytes and their expiry times. */
 export async function readRecords(
-  subject: Subject,
   items: Reads,
   wanted: readonly { readonly key: string }[],
 ): Promise<((StoredRecord & Packed) | undefined)[]> {
@@ -83,8 +82,7 @@ export async function readRecords(
     const bytes = values[at];
     const lifetime = bytes && lifetimes.next().value;
     return (
-      bytes &&
-      lifetime && { key, bytes, value: decodeRecord(subject, key, bytes), expiresAtMs: lifetime.expiresAtMs }
+      bytes && lifetime && { key, bytes, value: decodeRecord(key, bytes), expiresAtMs: lifetime.expiresAtMs }
     );
   });
 }

@@ -9,7 +9,7 @@ import { types } from "node:util";
 import type { MaybePromise } from "@holdfast/environment/internal";
 import { isThenable, kindOf } from "@holdfast/item-store/internal";
 import { InvalidRecordError } from "./errors.ts";
-import { type Packed, packedOf, type Packer } from "./packer.ts";
+import { type Packed, packedOf, type Packer, recordCopyOf } from "./packer.ts";
 import type { Subject, WriteAccess } from "./ports.ts";
 import type { RecordSchema, SchemaIssue } from "./types.ts";
 import { firstUnexcused, type Path, textOf, type Unknown, type UnknownPart } from "./unknown-fields.ts";
@@ -37,7 +37,7 @@ export function packerOf(
   if (validator === undefined) return (_key, value) => packedOf(subject, value);
   return (key, value) => {
     const packed = packedOf(subject, value);
-    const copy = subject.codec.decode(packed.bytes);
+    const copy = recordCopyOf(packed.value);
     const judged = subject.confine(() => validator["~standard"].validate(copy));
     return whenKnown(judged, (result): Packed => {
       if (result.issues !== undefined) throw refusalOf(subject, key, result.issues);

@@ -98,6 +98,7 @@ export {
   VolumeTooSmallError,
 } from "@holdfast/volume";
 export { ClientError, MemberError, MemberGoneError, RemoteError, SessionEndedError } from "@holdfast/remote";
+export { UpgradePendingError } from "@holdfast/values";
 export { ReopeningError } from "@holdfast/volume-node";
 export { BlockError, FrameError, MessageError } from "@holdfast/wire-format";
 export { FullError, LocationError, TooManyDatabasesError } from "./opening/errors.ts";

@@ -1,6 +1,4 @@
 /* Internal names for commands that need not join a volume. Importing them does not load the code of a member. */
 export { findVolume, isPlainPath } from "./opening/location.ts";
-export { RECORD_CODEC } from "./collection/record-codec.ts";
-export { MARK, STRUCTURED } from "@holdfast/volume-node/light";
 export { includedBounds } from "./items/key-bounds.ts";
 export { type ByteReads, readsOver, storeOver, subjectOf } from "./collection/called-store.ts";

@@ -137,7 +137,7 @@ export { shownKey } from "./errors/shown-key.ts";
 export { Expectation, type Expected } from "./values/expectation.ts";
 export { encodeUserJson, parseJson } from "./values/json.ts";
 export { getterOf, hasHiddenFields, isPlain, kindOf } from "./values/kinds.ts";
-export { checkAwaited, isThenable, placeOf } from "./values/slips.ts";
+export { checkAwaited, type FieldPath, isThenable, placeOf } from "./values/slips.ts";
 export { type JournalGap, type SalvagedJournal, salvageJournal } from "./damage/salvage-journal.ts";
 export type * from "./values/item-calls.ts";
 export * from "./handles/call-procedure.ts";
@@ -149,6 +149,7 @@ export type { Counted } from "./transactions/counter-steps.ts";
 export type { PartOptions, TransactionPart } from "./types/transaction-part.ts";
 export type { DatasetStore } from "./datasets/dataset-store.ts";
 export {
+  checkKeepable,
   COLLECTION_DEFINITIONS,
   COLLECTION_EDITION,
   COLLECTION_MIGRATING,

@@ -4,6 +4,7 @@ import { wallClockMs } from "@holdfast/environment/real-time";
 import { mistakeInLifetime } from "@holdfast/item-store/internal";
 import { checkItem } from "@holdfast/remote/internal";
 import { isEncoded, UsageError } from "@holdfast/text";
+import { fromTypedJson } from "@holdfast/values";
 import type { ColumnTypes, Typed } from "./column-types.ts";
 import { DESCRIPTION_FIELD, ENCODING_FIELD, ENCODINGS, PLACEHOLDER, TYPES_FIELD } from "./export-form.ts";
 import { jsonProblem } from "./json-problem.ts";
@@ -11,7 +12,6 @@ import { textOfString, withoutSpace } from "./json-text.ts";
 import { fieldsIn, textAt, textOfField } from "./record-fields.ts";
 import { keyIn } from "./record-key.ts";
 import { arrayHint, type KeyRule, nameList, type SourceRecord } from "./source-record.ts";
-import { fromTypedJson } from "./typed-json.ts";
 
 const EXPORTED_FIELDS: ReadonlySet<string> = new Set([
   "key",

@@ -20,4 +20,4 @@ export { Volume } from "./volume.ts";
 export type { VolumeBackupOptions } from "./checked-backup.ts";
 export type { IndependenceOptions } from "./mistakes/call-checks.ts";
 export type { DatasetOptions } from "./mistakes/volume-checks.ts";
-export type { ValueEncoding } from "./values/encodings.ts";
+export type { ValueEncoding } from "@holdfast/values";

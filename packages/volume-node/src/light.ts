@@ -96,14 +96,6 @@ export { isNotableWait } from "./objects/notable-wait.ts";
 export { VOLUME_OPTIONS } from "./opening/options.ts";
 export { refuseOlderMembers } from "./opening/older-members.ts";
 export { type AutomaticRemedy, Opening, type OpeningPlan } from "./opening/plan.ts";
-export {
-  ENCODING_PROPERTY,
-  problemOfItem,
-  type RecordedEncoding,
-  recordedEncodingOf,
-  shownEncodingOf,
-  VALUES_PROPERTY,
-} from "./recorded-encoding.ts";
 export { restingPorts } from "./ports-at-rest.ts";
 export { withWaitNotices } from "./wait-notice.ts";
 export { watchPorts } from "./watch-ports.ts";
@@ -115,8 +107,3 @@ export { arrivesTwice } from "./mistakes/bypasses.ts";
 export { CallChecks, type Surroundings } from "./mistakes/call-checks.ts";
 export { datasetOptionsOf, VolumeChecks } from "./mistakes/volume-checks.ts";
 export { outsideBodies, WatchedBodies } from "./mistakes/watched-bodies.ts";
-export { EncodingRecord, type RecordedDataset } from "./values/encoding-record.ts";
-export { encodingOf } from "./values/encodings.ts";
-export { HandleEncoding } from "./values/handle-encoding.ts";
-export { Packing } from "./values/packing.ts";
-export { MARK, packedBytes, STRUCTURED } from "./values/structured.ts";

@@ -27,7 +27,7 @@ export type { OpenVolumeOptions };
  */
 export async function openVolume(url: string, given?: OpenVolumeOptions): Promise<Volume> {
   const port = await openByPlan(url, given);
-  return new Volume(port, new VolumeChecks(port.device.url));
+  return new Volume(port, new VolumeChecks({ location: port.device.url, format: port.member }));
 }
 
 /** Like {@link openVolume}, for Holdfast's own use. */

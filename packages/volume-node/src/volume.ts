@@ -32,6 +32,7 @@ import type {
   SpaceOptions,
   TuneChange,
 } from "@holdfast/member/internal";
+import type { RecordedDataset } from "@holdfast/values";
 import type { EndpointOptions, VolumeEndpoint } from "@holdfast/volume-endpoint";
 import type { ObjectStore, ObjectStoreInfo, ObjectStoreOptions } from "@holdfast/object-store";
 import type { ClientService, ServeClientsOptions } from "@holdfast/remote";
@@ -39,7 +40,6 @@ import type { FenceReply, StatusReply, VolumeSpace, VolumeStatfs } from "@holdfa
 import type { VolumeBackupOptions } from "./checked-backup.ts";
 import type { GrowOptions, GrowReport } from "./growing/grow-options.ts";
 import { type DatasetOptions, datasetOptionsOf, type VolumeChecks } from "./mistakes/volume-checks.ts";
-import type { RecordedDataset } from "./values/encoding-record.ts";
 import type { Overview } from "./monitoring/overview.ts";
 import type { RepairOptions, RepairReport } from "./repairing/repair-types.ts";
 import { startClientService } from "./client-service.ts";
@@ -77,6 +77,11 @@ export class Volume implements AsyncDisposable {
   /** The member id of this handle; 0 if it is read-only. */
   get rid(): bigint {
     return this.#member.rid;
+  }
+
+  /** @hidden Only other packages of Holdfast read it. */
+  get olderProcesses(): string | undefined {
+    return this.#member.olderProcesses;
   }
 
   /**

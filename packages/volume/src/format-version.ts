@@ -11,7 +11,7 @@ export { otherBuild, RELEASE } from "./release.ts";
 export const RELEASE_BYTES_MAX = 30;
 
 /** The format version that this code writes. */
-export const FORMAT_VERSION = 7;
+export const FORMAT_VERSION = 8;
 
 /**
  * The version of the messages of members and clients. Releases with the same one work together. Only an incompatible change raises it,
@@ -42,4 +42,5 @@ export const EARLIER_FORMAT_HASHES: ReadonlyMap<number, bigint> = new Map([
   [4, 0xd119_3d61_de7a_2fdfn],
   [5, 0xd119_3d61_de7a_2fdfn],
   [6, 0x5bb1_4ae3_604d_6fbdn],
+  [7, 0x5bb1_4ae3_604d_6fbdn],
 ]);

@@ -8,14 +8,11 @@
 import { COMPACTION_RESULT_BYTES_MAX } from "@holdfast/compaction/internal";
 import { SEGMENT_REF_BYTES_MAX } from "@holdfast/segment";
 import type { BlockExtent } from "@holdfast/environment";
-import { RELEASE_BYTES_MAX } from "./format-version.ts";
-import { FENCE_TAG_BYTES_MAX, ProcessMessage, type ProcessRecord } from "./process-record.ts";
-import { MemberTimes } from "./records/member-times.ts";
-import { SERVED_RANGES_MAX, ServedRangeStatus } from "./served-status.ts";
 import {
   array,
   binary,
   bool,
+  type Kind,
   type MessageCodec,
   openMessage,
   optional,
@@ -24,6 +21,10 @@ import {
   uint53,
   uint64,
 } from "@holdfast/wire-format/internal";
+import { RELEASE_BYTES_MAX } from "./format-version.ts";
+import { FENCE_TAG_BYTES_MAX, ProcessMessage, type ProcessRecord } from "./process-record.ts";
+import { MemberTimes } from "./records/member-times.ts";
+import { SERVED_RANGES_MAX, ServedRangeStatus } from "./served-status.ts";
 import { ContinuousBackupStatus } from "./backup-messages.ts";
 import { DamageStatus } from "./damage-messages.ts";
 import { RECENT_ERRORS_MAX, RecentError } from "./recent-error.ts";
@@ -173,8 +174,27 @@ export const JoinRequest: MessageCodec<JoinRequest> = openMessage("JoinRequest",
   formatVersion: optional(uint),
 });
 
+/** The format of the volume. A server of release 0.7 sends neither field. */
+export interface FormatReport {
+  readonly formatVersion?: number | undefined;
+  /** The names of the processes for which the volume keeps an earlier format. Empty if the upgrade is about to happen. */
+  readonly olderProcesses?: string | undefined;
+}
+
+/** A longer list of names is cut. */
+export const OLDER_PROCESSES_LENGTH_MAX = 1000;
+
+/** The last fields of a message that reports the format. */
+export const FORMAT_REPORT: {
+  readonly formatVersion: Kind<number | undefined>;
+  readonly olderProcesses: Kind<string | undefined>;
+} = {
+  formatVersion: optional(uint),
+  olderProcesses: optional(string(OLDER_PROCESSES_LENGTH_MAX)),
+};
+
 /** The answer to a join. */
-export interface JoinReply {
+export interface JoinReply extends FormatReport {
   /**
    * The new member's number, which is never given twice on this volume. It is the upper part of the ids of that
    * member's segments.
@@ -196,10 +216,11 @@ export const JoinReply: MessageCodec<JoinReply> = openMessage<JoinReply>("JoinRe
   addedBlocks: optional(uint64),
   evictGeneration: uint64,
   votes: uint,
+  ...FORMAT_REPORT,
 });
 
 /** A server's confirmation that the requester is still a member. */
-export interface Membership {
+export interface Membership extends FormatReport {
   /** The volume's current cut (snapshot epoch). */
   readonly cut: number;
   /** The number of evictions on this volume so far. None of them has evicted the requesting member. */
@@ -212,6 +233,7 @@ export const Membership: MessageCodec<Membership> = openMessage("Membership", {
   cut: uint,
   evictGeneration: uint64,
   votes: uint,
+  ...FORMAT_REPORT,
 });
 
 /** The last request of a member, sent when it has drained. */

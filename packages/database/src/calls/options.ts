@@ -19,8 +19,9 @@ import {
   type SignalOptions,
 } from "@holdfast/environment/internal";
 import { type Durability } from "@holdfast/item-store/internal";
+import { encodingOf } from "@holdfast/values";
 import type { IndependenceOptions, OpenVolumeOptions, ValueEncoding } from "@holdfast/volume-node";
-import { encodingOf, FIRST_SIZE_BYTES } from "@holdfast/volume-node/light";
+import { FIRST_SIZE_BYTES } from "@holdfast/volume-node/light";
 import type { ContinuousBackupOptions } from "../backup/backup-option.ts";
 import { type ItemStoreRange, storeRangeOf } from "../items/key-bounds.ts";
 

@@ -52,7 +52,7 @@ export async function openCollection(
   if (!isCollection(info)) throw plainRefusal(name);
   const dataset = new RemoteDataset(client.connection, { name, id: info.id });
   const parts = {
-    subject: subjectOf(name),
+    subject: subjectOf(name, client.connection),
     dataset,
     line: new CallLine(client.line, info.id),
     checks: new CallChecks(client.surroundings, { of: "collection", independent: own.independent }),

@@ -17,14 +17,9 @@ import {
   RemoteVolume as DatasetsVolume,
   settingsOf,
 } from "@holdfast/remote/internal";
+import type { RecordedDataset } from "@holdfast/values";
 import type { DatasetOptions } from "@holdfast/volume-node";
-import {
-  CallChecks,
-  clientPorts,
-  datasetOptionsOf,
-  type RecordedDataset,
-  VolumeChecks,
-} from "@holdfast/volume-node/light";
+import { CallChecks, clientPorts, datasetOptionsOf, VolumeChecks } from "@holdfast/volume-node/light";
 import { outcomeOfCall } from "../calls/call-errors.ts";
 import type { CollectionOptions, DryRunOptions } from "../collection/types.ts";
 import { LaterWork } from "../transactions/later-work.ts";
@@ -56,7 +51,7 @@ export async function connect(
 export class RemoteVolume extends DatasetsVolume {
   readonly #connection: Connection;
   readonly #connectTimeoutMs: number;
-  readonly #checks: VolumeChecks = new VolumeChecks("VOLUME");
+  readonly #checks: VolumeChecks;
   /** Undefined until a collection is opened, so that other clients do not pay for the call order. */
   #client: Client | undefined;
 
@@ -64,6 +59,7 @@ export class RemoteVolume extends DatasetsVolume {
   constructor(connection: Connection, fsid: bigint, connectTimeoutMs: number) {
     super(connection, fsid);
     this.#connection = connection;
+    this.#checks = new VolumeChecks({ location: "VOLUME", format: connection });
     this.#connectTimeoutMs = connectTimeoutMs;
   }
 

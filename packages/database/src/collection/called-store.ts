@@ -11,7 +11,6 @@ import {
 } from "@holdfast/item-store/internal";
 import { nodeClock } from "@holdfast/platform-node";
 import { storeRangeOf } from "../items/key-bounds.ts";
-import { RECORD_CODEC } from "./record-codec.ts";
 
 /** The reads of a dataset or a snapshot, with keys and values in bytes. */
 export interface ByteReads extends Pick<TransactionPart, "get" | "getMany" | "scan" | "count"> {
@@ -28,8 +27,8 @@ const UNSENT_CHANGES_MAX = 4096;
 /** The items that each call reads first. A transaction fetches them once, and together. */
 export const HEADER: readonly string[] = [COLLECTION_DEFINITIONS, COLLECTION_EDITION];
 
-export function subjectOf(name: string): Subject {
-  return { name, codec: RECORD_CODEC, wallMs: () => nodeClock.wallMs() };
+export function subjectOf(name: string, format: Subject["format"]): Subject {
+  return { name, format, wallMs: () => nodeClock.wallMs() };
 }
 
 export function storeOver(

@@ -166,7 +166,7 @@ function handleOf(
           : new AdmittedWatcher(watcher, admissionOf(guard.reading(store), watchHead)),
         (event) => {
           const key = recordKeyOf(event.key);
-          return { ...event, key, value: event.value && decodeRecord(store, key, event.value) };
+          return { ...event, key, value: event.value && decodeRecord(key, event.value) };
         },
       );
     },

@@ -13,7 +13,6 @@ import type { Scope } from "../handle/scope.ts";
 import { JOIN, type Joinable } from "../transactions/transaction-types.ts";
 import { handleAccess, snapshotAccess, transactionAccess, unorderedStore } from "./access.ts";
 import { AS_ENCODED, dryRunOver, openingOf, openOver } from "./handle.ts";
-import { RECORD_CODEC } from "./record-codec.ts";
 import type { Collection, CollectionOptions } from "./types.ts";
 
 /** Opens a collection of a database. The caller must run this within `scope.call`, so that `close` waits for it. */
@@ -35,7 +34,7 @@ export async function openCollection(
   const opened = await (dryRun && create ? unlessCode(opening, "ERR_HOLDFAST_DATASET_UNKNOWN") : opening);
   if (opened === undefined) return await dryRunOver(undefined, own);
   const parts = { ...opened, scope, encoding: AS_ENCODED };
-  const subject = { name, codec: RECORD_CODEC, wallMs: () => shared.wallMs() };
+  const subject = { name, format: shared, wallMs: () => shared.wallMs() };
   const reporter = new CallReporter(shared, { collection: name });
   const checks = new CallChecks(
     { bodies: shared.bodies, clock: shared },

@@ -11,16 +11,16 @@ import {
   readInfo,
   setProperties,
 } from "@holdfast/item-store/internal";
-import type { ValueEncoding } from "@holdfast/volume-node";
 import {
   ENCODING_PROPERTY,
   EncodingRecord,
   HandleEncoding,
-  type Lasting,
-  type RecordedEncoding,
   type RecordedDataset,
+  type RecordedEncoding,
   VALUES_PROPERTY,
-} from "@holdfast/volume-node/light";
+} from "@holdfast/values";
+import type { ValueEncoding } from "@holdfast/volume-node";
+import { type Lasting } from "@holdfast/volume-node/light";
 import type { Scope } from "../handle/scope.ts";
 
 interface Parts {
@@ -43,7 +43,7 @@ export class DatasetEncoding<T = unknown> {
     const { found } = scope.shared;
     const record = new EncodingRecord(identity.name, user);
     this.#parts = parts;
-    this.codec = new HandleEncoding(named, record, found.url);
+    this.codec = new HandleEncoding(named, record, { location: found.url, format: scope.shared });
     const own = named === "structured" ? "json" : (named ?? record.family ?? "json");
     const isDue = found.free === undefined && !scope.isReadOnly && !(ENCODING_PROPERTY in user);
     this.#forCommands = isDue && (own === "json" || own === "text") ? own : undefined;

@@ -14,8 +14,9 @@ import {
   type Mistake,
 } from "@holdfast/item-store/internal";
 import { unlessCode } from "@holdfast/platform-node/internal";
+import { encodingOf } from "@holdfast/values";
 import type { VolumePort } from "@holdfast/volume-node/internal";
-import { CallChecks, encodingOf } from "@holdfast/volume-node/light";
+import { CallChecks } from "@holdfast/volume-node/light";
 import { DatasetEncoding } from "./dataset-encoding.ts";
 import { isLedgerName } from "../limits/ledger-name.ts";
 import { limitRequestOf, openLimit } from "../limits/open-limit.ts";
@@ -75,7 +76,7 @@ export async function openOwnItems<T>(
     const limit = scope.isReadOnly
       ? undefined
       : await openLimit({ name, parts, openParts }, request, options.signal);
-    return { ...parts, encoding: encodingOf(options.encoding ?? "structured"), limit };
+    return { ...parts, encoding: encodingOf(options.encoding ?? "structured", scope.shared), limit };
   });
 }
 

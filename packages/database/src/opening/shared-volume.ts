@@ -7,6 +7,7 @@ import { queueMicrotask } from "@holdfast/environment/real-time";
 import type { CallMeter } from "@holdfast/item-store/internal";
 import { type CloseOptions, Receipts } from "@holdfast/member";
 import { nodeClock } from "@holdfast/platform-node";
+import { type FormatState, PRESENT_FORMAT } from "@holdfast/values";
 import {
   CallTelemetry,
   findTelemetry,
@@ -90,6 +91,7 @@ export class SharedVolume implements Instruments {
   #handlesCount = 0;
   #hasJoined = false;
   #hasRelaxed = false;
+  #format: FormatState = PRESENT_FORMAT;
 
   private constructor(found: FoundVolume, member: MemberOptions) {
     this.found = found;
@@ -161,6 +163,7 @@ export class SharedVolume implements Instruments {
       onJoined: (membership) => {
         const { volume } = membership;
         membership.beforeWrite = this.#whenCertain;
+        this.#format = volume.member;
         this.telemetry ??=
           api && new CallTelemetry(api, { label: volume.member.label, fsid: volume.member.fsid });
         if (volume.isReadOnly) return;
@@ -237,6 +240,11 @@ export class SharedVolume implements Instruments {
    */
   static #at({ url }: FoundVolume): readonly SharedVolume[] {
     return [...inUse].filter((shared) => shared.found.url === url && shared.#file.isInPlace());
+  }
+
+  /** As the last membership knows it. See {@link FormatState}. */
+  get olderProcesses(): string | undefined {
+    return this.#format.olderProcesses;
   }
 
   /** The time by which items expire and jobs are due, in milliseconds since 1970. */

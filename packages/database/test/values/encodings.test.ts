@@ -4,7 +4,15 @@ import * as fc from "fast-check";
 import { newFolder, Program } from "@holdfast/workplace";
 import { describe, expect, test } from "vitest";
 import { openHere, rawText } from "../stage.ts";
-import { anyText, definedValue, jsonValue, PATIENT, runs, SEED, wellFormedText } from "./arbitraries.ts";
+import {
+  anyText,
+  definedValue,
+  jsonValue,
+  PATIENT,
+  runs,
+  SEED,
+  wellFormedText,
+} from "@holdfast/values/test/arbitraries";
 
 const CSV = `\ufeffname;city\n${"Müller;Köln\n".repeat(30)}`;
 

@@ -1,8 +1,8 @@
-/* Names of fields that the MessagePack library writes, but refuses to read. */
+/* Names of fields, and keys, that decoders tend to refuse or to misread. */
 import { inspect } from "node:util";
+import { STRUCTURED } from "@holdfast/values";
 import { expect, test } from "vitest";
-import { STRUCTURED } from "../../src/light.ts";
-import { openHere } from "../stage.ts";
+import { all, openHere } from "../stage.ts";
 
 /** Shows the order of fields too, and is not misled by one that is named `constructor`. */
 function shown(value: unknown): string {
@@ -29,4 +29,16 @@ test("such fields are read from the bytes that release 0.6 stores", () => {
   const bytes = Buffer.from("\xc1\x82\xabconstructor\x01\xa9prototype\x02", "latin1");
 
   expect(JSON.stringify(STRUCTURED.decode(bytes))).toBe('{"constructor":1,"prototype":2}');
+});
+
+test("ranges and cursors with umlauts skip no record", async () => {
+  const db = await openHere(":memory:");
+  const cities = await db.collection("cities");
+  const keys = ["Köln", "Kērpen", "München"];
+  await cities.batch(keys.map((key) => ({ key, value: {} })));
+
+  const { cursor } = await cities.page({ limit: 1 });
+
+  expect((await cities.page({ limit: 5, cursor })).items.map(({ key }) => key)).toEqual(keys.slice(1));
+  expect(await all(cities.scan({ from: "Köln", to: "Kērpen" }))).toHaveLength(2);
 });

@@ -6,7 +6,7 @@ import { newFolder, useWorkplace } from "@holdfast/workplace";
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { all, clientHere, openHere } from "../stage.ts";
-import { definedValue, PATIENT, runs, SEED } from "./arbitraries.ts";
+import { definedValue, PATIENT, runs, SEED } from "@holdfast/values/test/arbitraries";
 
 const place = useWorkplace();
 

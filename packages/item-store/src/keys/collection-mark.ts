@@ -1,4 +1,5 @@
 /* The mark of a dataset that holds a collection. It is set when the dataset is created, or when it receives its first stream. */
+import { utf8 } from "@holdfast/environment";
 import { MAIN_DATASET_NAME } from "./dataset-names.ts";
 
 const KIND = "holdfast:kind";
@@ -17,6 +18,20 @@ export function isCollection({
 
 /** The key of the item that defines a collection's indexes. A writer that has not read it cannot maintain them. */
 export const COLLECTION_DEFINITIONS = "d";
+
+/**
+ * A client keeps the indexes of a collection itself. So it does not get the definitions of one that needs a later format than it knows,
+ * and cannot write there.
+ *
+ * @throws TypeError if this item holds such definitions.
+ */
+export function checkKeepable(key: Uint8Array, value: Uint8Array | undefined, formatVersion: number): void {
+  if (value === undefined || utf8.decode(key) !== COLLECTION_DEFINITIONS) return;
+  if (JSON.parse(utf8.decode(value)).format > formatVersion)
+    throw new TypeError(
+      "this collection holds what only a later release of Holdfast can keep: upgrade this client",
+    );
+}
 
 /** The key of the item that changes whenever a migration of a collection begins or ends. */
 export const COLLECTION_EDITION = "e";

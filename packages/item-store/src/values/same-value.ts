@@ -32,7 +32,9 @@ export function likenessOf(first: unknown, second: unknown): Likeness {
       return "different";
     pairs.push([contentOf(one), contentOf(other)]);
     for (const name of names) pairs.push([Reflect.get(one, name), Reflect.get(other, name)]);
-    if (likeness !== "unknown" && !isPlain(one)) likeness = hidesState(one) ? "unknown" : "alike";
+    // The text of a value of Temporal shows its state.
+    if (likeness !== "unknown" && !isPlain(one) && !kindOf(one).startsWith("Temporal."))
+      likeness = hidesState(one) ? "unknown" : "alike";
   }
   return likeness;
 }

@@ -9,6 +9,7 @@ export type MemberCalls = Pick<
   | "label"
   | "ending"
   | "mayStillWrite"
+  | "olderProcesses"
   | "namedLocks"
   | "dataset"
   | "datasets"

@@ -118,6 +118,7 @@ function readOnlyMember(
     ...WRITES,
     ending: ending.signal,
     mayStillWrite: false,
+    olderProcesses: undefined,
     namedLocks: {
       lock: refuseWrite,
       tryLock: refuseWrite,

@@ -30,27 +30,29 @@ import {
 import { Patience, REPORT_TURNS } from "@holdfast/quorum/internal";
 import {
   ClosedError,
-  EvictedError,
-  OperationRefusedError,
-  SessionRefusedError,
   Command,
   EMPTY_BODY,
+  EvictedError,
   FarewellRequest,
+  FORMAT_VERSION,
   ItemOwnerCommand,
   JoinReply,
   JoinRequest,
   Membership,
   MemberTimes,
   memberTimesOf,
+  type MemberTiming,
+  NoSpaceError,
   type Operation,
+  OperationRefusedError,
   Refusal,
   sessionIdentityOf,
-  type MemberTiming,
-  type SuperBlock,
-  NoSpaceError,
+  SessionRefusedError,
   SPARE_BLOCKS_COMMAND,
+  type SuperBlock,
 } from "@holdfast/volume/internal";
 import type { LockClientDriver } from "./locking.ts";
+import { FormatWatch } from "./format-watch.ts";
 import { Lease } from "./lease.ts";
 import type { VolumeCheck } from "./read-check.ts";
 import { RECORDING_COMMANDS, type WithRoom } from "./with-room.ts";
@@ -146,6 +148,7 @@ export class ServerLink {
   failure: Error | undefined;
   /** How long cached locks may be trusted. */
   readonly lease: Lease;
+  readonly format: FormatWatch;
   /** The extra time between heartbeats that the present server has ordered (Y14), in milliseconds. */
   idleMs = 0;
   readonly #options: ServerLinkOptions;
@@ -166,6 +169,11 @@ export class ServerLink {
     this.#locks = locks;
     this.#joined.promise.catch(() => {});
     this.#clock = ports.clock;
+    const askFormat = async (): Promise<void> => (this.#isLeaving ? undefined : await this.confirm());
+    this.format = new FormatWatch(
+      ports.clock,
+      options.join.formatVersion === FORMAT_VERSION ? askFormat : undefined,
+    );
     const { heartbeatMs } = options.timing.quorum;
     const { patience = new Patience({ clock: ports.clock, heartbeatMs }), sleep } = options;
     this.lease = new Lease({
@@ -361,9 +369,9 @@ export class ServerLink {
 
   /** Confirms the membership with the server, and learns the current eviction generation and cut. */
   async confirm(): Promise<void> {
-    const { cut, evictGeneration } = Membership.decode(await this.request(Command.confirm, EMPTY_BODY));
-    this.learnCut(cut);
-    this.#evictGeneration = evictGeneration;
+    const membership = Membership.decode(await this.request(Command.confirm, EMPTY_BODY));
+    this.learnCut(membership.cut);
+    this.#learn(membership);
   }
 
   /** Has the server record that this member listens at another address. */
@@ -467,7 +475,7 @@ export class ServerLink {
     try {
       if (this.#options.beforeJoin !== undefined) await this.#options.beforeJoin(ask);
       const reply = JoinReply.decode(await ask(Command.join, JoinRequest.encode(this.#options.join)));
-      this.#evictGeneration = reply.evictGeneration;
+      this.#learn(reply);
       this.#options.onVotes(reply.votes);
       this.#hasJoined = true;
       this.#joined.resolve(reply);
@@ -491,11 +499,16 @@ export class ServerLink {
       const isLast = from + RECLAIM_LOCKS_MAX >= reports.length;
       const askedMs = this.lease.time();
       const reply = await ask(Command.reclaim, ReclaimRequest.encode({ locks, isLast }));
-      const { evictGeneration, votes } = Membership.decode(reply);
-      this.#evictGeneration = evictGeneration;
-      this.#options.onVotes(votes);
+      const membership = Membership.decode(reply);
+      this.#learn(membership);
+      this.#options.onVotes(membership.votes);
       if (isLast) return askedMs;
     }
+  }
+
+  #learn(answer: JoinReply | Membership): void {
+    this.#evictGeneration = answer.evictGeneration;
+    this.format.learn(answer);
   }
 
   /**
@@ -571,6 +584,7 @@ export class ServerLink {
     if (this.failure !== undefined) return;
     this.failure = error;
     this.lease.end(error);
+    this.format.close();
     this.#joined.reject(error);
     for (const { done } of this.#waiters.splice(0)) done.reject(error);
     // The loss of the membership is reported before the session closes, so that calls waiting for locks get the real

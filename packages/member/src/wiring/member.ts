@@ -204,7 +204,9 @@ export class Member {
       using _ = defer(() => cancelLimit?.());
       try {
         const reply = await unlessAborted(parts.link.joined, limit.signal, () => limit.signal.reason);
-        return new Member(parts, parts.makeStore(reply));
+        const member = new Member(parts, parts.makeStore(reply));
+        await parts.link.format.awaitImminent(limit.signal);
+        return member;
       } catch (error) {
         await parts.departure.abandon();
         if (!(error instanceof EvictedError) || opening === OPENINGS_MAX || options.rid !== undefined)
@@ -213,6 +215,11 @@ export class Member {
         options.log.warn(facts, "the server has given up this process before it was a member");
       }
     }
+  }
+
+  /** @hidden The names of the processes for which the volume keeps an earlier format. Undefined once it has that of this release. */
+  get olderProcesses(): string | undefined {
+    return this.#parts.link.format.olderProcesses;
   }
 
   /**

@@ -155,7 +155,7 @@ test("an earlier release cannot take the state of an upgraded volume for one of 
 
 test("what stands on a volume does not change without a new format version", () => {
   expect({ formatVersion: FORMAT_VERSION, hash: formatHash(VOLUME_FORMATS).toString(16) }).toEqual({
-    formatVersion: 7,
+    formatVersion: 8,
     hash: "5bb14ae3604d6fbd",
   });
 });

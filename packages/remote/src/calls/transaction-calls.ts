@@ -4,6 +4,8 @@
  * Only the commit is of the kind "write": nothing else has an effect if the session ends. The steps begin in the order of their arrival.
  */
 import type { DatasetScanOptions as ScanOptions } from "@holdfast/item-store";
+import { checkKeepable, portOf } from "@holdfast/item-store/internal";
+import { FORMAT_VERSION } from "@holdfast/volume/internal";
 import { array, bool, type MessageCodec, openMessage, uint53 } from "@holdfast/wire-format/internal";
 import { MESSAGE_ITEMS_MAX } from "../limits.ts";
 import {
@@ -81,7 +83,12 @@ export const readInTransaction: Call<InDataset & { keys: readonly Uint8Array[] }
   needs: reading,
   async run({ handle, dataset, keys }, { client }) {
     const items = await client.inOrder(client.openings.dataset(dataset));
-    return await readValues(keys, (group) => client.transactions.get(handle).getMany(items, group));
+    return await readValues(keys, async (group) => {
+      const values = await client.transactions.get(handle).getMany(items, group);
+      if (client.formatVersion < FORMAT_VERSION && portOf(items).holdsCollection)
+        for (const [at, key] of group.entries()) checkKeepable(key, values[at], client.formatVersion);
+      return values;
+    });
   },
 };
 

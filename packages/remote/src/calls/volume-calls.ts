@@ -1,15 +1,34 @@
 /* The calls on a volume as a whole. */
 import { encodeJson } from "@holdfast/environment/internal";
-import { FenceReply, FenceRequest, StatusReply, TuneRequest } from "@holdfast/volume/internal";
-import { array, bool, openMessage, string, uint, uint53, uint64 } from "@holdfast/wire-format/internal";
+import {
+  FenceReply,
+  FenceRequest,
+  FORMAT_REPORT,
+  FORMAT_VERSION,
+  type FormatReport,
+  SHARED_FORMAT_VERSION_MIN,
+  StatusReply,
+  TuneRequest,
+} from "@holdfast/volume/internal";
+import {
+  array,
+  bool,
+  openMessage,
+  optional,
+  string,
+  uint,
+  uint53,
+  uint64,
+} from "@holdfast/wire-format/internal";
 import { FORMER_OWNERS_MAX } from "../limits.ts";
 import { Name } from "../messages/item-messages.ts";
 import { Nothing } from "../messages/kinds.ts";
 import { RIGHTS_MAX, toRead, toWrite, type WrittenRights } from "../rights.ts";
+import type { ServedClient } from "../state/served-client.ts";
 import type { Call } from "./call.ts";
 
 /** The member's reply to a new client. */
-export interface Welcome extends WrittenRights {
+export interface Welcome extends WrittenRights, FormatReport {
   readonly fsid: bigint;
   readonly label: string;
 }
@@ -25,24 +44,43 @@ const SessionOwner = openMessage<SessionOwner>("SessionOwner", { rid: uint64, sc
 const RightList = array(Name, RIGHTS_MAX);
 
 /** The first call of a session. `id` is random, and the same in all sessions of a client; `session` rises. */
-export const introduce: Call<{ id: bigint; session: number }, Welcome> = {
+export const introduce: Call<{ id: bigint; session: number; formatVersion?: number | undefined }, Welcome> = {
   command: 200,
   kind: "read",
-  request: openMessage("Introduce", { id: uint64, session: uint53 }),
+  request: openMessage("Introduce", { id: uint64, session: uint53, formatVersion: optional(uint) }),
   reply: openMessage("ClientWelcome", {
     fsid: uint64,
     label: Name,
     read: RightList,
     write: RightList,
     manage: RightList,
+    ...FORMAT_REPORT,
   }),
   needs: () => [],
-  async run({ id, session }, { client }) {
+  async run({ id, session, formatVersion = SHARED_FORMAT_VERSION_MIN }, { client }) {
     const { volume, member, rights } = client;
+    client.formatVersion = formatVersion;
     client.introduce(member.lockRelay.ridOf(`${rights.client} ${id}`), session);
-    return { fsid: volume.fsid, label: member.label, ...rights.grants };
+    return { fsid: volume.fsid, label: member.label, ...rights.grants, ...formatFor(client) };
   },
 };
+
+/** Tells whether the volume has the format of this release. */
+export const readFormat: Call<object, FormatReport> = {
+  command: 204,
+  kind: "lock",
+  request: Nothing,
+  reply: openMessage<FormatReport>("FormatReport", FORMAT_REPORT),
+  needs: () => [],
+  run: async (_request, { client }) => formatFor(client),
+};
+
+/** Only a caller that may read the status learns the names of members. */
+function formatFor({ volume: { olderProcesses }, rights }: ServedClient): FormatReport {
+  if (olderProcesses === undefined) return { formatVersion: FORMAT_VERSION };
+  const isTold = olderProcesses === "" || rights.allows(toRead("dataset", "*"));
+  return { formatVersion: SHARED_FORMAT_VERSION_MIN, olderProcesses: isTold ? olderProcesses : undefined };
+}
 
 /** Returns the owner of this session's ephemeral items. */
 export const claimOwner: Call<object, SessionOwner> = {

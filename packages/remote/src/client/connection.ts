@@ -14,8 +14,10 @@ import {
   endsWithin,
 } from "@holdfast/environment/internal";
 import { RelayedLocks } from "@holdfast/lock-client";
+import { FormatWatch } from "@holdfast/member/internal";
 import { ClosedError } from "@holdfast/volume";
-import { introduce, type Welcome } from "../calls/volume-calls.ts";
+import { FORMAT_VERSION } from "@holdfast/volume/internal";
+import { introduce, readFormat, type Welcome } from "../calls/volume-calls.ts";
 import { after, throwIfAborted } from "../deadlines.ts";
 import { ClientError, SessionEndedError } from "../errors.ts";
 import {
@@ -62,6 +64,7 @@ export class Connection {
    * enforce the rights.
    */
   rights: Rights;
+  readonly #format: FormatWatch;
   readonly #settings: ConnectSettings;
   readonly #owners: SessionOwners;
   readonly #ports: ClientPorts;
@@ -82,6 +85,9 @@ export class Connection {
     this.#settings = settings;
     this.#ports = ports;
     this.#id = random.u64();
+    this.#format = new FormatWatch(clock, async () => {
+      if (this.#link !== undefined) this.#format.learn(await this.#link.ask(readFormat, {}));
+    });
     this.scans = new AskedScans(clock);
     this.#owners = new SessionOwners(log, clock);
     this.calls = new CallQueue(this.#owners, clock);
@@ -92,6 +98,11 @@ export class Connection {
   /** The member of the present session, if that has a connection. */
   get address(): string | undefined {
     return this.#link?.state === "ready" ? this.#link.address : undefined;
+  }
+
+  /** The processes for which the volume keeps an earlier format. Undefined once it has that of this release. */
+  get olderProcesses(): string | undefined {
+    return this.#format.olderProcesses;
   }
 
   /** Resolves when the first session is established. */
@@ -139,6 +150,7 @@ export class Connection {
   #fail(error: Error): void {
     this.#ending.abort(error);
     this.#cancelExpiry?.();
+    this.#format.close();
     this.#first.reject(error);
     this.calls.fail(error);
     this.locks.client.fail(error);
@@ -172,7 +184,9 @@ export class Connection {
     try {
       this.#begin(
         link,
-        await link.ask(introduce, { id: this.#id, session: this.#dialCount }).finally(endTurn),
+        await link
+          .ask(introduce, { id: this.#id, session: this.#dialCount, formatVersion: FORMAT_VERSION })
+          .finally(endTurn),
       );
     } catch (error) {
       await link.leave();
@@ -197,6 +211,7 @@ export class Connection {
     this.#cancelExpiry?.();
     this.#failures.clear();
     this.rights = new Rights(key.name, welcome);
+    this.#format.learn(welcome);
     this.locks.turnTo(relayThrough(link));
     this.calls.use(link);
     this.#first.resolve(welcome);

@@ -10,6 +10,7 @@ import {
   takeReadView,
 } from "@holdfast/item-store/internal";
 import type { OpenObject } from "@holdfast/object-store";
+import { FORMAT_VERSION } from "@holdfast/volume/internal";
 import { overLimit } from "../errors.ts";
 import {
   type ListenerLimits,
@@ -84,6 +85,8 @@ export class ServedClient {
   readonly objects: Handles<OpenObject> = new Handles(OPEN_OBJECTS_MAX, "open objects");
   /** Its number for named locks; undefined before it has introduced itself. */
   lessee: bigint | undefined;
+  /** The highest format whose data it can keep. */
+  formatVersion: number = FORMAT_VERSION;
   readonly #limits: ListenerLimits | undefined;
   readonly #member: ServingMember | undefined;
   readonly #onIntroduced: (lessee: bigint, session: number) => void;

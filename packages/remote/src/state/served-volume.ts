@@ -8,6 +8,7 @@ import type { Member } from "@holdfast/member";
 export interface ServedVolume extends Pick<
   Member,
   | "fsid"
+  | "olderProcesses"
   | "dataset"
   | "createDataset"
   | "renameDataset"

@@ -9,19 +9,20 @@ import { JOURNAL_HALF_BLOCKS_MIN } from "@holdfast/item-store";
 import type { Leadership } from "@holdfast/quorum";
 import { CHUNK_BLOCKS } from "@holdfast/segment/internal";
 import {
-  MEMBER_NUMBER_MAX,
   checkVotes,
   Command,
   EMPTY_BODY,
   type Evidence,
   type FarewellRequest,
+  FORMAT_VERSION,
   GRANTS_PER_COMMIT,
   JoinReply,
   JoinRequest,
+  MEMBER_NUMBER_MAX,
   type MemberRecord,
+  MEMBERS_MAX,
   Membership,
   MemberTimes,
-  MEMBERS_MAX,
   NO_EVIDENCE,
   NoSpaceError,
   ownerOf,
@@ -38,6 +39,7 @@ import type { Compactor } from "../manifest/compactor.ts";
 import { RefusedError } from "../refusals.ts";
 import type { Handler, Service } from "../service.ts";
 import { withSpace } from "../space/with-space.ts";
+import { namesOf, olderProcessesOf } from "./older-processes.ts";
 
 /** Options of {@link MemberService}. */
 export interface MemberServiceOptions {
@@ -279,12 +281,15 @@ export class MemberService implements Service {
   async #membership(rid: bigint): Promise<Membership> {
     const { committer, leadership, beforeLease } = this.#options;
     await beforeLease?.(rid);
-    const { cut, evictGeneration, votes } = await committer.read(async (trees) => {
+    const membership = await committer.read(async (trees): Promise<Membership> => {
       await livingMember(trees, rid);
-      return committer.committed;
+      const isEarlier = committer.committed.formatVersion < FORMAT_VERSION;
+      const olderProcesses = isEarlier ? namesOf(await olderProcessesOf(trees.members)) : undefined;
+      const { cut, evictGeneration, votes, formatVersion } = committer.committed;
+      return { cut, evictGeneration, votes, formatVersion, olderProcesses };
     });
     await leadership.check();
-    return { cut, evictGeneration, votes };
+    return membership;
   }
 }
 

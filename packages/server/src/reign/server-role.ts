@@ -27,20 +27,21 @@ import {
   skippedHeartbeats,
 } from "@holdfast/quorum/internal";
 import {
-  isShortOfRoom,
   Command,
   EMPTY_BODY,
   FORMAT_VERSION,
   grownLayout,
+  isProvenGone,
+  isShortOfRoom,
   newerFormatError,
-  truncationOf,
   readNewestHints,
   ServerLeaves,
-  StatusReply,
   sessionIdentityOf,
+  StatusReply,
+  stopIn,
+  truncationOf,
   type VolumeLayout,
   VolumeState,
-  stopIn,
 } from "@holdfast/volume/internal";
 import { AddressWatch } from "./address-watch.ts";
 import { loanFor, repay } from "./borrowing.ts";
@@ -49,7 +50,7 @@ import { RestingConnections } from "./resting-connections.ts";
 import { ServerParts, type ServerPartsOptions } from "./server-parts.ts";
 import { livesHere } from "../membership/fencing/lives-here.ts";
 import { statusOf } from "../status.ts";
-import { upgradeVolume } from "./upgrade.ts";
+import { type UpgradeOptions, upgradeVolume } from "./upgrade.ts";
 import { upgradeWhenAlone } from "./upgrade-wait.ts";
 import type { ServerRoleOptions } from "./server-role-options.ts";
 
@@ -326,7 +327,7 @@ export class ServerRole {
     // The server's first commit bypasses the committer. Its record grants this server its first blocks, so no tree may
     // be written before it.
     await this.#leadership.commit(VolumeState.encode(this.#parts.committer.committed), this.address);
-    const { device, log } = this.#options;
+    const { device, log, processes, process } = this.#options;
     const { committer, region } = this.#parts;
     const hasBorrowed = (this.#options.loan?.length ?? 0) > 0;
     if (hasBorrowed)
@@ -337,7 +338,8 @@ export class ServerRole {
     // The borrowed blocks are entered into the trees, but not committed yet. That may grow the volume, which format 1
     // cannot record, so the next commit must also hold the format upgrade.
     if (hasBorrowed) await committer.read((trees) => repay(trees, this.#options.layout));
-    const upgrade = { device, committer, leadership: this.#leadership, region, log };
+    const isGone: UpgradeOptions["isGone"] = (member) => isProvenGone(processes, process, member);
+    const upgrade = { device, committer, leadership: this.#leadership, region, log, isGone };
     await upgradeVolume(upgrade);
     if (hasBorrowed) await committer.mutate(() => Promise.resolve());
     this.#parts.geometry.follow(committer.committed.addedBlocks);

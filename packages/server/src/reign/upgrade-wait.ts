@@ -1,7 +1,8 @@
 /* Mixed releases keep the older format. The upgrade follows when the last older process has left or is confirmed dead. */
 import { type Clock, sleep } from "@holdfast/environment/internal";
 import { FORMAT_VERSION } from "@holdfast/volume/internal";
-import { olderProcesses, type UpgradeOptions, upgradeVolume } from "./upgrade.ts";
+import { namesOf, olderProcessesOf } from "../membership/older-processes.ts";
+import { type UpgradeOptions, upgradeVolume } from "./upgrade.ts";
 
 const LOOK_EVERY_MS = 1000;
 
@@ -13,13 +14,13 @@ export async function upgradeWhenAlone(options: UpgradeOptions, clock: Clock): P
   const { committer, log } = options;
   let [seen, looksCount] = ["", 0];
   while (committer.committed.formatVersion < FORMAT_VERSION && !committer.isStopped) {
-    const older = await committer.readCommitted((trees) => olderProcesses(trees.members));
+    const older = await committer.readCommitted((trees) => olderProcessesOf(trees.members));
     const state = older.map(({ rid, isEvicted }) => `${rid} ${isEvicted}`).join();
     [seen, looksCount] = [state, state === seen ? looksCount + 1 : 1];
     const [first] = older;
     if (first === undefined && looksCount >= AGREEING_LOOKS) await upgradeVolume(options);
     if (first !== undefined && looksCount === AGREEING_LOOKS) {
-      const awaited = [...new Set(older.map(({ name }) => name))].join(", ");
+      const awaited = namesOf(older);
       if (older.every(({ isEvicted }) => isEvicted))
         log.warn(
           { event: "upgrade.unconfirmed", awaited, rid: first.rid },

@@ -14,7 +14,7 @@ import { firstLimits, type Leadership, type QuorumRegion } from "@holdfast/quoru
 import {
   FIRST_FORMAT_VERSION,
   FORMAT_VERSION,
-  type MemberRecords,
+  type MemberProcess,
   RELEASE,
   readSuperToRenew,
   sealSuper,
@@ -23,6 +23,7 @@ import {
   VOLUME_FORMAT_HASH,
 } from "@holdfast/volume/internal";
 import type { Committer } from "../commits/committer.ts";
+import { olderProcessesOf } from "../membership/older-processes.ts";
 
 /** Options of {@link upgradeVolume}. */
 export interface UpgradeOptions {
@@ -32,35 +33,20 @@ export interface UpgradeOptions {
   readonly leadership: Pick<Leadership, "term" | "limit">;
   readonly region: QuorumRegion;
   readonly log: Logger;
+  /** True if the kernel proves that the process has exited. */
+  readonly isGone: (member: MemberProcess) => Promise<boolean>;
 }
 
-/** A member, or an evicted one whose end is not confirmed, that does not accept the format of this release. */
-export interface OlderProcess {
-  readonly rid: bigint;
-  readonly name: string;
-  readonly isEvicted: boolean;
-}
-
-/** The processes that an upgrade would lock out. An evicted one may only be paused or cut off. */
-export async function olderProcesses(members: MemberRecords): Promise<readonly OlderProcess[]> {
-  const older: OlderProcess[] = [];
-  for (const rid of await members.olderThan(FORMAT_VERSION)) {
-    const [member, owner] = [await members.get(rid), await members.owner(rid)];
-    if (member !== undefined) older.push({ rid, name: member.name, isEvicted: false });
-    else if (owner?.evidence.kind === "none") older.push({ rid, name: owner.name, isEvicted: true });
-  }
-  return older;
-}
-
-/** Upgrades the volume to {@link FORMAT_VERSION}, unless it already has that version, or {@link olderProcesses} has any. */
+/** Upgrades the volume to {@link FORMAT_VERSION}, unless it already has that version, or an older process may still run. */
 export async function upgradeVolume(options: UpgradeOptions): Promise<void> {
-  const { device, committer, leadership, region, log } = options;
+  const { device, committer, leadership, region, log, isGone } = options;
   const { formatVersion } = committer.committed;
   if (formatVersion === FORMAT_VERSION) return;
   // All in one change, so that no older member joins in between.
   const isUpgraded = await committer.mutate(async (trees) => {
-    if (formatVersion >= SHARED_FORMAT_VERSION_MIN && (await olderProcesses(trees.members)).length > 0)
-      return false;
+    // The processes of a deploy are often killed. Their successors then start in the new format, and do not wait for the evictions.
+    if (formatVersion >= SHARED_FORMAT_VERSION_MIN)
+      for (const older of await olderProcessesOf(trees.members)) if (!(await isGone(older))) return false;
     await markSuperBlock(device);
     trees.amend({ formatVersion: FORMAT_VERSION, release: RELEASE });
     if (formatVersion >= SHARED_FORMAT_VERSION_MIN) return true;

@@ -6,6 +6,7 @@ import {
   signalWithin,
 } from "@holdfast/environment/internal";
 import { MemberGoneError } from "@holdfast/remote";
+import { PRESENT_FORMAT } from "@holdfast/values";
 import { superOf } from "../files/super-of.ts";
 import { VolumeChecks } from "../mistakes/volume-checks.ts";
 import type { Access } from "./access.ts";
@@ -36,7 +37,8 @@ export async function connectToMember(url: string, socket: string, options?: Sig
     proof,
     signal: signalWithin(GREETING_LIMIT_MS, signal),
   });
-  if (caller !== undefined) return new VolumeChecks(url).access(new CommandAccess(caller));
+  if (caller !== undefined)
+    return new VolumeChecks({ location: url, format: PRESENT_FORMAT }).access(new CommandAccess(caller));
   checkLive(signal, CONNECTING);
   throw new MemberGoneError();
 }

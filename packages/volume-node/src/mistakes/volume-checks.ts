@@ -14,10 +14,14 @@ import {
 import type { ChangesOptions, Dataset } from "@holdfast/item-store";
 import { changeInBytes, encodeChanges, type Mistake, WEIGHTS } from "@holdfast/item-store/internal";
 import { nodeClock } from "@holdfast/platform-node";
-import { EncodingRecord, type RecordedDataset } from "../values/encoding-record.ts";
-import type { ValueEncoding } from "../values/encodings.ts";
-import { HeldCalls } from "../values/held-calls.ts";
-import { type ViewedDataset, ViewEncoding } from "../values/view-encodings.ts";
+import {
+  EncodingRecord,
+  type HandleVolume,
+  type RecordedDataset,
+  type ValueEncoding,
+} from "@holdfast/values";
+import { HeldCalls } from "./held-calls.ts";
+import { type ViewedDataset, ViewEncoding } from "./view-encodings.ts";
 import { arrivesTwice } from "./bypasses.ts";
 import { CallChecks, type IndependenceOptions, type Surroundings } from "./call-checks.ts";
 import { WatchedBodies } from "./watched-bodies.ts";
@@ -91,15 +95,14 @@ export class VolumeChecks implements Surroundings {
   readonly clock: Surroundings["clock"] = nodeClock;
   readonly #own: CallChecks = new CallChecks(this, { of: "volume" });
   readonly held: HeldCalls = new HeldCalls();
-  readonly #location: string;
+  readonly #volume: HandleVolume;
   /** What each view needs for its calls in transactions and batches. */
   readonly #views: WeakMap<object, View> = new WeakMap();
   /** For each running transaction, the encodings that were guessing when it began to use them. */
   readonly #guessed: WeakMap<object, Set<ViewEncoding>> = new WeakMap();
 
-  /** @param location - For the commands in refusals. */
-  constructor(location: string) {
-    this.#location = location;
+  constructor(volume: HandleVolume) {
+    this.#volume = volume;
   }
 
   /** @param recordedOf - Returns the calls that the record of the encoding needs. */
@@ -114,7 +117,7 @@ export class VolumeChecks implements Surroundings {
       // The calls that are held wait for this count.
       dataset: { ...recorded, count: (options) => held.pass(() => recorded.count(options)) },
       record: new EncodingRecord(name, user),
-      location: this.#location,
+      ...this.#volume,
     };
     // The cast is safe: the codec checks the encoding.
     const codecOf = (named: unknown): ViewEncoding =>

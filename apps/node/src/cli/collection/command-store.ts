@@ -4,6 +4,7 @@ import { type ByteReads, readsOver, storeOver, subjectOf } from "@holdfast/datab
 import type { DatasetInfo, DatasetScanOptions } from "@holdfast/item-store/internal";
 import { nodeClock } from "@holdfast/platform-node";
 import { transactThrough } from "@holdfast/remote/internal";
+import { PRESENT_FORMAT } from "@holdfast/values";
 import type { CommandAccess } from "@holdfast/volume-node/light";
 
 /** A collection as commands reach it. */
@@ -15,7 +16,7 @@ export function commandStore(
   { name, id }: DatasetInfo,
   source: string = name,
 ): CommandStore {
-  const store = storeOver(subjectOf(name), (body) =>
+  const store = storeOver(subjectOf(name, PRESENT_FORMAT), (body) =>
     transactThrough(access, nodeClock, (partOf) => body(partOf({ name, id }))),
   );
   const direct: BodyRunner<Reads> = async (body) => await body(readsOver(singleReads(access, source)));
@@ -35,7 +36,7 @@ export function commandStore(
 
 /** A collection in a volume that does not change. */
 export function restingStore(name: string, dataset: ByteReads): Omit<CollectionStore, "transact"> {
-  return { ...subjectOf(name), read: async (body) => await body(readsOver(dataset)) };
+  return { ...subjectOf(name, PRESENT_FORMAT), read: async (body) => await body(readsOver(dataset)) };
 }
 
 function singleReads(access: CommandAccess, source: string): ByteReads {

@@ -1,10 +1,10 @@
 /* `get`, `scan` and `count` with `--index`. */
 import type { CollectionIndex, IndexInfo, IndexRange, IndexValue, KeyedRecord } from "@holdfast/collection";
 import { isValueTypeError, RecordReader } from "@holdfast/collection/internal";
-import { STRUCTURED } from "@holdfast/database/light";
 import { utf8 } from "@holdfast/environment";
 import type { Entry } from "@holdfast/item-store";
 import { NotFoundError, parseLimit, UsageError } from "@holdfast/text";
+import { STRUCTURED } from "@holdfast/values";
 import { shownValue } from "../commands/get.ts";
 import { scanLine } from "../commands/items.ts";
 import { reachOf } from "../options/common-options.ts";

@@ -107,7 +107,7 @@ export class RecordAccess extends CommandAccess implements Destination {
         const key = parseRecordKey(change.key);
         const stored = await items.get(RECORDS + key);
         const isSet = isDeepStrictEqual(
-          stored && decodeRecord(this.#store, key, new Uint8Array(stored)),
+          stored && decodeRecord(key, new Uint8Array(stored)),
           expected && parseRecord(expected).value,
         );
         if (isSet) await this.#apply(items, [change]);

@@ -2,10 +2,10 @@
 import { isUtf8 } from "node:buffer";
 import { isDeepStrictEqual } from "node:util";
 import { itemKeyOf, RECORDS } from "@holdfast/collection/internal";
-import { RECORD_CODEC } from "@holdfast/database/light";
 import { utf8 } from "@holdfast/environment";
 import { type Bytes, type ChangedEntry, kindOf } from "@holdfast/item-store/internal";
 import { UsageError } from "@holdfast/text";
+import { copyOf, encodeRecord, STRUCTURED } from "@holdfast/values";
 import { structuredValueOf } from "../output/structured-text.ts";
 
 /** The key in the dataset for a record's key, or for its beginning. */
@@ -53,9 +53,9 @@ export function parseRecordKey(key: Uint8Array): string {
 export function parseRecord(given: Uint8Array): { readonly value: unknown; readonly bytes: Bytes } {
   const rule = 'a record of a collection must be a JSON object, such as {"name":"Ada"}';
   try {
-    const value = RECORD_CODEC.decode(new Uint8Array(given));
+    const value = STRUCTURED.decode(new Uint8Array(given));
     if (typeof value === "object" && value !== null && kindOf(value) === "Object")
-      return { value, bytes: RECORD_CODEC.encode(value) };
+      return { value, bytes: encodeRecord(copyOf(value, { isPassing: true })) };
   } catch (cause) {
     throw new UsageError(`${rule}: ${cause instanceof Error ? cause.message : String(cause)}`, { cause });
   }

@@ -13,11 +13,11 @@ import {
 import { type JournalLoss, PRESENT } from "@holdfast/member/internal";
 import { DESCRIPTION_FIELD, ENCODING_FIELD, ENCODINGS, PLACEHOLDER } from "@holdfast/records/export-form";
 import { isMemberAddress, needsDisk } from "@holdfast/remote/internal";
+import { VALUES_PROPERTY } from "@holdfast/values";
 import {
   type CommandAccess,
   hasEarlierFormat,
   modeOfCopy,
-  VALUES_PROPERTY,
   writeWholeFile,
 } from "@holdfast/volume-node/light";
 import type { ExportedPage, Pages } from "../collection/exported-collection.ts";

@@ -11,16 +11,10 @@ import {
 } from "@holdfast/environment/internal";
 import { type BackupInfo, NoRestError } from "@holdfast/member";
 import { FileError, UsageError } from "@holdfast/text";
+import { ENCODING_PROPERTY, VALUES_PROPERTY } from "@holdfast/values";
 import { openVolume, type RestoreVolumeOptions, verifyBackup, type Volume } from "@holdfast/volume-node";
 import { findUnseenUser, restoreVolumeBy } from "@holdfast/volume-node/internal";
-import {
-  ENCODING_PROPERTY,
-  LEFT_BEHIND,
-  LEFT_BEHIND_NOTE,
-  locationOf,
-  superOf,
-  VALUES_PROPERTY,
-} from "@holdfast/volume-node/light";
+import { LEFT_BEHIND, LEFT_BEHIND_NOTE, locationOf, superOf } from "@holdfast/volume-node/light";
 import { DEFAULT_LISTEN_ADDRESS, factsOfPath } from "@holdfast/volume-node/locations";
 import { FOLDER_LABEL, FORMAT_VERSION, VolumeError } from "@holdfast/volume/internal";
 import { type ProgressStyle, type Transfer, withByteProgress } from "../output/byte-progress.ts";

@@ -10,7 +10,7 @@ import {
   typesOption,
 } from "@holdfast/records";
 import { UsageError } from "@holdfast/text";
-import { problemOfItem, recordedEncodingOf, shownEncodingOf } from "@holdfast/volume-node/light";
+import { problemOfItem, recordedEncodingOf, shownEncodingOf } from "@holdfast/values";
 import { itemCheckFor, type Properties, type ValueForm, valueInForm } from "../input/readable-items.ts";
 import { packed, structuredValueOf } from "../output/structured-text.ts";
 

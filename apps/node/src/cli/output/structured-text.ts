@@ -1,16 +1,17 @@
 /* Values of the encoding "structured" that are not stored as JSON: finds them, and shows them to people and to scripts. */
 import { inspect } from "node:util";
 import { type DatasetInfo, isCollection } from "@holdfast/item-store/internal";
-import { toTypedJson, type TypeNote } from "@holdfast/records/typed-json";
 import { describeDatasets } from "@holdfast/remote/internal";
 import {
-  type CommandAccess,
+  copyOf,
   MARK,
-  packedBytes,
-  Packing,
+  pack,
   shownEncodingOf,
   STRUCTURED,
-} from "@holdfast/volume-node/light";
+  toTypedJson,
+  type TypeNote,
+} from "@holdfast/values";
+import { type CommandAccess } from "@holdfast/volume-node/light";
 
 /** A decoded value, and its form in JSON. */
 export interface TypedValue {
@@ -55,8 +56,7 @@ export function structuredValueOf(bytes: Uint8Array): unknown {
 
 /** A value in the form with types, also if JSON could hold it. So an import stores the bytes that an export has read. */
 export function packed(value: unknown): Uint8Array {
-  const packing = new Packing();
-  return packedBytes(packing.packable(value), packing);
+  return pack(copyOf(value, { isPassing: true }));
 }
 
 /** A terminal shows the types, as Node.js prints them. A script gets JSON. */

@@ -8,7 +8,7 @@ import { MIB } from "@holdfast/environment/internal";
 import type { Entry } from "@holdfast/item-store";
 import { fieldsOf, shortened } from "@holdfast/records";
 import { UsageError } from "@holdfast/text";
-import { problemOfItem } from "@holdfast/volume-node/light";
+import { problemOfItem } from "@holdfast/values";
 import { type Options, stringify } from "csv-stringify/sync";
 import { markedText } from "./item-text.ts";
 import type { ValueReader } from "./structured-text.ts";

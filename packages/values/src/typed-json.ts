@@ -5,8 +5,10 @@
  * an array of pairs. Half a character in a path is written as `~u` and four hexadecimal digits, because jq refuses a line that has one.
  */
 import { types } from "node:util";
+import { messageOf } from "@holdfast/environment/internal";
 import { kindOf } from "@holdfast/item-store/internal";
 import { isEncoded, UsageError } from "@holdfast/text";
+import { hasTemporal, isTemporalType, temporalOf, temporalTextOf } from "./temporal.ts";
 
 /** A path, and the type of the part that it names. */
 export type TypeNote = readonly [path: string, type: string];
@@ -32,6 +34,7 @@ const NUMBER_ARRAYS = [
   Uint16Array,
   Int32Array,
   Uint32Array,
+  Float16Array,
   Float32Array,
   Float64Array,
 ];
@@ -113,7 +116,8 @@ function outerFormOf(value: unknown): readonly [string | undefined, unknown] {
     const bytes = Buffer.from(value.buffer, value.byteOffset, value.byteLength);
     return [Buffer.isBuffer(value) ? "Buffer" : kindOf(value), bytes.toString("base64")];
   }
-  return types.isTypedArray(value) ? [kindOf(value), [...value]] : [undefined, value];
+  if (types.isTypedArray(value)) return [kindOf(value), [...value]];
+  return isTemporalType(kindOf(value)) ? temporalTextOf(value) : [undefined, value];
 }
 
 /** A copy of an array or an object with converted parts. Any other value stays as it is. */
@@ -142,13 +146,25 @@ function parsed(json: string): unknown {
 }
 
 function made(plain: unknown, { path, type }: { readonly path: string; readonly type: unknown }): unknown {
-  const make = typeof type === "string" ? MAKERS.get(type) : undefined;
+  const make = typeof type === "string" ? (MAKERS.get(type) ?? temporalMakerOf(type)) : undefined;
   const value = make === undefined ? MISFIT : make(plain);
   if (value !== MISFIT) return value;
   const problem = make === undefined ? "this release knows no such type" : "its value there has another form";
   throw new UsageError(
     `it notes the type ${JSON.stringify(type)} for ${JSON.stringify(path)}, but ${problem}`,
   );
+}
+
+function temporalMakerOf(type: string): Maker | undefined {
+  if (!isTemporalType(type)) return undefined;
+  return fromText((text) => {
+    try {
+      return temporalOf(type, text);
+    } catch (cause) {
+      if (hasTemporal()) return MISFIT;
+      throw new UsageError(messageOf(cause), { cause });
+    }
+  });
 }
 
 function fromText(make: (text: string) => unknown): Maker {

@@ -5,7 +5,7 @@ import { parseJson, VALUES_PROPERTY } from "@holdfast/item-store/internal";
 /** The user property that binds commands. Any value but those of {@link RecordedEncoding} turns the check off. */
 export const ENCODING_PROPERTY = "holdfast:encoding";
 
-// The user property that binds the handles of programs. `values/encoding-record.ts` has its rules.
+// The user property that binds the handles of programs. `encoding-record.ts` has its rules.
 export { VALUES_PROPERTY };
 
 /** The encodings that refuse some bytes. "structured" counts as "json", because it reads JSON too. */

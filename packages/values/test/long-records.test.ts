@@ -1,20 +1,20 @@
 import { encode } from "@msgpack/msgpack";
 import { expect, test } from "vitest";
-import { MARK, RECORD_CODEC, STRUCTURED } from "../src/light.ts";
+import { copyOf, encodeRecord, MARK, STRUCTURED } from "../src/index.ts";
 
 const TEXT = 'a "long" text, ä'.repeat(1000);
 
 test("a long record is decoded as it was encoded, whatever happens to the original and to earlier copies", () => {
   const tags = ["a"];
-  const bytes = RECORD_CODEC.encode({ text: TEXT, tags, same: tags, nothing: null }) as Uint8Array;
+  const bytes = encodeRecord(copyOf({ text: TEXT, tags, same: tags, nothing: null })) as Uint8Array;
   const expected = { text: TEXT, tags: ["a"], same: ["a"], nothing: null };
 
   tags.push("b");
-  const first = RECORD_CODEC.decode(bytes) as typeof expected;
+  const first = STRUCTURED.decode(bytes) as typeof expected;
   first.tags.push("c");
 
   expect(first.same).toEqual(["a"]);
-  expect(RECORD_CODEC.decode(bytes)).toStrictEqual(expected);
+  expect(STRUCTURED.decode(bytes)).toStrictEqual(expected);
   expect(STRUCTURED.decode(bytes.slice())).toStrictEqual(expected);
 });
 
@@ -35,13 +35,13 @@ test.each([
   ],
 ])("a long text %s has the bytes that earlier releases compare with, and comes back", (_, value) => {
   const bytes = Uint8Array.from([MARK, ...encode(value)]);
-  expect(Uint8Array.from(RECORD_CODEC.encode(value) as Uint8Array)).toEqual(bytes);
+  expect(Uint8Array.from(encodeRecord(copyOf(value)) as Uint8Array)).toEqual(bytes);
   expect(STRUCTURED.decode(bytes)).toStrictEqual(value);
-  expect(RECORD_CODEC.decode(RECORD_CODEC.encode(value) as Uint8Array)).toStrictEqual(value);
+  expect(STRUCTURED.decode(encodeRecord(copyOf(value)) as Uint8Array)).toStrictEqual(value);
 });
 
 test("a record with a long text keeps what JSON would lose", () => {
   const record = { TEXT, sets: new Set([1n]), holes: [undefined], broken: `${TEXT}\ud800` };
   for (const value of [record, { ...record, broken: -0 }])
-    expect(RECORD_CODEC.decode(RECORD_CODEC.encode(value) as Uint8Array)).toStrictEqual(value);
+    expect(STRUCTURED.decode(encodeRecord(copyOf(value)) as Uint8Array)).toStrictEqual(value);
 });

@@ -1,26 +1,29 @@
 /* The encoding of a view of `openVolume` or of a client. It keeps to the record of its dataset as a handle of `open` does. */
 import { type GatedCodec, VALUE_GATE } from "@holdfast/item-store/internal";
-import { outsideBodies } from "../mistakes/watched-bodies.ts";
-import type { EncodingRecord, RecordedDataset } from "./encoding-record.ts";
-import { encodingOf, type ValueEncoding } from "./encodings.ts";
-import { HandleEncoding } from "./handle-encoding.ts";
+import {
+  encodingOf,
+  type EncodingRecord,
+  HandleEncoding,
+  type HandleVolume,
+  type RecordedDataset,
+  type ValueEncoding,
+} from "@holdfast/values";
+import { outsideBodies } from "./watched-bodies.ts";
 
 /** What the views of one dataset's handle share. */
-export interface ViewedDataset {
+export interface ViewedDataset extends HandleVolume {
   readonly dataset: RecordedDataset;
   readonly record: EncodingRecord;
-  /** For the command in a refusal. */
-  readonly location: string;
 }
 
 /** The codec of a view. */
 export class ViewEncoding extends HandleEncoding<unknown> {
   readonly #dataset: RecordedDataset;
 
-  constructor(named: ValueEncoding<unknown> | undefined, { dataset, record, location }: ViewedDataset) {
+  constructor(named: ValueEncoding<unknown> | undefined, { dataset, record, ...volume }: ViewedDataset) {
     // Only undefined names no encoding.
     if (named !== undefined) encodingOf(named);
-    super(named, record, location);
+    super(named, record, volume);
     this.#dataset = dataset;
     const gated: Pick<GatedCodec<unknown>, typeof VALUE_GATE> = {
       [VALUE_GATE]: {

@@ -1,4 +1,5 @@
 /* Random text and values for seeded tests. `SEED=7` gives others, and `PROGRAMS=10000` more of them. */
+import { inspect } from "node:util";
 import * as fc from "fast-check";
 
 export const SEED: number = Number(process.env["SEED"] ?? 1);
@@ -72,7 +73,48 @@ const binary = fc.oneof(
   fc.int16Array().map((numbers) => numbers.subarray(1)),
   fc.uint8ClampedArray(),
   fc.float64Array(),
+  fc.array(fc.float()).map((numbers) => Float16Array.from(numbers)),
   fc.bigUint64Array(),
+);
+
+const NANOSECONDS_MAX = 86n * 10n ** 20n;
+
+/** Instants over the whole range, around the years with offsets of odd seconds, and so close that only nanoseconds tell them apart. */
+export const instant: fc.Arbitrary<Temporal.Instant> = fc
+  .oneof(
+    fc.bigInt(-NANOSECONDS_MAX, NANOSECONDS_MAX).map((count) => count / 2n),
+    fc.bigInt(-(4n * 10n ** 18n), 4n * 10n ** 18n),
+    fc.tuple(fc.bigInt(-3n, 3n), fc.bigInt(-2n, 2n)).map(([ms, rest]) => ms * 10n ** 6n + rest),
+  )
+  .map((count) => new Temporal.Instant(count));
+
+export const zonedTime: fc.Arbitrary<Temporal.ZonedDateTime> = fc
+  .tuple(
+    instant,
+    fc.constantFrom("UTC", "+05:45", "Europe/Berlin", "Africa/Monrovia", "Pacific/Niue", "Asia/Tokyo"),
+    fc.constantFrom("iso8601", "iso8601", "gregory", "buddhist"),
+  )
+  .map(([at, zone, calendar]) => at.toZonedDateTimeISO(zone).withCalendar(calendar));
+
+const DURATION_UNITS = ["years", "months", "weeks", "days", "hours", "minutes", "seconds"];
+const FRACTION_UNITS = ["milliseconds", "microseconds", "nanoseconds"];
+
+const duration = fc
+  .tuple(fc.dictionary(fc.constantFrom(...DURATION_UNITS, ...FRACTION_UNITS), fc.nat(5000)), fc.boolean())
+  .map(([parts, isNegative]) =>
+    Temporal.Duration.from({ days: 0, ...parts })[isNegative ? "negated" : "abs"](),
+  );
+
+/** A value of any type of Temporal. */
+export const temporalValue: fc.Arbitrary<object> = fc.oneof(
+  instant,
+  zonedTime,
+  duration,
+  zonedTime.map((at) => at.toPlainDateTime()),
+  zonedTime.map((at) => at.toPlainDate()),
+  zonedTime.map((at) => at.toPlainTime()),
+  zonedTime.map((at) => at.toPlainDate().toPlainYearMonth()),
+  zonedTime.map((at) => at.toPlainDate().toPlainMonthDay()),
 );
 
 /** A value that "structured" holds exactly. It may be undefined, but none of its fields. */
@@ -85,6 +127,7 @@ export const structuredValue: fc.Arbitrary<unknown> = fc.letrec((tie) => ({
     fc.date({ noInvalidDate: true }),
     anyText.map((text) => new RegExp(text.replaceAll(/[!-~]/g, "x"), "gi")),
     binary,
+    temporalValue,
     fc.array(tie("value"), { maxLength: 4 }),
     objectOf(tie("value")),
     fc.array(tie("value"), { maxLength: 3 }).map((members) => new Set(members)),
@@ -94,3 +137,22 @@ export const structuredValue: fc.Arbitrary<unknown> = fc.letrec((tie) => ({
 
 /** A value that a write in "structured" takes and returns exactly. */
 export const definedValue: fc.Arbitrary<unknown> = structuredValue.filter((value) => value !== undefined);
+
+/** A text that differs for any two values that a program can tell apart. Deep comparisons take all values of one type of Temporal for equal. */
+export function shown(value: unknown): string {
+  if (typeof value !== "object" || value === null) return inspect(value, { maxStringLength: Infinity });
+  const kind = Buffer.isBuffer(value) ? "Buffer" : Object.prototype.toString.call(value).slice(8, -1);
+  return `${kind}(${partsOf(value, kind).map(shown).join()})`;
+}
+
+function partsOf(value: object, kind: string): unknown[] {
+  if (value instanceof Temporal.Duration)
+    return [...DURATION_UNITS, ...FRACTION_UNITS].map((unit) => Reflect.get(value, unit));
+  if (value instanceof Temporal.ZonedDateTime)
+    return [value.epochNanoseconds, value.timeZoneId, value.calendarId];
+  if (value instanceof Date) return [value.getTime()];
+  if (kind.startsWith("Temporal.") || value instanceof RegExp) return [(value as RegExp).toString()];
+  if (value instanceof ArrayBuffer) return [...new Uint8Array(value)];
+  if (value instanceof DataView) return [...new Uint8Array(value.buffer, value.byteOffset, value.byteLength)];
+  return Symbol.iterator in value ? [...(value as Iterable<unknown>)] : Object.entries(value);
+}

@@ -13,9 +13,10 @@ import {
   mistakeInCounting,
   refusalOf,
 } from "@holdfast/item-store/internal";
-import { VALUES_PROPERTY } from "../recorded-encoding.ts";
+import type { FormatState } from "../format.ts";
 import type { EncodingRecord, Family, RecordedDataset } from "./encoding-record.ts";
 import { encodingOf, type ValueEncoding } from "./encodings.ts";
+import { VALUES_PROPERTY } from "./recorded-encoding.ts";
 
 const READS: ReadonlySet<string> = new Set(["get", "getMany", "scan", "page", "watch"]);
 
@@ -26,12 +27,19 @@ const NAMES: Readonly<Record<Family, string>> = {
   codec: "a codec of a program",
 };
 
+/** The volume of a handle. */
+export interface HandleVolume {
+  /** For the command in a refusal. */
+  readonly location: string;
+  readonly format: FormatState;
+}
+
 /** Encodes and decodes the values of a handle, and refuses to do so in another encoding than that of its dataset. */
 export class HandleEncoding<T> implements Codec<T> {
   readonly isBorrowing = true;
   readonly record: EncodingRecord;
   readonly #named: ValueEncoding<T> | undefined;
-  readonly #location: string;
+  readonly #volume: HandleVolume;
   /** The family for which the next three fields hold. */
   #recorded: Family | undefined;
   #family: Family = "json";
@@ -42,17 +50,16 @@ export class HandleEncoding<T> implements Codec<T> {
   #hasConfirmed = false;
   #counting: { readonly mistake: Mistake | undefined } | undefined;
 
-  /** @param location - For the command in a refusal. */
-  constructor(named: ValueEncoding<T> | undefined, record: EncodingRecord, location: string) {
+  constructor(named: ValueEncoding<T> | undefined, record: EncodingRecord, volume: HandleVolume) {
     this.#named = named;
     this.record = record;
-    this.#location = location;
+    this.#volume = volume;
     this.#choose();
   }
 
   /** The codec that the handle has named, without a look at the record. */
   get named(): Codec<T> {
-    return encodingOf(this.#named ?? "structured");
+    return encodingOf(this.#named ?? "structured", this.#volume.format);
   }
 
   /** True if {@link confirm} must come before the commit of a write that began while the handle was guessing. */
@@ -107,7 +114,7 @@ export class HandleEncoding<T> implements Codec<T> {
     const [named, recorded] = [this.#named, this.record.family];
     const encoding = named ?? (recorded === "text" || recorded === "bytes" ? recorded : "structured");
     this.#recorded = recorded;
-    this.#codec = encodingOf(encoding);
+    this.#codec = encodingOf(encoding, this.#volume.format);
     this.#family = typeof encoding !== "string" ? "codec" : encoding === "structured" ? "json" : encoding;
     this.#mismatch =
       recorded === undefined || recorded === this.#family
@@ -116,7 +123,7 @@ export class HandleEncoding<T> implements Codec<T> {
   }
 
   #mismatchOf(recorded: Family, own: Family): Mistake {
-    const [{ dataset }, location] = [this.record, pathOperand(withoutSecrets(this.#location))];
+    const [{ dataset }, location] = [this.record, pathOperand(withoutSecrets(this.#volume.location))];
     const change = suggestedCommand([
       "holdfast",
       "dataset",

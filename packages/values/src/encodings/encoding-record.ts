@@ -7,7 +7,7 @@
 import { hasCode, type SignalOptions } from "@holdfast/environment/internal";
 import type { Dataset, DatasetInfo } from "@holdfast/item-store";
 import { isShortOfSpace } from "@holdfast/item-store/internal";
-import { ENCODING_PROPERTY, VALUES_PROPERTY } from "../recorded-encoding.ts";
+import { ENCODING_PROPERTY, VALUES_PROPERTY } from "./recorded-encoding.ts";
 
 /** The encodings as a dataset records them. "json" stands for "structured" too. */
 export type Family = "json" | "text" | "bytes" | "codec";

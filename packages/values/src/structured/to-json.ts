@@ -1,5 +1,6 @@
 /* Finds the `toJSON` by which a class or an object defines its stored form. */
 import { kindOf } from "@holdfast/item-store/internal";
+import { isTemporalType } from "../temporal.ts";
 
 /** The built-in classes whose prototypes stand directly below `Object.prototype`, and which the encoding stores or refuses by itself. */
 const BUILT_IN: ReadonlySet<string> = new Set([
@@ -24,6 +25,7 @@ export function ownToJsonOf(value: object): ((key: string) => unknown) | undefin
 }
 
 function isBuiltIn(prototype: object, instance: object): boolean {
+  if (Object.hasOwn(prototype, Symbol.toStringTag) && isTemporalType(kindOf(instance))) return true;
   const base = Reflect.getPrototypeOf(prototype);
   // A class may derive from an object without a prototype. Only `Object.prototype` has this method of its own.
   if (base === null) return Object.hasOwn(prototype, "isPrototypeOf");

@@ -1,0 +1,19 @@
+export { EncodingRecord, type RecordedDataset } from "./encodings/encoding-record.ts";
+export { encodingOf, type ValueEncoding } from "./encodings/encodings.ts";
+export { HandleEncoding, type HandleVolume } from "./encodings/handle-encoding.ts";
+export {
+  ENCODING_PROPERTY,
+  problemOfItem,
+  type RecordedEncoding,
+  recordedEncodingOf,
+  shownEncodingOf,
+  VALUES_PROPERTY,
+} from "./encodings/recorded-encoding.ts";
+export { checkFormat, type FormatState, PRESENT_FORMAT, UpgradePendingError } from "./format.ts";
+export { encodeRecord, STRUCTURED } from "./structured/codec.ts";
+export { type Copy, copyOf } from "./structured/copy.ts";
+export { MARK } from "./structured/extensions.ts";
+export { pack } from "./structured/pack.ts";
+export { isPlainJson } from "./structured/plain-json.ts";
+export { isTemporalType, temporalTextOf } from "./temporal.ts";
+export { fromTypedJson, toTypedJson, type TypeNote } from "./typed-json.ts";
