@@ -88,7 +88,7 @@ test.each(["json", "structured"] as const)(
 test("values that only look alike, and a value that cannot be decoded, do not match", async () => {
   const db = await openHere(":memory:", { encoding: "structured" });
   const values = [
-    [0, -0, "0", 0n, null, false, [], {}, [undefined], [null], { a: null }, { 0: null }],
+    [0, "0", 0n, null, false, [], {}, [undefined], [null], { a: null }, { 0: null }],
     [new Date(0), new Date(1), /a/, /a/g, new Set([1, 2]), new Set([2, 1]), new Map([[1, 2]]), [[1, 2]]],
     [Uint8Array.of(1), Uint8Array.of(2), Int8Array.of(1), Buffer.of(1), Uint8Array.of(1).buffer],
   ].flat();

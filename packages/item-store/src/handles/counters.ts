@@ -9,7 +9,14 @@ import type { Key } from "@holdfast/wire-format";
 import { storedValueOf } from "../lifetimes/stored-value.ts";
 import type { LifetimeOptions } from "../types/lifetimes.ts";
 import { keyName } from "../keys/key-names.ts";
-import { type Increment, type Counted, digitsOf, apply, cancelled } from "../transactions/counter-steps.ts";
+import {
+  type Increment,
+  type Counted,
+  digitsOf,
+  apply,
+  cancelled,
+  isMinusZero,
+} from "../transactions/counter-steps.ts";
 import type { LiveItemStore } from "./stores.ts";
 import type { DatasetPort } from "./dataset-port.ts";
 
@@ -104,10 +111,12 @@ async function ship(
   }
   const value = storedValueOf(digitsOf(bys.join()), steps[0]?.lifetime);
   const write = { key, value, isRelaxed: durability === "relaxed" || undefined };
+  const countedFrom = (before: Uint8Array | undefined): Counted | undefined =>
+    isMinusZero(before) ? undefined : apply(key, before, steps);
   const offered =
     mayTakeLane === true && live.hasLane ? live.tryLane({ writes: [write], isIncrement: true }) : undefined;
   const verdict = offered && (await offered);
-  if (verdict !== undefined) return apply(key, verdict.length > 0 ? verdict : undefined, steps);
+  if (verdict !== undefined) return countedFrom(verdict.length > 0 ? verdict : undefined);
   const before = live.isServed(key) ? await live.shipIncrement(write, signal) : undefined;
-  return before && apply(key, before.value, steps);
+  return before && countedFrom(before.value);
 }

@@ -2,6 +2,7 @@
 import { CancelledError, HoldfastError } from "@holdfast/environment/internal";
 import { hasLifetime, type Lifetime, readLifetime } from "@holdfast/segment/internal";
 import type { Key } from "@holdfast/wire-format";
+import { equalBytes } from "@holdfast/wire-format/internal";
 import { storedValueOf, userValueOf } from "../lifetimes/stored-value.ts";
 import { userKeyBytes } from "../keys/user-key.ts";
 import { shownKey } from "../errors/shown-key.ts";
@@ -42,10 +43,22 @@ export interface Counted {
 /** More bytes than any safe integer has as text, including a sign and a line ending. */
 const TEXT_BYTES_MAX = 32;
 
+/** What the encoding "structured" stores for -0, which JSON cannot hold. */
+const MINUS_ZERO = Uint8Array.of(0xc1, 0xd4, 0x01, 0xc0);
+
+/**
+ * True for a stored -0, which counts as 0, but only in a transaction. A server leaves it unchanged, because the callers of 0.7 would
+ * report a failure for an increment that has taken effect.
+ */
+export function isMinusZero(stored: Uint8Array | undefined): boolean {
+  return stored !== undefined && equalBytes(userValueOf(stored), MINUS_ZERO);
+}
+
 /** The number in the stored value of an unexpired item. @throws {@link CounterError} `ERR_HOLDFAST_NOT_A_COUNTER`. */
 export function countOf(key: Key, stored: Uint8Array | undefined): number | undefined {
   const count = numberOf(stored && userValueOf(stored));
   if (count === undefined || Number.isSafeInteger(count)) return count;
+  if (isMinusZero(stored)) return 0;
   throw new CounterError("ERR_HOLDFAST_NOT_A_COUNTER", shownKey(userKeyBytes(key)));
 }
 

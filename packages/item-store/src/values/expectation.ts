@@ -57,7 +57,7 @@ export class Expectation<T> implements Expected {
 
   /**
    * Re-encodes the stored value before comparing. The expected value went through the codec too, which may normalize
-   * it, as JSON does with -0.
+   * it, as JSON does with a Date.
    */
   #likenessOf(stored: Uint8Array): Likeness {
     let found: T, wanted: T;

@@ -16,7 +16,8 @@ export function likenessOf(first: unknown, second: unknown): Likeness {
   let likeness: Likeness = "same";
   for (let pair = pairs.pop(); pair !== undefined; pair = pairs.pop()) {
     const [one, other] = pair;
-    if (Object.is(one, other)) continue;
+    // NaN equals itself, and -0 equals 0.
+    if (one === other || Object.is(one, other)) continue;
     if (!isObject(one) || !isObject(other)) return "different";
     const partners = compared.get(one) ?? new Set();
     if (partners.has(other)) continue;

@@ -67,6 +67,17 @@ test("a served counter whose owner has left begins anew", async () => {
   expect([whileAlive, await crowd.finish(other.items.increment("calls"))]).toEqual([6, 1]);
 });
 
+test("a served counter that was rounded to -0 counts each increment once", async () => {
+  const { crowd, other } = await gather();
+  await crowd.contend();
+  await crowd.finish(other.items.put("counter", Uint8Array.of(0xc1, 0xd4, 0x01, 0xc0)));
+
+  const sums = await crowd.each(({ items }) => items.increment("counter"));
+
+  expect(sums.toSorted((a, b) => a - b)).toEqual([1, 2, 3]);
+  expect(await crowd.read(other)).toBe("3");
+});
+
 test("a served increment is refused for its own cause, and those beside it count", async () => {
   const { crowd, one, other } = await gather();
   await crowd.contend();
