@@ -5,15 +5,15 @@
  * no `capabilities`.
  */
 import { EventEmitter } from "node:events";
-import { checkText, numberIn, type OptionChecks } from "@holdfast/environment/internal";
+import { checkText, numberIn, type OptionChecks, wrongType } from "@holdfast/environment/internal";
 import { checkAwaited } from "@holdfast/item-store/internal";
 import { pendingCalls } from "@holdfast/volume-node/light";
 import { Keyv } from "keyv";
-import type { ItemLifetimeOptions, Transaction } from "@holdfast/database";
-import { checkLimit, type AdapterItems } from "@holdfast/database/internal";
-import { KeySpace } from "./key-space.ts";
+import type { ItemLifetimeOptions } from "@holdfast/database";
+import { type AdapterItems, adapterItemsOf, checkLimit } from "@holdfast/database/internal";
 import { likeKeyv5 } from "./keyv-6.ts";
 import { checksOf, IS_KEYV_5, type Method, READS, WRITES } from "./keyv-calls.ts";
+import { type Entries, KeyvEntries, type Stored, UpgradedEntries } from "./keyv-entries.ts";
 import { OwnItems } from "./own-items.ts";
 import { argumentsOf, type OtherOptions, type Source, SOURCE_OPTIONS, type SourceOptions } from "./source.ts";
 
@@ -38,12 +38,6 @@ export interface KeyvHoldfastEntry {
   readonly key: string;
   readonly value: unknown;
   readonly ttl?: number | undefined;
-}
-
-interface Stored {
-  /** The original key. It is stored only if the item key had to be hashed. */
-  readonly key?: string;
-  readonly value: unknown;
 }
 
 const OPTIONS: OptionChecks<KeyvHoldfastOptions> = { ...SOURCE_OPTIONS, limitBytes: checkLimit };
@@ -72,6 +66,8 @@ export class KeyvHoldfast extends EventEmitter {
   readonly #items: OwnItems<Stored>;
   #namespace: string | undefined;
   #isOfKeyv6 = false;
+  /** The namespace in which the opening has found no entry of Keyv 5. */
+  #withoutFormer: string | undefined;
   /**
    * Keyv does not announce itself. Version 5 adds an error listener, assigns its namespace once, and then reads `opts`; a program may do the
    * first two as well. Version 6 reads `capabilities` and then adds the listener. This is the latest step of an unfinished sequence.
@@ -91,7 +87,11 @@ export class KeyvHoldfast extends EventEmitter {
     this.#items = new OwnItems({
       source,
       dataset,
-      open: (db) => db.dataset<Stored>(dataset, { encoding: "json", durability, ...limit }),
+      open: async (db) => {
+        const items = await db.dataset<Stored>(dataset, { encoding: "json", durability, ...limit });
+        await this.#lookForFormer(adapterItemsOf(items));
+        return items;
+      },
     });
   }
 
@@ -127,8 +127,7 @@ export class KeyvHoldfast extends EventEmitter {
   /** Undefined for a miss. Its error is emitted too, because Keyv 5 takes it for a miss. */
   async get<Value>(key: string): Promise<Value | undefined> {
     try {
-      const itemKey = this.#keys.itemKeyOf(key);
-      const stored = await this.#use((items) => items.get(itemKey));
+      const stored = await this.#call((entries, items) => entries.get(items, key));
       // The caller declares the type of its entries.
       return stored?.value as Value | undefined;
     } catch (error) {
@@ -139,31 +138,27 @@ export class KeyvHoldfast extends EventEmitter {
 
   /** The values in the order of the keys. */
   async getMany<Value>(keys: readonly string[]): Promise<(Value | undefined)[]> {
-    const itemKeys = this.#itemKeysOf(keys);
-    const found = await this.#use((items) => items.getMany(itemKeys));
+    const own = keysOf(keys);
+    const found = await this.#call((entries, items) => entries.getMany(items, own));
     // The caller declares the type of its entries.
     return found.map((stored) => stored?.value as Value | undefined);
   }
 
   /** True if the key has an entry. */
   async has(key: string): Promise<boolean> {
-    const itemKey = this.#keys.itemKeyOf(key);
-    return await this.#use((items) => items.has(itemKey));
+    return await this.#call((entries, items) => entries.has(items, key));
   }
 
   /** Returns for each key whether it has an entry. */
   async hasMany(keys: readonly string[]): Promise<boolean[]> {
-    const itemKeys = this.#itemKeysOf(keys);
-    return await this.#use((items) => Promise.all(itemKeys.map((key) => items.has(key))));
+    const own = keysOf(keys);
+    return await this.#call((entries, items) => Promise.all(own.map((key) => entries.has(items, key))));
   }
 
   /** `ttl` is in milliseconds; without it, or with 0, the entry does not expire. */
   async set(key: string, value: unknown, ttl?: number): Promise<boolean> {
     checkAwaited("value", value);
-    const keys = this.#keys;
-    const itemKey = keys.itemKeyOf(key);
-    const stored = keys.frameworkKey(itemKey) === undefined ? { key, value } : { value };
-    await this.#use((items) => items.put(itemKey, stored, lifeOf(ttl)));
+    await this.#call((entries, items) => entries.put(items, { key, value, life: lifeOf(ttl) }));
     return true;
   }
 
@@ -180,38 +175,37 @@ export class KeyvHoldfast extends EventEmitter {
 
   /** True if the key had an entry. */
   async delete(key: string): Promise<boolean> {
-    const itemKey = this.#keys.itemKeyOf(key);
-    return await this.#use((items) => take(items, itemKey));
+    return await this.#call((entries, items) => entries.take(items, key));
   }
 
   /** True if each key had an entry. Keyv 6 gets an array with the answer for each key. */
   async deleteMany(keys: readonly string[]): Promise<boolean> {
-    const itemKeys = this.#itemKeysOf(keys);
-    const existed = await this.#use((items) => Promise.all(itemKeys.map((key) => take(items, key))));
+    const own = keysOf(keys);
+    const existed = await this.#call((entries, items) =>
+      Promise.all(own.map((key) => entries.take(items, key))),
+    );
     // The cast is needed because the class declares the store interface of Keyv 5.
     return this.#isOfKeyv6 ? (existed as unknown as boolean) : existed.every(Boolean);
   }
 
   /** Deletes the entries of the namespace. */
   async clear(): Promise<void> {
-    const { prefix } = this.#keys;
-    await this.#use((items) => items.deleteRange({ prefix }));
+    await this.#call((entries, items) => entries.clear(items));
   }
 
   /** The keys and values of a namespace, by default of the store's own. */
   async *iterator<Value>(
     namespace: string | undefined = this.namespace,
   ): AsyncGenerator<[string, Awaited<Value>], void> {
-    const keys = new KeySpace(namespace ?? "");
     const { entries, first } = await this.#use(async (items) => {
-      const scan = items.scan({ prefix: keys.prefix });
+      const scan = this.#entriesOf(namespace).scan(items);
       return { entries: scan, first: await scan.next() };
     });
     try {
       for (let step = first; step.done !== true; step = await entries.next()) {
-        const { key, value } = step.value;
+        const [key, { value }] = step.value;
         // The caller declares the type of its entries.
-        yield [keys.frameworkKey(key) ?? value.key ?? key, value.value as Awaited<Value>];
+        yield [key, value as Awaited<Value>];
       }
     } finally {
       await entries.return();
@@ -246,13 +240,23 @@ export class KeyvHoldfast extends EventEmitter {
     this.#hasKeyv = true;
   }
 
-  get #keys(): KeySpace {
-    return new KeySpace(this.namespace ?? "");
+  #entriesOf(namespace: string | undefined): Entries {
+    if (!this.#isOfKeyv6) return new KeyvEntries(namespace, 5);
+    const isPlain = this.#withoutFormer === (namespace ?? "");
+    return isPlain ? new KeyvEntries(namespace, 6) : new UpgradedEntries(namespace);
   }
 
-  #itemKeysOf(keys: readonly string[]): readonly string[] {
-    const space = this.#keys;
-    return keys.map((key) => space.itemKeyOf(key));
+  /** Runs a call on the entries of the namespace that the store has now. */
+  #call<R>(work: (entries: Entries, items: AdapterItems<Stored>) => Promise<R>): Promise<R> {
+    const namespace = this.#namespace;
+    return this.#use((items) => work(this.#entriesOf(namespace), items));
+  }
+
+  /** Spares a namespace without entries of Keyv 5 the second place of each key. */
+  async #lookForFormer(items: AdapterItems<Stored>): Promise<void> {
+    const namespace = this.#namespace;
+    if (this.#isOfKeyv6 && !(await new UpgradedEntries(namespace).isNeeded(items)))
+      this.#withoutFormer = namespace ?? "";
   }
 }
 
@@ -347,14 +351,10 @@ export function createKeyv(
   return keyv;
 }
 
-/** Deletes an entry. True if there was one. */
-function take(items: AdapterItems<Stored>, key: string): Promise<boolean> {
-  const deleteIfFound = async (item: Transaction<Stored>): Promise<boolean> => {
-    const isFound = await item.has(key);
-    if (isFound) item.delete(key);
-    return isFound;
-  };
-  return items.update(key, deleteIfFound, { isDeletion: true });
+/** A checked copy, because the call may wait for the opening. */
+function keysOf(keys: readonly string[]): readonly string[] {
+  for (const key of keys) if (typeof key !== "string") throw wrongType("key", "a string", key);
+  return [...keys];
 }
 
 function lifeOf(ttl: number | undefined): ItemLifetimeOptions {
