@@ -69,6 +69,7 @@ export class HoldfastStore {
     this.#items = new OwnItems({
       source,
       dataset,
+      onlyCounts: true,
       open: (db) => db.dataset<number>(dataset, { encoding: "json", durability }),
     });
   }

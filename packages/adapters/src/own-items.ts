@@ -12,7 +12,7 @@ import { ClosedError } from "@holdfast/volume";
 import { outsideBodies, pendingCalls } from "@holdfast/volume-node/light";
 import { type Database, type Items, open } from "@holdfast/database";
 import { type AdapterItems, adapterItemsOf } from "@holdfast/database/internal";
-import { isLocation, mayBeSame, type Source } from "./source.ts";
+import { checkNoCodec, isLocation, mayBeSame, type Source } from "./source.ts";
 
 interface Opened<T> {
   readonly db: Database;
@@ -23,6 +23,8 @@ interface Opened<T> {
 export interface Home<T> {
   readonly source: Source;
   readonly dataset: string;
+  /** True if the values are counters, which hold nothing of the program that a codec could hide. */
+  readonly onlyCounts?: boolean;
   readonly open: (db: Database) => Promise<Items<T>>;
 }
 
@@ -52,6 +54,7 @@ export class OwnItems<T> {
   #waitingWeight: number | undefined;
 
   constructor(home: Home<T>) {
+    if (home.onlyCounts !== true) checkNoCodec(home.source);
     this.#home = home;
     this.#opened().catch((error: Error) => {
       // A failure to open the database is also emitted as a process warning. Some frameworks hide the errors of later
@@ -170,6 +173,7 @@ export class OwnItems<T> {
       this.#waitingWeight = undefined;
     }
     try {
+      if (this.#home.onlyCounts !== true) checkNoCodec(db);
       const items = await outsideBodies(() => this.#home.open(db));
       this.#items = adapterItemsOf(items);
       return { db, items: this.#items };

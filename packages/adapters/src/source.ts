@@ -2,6 +2,7 @@
 import { resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { checkText, type OptionChecks, optionsOf, wrongType } from "@holdfast/environment/internal";
+import { refusalOf } from "@holdfast/item-store/internal";
 import type { Database, DurabilityOptions } from "@holdfast/database";
 import { DURABILITY_OPTIONS } from "@holdfast/database/internal";
 
@@ -54,6 +55,14 @@ export function argumentsOf<Options extends SourceOptions>(
   if (source === undefined || other !== undefined)
     throw new TypeError('a store needs one "location", such as "./data", or one "db"');
   return { ...options, source };
+}
+
+/** Refuses a handle with a codec. That may encrypt, and an adapter stores its values without it. */
+export function checkNoCodec(source: Source): void {
+  if (Reflect.get(Object(source), "hasCodec") !== true) return;
+  const text =
+    "does not inherit the codec of open(), and would store clear text: to allow that, pass the location, or a handle that was opened without the codec";
+  throw refusalOf({ code: "mistake.encoding", text }, "the store");
 }
 
 /** A URL may be of another realm, as under Jest. */

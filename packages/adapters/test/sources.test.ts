@@ -7,6 +7,10 @@ import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { newFolder, Program } from "@holdfast/workplace";
 import { describe, expect, test } from "vitest";
 import { HoldfastStore } from "../src/express-rate-limit.ts";
+import { HoldfastStore as SessionStore } from "../src/express-session.ts";
+import { HoldfastStore as FastifyStore } from "../src/fastify-session.ts";
+import { createKeyv, KeyvHoldfast } from "../src/keyv.ts";
+import { holdfastDriver } from "../src/unstorage.ts";
 import { openHere, openPatiently } from "@holdfast/database/test/stage";
 import { closedLater, imported } from "./stage.ts";
 
@@ -34,6 +38,24 @@ describe("the source of an adapter", () => {
     for (const [index, store] of stores.entries()) expect(await hit(store)).toBe(index + 1);
     expect(await hit(new HoldfastStore(db, { dataset: "other", ...SHARED }))).toBe(1);
     expect(await db.datasets()).toEqual(["express-rate-limit", "main", "other"]);
+  });
+
+  test("is no handle with a codec, beside which its values would be clear text", async () => {
+    const folder = await newFolder();
+    const db = await openHere(folder, { encoding: { encode: String, decode: String } });
+
+    for (const make of [
+      () => new SessionStore(db),
+      () => new FastifyStore(db),
+      () => createKeyv(db),
+      () => holdfastDriver({ db }),
+    ])
+      expect(make).toThrow("clear text");
+    const warned = once(process, "warning");
+    await expect(new KeyvHoldfast(Promise.resolve(db)).set("a", "1")).rejects.toThrow("clear text");
+    expect(await warned).toMatchObject([{ code: "mistake.encoding" }]);
+    expect(await closedLater(new KeyvHoldfast(folder)).set("a", "1")).toBe(true);
+    expect(await hit(new HoldfastStore(db))).toBe(1);
   });
 
   test("is checked by the constructor", async () => {

@@ -24,7 +24,7 @@ import {
   WORK_OPTIONS,
   type WriteAccess,
 } from "@holdfast/collection/internal";
-import { checkBoolean, type OptionChecks, optionsOf, signalOf } from "@holdfast/environment/internal";
+import { checkBoolean, oneOf, type OptionChecks, optionsOf, signalOf } from "@holdfast/environment/internal";
 import { type Codec, DecodedWatcher, type Watcher, type WatchEvent } from "@holdfast/item-store/internal";
 import { outsideBodies } from "@holdfast/volume-node/light";
 import { type KeyWatchOptions, WATCH_OPTIONS } from "../items/items.ts";
@@ -43,6 +43,7 @@ const COLLECTION_OPTIONS: OptionChecks<Given> = {
   migrations: checkedLater,
   indexes: checkedLater,
   create: checkBoolean,
+  encoding: oneOf("structured"),
   independent: checkBoolean,
   ...DURABILITY_OPTIONS,
   ...WORK_OPTIONS,

@@ -27,6 +27,8 @@ export interface CollectionOptions<T = unknown, Indexes = IndexDeclarations<T>>
   readonly indexes?: Indexes | undefined;
   /** If false, a missing collection is not created. Default true. */
   readonly create?: boolean | undefined;
+  /** Records have no other encoding. It must be named if `open` has a codec, which does not apply to them. */
+  readonly encoding?: "structured" | undefined;
 }
 
 /** The options that only try a release. */

@@ -1,6 +1,6 @@
 /* The handle that `open` returns: the dataset "main", and the calls on the whole location. */
 import type { CollectionRehearsal, IndexDeclarations } from "@holdfast/collection";
-import { type Mistake, refusalOf } from "@holdfast/item-store/internal";
+import { refusalOf } from "@holdfast/item-store/internal";
 import { unlessCode } from "@holdfast/platform-node/internal";
 import { type DatabaseStatus, type ValueEncoding, Volume } from "@holdfast/volume-node";
 import { flushBackup, type VolumePort } from "@holdfast/volume-node/internal";
@@ -39,11 +39,6 @@ import type { ItemsParts } from "../transactions/transaction-types.ts";
 export type DatabaseListener<Event extends keyof DatabaseEvents> = (...facts: DatabaseEvents[Event]) => void;
 
 /** A codec may encrypt, and the program would expect that of all its datasets. */
-const NOT_INHERITED: Mistake = {
-  code: "mistake.encoding",
-  text: 'does not inherit the codec of open(): pass the option encoding, which may be "structured"',
-};
-
 /** An open database. If its process is paused, calls are delayed but do not fail. */
 export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
   readonly #scope: Scope;
@@ -91,8 +86,7 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
   async dataset<Value>(name: string, options?: ItemsOptions<Value>): Promise<Items<Value>> {
     checkText("name", name);
     const own = optionsOf<ItemsOptions<Value>>(options, ITEMS_OPTIONS);
-    if (own.encoding === undefined && typeof this.#encoding === "object")
-      throw refusalOf(NOT_INHERITED, "dataset()");
+    this.#checkNamed("dataset()", own, 'the option encoding, which may be "structured"');
     const parts = await openItems(this.#scope, name, { durability: this.durability, ...own });
     return new Items(name, parts, new CallReporter(this.#scope.shared, { collection: name }));
   }
@@ -112,6 +106,7 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
     const Indexes extends IndexDeclarations<Value> = IndexDeclarations<Value>,
   >(name: string, options?: CollectionOptions<Value, Indexes>): Promise<Collection<Value, Indexes>>;
   async collection(name: string, options?: CollectionOptions): Promise<unknown> {
+    this.#checkNamed("collection()", options, 'encoding: "structured"');
     return await this.#scope.call(async () => {
       const { openCollection } = await import("../collection/open-collection.ts");
       return await openCollection({ scope: this.#scope, durability: this.durability }, name, options);
@@ -163,8 +158,9 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
   }
 
   /** Opens a store for objects of any size, such as uploaded files, and creates it if it does not exist. */
-  objects(name: string, options?: ObjectsOptions): Promise<Objects> {
-    return openObjects(this.#scope, name, options);
+  async objects(name: string, options?: ObjectsOptions): Promise<Objects> {
+    this.#checkNamed("objects()", options, 'encoding: "bytes"');
+    return await openObjects(this.#scope, name, options);
   }
 
   /**
@@ -306,5 +302,17 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
   /** For `await using`. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
+  }
+
+  /** True if `open` was given a codec. Adapters cannot use it. @internal */
+  get hasCodec(): boolean {
+    return typeof this.#encoding === "object";
+  }
+
+  /** The codec of `open` may encrypt, so nothing stores values without it unless the program says so. */
+  #checkNamed(call: string, options: object | undefined, option: string): void {
+    if (!this.hasCodec || Object(options).encoding !== undefined) return;
+    const text = `does not inherit the codec of open(), and would store clear text: to allow that, pass ${option}`;
+    throw refusalOf({ code: "mistake.encoding", text }, call);
   }
 }

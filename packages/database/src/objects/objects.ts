@@ -4,6 +4,7 @@ import {
   checkFunction,
   checkSignal,
   keepOutcome,
+  oneOf,
   type OptionChecks,
   optionsOf,
   SIGNAL_OPTIONS,
@@ -30,11 +31,14 @@ export interface ObjectsOptions extends SignalOptions {
   readonly create?: boolean | undefined;
   /** The most bytes that the store may hold; `Infinity` removes the limit. It is kept on the volume. */
   readonly limitBytes?: number | undefined;
+  /** Objects have no other encoding. It must be named if `open` has a codec, which does not apply to them. */
+  readonly encoding?: "bytes" | undefined;
 }
 
 const STORE: OptionChecks<ObjectsOptions> = {
   create: checkBoolean,
   limitBytes: checkedLater,
+  encoding: oneOf("bytes"),
   signal: checkSignal,
 };
 const FETCH = { onWait: checkFunction, signal: checkSignal };
@@ -66,7 +70,7 @@ export async function openObjects(
   name: string,
   given: ObjectsOptions | undefined,
 ): Promise<Objects> {
-  const options = optionsOf(given, STORE);
+  const { encoding: _, ...options } = optionsOf(given, STORE);
   if (options.limitBytes !== undefined) scope.checkWritable();
   const stores = await scope.call(() =>
     openStores(
