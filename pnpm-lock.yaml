@@ -1421,6 +1421,9 @@ importers:
       '@holdfast/tsconfig':
         specifier: workspace:*
         version: link:../../tooling/tsconfig
+      '@holdfast/values':
+        specifier: workspace:*
+        version: link:../values
       '@holdfast/volume':
         specifier: workspace:*
         version: link:../volume

@@ -160,7 +160,7 @@ export {
   namesMark,
   PLAIN_PROPERTIES,
 } from "./keys/collection-mark.ts";
-export { VALUES_PROPERTY } from "./keys/values-mark.ts";
+export { ENCODING_PROPERTY, isValuesMark, VALUES_PROPERTY } from "./keys/values-mark.ts";
 export { DecodedWatcher } from "./watch/decoded-watcher.ts";
 export { sparedBlocksMax } from "./scans/spared-segments.ts";
 export { mistakeInCounting } from "./mistakes/counting.ts";

@@ -10,6 +10,8 @@
 import { scheduler } from "node:timers/promises";
 import { type CallLine, WriteQueues } from "@holdfast/database";
 import type { Bytes, Change } from "@holdfast/item-store";
+import { portOf } from "@holdfast/item-store/internal";
+import { EncodingRecord, type FirstWrite, recordedOfPort } from "@holdfast/values";
 import type { Connection } from "./connection.ts";
 import { hasCode, isFull, isTooLarge } from "./errors.ts";
 import { sizeOf } from "./formats.ts";
@@ -27,6 +29,8 @@ export interface Write {
   readonly isAtomic: boolean;
   /** True if it must be durable, and with it the writes that share its commit. */
   readonly isSync: boolean;
+  /** The encoding to record before the commit. Only writes that are called before the first record have it. */
+  readonly first?: FirstWrite | undefined;
 }
 
 /** The calls of one open database. */
@@ -43,6 +47,7 @@ export class Calls {
     },
     "one",
   );
+  #hasRecorded = false;
   #runningCount = 0;
   #onIdle: (() => void) | undefined;
   /** A snapshot that has not been taken yet. Later calls share it while no write stands between them. */
@@ -52,6 +57,11 @@ export class Calls {
     this.connection = connection;
     this.views = new Views(connection);
     this.#line = connection.line;
+  }
+
+  /** True once a write has recorded the encoding, or has found that it must not. */
+  get hasRecorded(): boolean {
+    return this.#hasRecorded;
   }
 
   isReadable(keys: readonly Bytes[]): boolean {
@@ -124,11 +134,21 @@ export class Calls {
   };
 
   async #commit(writes: readonly Write[]): Promise<void> {
+    const first = this.#hasRecorded ? undefined : writes.find((write) => write.first !== undefined)?.first;
+    if (first !== undefined) await this.#record(first);
     const [changes, views] = [changesOf(writes), this.views.live];
     if (views.length > 0) await this.views.hide(changes, views);
     const isAtomic = writes.length > 1 || writes[0]?.isAtomic === true;
     const isSync = writes.some((write) => write.isSync);
     await (isAtomic ? this.connection.write(changes, isSync) : this.#inParts(changes, isSync));
+  }
+
+  /** Another record refuses no write, because each call of Level may have an encoding of its own. */
+  async #record(first: FirstWrite): Promise<void> {
+    await this.connection.read((dataset) =>
+      new EncodingRecord(dataset.name, {}).record(recordedOfPort(portOf(dataset)), first),
+    );
+    this.#hasRecorded = true;
   }
 
   async #inParts(changes: readonly Change[], isSync: boolean): Promise<void> {

@@ -21,6 +21,7 @@ import { checkClearOptions, clearRange } from "./clear-range.ts";
 import { borrowed, type Connection, lasting } from "./connection.ts";
 import { type EntryCursorOptions, EntryCursor } from "./entry-cursor.ts";
 import { LevelLocationError } from "./errors.ts";
+import { LevelEncodings } from "./first-write.ts";
 import { batchCopier, bufferOf, canExist, type Format, inFormat, storedKey } from "./formats.ts";
 import {
   importEntries,
@@ -71,6 +72,7 @@ export class HoldfastLevel<K = string, V = string> extends AbstractLevel<Buffer 
   readonly location: string | Volume | Dataset;
   readonly #options: HoldfastLevelOptions;
   readonly #isAtomic: boolean;
+  readonly #encodings: LevelEncodings;
   #opened: Calls | undefined;
 
   /** @param location - A folder, which is created; the path or URL of a volume; or an open volume or dataset, which the caller must close. */
@@ -80,6 +82,7 @@ export class HoldfastLevel<K = string, V = string> extends AbstractLevel<Buffer 
     super({ ...FEATURES, encodings: { utf8: true, buffer: true, view: true } }, common);
     this.#options = { dataset, durability, sizeBytes, volume };
     this.#isAtomic = splitsLargeBatches !== true;
+    this.#encodings = new LevelEncodings(this, common);
     this.location = location;
   }
 
@@ -110,7 +113,13 @@ export class HoldfastLevel<K = string, V = string> extends AbstractLevel<Buffer 
     await this.open();
     return await importEntries(
       source,
-      (changes) => this.#calls.write("import", { changes, isAtomic: false, isSync: false }),
+      (changes) =>
+        this.#calls.write("import", {
+          changes,
+          isAtomic: false,
+          isSync: false,
+          first: this.#encodings.ofImport,
+        }),
       options,
     );
   }
@@ -184,7 +193,11 @@ export class HoldfastLevel<K = string, V = string> extends AbstractLevel<Buffer 
         ? encodeChanges(operations, changeOf)
         : operations.map(changeOf);
     const changes = all.filter((change) => change !== NO_CHANGE);
-    return this.#calls.write(call, { changes, isAtomic: this.#isAtomic, isSync: Boolean(options.sync) });
+    const calls = this.#calls;
+    const first = calls.hasRecorded
+      ? undefined
+      : this.#encodings.of(operations.filter((operation) => operation.type === "put"));
+    return calls.write(call, { changes, isAtomic: this.#isAtomic, isSync: Boolean(options.sync), first });
   }
 
   /** @internal */

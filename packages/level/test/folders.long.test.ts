@@ -133,7 +133,7 @@ test("a database shares the membership of open, unless its options differ", asyn
 
   expect((await observer.status()).members).toHaveLength(3);
   await level.close();
-  expect(await db.get("a")).toBe(1);
+  expect(await db.get("a")).toBe("1");
 });
 
 test("a folder that was deleted under an open database gets a new, empty one", async () => {

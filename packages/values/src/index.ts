@@ -1,12 +1,20 @@
-export { EncodingRecord, type RecordedDataset } from "./encodings/encoding-record.ts";
+export {
+  EncodingRecord,
+  type Family,
+  type FirstWrite,
+  type RecordedDataset,
+  recordedOfPort,
+} from "./encodings/encoding-record.ts";
 export { encodingOf, type ValueEncoding } from "./encodings/encodings.ts";
 export { HandleEncoding, type HandleVolume } from "./encodings/handle-encoding.ts";
 export {
+  boundEncodingOf,
   ENCODING_PROPERTY,
   problemOfItem,
   type RecordedEncoding,
   recordedEncodingOf,
   shownEncodingOf,
+  TOLD_TEXT,
   VALUES_PROPERTY,
 } from "./encodings/recorded-encoding.ts";
 export { checkFormat, type FormatState, PRESENT_FORMAT, UpgradePendingError } from "./format.ts";

@@ -4,8 +4,6 @@
  */
 import { HoldfastError } from "@holdfast/environment";
 import {
-  addProperties,
-  countRange,
   type DatasetIdentity,
   type DatasetPort,
   readInfo,
@@ -15,8 +13,9 @@ import {
   ENCODING_PROPERTY,
   EncodingRecord,
   HandleEncoding,
-  type RecordedDataset,
   type RecordedEncoding,
+  recordedOfPort,
+  TOLD_TEXT,
   VALUES_PROPERTY,
 } from "@holdfast/values";
 import type { ValueEncoding } from "@holdfast/volume-node";
@@ -55,7 +54,7 @@ export class DatasetEncoding<T = unknown> {
     if (record.isUnsettled)
       dataset.valueGate = {
         isClosed: () => record.isUnsettled,
-        open: (signal) => record.settle(recordedOf(dataset), { signal }),
+        open: (signal) => record.settle(recordedOfPort(dataset), { signal }),
       };
     return dataset;
   }
@@ -64,7 +63,8 @@ export class DatasetEncoding<T = unknown> {
   beforeCommit(signal: AbortSignal | undefined): Promise<void> | undefined {
     if (!this.codec.isUnconfirmed) return undefined;
     const { scope, dataset } = this.#parts;
-    const confirm = (items: DatasetPort): Promise<void> => this.codec.confirm(recordedOf(items), { signal });
+    const confirm = (items: DatasetPort): Promise<void> =>
+      this.codec.confirm(recordedOfPort(items), { signal });
     return scope.shared.recording.run(() => scope.shared.change(dataset, confirm, signal));
   }
 
@@ -81,7 +81,11 @@ export class DatasetEncoding<T = unknown> {
       const { user, isReceiving } = await readInfo(items, undefined);
       if (ENCODING_PROPERTY in user || isReceiving || (user[VALUES_PROPERTY] ?? encoding) !== encoding)
         return;
-      await setProperties(items, { user: { [ENCODING_PROPERTY]: encoding } }, undefined);
+      await setProperties(
+        items,
+        { user: { [ENCODING_PROPERTY]: encoding === "text" ? TOLD_TEXT : encoding } },
+        undefined,
+      );
     };
     try {
       await scope.call(() => dataset.repeat(recordIfNew, undefined));
@@ -92,12 +96,4 @@ export class DatasetEncoding<T = unknown> {
       scope.shared.member.log?.info(facts, "commands do not know the encoding of this dataset yet");
     }
   }
-}
-
-function recordedOf(port: DatasetPort): RecordedDataset {
-  return {
-    info: (options) => readInfo(port, options?.signal),
-    count: (options) => countRange(port, options),
-    addProperties: (user, signal) => addProperties(port, user, signal),
-  };
 }

@@ -105,6 +105,8 @@ interface QueuedIncrement extends Pick<QueuedWrite, "parts" | "sizeBytes" | "wei
   readonly life: PutOptions;
   /** True if the increment resolves with the counter's lifetime as well as its value. */
   readonly isTimed: boolean;
+  /** True if it was called before the handle knew the record of the encoding. */
+  readonly isGuessed: boolean;
 }
 
 /**
@@ -312,6 +314,8 @@ export class Writes<T> {
     signal: AbortSignal | undefined,
   ): Promise<R> {
     checkStep("by", by);
+    const codec = this.#parts.recorded?.codec;
+    codec?.noteIncrement();
     const step = {
       parts: this.#parts,
       sizeBytes: ITEM_BYTES,
@@ -321,6 +325,7 @@ export class Writes<T> {
       by,
       life,
       isTimed,
+      isGuessed: codec?.isGuessing === true,
     };
     return this.#enter([key], this.#shared.increments, step, signal);
   }
@@ -493,10 +498,8 @@ function applyBlind(this: BlindWrite, within: Within): void {
 function commitBatch(steps: readonly BlindWrite[], signal: AbortSignal | undefined): Promise<void> {
   const [first] = steps;
   if (first === undefined) return Promise.resolve();
-  for (const { parts, isGuessed } of steps) {
-    const recording = isGuessed ? parts.recorded?.beforeCommit(signal) : undefined;
-    if (recording !== undefined) return recording.then(() => commitBatch(steps, signal));
-  }
+  const recording = recordingOf(steps, signal);
+  if (recording !== undefined) return recording.then(() => commitBatch(steps, signal));
   const write: Work<DatasetPort, Promise<void>> = (port, membership) => {
     const all: Change[] = [];
     for (const { parts, changes } of steps)
@@ -517,6 +520,18 @@ function commitBatch(steps: readonly BlindWrite[], signal: AbortSignal | undefin
     write,
     signal,
   );
+}
+
+/** The record of the first encoding that these steps must wait for. Undefined if they may be committed. */
+function recordingOf(
+  steps: readonly Pick<BlindWrite, "parts" | "isGuessed">[],
+  signal: AbortSignal | undefined,
+): Promise<void> | undefined {
+  for (const { parts, isGuessed } of steps) {
+    const recording = isGuessed ? parts.recorded?.beforeCommit(signal) : undefined;
+    if (recording !== undefined) return recording;
+  }
+  return undefined;
 }
 
 async function commitTransaction(
@@ -547,6 +562,8 @@ async function commitIncrements(
 ): Promise<readonly unknown[]> {
   const [first] = steps;
   if (first === undefined) return [];
+  const recording = recordingOf(steps, signal);
+  if (recording !== undefined) return await recording.then(() => commitIncrements(steps, signal));
   const { outcomes, lifetime } = await commitWrite(
     steps.length === 1 ? first : (steps.find(isStrict) ?? first),
     (dataset, membership) => {

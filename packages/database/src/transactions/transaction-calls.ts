@@ -37,6 +37,8 @@ export interface BodyRun<T> extends Pick<Transaction<T>, "in" | "transaction"> {
    * ephemeral item.
    */
   storing(options: PutOptions | undefined): PutOptions;
+  /** Notes an increment, whose value the codec does not see. */
+  counting(): void;
   /**
    * Notes written keys, which are charged to the dataset's size limit once the transaction's body has ended. Undefined
    * if the dataset has no limit.
@@ -116,6 +118,7 @@ export class TransactionCalls<T> implements Transaction<T> {
     this.#enter("increment", [requireKey(key)], "both", options);
     const own = this.#run.storing(timedOptionsOf(options, COUNT_OPTIONS));
     checkStep("by", by);
+    this.#run.counting();
     const sum = this.#port.increment(key, by, own);
     this.#run.written?.(sum.then(() => [key]));
     return await sum;

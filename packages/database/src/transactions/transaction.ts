@@ -204,6 +204,7 @@ class RunOfBody {
         this.hasPut = true;
         return owned(scope, bound.membership, options);
       },
+      counting: () => parts.recorded?.codec.noteIncrement(),
       written: limit && (this.tally ??= new Tally(this.within)).noter(limit),
       in: (other) => this.#enter(other, joined),
       transaction: (run, options) => this.#join({ parts, joined }, run, options),

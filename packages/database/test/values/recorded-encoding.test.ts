@@ -127,6 +127,87 @@ test.each(["openVolume", "a client"])(
   },
 );
 
+test("text of 0.6 is not read as a number, nor is its clone or its export", async () => {
+  const folder = await newFolder();
+  const file = `${folder}.jsonl`;
+  await place.succeed(["init", folder]);
+  await place.succeed(["dataset", "set", folder, "main", "--property", "holdfast:encoding=text"]);
+  await place.succeed(["put", folder, "version", "1.10"]);
+  const db = await openHere(folder);
+  await db.dataset("imported");
+  await place.succeed(["snapshot", "create", folder, "main@now"]);
+  await place.succeed(["clone", folder, "main@now", "cloned"]);
+  await place.succeed(["export", folder, file]);
+  await place.succeed(["import", folder, file, "--dataset", "imported"]);
+
+  for (const name of ["main", "cloned", "imported"])
+    expect([name, await (await db.dataset(name)).get("version")]).toEqual([name, "1.10"]);
+  await expect((await db.dataset("main", { encoding: "json" })).get("version")).rejects.toMatchObject(
+    REFUSED,
+  );
+});
+
+test("the sessions of an earlier release are still read as objects", async () => {
+  const folder = await newFolder();
+  await place.succeed(["init", folder]);
+  await place.succeed([
+    "dataset",
+    "create",
+    folder,
+    "express-session",
+    "--property",
+    "holdfast:encoding=text",
+  ]);
+  await place.succeed(["put", folder, "id", '{"user":"ada"}', "--dataset", "express-session"]);
+
+  expect(await (await (await openHere(folder)).dataset("express-session")).get("id")).toEqual({
+    user: "ada",
+  });
+});
+
+test("a scan as text does not turn the numbers of a dataset into text", async () => {
+  const folder = await newFolder();
+  await place.succeed(["init", folder]);
+  await place.succeed(["put", folder, "count", "5"]);
+  const reader = await openHere(folder, { encoding: "text" });
+
+  await all(reader.scan());
+  await reader.close();
+
+  expect(await (await openHere(folder)).get("count")).toBe(5);
+});
+
+test("a first write by increment records the encoding, through each kind of handle", async () => {
+  const folder = await newFolder();
+  const db = await openHere(folder);
+  await using volume = await openPatientVolume(join(folder, "volume.hf"));
+  const client = await clientHere(volume);
+  const openings = [
+    (name: string) => db.dataset(name, { encoding: "text" }),
+    (name: string) => db.dataset(name, { encoding: "text", limitBytes: 1_000_000 }),
+    async (name: string) => (await volume.createDataset(name)).as("text"),
+    async (name: string) => (await client.createDataset(name)).as("text"),
+  ];
+
+  for (const [index, opening] of openings.entries()) {
+    await (await opening(`plain-${index}`)).increment("visits");
+    await (await opening(`within-${index}`)).transaction(async (tx) => await tx.increment("visits"));
+
+    for (const name of [`plain-${index}`, `within-${index}`])
+      expect([name, await (await db.dataset(name)).get("visits")]).toEqual([name, "1"]);
+  }
+});
+
+test("a first increment that finds another record is refused only if its handle has named an encoding", async () => {
+  const db = await openHere(":memory:");
+  const json = await db.dataset("main", { encoding: "json" });
+  await (await db.dataset("main", { encoding: "text" })).put("version", "1.10");
+
+  const outcomes = await Promise.allSettled([db.increment("a"), json.increment("a"), db.increment("a")]);
+
+  expect(outcomes).toMatchObject([{ value: 1 }, { reason: REFUSED }, { value: 2 }]);
+});
+
 test("one write of text into a dataset of an earlier release does not turn its numbers into text", async () => {
   const folder = await newFolder();
   await place.succeed(["init", folder]);

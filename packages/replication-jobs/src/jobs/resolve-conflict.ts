@@ -11,8 +11,8 @@ import {
   temporarySnapshotName,
   USER_PROPERTIES_MAX,
   isCollection,
+  isValuesMark,
   PLAIN_PROPERTIES,
-  VALUES_PROPERTY,
 } from "@holdfast/item-store/internal";
 import { nodeClock } from "@holdfast/platform-node";
 import { COPY_MARK, copyMarkOf, type DatasetVersion, encodeJson } from "@holdfast/environment/internal";
@@ -95,8 +95,9 @@ async function moveMain(volume: Volume, newName: string, signal: AbortSignal): P
     for (let at = 0; at < page.length; at += DELETED_AT_ONCE)
       await deleteUnchanged(plain, page.slice(at, at + DELETED_AT_ONCE), signal);
   // The encoding has left with the values. A source that records none would not replace it.
-  if (VALUES_PROPERTY in user)
-    await plain.setProperties({ user: { [VALUES_PROPERTY]: undefined } }, { signal });
+  for (const [property, value] of Object.entries(user))
+    if (isValuesMark({ name: property, value }))
+      await plain.setProperties({ user: { [property]: undefined } }, { signal });
   // The snapshot that was taken only to copy `main` is destroyed if it was temporary, or if the copy is a replica with
   // other snapshots. There it would count as a restore point that the other datasets lack.
   if (!hasRoom || (isReceiving && snapshots.length > 0)) await copy.destroySnapshot(name, { signal });

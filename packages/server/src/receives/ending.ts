@@ -2,7 +2,7 @@
  * Accepting and discarding a receive. Each changes a few entries, however long the run is (I3).
  */
 import { utf8 } from "@holdfast/environment";
-import { isCollection, MAIN_DATASET, VALUES_PROPERTY } from "@holdfast/item-store/internal";
+import { isCollection, isValuesMark, MAIN_DATASET } from "@holdfast/item-store/internal";
 import {
   type DatasetTree,
   PLAIN_DATASET,
@@ -41,9 +41,9 @@ export async function acceptReceive(
   if (restore?.place !== undefined) {
     const { place } = restore;
     await datasets.enter({ ...PLAIN_DATASET, ...place, id, createdMs: nowMs, nextId: source.nextId });
-    // A clone has no other property of its source, but these two say how its items are read.
+    // A clone has no other property of its source, but these say how its items are read.
     for (const { name, value = "" } of await userPropertiesOf(datasets, source.id))
-      if (name === VALUES_PROPERTY || isCollection({ user: { [name]: value } }))
+      if (isValuesMark({ name, value }) || isCollection({ user: { [name]: value } }))
         await datasets.properties.put([id, name], utf8.encode(value));
     return;
   }

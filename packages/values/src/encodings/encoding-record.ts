@@ -6,8 +6,14 @@
  */
 import { hasCode, type SignalOptions } from "@holdfast/environment/internal";
 import type { Dataset, DatasetInfo } from "@holdfast/item-store";
-import { isShortOfSpace } from "@holdfast/item-store/internal";
-import { ENCODING_PROPERTY, VALUES_PROPERTY } from "./recorded-encoding.ts";
+import {
+  addProperties,
+  countRange,
+  type DatasetPort,
+  isShortOfSpace,
+  readInfo,
+} from "@holdfast/item-store/internal";
+import { boundEncodingOf, toldEncodingOf, VALUES_PROPERTY } from "./recorded-encoding.ts";
 
 /** The encodings as a dataset records them. "json" stands for "structured" too. */
 export type Family = "json" | "text" | "bytes" | "codec";
@@ -74,16 +80,25 @@ export class EncodingRecord {
   }
 
   #learn(user: Readonly<Record<string, string>>): void {
-    const recorded = user[VALUES_PROPERTY];
+    const recorded = boundEncodingOf(this.dataset, user);
     if (recorded === undefined) return;
     this.family = FAMILIES.find((family) => family === recorded);
     [this.#isRecorded, this.isUnsettled] = [true, false];
   }
 }
 
+/** The calls that the record needs, on a member's dataset. */
+export function recordedOfPort(port: DatasetPort): RecordedDataset {
+  return {
+    info: (options) => readInfo(port, options?.signal),
+    count: (options) => countRange(port, options),
+    addProperties: (user, signal) => addProperties(port, user, signal),
+  };
+}
+
 /** True if the property that binds commands tells of items in another encoding. A record would make default handles misread those. */
 function isContradicted(family: Family, user: Readonly<Record<string, string>>): boolean {
-  const told = user[ENCODING_PROPERTY];
+  const told = toldEncodingOf(user);
   if (told === undefined) return false;
   return told === "json" || told === "text" ? told !== family : family === "json" || family === "text";
 }

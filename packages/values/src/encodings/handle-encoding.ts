@@ -47,6 +47,8 @@ export class HandleEncoding<T> implements Codec<T> {
   #mismatch: Mistake | undefined;
   /** The family of the values that were encoded while the dataset had no record. Undefined once they may be written. */
   #unconfirmed: Family | undefined;
+  /** True if an increment waits for the record. Its digits suit each encoding that the handle may take. */
+  #hasCounted = false;
   #hasConfirmed = false;
   #counting: { readonly mistake: Mistake | undefined } | undefined;
 
@@ -64,7 +66,7 @@ export class HandleEncoding<T> implements Codec<T> {
 
   /** True if {@link confirm} must come before the commit of a write that began while the handle was guessing. */
   get isUnconfirmed(): boolean {
-    return this.#unconfirmed !== undefined;
+    return this.#unconfirmed !== undefined || this.#hasCounted;
   }
 
   /** True while the handle encodes without knowing the record. Only a write that begins in that time can be in the wrong encoding. */
@@ -80,6 +82,11 @@ export class HandleEncoding<T> implements Codec<T> {
     return encoded;
   }
 
+  /** Notes an increment, which writes a value without encoding one. */
+  noteIncrement(): void {
+    if (this.isGuessing) this.#hasCounted = true;
+  }
+
   decode(bytes: Uint8Array): T {
     if (this.#recorded !== this.record.family) this.#choose();
     if (this.#mismatch !== undefined && this.#named !== "bytes")
@@ -89,6 +96,7 @@ export class HandleEncoding<T> implements Codec<T> {
 
   /** The mistake of making a call that does not encode a value. A read is refused also if it would find none. */
   mistakeIn(call: string): Mistake | undefined {
+    if (this.#recorded !== this.record.family) this.#choose();
     if (call === "increment")
       return (
         (this.#counting ??= { mistake: mistakeInCounting(this.#named ?? "structured") }).mistake ??
@@ -101,13 +109,15 @@ export class HandleEncoding<T> implements Codec<T> {
 
   /** Records the encoding of the values that wait for their commit. @throws TypeError if another handle has recorded another one. */
   async confirm(dataset: RecordedDataset, options: SignalOptions = {}): Promise<void> {
-    const family = this.#unconfirmed;
-    if (family === undefined) return;
-    if (!this.record.isRecorded)
-      await this.record.record(dataset, { ...options, family, isNamed: this.#named !== undefined });
-    const recorded = this.record.family ?? family;
+    if (!this.isUnconfirmed) return;
+    const { record } = this;
+    if (!record.isRecorded)
+      await record.record(dataset, { ...options, family: this.#family, isNamed: this.#named !== undefined });
+    this.#choose();
+    const family = this.#unconfirmed ?? this.#family;
+    const recorded = record.family ?? family;
     if (recorded !== family) throw refusalOf(this.#mismatchOf(recorded, family), "the handle");
-    [this.#unconfirmed, this.#hasConfirmed] = [undefined, true];
+    [this.#unconfirmed, this.#hasCounted, this.#hasConfirmed] = [undefined, false, true];
   }
 
   #choose(): void {

@@ -176,8 +176,10 @@ export class VolumeChecks implements Surroundings {
    */
   part<Part extends object>(part: Part, items?: unknown, transaction: object = part): Part {
     const view = this.#views.get(Object(items));
-    if (view?.encoding.isGuessing === true)
+    if (view?.encoding.isGuessing === true) {
       this.#guessed.getOrInsertComputed(transaction, () => new Set()).add(view.encoding);
+      noteIncrements(part, view.encoding);
+    }
     const checks = view?.checks ?? this.#own;
     return checkCalls(part, OF_TRANSACTION, (call, options) => checks.given(call, options));
   }
@@ -263,7 +265,8 @@ export class VolumeChecks implements Surroundings {
 
   #view(view: object, { checks, encoding }: View): object {
     this.#views.set(view, { checks, encoding });
-    for (const call of ["put", "batch", "compareAndSet"])
+    if (encoding.isGuessing) noteIncrements(view, encoding);
+    for (const call of ["put", "batch", "compareAndSet", "increment"])
       replace(
         view,
         call,
@@ -322,6 +325,13 @@ function counted<R>(call: string, first: unknown, begin: () => Promise<R>): Prom
     (call === "transaction" ? WEIGHTS.heavy : WEIGHTS.usual) +
     furtherCount * (call === "batch" ? WEIGHTS.change : WEIGHTS.key);
   return pendingCalls.refusal(call) ?? pendingCalls.during(weight, begin());
+}
+
+function noteIncrements(handle: object, encoding: ViewEncoding): void {
+  replace(handle, "increment", (increment) => (...given) => {
+    encoding.noteIncrement();
+    return increment(...given);
+  });
 }
 
 /** Replaces a method of one object, if it has that method. */

@@ -13,7 +13,7 @@ import {
 import { type JournalLoss, PRESENT } from "@holdfast/member/internal";
 import { DESCRIPTION_FIELD, ENCODING_FIELD, ENCODINGS, PLACEHOLDER } from "@holdfast/records/export-form";
 import { isMemberAddress, needsDisk } from "@holdfast/remote/internal";
-import { VALUES_PROPERTY } from "@holdfast/values";
+import { boundEncodingOf } from "@holdfast/values";
 import {
   type CommandAccess,
   hasEarlierFormat,
@@ -226,7 +226,8 @@ async function* exportedPages(
  */
 async function writeLines({ info, pages, readNextId }: Source, write: Write): Promise<number> {
   const read = readerFor(info);
-  const recorded = info === undefined || isCollection(info) ? undefined : info.user[VALUES_PROPERTY];
+  const recorded =
+    info === undefined || isCollection(info) ? undefined : boundEncodingOf(info.name, info.user);
   const encoding = ENCODINGS.find((name) => name === recorded);
   let count = 0;
   let description: ExportedPage["description"];

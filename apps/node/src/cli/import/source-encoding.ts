@@ -4,7 +4,7 @@ import { unlessCode } from "@holdfast/platform-node/internal";
 import { ENCODINGS } from "@holdfast/records/export-form";
 import { setProperties } from "@holdfast/remote/internal";
 import { UsageError } from "@holdfast/text";
-import { recordedEncodingOf, VALUES_PROPERTY } from "@holdfast/values";
+import { boundEncodingOf, recordedEncodingOf, VALUES_PROPERTY } from "@holdfast/values";
 import { type CommandAccess } from "@holdfast/volume-node/light";
 import type { Properties, ValueForm } from "../input/readable-items.ts";
 import { infoOf } from "../output/structured-text.ts";
@@ -29,7 +29,10 @@ export async function adoptEncoding(
 ): Promise<Properties> {
   let user = (await infoOf(access, dataset))?.user ?? {};
   const wanted = form === "string" ? "json" : encoding;
-  if (!(VALUES_PROPERTY in user) && (await firstItems(access, dataset, { limit: 1 }))?.length === 0) {
+  if (
+    boundEncodingOf(dataset, user) === undefined &&
+    (await firstItems(access, dataset, { limit: 1 }))?.length === 0
+  ) {
     const added = { [VALUES_PROPERTY]: wanted };
     const changes = { isReadOnly: undefined, isPlaceholder: undefined, user: added };
     const recording = isDryRun
