@@ -6,7 +6,7 @@
  */
 import { encodeJson } from "@holdfast/environment/internal";
 import type { ProcedureItems, TextReads } from "@holdfast/item-store/internal";
-import { type Ending, EVENTS_KEY, type Reason, reasonOf, resultKey } from "./records.ts";
+import { type Decode, type Ending, EVENTS_KEY, type Reason, reasonOf, resultKey } from "./records.ts";
 
 /** Something that has happened to a job. `atMs` is its time, in milliseconds since 1970. */
 export type JobEvent<Result = unknown> = { readonly id: string; readonly atMs: number } & (
@@ -73,10 +73,10 @@ export async function outcomeEventOf(items: TextReads, ending: Ending): Promise<
   return { type: "completed", id, atMs: ending.finishedAtMs, isKept: ending.isResultLost !== true, result };
 }
 
-/** Parses the JSON values of a stored event. Each call returns a separate copy of them. */
-export function decodedEvent<Result>(event: StoredEvent): JobEvent<Result> {
-  if (event.type === "progress") return { ...event, progress: JSON.parse(String(event.progress)) };
+/** Decodes the values of a stored event. Each call returns a separate copy of them. */
+export function decodedEvent<Result>(event: StoredEvent, decode: Decode): JobEvent<Result> {
+  if (event.type === "progress") return { ...event, progress: decode(String(event.progress)) };
   if (event.type !== "completed") return { ...event };
   const { result, ...rest } = event;
-  return result === undefined ? rest : { ...rest, result: JSON.parse(result) };
+  return result === undefined ? rest : { ...rest, result: decode<Result>(result) };
 }

@@ -9,6 +9,7 @@ import { type JobState, type Located, locate, stateByHead, stateByKey } from "./
 import {
   COMPLETED_PREFIX,
   dataKey,
+  type Decode,
   type Ending,
   endOf,
   FAILED_PREFIX,
@@ -73,6 +74,16 @@ export interface JobPage<Data = unknown, Result = unknown> {
   readonly cursor?: string;
 }
 
+/** A job whose data, progress and result are still text. Its data is undefined only if it is longer than a `lengthMax`. */
+export interface StoredJob extends JobInfo<string | undefined, string> {
+  readonly progress?: string;
+}
+
+/** A page of such jobs. */
+export interface StoredPage extends Pick<JobPage, "cursor"> {
+  readonly jobs: readonly StoredJob[];
+}
+
 /** A schedule of a queue. It has either `cron` and `timeZone`, or `everyMs`. */
 export interface ScheduleInfo<Data = unknown> {
   readonly name: string;
@@ -116,11 +127,11 @@ const AHEAD_MAX = 1000;
 const LOOKS_MAX = 8;
 
 /** Finds a job by id. Unless the job has failed, that requires the queue's index to be complete. */
-export async function findJob<Data, Result = unknown>(
+export async function findJob(
   items: TextReads,
   id: string,
   nowMs: number = -Infinity,
-): Promise<JobInfo<Data, Result> | undefined> {
+): Promise<StoredJob | undefined> {
   for (let count = 0; count < LOOKS_MAX; count += 1) {
     const [before] = await items.getMany([dataKey(id)]);
     if (before === undefined) return undefined;
@@ -139,10 +150,10 @@ export async function findJob<Data, Result = unknown>(
 }
 
 /** Waiting jobs come in the order in which they would start, delayed ones by priority and time, and the others by id. */
-export async function listJobs<Data, Result = unknown>(
+export async function listJobs(
   items: TextReads,
   { state, cursor, limit, nowMs = -Infinity, lengthMax = Infinity }: PageRequest,
-): Promise<JobPage<Data, Result>> {
+): Promise<StoredPage> {
   const [rank, from] = cursor === undefined ? [Infinity, ""] : placeOf(cursor, state);
   const found: { readonly job: Located; readonly rank: number }[] = [];
   let passedCount = 0;
@@ -163,10 +174,23 @@ export async function listJobs<Data, Result = unknown>(
   const jobs = page.flatMap(({ job }) => {
     if (valueKeysOf(job, lengthMax).some((key) => texts.get(key) === undefined)) return [];
     const [data, result] = [texts.get(dataKey(job.ticket.id)), texts.get(resultKey(job.ticket.id))];
-    return infoOf<Data, Result>(job, state, [(data?.length ?? 0) > lengthMax ? undefined : data, result]);
+    return infoOf(job, state, [(data?.length ?? 0) > lengthMax ? undefined : data, result]);
   });
   const next = found[limit];
   return next === undefined ? { jobs } : { jobs, cursor: cursorOf(state, next.rank, next.job.key) };
+}
+
+/** A job as programs see it. It must have been read without a `lengthMax`. */
+export function decodedJob<Data, Result>(
+  { result, ...job }: StoredJob,
+  decode: Decode,
+): JobInfo<Data, Result> {
+  return {
+    ...job,
+    data: decode<Data>(job.data ?? "null"),
+    ...(job.progress !== undefined && { progress: decode(job.progress) }),
+    ...(result !== undefined && { result: decode<Result>(result) }),
+  };
 }
 
 /** Encodes the cursor of a job list's page that begins at `key`, in the part of the list that has this rank. */
@@ -184,18 +208,15 @@ export async function listSchedules(
 }
 
 /** A schedule as programs see it. */
-export function scheduleInfoOf<Data>({
-  name,
-  timing,
-  text,
-  nextAtMs,
-  skipIfUnfinished,
-}: Schedule): ScheduleInfo<Data> {
+export function scheduleInfoOf<Data>(
+  { name, timing, text, nextAtMs, skipIfUnfinished }: Schedule,
+  decode: Decode,
+): ScheduleInfo<Data> {
   return {
     name,
     ...timing,
     ...(skipIfUnfinished && { skipIfUnfinished }),
-    data: parsed<Data>(text),
+    data: decode<Data>(text),
     nextAtMs,
   };
 }
@@ -301,29 +322,28 @@ function valueKeysOf(
   ];
 }
 
-function infoOf<Data, Result>(
+function infoOf(
   { ticket, ending }: Located,
   state: JobState,
   [data, result]: readonly (string | undefined)[],
-): JobInfo<Data, Result> {
+): StoredJob {
   const { id, priority = 0, startsCount, dueAtMs, schedule, progress, reason } = ticket;
   const attempts = startsCount + Number(state === "active");
   return {
     id,
     state,
-    // The cast is safe unless the caller has given a `lengthMax`: only then can the job's data be missing.
-    data: parsed<Data>(data) as Data,
+    data,
     priority,
     attempts,
     dueAtMs,
     ...(schedule !== undefined && { schedule }),
-    ...(progress !== undefined && { progress: parsed<unknown>(progress) }),
+    ...(progress !== undefined && { progress }),
     ...reason,
     ...(ending !== undefined &&
       ("failedAtMs" in ending
         ? { failedAtMs: ending.failedAtMs, ...reasonOf(ending) }
         : { finishedAtMs: ending.finishedAtMs, ...(ending.isResultLost && { isResultLost: true }) })),
-    ...(result !== undefined && { result: parsed<Result>(result) }),
+    ...(result !== undefined && { result }),
   };
 }
 

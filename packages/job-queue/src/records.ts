@@ -381,6 +381,9 @@ export function endOf(prefix: string): string {
   return `${prefix.slice(0, -1)}0`;
 }
 
+/** Makes the value of a program from its stored text. The caller declares its type. */
+export type Decode = <Value>(text: string) => Value;
+
 /** Parses a stored record. Only the queue writes to its dataset, so the key determines the type. */
 export function parsed<T>(text: string): T;
 export function parsed<T>(text: string | undefined): T | undefined;

@@ -18,6 +18,7 @@ export {
   VALUES_PROPERTY,
 } from "./encodings/recorded-encoding.ts";
 export { checkFormat, type FormatState, PRESENT_FORMAT, UpgradePendingError } from "./format.ts";
+export { fromMarkedJson, notesOfMarkedJson, toMarkedJson } from "./marked-json.ts";
 export { encodeRecord, STRUCTURED } from "./structured/codec.ts";
 export { type Copy, copyOf } from "./structured/copy.ts";
 export { MARK } from "./structured/extensions.ts";

@@ -44,7 +44,7 @@ const MAKERS: ReadonlyMap<string, Maker> = new Map<string, Maker>([
   ["-0", (plain) => (plain === 0 ? -0 : MISFIT)],
   ["number", fromText((text) => (/^(?:NaN|-?Infinity)$/.test(text) ? Number(text) : MISFIT))],
   ["bigint", fromText((text) => (/^-?\d+$/.test(text) ? BigInt(text) : MISFIT))],
-  ["Date", fromText((text) => (new Date(text).toJSON() === text ? new Date(text) : MISFIT))],
+  ["Date", fromText(dateOf)],
   ["RegExp", fromText(regExpOf)],
   ["Set", fromArray((members) => new Set(members))],
   ["Map", fromArray((pairs) => (pairs.every(isPair) ? new Map(pairs) : MISFIT))],
@@ -102,7 +102,7 @@ export function fromTypedJson(json: string, notesJson: string): unknown {
 }
 
 /** The name of a type that JSON lacks, and the form in JSON. The parts of that form are not converted yet. */
-function outerFormOf(value: unknown): readonly [string | undefined, unknown] {
+export function outerFormOf(value: unknown): readonly [string | undefined, unknown] {
   if (value === undefined) return ["undefined", null];
   if (Object.is(value, -0)) return ["-0", 0];
   if (typeof value === "bigint" || (typeof value === "number" && !Number.isFinite(value)))
@@ -130,7 +130,8 @@ function withParts(value: unknown, path: string, convert: (part: unknown, path: 
   );
 }
 
-function stepOf(name: string): string {
+/** A name as a step of a path. */
+export function stepOf(name: string): string {
   return name.replaceAll(/[~/\p{Surrogate}]/gu, (letter) => {
     if (letter === "~") return "~0";
     return letter === "/" ? "~1" : `~u${letter.charCodeAt(0).toString(16)}`;
@@ -145,7 +146,11 @@ function parsed(json: string): unknown {
   }
 }
 
-function made(plain: unknown, { path, type }: { readonly path: string; readonly type: unknown }): unknown {
+/** Gives one part its type. @throws {@link UsageError} if the type is unknown, or does not fit. */
+export function made(
+  plain: unknown,
+  { path, type }: { readonly path: string; readonly type: unknown },
+): unknown {
   const make = typeof type === "string" ? (MAKERS.get(type) ?? temporalMakerOf(type)) : undefined;
   const value = make === undefined ? MISFIT : make(plain);
   if (value !== MISFIT) return value;
@@ -188,6 +193,12 @@ function isPair(part: unknown): part is [unknown, unknown] {
 /** A typed array wraps or rounds a number that it cannot hold. */
 function exact(array: ArrayLike<unknown>, parts: readonly unknown[]): unknown {
   return parts.every((part, index) => Object.is(part, array[index])) ? array : MISFIT;
+}
+
+/** It avoids `toJSON`, which a program may have replaced. */
+function dateOf(text: string): unknown {
+  const date = new Date(text);
+  return !Number.isNaN(date.getTime()) && date.toISOString() === text ? date : MISFIT;
 }
 
 function regExpOf(text: string): unknown {

@@ -75,7 +75,7 @@ export {
   type Rates,
   type SpaceOverview,
 } from "./monitoring/overview.ts";
-export { limitTexts, shortened, timingText } from "./monitoring/queue-words.ts";
+export { limitTexts, shortened, timingText, typesText } from "./monitoring/queue-words.ts";
 export {
   isOverdue,
   type QueueSource,

@@ -102,6 +102,41 @@ test("three members and a client move to a later release one by one under load, 
   );
 });
 
+test("beside an older server a date in a job keeps its type, and a map waits for the upgrade", async () => {
+  const [folder, module] = [await newFolder(), await laterModule()];
+  const text = `${MEMBER}
+    const mail = await items.queue("mail", { keepCompleted: { count: 9 } });
+    const run = (data) => mail.add(data).then(({ id }) => mail.waitUntilFinished(id));
+    const kindOf = (data) => run(data).then(({ part }) => part.constructor.name, ({ code, message }) => [code, message]);
+    ${OBEY}`;
+  const older = new Process(folder, text);
+  await older.ask("mail.counts()");
+  const later = new Process(folder, text, { module });
+  await later.ask("void mail.work(({ data }) => (data === 'set' ? new Set() : data)).on('failed', () => {})");
+
+  expect(await later.ask("kindOf({ part: new Date(0) })")).toBe("Date");
+  expect(await later.ask("kindOf({ part: new Temporal.PlainTime(9) })")).toBe("PlainTime");
+  for (const [part, cause] of [
+    ["new Map()", "the type Map at /part"],
+    ["1n", "the type bigint at /part"],
+    ["NaN", "NaN or an infinity at /part"],
+    ["[undefined]", "the type undefined at /part/0"],
+  ])
+    expect(await later.ask(`kindOf({ part: ${part} })`)).toEqual([
+      "ERR_HOLDFAST_UPGRADE_PENDING",
+      expect.stringContaining(`data has ${cause}`),
+    ]);
+  expect(await later.ask("kindOf('set')")).toEqual([
+    "ERR_HOLDFAST_JOB_FAILED",
+    expect.stringContaining("result has the type Set"),
+  ]);
+  await later.ask("void (BigInt.prototype.toJSON = function () { return String(this); })");
+  expect(await later.ask("kindOf({ part: 1n })")).toBe("BigInt");
+
+  await older.ask("items.close()");
+  await expect.poll(() => later.ask("kindOf({ part: new Map() })")).toBe("Map");
+});
+
 test("a later server keeps the format for an older member and for a reader, and upgrades when they are dead", async () => {
   const [folder, module] = [await newFolder(), await laterModule()];
   const first = new Process(folder, MEMBER + OBEY);

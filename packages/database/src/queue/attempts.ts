@@ -18,6 +18,7 @@ import {
 import { nodeClock } from "@holdfast/platform-node";
 import type { Finished } from "./announcer.ts";
 import { type ActiveJob, type ActiveJobHandler, jobOf } from "./job.ts";
+import type { JobValues } from "./job-values.ts";
 import { lengthOf, outcomeOf, resultTextOf } from "./outcomes.ts";
 import { ProgressReports } from "./progress-reports.ts";
 import type { WorkedQueue } from "./worked-queue.ts";
@@ -25,6 +26,7 @@ import type { WorkedQueue } from "./worked-queue.ts";
 /** The dependencies of {@link Attempts}. */
 export interface AttemptsParts<Data> {
   readonly queue: WorkedQueue;
+  readonly values: JobValues;
   readonly worker: string;
   readonly handler: ActiveJobHandler<Data>;
   /** The timeout for jobs that have no `timeoutMs` of their own. */
@@ -185,7 +187,7 @@ export class Attempts<Data> {
   giveBack(which: "all" | "unbegun" = "all"): void {
     for (const [key, attempt] of this.#running) {
       if (which === "unbegun" && attempt.state !== "taken") continue;
-      this.#ended.push(finishedOf(attempt, { type: "given-back", hasBegun: attempt.state === "begun" }));
+      this.#ended.push(this.#finished(attempt, { type: "given-back", hasBegun: attempt.state === "begun" }));
       this.#drop(key, "the worker has closed without waiting for the job");
     }
   }
@@ -231,7 +233,7 @@ export class Attempts<Data> {
   }
 
   async #run(attempt: Attempt<Data>): Promise<void> {
-    const { handler } = this.#parts;
+    const { handler, values } = this.#parts;
     const { timeoutMs = this.#parts.timeoutMs } = attempt.job;
     attempt.state = "begun";
     this.#begunCount += 1;
@@ -244,13 +246,17 @@ export class Attempts<Data> {
     let outcome: Outcome;
     let value: unknown;
     try {
-      attempt.given = jobOf(attempt.job, attempt.text, {
-        signal: () => (attempt.aborter ??= new AbortController()).signal,
-        report: (progress) => this.#noteProgress(attempt, progress),
-        store: (data) => (attempt.updating ??= new Mutex()).run(() => this.#store(attempt, data)),
-      });
+      attempt.given = jobOf(
+        attempt.job,
+        { text: attempt.text, values },
+        {
+          signal: () => (attempt.aborter ??= new AbortController()).signal,
+          report: (progress) => this.#noteProgress(attempt, progress),
+          store: (data) => (attempt.updating ??= new Mutex()).run(() => this.#store(attempt, data)),
+        },
+      );
       value = await handler(attempt.given);
-      outcome = { type: "done", result: attempt.job.keepsResult && resultTextOf(value) };
+      outcome = { type: "done", result: attempt.job.keepsResult && resultTextOf(value, values) };
     } catch (error) {
       [outcome, value] = [this.#outcomeOf(attempt.job, error), error];
     }
@@ -299,7 +305,7 @@ export class Attempts<Data> {
     this.#free(attempt);
     if (this.#holds(attempt)) {
       this.#running.delete(key);
-      this.#ended.push(finishedOf(attempt, outcome, value));
+      this.#ended.push(this.#finished(attempt, outcome, value));
     }
     this.#parts.onChange();
   }
@@ -310,14 +316,10 @@ export class Attempts<Data> {
     attempt.cancelTimeout?.();
     this.#placesCount -= 1;
   }
-}
 
-function finishedOf<Data>(
-  { job: taken, given }: Attempt<Data>,
-  outcome: Outcome,
-  value?: unknown,
-): Finished<Data> {
-  return { taken, job: given ?? jobOf(taken), outcome, value };
+  #finished({ job: taken, given }: Attempt<Data>, outcome: Outcome, value?: unknown): Finished<Data> {
+    return { taken, job: given ?? jobOf(taken, { values: this.#parts.values }), outcome, value };
+  }
 }
 
 function abort<Data>(attempt: Attempt<Data>, reason: DOMException): void {

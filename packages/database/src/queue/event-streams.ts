@@ -1,6 +1,6 @@
 /* The streams of a queue's events, as programs get them. */
 import { hasEndedAtSignal } from "@holdfast/item-store/internal";
-import type { JobEvent } from "@holdfast/job-queue/internal";
+import type { Decode, JobEvent } from "@holdfast/job-queue/internal";
 import { replacePredecessor } from "../handle/replacing.ts";
 import type { DatasetParts } from "../transactions/transaction-types.ts";
 import type { Follower } from "./follower.ts";
@@ -23,11 +23,11 @@ export interface JobEvents<Result = unknown>
 export function streamOf<Result>(
   { scope, identity }: DatasetParts,
   follower: Follower | QueueFollower,
-  options: JobEventsOptions,
+  options: JobEventsOptions & { readonly decode: Decode },
 ): JobEvents<Result> {
-  const { replaces } = options;
+  const { replaces, decode } = options;
   const { inbox, begun } = follower;
-  const events = follower.events<Result>();
+  const events = follower.events<Result>(decode);
   const close = (): void => inbox.close();
   inbox.onEnd(replacePredecessor(scope, { role: ["events", identity.name], name: replaces, stop: close }));
   const end = (): Promise<IteratorResult<JobEvent<Result>, void>> => {

@@ -1,6 +1,6 @@
 /* Follows one job from its current status to its end, for a stream of its events or a wait for its result. */
 import { checkLive, defer } from "@holdfast/environment/internal";
-import { decodedEvent, type JobEvent, parsed, type StoredEvent } from "@holdfast/job-queue/internal";
+import { type Decode, decodedEvent, type JobEvent, type StoredEvent } from "@holdfast/job-queue/internal";
 import { ClosedError } from "@holdfast/volume";
 import type { Scope } from "../handle/scope.ts";
 import type { Feed, Sight, Subscriber } from "./feed.ts";
@@ -76,22 +76,22 @@ export class Follower implements Subscriber {
     this.fail(new ClosedError());
   }
 
-  async *events<Result>(): AsyncGenerator<JobEvent<Result>, void, void> {
-    for await (const event of this.#untilEnd()) yield decodedEvent<Result>(event);
+  async *events<Result>(decode: Decode): AsyncGenerator<JobEvent<Result>, void, void> {
+    for await (const event of this.#untilEnd()) yield decodedEvent<Result>(event, decode);
   }
 
   /**
    * Waits for the job's result. A job without `keepCompleted` is rejected at once; otherwise success would depend on a
    * race with the job.
    */
-  async result<Result>(): Promise<Result> {
+  async result<Result>(decode: Decode): Promise<Result> {
     const { job } = this.#parts;
     let last: StoredEvent | undefined;
     const { isKnown, isKept } = await this.begun;
     if (isKept === true) for await (const event of this.#untilEnd()) last = event;
     else this.inbox.close();
     // A handler that returns nothing has `undefined` in the type of its result.
-    if (last?.type === "completed" && last.isKept) return parsed<Result>(last.result) as Result;
+    if (last?.type === "completed" && last.isKept) return (last.result && decode(last.result)) as Result;
     if (last?.type === "failed") throw new JobFailedError(job, errorOf(last));
     if (!isKnown || last?.type === "missed") throw new JobUnavailableError(job, "unknown");
     throw new JobUnavailableError(job, last?.type === "removed" ? "removed" : "not-kept");

@@ -1,7 +1,7 @@
 /* A job as its handler and the listeners of its worker see it. */
-import { encodeUserJson } from "@holdfast/item-store/internal";
-import { parsed, type TakenJob } from "@holdfast/job-queue/internal";
+import type { TakenJob } from "@holdfast/job-queue/internal";
 import { nodeClock } from "@holdfast/platform-node";
+import type { JobValues } from "./job-values.ts";
 import { progressTextOf } from "./outcomes.ts";
 
 /** One attempt at a job. */
@@ -19,7 +19,7 @@ export interface Job<Data = unknown> {
 /** A job as a worker passes it to its handler. */
 export interface ActiveJob<Data = unknown> extends Job<Data> {
   /**
-   * Reports progress, as JSON of up to 8 KiB. Frequent reports are merged into the last of them. Unless the report is merged, the
+   * Reports progress: a value of up to 8 KiB as JSON. Frequent reports are merged into the last of them. Unless the report is merged, the
    * promise waits until it is written. It never rejects.
    * @throws TypeError or RangeError for a value that cannot be stored.
    */
@@ -36,7 +36,7 @@ export type ActiveJobHandler<Data = unknown, Result = unknown> = (
   job: ActiveJob<Data>,
 ) => Result | PromiseLike<Result>;
 
-/** The callbacks through which a job object reaches its attempt. Values are JSON text. */
+/** The callbacks through which a job object reaches its attempt. Values are their stored text. */
 export interface AttemptCalls {
   signal(): AbortSignal;
   report(progress: string): Promise<void>;
@@ -52,31 +52,31 @@ const OVER: AttemptCalls = {
 };
 
 /**
- * Builds the job object for handlers and listeners.
- * @param text - The job's data as JSON. If it could not be read, the job may be passed only to listeners.
+ * Builds the job object for handlers and listeners. If its data could not be read, it may be passed only to listeners.
+ * @throws TypeError if this process cannot decode the data.
  */
 export function jobOf<Data>(
   { id, attempt, schedule }: TakenJob,
-  text: string = "null",
+  { text = "null", values }: { readonly text?: string | undefined; readonly values: JobValues },
   calls: AttemptCalls = OVER,
 ): ActiveJob<Data> {
   const job = {
     id,
-    data: parsed<Data>(text),
+    data: values.decode<Data>(text),
     attempt,
     ...(schedule !== undefined && { schedule }),
     get signal() {
       return calls.signal();
     },
-    updateProgress: (progress: unknown) => calls.report(progressTextOf(progress)),
+    updateProgress: (progress: unknown) => calls.report(progressTextOf(progress, values)),
     updateData: async (data: Data) => {
-      const next = encodeUserJson("data", data);
+      const next = values.encode("data", data);
       if (!(await calls.store(next)))
         throw new DOMException(
           "the data was not stored, because this attempt no longer has the job",
           "AbortError",
         );
-      job.data = parsed<Data>(next);
+      job.data = values.decode<Data>(next);
     },
   };
   // The methods are not enumerable, so that programs can post a job to another thread. Functions cannot be cloned.

@@ -5,11 +5,12 @@
  * so a pause of the whole machine or of the database ends no lease, and clocks need not agree.
  */
 import { onAbort, sleep } from "@holdfast/environment/internal";
-import { dataKey, parsed, type Roster, rosterKey } from "@holdfast/job-queue/internal";
+import { dataKey, parsed, type Roster, rosterKey, type TakenJob } from "@holdfast/job-queue/internal";
 import { nodeClock } from "@holdfast/platform-node";
 import { Alarm } from "./alarm.ts";
 import type { Announcer } from "./announcer.ts";
-import { jobOf } from "./job.ts";
+import { type Job, jobOf } from "./job.ts";
+import type { JobValues } from "./job-values.ts";
 import { RENEWALS_PER_LEASE } from "./lease.ts";
 import type { Presence } from "./presence.ts";
 import type { SpaceFallback } from "./space-fallback.ts";
@@ -27,6 +28,7 @@ const COUNTED_MS_MAX = 1000;
 /** The dependencies of a {@link LeaseMonitor}. */
 export interface MonitorParts {
   readonly queue: WorkedQueue;
+  readonly values: JobValues;
   readonly announcer: Announcer;
   readonly fallback: SpaceFallback;
   readonly presence: Presence;
@@ -98,7 +100,19 @@ export class LeaseMonitor {
     const outcome = { type: "crashed", reason: { error: request.error } } as const;
     for (const taken of reply) {
       const text = taken.text ?? (await queue.read([dataKey(taken.id)], signal))[0];
-      announcer.finished({ taken, job: jobOf(taken, text), outcome });
+      announcer.finished({ taken, job: this.#jobOf(taken, text), outcome });
+    }
+  }
+
+  /** Data that this process cannot decode must not cost the listeners an event. */
+  #jobOf(taken: TakenJob, text: string | undefined): Job {
+    const { values, announcer } = this.#parts;
+    try {
+      return jobOf(taken, { text, values });
+    } catch (error) {
+      // Decoding throws only Errors.
+      announcer.error(error as Error);
+      return jobOf(taken, { values });
     }
   }
 

@@ -1,8 +1,8 @@
 /* Builds a job from the arguments of `add`. */
 import { isTypeError, type OptionChecks, optionsOf } from "@holdfast/environment/internal";
-import { encodeUserJson } from "@holdfast/item-store/internal";
 import type { KeepRule, NewJob, Rules } from "@holdfast/job-queue/internal";
 import { randomId } from "./job-ids.ts";
+import type { JobValues } from "./job-values.ts";
 import type { JobOptions, JobRules } from "./options.ts";
 
 /** The result of `add`. */
@@ -38,11 +38,15 @@ export function addOptionsOf<T extends JobOptions>(
   }
 }
 
-/** @throws TypeError for data that JSON cannot hold. */
+/** @throws TypeError for data that cannot be stored. */
 export function newJob(
   data: unknown,
   options: JobOptions,
-  { defaults, nowMs }: { readonly defaults: JobRules; readonly nowMs: number },
+  {
+    defaults,
+    values,
+    nowMs,
+  }: { readonly defaults: JobRules; readonly values: JobValues; readonly nowMs: number },
 ): NewJob {
   const { delayMs = 0, id, replace = false, runAgain = false } = options;
   if (id === undefined && (replace || runAgain))
@@ -51,7 +55,7 @@ export function newJob(
     id: id ?? randomId(nowMs),
     rules: rulesOf(options, defaults),
     dueAtMs: Math.ceil(nowMs + delayMs),
-    text: encodeUserJson("data", data),
+    text: values.encode("data", data),
     // False flags are omitted, to keep the request small.
     isDelayed: delayMs > 0 || undefined,
     isNamed: id !== undefined || undefined,

@@ -54,7 +54,10 @@ export interface JobRules {
 }
 
 /** How to open a queue. Its `JobRules` are the defaults for the jobs that this handle adds. After `work`, `attempts`, `backoffMs` and `timeoutMs` are also the defaults of the queue. */
-export interface QueueOptions extends JobRules, DurabilityOptions, IndependenceOptions, SignalOptions {}
+export interface QueueOptions extends JobRules, DurabilityOptions, IndependenceOptions, SignalOptions {
+  /** With "json", this handle stores and reads data, results and progress as JSON, so a date is its text. By default they keep their types. */
+  readonly encoding?: "structured" | "json" | undefined;
+}
 
 /** How to add a job within a transaction. */
 export interface JobOptions extends JobRules {
@@ -250,6 +253,10 @@ const RULES: OptionChecks<JobRules> = {
 export const QUEUE_OPTIONS: OptionChecks<QueueOptions> = {
   ...RULES,
   ...DURABILITY_OPTIONS,
+  encoding(name, value) {
+    checkText(name, value);
+    if (value !== "structured" && value !== "json") throw outOfRange(name, '"structured" or "json"', value);
+  },
   independent: checkBoolean,
   signal: checkSignal,
 };

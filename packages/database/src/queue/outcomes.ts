@@ -1,15 +1,12 @@
 /* Turns what a handler returns, reports or throws into what a queue stores. */
 import { inspect } from "node:util";
 import { KIB, messageOf, MIB } from "@holdfast/environment/internal";
-import { encodeUserJson } from "@holdfast/item-store/internal";
 import type { Outcome, Reason } from "@holdfast/job-queue/internal";
 import { DelayedError, RateLimitError, UnrecoverableError } from "./handler-errors.ts";
+import type { JobValues } from "./job-values.ts";
 
-/** Results are limited, because each is sent in a step and then to every process that follows the queue. */
-const RESULT_BYTES_MAX = MIB;
-
-/** Progress is limited, because it is stored inside the job's ticket. */
-const PROGRESS_BYTES_MAX = 8 * KIB;
+/** A result is sent in a step and then to every process that follows the queue. Progress is stored inside the job's ticket. */
+const BYTES_MAX = { result: MIB, progress: 8 * KIB } as const;
 
 /** The most characters that are kept of a message, of a stack, and of all causes. */
 const REASON_LENGTH_MAX = 2000;
@@ -23,9 +20,9 @@ const CAUSES_MAX = 8;
  * Serializes a handler's result.
  * @throws {@link UnrecoverableError} if it cannot be stored: the job has had its effect, so it must not run again.
  */
-export function resultTextOf(result: unknown): string | undefined {
+export function resultTextOf(result: unknown, values: JobValues): string | undefined {
   try {
-    return result === undefined ? undefined : boundedTextOf(result, "result", RESULT_BYTES_MAX);
+    return result === undefined ? undefined : boundedTextOf(result, "result", values);
   } catch (cause) {
     throw new UnrecoverableError(
       `the handler has returned, but its result cannot be stored: ${messageOf(cause)}`,
@@ -38,8 +35,8 @@ export function resultTextOf(result: unknown): string | undefined {
  * Serializes a progress report.
  * @throws TypeError or RangeError if it cannot be stored.
  */
-export function progressTextOf(progress: unknown): string {
-  return boundedTextOf(progress, "progress", PROGRESS_BYTES_MAX);
+export function progressTextOf(progress: unknown, values: JobValues): string {
+  return boundedTextOf(progress, "progress", values);
 }
 
 /**
@@ -96,10 +93,10 @@ export function errorOf({
   );
 }
 
-function boundedTextOf(value: unknown, name: string, bytesMax: number): string {
-  // A handler often returns `Promise.all` of calls without results. That must not fail its job after the effect.
-  const text = encodeUserJson(name, value, { takesGaps: true });
-  const sizeBytes = Buffer.byteLength(text);
+function boundedTextOf(value: unknown, name: keyof typeof BYTES_MAX, values: JobValues): string {
+  const text = values.encode(name, value);
+  // The marks of types do not count, so that a program can compute the size.
+  const [sizeBytes, bytesMax] = [Buffer.byteLength(text.trimEnd()), BYTES_MAX[name]];
   if (sizeBytes > bytesMax)
     throw new RangeError(`${name} must have at most ${bytesMax} bytes as JSON, not ${sizeBytes}`);
   return text;

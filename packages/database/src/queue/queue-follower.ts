@@ -1,7 +1,7 @@
 /* Follows all jobs of a queue. It never leaves out an event: serial numbers show whether an expired watch has lost one. */
 import { cancellable, defer, MIB } from "@holdfast/environment/internal";
 import { WatchExpiredError } from "@holdfast/item-store";
-import { decodedEvent, type JobEvent, type StoredEvent } from "@holdfast/job-queue/internal";
+import { type Decode, decodedEvent, type JobEvent, type StoredEvent } from "@holdfast/job-queue/internal";
 import { nodeClock } from "@holdfast/platform-node";
 import type { Scope } from "../handle/scope.ts";
 import type { Feed, Subscriber } from "./feed.ts";
@@ -73,7 +73,7 @@ export class QueueFollower implements Subscriber {
     this.inbox.close();
   }
 
-  async *events<Result>(): AsyncGenerator<JobEvent<Result>, void, void> {
+  async *events<Result>(decode: Decode): AsyncGenerator<JobEvent<Result>, void, void> {
     const { inbox } = this;
     using _ = defer(() => inbox.close());
     try {
@@ -88,7 +88,7 @@ export class QueueFollower implements Subscriber {
         this.#unreadBytes -= entry.sizeBytes;
         if (entry.serial <= formerSerial) continue;
         lastSerial = entry.serial;
-        yield decodedEvent<Result>(entry.event);
+        yield decodedEvent<Result>(entry.event, decode);
         if (nodeClock.now() - yieldedAtMs < TIME_SLICE_MS) continue;
         await nodeClock.yield();
         yieldedAtMs = nodeClock.now();

@@ -15,7 +15,6 @@ import {
 } from "@holdfast/environment/internal";
 import {
   type Durability,
-  encodeUserJson,
   hasEndedAtSignal,
   type TextReads,
   textReadsOf,
@@ -26,6 +25,7 @@ import {
   countsOf,
   cursorOf,
   dataKey,
+  decodedJob,
   failedKey,
   findJob,
   HEAD_KEY,
@@ -99,6 +99,7 @@ import { Producer } from "./producer.ts";
 import { QueueFollower } from "./queue-follower.ts";
 import { RecentIds } from "./job-ids.ts";
 import { keysOfJob } from "./job-keys.ts";
+import { type JobValues, JSON_VALUES, structuredValues } from "./job-values.ts";
 import { askOf } from "./requests.ts";
 import { itemsWithinCall } from "./within-call.ts";
 import { timingOf } from "./timing.ts";
@@ -147,6 +148,7 @@ export class Queue<Data = unknown, Result = unknown> {
   readonly #items: Items<string>;
   readonly #checks: CallChecks;
   readonly #defaults: JobRules;
+  readonly #values: JobValues;
   readonly #producer: Producer;
   readonly #feed: Feed;
   readonly #recentIds: RecentIds = new RecentIds();
@@ -182,18 +184,23 @@ export class Queue<Data = unknown, Result = unknown> {
   constructor(
     name: string,
     parts: ItemsParts<string>,
-    { defaults, checks }: { readonly defaults: JobRules; readonly checks: CallChecks },
+    {
+      defaults,
+      values,
+      checks,
+    }: { readonly defaults: JobRules; readonly values: JobValues; readonly checks: CallChecks },
   ) {
     this.#checks = checks;
     this.name = name;
     this.#parts = parts;
     this.#items = new Items(parts.identity.name, parts);
     this.#defaults = defaults;
+    this.#values = values;
     this.#producer = new Producer(parts);
     this.#feed = new Feed(parts);
   }
 
-  /** Adds a job, and resolves when it is durable, unless the handle is relaxed. @throws TypeError for data that JSON cannot hold. */
+  /** Adds a job, and resolves when it is durable, unless the handle is relaxed. @throws TypeError for data that an item could not hold. */
   add(data: Data, options?: AddJobOptions): Promise<AddedJob> {
     if (arguments.length > 2) return Promise.reject(new TypeError(NO_NAME));
     // In a transaction errors are thrown synchronously, because the body may not await the result.
@@ -215,7 +222,12 @@ export class Queue<Data = unknown, Result = unknown> {
     const apart: typeof handler = (...given) => outsideBodies(() => handler(...given));
     return inBackground(
       shared,
-      () => new Worker<Data, Result>(this.#parts, tracedHandler(shared, this.name, apart), { ...own, rules }),
+      () =>
+        new Worker<Data, Result>(this.#parts, tracedHandler(shared, this.name, apart), {
+          ...own,
+          rules,
+          values: this.#values,
+        }),
     );
   }
 
@@ -225,7 +237,7 @@ export class Queue<Data = unknown, Result = unknown> {
    */
   async waitUntilFinished(id: string, options?: SignalOptions): Promise<Result> {
     checkJobId("id", id);
-    return await this.#follow(id, signalOf(options)).result<Result>();
+    return await this.#follow(id, signalOf(options)).result<Result>(this.#values.decode);
   }
 
   /** Reports what happens to the jobs of this queue in all processes, from this call on. */
@@ -235,7 +247,10 @@ export class Queue<Data = unknown, Result = unknown> {
     const { id, signal } = own;
     const follower =
       id === undefined ? new QueueFollower(this.#parts, this.#feed, signal) : this.#follow(id, signal);
-    return streamOfCall("events", streamOf<Result>(this.#parts, follower, own));
+    return streamOfCall(
+      "events",
+      streamOf<Result>(this.#parts, follower, { ...own, decode: this.#values.decode }),
+    );
   }
 
   /** Counts the jobs. Its cost does not depend on their number. */
@@ -254,7 +269,8 @@ export class Queue<Data = unknown, Result = unknown> {
       const [data, failure, index] = await items.getMany([dataKey(id), failedKey(id), INDEX_KEY]);
       if (data === undefined) return undefined;
       if (failure === undefined && !isWholeIndex(index)) await indexQueue(askOf(this.#parts), signal);
-      return await findJob(items, id, this.#items.wallMs());
+      const job = await findJob(items, id, this.#items.wallMs());
+      return job && decodedJob(job, this.#values.decode);
     };
     return await this.#read(keysOfJob(id), find, signal);
   }
@@ -312,7 +328,10 @@ export class Queue<Data = unknown, Result = unknown> {
   async updateData(id: string, data: Data, options?: SignalOptions): Promise<boolean> {
     this.#checks.plain("updateData");
     checkJobId("id", id);
-    return await this.#producer.change({ update: id, text: encodeUserJson("data", data) }, signalOf(options));
+    return await this.#producer.change(
+      { update: id, text: this.#values.encode("data", data) },
+      signalOf(options),
+    );
   }
 
   /** Makes a delayed job due now. Returns false if there is no delayed job with this id. */
@@ -382,7 +401,7 @@ export class Queue<Data = unknown, Result = unknown> {
       sinceMs,
       skipIfUnfinished: own.skipIfUnfinished || undefined,
       rules,
-      text: encodeUserJson("data", own.data ?? null),
+      text: this.#values.encode("data", own.data ?? null),
     };
     await this.#producer.schedule(schedule, own.signal);
   }
@@ -398,7 +417,7 @@ export class Queue<Data = unknown, Result = unknown> {
   /** The schedules, in the order of their names. */
   async schedules(options?: SignalOptions): Promise<ScheduleInfo<Data>[]> {
     const schedules = await this.#read({ prefix: SCHEDULE_PREFIX }, listSchedules, signalOf(options));
-    return schedules.map(scheduleInfoOf<Data>);
+    return schedules.map((each) => scheduleInfoOf<Data>(each, this.#values.decode));
   }
 
   /** @internal */
@@ -429,7 +448,11 @@ export class Queue<Data = unknown, Result = unknown> {
 
   #newJob(data: Data, options: JobOptions): NewJob {
     if (options.id !== undefined) this.#recentIds.add(options.id);
-    return newJob(data, options, { defaults: this.#defaults, nowMs: this.#items.wallMs() });
+    return newJob(data, options, {
+      defaults: this.#defaults,
+      values: this.#values,
+      nowMs: this.#items.wallMs(),
+    });
   }
 
   get #inner(): Items<string> {
@@ -450,12 +473,13 @@ export class Queue<Data = unknown, Result = unknown> {
     return this.#write(ALL_KEYS, (ask) => ask("limit", change), signalOf(options));
   }
 
-  #list(request: PageRequest, signal: AbortSignal | undefined): Promise<JobPage<Data, Result>> {
-    return this.#read(
+  async #list(request: PageRequest, signal: AbortSignal | undefined): Promise<JobPage<Data, Result>> {
+    const page = await this.#read(
       ALL_KEYS,
       (items) => listJobs(items, { ...request, nowMs: this.#items.wallMs() }),
       signal,
     );
+    return { ...page, jobs: page.jobs.map((job) => decodedJob(job, this.#values.decode)) };
   }
 
   #read<R>(
@@ -497,6 +521,7 @@ export async function openQueue<Data, Result>(
     signal,
     durability = inherited,
     independent,
+    encoding,
     ...defaults
   } = optionsOf<QueueOptions>(options, QUEUE_OPTIONS);
   const parts = await openOwnItems<string>(scope, `${QUEUES_DATASET}/${name}`, {
@@ -506,5 +531,6 @@ export async function openQueue<Data, Result>(
   });
   const { shared } = scope;
   const checks = new CallChecks({ bodies: shared.bodies, clock: shared }, { of: "queue", independent });
-  return new Queue(name, parts, { defaults: defaultsOf(defaults), checks });
+  const values = encoding === "json" ? JSON_VALUES : structuredValues(shared);
+  return new Queue(name, parts, { defaults: defaultsOf(defaults), values, checks });
 }

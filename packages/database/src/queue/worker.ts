@@ -31,6 +31,7 @@ import { Attempts } from "./attempts.ts";
 import { Isolation } from "./isolation.ts";
 import type { ActiveJobHandler } from "./job.ts";
 import { JobUnavailableError } from "./job-errors.ts";
+import type { JobValues } from "./job-values.ts";
 import { JobLease } from "./lease.ts";
 import { LeaseMonitor } from "./lease-monitor.ts";
 import type { WorkOptions } from "./options.ts";
@@ -127,10 +128,10 @@ export class Worker<Data, Result> implements QueueWorker<Data, Result> {
   constructor(
     parts: ItemsParts<string>,
     handler: ActiveJobHandler<Data>,
-    options: WorkOptions & { readonly rules: QueueRules },
+    options: WorkOptions & { readonly rules: QueueRules; readonly values: JobValues },
   ) {
     const { scope, identity, line } = parts;
-    const { concurrency = 1, leaseMs = DEFAULT_LEASE_MS, timeoutMs } = options;
+    const { concurrency = 1, leaseMs = DEFAULT_LEASE_MS, timeoutMs, values } = options;
     const { signal } = this.#ending;
     const queue = new WorkedQueue(parts);
     this.#queue = queue;
@@ -140,6 +141,7 @@ export class Worker<Data, Result> implements QueueWorker<Data, Result> {
     this.#lease = new JobLease(leaseMs);
     this.#attempts = new Attempts({
       queue,
+      values,
       worker: this.#name,
       handler,
       timeoutMs,
@@ -154,6 +156,7 @@ export class Worker<Data, Result> implements QueueWorker<Data, Result> {
     this.#presence = Presence.join(scope.shared);
     this.#leaseMonitor = new LeaseMonitor({
       queue,
+      values,
       announcer: this.#announcer,
       fallback: this.#fallback,
       presence: this.#presence,

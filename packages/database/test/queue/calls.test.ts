@@ -108,7 +108,8 @@ describe("adding", () => {
     const cycle: unknown[] = [];
     cycle.push(cycle);
 
-    for (const data of [undefined, 1n, cycle]) await expect(mail.add(data)).rejects.toThrow(/^data must be/);
+    for (const data of [undefined, Symbol("a"), cycle])
+      await expect(mail.add(data)).rejects.toThrow(/^data(?: must be| is a symbol|\[0\] is a cycle)/);
     for (const options of [
       { delay: 5 },
       { delayMs: -1 },
@@ -120,7 +121,7 @@ describe("adding", () => {
     await expect(mail.add(1, { signal: AbortSignal.abort() })).rejects.toThrow("cancelled");
     await expect(db.queue("a:b")).rejects.toThrow(/^name must be/);
     expect(() => mail.work(() => {}, { concurrency: 1001 })).toThrow(/^concurrency must be/);
-    await expect(db.transaction((transaction) => void mail.add(1n, { transaction }))).rejects.toThrow(
+    await expect(db.transaction((transaction) => void mail.add(cycle, { transaction }))).rejects.toThrow(
       TypeError,
     );
 

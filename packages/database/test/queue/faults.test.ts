@@ -67,6 +67,28 @@ test("the job of a killed worker returns without its lease, and before those tha
   expect(jobs.map(({ id, attempt }) => `${id} ${attempt}`)).toEqual(["second 1", "first 2", "third 1"]);
 });
 
+test("the failures of a killed worker are announced even if the data of one cannot be decoded", async () => {
+  const folder = await newFolder();
+  const { mail } = await queueIn(folder, { attempts: 1 });
+  await Promise.all([mail.add(new Map(), { id: "map" }), mail.add(new Date(0), { id: "date" })]);
+  const killed = program(folder, HANG.replace(/\);$/, ", { concurrency: 2 });"));
+  expect([await killed.line(), await killed.line()]).toEqual(["map", "date"]);
+  const json = (await queueIn(folder, { encoding: "json" })).mail;
+  const [failed, errors]: [unknown[], string[]] = [[], []];
+  json
+    .work(() => {}, { onError: ({ message }) => errors.push(message) })
+    .on("failed", ({ id, data }) => failed.push([id, data]));
+
+  killed.child.kill("SIGKILL");
+  await until(() => failed.length === 2);
+
+  expect(failed).toEqual([
+    ["map", null],
+    ["date", "1970-01-01T00:00:00.000Z"],
+  ]);
+  expect(errors).toEqual([expect.stringContaining("the type Map")]);
+});
+
 test(
   "waiters and another worker learn what becomes of the jobs of a server that is killed",
   { tags: "long" },

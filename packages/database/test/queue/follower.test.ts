@@ -24,7 +24,7 @@ async function typesAfterPolls(sights: Sight[]): Promise<string[]> {
     wasAdded: () => true,
   });
   const types = [];
-  for await (const { type } of follower.events()) types.push(type);
+  for await (const { type } of follower.events(JSON.parse)) types.push(type);
   return types;
 }
 

@@ -18,7 +18,7 @@ function followerOf(positions: number[]): QueueFollower {
 
 test("a loop that is 64 MiB behind gets the events that were held, and then an error", async () => {
   const follower = followerOf([0]);
-  const events = follower.events();
+  const events = follower.events(JSON.parse);
   const event = { type: "failed", id: "a", atMs: 0, error: "x".repeat(2 ** 20) } as const;
 
   for (let serial = 1; serial <= 64; serial += 1) follower.receive(serial, event);
@@ -29,7 +29,7 @@ test("a loop that is 64 MiB behind gets the events that were held, and then an e
 
 test("a stream outlasts the expiry of its watch only if no event was lost", async () => {
   const follower = followerOf([0, 0, 2]);
-  const events = follower.events();
+  const events = follower.events(JSON.parse);
 
   follower.miss(new Error("harmless"));
   follower.receive(1, { type: "removed", id: "a", atMs: 0 });

@@ -47,6 +47,19 @@ test("data, results and stacks are on the page only if the program allows it", a
   expect(() => createStatusHandler(db, { showJobData: "false" })).toThrow(TypeError);
 });
 
+test("a value is shown as JSON with its types", async () => {
+  const { db, mail } = await queueIn();
+  await mail.add({ "<b>": 255n, dates: Array.from({ length: 30 }, () => new Date(0)) });
+  await mail.schedule("yearly", { cron: "@yearly", data: new Set([7]) });
+
+  const { text } = await (await serve(db, { showJobData: true }))("?queue=mail");
+
+  expect(text).toMatch(
+    /255.*<\/code> <small>types: bigint at \/&#60;b&#62;, Date at \/dates\/0, .* and 11 more</,
+  );
+  expect(text).toContain("<code>[7]</code> <small>types: Set</small>");
+});
+
 test("the page stays small with many jobs, long data and many schedules, and its links lead to every job", async () => {
   const { db, mail } = await queueIn();
   const ids = Array.from({ length: 120 }, (_, index) => `job-${index}`);

@@ -69,7 +69,7 @@ describe("waiting for a job", () => {
     const { id } = await mail.add(0);
 
     await expect(mail.waitUntilFinished(id)).rejects.toThrow("keepCompleted");
-    mail.work(() => 1n);
+    mail.work(() => Symbol("a"));
     expect(await drained(mail)).toMatchObject({ done: 1 });
     await expect(mail.waitUntilFinished(id)).rejects.toThrow("keepCompleted");
   });
@@ -164,21 +164,21 @@ describe("waiting for a job", () => {
 });
 
 describe("results", () => {
-  test("one that is too large or not JSON fails its job with the cause, and is not made again", async () => {
+  test("one that is too large or cannot be stored fails its job with the cause, and is not made again", async () => {
     const { mail } = await queueIn<number>(":memory:", KEPT);
     const longest = "x".repeat(2 ** 20 - 2);
-    const results = [`${longest}x`, { big: 1n }, longest, undefined, Number.NaN, new Date(0)];
+    const results = [`${longest}x`, { call() {} }, longest, undefined, new Date(Number.NaN), new Date(0)];
     for (const index of results.keys()) void mail.add(index, { id: String(index) });
 
     mail.work(({ data }) => results[data], { concurrency: 4 }).on("failed", () => {});
 
     expect((await mail.waitUntilFinished("2")) === longest).toBe(true);
     expect(await mail.waitUntilFinished("3")).toBeUndefined();
-    expect(await mail.waitUntilFinished("5")).toBe("1970-01-01T00:00:00.000Z");
+    expect(await mail.waitUntilFinished("5")).toEqual(new Date(0));
     expect(await mail.failed()).toMatchObject([
       { attempts: 1, error: expect.stringContaining("at most 1048576 bytes") },
-      { attempts: 1, error: expect.stringContaining("JSON") },
-      { attempts: 1, error: expect.stringContaining("NaN") },
+      { attempts: 1, error: expect.stringContaining("result.call is a function") },
+      { attempts: 1, error: expect.stringContaining("invalid Date") },
     ]);
   });
 

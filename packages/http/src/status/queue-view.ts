@@ -8,13 +8,13 @@ import {
   findJob,
   ID_LENGTH_MAX,
   JOB_STATES,
-  type JobPage,
   type JobState,
   listJobs,
   listSchedules,
   parsed,
   QUEUES_DATASET,
   type Schedule,
+  type StoredPage,
 } from "@holdfast/job-queue/internal";
 import type { QueueStatus } from "@holdfast/volume-node";
 import { abandonedJobs, type QueueSource, readQueue } from "@holdfast/volume-node/light";
@@ -40,7 +40,7 @@ export interface QueueView extends QueueQuery {
   readonly timeMs: number;
   readonly queue: QueueStatus;
   /** The listed jobs, by state. A job's data and result are undefined if they may not be shown, or are too long. */
-  readonly pages: readonly (JobPage & { readonly state: JobState })[];
+  readonly pages: readonly (StoredPage & { readonly state: JobState })[];
   /** The ids of the listed jobs whose result is too long for a list. */
   readonly longResults: ReadonlySet<string>;
   /** For the id of each active job without a worker, what has become of that. */

@@ -1,7 +1,12 @@
 /* The texts about queues that the command and the status page share. */
 import type { QueueSummary, Schedule } from "@holdfast/job-queue/internal";
 import { timeText } from "@holdfast/text";
+import { notesOfMarkedJson } from "@holdfast/values";
 import { counted } from "./figures.ts";
+
+/** A value may have thousands of typed parts, and long names. These limits keep their list to a few lines. */
+const SHOWN_TYPES_MAX = 20;
+const PATH_LENGTH_MAX = 100;
 
 /** Describes when a schedule fires. */
 export function timingText({ timing, skipIfUnfinished }: Schedule): string {
@@ -17,6 +22,16 @@ export function limitTexts({ limits }: QueueSummary): readonly string[] {
     rateLimit !== undefined && `at most ${counted(rateLimit.max, "start")} in ${rateLimit.durationMs} ms`,
     heldUntilMs !== undefined && `no starts until ${timeText(heldUntilMs)} after a RateLimitError`,
   ].filter((text) => text !== false);
+}
+
+/** Names the types in a stored value of a job that its JSON does not show. Undefined if it has none. */
+export function typesText(text: string): string | undefined {
+  const notes = notesOfMarkedJson(text);
+  if (notes.length === 0) return undefined;
+  const shown = notes
+    .slice(0, SHOWN_TYPES_MAX)
+    .map(([path, type]) => (path === "" ? type : `${type} at ${shortened(path, PATH_LENGTH_MAX)}`));
+  return `types: ${shown.join(", ")}${notes.length > shown.length ? ` and ${notes.length - shown.length} more` : ""}`;
 }
 
 /** A text of at most this length, which ends with "…" if it was cut. No character is cut in half. */

@@ -18,6 +18,12 @@ export interface Settings {
   readonly indexes: holdfast.IndexDeclarations<Record<string, unknown>>;
 }
 
+/** The date is text if release 0.7 has added the job, or runs it. */
+interface Mail {
+  readonly name: string;
+  readonly dueAt: Date | string;
+}
+
 interface Role {
   /** Resolves with the new value of a shared counter. */
   answer(name: string): Promise<number>;
@@ -47,13 +53,13 @@ async function beMember(address: string): Promise<Role> {
   // With `openVolume` in place of this internal call, the process would be a second member.
   const volume: holdfast.Volume = Reflect.get(db, "presentVolume").call(db);
   const service = await volume.serveClients({ listen: address, clients });
-  const [orders, mail] = [await db.collection("orders", { indexes }), await db.queue<string>("mail")];
-  mail.work(({ data }) => db.increment(`mailed/${data}`), { concurrency: 4 });
+  const [orders, mail] = [await db.collection("orders", { indexes }), await db.queue<Mail>("mail")];
+  mail.work(({ data }) => db.increment(`mailed/${nameIn(data)}`), { concurrency: 4 });
   return {
     async answer(name) {
       await db.transaction(async (transaction) => {
         await transaction.in(orders).put(name, { code: `code-${name}`, digit: name.at(-1) });
-        await transaction.in(mail).add(name);
+        await transaction.in(mail).add({ name, dueAt: new Date(Number(name)) });
       });
       if ((await orders.by("code").get(`code-${name}`))?.key !== name)
         throw new Error("the index lacks the order");
@@ -64,6 +70,11 @@ async function beMember(address: string): Promise<Role> {
       await db.close();
     },
   };
+}
+
+function nameIn({ name, dueAt }: Mail): string {
+  if (new Date(dueAt).getTime() !== Number(name)) throw new Error("the job has another date");
+  return name;
 }
 
 async function beClient(): Promise<Role> {

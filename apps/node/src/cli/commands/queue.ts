@@ -6,14 +6,13 @@ import {
   INDEX_KEY,
   isWholeIndex,
   JOB_STATES,
-  type JobInfo,
-  type JobPage,
   type JobState,
   listJobs,
   listSchedules,
   QUEUES_DATASET,
   ID_LENGTH_MAX,
-  scheduleInfoOf,
+  type StoredJob,
+  type StoredPage,
   summaryOf,
 } from "@holdfast/job-queue/internal";
 import { changeQueue, pauseQueue, QUEUE_IDS_MAX, unscheduleQueue } from "@holdfast/remote/internal";
@@ -26,7 +25,14 @@ import {
   readQueues,
   textOf,
 } from "@holdfast/volume-node/light";
-import { jobLines, jobTable, scheduleTable, type ShownJob } from "../output/job-text.ts";
+import {
+  jobDocument,
+  jobLines,
+  jobTable,
+  scheduleDocument,
+  scheduleTable,
+  type ShownJob,
+} from "../output/job-text.ts";
 import { print, printWarning } from "../output/output.ts";
 import { limitLines, QUEUE_HEAD, queueRow } from "../output/queue-text.ts";
 import { sourceOfAccess } from "../reach/queue-source.ts";
@@ -70,7 +76,7 @@ export function runQueueList(
       return await print(reach.isJson, { queues: sorted }, [...lines, ...limitLines(sorted)]);
     }
     const items = await readsOf(access, name);
-    const pages: (JobPage & { readonly state: JobState })[] = [];
+    const pages: (StoredPage & { readonly state: JobState })[] = [];
     for (const each of state === undefined ? JOB_STATES : [state])
       pages.push({
         state: each,
@@ -86,7 +92,7 @@ export function runQueueList(
     const schedules = isOverview ? await listSchedules(items) : [];
     const summary = await summaryOf(items, wallClockMs());
     const limits = [...(summary.isPaused ? ["paused"] : []), ...limitTexts(summary)];
-    await print(reach.isJson, { queue: name, jobs, cursors, limits: summary.limits }, [
+    await print(reach.isJson, { queue: name, jobs: jobs.map(jobDocument), cursors, limits: summary.limits }, [
       ...jobTable(jobs),
       ...unfinished.map((page) => `more jobs: --state ${page.state} --cursor ${page.cursor}`),
       ...(schedules.length === 0 ? [] : ["", ...scheduleTable(schedules)]),
@@ -106,7 +112,7 @@ export function runQueueShow({ url, name, reach }: QueueTarget, id: string): Pro
       throw new NotFoundError(
         `the queue "${name}" has no job ${JSON.stringify(id)}, or it is done and not kept`,
       );
-    await print(reach.isJson, { queue: name, ...job }, jobLines(job));
+    await print(reach.isJson, { queue: name, ...jobDocument(job) }, jobLines(job));
   });
 }
 
@@ -160,7 +166,7 @@ export function runQueueSchedules({ url, name, reach }: QueueTarget): Promise<vo
     const schedules = await listSchedules(await readsOf(access, name));
     await print(
       reach.isJson,
-      { queue: name, schedules: schedules.map(scheduleInfoOf) },
+      { queue: name, schedules: schedules.map(scheduleDocument) },
       scheduleTable(schedules),
     );
   });
@@ -182,7 +188,7 @@ export function runQueueUnschedule({ url, name, reach }: QueueTarget, schedule: 
   });
 }
 
-async function withWorkers(items: TextReads, jobs: readonly JobInfo[]): Promise<readonly ShownJob[]> {
+async function withWorkers(items: TextReads, jobs: readonly StoredJob[]): Promise<readonly ShownJob[]> {
   if (!jobs.some(({ state }) => state === "active")) return jobs;
   const fates = await abandonedJobs(items, wallClockMs());
   return jobs.map((job) => (job.state === "active" ? { ...job, abandoned: fates.get(job.id) } : job));
@@ -201,7 +207,7 @@ async function readsOf(access: CommandAccess, name: string): Promise<TextReads> 
 }
 
 /** A command that only reads does not give a queue of format 3 its index. */
-async function findUnindexed(items: TextReads, id: string): Promise<JobInfo | undefined> {
+async function findUnindexed(items: TextReads, id: string): Promise<StoredJob | undefined> {
   if (isWholeIndex((await items.getMany([INDEX_KEY]))[0])) return undefined;
   for (const state of JOB_STATES)
     for await (const jobs of pagesOf(items, state)) {
@@ -216,7 +222,7 @@ async function* pagesOf(
   items: TextReads,
   state: JobState,
   lengthMax: number = Infinity,
-): AsyncGenerator<readonly JobInfo[]> {
+): AsyncGenerator<readonly StoredJob[]> {
   let cursor: string | undefined;
   do {
     const page = await listJobs(items, {

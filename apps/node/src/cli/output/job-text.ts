@@ -1,13 +1,14 @@
-/* Jobs and schedules as lines of text. */
-import type { JobInfo, Schedule } from "@holdfast/job-queue/internal";
+/* Jobs and schedules as lines of text, and as JSON. A value is shown as its JSON, with the types that JSON lacks beside it. */
+import { decodedJob, type Schedule, scheduleInfoOf, type StoredJob } from "@holdfast/job-queue/internal";
 import { tableOr, timeText } from "@holdfast/text";
-import { shortened, timingText } from "@holdfast/volume-node/light";
+import { notesOfMarkedJson } from "@holdfast/values";
+import { shortened, timingText, typesText } from "@holdfast/volume-node/light";
 
 /** The characters of a value or of an error in a row of a table. */
 const SHOWN_LENGTH_MAX = 60;
 
 /** A job, with what has become of its worker if it is active and has none. */
-export type ShownJob = JobInfo & { readonly abandoned?: string | undefined };
+export type ShownJob = StoredJob & { readonly abandoned?: string | undefined };
 
 const JOB_HEAD = ["ID", "STATE", "PRIORITY", "STARTS", "TIME", "ERROR OR DATA"];
 
@@ -36,10 +37,22 @@ export function jobLines(job: ShownJob): readonly string[] {
     field("code", job.errorCode),
     job.stack?.split("\n").map((line) => `  ${line}`) ?? [],
     causes.flatMap((cause) => field("cause", cause)),
-    field("progress", JSON.stringify(job.progress)),
-    field("result", job.isResultLost ? "not stored, for lack of space" : JSON.stringify(job.result)),
-    field("data", JSON.stringify(job.data)),
+    valueLines("progress", job.progress),
+    valueLines("result", job.result),
+    field("result", job.isResultLost && "not stored, for lack of space"),
+    valueLines("data", job.data),
   ].flat();
+}
+
+/** A job for `--json`. */
+export function jobDocument(job: ShownJob): object {
+  const { data, progress, result } = job;
+  return { ...decodedJob(job, JSON.parse), ...typesOf({ data, progress, result }) };
+}
+
+/** A schedule for `--json`. */
+export function scheduleDocument(schedule: Schedule): object {
+  return { ...scheduleInfoOf(schedule, JSON.parse), ...typesOf({ data: schedule.text }) };
 }
 
 /** A table of schedules. */
@@ -56,8 +69,20 @@ function field(name: string, value: string | number | undefined): readonly strin
   return value === undefined ? [] : [`${name.padEnd(9)} ${value}`];
 }
 
+function valueLines(name: string, text: string | undefined): readonly string[] {
+  return text === undefined ? [] : [...field(name, text.trimEnd()), ...field("", typesText(text))];
+}
+
+/** The field `types`, as an export has it, if one of the texts has any. Each path begins with the name of its text. */
+function typesOf(texts: Readonly<Record<string, string | undefined>>): object {
+  const notes = Object.entries(texts).flatMap(([name, text = ""]) =>
+    notesOfMarkedJson(text).map(([path, type]) => [`/${name}${path}`, type]),
+  );
+  return notes.length === 0 ? {} : { types: Object.fromEntries(notes) };
+}
+
 function jobRow(job: ShownJob): readonly string[] {
-  const { id, state, priority, attempts, error, data } = job;
+  const { id, state, priority, attempts, error, data = "" } = job;
   const output = state === "completed" ? job.result : job.progress;
   return [
     id,
@@ -65,7 +90,7 @@ function jobRow(job: ShownJob): readonly string[] {
     String(priority),
     String(attempts),
     timeText(job.finishedAtMs ?? job.failedAtMs ?? job.dueAtMs),
-    shortened(error ?? JSON.stringify(data), SHOWN_LENGTH_MAX),
-    output === undefined ? "" : shortened(JSON.stringify(output), SHOWN_LENGTH_MAX),
+    shortened(error ?? data.trimEnd(), SHOWN_LENGTH_MAX),
+    output === undefined ? "" : shortened(output.trimEnd(), SHOWN_LENGTH_MAX),
   ];
 }

@@ -1,8 +1,15 @@
 /* The page of one queue: its jobs by state, and its schedules. */
-import type { JobInfo, JobState, Schedule } from "@holdfast/job-queue/internal";
+import type { JobState, Schedule, StoredJob } from "@holdfast/job-queue/internal";
 import { formatDuration } from "@holdfast/text";
 import type { QueueStatus } from "@holdfast/volume-node";
-import { counted, isOverdue, limitTexts, shortened, timingText } from "@holdfast/volume-node/light";
+import {
+  counted,
+  isOverdue,
+  limitTexts,
+  shortened,
+  timingText,
+  typesText,
+} from "@holdfast/volume-node/light";
 import { type QueueView, SHOWN_STATES, VALUE_LENGTH_MAX } from "../queue-view.ts";
 import { card, OPEN_NOTE, pageOf, time } from "./frame.ts";
 import { type Content, type Markup, markup } from "./markup.ts";
@@ -100,13 +107,12 @@ function jobsCard({ state, jobs, cursor }: QueueView["pages"][number], view: Que
   });
 }
 
-function jobRow(job: JobInfo, view: QueueView): Markup {
+function jobRow(job: StoredJob, view: QueueView): Markup {
   const { id, state, attempts, priority, error, errorName, errorCode, causes = [], stack } = job;
   const endedAtMs = job.finishedAtMs ?? job.failedAtMs;
   const link = queueLink({ queue: view.name, job: id });
   const elsewhere = markup`<a href="${link}">Show the long value</a>`;
-  const json = (value: unknown): Content | undefined =>
-    value === undefined ? undefined : jsonValue(JSON.stringify(value), view);
+  const json = (text: string | undefined): Content | undefined => text && jsonValue(text, view);
   const fate = state === "active" ? view.abandoned.get(id) : undefined;
   const noResult = job.isResultLost ? "not stored, for lack of space" : "none";
   const fields = [
@@ -170,12 +176,13 @@ function field(name: string, value: Content | undefined): Content {
   return value !== undefined && markup`<dt>${name}</dt><dd data-key="${name}">${value}</dd>`;
 }
 
-function jsonValue(json: string, { job }: QueueView): Markup {
+function jsonValue(text: string, { job }: QueueView): Markup {
+  const [json, types] = [text.trimEnd(), typesText(text)];
   const lengthMax = VALUE_LENGTH_MAX[job === undefined ? "listed" : "alone"];
   const cut =
     json.length > lengthMax &&
     markup` <small>This is only the beginning. <code>holdfast queue</code> with <code>--json</code> prints all of it.</small>`;
-  const value = markup`<code>${shortened(json, lengthMax)}</code>${cut}`;
+  const value = markup`<code>${shortened(json, lengthMax)}</code>${cut}${types !== undefined && markup` <small>${types}</small>`}`;
   return job !== undefined || json.length <= UNFOLDED_LENGTH_MAX
     ? value
     : markup`<details><summary>Show ${counted(json.length, "character")}</summary>${value}</details>`;
