@@ -227,8 +227,13 @@ export class ColumnTypes {
     const { type, numbers } = column;
     const { json, isDate } = type === "json" ? { json: given, isDate: false } : unwrapped(given);
     const isString = json.startsWith('"');
-    if (type === "date" && isDate && /^[-\d]/.test(json))
-      return { json: '""', exact: this.#dates.since1970(Number(json), 1) };
+    if (isDate && !isString && /^(?:date|unix-|text)/.test(type)) {
+      const date = this.#dates.since1970(Number(json), 1);
+      // The text is that of the relaxed form, which has no zeros at the end of a fraction.
+      return type === "text"
+        ? { json: JSON.stringify(date).replace(/\.?0*Z/, "Z") }
+        : { json: '""', exact: date };
+    }
     if (type === "text") return { json: isString ? json : JSON.stringify(json) };
     const text = isString ? textOfString(json).trim() : json;
     if (text === "") return { json: "null" };

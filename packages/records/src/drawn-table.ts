@@ -1,5 +1,5 @@
 /*
- * Tables that are drawn with bars and ruled lines, as Markdown and the clients of databases print them. Each line is one row. Quotes are
+ * Tables that are drawn with bars and ruled lines, as Markdown and the clients of databases print them. Quotes are
  * text, and the spaces around a cell are padding.
  */
 
@@ -9,6 +9,10 @@ export interface Drawing {
   readonly isFramed: boolean;
   /** `\|` is a bar within a cell. Other tables have no way to write one. */
   readonly isMarkdown: boolean;
+  /** Ruled lines part the rows, so the lines between two of them are one row. */
+  readonly isGrid: boolean;
+  /** The width of the last column with its padding, as the ruled line shows it. */
+  readonly lastWidth: number;
 }
 
 /** The bar of box-drawing characters. It stands for the heavy and the double one too. */
@@ -20,6 +24,9 @@ const BARS: ReadonlyMap<string, RegExp> = new Map([
 ]);
 
 const MARKDOWN_BAR = /(?<!\\)\|/;
+
+/** A framed table has this many ruled lines, unless its rows have their own. */
+const GRID_RULES = 3;
 
 /** What psql and mysql print below a table. */
 const ROW_COUNT = /^(?:\(\d+ rows?\)|\d+ rows? in set\b[^|]*)$/;
@@ -36,28 +43,37 @@ export function drawingOf(sample: string, separator: string): Drawing | undefine
   const rows = lines.slice(at).filter((line) => line !== "" && !isDecoration(line));
   // A plain table may have an empty column at both ends, and quotes around its cells.
   const isPlain = !rows.every(hasFrame) || (header[1] !== " " && sample.includes('"'));
-  if (isPlain && !isRule(above) && !isHeaderRule(below)) return undefined;
+  // Without a header, psql draws no ruled line, but it still pads each row.
+  const isPadded = /[|│] /.test(sample) && !/^\S/m.test(sample) && !hasFrame(header);
+  if (isPlain && !isPadded && !isRule(above) && !isHeaderRule(below)) return undefined;
   const hasCorners = [above, below].some((line) => isRule(line) && line.includes("+"));
-  return { isFramed: bar.test(header.at(0) ?? ""), isMarkdown: separator === "|" && !hasCorners };
+  const isBare = isPadded && !isHeaderRule(below);
+  return {
+    isFramed: !isBare && bar.test(header.at(0) ?? ""),
+    isMarkdown: separator === "|" && !hasCorners && !isBare,
+    isGrid: lines.filter((line) => isRule(line)).length > GRID_RULES,
+    lastWidth: isRule(below) ? (below.split(/[+┼]/).at(-1) ?? "").length : Infinity,
+  };
 }
 
-/** The cells of a line; none if it only belongs to the drawing. */
-export function drawnCells(line: string, separator: string, drawing: Drawing): readonly string[] {
-  const text = line.trim();
-  return isDecoration(text) ? [] : cellsOf(text, separator, drawing);
+/** The cells of a line, with their padding; none if it only belongs to the drawing. */
+export function paddedCells(line: string, separator: string, drawing: Drawing): readonly string[] {
+  return isDecoration(line.trim()) ? [] : cellsOf(line, separator, drawing);
 }
 
 /** The cells of a line of Markdown that is not a header's rule: dashes are values there. None if it is a line of another kind of table. */
 export function dashCells(line: string, drawing: Drawing): readonly string[] {
   const text = line.trim();
-  return isRule(text) && text.includes("|") && !text.includes("+") ? cellsOf(text, "|", drawing) : [];
+  const isRow = isRule(text) && text.includes("|") && !text.includes("+");
+  return isRow ? cellsOf(text, "|", drawing).map((cell) => cell.trim()) : [];
 }
 
-function cellsOf(text: string, separator: string, { isFramed, isMarkdown }: Drawing): readonly string[] {
+function cellsOf(line: string, separator: string, { isFramed, isMarkdown }: Drawing): readonly string[] {
+  const text = isFramed ? line.trim() : line.trimEnd();
   const cells = text.split(isMarkdown ? MARKDOWN_BAR : (BARS.get(separator) ?? separator));
   if (isFramed && cells[0] === "") cells.shift();
   if (isFramed && cells.at(-1) === "") cells.pop();
-  return cells.map((cell) => (isMarkdown ? cell.replaceAll(String.raw`\|`, "|") : cell).trim());
+  return isMarkdown ? cells.map((cell) => cell.replaceAll(String.raw`\|`, "|")) : cells;
 }
 
 /** True for a line of a drawn table that has a bar, as each row does. */

@@ -49,6 +49,7 @@ function partIn(record: SourceRecord, field: string, { types, isAllText = false 
 
 function hintFor(record: SourceRecord, field: string, written: string): string {
   const [inner] = fieldsOf(written);
+  if (inner?.name === "$binary") return `; add ${typesOption(field, "text")} for the text of a UUID`;
   if (inner !== undefined) return `; --key takes a path into that object, such as '${field}.${inner.name}'`;
   const array = written === "" ? fieldsIn(record).find(({ text }) => /^\[\s*\{/.test(text)) : undefined;
   return array === undefined ? "" : arrayHint(array.name);

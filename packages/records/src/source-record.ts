@@ -26,6 +26,8 @@ export interface SourceOptions {
   /** The quote character, or false if cells are never quoted. */
   readonly quote?: string | false | undefined;
   readonly escape?: string | undefined;
+  /** Which program's escapes the cells have. Without it, a row that has two readings is refused. */
+  readonly cells?: "plain" | "guarded" | "postgres" | "psql" | undefined;
   readonly headerLine?: number | undefined;
   /** Names the columns of a table without a header, or replaces the names in `headerLine`. */
   readonly columns?: readonly string[] | undefined;
@@ -60,6 +62,8 @@ export interface SourceRecord {
   readonly fields?: readonly JsonField[];
   /** If the record is a row of a table: the column names in the table's header. */
   readonly columns?: readonly string[];
+  /** True if an export would write the cell of the value so for a text. */
+  readonly isValueText?: boolean;
   /** Why it cannot be read. Later records can still be read. */
   readonly problem?: string | undefined;
 }

@@ -49,10 +49,10 @@ function* formatOf(
   start: number,
   options: SourceOptions,
 ): Reading<SourceOptions["format"]> {
-  const { path = "", at, rule, separator, quote, escape, headerLine, columns } = options;
+  const { path = "", at, rule, separator, quote, escape, cells, headerLine, columns } = options;
   const extension = /\.(\w+?)(?:\.gz)?$/.exec(path.toLowerCase())?.[1] ?? "";
   const table = extension === "csv" || extension === "tsv" ? extension : undefined;
-  if ((separator ?? quote ?? escape ?? headerLine ?? columns) !== undefined) return table ?? "csv";
+  if ((separator ?? quote ?? escape ?? cells ?? headerLine ?? columns) !== undefined) return table ?? "csv";
   const first = cursor.look(1, start);
   if (at !== undefined || first === "{" || extension.includes("json")) return "json";
   if (first === "[") {

@@ -38,8 +38,8 @@ export async function* decodeSource(
     } catch (error) {
       cause = error;
     }
-    // Binary files, and UTF-16 without a mark, can be valid UTF-8.
-    if (isFirst && text.slice(0, HEAD_BYTES).includes("\0")) throw refusal(cause);
+    // Binary files, and UTF-16 without a mark, can be valid UTF-8. A key in the first row of an export may have a zero too.
+    if (isFirst && text.slice(0, HEAD_BYTES).includes("\0") && !/^"_*key"/.test(text)) throw refusal(cause);
     const end = text.length - Number(chunk !== undefined && cause === undefined && text.endsWith("\r"));
     const piece = text.slice(0, end);
     [text, line] = [text.slice(end), line + newlinesIn(piece)];

@@ -41,6 +41,12 @@ const ADDRESS = /\w@[\w-]+\.\w|^https?:\/\//;
 
 const SEPARATORS = [",", ";", "\t", "|", BOX_BAR];
 
+/** The start of an export, with its separator if it has several columns. */
+const EXPORT_START = /^"_*key"(?:([,;|\t])"|[\r\n])/;
+
+/** The start of what psql and mysql print if each field is to have a line. */
+const EXPANDED = /^\s*(?:[+┌]?[-─]\[ RECORD 1 \]|\*+ 1\. row \*)/;
+
 const HEADER_HINT = "give the line of the header with --header-line, or name the columns with --columns";
 
 /**
@@ -49,8 +55,13 @@ const HEADER_HINT = "give the line of the header with --header-line, or name the
  * @throws {@link UsageError} if the layout is ambiguous. The message names the option that settles it.
  */
 export function layoutOf(sample: TableSample, options: SourceOptions): TableLayout {
-  const separators = options.separator === undefined ? SEPARATORS : [options.separator];
-  const usual = options.separator ?? (options.format === "tsv" ? "\t" : ",");
+  if (EXPANDED.test(sample.text))
+    throw new UsageError(
+      'the source has a line for each field, as the expanded display of psql or mysql prints it: save the table as CSV, as with "psql --csv"',
+    );
+  const named = options.separator ?? EXPORT_START.exec(sample.text)?.[1];
+  const separators = named === undefined ? SEPARATORS : [named];
+  const usual = named ?? (options.format === "tsv" || options.cells === "postgres" ? "\t" : ",");
   const hasColumns = ({ names }: TableLayout): number => Number(missingColumn(names, options) === undefined);
   const isPromised = ({ dialect }: TableLayout): number =>
     Number(usual === "\t" && dialect.separator === usual);
@@ -114,9 +125,14 @@ function missingColumn(names: readonly string[], options: SourceOptions): string
 }
 
 function readWith(separator: string, sample: TableSample, options: SourceOptions): TableLayout {
-  const dialect = { separator, quote: options.quote ?? '"', escape: options.escape, isSpaced: false };
+  const { quote = '"', escape, cells, columns } = options;
+  const isExport =
+    (cells ?? "guarded") === "guarded" && columns === undefined && EXPORT_START.test(sample.text);
+  const dialect = { separator, quote, escape, cells, isExport, isSpaced: false };
+  if (cells === "postgres") return readAs({ ...dialect, quote: false }, sample, options);
+  if (isExport) return readAs(dialect, sample, options);
   const drawing = drawingOf(sample.text, separator);
-  const drawn = drawing && readAs({ ...dialect, drawing }, sample, options);
+  const drawn = drawing && readAs({ ...dialect, quote: false, drawing }, sample, options);
   // A table counts as drawn with vertical bars only if its header, when it has one, has a bar too. Otherwise the bars
   // are part of the cells' text.
   if (drawn !== undefined && (drawn.header.text === "" || hasBar(drawn.header.text, separator))) return drawn;
@@ -130,10 +146,12 @@ function readWith(separator: string, sample: TableSample, options: SourceOptions
 function readAs(dialect: Dialect, sample: TableSample, options: SourceOptions): TableLayout {
   const { columns, headerLine } = options;
   const rows = [...rowsOf(sample.text, dialect, { isLast: true })];
-  const title = rows.splice(0, (columns ?? headerLine) === undefined ? headerIndex(rows, options) : 0);
+  const mayHaveTitle =
+    (columns ?? headerLine) === undefined && !dialect.isExport && dialect.cells !== "postgres";
+  const title = rows.splice(0, mayHaveTitle ? headerIndex(rows, options) : 0);
   const hasHeader = columns === undefined || headerLine !== undefined;
   const header = (hasHeader ? takeHeader(rows, dialect) : undefined) ?? { cells: [], text: "" };
-  const names = columns ?? namesOf(header);
+  const names = columns ?? (dialect.isExport && dialect.cells === "guarded" ? header.cells : namesOf(header));
   const data = rows.filter((row) => !isBlank(row));
   const hasSpare = data.length > 1 && data.every(({ cells }) => cells[names.length] === "");
   const width = names.length + Number(hasSpare);
@@ -193,7 +211,9 @@ function checkHeader({ header, names, line, dialect }: TableLayout, options: Sou
   const { rule, format, columns, headerLine } = options;
   const missing = missingColumn(names, options);
   const isConfirmed =
-    (columns ?? headerLine) !== undefined || (wantedColumns(options).length > 0 && missing === undefined);
+    (columns ?? headerLine) !== undefined ||
+    dialect.isExport ||
+    (wantedColumns(options).length > 0 && missing === undefined);
   const isTable = format !== undefined || isConfirmed || dialect.drawing !== undefined;
   if (!isTable && (names.length < 2 || /^\s*[[{<]/.test(header.text)))
     throw new UsageError(

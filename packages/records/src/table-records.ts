@@ -1,5 +1,7 @@
 /* The rows of a CSV or TSV table as JSON objects. Each cell is text here, or a null that the user has named: `007`, `1.10` and `01/02/2024` are not interpreted. */
 import { UsageError } from "@holdfast/text";
+import { doubtOf } from "./cell-doubts.ts";
+import { COPY_END, COPY_NULL } from "./copy-rows.ts";
 import { dashCells, hasBar, isHeaderRule } from "./drawn-table.ts";
 import {
   nameList,
@@ -30,8 +32,7 @@ export function* readTable(cursor: TextCursor, options: SourceOptions, notes: So
   const layout = yield* readHead(cursor, options, notes);
   const toRecord = recordMaker(layout, options);
   let last = { line: 0, label: "" };
-  // psql and grid tables print the further lines of a long cell as rows whose other cells are empty.
-  let mayContinue = layout.dialect.drawing?.isMarkdown === false;
+  let isEnded = false;
   const withDashes = dashReader(layout);
   // The length of the lines that were left over because their quote is open. Only a further quote can end their row.
   let openLength = 0;
@@ -43,14 +44,12 @@ export function* readTable(cursor: TextCursor, options: SourceOptions, notes: So
       const row = withDashes(found);
       const { line } = cursor;
       cursor.take(row.text.length);
-      if (isBlank(row)) continue;
+      if (isLeftOut(row, layout)) continue;
+      if (isEnded)
+        throw new UsageError(`line ${line} comes after the line that ends the data of COPY: remove the rest`);
+      isEnded = options.cells === "postgres" && COPY_END.test(row.text);
+      if (isEnded) continue;
       const isJoined = options.quote === undefined && cursor.line > line + 1 && joinsRows(row, layout);
-      if (mayContinue && last.line > 0 && row.cells[0] === "") {
-        mayContinue = false;
-        notes.warnings.push(
-          `line ${line} begins with an empty cell, and is taken as a record: a cell of several lines needs CSV`,
-        );
-      }
       last = { line, label: row.cells[0] ?? "" };
       yield toRecord(isJoined ? { ...row, problem: row.problem ?? JOINED } : row, line);
     }
@@ -60,8 +59,16 @@ export function* readTable(cursor: TextCursor, options: SourceOptions, notes: So
       throw tooLong(cursor, `the row in line ${cursor.line}`, "; is a quote not closed?");
     yield* cursor.more();
   }
-  if (/^(?:grand )?(?:totals?|sum):?$/i.test(last.label.trim()))
+  if (!layout.dialect.isExport && /^(?:grand )?(?:totals?|sum):?$/i.test(last.label.trim()))
     notes.warnings.push(`line ${last.line} looks like a row of totals, and is taken as a record`);
+}
+
+/** An empty row is no record, unless a program has written it for empty texts or for a key of spaces. */
+function isLeftOut(row: Row, { dialect, width }: TableLayout): boolean {
+  if (!isBlank(row)) return false;
+  return dialect.cells === "postgres"
+    ? row.cells.length !== width
+    : !(dialect.isExport && row.text.startsWith('"') && row.cells[0] !== "");
 }
 
 /**
@@ -107,9 +114,13 @@ function* readHead(cursor: TextCursor, options: SourceOptions, notes: SourceNote
     notes.warnings.push(
       `line ${line} is taken as the header, and the text above it is left out: ${nameList(leftOut)}; --header-line confirms or corrects that`,
     );
-  if (beginsWithDashes(layout))
-    notes.warnings.push(`the row below line ${line} looks like a ruled line, and is taken as a record`);
-  else if (beginsWithUnits(layout))
+  const doubt = doubtOf(header, layout, options);
+  if (doubt !== undefined) throw new UsageError(`line ${line} ${doubt}`);
+  if (options.cells === undefined && !dialect.isExport && beginsWithDashes(layout))
+    throw new UsageError(
+      `the row below line ${line} looks like a ruled line: save the table as CSV, or add "--cells plain" to take that row as a record`,
+    );
+  if (!dialect.isExport && beginsWithUnits(layout))
     notes.warnings.push(
       `the row below line ${line} looks like units or a second header, and is taken as a record`,
     );
@@ -147,7 +158,8 @@ function beginsWithUnits({ data: [first, ...others] }: TableLayout): boolean {
  */
 function joinsRows({ text }: Row, { dialect, width }: TableLayout): boolean {
   const lines = text.split(/[\r\n]+/).filter((line) => line !== "");
-  return width > 1 && lines.every((line) => line.split(dialect.separator).length === width);
+  const mayBeStray = dialect.quote !== false && !dialect.isExport;
+  return mayBeStray && width > 1 && lines.every((line) => line.split(dialect.separator).length === width);
 }
 
 function* behindLine(cursor: TextCursor, offset: number): Reading<number> {
@@ -157,18 +169,24 @@ function* behindLine(cursor: TextCursor, offset: number): Reading<number> {
 }
 
 function recordMaker(layout: TableLayout, options: SourceOptions): (row: Row, line: number) => SourceRecord {
-  const [{ dialect, width }, { nullCells = [] }] = [layout, options];
+  const [{ dialect, width }, { rule }] = [layout, options];
+  const nullCells = [...(options.nullCells ?? []), ...(options.cells === "postgres" ? [COPY_NULL] : [])];
+  if (dialect.isExport && options.cells === "guarded") nullCells.push("");
   const headings = Array.from({ length: width }, (_, index) => layout.names[index] ?? "");
-  const names = distinctNames(headings);
+  // In an export, an empty heading is the name of a field.
+  const isExact = dialect.isExport && options.cells === "guarded" && new Set(headings).size === width;
+  const names = isExact ? headings : distinctNames(headings);
   const all = names.map((name, index) => ({ name, index, label: `${JSON.stringify(name)}:` }));
   const named = [...new Set(wantedColumns(options, names))].map((name) => ({
     name,
     index: columnOf(names, name),
   }));
-  const hasAllHeadings = !headings.includes("");
+  const hasAllHeadings = isExact || !headings.includes("");
+  const valueName = rule.type === "exported" ? "value" : rule.value;
+  const valueAt = dialect.isExport && valueName !== undefined ? columnOf(names, valueName) : -1;
   return (row, line) => {
     const where = `line ${line}`;
-    const problem = row.problem ?? problemOf(row, layout);
+    const problem = doubtOf(row, layout, options) ?? row.problem ?? problemOf(row, layout);
     if (problem !== undefined)
       return { text: "", row: row.text, line, where, problem: `${where} ${problem}` };
     const cells =
@@ -183,11 +201,12 @@ function recordMaker(layout: TableLayout, options: SourceOptions): (row: Row, li
       : all.filter(({ index }) => headings[index] !== "" || (row.cells[index] ?? "").trim() !== "");
     const text = `{${columns.map(({ label, index }) => label + JSON.stringify(cells[index])).join()}}`;
     // A table in the form of an export may have further columns, such as the expiry time.
-    const others = options.rule.type === "exported" ? columns : [];
+    const others = rule.type === "exported" ? columns : [];
     const fields = named
       .concat(others.filter((column) => named.every(({ index }) => index !== column.index)))
       .map(({ name, index }) => ({ name, text: JSON.stringify(index < cells.length ? cells[index] : "") }));
-    return { text, row: row.text, fields, columns: names, line, where };
+    const isValueText = valueAt >= 0 && writtenCells(row, dialect)[valueAt]?.startsWith('"') === true;
+    return { text, row: row.text, fields, columns: names, isValueText, line, where };
   };
 }
 
@@ -197,7 +216,8 @@ function problemOf(row: Row, { names, width, header, line, dialect }: TableLayou
   if (drawing !== undefined && !hasBar(text, separator))
     return `is not a row of the table from line ${line} on: remove the text, or add --skip-invalid`;
   if (cells.length > width || cells.length <= names.findLastIndex((name) => name !== "")) {
-    const need = drawing === undefined ? "quotes" : drawing.isMarkdown ? "a backslash before that" : "CSV";
+    const isEscaped = drawing?.isMarkdown ?? dialect.cells === "postgres";
+    const need = isEscaped ? "a backslash before that" : drawing === undefined ? "quotes" : "CSV";
     const hint = cells.length > width ? `: a cell with ${JSON.stringify(separator)} in it needs ${need}` : "";
     return `has ${cells.length} ${cells.length === 1 ? "cell" : "cells"}, and the table has ${names.length} from line ${line} on${hint}`;
   }
@@ -205,8 +225,11 @@ function problemOf(row: Row, { names, width, header, line, dialect }: TableLayou
   // A concatenated file may repeat the header after a byte order mark. The parser then takes the first cell's quotes as
   // text, so the whole line is compared instead of the cells.
   const isMarked = text.startsWith("\uFEFF") && text.trim() === header.text.trim();
-  if (isMarked || cells.every((cell, index) => cell.trim() === header.cells[index]?.trim()))
-    return "repeats the header: import joined files one by one, or add --skip-invalid";
+  // An export leaves out the quotes of a key if its row would otherwise equal the header.
+  const isSame = dialect.isExport
+    ? text.trim() === header.text.trim()
+    : cells.every((cell, index) => cell.trim() === header.cells[index]?.trim());
+  if (isMarked || isSame) return "repeats the header: import joined files one by one, or add --skip-invalid";
   if (header.text === "" && cells.every((cell, index) => cell.trim() === names[index]))
     return "has the names of --columns, so it is a header: omit that option, or add --header-line";
   return undefined;

@@ -2,18 +2,24 @@
 import { utf8 } from "@holdfast/environment";
 import { CsvError, type Options, parse } from "csv-parse/sync";
 import { newlinesIn } from "./source-text.ts";
-import { type Drawing, drawnCells } from "./drawn-table.ts";
+import { unguarded } from "./cell-guard.ts";
+import { copyRows } from "./copy-rows.ts";
+import { drawnRows } from "./drawn-rows.ts";
+import type { Drawing } from "./drawn-table.ts";
+import type { SourceOptions } from "./source-record.ts";
 
 /** How a table is written. */
 export interface Dialect {
   readonly separator: string;
   readonly quote: string | false;
   readonly escape: string | undefined;
+  readonly cells: SourceOptions["cells"];
+  /** The header begins as that of an export does. Such a table has no title, and none of its rows is empty. */
+  readonly isExport: boolean;
   /** True if spaces around the separators only align the columns, and are not part of the cells. */
   readonly isSpaced: boolean;
   /**
-   * Set for a table that is drawn with bars and lines, as by psql or in Markdown. All other settings except the
-   * separator are then ignored.
+   * Set for a table that is drawn with bars and lines, as by psql or in Markdown. It has no quotes.
    */
   readonly drawing?: Drawing;
 }
@@ -21,6 +27,8 @@ export interface Dialect {
 /** One parsed row of a CSV or similar table. */
 export interface Row {
   readonly cells: readonly string[];
+  /** The cells with their escapes, if the reader has them at hand. */
+  readonly written?: readonly string[];
   /** The row as it is written in the source, with its line end. */
   readonly text: string;
   /** Why the row cannot be read, worded to continue a message that begins like "line 7". */
@@ -31,17 +39,19 @@ export interface Row {
 export const LINE: RegExp = /^[^\r\n]*(?:\r\n?|\n)?/;
 
 /** The rows of whole lines. A last row whose quote is still open is left out if more text may follow. */
-export function* rowsOf(
+export function rowsOf(text: string, dialect: Dialect, end: { readonly isLast: boolean }): Iterable<Row> {
+  const { separator, drawing, cells } = dialect;
+  if (drawing !== undefined) return drawnRows(text, { ...dialect, drawing }, end);
+  if (cells === "postgres") return copyRows(text, separator, end);
+  const rows = quotedRows(text, dialect, end);
+  return cells === "guarded" ? rows.map((row) => ({ ...row, cells: row.cells.map(unguarded) })) : rows;
+}
+
+function* quotedRows(
   text: string,
   dialect: Dialect,
   { isLast }: { readonly isLast: boolean },
 ): Generator<Row> {
-  const { separator, drawing } = dialect;
-  if (drawing !== undefined) {
-    for (const [line] of text.matchAll(/[^\r\n]*(?:\r\n?|\n)?/g))
-      if (line !== "") yield { cells: drawnCells(line, separator, drawing), text: line };
-    return;
-  }
   const options = optionsOf(dialect);
   let [rest, bytes] = [text, Buffer.from(utf8.encode(text))];
   const take = (lineCount: number): string => {
@@ -78,9 +88,9 @@ export function isBlank({ cells, problem }: Row): boolean {
  * The cells as they are written, with their quotes. They are cut from the row's text, because csv-parse reports quoting
  * only to a callback, which would slow it.
  */
-export function writtenCells({ cells, text }: Row, dialect: Dialect): readonly string[] {
-  const { separator, quote, isSpaced, drawing } = dialect;
-  if (drawing !== undefined || quote === false || !text.includes(quote)) return cells;
+export function writtenCells(row: Row, { separator, quote, isSpaced }: Dialect): readonly string[] {
+  const { cells, text } = row;
+  if (quote === false || !text.includes(quote)) return row.written ?? cells;
   const parts = text.replace(/\r?\n$|\r$/, "").split(separator);
   let end = 0;
   return cells.map((cell) => {

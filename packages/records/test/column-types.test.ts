@@ -153,6 +153,48 @@ test("fields of JSON get their types, also nested ones", async () => {
   ]);
 });
 
+const binary = (subType: string): object => ({ $binary: { base64: "AAECAwQFBgcICQoLDA0ODw==", subType } });
+const EARLY = { $date: { $numberLong: "-86400000" } };
+
+test.for<[object, string, unknown]>([
+  [binary("04"), "text", "00010203-0405-0607-0809-0a0b0c0d0e0f"],
+  [binary("00"), "text", "AAECAwQFBgcICQoLDA0ODw=="],
+  [{ $uuid: "00010203-0405-0607-0809-0a0b0c0d0e0f" }, "text", "00010203-0405-0607-0809-0a0b0c0d0e0f"],
+  [{ $symbol: "a" }, "text", "a"],
+  [{ $numberDecimal: "1.10" }, "text", "1.10"],
+  [EARLY, "text", "1969-12-31T00:00:00Z"],
+  [{ $date: { $numberLong: "-500" } }, "text", "1969-12-31T23:59:59.5Z"],
+  [{ $date: { $numberLong: "-86400000" } }, "unix-seconds", new Date("1969-12-31")],
+  [binary("03"), "json", binary("03")],
+])("%j of mongoexport with the type %s does not become its wrapper or a count", async ([x, type, value]) => {
+  expect(await typed(JSON.stringify({ id: 1, x }), `x=${type}`)).toEqual([{ id: 1, x: value }]);
+});
+
+test("a UUID of mongoexport becomes the key as its text", () => {
+  const record = { text: JSON.stringify({ id: binary("4") }), line: 1, where: "line 1" };
+  const types = new ColumnTypes({ lists: ["id=text"] });
+
+  expect(() => toChange(record, 0, BY_ID)).toThrow("--types id=text");
+  expect(toChange(record, 0, { ...BY_ID, types }).key.toString()).toBe(
+    "00010203-0405-0607-0809-0a0b0c0d0e0f",
+  );
+});
+
+test.each([
+  binary("03"),
+  { $binary: "AA==", $type: "00" },
+  { $timestamp: { t: 1, i: 2 } },
+  { $regularExpression: { pattern: "a", options: "" } },
+  { $code: "a", $scope: {} },
+  { $ref: "a", $id: 1 },
+  { $minKey: 1 },
+  { $undefined: true },
+])("%j of mongoexport has no text, and is refused", async (x) => {
+  expect(await typed(JSON.stringify({ id: 1, x }), "x=text")).toEqual([
+    expect.stringMatching(/field "x".*of MongoDB.*the type json/),
+  ]);
+});
+
 test("a time that sqlite3 prints with the noise of a double keeps its millisecond", async () => {
   expect(await typed('{"id":1,"at":1767225600.1229999065}', "at=unix-seconds,id=integer")).toEqual([
     { id: 1, at: new Date("2026-01-01T00:00:00.123Z") },

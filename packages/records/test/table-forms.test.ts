@@ -179,13 +179,6 @@ test("bars within the cells of a plain table stay", async () => {
   expect(await read('id|text\n-|-\n1|" a|b"\n', TEXTS)).toEqual({ items: ["-=-", "1= a|b"] });
 });
 
-test.each([
-  ["id,text\n--,----\n1,a\n", "looks like a ruled line"],
-  [" id | text\n----+------\n 1  | a   +\n    | b\n", "line 4 begins with an empty cell"],
-])("%j is read with a warning: %s", async (source, warning) => {
-  expect((await read(source, NUMBERED)).warnings).toEqual([expect.stringContaining(warning)]);
-});
-
 test("a row of totals is pointed out", async () => {
   expect((await read(`${TABLE}Total;3,6\n`, BY_ID)).warnings).toEqual([
     expect.stringContaining("line 4 looks like a row of totals"),
@@ -237,10 +230,12 @@ test("rows that two stray quotes join into one are refused, until the user says 
 });
 
 test.each([
+  ["commas", "id,text\n--,----\n1,a\n"],
   ["quotes", 'id|price\n"---"|"--:"\n007|1\n'],
   ["another column", "id|price|note\n---|---|x\n007|1|y\n"],
-])("a ruled line with %s is not taken as a record in silence", async (_, source) => {
-  expect((await read(source, BY_ID)).warnings).toEqual([expect.stringContaining("looks like a ruled line")]);
+])("a ruled line with %s is taken as a record only if the user says so", async (_, source) => {
+  expect((await read(source, BY_ID)).error).toMatch(/looks like a ruled line.*--cells plain/);
+  expect((await read(source, BY_ID, { cells: "plain" })).items).toHaveLength(2);
 });
 
 test("a row of units is pointed out", async () => {

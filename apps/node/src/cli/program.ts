@@ -4,7 +4,7 @@
 import type { FenceScope } from "@holdfast/environment";
 import { parseCount, parseIdentity, parseSize, UsageError } from "@holdfast/text";
 import { RELEASE } from "@holdfast/volume/release";
-import { Command, CommanderError, Option } from "commander";
+import { Command, CommanderError } from "commander";
 import { hideSecrets, inheritedWords } from "./call-secrets.ts";
 import { addClientCommands } from "./commands/client-options.ts";
 import { addBackupCommands } from "./commands/backup-options.ts";
@@ -12,7 +12,7 @@ import { addBrowseCommand } from "./commands/browse-options.ts";
 import { addCheckCommand } from "./commands/check-options.ts";
 import { addDatasetCommands } from "./commands/dataset-options.ts";
 import { addDoctorCommand } from "./commands/doctor-options.ts";
-import type { ExportOptions } from "./commands/export.ts";
+import { addExportCommand } from "./commands/export-options.ts";
 import { addImportCommand } from "./commands/import-options.ts";
 import { addFenceCommand } from "./commands/fence-options.ts";
 import { addGrowCommand, addShrinkCommand } from "./commands/grow-options.ts";
@@ -40,7 +40,6 @@ import { addConnectOption, withConnect } from "./options/connect-option.ts";
 import { ExitCode, exitCodeFor } from "./exit-codes.ts";
 import { groupCommands } from "./help-groups.ts";
 import { acceptFolders, withFolderHint } from "./options/folder-argument.ts";
-import { atSnapshot, type ItemOptions, onItems, target } from "./options/item-flags.ts";
 import { refuseMistakes } from "./options/mistakes.ts";
 import { printError } from "./output/output.ts";
 
@@ -127,7 +126,8 @@ function makeProgram(isJson: boolean, exit: (code: number) => void): Command {
   addGrowCommand(program);
   addShrinkCommand(program);
   addItemCommands(program);
-  addBulkCommands(program, exit);
+  addImportCommand(program);
+  addExportCommand(program, exit);
   addQueueCommands(program);
   addObjectCommands(program);
   addLockCommand(program, exit);
@@ -228,40 +228,4 @@ function addUpkeepCommands(program: Command): void {
       const rids = new Set(fenced.map((text) => parseIdentity("--fenced", text)));
       await runRenew({ url, fenced: rids, fence, fenceAgent, fenceScope, isJson: json });
     });
-}
-
-function addBulkCommands(program: Command, exit: (code: number) => void): void {
-  addImportCommand(program);
-  onItems(
-    atSnapshot(
-      program
-        .command("export")
-        .description('write a dataset as JSON lines, CSV or TSV; "-" writes standard output'),
-    ),
-    "<file>",
-  )
-    .addOption(
-      new Option(
-        "--format <format>",
-        "by default csv for NAME.csv, tsv for NAME.tsv, and otherwise jsonl",
-      ).choices(["csv", "tsv", "jsonl"]),
-    )
-    .option("--skip-damage", "leave out and list the keys of damaged blocks; exit code 6 if there are any")
-    .action(
-      async (
-        url: string,
-        path: string,
-        options: ItemOptions & Pick<ExportOptions, "format"> & { skipDamage?: boolean },
-      ) => {
-        const { runExport } = await import("./commands/export.ts");
-        const skipsDamage = options.skipDamage === true;
-        exit(
-          await runExport(target(url, options), path, {
-            ...reachOf(options),
-            skipsDamage,
-            format: options.format,
-          }),
-        );
-      },
-    );
 }

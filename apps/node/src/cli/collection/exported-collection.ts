@@ -12,6 +12,7 @@ import {
   RECORDS,
 } from "@holdfast/collection/internal";
 import type { ChangedEntry, LostItems } from "@holdfast/item-store/internal";
+import { UsageError } from "@holdfast/text";
 import { outerItem } from "./record-items.ts";
 
 /** Scans a range at one moment. */
@@ -63,11 +64,40 @@ export async function* exportedCollection(pages: Pages): AsyncGenerator<Exported
 }
 
 /**
+ * The pages of a range of records. Its scan cannot include the migrations, so they too are read before, and compared after it has begun.
+ *
+ * @param scan - The stored items of that range.
+ */
+export async function* exportedRange(
+  pages: Pages,
+  scan: AsyncIterable<readonly ChangedEntry[]>,
+): AsyncGenerator<ExportedPage, void, void> {
+  const description = await descriptionIn(pages);
+  let isChecked = false;
+  for await (const page of scan) {
+    if (!isChecked && JSON.stringify(await descriptionIn(pages)) !== JSON.stringify(description))
+      throw new UsageError(
+        "an index or a migration has changed as the export began: repeat it, or export a snapshot with --at",
+      );
+    isChecked = true;
+    yield { items: page.map((item) => outerItem(item, JSON_BYTES_MAX)), description };
+  }
+  yield { items: [], description };
+}
+
+/**
  * True if the items that were lost to damage may include a collection's index definitions or its records of migrations.
  */
 export function mayHitDescription({ keys, unknownCount, isWholeRange, from }: LostItems): boolean {
   if (keys.some((key) => isOf(DEFINITIONS, key) || isOf(MIGRATIONS, key))) return true;
   return (unknownCount > 0 || isWholeRange === true) && (from === undefined || !isOf(RECORDS, from));
+}
+
+async function descriptionIn(pages: Pages): Promise<ExportedDescription> {
+  const migrations = (await Array.fromAsync(pages({ prefix: Buffer.from(MIGRATIONS) })))
+    .flat()
+    .flatMap(({ key, value }) => (value === undefined ? [] : { key: Buffer.from(key).toString(), value }));
+  return { indexes: await indexesIn(pages), migrations: describeMigrations(migrations) };
 }
 
 async function indexesIn(pages: Pages): Promise<object> {

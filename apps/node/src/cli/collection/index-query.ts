@@ -9,7 +9,7 @@ import { shownValue } from "../commands/get.ts";
 import { scanLine } from "../commands/items.ts";
 import { reachOf } from "../options/common-options.ts";
 import { pinnedSource } from "../options/find-moments.ts";
-import { type QueryOptions, target } from "../options/item-flags.ts";
+import { type IndexQuery as Query, target } from "../options/item-flags.ts";
 import { print, writeOut } from "../output/output.ts";
 import { JSON_READER } from "../output/structured-text.ts";
 import { withReadAccess } from "../reach/reach.ts";
@@ -24,8 +24,6 @@ const FORMS: Readonly<Record<string, string>> = {
   "a boolean": "true or false without quotes",
   "a Date": "a date as in date:2027-01-31 or date:2027-01-31T12:00Z",
 };
-
-type Query = QueryOptions & { readonly index: string };
 
 interface OpenedIndex {
   readonly index: CollectionIndex;
@@ -61,21 +59,32 @@ export function getByIndex(url: string, words: readonly string[], flags: Query):
 
 /** Prints records in the order of an index. As for a client, one moment decides which records they are, and their order. */
 export function scanByIndex(url: string, flags: Query): Promise<void> {
-  const range = rangeOf(flags);
   const style = {
     isJson: flags.json === true,
     keysOnly: flags.keysOnly === true,
     keyEncoding: flags.keyEncoding,
   };
-  const limit = parseLimit(flags.limit);
-  return withIndex(url, flags, async ({ index, info }) => {
-    const lines: string[] = [];
-    for await (const record of index.scan({ ...rangeIn(info, range), limit })) {
-      lines.push(`${scanLine(itemOf(record), style, JSON_READER)}\n`);
-      if (lines.length === LINES_COUNT && !(await writeOut(lines.splice(0).join("")))) return;
-    }
-    await writeOut(lines.join(""));
+  return withIndexPages(url, flags, async (pages) => {
+    for await (const page of pages())
+      if (!(await writeOut(page.map((item) => `${scanLine(item, style, JSON_READER)}\n`).join("")))) return;
   });
+}
+
+/** Lets `use` scan the range of an index, as often as it needs. */
+export function withIndexPages<T>(
+  url: string,
+  flags: Query,
+  use: (pages: () => AsyncIterable<readonly Entry[]>) => Promise<T>,
+): Promise<T> {
+  const [range, limit] = [rangeOf(flags), parseLimit(flags.limit)];
+  return withIndex(url, flags, ({ index, info }) =>
+    use(async function* () {
+      const page: Entry[] = [];
+      for await (const record of index.scan({ ...rangeIn(info, range), limit }))
+        if (page.push(itemOf(record)) === LINES_COUNT) yield page.splice(0);
+      yield page;
+    }),
+  );
 }
 
 /** Prints the number of records in a range of an index. */
@@ -87,7 +96,7 @@ export function countByIndex(url: string, flags: Query): Promise<void> {
   });
 }
 
-function withIndex(url: string, flags: Query, use: (opened: OpenedIndex) => Promise<void>): Promise<void> {
+function withIndex<T>(url: string, flags: Query, use: (opened: OpenedIndex) => Promise<T>): Promise<T> {
   const { dataset } = target(url, flags);
   return withReadAccess(url, reachOf(flags), async (access) => {
     const store = commandStore(
@@ -97,7 +106,7 @@ function withIndex(url: string, flags: Query, use: (opened: OpenedIndex) => Prom
     );
     const records = new RecordReader(store, []);
     const info = (await records.indexes()).find(({ name }) => name === flags.index);
-    await use({ index: records.by(flags.index), info }).catch((cause: unknown) => {
+    return await use({ index: records.by(flags.index), info }).catch((cause: unknown) => {
       if (isValueTypeError(cause)) throw new UsageError(withTypedForm(cause.message), { cause });
       // A TypeError from the query means that the values on the command line do not fit the index's fields, so it
       // becomes a usage error.

@@ -22,7 +22,7 @@ import type { AccessScan } from "@holdfast/volume-node";
 import { CommandAccess } from "@holdfast/volume-node/light";
 import type { Choice, Destination } from "../import/destination.ts";
 import { type CommandStore, commandStore } from "./command-store.ts";
-import { innerKey, outerItem, outerValue, parseRecord, parseRecordKey } from "./record-items.ts";
+import { innerKey, innerScan, outerItem, outerValue, parseRecord, parseRecordKey } from "./record-items.ts";
 
 /** A range of records is deleted in several transactions. Each ends at the first of these limits. */
 const STEP = { count: 200, bytes: MIB } as const;
@@ -153,13 +153,4 @@ export class RecordAccess extends CommandAccess implements Destination {
     const last = changes.at(-1);
     return { count: changes.length, after: last && Buffer.from(utf8.encode(last.key)) };
   }
-}
-
-function innerScan({ prefix, from, to, ...rest }: AccessScan): AccessScan {
-  return {
-    ...rest,
-    prefix: innerKey(prefix),
-    ...(from !== undefined && { from: innerKey(from) }),
-    ...(to !== undefined && { to: innerKey(to) }),
-  };
 }

@@ -6,11 +6,22 @@ import { utf8 } from "@holdfast/environment";
 import { type Bytes, type ChangedEntry, kindOf } from "@holdfast/item-store/internal";
 import { UsageError } from "@holdfast/text";
 import { copyOf, encodeRecord, STRUCTURED } from "@holdfast/values";
+import type { AccessScan } from "@holdfast/volume-node";
 import { structuredValueOf } from "../output/structured-text.ts";
 
 /** The key in the dataset for a record's key, or for its beginning. */
 export function innerKey(key: Bytes = ""): Buffer {
   return Buffer.concat([Buffer.from(RECORDS), typeof key === "string" ? utf8.encode(key) : key]);
+}
+
+/** The range in the dataset for a range of records. */
+export function innerScan({ prefix, from, to, ...rest }: AccessScan): AccessScan {
+  return {
+    ...rest,
+    prefix: innerKey(prefix),
+    ...(from !== undefined && { from: innerKey(from) }),
+    ...(to !== undefined && { to: innerKey(to) }),
+  };
 }
 
 /**

@@ -14,21 +14,19 @@ import { type JournalLoss, PRESENT } from "@holdfast/member/internal";
 import { DESCRIPTION_FIELD, ENCODING_FIELD, ENCODINGS, PLACEHOLDER } from "@holdfast/records/export-form";
 import { isMemberAddress, needsDisk } from "@holdfast/remote/internal";
 import { boundEncodingOf } from "@holdfast/values";
-import {
-  type CommandAccess,
-  hasEarlierFormat,
-  modeOfCopy,
-  writeWholeFile,
-} from "@holdfast/volume-node/light";
+import type { AccessScan } from "@holdfast/volume-node";
+import { hasEarlierFormat, modeOfCopy, writeWholeFile } from "@holdfast/volume-node/light";
 import type { ExportedPage, Pages } from "../collection/exported-collection.ts";
 import { ExitCode } from "../exit-codes.ts";
 import { nextIdOf } from "../import/next-id.ts";
 import { pinnedSource } from "../options/find-moments.ts";
+import type { IndexQuery } from "../options/item-flags.ts";
 import { toExported } from "../options/record-format.ts";
 import { hintAtOthers } from "../output/empty-dataset.ts";
 import { journalDocument, journalLines, lostItemLines, lostItemsDocument } from "../output/loss-text.ts";
 import { print, printWarning, writeOut } from "../output/output.ts";
-import { infoOf, readerFor } from "../output/structured-text.ts";
+import { infoOf, JSON_READER, readerFor } from "../output/structured-text.ts";
+import type { TableForm } from "../output/table-export.ts";
 import { type ReachOptions, withOwnVolume, withReadAccess } from "../reach/reach.ts";
 import { isWithoutRoom, readsAloneText } from "../reach/read-alone.ts";
 import { lostJournals, withSalvage } from "../reach/salvage.ts";
@@ -38,8 +36,12 @@ import { findCollection } from "../reach/with-items.ts";
 /** How to export. */
 export interface ExportOptions extends ReachOptions {
   readonly skipsDamage: boolean;
-  /** By default the extension of the file decides. */
-  readonly format?: "csv" | "tsv" | "jsonl" | undefined;
+  /** Undefined for JSON lines. */
+  readonly table: TableForm | undefined;
+  /** Undefined for the whole dataset. */
+  readonly range: AccessScan | undefined;
+  /** The range of an index, which takes the place of `range` in a table. */
+  readonly query: IndexQuery | undefined;
 }
 
 /** Resolves false once the reader has closed the output. */
@@ -48,16 +50,17 @@ type Write = (text: string) => Promise<boolean>;
 /** Where an export goes, and in which form. */
 interface Output {
   readonly write: Write;
-  readonly format: NonNullable<ExportOptions["format"]>;
+  readonly table: TableForm | undefined;
   readonly isFile: boolean;
+  readonly warn: (text: string) => void;
 }
 
 /** What an export reads. */
 interface Source {
   readonly info: DatasetInfo | undefined;
-  readonly pages: Pages;
+  readonly pages: () => AsyncIterable<ExportedPage>;
   /** The same pages without reports of damage, for a pass that comes before. */
-  readonly quietPages: Pages;
+  readonly quietPages?: () => AsyncIterable<ExportedPage>;
   readonly readNextId: () => Promise<bigint>;
 }
 
@@ -67,21 +70,18 @@ export async function runExport(target: ItemsTarget, path: string, options: Expo
   if (options.skipsDamage && isMemberAddress(url)) throw needsDisk("an export that skips damage");
   const journals = options.skipsDamage ? await lostJournals(url) : [];
   const skipped: LostItems[] = [];
-  const format =
-    options.format ??
-    (["csv", "tsv"] as const).find((name) => path.toLowerCase().endsWith(`.${name}`)) ??
-    "jsonl";
-  const form = { format, isFile: path !== "-" };
+  const { table } = options;
+  const form = { table, isFile: path !== "-", warn: (text: string): void => printWarning(isJson, text) };
   const writeAll = (write: Write): Promise<number> =>
     options.skipsDamage
       ? writeSound(target, options, { ...form, write, journals, onDamage: (lost) => void skipped.push(lost) })
-      : withReadAccess(url, options, (access) => writeWhole(access, target, { ...form, write }));
+      : writeRange(target, options, { ...form, write });
   const skippedLines = (): readonly string[] => [
     ...journals.flatMap((loss) => journalLines("skipped", loss)),
     ...skipped.flatMap((lost) => lostItemLines("skipped", dataset, lost)),
   ];
   if (path === "-") {
-    await writeAll((text) => writeOut(process.stdout.isTTY ? onTerminal(text, format) : text));
+    await writeAll((text) => writeOut(process.stdout.isTTY ? onTerminal(text, table) : text));
     for (const line of skippedLines()) printWarning(isJson, line);
   } else {
     const mode = modeOfCopy({ source: devicePath(url), target: path });
@@ -101,16 +101,37 @@ export async function runExport(target: ItemsTarget, path: string, options: Expo
   return skipped.length + journals.length === 0 ? ExitCode.ok : ExitCode.damaged;
 }
 
-async function writeWhole(access: CommandAccess, target: ItemsTarget, output: Output): Promise<number> {
-  const { dataset, isJson } = target;
-  const nextId = (): Promise<bigint> => nextIdOf(access, dataset.replace(/@.*/, ""));
-  const source = await pinnedSource(access, dataset);
-  const pages: Pages = ({ after, ...range }) =>
-    access.pages(source, { ...range, ...(after && { from: after }) });
-  const info = (await findCollection(access, target)) ?? (await infoOf(access, dataset));
-  const count = await writeItems({ info, pages, quietPages: pages, readNextId: nextId }, output);
-  if (count === 0) await hintAtOthers(access, dataset, isJson);
-  return count;
+async function writeRange(target: ItemsTarget, options: ExportOptions, output: Output): Promise<number> {
+  const [{ url, dataset, isJson }, { range, query, table }] = [target, options];
+  if (query !== undefined && table !== undefined) {
+    const { withIndexPages } = await import("../collection/index-query.ts");
+    const { writeTable } = await import("../output/table-export.ts");
+    return await withIndexPages(url, query, (pages) =>
+      writeTable({ header: pages(), rows: pages() }, { ...output, table, read: JSON_READER }),
+    );
+  }
+  return await withReadAccess(url, options, async (access) => {
+    const readNextId = (): Promise<bigint> => nextIdOf(access, dataset.replace(/@.*/, ""));
+    const source = await pinnedSource(access, dataset);
+    const info = (await findCollection(access, target)) ?? (await infoOf(access, dataset));
+    const whole: Pages = ({ after, ...rest }) =>
+      access.pages(source, { ...rest, ...(after && { from: after }) });
+    async function* pages(): AsyncGenerator<ExportedPage, void, void> {
+      if (range === undefined) yield* exportedPages(info, whole);
+      else if (info === undefined || !isCollection(info))
+        yield* exportedPages(info, () => access.pages(source, range));
+      else {
+        const { innerScan, outerItem } = await import("../collection/record-items.ts");
+        const scan = access.pages(source, innerScan(range));
+        if (table === undefined)
+          yield* (await import("../collection/exported-collection.ts")).exportedRange(whole, scan);
+        else for await (const page of scan) yield { items: page.map((item) => outerItem(item)) };
+      }
+    }
+    const count = await writeItems({ info, pages, readNextId }, output);
+    if (count === 0 && range === undefined) await hintAtOthers(access, dataset, isJson);
+    return count;
+  });
 }
 
 /**
@@ -148,8 +169,10 @@ async function writeSound(
     const count = await writeItems(
       {
         info,
-        pages: (range) => dataset.changePages({ ...range, to, onDamage: note, signal }),
-        quietPages: (range) => dataset.changePages({ ...range, to, onDamage: () => {}, signal }),
+        pages: () =>
+          exportedPages(info, (range) => dataset.changePages({ ...range, to, onDamage: note, signal })),
+        quietPages: () =>
+          exportedPages(info, (range) => dataset.changePages({ ...range, to, onDamage: () => {}, signal })),
         readNextId: async () => (await dataset.info()).nextId,
       },
       output,
@@ -186,17 +209,18 @@ async function writeSound(
 }
 
 /** Writes the items, and returns their number. */
-async function writeItems(source: Source, { format, ...output }: Output): Promise<number> {
-  const { info, pages, quietPages } = source;
-  if (format === "jsonl") return await writeLines(source, output.write);
-  const itemsIn = async function* (some: Pages): AsyncGenerator<readonly Entry[], void, void> {
-    for await (const page of exportedPages(info, some)) yield lastingItems(page);
-  };
+async function writeItems(source: Source, { table, ...output }: Output): Promise<number> {
+  const { info, pages, quietPages = pages } = source;
+  if (table === undefined) return await writeLines(source, output.write);
   const { writeTable } = await import("../output/table-export.ts");
   return await writeTable(
     { header: itemsIn(quietPages), rows: itemsIn(pages) },
-    { ...output, format, read: readerFor(info) },
+    { ...output, table, read: readerFor(info) },
   );
+}
+
+async function* itemsIn(pages: Source["pages"]): AsyncGenerator<readonly Entry[], void, void> {
+  for await (const page of pages()) yield lastingItems(page);
 }
 
 /** An ephemeral item would outlive its member if it were imported. */
@@ -204,8 +228,8 @@ function lastingItems({ items }: ExportedPage): readonly Entry[] {
   return items.filter((entry): entry is Entry => entry.value !== undefined && entry.ephemeral !== true);
 }
 
-function onTerminal(text: string, format: Output["format"]): string {
-  return format === "jsonl"
+function onTerminal(text: string, table: Output["table"]): string {
+  return table === undefined
     ? visibleJson(text)
     : text.replaceAll("\r\n", "\n").replaceAll(/[^\t\n]+/g, visible);
 }
@@ -231,7 +255,7 @@ async function writeLines({ info, pages, readNextId }: Source, write: Write): Pr
   const encoding = ENCODINGS.find((name) => name === recorded);
   let count = 0;
   let description: ExportedPage["description"];
-  for await (const page of exportedPages(info, pages)) {
+  for await (const page of pages()) {
     ({ description } = page);
     // The dataset's id counter is read after the scan has begun, so it is greater than every id in the exported items.
     const facts = count === 0 && { ...factsOf(await readNextId(), description), [ENCODING_FIELD]: encoding };

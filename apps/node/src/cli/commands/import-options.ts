@@ -6,7 +6,11 @@ import { type CommonOptions, reachOf } from "../options/common-options.ts";
 import { formOf, type FormOptions, onItems, withValueForm } from "../options/item-flags.ts";
 
 interface ImportFlags
-  extends CommonOptions, FormOptions, Pick<SourceOptions, "format" | "at">, Omit<TypeOptions, "lists"> {
+  extends
+    CommonOptions,
+    FormOptions,
+    Pick<SourceOptions, "format" | "at" | "cells">,
+    Omit<TypeOptions, "lists"> {
   readonly dataset: string;
   readonly collection?: string;
   readonly key: readonly string[];
@@ -39,6 +43,7 @@ Examples:
   holdfast import ./data orders.csv --key id --collection orders --types total=number,at=date
   holdfast import ./data sqlite.csv --key id --collection users --null '' --types at=unix-seconds
   holdfast import ./data lines.csv --key order,article --prefix line/ --replace
+  holdfast import ./data copy.tsv --key id --columns id,note --cells postgres
   holdfast import ./data mongo.json --key '_id.$oid' --collection users --types joined=date
   holdfast import ./data world.json.gz --at cities --key name --skip-invalid`;
 
@@ -81,6 +86,12 @@ export function addImportCommand(program: Command): void {
     .option(
       "--escape <character>",
       "tables: the character that precedes a quote within quotes; default a second quote",
+    )
+    .addOption(
+      new Option(
+        "--cells <form>",
+        "tables: guarded has the apostrophes of an export, postgres the escapes of COPY, psql its marks of line breaks, and plain none",
+      ).choices(["guarded", "postgres", "psql", "plain"]),
     )
     .option("--header-line <number>", "tables: the line with the names of the columns; detected by default")
     .option("--columns <names>", "tables: comma-separated names, for a table without a header")
@@ -155,6 +166,7 @@ function sourceOptions(flags: ImportFlags): SourceOptions {
     separator: character("--separator", flags.separator),
     quote: flags.quote !== "none" && character("--quote", flags.quote),
     escape: character("--escape", flags.escape),
+    cells: flags.cells,
     headerLine:
       headerLine === undefined
         ? undefined
@@ -169,6 +181,10 @@ function sourceOptions(flags: ImportFlags): SourceOptions {
   if (isJson && (isTable || Object.values(table).some((value) => value !== undefined)))
     throw new UsageError(
       'options for JSON and for tables exclude each other; "holdfast import --help" marks them',
+    );
+  if (flags.cells === "postgres" && (flags.quote ?? "none") + (flags.escape ?? "") !== "none")
+    throw new UsageError(
+      '"--cells postgres" is the text format of COPY, which has no quotes; omit it for CSV',
     );
   if (table.separator === (table.quote ?? '"')) throw new UsageError("the separator cannot be the quote");
   return { ...table, format, at, rule: keyRule(flags) };

@@ -166,7 +166,8 @@ class ImportRun {
   constructor(command: ImportCommand, reach: ReachOptions, { target, skipped, types }: RunParts) {
     this.#target = target;
     const [{ rule, keyPrefix, form }, { values }] = [command, target];
-    this.#rule = { ...rule, keyPrefix, keepsStrings: values.isJson, isAllText: form === "string", types };
+    const isAllText = form === "string" || command.cells === "guarded";
+    this.#rule = { ...rule, keyPrefix, keepsStrings: values.isJson, isAllText, types };
     this.#command = { ...command, typedColumns: types?.columns };
     this.#importer = new Importer(target.destination, {
       ...command,

@@ -8,6 +8,7 @@ import {
   byIndex,
   formOf,
   type FormOptions,
+  hasIndex,
   inRange,
   type KeyOptions,
   onKeys,
@@ -153,12 +154,6 @@ async function deleteItems(url: string, words: string[], flags: WriteFlags): Pro
       "--prefix is empty and matches every key: confirm that with --yes; is a variable not set?",
     );
   return (await ranges()).runDeleteRange(command, bounds, reachOf(flags));
-}
-
-function hasIndex(flags: QueryOptions): flags is QueryOptions & { readonly index: string } {
-  if (flags.index === undefined && (flags.equals?.length ?? 0) > 0)
-    throw new UsageError("--equals needs --index");
-  return flags.index !== undefined;
 }
 
 function conditionOf({ ifAbsent, ifEquals }: WriteFlags): { expected: Buffer | undefined } | undefined {

@@ -105,7 +105,7 @@ export class ProgramValues {
     return { ...change, value };
   }
 
-  #checkJson(change: ImportedChange, { row }: SourceRecord): void {
+  #checkJson(change: ImportedChange, { row, isValueText }: SourceRecord): void {
     if (structuredValueOf(change.value) !== undefined) {
       this.#check({ key: change.key });
       return;
@@ -122,6 +122,10 @@ export class ProgramValues {
         problem === "json"
           ? `the value is not JSON, which programs read by default: ${TEXT_REMEDY}`
           : `the ${problem} is not text, and programs read JSON by default: add --raw for programs with the encoding "bytes"`,
+      );
+    if (isValueText === true && !this.#target.isCollection)
+      throw new UsageError(
+        `the value is in quotes, as a text of an export is, but programs would read it as JSON: add --string to store values as JSON strings, or "--cells plain" if JSON is meant`,
       );
     // A text such as the version 1.10 would come back as another one.
     const text = change.value.toString().trim();

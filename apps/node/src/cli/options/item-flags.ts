@@ -36,6 +36,9 @@ export interface QueryOptions extends RangeOptions {
   readonly keysOnly?: boolean;
 }
 
+/** The options of a query of an index. */
+export type IndexQuery = QueryOptions & { readonly index: string };
+
 /** The options of {@link withValueForm}. */
 export interface FormOptions {
   readonly string?: boolean;
@@ -89,6 +92,13 @@ export function byIndex(command: Command): Command {
       (word, earlier: readonly string[]) => [...earlier, word],
       [],
     );
+}
+
+/** True if the options name an index. @throws {@link UsageError} if only `--equals` is given. */
+export function hasIndex(flags: QueryOptions): flags is IndexQuery {
+  if (flags.index === undefined && (flags.equals?.length ?? 0) > 0)
+    throw new UsageError("--equals needs --index");
+  return flags.index !== undefined;
 }
 
 /** Adds the options of every command that writes values. */

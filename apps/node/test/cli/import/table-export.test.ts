@@ -1,4 +1,5 @@
 /* `holdfast export` as CSV and TSV. */
+import { existsSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { openHere } from "@holdfast/database/test/stage";
 import { newFolder, useWorkplace } from "@holdfast/workplace";
@@ -56,6 +57,61 @@ test("a formula stays text in a cell, a key and a heading, and a negative number
   ]);
 });
 
+test("a CSV export has no live formula where the spreadsheet splits at semicolons", async () => {
+  const folder = await folderWith({ u: { name: 'x;=1+1;"=2', note: "hello\n=2+2,@a\t+b|-c" } });
+
+  expect((await linesOf(folder))[1]).toBe(`"u","x;'=1+1;'""=2","hello\n'=2+2,'@a\t'+b|'-c"`);
+  expect((await linesOf(folder, "--cells", "plain"))[1]).toBe(`"u","x;=1+1;""=2","hello\n=2+2,@a\t+b|-c"`);
+});
+
+test("a table has the chosen separator, decimal mark and fields", async () => {
+  const folder = await folderWith({ a: { n: -1.5, t: "1.5", at: { zip: "007" }, secret: 1 }, b: 2.5 });
+  const words = ["--separator", ";", "--decimal", ",", "--fields", "key,at.zip,t,n,value,typo"];
+
+  const { stdout, stderr } = await place.run(["export", folder, "-", "--format", "csv", ...words]);
+
+  expect(stdout).toBe('"key";"at.zip";"t";"n";"value";"typo"\r\n"a";"007";"1.5";-1,5;;\r\n"b";;;;2,5;\r\n');
+  expect(stderr).toMatch(/^[^\n]*no item has the field "typo"[^\n]*\n$/);
+});
+
+test("an export takes the ranges of scan, and that of a collection keeps its indexes", async () => {
+  const folder = await newFolder();
+  const db = await openHere(folder);
+  const items = ["a1", "b1", "b2", "b3", "c1"].map((key, at) => ({ key, value: { n: -at } }));
+  await db.batch(items);
+  await (await db.collection("c", { indexes: { n: { fields: ["n"] } } })).batch(items);
+  const keysOf = async (...words: string[]): Promise<string> =>
+    (await linesOf(folder, ...words))
+      .slice(1)
+      .map((line) => line.slice(1, 3))
+      .join();
+
+  for (const source of [[], ["--collection", "c"]]) {
+    expect(await keysOf(...source, "--from", "b2", "--to", "c1")).toBe("b2,b3,c1");
+    expect(await keysOf(...source, "--prefix", "b", "--reverse", "--limit", "2")).toBe("b3,b2");
+  }
+  expect(await keysOf("--collection", "c", "--index", "n", "--from", "-3", "--to", "-2")).toBe("b3,b2");
+  await place.succeed(["export", folder, "part.jsonl", "--collection", "c", "--prefix", "b"]);
+  await place.succeed(["import", folder, "part.jsonl", "--collection", "part"]);
+  expect(await keysOf("--collection", "part", "--index", "n")).toBe("b3,b2,b1");
+});
+
+test.each([
+  ["people.xlsx", "", "end the name with .csv"],
+  ["people.ODS", "--format csv", "end the name with .csv"],
+  ["people.csv.gz", "", "use a pipe"],
+  ["people.txt", "--fields a", "add --format csv"],
+  ["people.jsonl", "--index a", "add --format csv"],
+  ["people.csv", "--decimal ,", "--separator ';'"],
+  ["people.csv", "--fields a,,b", "different names"],
+  ["people.csv", "--prefix a --skip-damage", "takes no range"],
+])("an export to %s %s writes nothing else than was asked for", async (file, flags, advice) => {
+  const result = await place.run(["export", await folderWith({}), file, ...flags.split(" ").filter(Boolean)]);
+
+  expect(result).toMatchObject({ code: 2, stderr: expect.stringContaining(advice) });
+  expect(existsSync(place.path(file))).toBe(false);
+});
+
 test("the values of a dataset of text or bytes are not read as JSON", async () => {
   const texts = await folderWith({ a: "1.10", b: '{"c":1}' }, { encoding: "text" });
   const bytes = await folderWith({ a: Uint8Array.of(0xc1, 0xc3) }, { encoding: "bytes" });
@@ -98,6 +154,7 @@ test("the name of the file chooses the format, and import reads the table of a c
 
 test.each([
   ["a field that appears after the header", "{}", '{"new":1}', "got a new field during the export"],
+  ["half a character", '{"t":""}', String.raw`{"t":"\ud800"}`, 'the item "a", in the column "t", has half'],
   ["a name that is too long", `{"${"n".repeat(2 ** 20 + 1)}":1}`, "{}", "too much for a table"],
   [
     "too many fields",
@@ -106,7 +163,13 @@ test.each([
     "too much for a table",
   ],
 ])("a table is refused for %s", async (_, header, rows, cause) => {
-  const output = { format: "csv", read: JSON_READER, isFile: false, write: async () => true } as const;
+  const output = {
+    table: { separator: "," },
+    read: JSON_READER,
+    isFile: false,
+    write: async () => true,
+    warn: () => {},
+  };
 
   await expect(writeTable({ header: passOf(header), rows: passOf(rows) }, output)).rejects.toThrow(cause);
 });
