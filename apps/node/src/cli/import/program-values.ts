@@ -10,7 +10,7 @@ import {
   typesOption,
 } from "@holdfast/records";
 import { UsageError } from "@holdfast/text";
-import { problemOfItem, recordedEncodingOf, shownEncodingOf } from "@holdfast/values";
+import { MARK, problemOfItem, recordedEncodingOf, shownEncodingOf, toTypedJson } from "@holdfast/values";
 import { itemCheckFor, type Properties, type ValueForm, valueInForm } from "../input/readable-items.ts";
 import { packed, structuredValueOf } from "../output/structured-text.ts";
 
@@ -89,8 +89,10 @@ export class ProgramValues {
   isSame(stored: Uint8Array, value: Uint8Array): boolean {
     if (Buffer.compare(stored, value) === 0) return true;
     if (!this.isJson && !this.#target.isCollection) return false;
-    const known = exactValueOf(stored);
-    return known !== undefined && isDeepStrictEqual(known, exactValueOf(value));
+    const [known, other] = [exactValueOf(stored), exactValueOf(value)];
+    if (known === undefined || !isDeepStrictEqual(known, other)) return false;
+    // That comparison takes all values of one type of Temporal for equal.
+    return stored[0] !== MARK || isDeepStrictEqual(toTypedJson(known).plain, toTypedJson(other).plain);
   }
 
   #structured(change: ImportedChange): ImportedChange {
