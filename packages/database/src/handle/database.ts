@@ -114,11 +114,12 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
   }
 
   /** Opens a job queue, and creates it if it does not exist. */
-  queue<Data = unknown, Result = unknown>(
+  async queue<Data = unknown, Result = unknown>(
     name: string,
     options?: QueueOptions,
   ): Promise<Queue<Data, Result>> {
-    return openQueue(this.#scope, name, options, this.durability);
+    this.#checkNamed("queue()", options, 'encoding: "structured"');
+    return await openQueue(this.#scope, name, options, this.durability);
   }
 
   /** The names of all datasets, in order. */

@@ -15,6 +15,7 @@ test("nothing stores clear text beside a codec that encrypts, and a refusal crea
     [() => db.dataset("notes"), '"structured"'],
     [() => db.collection("patients"), 'encoding: "structured"'],
     [() => db.collection("patients", { dryRun: true }), 'encoding: "structured"'],
+    [() => db.queue("letters"), 'encoding: "structured"'],
     [() => db.objects("scans"), 'encoding: "bytes"'],
   ] as const)
     await expect(opening()).rejects.toMatchObject({
@@ -30,9 +31,12 @@ test("a program that names the encoding may store clear text beside its codec", 
   const scans = await db.objects("scans", { encoding: "bytes" });
 
   await patients.put("ada", { born: new Date(5) });
+  const letters = await db.queue("letters", { encoding: "structured" });
+  await letters.add({ to: "ada" }, { id: "first" });
   await scans.put("ada", "x-ray");
 
   expect(await patients.get("ada")).toEqual({ born: new Date(5) });
+  expect(await letters.get("first")).toMatchObject({ data: { to: "ada" } });
   expect(await scans.stat("ada")).toMatchObject({ name: "ada" });
 });
 
