@@ -229,7 +229,7 @@ test("a record that is copied as JSON is whole, also with values that JSON lacks
 
   const link = /href="([^"]*)">The whole record as JSON/.exec((await load(`${url}?item=${idOf("a")}`)).html);
   const { html, response } = await load(url + wordsOf(link?.[1]));
-  expect(JSON.parse(html)).toEqual({
+  expect(JSON.parse(html).value).toEqual({
     ...plain,
     at: "1970-01-01T00:00:00.000Z",
     big: "18446744073709551616",
@@ -242,6 +242,39 @@ test("a record that is copied as JSON is whole, also with values that JSON lacks
     "x-content-type-options": "nosniff",
   });
   expect((await load(`${url}?item=${idOf("b")}&json=on`)).response.statusCode).toBe(404);
+});
+
+test("a record that is copied as JSON and put again does not lose its types", async () => {
+  const folder = await newFolder();
+  const notes = await (await openHere(folder)).collection("notes");
+  const records = {
+    typed: { at: new Date(0), big: 2n ** 64n, map: new Map([["a", Buffer.from("hi")]]) },
+    plain: { text: "a" },
+    alike: { key: "alike", value: "b" },
+  };
+  await notes.batch(Object.entries(records).map(([key, value]) => ({ key, value })));
+  const url = await browse(folder);
+
+  for (const [key, record] of Object.entries(records)) {
+    const { html } = await load(`${url}?item=${idOf(key)}&json=on`);
+    await notes.delete(key);
+    await workplace.succeed(["put", folder, key, "-", "--collection", "notes"], { input: html });
+
+    expect(await notes.get(key)).toStrictEqual(record);
+  }
+});
+
+test("a value of Temporal is not shown as empty, and a search finds it", async () => {
+  const folder = await newFolder();
+  const day = Reflect.get(globalThis, "Temporal").PlainDate.from("2027-01-31");
+  await (
+    await (await openHere(folder)).collection("bills")
+  ).put("a", { day, days: new Set([day.add({ days: 1 })]) });
+  const url = await browse(folder);
+
+  expect((await load(url)).html).toContain("2027-01-31");
+  expect((await load(`${url}?item=${idOf("a")}`)).html).toContain("2027-02-01");
+  expect((await load(`${url}?text=2027-02`)).words).toContain("days");
 });
 
 test("a long count delays neither its page nor the next, and ends when the person leaves", async () => {

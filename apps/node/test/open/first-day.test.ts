@@ -57,7 +57,8 @@ test.each([[[]], [["--collection", "tokens"]]])(
     await items.put("a", { at: new Date(0), by: "ada" });
     await items.put("b", { id: 2n ** 60n });
     const codeOf = async (key: string, expected: string): Promise<unknown> =>
-      (await runHere(["put", folder, key, '{"n":1}', "--if-equals", expected, ...where])).code;
+      (await runHere(["put", folder, key, '{"n":1}', "--drop-types", "--if-equals", expected, ...where]))
+        .code;
 
     expect(await codeOf("a", '{"by":"ada","at":"1971-01-01T00:00:00.000Z"}')).toBe(7);
     expect(await codeOf("a", '{"by":"ada","at":"1970-01-01T00:00:00.000Z"}')).toBe(0);

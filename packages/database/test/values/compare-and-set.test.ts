@@ -102,6 +102,15 @@ test("values that only look alike, and a value that cannot be decoded, do not ma
   expect(await db.compareAndSet("broken", "{", 1)).toBe(false);
 });
 
+test("the order of fields does not count beside a value of Temporal", async () => {
+  const db = await openHere(":memory:");
+  const day = Reflect.get(globalThis, "Temporal").PlainDate.from("2027-01-31");
+  await db.put("k", { day, count: 1 });
+
+  expect(await db.compareAndSet("k", { count: 1, day: day.add({ days: 1 }) }, 1)).toBe(false);
+  expect(await db.compareAndSet("k", { count: 1, day }, 1)).toBe(true);
+});
+
 test("it succeeds with a codec that never writes the same bytes twice, also for a cycle", async () => {
   const db = await openHere(":memory:", {
     encoding: salted<unknown>({ encode: serialize, decode: deserialize }),

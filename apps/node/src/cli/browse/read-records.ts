@@ -99,7 +99,7 @@ export async function readRecords(
 export async function readJson(records: Collection, query: Query, signal: AbortSignal): Promise<string> {
   const [record] = await named(records, query, signal);
   if (record === undefined) throw new HttpRefusal(404, "No record has this key now.");
-  return recordJson(record.value);
+  return recordJson(record.key, record.value);
 }
 
 async function named(records: Collection, { item }: Query, signal: AbortSignal): Promise<Page["items"]> {

@@ -3,6 +3,7 @@ import { inspect } from "node:util";
 import { elementsAt, folded } from "@holdfast/collection/internal";
 import { type Content, markup } from "@holdfast/http/internal";
 import { shortened } from "@holdfast/volume-node/light";
+import { textOfTemporal } from "../output/inspected.ts";
 import { shownText } from "./stored-text.ts";
 import { IN_CELL, isIterable } from "./values.ts";
 
@@ -61,6 +62,8 @@ export function shownMatch({ names, value }: Match, text: string): Content {
 function matchIn(value: unknown, text: string): Match | undefined {
   if (value === undefined || ArrayBuffer.isView(value)) return undefined;
   if (value instanceof Date) return matchIn(value.toJSON(), text);
+  const temporal = textOfTemporal(value);
+  if (temporal !== undefined) return matchIn(temporal, text);
   if (typeof value === "string") return folded(value).includes(text) ? { names: [], value } : undefined;
   if (typeof value !== "object" || value === null) return matchIn(inspect(value), text);
   const parts = isIterable(value)

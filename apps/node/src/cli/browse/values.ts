@@ -1,11 +1,13 @@
 /* Values in readable form: JSON, structured values, text or bytes. */
 import { isUtf8 } from "node:buffer";
 import { StringDecoder } from "node:string_decoder";
-import { inspect } from "node:util";
 import { visibleJson } from "@holdfast/environment/internal";
 import { type Content, markup } from "@holdfast/http/internal";
+import { TYPES_FIELD } from "@holdfast/records/export-form";
 import { problemOfItem, toTypedJson } from "@holdfast/values";
 import { shortened } from "@holdfast/volume-node/light";
+import { isShownItem } from "../input/shown-item.ts";
+import { inspected } from "../output/inspected.ts";
 import { NUMBER_BYTES_MAX, structuredValueOf } from "../output/structured-text.ts";
 import { shownText } from "./stored-text.ts";
 import type { ShownValue } from "./view.ts";
@@ -55,7 +57,7 @@ export function shownBytes(value: Uint8Array, room: Room, encoding: string | und
 /** A decoded value, as Node.js prints it. */
 export function shownRecord(value: unknown, room: Room): ShownValue {
   const layout = room.hasLines ? { breakLength: 60 } : { breakLength: Infinity, compact: true };
-  const text = inspect(value, {
+  const text = inspected(value, {
     depth: Infinity,
     maxArrayLength: room.lengthMax,
     maxStringLength: room.lengthMax,
@@ -71,9 +73,12 @@ export function shownField(value: unknown): Content {
   return (isPlain ? cut(value, IN_CELL, shownText) : shownRecord(value, IN_CELL)).content;
 }
 
-/** A whole record, in the JSON that an export has. */
-export function recordJson(record: unknown): string {
-  return `${visibleJson(JSON.stringify(toTypedJson(record).plain, undefined, 2))}\n`;
+/** A whole record, in JSON that `put` takes. One with types is an item that names them, and so is one that looks like an item. */
+export function recordJson(key: string, record: unknown): string {
+  const { plain, notes } = toTypedJson(record);
+  const isBare = notes.length === 0 && !isShownItem(plain);
+  const shown = isBare ? plain : { key, value: plain, [TYPES_FIELD]: Object.fromEntries(notes) };
+  return `${visibleJson(JSON.stringify(shown, undefined, 2))}\n`;
 }
 
 /** An array, a set, a map or a typed array. */

@@ -1,8 +1,7 @@
 /* Presents a collection as a dataset of only its records, so that the commands on items serve both. Each write keeps the indexes. */
-import { isDeepStrictEqual } from "node:util";
-import { applyChanges, decodeRecord, recordKeyOf, RECORDS, type Writes } from "@holdfast/collection/internal";
+import { applyChanges, recordKeyOf, RECORDS, type Writes } from "@holdfast/collection/internal";
 import { MIB, utf8 } from "@holdfast/environment/internal";
-import type { DatasetInfo, Entry } from "@holdfast/item-store";
+import { type DatasetInfo, type Entry, Expectation } from "@holdfast/item-store/internal";
 import {
   type Call,
   type CallOptions,
@@ -18,6 +17,7 @@ import {
   watchItems,
   writeItems,
 } from "@holdfast/remote/internal";
+import { STRUCTURED } from "@holdfast/values";
 import type { AccessScan } from "@holdfast/volume-node";
 import { CommandAccess } from "@holdfast/volume-node/light";
 import type { Choice, Destination } from "../import/destination.ts";
@@ -106,10 +106,12 @@ export class RecordAccess extends CommandAccess implements Destination {
       transact(async (items) => {
         const key = parseRecordKey(change.key);
         const stored = await items.get(RECORDS + key);
-        const isSet = isDeepStrictEqual(
-          stored && decodeRecord(key, new Uint8Array(stored)),
-          expected && parseRecord(expected).value,
-        );
+        const isSet =
+          expected === undefined
+            ? stored === undefined
+            : new Expectation(STRUCTURED, parseRecord(expected).bytes).isMetBy(
+                stored && new Uint8Array(stored),
+              );
         if (isSet) await this.#apply(items, [change]);
         return { isSet };
       }),

@@ -22,6 +22,8 @@ import {
 interface WriteFlags extends RangeOptions, FormOptions {
   readonly ifAbsent?: boolean;
   readonly ifEquals?: string;
+  readonly item?: boolean;
+  readonly dropTypes?: boolean;
   readonly expires?: string;
   readonly dryRun?: boolean;
   readonly yes?: boolean;
@@ -36,6 +38,7 @@ Examples:
   holdfast put ./data user/ada '{"born":1815}'
   holdfast put ./data owner ada --string --if-absent --expires 30s
   holdfast put ./data owner grace --string --if-equals ada
+  holdfast get ./data token --json | sed s/ada/bob/ | holdfast put ./data token - --item
 
 The exit code is 7 if the condition does not hold.`;
 
@@ -55,6 +58,8 @@ export function addItemCommands(program: Command): void {
   )
     .addOption(new Option("--if-absent", "only if the key does not exist").conflicts("ifEquals"))
     .option("--if-equals <value>", "only if the key has this value")
+    .addOption(new Option("--item", "the value is an item as get --json prints it").conflicts("string"))
+    .option("--drop-types", "replace a value that has types, such as dates, by plain JSON")
     .option("--expires <time>", "the item expires after this time, such as 90s, 10m or 1d")
     .addHelpText("after", PUT_HELP)
     .action(async (url: string, key: string, value: string, flags: WriteFlags) => {
@@ -63,6 +68,8 @@ export function addItemCommands(program: Command): void {
         value,
         expiresMs: lifetimeOf(flags),
         condition: conditionOf(flags),
+        isItem: flags.item === true,
+        dropsTypes: flags.dropTypes === true,
         form: formOf(flags),
       };
       return (await writes()).runPut(target(url, flags), item, reachOf(flags));

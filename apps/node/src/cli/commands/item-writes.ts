@@ -2,10 +2,10 @@
 import { isUtf8 } from "node:buffer";
 import { HoldfastError } from "@holdfast/environment";
 import { checkItem, compareAndSet, deleteKeys, increment, type SentChange } from "@holdfast/remote/internal";
-import { nameOfKey, UsageError } from "@holdfast/text";
-import { problemOfItem } from "@holdfast/values";
+import { nameOfKey } from "@holdfast/text";
 import { type CommandAccess, writtenDataset } from "@holdfast/volume-node/light";
 import { ConditionError, ExitCode, exitCodeFor } from "../exit-codes.ts";
+import { type GivenPut, preparePut } from "../input/put-value.ts";
 import { conditionCheckOf, itemCheckOf, type ValueForm, valueInForm } from "../input/readable-items.ts";
 import { readValue, valueBytesMaxOf } from "../input/value-input.ts";
 import { toExportedKey } from "../options/record-format.ts";
@@ -17,7 +17,7 @@ import type { ItemsTarget } from "./items.ts";
 /** What a key must hold for a write to happen. */
 export interface ItemCondition {
   /** The value that the item must have for the write to happen. Undefined if the item must not exist. */
-  readonly expected: Uint8Array | undefined;
+  readonly expected: Buffer | undefined;
 }
 
 interface Write {
@@ -26,10 +26,24 @@ interface Write {
   readonly form: ValueForm;
 }
 
-interface CheckedReach extends ReachOptions {
+interface Put extends Write, Pick<GivenPut, "isItem" | "dropsTypes"> {
+  readonly value: string;
+  readonly condition: ItemCondition | undefined;
+}
+
+interface ConditionalChange extends ItemCondition {
+  readonly change: SentChange & { readonly key: Buffer };
+  readonly form: ValueForm;
+}
+
+interface Facts {
+  readonly hasRecords: boolean;
+}
+
+interface PreparedReach<Prepared> extends ReachOptions {
   readonly use: ItemsUse;
-  /** A check that runs before the command sends its write, and throws to prevent the write. */
-  readonly check?: (access: CommandAccess, facts: { readonly hasRecords: boolean }) => Promise<void>;
+  /** Runs before the command sends its write, and throws to prevent the write. */
+  readonly prepare: (access: CommandAccess, facts: Facts) => Promise<Prepared>;
 }
 
 /** Refusals that come before anything is written. */
@@ -50,38 +64,32 @@ class UnansweredError extends HoldfastError<"ERR_HOLDFAST_OUTCOME_UNKNOWN", Reco
 }
 
 /** Puts one value; `-` reads it from standard input. */
-export async function runPut(
-  target: ItemsTarget,
-  item: Write & { readonly value: string; readonly condition: ItemCondition | undefined },
-  given: ReachOptions,
-): Promise<void> {
+export async function runPut(target: ItemsTarget, item: Put, given: ReachOptions): Promise<void> {
   const { dataset, isJson } = target;
-  const { key, condition, form } = item;
+  const { key, condition, form, expiresMs, isItem } = item;
   const bytesMax = valueBytesMaxOf(given);
-  const value = valueInForm(await readValue(item.value, bytesMax), form);
-  checkItem(key, value, bytesMax);
+  const text = await readValue(item.value, bytesMax);
+  checkItem(key, valueInForm(text, form), bytesMax);
   // In a folder the command joins the volume itself: a member that `holdfast run` has started would neither grow the
   // volume nor accept a long value.
-  const reach = { ...given, worksAlone: given.isFolder === true, use: "adding" as const };
-  const change = { key, value, expiresMs: item.expiresMs };
-  const check: CheckedReach["check"] = async (access, { hasRecords }) => {
-    if (!hasRecords) return (await itemCheckOf(access, { dataset, form }))(change);
-    const { lossIn, lossText } = await import("@holdfast/records");
-    const loss = problemOfItem("json", change) === undefined ? lossIn(value.toString()) : undefined;
-    if (loss !== undefined)
-      throw new UsageError(
-        `${lossText(loss)}: ${loss.number === undefined ? "keep only one" : "put it in quotes to keep it as text"}`,
-      );
+  const isFolder = given.isFolder === true;
+  const reach = { ...given, worksAlone: isFolder, use: "adding" as const };
+  const dropsTypes = item.dropsTypes || (condition !== undefined && condition.expected === undefined);
+  const typed = { key, value: text, expected: condition?.expected, form, isItem, dropsTypes };
+  const prepare = async (access: CommandAccess, { hasRecords }: Facts): Promise<ConditionalChange> => {
+    const { value, expected } = await preparePut(access, { dataset, hasRecords, isFolder }, typed);
+    checkItem(key, value, bytesMax);
+    return { change: { key, value, expiresMs }, expected, form };
   };
-  if (condition === undefined)
-    await withItems(target, reach, (access, facts) =>
-      check(access, facts).then(() => access.write(dataset, [change])),
-    );
-  else {
-    const expected = condition.expected && valueInForm(Buffer.from(condition.expected), form);
-    await changeIf(target, { change, condition: { expected }, form }, { ...reach, check });
-  }
-  await print(isJson, { ...toExportedKey(key), bytes: value.length, dataset }, []);
+  const write = async (access: CommandAccess, facts: Facts): Promise<ConditionalChange> => {
+    const prepared = await prepare(access, facts);
+    await access.write(dataset, [prepared.change]);
+    return prepared;
+  };
+  const { change } = await (condition === undefined
+    ? withItems(target, reach, write)
+    : changeIf(target, { ...reach, prepare }));
+  await print(isJson, { ...toExportedKey(key), bytes: change.value?.length, dataset }, []);
 }
 
 /** Adds to a counter and prints the sum. */
@@ -94,9 +102,9 @@ export async function runIncrement(
   checkItem(step.key, undefined);
   const { key, by, expiresMs, form } = step;
   // A counter's value is valid both as JSON and as text, so only its key can be unreadable for programs.
-  const check = async (access: CommandAccess): Promise<void> =>
+  const prepare = async (access: CommandAccess): Promise<void> =>
     isUtf8(key) ? undefined : (await itemCheckOf(access, { dataset, form }))({ key });
-  const { sum: value } = await writeOnce(target, { ...reach, use: "changing", check }, (access) =>
+  const { sum: value } = await writeOnce(target, { ...reach, use: "changing", prepare }, (access) =>
     access.call(increment, { dataset: writtenDataset(dataset), key, by, lifetime: { expiresMs } }),
   );
   await print(isJson, { ...toExportedKey(step.key), value, dataset }, [String(value)]);
@@ -130,51 +138,43 @@ export async function runDeleteIf(
 ): Promise<void> {
   const { dataset, isJson } = target;
   checkItem(key, undefined);
-  await changeIf(target, { change: { key, value: undefined }, condition }, { ...reach, use: "changing" });
+  const deletion: ConditionalChange = { ...condition, change: { key, value: undefined }, form: "checked" };
+  await changeIf(target, { ...reach, use: "changing", prepare: async () => deletion });
   await print(isJson, { deleted: 1, dataset }, []);
 }
 
 async function changeIf(
   target: ItemsTarget,
-  {
-    change,
-    condition: { expected },
-    form = "checked",
-  }: {
-    readonly change: SentChange & { readonly key: Buffer };
-    readonly condition: ItemCondition;
-    readonly form?: ValueForm;
-  },
-  reach: CheckedReach,
-): Promise<void> {
+  reach: PreparedReach<ConditionalChange>,
+): Promise<ConditionalChange> {
   const { dataset } = target;
-  const isSet = await writeOnce(target, reach, async (access) => {
+  return await writeOnce(target, reach, async (access, prepared) => {
+    const { change, expected, form } = prepared;
     const swap = async (bytes: Uint8Array | undefined): Promise<boolean> =>
       (await access.call(compareAndSet, { dataset: writtenDataset(dataset), expected: bytes, change })).isSet;
-    if (await swap(expected)) return true;
-    if (expected === undefined) return false;
+    if (await swap(expected)) return prepared;
+    if (expected === undefined) throw unmet(change.key, expected);
     const isMetBy = await conditionCheckOf(access, { dataset, form }, expected);
     for (;;) {
       const stored = await access.get(dataset, change.key);
-      if (stored === undefined || !isMetBy(stored)) return false;
-      if (await swap(stored)) return true;
+      if (stored === undefined || !isMetBy(stored)) throw unmet(change.key, expected);
+      if (await swap(stored)) return prepared;
     }
   });
-  if (!isSet) throw unmet(change.key, expected);
 }
 
 /** Makes a write that must not be repeated. Exit codes 4 and 5 invite a retry, so they are used only if nothing was written. */
-async function writeOnce<Reply>(
+async function writeOnce<Prepared, Reply>(
   target: ItemsTarget,
-  reach: CheckedReach,
-  write: (access: CommandAccess) => Promise<Reply>,
+  reach: PreparedReach<Prepared>,
+  write: (access: CommandAccess, prepared: Prepared) => Promise<Reply>,
 ): Promise<Reply> {
   const state = { isSent: false };
   try {
     return await withItems(target, reach, async (access, facts) => {
-      await reach.check?.(access, facts);
+      const prepared = await reach.prepare(access, facts);
       state.isSent = true;
-      return await write(access);
+      return await write(access, prepared);
     });
   } catch (error) {
     if (!state.isSent || !(error instanceof HoldfastError) || NOTHING_DONE.has(error.code)) throw error;

@@ -1,5 +1,4 @@
 /* Values of the encoding "structured" that are not stored as JSON: finds them, and shows them to people and to scripts. */
-import { inspect } from "node:util";
 import { type DatasetInfo, isCollection } from "@holdfast/item-store/internal";
 import { describeDatasets } from "@holdfast/remote/internal";
 import {
@@ -12,6 +11,7 @@ import {
   type TypeNote,
 } from "@holdfast/values";
 import { type CommandAccess } from "@holdfast/volume-node/light";
+import { inspected } from "./inspected.ts";
 
 /** A decoded value, and its form in JSON. */
 export interface TypedValue {
@@ -61,7 +61,7 @@ export function packed(value: unknown): Uint8Array {
 
 /** A terminal shows the types, as Node.js prints them. A script gets JSON. */
 export function typedText({ value, json }: TypedValue, isTerminal: boolean): string {
-  return isTerminal ? inspect(value, WHOLE_IN_ONE_LINE) : json;
+  return isTerminal ? inspected(value, WHOLE_IN_ONE_LINE) : json;
 }
 
 /** The reader for a dataset or a snapshot. */
@@ -78,9 +78,13 @@ export async function infoOf(access: CommandAccess, source: string): Promise<Dat
   return infos[0];
 }
 
-/** Without a recorded encoding, bytes count as a structured value only if an import would restore them exactly. */
+/** The reader for a dataset or a collection. */
 export function readerFor(info: DatasetInfo | undefined): ValueReader {
-  const encoding = info && (isCollection(info) ? "json" : shownEncodingOf(info.user));
+  return readerOfEncoding(info && (isCollection(info) ? "json" : shownEncodingOf(info.user)));
+}
+
+/** Without a recorded encoding, bytes count as a structured value only if an import would restore them exactly. */
+export function readerOfEncoding(encoding: string | undefined): ValueReader {
   if (encoding === "json") return JSON_READER;
   return {
     encoding,
