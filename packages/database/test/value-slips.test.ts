@@ -71,7 +71,7 @@ describe.each<[string, unknown]>([
 test("JSON refuses a Set, a Map or a promise inside a value, and names the field", async () => {
   const folder = await newFolder();
   const db = await openHere(folder, { encoding: "json" });
-  const mail = await db.queue("mail");
+  const mail = await db.queue("mail", { encoding: "json" });
   await using volume = await openPatientVolume(`${folder}/volume.hf`);
   const view = (await volume.dataset()).as("json");
   const own = Object.assign(new Map(), { toJSON: () => ({}) });
@@ -111,5 +111,5 @@ test("a job does not fail because its handler returns Promise.all of calls witho
 
   mail.work(() => Promise.all([Promise.resolve(), Promise.resolve()]));
 
-  await expect.poll(() => mail.get("job"), { timeout: 60_000 }).toMatchObject({ result: [null, null] });
+  await expect.poll(() => mail.get("job"), { timeout: 60_000 }).toMatchObject({ result: [undefined, undefined] });
 });

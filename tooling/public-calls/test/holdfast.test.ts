@@ -393,7 +393,10 @@ testRefusals({
     argument("id", "id", "text", "undefined"),
     signal,
   ]),
-  ...optionsOf("Database.queue", (given) => db.queue("queue", given), keepRules),
+  ...optionsOf("Database.queue", (given) => db.queue("queue", given), [
+    ...keepRules,
+    argument("encoding", "json", "text", "undefined"),
+  ]),
   ...optionsOf("Queue.add", (given) => queue.add(1, given), keepRules),
   ...optionsOf("keepCompleted", (given) => queue.add(1, { keepCompleted: given }), [
     argument("count", 1, "count"),
