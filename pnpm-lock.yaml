@@ -233,9 +233,6 @@ importers:
         specifier: 10.4.0
         version: 10.4.0
     devDependencies:
-      '@msgpack/msgpack':
-        specifier: 3.1.6
-        version: 3.1.6
       '@opentelemetry/api':
         specifier: 1.10.0
         version: 1.10.0
@@ -1095,9 +1092,6 @@ importers:
       '@holdfast/workplace':
         specifier: workspace:*
         version: link:../../tooling/workplace
-      '@msgpack/msgpack':
-        specifier: 'catalog:'
-        version: 3.1.6
       '@opentelemetry/api':
         specifier: 'catalog:'
         version: 1.10.0

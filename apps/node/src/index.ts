@@ -287,6 +287,7 @@ export type {
   Records,
   RecordSchema,
   RecordWriter,
+  TemporalIndexValue,
   UpdateRecordOptions,
 } from "@holdfast/collection";
 export * from "@holdfast/database/error-classes";

@@ -129,7 +129,7 @@ async function beginBuild(items: Writes, added: readonly Declared[]): Promise<re
   const build = newId();
   const indexes = [
     ...(await readIndexes(items)),
-    ...added.map(({ mixedTypes: _ofHandle, ...index }) => ({ ...index, id: newId(), build })),
+    ...added.map((index) => ({ ...index, id: newId(), build, types: undefined })),
   ];
   checkIndexesCount(indexes);
   if (added.length > 0) await writeIndexes(items, indexes);

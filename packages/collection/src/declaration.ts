@@ -9,9 +9,15 @@ import type { Subject } from "./ports.ts";
 import type { Packer } from "./packer.ts";
 
 /** The indexes and the checks of one handle, which its transactions share. */
-export interface Declaration {
-  readonly indexes: readonly Declared[];
+export interface Declaration extends WriteRules {
   readonly packer: Packer;
+}
+
+/** What a write is judged by, beside the stored indexes. */
+export interface WriteRules {
+  readonly indexes: readonly Declared[];
+  /** True if an indexed field may get a second type: records of two shapes are expected, as before and during a migration. */
+  readonly mayMix: boolean;
   /** The names of the indexes that this handle has dropped itself. */
   readonly dropped: Set<string>;
   /**
@@ -21,13 +27,16 @@ export interface Declaration {
   readonly onMissing?: ((refusal: IndexError, needed: readonly Declared[]) => void) | undefined;
 }
 
+/** For a migration, whose rehearsal has judged the types, and for a restore, which stores what a collection has held. */
+export const MIXING: WriteRules = { indexes: [], mayMix: true, dropped: new Set() };
+
 /**
  * Checks that all declared indexes are ready. An index that is still being built counts as missing, because it cannot
  * detect duplicates among the records that the build has not reached.
  *
  * @throws {@link IndexError} if a rollback or another handle has removed or replaced a declared index.
  */
-export function checkKept(subject: Subject, indexes: readonly Index[], declaration: Declaration): void {
+export function checkKept(subject: Subject, indexes: readonly Index[], declaration: WriteRules): void {
   const needed = declaration.indexes.filter(({ name }) => !declaration.dropped.has(name));
   for (const { name } of needed) {
     const index = named(indexes, name);

@@ -15,8 +15,8 @@ import {
 import { checkedLater, checkName } from "./options.ts";
 import type { ConditionValue, FieldOptions, IndexDeclaration, IndexInfo } from "./types.ts";
 
-/** The declaration of an index, validated and normalised. `mixedTypes` belongs to a handle, and is not stored. */
-export type Declared = Omit<IndexInfo, "state"> & { readonly mixedTypes?: true };
+/** The declaration of an index, validated and normalised. */
+export type Declared = Omit<IndexInfo, "state">;
 
 /** A field as a declaration has it. */
 export type Field = FieldOptions & { readonly path: string };

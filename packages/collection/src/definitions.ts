@@ -16,10 +16,25 @@ export interface Index extends Declared {
   readonly id: string;
   /** The id of the build that fills it. Absent once it is ready. */
   readonly build?: string | undefined;
+  /** For each field, the type that all its entries have, if that is noted. See `field-types.ts`. */
+  readonly types?: readonly (string | null)[] | undefined;
+}
+
+/** What the item of the definitions holds. */
+export interface Definitions {
+  readonly indexes: readonly Index[];
+  /** Present once the collection holds what only this format of the volume can. Clients that do not know it cannot write there. */
+  readonly format?: number | undefined;
+}
+
+/** The stored JSON. The notes of types stand apart, because release 0.7 would export them as options of their indexes. */
+interface StoredDefinitions extends Pick<Definitions, "format"> {
+  readonly indexes: readonly StoredIndex[];
+  readonly types?: Readonly<Record<string, Index["types"]>>;
 }
 
 /** An index in its stored JSON form. */
-export interface StoredIndex extends Omit<Index, "fields" | "fieldOptions"> {
+export interface StoredIndex extends Omit<Index, "fields" | "fieldOptions" | "types"> {
   readonly fields: readonly (string | Field)[];
 }
 
@@ -30,41 +45,62 @@ const BARRIER_NAME = "(an index has options: upgrade Holdfast to write here)";
 const PARSED_LENGTH_MAX = 1_000_000;
 
 /** Each version of the definitions is parsed once. The results are shared, and must not be changed. */
-const parsed: Map<string, readonly Index[]> = new Map();
+const parsed: Map<string, Definitions> = new Map();
 let parsedLength = 0;
 
 const texts: WeakMap<Declared, string> = new WeakMap();
 
-export function readIndexes(items: QueryReads): MaybePromise<readonly Index[]> {
-  return andThen(items.get(DEFINITIONS), indexesIn);
+export function readDefinitions(items: QueryReads): MaybePromise<Definitions> {
+  return andThen(items.get(DEFINITIONS), definitionsIn);
 }
 
-/** Parses the stored definitions. */
-function indexesIn(bytes: Uint8Array | undefined): readonly Index[] {
-  if (bytes === undefined) return [];
+export function readIndexes(items: QueryReads): MaybePromise<readonly Index[]> {
+  return andThen(items.get(DEFINITIONS), (bytes) => definitionsIn(bytes).indexes);
+}
+
+function definitionsIn(bytes: Uint8Array | undefined): Definitions {
+  if (bytes === undefined) return { indexes: [] };
   const text = utf8.decode(bytes);
   const known = parsed.get(text);
   if (known !== undefined) return known;
-  const indexes = storedIn(text).map((index) => ({ ...index, ...shapeOf(index.fields, index.where) }));
+  const { indexes, types, format } = storedIn(text);
+  const definitions = {
+    indexes: indexes.map((index) => ({
+      ...index,
+      ...shapeOf(index.fields, index.where),
+      types: types?.[index.id],
+    })),
+    format,
+  };
   if (parsedLength > PARSED_LENGTH_MAX) parsed.clear();
   parsedLength = (parsed.size === 0 ? 0 : parsedLength) + text.length;
-  parsed.set(text, indexes);
-  return indexes;
+  parsed.set(text, definitions);
+  return definitions;
 }
 
 /** The definitions as they are stored, with whatever options a later release has given them. */
-export function storedIn(text: string): readonly StoredIndex[] {
+export function storedIn(text: string): StoredDefinitions {
   // The cast is safe: only this package writes the stored index definitions.
-  const { indexes } = JSON.parse(text) as { readonly indexes: readonly StoredIndex[] };
-  return indexes.filter(({ name }) => name !== BARRIER_NAME);
+  const stored = JSON.parse(text) as StoredDefinitions;
+  return { ...stored, indexes: stored.indexes.filter(({ name }) => name !== BARRIER_NAME) };
 }
 
-/** Replaces the definitions. If that removes an index, it sets the mark that orphaned entries must be deleted. */
+/** Replaces the indexes. If that removes one, it sets the mark that orphaned entries must be deleted. */
 export async function writeIndexes(items: Writes, indexes: readonly Index[]): Promise<void> {
-  const kept = new Set(indexes.map(({ id }) => id));
-  if ((await readIndexes(items)).some(({ id }) => !kept.has(id))) items.put(GARBAGE, encodeJson(newId()));
-  const stored = indexes.map((index) => ({ ...index, ...declarationOf(index), fieldOptions: undefined }));
-  items.put(DEFINITIONS, encodeJson({ indexes: stored }));
+  const [kept, before] = [new Set(indexes.map(({ id }) => id)), await readDefinitions(items)];
+  if (before.indexes.some(({ id }) => !kept.has(id))) items.put(GARBAGE, encodeJson(newId()));
+  writeDefinitions(items, { ...before, indexes });
+}
+
+export function writeDefinitions(items: Writes, { indexes, format }: Definitions): void {
+  const stored = indexes.map((index) => ({
+    ...index,
+    ...declarationOf(index),
+    fieldOptions: undefined,
+    types: undefined,
+  }));
+  const types = Object.fromEntries(indexes.map((index) => [index.id, index.types]));
+  items.put(DEFINITIONS, encodeJson({ indexes: stored, types, format }));
 }
 
 /**
@@ -78,7 +114,7 @@ export function named<T extends Declared>(indexes: readonly T[], name: string): 
 export function infosOf(indexes: readonly Index[]): IndexInfo[] {
   return indexes
     .filter((index) => named(indexes, index.name) === index)
-    .map(({ id: _id, build, ...declared }) => ({
+    .map(({ id: _id, types: _types, build, ...declared }) => ({
       ...structuredClone(declared),
       state: build === undefined ? "ready" : "building",
     }));

@@ -41,7 +41,7 @@ export interface MigrationsMismatch {
  * build may still fail.
  */
 export function describeIndexes(definitions: Uint8Array | undefined): object {
-  const indexes = definitions === undefined ? [] : storedIn(utf8.decode(definitions));
+  const indexes = definitions === undefined ? [] : storedIn(utf8.decode(definitions)).indexes;
   return Object.fromEntries(
     indexes
       .filter(({ build }) => build === undefined)

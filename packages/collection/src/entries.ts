@@ -1,10 +1,10 @@
 /* The entries that a record has in an index. */
 import { Buffer } from "node:buffer";
 import { described } from "@holdfast/environment/internal";
-import { USER_KEY_BYTES_MAX } from "@holdfast/item-store/internal";
+import { type FieldPath, USER_KEY_BYTES_MAX } from "@holdfast/item-store/internal";
 import type { Declared } from "./declared.ts";
 import type { Index } from "./definitions.ts";
-import { arrayOn, elementsAt, isList, valueAt } from "./field-paths.ts";
+import { arrayOn, elementsAt, isList, isOnPath, valueAt } from "./field-paths.ts";
 import { ENTRIES, VALUES_END } from "./layout.ts";
 import { encoded, INDEXABLE } from "./sortable.ts";
 import type { FieldOptions, KeyedRecord } from "./types.ts";
@@ -12,6 +12,8 @@ import type { FieldOptions, KeyedRecord } from "./types.ts";
 /** A record as it is stored. */
 export interface StoredRecord extends KeyedRecord {
   readonly expiresAtMs: number | undefined;
+  /** For a record that is being written: the paths at which it had an instance with `toJSON`. */
+  readonly converted?: readonly FieldPath[] | undefined;
 }
 
 /** Why a record cannot be indexed. */
@@ -54,6 +56,20 @@ export function entriesOf(index: Index, { key, value }: KeyedRecord): string[] |
     return { field: index.fields.join(", "), reason };
   }
   return entries;
+}
+
+/** The first field of an index whose value `toJSON` has made. The text of a decimal or of a local time does not sort as the instance does. */
+export function convertedMisfitOf(
+  index: Declared,
+  { value, converted = [] }: StoredRecord,
+): Misfit | undefined {
+  if (converted.length === 0 || meetsConditions(index, value) !== true) return undefined;
+  const field = index.fields.find((path, at) =>
+    converted.some((steps) => isOnPath(steps, path, index.fieldOptions?.[at]?.each === true)),
+  );
+  const reason =
+    "is an instance with toJSON, whose result need not sort as it does: convert it before the write, to a number, a bigint, a Date or a string";
+  return field === undefined ? undefined : { field, reason };
 }
 
 /** True if the record, as it is now, has this entry. */

@@ -46,6 +46,16 @@ export function arrayOn(record: unknown, path: string): string | undefined {
   return undefined;
 }
 
+/** True if these names and positions lead to the value of a path. With `each`, they may pass through elements that the path does not name. */
+export function isOnPath(steps: readonly (string | number)[], path: string, each: boolean): boolean {
+  const names = path.split(".");
+  let at = 0;
+  for (const step of steps)
+    if (String(step) === names[at]) at += 1;
+    else if (!each || typeof step !== "number") return false;
+  return at === names.length;
+}
+
 export function isList(value: unknown): value is readonly unknown[] | ReadonlySet<unknown> {
   return Array.isArray(value) || types.isSet(value);
 }

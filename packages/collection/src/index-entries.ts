@@ -6,7 +6,7 @@
  */
 import { arrayMisfitOf } from "./array-paths.ts";
 import type { Index } from "./definitions.ts";
-import { entriesOf, type StoredRecord } from "./entries.ts";
+import { convertedMisfitOf, entriesOf, type StoredRecord } from "./entries.ts";
 import { NotIndexableError, NotUniqueError } from "./errors.ts";
 import { ownerOf } from "./layout.ts";
 import type { Subject, Writes } from "./ports.ts";
@@ -40,7 +40,7 @@ const waitingInAttempts: WeakMap<object, Map<string, Waiting>> = new WeakMap();
 /** The entries that a record needs. @throws {@link NotIndexableError} */
 export function indexEntriesOf(subject: Subject, index: Index, record: StoredRecord): IndexEntry[] {
   const { key, value, expiresAtMs } = record;
-  const entries = arrayMisfitOf(index, value) ?? entriesOf(index, record);
+  const entries = arrayMisfitOf(index, value) ?? convertedMisfitOf(index, record) ?? entriesOf(index, record);
   if (Array.isArray(entries)) return entries.map((entry) => ({ index, entry, key, expiresAtMs }));
   throw new NotIndexableError(
     { collection: subject.name, index: index.name, key, field: entries.field },

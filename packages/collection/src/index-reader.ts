@@ -348,7 +348,8 @@ export class CollectionIndex<
   }
 
   #checkTypes(items: QueryReads, query: Query): MaybePromise<void> {
-    return named(this.#declared, this.#name)?.mixedTypes === true ? undefined : checkTypes(items, query);
+    const { mixedTypes = query.index.mixedTypes } = named(this.#declared, this.#name) ?? {};
+    return mixedTypes === true ? undefined : checkTypes(items, query);
   }
 
   #spanOf(index: Index, range: IndexRange<readonly unknown[]>): ItemRanges {

@@ -29,5 +29,6 @@ export type {
   RecordProblem,
   RecordRange,
   RecordSchema,
+  TemporalIndexValue,
   UpdateRecordOptions,
 } from "./types.ts";

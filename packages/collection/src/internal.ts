@@ -1,6 +1,6 @@
 export { checkStoredArrays } from "./array-paths.ts";
 export { declareIndexes, dropIndexes, rebuildIndexes, redeclarer } from "./builds.ts";
-export type { Declaration } from "./declaration.ts";
+export { type Declaration, MIXING } from "./declaration.ts";
 export { checkDeclared, readIndexes } from "./definitions.ts";
 export { decodeRecord, DEFINITIONS, MIGRATIONS, recordKeyOf, RECORDS, itemKeyOf } from "./layout.ts";
 export { declaredOf } from "./declared.ts";

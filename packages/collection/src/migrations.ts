@@ -3,6 +3,7 @@ import { Buffer } from "node:buffer";
 import { described, encodeJson } from "@holdfast/environment/internal";
 import { isThenable } from "@holdfast/item-store/internal";
 import { checkFormat } from "@holdfast/values";
+import { MIXING } from "./declaration.ts";
 import { readIndexes } from "./definitions.ts";
 import { InvalidRecordError, MigrationFailedError, MigrationPendingError } from "./errors.ts";
 import { decodeRecord, MIGRATING, MIGRATIONS, RECORDS } from "./layout.ts";
@@ -116,7 +117,7 @@ export async function runMigrations(store: CollectionStore, run: Run): Promise<v
       storeOrder(items, migrations, begun);
       if (pending.some(({ name }) => !begun.has(name))) renewEdition(items);
       storePositions(store, items, pending, reached);
-      await applyChanges(store, items, changes);
+      await applyChanges(store, items, changes, MIXING);
     };
     return { position, step: { visit, write } };
   };

@@ -20,7 +20,9 @@ import { indexEntriesOf, type IndexEntry, refusalOf } from "./index-entries.ts";
 import { decodeRecord, MIGRATIONS, recordKeyOf, RECORDS } from "./layout.ts";
 import { begunIn, type Migration, type Pending, pendingOf } from "./migration-list.ts";
 import { dueFor, migrated, type Migrating } from "./migrations.ts";
+import type { Packed } from "./packer.ts";
 import type { CollectionStore, Item, ReadAccess } from "./ports.ts";
+import { ReleaseTypes } from "./release-types.ts";
 import type { CollectionWorkOptions } from "./types.ts";
 
 const PROBLEMS_MAX = 100;
@@ -55,9 +57,13 @@ export interface Findings {
   readonly countIfUnchanged?: (() => Promise<number | undefined>) | undefined;
 }
 
-/** The unique entries of one record: those that it will have, and those that the pass will take from it. */
+/** What a release does to one record. */
 interface Outcome {
   readonly isChanged: boolean;
+  /** The entries that it has, and those that it will have. */
+  readonly before: readonly IndexEntry[];
+  readonly after: readonly IndexEntry[];
+  /** Its entries in unique indexes: those that it will have, and those that the pass will take from it. */
   readonly wanted: readonly IndexEntry[];
   readonly given: readonly IndexEntry[];
 }
@@ -72,7 +78,7 @@ type Visitor = (item: Item, pending: readonly Pending[]) => MaybePromise<void>;
 /** @throws {@link RecordError}: that of the first problem, with the counts and the list of problems. */
 export async function rehearse(stage: Stage, rehearsal: Rehearsal): Promise<Findings> {
   const { migrations, names, onProgress } = rehearsal;
-  const taken = new Fingerprints();
+  const [taken, types] = [new Fingerprints(), new ReleaseTypes()];
   const problems: (RecordError | Suspect)[] = [];
   let [recordsCount, changedCount, problemsCount] = [0, 0, 0];
   let digest = migrations.length === 0 ? undefined : createHash("sha256");
@@ -84,6 +90,7 @@ export async function rehearse(stage: Stage, rehearsal: Rehearsal): Promise<Find
       onProgress?.({ task: "rehearsal", names, doneCount: recordsCount });
     const outcome = await outcomeOf(stage, rehearsal, item, pending);
     if (outcome instanceof RecordError) return note(outcome);
+    types.add(outcome.before, outcome.after);
     changedCount += Number(outcome.isChanged);
     digest = outcome.isChanged ? undefined : digest && withItem(digest, item);
     // The pass goes in key order, so it would write the earlier record while this one still has its old entry.
@@ -92,6 +99,7 @@ export async function rehearse(stage: Stage, rehearsal: Rehearsal): Promise<Find
     for (const indexEntry of outcome.wanted)
       if (!taken.add(indexEntry.entry)) note({ ...indexEntry, isGiven: false });
   });
+  for (const problem of types.problems(stage)) note(problem);
   const errors = await confirmed(stage, rehearsal, problems);
   problemsCount -= problems.length - errors.length;
   const counts: Rehearsed = { recordsCount, problemsCount };
@@ -113,30 +121,39 @@ async function outcomeOf(
 ): Promise<Outcome | RecordError> {
   const key = recordKeyOf(itemKey);
   const stored = { key, bytes, value: decodeRecord(key, bytes), expiresAtMs };
-  const had = uniqueEntriesOf(kept, stored);
+  const before = storedEntriesOf(kept, stored);
   try {
     const due = dueFor(pending, key);
-    const result = due.length === 0 ? stored : await migrated(stage, stored, due, packer);
+    const result: Packed = due.length === 0 ? stored : await migrated(stage, stored, due, packer);
     const isChanged = result !== stored && Buffer.compare(result.bytes, bytes) !== 0;
-    const record = { key, value: result.value, expiresAtMs };
-    const wanted = isChanged ? [] : had;
-    for (const index of isChanged ? [...kept, ...added] : added) {
-      const indexEntries = indexEntriesOf(stage, index, record);
-      if (index.unique) wanted.push(...indexEntries);
-    }
+    const record = { key, value: result.value, converted: result.converted, expiresAtMs };
+    const after = isChanged ? [] : [...before];
+    for (const index of isChanged ? [...kept, ...added] : added)
+      after.push(...indexEntriesOf(stage, index, record));
+    const [had, wanted] = [before.filter(isUnique), after.filter(isUnique)];
     const staying = isChanged && had.length > 0 ? new Set(wanted.map(({ entry }) => entry)) : undefined;
-    return { isChanged, wanted, given: staying ? had.filter(({ entry }) => !staying.has(entry)) : [] };
+    return {
+      isChanged,
+      before,
+      after,
+      wanted,
+      given: staying ? had.filter(({ entry }) => !staying.has(entry)) : [],
+    };
   } catch (error) {
     if (error instanceof RecordError) return error;
     throw error;
   }
 }
 
-/** The entries that a stored record has in the unique indexes. */
-function uniqueEntriesOf(indexes: readonly Index[], record: StoredRecord): IndexEntry[] {
+function isUnique({ index }: IndexEntry): boolean {
+  return index.unique;
+}
+
+/** The entries that a stored record has in these indexes. */
+function storedEntriesOf(indexes: readonly Index[], record: StoredRecord): IndexEntry[] {
   const indexEntries: IndexEntry[] = [];
   for (const index of indexes) {
-    const entries = index.unique ? entriesOf(index, record) : [];
+    const entries = entriesOf(index, record);
     if (Array.isArray(entries))
       for (const entry of entries)
         indexEntries.push({ index, entry, key: record.key, expiresAtMs: undefined });

@@ -5,7 +5,7 @@
 import { hasCode, HoldfastError, type SignalOptions } from "@holdfast/environment/internal";
 import { checkIndexesCount, declareIndexes } from "./builds.ts";
 import type { Declared } from "./declared.ts";
-import { checkDeclared, named, readIndexes } from "./definitions.ts";
+import { checkDeclared, type Index, named, readIndexes, writeIndexes } from "./definitions.ts";
 import { MigrationStoppedError } from "./errors.ts";
 import { GARBAGE, MIGRATING, newId } from "./layout.ts";
 import {
@@ -18,7 +18,7 @@ import {
 } from "./migration-list.ts";
 import { type Migrating, runMigrations } from "./migrations.ts";
 import { packedOf } from "./packer.ts";
-import type { CollectionStore } from "./ports.ts";
+import type { CollectionStore, Writes } from "./ports.ts";
 import { type Findings, rehearse, type Rehearsal, type Stage } from "./rehearsal.ts";
 import type { CollectionProgress, CollectionRehearsal, CollectionWorkOptions } from "./types.ts";
 
@@ -33,6 +33,8 @@ interface Plan {
   readonly rehearsal: Rehearsal;
   readonly pending: ReturnType<typeof pendingOf>;
   readonly lacksOrder: boolean;
+  /** True if a stored index lacks the `mixedTypes` that its declaration has. */
+  readonly lacksMixing: boolean;
   /** True if the entries of a dropped index remain. */
   readonly hasGarbage: boolean;
 }
@@ -62,11 +64,16 @@ export async function tryRelease(stage: Stage, release: Release): Promise<Collec
 
 /** Resolves when the migrations have run, and the indexes are built. */
 export async function applyRelease(stage: Stage, release: Release): Promise<void> {
-  const { rehearsal, pending, lacksOrder, hasGarbage } = await planOf(stage, release);
+  const { rehearsal, pending, lacksOrder, lacksMixing, hasGarbage } = await planOf(stage, release);
   const { countIfUnchanged } = await findingsOf(stage, rehearsal);
+  if (lacksMixing)
+    await ifWritable(stage, release, async (items) => {
+      await writeIndexes(items, withMixing(await readIndexes(items), release.indexes));
+    });
   const [first] = pending;
   if (first === undefined) {
-    if (lacksOrder) await recordOrder(stage, release.migrations ?? [], release);
+    if (lacksOrder)
+      await ifWritable(stage, release, (items) => recordOrder(stage, items, release.migrations ?? []));
     if (rehearsal.added.length > 0 || hasGarbage) await declareIndexes(stage, release.indexes, release);
     return;
   }
@@ -102,11 +109,12 @@ export function addIndexes(
 
 async function planOf(store: CollectionStore, release: Release): Promise<Plan> {
   const { migrations, signal } = release;
-  const [stored, begun, garbage] = await store.read(
+  const [found, begun, garbage] = await store.read(
     async (items) =>
       [await readIndexes(items), migrations && (await readBegun(items)), await items.get(GARBAGE)] as const,
     { signal },
   );
+  const stored = withMixing(found, release.indexes);
   const pending = migrations && begun ? pendingOf(store, migrations, begun) : [];
   for (const index of stored) checkDeclared(store, index, release.indexes);
   const missing = release.indexes.filter(({ name }) => named(stored, name) === undefined);
@@ -130,6 +138,7 @@ async function planOf(store: CollectionStore, release: Release): Promise<Plan> {
     rehearsal,
     pending,
     lacksOrder: [...(begun?.values() ?? [])].some(({ order }) => order === undefined),
+    lacksMixing: stored.some((index, at) => index !== found[at]),
     hasGarbage: garbage !== undefined,
   };
 }
@@ -138,23 +147,31 @@ async function findingsOf(stage: Stage, rehearsal: Rehearsal): Promise<Findings>
   return rehearsal.names.length === 0 ? NOTHING : await rehearse(stage, rehearsal);
 }
 
-/** A collection that is full or read-only must still open, so there the order waits for a later opening. */
-async function recordOrder(
+/** The stored indexes, with the `mixedTypes` of their declarations. None loses it, because two releases of a program would undo each other. */
+function withMixing(stored: readonly Index[], declared: readonly Declared[]): readonly Index[] {
+  return stored.map((index) =>
+    index.mixedTypes !== true && named(declared, index.name)?.mixedTypes === true
+      ? { ...index, mixedTypes: true }
+      : index,
+  );
+}
+
+async function recordOrder(store: CollectionStore, items: Writes, list: readonly Migration[]): Promise<void> {
+  const begun = await readBegun(items);
+  pendingOf(store, list, begun);
+  storeOrder(items, list, begun);
+  // Earlier releases stored no edition, so open handles would not notice a rollback to one of their snapshots.
+  renewEdition(items);
+}
+
+/** A collection that is full or read-only must still open, so there this change waits for a later opening. */
+async function ifWritable(
   store: CollectionStore,
-  list: readonly Migration[],
   { signal }: SignalOptions,
+  change: (items: Writes) => Promise<void>,
 ): Promise<void> {
   try {
-    await store.transact(
-      async (items) => {
-        const begun = await readBegun(items);
-        pendingOf(store, list, begun);
-        storeOrder(items, list, begun);
-        // Earlier releases stored no edition, so open handles would not notice a rollback to one of their snapshots.
-        renewEdition(items);
-      },
-      { signal },
-    );
+    await store.transact(change, { signal });
   } catch (error) {
     if (!hasCode(error, ...UNWRITABLE)) throw error;
   }

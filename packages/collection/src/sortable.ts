@@ -6,10 +6,11 @@
 import { Buffer } from "node:buffer";
 import { types } from "node:util";
 import { folded } from "./folding.ts";
-import type { FieldOptions, IndexValue } from "./types.ts";
+import { exactTimeOf, PLAIN_TYPES, plainTimeOf } from "./sortable-times.ts";
+import type { FieldOptions } from "./types.ts";
 
 /** The values that {@link sortable} takes, for messages. */
-export const INDEXABLE = "a string, a number, a bigint, a boolean or a valid Date";
+export const INDEXABLE = "a string, a number, a bigint, a boolean, a valid Date, or a Temporal date or time";
 
 /**
  * The characters to escape: the terminator U+0000 and its escape U+0001; and lone surrogates, which UTF-8 cannot encode,
@@ -21,9 +22,25 @@ const ESCAPED = /[\u0000\u0001\u{D7FF}-\u{DFFF}]/gu;
 const MAY_NEED_ESCAPES = /[\u0000\u0001\uD7FF-\uDFFF]/;
 
 /** The encoding of null, which sorts below all types. */
-const NULL = "a";
+export const NULL = "a";
 
-const TYPE_NAMES = { [NULL]: "null", b: "a boolean", d: "a Date", n: "a number", t: "text" };
+/** The letter of the type of text. */
+export const TEXT = "t";
+
+const TYPE_NAMES: ReadonlyMap<string, string> = new Map([
+  ...Object.entries({ [NULL]: "null", b: "a boolean", d: "a Date", n: "a number", [TEXT]: "text" }),
+  ...Array.from(PLAIN_TYPES, ([kind, letter]): [string, string] => [letter, `a ${kind}`]),
+]);
+
+/** The length of each type whose values have only one, or else that of the part which all its values have. */
+const LENGTHS: Readonly<Record<string, number>> = { a: 1, b: 2, d: 17, e: 11, f: 26, g: 16, h: 11, n: 18 };
+
+/** The nanoseconds of an instant follow this sign. Neither it nor its mirror image begins a value. */
+const FRACTION = ".";
+const FRACTION_DIGITS = 5;
+
+/** The mirror image of an ASCII character has this code minus its own. */
+const MIRROR = 0x9f;
 
 /**
  * Only this many UTF-16 units of a text are encoded, so that a huge one costs nothing. They are too long for an entry even if folding
@@ -35,28 +52,34 @@ const MIRRORED_MAX = 4096;
 const SIGN = 0x80;
 const BITS = Buffer.alloc(8);
 
-/** True for a value that an index can hold. */
-function isIndexable(value: unknown): value is IndexValue {
-  if (typeof value === "string" || typeof value === "bigint" || typeof value === "boolean") return true;
-  return (typeof value === "number" || types.isDate(value)) && !Number.isNaN(Number(value));
-}
-
-/** Encodes a value. The first letter sorts the types: booleans, dates, numbers together with bigints, and text. */
-export function sortable(value: IndexValue): string {
+/**
+ * Encodes a value; undefined if no index can hold it. The first letter sorts the types: booleans, dates together with instants, plain
+ * dates and times, numbers together with bigints, and text.
+ */
+export function sortable(value: unknown): string | undefined {
   if (typeof value === "string") return `${textBeginning(value)}\0`;
   if (typeof value === "boolean") return `b${Number(value)}`;
-  if (typeof value === "object") return `d${double(value.getTime())}`;
-  if (typeof value === "number") return `n${double(value)}=`;
+  if (typeof value === "number") return Number.isNaN(value) ? undefined : `n${double(value)}=`;
+  if (typeof value === "object") return value === null ? undefined : sortableTime(value);
+  if (typeof value !== "bigint") return undefined;
   const nearest = Math.max(-Number.MAX_VALUE, Math.min(Number.MAX_VALUE, Number(value)));
   return `n${double(nearest)}${remainder(value - BigInt(nearest))}`;
+}
+
+function sortableTime(value: object): string | undefined {
+  const [ms, nanoseconds = 0] = types.isDate(value) ? [value.getTime()] : (exactTimeOf(value) ?? []);
+  if (ms === undefined) return plainTimeOf(value);
+  if (nanoseconds === 0) return Number.isNaN(ms) ? undefined : `d${double(ms)}`;
+  // The half puts it between two dates. Beyond the year 140,000 a double has no halves.
+  if (Number.isInteger(ms + 0.5)) return undefined;
+  return `d${double(ms + 0.5)}${FRACTION}${nanoseconds.toString(16).padStart(FRACTION_DIGITS, "0")}`;
 }
 
 /** Encodes a value for a field with these options; undefined if the field cannot hold it. */
 export function encoded(value: unknown, options: FieldOptions | undefined): string | undefined {
   const own = typeof value === "string" ? compared(value, options?.ignoreCase) : value;
-  if (options === undefined) return isIndexable(own) ? sortable(own) : undefined;
-  const text = own === null && options.nulls === true ? NULL : isIndexable(own) ? sortable(own) : undefined;
-  return options.descending === true && text !== undefined ? mirrored(text) : text;
+  const text = own === null && options?.nulls === true ? NULL : sortable(own);
+  return options?.descending === true && text !== undefined ? mirrored(text) : text;
 }
 
 /** The common prefix of the encodings of all strings that begin with `text`, in a field with these options. */
@@ -65,10 +88,32 @@ export function encodedBeginning(text: string, { ignoreCase, descending }: Field
   return descending === true ? mirrored(beginning) : beginning;
 }
 
-/** The type of an encoded value, for messages. */
-export function typeNameOf(text: string): string {
-  const isOwn = (letter: string): boolean => text.startsWith(letter) || text.startsWith(mirrored(letter));
-  return Object.entries(TYPE_NAMES).find(([letter]) => isOwn(letter))?.[1] ?? "text";
+/** The letter of the type of the value that begins at this place of an entry. */
+export function typeAt(entry: string, start: number): string {
+  const letter = entry.charAt(start);
+  return letter < NULL ? String.fromCharCode(MIRROR - entry.charCodeAt(start)) : letter;
+}
+
+/** Where the value ends that begins at this place of an entry. */
+export function endOfValue(entry: string, start: number): number {
+  const type = typeAt(entry, start);
+  const stored = (text: string): string => (type === entry.charAt(start) ? text : mirrored(text));
+  if (type === TEXT) return entry.indexOf(stored("\0"), start) + 1;
+  const end = start + (LENGTHS[type] ?? 1);
+  if (type === "d" && entry.startsWith(stored(FRACTION), end)) return end + 1 + FRACTION_DIGITS;
+  if (type !== "n" || entry.startsWith(stored("="), end - 1)) return end;
+  return end + 3 + Math.abs(Number(BigInt.asIntN(12, BigInt(`0x${unmirrored(entry, start, end, 3)}`))));
+}
+
+/** The name of a type, for messages. */
+export function typeNameOf(letter: string): string {
+  return TYPE_NAMES.get(letter) ?? "text";
+}
+
+/** Some ASCII characters of the value that begins at `start`, as they are in an ascending field. */
+function unmirrored(entry: string, start: number, from: number, length: number): string {
+  const part = entry.slice(from, from + length);
+  return entry.charAt(start) < NULL ? mirrored(part) : part;
 }
 
 /**
@@ -80,7 +125,7 @@ function mirrored(text: string): string {
   for (let at = 0; at < text.length; at += 1) {
     const code = text.codePointAt(at) ?? 0;
     const rest = 0x10_ffff - code;
-    if (code < 0x80) codes.push(0x9f - code);
+    if (code < 0x80) codes.push(MIRROR - code);
     else codes.push(rest >> 16, (rest >> 12) & 0x0f, (rest >> 6) & 0x3f, rest & 0x3f);
     if (code > 0xffff) at += 1;
   }

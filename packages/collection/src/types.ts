@@ -1,8 +1,13 @@
 /* The types that programs see. Fields, names of indexes and the values of queries all follow from the type of a record. */
 import type { SignalOptions } from "@holdfast/environment";
 
+/** A value of Temporal that has an order. It is known by its tag, so a program needs no types of Temporal. */
+export interface TemporalIndexValue {
+  readonly [Symbol.toStringTag]: `Temporal.${"Instant" | "ZonedDateTime" | `Plain${"Date" | "DateTime" | "Time" | "YearMonth"}`}`;
+}
+
 /** A value that an index can hold. */
-export type IndexValue = string | number | bigint | boolean | Date;
+export type IndexValue = string | number | bigint | boolean | Date | TemporalIndexValue;
 
 /** One issue that a validator reports. */
 export interface SchemaIssue {
@@ -123,7 +128,7 @@ export interface IndexDeclaration<T = unknown> {
     | undefined;
   /** If true, paths such as "price, net" or "*tags" are the names of fields. Otherwise they are refused as the syntax of another database. */
   readonly literalPaths?: boolean | undefined;
-  /** If true, this handle may ask for a value of a type that the field does not hold at present. Otherwise that is a `TypeError`. */
+  /** If true, a field may hold several types. Otherwise a write or a query with another type than that of its entries is refused. */
   readonly mixedTypes?: boolean | undefined;
 }
 
@@ -144,6 +149,7 @@ export interface IndexInfo {
   readonly fieldOptions?: readonly FieldOptions[];
   readonly unique: boolean;
   readonly where?: Readonly<Record<string, ConditionValue>>;
+  readonly mixedTypes?: true;
   /** Writers maintain an index that is being built, but it answers no query yet. */
   readonly state: "building" | "ready";
 }

@@ -6,10 +6,12 @@ import {
   itemSizeBytes,
   JOURNAL_ENTRY_BYTES_MAX,
 } from "@holdfast/item-store/internal";
-import { checkKept, type Declaration } from "./declaration.ts";
-import { type Index, readIndexes } from "./definitions.ts";
+import { VALUES_FORMAT } from "@holdfast/values";
+import { checkKept, type WriteRules } from "./declaration.ts";
+import { type Index, named, readDefinitions, writeDefinitions } from "./definitions.ts";
 import { entriesOf, type StoredRecord } from "./entries.ts";
 import { NotUniqueError } from "./errors.ts";
+import { judgeTypes, notedType, valuesIn } from "./field-types.ts";
 import { indexEntriesOf, type IndexEntry, moveEntries } from "./index-entries.ts";
 import { decodeRecord, RECORDS } from "./layout.ts";
 import { noteReplaced } from "./open-scans.ts";
@@ -45,10 +47,11 @@ export async function applyChanges(
   subject: Subject,
   items: Writes,
   changes: readonly Change[],
-  declaration?: Declaration,
+  rules?: WriteRules,
 ): Promise<number> {
-  const indexes = await readIndexes(items);
-  if (declaration !== undefined) checkKept(subject, indexes, declaration);
+  const definitions = await readDefinitions(items);
+  const { indexes } = definitions;
+  if (rules !== undefined) checkKept(subject, indexes, rules);
   const latest = changes.length === 1 ? changes : lastOfEachKey(changes);
   const stored = latest[0]?.before === undefined ? await readRecords(items, latest) : undefined;
   const moves: Moves = { given: [], wanted: [] };
@@ -64,7 +67,28 @@ export async function applyChanges(
     entriesBytes += leastBytesOf(moves.given, firstGiven) + leastBytesOf(moves.wanted, firstWanted);
     if (entriesBytes > JOURNAL_ENTRY_BYTES_MAX) throw farTooLarge(entriesBytes);
   }
-  await moveEntries(subject, items, moves);
+  const doubted = valuesIn(moves.wanted, notedType);
+  const isOfNewFormat =
+    definitions.format === undefined && latest.some(({ record }) => record?.ofNewFormat !== undefined);
+  const format =
+    isOfNewFormat && subject.format.olderProcesses === undefined ? VALUES_FORMAT : definitions.format;
+  if (doubted.length === 0 && format === definitions.format) await moveEntries(subject, items, moves);
+  else {
+    // The entries that the write gives up do not count against it, so it may change the type of all records.
+    await moveEntries(subject, items, { ...moves, wanted: [] });
+    const noted = await judgeTypes(subject, items, {
+      given: moves.given,
+      doubted,
+      mayMix: ({ name, build }) =>
+        build !== undefined ||
+        rules?.mayMix === true ||
+        named(rules?.indexes ?? [], name)?.mixedTypes === true,
+      recordOf: (key) => latest.find((change) => change.key === key)?.record?.value,
+    });
+    if (noted.size > 0 || format !== definitions.format)
+      writeDefinitions(items, { indexes: indexes.map((index) => noted.get(index.id) ?? index), format });
+    await moveEntries(subject, items, { ...moves, given: [] });
+  }
   return replacedBytes;
 }
 
@@ -137,7 +161,7 @@ function writeRecord(
   const expiresAtMs =
     keepLifetime === true && before !== undefined ? before.expiresAtMs : endOf(subject, change);
   items.put(RECORDS + key, record.bytes, expiresAtMs === undefined ? undefined : { expiresAtMs });
-  return { key, value: record.value, expiresAtMs };
+  return { key, value: record.value, converted: record.converted, expiresAtMs };
 }
 
 function endOf(subject: Subject, { expiresMs, expiresAtMs }: Change): number | undefined {

@@ -8,7 +8,7 @@ import { USER_KEY_BYTES_MAX } from "@holdfast/item-store/internal";
 import type { Index } from "./definitions.ts";
 import type { Item, QueryReads } from "./ports.ts";
 import { beginningOf, BOUNDS, valuesOfBound } from "./ranges.ts";
-import { typeNameOf } from "./sortable.ts";
+import { typeAt, typeNameOf } from "./sortable.ts";
 import type { CursorOptions, IndexRange } from "./types.ts";
 
 const REFUSAL = /\bbut the field .* holds .*: convert the (?:bound|value)$/;
@@ -94,7 +94,7 @@ function typesAt(
   const reverse = nulls === true && descending !== true;
   const find = (prefix: string): MaybePromise<string | undefined> =>
     andThen(items.page({ prefix, limit: 1, reverse }), ([first]) => first?.key);
-  const typeIn = (key: string): string => typeNameOf(key.slice(head.length));
+  const typeIn = (key: string): string => typeNameOf(typeAt(key, head.length));
   if (found.some(({ key }) => key.startsWith(typed))) return { given: typeIn(typed), held: typeIn(typed) };
   return andThen(
     andThen(find(typed), (key) => key ?? find(head)),

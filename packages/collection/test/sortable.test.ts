@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import { encoded, encodedBeginning, sortable } from "../src/sortable.ts";
+import { encoded, encodedBeginning, endOfValue, sortable, typeAt } from "../src/sortable.ts";
 import type { IndexValue } from "../src/types.ts";
 
 const SEED = Number(process.env["SEED"] ?? 1);
@@ -43,6 +43,15 @@ const number = fc.oneof(
 );
 const date = fc.date({ noInvalidDate: true });
 const value: fc.Arbitrary<IndexValue> = fc.oneof(text, number, date, fc.boolean());
+
+const TIMES = [
+  new Temporal.ZonedDateTime(1_000_000n, "Asia/Tokyo"),
+  new Temporal.Instant(1_000_001n),
+  Temporal.PlainDate.from("2027-04-02"),
+  Temporal.PlainDateTime.from("2027-04-02T10:30"),
+  Temporal.PlainTime.from("10:30"),
+  Temporal.PlainYearMonth.from("-000001-04"),
+];
 
 const RANKS: Record<string, number> = { boolean: 0, object: 1, number: 2, bigint: 2, string: 3 };
 
@@ -132,6 +141,22 @@ test(`the beginning of a text finds exactly the texts with these first character
   );
 });
 
+test(`each value of an entry is found again, in either direction (seed ${SEED})`, async () => {
+  const field = fc.option(fc.oneof(value, fc.constantFrom(...TIMES)));
+  const property = fc.property(fc.array(fc.tuple(field, fc.boolean())), (fields) => {
+    const parts = fields.map(([each, descending]) => String(encoded(each, { descending, nulls: true })));
+    const entry = `${parts.join("")}:.key`;
+
+    let start = 0;
+    for (const [at, [each]] of fields.entries()) {
+      expect(typeAt(entry, start)).toBe(encoded(each, { nulls: true })?.[0]);
+      expect(entry.slice(start, (start = endOfValue(entry, start)))).toBe(parts[at]);
+    }
+  });
+
+  await fc.assert(property, { ...RUNS, numRuns: 500 });
+});
+
 test("the stored form of values never changes", () => {
   expect([true, new Date(1), -1, 2n ** 53n + 1n, 2n ** 60n - 1n, "a\0\uD800"].map(sortable)).toEqual([
     "b1",
@@ -140,6 +165,14 @@ test("the stored form of values never changes", () => {
     "nc340000000000000>0011",
     "nc3b0000000000000<ffff",
     "ta\u00010\uD7FFd800\0",
+  ]);
+  expect(TIMES.map(sortable)).toEqual([
+    "dbff0000000000000",
+    "dbff8000000000000.00001",
+    "e5020270402",
+    "f5020270402103000000000000",
+    "g103000000000000",
+    "h4999990401",
   ]);
   expect(
     [null, true, "Aé"].map((each) => encoded(each, { nulls: true, descending: true, ignoreCase: true })),

@@ -1,6 +1,9 @@
 /* What release 0.7 cannot read is written only from format 8 on (docs/internals/protocols/releases.md). */
 import { HoldfastError, visible } from "@holdfast/environment/internal";
 
+/** The first format of a volume that may hold all values. */
+export const VALUES_FORMAT = 8;
+
 /** What a writer knows of the format of its volume. */
 export interface FormatState {
   /** The names of the processes for which the volume keeps an earlier format. Undefined once it has the format of this release. */

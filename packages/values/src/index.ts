@@ -17,7 +17,13 @@ export {
   TOLD_TEXT,
   VALUES_PROPERTY,
 } from "./encodings/recorded-encoding.ts";
-export { checkFormat, type FormatState, PRESENT_FORMAT, UpgradePendingError } from "./format.ts";
+export {
+  checkFormat,
+  type FormatState,
+  PRESENT_FORMAT,
+  UpgradePendingError,
+  VALUES_FORMAT,
+} from "./format.ts";
 export { fromMarkedJson, notesOfMarkedJson, toMarkedJson } from "./marked-json.ts";
 export { encodeRecord, STRUCTURED } from "./structured/codec.ts";
 export { type Copy, copyOf } from "./structured/copy.ts";

@@ -10,8 +10,8 @@ export const COLLECTION_MUTATIONS: readonly Mutation[] = [
     edits: [
       {
         file: `${SOURCES}/upkeep.ts`,
-        text: "await readIndexes(items)",
-        replacement: "(subject.indexes ??= await readIndexes(items))",
+        text: "await readDefinitions(items)",
+        replacement: "(subject.definitions ??= await readDefinitions(items))",
       },
     ],
   },

@@ -21,6 +21,7 @@ const FIELD = "later: { ...optional(uint), pack: () => 7 },";
 const ALWAYS: readonly Change[] = [
   [/(?<=export const RELEASE = )"[^"]+"/, `"${LATER_RELEASE}"`],
   [/(?<=export const FORMAT_VERSION = )\d+/, "$& + 1"],
+  [/(?<=export const VALUES_FORMAT = )\d+/, "$& + 1"],
 ];
 
 /** A release that can share a volume with this one: it has a further optional field in three messages. */
@@ -31,7 +32,7 @@ export const FURTHER_FIELDS: readonly Change[] = ["StatusReply", "JoinRequest", 
 /** A release that cannot: it speaks another protocol, and shares no volume of this format. */
 export const OTHER_PROTOCOL: readonly Change[] = [
   [/(?<=`members \$\{)PROTOCOL_VERSION/, "$& + 1"],
-  [/(?<=const SHARED_FORMAT_VERSION_MIN = )\d+/, "$& + 1"],
+  [/(?<=const SHARED_FORMAT_VERSION_MIN = )\d+/, "FORMAT_VERSION"],
 ];
 
 /** Writes a build with another version, a higher format and `further` changes into `folder`. */

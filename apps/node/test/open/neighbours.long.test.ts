@@ -161,3 +161,75 @@ test("a later server keeps the format for an older member and for a reader, and 
     "ERR_HOLDFAST_FORMAT_VERSION",
   );
 });
+
+/** Defines `attempts`, which tells for each door what has become of an instant and of a `Float16Array`. */
+const NEW_VALUES = `
+  const [at, weights] = [Temporal.Instant.from("2027-03-01T10:00:00Z"), new Float16Array(1)];
+  const outcome = (door, value) =>
+    door.put("new", { value }).then(async () => (await door.get("new")).value.constructor.name, (error) => error.code + " " + error.facts?.olderProcesses);
+  const attempts = async (...doors) => {
+    const seen = new Set();
+    for (const door of doors) seen.add([await outcome(door, at), await outcome(door, weights)].join());
+    return [...seen];
+  };`;
+
+test("values that the older release cannot read wait for the format, and its clients then keep off their collection", async () => {
+  const [folder, module] = [await newFolder(), await laterModule()];
+  const older = new Process(
+    folder,
+    `const items = await open(folder, { volume: { name: "web-1" } }); ${OBEY}`,
+  );
+  await older.ask("items.put('count', 1)");
+  const opened = `const records = await items.collection("records"); 
+    const view = (await (await (await import(HOLDFAST)).openVolume(folder + "/volume.hf")).dataset()).as(), doors = [items, records, view];
+    const migrate = () => items.collection("records", { migrations: [{ name: "at", change: () => ({ at }) }] }).then(() => "done", ({ code }) => code);`;
+  const serve = `volume().serveClients({ listen: "tls://127.0.0.1:0", clients: [{ key: ${KEY}, read: ["*"], write: ["*"] }] })`;
+  const member = new Process(folder, MEMBER + NEW_VALUES + opened + OBEY, { module });
+  const address = await member.ask<string>(`${serve}.then(({ address }) => address)`);
+  const connected = `const remote = await (await import(HOLDFAST)).connect("${address}", { key: ${KEY} });
+    const records = await remote.collection("records"); const doors = [(await remote.dataset()).as(), records];`;
+  const newClient = new Process(folder, connected + NEW_VALUES + OBEY, { module });
+  const oldClient = new Process(folder, connected + OBEY);
+  const oldPut = "records.put('old', {}).then(() => 'stored', ({ message }) => message)";
+
+  for (const each of [member, newClient])
+    await expect
+      .poll(() => each.ask("attempts(...doors)"))
+      .toEqual([expect.stringMatching(/^String,ERR_HOLDFAST_UPGRADE_PENDING .*(web-1|status)/)]);
+  expect([await member.ask("migrate()"), await oldClient.ask(oldPut)]).toEqual([
+    "ERR_HOLDFAST_UPGRADE_PENDING",
+    "stored",
+  ]);
+  await older.ask("items.close()");
+
+  await expect.poll(() => member.ask("attempts(items)")).toEqual(["Instant,Float16Array"]);
+  expect(await oldClient.ask(oldPut)).toBe("stored");
+  for (const each of [member, newClient])
+    await expect.poll(() => each.ask("attempts(...doors)")).toEqual(["Instant,Float16Array"]);
+  expect([await member.ask("migrate()"), await oldClient.ask(oldPut)]).toEqual([
+    "done",
+    expect.stringContaining("upgrade this client"),
+  ]);
+});
+
+test.for(["is killed", "has just left a later server"])(
+  "the first write after the last older process %s keeps an instant",
+  async (end) => {
+    const [folder, module] = [await newFolder(), await laterModule()];
+    const older = new Process(folder, MEMBER + OBEY);
+    await older.ask("items.put('count', 1)");
+    if (end === "is killed") {
+      older.child.kill("SIGKILL");
+      await older.exit();
+    } else {
+      const other = new Process(folder, MEMBER + OBEY, { module });
+      await other.ask("items.get('count')");
+      await older.ask("items.close()");
+      await other.ask("items.increment('count')");
+    }
+
+    const next = new Process(folder, MEMBER + NEW_VALUES + OBEY, { module });
+
+    expect(await next.ask("attempts(items)")).toEqual(["Instant,Float16Array"]);
+  },
+);

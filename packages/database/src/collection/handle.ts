@@ -136,6 +136,7 @@ export async function openOver(
   const declaration: Declaration = {
     indexes,
     packer,
+    mayMix: migrations?.some(({ upcoming }) => upcoming === true) === true,
     dropped: new Set(),
     onMissing: (refusal, needed) => repeatAfter(refusal, redeclare(needed)),
   };

@@ -8,7 +8,9 @@ const MIDDLE = new Date("2026-01-01");
 
 async function coupons() {
   const db = await openHere(":memory:");
-  const records = await db.collection("coupons", { indexes: { until: { fields: ["shop", "until"] } } });
+  const records = await db.collection("coupons", {
+    indexes: { until: { fields: ["shop", "until"], mixedTypes: true } },
+  });
   const values = { flag: true, early: EARLY, late: LATE, number: 7, text: EARLY.toISOString() };
   await records.batch(
     ["a", "b"].flatMap((shop) =>
@@ -66,12 +68,9 @@ test.each([false, true])(
 test("a handle with mixedTypes may ask for a type that no record has yet", async () => {
   const db = await openHere(":memory:");
   const mixed = await db.collection("things", { indexes: { id: { fields: ["id"], mixedTypes: true } } });
-  const other = await db.collection("things", { indexes: { id: { fields: ["id"] } } });
   await mixed.put("first", { id: 7 });
 
   expect([await mixed.by("id").get("a"), await mixed.by("id").count({ from: "a" })]).toEqual([undefined, 0]);
-  await expect(other.by("id").get("a")).rejects.toThrow(TypeError);
-  expect(await other.indexes()).toEqual([{ name: "id", fields: ["id"], unique: false, state: "ready" }]);
 });
 
 const THROUGH_ARRAY = {

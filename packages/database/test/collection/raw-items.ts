@@ -7,5 +7,5 @@ import { storeOver, subjectOf } from "../../src/collection/called-store.ts";
 export async function withRawItems<R>(folder: string, body: (items: Writes) => R | Promise<R>): Promise<R> {
   await using volume = await openPatientVolume(join(folder, "volume.hf"));
   const dataset = await volume.dataset("things");
-  return await storeOver(subjectOf("things"), (run) => dataset.transaction(run)).transact(body);
+  return await storeOver(subjectOf("things", volume), (run) => dataset.transaction(run)).transact(body);
 }

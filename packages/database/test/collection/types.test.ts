@@ -148,3 +148,18 @@ test("the types follow from type arguments too", async () => {
     db.collection<Person>("a", { indexes: { email: { fields: ["emial"] } } }),
   ]).toBeFunction();
 });
+
+test("a field of Temporal is a path of an index, and its bounds have its type", async () => {
+  const db = await openHere(":memory:");
+  const byDay = { day: { fields: ["day"] } } as const;
+  const trips = await db.collection<{ day: Temporal.PlainDate; lasts: Temporal.Duration }, typeof byDay>(
+    "trips",
+    { indexes: byDay },
+  );
+  const day = Temporal.PlainDate.from("2027-04-02");
+  await trips.put("a", { day, lasts: Temporal.Duration.from("P1D") });
+
+  expect(await trips.by("day").count({ from: day })).toBe(1);
+  // @ts-expect-error -- The field has no text.
+  await expect(trips.by("day").count({ from: "2027-04-02" })).rejects.toThrow(TypeError);
+});

@@ -9,11 +9,12 @@ import {
   type Writes,
 } from "@holdfast/collection/internal";
 import type { Dataset } from "@holdfast/item-store";
+import { PRESENT_FORMAT, STRUCTURED } from "@holdfast/values";
 import { expect } from "vitest";
 import { storeOver, subjectOf } from "../../src/collection/called-store.ts";
 
 export function collectionIn(dataset: Dataset) {
-  const plain = storeOver(subjectOf("users"), (body, options) =>
+  const plain = storeOver(subjectOf("users", PRESENT_FORMAT), (body, options) =>
     dataset.transaction(body, { signal: options?.signal }),
   );
   const readEntries: string[] = [];
@@ -51,7 +52,7 @@ export function collectionIn(dataset: Dataset) {
           items,
           changes.map(({ value, ...rest }) => ({
             ...rest,
-            record: value === undefined ? undefined : { value, bytes: plain.codec.encode(value) },
+            record: value === undefined ? undefined : { value, bytes: STRUCTURED.encode(value) },
           })),
         ),
       ),

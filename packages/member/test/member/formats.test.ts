@@ -18,6 +18,7 @@ import {
   readSuper,
   RELEASE,
   SECOND_FORMAT_VERSION,
+  SHARED_FORMAT_VERSION_MIN,
   VOLUME_FORMAT_HASH,
   VOLUME_FORMATS,
   VolumeState,
@@ -39,6 +40,7 @@ const RELEASED = [
   return { ...made, image: new DeviceImage(brotliDecompressSync(packed)) };
 });
 const EARLIER = RELEASED.filter(({ formatVersion }) => formatVersion < FORMAT_VERSION);
+const OF_OTHER_PROTOCOLS = EARLIER.filter(({ formatVersion }) => formatVersion < SHARED_FORMAT_VERSION_MIN);
 const ITEMS = itemsAfter(ROUNDS + 2);
 
 async function itemsOf(world: MemberWorld, { member }: TestMember, dataset?: string): Promise<unknown> {
@@ -49,6 +51,23 @@ async function itemsOf(world: MemberWorld, { member }: TestMember, dataset?: str
     return items;
   };
   return world.finish(read());
+}
+
+/** The members of the fixtures were killed on another host. Those of this protocol may only be cut off, so the upgrade waits for their end. */
+async function confirmEnds(world: MemberWorld, { member }: TestMember): Promise<void> {
+  for (const { rid } of (await world.finish(member.status())).quarantine)
+    await world.finish(member.fence(rid, { operator: "ada" }));
+}
+
+/** The image of a volume that its next server upgrades at once. */
+async function readyForUpgrade({ image, formatVersion }: (typeof RELEASED)[number]): Promise<DeviceImage> {
+  if (formatVersion < SHARED_FORMAT_VERSION_MIN) return image;
+  const world = MemberWorld.of(image);
+  const keeper = await world.open({ keepsFormat: true });
+  await itemsOf(world, keeper);
+  await confirmEnds(world, keeper);
+  await world.close(keeper);
+  return new DeviceImage(world.device.bytes);
 }
 
 test.each(RELEASED)(
@@ -65,10 +84,16 @@ test.each(RELEASED)(
     expect(before.superBlock).toMatchObject(made);
     expect(await itemsOf(world, first)).toEqual(ITEMS);
     expect(await itemsOf(world, first, "others")).toEqual([["other", "dataset"]]);
+    expect((await world.finish(first.member.status())).quarantinedBlocks).toBeGreaterThan(0n);
+    if (isEarlier && made.formatVersion >= SHARED_FORMAT_VERSION_MIN) {
+      expect(first.member.olderProcesses).toMatch(/./);
+      await confirmEnds(world, first);
+      await world.until(() => first.member.olderProcesses === undefined);
+    }
+    expect(first.member.olderProcesses).toBeUndefined();
     expect(await world.finish(first.member.status())).toMatchObject({
       formatVersion: FORMAT_VERSION,
       release: RELEASE,
-      quarantinedBlocks: expect.toSatisfy((blocks: bigint) => blocks > 0n),
     });
     expect(first.host.events.includes("volume.upgraded")).toBe(isEarlier);
     const { superBlock, damagedCopies } = await readSuper(world.device, VOLUME_FORMAT_HASH);
@@ -93,7 +118,7 @@ test.each(RELEASED)(
   },
 );
 
-test.each(EARLIER)(
+test.each(OF_OTHER_PROTOCOLS)(
   "tokens exceed those of release $release, also where the wall clock shows 1970",
   { timeout: 600_000 },
   async ({ image }) => {
@@ -114,7 +139,8 @@ const rounds = process.env["HOLDFAST_ALL_CRASHES"] === "1" ? FATES.length : 1;
 test.each(EARLIER.flatMap((earlier) => FATES.slice(0, rounds).map((_, round) => ({ ...earlier, round }))))(
   "the power may fail at any write of an upgrade from format $formatVersion: the next member finds everything, and ends it ($round)",
   { timeout: 600_000 },
-  async ({ image, round }) => {
+  async ({ round, ...earlier }) => {
+    const image = await readyForUpgrade(earlier);
     let tried = 0;
     for (let write = 1; ; write += 1) {
       const world = MemberWorld.of(image);

@@ -98,21 +98,25 @@ class Walk implements Copy {
   }
 
   #any(value: unknown): unknown {
+    if (this.#isCounted(value)) return value;
+    if (typeof value === "object" && value !== null) return this.#once(value);
+    if (typeof value === "function" || typeof value === "symbol") throw this.#refusal(`a ${typeof value}`);
+    this.isJson = false;
+    this.#count(typeof value === "bigint" ? String(value).length : 0, 1);
+    return value;
+  }
+
+  /** Counts a primitive that JSON holds. False for any other value. */
+  #isCounted(value: unknown): boolean {
     if (typeof value === "string") {
       const { length } = value;
       this.#count(length, length < 32 ? 1 : 2);
       if (length >= LONG_TEXT_LENGTH) this.longTextBytes += length;
-    } else if (typeof value === "number") {
-      if (!Number.isFinite(value) || Object.is(value, -0)) this.isJson = false;
-      this.#count(0, packedBytesOf(value));
-    } else if (typeof value === "object" && value !== null) return this.#once(value);
-    else if (typeof value === "function" || typeof value === "symbol")
-      throw this.#refusal(`a ${typeof value}`);
-    else {
-      if (value === undefined || typeof value === "bigint") this.isJson = false;
-      this.#count(typeof value === "bigint" ? String(value).length : 0, 1);
-    }
-    return value;
+    } else if (typeof value === "number" && Number.isFinite(value) && !Object.is(value, -0))
+      this.packedBytes += packedBytesOf(value);
+    else if (typeof value === "boolean" || value === null) this.packedBytes += 1;
+    else return false;
+    return true;
   }
 
   #once(value: object): unknown {
@@ -131,6 +135,7 @@ class Walk implements Copy {
   }
 
   #object(value: object): unknown {
+    if (isBareDate(value)) return this.#date(value);
     if (this.#ancestors.includes(value)) throw this.#refusal("a cycle");
     if (this.#path.length > DEPTH_MAX)
       throw this.#refusal(`part of a cycle, or nested deeper than ${DEPTH_MAX}`);
@@ -167,8 +172,8 @@ class Walk implements Copy {
 
   /** Undefined for a class that the encoding does not know. */
   #builtIn(value: object, kind: string): unknown {
-    const binary = kind === "Date" ? undefined : binaryPartsOf(value);
-    const isTemporal = kind !== "Date" && isTemporalType(kind);
+    const binary = binaryPartsOf(value);
+    const isTemporal = isTemporalType(kind);
     const copy = binary
       ? this.#binary(value, binary)
       : isTemporal
@@ -185,11 +190,7 @@ class Walk implements Copy {
   }
 
   #content(value: object): unknown {
-    if (types.isDate(value)) {
-      if (Number.isNaN(value.getTime())) throw this.#refusal("an invalid Date");
-      this.#count(0, 6);
-      return new Date(value.getTime());
-    }
+    if (types.isDate(value)) return this.#date(value);
     if (types.isRegExp(value)) {
       this.#count(value.source.length, 3);
       return new RegExp(value.source, value.flags);
@@ -199,6 +200,14 @@ class Walk implements Copy {
     if (types.isMap(value))
       return this.#whole(new Map(this.#elements([...value]) as [unknown, unknown][]), value.size);
     return undefined;
+  }
+
+  #date(value: Date): Date {
+    const ms = value.getTime();
+    if (Number.isNaN(ms)) throw this.#refusal("an invalid Date");
+    this.isJson = false;
+    this.#count(0, 6);
+    return new Date(ms);
   }
 
   #whole(copy: ReadonlySet<unknown> | ReadonlyMap<unknown, unknown>, size: number): unknown {
@@ -242,7 +251,9 @@ class Walk implements Copy {
   #fields(given: object): object {
     this.#count(0, 1);
     const copy: Record<string, unknown> = {};
-    for (const name of Object.keys(given)) {
+    // The runtime reads a field sooner within this loop than by a name from `Object.keys`.
+    for (const name in given) {
+      if (!Object.prototype.hasOwnProperty.call(given, name)) continue;
       const part = (given as Readonly<Record<string, unknown>>)[name];
       if (name === "then" && typeof part === "function") checkAwaited(placeOf(this.#path), given);
       const own = part === undefined ? undefined : this.#part(name, part);
@@ -254,9 +265,12 @@ class Walk implements Copy {
   }
 
   #part(step: string | number, part: unknown): unknown {
-    this.#path.push(step);
     this.leastBytes += 1;
-    const copy = this.#any(part);
+    // Most parts need no path, because nothing about them is refused.
+    const isCounted = this.#isCounted(part);
+    if (isCounted && this.leastBytes <= LONG_VALUE_BYTES_MAX) return part;
+    this.#path.push(step);
+    const copy = isCounted ? part : this.#any(part);
     this.#checkLength(0);
     this.#path.pop();
     return copy;
@@ -284,6 +298,12 @@ class Walk implements Copy {
       `${placeOf(this.#path)} is ${what}, which the encoding "structured" cannot hold${advice}`,
     );
   }
+}
+
+/** True for a date without anything of its own. Nearly every record has one, so it skips the general checks. */
+function isBareDate(value: object): value is Date {
+  if (Object.getPrototypeOf(value) !== Date.prototype || !types.isDate(value)) return false;
+  return Reflect.ownKeys(value).length === 0;
 }
 
 function packedBytesOf(value: number): number {

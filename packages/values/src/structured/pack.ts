@@ -58,7 +58,9 @@ class Writer {
     const names = Object.keys(fields);
     if (!names.every(isPlainName)) return this.#extension(Type.fields, Object.entries(fields));
     this.#count(Tag.fixMap, Tag.map16, names.length);
-    for (const name of names) {
+    // The runtime reads a field sooner within this loop than by a name from `Object.keys`.
+    for (const name in fields) {
+      if (!Object.prototype.hasOwnProperty.call(fields, name)) continue;
       this.#text(name);
       this.any((fields as Readonly<Record<string, unknown>>)[name]);
     }
@@ -91,7 +93,8 @@ class Writer {
   #ascii(text: string): boolean {
     const { length } = text;
     this.#reserve(length);
-    const [{ buffer }, start] = [this, this.end + (length < 32 ? 1 : 2)];
+    const { buffer } = this;
+    const start = this.end + (length < 32 ? 1 : 2);
     for (let at = 0; at < length; at += 1) {
       const code = text.charCodeAt(at);
       if (code > 0x7f) return false;
@@ -123,7 +126,8 @@ class Writer {
   /** The timestamp of MessagePack, in 4, 8 or 12 bytes. */
   #date(ms: number): void {
     const fractionMs = ((ms % 1000) + 1000) % 1000;
-    const [seconds, nanoseconds] = [(ms - fractionMs) / 1000, fractionMs * 1e6];
+    const seconds = (ms - fractionMs) / 1000;
+    const nanoseconds = fractionMs * 1e6;
     if (seconds < 0 || seconds >= 2 ** 34) {
       this.#extensionHeader(Type.date, 12);
       this.#int32(nanoseconds);
@@ -173,7 +177,7 @@ class Writer {
   }
 
   #int32(value: number): void {
-    for (let shift = 24; shift >= 0; shift -= 8) this.#byte(value >> shift);
+    this.end = this.buffer.writeInt32BE(value | 0, this.end);
   }
 
   #byte(value: number): void {

@@ -32,8 +32,7 @@ function roomAfter(value: unknown, room: number, depth: number, ancestor: unknow
       left = roomAfter(value[index], left, depth + 1, above);
     return left >= 0 ? left : Number.NaN;
   }
-  if (Object.getPrototypeOf(value) !== Object.prototype && !(kindOf(value) === "Object" && isPlain(value)))
-    return Number.NaN;
+  if (Object.getPrototypeOf(value) !== Object.prototype && !isOtherLiteral(value)) return Number.NaN;
   let left = room;
   for (const name of Object.keys(value)) {
     if (getterOf.call(value, name) !== undefined) return Number.NaN;
@@ -42,4 +41,9 @@ function roomAfter(value: unknown, room: number, depth: number, ancestor: unknow
     if (!(left >= 0)) return Number.NaN;
   }
   return left;
+}
+
+/** True for a literal of another realm, and for one without a prototype. */
+function isOtherLiteral(value: object): boolean {
+  return kindOf(value) === "Object" && isPlain(value) && !JSON.isRawJSON(value);
 }

@@ -26,7 +26,8 @@ export function textAt(bytes: Uint8Array, start: number, end: number): string {
 
 /** Like {@link textAt}, for the name of a field. */
 export function nameAt(bytes: Uint8Array, start: number, end: number): string {
-  let [hash, allBits] = [0, 0];
+  let hash = 0;
+  let allBits = 0;
   for (let at = start; at < end; at += 1) {
     hash = (31 * hash + (bytes[at] ?? 0)) & (NAMES_COUNT - 1);
     allBits |= bytes[at] ?? 0;

@@ -8,11 +8,8 @@ import { build, type BuildOptions, type OutputChunk, type OutputOptions, type Pl
 import { ENTRIES } from "../entries.ts";
 import { readManifest, ROOT } from "../workspace.ts";
 
-/**
- * These become scripts of their own. Threads need the first, and the thread of a bundled program has no `node_modules`. The second is
- * CommonJS that requires modules of Node.js, which fails in esbuild's ES modules.
- */
-export const BUNDLED: readonly string[] = ["@msgpack/msgpack", "https-proxy-agent"];
+/** These become scripts of their own. `https-proxy-agent` is CommonJS that requires modules of Node.js, which fails in esbuild's ES modules. */
+export const BUNDLED: readonly string[] = ["https-proxy-agent"];
 
 /** The installed libraries that each entry imports for the scripts. So bundlers see them, and a deploy may delete them after the start. */
 export const IMPORTED: readonly string[] = ["croner", "mrmime"];

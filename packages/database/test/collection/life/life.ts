@@ -7,6 +7,7 @@
 import { join } from "node:path";
 import { isDeepStrictEqual, inspect } from "node:util";
 import type { CollectionStore } from "@holdfast/collection/internal";
+import { PRESENT_FORMAT } from "@holdfast/values";
 import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { newFolder } from "@holdfast/workplace";
 import { timeOptions } from "@holdfast/workplace/times";
@@ -80,7 +81,7 @@ export class Life {
     const volume = await openPatientVolume(join(folder, "volume.hf"));
     onTestFinished(() => volume.close());
     const dataset = await volume.dataset("things");
-    const raw = storeOver(subjectOf("things"), (run) => dataset.transaction(run));
+    const raw = storeOver(subjectOf("things", PRESENT_FORMAT), (run) => dataset.transaction(run));
     const life = new Life(bare, raw, async () => {
       const peer = makePeer();
       onTestFinished(async () => void (await peer.kill()));
