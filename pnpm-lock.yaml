@@ -1433,6 +1433,9 @@ importers:
       classic-level:
         specifier: 'catalog:'
         version: 3.0.0
+      fast-check:
+        specifier: 'catalog:'
+        version: 5.0.1
       search-index:
         specifier: 'catalog:'
         version: 6.0.2

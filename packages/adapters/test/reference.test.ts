@@ -2,7 +2,6 @@
  * Each adapter gives the answers of its framework's own store in memory, for random calls with odd keys and values, while time passes.
  * The reference gets one call after the other. The adapter gets most of them without waiting, the first ones while it is still opening.
  */
-import { deepStrictEqual } from "node:assert";
 import { promisify } from "node:util";
 import fastifySession from "@fastify/session";
 import { MemoryStore as MemoryLimits, type Options as LimitOptions } from "express-rate-limit";
@@ -18,7 +17,15 @@ import { HoldfastStore as FastifyStore } from "../src/fastify-session.ts";
 import { KEYV_VERSIONS } from "./keyv-versions.ts";
 import { holdfastDriver } from "../src/unstorage.ts";
 import { openHere } from "@holdfast/database/test/stage";
-import { anyText, jsonValue, PATIENT, runs, SEED, structuredValue } from "@holdfast/values/test/arbitraries";
+import {
+  anyText,
+  jsonValue,
+  PATIENT,
+  runs,
+  SEED,
+  shown,
+  structuredValue,
+} from "@holdfast/values/test/arbitraries";
 
 /** The words of a call, and how to make it. `key` gives one of the keys of the program. */
 interface Call<Store> {
@@ -110,7 +117,7 @@ async function compare<Store>(
       }
       await close();
       now.mockClear();
-      deepStrictEqual(await Promise.all(found), wanted);
+      expect(shown(await Promise.all(found))).toBe(shown(wanted));
     },
   );
   await fc.assert(property, runs(30));

@@ -15,7 +15,7 @@ export { RecordReader } from "./record-reader.ts";
 export { RecordWriter } from "./record-writer.ts";
 export { Records } from "./records.ts";
 export { checkIndexes } from "./check.ts";
-export { applyChanges } from "./upkeep.ts";
+export { applyChanges, type Change } from "./upkeep.ts";
 export {
   adoptMigrations,
   compareMigrations,

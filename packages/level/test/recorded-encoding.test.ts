@@ -1,4 +1,6 @@
 /* Level records its encoding, so that a handle without options does not misread its values. */
+import { jsonValue, runs, SEED, shown, wellFormedText } from "@holdfast/values/test/arbitraries";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { HoldfastLevel, HoldfastLevelOptions } from "../src/index.ts";
 import { closing, newVolume, patientLevel } from "./rig.ts";
@@ -80,3 +82,22 @@ test("an import records only an encoding that the program has named", async () =
   expect(await named.read("version")).toBe("1.10");
   expect((await (await unnamed.volume.dataset()).info()).user).toEqual({});
 });
+
+test.for([
+  ["utf8", wellFormedText],
+  ["json", jsonValue.filter((value) => value !== null)],
+  ["view", fc.uint8Array()],
+] as const)(
+  `Level and a handle without options read each value that was stored as %s (seed ${SEED})`,
+  async ([valueEncoding, values]) => {
+    const { level, read } = await newStage({ valueEncoding });
+
+    const property = fc.property(values, async (value: unknown) => {
+      await level.put("a", value);
+      for (const found of [await level.get("a"), await read("a")])
+        expect(shown(found instanceof Uint8Array ? Uint8Array.from(found) : found)).toBe(shown(value));
+    });
+
+    await fc.assert(property, runs(60));
+  },
+);

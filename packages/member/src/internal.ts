@@ -38,4 +38,4 @@ export { BackupBegin, BackupFrame, SavedDataset, SavedStore } from "./backup/bac
 export type { BackupSender } from "./backup/backup-link.ts";
 export type { BackupParts } from "./backup/backup-parts.ts";
 export type { MemberWaits, Obstacle, WaitObserver } from "./status/member-waits.ts";
-export { FormatWatch } from "./link/format-watch.ts";
+export { FormatWatch, olderProcessesIn } from "./link/format-watch.ts";

@@ -138,6 +138,11 @@ export const structuredValue: fc.Arbitrary<unknown> = fc.letrec((tie) => ({
 /** A value that a write in "structured" takes and returns exactly. */
 export const definedValue: fc.Arbitrary<unknown> = structuredValue.filter((value) => value !== undefined);
 
+/** Seeded values, for a door that is too slow for a write of each. */
+export function someValues(count: number): Promise<unknown[]> {
+  return fc.sample(definedValue, runs(count));
+}
+
 /** A text that differs for any two values that a program can tell apart. Deep comparisons take all values of one type of Temporal for equal. */
 export function shown(value: unknown): string {
   if (typeof value !== "object" || value === null) return inspect(value, { maxStringLength: Infinity });

@@ -1,7 +1,7 @@
 import { NoSpaceError } from "@holdfast/volume/internal";
 import { expect, test } from "vitest";
-import { EncodingRecord, type RecordedDataset } from "../src/values/encoding-record.ts";
-import { ViewEncoding } from "../src/values/view-encodings.ts";
+import { EncodingRecord, type RecordedDataset } from "@holdfast/values";
+import { ViewEncoding } from "../src/mistakes/view-encodings.ts";
 
 const FLAGS = { isReadOnly: false, isPlaceholder: false, isReceiving: false, isRestoring: false };
 

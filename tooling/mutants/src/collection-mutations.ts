@@ -170,7 +170,7 @@ export const COLLECTION_MUTATIONS: readonly Mutation[] = [
         file: `${SOURCES}/rehearsal.ts`,
         text: "migrated(stage, stored, due, packer)",
         replacement:
-          "migrated(stage, stored, due, (key, value) => ({ value, bytes: stage.codec.encode(value) }))",
+          "migrated(stage, stored, due, (key, value) => ({ value, bytes: encodeRecord(copyOf(value)) }))",
         namesFrom: `${SOURCES}/packer.ts`,
       },
     ],
@@ -281,7 +281,7 @@ export const COLLECTION_MUTATIONS: readonly Mutation[] = [
     edits: [
       {
         file: `${SOURCES}/validator.ts`,
-        text: "subject.codec.decode(packed.bytes)",
+        text: "recordCopyOf(packed.value)",
         replacement: "packed.value",
       },
     ],

@@ -7,6 +7,7 @@ import { readVolume } from "@holdfast/database/internal";
 import { openHere } from "@holdfast/database/test/stage";
 import { SILENT_LOGGER } from "@holdfast/environment";
 import { listenHttp } from "@holdfast/http/internal";
+import { shown, someValues } from "@holdfast/values/test/arbitraries";
 import { digestOf, newFolder, useWorkplace } from "@holdfast/workplace";
 import { expect, onTestFinished, test } from "vitest";
 import { browseHandler } from "../../src/cli/browse/handler.ts";
@@ -96,7 +97,9 @@ test("the pages of a search have each item once, in both directions, and browsin
 test("a search by index finds values of each type, and says why it cannot", async () => {
   const folder = await newFolder();
   const db = await openHere(folder);
-  const records = await db.collection("mixed", { indexes: { both: { fields: ["group", "value"] } } });
+  const records = await db.collection("mixed", {
+    indexes: { both: { fields: ["group", "value"], mixedTypes: true } },
+  });
   const values = {
     seven: 7,
     word: "7",
@@ -251,6 +254,7 @@ test("a record that is copied as JSON and put again does not lose its types", as
     typed: { at: new Date(0), big: 2n ** 64n, map: new Map([["a", Buffer.from("hi")]]) },
     plain: { text: "a" },
     alike: { key: "alike", value: "b" },
+    any: { values: await someValues(200) },
   };
   await notes.batch(Object.entries(records).map(([key, value]) => ({ key, value })));
   const url = await browse(folder);
@@ -260,7 +264,7 @@ test("a record that is copied as JSON and put again does not lose its types", as
     await notes.delete(key);
     await workplace.succeed(["put", folder, key, "-", "--collection", "notes"], { input: html });
 
-    expect(await notes.get(key)).toStrictEqual(record);
+    expect(shown(await notes.get(key))).toBe(shown(record));
   }
 });
 

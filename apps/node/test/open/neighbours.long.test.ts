@@ -1,4 +1,7 @@
 /* Neighbouring releases work together. With `--reporter=verbose`, the first test prints the longest pauses. */
+import { execFile } from "node:child_process";
+import { writeFile } from "node:fs/promises";
+import { promisify } from "node:util";
 import { FORMAT_VERSION } from "@holdfast/volume/internal";
 import { HOLDFAST, newFolder, Program } from "@holdfast/workplace";
 import { expect, test } from "vitest";
@@ -174,7 +177,10 @@ const NEW_VALUES = `
   };`;
 
 test("values that the older release cannot read wait for the format, and its clients then keep off their collection", async () => {
-  const [folder, module] = [await newFolder(), await laterModule()];
+  const [folder, { module, command }] = [
+    await newFolder(),
+    await makeLaterBuild(await newFolder(), FURTHER_FIELDS),
+  ];
   const older = new Process(
     folder,
     `const items = await open(folder, { volume: { name: "web-1" } }); ${OBEY}`,
@@ -200,6 +206,27 @@ test("values that the older release cannot read wait for the format, and its cli
     "ERR_HOLDFAST_UPGRADE_PENDING",
     "stored",
   ]);
+  const line = JSON.stringify({
+    key: "typed",
+    value: '{"at":"2027-03-01T10:00:00Z"}',
+    "holdfast:types": { "/at": "Temporal.Instant" },
+  });
+  const commands = (): Promise<string[]> =>
+    Array.fromAsync(
+      [
+        ["put", folder, "typed", line],
+        ["import", folder, `${folder}.jsonl`],
+      ],
+      (words) =>
+        promisify(execFile)(process.execPath, [command, ...words]).then(
+          () => "stored",
+          ({ stderr }) => stderr,
+        ),
+    );
+  await writeFile(`${folder}.jsonl`, line);
+  expect(await commands()).toEqual(
+    Array(2).fill(expect.stringContaining("value.at is a Temporal.Instant, which an earlier")),
+  );
   await older.ask("items.close()");
 
   await expect.poll(() => member.ask("attempts(items)")).toEqual(["Instant,Float16Array"]);
@@ -210,6 +237,7 @@ test("values that the older release cannot read wait for the format, and its cli
     "done",
     expect.stringContaining("upgrade this client"),
   ]);
+  expect(await commands()).toEqual(["stored", "stored"]);
 });
 
 test.for(["is killed", "has just left a later server"])(

@@ -38,7 +38,6 @@ import type { ItemsParts } from "../transactions/transaction-types.ts";
 /** A listener of one event. */
 export type DatabaseListener<Event extends keyof DatabaseEvents> = (...facts: DatabaseEvents[Event]) => void;
 
-/** A codec may encrypt, and the program would expect that of all its datasets. */
 /** An open database. If its process is paused, calls are delayed but do not fail. */
 export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
   readonly #scope: Scope;

@@ -70,7 +70,7 @@ test.each([
 
 test("a field with values of several types takes a bound of each", async () => {
   const db = await openHere(":memory:");
-  const shirts = await db.collection("shirts", { indexes: { size: { fields: ["size"] } } });
+  const shirts = await db.collection("shirts", { indexes: { size: { fields: ["size"], mixedTypes: true } } });
   await shirts.batch([38, "XL"].map((size) => ({ key: `${size}`, value: { size } })));
 
   expect(keysOf(await all(shirts.by("size").scan({ from: 38n })))).toBe("38");

@@ -11,6 +11,7 @@ import {
   PATIENT,
   runs,
   SEED,
+  shown,
   wellFormedText,
 } from "@holdfast/values/test/arbitraries";
 
@@ -30,8 +31,8 @@ test.for([
 
     const property = fc.property(keys, values, async (key, value: unknown) => {
       await db.put(key, value);
-      deepStrictEqual(await db.page({ from: key, to: key, limit: 1 }), [{ key, value }]);
-      deepStrictEqual(await db.transaction((transaction) => transaction.get(key)), value);
+      expect(shown(await db.page({ from: key, to: key, limit: 1 }))).toBe(shown([{ key, value }]));
+      expect(shown(await db.transaction((transaction) => transaction.get(key)))).toBe(shown(value));
       expect(await db.compareAndSet(key, await db.get(key), undefined)).toBe(true);
     });
 

@@ -1,12 +1,11 @@
 /* A value is read back as the manual's table says, on each of its ways, or its write is refused with the path. */
-import { deepStrictEqual } from "node:assert";
 import { join } from "node:path";
 import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { newFolder, useWorkplace } from "@holdfast/workplace";
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { all, clientHere, openHere } from "../stage.ts";
-import { definedValue, PATIENT, runs, SEED } from "@holdfast/values/test/arbitraries";
+import { definedValue, PATIENT, runs, SEED, shown } from "@holdfast/values/test/arbitraries";
 
 const place = useWorkplace();
 
@@ -78,6 +77,41 @@ const cases: fc.Arbitrary<Case> = fc
     ),
   );
 
+function expectSame(found: unknown, wanted: unknown): void {
+  expect(shown(found)).toBe(shown(wanted));
+}
+
+/** The path with which a refusal begins. Undefined if the write succeeds. */
+function placeOf(write: Promise<unknown>): Promise<string | undefined> {
+  return write.then(
+    () => undefined,
+    ({ message }: Error) => message.split(" ")[0],
+  );
+}
+
+test(`a job and a schedule get the value that an item gets (seed ${SEED})`, PATIENT, async () => {
+  const db = await openHere(":memory:");
+  const queue = await db.queue("jobs", { keepCompleted: { count: 9 } });
+  await using _ = queue.work(async (job) => {
+    await job.updateProgress(job.data);
+    return job.data;
+  });
+  let count = 0;
+
+  const property = fc.property(cases, async ({ given, expected, refusedAt }) => {
+    const [id, data, value] = [`job-${(count += 1)}`, { field: given }, { field: expected }];
+    const path = refusedAt === undefined ? undefined : `data.field${refusedAt}`;
+    expect(await placeOf(queue.add(data, { id }))).toBe(path);
+    expect(await placeOf(queue.schedule("yearly", { everyMs: 3e10, data }))).toBe(path);
+    if (path !== undefined) return;
+    expectSame(await queue.waitUntilFinished(id), value);
+    const job = await queue.get(id);
+    expectSame([job?.data, job?.progress, (await queue.schedules())[0]?.data], [value, value, value]);
+  });
+
+  await fc.assert(property, runs(120));
+});
+
 test(`a value comes back as it was stored, or is refused with its path (seed ${SEED})`, PATIENT, async () => {
   const folder = await newFolder();
   const db = await openHere(folder);
@@ -103,29 +137,26 @@ test(`a value comes back as it was stored, or is refused with its path (seed ${S
   const property = fc.property(cases, fc.constantFrom(...writers), async (one, pair) => {
     const [key, value] = [String(stored.length).padStart(6, "0"), { field: one.expected }];
     const writes = pair.map((writer) => writer.put(key, { field: one.given }));
-    const places = await Promise.all(
-      writes.map((write) =>
-        write.then(
-          () => undefined,
-          ({ message }: Error) => message.split(" ")[0],
-        ),
-      ),
-    );
+    const places = await Promise.all(writes.map(placeOf));
     const expected = one.refusedAt === undefined ? undefined : `value.field${one.refusedAt}`;
     expect(places).toEqual([expected, expected]);
     if (expected !== undefined) return void (refusedCount += 1);
     stored.push({ key, value });
     for (const reader of [db, records, view, clientView, clientRecords])
-      deepStrictEqual(await reader.get(key), value);
-    deepStrictEqual(await db.transaction((tx) => Promise.all([tx.get(key), tx.in(records).get(key)])), [
+      expectSame(await reader.get(key), value);
+    expectSame(await db.transaction((tx) => Promise.all([tx.get(key), tx.in(records).get(key)])), [
       value,
       value,
     ]);
-    for (const watcher of watchers) deepStrictEqual((await watcher.next()).value?.value, value);
+    for (const watcher of watchers) expectSame((await watcher.next()).value?.value, value);
   });
   await fc.assert(property, runs(120));
 
   expect(Math.min(refusedCount, stored.length)).toBeGreaterThan(0);
+  for (const items of [db, records]) {
+    await items.snapshot("all");
+    expectSame(await all(items.at("all").scan()), stored);
+  }
   const [restored, imported] = [await newFolder(), await newFolder()];
   await place.succeed(["backup", folder, `${folder}.backup`]);
   await place.succeed(["restore", `${folder}.backup`, `${restored}/`]);
@@ -139,6 +170,6 @@ test(`a value comes back as it was stored, or is refused with its path (seed ${S
   for (const location of [restored, imported]) {
     const copy = await openHere(location);
     for (const items of [copy, await copy.collection<unknown>("records")])
-      deepStrictEqual(await all(items.scan()), stored);
+      expectSame(await all(items.scan()), stored);
   }
 });

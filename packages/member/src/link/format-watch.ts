@@ -13,6 +13,14 @@ const ASK_EVERY_MS = 500;
 /** A server upgrades five seconds after the last older process has left. An opening waits no longer than this for that. */
 const IMMINENT_ASKS_MAX = 20;
 
+/** The names of the processes for which the volume keeps an earlier format. Undefined if it has that of this release. */
+export function olderProcessesIn({
+  formatVersion,
+  olderProcesses = UNNAMED,
+}: FormatReport): string | undefined {
+  return formatVersion === FORMAT_VERSION ? undefined : olderProcesses;
+}
+
 /** Follows the format until it is that of this release. */
 export class FormatWatch {
   /** The names of the processes for which the volume keeps an earlier format. Undefined once it has that of this release. */
@@ -29,12 +37,12 @@ export class FormatWatch {
   }
 
   /** A process of release 0.7 states no format. It also prevents the upgrade, so its successor's answer is soon enough. */
-  learn({ formatVersion, olderProcesses = UNNAMED }: FormatReport): void {
+  learn(report: FormatReport): void {
     this.#cancelAsking?.();
     if (this.olderProcesses === undefined || this.#isClosed) return;
-    this.olderProcesses = formatVersion === FORMAT_VERSION ? undefined : olderProcesses;
+    this.olderProcesses = olderProcessesIn(report);
     const ask = this.#ask;
-    if (this.olderProcesses === undefined || formatVersion === undefined || ask === undefined) return;
+    if (this.olderProcesses === undefined || report.formatVersion === undefined || ask === undefined) return;
     // The request fails only if the membership or the session has ended.
     this.#cancelAsking = this.#clock.at(
       this.#clock.now() + ASK_EVERY_MS,

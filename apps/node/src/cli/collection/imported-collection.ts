@@ -44,19 +44,18 @@ export class ImportedCollection {
   /** Undefined if a dry run has not created the collection. */
   readonly #store: CommandStore | undefined;
   readonly #command: CollectionImport;
+  readonly #records: FoundCollection["records"];
   #fit: IndexFit | undefined;
   #hasIndexes = false;
 
-  private constructor(store: CommandStore | undefined, command: CollectionImport) {
-    this.#store = store;
+  private constructor({ access, info, records }: FoundCollection, command: CollectionImport) {
+    this.#store = info && commandStore(access, info);
+    this.#records = records;
     this.#command = command;
   }
 
-  static async open(
-    { access, info }: FoundCollection,
-    command: CollectionImport,
-  ): Promise<ImportedCollection> {
-    const collection = new ImportedCollection(info && commandStore(access, info), command);
+  static async open(found: FoundCollection, command: CollectionImport): Promise<ImportedCollection> {
+    const collection = new ImportedCollection(found, command);
     await collection.#sampleIndexes();
     return collection;
   }
@@ -109,12 +108,11 @@ export class ImportedCollection {
     let { indexes } = description;
     this.#fit?.trust(indexes.flatMap(({ fields, where = {} }) => [...fields, ...Object.keys(where)]));
     if (store !== undefined) {
-      this.#judge(
-        await (isDryRun
-          ? store.read((items) => compareMigrations(items, migrations))
-          : store.transact((items) => adoptMigrations(items, migrations))),
-        where,
-      );
+      const mismatch = await (isDryRun
+        ? store.read((items) => compareMigrations(items, migrations))
+        : store.transact((items) => adoptMigrations(items, migrations)));
+      this.#judge(mismatch, where);
+      if (this.#records !== undefined) this.#records.isRestoring = !mismatch.hasRecords;
       const own = await store.read(readIndexes);
       const taken = indexes.filter((index) => isNameTaken(store, own, index));
       for (const { name } of taken)

@@ -1,5 +1,5 @@
 /* Presents a collection as a dataset of only its records, so that the commands on items serve both. Each write keeps the indexes. */
-import { applyChanges, recordKeyOf, RECORDS, type Writes } from "@holdfast/collection/internal";
+import { applyChanges, MIXING, recordKeyOf, RECORDS, type Writes } from "@holdfast/collection/internal";
 import { MIB, utf8 } from "@holdfast/environment/internal";
 import { type DatasetInfo, type Entry, Expectation } from "@holdfast/item-store/internal";
 import {
@@ -29,6 +29,8 @@ const STEP = { count: 200, bytes: MIB } as const;
 
 /** Lets the commands on items read and write the records of one collection. */
 export class RecordAccess extends CommandAccess implements Destination {
+  /** True if an export fills an empty collection. It then gets what its source has held, also two types in an indexed field. */
+  isRestoring = false;
   readonly #store: CommandStore;
   readonly #answers: Map<object, unknown> = new Map();
 
@@ -134,7 +136,7 @@ export class RecordAccess extends CommandAccess implements Destination {
       expiresMs,
       expiresAtMs,
     }));
-    await applyChanges(this.#store, items, changes);
+    await applyChanges(this.#store, items, changes, this.isRestoring ? MIXING : undefined);
   }
 
   async #deleteSome(

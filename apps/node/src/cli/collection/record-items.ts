@@ -1,7 +1,7 @@
 /* Records as the items that commands read and write. A record is JSON if that loses nothing, and otherwise a structured value. */
 import { isUtf8 } from "node:buffer";
 import { isDeepStrictEqual } from "node:util";
-import { itemKeyOf, RECORDS } from "@holdfast/collection/internal";
+import { type Change, itemKeyOf, RECORDS } from "@holdfast/collection/internal";
 import { utf8 } from "@holdfast/environment";
 import { type Bytes, type ChangedEntry, kindOf } from "@holdfast/item-store/internal";
 import { UsageError } from "@holdfast/text";
@@ -61,12 +61,14 @@ export function parseRecordKey(key: Uint8Array): string {
  *
  * @throws {@link UsageError}
  */
-export function parseRecord(given: Uint8Array): { readonly value: unknown; readonly bytes: Bytes } {
+export function parseRecord(given: Uint8Array): NonNullable<Change["record"]> {
   const rule = 'a record of a collection must be a JSON object, such as {"name":"Ada"}';
   try {
     const value = STRUCTURED.decode(new Uint8Array(given));
-    if (typeof value === "object" && value !== null && kindOf(value) === "Object")
-      return { value, bytes: encodeRecord(copyOf(value, { isPassing: true })) };
+    if (typeof value === "object" && value !== null && kindOf(value) === "Object") {
+      const copy = copyOf(value, { isPassing: true });
+      return { value, bytes: encodeRecord(copy), ofNewFormat: copy.ofNewFormat };
+    }
   } catch (cause) {
     throw new UsageError(`${rule}: ${cause instanceof Error ? cause.message : String(cause)}`, { cause });
   }

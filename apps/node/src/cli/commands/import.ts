@@ -39,6 +39,7 @@ import { skippedPathFor, SkippedRecords } from "../import/skipped-records.ts";
 import { adoptEncoding } from "../import/source-encoding.ts";
 import { openFileInput } from "../input/file-input.ts";
 import { propertiesIn, type ValueForm } from "../input/readable-items.ts";
+import { type FormatCheck, formatCheckOf } from "../input/stored-format.ts";
 import { valueBytesMaxOf } from "../input/value-input.ts";
 import { type ExportedRecord, toExported } from "../options/record-format.ts";
 import { withByteProgress } from "../output/byte-progress.ts";
@@ -183,6 +184,7 @@ class ImportRun {
     const [importer, { dataset, isDryRun }] = [this.#importer, this.#command];
     // A dry run writes nothing, so this read of an arbitrary key makes it fail if the dataset does not exist.
     if (isDryRun && this.#target.collection === undefined) await access.get(dataset, Uint8Array.of(0));
+    let checkFormat: FormatCheck | undefined;
     try {
       for await (const record of recordsOf(text, this.#command, this.#notes, this.#longestBytes)) {
         if (record.text.length > SHORT_LENGTH) this.#valueBytesMax ??= await valueLimitOf(access);
@@ -202,6 +204,8 @@ class ImportRun {
         const isItem = !this.#isPlaceholder(record);
         if (!this.#seen.isExport && isItem && this.#isExportLine(record)) await this.#beginExport(record);
         const change = isItem ? this.#changeOf(record) : undefined;
+        if (change?.exact !== undefined && !isDryRun)
+          (checkFormat ??= await formatCheckOf(access))(change.exact, record.where);
         const nextId = (isItem ? change : toChange(record, 0, this.#rule))?.nextId;
         // The id counter is raised before the items are written. Otherwise an interrupted import could leave items that
         // a new id would overwrite.

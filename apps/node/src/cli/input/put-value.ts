@@ -8,6 +8,7 @@ import { toExportedKey } from "../options/record-format.ts";
 import { readerOfEncoding, structuredValueOf } from "../output/structured-text.ts";
 import { itemCheckFor, propertiesIn, type ValueForm, valueInForm } from "./readable-items.ts";
 import { plainBytesOf, type ShownItem, shownItemIn, typedBytesOf } from "./shown-item.ts";
+import { formatCheckOf } from "./stored-format.ts";
 
 /** The arguments and options of `put` that decide on its value. */
 export interface GivenPut {
@@ -66,9 +67,12 @@ export async function preparePut(
   if (mayHaveTypes && (isJson || encoding === undefined) && !hasTypes && !given.dropsTypes)
     await checkStoredTypes(access, { dataset, key, encoding });
 
+  const value = namesTypes ? typedBytesOf(item) : plain;
+  if (hasTypes && form !== "raw") (await formatCheckOf(access))(structuredValueOf(value));
+
   const compared = given.expected && takesItems ? shownItemIn(given.expected) : undefined;
   return {
-    value: namesTypes ? typedBytesOf(item) : plain,
+    value,
     expected:
       compared !== undefined && (given.isItem || TYPES_FIELD in compared)
         ? plainBytesOf(compared)

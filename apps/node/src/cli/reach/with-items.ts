@@ -10,7 +10,7 @@ import { unlessCode } from "@holdfast/platform-node/internal";
 import { createDataset, describeDatasets } from "@holdfast/remote/internal";
 import { UsageError } from "@holdfast/text";
 import { type CommandAccess, writtenDataset } from "@holdfast/volume-node/light";
-import type { Destination } from "../import/destination.ts";
+import type { RecordAccess } from "../collection/record-access.ts";
 import { type ReachOptions, withAccess } from "./reach.ts";
 
 /** A dataset or a snapshot of a volume. */
@@ -34,7 +34,7 @@ export interface FoundCollection {
   /** The access to all its items. */
   readonly access: CommandAccess;
   /** The access to its records, if it exists. */
-  readonly records?: Destination;
+  readonly records?: RecordAccess;
 }
 
 type Work<T> = (

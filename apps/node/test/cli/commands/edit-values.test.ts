@@ -1,5 +1,6 @@
 /* An operator corrects one field with `get`, an editor and `put`. */
 import { openHere } from "@holdfast/database/test/stage";
+import { SEED, shown as written, someValues } from "@holdfast/values/test/arbitraries";
 import { newFolder, useWorkplace } from "@holdfast/workplace";
 import { describe, expect, test } from "vitest";
 
@@ -36,6 +37,15 @@ describe.each(["dataset", "collection"])("in a %s", (kind) => {
 
     expect(await put(edited, "--drop-types")).toMatchObject({ code: 0 });
     expect(await read()).toEqual(JSON.parse(edited));
+  });
+
+  test(`any value comes back from get --json and put (seed ${SEED})`, async () => {
+    const values = await someValues(200);
+    const { read, get, put } = await newStage({ values, user: "before-the-edit" });
+
+    expect(await put((await get("--json")).replace("before-the-edit", "after"))).toMatchObject({ code: 0 });
+
+    expect(written(await read())).toBe(written({ values, user: "after" }));
   });
 
   test("an edit of what get --json prints keeps the types, and its condition holds once", async () => {

@@ -19,6 +19,25 @@ const TEXTS = {
 
 useWorkplace();
 
+test("an export whose index has two types already is restored, but does not mix the types of other records", async () => {
+  const folder = await newFolder();
+  const db = await openHere(folder);
+  const indexes = { due: { fields: ["due"] } } as const;
+  const source = await db.collection("source", {
+    indexes,
+    migrations: [{ name: "later", upcoming: true }],
+  });
+  await source.put("a", { due: new Date(0) });
+  await source.put("b", { due: "soon" });
+  await (await db.collection("dated", { indexes })).put("c", { due: new Date(1) });
+  await runHere(["export", folder, `${folder}.jsonl`, "--collection", "source"]);
+  const load = (name: string) => runHere(["import", folder, `${folder}.jsonl`, "--collection", name]);
+
+  expect(await load("copy")).toMatchObject({ code: 0 });
+  expect(await load("dated")).toMatchObject({ stderr: expect.stringContaining("no query would find both") });
+  expect(await (await db.collection("copy", { indexes })).by("due").count()).toBe(2);
+});
+
 test.each(["dataset", "collection"] as const)(
   "JSON lines keep Temporal and Float16Array of a %s, and a table has their ISO text",
   async (kind) => {
