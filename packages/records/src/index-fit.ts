@@ -22,6 +22,7 @@ export interface FittedPath {
   readonly path: string;
   readonly each?: boolean | undefined;
   readonly nulls?: boolean | undefined;
+  readonly mixedTypes?: boolean | undefined;
   readonly condition?: { readonly wanted: unknown };
 }
 
@@ -33,14 +34,15 @@ export interface TypedFields {
   readonly prefix: string;
 }
 
-type Kind = "text" | "numbers" | "dates" | "booleans";
+/** An index takes an instant or a zoned time for a date. No type of an import gives a plain date or time of Temporal. */
+type Kind = keyof typeof TYPE_OF | "plain times";
 
 interface Field extends FittedPath {
   readonly steps: readonly string[];
   readonly index: string;
   /** The types that the index holds in this field, or the type of its condition. */
   readonly held: readonly Kind[];
-  /** An imported type that the user has chosen, although the index holds another. */
+  /** An imported type that the user has chosen, although the condition has another. */
   other?: Kind;
   presentCount: number;
   missingCount: number;
@@ -213,7 +215,7 @@ function problemOf(
   const path = lackedAt === undefined ? field.path : steps.slice(0, lackedAt).join(".");
   const [name, kind] = [typed.prefix + path, kindOf(value)];
   const text = typeof value === "string" ? value.trim() : undefined;
-  if (kind === undefined || typed.names.includes(name)) return undefined;
+  if (kind === undefined || kind === "plain times" || typed.names.includes(name)) return undefined;
   const subject = `"${path}" is ${text === undefined ? "" : "the text "}${shown(value)}`;
   const advice = (type: string): string =>
     `add ${typesOption(name, type)}, or ${typesOption(name, TYPE_OF[kind])} to store it as it is`;
@@ -228,11 +230,13 @@ function problemOf(
   if (text !== undefined && knowsNull(field) && looksLikeNull(text))
     return `${subject}, and not null, which the index "${index}" tells apart: ${nullAdvice(text, record)}; ${typesOption(name, "text")} stores it as it is`;
   const [own] = held;
-  if (held.includes(kind) || field.condition?.wanted === null) return undefined;
+  // No type would help among plain times, and the collection itself refuses the write.
+  if (held.includes(kind) || own === "plain times" || field.condition?.wanted === null) return undefined;
   const look = text === undefined ? kind : lookOf(text);
   if (own !== undefined) {
-    const isCount = own === "dates" && look === "numbers";
-    return `${misfitOf(field, kind)}: ${advice(isCount ? "unix-seconds" : TYPE_OF[own])}`;
+    const type = own === "dates" && look === "numbers" ? "unix-seconds" : TYPE_OF[own];
+    const mayMix = field.condition !== undefined || field.mixedTypes === true;
+    return `${misfitOf(field, kind)}: ${mayMix ? advice(type) : `add ${typesOption(name, type)}`}`;
   }
   return look === kind
     ? undefined
@@ -241,7 +245,7 @@ function problemOf(
 
 function notePlace(field: Field, { value, lackedAt }: Place, record: SourceRecord): void {
   const [kind, wanted] = [kindOf(value), field.condition?.wanted];
-  if (lackedAt !== undefined || kind === undefined) return;
+  if (lackedAt !== undefined || kind === undefined || wanted === undefined) return;
   if (field.held.length > 0 && !field.held.includes(kind)) field.other ??= kind;
   if (typeof value === "string" && typeof wanted === "string")
     if (value !== wanted && plain(value) === plain(wanted))
@@ -306,10 +310,12 @@ function kindOf(value: unknown): Kind | undefined {
   if (typeof value === "string") return "text";
   if (typeof value === "number" || typeof value === "bigint") return "numbers";
   if (typeof value === "boolean") return "booleans";
-  return Object.prototype.toString.call(value) === "[object Date]" ? "dates" : undefined;
+  const tag = Object.prototype.toString.call(value);
+  if (/ (?:Date|Temporal\.(?:Instant|ZonedDateTime))\]/.test(tag)) return "dates";
+  return tag.includes(" Temporal.Plain") ? "plain times" : undefined;
 }
 
-function lookOf(text: string): Kind {
+function lookOf(text: string): keyof typeof TYPE_OF {
   if (looksLikeDate(text)) return "dates";
   if (/^(?:true|false)$/i.test(text)) return "booleans";
   return NUMBER.test(text) ? "numbers" : "text";

@@ -187,9 +187,12 @@ export class ImportedCollection {
       }
     };
     const indexes = [];
-    for (const { name, fields, fieldOptions, where = {} } of await store.read(readIndexes)) {
+    for (const { name, fields, fieldOptions, mixedTypes, where = {} } of await store.read(readIndexes)) {
       const conditions = Object.entries(where).map(([path, wanted]) => ({ path, condition: { wanted } }));
-      const paths = [...fields.map((path, at) => ({ path, ...fieldOptions?.[at] })), ...conditions];
+      const paths = [
+        ...fields.map((path, at) => ({ path, mixedTypes, ...fieldOptions?.[at] })),
+        ...conditions,
+      ];
       indexes.push({ name, paths, sample: await sampleOf(name) });
     }
     this.#hasIndexes = indexes.length > 0;

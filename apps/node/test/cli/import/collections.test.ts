@@ -342,8 +342,8 @@ test(
       expect.stringMatching(/line 2: "at" .*--types at=date/),
     ]);
     expect(await warnings(table, " --types price=number,at=date")).toEqual([]);
-    expect(await warnings("id,sku,price,at\ne,E,7,\n", " --types price=text,at=date")).toEqual([
-      expect.stringMatching(/warning: "price" has text in the source/),
+    expect(await warnings("id,sku,price,at\ne,E,7,2026-03-02\n", " --types price=text,at=date")).toEqual([
+      expect.stringMatching(/line 2: .*"price".* is text, but other records have a number.*NOT_INDEXABLE/),
     ]);
   },
 );

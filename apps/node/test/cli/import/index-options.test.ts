@@ -109,6 +109,35 @@ test("a field with nulls is checked like any other, and its empty cells are name
   expect(await shop.load('{"id":"c"}')).toEqual([]);
 });
 
+test(
+  "the advice for text among instants works, and no type is advised that the index would refuse",
+  LONG,
+  async () => {
+    await using shop = await usersWith({
+      at: { fields: ["at"] },
+      day: { fields: ["day"] },
+      any: { fields: ["any"], mixedTypes: true },
+    });
+    await shop.users.put("a", {
+      at: new Temporal.Instant(1n),
+      day: Temporal.PlainDate.from("2027-01-31"),
+      any: 1,
+    });
+    const [at, day, any] = ["at", "day", "any"].map((name) =>
+      JSON.stringify({ id: name, [name]: "2027-02-01" }),
+    );
+    const refusalsOf = async (source = "", ...flags: string[]): Promise<string[]> =>
+      (await shop.load(source, ...flags)).filter((line) => line.startsWith("refused"));
+
+    expect(await refusalsOf(at)).toEqual(one(/but dates in the index.*add --types at=date;/));
+    expect(await refusalsOf(at, "--types", "at=date")).toEqual([]);
+    expect(await shop.users.by("at").count({ from: new Date(0) })).toBe(2);
+    expect(await refusalsOf(day)).toEqual(one(/line 1: .*Temporal.PlainDate.*NOT_INDEXABLE/));
+    expect(await refusalsOf(any)).toEqual(one(/or --types any=text to store it as it is/));
+    expect(await refusalsOf(any, "--types", "any=text")).toEqual([]);
+  },
+);
+
 test("a list in a cell does not become one element", LONG, async () => {
   const fields = ["tags", "logins.host"].map((path) => ({ path, each: true }));
   await using shop = await usersWith(
