@@ -60,7 +60,7 @@ function compare(one: IndexValue, other: IndexValue): number {
     return compareLists(codePoints(one), codePoints(other));
   return (
     Math.sign(Number(RANKS[typeof one]) - Number(RANKS[typeof other])) ||
-    Number(one > other) - Number(one < other)
+    Number((one as Date) > (other as Date)) - Number((one as Date) < (other as Date))
   );
 }
 

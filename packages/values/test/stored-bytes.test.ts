@@ -62,7 +62,7 @@ test(
   `damaged bytes give a value or an error, also if they claim huge lengths (seed ${SEED})`,
   PATIENT,
   async () => {
-    let refusedCount = 0;
+    const refusals: string[] = [];
     const property = fc.property(
       definedValue,
       fc.nat(),
@@ -74,14 +74,14 @@ test(
         try {
           STRUCTURED.decode(bytes);
         } catch (error) {
-          refusedCount += 1;
-          expect(String(error)).not.toMatch(/call stack|allocation/);
+          refusals.push(String(error));
         }
       },
     );
 
     await fc.assert(property, runs(600));
-    expect(refusedCount).toBeGreaterThan(100);
+    expect(refusals.length).toBeGreaterThan(100);
+    expect(refusals.join()).not.toMatch(/call stack|allocation/);
     for (const nested of [0x91, 0x81])
       expect(() => STRUCTURED.decode(new Uint8Array(1e6).fill(nested).fill(MARK, 0, 1))).toThrow(
         "are not those",

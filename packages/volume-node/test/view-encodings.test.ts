@@ -1,6 +1,6 @@
 import { NoSpaceError } from "@holdfast/volume/internal";
 import { expect, test } from "vitest";
-import { EncodingRecord, type RecordedDataset } from "@holdfast/values";
+import { EncodingRecord, PRESENT_FORMAT, type RecordedDataset } from "@holdfast/values";
 import { ViewEncoding } from "../src/mistakes/view-encodings.ts";
 
 const FLAGS = { isReadOnly: false, isPlaceholder: false, isReceiving: false, isRestoring: false };
@@ -13,7 +13,12 @@ async function firstWrite(error: Error): Promise<string> {
     addProperties: () => Promise.reject(error),
   };
   const record = new EncodingRecord("main", {});
-  const encoding = new ViewEncoding("text", { dataset, record, location: "volume.hf" });
+  const encoding = new ViewEncoding("text", {
+    format: PRESENT_FORMAT,
+    dataset,
+    record,
+    location: "volume.hf",
+  });
   encoding.encode("1.10");
   await encoding.beforeCommit(undefined);
   return "goes on";

@@ -4,6 +4,7 @@ import { instant, PATIENT, runs, SEED, zonedTime } from "@holdfast/values/test/a
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { all, openHere } from "../stage.ts";
+import type { Value } from "./model/schemas.ts";
 
 const DUE = { due: { fields: ["due"] } } as const;
 const [MARCH, APRIL] = [new Date("2026-03-01"), new Date("2026-04-01")];
@@ -39,7 +40,7 @@ const inRange = <T extends Temporal.Instant | Temporal.ZonedDateTime>(
   values: fc.Arbitrary<T>,
 ): fc.Arbitrary<T> => values.filter(({ epochMilliseconds }) => Math.abs(epochMilliseconds) < 2 ** 52);
 
-const ORDERED: [string, fc.Arbitrary<unknown>, (one: never, other: never) => number][] = [
+const ORDERED: [string, fc.Arbitrary<unknown>, (one: Value, other: Value) => number][] = [
   [
     "dates, instants and zoned times",
     fc.oneof(
@@ -49,10 +50,26 @@ const ORDERED: [string, fc.Arbitrary<unknown>, (one: never, other: never) => num
     ),
     (one, other) => Temporal.Instant.compare(exactOf(one), exactOf(other)),
   ],
-  ["plain dates", zonedTime.map((at) => at.toPlainDate()), Temporal.PlainDate.compare],
-  ["plain dates with times", zonedTime.map((at) => at.toPlainDateTime()), Temporal.PlainDateTime.compare],
-  ["plain times", zonedTime.map((at) => at.toPlainTime()), Temporal.PlainTime.compare],
-  ["months", zonedTime.map((at) => at.toPlainDate().toPlainYearMonth()), Temporal.PlainYearMonth.compare],
+  [
+    "plain dates",
+    zonedTime.map((at) => at.toPlainDate()),
+    (one, other) => Temporal.PlainDate.compare(one, other),
+  ],
+  [
+    "plain dates with times",
+    zonedTime.map((at) => at.toPlainDateTime()),
+    (one, other) => Temporal.PlainDateTime.compare(one, other),
+  ],
+  [
+    "plain times",
+    zonedTime.map((at) => at.toPlainTime()),
+    (one, other) => Temporal.PlainTime.compare(one, other),
+  ],
+  [
+    "months",
+    zonedTime.map((at) => at.toPlainDate().toPlainYearMonth()),
+    (one, other) => Temporal.PlainYearMonth.compare(one, other),
+  ],
 ];
 
 test.for(ORDERED)(
@@ -65,10 +82,10 @@ test.for(ORDERED)(
       indexes: { up: { fields: fields(false) }, down: { fields: fields(true) } },
     });
     const property = fc.property(fc.array(arbitrary, { minLength: 1, maxLength: 12 }), async (values) => {
-      const records = values.map((at, rank) => ({ key: `e${rank}`, value: { at: at as never, rank } }));
+      const records = values.map((at, rank) => ({ key: `e${rank}`, value: { at: at as Date, rank } }));
       await events.deleteRange({ all: true });
       await events.batch(records);
-      const from = values[0] as never;
+      const from = values[0] as Date;
       for (const [index, sign] of [
         ["up", 1],
         ["down", -1],

@@ -85,8 +85,9 @@ test.each(RELEASED)(
     expect(await itemsOf(world, first)).toEqual(ITEMS);
     expect(await itemsOf(world, first, "others")).toEqual([["other", "dataset"]]);
     expect((await world.finish(first.member.status())).quarantinedBlocks).toBeGreaterThan(0n);
-    if (isEarlier && made.formatVersion >= SHARED_FORMAT_VERSION_MIN) {
-      expect(first.member.olderProcesses).toMatch(/./);
+    const isShared = isEarlier && made.formatVersion >= SHARED_FORMAT_VERSION_MIN;
+    expect(Boolean(first.member.olderProcesses)).toBe(isShared);
+    if (isShared) {
       await confirmEnds(world, first);
       await world.until(() => first.member.olderProcesses === undefined);
     }

@@ -1,5 +1,5 @@
 /* The plain model: a map of records, which each query filters and sorts. It knows nothing of entries. */
-import type { FieldOptions, IndexRange, IndexValue, KeyedRecord, RecordChange } from "@holdfast/collection";
+import type { FieldOptions, IndexRange, KeyedRecord, RecordChange } from "@holdfast/collection";
 
 export interface User {
   readonly email: string | null;
@@ -17,7 +17,7 @@ export interface User {
   readonly migrations: readonly string[];
 }
 
-export type Value = IndexValue | null;
+export type Value = string | number | bigint | boolean | Date | null;
 export type Range = IndexRange<readonly Value[]>;
 
 /** The paths of a user, and all that each one reaches. */
