@@ -106,7 +106,7 @@ async function backupOf(member: string, { backup, url }: Settings): Promise<Cont
 /** Works until the end of the run or the first error, and closes the volume. */
 async function live(port: VolumePort, member: string, settings: Settings): Promise<void> {
   // As `openVolume` makes it. The sender of the backup needs the port itself.
-  const volume = new Volume(port, new VolumeChecks({ location: settings.url, format: port }));
+  const volume = new Volume(port, new VolumeChecks({ location: settings.url, format: port.member }));
   const { name, timingFactor } = settings;
   const backup = await backupOf(member, settings);
   current = { volume, member };
