@@ -111,5 +111,7 @@ test("a job does not fail because its handler returns Promise.all of calls witho
 
   mail.work(() => Promise.all([Promise.resolve(), Promise.resolve()]));
 
-  await expect.poll(() => mail.get("job"), { timeout: 60_000 }).toMatchObject({ result: [undefined, undefined] });
+  await expect
+    .poll(() => mail.get("job"), { timeout: 60_000 })
+    .toMatchObject({ result: [undefined, undefined] });
 });
