@@ -524,3 +524,34 @@ test("browse refuses an address beyond loopback, and creates no database", async
   expect(await workplace.run(["browse", folder])).toMatchObject({ code: 1, stdout: "" });
   expect(existsSync(folder)).toBe(false);
 });
+
+test("a search by an index finds the times of Temporal, up to the last nanosecond of its period", async () => {
+  const folder = await newFolder();
+  const db = await openHere(folder);
+  const indexes = Object.fromEntries(
+    ["at", "day", "wall", "month", "time"].map((name) => [name, { fields: [name] }]),
+  );
+  const times = await db.collection("times", { indexes });
+  for (const [key, iso] of Object.entries({ a: "2026-03-31T23:59:59.9999", b: "2026-04-01T00:00:00.5" })) {
+    const wall = Temporal.PlainDateTime.from(iso);
+    const [at, day, time] = [wall.toZonedDateTime("UTC"), wall.toPlainDate(), wall.toPlainTime()];
+    await times.put(key, { at, day, wall, month: day.toPlainYearMonth(), time });
+  }
+  const url = await browse(folder);
+  const search = (index: string, field0: string): Promise<Page> =>
+    load(new URL(`?${new URLSearchParams({ dataset: "times", index, field0 }).toString()}`, url).href);
+
+  for (const [index, word, keys] of [
+    ["at", "2026-03", "a"],
+    ["day", "2026-03", "a"],
+    ["day", "2026-04-01", "b"],
+    ["wall", "..2026-03-31 23:59", "a"],
+    ["wall", "2026-04-01 00:00:00.500", "b"],
+    ["month", "2026", "a,b"],
+    ["time", "12:00..", "a"],
+  ] as const)
+    expect([index, word, (await search(index, word)).keys.join()]).toEqual([index, word, keys]);
+  for (const index of ["at", "day"])
+    expect((await search(index, "2026-04..2026-03")).words).toContain("Write the low end");
+  expect((await search("day", "soon")).words).toContain("have the type plain date");
+});

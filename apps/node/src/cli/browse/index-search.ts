@@ -3,12 +3,14 @@
  *
  * An index declares no types, and 7 may be a number or text. So each possible reading is tried on the index, and the page says which it took.
  */
+import type { IndexValue } from "@holdfast/collection";
 import { folded } from "@holdfast/collection/internal";
 import { utf8 } from "@holdfast/environment";
+import { hasTemporal, temporalOf } from "@holdfast/values";
 import { typedBytes } from "./stored-text.ts";
 import type { Index } from "./view.ts";
 
-type Value = string | number | bigint | boolean | Date | null;
+type Value = IndexValue | null;
 
 /**
  * The least and the greatest index value that a typed search term stands for. They differ for a term such as a date,
@@ -52,6 +54,21 @@ const NULL: Reading = {
   range: { from: null, to: null },
 };
 
+/** For each plain type of Temporal: its name on the page, its least and its greatest value, and its part of an ISO text. */
+const PLAIN_TYPES = [
+  ["PlainDate", "plain date", "-271821-04-19", "+275760-09-13", 0, 10],
+  [
+    "PlainDateTime",
+    "plain date and time",
+    "-271821-04-19T00:00:00.000000001",
+    "+275760-09-13T23:59:59.999999999",
+    0,
+    29,
+  ],
+  ["PlainYearMonth", "plain month", "-271821-04", "+275760-09", 0, 7],
+  ["PlainTime", "plain time", "00:00:00", "23:59:59.999999999", 11, 29],
+] as const;
+
 /** The types in the order in which they are tried. Text is last, because the user can force it with quotes. */
 const TYPES: readonly ValueType[] = [
   { name: "number", all: [-Infinity, Infinity], parse: parseNumber },
@@ -61,6 +78,7 @@ const TYPES: readonly ValueType[] = [
     parse: (word) => (/^(?:true|false)$/.test(word) ? only(word === "true") : undefined),
   },
   { name: "date", all: [new Date(-8.64e15), new Date(8.64e15)], parse: parseDate },
+  ...(hasTemporal() ? PLAIN_TYPES.map(plainTypeOf) : []),
   TEXT,
 ];
 
@@ -203,19 +221,31 @@ function sentenceOf(field: string, { type, range }: Reading): string {
 
 function literal(value: Value | undefined): string {
   if (value === null) return "null or missing";
-  if (typeof value === "object") return value.toISOString();
+  if (value instanceof Date) return value.toISOString();
+  // The end of a period is shown to the millisecond.
+  if (typeof value === "object") return JSON.stringify(value).replaceAll(/"|(?<=\.\d{3})\d+/g, "");
   return typeof value === "string" ? `"${value}"` : String(value);
 }
 
 function isExact(range: Range): range is Range & { readonly from: Value } {
-  return range.from !== undefined && range.from?.valueOf() === range.to?.valueOf();
+  const { from, to } = range;
+  return (
+    from !== undefined &&
+    (typeof from === "object" && typeof to === "object"
+      ? JSON.stringify(from) === JSON.stringify(to)
+      : from === to)
+  );
 }
 
 function isSwapped({ from = null, to = null }: Range, { ignoreCase }: Term): boolean {
   const sorted = (text: string): Buffer =>
     Buffer.from(utf8.encode(ignoreCase === true ? folded(text) : text));
   if (typeof from === "string" && typeof to === "string") return sorted(from).compare(sorted(to)) > 0;
-  return from !== null && to !== null && from > to;
+  if (from === null || to === null) return false;
+  if (typeof from !== "object") return typeof to !== "object" && from > to;
+  // Values of Temporal refuse the operator, and the high end of dates may be an instant.
+  if (from instanceof Date) return from > new Date(literal(to));
+  return Reflect.get(from.constructor, "compare")(from, to) > 0;
 }
 
 function textOf(word: string): string {
@@ -229,6 +259,35 @@ function parseNumber(word: string): Ends | undefined {
 }
 
 function parseDate(word: string): Ends | undefined {
+  const [first, final] = periodOf(word) ?? [];
+  if (first === undefined || final === undefined) return undefined;
+  const isExactly = first === final || !hasTemporal();
+  return [
+    new Date(`${first}Z`),
+    isExactly ? new Date(`${final.slice(0, 23)}Z`) : timeOf("Instant", `${final}Z`),
+  ];
+}
+
+function plainTypeOf([kind, name, least, greatest, start, end]: (typeof PLAIN_TYPES)[number]): ValueType {
+  const partOf = (iso: string): Value =>
+    timeOf(kind, iso.replace(/\.000$|(?<=\.\d+)0+$/, "").slice(start, end));
+  return {
+    name,
+    all: [timeOf(kind, least), timeOf(kind, greatest)],
+    parse(word) {
+      const period = word.length > end ? undefined : periodOf(start === 0 ? word : `2000-01-01 ${word}`);
+      return period && [partOf(period[0]), partOf(period[1])];
+    },
+  };
+}
+
+function timeOf(kind: string, text: string): Value {
+  // The cast is safe: the callers name only types that an index can hold.
+  return temporalOf(`Temporal.${kind}`, text) as Value;
+}
+
+/** The first and the last moment that a word stands for, as ISO text without a zone. A word with milliseconds is one moment. */
+function periodOf(word: string): readonly [first: string, final: string] | undefined {
   const given = DATE.exec(word)?.[1]?.replace(" ", "T");
   if (given === undefined) return undefined;
   const completed = (rest: string): Date => new Date(given + rest.slice(given.length));
@@ -236,7 +295,8 @@ function parseDate(word: string): Ends | undefined {
   // `Date` rolls a day such as February 30 over into the next month.
   if (Number.isNaN(first.getTime()) || !first.toISOString().startsWith(given)) return undefined;
   if (!final.toISOString().startsWith(given)) final.setUTCDate(0);
-  return [first, final];
+  const [low, high] = [first.toISOString().slice(0, -1), final.toISOString().slice(0, -1)];
+  return [low, low === high ? high : `${high}999999`];
 }
 
 function only(value: Value): Ends {

@@ -2,9 +2,10 @@
 import type { CollectionIndex, IndexInfo, IndexRange, IndexValue, KeyedRecord } from "@holdfast/collection";
 import { isValueTypeError, RecordReader } from "@holdfast/collection/internal";
 import { utf8 } from "@holdfast/environment";
+import { messageOf } from "@holdfast/environment/internal";
 import type { Entry } from "@holdfast/item-store";
 import { NotFoundError, parseLimit, UsageError } from "@holdfast/text";
-import { STRUCTURED } from "@holdfast/values";
+import { STRUCTURED, temporalOf } from "@holdfast/values";
 import { shownValue } from "../commands/get.ts";
 import { scanLine } from "../commands/items.ts";
 import { reachOf } from "../options/common-options.ts";
@@ -23,6 +24,10 @@ const FORMS: Readonly<Record<string, string>> = {
   "a number": "a number without quotes, as in 7 or -0.5",
   "a boolean": "true or false without quotes",
   "a Date": "a date as in date:2027-01-31 or date:2027-01-31T12:00Z",
+  "a Temporal.PlainDate": "it as in Temporal.PlainDate:2027-01-31",
+  "a Temporal.PlainDateTime": "it as in Temporal.PlainDateTime:2027-01-31T12:00:00",
+  "a Temporal.PlainTime": "it as in Temporal.PlainTime:12:00:00",
+  "a Temporal.PlainYearMonth": "it as in Temporal.PlainYearMonth:2027-01",
 };
 
 interface OpenedIndex {
@@ -150,15 +155,33 @@ function parseValue(word: string): IndexValue | null {
     const date = new Date(word.slice("date:".length));
     const day = /^date:(\d{4}-\d\d-\d\d)/.exec(word)?.[1];
     // `Date` rolls a day such as February 30 over into the next month.
-    if (day !== undefined && !Number.isNaN(date.getTime()) && new Date(day).toJSON()?.startsWith(day))
-      return date;
+    if (day !== undefined && !Number.isNaN(date.getTime()) && new Date(day).toJSON()?.startsWith(day)) {
+      // `Date` drops the digits after the milliseconds, by which an index tells instants apart.
+      const finer = /\.\d{3}(\d*[1-9])/.exec(word)?.[1];
+      return finer === undefined
+        ? date
+        : timeOf("Temporal.Instant", date.toISOString().replace("Z", `${finer}Z`));
+    }
     throw new UsageError(`"${word}" is not a date such as date:2027-01-31 or date:2027-01-31T12:00Z`);
   }
+  const [type = ""] = word.split(":", 1);
+  if (word !== type && type.startsWith("Temporal.") && `a ${type}` in FORMS)
+    return timeOf(type, word.slice(type.length + 1));
   try {
     // The cast is safe: the pattern admits only values that an index can hold.
     return JSON_WORD.test(word) ? (JSON.parse(word) as IndexValue) : word;
   } catch (cause) {
     throw new UsageError(`${word} is in quotes, but is not a JSON string`, { cause });
+  }
+}
+
+function timeOf(type: string, text: string): IndexValue {
+  try {
+    // The cast is safe: the callers name only types that an index can hold.
+    return temporalOf(type, text) as IndexValue;
+  } catch (cause) {
+    const form = FORMS[`a ${type}`] ?? FORMS["a Date"];
+    throw new UsageError(`"${text}" cannot be read (${messageOf(cause)}): write ${form}`, { cause });
   }
 }
 
@@ -169,7 +192,7 @@ function itemOf({ key, value }: KeyedRecord): Entry {
 /** Replaces the library's advice to convert a value with advice on how to write it on the command line. */
 function withTypedForm(message: string): string {
   return message.replace(
-    /holds (text|a number|a boolean|a Date): convert the \w+$/,
+    /holds (text|a [\w.]+): convert the \w+$/,
     (_, held: string) => `holds ${held}: write ${FORMS[held]}`,
   );
 }

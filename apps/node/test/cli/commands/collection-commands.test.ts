@@ -149,6 +149,32 @@ test("a query with a value of another type than the index holds says how to writ
   expect(await told("get date:2026-02-30 --index at")).toContain("is not a date");
 });
 
+test.for([
+  ["Instant", "2027-01-31T12:00:00Z", "2027-01-31T12:00:00.000000001Z"],
+  ["PlainDate", "2027-01-30", "2027-01-31"],
+  ["PlainDateTime", "2027-01-30T12:00:00", "2027-01-31T12:00:00"],
+  ["PlainTime", "11:00:00", "12:00:00"],
+  ["PlainYearMonth", "2026-12", "2027-01"],
+] as const)(
+  "a query finds the record with a Temporal.%s, and not its neighbour",
+  LONG,
+  async ([kind, earlier, text]) => {
+    const { folder } = await made(kind, {
+      bob: { at: Temporal[kind].from(earlier) },
+      eve: { at: Temporal[kind].from(text) },
+    });
+    await output(folder, "reindex users --add at");
+    const [scan, type] = [
+      "scan --dataset users --keys-only --index at",
+      kind === "Instant" ? "date" : `Temporal.${kind}`,
+    ];
+
+    expect(await output(folder, `${scan} --equals ${type}:${text}`)).toBe("eve");
+    for (const word of [text, `${type}:soon`])
+      expect((await run(folder, `${scan} --from ${word}`)).stderr).toContain(` ${type}:`);
+  },
+);
+
 test("watch, diff and snapshots show only records", LONG, async () => {
   const { folder } = await made("past");
   const users = await (await openHere(folder)).collection("users");
