@@ -234,7 +234,8 @@ test("an import names the line and field of a duplicate or a misfit, or skips it
 
 test("a long scan by an index neither misses nor repeats a record that a writer moves", LONG, async () => {
   const keys = Array.from({ length: 450 }, (_, email) => String(email));
-  const { folder } = await made("long", Object.fromEntries(keys.map((key) => [key, { email: Number(key) }])));
+  const numbered = Object.fromEntries(keys.map((key) => [key, { email: Number(key) }]));
+  const { folder } = await made("long", { ...numbered, ada: { email: 0.5 } });
   const users = await (await openHere(folder)).collection("users");
   const scans = new AbortController();
   const moving = (async () => {
