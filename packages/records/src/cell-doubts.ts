@@ -3,7 +3,8 @@ import { BYTES_MARK, unguarded } from "./cell-guard.ts";
 import { COPY_END, COPY_NULL, hasCopyEscapes } from "./copy-rows.ts";
 import { nameList, type SourceOptions } from "./source-record.ts";
 import type { TableLayout } from "./table-layout.ts";
-import { type Row, writtenCells } from "./table-rows.ts";
+import type { Row } from "./row.ts";
+import { writtenCells } from "./table-rows.ts";
 
 /** A cell between tabs, in quotes that no writer of CSV needs there. Spreadsheets also quote the separator of lists. */
 const NEEDLESS_QUOTES = /(?:^|\t)"[^"\t\r\n,;]+"(?=[\t\r\n]|$)/;

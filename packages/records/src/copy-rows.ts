@@ -1,6 +1,6 @@
 /* The text format of the COPY of PostgreSQL: it has no quotes, and a backslash escapes what follows it. */
 import { isUtf8 } from "node:buffer";
-import type { Row } from "./table-rows.ts";
+import type { Row } from "./row.ts";
 
 /** The cell that means null. */
 export const COPY_NULL: string = String.raw`\N`;

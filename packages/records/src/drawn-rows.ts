@@ -3,7 +3,7 @@
  * a line that may continue a row is refused together with that row, which would otherwise be stored in part.
  */
 import { type Drawing, hasBar, paddedCells } from "./drawn-table.ts";
-import type { Dialect, Row } from "./table-rows.ts";
+import type { Dialect, Row } from "./row.ts";
 
 interface Line {
   readonly text: string;

@@ -7,7 +7,8 @@ import { looksLikeDate } from "./cell-dates.ts";
 import { newlinesIn } from "./source-text.ts";
 import { BOX_BAR, drawingOf, hasBar, isHeaderRule } from "./drawn-table.ts";
 import { keyFieldsOf, nameList, type SourceOptions } from "./source-record.ts";
-import { type Dialect, isBlank, type Row, rowsOf } from "./table-rows.ts";
+import type { Dialect, Row } from "./row.ts";
+import { isBlank, rowsOf } from "./table-rows.ts";
 
 /** One possible interpretation of a table's first lines: its dialect, its header and its columns. */
 export interface TableLayout {

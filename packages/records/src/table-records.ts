@@ -18,7 +18,8 @@ import {
   type TableLayout,
   wantedColumns,
 } from "./table-layout.ts";
-import { isBlank, LINE, type Row, rowsOf, writtenCells } from "./table-rows.ts";
+import type { Row } from "./row.ts";
+import { isBlank, LINE, rowsOf, writtenCells } from "./table-rows.ts";
 import { endOfLine, type Reading, type TextCursor } from "./text-cursor.ts";
 
 /** The layout is detected from this many lines, or from fewer long ones. */

@@ -15,6 +15,7 @@ import {
   MEMBERS_MAX,
   Refusal,
   TakeExtentRequest,
+  FORMAT_VERSION,
 } from "@holdfast/volume/internal";
 import { MessageError } from "@holdfast/wire-format";
 import { expect, test, vi } from "vitest";
@@ -393,6 +394,7 @@ test("a member is confirmed with the number of evictions so far", async () => {
     cut: 0,
     evictGeneration: 1n,
     votes: 1,
+    formatVersion: FORMAT_VERSION,
   });
 });
 

@@ -52,7 +52,7 @@ test("the bytes of a super block", () => {
   expect(SuperBlock.sizeBytes).toBe(310);
   expect(Buffer.from(bytes.subarray(0, 47)).toString("hex")).toBe(
     [
-      "07000000",
+      "08000000",
       "8877665544332211",
       "edfe000000000000",
       "0001000000000000",

@@ -331,7 +331,11 @@ export const COLLECTION_MUTATIONS: readonly Mutation[] = [
   {
     rule: "index-nulls-first",
     omission: "null sorts above the other values",
-    edits: [{ file: `${SOURCES}/sortable.ts`, text: "? NULL :", replacement: '? "~" :' }],
+    edits: [
+      { file: `${SOURCES}/sortable.ts`, text: "=== true ? NULL :", replacement: '=== true ? "~" :' },
+      { file: `${SOURCES}/field-types.ts`, text: "type !== NULL &&", replacement: 'type !== "~" &&' },
+      { file: `${SOURCES}/field-types.ts`, text: "held.delete(NULL)", replacement: 'held.delete("~")' },
+    ],
   },
   {
     rule: "index-low-bound",

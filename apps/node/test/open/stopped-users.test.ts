@@ -121,7 +121,7 @@ test("a read-only volume names the stopped process, and a copy of its file opens
 
   const volume = await openVolume(copy, { readOnly: true });
   onTestFinished(() => volume.close());
-  expect(await (await volume.dataset()).as("text").get("n")).toBe("1");
+  expect(await (await volume.dataset()).as().get("n")).toBe(1);
 });
 
 test(

@@ -87,13 +87,13 @@ describe("a command refuses, and changes nothing:", () => {
   test("a volume of another format version", async () => {
     const path = await place.volume("version.hf", SIZE_BYTES);
     await patch(path, SUPERS, (block) =>
-      resealed(block, (payload) => payload.writeUInt32LE(8, VERSION_OFFSET)),
+      resealed(block, (payload) => payload.writeUInt32LE(9, VERSION_OFFSET)),
     );
 
     expect(await refusal(path)).toEqual({
       code: "ERR_HOLDFAST_FORMAT_VERSION",
       message: expect.stringMatching(
-        / has format version 8, made by another build of Holdfast \S+; this is Holdfast \S+, which/,
+        / has format version 9, made by another build of Holdfast \S+; this is Holdfast \S+, which/,
       ),
     });
   });
@@ -107,7 +107,7 @@ describe("a command refuses, and changes nothing:", () => {
     expect(await refusal(path)).toEqual({
       code: "ERR_HOLDFAST_FORMAT_HASH",
       message: expect.stringContaining(
-        "was made by a build that is not a release (format version 7, hash 0000000000000abc, ours ",
+        "was made by a build that is not a release (format version 8, hash 0000000000000abc, ours ",
       ),
     });
   });

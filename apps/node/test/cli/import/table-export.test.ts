@@ -35,7 +35,7 @@ test("a table has a column for each field, also for one that only the last item 
     b: { name: "", at: null, tags: new Set(["x"]), key: true },
     c: -1.5,
   });
-  await place.succeed(["put", folder, "d", '{"id":1234567890123456789,"late":0.30000000000000004}']);
+  await place.succeed(["put", folder, "d", '{"id":1234567890123456789,"late":0.30000000000000004}', "--raw"]);
 
   expect(await linesOf(folder)).toEqual([
     '"_key","name","at","id","tags","key","value","late"',
