@@ -16,39 +16,39 @@ export interface Order {
   readonly collection: string;
   /** Absent for the records in key order. */
   readonly index?: Index;
+  /** Names the order of a query that sorts by values. Its places are no item keys, and may have any length. */
+  readonly sorting?: string | undefined;
   readonly reverse?: boolean | undefined;
 }
 
-const CURSOR_LENGTH_MAX = 1400;
 const CHECK_LENGTH = 4;
 
 /** A place with a tag. U+FFFF is a noncharacter, which no text for people has. Release 0.7 gives the second form in reverse. */
 // oxlint-disable-next-line no-control-regex
 const TAGGED = /^(?<head>.*)(?:\0\0|(?<lowered>.)\u{10FFFF})(?<tag>[\w-]{4})\uFFFF$/su;
 
-/** The cursor of the page that follows an item. It has no tag if that would make it too long. */
-export function cursorOf(order: Order, itemKey: string): string {
-  const key = itemKey.slice(order.base.length);
-  const place = `${key}\0\0${tagOf(order)}\uFFFF`;
-  return encodePlace(Buffer.byteLength(order.base + place) <= USER_KEY_BYTES_MAX ? place : key);
+/** The cursor of the page that follows a place. It has no tag if that would make it too long. */
+export function cursorOf(order: Order, place: string): string {
+  const key = place.slice(order.base.length);
+  const tagged = `${key}\0\0${tagOf(order)}\uFFFF`;
+  return encodePlace(fits(order, tagged) ? tagged : key);
 }
 
-/** The key of the item at which a cursor stands. @throws RangeError `ERR_HOLDFAST_CURSOR_INVALID` */
-export function itemKeyIn(order: Order, cursor: unknown): string {
-  const { base, collection, index } = order;
+/** The place at which a cursor stands. Undefined for the start. @throws RangeError `ERR_HOLDFAST_CURSOR_INVALID` */
+export function placeIn(order: Order, cursor: unknown): string | undefined {
+  if ((cursor ?? "") === "") return undefined;
+  const { base, collection, index, sorting } = order;
   const place =
-    typeof cursor === "string" && cursor.length <= CURSOR_LENGTH_MAX
-      ? Buffer.from(cursor.slice(CHECK_LENGTH), "base64url").toString()
-      : "";
+    typeof cursor === "string" ? Buffer.from(cursor.slice(CHECK_LENGTH), "base64url").toString() : "";
   const { head = place, lowered, tag } = TAGGED.exec(place)?.groups ?? {};
   const last = lowered === undefined ? "" : nextCharacter(lowered);
   if (
     encodePlace(place) === cursor &&
-    Buffer.byteLength(base + place) <= USER_KEY_BYTES_MAX &&
+    fits(order, place) &&
     last !== undefined &&
-    (tag === undefined || tag === tagOf(order))
+    (tag === undefined ? sorting === undefined : tag === tagOf(order))
   )
-    return base + head + last;
+    return head + last === "" ? undefined : base + head + last;
   const what = index === undefined ? "the records" : `the index "${index.name}"`;
   throw invalidCursor(
     "cursor",
@@ -56,15 +56,19 @@ export function itemKeyIn(order: Order, cursor: unknown): string {
   );
 }
 
+function fits({ base, sorting }: Order, place: string): boolean {
+  return sorting !== undefined || Buffer.byteLength(base + place) <= USER_KEY_BYTES_MAX;
+}
+
 /** Without the checksum, "undefined", a page number or a truncated link would silently give a wrong page. */
 function encodePlace(place: string): string {
   return checkOf(place) + Buffer.from(utf8.encode(place)).toString("base64url");
 }
 
-function tagOf({ collection, index }: Order): string {
+function tagOf({ collection, index, sorting }: Order): string {
   // An index that was dropped may return under its name with another order.
   const descending = index?.fields.map((_, at) => index.fieldOptions?.[at]?.descending === true);
-  return checkOf(JSON.stringify([collection, index?.name, index?.fields, descending]));
+  return checkOf(JSON.stringify([collection, index?.name, sorting ?? index?.fields, descending]));
 }
 
 function checkOf(text: string): string {

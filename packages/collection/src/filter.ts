@@ -1,32 +1,40 @@
 /*
  * The option `filter` of scans, pages and counts.
  *
- * Each of them is a scan of its whole range, whose records are judged after they were read. So the filter never runs within reads that may be
- * repeated: it gets each record once, and delays no writer.
+ * Each of them is a scan, whose records are judged after they were read. So the filter never runs within a transaction of the query, and
+ * delays no writer.
  */
-import type { MaybePromise } from "@holdfast/environment/internal";
+import { Buffer } from "node:buffer";
+import { checkLive, invariant, type MaybePromise, type SignalOptions } from "@holdfast/environment/internal";
+import { nextTurn } from "@holdfast/environment/real-time";
 import { isThenable } from "@holdfast/item-store/internal";
-import { cursorOf } from "./cursors.ts";
+import type { Order } from "./cursors.ts";
 import { notSynchronous } from "./options.ts";
+import type { Match, Matches } from "./pages.ts";
 import type { ReadAccess } from "./ports.ts";
-import type { ItemRanges } from "./ranges.ts";
-import type { FilterOptions, KeyedRecord, RecordPage } from "./types.ts";
+import type { FilterOptions, KeyedRecord } from "./types.ts";
 
-/** A filtered page judges at most this many records, so that it costs no more than the largest plain page. */
-export const JUDGED_COUNT_MAX = 10_000;
+/** A scan holds this many records at a time. Up to this limit, it is a single read. */
+export const SCAN_PAGE_COUNT = 100;
 
-/** Some consecutive results of a scan. */
-export interface Stretch<Result> {
-  readonly span: ItemRanges;
-  readonly results: Result[];
-  /** For each result, the key of the item that has led to it. */
-  readonly places: readonly string[];
+/** A query yields to the event loop after so many records, which take some milliseconds. */
+const TURN_COUNT = 500;
+
+/** A result of a scan. A filtered page also needs the bytes of its record. */
+export interface Found<R> extends Match<R> {
+  readonly bytes?: Uint8Array | undefined;
+}
+
+/** Some consecutive results of a scan. A scan has at least one stretch, which may be empty. */
+export interface Stretch<R> {
+  readonly order: Order;
+  readonly matches: readonly Found<R>[];
 }
 
 type Stretches<T> = AsyncIterable<Stretch<KeyedRecord<T>>>;
 
 /** The options of a query that has a filter. */
-interface Filtering<T> {
+interface Filtering<T> extends SignalOptions {
   readonly filter: NonNullable<FilterOptions<T>["filter"]>;
   /** The most matches. */
   readonly limit: number;
@@ -45,37 +53,59 @@ export function readLimitOf({ filter, limit }: { readonly filter: unknown; reado
   return filter === undefined || limit === 0 ? limit : Infinity;
 }
 
-export async function countMatches<T>(
-  stretches: Stretches<T>,
-  { filter, limit }: Filtering<T>,
-): Promise<number> {
+/** Returns the function that a long read calls with the number of its newest records. Its result must be awaited. */
+export function paceOf({ signal }: SignalOptions): (count: number) => MaybePromise<void> {
+  let sinceTurnCount = 0;
+  return (count) => {
+    checkLive(signal, "the query");
+    if ((sinceTurnCount += count) < TURN_COUNT) return undefined;
+    sinceTurnCount = 0;
+    return nextTurn();
+  };
+}
+
+export async function countMatches<T>(stretches: Stretches<T>, filtering: Filtering<T>): Promise<number> {
+  const [{ filter, limit }, pace] = [filtering, paceOf(filtering)];
   let count = 0;
-  for await (const { results } of stretches)
-    for (const record of results) if (isMatch(filter, record) && (count += 1) === limit) return count;
+  for await (const { matches } of stretches) {
+    for (const { result } of matches) if (isMatch(filter, result) && (count += 1) === limit) return count;
+    await pace(matches.length);
+  }
   return count;
 }
 
 /**
- * A full page looks for one more match, so that the last page has no cursor. The cursor of a full page marks its last match. Only that of a
- * short page marks a record that did not match, because the next page would otherwise get no further.
+ * Reads `limit` matches, and looks for one more, so that the last page has no cursor.
+ *
+ * A scan without a limit costs much more than a short one. So a small page first tries the records that it would read without a filter. If
+ * the filter rejects one of them, the whole scan begins at a moment of its own, and keeps the verdicts on the records that are unchanged.
  */
-export async function pageOfMatches<T>(
-  stretches: Stretches<T>,
-  { filter, limit }: Filtering<T>,
-): Promise<RecordPage<T>> {
-  const items: KeyedRecord<T>[] = [];
-  let [place, judgedCount] = ["", 0];
-  for await (const { span, results, places } of stretches)
-    for (const [at, record] of results.entries()) {
-      if (judgedCount === JUDGED_COUNT_MAX) return { items, cursor: cursorOf(span, place) };
-      judgedCount += 1;
-      const isFull = items.length === limit;
-      if (!isFull) place = places[at] ?? "";
-      if (!isMatch(filter, record)) continue;
-      if (isFull) return { items, cursor: cursorOf(span, place) };
-      items.push(record);
+export async function readMatches<T>(
+  scan: (limit: number) => Stretches<T>,
+  filtering: Filtering<T>,
+): Promise<Matches<KeyedRecord<T>>> {
+  const [{ filter, limit }, pace] = [filtering, paceOf(filtering)];
+  const verdicts = new Map<string, { readonly bytes: Uint8Array; readonly isAccepted: boolean }>();
+  for (let readLimit = limit <= SCAN_PAGE_COUNT ? limit + 1 : Infinity; ; readLimit = Infinity) {
+    const matches: Match<KeyedRecord<T>>[] = [];
+    let order: Order | undefined;
+    for await (const stretch of scan(readLimit)) {
+      ({ order } = stretch);
+      for (const { place, result, bytes } of stretch.matches) {
+        invariant(bytes !== undefined, "the scan of a filtered page keeps the bytes of its records");
+        const known = verdicts.get(place);
+        const isAccepted =
+          known && Buffer.compare(known.bytes, bytes) === 0 ? known.isAccepted : isMatch(filter, result);
+        if (readLimit !== Infinity) verdicts.set(place, { bytes, isAccepted });
+        if (!isAccepted) continue;
+        if (matches.length === limit) return { order, matches, hasMore: true };
+        matches.push({ place, result });
+      }
+      await pace(stretch.matches.length);
     }
-  return { items, cursor: undefined };
+    invariant(order !== undefined, "a scan has at least one stretch");
+    if (verdicts.size < readLimit) return { order, matches, hasMore: false };
+  }
 }
 
 /** Runs the scan of a page or a count, whose reads are steps of that call and no calls of their own. */

@@ -2,6 +2,7 @@
 import { Buffer } from "node:buffer";
 import {
   andThen,
+  copyBytes,
   defer,
   described,
   type MaybePromise,
@@ -10,15 +11,27 @@ import {
   type SignalOptions,
 } from "@holdfast/environment/internal";
 import { USER_KEY_BYTES_MAX } from "@holdfast/item-store/internal";
+import { cursorOf } from "./cursors.ts";
 import type { Declared } from "./declared.ts";
 import { checkDeclared, type Index, named, readIndexes, readyIndex } from "./definitions.ts";
 import { entriesOf, hasEntry } from "./entries.ts";
 import { IndexError } from "./errors.ts";
-import { countMatches, isMatch, pageOfMatches, readLimitOf, type Stretch, withinOneCall } from "./filter.ts";
+import {
+  countMatches,
+  type Found,
+  isMatch,
+  paceOf,
+  readLimitOf,
+  readMatches,
+  SCAN_PAGE_COUNT,
+  type Stretch,
+  withinOneCall,
+} from "./filter.ts";
 import { checkNoneWaits } from "./index-entries.ts";
 import { decodeRecord, ownerOf, RECORDS, VALUES_END } from "./layout.ts";
 import { type OpenScan, openScan } from "./open-scans.ts";
 import { INDEX_PAGE, INDEX_QUERY, INDEX_RANGE, pageOptionsOf } from "./options.ts";
+import { type Matches, pageOf } from "./pages.ts";
 import type { Item, QueryReads, ReadAccess, Reads } from "./ports.ts";
 import {
   afterCursor,
@@ -40,9 +53,6 @@ import type {
 } from "./types.ts";
 import { checkTypes, type Query } from "./value-types.ts";
 
-/** A scan holds this many records at a time. */
-const SCAN_PAGE_COUNT = 100;
-
 /** An open scan of index entries. `first` has the entries that were read already. */
 interface BegunScan {
   readonly index: Index;
@@ -57,11 +67,12 @@ interface ScanRange extends IndexRange<readonly unknown[]> {
   readonly cursor?: CursorOptions["cursor"];
   /** How many records the caller may well be content with. The reads of a snapshot begin with so many, and double. */
   readonly likelyCount?: number;
+  /** If true, a read that does not reach the end of the range loads no results. */
+  readonly isAllOrNone?: boolean;
 }
 
 type Stretches<R> = AsyncGenerator<Stretch<R>, void, void>;
-type PagedStretch<R> = Stretch<R> & Pick<RecordPage, "cursor">;
-type Loaded<R> = Omit<Stretch<R>, "span">;
+type Loaded<R> = readonly Found<R>[];
 
 /** Makes the results of a scan from its entries. */
 interface Loader<R> {
@@ -89,6 +100,8 @@ export class CollectionIndex<
     later: (scan, entries, options) =>
       this.#access.read((items) => this.#recordsWithin(items, scan, entries), options),
   };
+  /** True for the reads of a filtered page, which compares the bytes of records. */
+  #keepsBytes = false;
 
   /** @internal */
   constructor(access: ReadAccess, name: string, declared: readonly Declared[]) {
@@ -103,21 +116,25 @@ export class CollectionIndex<
     options?: SignalOptions,
   ): Promise<KeyedRecord<T> | undefined> {
     const prefix = Array.isArray(values) ? [...values] : [values];
-    const find = (items: QueryReads, index: Index): MaybePromise<readonly KeyedRecord<T>[]> => {
+    const find = (items: QueryReads, index: Index): MaybePromise<Loaded<KeyedRecord<T>>> => {
       if (prefix.length !== index.fields.length)
         throw new TypeError(
           `get needs a value for each of ${index.fields.join(", ")}: page() takes fewer as its prefix`,
         );
-      if (!index.unique) return andThen(this.#page(items, index, { prefix, limit: 1 }), (page) => page.items);
+      if (!index.unique)
+        return andThen(
+          this.#stretch(items, index, { prefix, limit: 1 }, this.#records),
+          ({ matches }) => matches,
+        );
       const key = beginningOf(index, "prefix", prefix) + VALUES_END;
       return andThen(Buffer.byteLength(key) > USER_KEY_BYTES_MAX ? undefined : items.get(key), (value) =>
         value === undefined
           ? andThen(this.#checkTypes(items, { index, range: { prefix }, isEmpty: true }), () => [])
-          : andThen(this.#recordsOf(items, index, [{ key, value }]), ({ results }) => results),
+          : this.#recordsOf(items, index, [{ key, value }]),
       );
     };
     return this.#call("get", () =>
-      andThen(this.#query(find, optionsOf(options, SIGNAL_OPTIONS)), ([first]) => first),
+      andThen(this.#query(find, optionsOf(options, SIGNAL_OPTIONS)), ([first]) => first?.result),
     );
   }
 
@@ -129,9 +146,15 @@ export class CollectionIndex<
       const { filter, limit, signal } = own;
       if (filter === undefined)
         return this.#query((items, index) => this.#page(items, index, own), { signal });
-      return this.#judge({ ...own, limit: Infinity, likelyCount: 2 * (limit + 1) }, (stretches) =>
-        pageOfMatches(stretches, { filter, limit }),
-      );
+      return this.#inSteps(async (index) => {
+        index.#keepsBytes = true;
+        return await pageOf(own, (request) => {
+          const range = { ...own, ...request, likelyCount: 2 * (limit + 1) };
+          const scan = (most: number): Stretches<KeyedRecord<T>> =>
+            index.#stretches("scan", { ...range, limit: most }, index.#records);
+          return readMatches(scan, { filter, limit, signal });
+        });
+      });
     });
   }
 
@@ -141,24 +164,27 @@ export class CollectionIndex<
     options?: IndexRange<readonly unknown[]> & FilterOptions<T>,
   ): AsyncGenerator<KeyedRecord<T>, void, void> {
     const { filter, limit = Infinity, ...range } = optionsOf(options, INDEX_QUERY);
+    const [read, pace] = [{ ...range, limit: readLimitOf({ filter, limit }) }, paceOf(range)];
     let count = 0;
-    for await (const { results } of this.#stretches(
-      "scan",
-      { ...range, limit: readLimitOf({ filter, limit }) },
-      this.#records,
-    ))
-      for (const record of results) {
-        if (filter !== undefined && !isMatch(filter, record)) continue;
-        yield record;
+    for await (const { matches } of this.#stretches("scan", read, this.#records)) {
+      await pace(matches.length);
+      for (const { result } of matches) {
+        if (filter !== undefined && !isMatch(filter, result)) continue;
+        yield result;
         if ((count += 1) === limit) return;
       }
+    }
   }
 
   /** Like `scan`, but it gives only the keys of the records, and reads no record. */
   keys(options?: IndexRange<Values>): AsyncGenerator<string, void, void>;
   async *keys(options?: IndexRange<readonly unknown[]>): AsyncGenerator<string, void, void> {
     const { limit = Infinity, ...range } = optionsOf(options, INDEX_RANGE);
-    for await (const { results } of this.#stretches("keys", { ...range, limit }, KEYS)) yield* results;
+    const pace = paceOf(range);
+    for await (const { matches } of this.#stretches("keys", { ...range, limit }, KEYS)) {
+      await pace(matches.length);
+      for (const { result } of matches) yield result;
+    }
   }
 
   /** The number of records that a scan would give. It reads each of their entries. Without a filter, it reads no record. */
@@ -168,9 +194,10 @@ export class CollectionIndex<
     return this.#call("count", async () => {
       const { filter, ...range } = optionsOf(options, INDEX_QUERY);
       if (filter !== undefined) {
-        const filtering = { filter, limit: range.limit ?? Infinity };
-        return await this.#judge({ ...range, limit: readLimitOf(filtering) }, (stretches) =>
-          countMatches(stretches, filtering),
+        const filtering = { filter, limit: range.limit ?? Infinity, signal: range.signal };
+        const read = { ...range, limit: readLimitOf(filtering) };
+        return await this.#inSteps((index) =>
+          countMatches(index.#stretches("scan", read, index.#records), filtering),
         );
       }
       // The count uses no transaction, which would read the range twice and delay writers. It is repeated if the index
@@ -194,12 +221,11 @@ export class CollectionIndex<
     return andThen(this.#index(items), (index) => this.#page(items, index, range));
   }
 
-  /** Gives `judge` the records of a range, for a filtered page or count. */
-  #judge<R>(range: ScanRange, judge: (stretches: Stretches<KeyedRecord<T>>) => Promise<R>): Promise<R> {
-    return withinOneCall(this.#access, (steps) => {
-      const index = new CollectionIndex<T>(steps, this.#name, this.#declared);
-      return judge(index.#stretches("scan", range, index.#records));
-    });
+  /** Gives `work` an index whose reads are the steps of one filtered page or count. */
+  #inSteps<R>(work: (index: CollectionIndex<T>) => Promise<R>): Promise<R> {
+    return withinOneCall(this.#access, (steps) =>
+      work(new CollectionIndex<T>(steps, this.#name, this.#declared)),
+    );
   }
 
   /** Scans a range in the way that this access allows. */
@@ -207,27 +233,26 @@ export class CollectionIndex<
     const { takeReadView, attempt } = this.#access;
     if (attempt !== undefined) return yield* this.#scanInTransaction(call, range, load);
     const { limit, likelyCount = SCAN_PAGE_COUNT, signal } = range;
-    // The first page is read by a single query. Most scans end there, which is cheaper than holding a read view.
-    const firstCount = Math.min(limit, SCAN_PAGE_COUNT);
+    // Most scans are short, and a single query is cheaper than a read view. For a longer one, that query reads no record.
+    const short =
+      limit > SCAN_PAGE_COUNT + 1 ? { ...range, limit: SCAN_PAGE_COUNT, isAllOrNone: true } : range;
     const first = await this.#call(call, () =>
-      this.#query((items, index) => this.#stretch(items, index, { ...range, limit: firstCount }, load), {
-        signal,
-      }),
+      this.#query((items, index) => this.#stretch(items, index, short, load), { signal }),
     );
-    if (first.cursor === undefined || firstCount === limit) return yield first;
+    if (!first.hasMore || short === range) return yield first;
     if (takeReadView === undefined) return yield* this.#scanEntries(call, range, load);
     const readView = await takeReadView({ signal });
     using _ = defer(() => readView.release());
-    let cursor: string | undefined = range.cursor ?? "";
-    for (let [leftCount, count] = [limit, likelyCount]; leftCount > 0 && cursor !== undefined; count *= 2) {
+    for (let [leftCount, count, { cursor }] = [limit, likelyCount, range]; leftCount > 0; count *= 2) {
       const next = { ...range, cursor, limit: Math.min(leftCount, count, SCAN_PAGE_COUNT) };
-      const stretch: PagedStretch<R> = await readView.read(
+      const stretch: Matches<R> = await readView.read(
         (items) => andThen(this.#index(items), (index) => this.#stretch(items, index, next, load)),
         { signal },
       );
-      ({ cursor } = stretch);
-      leftCount -= stretch.results.length;
       yield stretch;
+      if (!stretch.hasMore) return;
+      cursor = cursorOf(stretch.order, stretch.matches.at(-1)?.place ?? "");
+      leftCount -= stretch.matches.length;
     }
   }
 
@@ -247,7 +272,11 @@ export class CollectionIndex<
       const { index, span, entries, scan } = open;
       const found = await take(entries, count);
       if (count === 1) await this.#checkTypes(items, { index, range, found, isEmpty: found.length === 0 });
-      return { ...(await load.now(items, index, found, scan)), span, isLast: found.length < count };
+      return {
+        order: span,
+        matches: await load.now(items, index, found, scan),
+        isLast: found.length < count,
+      };
     };
     try {
       for (let count = 1; ; count = Math.min(2 * count, SCAN_PAGE_COUNT)) {
@@ -287,13 +316,14 @@ export class CollectionIndex<
     };
     const scan = await this.#call(call, () => access.loosely(begin, { signal }));
     await using _ = scan.entries;
-    for (let [found, leftCount] = [scan.first, limit]; found.length > 0;) {
+    let [found, leftCount] = [scan.first, limit];
+    do {
       const page = found;
-      const loaded = await this.#call(call, () => load.later(scan, page, { signal }));
-      yield { ...loaded, span: scan.span };
-      leftCount -= loaded.results.length;
+      const matches = await this.#call(call, () => load.later(scan, page, { signal }));
+      yield { order: scan.span, matches };
+      leftCount -= matches.length;
       found = await take(scan.entries, Math.min(leftCount, SCAN_PAGE_COUNT));
-    }
+    } while (found.length > 0);
   }
 
   /**
@@ -308,7 +338,6 @@ export class CollectionIndex<
     const keys = entries.map(({ value }) => ownerOf(value));
     const values = await items.getMany(keys.map((key) => RECORDS + key));
     const doubted: Item[] = [];
-    const places: string[] = [];
     const results = entries.flatMap((entry, at) => {
       const [key = "", bytes] = [keys[at], values[at]];
       // The cast relies on the program, which declares the type of its records.
@@ -316,14 +345,13 @@ export class CollectionIndex<
       const own = record && entriesOf(index, record);
       if (!Array.isArray(own) || !own.includes(entry.key)) doubted.push(entry);
       if (!record || !Array.isArray(own) || !own.some((each) => spanHas(span, each))) return [];
-      places.push(entry.key);
-      return [record];
+      return [{ place: entry.key, result: record, bytes }];
     });
     // Index entries that do not match their records may be damage. They are examined only if the index is still
     // current: once a rebuild has replaced it, writers no longer maintain its entries.
     if (doubted.length > 0 && (await this.#index(items)).id === index.id)
       await this.#checkEnded(items, index, doubted);
-    return { results, places };
+    return results;
   }
 
   #call<R>(name: string, work: () => MaybePromise<R>): Promise<R> {
@@ -363,23 +391,28 @@ export class CollectionIndex<
     index: Index,
     range: IndexRange<readonly unknown[]> & CursorOptions,
   ): MaybePromise<RecordPage<T>> {
-    return andThen(this.#stretch(items, index, range, this.#records), ({ results, cursor }) => ({
-      items: results,
-      cursor,
-    }));
+    return pageOf(range, (request) => this.#stretch(items, index, { ...range, ...request }, this.#records));
   }
 
-  #stretch<R>(
-    items: QueryReads,
-    index: Index,
-    range: ScanRange,
-    load: Loader<R>,
-  ): MaybePromise<PagedStretch<R>> {
-    const span = this.#spanOf(index, range);
-    return andThen(readPage(items, span, range), ({ found, cursor }) => {
+  #stretch<R>(items: QueryReads, index: Index, range: ScanRange, load: Loader<R>): MaybePromise<Matches<R>> {
+    const order = this.#spanOf(index, range);
+    return andThen(readPage(items, order, range), ({ found, hasMore }) => {
+      if (hasMore && range.isAllOrNone === true) return { order, matches: [], hasMore };
       const checked = this.#checkTypes(items, { index, range, found, isEmpty: found.length === 0 });
-      return andThen(checked, () =>
-        andThen(load.now(items, index, found), ({ results, places }) => ({ span, results, places, cursor })),
+      return andThen(
+        andThen(checked, () => load.now(items, index, found)),
+        (matches) => {
+          if (!hasMore || matches.length === found.length) return { order, matches, hasMore };
+          // Records have expired since their entries were read. Later ones fill their room.
+          const cursor = cursorOf(order, found.at(-1)?.key ?? "");
+          const rest = this.#stretch(
+            items,
+            index,
+            { ...range, cursor, limit: range.limit - matches.length },
+            load,
+          );
+          return andThen(rest, (more) => ({ ...more, matches: [...matches, ...more.matches] }));
+        },
       );
     });
   }
@@ -393,20 +426,21 @@ export class CollectionIndex<
   ): MaybePromise<Loaded<KeyedRecord<T>>> {
     const keys = entries.map(({ value }) => ownerOf(value));
     return andThen(items.getMany(keys.map((key) => RECORDS + key)), (values) => {
-      const results: KeyedRecord<T>[] = [];
-      const places: string[] = [];
+      const loaded: Found<KeyedRecord<T>>[] = [];
       const doubted: Item[] = [];
       entries.forEach((entry, at) => {
         const key = keys[at] ?? "";
         const bytes = scan?.replaced.get(key) ?? values[at];
         // The cast relies on the program, which declares the type of its records.
         const record = bytes && { key, value: decodeRecord(key, bytes) as T };
-        if (record !== undefined && hasEntry(index, record, entry.key)) {
-          results.push(record);
-          places.push(entry.key);
-        } else doubted.push(entry);
+        if (record !== undefined && hasEntry(index, record, entry.key))
+          loaded.push({
+            place: entry.key,
+            result: record,
+            bytes: this.#keepsBytes ? bytes && copyBytes(bytes) : undefined,
+          });
+        else doubted.push(entry);
       });
-      const loaded = { results, places };
       return doubted.length === 0 ? loaded : andThen(this.#checkEnded(items, index, doubted), () => loaded);
     });
   }
@@ -431,7 +465,7 @@ export class CollectionIndex<
 }
 
 function keysOf(entries: readonly Item[]): Loaded<string> {
-  return { results: entries.map(({ value }) => ownerOf(value)), places: entries.map(({ key }) => key) };
+  return entries.map(({ key, value }) => ({ place: key, result: ownerOf(value) }));
 }
 
 async function take(items: AsyncGenerator<Item, void, void>, count: number): Promise<Item[]> {

@@ -7,7 +7,7 @@
 import { Buffer } from "node:buffer";
 import { andThen, deferAsync, type MaybePromise, wrongType, utf8 } from "@holdfast/environment/internal";
 import { USER_KEY_BYTES_MAX } from "@holdfast/item-store/internal";
-import { cursorOf, itemKeyIn, type Order } from "./cursors.ts";
+import { type Order, placeIn } from "./cursors.ts";
 import type { Index } from "./definitions.ts";
 import { ABOVE, ENTRIES, RECORDS } from "./layout.ts";
 import type { Item, QueryReads, Reads } from "./ports.ts";
@@ -116,12 +116,12 @@ export function readPage(
   items: QueryReads,
   span: ItemRanges,
   { limit, cursor }: CursorOptions,
-): MaybePromise<{ readonly found: Item[]; readonly cursor: string | undefined }> {
+): MaybePromise<{ readonly found: Item[]; readonly hasMore: boolean }> {
   const { ranges, reverse } = afterCursor(span, cursor);
-  return andThen(readRanges(items, reverse === true ? ranges.toReversed() : ranges, limit + 1), (found) => {
-    const [[next], last] = [found.splice(limit), found.at(-1)];
-    return { found, cursor: next && last && cursorOf(span, last.key) };
-  });
+  return andThen(readRanges(items, reverse === true ? ranges.toReversed() : ranges, limit + 1), (found) => ({
+    found,
+    hasMore: found.splice(limit).length > 0,
+  }));
 }
 
 function readRanges(
@@ -222,8 +222,8 @@ function without([low, high]: Interval, [gapLow, gapHigh]: Interval): Interval[]
 
 /** The part of a span that follows a cursor. */
 export function afterCursor(span: ItemRanges, cursor: unknown): ItemRanges {
-  if ((cursor ?? "") === "") return span;
-  const key = itemKeyIn(span, cursor);
+  const key = placeIn(span, cursor);
+  if (key === undefined) return span;
   const narrowed = (range: RecordRange): RecordRange =>
     span.reverse === true
       ? { ...range, before: lower(key, range.before) }

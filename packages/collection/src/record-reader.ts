@@ -9,19 +9,12 @@ import {
 import type { ItemLifetime } from "@holdfast/item-store";
 import type { Declared } from "./declared.ts";
 import { infosOf, named, readIndexes } from "./definitions.ts";
-import {
-  countMatches,
-  isMatch,
-  JUDGED_COUNT_MAX,
-  pageOfMatches,
-  readLimitOf,
-  type Stretch,
-  withinOneCall,
-} from "./filter.ts";
+import { countMatches, isMatch, readLimitOf, readMatches, type Stretch, withinOneCall } from "./filter.ts";
 import { CollectionIndex } from "./index-reader.ts";
 import type { WritableIndex } from "./index-writer.ts";
 import { decodeRecord, itemKeyOf, recordKeyOf } from "./layout.ts";
 import { pageOptionsOf, RECORD_PAGE, RECORD_QUERY } from "./options.ts";
+import { pageOf } from "./pages.ts";
 import type { Item, ReadAccess, Reads } from "./ports.ts";
 import { afterCursor, rangeOfRecords, readPage, scanSpan, spanOfRecords } from "./ranges.ts";
 import type {
@@ -127,19 +120,21 @@ export class RecordReader<T = unknown, Indexes extends KnownIndexes = IndexDecla
   /** Reads some records in key order. */
   page(options: RecordRange & FilterOptions<T> & CursorOptions): Promise<RecordPage<T>> {
     const access = this.#access;
-    return access.call("page", options, () => {
+    return access.call("page", options, async () => {
       const { filter, ...own } = pageOptionsOf(options, RECORD_PAGE);
-      if (filter !== undefined)
-        return withinOneCall(access, (steps) =>
-          pageOfMatches(this.#stretches(steps, { ...own, limit: JUDGED_COUNT_MAX + 1 }), {
-            filter,
-            limit: own.limit,
-          }),
-        );
-      return access.direct(async (items) => {
-        const { found, cursor } = await readPage(items, spanOfRecords(this.name, own), own);
-        return { items: found.map((item) => this.#recordOf(item)), cursor };
-      });
+      return await withinOneCall(access, async (steps) =>
+        pageOf(own, (request) => {
+          const range = { ...own, ...request };
+          if (filter !== undefined)
+            return readMatches((limit) => this.#stretches(steps, { ...range, limit }), { ...own, filter });
+          return steps.direct(async (items) => {
+            const order = spanOfRecords(this.name, range);
+            const { found, hasMore } = await readPage(items, order, range);
+            const matches = found.map((item) => ({ place: item.key, result: this.#recordOf(item) }));
+            return { order, matches, hasMore };
+          });
+        }),
+      );
     });
   }
 
@@ -149,7 +144,7 @@ export class RecordReader<T = unknown, Indexes extends KnownIndexes = IndexDecla
     return access.call("count", options, () => {
       const { filter, ...range } = optionsOf(options, RECORD_QUERY);
       if (filter === undefined) return access.direct((items) => items.count(rangeOfRecords(range)));
-      const filtering = { filter, limit: range.limit ?? Infinity };
+      const filtering = { filter, limit: range.limit ?? Infinity, signal: range.signal };
       return withinOneCall(access, (steps) =>
         countMatches(this.#stretches(steps, { ...range, limit: readLimitOf(filtering) }), filtering),
       );
@@ -183,8 +178,11 @@ export class RecordReader<T = unknown, Indexes extends KnownIndexes = IndexDecla
       return { first: await scan.next(), rest: scan };
     });
     await using _ = rest;
-    for (let step = first; step.done !== true; step = await rest.next())
-      yield { span, results: [this.#recordOf(step.value)], places: [step.value.key] };
+    if (first.done === true) return yield { order: span, matches: [] };
+    for (let step: IteratorResult<Item, void> = first; step.done !== true; step = await rest.next()) {
+      const { key: place, value: bytes } = step.value;
+      yield { order: span, matches: [{ place, result: this.#recordOf(step.value), bytes }] };
+    }
   }
 
   #recordOf(item: Item): KeyedRecord<T> {

@@ -7,6 +7,7 @@ import {
   type SignalOptions,
 } from "@holdfast/environment/internal";
 import { leastWriteBytes, WriteSize } from "@holdfast/item-store/internal";
+import { cursorOf } from "./cursors.ts";
 import type { Declaration } from "./declaration.ts";
 import { deleteInSteps } from "./deletion.ts";
 import type { CollectionIndex } from "./index-reader.ts";
@@ -100,7 +101,9 @@ export class RecordWriter<
     return this.#access.call("deleteRange", options, () => {
       const range = deletionOptionsOf(options, RECORD_RANGE);
       return deleteInSteps(this.#access, this.#declaration, rangeOfRecords(range), async (items, page) => {
-        const { found, cursor } = await readPage(items, spanOfRecords(this.name, range), page);
+        const span = spanOfRecords(this.name, range);
+        const { found, hasMore } = await readPage(items, span, page);
+        const cursor = hasMore ? cursorOf(span, found.at(-1)?.key ?? "") : undefined;
         return { items: found.map(({ key }) => ({ key: recordKeyOf(key) })), cursor };
       });
     });

@@ -165,11 +165,13 @@ export interface RecordPage<T = unknown> {
   readonly items: KeyedRecord<T>[];
   /** Pass it as the option `cursor` to get the next page. It is safe in a URL, and undefined on the last page. */
   readonly cursor: string | undefined;
+  /** Pass it as the option `cursor` to get the page before this one. It is undefined on the first page. */
+  readonly previous: string | undefined;
 }
 
 /** A condition on the records of a range. */
 export interface FilterOptions<T = unknown> {
-  /** Selects the records for which this synchronous function is true. `limit` counts these matches. A page stops after 10,000 records, so it may be short or empty, and still have a cursor. */
+  /** Selects the records for which this synchronous function is true. `limit` counts these matches. */
   readonly filter?: ((record: T, key: string) => boolean | undefined) | undefined;
 }
 
@@ -177,7 +179,7 @@ export interface FilterOptions<T = unknown> {
 export interface CursorOptions {
   /** The maximum number of records, from 1 to 10,000. */
   readonly limit: number;
-  /** The cursor of the previous page. If it is absent, null or empty, the first page is read. */
+  /** The `cursor` or the `previous` of another page. If it is absent, null or empty, the first page is read. */
   readonly cursor?: string | null | undefined;
 }
 

@@ -2,7 +2,7 @@
 import type { KeyedRecord, RecordPage, RecordReader } from "@holdfast/collection";
 import { SeededRandom } from "@holdfast/memory-ports";
 import { KEY, serve, volumeOfFile } from "@holdfast/volume-node/test/remote/stage";
-import { describe, expect, onTestFinished, test } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { connect } from "../../src/index.ts";
 import { all, openHere } from "../stage.ts";
 import { INDEXES, keysOf, manyUsers, openUsers, type User, type Users } from "./users.ts";
@@ -14,7 +14,6 @@ const SEED = Number(process.env["SEED"] ?? 1);
 const LONG = { tags: "long" };
 /** More than two reads of a scan. */
 const COUNT = 250;
-const JUDGED_MAX = 10_000;
 
 const PRESENT_WAYS = [
   "a handle",
@@ -93,6 +92,25 @@ describe.each(WAYS)("%s", (kind) => {
       });
   });
 
+  test("leads back through the same pages with previous", tags, async () => {
+    const { within } = await opened(kind, 50);
+    const queries = [{ limit: 20 }, { limit: 2, filter: isTenth }];
+
+    for (const orderOf of ORDERS)
+      for (const query of queries.flatMap((own) => [own, { ...own, reverse: true }]))
+        await within(async (users) => {
+          const pages = [await orderOf(users).page(query)];
+          for (const { cursor } of pages)
+            if (cursor !== undefined) pages.push(await orderOf(users).page({ ...query, cursor }));
+
+          expect(pages.map(({ previous }) => previous !== undefined)).toEqual([false, true, true]);
+          for (const at of [2, 1])
+            expect(await orderOf(users).page({ ...query, cursor: pages[at]?.previous })).toEqual(
+              pages[at - 1],
+            );
+        });
+  });
+
   test("gives the filter each record once, and fails with its error or its promise", tags, async () => {
     const { within } = await opened(kind, COUNT);
     const failure = new Error("the filter has failed");
@@ -140,31 +158,95 @@ describe.each(WAYS)("%s", (kind) => {
 });
 
 test.for(["a handle", "a transaction", "a client"] as const)(
-  "a page of %s stops after 10,000 records, and has a cursor then",
+  "a page of %s is full after 10,000 rejected records, and its cursors show none of them",
   LONG,
   async (kind) => {
-    const { within } = await opened(kind, JUDGED_MAX + 2);
+    const { within } = await opened(kind, 10_004);
+    const filter = ({ points = 0 }: User): boolean => points === 0 || points > 10_001;
 
-    for (const orderOf of ORDERS) {
-      let judgedCount = 0;
-      const pages = (wanted: readonly number[], after?: string): Promise<string[]> =>
-        pagesOf((cursor) =>
-          within((users) => {
-            judgedCount = 0;
-            const filter = ({ points = 0 }: User): boolean =>
-              (judgedCount += 1) > 0 && wanted.includes(points);
-            return orderOf(users).page({ filter, limit: 2, cursor: cursor ?? after });
-          }),
-        ).then((found) => found.map(keysOf));
-      const { cursor } = await within((users) => orderOf(users).page({ limit: 2 }));
+    for (const orderOf of ORDERS)
+      await within(async (users) => {
+        const first = await orderOf(users).page({ filter, limit: 2 });
+        const second = await orderOf(users).page({ filter, limit: 2, cursor: first.cursor });
 
-      expect(await pages([JUDGED_MAX])).toEqual(["", "10000"]);
-      expect(await pages([JUDGED_MAX - 1, JUDGED_MAX + 1])).toEqual(["09999", "10001"]);
-      expect(await pages([0, 1, JUDGED_MAX + 1])).toEqual(["00000 00001", "10001"]);
-      expect([await pages([], cursor), judgedCount]).toEqual([[""], JUDGED_MAX]);
-    }
+        expect([keysOf(first.items), keysOf(second.items)]).toEqual(["00000 10002", "10003"]);
+        const { cursor } = await orderOf(users).page({ limit: 2, reverse: true });
+        expect([first.cursor, second.cursor]).toEqual([cursor, undefined]);
+        expect(await orderOf(users).page({ filter, limit: 2, cursor: second.previous })).toEqual(first);
+      });
   },
 );
+
+test("a long page yields to the event loop, and ends when its signal aborts", LONG, async () => {
+  const { users } = await openUsers();
+  await users.batch(manyUsers(3000));
+
+  for (const orderOf of ORDERS) {
+    const stop = new AbortController();
+    let judgedCount = 0;
+    const filter = (): boolean => {
+      if ((judgedCount += 1) === 1) setImmediate(() => stop.abort());
+      return false;
+    };
+    const page = orderOf(users).page({ filter, limit: 20, signal: stop.signal });
+
+    await expect(page).rejects.toMatchObject({ code: "ERR_HOLDFAST_CANCELLED" });
+    expect(judgedCount).toBeLessThan(1000);
+  }
+});
+
+test("a filter that accepts all decodes one record more than its page has, and a scan decodes each once", async () => {
+  const { users } = await openUsers();
+  await users.batch(manyUsers(COUNT));
+  const parse = vi.spyOn(JSON, "parse");
+  onTestFinished(() => parse.mockRestore());
+  const decodedBy = async (read: () => Promise<unknown>): Promise<number> => {
+    parse.mockClear();
+    await read();
+    return parse.mock.calls.filter(([text]) => text.includes("@example.org")).length;
+  };
+
+  for (const orderOf of ORDERS) {
+    expect(await decodedBy(() => orderOf(users).page({ filter: () => true, limit: 20 }))).toBe(21);
+    expect(await decodedBy(() => all(orderOf(users).scan()))).toBe(COUNT);
+  }
+});
+
+test("a record that changes while its page is read is judged as the page shows it", async () => {
+  const { users } = await openUsers();
+
+  for (const orderOf of ORDERS) {
+    await users.batch(manyUsers(5));
+    let hiding: Promise<unknown> | undefined;
+    const filter = ({ email, points }: User): boolean => {
+      hiding ??= users.put("00000", { team: "red", points: 0, email: null });
+      return email !== null && points !== 1;
+    };
+
+    expect(keysOf((await orderOf(users).page({ filter, limit: 2 })).items)).toBe("00002 00003");
+    await hiding;
+  }
+});
+
+test("previous never gives a short page, and leads back from an empty one", async () => {
+  const { users } = await openUsers();
+
+  for (const orderOf of ORDERS) {
+    await users.batch(manyUsers(6));
+    const page = (cursor?: string): Promise<RecordPage<User>> => orderOf(users).page({ limit: 2, cursor });
+    const second = await page((await page()).cursor);
+    await users.batch(["00000", "00004", "00005"].map((key) => ({ key })));
+    const empty = await page(second.cursor);
+
+    expect(await page(second.previous)).toEqual(await page());
+    expect(empty).toMatchObject({ items: [], cursor: undefined });
+    expect(await page(empty.previous)).toEqual({ ...second, cursor: undefined });
+    for (const cursor of [".", second.previous?.slice(0, -2), `.${second.previous}`])
+      await expect(page(cursor)).rejects.toMatchObject({ code: "ERR_HOLDFAST_CURSOR_INVALID" });
+  }
+  const { previous } = await users.page({ limit: 1, cursor: (await users.page({ limit: 1 })).cursor });
+  await expect(users.by("rank").page({ limit: 1, cursor: previous })).rejects.toThrow(RangeError);
+});
 
 test.for(PRESENT_WAYS)(
   `pages of %s with a random filter together give exactly the matching records, while others write (seed ${SEED})`,
