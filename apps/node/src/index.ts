@@ -289,7 +289,21 @@ export type {
   RecordWriter,
   TemporalIndexValue,
   UpdateRecordOptions,
+  Beginning,
+  GroupField,
+  ListOptions,
+  ListPageOptions,
+  Operator,
+  Operators,
+  OrderField,
+  QueryPlan,
+  TotalsOptions,
+  TotalsRow,
+  ValueBounds,
+  Where,
+  WhereOptions,
 } from "@holdfast/collection";
+export { is } from "@holdfast/collection/is";
 export * from "@holdfast/database/error-classes";
 export type { Durability } from "@holdfast/item-store";
 export type {

@@ -7,7 +7,7 @@
  */
 import type { SignalOptions } from "@holdfast/environment";
 import { KIB } from "@holdfast/environment/internal";
-import type { Declared } from "./declared.ts";
+import { type Declared, isNotes } from "./declared.ts";
 import { type Index, named, readIndexes } from "./definitions.ts";
 import { meetsConditions, type Misfit } from "./entries.ts";
 import { NotIndexableError } from "./errors.ts";
@@ -23,6 +23,7 @@ const sampled: WeakSet<Index> = new WeakSet();
 
 /** The first field of an index whose path leads through an array in this record. */
 export function arrayMisfitOf(index: Declared, record: unknown): Misfit | undefined {
+  if (isNotes(index)) return undefined;
   for (const [at, field] of index.fields.entries()) {
     const array =
       field.includes(".") && index.fieldOptions?.[at]?.each !== true ? arrayOn(record, field) : undefined;

@@ -8,7 +8,8 @@ import { defer, encodeJson } from "@holdfast/environment/internal";
 import { arrayMisfitOf } from "./array-paths.ts";
 import { readIndexes } from "./definitions.ts";
 import { entriesOf } from "./entries.ts";
-import { decodeRecord, ENTRIES, ownerOf, recordKeyOf, RECORDS } from "./layout.ts";
+import { includedIn, includedOf, ownerOf } from "./included.ts";
+import { decodeRecord, ENTRIES, recordKeyOf, RECORDS } from "./layout.ts";
 import type { Item, ReadAccess, Reads, BodyRunner, Subject } from "./ports.ts";
 import type { CollectionCheck } from "./types.ts";
 
@@ -31,12 +32,14 @@ export async function countIfBalanced(
   const needed = await sumOver(read, RECORDS, ({ key: itemKey, value, expiresAtMs }) => {
     const key = recordKeyOf(itemKey);
     const record = { key, value: decodeRecord(key, value) };
-    return indexes
-      .flatMap<unknown>((index) => arrayMisfitOf(index, record.value) ?? entriesOf(index, record))
-      .map((entry) => [entry, key, expiresAtMs]);
+    return indexes.flatMap((index) =>
+      [arrayMisfitOf(index, record.value) ?? entriesOf(index, record)]
+        .flat()
+        .map((entry) => [entry, key, expiresAtMs, includedOf(index, record.value)]),
+    );
   });
   const stored = await sumOver(read, ENTRIES, ({ key, value, expiresAtMs }) => [
-    [key, ownerOf(value), expiresAtMs],
+    [key, ownerOf(value), expiresAtMs, includedIn(value)],
   ]);
   return needed.sum === stored.sum ? { recordsCount: needed.count, entriesCount: stored.count } : undefined;
 }

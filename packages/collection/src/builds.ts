@@ -7,17 +7,21 @@
  */
 import type { SignalOptions } from "@holdfast/environment";
 import { defer, encodeJson } from "@holdfast/environment/internal";
-import type { Declared } from "./declared.ts";
-import { checkDeclared, type Index, named, readIndexes, writeIndexes } from "./definitions.ts";
-import { IndexError, NotIndexableError, NotUniqueError } from "./errors.ts";
+import { type Declared, isNotes, notesNameOf } from "./declared.ts";
+import { checkDeclared, type Index, named, readIndexes, removeIndexes, writeIndexes } from "./definitions.ts";
+import { ifWritable, IndexError, NotIndexableError, NotUniqueError } from "./errors.ts";
 import { fillIndexes } from "./fill.ts";
-import { GARBAGE, newId, positionKeysOf } from "./layout.ts";
+import { GARBAGE, newId } from "./layout.ts";
+import { notesOf } from "./left-out.ts";
 import { INDEXES_MAX } from "./options.ts";
-import type { CollectionStore, Writes } from "./ports.ts";
+import type { CollectionStore, Subject, Writes } from "./ports.ts";
 import { sweep } from "./sweep.ts";
 import type { CollectionWorkOptions } from "./types.ts";
 
-/** Resolves when all declared indexes are ready. It never drops or redefines one, because two releases of a program would undo each other. */
+/**
+ * Resolves when all declared indexes are ready. It never drops or redefines one, and only adds to the included fields, because two releases
+ * of a program would undo each other.
+ */
 export async function declareIndexes(
   store: CollectionStore,
   declared: readonly Declared[],
@@ -29,12 +33,14 @@ export async function declareIndexes(
     for (const index of indexes) checkDeclared(store, index, declared);
     return await beginBuild(
       items,
-      declared.filter(({ name }) => named(indexes, name) === undefined),
+      declared.flatMap((index) => additionsFor(store, indexes, index)),
     );
   };
   for (;;) {
     const indexes = await store.transact(addMissing, { signal });
-    const [build] = declared.flatMap(({ name }) => named(indexes, name)?.build ?? []);
+    const [build] = declared.flatMap(
+      (index) => indexes.find((own) => hasIncluded(store, own, index))?.build ?? [],
+    );
     if (build === undefined) return await sweep(store, { signal });
     await runBuild(store, build, options).catch((error: unknown) => {
       // An index build may have been begun by another process, and fail because a record does not fit an index that
@@ -43,6 +49,50 @@ export async function declareIndexes(
       if (!isMisfit(error) || named(declared, error.facts.index) !== undefined) throw error;
     });
   }
+}
+
+/** True if this stored index is the declared one, with all included fields that the format of the volume allows. */
+export function hasIncluded({ format }: Subject, index: Index, { name, include = [] }: Declared): boolean {
+  return (
+    index.name === name &&
+    (format.olderProcesses !== undefined || include.every((path) => index.include?.includes(path)))
+  );
+}
+
+/** What must be built for a declared index. One with included fields is meant for queries, so it gets its notes at once. */
+function additionsFor(store: Subject, indexes: readonly Index[], declared: Declared): Declared[] {
+  if (indexes.some((index) => hasIncluded(store, index, declared))) return [];
+  const { include, ...plain } = declared;
+  if (include === undefined || store.format.olderProcesses !== undefined) return [plain];
+  const stored = indexes.findLast(({ name }) => name === declared.name);
+  const notes = named(indexes, notesNameOf(declared.name)) === undefined ? notesOf(declared) : undefined;
+  return [
+    { ...plain, ...stored, include: [...new Set([...(stored?.include ?? []), ...include])] },
+    ...(notes ? [notes] : []),
+  ];
+}
+
+/** Returns a function that builds the notes of an index. Concurrent queries share one build. */
+export function notesMaker(store: CollectionStore): (name: string) => Promise<void> {
+  const builds = new Map<string, Promise<void>>();
+  const make = async (name: string): Promise<void> => {
+    using _ = defer(() => builds.delete(name));
+    const build = await store.transact(async (items) => {
+      const indexes = await readIndexes(items);
+      const index = named(indexes, name);
+      const notes = index === undefined || index.isSparse === true ? undefined : notesOf(index);
+      return (
+        notes && (named(indexes, notes.name) ?? named(await beginBuild(items, [notes]), notes.name))?.build
+      );
+    });
+    if (build === undefined) return;
+    // The notes may be part of another process's build. If a record does not fit that, this query goes without them.
+    await runBuild(store, build, {}).catch((error: unknown) => {
+      if (!isMisfit(error)) throw error;
+    });
+    await sweep(store, {});
+  };
+  return (name) => builds.getOrInsertComputed(name, () => ifWritable(make(name)));
 }
 
 /**
@@ -103,22 +153,16 @@ export async function dropIndexes(
   isChosen: (index: Index) => boolean,
   options: SignalOptions,
 ): Promise<boolean> {
-  const hasDropped = await store.transact(async (items) => {
-    const indexes = await readIndexes(items);
-    const kept = indexes.filter((index) => !isChosen(index));
-    if (kept.length === indexes.length) return false;
-    for (const { build } of indexes)
-      if (build !== undefined && !kept.some((index) => index.build === build))
-        for (const key of positionKeysOf(build)) items.delete(key);
-    await writeIndexes(items, kept);
-    return true;
-  }, options);
+  const hasDropped = await store.transact(
+    async (items) => await removeIndexes(items, await readIndexes(items), isChosen),
+    options,
+  );
   await sweep(store, options);
   return hasDropped;
 }
 
 export function checkIndexesCount(indexes: readonly Declared[]): void {
-  if (new Set(indexes.map(({ name }) => name)).size > INDEXES_MAX)
+  if (new Set(indexes.flatMap((index) => (isNotes(index) ? [] : index.name))).size > INDEXES_MAX)
     throw new RangeError(
       `a collection can have at most ${INDEXES_MAX} indexes: remove unused ones with dropIndex()`,
     );
@@ -129,7 +173,7 @@ async function beginBuild(items: Writes, added: readonly Declared[]): Promise<re
   const build = newId();
   const indexes = [
     ...(await readIndexes(items)),
-    ...added.map((index) => ({ ...index, id: newId(), build, types: undefined })),
+    ...added.map((index) => ({ ...index, id: newId(), build, types: undefined, isSparse: undefined })),
   ];
   checkIndexesCount(indexes);
   if (added.length > 0) await writeIndexes(items, indexes);

@@ -5,9 +5,11 @@
 import type { SignalOptions } from "@holdfast/environment";
 import { arrayMisfitOf } from "./array-paths.ts";
 import { countIfBalanced } from "./balance.ts";
+import { shownNameOf } from "./declared.ts";
 import { type Index, readIndexes } from "./definitions.ts";
 import { entriesOf, hasEntry } from "./entries.ts";
-import { decodeRecord, ENTRIES, GARBAGE, ownerOf, recordKeyOf, RECORDS } from "./layout.ts";
+import { includedIn, includedOf, ownerOf } from "./included.ts";
+import { decodeRecord, ENTRIES, GARBAGE, recordKeyOf, RECORDS } from "./layout.ts";
 import type { CollectionStore, Item, Reads } from "./ports.ts";
 import type { CollectionCheck, IndexProblem } from "./types.ts";
 import { readRecords } from "./upkeep.ts";
@@ -64,9 +66,9 @@ async function examineRecord({ items, indexes }: View, item: Item): ReturnType<E
   for (const index of indexes) {
     const entries =
       index.build === undefined ? (arrayMisfitOf(index, record.value) ?? entriesOf(index, record)) : [];
-    if (!Array.isArray(entries)) problems.push({ index: index.name, key, kind: "invalid" });
+    if (!Array.isArray(entries)) problems.push({ index: shownNameOf(index), key, kind: "invalid" });
     else if ((await items.getMany(entries)).some((value) => (value && ownerOf(value)) !== key))
-      problems.push({ index: index.name, key, kind: "missing" });
+      problems.push({ index: shownNameOf(index), key, kind: "missing" });
   }
   return problems;
 }
@@ -80,6 +82,9 @@ async function examineEntry({ items, indexes }: View, item: Item): ReturnType<Ex
     return (await items.get(GARBAGE)) === undefined ? [{ index: "", key, kind: "stray" }] : [];
   const [record] = await readRecords(items, [{ key }]);
   const isRight =
-    record !== undefined && hasEntry(index, record, item.key) && record.expiresAtMs === item.expiresAtMs;
-  return isRight ? [] : [{ index: index.name, key, kind: "stray" }];
+    record !== undefined &&
+    hasEntry(index, record, item.key) &&
+    record.expiresAtMs === item.expiresAtMs &&
+    includedOf(index, record.value) === includedIn(item.value);
+  return isRight ? [] : [{ index: shownNameOf(index), key, kind: "stray" }];
 }

@@ -37,7 +37,7 @@ export function cursorOf(order: Order, place: string): string {
 /** The place at which a cursor stands. Undefined for the start. @throws RangeError `ERR_HOLDFAST_CURSOR_INVALID` */
 export function placeIn(order: Order, cursor: unknown): string | undefined {
   if ((cursor ?? "") === "") return undefined;
-  const { base, collection, index, sorting } = order;
+  const { base, sorting } = order;
   const place =
     typeof cursor === "string" ? Buffer.from(cursor.slice(CHECK_LENGTH), "base64url").toString() : "";
   const { head = place, lowered, tag } = TAGGED.exec(place)?.groups ?? {};
@@ -49,8 +49,15 @@ export function placeIn(order: Order, cursor: unknown): string | undefined {
     (tag === undefined ? sorting === undefined : tag === tagOf(order))
   )
     return head + last === "" ? undefined : base + head + last;
-  const what = index === undefined ? "the records" : `the index "${index.name}"`;
-  throw invalidCursor(
+  throw cursorRefusal(order, cursor);
+}
+
+export function cursorRefusal({ collection, index, sorting }: Order, cursor: unknown): Error {
+  const what =
+    index === undefined
+      ? `the records${sorting === undefined ? "" : " in this order"}`
+      : `the index "${index.name}"`;
+  return invalidCursor(
     "cursor",
     outOfRange("cursor", `the cursor of an earlier page of ${what} of "${collection}"`, cursor),
   );

@@ -21,6 +21,8 @@ export type Declared = Omit<IndexInfo, "state">;
 /** A field as a declaration has it. */
 export type Field = FieldOptions & { readonly path: string };
 
+const NOTES_MARK = "?";
+
 const FIELDS_MAX = 16;
 const PATH_LENGTH_MAX = 200;
 
@@ -31,22 +33,37 @@ const FIELD_OPTIONS = {
   descending: checkBoolean,
 };
 
-/** The signs by which other databases put options into a path, each with what to do here. */
-const FOREIGN_FORMS: readonly (readonly [RegExp, string])[] = [
+const LIST = 'list the fields one by one, as in ["a", "b"]';
+const PATH = 'write a path such as "address.city" or "logins.0"';
+
+/** The signs by which other databases put options into a path, each with what to do in an index, and in a query. */
+const FOREIGN_FORMS: readonly (readonly [RegExp, ofIndex: string, ofQuery?: string])[] = [
   [/^\s*\+\+/, "leave it out, because add() makes the keys"],
-  [/,|\S\+\S|^\[.*\+/, 'list the fields one by one, as in ["a", "b"]'],
-  [/^\$\.|^\/|->|\[\d+\]/, 'write a path such as "address.city" or "logins.0"'],
-  [/\*|\[|(?:^|\.)\$(?:\.|$)/, "declare the plain path as { path, each: true }"],
+  [/,|\S\+\S|^\[.*\+/, LIST, LIST],
+  [/^\$\.|^\/|->|\[\d+\]/, PATH, PATH],
+  [
+    /\*|\[|(?:^|\.)\$(?:\.|$)/,
+    "declare the plain path as { path, each: true }",
+    "give the plain path, and is.containing()",
+  ],
   [/^&|[\s:]unique$/i, "declare the plain path, and unique: true"],
-  [/^-|[\s:]desc(?:ending)?$|:\s*-1$/i, "declare { path, descending: true }"],
+  [
+    /^-|[\s:]desc(?:ending)?$|:\s*-1$/i,
+    "declare { path, descending: true }",
+    "write { path, descending: true }",
+  ],
   [/^(?:lower|upper)\(|\snocase$/i, "declare { path, ignoreCase: true }"],
   [/\snulls (?:first|last)$/i, "declare { path, nulls: true }"],
   [/^\w+\(.*\)$/, "store the result in a field, and index that"],
   [/^[\s+]|\s$|[\s:]asc(?:ending)?$|:\s*1$/i, "declare the plain path"],
 ];
 
+/** The keys by which MongoDB and Prisma join conditions. */
+const OPERATOR = /^(?:\$(?:or|and|nor|not|where|expr|text)|OR|AND|NOT)$/;
+
 const INDEX_OPTIONS = {
   fields: checkedLater,
+  include: checkedLater,
   unique: checkBoolean,
   where: objectWith(),
   literalPaths: checkBoolean,
@@ -66,10 +83,32 @@ export function declaredOf(
     const own = optionsOf<IndexDeclaration>(declaration, INDEX_OPTIONS, place);
     const { fields, unique = false, where = {}, literalPaths = defaults.literalPaths, mixedTypes } = own;
     const shape = shapeOf(fieldsOf(`${place}.fields`, fields), conditionsOf(`${place}.where`, where));
+    const include = includeOf(`${place}.include`, own.include);
     if (literalPaths !== true)
-      for (const path of [...shape.fields, ...Object.keys(where)]) checkNotForeign(place, path);
-    return { name, ...shape, unique, ...(mixedTypes === true && { mixedTypes }) };
+      for (const path of [...shape.fields, ...include, ...Object.keys(where)])
+        checkNotForeign(place, path, "index");
+    return {
+      name,
+      ...shape,
+      ...(include.length > 0 && { include }),
+      unique,
+      ...(mixedTypes === true && { mixedTypes }),
+    };
   });
+}
+
+/** The name under which the notes of an index are stored (see `left-out.ts`). No program can declare it. */
+export function notesNameOf(name: string): string {
+  return name + NOTES_MARK;
+}
+
+/** The name of an index, also for its notes. */
+export function shownNameOf(index: Declared): string {
+  return isNotes(index) ? index.name.slice(0, -NOTES_MARK.length) : index.name;
+}
+
+export function isNotes({ name }: Pick<Declared, "name">): boolean {
+  return name.endsWith(NOTES_MARK);
 }
 
 /** Converts fields and conditions to the normal form of a declaration. */
@@ -98,10 +137,17 @@ export function declarationOf({ fields, fieldOptions, unique, where }: Declared)
   return { fields: own, unique, ...(where && { where }) };
 }
 
-/** Refuses a path in the index syntax of another database. As a field's name, it would match no record. */
-function checkNotForeign(place: string, path: string): void {
-  const [, advice] = FOREIGN_FORMS.find(([pattern]) => pattern.test(path)) ?? [];
-  if (advice === undefined) return;
+/** Refuses a path in the syntax of another database. As a field's name, it would match no record. */
+export function checkNotForeign(place: string, path: string, use: "index" | "query"): void {
+  const [, ofIndex, ofQuery = "give the plain path"] =
+    FOREIGN_FORMS.find(([pattern]) => pattern.test(path)) ?? [];
+  if (ofIndex === undefined && (use === "index" || !OPERATOR.test(path))) return;
+  const advice =
+    use === "index"
+      ? ofIndex
+      : ofIndex === undefined
+        ? "make conditions with `is`, and use filter for alternatives"
+        : ofQuery;
   throw new RangeError(
     `${place} has the path ${described(path)}, which looks like the syntax of another database: ${advice}; or add literalPaths: true if a field has this name`,
   );
@@ -123,6 +169,12 @@ function fieldsOf(name: string, given: IndexDeclaration["fields"]): readonly Fie
   return fields;
 }
 
+function includeOf(name: string, given: IndexDeclaration["include"] = []): readonly string[] {
+  if (!Array.isArray(given)) throw wrongType(name, "an array", given);
+  integerIn(0, FIELDS_MAX)(`${name}.length`, given.length);
+  return [...new Set(Array.from(given, (path, at) => pathOf(`${name}[${at}]`, path)))];
+}
+
 function conditionsOf(name: string, where: object): Declared["where"] {
   if (Symbol.iterator in where) throw wrongType(name, "an object such as { deletedAt: null }", where);
   const conditions = Object.entries(where).map(([path, value]): [string, ConditionValue] => {
@@ -140,7 +192,7 @@ function conditionsOf(name: string, where: object): Declared["where"] {
     : Object.fromEntries(conditions.sort(([one], [other]) => (one < other ? -1 : 1)));
 }
 
-function pathOf(name: string, given: unknown): string {
+export function pathOf(name: string, given: unknown): string {
   // The cast is safe: `checkText` checks the type.
   const path = given as string;
   checkText(name, path);

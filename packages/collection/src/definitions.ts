@@ -5,9 +5,10 @@
  * those that its process has not declared, and it is retried if an index is added before its commit.
  */
 import { andThen, encodeJson, type MaybePromise, utf8 } from "@holdfast/environment/internal";
-import { declarationOf, type Declared, type Field, shapeOf } from "./declared.ts";
+import { VALUES_FORMAT } from "@holdfast/values";
+import { declarationOf, type Declared, type Field, isNotes, notesNameOf, shapeOf } from "./declared.ts";
 import { IndexError } from "./errors.ts";
-import { DEFINITIONS, GARBAGE, newId } from "./layout.ts";
+import { DEFINITIONS, GARBAGE, newId, positionKeysOf } from "./layout.ts";
 import type { QueryReads, Subject, Writes } from "./ports.ts";
 import type { IndexInfo } from "./types.ts";
 
@@ -16,6 +17,8 @@ export interface Index extends Declared {
   readonly id: string;
   /** The id of the build that fills it. Absent once it is ready. */
   readonly build?: string | undefined;
+  /** True if it leaves out so many records that it keeps no notes of them. See `left-out.ts`. */
+  readonly isSparse?: true | undefined;
   /** For each field, the type that all its entries have, if that is noted. See `field-types.ts`. */
   readonly types?: readonly (string | null)[] | undefined;
 }
@@ -89,7 +92,26 @@ export function storedIn(text: string): StoredDefinitions {
 export async function writeIndexes(items: Writes, indexes: readonly Index[]): Promise<void> {
   const [kept, before] = [new Set(indexes.map(({ id }) => id)), await readDefinitions(items)];
   if (before.indexes.some(({ id }) => !kept.has(id))) items.put(GARBAGE, encodeJson(newId()));
-  writeDefinitions(items, { ...before, indexes });
+  const isOfNewFormat = indexes.some((index) => index.include !== undefined || isNotes(index));
+  writeDefinitions(items, { indexes, format: isOfNewFormat ? VALUES_FORMAT : before.format });
+}
+
+/** Writes these indexes without the chosen ones, their notes and their builds. False if none is chosen. */
+export async function removeIndexes(
+  items: Writes,
+  indexes: readonly Index[],
+  isChosen: (index: Index) => boolean,
+): Promise<boolean> {
+  const others = indexes.filter((index) => !isChosen(index));
+  if (others.length === indexes.length) return false;
+  const kept = others.filter(
+    (index) => !isNotes(index) || others.some(({ name }) => notesNameOf(name) === index.name),
+  );
+  for (const { build } of indexes)
+    if (build !== undefined && !kept.some((index) => index.build === build))
+      for (const key of positionKeysOf(build)) items.delete(key);
+  await writeIndexes(items, kept);
+  return true;
 }
 
 export function writeDefinitions(items: Writes, { indexes, format }: Definitions): void {
@@ -111,10 +133,11 @@ export function named<T extends Declared>(indexes: readonly T[], name: string): 
   return indexes.find((index) => index.name === name);
 }
 
+/** The indexes that programs see. */
 export function infosOf(indexes: readonly Index[]): IndexInfo[] {
   return indexes
-    .filter((index) => named(indexes, index.name) === index)
-    .map(({ id: _id, types: _types, build, ...declared }) => ({
+    .filter((index) => named(indexes, index.name) === index && !isNotes(index))
+    .map(({ id: _id, types: _types, isSparse: _isSparse, build, ...declared }) => ({
       ...structuredClone(declared),
       state: build === undefined ? "ready" : "building",
     }));
@@ -123,7 +146,7 @@ export function infosOf(indexes: readonly Index[]): IndexInfo[] {
 /** @throws {@link IndexError} unless the index answers queries. */
 export function readyIndex(subject: Subject, indexes: readonly Index[], name: string): Index {
   const index = named(indexes, name);
-  if (index !== undefined && index.build === undefined) return index;
+  if (index !== undefined && index.build === undefined && !isNotes(index)) return index;
   const others =
     infosOf(indexes)
       .map((other) => other.name)

@@ -1,7 +1,7 @@
 /* Deletes the records of a range in steps. Each step is a transaction that reads its own page, so it deletes only what is in the range then. */
 import { hasCode, MIB, type MaybePromise } from "@holdfast/environment/internal";
 import type { Declaration } from "./declaration.ts";
-import type { WriteAccess, Writes } from "./ports.ts";
+import type { BodyRunner, WriteAccess, Writes } from "./ports.ts";
 import type { CursorOptions, RecordRange } from "./types.ts";
 import { applyChanges } from "./upkeep.ts";
 
@@ -33,37 +33,51 @@ export function deleteInSteps(
   range: RecordRange,
   pageOf: PageOfKeys,
 ): Promise<number> {
-  const { limit = Infinity, signal } = range;
-  return access.inSteps(async (transact) => {
-    let [doneCount, stepCount, countMax]: [number, number, number] = [0, STEP.firstCount, STEP.countMax];
-    for (let cursor: string | undefined = ""; cursor !== undefined && doneCount < limit;) {
-      const options: CursorOptions = { cursor, limit: Math.min(stepCount, limit - doneCount) };
-      const step = await transact(
-        async (items) => {
-          const page = await pageOf(items, options);
-          const changes = Array.from(new Set(page.items.map(({ key }) => key)), (key) => ({ key }));
-          return {
-            cursor: page.cursor,
-            count: changes.length,
-            sizeBytes: await applyChanges(access, items, changes, declaration),
-          };
-        },
-        { signal },
-      ).catch((error: unknown) => {
-        // The entries of indexes may make a step too large. Within the program's transaction, it may be half done.
-        if (stepCount === 1 || access.attempt !== undefined || !hasCode(error, ...TOO_LARGE)) throw error;
-      });
-      if (step === undefined) {
-        countMax = stepCount = Math.ceil(stepCount / 4);
-        continue;
-      }
-      [cursor, doneCount] = [step.cursor, doneCount + step.count];
-      stepCount = Math.min(
-        4 * stepCount,
-        countMax,
-        Math.ceil((STEP.bytes * (step.count || 1)) / step.sizeBytes),
-      );
+  return access.inSteps((transact) => deleteThrough({ access, declaration, transact }, range, pageOf), range);
+}
+
+/** {@link deleteInSteps} within work that has its turn already. */
+export async function deleteThrough(
+  {
+    access,
+    declaration,
+    transact,
+  }: {
+    readonly access: WriteAccess;
+    readonly declaration: Declaration;
+    readonly transact: BodyRunner<Writes>;
+  },
+  { limit = Infinity, signal }: RecordRange,
+  pageOf: PageOfKeys,
+): Promise<number> {
+  let [doneCount, stepCount, countMax]: [number, number, number] = [0, STEP.firstCount, STEP.countMax];
+  for (let cursor: string | undefined = ""; cursor !== undefined && doneCount < limit;) {
+    const options: CursorOptions = { cursor, limit: Math.min(stepCount, limit - doneCount) };
+    const step = await transact(
+      async (items) => {
+        const page = await pageOf(items, options);
+        const changes = Array.from(new Set(page.items.map(({ key }) => key)), (key) => ({ key }));
+        return {
+          cursor: page.cursor,
+          count: changes.length,
+          sizeBytes: await applyChanges(access, items, changes, declaration),
+        };
+      },
+      { signal },
+    ).catch((error: unknown) => {
+      // The entries of indexes may make a step too large. Within the program's transaction, it may be half done.
+      if (stepCount === 1 || access.attempt !== undefined || !hasCode(error, ...TOO_LARGE)) throw error;
+    });
+    if (step === undefined) {
+      countMax = stepCount = Math.ceil(stepCount / 4);
+      continue;
     }
-    return doneCount;
-  }, range);
+    [cursor, doneCount] = [step.cursor, doneCount + step.count];
+    stepCount = Math.min(
+      4 * stepCount,
+      countMax,
+      Math.ceil((STEP.bytes * (step.count || 1)) / step.sizeBytes),
+    );
+  }
+  return doneCount;
 }

@@ -14,7 +14,7 @@ import {
   optionsOf,
   utf8,
 } from "@holdfast/environment/internal";
-import { type Declared, declaredOf } from "./declared.ts";
+import { type Declared, declaredOf, isNotes } from "./declared.ts";
 import { checkDeclared, type Index, named, storedIn } from "./definitions.ts";
 import { itemKeyOf, MIGRATIONS, recordKeyOf, RECORDS } from "./layout.ts";
 import { type Begun, begunIn, type MigrationPosition, readBegun, renewEdition } from "./migration-list.ts";
@@ -44,8 +44,8 @@ export function describeIndexes(definitions: Uint8Array | undefined): object {
   const indexes = definitions === undefined ? [] : storedIn(utf8.decode(definitions)).indexes;
   return Object.fromEntries(
     indexes
-      .filter(({ build }) => build === undefined)
-      .map(({ name, id: _id, ...declaration }) => [name, declaration]),
+      .filter((index) => index.build === undefined && !isNotes(index))
+      .map(({ name, id: _id, isSparse: _isSparse, ...declaration }) => [name, declaration]),
   );
 }
 

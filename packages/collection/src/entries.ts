@@ -2,10 +2,11 @@
 import { Buffer } from "node:buffer";
 import { described } from "@holdfast/environment/internal";
 import { type FieldPath, USER_KEY_BYTES_MAX } from "@holdfast/item-store/internal";
-import type { Declared } from "./declared.ts";
+import { type Declared, isNotes } from "./declared.ts";
 import type { Index } from "./definitions.ts";
 import { arrayOn, elementsAt, isList, isOnPath, valueAt } from "./field-paths.ts";
 import { ENTRIES, VALUES_END } from "./layout.ts";
+import { noteEntriesOf } from "./left-out.ts";
 import { encoded, INDEXABLE } from "./sortable.ts";
 import type { FieldOptions, KeyedRecord } from "./types.ts";
 
@@ -28,6 +29,7 @@ const ELEMENTS_MAX = 1000;
 /** The keys of a record's entries; none if the record is not in the index. */
 export function entriesOf(index: Index, { key, value }: KeyedRecord): string[] | Misfit {
   const isWanted = index.where === undefined || meetsConditions(index, value);
+  if (isNotes(index)) return isWanted === true ? noteEntriesOf(index, key, value) : [];
   if (isWanted !== true) return isWanted === false ? [] : isWanted;
   let entries = [ENTRIES + index.id];
   for (const [at, field] of index.fields.entries()) {
@@ -63,7 +65,7 @@ export function convertedMisfitOf(
   index: Declared,
   { value, converted = [] }: StoredRecord,
 ): Misfit | undefined {
-  if (converted.length === 0 || meetsConditions(index, value) !== true) return undefined;
+  if (converted.length === 0 || isNotes(index) || meetsConditions(index, value) !== true) return undefined;
   const field = index.fields.find((path, at) =>
     converted.some((steps) => isOnPath(steps, path, index.fieldOptions?.[at]?.each === true)),
   );

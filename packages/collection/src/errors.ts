@@ -1,5 +1,12 @@
 /* The errors of collections. Messages name keys and fields but no values, because indexed values are often personal. */
-import { described, type Facts, HoldfastError, isError, visible } from "@holdfast/environment/internal";
+import {
+  described,
+  type Facts,
+  hasCode,
+  HoldfastError,
+  isError,
+  visible,
+} from "@holdfast/environment/internal";
 import type { RecordProblem, SchemaIssue } from "./types.ts";
 
 type RecordFacts = Readonly<Record<"collection" | "key" | "field", string>>;
@@ -91,6 +98,29 @@ export class IndexError extends HoldfastError<IndexCode, IndexFacts> {
       facts,
       options,
     );
+  }
+}
+
+/** The error for an entry that does not agree with the record of this key. */
+export function damageOf(collection: string, index: string, key: string): IndexError {
+  const reason = `does not agree with the record ${described(key)}: call rebuild(), or run "holdfast reindex"`;
+  return new IndexError("ERR_HOLDFAST_INDEX_DAMAGED", { collection, index }, reason);
+}
+
+/** The errors with which a collection that can still be read refuses a write. */
+const UNWRITABLE = [
+  "ERR_HOLDFAST_NO_SPACE",
+  "ERR_HOLDFAST_DATASET_FULL",
+  "ERR_HOLDFAST_DATASET_READ_ONLY",
+  "ERR_HOLDFAST_SUPERSEDED",
+] as const;
+
+/** A collection that is full or read-only must still open and answer. So there, work that it can do without is left for later. */
+export async function ifWritable(work: Promise<void>): Promise<void> {
+  try {
+    await work;
+  } catch (error) {
+    if (!hasCode(error, ...UNWRITABLE)) throw error;
   }
 }
 

@@ -1,5 +1,6 @@
 /* Follows the path of an index's field through a record. Only own fields count, so that a field named "constructor" can be missing too. */
 import { types } from "node:util";
+import { type Cell, UNORDERED } from "./cell.ts";
 
 const POSITION = /^\d+$/;
 
@@ -12,6 +13,13 @@ export function valueAt(record: unknown, path: string): unknown {
     value = Reflect.get(value, name);
   }
   return value ?? undefined;
+}
+
+/** Fills a cell with the value at a path. A path that leads through the elements of an array gives a list, which has no order. */
+export function cellAt(cell: Cell, record: unknown, path: string): Cell {
+  const value = valueAt(record, path);
+  const isMany = value === undefined && path.includes(".") && arrayOn(record, path) !== undefined;
+  return isMany ? cell.set(UNORDERED, 0) : cell.read(value);
 }
 
 /** The values at a path that may lead through arrays, sets and maps. An array or a set at the end of the path gives its elements. */

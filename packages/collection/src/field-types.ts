@@ -6,13 +6,14 @@
  */
 import { kindOf, placeOf } from "@holdfast/item-store/internal";
 import { isTemporalType } from "@holdfast/values";
+import { NULL, TEXT, typeNameOf } from "./cell.ts";
 import type { Index } from "./definitions.ts";
 import { NotIndexableError } from "./errors.ts";
 import { elementsAt } from "./field-paths.ts";
 import type { IndexEntry } from "./index-entries.ts";
 import { ENTRIES, ID_LENGTH } from "./layout.ts";
 import type { Reads, Subject } from "./ports.ts";
-import { endOfValue, NULL, TEXT, typeAt, typeNameOf } from "./sortable.ts";
+import { endOfValue, typeAt } from "./sortable.ts";
 
 /** The value that an entry has in one field. */
 export interface FieldValue extends IndexEntry {

@@ -7,10 +7,12 @@
  * entry. If the counts differ, a *checked* pass follows, which reads each entry first and names the duplicates.
  */
 import { encodeJson, hasCode, type SignalOptions } from "@holdfast/environment/internal";
+import { isNotes } from "./declared.ts";
 import { type Index, named, readIndexes, writeIndexes } from "./definitions.ts";
 import { NotUniqueError } from "./errors.ts";
 import { indexEntriesOf, type IndexEntry, moveEntries } from "./index-entries.ts";
 import { ENTRIES, newId, positionKeysOf, readJson, RECORDS } from "./layout.ts";
+import { dropSparseNotes } from "./left-out.ts";
 import { type Pass, type PassStep, type Position, runPass, shippedBytesOf } from "./pass.ts";
 import type { CollectionStore, Reads, Writes } from "./ports.ts";
 import type { CollectionWorkOptions } from "./types.ts";
@@ -40,7 +42,7 @@ export async function fillIndexes(
       // unfinished has only the checking pass.
       if (isBlind && (!mayBeCounted(own) || (await items.get(checkedKey)) !== undefined)) return { position };
       if (own.length === 0) return { position };
-      names = own.map(({ name }) => name);
+      names = own.flatMap((index) => (isNotes(index) ? [] : index.name));
       return {
         position,
         step: stepOver(store, items, { build, own, isBlind, isFirst: position.doneCount === 0 }),
@@ -86,12 +88,13 @@ function stepOver(store: CollectionStore, items: Writes, { build, own, isBlind, 
       // for duplicates reads.
       wanted.sort((one, other) => (one.entry < other.entry ? -1 : Number(one.entry !== other.entry)));
       await moveEntries(store, items, { given: [], wanted, isBlind: !isChecked }).catch(blameGreaterKey);
-      if (isChecked && isLast) return await finish(items, build);
-      if (!isBlind || isCountable) return;
+      if (isChecked && isLast) await finish(items, build);
       // This transaction has met a record that has no index entry or may expire, so comparing the counts of records and
       // entries could not prove uniqueness. The build therefore switches to the pass that checks each entry for a
       // duplicate, which starts after any records that are checked already.
-      items.put(checkedKey, encodeJson(isChecked ? reached : { doneCount: 0 }));
+      else if (isBlind && !isCountable)
+        items.put(checkedKey, encodeJson(isChecked ? reached : { doneCount: 0 }));
+      await dropSparseNotes(items, wanted);
     },
   };
 }

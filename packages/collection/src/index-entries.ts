@@ -8,7 +8,7 @@ import { arrayMisfitOf } from "./array-paths.ts";
 import type { Index } from "./definitions.ts";
 import { convertedMisfitOf, entriesOf, type StoredRecord } from "./entries.ts";
 import { NotIndexableError, NotUniqueError } from "./errors.ts";
-import { ownerOf } from "./layout.ts";
+import { entryValueOf, includedOf, ownerOf } from "./included.ts";
 import type { Subject, Writes } from "./ports.ts";
 
 /** An index entry that a record needs or gives up. */
@@ -17,6 +17,8 @@ export interface IndexEntry {
   readonly entry: string;
   readonly key: string;
   readonly expiresAtMs: number | undefined;
+  /** The values of the included fields, for an entry that is written. */
+  readonly included?: string | undefined;
 }
 
 interface Moves {
@@ -41,7 +43,8 @@ const waitingInAttempts: WeakMap<object, Map<string, Waiting>> = new WeakMap();
 export function indexEntriesOf(subject: Subject, index: Index, record: StoredRecord): IndexEntry[] {
   const { key, value, expiresAtMs } = record;
   const entries = arrayMisfitOf(index, value) ?? convertedMisfitOf(index, record) ?? entriesOf(index, record);
-  if (Array.isArray(entries)) return entries.map((entry) => ({ index, entry, key, expiresAtMs }));
+  const included = includedOf(index, value);
+  if (Array.isArray(entries)) return entries.map((entry) => ({ index, entry, key, expiresAtMs, included }));
   throw new NotIndexableError(
     { collection: subject.name, index: index.name, key, field: entries.field },
     entries.reason,
@@ -78,11 +81,11 @@ export async function moveEntries(
   }
   let hasRefused = false;
   for (const indexEntry of indexEntries) {
-    const { index, entry, key, expiresAtMs } = indexEntry;
+    const { index, entry, key, expiresAtMs, included } = indexEntry;
     const otherKey = index.unique ? (owners.get(entry) ?? key) : key;
     if (otherKey === key) {
       // The entry expires at the same instant as its record, which frees a unique value.
-      items.put(entry, key, expiresAtMs === undefined ? undefined : { expiresAtMs });
+      items.put(entry, entryValueOf(key, included), expiresAtMs === undefined ? undefined : { expiresAtMs });
       if (index.unique) owners.set(entry, key);
     } else if (waiting === undefined) throw refusalOf(subject, { ...indexEntry, otherKey });
     else {
@@ -104,6 +107,12 @@ export function checkNoneWaits(subject: Subject, isInRange: (entry: string) => b
   for (const [entry, indexEntries] of waiting ?? [])
     for (const indexEntry of indexEntries.values())
       if (isInRange(entry)) throw refusalOf(subject, indexEntry);
+}
+
+/** True if a write of this transaction waits for an entry of the index, which therefore lacks a record. */
+export function hasWaiting({ attempt, name }: Subject, { id }: Index): boolean {
+  const waiting = attempt && waitingIn(attempt, name);
+  return waiting?.values().some((byKey) => byKey.values().some(({ index }) => index.id === id)) === true;
 }
 
 function waitingIn({ run }: NonNullable<Subject["attempt"]>, collection: string): Waiting {

@@ -28,7 +28,8 @@ import {
   withinOneCall,
 } from "./filter.ts";
 import { checkNoneWaits } from "./index-entries.ts";
-import { decodeRecord, ownerOf, RECORDS, VALUES_END } from "./layout.ts";
+import { ownerOf } from "./included.ts";
+import { decodeRecord, RECORDS, VALUES_END } from "./layout.ts";
 import { type OpenScan, openScan } from "./open-scans.ts";
 import { INDEX_PAGE, INDEX_QUERY, INDEX_RANGE, pageOptionsOf } from "./options.ts";
 import { type Matches, pageOf } from "./pages.ts";

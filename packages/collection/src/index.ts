@@ -2,6 +2,18 @@ export type { CollectionIndex } from "./index-reader.ts";
 export type { WritableIndex } from "./index-writer.ts";
 export type { RecordReader } from "./record-reader.ts";
 export type { RecordWriter } from "./record-writer.ts";
+export type { Beginning, Operator, Operators, ValueBounds } from "./is.ts";
+export type {
+  GroupField,
+  ListOptions,
+  ListPageOptions,
+  OrderField,
+  QueryPlan,
+  TotalsOptions,
+  TotalsRow,
+  Where,
+  WhereOptions,
+} from "./queries/types.ts";
 export type { Records } from "./records.ts";
 export type {
   CollectionCheck,

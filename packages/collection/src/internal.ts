@@ -1,7 +1,7 @@
 export { checkStoredArrays } from "./array-paths.ts";
-export { declareIndexes, dropIndexes, rebuildIndexes, redeclarer } from "./builds.ts";
+export { declareIndexes, dropIndexes, notesMaker, rebuildIndexes, redeclarer } from "./builds.ts";
 export { type Declaration, MIXING } from "./declaration.ts";
-export { checkDeclared, readIndexes } from "./definitions.ts";
+export { checkDeclared, infosOf, readIndexes } from "./definitions.ts";
 export { decodeRecord, DEFINITIONS, MIGRATIONS, recordKeyOf, RECORDS, itemKeyOf } from "./layout.ts";
 export { declaredOf } from "./declared.ts";
 export { elementsAt, valueAt } from "./field-paths.ts";

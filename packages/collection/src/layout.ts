@@ -7,13 +7,13 @@
  *   d                     the definitions of the indexes
  *   e                     the edition: a random text that changes whenever a migration begins or ends
  *   g                     present while dropped indexes may still have entries
- *   i INDEX VALUES : KEY  the key of the record. A unique index leaves out KEY, so duplicates meet in one item
+ *   i INDEX VALUES : KEY  the included fields, and the key of the record. A unique index leaves out KEY, so duplicates meet in one item
  *   m NAME                how far a migration has come
  *   r KEY                 the record
  */
 import { Buffer } from "node:buffer";
 import { randomBytes } from "node:crypto";
-import { checkText, utf8 } from "@holdfast/environment/internal";
+import { checkText } from "@holdfast/environment/internal";
 import {
   COLLECTION_DEFINITIONS,
   COLLECTION_EDITION,
@@ -69,11 +69,6 @@ export function itemKeyOf(key: string, name: string = "key"): string {
 /** The inverse of {@link itemKeyOf}. */
 export function recordKeyOf(itemKey: string): string {
   return itemKey.slice(RECORDS.length);
-}
-
-/** The key of the record that an entry's value names. */
-export function ownerOf(value: Uint8Array): string {
-  return utf8.decode(value);
 }
 
 /** Decodes the stored bytes of a record. @throws {@link DecodingError} */

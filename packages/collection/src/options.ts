@@ -48,7 +48,16 @@ const ORDER = {
   signal: checkSignal,
 };
 
-const SELECTING: ReadonlySet<string> = new Set(["prefix", "startsWith", "from", "to", "after", "before"]);
+const SELECTING: ReadonlySet<string> = new Set([
+  "prefix",
+  "startsWith",
+  "from",
+  "to",
+  "after",
+  "before",
+  "where",
+  "filter",
+]);
 
 const LIFETIME = { expiresMs: checkedLater, expiresAtMs: checkedLater };
 

@@ -80,8 +80,11 @@ interface Outcome {
  * An estimate of the bytes that an index entry adds to the transaction that is sent to the server. An entry that is
  * checked for a duplicate is also read, and so counts twice.
  */
-export function shippedBytesOf({ index, entry, key }: IndexEntry, isRead: boolean = index.unique): number {
-  return (isRead ? 2 : 1) * (2 * ITEM_BYTES + entry.length) + key.length;
+export function shippedBytesOf(
+  { index, entry, key, included = "" }: IndexEntry,
+  isRead: boolean = index.unique,
+): number {
+  return (isRead ? 2 : 1) * (2 * ITEM_BYTES + entry.length) + included.length + key.length;
 }
 
 /**

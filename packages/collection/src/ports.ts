@@ -1,6 +1,6 @@
 /* What a collection needs from a database: reads and transactions on one dataset, with text keys and values in bytes. */
 import type { Cancel, SignalOptions, MaybePromise } from "@holdfast/environment/internal";
-import type { Bytes, EncodedEntry, ItemLifetime } from "@holdfast/item-store/internal";
+import type { Bytes, EncodedEntry, ItemLifetime, RowCursor } from "@holdfast/item-store/internal";
 import type { FormatState } from "@holdfast/values";
 import type { RecordRange } from "./types.ts";
 import type { WriteSize } from "@holdfast/item-store/internal";
@@ -22,6 +22,8 @@ export interface Reads extends QueryReads {
   lifetime(key: string, options?: SignalOptions): Promise<ItemLifetime | undefined>;
   scan(range: RecordRange): AsyncGenerator<Item, void, void>;
   count(range: RecordRange): Promise<number>;
+  /** Shows the items of a range where the store's cursor finds them. Only a read view has it. */
+  readonly rows?: (range: RecordRange) => RowCursor;
 }
 
 /** The calls of a transaction. */
@@ -65,10 +67,21 @@ export interface Attempt {
   atEnd(check: () => void): void;
 }
 
+/** Learns how a query was answered: by which index, and how many entries and records it has read. */
+export type QueryTrace = (facts: {
+  readonly index: string | undefined;
+  readonly entries: number;
+  readonly records: number;
+}) => void;
+
 /** The operations by which a collection is read. */
 export interface ReadAccess extends Subject {
   /** Wraps each call of a program, so that the database can check and trace it. `work` must be started before this returns. */
-  call<R>(name: string, options: object | undefined, work: () => MaybePromise<R>): Promise<R>;
+  call<R>(
+    name: string,
+    options: object | undefined,
+    work: (trace?: QueryTrace) => MaybePromise<R>,
+  ): Promise<R>;
   /** Runs reads of records by their keys. Each read sees the earlier writes to its keys. */
   direct<R>(body: (items: Reads) => Promise<R>): Promise<R>;
   /** Runs reads that see all earlier writes, but need not be consistent with each other. */
@@ -84,6 +97,8 @@ export interface ReadAccess extends Subject {
    * where only a single scan is consistent.
    */
   readonly takeReadView?: ((options: SignalOptions) => Promise<LastingReads>) | undefined;
+  /** Builds the notes of an index (see `left-out.ts`). Absent where nothing can be written beside a query. */
+  readonly makeNotes?: ((index: string) => Promise<void>) | undefined;
   /** Runs several reads as one call that `close` waits for. Absent where `close` does not count reads. */
   readonly asOneCall?: <R>(work: (steps: ReadAccess) => Promise<R>) => Promise<R>;
 }

@@ -9,16 +9,37 @@ import {
 import type { ItemLifetime } from "@holdfast/item-store";
 import type { Declared } from "./declared.ts";
 import { infosOf, named, readIndexes } from "./definitions.ts";
-import { countMatches, isMatch, readLimitOf, readMatches, type Stretch, withinOneCall } from "./filter.ts";
+import { countMatches, readLimitOf, readMatches, type Stretch, withinOneCall } from "./filter.ts";
 import { CollectionIndex } from "./index-reader.ts";
 import type { WritableIndex } from "./index-writer.ts";
 import { decodeRecord, itemKeyOf, recordKeyOf } from "./layout.ts";
-import { pageOptionsOf, RECORD_PAGE, RECORD_QUERY } from "./options.ts";
+import { pageOptionsOf } from "./options.ts";
 import { pageOf } from "./pages.ts";
 import type { Item, ReadAccess, Reads } from "./ports.ts";
+import { answer } from "./queries/answers.ts";
+import {
+  COUNT_OPTIONS,
+  type CountOptions,
+  EXPLAIN_OPTIONS,
+  PAGE_OPTIONS,
+  scanOf,
+  TOTALS_OPTIONS,
+} from "./queries/calls.ts";
+import { type QueryOptions, queryOf } from "./queries/query.ts";
+import { sortedPageOf } from "./queries/sorted-pages.ts";
+import type {
+  GroupField,
+  ListOptions,
+  ListPageOptions,
+  QueryPlan,
+  TotalsOptions,
+  TotalsRow,
+  WhereOptions,
+} from "./queries/types.ts";
 import { afterCursor, rangeOfRecords, readPage, scanSpan, spanOfRecords } from "./ranges.ts";
 import type {
   CursorOptions,
+  FieldOf,
   FilterOptions,
   IndexDeclarations,
   IndexInfo,
@@ -101,27 +122,25 @@ export class RecordReader<T = unknown, Indexes extends KnownIndexes = IndexDecla
     );
   }
 
-  /** Iterates over the records in key order, as they were when the iteration began. */
-  async *scan(options?: RecordRange & FilterOptions<T>): AsyncGenerator<KeyedRecord<T>, void, void> {
-    const { first, rest, filter, limit } = await this.#read("scan", options, async (items) => {
-      const { filter, limit = Infinity, ...range } = optionsOf(options, RECORD_QUERY);
-      const scan = items.scan(rangeOfRecords({ ...range, limit: readLimitOf({ filter, limit }) }));
-      return { first: await scan.next(), rest: scan, filter, limit };
-    });
-    await using _ = rest;
-    for (let [step, count] = [first, 0]; step.done !== true; step = await rest.next()) {
-      const record = this.#recordOf(step.value);
-      if (filter !== undefined && !isMatch(filter, record)) continue;
-      yield record;
-      if ((count += 1) === limit) return;
-    }
+  /** Iterates over the matches of a query, as they were when the iteration began. Without `orderBy` they come in key order. */
+  scan(options?: ListOptions<T> & FilterOptions<T>): AsyncGenerator<KeyedRecord<T>, void, void>;
+  scan(options?: object): AsyncGenerator<KeyedRecord, void, void> {
+    return scanOf(this.#access, "scan", options);
   }
 
-  /** Reads some records in key order. */
-  page(options: RecordRange & FilterOptions<T> & CursorOptions): Promise<RecordPage<T>> {
+  /** Like `scan`, but it gives only the keys. It reads no record if an index has all that the query needs. */
+  async *keys(options?: ListOptions<T> & FilterOptions<T>): AsyncGenerator<string, void, void> {
+    for await (const { key } of scanOf(this.#access, "keys", options)) yield key;
+  }
+
+  /** Reads some matches of a query. A page is full, or it is the last. */
+  page(options: ListPageOptions<T>): Promise<RecordPage<T>>;
+  page(options: CursorOptions): Promise<RecordPage> {
     const access = this.#access;
-    return access.call("page", options, async () => {
-      const { filter, ...own } = pageOptionsOf(options, RECORD_PAGE);
+    return access.call("page", options, async (trace) => {
+      const { filter, ...own } = pageOptionsOf<ListPageOptions>(options, PAGE_OPTIONS);
+      if ([own.where, own.orderBy, own.offset].some((option) => option !== undefined))
+        return await sortedPageOf(access, { ...own, filter }, trace);
       return await withinOneCall(access, async (steps) =>
         pageOf(own, (request) => {
           const range = { ...own, ...request };
@@ -138,16 +157,45 @@ export class RecordReader<T = unknown, Indexes extends KnownIndexes = IndexDecla
     });
   }
 
-  /** The number of records that a scan would find. It takes as long as that scan. */
-  count(options?: RecordRange & FilterOptions<T>): Promise<number> {
+  /** The number of records that a scan would find. */
+  count(options?: RecordRange & WhereOptions<T> & FilterOptions<T>): Promise<number>;
+  count(options?: object): Promise<number> {
     const access = this.#access;
-    return access.call("count", options, () => {
-      const { filter, ...range } = optionsOf(options, RECORD_QUERY);
+    return access.call("count", options, (trace) => {
+      const { filter, ...range } = optionsOf<CountOptions>(options, COUNT_OPTIONS);
+      if (range.where !== undefined) {
+        const query = queryOf({ ...range, filter }, false);
+        return answer(access, trace, (answersTo) => answersTo(query).count(range.limit ?? Infinity));
+      }
       if (filter === undefined) return access.direct((items) => items.count(rangeOfRecords(range)));
       const filtering = { filter, limit: range.limit ?? Infinity, signal: range.signal };
       return withinOneCall(access, (steps) =>
         countMatches(this.#stretches(steps, { ...range, limit: readLimitOf(filtering) }), filtering),
       );
+    });
+  }
+
+  /** Counts and sums the matches of a query, and finds their least and greatest values. It gives one row for each group, in their order. */
+  totals<
+    const By extends readonly GroupField<T>[] = readonly [],
+    Sum extends FieldOf<T> = never,
+    Min extends FieldOf<T> = never,
+    Max extends FieldOf<T> = never,
+  >(options?: TotalsOptions<T, By, Sum, Min, Max>): Promise<TotalsRow<T, By, Sum, Min, Max>[]>;
+  totals(options?: object): Promise<unknown> {
+    return this.#access.call("totals", options, (trace) => {
+      const query = queryOf(optionsOf<object>(options, TOTALS_OPTIONS), false);
+      return answer(this.#access, trace, (answersTo) => answersTo(query).totals());
+    });
+  }
+
+  /** Tells how a query would be answered. It takes the options of `totals`, or those of `page`. Without `orderBy` and `limit` they mean a count. */
+  explain(options?: Partial<ListPageOptions<T>> & TotalsOptions<T>): Promise<QueryPlan>;
+  explain(options?: object): Promise<QueryPlan> {
+    return this.#access.call("explain", options, () => {
+      const own = optionsOf<QueryOptions & Partial<ListPageOptions>>(options, EXPLAIN_OPTIONS);
+      const query = queryOf(own, (own.orderBy ?? own.limit) !== undefined);
+      return answer(this.#access, undefined, (answersTo) => answersTo(query).explain());
     });
   }
 

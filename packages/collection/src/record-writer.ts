@@ -25,10 +25,13 @@ import {
 } from "./options.ts";
 import { checkReturned, type Packed, packedOf, type Packer } from "./packer.ts";
 import type { WriteAccess, WritePlan, Writes } from "./ports.ts";
+import { deleteMatches } from "./queries/delete-matches.ts";
+import type { WhereOptions } from "./queries/types.ts";
 import { rangeOfRecords, readPage, spanOfRecords } from "./ranges.ts";
 import { RecordReader } from "./record-reader.ts";
 import type {
   DeletionOptions,
+  FilterOptions,
   IndexDeclarations,
   KnownIndexes,
   PutRecordOptions,
@@ -96,9 +99,12 @@ export class RecordWriter<
     );
   }
 
-  /** Deletes the records of a range of keys, and resolves with their number. Outside a transaction it works in steps, and is not atomic. */
+  /** Deletes the records of a range of keys or of a query, and resolves with their number. Outside a transaction it works in steps, and is not atomic. */
+  deleteRange(options: RecordRange & WhereOptions<T> & FilterOptions<T> & DeletionOptions): Promise<number>;
   deleteRange(options: RecordRange & DeletionOptions): Promise<number> {
-    return this.#access.call("deleteRange", options, () => {
+    return this.#access.call("deleteRange", options, (trace) => {
+      if (["where", "filter", "literalPaths"].some((name) => name in Object(options)))
+        return deleteMatches(this.#access, this.#declaration, options, trace);
       const range = deletionOptionsOf(options, RECORD_RANGE);
       return deleteInSteps(this.#access, this.#declaration, rangeOfRecords(range), async (items, page) => {
         const span = spanOfRecords(this.name, range);

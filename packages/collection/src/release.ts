@@ -2,11 +2,11 @@
  * Brings a collection to what a program declares: compare, rehearse, migrate, and build. Nothing is written before the
  * rehearsal has passed.
  */
-import { hasCode, HoldfastError, type SignalOptions } from "@holdfast/environment/internal";
-import { checkIndexesCount, declareIndexes } from "./builds.ts";
-import type { Declared } from "./declared.ts";
+import { hasCode, HoldfastError } from "@holdfast/environment/internal";
+import { checkIndexesCount, declareIndexes, hasIncluded } from "./builds.ts";
+import { type Declared, isNotes } from "./declared.ts";
 import { checkDeclared, type Index, named, readIndexes, writeIndexes } from "./definitions.ts";
-import { MigrationStoppedError } from "./errors.ts";
+import { ifWritable, MigrationStoppedError } from "./errors.ts";
 import { GARBAGE, MIGRATING, newId } from "./layout.ts";
 import {
   checkFinished,
@@ -35,19 +35,13 @@ interface Plan {
   readonly lacksOrder: boolean;
   /** True if a stored index lacks the `mixedTypes` that its declaration has. */
   readonly lacksMixing: boolean;
+  /** True if a ready index lacks a field that its declaration includes. */
+  readonly lacksIncluded: boolean;
   /** True if the entries of a dropped index remain. */
   readonly hasGarbage: boolean;
 }
 
 const NOTHING: Findings = { recordsCount: 0, changedCount: 0 };
-
-/** The errors with which a collection that can still be read refuses a write. */
-const UNWRITABLE = [
-  "ERR_HOLDFAST_NO_SPACE",
-  "ERR_HOLDFAST_DATASET_FULL",
-  "ERR_HOLDFAST_DATASET_READ_ONLY",
-  "ERR_HOLDFAST_SUPERSEDED",
-] as const;
 
 /** For a handle that only reads. @throws unless the collection needs no migration, and agrees with the declaration. */
 export async function checkRelease(store: CollectionStore, release: Release): Promise<void> {
@@ -64,17 +58,22 @@ export async function tryRelease(stage: Stage, release: Release): Promise<Collec
 
 /** Resolves when the migrations have run, and the indexes are built. */
 export async function applyRelease(stage: Stage, release: Release): Promise<void> {
-  const { rehearsal, pending, lacksOrder, lacksMixing, hasGarbage } = await planOf(stage, release);
+  const { rehearsal, pending, lacksOrder, lacksMixing, lacksIncluded, hasGarbage } = await planOf(
+    stage,
+    release,
+  );
   const { countIfUnchanged } = await findingsOf(stage, rehearsal);
+  const change = (body: (items: Writes) => Promise<void>): Promise<void> =>
+    ifWritable(stage.transact(body, { signal: release.signal }));
   if (lacksMixing)
-    await ifWritable(stage, release, async (items) => {
+    await change(async (items) => {
       await writeIndexes(items, withMixing(await readIndexes(items), release.indexes));
     });
   const [first] = pending;
   if (first === undefined) {
-    if (lacksOrder)
-      await ifWritable(stage, release, (items) => recordOrder(stage, items, release.migrations ?? []));
+    if (lacksOrder) await change((items) => recordOrder(stage, items, release.migrations ?? []));
     if (rehearsal.added.length > 0 || hasGarbage) await declareIndexes(stage, release.indexes, release);
+    else if (lacksIncluded) await ifWritable(declareIndexes(stage, release.indexes, release));
     return;
   }
   let { doneCount } = first.position;
@@ -139,6 +138,9 @@ async function planOf(store: CollectionStore, release: Release): Promise<Plan> {
     pending,
     lacksOrder: [...(begun?.values() ?? [])].some(({ order }) => order === undefined),
     lacksMixing: stored.some((index, at) => index !== found[at]),
+    lacksIncluded: release.indexes.some(
+      (index) => !stored.some((own) => own.build === undefined && hasIncluded(store, own, index)),
+    ),
     hasGarbage: garbage !== undefined,
   };
 }
@@ -164,19 +166,6 @@ async function recordOrder(store: CollectionStore, items: Writes, list: readonly
   renewEdition(items);
 }
 
-/** A collection that is full or read-only must still open, so there this change waits for a later opening. */
-async function ifWritable(
-  store: CollectionStore,
-  { signal }: SignalOptions,
-  change: (items: Writes) => Promise<void>,
-): Promise<void> {
-  try {
-    await store.transact(change, { signal });
-  } catch (error) {
-    if (!hasCode(error, ...UNWRITABLE)) throw error;
-  }
-}
-
 /** True if the program itself, or a later release, has ended the work. */
 function isOrderlyEnd(error: HoldfastError): boolean {
   return hasCode(
@@ -190,5 +179,5 @@ function isOrderlyEnd(error: HoldfastError): boolean {
 }
 
 function namesOf(all: readonly { readonly name: string }[]): string[] {
-  return all.map(({ name }) => name);
+  return all.flatMap((each) => (isNotes(each) ? [] : each.name));
 }

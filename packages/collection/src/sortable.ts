@@ -4,9 +4,8 @@
  * No encoded value is the beginning of another one. So the values of several fields can simply be joined.
  */
 import { Buffer } from "node:buffer";
-import { types } from "node:util";
+import { BOOLEAN, Cell, DATE, NULL, NUMBER, TEXT, UNORDERED } from "./cell.ts";
 import { folded } from "./folding.ts";
-import { exactTimeOf, PLAIN_TYPES, plainTimeOf } from "./sortable-times.ts";
 import type { FieldOptions } from "./types.ts";
 
 /** The values that {@link sortable} takes, for messages. */
@@ -20,27 +19,21 @@ export const INDEXABLE = "a string, a number, a bigint, a boolean, a valid Date,
 const ESCAPED = /[\u0000\u0001\u{D7FF}-\u{DFFF}]/gu;
 // oxlint-disable-next-line no-control-regex -- the same, in a form that is several times as quick
 const MAY_NEED_ESCAPES = /[\u0000\u0001\uD7FF-\uDFFF]/;
+// oxlint-disable-next-line no-control-regex -- what stands for one of them
+const ESCAPE = /\u0001.|\uD7FF.{4}/g;
 
-/** The encoding of null, which sorts below all types. */
-export const NULL = "a";
-
-/** The letter of the type of text. */
-export const TEXT = "t";
-
-const TYPE_NAMES: ReadonlyMap<string, string> = new Map([
-  ...Object.entries({ [NULL]: "null", b: "a boolean", d: "a Date", n: "a number", [TEXT]: "text" }),
-  ...Array.from(PLAIN_TYPES, ([kind, letter]): [string, string] => [letter, `a ${kind}`]),
-]);
+/** The letter of a type and a double have this length. */
+const DOUBLE_END = 17;
 
 /** The length of each type whose values have only one, or else that of the part which all its values have. */
 const LENGTHS: Readonly<Record<string, number>> = { a: 1, b: 2, d: 17, e: 11, f: 26, g: 16, h: 11, n: 18 };
 
 /** The nanoseconds of an instant follow this sign. Neither it nor its mirror image begins a value. */
-const FRACTION = ".";
+export const FRACTION = ".";
 const FRACTION_DIGITS = 5;
 
 /** The mirror image of an ASCII character has this code minus its own. */
-const MIRROR = 0x9f;
+export const MIRROR = 0x9f;
 
 /**
  * Only this many UTF-16 units of a text are encoded, so that a huge one costs nothing. They are too long for an entry even if folding
@@ -52,27 +45,50 @@ const MIRRORED_MAX = 4096;
 const SIGN = 0x80;
 const BITS = Buffer.alloc(8);
 
+const given = new Cell();
+
 /**
- * Encodes a value; undefined if no index can hold it. The first letter sorts the types: booleans, dates together with instants, plain
- * dates and times, numbers together with bigints, and text.
+ * Encodes a value; undefined for null, and if no index can hold it. The first letter sorts the types: booleans, dates together with
+ * instants, plain dates and times, numbers together with bigints, and text.
  */
 export function sortable(value: unknown): string | undefined {
   if (typeof value === "string") return `${textBeginning(value)}\0`;
-  if (typeof value === "boolean") return `b${Number(value)}`;
-  if (typeof value === "number") return Number.isNaN(value) ? undefined : `n${double(value)}=`;
-  if (typeof value === "object") return value === null ? undefined : sortableTime(value);
-  if (typeof value !== "bigint") return undefined;
-  const nearest = Math.max(-Number.MAX_VALUE, Math.min(Number.MAX_VALUE, Number(value)));
-  return `n${double(nearest)}${remainder(value - BigInt(nearest))}`;
+  return given.read(value).type === NULL ? undefined : sortableOf(given);
 }
 
-function sortableTime(value: object): string | undefined {
-  const [ms, nanoseconds = 0] = types.isDate(value) ? [value.getTime()] : (exactTimeOf(value) ?? []);
-  if (ms === undefined) return plainTimeOf(value);
-  if (nanoseconds === 0) return Number.isNaN(ms) ? undefined : `d${double(ms)}`;
+/** Encodes a cell; undefined if no index can hold it. Null sorts below all types. */
+export function sortableOf({ type, value, nanoseconds }: Cell): string | undefined {
+  if (type === NULL || type === UNORDERED) return type === NULL ? NULL : undefined;
+  if (typeof value === "string") return type === TEXT ? `${textBeginning(value)}\0` : type + value;
+  if (typeof value === "boolean") return BOOLEAN + Number(value);
+  if (typeof value === "bigint") {
+    const nearest = Math.max(-Number.MAX_VALUE, Math.min(Number.MAX_VALUE, Number(value)));
+    return `${NUMBER}${double(nearest)}${remainder(value - BigInt(nearest))}`;
+  }
+  if (type === NUMBER) return `${NUMBER}${double(value)}=`;
+  if (nanoseconds === 0) return DATE + double(value);
   // The half puts it between two dates. Beyond the year 140,000 a double has no halves.
-  if (Number.isInteger(ms + 0.5)) return undefined;
-  return `d${double(ms + 0.5)}${FRACTION}${nanoseconds.toString(16).padStart(FRACTION_DIGITS, "0")}`;
+  if (Number.isInteger(value + 0.5)) return undefined;
+  return `${DATE}${double(value + 0.5)}${FRACTION}${nanoseconds.toString(16).padStart(FRACTION_DIGITS, "0")}`;
+}
+
+/** The inverse of {@link sortableOf}, also for a value of a descending field. */
+export function readSortable(cell: Cell, stored: string): Cell {
+  const text = stored < NULL ? restored(stored) : stored;
+  const [type, rest] = [text.charAt(0), text.slice(DOUBLE_END + 1)];
+  if (type === TEXT) return cell.set(TEXT, text.slice(1, -1).replaceAll(ESCAPE, unescaped));
+  if (type === NULL || type === BOOLEAN) return cell.set(type, type === BOOLEAN ? text.endsWith("1") : 0);
+  if (type !== DATE && type !== NUMBER) return cell.set(type, text.slice(1));
+  BITS.write(text.slice(1, DOUBLE_END), "hex");
+  if (((BITS[0] ?? 0) & SIGN) === 0) BITS.forEach((byte, at) => (BITS[at] = ~byte));
+  else BITS[0] = (BITS[0] ?? 0) ^ SIGN;
+  const nearest = BITS.readDoubleBE();
+  if (rest === "") return cell.set(type, nearest);
+  if (type === DATE)
+    return Object.assign(cell.set(DATE, nearest - 0.5), { nanoseconds: Number.parseInt(rest, 16) });
+  const digits = rest.slice(3);
+  const borrowed = text[DOUBLE_END] === "<" ? 16n ** BigInt(digits.length) : 0n;
+  return cell.set(NUMBER, BigInt(nearest) + BigInt(`0x${digits}`) - borrowed, true);
 }
 
 /** Encodes a value for a field with these options; undefined if the field cannot hold it. */
@@ -105,11 +121,6 @@ export function endOfValue(entry: string, start: number): number {
   return end + 3 + Math.abs(Number(BigInt.asIntN(12, BigInt(`0x${unmirrored(entry, start, end, 3)}`))));
 }
 
-/** The name of a type, for messages. */
-export function typeNameOf(letter: string): string {
-  return TYPE_NAMES.get(letter) ?? "text";
-}
-
 /** Some ASCII characters of the value that begins at `start`, as they are in an ascending field. */
 function unmirrored(entry: string, start: number, from: number, length: number): string {
   const part = entry.slice(from, from + length);
@@ -120,7 +131,7 @@ function unmirrored(entry: string, start: number, from: number, length: number):
  * Maps an encoded value to one that sorts in the opposite order, for a descending field. That works because no encoded
  * value is a prefix of another. ASCII keeps about its length.
  */
-function mirrored(text: string): string {
+export function mirrored(text: string): string {
   const codes: number[] = [];
   for (let at = 0; at < text.length; at += 1) {
     const code = text.codePointAt(at) ?? 0;
@@ -132,6 +143,23 @@ function mirrored(text: string): string {
   // The result is truncated to `MIRRORED_MAX` characters. A longer one would not fit an index entry anyway, and so many
   // arguments would overflow the stack.
   return String.fromCharCode(...(codes.length > MIRRORED_MAX ? codes.slice(0, MIRRORED_MAX) : codes));
+}
+
+/** The inverse of {@link mirrored}. */
+function restored(text: string): string {
+  let own = "";
+  for (let at = 0; at < text.length; at += 1) {
+    const next = (): number => text.charCodeAt((at += 1));
+    const code = text.charCodeAt(at);
+    own += String.fromCodePoint(
+      code > 0x10 ? MIRROR - code : 0x10_ffff - ((code << 16) | (next() << 12) | (next() << 6) | next()),
+    );
+  }
+  return own;
+}
+
+function unescaped(escape: string): string {
+  return String.fromCharCode(Number.parseInt(escape.slice(1), 16));
 }
 
 function compared(text: string, ignoreCase: boolean | undefined): string {

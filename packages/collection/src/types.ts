@@ -52,7 +52,7 @@ export type FieldOf<T, Above extends readonly unknown[] = []> = unknown extends 
         }[keyof T & string];
 
 /** `T` with each array replaced by its element type, for the paths of fields with `each`. */
-type Flattened<T> = unknown extends T
+export type Flattened<T> = unknown extends T
   ? T
   : T extends Opaque | null | undefined
     ? T
@@ -85,7 +85,8 @@ export type ConditionValue = string | number | boolean | null;
  */
 type UnknownValue<Field> = unknown extends Field ? Field : IndexValue;
 
-type ValueAt<T, Field> = unknown extends T
+/** The values that an index can hold of a field. */
+export type ValueAt<T, Field> = unknown extends T
   ? IndexValue
   : T extends unknown
     ? Field extends keyof T
@@ -120,6 +121,8 @@ type AnyCountOf<Value> = readonly Value[] & { readonly 0?: never };
 export interface IndexDeclaration<T = unknown> {
   /** The records are sorted by these fields, and then by key. A record in which one is missing or null is not in the index, unless it has `nulls`. */
   readonly fields: readonly IndexField<T>[];
+  /** Up to 16 further fields whose values each entry carries. A query needs no record to test, sort or sum them. */
+  readonly include?: readonly FieldOf<T>[] | undefined;
   /** If true, no two records may have the same values in all fields. */
   readonly unique?: boolean | undefined;
   /** Only the records whose fields have these values are in the index. `null` also matches a missing field. */
@@ -147,6 +150,8 @@ export interface IndexInfo {
   readonly fields: readonly string[];
   /** The options of each field, in the same order. Absent if the index has no options but `unique`. */
   readonly fieldOptions?: readonly FieldOptions[];
+  /** The paths of the further fields that its entries carry. */
+  readonly include?: readonly string[];
   readonly unique: boolean;
   readonly where?: Readonly<Record<string, ConditionValue>>;
   readonly mixedTypes?: true;

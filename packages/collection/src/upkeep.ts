@@ -12,8 +12,10 @@ import { type Index, named, readDefinitions, writeDefinitions } from "./definiti
 import { entriesOf, type StoredRecord } from "./entries.ts";
 import { NotUniqueError } from "./errors.ts";
 import { judgeTypes, notedType, valuesIn } from "./field-types.ts";
+import { includedOf } from "./included.ts";
 import { indexEntriesOf, type IndexEntry, moveEntries } from "./index-entries.ts";
 import { decodeRecord, RECORDS } from "./layout.ts";
+import { dropSparseNotes } from "./left-out.ts";
 import { noteReplaced } from "./open-scans.ts";
 import type { Packed } from "./packer.ts";
 import type { Reads, Subject, Writes } from "./ports.ts";
@@ -89,6 +91,7 @@ export async function applyChanges(
       writeDefinitions(items, { indexes: indexes.map((index) => noted.get(index.id) ?? index), format });
     await moveEntries(subject, items, { ...moves, given: [] });
   }
+  if (definitions.format !== undefined) await dropSparseNotes(items, moves.wanted);
   return replacedBytes;
 }
 
@@ -122,7 +125,9 @@ function leastBytesOf(indexEntries: readonly IndexEntry[], first: number): numbe
     indexEntry !== undefined;
     indexEntry = indexEntries[(at += 1)]
   )
-    bytes += Math.max(itemSizeBytes(undefined), indexEntry.entry.length) >> Number(indexEntry.index.unique);
+    bytes +=
+      Math.max(itemSizeBytes(undefined), indexEntry.entry.length + (indexEntry.included?.length ?? 0)) >>
+      Number(indexEntry.index.unique);
   return bytes;
 }
 
@@ -181,8 +186,10 @@ function addMoves(subject: Subject, index: Index, { before, after }: Transition,
   }
   const had = entriesOf(index, before);
   const old = new Set(Array.isArray(had) ? had : undefined);
-  for (const indexEntry of after === undefined ? [] : indexEntriesOf(subject, index, after))
-    if (before.expiresAtMs !== indexEntry.expiresAtMs || !old.delete(indexEntry.entry))
-      moves.wanted.push(indexEntry);
+  const included = includedOf(index, before.value);
+  for (const indexEntry of after === undefined ? [] : indexEntriesOf(subject, index, after)) {
+    const isAlike = before.expiresAtMs === indexEntry.expiresAtMs && included === indexEntry.included;
+    if (!isAlike || !old.delete(indexEntry.entry)) moves.wanted.push(indexEntry);
+  }
   for (const entry of old) moves.given.push({ index, entry, key: before.key, expiresAtMs: undefined });
 }

@@ -5,10 +5,11 @@
 import { Buffer } from "node:buffer";
 import { andThen, isError, type MaybePromise } from "@holdfast/environment/internal";
 import { USER_KEY_BYTES_MAX } from "@holdfast/item-store/internal";
+import { typeNameOf } from "./cell.ts";
 import type { Index } from "./definitions.ts";
 import type { Item, QueryReads } from "./ports.ts";
 import { beginningOf, BOUNDS, valuesOfBound } from "./ranges.ts";
-import { typeAt, typeNameOf } from "./sortable.ts";
+import { typeAt } from "./sortable.ts";
 import type { CursorOptions, IndexRange } from "./types.ts";
 
 const REFUSAL = /\bbut the field .* holds .*: convert the (?:bound|value)$/;

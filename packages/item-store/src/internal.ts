@@ -92,6 +92,7 @@ export { watchDataset } from "./watch/watch-dataset.ts";
 export { deleteRemains } from "./store/remains.ts";
 export { itemsOf, ownEntryOf, type Pages, pagesOf, type ScanWays } from "./scans/scan-steps.ts";
 export { isWaiting } from "./scans/short-scan.ts";
+export type { Row, RowCursor } from "./scans/visited-rows.ts";
 export { type DatasetReadView, takeReadView } from "./handles/dataset-read-view.ts";
 export { type DatasetIdentity, copyOf, DatasetPort } from "./handles/dataset-port.ts";
 export { type PresentItems, readPresent } from "./handles/present-items.ts";

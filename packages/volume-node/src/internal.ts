@@ -1,4 +1,9 @@
-export { type CallTarget, CallTelemetry, type TelemetryApi } from "./monitoring/call-telemetry.ts";
+export {
+  type CallTarget,
+  CallTelemetry,
+  type TelemetryApi,
+  type TracedCall,
+} from "./monitoring/call-telemetry.ts";
 export { findTelemetry } from "./monitoring/find-telemetry.ts";
 export { type LastingObjects, openLastingObjects } from "./objects/lasting-objects.ts";
 export { openByPlan } from "./open-volume.ts";

@@ -4,7 +4,7 @@
  * Below it, calls share commits and are retried, and the caller's context is lost. The handles that Holdfast uses itself have no reporter.
  */
 import type { CallKind, CallMeter } from "@holdfast/item-store/internal";
-import type { CallTarget, CallTelemetry } from "@holdfast/volume-node/internal";
+import type { CallTarget, CallTelemetry, TracedCall } from "@holdfast/volume-node/internal";
 import { pendingCalls } from "@holdfast/volume-node/light";
 import { errorOfCall, outcomeOfCall } from "./call-errors.ts";
 
@@ -45,7 +45,12 @@ export class CallReporter {
    * Runs `work` as a counted and traced call. Throws synchronously if `work` does.
    * @param isAccepted - True for a call that must not be refused, however many others are pending.
    */
-  run<R>(call: string, counting: Counting, work: () => Promise<R>, isAccepted = false): Promise<R> {
+  run<R>(
+    call: string,
+    counting: Counting,
+    work: (traced?: TracedCall) => Promise<R>,
+    isAccepted = false,
+  ): Promise<R> {
     const refusal =
       pendingCalls.weight < pendingCalls.limit || isAccepted
         ? undefined
@@ -55,7 +60,7 @@ export class CallReporter {
     const beganMs = counting === "other" ? undefined : meter?.begin();
     const traced = telemetry?.begin(call, this.#target);
     try {
-      const outcome = work();
+      const outcome = work(traced);
       if (beganMs !== undefined && counting !== "other") void meter?.time(counting, beganMs, outcome);
       if (traced !== undefined) outcome.then(traced.succeed, traced.fail);
       return outcomeOfCall(call, outcome);

@@ -14,6 +14,7 @@ import {
   copyOf,
   countRange,
   type DatasetPort,
+  type DatasetReadView,
   itemsOf,
   ownEntryOf,
   partOf,
@@ -23,6 +24,7 @@ import {
   scanPagesOf,
   takeReadView,
   transactIn,
+  type TransactionPort,
 } from "@holdfast/item-store/internal";
 import { optionalToAwait } from "../calls/call-errors.ts";
 import { withinCall } from "../calls/within-call.ts";
@@ -88,7 +90,7 @@ export function handleAccess(collection: CollectionParts): CollectionStore & Wri
         signal,
       );
       const read: BodyRunner<Reads> = async (body) =>
-        await (readView?.read(async (within) => await body(readsOver(partOf(within)))) ??
+        await (readView?.read(async (within) => await body(readsOfView(readView, within))) ??
           body(readsOfPort(present)));
       return {
         read: (body) => scope.call(() => read(body).finally(dataset.hold())),
@@ -231,6 +233,10 @@ async function readTogether<R>(
 ): Promise<R> {
   if (dataset.live === undefined) return await body(readsOfPort(dataset));
   return await transactIn(dataset, async (part) => await body(readsOver(part)), signal);
+}
+
+function readsOfView({ getMany, rows }: DatasetReadView, within: TransactionPort): Reads {
+  return { ...readsOver(partOf(within)), getMany, rows: (range) => rows(storeRangeOf(range)) };
 }
 
 function readsOfPort(port: DatasetPort): Reads {

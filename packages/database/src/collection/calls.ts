@@ -1,4 +1,5 @@
 /* Runs the calls that a program makes on a collection: it checks each for mistakes, and reports it. */
+import type { QueryTrace } from "@holdfast/collection/internal";
 import { type MaybePromise, settling } from "@holdfast/environment/internal";
 import { type CallChecks, outsideBodies } from "@holdfast/volume-node/light";
 import type { CallReporter } from "../calls/call-reporter.ts";
@@ -28,19 +29,23 @@ export interface Boundary {
 }
 
 /** Runs one call, after the checks of its options. For a batch, they are its changes. */
-type CallRunner = <R>(call: string, options: object | undefined, work: () => MaybePromise<R>) => Promise<R>;
+type CallRunner = <R>(
+  call: string,
+  options: object | undefined,
+  work: (trace?: QueryTrace) => MaybePromise<R>,
+) => Promise<R>;
 
 /** The runner of the calls that are not made through a transaction. */
 export function plainCalls({ checks, reporter }: Boundary): CallRunner {
   return (call, options, work) =>
-    reporter.run(call, WRITES.has(call) ? "transaction" : "other", () =>
+    reporter.run(call, WRITES.has(call) ? "transaction" : "other", (traced) =>
       settling(() => {
         if (UPKEEP.has(call)) {
           checks.unconfined(call);
           return outsideBodies(work);
         }
         checks.plain(call, options);
-        return work();
+        return work(traced?.noteQuery);
       }),
     );
 }

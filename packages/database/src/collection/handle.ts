@@ -11,6 +11,7 @@ import {
   decodeRecord,
   ListGuard,
   migrationsOf,
+  notesMaker,
   packerOf,
   type ReadAccess,
   recordKeyOf,
@@ -133,6 +134,8 @@ export async function openOver(
   const guard = migrations && new ListGuard(steps, migrations);
   await steps.direct(async (items) => await guard?.check(items));
   const redeclare = redeclarer(accessors.unordered);
+  const make = notesMaker(steps);
+  const makeNotes = own.isReadOnly ? undefined : (index: string) => outsideBodies(() => make(index));
   const declaration: Declaration = {
     indexes,
     packer,
@@ -141,7 +144,11 @@ export async function openOver(
     onMissing: (refusal, needed) => repeatAfter(refusal, redeclare(needed)),
   };
   return {
-    handle: handleOf(accessors, { declaration, guard }, prepare),
+    handle: handleOf(
+      { ...accessors, store: { ...accessors.store, makeNotes } },
+      { declaration, guard },
+      prepare,
+    ),
     writerOver: (access) => new RecordWriter(guard?.writing(access) ?? access, declaration),
   };
 }

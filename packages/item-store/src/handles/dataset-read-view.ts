@@ -1,6 +1,16 @@
 /* A read view of a dataset that can serve more than one transaction. */
-import type { Cancel } from "@holdfast/environment/internal";
+import { andThen, type Cancel, type MaybePromise } from "@holdfast/environment/internal";
+import { hasLifetime, readLifetime } from "@holdfast/segment/internal";
+import type { Key } from "@holdfast/wire-format";
+import { UNKNOWN } from "../caching/read-cache.ts";
+import { userValueOf } from "../lifetimes/stored-value.ts";
+import type { ReadView } from "../scans/read-view.ts";
+import { type RowCursor, VisitedRows } from "../scans/visited-rows.ts";
+import { inSameReadView } from "../scans/walk.ts";
+import type { ScanOptions } from "../types/items.ts";
 import type { DatasetPort } from "./dataset-port.ts";
+import { readEach } from "./get-many.ts";
+import { planOf } from "./scan-options.ts";
 import { TransactionAttempt, TransactionPort } from "./transaction-port.ts";
 
 /**
@@ -9,6 +19,10 @@ import { TransactionAttempt, TransactionPort } from "./transaction-port.ts";
  */
 export interface DatasetReadView {
   read<R>(body: (items: TransactionPort) => Promise<R>): Promise<R>;
+  /** The living items of a range without ephemeral ones. They need no object each. */
+  readonly rows: (range: ScanOptions) => RowCursor;
+  /** The values of these keys, without the books of a transaction. They must not be changed. */
+  readonly getMany: (keys: readonly string[]) => Promise<(Uint8Array | undefined)[]>;
   readonly release: Cancel;
 }
 
@@ -21,5 +35,27 @@ export async function takeReadView(
   if (readView === undefined) return undefined;
   const read: DatasetReadView["read"] = (body) =>
     readView.read((inner) => body(new TransactionPort(new TransactionAttempt(inner, signal), port)));
-  return { read, release: readView.release };
+  const { readView: view, release } = readView;
+  const checked = async <T>(found: T): Promise<T> => {
+    port.checkReadable();
+    view.sources.check();
+    await port.settled(signal);
+    return await port.confirmed(found, signal);
+  };
+  const rows = (range: ScanOptions): RowCursor => {
+    const visited = new VisitedRows(view, port.keys, planOf(port.keys, range, "lent"));
+    return { visit: async (see) => await checked(await visited.visit(see)), close: () => visited.close() };
+  };
+  const getMany: DatasetReadView["getMany"] = async (keys) =>
+    await checked(await readEach(keys, (key) => livingValueOf(view, port.keys.key(key))));
+  return { read, rows, getMany, release };
+}
+
+function livingValueOf(view: ReadView, key: Key): MaybePromise<Uint8Array | undefined> {
+  const known = view.tryGet(key);
+  return andThen(known === UNKNOWN ? inSameReadView(view, () => view.get(key)) : known, (stored) =>
+    hasLifetime(stored)
+      ? andThen(view.isAlive(readLifetime(stored)), (isAlive) => (isAlive ? userValueOf(stored) : undefined))
+      : stored && userValueOf(stored),
+  );
 }

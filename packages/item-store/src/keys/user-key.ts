@@ -34,7 +34,7 @@ export const USER_ITEM_TYPE = 1;
 export const USER_KEY_BYTES_MAX = 1024;
 
 /** The number of bytes of a user key that fit into the fixed-size head of an internal key. */
-const HEAD_BYTES = 21;
+export const HEAD_BYTES = 21;
 
 /** Bytes that all keys of a dataset have in common. */
 export const USER_KEY_OFFSET = 10;

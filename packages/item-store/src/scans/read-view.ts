@@ -20,7 +20,7 @@ import type { HeldLocks, ItemStoreManifestView, StorePorts } from "../ports/item
 import type { Census } from "../types/lifetimes.ts";
 import type { LockRanges } from "../keys/lock-ranges.ts";
 import type { Memtables } from "../flushing/memtables.ts";
-import type { ReadCache } from "../caching/read-cache.ts";
+import { type Lookup, type ReadCache, UNKNOWN } from "../caching/read-cache.ts";
 import type { DeletedStretches, ReadViewRows } from "./deleted-stretches.ts";
 import type { ScanPace } from "./scan-pace.ts";
 import type { ScanValues } from "../reading/page.ts";
@@ -134,11 +134,16 @@ export class ReadView {
 
   /** The stored value of a key. */
   async get(key: Key): Promise<Uint8Array | undefined> {
-    for (const cursorOf of this.#tables) {
-      const cursor = cursorOf({ start: key, end: key }, false);
-      if (cursor.nextSync()) return cursor.value;
-    }
-    return await this.sources.segments.get(key, this.view, (range) => this.#inMemory(range));
+    const known = this.#inTables(key);
+    return known === UNKNOWN
+      ? await this.sources.segments.get(key, this.view, (range) => this.#inMemory(range))
+      : known;
+  }
+
+  /** Like {@link get}; {@link UNKNOWN} if that takes a wait. */
+  tryGet(key: Key): Lookup {
+    const known = this.#inTables(key);
+    return known === UNKNOWN ? this.sources.segments.tryGet(key, this.view.sourcesFor(key)) : known;
   }
 
   /** True if an item with this lifetime was alive at this moment (Z11). */
@@ -167,6 +172,14 @@ export class ReadView {
       this.ends.overlay?.hasOwnedRows === true ||
       this.view.sourcesIn(range).some(({ firstEndMs }) => firstEndMs === OWNED_END_MS)
     );
+  }
+
+  #inTables(key: Key): Lookup {
+    for (const cursorOf of this.#tables) {
+      const cursor = cursorOf({ start: key, end: key }, false);
+      if (cursor.nextSync()) return cursor.value;
+    }
+    return UNKNOWN;
   }
 
   #inMemory(range: KeyRange): readonly PositionedCursor[] {

@@ -1,6 +1,7 @@
 /* Runs any number of read-only transaction bodies on one read view. None of them needs a validation (W11). */
 import { type Cancel, defer } from "@holdfast/environment/internal";
 import type { KeyRange } from "@holdfast/wire-format";
+import type { ReadView } from "../scans/read-view.ts";
 import { Body } from "./body.ts";
 import { NOTHING_FOUND } from "./commit.ts";
 import { takeLastingReadView } from "./lasting-read-view.ts";
@@ -9,6 +10,7 @@ import type { TrustingTransaction, TransactionSources } from "./transaction.ts";
 
 /** A read view of a range of keys. The bodies must not read outside that range. */
 export interface ReadViewReader {
+  readonly readView: ReadView;
   readonly read: <R>(run: (transaction: TrustingTransaction) => Promise<R>) => Promise<R>;
   readonly release: Cancel;
 }
@@ -23,6 +25,7 @@ export async function takeReadViewReader(
   locks.add(range);
   const lasting = await takeLastingReadView(sources, locks, signal);
   return {
+    readView: lasting.readView,
     async read(run) {
       const body = new Body(sources, { ...NOTHING_FOUND, lasting }, signal);
       using _ = defer(() => body.end());

@@ -23,6 +23,12 @@ export interface CallTarget {
 export interface TracedCall {
   readonly succeed: (result?: unknown) => void;
   readonly fail: (error: unknown) => void;
+  /** Adds to the span how a query was answered. */
+  readonly noteQuery: (facts: {
+    readonly index: string | undefined;
+    readonly entries: number;
+    readonly records: number;
+  }) => void;
 }
 
 const OPERATION_TYPES: Readonly<Record<string, string>> = { add: "send", process: "process" };
@@ -141,6 +147,14 @@ export class CallTelemetry {
     return {
       succeed: (result) => this.#guarded(() => end(undefined, result)),
       fail: (error) => this.#guarded(() => end(typeOf(error))),
+      noteQuery: ({ index, entries, records }) =>
+        void this.#guarded(() =>
+          span?.setAttributes({
+            "holdfast.index": index,
+            "holdfast.entries_read": entries,
+            "holdfast.records_read": records,
+          }),
+        ),
     };
   }
 

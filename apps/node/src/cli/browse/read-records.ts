@@ -179,5 +179,5 @@ async function search(
     searched: searched + (Number(query.searched) || 0),
     matched: items.length + (Number(query.matched) || 0),
   };
-  return { items, matches, cursor, progress };
+  return { items, matches, cursor, previous: undefined, progress };
 }

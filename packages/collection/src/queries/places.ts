@@ -1,0 +1,107 @@
+/*
+ * The first matches in the order of a query. Only their places are kept: the values that they sort by, and their keys.
+ *
+ * The matches may come in any order. Once there are enough, the last of them is a bound, and a sorted range ends where it passes that.
+ */
+import { Cell, compareCells, compareTexts } from "../cell.ts";
+import { type Match, orderedCellOf, type Sink } from "./matches.ts";
+import type { ServedOrder } from "./planner.ts";
+import type { Ordering } from "./query.ts";
+
+/** Where a record stands in an order. */
+export interface Place {
+  /** One for each term. */
+  readonly cells: readonly Cell[];
+  readonly key: string;
+  /** True if its record may have expired when it is read. */
+  readonly mayExpire?: boolean;
+}
+
+/** Which places are wanted. */
+export interface Stretch {
+  /** They follow this place. */
+  readonly start?: Place | undefined;
+  /** So many are passed first. */
+  readonly offset?: number | undefined;
+  readonly count: number;
+}
+
+/** Keeps the places of a stretch. It holds at most twice `offset + count` of them. */
+export class Places implements Sink {
+  readonly start: Place | undefined;
+  readonly likelyCount: number;
+  readonly #order: Ordering;
+  readonly #served: ServedOrder;
+  readonly #count: number;
+  #offset: number;
+  readonly #places: Place[] = [];
+  /** The latest of the places. */
+  #last: Place | undefined;
+
+  constructor(order: Ordering, served: ServedOrder, { start, offset = 0, count }: Stretch) {
+    [this.#order, this.#served, this.start, this.#offset, this.#count] = [
+      order,
+      served,
+      start,
+      offset,
+      count,
+    ];
+    this.likelyCount = offset + count;
+  }
+
+  isPast(entry: Match): boolean {
+    const last = this.#last;
+    if (last === undefined || this.#places.length < this.#offset + this.#count) return false;
+    return this.#compare(entry, last, this.#served.terms.length, this.#served.isExact) > 0;
+  }
+
+  take(match: Match): boolean {
+    const { terms } = this.#order;
+    for (const term of terms) orderedCellOf(match, term, "orderBy");
+    if (this.start !== undefined && this.#compare(match, this.start, terms.length, true) <= 0) return true;
+    if (match.isInOrder && this.#offset > 0) {
+      this.#offset -= 1;
+      return true;
+    }
+    const [places, wantedCount] = [this.#places, this.#offset + this.#count];
+    const isLast = this.#last === undefined || this.#compare(match, this.#last, terms.length, true) > 0;
+    if (isLast && places.length >= wantedCount) return true;
+    const place = {
+      cells: terms.map(({ slot }) => new Cell().take(match.cells[slot] as Cell)),
+      key: match.key(),
+      mayExpire: match.mayExpire,
+    };
+    if (isLast) this.#last = place;
+    if (places.push(place) >= 2 * wantedCount) this.#last = this.#sorted().at(-1);
+    return !match.isInOrder || places.length < wantedCount;
+  }
+
+  /** The places of the stretch, in their order. */
+  result(): Place[] {
+    return this.#sorted().slice(this.#offset);
+  }
+
+  #sorted(): Place[] {
+    const { terms, keySign } = this.#order;
+    this.#places.sort((one, other) => {
+      for (let at = 0; at < terms.length; at += 1) {
+        const order = compareCells(one.cells[at] as Cell, other.cells[at] as Cell);
+        if (order !== 0) return order * (terms[at]?.sign ?? 1);
+      }
+      return keySign * compareTexts(one.key, other.key);
+    });
+    this.#places.splice(this.#offset + this.#count);
+    return this.#places;
+  }
+
+  /** Positive if the match comes after the place, by the first terms, and then perhaps by key. */
+  #compare(match: Match, place: Place, termsCount: number, byKey: boolean): number {
+    const { terms, keySign } = this.#order;
+    for (let at = 0; at < termsCount; at += 1) {
+      const { slot, sign } = terms[at] as Ordering["terms"][number];
+      const order = compareCells(match.cells[slot] as Cell, place.cells[at] as Cell);
+      if (order !== 0) return order * sign;
+    }
+    return byKey ? keySign * compareTexts(match.key(), place.key) : 0;
+  }
+}

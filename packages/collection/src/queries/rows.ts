@@ -1,0 +1,28 @@
+/* The rows of a range from an ordinary scan, where the store's own cursor is out of reach: in a transaction, a snapshot or a client. */
+import { type RowCursor, USER_KEY_BYTES_MAX } from "@holdfast/item-store/internal";
+import type { Reads } from "../ports.ts";
+import type { RecordRange } from "../types.ts";
+
+/** One visit passes at most this many rows, so that its caller can let the event loop turn. */
+const ROWS_MAX = 256;
+
+const encoder = new TextEncoder();
+
+export function rowsOf(items: Reads, range: RecordRange): RowCursor {
+  if (items.rows !== undefined) return items.rows(range);
+  const [scan, key] = [items.scan(range), new Uint8Array(USER_KEY_BYTES_MAX)];
+  return {
+    async visit(see) {
+      for (let count = 0; count < ROWS_MAX; count += 1) {
+        const step = await scan.next();
+        if (step.done === true) return false;
+        const { value, expiresAtMs } = step.value;
+        const keyLength = encoder.encodeInto(step.value.key, key).written;
+        if (!see({ key, keyLength, value, valueLength: value.length, mayExpire: expiresAtMs !== undefined }))
+          break;
+      }
+      return true;
+    },
+    close: async () => void (await scan.return()),
+  };
+}
