@@ -7,7 +7,7 @@
 import { Buffer } from "node:buffer";
 import { checkLive, invariant, type MaybePromise, type SignalOptions } from "@holdfast/environment/internal";
 import { nextTurn } from "@holdfast/environment/real-time";
-import { isThenable } from "@holdfast/item-store/internal";
+import { beginningAgain, isThenable } from "@holdfast/item-store/internal";
 import type { Order } from "./cursors.ts";
 import { notSynchronous } from "./options.ts";
 import type { Match, Matches } from "./pages.ts";
@@ -108,9 +108,12 @@ export async function readMatches<T>(
   }
 }
 
-/** Runs the scan of a page or a count, whose reads are steps of that call and no calls of their own. */
+/** Runs the scan of a page or a count, whose reads are steps of that call and no calls of their own. It begins again if it expires. */
 export function withinOneCall<R>(access: ReadAccess, work: (steps: ReadAccess) => Promise<R>): Promise<R> {
-  const run = (steps: ReadAccess): Promise<R> => work({ ...steps, call: runStep });
+  const run = (steps: ReadAccess): Promise<R> => {
+    const once = (): Promise<R> => work({ ...steps, call: runStep });
+    return access.attempt === undefined ? beginningAgain(once) : once();
+  };
   return access.asOneCall === undefined ? run(access) : access.asOneCall(run);
 }
 

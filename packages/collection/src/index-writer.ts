@@ -3,8 +3,9 @@ import type { Declaration } from "./declaration.ts";
 import { deleteInSteps } from "./deletion.ts";
 import { CollectionIndex } from "./index-reader.ts";
 import { RECORDS } from "./layout.ts";
-import { deletionOptionsOf, INDEX_RANGE } from "./options.ts";
+import { checkDeletionBound, deletionOptionsOf, INDEX_RANGE } from "./options.ts";
 import type { WriteAccess } from "./ports.ts";
+import { BOUNDS } from "./ranges.ts";
 import type { DeletionOptions, IndexRange, IndexValue } from "./types.ts";
 
 /** The queries of an index, and the deletion of what they find. */
@@ -32,6 +33,11 @@ export class WritableIndex<
       const range = Object.fromEntries(
         Object.entries(given).map(([name, value]) => [name, Array.isArray(value) ? [...value] : value]),
       );
+      for (const name of BOUNDS) {
+        const bound: unknown = given[name];
+        for (const value of Array.isArray(bound) ? bound.slice(given.prefix?.length) : [bound])
+          checkDeletionBound(name, value);
+      }
       const all = { prefix: RECORDS, limit: given.limit, signal };
       return deleteInSteps(this.#access, this.#declaration, all, (items, page) =>
         this.pageIn(items, { ...range, ...page }),

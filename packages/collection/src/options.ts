@@ -14,7 +14,7 @@ import {
   outOfRange,
   wrongType,
 } from "@holdfast/environment/internal";
-import { checkLifetime, hasValidEnd } from "@holdfast/item-store/internal";
+import { checkLifetime, hasValidEnd, missingValueIn, refusalOf } from "@holdfast/item-store/internal";
 import type {
   CollectionWorkOptions,
   CursorOptions,
@@ -123,8 +123,7 @@ export function deletionOptionsOf<T extends IndexRange<readonly unknown[]> | Rec
   given: (T & DeletionOptions) | undefined,
   checks: OptionChecks<T>,
 ): T {
-  // Checks the options of a range deletion. A bound that is undefined is refused, because a variable that is undefined
-  // by mistake must not widen the deletion.
+  // The cast is safe: `checks` has the options of `T`.
   const own = optionsOf(given, { ...checks, all: checkBoolean } as OptionChecks<T & DeletionOptions>);
   const fields = Object.entries(given ?? {});
   const named = fields.filter(([name]) => SELECTING.has(name));
@@ -137,6 +136,12 @@ export function deletionOptionsOf<T extends IndexRange<readonly unknown[]> | Rec
   if (own.all !== true && named.every(selectsAll))
     throw new TypeError("options needs a range; { all: true } deletes all records");
   return own;
+}
+
+/** Refuses a bound of a deletion that a template has made from a missing value, such as "undefined-01-01". */
+export function checkDeletionBound(name: string, bound: unknown): void {
+  const text = missingValueIn(name, bound);
+  if (text !== undefined) throw refusalOf({ code: "mistake.range", text }, "deleteRange()");
 }
 
 /** Checks the options of a write that may set a lifetime. */

@@ -166,7 +166,7 @@ function checkBounds(index: Index, range: IndexRange<readonly unknown[]>): void 
       `${name} lies outside the prefix: repeat the prefix in the array, or pass only the next field's value`,
     );
   });
-  if (isBelow(to && to + ABOVE, from) || isBelow(before && before + ABOVE, after))
+  if ([to, before].some((high) => [from, after].some((low) => isBelow(high && high + ABOVE, low))))
     throw new TypeError("the bounds are swapped: from and after are the low end, also with reverse");
 }
 

@@ -167,7 +167,8 @@ export { sparedBlocksMax } from "./scans/spared-segments.ts";
 export { mistakeInCounting } from "./mistakes/counting.ts";
 export { mistakeInDuration, mistakeInLifetime } from "./mistakes/lifetimes.ts";
 export { type Mistake, refusalOf } from "./mistakes/mistake.ts";
-export { type GivenRange, mistakeInRange } from "./mistakes/ranges.ts";
+export { type GivenRange, missingValueIn, mistakeInRange } from "./mistakes/ranges.ts";
+export { beginningAgain } from "./scans/begin-again.ts";
 export {
   AttemptWeight,
   type PendingCalls,

@@ -4,13 +4,13 @@
  */
 import { andThen, type MaybePromise } from "@holdfast/environment/internal";
 import {
+  beginningAgain,
   type DatasetPort,
   type DatasetScanOptions as ScanOptions,
   type Entry,
   itemsOf,
   type Pages,
   pagesOf,
-  ScanExpiredError,
   WEIGHTS,
 } from "@holdfast/item-store/internal";
 import { RUNNING_CALLS_MAX } from "@holdfast/volume-node/light";
@@ -99,21 +99,13 @@ export class Runner {
 
   count(range: ScanOptions): MaybePromise<number> {
     const { scope, dataset, line } = this.#parts;
-    const countIn = async (surroundings: Surroundings): Promise<number> => {
-      for (;;) {
-        const membership = dataset.now?.membership;
-        try {
-          let count = 0;
-          const scan = new LastingScan(surroundings, range, "counted");
-          for await (const page of pagesOf(scan)) count += page.length;
-          return count;
-        } catch (error) {
-          // The count restarts if its read view was reclaimed because this process lost its membership, as in a
-          // pause. Unlike a scan, it has returned nothing yet.
-          if (!(error instanceof ScanExpiredError) || membership?.isOver === false) throw error;
-        }
-      }
-    };
+    const countIn = (surroundings: Surroundings): Promise<number> =>
+      beginningAgain(async () => {
+        let count = 0;
+        for await (const page of pagesOf(new LastingScan(surroundings, range, "counted")))
+          count += page.length;
+        return count;
+      });
     // Behind a crowd of scans, a count waits as a read. That takes less memory, but later writes wait for its end.
     return line.firstPages.waitersCount < RUNNING_CALLS_MAX.reads
       ? scope.call(() => countIn({ dataset, line }))

@@ -16,6 +16,20 @@ test("a range of many steps is deleted with its entries, and nothing beside it",
   expect([await users.has("00800"), await users.deleteRange({ all: true })]).toEqual([true, 51]);
 });
 
+test("a missing value inside a bound deletes nothing", async () => {
+  const { users } = await openUsers();
+  await users.batch([...manyUsers(3), { key: "x", value: { team: "null", points: 1 } }]);
+
+  for (const deletion of [
+    () => users.deleteRange({ before: "undefined-01" }),
+    () => users.by("email").deleteRange({ before: "undefined" }),
+    () => users.by("rank").deleteRange({ to: ["undefined-01", 5] }),
+  ])
+    await expect(deletion()).rejects.toMatchObject({ name: "TypeError", code: "mistake.range" });
+  expect(await users.by("rank").deleteRange({ prefix: ["null"], to: ["null", 5] })).toBe(1);
+  expect(await users.count()).toBe(3);
+});
+
 test("a record that the range has several times counts once", async () => {
   const posts = await postsOf(await openHere(":memory:"));
   const tags = Array.from({ length: 20 }, (_, at) => `spam${at}`);

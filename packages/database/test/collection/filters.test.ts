@@ -1,5 +1,6 @@
 /* The option `filter`, and the `keys` of an index, through each kind of handle. `SEED=7` draws other filters and writes. */
 import type { KeyedRecord, RecordPage, RecordReader } from "@holdfast/collection";
+import { DatasetPort, ScanExpiredError } from "@holdfast/item-store/internal";
 import { SeededRandom } from "@holdfast/memory-ports";
 import { KEY, serve, volumeOfFile } from "@holdfast/volume-node/test/remote/stage";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
@@ -104,6 +105,9 @@ describe.each(WAYS)("%s", (kind) => {
             if (cursor !== undefined) pages.push(await orderOf(users).page({ ...query, cursor }));
 
           expect(pages.map(({ previous }) => previous !== undefined)).toEqual([false, true, true]);
+          const outside = { limit: 2, from: "00030", before: "00040", reverse: true };
+          const { cursor } = await users.page({ limit: 1 });
+          expect((await users.page({ ...outside, cursor })).items).toEqual([]);
           for (const at of [2, 1])
             expect(await orderOf(users).page({ ...query, cursor: pages[at]?.previous })).toEqual(
               pages[at - 1],
@@ -174,6 +178,44 @@ test.for(["a handle", "a transaction", "a client"] as const)(
         expect([first.cursor, second.cursor]).toEqual([cursor, undefined]);
         expect(await orderOf(users).page({ filter, limit: 2, cursor: second.previous })).toEqual(first);
       });
+  },
+);
+
+test.for(["a handle", "a client"] as const)(
+  "a count of %s begins again if its scan expires",
+  LONG,
+  async (kind) => {
+    const { within } = await opened(kind, 5000);
+    // oxlint-disable-next-line typescript/unbound-method
+    const { pages } = DatasetPort.prototype;
+    let expiringCount = 0;
+    const spy = vi.spyOn(DatasetPort.prototype, "pages").mockImplementation(async function* (
+      this: DatasetPort,
+      plan,
+    ) {
+      for await (const page of pages.call(this, plan)) {
+        yield page;
+        if (expiringCount === 0) continue;
+        expiringCount -= 1;
+        throw new ScanExpiredError();
+      }
+    });
+    onTestFinished(() => spy.mockRestore());
+
+    await within(async (users) => {
+      for (const [count, expected] of [
+        [() => users.count(), 5000],
+        [() => users.by("rank").count(), 5000],
+        [() => users.count({ filter: isTenth }), 500],
+        [async () => (await users.page({ filter: isTenth, limit: 999 })).items.length, 500],
+      ] as const) {
+        expiringCount = 2;
+        expect([await count(), expiringCount]).toEqual([expected, 0]);
+      }
+      expiringCount = 11;
+      await expect(users.count()).rejects.toMatchObject({ code: "ERR_HOLDFAST_SCAN_EXPIRED" });
+      expect(expiringCount).toBe(1);
+    });
   },
 );
 

@@ -78,6 +78,17 @@ test("a field with values of several types takes a bound of each", async () => {
   expect(keysOf(await all(shirts.by("size").scan({ from: 38, to: "XL" })))).toBe("38 XL");
 });
 
+test("swapped bounds of each pair, and an invalid date, are refused and not taken for an empty range", async () => {
+  const rank = (await league()).by("rank");
+
+  for (const low of ["from", "after"])
+    for (const high of ["to", "before"]) {
+      await expect(rank.count({ prefix: ["red"], [low]: 10, [high]: 9 })).rejects.toThrow("swapped");
+      expect(await rank.count({ prefix: ["red"], [low]: 8, [high]: 8 })).toBe(0);
+    }
+  await expect(rank.count({ from: new Date("31.03.2026") as never })).rejects.toThrow("not an invalid Date");
+});
+
 test("a cursor of another range, or an edited one, never leaves the range", async () => {
   const users = await league();
   const rank = users.by("rank");

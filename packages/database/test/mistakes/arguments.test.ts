@@ -20,6 +20,9 @@ describe("ranges", () => {
     [{ prefix: "order/", before: "x" }, 'such as "order/x"'],
     [{ from: "order/3", to: "order/1", reverse: true }, "swap them"],
     [{ after: "order/3", before: "order/1", reverse: true }, "swap them"],
+    [{ from: "order/3", before: "order/1", reverse: true }, "swap them"],
+    [{ after: "order/3", to: "order/1", reverse: true }, "swap them"],
+    [{ from: "order/2", before: "order/10" }, "pad their numbers"],
     [{ from: "order/2", to: "order/10" }, "pad their numbers"],
   ])("%j does not silently select everything or nothing", async (range, advice) => {
     const db = await orders();
@@ -46,11 +49,24 @@ describe("ranges", () => {
     { prefix: "order/", before: "order/000NaN" },
     { prefix: "order/", before: "order/undefined/" },
     { prefix: "order/", before: "order/[object Promise]" },
+    { prefix: "order/", before: "order/undefined-01-01" },
+    { prefix: "order/", before: "order/undefinedT00:00" },
+    { before: "order/null0101" },
+    { before: "order/000NaN/x" },
+    { before: "order/[object Object]/2026" },
   ])("a missing value in %o does not widen a deletion", async (range) => {
     const db = await orders();
 
     await expect(db.deleteRange(range)).rejects.toMatchObject({ name: "TypeError", code: "mistake.range" });
     expect(await db.count()).toBe(3);
+  });
+
+  test.each<KeyRangeOptions>([
+    { prefix: "dev/null/", before: "dev/null/2026" },
+    { before: "nullable/1" },
+    { before: "id/X7NaNQ3" },
+  ])("%j has no missing value that widens a deletion", async (range) => {
+    expect(await (await orders()).deleteRange(range)).toBe(0);
   });
 
   test.each<[KeyRangeOptions, number]>([

@@ -295,6 +295,7 @@ function describedObject(value: object): string {
   const kind =
     typedArrayKind.call(value) ?? Object.prototype.toString.call(value).slice("[object ".length, -1);
   if (kind === "Object") return "an object";
+  if (kind === "Date" && Number.isNaN(Number(value))) return "an invalid Date";
   const named = `${/^[AEIOU]/.test(kind) && !kind.startsWith("U") ? "an" : "a"} ${kind}`;
   if (kind === "ArrayBuffer" || kind === "SharedArrayBuffer") return `${named}: wrap it in new Uint8Array(…)`;
   return ArrayBuffer.isView(value) && kind !== "Uint8Array"

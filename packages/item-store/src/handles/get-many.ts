@@ -2,6 +2,7 @@
 import { copyBytes, defer, type MaybePromise } from "@holdfast/environment/internal";
 import type { Key, KeyRange } from "@holdfast/wire-format";
 import { TRANSACTION_READS_MAX, type TrustingTransaction } from "../transactions/transaction.ts";
+import { beginningAgain } from "../scans/begin-again.ts";
 import type { LiveItemStore } from "./stores.ts";
 
 /**
@@ -49,12 +50,14 @@ export async function readInIsolation(
   signal: AbortSignal | undefined,
 ): Promise<(Uint8Array | undefined)[]> {
   if (keys.length <= TRANSACTION_READS_MAX) return await store.trustingTransaction(reading(keys), signal);
-  const readView = await store.takeReadView(range, signal);
-  using _ = defer(() => readView.release());
-  const parts = [];
-  for (let start = 0; start < keys.length; start += TRANSACTION_READS_MAX)
-    parts.push(await readView.read(reading(keys.slice(start, start + TRANSACTION_READS_MAX))));
-  return parts.flat();
+  return await beginningAgain(async () => {
+    const readView = await store.takeReadView(range, signal);
+    using _ = defer(() => readView.release());
+    const parts = [];
+    for (let start = 0; start < keys.length; start += TRANSACTION_READS_MAX)
+      parts.push(await readView.read(reading(keys.slice(start, start + TRANSACTION_READS_MAX))));
+    return parts.flat();
+  });
 }
 
 function reading(

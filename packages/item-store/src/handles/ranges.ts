@@ -9,6 +9,7 @@ import {
   optionsOf,
 } from "@holdfast/environment/internal";
 import { KEY_BYTES } from "@holdfast/wire-format/internal";
+import { beginningAgain } from "../scans/begin-again.ts";
 import { pagesOf } from "../scans/scan-steps.ts";
 import type { Change, Entry, ItemRangeOptions, ScanOptions } from "../types/items.ts";
 import type { DatasetPort } from "./dataset-port.ts";
@@ -48,12 +49,14 @@ export function scanPagesOf(
 /** See `Dataset.count`. */
 export async function countRange(port: DatasetPort, options: ItemRangeOptions | undefined): Promise<number> {
   const { onProgress, ...scan } = itemRangeOf(options);
-  let count = 0;
-  for await (const page of scanPagesOf(port, scan, "counted")) {
-    count += page.length;
-    onProgress?.(count);
-  }
-  return count;
+  return await beginningAgain(async () => {
+    let count = 0;
+    for await (const page of scanPagesOf(port, scan, "counted")) {
+      count += page.length;
+      onProgress?.(count);
+    }
+    return count;
+  });
 }
 
 /** See `Dataset.deleteRange`. The pages need no values. */

@@ -14,7 +14,13 @@ export type GivenRange = { readonly [Name in (typeof KEYS)[number] | "limit" | "
 const HIGHEST = /^[~\u00FF\uFFFF\u{10FFFF}]+$/u;
 
 /** What a template makes of a missing value, or of a promise that was not awaited. */
-const MISSING = /(?<![a-z])(?:undefined|null|NaN|Invalid Date|\[object (?:Object|Promise)\])\W{0,2}$/;
+const WORDS = String.raw`(?:undefined|null|NaN|Invalid Date)`;
+
+/** Such a word must begin or end a part of the key, because a random id may have its letters anywhere. */
+const MISSING = new RegExp(
+  String.raw`(?<![a-z])${WORDS}(?![A-Za-z\d])|(?<![A-Za-z\d])${WORDS}(?![a-z])|\[object (?:Object|Promise)\]`,
+  "g",
+);
 
 /** The mistake in a range. @param mark - Stands before the name of an option in the message: "--" for a command. */
 export function mistakeInRange(
@@ -26,8 +32,21 @@ export function mistakeInRange(
     (use === "delete" ? missingBound(range, mark) : undefined) ??
     outsidePrefix(range, mark) ??
     swapped(range, { lower: "from", upper: "to", mark }) ??
+    swapped(range, { lower: "from", upper: "before", mark }) ??
+    swapped(range, { lower: "after", upper: "to", mark }) ??
     swapped(range, { lower: "after", upper: "before", mark });
   return text === undefined ? undefined : { code: "mistake.range", text };
+}
+
+/** The text of the mistake if a bound of a deletion has a missing value. One within the prefix cannot widen the deletion. */
+export function missingValueIn(name: string, bound: unknown, prefix?: unknown): string | undefined {
+  if (!isKey(bound)) return undefined;
+  const fixedLength = isKey(prefix) && startsWith(bound, prefix) ? textOf(prefix).length : 0;
+  return textOf(bound)
+    .matchAll(MISSING)
+    .some(({ 0: word, index }) => index + word.length > fixedLength)
+    ? `has ${name}: ${shown(bound)}, which was made from a missing value: check that value first, or if such a key is meant, scan the range and delete its keys`
+    : undefined;
 }
 
 function missingBound(range: GivenRange, mark: string): string | undefined {
@@ -38,8 +57,8 @@ function missingBound(range: GivenRange, mark: string): string | undefined {
     const isFirstPage = name === "after" && range.to !== undefined;
     if (bound === undefined && Object.hasOwn(range, name) && !isFirstPage)
       return `has ${name}: undefined, which does not limit the deletion: pass a value, or leave the field out`;
-    if (name !== "prefix" && isKey(bound) && MISSING.test(textOf(bound)))
-      return `has ${mark}${name}: ${shown(bound)}, which was made from a missing value: check that value first, or if such a key is meant, scan the range and delete its keys`;
+    const text = name === "prefix" ? undefined : missingValueIn(mark + name, bound, range.prefix);
+    if (text !== undefined) return text;
   }
   return undefined;
 }

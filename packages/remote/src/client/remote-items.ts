@@ -1,6 +1,7 @@
 /* The reads of a dataset or a snapshot through a member. */
 import { checkLive, keepOutcome, signalOf, type SignalOptions } from "@holdfast/environment/internal";
 import {
+  beginningAgain,
   type Bytes,
   type DatasetScanOptions as ScanOptions,
   type Entry,
@@ -67,7 +68,8 @@ export class RemoteItems {
   /** The number of items that a scan would find. */
   async count(options?: ItemRangeOptions): Promise<number> {
     const { onProgress, ...scan } = itemRangeOf(options);
-    return await this.#scans.count(this.#order(scan, { isCount: true }), onProgress);
+    const order = this.#order(scan, { isCount: true });
+    return await beginningAgain(() => this.#scans.count(order, onProgress));
   }
 
   #order(scan: ScanOptions, { isCount }: { readonly isCount: boolean }): ScanOrder {
