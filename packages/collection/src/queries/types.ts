@@ -7,6 +7,7 @@ import type {
   IndexRange,
   IndexValue,
   RecordRange,
+  TemporalIndexValue,
   ValueAt,
 } from "../types.ts";
 import type { Beginning, Operator } from "../is.ts";
@@ -33,10 +34,21 @@ export type OrderField<T = unknown> =
   | FieldOf<T>
   | { readonly path: FieldOf<T>; readonly descending?: boolean | undefined };
 
+/** The paths of the fields that may hold such a value. */
+type FieldWith<T, Value, Path = FieldOf<T>> = Path extends string
+  ? [Extract<ValueAt<T, Path>, Value>] extends [never]
+    ? never
+    : Path
+  : never;
+
 /** A field to group by: its path alone, or a time with the period and the zone of its groups. */
 export type GroupField<T = unknown> =
   | FieldOf<T>
-  | { readonly path: FieldOf<T>; readonly per: "day" | "week" | "month" | "year"; readonly timeZone: string };
+  | {
+      readonly path: FieldWith<T, Date | TemporalIndexValue>;
+      readonly per: "day" | "week" | "month" | "year";
+      readonly timeZone: string;
+    };
 
 /** Which records a query has. */
 export interface WhereOptions<T = unknown> {
@@ -71,12 +83,15 @@ export interface TotalsOptions<
   /** The fields whose values make a group. Without any, there is one row. */
   readonly by?: By | undefined;
   /** The fields to sum. Missing values and `null` are skipped, here and for `min` and `max`. */
-  readonly sum?: readonly Sum[] | undefined;
+  readonly sum?: readonly (Sum extends FieldWith<T, number | bigint> ? Sum : never)[] | undefined;
+  /** The fields whose least value is wanted. */
   readonly min?: readonly Min[] | undefined;
+  /** The fields whose greatest value is wanted. */
   readonly max?: readonly Max[] | undefined;
 }
 
-type SumOf<Value> = Value extends bigint ? bigint | 0 : number;
+/** The type of a sum. For a field of an unknown type it is `number`, although bigints give a bigint there too. */
+type SumOf<Value> = IndexValue extends Value ? number : Value extends bigint ? bigint | 0 : number;
 
 /** The totals of one group. It has `sum`, `min` and `max` only if the call has named fields for them. */
 export interface TotalsRow<

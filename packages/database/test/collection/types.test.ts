@@ -2,7 +2,8 @@
 import * as v from "valibot";
 import { expect, expectTypeOf, test } from "vitest";
 import * as z from "zod";
-import type { RecordReader, RecordWriter } from "@holdfast/collection";
+import type { RecordReader, RecordWriter, Where } from "@holdfast/collection";
+import { is } from "@holdfast/collection/is";
 import { type Collection, isHoldfastError } from "../../src/index.ts";
 import { openHere } from "../stage.ts";
 
@@ -162,4 +163,144 @@ test("a field of Temporal is a path of an index, and its bounds have its type", 
   expect(await trips.by("day").count({ from: day })).toBe(1);
   // @ts-expect-error -- The field has no text.
   await expect(trips.by("day").count({ from: "2027-04-02" })).rejects.toThrow(TypeError);
+});
+
+const INVOICE = z.object({
+  tenant: z.string(),
+  status: z.enum(["open", "late", "paid"]),
+  at: z.date().optional(),
+  cents: z.int(),
+  micros: z.bigint().optional(),
+  payer: z.object({ city: z.string() }).optional(),
+  tags: z.array(z.string()).optional(),
+  lines: z.array(z.object({ sku: z.string() })).optional(),
+});
+
+type Invoice = z.output<typeof INVOICE>;
+
+const AT = new Date("2026-03-02");
+const MONTH = { path: "at", per: "month", timeZone: "UTC" } as const;
+
+async function openInvoices() {
+  const db = await openHere(":memory:");
+  const invoices = await db.collection("invoices", {
+    validator: INVOICE,
+    indexes: { issued: { fields: ["tenant", "at"], include: ["cents", "payer.city"] } },
+  });
+  const [payer, tags, lines] = [{ city: "Oslo" }, ["new"], [{ sku: "tea" }]];
+  await invoices.put("a", { tenant: "acme", status: "open", at: AT, cents: 900, payer, tags, lines });
+  return { db, invoices };
+}
+
+test("each condition compiles for the fields that it fits", async () => {
+  const { invoices } = await openInvoices();
+  const conditions: Where<Invoice>[] = [
+    { tenant: "acme", status: "open", at: AT, micros: null, "payer.city": "Oslo" },
+    { status: is.oneOf(["open", "late"]), micros: is.oneOf([1n, null]) },
+    { at: is.within({ from: AT, before: undefined }), cents: is.within({ after: 1, to: 900 }) },
+    { tenant: is.startingWith("ac"), status: is.startingWith("o") },
+    { tags: is.containing("new"), "lines.sku": is.containing("tea") },
+    { status: is.not("paid"), at: is.not(null), cents: is.not(is.oneOf([1, 2])) },
+    { tenant: is.not(is.startingWith("x")), tags: is.not(is.containing("old")) },
+  ];
+
+  for (const where of conditions) expect(await invoices.count({ where })).toBe(1);
+});
+
+test("a query with a misspelt path or a value of another type does not compile", async () => {
+  const { db, invoices } = await openInvoices();
+  const typed = await db.collection<Invoice>("invoices");
+
+  expectTypeOf((await typed.page({ orderBy: ["payer.city"], limit: 1 })).items[0]?.value).toEqualTypeOf<
+    Invoice | undefined
+  >();
+  expectTypeOf(() => [
+    // @ts-expect-error -- a misspelt path
+    invoices.count({ where: { tenant: "acme", stauts: "open" } }),
+    // @ts-expect-error -- the same with a type argument
+    typed.scan({ where: { "payer.ctiy": "Oslo" } }),
+    // @ts-expect-error -- the same in a deletion
+    invoices.deleteRange({ where: { tenatn: "acme" } }),
+    // @ts-expect-error -- the same in a snapshot
+    invoices.at("monday").keys({ where: { tenatn: "acme" } }),
+    // @ts-expect-error -- the same in a transaction
+    db.transaction((tx) => tx.in(invoices).count({ where: { tenatn: "acme" } })),
+    // @ts-expect-error -- text for a number
+    invoices.count({ where: { cents: "900" } }),
+    // @ts-expect-error -- no value of the field
+    invoices.count({ where: { status: "opne" } }),
+    // @ts-expect-error -- the same in a list
+    invoices.count({ where: { status: is.oneOf(["open", "ltae"]) } }),
+    // @ts-expect-error -- the same in a negation
+    invoices.count({ where: { status: is.not("piad") } }),
+    // @ts-expect-error -- text for a date
+    invoices.count({ where: { at: is.within({ from: "2026-03" }) } }),
+    // @ts-expect-error -- the beginning of a number
+    invoices.count({ where: { cents: is.startingWith("9") } }),
+    // @ts-expect-error -- an element of a text
+    invoices.count({ where: { tenant: is.containing("a") } }),
+    // @ts-expect-error -- an element of another type
+    invoices.count({ where: { tags: is.containing(7) } }),
+    // @ts-expect-error -- an array equals no value
+    invoices.count({ where: { tags: "new" } }),
+    // @ts-expect-error -- an object is no operator
+    invoices.count({ where: { cents: { from: 1 } } }),
+    // @ts-expect-error -- a misspelt order
+    invoices.page({ orderBy: ["cetns"], limit: 1 }),
+    // @ts-expect-error -- the same with a direction
+    typed.scan({ orderBy: [{ path: "cetns", descending: true }] }),
+    // @ts-expect-error -- an array has no order
+    invoices.scan({ orderBy: ["tags"] }),
+    // @ts-expect-error -- a misspelt group
+    invoices.totals({ by: ["stauts"] }),
+    // @ts-expect-error -- the month of a number
+    invoices.totals({ by: [{ ...MONTH, path: "cents" }] }),
+    // @ts-expect-error -- a period without its zone
+    invoices.totals({ by: [{ path: "at", per: "month" }] }),
+    // @ts-expect-error -- a misspelt sum
+    invoices.totals({ sum: ["cetns"] }),
+    // @ts-expect-error -- a sum of texts
+    typed.totals({ sum: ["cents", "tenant"] }),
+    // @ts-expect-error -- a misspelt minimum
+    invoices.totals({ min: ["cetns"] }),
+    // @ts-expect-error -- a misspelt included field
+    db.collection("a", { validator: INVOICE, indexes: { a: { fields: ["at"], include: ["cetns"] } } }),
+    // @ts-expect-error -- an array cannot be included
+    db.collection<Invoice>("a", { indexes: { a: { fields: ["at"], include: ["tags"] } } }),
+  ]).toBeFunction();
+});
+
+test("the rows of totals have the types of their fields", async () => {
+  const { db, invoices } = await openInvoices();
+  const untyped = await db.collection("invoices");
+
+  const [row] = await invoices.totals({
+    by: [MONTH, "status"],
+    sum: ["cents", "micros"],
+    min: ["at"],
+    max: ["payer.city"],
+  });
+  const [loose] = await untyped.totals({
+    where: { tags: is.containing("new") },
+    by: [MONTH],
+    sum: ["cents"],
+  });
+
+  expectTypeOf(row?.group).toEqualTypeOf<readonly [string | null, Invoice["status"] | null] | undefined>();
+  expectTypeOf(row?.sum).toEqualTypeOf<{ readonly cents: number; readonly micros: bigint | 0 } | undefined>();
+  expectTypeOf(row?.min).toEqualTypeOf<{ readonly at: Date | null } | undefined>();
+  expectTypeOf(row?.max).toEqualTypeOf<{ readonly "payer.city": string | null } | undefined>();
+  const users = await db.collection<User>("users");
+  expectTypeOf((await users.totals({ sum: ["points"] }))[0]?.sum.points).toEqualTypeOf<number | undefined>();
+  expectTypeOf(loose?.sum).toEqualTypeOf<{ readonly cents: number } | undefined>();
+  expect([row, loose]).toEqual([
+    {
+      group: ["2026-03", "open"],
+      count: 1,
+      sum: { cents: 900, micros: 0 },
+      min: { at: AT },
+      max: { "payer.city": "Oslo" },
+    },
+    { group: ["2026-03"], count: 1, sum: { cents: 900 } },
+  ]);
 });
