@@ -384,6 +384,7 @@ test("a search by index knows its options, and the page says what the index hold
       },
       tags: { fields: [{ path: "tags", each: true, ignoreCase: true }], where: { deleted: null } },
       ranks: { fields: [{ path: "rank", nulls: true }] },
+      titles: { fields: ["title"], include: ["rank", "author.name"] },
     },
   });
   await posts.put("a", { rank: 1, tags: ["Tea", "cups"] });
@@ -401,6 +402,7 @@ test("a search by index knows its options, and the page says what the index hold
     ],
     ['tree&field0="null"', ["c"], 'parent is the text "null"'],
     ["ranks&field0=null", [], "This index holds all records."],
+    ["titles", [], "It is sorted by title. Its entries also carry rank, author.name."],
     ["tags&field0=tEa", ["a", "c"], "in which deleted is null or missing and tags has a value"],
     ["tags&field0=a..Z", ["a", "a", "c"], "3 entries found"],
     ["tags&field0=Z..a", [], "low end"],
@@ -408,6 +410,7 @@ test("a search by index knows its options, and the page says what the index hold
   ] as const) {
     const page = await load(`${url}?index=${search}`);
     expect(page.words).toContain(words);
+    expect(page.words).not.toContain("titles?");
     expect(page.keys).toEqual(keys);
   }
 });

@@ -227,6 +227,18 @@ test("values that the older release cannot read wait for the format, and its cli
   expect(await commands()).toEqual(
     Array(2).fill(expect.stringContaining("value.at is a Temporal.Instant, which an earlier")),
   );
+  const index = '{"fields":["at"],"include":["cents"]}';
+  await writeFile(
+    `${folder}.index.jsonl`,
+    `{"key":"a","value":"{}","holdfast:collection":{"indexes":{"time":${index}}}}\n`,
+  );
+  for (const words of [
+    ["reindex", folder, "records", "--add", `time=${index}`],
+    ["import", folder, `${folder}.index.jsonl`, "--collection", "records"],
+  ])
+    await expect(promisify(execFile)(process.execPath, [command, ...words])).rejects.toThrow(
+      'the index "time" has included fields, which an earlier',
+    );
   await older.ask("items.close()");
 
   await expect.poll(() => member.ask("attempts(items)")).toEqual(["Instant,Float16Array"]);

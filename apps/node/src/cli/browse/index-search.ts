@@ -88,8 +88,8 @@ const SPAN = /^("[^"]*" *|'[^']*' *|[^"']*?)\.\.(.*)$/;
 const LAST = "\u{10FFFF}";
 const DATE = /^(\d{4}(?:-\d\d(?:-\d\d(?:[T ]\d\d:\d\d(?::\d\d(?:\.\d{3})?)?)?)?)?)(?:Z| UTC)?$/;
 
-/** A sentence for the web page that says which records an index contains, and in which order. */
-export function contentsOf({ fields, fieldOptions = [], where = {} }: Index): string {
+/** A sentence for the web page that says which records an index contains, in which order, and with which further fields. */
+export function contentsOf({ fields, fieldOptions = [], include, where = {} }: Index): string {
   const conditions = [
     ...Object.entries(where).map(([path, value]) => `${path} is ${literal(value)}`),
     ...fields.filter((_, at) => fieldOptions[at]?.nulls !== true).map((field) => `${field} has a value`),
@@ -103,6 +103,7 @@ export function contentsOf({ fields, fieldOptions = [], where = {} }: Index): st
     `This index holds ${conditions.length === 0 ? "all records" : `the records in which ${conditions.join(" and ")}`}.`,
     `It is sorted by ${order.join(", then by ")}.`,
     ...(each === undefined ? [] : [`A record comes once for each element of ${each}.`]),
+    ...(include === undefined ? [] : [`Its entries also carry ${include.join(", ")}.`]),
   ].join(" ");
 }
 

@@ -8,6 +8,7 @@ import {
   declareIndexes,
   type Description,
   descriptionOf,
+  infosOf,
   isNameTaken,
   type MigrationsMismatch,
   readIndexes,
@@ -17,7 +18,8 @@ import { hasCode, HoldfastError } from "@holdfast/environment/internal";
 import { type ImportedChange, IndexFit, type SourceRecord, type TypedFields } from "@holdfast/records";
 import { DESCRIPTION_FIELD } from "@holdfast/records/export-form";
 import { UsageError } from "@holdfast/text";
-import { counted } from "@holdfast/volume-node/light";
+import { type CommandAccess, counted } from "@holdfast/volume-node/light";
+import { checkIncluded } from "../input/stored-format.ts";
 import { isUnreadable } from "../reach/present-items.ts";
 import type { FoundCollection } from "../reach/with-items.ts";
 import { type CommandStore, commandStore } from "./command-store.ts";
@@ -43,6 +45,7 @@ export class ImportedCollection {
   readonly #warnings: Set<string> = new Set();
   /** Undefined if a dry run has not created the collection. */
   readonly #store: CommandStore | undefined;
+  readonly #access: CommandAccess;
   readonly #command: CollectionImport;
   readonly #records: FoundCollection["records"];
   #fit: IndexFit | undefined;
@@ -50,6 +53,7 @@ export class ImportedCollection {
 
   private constructor({ access, info, records }: FoundCollection, command: CollectionImport) {
     this.#store = info && commandStore(access, info);
+    this.#access = access;
     this.#records = records;
     this.#command = command;
   }
@@ -106,6 +110,7 @@ export class ImportedCollection {
     const description = this.#parse(json, where);
     const { migrations } = description;
     let { indexes } = description;
+    await checkIncluded(this.#access, indexes);
     this.#fit?.trust(indexes.flatMap(({ fields, where = {} }) => [...fields, ...Object.keys(where)]));
     if (store !== undefined) {
       const mismatch = await (isDryRun
@@ -187,7 +192,9 @@ export class ImportedCollection {
       }
     };
     const indexes = [];
-    for (const { name, fields, fieldOptions, mixedTypes, where = {} } of await store.read(readIndexes)) {
+    for (const { name, fields, fieldOptions, mixedTypes, where = {} } of infosOf(
+      await store.read(readIndexes),
+    )) {
       const conditions = Object.entries(where).map(([path, wanted]) => ({ path, condition: { wanted } }));
       const paths = [
         ...fields.map((path, at) => ({ path, mixedTypes, ...fieldOptions?.[at] })),

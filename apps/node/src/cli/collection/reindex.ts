@@ -5,6 +5,7 @@ import {
   declaredOf,
   addIndexes,
   dropIndexes,
+  infosOf,
   readIndexes,
   rebuildIndexes,
   RecordReader,
@@ -14,6 +15,7 @@ import { type DatasetInfo, isCollection } from "@holdfast/item-store/internal";
 import { describeDatasets } from "@holdfast/remote/internal";
 import { NotFoundError, UsageError } from "@holdfast/text";
 import { type CommandAccess, counted, writtenDataset } from "@holdfast/volume-node/light";
+import { checkIncluded } from "../input/stored-format.ts";
 import { print, printWarning, toJson } from "../output/output.ts";
 import { Progress } from "../output/progress.ts";
 import { type ReachOptions, withAccess } from "../reach/reach.ts";
@@ -53,6 +55,7 @@ export function runReindex(command: ReindexCommand): Promise<void> {
         : [await collectionNamed(access, writtenDataset(collection).name)];
     if (drop !== undefined && infos[0] !== undefined)
       return await remove(commandStore(access, infos[0]), drop, isJson);
+    await checkIncluded(access, added ?? []);
     const collections: Built[] = [];
     const failures: Error[] = [];
     for (const info of infos)
@@ -104,7 +107,11 @@ async function build(
     added === undefined ? rebuildIndexes(store, { onProgress }) : addIndexes(store, added, { onProgress });
   await building.finally(() => progress.end());
   for (const { name } of added ?? []) await warnIfEmpty(store, name, isJson);
-  return { name: info.name, indexes: (added ?? (await store.read(readIndexes))).map(({ name }) => name) };
+  return { name: info.name, indexes: added?.map(({ name }) => name) ?? (await indexNamesOf(store)) };
+}
+
+async function indexNamesOf(store: CommandStore): Promise<string[]> {
+  return infosOf(await store.read(readIndexes)).map(({ name }) => name);
 }
 
 /** Warns if an index has no entries although its collection has records, which is what a misspelt field name causes. */
@@ -118,9 +125,10 @@ async function warnIfEmpty(store: CommandStore, index: string, isJson: boolean):
 }
 
 async function remove(store: CommandStore, index: string, isJson: boolean): Promise<void> {
-  if (!(await dropIndexes(store, ({ name }) => name === index, {})))
+  const isKnown = (await indexNamesOf(store)).includes(index);
+  if (!isKnown || !(await dropIndexes(store, ({ name }) => name === index, {})))
     throw new NotFoundError(`"${store.name}" has no index "${index}"`);
-  const indexes = [...new Set((await store.read(readIndexes)).map(({ name }) => name))];
+  const indexes = await indexNamesOf(store);
   await print(isJson, { collections: [{ name: store.name, indexes }], dropped: index }, [
     `removed the index "${index}" of "${store.name}"; a program that declares it builds it again`,
   ]);

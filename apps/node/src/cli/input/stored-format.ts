@@ -1,8 +1,8 @@
-/* Keeps commands from storing a value that a running process of an earlier release cannot read. */
+/* Keeps commands from storing a value or an index that a running process of an earlier release cannot read. */
 import { olderProcessesIn } from "@holdfast/member/internal";
 import { unlessCode } from "@holdfast/platform-node/internal";
 import { readFormat } from "@holdfast/remote/internal";
-import { checkFormat, copyOf } from "@holdfast/values";
+import { checkFormat, copyOf, type FormatState } from "@holdfast/values";
 import type { CommandAccess } from "@holdfast/volume-node/light";
 
 /** Checks values against the format of a volume. @throws `UpgradePendingError` */
@@ -10,12 +10,31 @@ export type FormatCheck = (value: unknown, where?: string) => void;
 
 /** Asks for the format of the volume. */
 export async function formatCheckOf(access: CommandAccess): Promise<FormatCheck> {
-  // A member of release 0.7 denies the call, because it does not know it.
-  const report = await unlessCode(access.call(readFormat, {}), "ERR_HOLDFAST_CLIENT_DENIED");
-  const format = { olderProcesses: olderProcessesIn(report ?? {}) };
+  const format = await formatOf(access);
   return (value, where) => {
     const what =
       format.olderProcesses === undefined ? undefined : copyOf(value, { isPassing: true }).ofNewFormat;
     checkFormat(format, what && where ? `${where}: ${what}` : what);
   };
+}
+
+/**
+ * Refuses included fields before the volume has their format. A program goes on without them, and declares them again at its next start. A
+ * command would lose them.
+ *
+ * @throws `UpgradePendingError`
+ */
+export async function checkIncluded(
+  access: CommandAccess,
+  indexes: readonly { readonly name: string; readonly include?: readonly string[] }[],
+): Promise<void> {
+  const index = indexes.find(({ include }) => include !== undefined);
+  if (index !== undefined)
+    checkFormat(await formatOf(access), `the index "${index.name}" has included fields`);
+}
+
+async function formatOf(access: CommandAccess): Promise<FormatState> {
+  // A member of release 0.7 denies the call, because it does not know it.
+  const report = await unlessCode(access.call(readFormat, {}), "ERR_HOLDFAST_CLIENT_DENIED");
+  return { olderProcesses: olderProcessesIn(report ?? {}) };
 }
