@@ -17,6 +17,7 @@ import type { ObjectsSizes } from "./objects/objects-suite.ts";
 import type { OpenSizes } from "./open/open-suite.ts";
 import type { FeaturesSizes } from "./features/features-suite.ts";
 import type { ReleaseSizes } from "./release/release-suite.ts";
+import type { ReportsSizes } from "./reports/reports-suite.ts";
 import type { ShopSizes } from "./shop/shop-suite.ts";
 import type { SnapshotsSizes } from "./snapshots/snapshots-suite.ts";
 import type { StartSizes } from "./start/start-suite.ts";
@@ -171,6 +172,7 @@ export interface Sizes {
   readonly load: LoadSizes;
   readonly batches: BatchesSizes;
   readonly collections: CollectionsSizes;
+  readonly reports: ReportsSizes;
   readonly release: ReleaseSizes;
   readonly features: FeaturesSizes;
   readonly mixes: MixesSizes;
@@ -231,6 +233,7 @@ export const FULL_SIZES: Sizes = {
   },
   batches: { batchesCount: 100, rounds: 3, hasSqlite: true },
   collections: { counts: [100_000, 1_000_000], buildRounds: 3, rounds: 9, callsCount: 300, hasSqlite: true },
+  reports: { count: 100_000, tenantsCount: 10, rounds: 3, callsCount: 20 },
   release: { count: 100_000, rounds: 3, hasSqlite: true },
   features: { count: 100_000, rounds: 3, quietMs: 1300, hasSqlite: true },
   open: { rounds: 11, settleMs: 10_000, idleMs: 20_000, hasSqlite: true },
@@ -316,6 +319,7 @@ export const QUICK_SIZES: Sizes = {
   load: { loads: [{ megabytes: 100, rounds: 1 }] },
   batches: { batchesCount: 20, rounds: 1, hasSqlite: true },
   collections: { counts: [5000, 50_000], buildRounds: 1, rounds: 3, callsCount: 200, hasSqlite: true },
+  reports: { count: 20_000, tenantsCount: 2, rounds: 1, callsCount: 10 },
   release: { count: 100_000, rounds: 1, hasSqlite: true },
   features: { count: 10_000, rounds: 3, quietMs: 1300, hasSqlite: true },
   open: { rounds: 5, settleMs: 10_000, idleMs: 5000, hasSqlite: true },

@@ -25,6 +25,7 @@ import { measureKept } from "./queue/kept-suite.ts";
 import { measureQueue } from "./queue/queue-suite.ts";
 import { measureRelease } from "./release/release-suite.ts";
 import { measureReplication } from "./replication/replication-suite.ts";
+import { measureReports } from "./reports/reports-suite.ts";
 import { measureSessions } from "./sessions/sessions-suite.ts";
 import { measureSegments } from "./segments/segments-suite.ts";
 import { measureShop } from "./shop/shop-suite.ts";
@@ -58,6 +59,7 @@ export type SuiteName =
   | "load"
   | "batches"
   | "collections"
+  | "reports"
   | "release"
   | "features"
   | "mixes"
@@ -93,6 +95,7 @@ export const SUITES: Readonly<Record<SuiteName, (sizes: Sizes) => Promise<readon
   load: ({ load }) => measureLoad(load),
   batches: ({ batches }) => measureBatches(batches),
   collections: ({ collections }) => measureCollections(collections),
+  reports: ({ reports }) => measureReports(reports),
   release: ({ release }) => measureRelease(release),
   features: ({ features }) => measureFeatures(features),
   mixes: ({ mixes }) => measureMixes(mixes),
@@ -131,6 +134,7 @@ export const SUITE_NAMES: readonly SuiteName[] = [
   "load",
   "batches",
   "collections",
+  "reports",
   "release",
   "features",
   "mixes",

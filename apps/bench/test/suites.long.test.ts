@@ -84,6 +84,8 @@ const TINY: Sizes = {
     hasSqlite: false,
     command: inject("command"),
   },
+  // Page 100 has records only if a tenant has more than 1,980.
+  reports: { count: 4000, tenantsCount: 2, rounds: 1, callsCount: 2, command: inject("command") },
   features: { count: 200, rounds: 1, quietMs: 100, hasSqlite: false, command: inject("command") },
   release: { count: 200, rounds: 1, hasSqlite: false, command: inject("command") },
   mixes: {
@@ -153,6 +155,7 @@ const PEERS: Readonly<Record<SuiteName, readonly string[]>> = {
   load: ["classic-level"],
   batches: [],
   collections: ["the limit"],
+  reports: ["SQLite", "SQLite, covering"],
   release: [],
   features: ["the limit"],
   mixes: ["lmdb"],

@@ -13,6 +13,7 @@ export const RUNS: ReadonlyMap<string, string> = new Map([
   ["load", "load"],
   ["batches", "batches"],
   ["collections", "collections"],
+  ["reports", "reports"],
   ["release", "release --quick"],
   ["features", "features --quick"],
   ["queue", "queue"],
