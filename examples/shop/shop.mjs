@@ -5,15 +5,19 @@
 //   node shop.mjs buy ada@example.org tea
 //   node shop.mjs orders ada@example.org [CURSOR]
 //   node shop.mjs cheap 500                 the products up to this price
+//   node shop.mjs sales Europe/Berlin       the sales of each month and product, in this time zone
 //   npx holdfast browse ./shop-data
-import { open } from "holdfast";
+import { is, open } from "holdfast";
 
 const db = await open("./shop-data");
 const customers = await db.collection("customers", {
   indexes: { email: { fields: ["email"], unique: true } },
 });
 const products = await db.collection("products", { indexes: { price: { fields: ["cents"] } } });
-const orders = await db.collection("orders", { indexes: { placed: { fields: ["customer", "at"] } } });
+const orders = await db.collection("orders", {
+  // The report finds the included fields in the index, so it reads no order.
+  indexes: { placed: { fields: ["customer", "at"], include: ["product", "cents"] } },
+});
 
 class Refusal extends Error {}
 
@@ -44,16 +48,26 @@ const commands = {
   },
 
   async orders(email, cursor = "") {
-    const page = await orders
-      .by("placed")
-      .page({ prefix: [await customerOf(email)], reverse: true, limit: 5, cursor });
+    const page = await orders.page({
+      where: { customer: await customerOf(email) },
+      orderBy: [{ path: "at", descending: true }],
+      limit: 5,
+      cursor,
+    });
     for (const { value } of page.items) console.log(value.at.toISOString(), value.product, value.cents);
     if (page.cursor !== undefined) console.log(`more: ${page.cursor}`);
   },
 
   async cheap(cents) {
-    for await (const { key, value } of products.by("price").scan({ to: wholeNumber(cents) }))
+    const where = { cents: is.within({ to: wholeNumber(cents) }) };
+    for await (const { key, value } of products.scan({ where, orderBy: ["cents"] }))
       console.log(key, value.cents);
+  },
+
+  async sales(zone) {
+    const by = [{ path: "at", per: "month", timeZone: timeZoneOf(zone) }, "product"];
+    for (const { group, count, sum } of await orders.totals({ by, sum: ["cents"] }))
+      console.log(`${group.join(" ")}: ${count} sold for ${sum.cents}`);
   },
 };
 
@@ -61,6 +75,14 @@ async function customerOf(email) {
   const found = await customers.by("email").get(email.toLowerCase());
   if (found === undefined) throw new Refusal("this address has no account");
   return found.key;
+}
+
+function timeZoneOf(text) {
+  try {
+    return new Intl.DateTimeFormat("en", { timeZone: text }).resolvedOptions().timeZone;
+  } catch (cause) {
+    throw new Refusal("time zones have names such as UTC and Europe/Berlin", { cause });
+  }
 }
 
 function wholeNumber(text) {

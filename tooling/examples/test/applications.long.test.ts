@@ -47,7 +47,7 @@ async function itemsOf(url: string, prefix: string) {
 }
 
 describe.concurrent("the examples", () => {
-  test("a shop on collections sells its last piece once, and lists the order", async () => {
+  test("a shop on collections sells its last piece once, lists the order, and reports the sales", async () => {
     const shop = (words: string): Promise<string> =>
       new Promise((resolve) => {
         execFile(
@@ -66,6 +66,8 @@ describe.concurrent("the examples", () => {
     expect(await together("buy ada@example.org tea", "buy ada@example.org tea")).toContain("sold out");
 
     expect((await together("orders ada@example.org", "cheap 500")).match(/tea 450/g)).toHaveLength(2);
+    expect(await shop("sales Europe/Berlin")).toMatch(/^\d{4}-\d\d tea: 1 sold for 450\n$/);
+    expect(await shop("sales Berlin")).toContain("time zones have names");
   });
 
   test("a shop keeps a cart that two workers fill at once, also when one is killed", async () => {
