@@ -24,6 +24,8 @@ const CHAPTERS: readonly (readonly [title: string, names: readonly string[]])[] 
       "FieldOptions",
       "Collection",
       "Records",
+      "is",
+      "Operators",
       "CollectionIndex",
       "WritableIndex",
     ],
@@ -43,7 +45,7 @@ const CHAPTERS: readonly (readonly [title: string, names: readonly string[]])[] 
 ];
 
 /** A chapter's names are these exports of `holdfast`, or types that they lead to. */
-const ROOT_NAMES: ReadonlySet<string> = new Set(["open", "isHoldfastError", "QueueTransaction"]);
+const ROOT_NAMES: ReadonlySet<string> = new Set(["open", "is", "isHoldfastError", "QueueTransaction"]);
 
 /** Subpaths of `holdfast`. Each gets a section with all its exports, because their names repeat. */
 const ADAPTERS = [
