@@ -5,13 +5,14 @@
  * another type reads entries. A write that may mix types removes the note.
  */
 import { kindOf, placeOf } from "@holdfast/item-store/internal";
-import { isTemporalType } from "@holdfast/values";
+import { checkFormat, isTemporalType } from "@holdfast/values";
 import { NULL, TEXT, typeNameOf } from "./cell.ts";
 import type { Index } from "./definitions.ts";
 import { NotIndexableError } from "./errors.ts";
 import { elementsAt } from "./field-paths.ts";
 import type { IndexEntry } from "./index-entries.ts";
 import { ENTRIES, ID_LENGTH } from "./layout.ts";
+import type { Packed } from "./packer.ts";
 import type { Reads, Subject } from "./ports.ts";
 import { endOfValue, typeAt } from "./sortable.ts";
 
@@ -29,11 +30,14 @@ export interface TypedWrite {
   readonly given: readonly IndexEntry[];
   readonly doubted: readonly FieldValue[];
   mayMix(index: Index): boolean;
-  recordOf(key: string): unknown;
+  recordOf(key: string): Pick<Packed, "value" | "ofNewFormat"> | undefined;
 }
 
-/** For a later field of an index, so many of its first entries count, beside those that have the write's values in the earlier fields. */
-const SAMPLE_COUNT = 1000;
+/**
+ * For a later field of an index, the entries that have the write's values in the earlier fields count, and a sample of the others. After
+ * each of its reads, the sample skips the entries that continue the last one's type under the same earlier values.
+ */
+const SAMPLE = { readsCount: 200, entriesCount: 8 } as const;
 
 /** The values of these entries that are neither null nor of the type that `known` gives for their field. */
 export function valuesIn(
@@ -83,8 +87,12 @@ export async function judgeTypes(
     if (own.has(type)) continue;
     const held = write.mayMix(index) ? undefined : own.union(await heldTypesOf(items, value));
     const [other] = held?.difference(new Set([type])) ?? [];
-    if (other !== undefined && held?.has(type) !== true && !had.has(fieldOf(value) + type))
-      throw typeRefusalOf(subject, value, other, write.recordOf(value.key));
+    if (other !== undefined && held?.has(type) !== true && !had.has(fieldOf(value) + type)) {
+      const record = write.recordOf(value.key);
+      // Before format 8, the text may be a value of Temporal, which will fit afterwards.
+      if (type === TEXT) checkFormat(subject.format, record?.ofNewFormat);
+      throw typeRefusalOf(subject, value, other, record?.value);
+    }
     if (held === undefined || own.size > 0) note(value, null);
     else if (other === undefined) note(value, type);
     own.add(type);
@@ -105,14 +113,15 @@ export function typeRefusalOf(
   record?: unknown,
 ): NotIndexableError {
   const field = index.fields[at] ?? "";
-  const [value] = held === TEXT ? elementsAt(record, field) : [];
+  const [value] = elementsAt(record, field);
   const kind = typeof value === "object" && value !== null ? kindOf(value) : "";
-  const advice = isTemporalType(kind)
-    ? `Release 0.7 stored each ${kind} as text, so add a migration that converts it${migrationOf(index, at, kind)}`
-    : "Convert the value, change the type of all records by a migration, or declare mixedTypes: true";
+  const advice =
+    isTemporalType(kind) && held === TEXT
+      ? `Release 0.7 stored each ${kind} as text, so add a migration that converts it${migrationOf(index, at, kind)}`
+      : "Convert the value, change the type of all records by a migration, or declare mixedTypes: true";
   return new NotIndexableError(
     { collection, index: index.name, key, field },
-    `is ${typeNameOf(type)}, but other records have ${typeNameOf(held)} there, and no query would find both. ${advice}`,
+    `is ${isTemporalType(kind) ? `a ${kind}` : typeNameOf(type)}, but other records have ${typeNameOf(held)} there, and no query would find both. ${advice}`,
   );
 }
 
@@ -128,8 +137,16 @@ function migrationOf({ fields, fieldOptions }: Index, at: number, kind: string):
   return `: { name: "${name}", change(record) { if (typeof ${optional} === "string") ${place} = ${kind}.from(${place}); return record; } }`;
 }
 
+/** Where the value of a field begins in an entry. */
+function startOf(entry: string, at: number): number {
+  return at === 0 ? ENTRIES.length + ID_LENGTH : endOfValue(entry, startOf(entry, at - 1));
+}
+
 /** The types, without null, that the entries have in the field of this value. */
-async function heldTypesOf(items: Reads, { index, entry, at, start }: FieldValue): Promise<Set<string>> {
+async function heldTypesOf(
+  items: Reads,
+  { index, entry, at, start, type }: FieldValue,
+): Promise<Set<string>> {
   const [held, prefix] = [new Set<string>(), entry.slice(0, start)];
   // Entries sort by type, so one read finds each type.
   for (let from = prefix; ;) {
@@ -138,9 +155,19 @@ async function heldTypesOf(items: Reads, { index, entry, at, start }: FieldValue
     held.add(typeAt(first.key, start));
     from = prefix + String.fromCharCode(first.key.charCodeAt(start) + 1);
   }
-  const sample = at === 0 ? [] : await items.page({ prefix: ENTRIES + index.id, limit: SAMPLE_COUNT });
-  const entries = sample.map(({ key }) => ({ index, entry: key, key, expiresAtMs: undefined }));
-  for (const value of valuesIn(entries)) if (value.at === at) held.add(value.type);
+  const isMixed = (): boolean => held.has(type) && held.size - Number(held.has(NULL)) > 1;
+  for (
+    let [from, left] = [ENTRIES + index.id, at === 0 ? 0 : SAMPLE.readsCount];
+    left > 0 && !isMixed();
+    left -= 1
+  ) {
+    const sample = await items.page({ prefix: ENTRIES + index.id, from, limit: SAMPLE.entriesCount });
+    const last = sample.at(-1)?.key;
+    for (const { key } of sample) held.add(typeAt(key, startOf(key, at)));
+    if (last === undefined || sample.length < SAMPLE.entriesCount) break;
+    const lastStart = startOf(last, at);
+    from = last.slice(0, lastStart) + String.fromCharCode(last.charCodeAt(lastStart) + 1);
+  }
   held.delete(NULL);
   return held;
 }

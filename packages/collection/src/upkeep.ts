@@ -85,7 +85,7 @@ export async function applyChanges(
         build !== undefined ||
         rules?.mayMix === true ||
         named(rules?.indexes ?? [], name)?.mixedTypes === true,
-      recordOf: (key) => latest.find((change) => change.key === key)?.record?.value,
+      recordOf: (key) => latest.find((change) => change.key === key)?.record,
     });
     if (noted.size > 0 || format !== definitions.format)
       writeDefinitions(items, { indexes: indexes.map((index) => noted.get(index.id) ?? index), format });

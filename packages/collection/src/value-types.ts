@@ -9,7 +9,7 @@ import { typeNameOf } from "./cell.ts";
 import type { Index } from "./definitions.ts";
 import type { Item, QueryReads } from "./ports.ts";
 import { beginningOf, BOUNDS, valuesOfBound } from "./ranges.ts";
-import { typeAt } from "./sortable.ts";
+import { sortable, typeAt } from "./sortable.ts";
 import type { CursorOptions, IndexRange } from "./types.ts";
 
 const REFUSAL = /\bbut the field .* holds .*: convert the (?:bound|value)$/;
@@ -67,7 +67,7 @@ export function checkTypes(items: QueryReads, query: Query): MaybePromise<void> 
   const values = startsWith === undefined ? prefix : [...prefix, startsWith];
   // A later page is empty because its records are gone, and not because of a type.
   for (const [at, value] of isEmpty && !range.cursor ? values.entries() : []) {
-    const topic = `${at} ${typeof value}`;
+    const topic = `${at} ${sortable(value)?.charAt(0)}`;
     if (heldTypes.get(index)?.has(topic) === true) continue;
     check(values.slice(0, at + 1), ({ given, held }) => {
       if (given !== held)

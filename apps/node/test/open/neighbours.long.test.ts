@@ -202,6 +202,8 @@ test("values that the older release cannot read wait for the format, and its cli
     await expect
       .poll(() => each.ask("attempts(...doors)"))
       .toEqual([expect.stringMatching(/^String,ERR_HOLDFAST_UPGRADE_PENDING .*(web-1|status)/)]);
+  const amongDates = `items.collection("dated", { indexes: { at: { fields: ["at"] } } }).then((dated) => dated.put("a", { at: new Date(0) }).then(() => dated.put("b", { at })))`;
+  expect(await member.ask(`${amongDates}.catch(({ code }) => code)`)).toBe("ERR_HOLDFAST_UPGRADE_PENDING");
   expect([await member.ask("migrate()"), await oldClient.ask(oldPut)]).toEqual([
     "ERR_HOLDFAST_UPGRADE_PENDING",
     "stored",

@@ -293,3 +293,29 @@ test("a validator and compareAndSet tell two instants apart, and find two equal 
   expect(await db.compareAndSet("event", { rank: 1, at: later }, 0)).toBe(false);
   expect(await db.compareAndSet("event", { rank: 1, at }, 0)).toBe(true);
 });
+
+test("an index whose types depend on an earlier field does not begin to refuse writes as it grows", async () => {
+  const db = await openHere(":memory:");
+  const indexes = { kinds: { fields: ["kind", "value"] } };
+  const lenient = await db.collection("facts", { indexes, migrations: [{ name: "later", upcoming: true }] });
+  await lenient.batch(
+    Array.from({ length: 2000 }, (_, value) => ({ key: `${value}`, value: { kind: "age", value } })),
+  );
+  await lenient.put("name", { kind: "name", value: "Ada" });
+  const facts = await db.collection("facts", { indexes });
+
+  await facts.put("zip", { kind: "zip", value: "01067" });
+
+  await expect(facts.put("flag", { kind: "zip", value: true })).rejects.toMatchObject(
+    refusal("flag", "value", "is a boolean"),
+  );
+});
+
+test("a query with another type of time is not empty in silence after an empty one with the right type", async () => {
+  const bills = await (await openHere(":memory:")).collection("bills", { indexes: DUE });
+  await bills.put("a", { due: Temporal.PlainDate.from("2026-03-01") });
+
+  expect(await bills.by("due").get(Temporal.PlainDate.from("2026-03-02"))).toBeUndefined();
+
+  await expect(bills.by("due").get(MARCH)).rejects.toThrow("holds a Temporal.PlainDate");
+});
