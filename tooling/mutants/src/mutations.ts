@@ -12,6 +12,7 @@ import { DURABILITY_MUTATIONS } from "./durability-mutations.ts";
 import { FENCE_MUTATIONS } from "./fence-mutations.ts";
 import { FOLLOWING_MUTATIONS } from "./following-mutations.ts";
 import { COLLECTION_MUTATIONS } from "./collection-mutations.ts";
+import { QUERY_MUTATIONS } from "./query-mutations.ts";
 import { COURTESY_MUTATIONS } from "./courtesy-mutations.ts";
 import { DRAIN_MUTATIONS } from "./drain-mutations.ts";
 import { LIVENESS_MUTATIONS } from "./liveness-mutations.ts";
@@ -40,6 +41,7 @@ export const MUTATIONS: readonly Mutation[] = [
   ...NAMED_LOCK_MUTATIONS,
   ...SNAPSHOT_MUTATIONS,
   ...COLLECTION_MUTATIONS,
+  ...QUERY_MUTATIONS,
   ...DRAIN_MUTATIONS,
   ...ORDER_MUTATIONS,
   ...OUTCOME_MUTATIONS,

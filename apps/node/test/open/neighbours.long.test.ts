@@ -254,6 +254,25 @@ test("values that the older release cannot read wait for the format, and its cli
   expect(await commands()).toEqual(["stored", "stored"]);
 });
 
+test("beside an older writer, queries lose no record and build nothing that it cannot keep", async () => {
+  const [folder, module] = [await newFolder(), await laterModule()];
+  const text = (index: string): string => `${MEMBER}
+    const opened = () => items.collection("bills", { indexes: { issued: { fields: ["tenant", "at"], ${index} } } });
+    const [bills, report] = [await opened(), { where: { tenant: "a" }, sum: ["cents"] }];
+    const facts = async () => [(await bills.totals(report))[0].sum.cents, (await bills.explain(report)).index ?? "", (await bills.indexes())[0].include ?? []];
+    ${OBEY}`;
+  const older = new Process(folder, text(""));
+  await older.ask("bills.put('issued', { tenant: 'a', at: 1, cents: 1 })");
+  const later = new Process(folder, text("include: ['cents']"), { module });
+  await later.ask("facts()");
+
+  await older.ask("bills.put('draft', { tenant: 'a', cents: 10 })");
+
+  expect(await later.ask("facts()")).toEqual([11, "", []]);
+  await older.ask("items.close()");
+  await expect.poll(() => later.ask("opened().then(facts)")).toEqual([11, "issued", ["cents"]]);
+});
+
 test.for(["is killed", "has just left a later server"])(
   "the first write after the last older process %s keeps an instant",
   async (end) => {

@@ -109,7 +109,11 @@ async function expectUsers(db: Database): Promise<void> {
   await users.delete("ada");
 
   expect(keysOf(await all(rank.scan()))).toEqual(["alan", "grace"]);
-  expect(await users.check()).toMatchObject({ recordsCount: 4, problems: [] });
+  await users.put("new", { email: null, team: { name: "red" } });
+  const list = { where: { "team.name": "red" }, orderBy: ["points"] } as const;
+  expect(await all(users.keys(list))).toEqual(["new", "alan", "grace"]);
+  expect(await users.explain(list)).toMatchObject({ index: "rank", sorts: false });
+  expect(await users.check()).toMatchObject({ recordsCount: 5, problems: [] });
 }
 
 async function expectValues(db: Database): Promise<void> {

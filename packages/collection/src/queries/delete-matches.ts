@@ -7,7 +7,7 @@ import type { Declaration } from "../declaration.ts";
 import { deleteThrough } from "../deletion.ts";
 import { isMatch } from "../filter.ts";
 import { RECORDS } from "../layout.ts";
-import { deletionOptionsOf } from "../options.ts";
+import { checkDeletionBound, deletionOptionsOf } from "../options.ts";
 import type { QueryTrace, WriteAccess } from "../ports.ts";
 import type { DeletionOptions, KeyedRecord } from "../types.ts";
 import { readRecords } from "../upkeep.ts";
@@ -73,4 +73,5 @@ function checkBound(name: string, bound: unknown): void {
     throw new TypeError(
       `${name} is undefined, which does not limit the deletion: pass a value, or leave the bound out`,
     );
+  checkDeletionBound(name, bound);
 }

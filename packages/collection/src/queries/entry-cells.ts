@@ -6,7 +6,7 @@ import { Buffer } from "node:buffer";
 import { utf8 } from "@holdfast/environment";
 import { textAt } from "@holdfast/values";
 import { BOOLEAN, type Cell, DATE, NULL, NUMBER, TEXT } from "../cell.ts";
-import { BIGINT, NOT_HELD } from "../included.ts";
+import { BIGINT, INCLUDED_END, NOT_HELD } from "../included.ts";
 import { endOfValue, FRACTION, MIRROR, readSortable } from "../sortable.ts";
 
 const [NULL_CODE, BOOLEAN_CODE, DATE_CODE, NUMBER_CODE, TEXT_CODE] = [NULL, BOOLEAN, DATE, NUMBER, TEXT].map(
@@ -83,7 +83,8 @@ export class EntryCells {
   }
 
   #any(cell: Cell | undefined): void {
-    const rest = utf8.decode(this.#bytes.subarray(this.#at, this.#end));
+    const bytes = this.#bytes.subarray(this.#at, this.#end);
+    const rest = utf8.decode(bytes.includes(INCLUDED_END) ? bytes.subarray(0, bytes.indexOf(INCLUDED_END)) : bytes);
     const text = rest.slice(0, endOfValue(rest, 0));
     if (cell !== undefined) readSortable(cell, text);
     this.#at += Buffer.byteLength(text);

@@ -108,6 +108,14 @@ function anyWrite(): fc.Arbitrary<Call> {
         (model) => KEYS.filter((name) => name >= from && model.delete(name)).length,
       ),
     ),
+    score.map((points) =>
+      call(
+        "writes",
+        `deleteRange(where ${points})`,
+        (players, options) => players.deleteRange({ where: { points }, ...options }),
+        (model) => KEYS.filter((name) => model.get(name) === String(points) && model.delete(name)).length,
+      ),
+    ),
     score.map((to) =>
       call(
         "writes",
@@ -211,6 +219,31 @@ function anyQuery(): fc.Arbitrary<Call> {
         `by(points).page(from ${from})`,
         async (players, options) => (await players.by("points").page({ from, limit: 2, ...options })).items,
         (model) => ranked(model, from).slice(0, 2),
+      ),
+      call(
+        "is awaited",
+        `page(where from ${from})`,
+        async (players, options, { holdfast: { is } }) =>
+          (await players.page({ where: { points: is.within({ from }) }, orderBy: ["points"], limit: 2, ...options })).items,
+        (model) => ranked(model, from).slice(0, 2),
+      ),
+      call(
+        "is awaited",
+        "keys(orderBy points)",
+        (players, options) => all(players.keys({ orderBy: ["points"], ...options })),
+        (model) => ranked(model).map((player) => player.key),
+      ),
+      call(
+        "is awaited",
+        `totals(where ${from})`,
+        (players, options) => players.totals({ where: { points: from }, ...options }),
+        (model) => [{ group: [], count: [...model.values()].filter((points) => points === String(from)).length }],
+      ),
+      call(
+        "is awaited",
+        `explain(where ${name})`,
+        async (players, options) => (await players.explain({ where: { name }, ...options })).index,
+        () => "name",
       ),
       transaction(name, from),
       dryRun(from),
