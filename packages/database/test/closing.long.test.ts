@@ -148,6 +148,11 @@ const RECORD_READS: Rows<ReturnType<Users["at"]>> = {
   "page with a filter": async (users) =>
     (await users.page({ ...PAGE, filter: () => true })).items.length === COUNT,
   "count with a filter": async (users) => (await users.count({ filter: () => true })) === COUNT,
+  "page of a query": async (users) =>
+    (await users.page({ ...PAGE, orderBy: ["rank"] })).items.length === COUNT,
+  totals: async (users) => (await users.totals({ by: ["rank"] })).length === COUNT,
+  explain: async (users) => (await users.explain({ where: { rank: 0 } })).index === "rank",
+  "keys, which ends whole or fails": (users) => wholeOrClosed(users.keys({ orderBy: ["rank"] })),
   indexes: async (users) => (await users.indexes()).length === 1,
   "scan, which ends whole or fails": (users) => wholeOrClosed(users.scan()),
 };
@@ -163,6 +168,7 @@ const RECORD_WRITES: Rows<
   update: async (users) => (await users.update(FIRST, async () => NEW_USER))?.rank === -1,
   setLifetime: (users) => users.setLifetime(FIRST, { expiresMs: 1000 }),
   deleteRange: async (users) => (await users.deleteRange(ALL)) === COUNT,
+  "deleteRange of a query": async (users) => (await users.deleteRange({ where: { rank: 0 } })) === 1,
 };
 
 const QUERIES: Rows<ReturnType<ReturnType<Users["at"]>["by"]>> = {

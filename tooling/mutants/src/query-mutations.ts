@@ -10,8 +10,18 @@ const OF_PLANNER = [
   ["query-covering-fourth", "having all fields does not count", "Number(plan.isCovering)", "0"],
   ["query-name-last", "the last name wins", "difference ?? compareTexts", "difference ?? -compareTexts"],
   ["query-heeds-where", "an index with where serves any query", "Object.entries(where)", "[]"],
-  ["query-heeds-each", "an index with each serves without an element", "each === true && at >= fixedCount", "false"],
-  ["query-heeds-case", "a folded text counts as the field", "fieldOptions?.[at]?.ignoreCase !== true", "true"],
+  [
+    "query-heeds-each",
+    "an index with each serves without an element",
+    "each === true && at >= fixedCount",
+    "false",
+  ],
+  [
+    "query-heeds-case",
+    "a folded text counts as the field",
+    "fieldOptions?.[at]?.ignoreCase !== true",
+    "true",
+  ],
   ["query-needs-notes", "the records that an index leaves out are lost", "mayLack(index, at) &&", "false &&"],
   ["query-ties-ascend", "ties go as the index is read", "unique || direction === order.keySign", "true"],
 ] as const;
@@ -26,6 +36,12 @@ export const QUERY_MUTATIONS: readonly Mutation[] = [
   {
     rule: "included-follows-record",
     omission: "an entry keeps the included values of an earlier version of its record",
-    edits: [{ file: "packages/collection/src/upkeep.ts", text: "included === indexEntry.included", replacement: "true" }],
+    edits: [
+      {
+        file: "packages/collection/src/upkeep.ts",
+        text: "included === indexEntry.included",
+        replacement: "true",
+      },
+    ],
   },
 ];

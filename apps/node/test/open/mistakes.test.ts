@@ -138,6 +138,7 @@ const everyCall = (value: unknown): (readonly [string, ...unknown[]])[] => [
   ["keys"],
   ["page", { limit: 1 }],
   ["count"],
+  ["totals"],
   ["put", "new", value],
   ["insert", "new", value],
   ["delete", OLD],
@@ -240,7 +241,8 @@ describe.each(Object.entries(INTERFACES))("%s", (_name, open) => {
       for (const [manner, bypass] of Object.entries(manners))
         for (const transact of transactions) {
           // The scan of a collection does nothing until its first step.
-          if (manner === "left alone" && call[0] === "scan") continue;
+          if (manner === "left alone" && (call[0] === "scan" || (call[0] === "keys" && "by" in items)))
+            continue;
           const outcome = transact(async (tx) => {
             await tx["put"]?.("inside", value);
             await nextTurn();

@@ -15,9 +15,9 @@ import type { LastingReads, QueryTrace, ReadAccess, Reads } from "../ports.ts";
 import type { KeyedRecord } from "../types.ts";
 import { rangeOf } from "./entry-ranges.ts";
 import { Matches, meets, type Reading, type Sink, TooManyLoads } from "./matches.ts";
-import { type Place, Places, type Stretch } from "./places.ts";
+import { Places, type Stretch } from "./places.ts";
 import { choosePlan, mustSort, type Plan, tablePlanOf } from "./planner.ts";
-import type { Ordering, Query } from "./query.ts";
+import type { Ordering, Place, Query } from "./query.ts";
 import { Totals } from "./totals.ts";
 import type { QueryPlan, TotalsRow } from "./types.ts";
 

@@ -14,8 +14,7 @@ import { readRecords } from "../upkeep.ts";
 import { Answers, SORTED_MAX } from "./answers.ts";
 import { COUNT_OPTIONS } from "./calls.ts";
 import { meets } from "./matches.ts";
-import type { Place } from "./places.ts";
-import { type QueryOptions, queryOf } from "./query.ts";
+import { type Place, type QueryOptions, queryOf } from "./query.ts";
 
 /** Resolves with the number of the deleted records. */
 export function deleteMatches(

@@ -84,7 +84,9 @@ export class EntryCells {
 
   #any(cell: Cell | undefined): void {
     const bytes = this.#bytes.subarray(this.#at, this.#end);
-    const rest = utf8.decode(bytes.includes(INCLUDED_END) ? bytes.subarray(0, bytes.indexOf(INCLUDED_END)) : bytes);
+    const rest = utf8.decode(
+      bytes.includes(INCLUDED_END) ? bytes.subarray(0, bytes.indexOf(INCLUDED_END)) : bytes,
+    );
     const text = rest.slice(0, endOfValue(rest, 0));
     if (cell !== undefined) readSortable(cell, text);
     this.#at += Buffer.byteLength(text);

@@ -7,9 +7,8 @@ import { ABOVE, RECORDS, VALUES_END } from "../layout.ts";
 import { rangeOfRecords } from "../ranges.ts";
 import { encodedBeginning, mirrored, sortableOf } from "../sortable.ts";
 import type { RecordRange } from "../types.ts";
-import type { Place } from "./places.ts";
 import type { Head, Plan } from "./planner.ts";
-import type { Query } from "./query.ts";
+import type { Place, Query } from "./query.ts";
 
 /** A range of items. */
 export interface EntryRange extends RecordRange {

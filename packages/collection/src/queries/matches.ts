@@ -21,9 +21,8 @@ import type { RecordRange } from "../types.ts";
 import type { Condition } from "./conditions.ts";
 import { EntryCells } from "./entry-cells.ts";
 import { rangeOf } from "./entry-ranges.ts";
-import type { Place } from "./places.ts";
 import type { Head, Plan } from "./planner.ts";
-import type { Query, Slot } from "./query.ts";
+import type { Place, Query, Slot } from "./query.ts";
 import { rowsOf } from "./rows.ts";
 
 /** A record that meets the query. It is valid only while the sink has it. */

@@ -6,16 +6,7 @@
 import { Cell, compareCells, compareTexts } from "../cell.ts";
 import { type Match, orderedCellOf, type Sink } from "./matches.ts";
 import type { ServedOrder } from "./planner.ts";
-import type { Ordering } from "./query.ts";
-
-/** Where a record stands in an order. */
-export interface Place {
-  /** One for each term. */
-  readonly cells: readonly Cell[];
-  readonly key: string;
-  /** True if its record may have expired when it is read. */
-  readonly mayExpire?: boolean;
-}
+import type { Ordering, Place } from "./query.ts";
 
 /** Which places are wanted. */
 export interface Stretch {

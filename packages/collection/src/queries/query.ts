@@ -7,6 +7,7 @@ import {
   optionsOf,
   wrongType,
 } from "@holdfast/environment/internal";
+import type { Cell } from "../cell.ts";
 import { checkNotForeign, pathOf } from "../declared.ts";
 import { checkedLater } from "../options.ts";
 import type { FilterOptions, RecordRange } from "../types.ts";
@@ -32,6 +33,15 @@ export interface Term extends Slot {
 export interface Ordering {
   readonly terms: readonly Term[];
   readonly keySign: number;
+}
+
+/** Where a record stands in an order. */
+export interface Place {
+  /** One for each term. */
+  readonly cells: readonly Cell[];
+  readonly key: string;
+  /** True if its record may have expired when it is read. */
+  readonly mayExpire?: boolean;
 }
 
 /** The checked options of any query. */

@@ -6,8 +6,7 @@ import { type MatchRequest, type Matches, pageOf } from "../pages.ts";
 import type { QueryTrace, ReadAccess } from "../ports.ts";
 import type { KeyedRecord, RecordPage } from "../types.ts";
 import { answer } from "./answers.ts";
-import type { Place } from "./places.ts";
-import { queryOf, reversed } from "./query.ts";
+import { type Place, queryOf, reversed } from "./query.ts";
 import type { ListPageOptions } from "./types.ts";
 
 /** The stored form of a cell. */

@@ -224,7 +224,14 @@ function anyQuery(): fc.Arbitrary<Call> {
         "is awaited",
         `page(where from ${from})`,
         async (players, options, { holdfast: { is } }) =>
-          (await players.page({ where: { points: is.within({ from }) }, orderBy: ["points"], limit: 2, ...options })).items,
+          (
+            await players.page({
+              where: { points: is.within({ from }) },
+              orderBy: ["points"],
+              limit: 2,
+              ...options,
+            })
+          ).items,
         (model) => ranked(model, from).slice(0, 2),
       ),
       call(
@@ -237,7 +244,9 @@ function anyQuery(): fc.Arbitrary<Call> {
         "is awaited",
         `totals(where ${from})`,
         (players, options) => players.totals({ where: { points: from }, ...options }),
-        (model) => [{ group: [], count: [...model.values()].filter((points) => points === String(from)).length }],
+        (model) => [
+          { group: [], count: [...model.values()].filter((points) => points === String(from)).length },
+        ],
       ),
       call(
         "is awaited",

@@ -24,7 +24,10 @@ export interface Question {
 }
 
 export interface Report {
-  readonly by: readonly (string | { readonly path: string; readonly per: string; readonly timeZone: string })[];
+  readonly by: readonly (
+    | string
+    | { readonly path: string; readonly per: string; readonly timeZone: string }
+  )[];
   readonly sum: readonly string[];
   readonly min: readonly string[];
   readonly max: readonly string[];
@@ -55,7 +58,9 @@ export function matchesOf(records: readonly Stored[], { where, range, filter }: 
 export function sorted(matches: readonly Stored[], terms: readonly Term[], reverse: boolean): Stored[] {
   const orderOf = (one: Stored, other: Stored): number =>
     terms
-      .map(({ path, descending }) => (descending ? -1 : 1) * compare(at(one.value, path), at(other.value, path)))
+      .map(
+        ({ path, descending }) => (descending ? -1 : 1) * compare(at(one.value, path), at(other.value, path)),
+      )
       .find((order) => order !== 0) ?? 0;
   return reverse ? matches.toSorted(orderOf).toReversed() : matches.toSorted(orderOf);
 }
@@ -72,7 +77,10 @@ export function totalsOf(matches: readonly Stored[], { by, sum, min, max }: Repo
       const own = matches.filter((match) => compareGroups(groupOf(match), group) === 0);
       const each = (paths: readonly string[], fold: (values: Value[]) => Value): object =>
         Object.fromEntries(
-          paths.map((path) => [path, fold(own.map(({ value }) => at(value, path)).filter((value) => value !== null))]),
+          paths.map((path) => [
+            path,
+            fold(own.map(({ value }) => at(value, path)).filter((value) => value !== null)),
+          ]),
         );
       return {
         group,
@@ -87,7 +95,8 @@ export function totalsOf(matches: readonly Stored[], { by, sum, min, max }: Repo
 
 function sumOf(values: readonly Value[]): Value {
   if (values.some((value) => rankOf(value) !== rankOf(0))) return REFUSED;
-  if (!values.some((value) => typeof value === "bigint")) return values.reduce((sum, value) => sum + value, 0);
+  if (!values.some((value) => typeof value === "bigint"))
+    return values.reduce((sum, value) => sum + value, 0);
   return values.some((value) => typeof value === "number" && !Number.isInteger(value))
     ? REFUSED
     : values.reduce((sum, value) => sum + BigInt(value), 0n);

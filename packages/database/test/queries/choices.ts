@@ -14,7 +14,10 @@ export async function runChoices({ db, is }: Stage): Promise<void> {
     [undefined, { where: { c: 1 } }, { x: ["a", "b"] }],
   ];
   for (const [at, [wanted, query, given]] of cases.entries()) {
-    const indexes = Object.entries(given).map(([name, own]) => [name, Array.isArray(own) ? { fields: own } : own]);
+    const indexes = Object.entries(given).map(([name, own]) => [
+      name,
+      Array.isArray(own) ? { fields: own } : own,
+    ]);
     const things = await db.collection(`things-${at}`, { indexes: Object.fromEntries(indexes) });
     const { index } = await things.explain(query);
     if (index !== wanted) throw new Error(`the choice ${index} in case ${at} differs from the model`);

@@ -45,7 +45,9 @@ export class Draws extends Choices {
     const value: Value = { box: {} };
     for (const [path, values] of Object.entries(VALUES)) {
       const own = path === "tags" ? this.#some(values, 3) : this.one(values);
-      if (this.below(9) > 0) (path.includes(".") ? value.box : value)[path.replace("box.", "")] = this.below(12) === 0 ? null : own;
+      if (this.below(9) > 0)
+        (path.includes(".") ? value.box : value)[path.replace("box.", "")] =
+          this.below(12) === 0 ? null : own;
     }
     return { key: this.#key(number), value: number % 9 === 0 ? value : { ...value, serial: -number } };
   }
@@ -63,16 +65,25 @@ export class Draws extends Choices {
     const paths: string[] = fields.map(({ path }: Term) => path);
     const fixedCount = this.below(paths.length + 1);
     const where: Record<string, Test> = {};
-    for (const [path, wanted] of Object.entries(conditions)) if (this.below(4) > 0) where[path] = ["equals", wanted];
+    for (const [path, wanted] of Object.entries(conditions))
+      if (this.below(4) > 0) where[path] = ["equals", wanted];
     for (const path of paths.slice(0, fixedCount)) where[path] = this.#equality(path);
     for (const path of [paths[fixedCount], this.one(Object.keys(VALUES))])
       if (path !== undefined && this.below(2) === 0) where[path] = this.#test(path);
-    const terms = this.below(3) === 0 ? this.#some(ORDERED, 2) : paths.slice(this.below(4) === 0 ? 0 : fixedCount, 1 + this.below(4));
+    const terms =
+      this.below(3) === 0
+        ? this.#some(ORDERED, 2)
+        : paths.slice(this.below(4) === 0 ? 0 : fixedCount, 1 + this.below(4));
     return {
       where,
-      orderBy: terms.filter((path) => path !== "tags").map((path) => ({ path, descending: this.below(2) === 0 })),
-      range: this.below(5) > 0 ? {} : this.one([{ prefix: "k1" }, { after: "k3" }, { after: "k2", to: "k5" }]),
-      ...(this.below(8) === 0 && { filter: (record: Value, key: string) => key.length > 2 && record.cents !== 0 }),
+      orderBy: terms
+        .filter((path) => path !== "tags")
+        .map((path) => ({ path, descending: this.below(2) === 0 })),
+      range:
+        this.below(5) > 0 ? {} : this.one([{ prefix: "k1" }, { after: "k3" }, { after: "k2", to: "k5" }]),
+      ...(this.below(8) === 0 && {
+        filter: (record: Value, key: string) => key.length > 2 && record.cents !== 0,
+      }),
     };
   }
 
@@ -103,7 +114,13 @@ export class Draws extends Choices {
     const rarely = (): boolean => this.below(4) === 0;
     return {
       fields: [...new Set(paths), ...(unique ? ["serial"] : [])].map((path) => {
-        return { path, each: path === "tags", ignoreCase: rarely(), nulls: path !== "serial" && rarely(), descending: rarely() };
+        return {
+          path,
+          each: path === "tags",
+          ignoreCase: rarely(),
+          nulls: path !== "serial" && rarely(),
+          descending: rarely(),
+        };
       }),
       include: this.#some(Object.keys(VALUES), this.one([0, 5, 11])),
       where: rarely() ? this.one([{ tenant: "a" }, { "box.isPaid": null }, { cents: 2 }]) : {},
@@ -114,14 +131,17 @@ export class Draws extends Choices {
 
   /** A value that a condition takes. It may be of another field. */
   #value(path: string): Value {
-    const values = path === "serial" ? [-60, -20, -3] : (VALUES[this.below(12) === 0 ? this.one(ORDERED) : path] ?? []);
+    const values =
+      path === "serial" ? [-60, -20, -3] : (VALUES[this.below(12) === 0 ? this.one(ORDERED) : path] ?? []);
     return this.one(path === "odd" ? [1, "1"] : values);
   }
 
   #equality(path: string): Test {
     const value = (): Value => (this.below(7) === 0 ? null : this.#value(path));
     if (path === "tags" && this.below(5) > 0) return ["containing", value()];
-    return this.below(2) === 0 ? ["equals", value()] : ["oneOf", Array.from({ length: this.below(5) }, value)];
+    return this.below(2) === 0
+      ? ["equals", value()]
+      : ["oneOf", Array.from({ length: this.below(5) }, value)];
   }
 
   #test(path: string): Test {
@@ -129,7 +149,13 @@ export class Draws extends Choices {
     if (kind === 0) return this.#equality(path);
     if (kind === 1) return ["not", this.#test(path)];
     const [low, high] = [this.#value(path), this.#value(path)].toSorted(compare);
-    if (kind === 2 && typeof low === "string") return ["startingWith", Array.from(low).slice(0, this.one([0, 1, 4, 1200])).join("")];
+    if (kind === 2 && typeof low === "string")
+      return [
+        "startingWith",
+        Array.from(low)
+          .slice(0, this.one([0, 1, 4, 1200]))
+          .join(""),
+      ];
     const bounds = [{ [this.one(["from", "after"])]: low }, { [this.one(["to", "before"])]: high }];
     const isOfOneType = low?.constructor === high?.constructor;
     return ["within", isOfOneType && this.below(2) === 0 ? { ...bounds[0], ...bounds[1] } : this.one(bounds)];

@@ -34,14 +34,18 @@ describe.each(PROGRAM_PARTS)("$name", ({ tags, rangeOf }) => {
   const { firstProgram, programsCount } = rangeOf(PROGRAMS);
   const seeds = Array.from({ length: programsCount }, (_, at) => SEED + firstProgram + at);
 
-  test.for(seeds)("queries agree with a plain array, whatever the indexes are (seed %i)", { tags }, async (seed) => {
-    const folder = await newFolder();
-    const db = await openHere(folder);
-    await using volume = await openPatientVolume(join(folder, "volume.hf"));
-    const client = (await clientHere(volume)) as never;
+  test.for(seeds)(
+    "queries agree with a plain array, whatever the indexes are (seed %i)",
+    { tags },
+    async (seed) => {
+      const folder = await newFolder();
+      const db = await openHere(folder);
+      await using volume = await openPatientVolume(join(folder, "volume.hf"));
+      const client = (await clientHere(volume)) as never;
 
-    expect(await runQueries(seed, { db, is: subject.is, client })).toBeGreaterThan(50);
-  });
+      expect(await runQueries(seed, { db, is: subject.is, client })).toBeGreaterThan(50);
+    },
+  );
 });
 
 test("the choice of an index follows its rule", async () => {

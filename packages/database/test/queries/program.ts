@@ -32,7 +32,11 @@ export async function runQueries(seed: number, { db, is, client }: Stage): Promi
   const { indexes } = draws;
   let [records, servedCount] = [draws.records(), 0];
   // Some indexes are built over records, and others get all of them from writes.
-  const early = Object.fromEntries(Object.entries(indexes).slice(0, 2).map(([name, index]) => [name, { ...index, include: index.include.slice(1) }]));
+  const early = Object.fromEntries(
+    Object.entries(indexes)
+      .slice(0, 2)
+      .map(([name, index]) => [name, { ...index, include: index.include.slice(1) }]),
+  );
   await (await db.collection("bills", { indexes: early })).batch(records);
   const bills: Value = await db.collection("bills", { indexes });
   const remote = await client?.collection("bills");
@@ -40,7 +44,9 @@ export async function runQueries(seed: number, { db, is, client }: Stage): Promi
   const check = (trial: Trial, found: unknown, ...moments: (readonly Stored[])[]): void => {
     if (moments.some((moment) => shown(trial.model(moment)) === shown(found))) return;
     const facts = { seed, query: trial.words, found, wanted: trial.model(moments[0] ?? []), indexes };
-    throw new Error(`a result differs from the model: ${inspect(facts, { depth: 6, maxStringLength: 20, breakLength: 200 })}`);
+    throw new Error(
+      `a result differs from the model: ${inspect(facts, { depth: 6, maxStringLength: 20, breakLength: 200 })}`,
+    );
   };
   for (let round = 0; round < ROUNDS_COUNT; round += 1) {
     const past = records;
@@ -58,15 +64,31 @@ export async function runQueries(seed: number, { db, is, client }: Stage): Promi
       } else if (way === 1 && trial.isOfOneMoment) {
         const [found] = await Promise.all([trial.ask(draws.one([bills, writer])), writer.batch(changes)]);
         check(trial, found, before, (records = after));
-      } else if (way < 5 && round % 5 === 0) check(trial, await trial.ask(draws.one([bills, writer]).at(`round-${round}`)), past);
+      } else if (way < 5 && round % 5 === 0)
+        check(trial, await trial.ask(draws.one([bills, writer]).at(`round-${round}`)), past);
       else check(trial, await trial.ask(way === 5 ? writer : bills), records);
-      servedCount += Number((await bills.explain({ ...optionsOf(is, question), orderBy: question.orderBy })).index !== undefined);
+      servedCount += Number(
+        (await bills.explain({ ...optionsOf(is, question), orderBy: question.orderBy })).index !== undefined,
+      );
     }
     const doomed = draws.question();
-    if (Object.keys(doomed.where).length === 0 || Object.values(doomed.where).some(([name, text]) => name === "startingWith" && text === "")) continue;
+    if (
+      Object.keys(doomed.where).length === 0 ||
+      Object.values(doomed.where).some(([name, text]) => name === "startingWith" && text === "")
+    )
+      continue;
     const gone = matchesOf(records, doomed);
-    const deletion = { words: doomed, isOfOneMoment: false, ask: async () => 0, model: () => [gone.length, records.length - gone.length] };
-    check(deletion, [await draws.one([bills, writer]).deleteRange(optionsOf(is, doomed)), await bills.count()], records);
+    const deletion = {
+      words: doomed,
+      isOfOneMoment: false,
+      ask: async () => 0,
+      model: () => [gone.length, records.length - gone.length],
+    };
+    check(
+      deletion,
+      [await draws.one([bills, writer]).deleteRange(optionsOf(is, doomed)), await bills.count()],
+      records,
+    );
     await bills.batch(gone);
   }
   const { problems } = await bills.check();
@@ -83,7 +105,8 @@ function trialOf(draws: Draws, is: Operators, question: ReturnType<Draws["questi
   const [{ orderBy }, reverse, limit] = [question, draws.below(4) === 0, draws.one([1, 3, 8, 100])];
   const [offset, report, given] = [draws.one([0, 0, 2, 9]), draws.report(), optionsOf(is, question)];
   const listed = { ...given, orderBy, reverse };
-  const listOf = (records: readonly Stored[]): Stored[] => sorted(matchesOf(records, question), orderBy, reverse);
+  const listOf = (records: readonly Stored[]): Stored[] =>
+    sorted(matchesOf(records, question), orderBy, reverse);
   const keysOf = (records: readonly Stored[]): string[] => records.map(({ key }) => key);
   const trial = (call: string, ask: Trial["ask"], model: Trial["model"]): Trial => {
     const words = { call, ...question, reverse, limit, offset, ...(call === "totals" && report) };
@@ -92,11 +115,14 @@ function trialOf(draws: Draws, is: Operators, question: ReturnType<Draws["questi
   const walk = async (bills: Value): Promise<unknown> => {
     const pages = [await bills.page({ ...listed, limit: 1 + limit })];
     for (const way of ["cursor", "previous"])
-      while (pages.at(-1)[way] !== undefined && pages.length < 200) pages.push(await bills.page({ ...listed, limit: 1 + limit, cursor: pages.at(-1)[way] }));
+      while (pages.at(-1)[way] !== undefined && pages.length < 200)
+        pages.push(await bills.page({ ...listed, limit: 1 + limit, cursor: pages.at(-1)[way] }));
     return pages.map(({ items }) => keysOf(items));
   };
   const pagesOf = (records: readonly Stored[]): unknown => {
-    const pages = Object.values(Object.groupBy(keysOf(listOf(records)), (_, at) => Math.floor(at / (1 + limit))));
+    const pages = Object.values(
+      Object.groupBy(keysOf(listOf(records)), (_, at) => Math.floor(at / (1 + limit))),
+    );
     return pages.length === 0 ? [[]] : [...pages, ...pages.toReversed().slice(1)];
   };
   const refused = (error: Error): string => {
@@ -104,11 +130,27 @@ function trialOf(draws: Draws, is: Operators, question: ReturnType<Draws["questi
     throw error;
   };
   return draws.one([
-    trial("page", async (bills) => (await bills.page({ ...listed, limit, offset })).items, (records) => listOf(records).slice(offset, offset + limit)),
+    trial(
+      "page",
+      async (bills) => (await bills.page({ ...listed, limit, offset })).items,
+      (records) => listOf(records).slice(offset, offset + limit),
+    ),
     trial("pages", walk, pagesOf),
     trial("scan", (bills) => all(bills.scan(listed)), listOf),
-    trial("keys", (bills) => all(bills.keys({ ...listed, limit })), (records) => keysOf(listOf(records)).slice(0, limit)),
-    trial("count", (bills) => bills.count({ ...given, limit }), (records) => Math.min(limit, listOf(records).length)),
-    trial("totals", (bills) => bills.totals({ ...given, ...report }).catch(refused), (records) => totalsOf(matchesOf(records, question), report)),
+    trial(
+      "keys",
+      (bills) => all(bills.keys({ ...listed, limit })),
+      (records) => keysOf(listOf(records)).slice(0, limit),
+    ),
+    trial(
+      "count",
+      (bills) => bills.count({ ...given, limit }),
+      (records) => Math.min(limit, listOf(records).length),
+    ),
+    trial(
+      "totals",
+      (bills) => bills.totals({ ...given, ...report }).catch(refused),
+      (records) => totalsOf(matchesOf(records, question), report),
+    ),
   ]);
 }

@@ -31,8 +31,15 @@ describe("a request cannot widen a query", () => {
     const { bills } = await stageOf();
     const where: Value = { tenant };
 
-    for (const call of [() => bills.count({ where }), () => bills.deleteRange({ where }), () => all(bills.scan({ where }))])
-      await expect(call()).rejects.toMatchObject({ name: "TypeError", message: expect.stringContaining("where.tenant") });
+    for (const call of [
+      () => bills.count({ where }),
+      () => bills.deleteRange({ where }),
+      () => all(bills.scan({ where })),
+    ])
+      await expect(call()).rejects.toMatchObject({
+        name: "TypeError",
+        message: expect.stringContaining("where.tenant"),
+      });
     expect(await bills.count()).toBe(6);
   });
 
@@ -56,8 +63,12 @@ describe("a request cannot widen a query", () => {
     const { cursor } = await bills.page({ orderBy: ["at"], limit: 1 });
 
     for (const orderBy of [[], ["cents"], [{ path: "at", descending: true }]])
-      await expect(bills.page({ orderBy, cursor, limit: 1 })).rejects.toMatchObject({ code: "ERR_HOLDFAST_CURSOR_INVALID" });
-    expect(keysOf(await bills.page({ limit: 2, cursor: (await bills.page({ offset: 2, limit: 1 })).cursor }))).toBe("k3 k4");
+      await expect(bills.page({ orderBy, cursor, limit: 1 })).rejects.toMatchObject({
+        code: "ERR_HOLDFAST_CURSOR_INVALID",
+      });
+    expect(
+      keysOf(await bills.page({ limit: 2, cursor: (await bills.page({ offset: 2, limit: 1 })).cursor })),
+    ).toBe("k3 k4");
   });
 });
 
@@ -65,7 +76,11 @@ test("a value that cannot be sorted or summed fails the call, and names its reco
   const { bills } = await stageOf({ ...ISSUED, include: ["cents"] });
   await bills.put("odd", { tenant: "a", at: 9, cents: { net: 1 } });
 
-  for (const call of [() => bills.page({ ...LIST, orderBy: ["cents"] }), () => bills.totals({ by: ["cents"] }), () => bills.totals({ sum: ["cents"] })])
+  for (const call of [
+    () => bills.page({ ...LIST, orderBy: ["cents"] }),
+    () => bills.totals({ by: ["cents"] }),
+    () => bills.totals({ sum: ["cents"] }),
+  ])
     await expect(call()).rejects.toThrow('fails at the record "odd"');
 });
 
@@ -77,12 +92,12 @@ test("a sum is exact, or refused", async () => {
     return (await bills.totals({ sum: ["cents"] }))[0]?.sum["cents"];
   };
 
-  expect([await sumOf(), await sumOf(2 ** 53 - 1, 2, -5), await sumOf(0.1, 1e20, -1e20), await sumOf(2n ** 64n, 1)]).toEqual([
-    0,
-    2 ** 53 - 4,
-    0.1,
-    2n ** 64n + 1n,
-  ]);
+  expect([
+    await sumOf(),
+    await sumOf(2 ** 53 - 1, 2, -5),
+    await sumOf(0.1, 1e20, -1e20),
+    await sumOf(2n ** 64n, 1),
+  ]).toEqual([0, 2 ** 53 - 4, 0.1, 2n ** 64n + 1n]);
   await expect(sumOf(2 ** 53 - 1, 2)).rejects.toThrow("store bigints");
 });
 
@@ -92,7 +107,12 @@ describe("the records that an index leaves out", () => {
     await bills.put("draft", { tenant: "a" });
 
     expect(keysOf(await bills.page(LIST))).toBe("draft k0 k2 k4");
-    expect(await bills.explain(LIST)).toEqual({ index: "issued", ranges: [{ prefix: ["a"] }], readsRecords: false, sorts: false });
+    expect(await bills.explain(LIST)).toEqual({
+      index: "issued",
+      ranges: [{ prefix: ["a"] }],
+      readsRecords: false,
+      sorts: false,
+    });
     await bills.put("draft", { tenant: "a", at: 3 });
     expect(keysOf(await bills.page(LIST))).toBe("k0 k2 draft k4");
     expect((await bills.indexes()).map(({ name }) => name)).toEqual(["issued"]);
@@ -107,7 +127,10 @@ describe("the records that an index leaves out", () => {
 
     await bills.batch(drafts);
 
-    expect([(await bills.explain(LIST)).index, await bills.count({ where: { tenant: "b" } })]).toEqual([undefined, 3003]);
+    expect([(await bills.explain(LIST)).index, await bills.count({ where: { tenant: "b" } })]).toEqual([
+      undefined,
+      3003,
+    ]);
     expect((await bills.explain({ where: { tenant: "a", at: 2 } })).index).toBe("issued");
     await bills.deleteRange({ where: { at: null } });
     await bills.rebuild();
@@ -122,7 +145,8 @@ describe("the records that an index leaves out", () => {
     await bills.snapshot("early");
     const reader = await (await openHere(folder, { readOnly: true })).collection("bills");
 
-    for (const each of [reader, bills, reader, bills.at("early")]) expect(keysOf(await each.page(LIST))).toBe("draft k0 k2 k4");
+    for (const each of [reader, bills, reader, bills.at("early")])
+      expect(keysOf(await each.page(LIST))).toBe("draft k0 k2 k4");
     await bills.rollback("early");
     await bills.put("later", { tenant: "a" });
     expect(keysOf(await bills.page(LIST))).toBe("draft later k0 k2 k4");
@@ -138,19 +162,27 @@ test("two releases of a program do not undo each other's included fields", async
 
   const report = { where: { tenant: "a", status: "late" }, sum: ["cents"] };
   expect(await bills.indexes()).toMatchObject([{ include: ["cents", "status"], state: "ready" }]);
-  expect([(await bills.explain(report)).readsRecords, await bills.totals(report)]).toEqual([false, [{ group: [], count: 1, sum: { cents: 7 } }]]);
+  expect([(await bills.explain(report)).readsRecords, await bills.totals(report)]).toEqual([
+    false,
+    [{ group: [], count: 1, sum: { cents: 7 } }],
+  ]);
 });
 
 test("a record that has expired is in no query, and a migration keeps the included values", async () => {
   const issued = { ...ISSUED, include: ["cents"] };
   const { db, bills } = await stageOf(issued);
-  await bills.batch([{ key: "brief", value: { tenant: "a", at: 1, cents: 5 }, expiresMs: 1 }, { key: "draft", value: { tenant: "a" }, expiresMs: 1 }]);
+  await bills.batch([
+    { key: "brief", value: { tenant: "a", at: 1, cents: 5 }, expiresMs: 1 },
+    { key: "draft", value: { tenant: "a" }, expiresMs: 1 },
+  ]);
   await expect.poll(() => bills.has("draft")).toBe(false);
 
   const migrations = [{ name: "double", change: (bill: Value) => ({ ...bill, cents: 2 * bill.cents }) }];
   const migrated = await db.collection("bills", { indexes: { issued }, migrations });
 
-  expect(await migrated.totals({ where: { tenant: "a" }, sum: ["cents"] })).toEqual([{ group: [], count: 3, sum: { cents: 120 } }]);
+  expect(await migrated.totals({ where: { tenant: "a" }, sum: ["cents"] })).toEqual([
+    { group: [], count: 3, sum: { cents: 120 } },
+  ]);
 });
 
 describe.each<[string, Value]>([
@@ -196,7 +228,9 @@ describe.each<[string, Value]>([
 
 test("a query in a transaction sees a record that still waits for its unique value", async () => {
   const db = await openHere(":memory:");
-  const seats = await db.collection<Value>("seats", { indexes: { seat: { fields: ["seat"], unique: true } } });
+  const seats = await db.collection<Value>("seats", {
+    indexes: { seat: { fields: ["seat"], unique: true } },
+  });
   await seats.batch([1, 2].map((seat) => ({ key: `p${seat}`, value: { seat } })));
 
   const during = await db.transaction(async (own) => {
@@ -214,7 +248,9 @@ test("a long query obeys its signal, and a scan shows the moment at which it beg
   const aborter = new AbortController();
   const filter = (): boolean => (aborter.abort(), true);
 
-  await expect(bills.totals({ filter, signal: aborter.signal })).rejects.toMatchObject({ code: "ERR_HOLDFAST_CANCELLED" });
+  await expect(bills.totals({ filter, signal: aborter.signal })).rejects.toMatchObject({
+    code: "ERR_HOLDFAST_CANCELLED",
+  });
 
   let count = 0;
   for await (const { value } of bills.scan({ where: { tenant: "a" }, orderBy: ["at"] })) {
