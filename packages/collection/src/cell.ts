@@ -111,15 +111,16 @@ export class Cell {
 /** Finds something by the value of a cell. */
 export class CellMap<V> {
   readonly #byValue: Map<unknown, V> = new Map();
-  /** The values of times look like numbers or text. */
-  #byTime: Map<unknown, V> | undefined;
+  /** The values of null and of times look like numbers or text. */
+  #byText: Map<unknown, V> | undefined;
 
   get(cell: Cell): V | undefined {
-    return (isTime(cell) ? this.#byTime : this.#byValue)?.get(keyOf(cell));
+    return isItsOwnKey(cell) ? this.#byValue.get(cell.value) : this.#byText?.get(keyOf(cell));
   }
 
   set(cell: Cell, value: V): V {
-    (isTime(cell) ? (this.#byTime ??= new Map()) : this.#byValue).set(keyOf(cell), value);
+    if (isItsOwnKey(cell)) this.#byValue.set(cell.value, value);
+    else (this.#byText ??= new Map()).set(keyOf(cell), value);
     return value;
   }
 }
@@ -149,13 +150,11 @@ export function typeNameOf(type: string): string {
   return TYPE_NAMES.get(type) ?? "a value without an order";
 }
 
-function isTime({ type }: Cell): boolean {
-  return type >= DATE && type < NUMBER;
+function isItsOwnKey({ type }: Cell): boolean {
+  return type === TEXT || type === NUMBER || type === BOOLEAN;
 }
 
 function keyOf({ type, value, nanoseconds }: Cell): unknown {
-  if (type === NULL || type === UNORDERED) return type === NULL ? null : undefined;
-  if (type === TEXT || type === NUMBER || type === BOOLEAN || (type === DATE && nanoseconds === 0))
-    return value;
-  return `${type}${value}.${nanoseconds}`;
+  if (type === NULL || type === UNORDERED) return type;
+  return type === DATE && nanoseconds === 0 ? value : `${type}${value}.${nanoseconds}`;
 }

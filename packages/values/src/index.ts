@@ -30,6 +30,6 @@ export { type Copy, copyOf } from "./structured/copy.ts";
 export { MARK } from "./structured/extensions.ts";
 export { pack } from "./structured/pack.ts";
 export { isPlainJson } from "./structured/plain-json.ts";
-export { textAt } from "./structured/texts.ts";
+export { nameAt, textAt } from "./structured/texts.ts";
 export { hasTemporal, isTemporalType, temporalOf, temporalTextOf } from "./temporal.ts";
 export { fromTypedJson, toTypedJson, type TypeNote } from "./typed-json.ts";

@@ -258,7 +258,7 @@ export class Answers {
     const [access, { signal }] = [this.#access, this.#query];
     if (access.makeNotes === undefined || access.format.olderProcesses !== undefined) return;
     const { query = access.loosely } = access;
-    const { unnoted } = this.#choose(await query(async (items) => await readIndexes(items), { signal }));
+    const { unnoted } = this.#choose(await query(readIndexes, { signal }));
     if (unnoted !== undefined) await cancellable(access.makeNotes(unnoted.name), signal, "the query");
   }
 

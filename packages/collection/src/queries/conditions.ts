@@ -20,24 +20,23 @@ export interface End extends Operand {
   readonly isInclusive: boolean;
 }
 
-/** What a condition asks of its field. Beside the test, it has what an index can use. */
-export interface Test {
-  /** @param record - Needed only for a cell without an order. */
-  holds(cell: Cell, record: unknown): boolean;
+/** What a condition asks of the field at its path. It has only one of these parts, or one or both ends. */
+export interface Condition {
+  readonly path: string;
   /** The field equals one of these distinct values. */
-  readonly values?: readonly Operand[];
-  /** The field has this element. */
-  readonly element?: Operand;
-  readonly low?: End | undefined;
-  readonly high?: End | undefined;
+  readonly values: readonly Operand[] | undefined;
+  readonly known: CellMap<true> | undefined;
+  readonly low: End | undefined;
+  readonly high: End | undefined;
   /** The field is a text with this beginning. */
-  readonly beginning?: string;
+  readonly beginning: string | undefined;
+  /** The field has this element. */
+  readonly element: Operand | undefined;
+  /** The field fails this condition. */
+  readonly negated: Condition | undefined;
 }
 
-/** The condition of one path. */
-export interface Condition extends Test {
-  readonly path: string;
-}
+type Test = Partial<Condition>;
 
 const BOUND_OPTIONS = { from: checkedLater, after: checkedLater, to: checkedLater, before: checkedLater };
 
@@ -47,10 +46,25 @@ const DEPTH_MAX = 16;
 /** Receives each bound of a condition, also one that is undefined. */
 export type BoundCheck = (name: string, bound: unknown) => void;
 
-/** @throws TypeError that names the path. */
+/** Undefined for a condition that every record meets. @throws TypeError that names the path. */
 export function conditionOf(path: string, given: unknown, checkBound?: BoundCheck): Condition | undefined {
-  const test = testOf({ path, name: placeOf(["where", path]), depth: 0, checkBound }, given);
-  return test && { ...test, path };
+  return conditionAt({ path, name: placeOf(["where", path]), depth: 0, checkBound }, given);
+}
+
+/** @param record - Needed only for a cell without an order. */
+export function holds(condition: Condition, cell: Cell, record: unknown): boolean {
+  const { known, low, high, beginning, element, negated } = condition;
+  if (known !== undefined) return known.get(cell) === true;
+  if (negated !== undefined) return !holds(negated, cell, record);
+  if (beginning !== undefined) return cell.type === TEXT && String(cell.value).startsWith(beginning);
+  if (element !== undefined)
+    return cell.type === UNORDERED && hasElement(record, condition.path, element.cell);
+  return cell.type === (low ?? high)?.cell.type && isInside(cell, low, 1) && isInside(cell, high, -1);
+}
+
+function hasElement(record: unknown, path: string, wanted: Cell): boolean {
+  const cell = new Cell();
+  return elementsAt(record, path).some((value) => compareCells(cell.read(value), wanted) === 0);
 }
 
 /** Checks that `where` is an object of conditions, and gives its fields. */
@@ -68,9 +82,15 @@ interface Place {
   readonly checkBound: BoundCheck | undefined;
 }
 
-/** Undefined for a condition that every record meets. */
+/** All conditions have the same fields, so the code that tests them sees only one shape. */
+function conditionAt(place: Place, given: unknown): Condition | undefined {
+  const test = testOf(place, given);
+  const { values, known, low, high, beginning, element, negated } = test ?? {};
+  return test && { path: place.path, values, known, low, high, beginning, element, negated };
+}
+
 function testOf(place: Place, given: unknown): Test | undefined {
-  const { path, name, depth } = place;
+  const { name, depth } = place;
   const [operator, operand] = Operator.operationOf(given) ?? [];
   switch (operator) {
     case undefined:
@@ -83,22 +103,13 @@ function testOf(place: Place, given: unknown): Test | undefined {
     case "startingWith":
       checkText(`the beginning of ${name}`, operand);
       place.checkBound?.(name, operand);
-      return {
-        beginning: operand,
-        holds: ({ type, value }) => type === TEXT && String(value).startsWith(operand),
-      };
-    case "containing": {
-      const [element, each] = [operandOf(`the element of ${name}`, operand, ", or null"), new Cell()];
-      const isElement = (value: unknown): boolean => compareCells(each.read(value), element.cell) === 0;
-      return {
-        element,
-        holds: ({ type }, record) => type === UNORDERED && elementsAt(record, path).some(isElement),
-      };
-    }
+      return { beginning: operand };
+    case "containing":
+      return { element: operandOf(`the element of ${name}`, operand, ", or null") };
     case "not": {
       if (depth === DEPTH_MAX) throw new RangeError(`${name} has more than ${DEPTH_MAX} levels of is.not`);
-      const inner = testOf({ ...place, depth: depth + 1 }, operand);
-      return inner === undefined ? oneOf([]) : { holds: (cell, record) => !inner.holds(cell, record) };
+      const negated = conditionAt({ ...place, depth: depth + 1 }, operand);
+      return negated === undefined ? oneOf([]) : { negated };
     }
   }
 }
@@ -106,7 +117,7 @@ function testOf(place: Place, given: unknown): Test | undefined {
 function oneOf(operands: readonly Operand[]): Test {
   const known = new CellMap<true>();
   const values = operands.filter(({ cell }) => known.get(cell) === undefined && known.set(cell, true));
-  return { values, holds: (cell) => known.get(cell) === true };
+  return { values, known };
 }
 
 function within({ name, checkBound }: Place, given: unknown): Test | undefined {
@@ -128,12 +139,7 @@ function within({ name, checkBound }: Place, given: unknown): Test | undefined {
   const [lows, highs] = [ends.filter(isLow), ends.filter((end) => !isLow(end))];
   if (lows.some((one) => highs.some((other) => compareCells(one.cell, other.cell) > 0)))
     throw new TypeError(`${place} are swapped: from and after are the low end`);
-  const [low, high] = [narrowest(lows, 1), narrowest(highs, -1)];
-  return {
-    low,
-    high,
-    holds: (cell) => cell.type === type && isInside(cell, low, 1) && isInside(cell, high, -1),
-  };
+  return { low: narrowest(lows, 1), high: narrowest(highs, -1) };
 }
 
 /** Of an inclusive end and an exclusive one, that which lets fewer values pass. */

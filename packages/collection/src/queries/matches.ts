@@ -13,13 +13,13 @@ import { Cell, compareTexts, UNORDERED } from "../cell.ts";
 import { damageOf } from "../errors.ts";
 import { cellAt } from "../field-paths.ts";
 import { isMatch } from "../filter.ts";
-import { INCLUDED_END, ownerOf } from "../included.ts";
+import { ownerOf, readIncluded } from "../included.ts";
 import { decodeRecord, ENTRIES, RECORDS } from "../layout.ts";
 import { notesPrefixOf } from "../left-out.ts";
 import type { Reads, Subject } from "../ports.ts";
 import type { RecordRange } from "../types.ts";
-import type { Condition } from "./conditions.ts";
-import { EntryCells } from "./entry-cells.ts";
+import { type Condition, holds } from "./conditions.ts";
+import { readField } from "./entry-cells.ts";
 import { rangeOf } from "./entry-ranges.ts";
 import type { Head, Plan } from "./planner.ts";
 import type { Place, Query, Slot } from "./query.ts";
@@ -81,10 +81,9 @@ export class Matches implements Match {
   readonly #reading: Reading;
   readonly #plan: Plan;
   readonly #sink: Sink;
-  readonly #entry: EntryCells = new EntryCells();
   /** For each field after the head, and each included one, the cell that it fills. The lists end with the last such cell. */
-  readonly #keyCells: readonly (Cell | undefined)[];
-  readonly #includedCells: readonly (Cell | undefined)[];
+  #keyCells: readonly (Cell | undefined)[] = [];
+  #includedCells: readonly (Cell | undefined)[] = [];
   readonly #descending: readonly boolean[];
   /** The conditions that the entries of the present range must still pass. */
   #tests: readonly (Condition & Slot)[] = [];
@@ -100,12 +99,9 @@ export class Matches implements Match {
   #turnMs: number = monotonicMs();
 
   constructor(reading: Reading, plan: Plan, sink: Sink) {
-    const { index, keySlots, includedSlots, fixedCount } = plan;
-    const cellsOf = (slots: readonly number[]): (Cell | undefined)[] =>
-      slots.slice(0, slots.findLastIndex((slot) => slot >= 0) + 1).map((slot) => this.cells[slot]);
+    const { index, keySlots, fixedCount } = plan;
     this.cells = reading.query.paths.map(() => new Cell());
     [this.#reading, this.#plan, this.#sink] = [reading, plan, sink];
-    [this.#keyCells, this.#includedCells] = [cellsOf(keySlots.slice(fixedCount)), cellsOf(includedSlots)];
     this.#descending = keySlots
       .slice(fixedCount)
       .map((_, at) => index?.fieldOptions?.[fixedCount + at]?.descending === true);
@@ -115,41 +111,55 @@ export class Matches implements Match {
   key(): string {
     const row = this.#row;
     if (this.#key !== undefined || row === undefined) return this.#key ?? "";
-    const { value, valueLength } = row;
-    if (this.#plan.index === undefined) return (this.#key = textAt(row.key, RECORDS.length, row.keyLength));
-    let start = valueLength;
-    while (start > 0 && value[start - 1] !== INCLUDED_END) start -= 1;
-    return (this.#key = textAt(value, start, valueLength));
+    return (this.#key =
+      this.#plan.index === undefined
+        ? textAt(row.key, RECORDS.length, row.keyLength)
+        : ownerOf(row.values, row.valueStart, row.valueEnd));
   }
 
   async run(): Promise<void> {
     const [{ query, counts }, plan] = [this.#reading, this.#plan];
     const entriesCount = counts.entries;
-    for (const prefix of notePrefixesOf(query, plan))
-      await this.#visit({ prefix, signal: query.signal }, (row) => this.#seeNote(row));
+    for (const prefix of notePrefixesOf(query, plan)) await this.#visit({ prefix, signal: query.signal });
     this.isInOrder = plan.order.isExact && plan.heads.length === 1 && counts.entries === entriesCount;
-    const see =
-      plan.index === undefined ? (row: Row) => this.#seeRecord(row) : (row: Row) => this.#seeEntry(row);
     for (const head of plan.heads) {
       const { isNarrowed, ...range } = rangeOf(query, plan, head, this.#sink.start);
-      const isSettled = (each: Condition): boolean =>
-        plan.settled.has(each) || (isNarrowed && each === plan.narrowing);
-      const isHeld = ({ slot }: Slot): boolean =>
-        plan.keySlots.includes(slot) || plan.includedSlots.includes(slot);
-      this.#tests = query.conditions.filter((each) => !isSettled(each) && isHeld(each));
+      this.#chooseCells(isNarrowed);
       [this.#head, this.#headBytes] = [head, Buffer.byteLength(head.prefix)];
       this.#fillHead();
-      await this.#visit(range, see);
+      await this.#visit(range);
     }
   }
 
-  async #visit(range: RecordRange, see: (row: Row) => boolean): Promise<void> {
+  /** The notes come before the first head. */
+  see(row: Row): boolean {
+    if (this.#head === undefined) return this.#seeNote(row);
+    return this.#plan.index === undefined ? this.#seeRecord(row) : this.#seeEntry(row);
+  }
+
+  /** An entry is decoded only as far as the remaining tests and the sink need it. */
+  #chooseCells(isNarrowed: boolean): void {
+    const { conditions, order, by, sum, min, max } = this.#reading.query;
+    const { settled, narrowing, keySlots, includedSlots, fixedCount } = this.#plan;
+    const isSettled = (each: Condition): boolean => settled.has(each) || (isNarrowed && each === narrowing);
+    this.#tests = conditions.filter(
+      (each) => !isSettled(each) && (keySlots.includes(each.slot) || includedSlots.includes(each.slot)),
+    );
+    const used = new Set([this.#tests, order?.terms ?? [], by, sum, min, max].flat().map(({ slot }) => slot));
+    const cellsOf = (slots: readonly number[]): (Cell | undefined)[] =>
+      slots
+        .slice(0, slots.findLastIndex((slot) => used.has(slot)) + 1)
+        .map((slot) => (used.has(slot) ? this.cells[slot] : undefined));
+    [this.#keyCells, this.#includedCells] = [cellsOf(keySlots.slice(fixedCount)), cellsOf(includedSlots)];
+  }
+
+  async #visit(range: RecordRange): Promise<void> {
     if (this.#isOver) return;
     const { items, query } = this.#reading;
     const cursor = rowsOf(items, range);
     try {
       for (this.#isRangeOver = false; !this.#isRangeOver && !this.#isOver;) {
-        if (!(await cursor.visit(see))) this.#isRangeOver = true;
+        if (!(await cursor.visit(this))) this.#isRangeOver = true;
         if (this.#pending.length > 0) await this.#load();
         checkLive(query.signal, "the query");
         if (monotonicMs() - this.#turnMs < TURN_MS) continue;
@@ -161,9 +171,9 @@ export class Matches implements Match {
     }
   }
 
-  #seeNote({ value, valueLength, mayExpire }: Row): boolean {
+  #seeNote({ values, valueStart, valueEnd, mayExpire }: Row): boolean {
     this.#reading.counts.entries += 1;
-    const key = ownerOf(value.subarray(0, valueLength));
+    const key = ownerOf(values, valueStart, valueEnd);
     return !hasKey(this.#reading.query, key) || this.#pending.push({ key, mayExpire }) < LOADS_AT_ONCE_MAX;
   }
 
@@ -172,7 +182,7 @@ export class Matches implements Match {
     this.#key = undefined;
     this.mayExpire = row.mayExpire;
     if (this.#sink.isPast?.(this) === true) return !(this.#isRangeOver = true);
-    this.#judge(this.key(), row.value.subarray(0, row.valueLength));
+    this.#judge(this.key(), row.values.subarray(row.valueStart, row.valueEnd));
     return !this.#isOver;
   }
 
@@ -184,8 +194,11 @@ export class Matches implements Match {
     this.mayExpire = row.mayExpire;
     const isWhole = this.#readCells(row);
     if (isWhole && this.#sink.isPast?.(this) === true) return !(this.#isRangeOver = true);
-    if (isWhole)
-      for (const test of this.#tests) if (!test.holds(this.cells[test.slot] as Cell, undefined)) return true;
+    const tests = this.#tests;
+    for (let at = 0; isWhole && at < tests.length; at += 1) {
+      const test = tests[at] as Condition & Slot;
+      if (!holds(test, this.cells[test.slot] as Cell, undefined)) return true;
+    }
     if (query.keys !== undefined && !hasKey(query, this.key())) return true;
     const isDecided = isWhole && this.#plan.isCovering;
     if (isDecided && this.#pending.length === 0) return !(this.#isOver = !this.#sink.take(this));
@@ -194,14 +207,12 @@ export class Matches implements Match {
   }
 
   /** False if a value that the query needs is only in the record. */
-  #readCells({ key, keyLength, value, valueLength }: Row): boolean {
-    const entry = this.#entry;
+  #readCells(row: Row): boolean {
     const keyCells = this.#keyCells;
-    entry.begin(key, this.#headBytes, keyLength);
-    for (let at = 0; at < keyCells.length; at += 1) entry.field(keyCells[at], this.#descending[at] === true);
-    entry.begin(value, 0, valueLength);
-    for (const cell of this.#includedCells) if (!entry.included(cell)) return false;
-    return true;
+    let start = this.#headBytes;
+    for (let at = 0; at < keyCells.length; at += 1)
+      start = readField(row, start, keyCells[at], this.#descending[at] === true);
+    return readIncluded(row.values, row.valuesView, row.valueStart, this.#includedCells);
   }
 
   async #load(): Promise<void> {
@@ -240,7 +251,7 @@ export class Matches implements Match {
 /** True if a record meets the conditions of a query. It fills the cells, as far as it gets. */
 export function meets({ paths, conditions }: Query, record: unknown, cells: readonly Cell[]): boolean {
   for (let slot = 0; slot < paths.length; slot += 1) cellAt(cells[slot] as Cell, record, paths[slot] ?? "");
-  return conditions.every((condition) => condition.holds(cells[condition.slot] as Cell, record));
+  return conditions.every((condition) => holds(condition, cells[condition.slot] as Cell, record));
 }
 
 /** The cell of a match that the query sorts or groups by. @throws TypeError if its value has no order. */

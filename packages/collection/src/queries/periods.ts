@@ -20,29 +20,36 @@ const [ZONES_MAX, DAYS_MAX] = [64, 20_000];
 const zones: Map<string, Zone> = new Map();
 
 /** A way to group times. */
-export interface Period {
-  /** The first day of the period of a time. Undefined for a value that has no day. */
-  startOf(cell: Cell): number | undefined;
-  labelOf(start: number): string;
-}
+export class Period {
+  readonly #unit: (typeof UNITS)[number];
+  readonly #zone: Zone;
+  readonly #starts: Map<number, number> = new Map();
+  #lastDay = Number.NaN;
+  #lastStart = 0;
 
-/** @throws RangeError for an unknown unit or zone. */
-export function periodOf(name: string, per: string | undefined, timeZone: string | undefined): Period {
-  const unit = UNITS.find((known) => known === per);
-  if (unit === undefined) throw outOfRange(`${name}.per`, '"day", "week", "month" or "year"', per);
-  const zone = zoneOf(`${name}.timeZone`, timeZone);
-  const starts = new Map<number, number>();
-  return {
-    startOf({ type, value }) {
-      if (type !== DATE && !WITH_DAY.includes(type)) return undefined;
-      const day = typeof value === "number" ? zone.dayOf(value) : dayOfDigits(String(value));
-      return starts.get(day) ?? kept(starts, day, firstDayOf(day, unit));
-    },
-    labelOf(start) {
-      const [day = ""] = new Date(start * DAY_MS).toISOString().split("T");
-      return unit === "year" ? day.slice(0, -6) : unit === "month" ? day.slice(0, -3) : day;
-    },
-  };
+  /** @throws RangeError for an unknown unit or zone. */
+  constructor(name: string, per: string | undefined, timeZone: string | undefined) {
+    const unit = UNITS.find((known) => known === per);
+    if (unit === undefined) throw outOfRange(`${name}.per`, '"day", "week", "month" or "year"', per);
+    this.#unit = unit;
+    this.#zone = zoneOf(`${name}.timeZone`, timeZone);
+  }
+
+  /** The first day of the period of a time. Undefined for a value that has no day. */
+  startOf({ type, value }: Cell): number | undefined {
+    if (type !== DATE && !WITH_DAY.includes(type)) return undefined;
+    const day = typeof value === "number" ? this.#zone.dayOf(value) : dayOfDigits(String(value));
+    // An index mostly gives times in their order.
+    if (day !== this.#lastDay)
+      this.#lastStart = this.#starts.get(day) ?? kept(this.#starts, day, firstDayOf(day, this.#unit));
+    this.#lastDay = day;
+    return this.#lastStart;
+  }
+
+  labelOf(start: number): string {
+    const [day = ""] = new Date(start * DAY_MS).toISOString().split("T");
+    return this.#unit === "year" ? day.slice(0, -6) : this.#unit === "month" ? day.slice(0, -3) : day;
+  }
 }
 
 class Zone {

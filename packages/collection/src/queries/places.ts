@@ -6,7 +6,7 @@
 import { Cell, compareCells, compareTexts } from "../cell.ts";
 import { type Match, orderedCellOf, type Sink } from "./matches.ts";
 import type { ServedOrder } from "./planner.ts";
-import type { Ordering, Place } from "./query.ts";
+import type { Ordering, Place, Term } from "./query.ts";
 
 /** Which places are wanted. */
 export interface Stretch {
@@ -48,13 +48,14 @@ export class Places implements Sink {
 
   take(match: Match): boolean {
     const { terms } = this.#order;
-    for (const term of terms) orderedCellOf(match, term, "orderBy");
+    for (let at = 0; at < terms.length; at += 1) orderedCellOf(match, terms[at] as Term, "orderBy");
     if (this.start !== undefined && this.#compare(match, this.start, terms.length, true) <= 0) return true;
     if (match.isInOrder && this.#offset > 0) {
       this.#offset -= 1;
       return true;
     }
-    const [places, wantedCount] = [this.#places, this.#offset + this.#count];
+    const places = this.#places;
+    const wantedCount = this.#offset + this.#count;
     const isLast = this.#last === undefined || this.#compare(match, this.#last, terms.length, true) > 0;
     if (isLast && places.length >= wantedCount) return true;
     const place = {
@@ -89,7 +90,7 @@ export class Places implements Sink {
   #compare(match: Match, place: Place, termsCount: number, byKey: boolean): number {
     const { terms, keySign } = this.#order;
     for (let at = 0; at < termsCount; at += 1) {
-      const { slot, sign } = terms[at] as Ordering["terms"][number];
+      const { slot, sign } = terms[at] as Term;
       const order = compareCells(match.cells[slot] as Cell, place.cells[at] as Cell);
       if (order !== 0) return order * sign;
     }

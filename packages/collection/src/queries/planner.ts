@@ -12,7 +12,7 @@ import { type Index, named } from "../definitions.ts";
 import { ENTRIES } from "../layout.ts";
 import { mayLack } from "../left-out.ts";
 import { encoded } from "../sortable.ts";
-import type { Condition, Operand } from "./conditions.ts";
+import { type Condition, holds, type Operand } from "./conditions.ts";
 import type { Ordering, Query, Slot, Term } from "./query.ts";
 
 /** A further field under `oneOf` is not used if its values would make more ranges than this. */
@@ -153,7 +153,7 @@ function planWith(
   }
   // A record has an entry for each element, so without one element it would come several times.
   if (fieldOptions?.some(({ each }, at) => each === true && at >= fixedCount) === true) return undefined;
-  const needsNotes = fields.some((path, at) => mayLack(index, at) && (on(path)?.holds(MISSING, {}) ?? true));
+  const needsNotes = fields.some((path, at) => mayLack(index, at) && mayBeMissing(on(path)));
   const next = isHeld(index, fixedCount) ? on(fields[fixedCount]) : undefined;
   const narrowing = (next?.low ?? next?.high ?? next?.beginning) === undefined ? undefined : next;
   const used = [
@@ -186,6 +186,10 @@ function planWith(
     order,
   };
   return { plan, lacksNotes: needsNotes && notes === undefined };
+}
+
+function mayBeMissing(condition: Condition | undefined): boolean {
+  return condition === undefined || holds(condition, MISSING, {});
 }
 
 /** False for a field whose entries have not the value itself, but an element or a folded text. */

@@ -12,7 +12,7 @@ import { checkNotForeign, pathOf } from "../declared.ts";
 import { checkedLater } from "../options.ts";
 import type { FilterOptions, RecordRange } from "../types.ts";
 import { type BoundCheck, type Condition, conditionOf, fieldsOfWhere } from "./conditions.ts";
-import { type Period, periodOf } from "./periods.ts";
+import { Period } from "./periods.ts";
 import type { GroupField, OrderField } from "./types.ts";
 
 /** The most paths in each of `where`, `orderBy`, `by`, `sum`, `min` and `max`. */
@@ -119,7 +119,7 @@ export function queryOf(options: QueryOptions, isOrdered: boolean, checkBound?: 
     const { path, per, timeZone } = fieldOf(name, given, GROUP_FIELD);
     return {
       ...slotOf(name, path),
-      period: (per ?? timeZone) === undefined ? undefined : periodOf(name, per, timeZone),
+      period: (per ?? timeZone) === undefined ? undefined : new Period(name, per, timeZone),
     };
   });
   const [sum, min, max] = [listOf("sum", slotOf), listOf("min", slotOf), listOf("max", slotOf)];

@@ -11,14 +11,28 @@ const encoder = new TextEncoder();
 export function rowsOf(items: Reads, range: RecordRange): RowCursor {
   if (items.rows !== undefined) return items.rows(range);
   const [scan, key] = [items.scan(range), new Uint8Array(USER_KEY_BYTES_MAX)];
+  const keyView = new DataView(key.buffer);
   return {
-    async visit(see) {
+    async visit(visitor) {
       for (let count = 0; count < ROWS_MAX; count += 1) {
         const step = await scan.next();
         if (step.done === true) return false;
-        const { value, expiresAtMs } = step.value;
+        const { value: values, expiresAtMs } = step.value;
         const keyLength = encoder.encodeInto(step.value.key, key).written;
-        if (!see({ key, keyLength, value, valueLength: value.length, mayExpire: expiresAtMs !== undefined }))
+        const valuesView = new DataView(values.buffer, values.byteOffset, values.length);
+        const mayExpire = expiresAtMs !== undefined;
+        if (
+          !visitor.see({
+            key,
+            keyView,
+            keyLength,
+            values,
+            valuesView,
+            valueStart: 0,
+            valueEnd: values.length,
+            mayExpire,
+          })
+        )
           break;
       }
       return true;

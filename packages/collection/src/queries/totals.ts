@@ -24,8 +24,8 @@ interface Group {
 
 /** The groups by the values of their remaining fields. */
 interface Branch {
-  next?: CellMap<Branch>;
-  group?: Group;
+  next: CellMap<Branch> | undefined;
+  group: Group | undefined;
 }
 
 /** Gives the value that a record has at a path. */
@@ -34,7 +34,7 @@ export type StoredValues = (key: string, path: string) => unknown;
 /** The sink of `totals`. */
 export class Totals implements Sink {
   readonly #query: Query;
-  readonly #root: Branch = {};
+  readonly #root: Branch = newBranch();
   readonly #groups: Group[] = [];
   /** For each field of `by`, the present match's value, or the first day of its period. */
   readonly #label: Cell[];
@@ -92,7 +92,7 @@ export class Totals implements Sink {
     for (let at = 0; at < by.length; at += 1) {
       const cell = (this.#label[at] = this.#labelOf(match, at));
       const next = (branch.next ??= new CellMap());
-      branch = next.get(cell) ?? next.set(cell, {});
+      branch = next.get(cell) ?? next.set(cell, newBranch());
     }
     return (branch.group ??= this.#newGroup(this.#label.map((cell) => foundOf(match, cell))));
   }
@@ -122,6 +122,10 @@ export class Totals implements Sink {
     this.#groups.push(group);
     return group;
   }
+}
+
+function newBranch(): Branch {
+  return { next: undefined, group: undefined };
 }
 
 function addTo(sum: ExactSum, match: Match, { path, slot }: Slot): void {

@@ -44,7 +44,10 @@ export async function takeReadView(
   };
   const rows = (range: ScanOptions): RowCursor => {
     const visited = new VisitedRows(view, port.keys, planOf(port.keys, range, "lent"));
-    return { visit: async (see) => await checked(await visited.visit(see)), close: () => visited.close() };
+    return {
+      visit: async (visitor) => await checked(await visited.visit(visitor)),
+      close: () => visited.close(),
+    };
   };
   const getMany: DatasetReadView["getMany"] = async (keys) =>
     await checked(await readEach(keys, (key) => livingValueOf(view, port.keys.key(key))));

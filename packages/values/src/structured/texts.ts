@@ -24,7 +24,7 @@ export function textAt(bytes: Uint8Array, start: number, end: number): string {
     : utf8.decode(bytes.subarray(start, end));
 }
 
-/** Like {@link textAt}, for the name of a field. */
+/** Like {@link textAt}, for a text that often comes again, as the name of a field does. */
 export function nameAt(bytes: Uint8Array, start: number, end: number): string {
   let hash = 0;
   let allBits = 0;
