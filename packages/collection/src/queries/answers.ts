@@ -3,9 +3,9 @@
  *
  * A transaction keeps each record that it reads by its key. So there a plan that needs too many of them gives way to reading the collection.
  */
-import { cancellable, defer, described, hasCode } from "@holdfast/environment/internal";
+import { cancellable, defer, described } from "@holdfast/environment/internal";
 import { Cell } from "../cell.ts";
-import { type Index, readIndexes } from "../definitions.ts";
+import { readIndexes } from "../definitions.ts";
 import { damageOf } from "../errors.ts";
 import { valueAt } from "../field-paths.ts";
 import { withinOneCall } from "../filter.ts";
@@ -32,7 +32,7 @@ const FIRST_COUNT = 128;
 
 const LOADS_AT_ONCE_MAX = 256;
 
-/** How often a query that has returned nothing yet begins again, because its read view or one of its records has expired. */
+/** How often a query that has returned nothing yet begins again, because one of its records has expired. */
 const RESTARTS_MAX = 3;
 
 const BY_KEY: Ordering = { terms: [], keySign: 1 };
@@ -45,6 +45,16 @@ export interface Placed extends KeyedRecord {
 /** A record that the query had found has expired before it was read. */
 class RecordExpired extends Error {}
 
+/** The best index lacks its notes. They are made outside the reads of the query, which then begins again. */
+class NotesWanted extends Error {
+  readonly make: () => Promise<void>;
+
+  constructor(make: () => Promise<void>) {
+    super("an index lacks its notes");
+    this.make = make;
+  }
+}
+
 /** The reads of one query. `access` must not count them as calls of their own. */
 export class Answers {
   readonly #access: ReadAccess;
@@ -52,9 +62,12 @@ export class Answers {
   readonly #trace: QueryTrace | undefined;
   readonly #counts = { entries: 0, records: 0 };
   #mayRestart = true;
+  /** Present until the first plan is made, where this access can build notes. */
+  #makeNotes: ReadAccess["makeNotes"];
 
   constructor(access: ReadAccess, query: Query, trace?: QueryTrace) {
     [this.#access, this.#query, this.#trace] = [access, query, trace];
+    this.#makeNotes = access.format.olderProcesses === undefined ? access.makeNotes : undefined;
   }
 
   /** The records of a stretch of the order. If there are more, `hasMore` says so. */
@@ -160,7 +173,8 @@ export class Answers {
       if (all !== undefined) yield all;
       return all !== undefined;
     }
-    await this.#prepare();
+    // The notes are made before the moment of the scan.
+    if (this.#makeNotes !== undefined) await this.#once(async () => {});
     const moment = await this.#moment();
     using _ = defer(() => moment.release());
     this.#mayRestart = false;
@@ -232,16 +246,15 @@ export class Answers {
 
   /** Runs work that returns nothing before its end, so that it can begin again. */
   async #once<R>(work: (reading: Reading, plan: Plan) => Promise<R>): Promise<R> {
-    await this.#prepare();
     for (let restartsCount = 0; ; restartsCount += 1) {
       this.#mayRestart = restartsCount < RESTARTS_MAX;
       const moment = await this.#moment();
       try {
         return await moment.read((items) => this.#planned(items, work), { signal: this.#query.signal });
       } catch (error) {
-        // A transaction begins again as a whole.
-        const isExpired = hasCode(error, "ERR_HOLDFAST_SCAN_EXPIRED") && this.#access.attempt === undefined;
-        if (!this.#mayRestart || !(isExpired || error instanceof RecordExpired)) throw error;
+        moment.release();
+        if (error instanceof NotesWanted) await cancellable(error.make(), this.#query.signal, "the query");
+        else if (!(error instanceof RecordExpired)) throw error;
       } finally {
         moment.release();
       }
@@ -253,15 +266,6 @@ export class Answers {
     return (await takeReadView?.({ signal: this.#query.signal })) ?? { read, release: () => {} };
   }
 
-  /** Makes the notes that the best index lacks, where this access can write. */
-  async #prepare(): Promise<void> {
-    const [access, { signal }] = [this.#access, this.#query];
-    if (access.makeNotes === undefined || access.format.olderProcesses !== undefined) return;
-    const { query = access.loosely } = access;
-    const { unnoted } = this.#choose(await query(readIndexes, { signal }));
-    if (unnoted !== undefined) await cancellable(access.makeNotes(unnoted.name), signal, "the query");
-  }
-
   async #planned<R>(items: Reads, work: (reading: Reading, plan: Plan) => Promise<R>): Promise<R> {
     const [subject, query, counts] = [this.#access, this.#query, this.#counts];
     const loadsMax =
@@ -269,7 +273,12 @@ export class Answers {
         ? KEPT_MAX
         : Infinity;
     const reading = { subject, items, query, loadsMax, counts };
-    let { plan } = this.#choose(await readIndexes(items));
+    const choice = choosePlan(query, await readIndexes(items), (index) => !hasWaiting(subject, index));
+    const [makeNotes, { unnoted }] = [this.#makeNotes, choice];
+    this.#makeNotes = undefined;
+    if (unnoted !== undefined && makeNotes !== undefined)
+      throw new NotesWanted(() => makeNotes(unnoted.name));
+    let { plan } = choice;
     using _ = defer(() => this.#trace?.({ index: plan.index?.name, ...counts }));
     try {
       return await work(reading, plan);
@@ -277,10 +286,6 @@ export class Answers {
       if (!(error instanceof TooManyLoads)) throw error;
       return await work(reading, (plan = tablePlanOf(query)));
     }
-  }
-
-  #choose(indexes: readonly Index[]): ReturnType<typeof choosePlan> {
-    return choosePlan(this.#query, indexes, (index) => !hasWaiting(this.#access, index));
   }
 }
 

@@ -4,12 +4,12 @@ import { Cell } from "../cell.ts";
 import { isMatch } from "../filter.ts";
 import { decodeRecord, recordKeyOf } from "../layout.ts";
 import { checkedLater, RECORD_PAGE, RECORD_QUERY } from "../options.ts";
-import type { QueryTrace, ReadAccess } from "../ports.ts";
+import type { ReadAccess } from "../ports.ts";
 import { rangeOfRecords } from "../ranges.ts";
 import type { KeyedRecord } from "../types.ts";
 import { Answers, SORTED_MAX } from "./answers.ts";
 import { meets } from "./matches.ts";
-import { type QueryOptions, queryOf } from "./query.ts";
+import { type Query, type QueryOptions, queryOf } from "./query.ts";
 import type { ListPageOptions } from "./types.ts";
 
 type Checks<Name extends keyof QueryOptions> = OptionChecks<Omit<QueryOptions, Name>>;
@@ -45,42 +45,53 @@ export async function* scanOf(
   call: "scan" | "keys",
   given: object | undefined,
 ): AsyncGenerator<KeyedRecord, void, void> {
-  const { first, rest } = await access.call(call, given, async (trace) => {
+  const hasValues = call === "scan";
+  const { query, limit, sorted, plain } = await access.call(call, given, async (trace) => {
     const options = optionsOf<Omit<QueryOptions, OfTotals>>(given, LIST_OPTIONS);
-    const scan = matchesOf(access, options, { hasValues: call === "scan", trace });
-    return { first: await scan.next(), rest: scan };
+    const own = { query: queryOf(options, true), limit: options.limit ?? Infinity };
+    const stretches =
+      own.query.paths.length === 0
+        ? undefined
+        : await begun(new Answers(access, own.query, trace).scan(own.limit, hasValues));
+    if (stretches !== undefined && stretches.first.value !== false)
+      return { ...own, sorted: stretches, plain: undefined };
+    const range = rangeOfRecords({
+      ...options,
+      limit: isJudged(own.query) && own.limit > 0 ? Infinity : own.limit,
+    });
+    return { ...own, sorted: undefined, plain: await access.direct((items) => begun(items.scan(range))) };
   });
-  await using _ = rest;
-  for (let step = first; step.done !== true; step = await rest.next()) yield step.value;
-}
-
-async function* matchesOf(
-  access: ReadAccess,
-  options: QueryOptions,
-  { hasValues, trace }: { readonly hasValues: boolean; readonly trace: QueryTrace | undefined },
-): AsyncGenerator<KeyedRecord, void, void> {
-  const [query, { limit = Infinity, filter }] = [queryOf(options, true), options];
-  if (query.paths.length > 0) {
-    await using stretches = new Answers(access, query, trace).scan(limit, hasValues);
-    let step = await stretches.next();
-    for (; step.done !== true; step = await stretches.next())
+  await using _ = (sorted ?? plain).rest;
+  if (sorted !== undefined) {
+    for (let step = sorted.first; step.done !== true; step = await sorted.rest.next())
       for (const { key, value } of step.value) yield { key, value };
-    if (step.value) return;
+    return;
   }
-  const [cells, isJudged] = [
+  const [cells, isDecoded, { filter }] = [
     query.paths.map(() => new Cell()),
-    query.paths.length > 0 || filter !== undefined,
+    hasValues || isJudged(query),
+    query,
   ];
-  const { first, rest } = await access.direct(async (items) => {
-    const scan = items.scan(rangeOfRecords({ ...options, limit: isJudged && limit > 0 ? Infinity : limit }));
-    return { first: await scan.next(), rest: scan };
-  });
-  await using _ = rest;
-  for (let [step, count] = [first, 0]; step.done !== true; step = await rest.next()) {
+  for (let [step, count] = [plain.first, 0]; step.done !== true; step = await plain.rest.next()) {
     const key = recordKeyOf(step.value.key);
-    const record = { key, value: hasValues || isJudged ? decodeRecord(key, step.value.value) : undefined };
-    if (!meets(query, record.value, cells) || (filter !== undefined && !isMatch(filter, record))) continue;
+    const record = { key, value: isDecoded ? decodeRecord(key, step.value.value) : undefined };
+    if (
+      (cells.length > 0 && !meets(query, record.value, cells)) ||
+      (filter !== undefined && !isMatch(filter, record))
+    )
+      continue;
     yield record;
     if ((count += 1) === limit) return;
   }
+}
+
+function isJudged({ paths, filter }: Query): boolean {
+  return paths.length > 0 || filter !== undefined;
+}
+
+/** Takes the first step of a scan, which fixes its moment. */
+async function begun<T, R>(
+  rest: AsyncGenerator<T, R, void>,
+): Promise<{ first: IteratorResult<T, R>; rest: typeof rest }> {
+  return { first: await rest.next(), rest };
 }

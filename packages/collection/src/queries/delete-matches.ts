@@ -32,7 +32,7 @@ export function deleteMatches(
   )
     deletionOptionsOf(withoutWhere(given), COUNT_OPTIONS);
   const [{ limit = Infinity, filter, signal }, cells] = [options, query.paths.map(() => new Cell())];
-  const answers = new Answers({ ...access, takeReadView: undefined }, query, trace);
+  const answers = new Answers({ ...access, takeReadView: undefined, makeNotes: undefined }, query, trace);
   const isWanted = (record: KeyedRecord): boolean =>
     meets(query, record.value, cells) && (filter === undefined || isMatch(filter, record));
   return access.inSteps(

@@ -22,7 +22,7 @@ const DOUBLE_BYTES = 17;
 
 const BITS = new DataView(new ArrayBuffer(8));
 
-/** Reads the value that begins at `start`, and returns where it ends. Without a cell it only passes it. */
+/** Reads the value that begins at `start` in a loaded key, and returns where it ends. Without a cell it only passes it. */
 export function readField(row: Row, start: number, cell: Cell | undefined, isDescending: boolean): number {
   const { key } = row;
   // A character of a descending field is this number minus its byte.
@@ -38,7 +38,7 @@ export function readField(row: Row, start: number, cell: Cell | undefined, isDes
     cell?.set(TEXT, textAt(key, start + 1, end));
     return end + 1;
   }
-  const rest = utf8.decode(key.subarray(start, row.keyLength));
+  const rest = utf8.decode(key.subarray(start, row.loadKey()));
   const text = rest.slice(0, endOfValue(rest, 0));
   if (cell !== undefined) readSortable(cell, text);
   return start + Buffer.byteLength(text);

@@ -113,7 +113,7 @@ export class Matches implements Match {
     if (this.#key !== undefined || row === undefined) return this.#key ?? "";
     return (this.#key =
       this.#plan.index === undefined
-        ? textAt(row.key, RECORDS.length, row.keyLength)
+        ? textAt(row.key, RECORDS.length, row.loadKey())
         : ownerOf(row.values, row.valueStart, row.valueEnd));
   }
 
@@ -210,6 +210,7 @@ export class Matches implements Match {
   #readCells(row: Row): boolean {
     const keyCells = this.#keyCells;
     let start = this.#headBytes;
+    if (keyCells.length > 0) row.loadKey();
     for (let at = 0; at < keyCells.length; at += 1)
       start = readField(row, start, keyCells[at], this.#descending[at] === true);
     return readIncluded(row.values, row.valuesView, row.valueStart, this.#includedCells);

@@ -23,6 +23,8 @@ export class Places implements Sink {
   readonly likelyCount: number;
   readonly #order: Ordering;
   readonly #served: ServedOrder;
+  /** True if the entries of a range come in some part of the order. */
+  readonly #isSorted: boolean;
   readonly #count: number;
   #offset: number;
   readonly #places: Place[] = [];
@@ -38,11 +40,13 @@ export class Places implements Sink {
       count,
     ];
     this.likelyCount = offset + count;
+    this.#isSorted = served.isExact || served.terms.length > 0;
   }
 
   isPast(entry: Match): boolean {
     const last = this.#last;
-    if (last === undefined || this.#places.length < this.#offset + this.#count) return false;
+    if (!this.#isSorted || last === undefined || this.#places.length < this.#offset + this.#count)
+      return false;
     return this.#compare(entry, last, this.#served.terms.length, this.#served.isExact) > 0;
   }
 

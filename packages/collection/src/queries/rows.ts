@@ -18,14 +18,14 @@ export function rowsOf(items: Reads, range: RecordRange): RowCursor {
         const step = await scan.next();
         if (step.done === true) return false;
         const { value: values, expiresAtMs } = step.value;
-        const keyLength = encoder.encodeInto(step.value.key, key).written;
+        const loadKey = (): number => encoder.encodeInto(step.value.key, key).written;
         const valuesView = new DataView(values.buffer, values.byteOffset, values.length);
         const mayExpire = expiresAtMs !== undefined;
         if (
           !visitor.see({
             key,
             keyView,
-            keyLength,
+            loadKey,
             values,
             valuesView,
             valueStart: 0,

@@ -238,7 +238,7 @@ function anyQuery(): fc.Arbitrary<Call> {
         "is awaited",
         "keys(orderBy points)",
         (players, options) => all(players.keys({ orderBy: ["points"], ...options })),
-        (model) => ranked(model).map((player) => player.key),
+        (model) => ranked(model).map((player) => Object(player).key),
       ),
       call(
         "is awaited",

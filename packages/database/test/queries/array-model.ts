@@ -39,7 +39,7 @@ export const REFUSED = "refused";
 /** The options of a call. */
 export function optionsOf(is: Operators, { where, range, filter }: Question): Value {
   const conditionOf = ([name, operand]: Test): Value =>
-    name === "equals" ? operand : is[name](name === "not" ? conditionOf(operand) : operand);
+    name === "equals" ? operand : (is[name] as Value)(name === "not" ? conditionOf(operand) : operand);
   const conditions = Object.entries(where).map(([path, test]) => [path, conditionOf(test)]);
   return { where: Object.fromEntries(conditions), ...range, ...(filter && { filter }) };
 }

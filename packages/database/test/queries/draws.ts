@@ -34,11 +34,11 @@ const ORDERED = [...Object.keys(SORTED), "note"];
 
 export class Draws extends Choices {
   /** Queries mostly ask for the fields of one of these, so that they serve. */
-  readonly indexes: Record<string, Value> = {};
+  readonly declared: Record<string, Value> = {};
 
   constructor(seed: number) {
     super(seed);
-    for (const name of ["a", "b", "c", "d", "e"]) this.indexes[name] = this.#index(name === "e");
+    for (const name of ["a", "b", "c", "d", "e"]) this.declared[name] = this.#index(name === "e");
   }
 
   write(number: number = this.below(KEYS_COUNT)): Stored {
@@ -61,7 +61,7 @@ export class Draws extends Choices {
   }
 
   question(): Question & { readonly orderBy: readonly Term[] } {
-    const { fields, where: conditions = {} } = this.one(Object.values(this.indexes));
+    const { fields, where: conditions = {} } = this.one(Object.values(this.declared));
     const paths: string[] = fields.map(({ path }: Term) => path);
     const fixedCount = this.below(paths.length + 1);
     const where: Record<string, Test> = {};

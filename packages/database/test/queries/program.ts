@@ -29,7 +29,7 @@ const TRIALS_COUNT = 25;
 /** Resolves with the number of queries that an index has served. */
 export async function runQueries(seed: number, { db, is, client }: Stage): Promise<number> {
   const draws = new Draws(seed);
-  const { indexes } = draws;
+  const indexes = draws.declared;
   let [records, servedCount] = [draws.records(), 0];
   // Some indexes are built over records, and others get all of them from writes.
   const early = Object.fromEntries(

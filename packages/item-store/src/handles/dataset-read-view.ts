@@ -43,7 +43,7 @@ export async function takeReadView(
     return await port.confirmed(found, signal);
   };
   const rows = (range: ScanOptions): RowCursor => {
-    const visited = new VisitedRows(view, port.keys, planOf(port.keys, range, "lent"));
+    const visited = new VisitedRows(view, planOf(port.keys, range, "lent"));
     return {
       visit: async (visitor) => await checked(await visited.visit(visitor)),
       close: () => visited.close(),

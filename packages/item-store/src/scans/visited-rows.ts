@@ -1,6 +1,6 @@
 /*
- * Shows the living items of a range to a function, where the cursor finds them. Each key is copied into the same buffer, and each value stays where
- * it is. So an item needs no object of its own.
+ * Shows the living items of a range to a function, where the cursor finds them. A key is copied only on demand, always into the same buffer, and each
+ * value stays where it is. So an item needs no object of its own.
  */
 import { KIB } from "@holdfast/environment/internal";
 import {
@@ -11,14 +11,7 @@ import {
   type PositionedCursor,
 } from "@holdfast/segment/internal";
 import { KEY_BYTES, type KeyRange } from "@holdfast/wire-format/internal";
-import { rest } from "../keys/key-ranges.ts";
-import {
-  type DatasetKeys,
-  HEAD_BYTES,
-  hasUserKeyAt,
-  USER_KEY_BYTES_MAX,
-  USER_KEY_OFFSET,
-} from "../keys/user-key.ts";
+import { HEAD_BYTES, hasUserKeyAt, USER_KEY_BYTES_MAX, USER_KEY_OFFSET } from "../keys/user-key.ts";
 import type { ReadView } from "./read-view.ts";
 import { inSameReadView } from "./walk.ts";
 
@@ -26,12 +19,13 @@ import { inSameReadView } from "./walk.ts";
 export interface Row {
   readonly key: Uint8Array;
   readonly keyView: DataView;
-  readonly keyLength: number;
   readonly values: Uint8Array;
   readonly valuesView: DataView;
   readonly valueStart: number;
   readonly valueEnd: number;
   readonly mayExpire: boolean;
+  /** Fills `key`, and returns its length. */
+  loadKey(): number;
 }
 
 /** It is an object and no closure, because optimised code is thrown away when its function is another closure than before. */
@@ -54,62 +48,72 @@ const [VISIT_BYTES_MAX, ROW_BYTES] = [256 * KIB, 64];
 export class VisitedRows implements RowCursor, Row {
   readonly key: Uint8Array = new Uint8Array(USER_KEY_BYTES_MAX);
   readonly keyView: DataView = new DataView(this.key.buffer);
-  keyLength = 0;
   values: Uint8Array = this.key;
   valuesView: DataView = this.keyView;
   valueStart = 0;
   valueEnd = 0;
   mayExpire = false;
   readonly #readView: ReadView;
-  readonly #keys: DatasetKeys;
   readonly #range: KeyRange | undefined;
   readonly #isReverse: boolean;
   #cursor: PositionedCursor | undefined;
+  #position: ItemPosition | undefined;
   #bytesLeft = 0;
+  /** The numbers of the items that were shown, and of those that the present cursor has passed. */
+  #shownCount = 0;
+  #passedCount = 0;
 
   constructor(
     readView: ReadView,
-    keys: DatasetKeys,
     { range, isReverse }: { readonly range: KeyRange | undefined; readonly isReverse: boolean },
   ) {
-    [this.#readView, this.#keys, this.#range, this.#isReverse] = [readView, keys, range, isReverse];
+    [this.#readView, this.#range, this.#isReverse] = [readView, range, isReverse];
   }
 
   visit(visitor: RowVisitor): Promise<boolean> {
     return inSameReadView(this.#readView, async () => {
-      // A cursor that has failed is not used again. Its successor begins behind the last item that was shown.
+      // A cursor that has failed is not used again. Its successor passes the items that were shown.
       const cursor = this.#cursor ?? this.#open();
       this.#cursor = undefined;
       this.#bytesLeft = VISIT_BYTES_MAX;
-      while (this.#bytesLeft > 0) {
-        if (cursor === undefined || !(cursor.nextSync() ?? (await cursor.next()))) return false;
-        if (!this.#show(cursor, visitor)) return false;
-      }
+      if (cursor === undefined) return false;
+      for (let hasRow = cursor.nextSync(); this.#bytesLeft > 0; hasRow = this.#show(cursor, visitor))
+        if (!(hasRow ?? (await cursor.next()))) return false;
       this.#cursor = cursor;
       this.#readView.sources.check();
       return true;
     });
   }
 
+  loadKey(): number {
+    // The cast is safe: a visitor gets the row only after it has a position.
+    const { row, rowOffset, tails = row, tailOffset = 0, tailLength = 0 } = this.#position as ItemPosition;
+    copyWords(row, rowOffset + USER_KEY_OFFSET, this.keyView, 0, HEAD_BYTES);
+    copyWords(tails, tailOffset, this.keyView, HEAD_BYTES, tailLength);
+    return tailLength > 0 ? HEAD_BYTES + tailLength : row.getUint8(rowOffset + KEY_BYTES - 1);
+  }
+
   close(): undefined {
     this.#cursor = undefined;
   }
 
-  /** Shows the row of the cursor, and those after it that need no wait. False at the end of the range. */
-  #show(cursor: PositionedCursor, visitor: RowVisitor): boolean {
+  /** Shows the row of the cursor, and those after it that need no wait. It returns what `nextSync` last gave. */
+  #show(cursor: PositionedCursor, visitor: RowVisitor): boolean | undefined {
     for (;;) {
       const { position } = cursor;
       this.#bytesLeft -= ROW_BYTES + position.valueLength;
-      if (this.#take(position) && !visitor.see(this)) this.#bytesLeft = 0;
+      if (this.#take(position) && (this.#passedCount += 1) > this.#shownCount) {
+        this.#shownCount += 1;
+        if (!visitor.see(this)) this.#bytesLeft = 0;
+      }
       const hasNext = this.#bytesLeft > 0 ? cursor.nextSync() : undefined;
-      if (hasNext !== true) return hasNext === undefined;
+      if (hasNext !== true) return hasNext;
     }
   }
 
   #open(): PositionedCursor | undefined {
-    const last = this.keyLength === 0 ? undefined : this.#keys.key(this.key.subarray(0, this.keyLength));
-    const left = this.#range && rest(this.#range, last, this.#isReverse);
-    return left && this.#readView.cursor(left, this.#isReverse, "lent");
+    this.#passedCount = 0;
+    return this.#range && this.#readView.cursor(this.#range, this.#isReverse, "lent");
   }
 
   /** False for a row that is deleted or has expired. */
@@ -117,10 +121,7 @@ export class VisitedRows implements RowCursor, Row {
     if (position.valueLength < 0 || !hasUserKeyAt(position)) return false;
     const lifetime = lifetimeAt(position);
     if (lifetime !== undefined && this.#readView.isAlive(lifetime) !== true) return false;
-    const { row, rowOffset, tails = row, tailOffset = 0, tailLength = 0, values } = position;
-    copyWords(row, rowOffset + USER_KEY_OFFSET, this.keyView, 0, HEAD_BYTES);
-    copyWords(tails, tailOffset, this.keyView, HEAD_BYTES, tailLength);
-    this.keyLength = tailLength > 0 ? HEAD_BYTES + tailLength : row.getUint8(rowOffset + KEY_BYTES - 1);
+    const { values } = (this.#position = position);
     this.mayExpire = lifetime !== undefined;
     if (values !== this.valuesView) {
       this.valuesView = values;
