@@ -19,11 +19,14 @@ const [ZONES_MAX, DAYS_MAX] = [64, 20_000];
 
 const zones: Map<string, Zone> = new Map();
 
+/** For each unit, the first days of the periods of recent days. */
+const startsOfUnits: Map<string, Map<number, number>> = new Map();
+
 /** A way to group times. */
 export class Period {
   readonly #unit: (typeof UNITS)[number];
   readonly #zone: Zone;
-  readonly #starts: Map<number, number> = new Map();
+  readonly #starts: Map<number, number>;
   #lastDay = Number.NaN;
   #lastStart = 0;
 
@@ -32,6 +35,7 @@ export class Period {
     const unit = UNITS.find((known) => known === per);
     if (unit === undefined) throw outOfRange(`${name}.per`, '"day", "week", "month" or "year"', per);
     this.#unit = unit;
+    this.#starts = startsOfUnits.getOrInsertComputed(unit, () => new Map());
     this.#zone = zoneOf(`${name}.timeZone`, timeZone);
   }
 
