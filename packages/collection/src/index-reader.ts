@@ -4,7 +4,6 @@ import {
   andThen,
   copyBytes,
   defer,
-  described,
   type MaybePromise,
   optionsOf,
   SIGNAL_OPTIONS,
@@ -15,7 +14,7 @@ import { cursorOf } from "./cursors.ts";
 import type { Declared } from "./declared.ts";
 import { checkDeclared, type Index, named, readIndexes, readyIndex } from "./definitions.ts";
 import { entriesOf, hasEntry } from "./entries.ts";
-import { IndexError } from "./errors.ts";
+import { damageOf } from "./errors.ts";
 import {
   countMatches,
   type Found,
@@ -455,12 +454,7 @@ export class CollectionIndex<
       const owner = values.find(
         (value, at) => value && ownerOf(value) === ownerOf(entries[at]?.value ?? value),
       );
-      if (owner === undefined) return;
-      throw new IndexError(
-        "ERR_HOLDFAST_INDEX_DAMAGED",
-        { collection: this.#access.name, index: index.name },
-        `does not agree with the record ${described(ownerOf(owner))}: call rebuild(), or run "holdfast reindex"`,
-      );
+      if (owner !== undefined) throw damageOf(this.#access.name, index.name, ownerOf(owner));
     });
   }
 }

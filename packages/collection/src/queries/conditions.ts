@@ -72,6 +72,11 @@ export function fieldsOfWhere(where: unknown): [string, unknown][] {
   const isLiteral =
     typeof where === "object" && where !== null && kindOf(where) === "Object" && isPlain(where);
   if (!isLiteral) throw wrongType("options.where", 'a plain object such as { status: "open" }', where);
+  // Sequelize writes its operators as symbols. To leave one out would widen the query.
+  if (Object.getOwnPropertySymbols(where).length > 0)
+    throw new TypeError(
+      "options.where has a symbol as a key: make conditions with `is`, and use filter for alternatives",
+    );
   return Object.entries(where);
 }
 

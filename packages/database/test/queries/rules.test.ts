@@ -51,6 +51,7 @@ describe("a request cannot widen a query", () => {
     [{ where: { tenant: "a", at: is.within({ before: undefined }) } }, "where.at.before is undefined"],
     [{ where: { tenant: is.within({ before: "undefined-01" }) } }, "undefined"],
     [{ where: { $or: "a" } }, "another database"],
+    [{ where: { tenant: "a", [Symbol("or")]: [{ at: 0 }] } }, "a symbol"],
   ])("a deletion with a missing value does not delete everything: %j", async ([options, words]) => {
     const { bills } = await stageOf();
 
