@@ -171,3 +171,24 @@ test("the write of an adapter has one span, whether or not the adapter reports i
 
   expect(spansBelow(id)).toMatchObject([{ name: "write main" }, { name: "put main" }]);
 });
+
+test("the span of a query names its index, and counts what it has read", async () => {
+  const { spansBelow } = startSdk();
+  const db = await openHere(":memory:");
+  const bills = await db.collection("bills", {
+    indexes: { issued: { fields: ["tenant"], include: ["cents"] } },
+  });
+  await bills.batch(
+    ["a", "a", "a", "b"].map((tenant, cents) => ({ key: `k${cents}`, value: { tenant, cents } })),
+  );
+
+  const [span] = spansBelow(
+    await request(() => bills.page({ where: { tenant: "a" }, orderBy: ["cents"], limit: 1 })),
+  );
+
+  expect(span?.attributes).toMatchObject({
+    "holdfast.index": "issued",
+    "holdfast.entries_read": 3,
+    "holdfast.records_read": 1,
+  });
+});

@@ -140,11 +140,14 @@ function within({ name, checkBound }: Place, given: unknown): Test | undefined {
   if (type === undefined) return undefined;
   if (ends.some(({ cell }) => cell.type !== type))
     throw new TypeError(`${place} have different types: convert one`);
-  const isLow = (end: End): boolean => end.name === "from" || end.name === "after";
   const [lows, highs] = [ends.filter(isLow), ends.filter((end) => !isLow(end))];
   if (lows.some((one) => highs.some((other) => compareCells(one.cell, other.cell) > 0)))
     throw new TypeError(`${place} are swapped: from and after are the low end`);
   return { low: narrowest(lows, 1), high: narrowest(highs, -1) };
+}
+
+function isLow({ name }: End): boolean {
+  return name === "from" || name === "after";
 }
 
 /** Of an inclusive end and an exclusive one, that which lets fewer values pass. */

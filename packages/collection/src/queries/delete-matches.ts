@@ -23,14 +23,16 @@ export function deleteMatches(
   given: QueryOptions & DeletionOptions,
   trace: QueryTrace | undefined,
 ): Promise<number> {
+  const { where: _where, ...range } = given;
   const options = deletionOptionsOf(given, COUNT_OPTIONS);
   const query = queryOf(options, true, checkBound);
+  // Conditions that hold for every record select nothing, so the rest must.
   if (
     given.all !== true &&
     !query.conditions.some(({ beginning }) => beginning !== "") &&
     query.filter === undefined
   )
-    deletionOptionsOf(withoutWhere(given), COUNT_OPTIONS);
+    deletionOptionsOf(range, COUNT_OPTIONS);
   const [{ limit = Infinity, filter, signal }, cells] = [options, query.paths.map(() => new Cell())];
   const answers = new Answers({ ...access, takeReadView: undefined, makeNotes: undefined }, query, trace);
   const isWanted = (record: KeyedRecord): boolean =>
@@ -60,10 +62,6 @@ export function deleteMatches(
     },
     { prefix: RECORDS, signal },
   );
-}
-
-function withoutWhere({ where: _, ...rest }: QueryOptions): QueryOptions {
-  return rest;
 }
 
 /** A variable that is undefined by mistake must not widen a deletion. */

@@ -194,8 +194,8 @@ export class Matches implements Match {
     this.mayExpire = row.mayExpire;
     const isWhole = this.#readCells(row);
     if (isWhole && this.#sink.isPast?.(this) === true) return !(this.#isRangeOver = true);
-    const tests = this.#tests;
-    for (let at = 0; isWhole && at < tests.length; at += 1) {
+    const tests = isWhole ? this.#tests : [];
+    for (let at = 0; at < tests.length; at += 1) {
       const test = tests[at] as Condition & Slot;
       if (!holds(test, this.cells[test.slot] as Cell, undefined)) return true;
     }

@@ -12,7 +12,9 @@ const DATE_MS_MAX = 8.64e15;
 const UNITS = ["day", "week", "month", "year"] as const;
 
 /** The types that have a day, but no time zone. */
-const WITH_DAY = ["Temporal.PlainDate", "Temporal.PlainDateTime"].map((kind) => PLAIN_TYPES.get(kind));
+const WITH_DAY = new Set(
+  ["Temporal.PlainDate", "Temporal.PlainDateTime"].map((kind) => PLAIN_TYPES.get(kind)),
+);
 
 /** Limits of the zones that a process keeps, and of the days in each map. */
 const [ZONES_MAX, DAYS_MAX] = [64, 20_000];
@@ -41,7 +43,7 @@ export class Period {
 
   /** The first day of the period of a time. Undefined for a value that has no day. */
   startOf({ type, value }: Cell): number | undefined {
-    if (type !== DATE && !WITH_DAY.includes(type)) return undefined;
+    if (type !== DATE && !WITH_DAY.has(type)) return undefined;
     const day = typeof value === "number" ? this.#zone.dayOf(value) : dayOfDigits(String(value));
     // An index mostly gives times in their order.
     if (day !== this.#lastDay)

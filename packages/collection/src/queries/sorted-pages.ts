@@ -69,12 +69,10 @@ function startOf(order: Order, cursor: unknown, cellsCount: number): Place | und
   }
 }
 
-function cellOf([type, text, nanoseconds = 0]: CellText): Cell {
+function cellOf([type, text, nanoseconds = 0]: readonly unknown[]): Cell {
+  if (typeof type !== "string" || typeof text !== "string") throw new TypeError("it has no cell");
   const number = (): number | bigint => (text.endsWith("n") ? BigInt(text.slice(0, -1)) : Number(text));
   const isNumber = type === NUMBER || type === DATE || type === NULL;
-  const cell = new Cell().set(
-    type.charAt(0),
-    isNumber ? number() : type === BOOLEAN ? text === "true" : text.toString(),
-  );
+  const cell = new Cell().set(type, isNumber ? number() : type === BOOLEAN ? text === "true" : text);
   return Object.assign(cell, { nanoseconds: Number(nanoseconds) });
 }

@@ -70,8 +70,6 @@ export class Totals implements Sink {
     const { by, sum, min, max } = this.#query;
     const valueOf = (found: Found | undefined, path: string): unknown =>
       found?.key === undefined ? (found?.cell.stored() ?? null) : storedAt(found.key, path);
-    const byPath = <V>(slots: readonly Slot[], make: (path: string, at: number) => V): Record<string, V> =>
-      Object.fromEntries(slots.map(({ path }, at) => [path, make(path, at)]));
     const rowOf = ({ label, count, sums, least, greatest }: Group): unknown => ({
       group: by.map(({ path, period }, at) => {
         const value = valueOf(label[at], path);
@@ -122,6 +120,10 @@ export class Totals implements Sink {
     this.#groups.push(group);
     return group;
   }
+}
+
+function byPath<V>(slots: readonly Slot[], make: (path: string, at: number) => V): Record<string, V> {
+  return Object.fromEntries(slots.map(({ path }, at) => [path, make(path, at)]));
 }
 
 function newBranch(): Branch {

@@ -41,7 +41,7 @@ describe.each(PROGRAM_PARTS)("$name", ({ tags, rangeOf }) => {
       const folder = await newFolder();
       const db = await openHere(folder);
       await using volume = await openPatientVolume(join(folder, "volume.hf"));
-      const client = (await clientHere(volume)) as never;
+      const client = await clientHere(volume);
 
       expect(await runQueries(seed, { db, is: subject.is, client })).toBeGreaterThan(50);
     },

@@ -11,7 +11,7 @@ import { Draws } from "./draws.ts";
 export interface Stage {
   readonly db: Database;
   readonly is: Operators;
-  readonly client?: Pick<Database, "collection">;
+  readonly client?: { collection(name: string): Promise<Value> };
 }
 
 /** One call, and what the model gives for it. */

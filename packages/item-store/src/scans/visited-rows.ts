@@ -42,7 +42,7 @@ export interface RowCursor {
 }
 
 /** A visit ends after so many bytes. A row counts some bytes beside its value, also if it is deleted. */
-const [VISIT_BYTES_MAX, ROW_BYTES] = [256 * KIB, 64];
+const [VISIT_BYTES_MAX, ROW_BYTES] = [96 * KIB, 64];
 
 /** The items of a range in a read view, which must have no ephemeral item. */
 export class VisitedRows implements RowCursor, Row {
