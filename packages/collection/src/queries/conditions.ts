@@ -114,7 +114,8 @@ function testOf(place: Place, given: unknown): Test | undefined {
     case "not": {
       if (depth === DEPTH_MAX) throw new RangeError(`${name} has more than ${DEPTH_MAX} levels of is.not`);
       const negated = conditionAt({ ...place, depth: depth + 1 }, operand);
-      return negated === undefined ? oneOf([]) : { negated };
+      if (negated === undefined) return oneOf([]);
+      return negated.values?.length === 0 ? undefined : { negated };
     }
   }
 }

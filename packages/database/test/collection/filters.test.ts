@@ -391,11 +391,10 @@ test("a filter that cannot work is refused before any record is there, and no ot
     expect(await orderOf(users).count({ filter: (user) => user.pionts > 0 })).toBe(0);
   }
   await users.batch(manyUsers(3));
-  await expect(users.deleteRange(range)).rejects.toThrow('no "filter"');
   await expect(users.by("rank").deleteRange(range)).rejects.toThrow('no "filter"');
   // @ts-expect-error -- It reads no record.
   await expect(all(users.by("rank").keys({ filter: isTenth }))).rejects.toThrow('no "filter"');
-  expect(await users.count()).toBe(3);
+  expect([await users.deleteRange(range), await users.count()]).toEqual([1, 2]);
 });
 
 test("the keys of an index read no record, so a write of one does not repeat their transaction", async () => {

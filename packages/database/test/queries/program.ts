@@ -72,11 +72,6 @@ export async function runQueries(seed: number, { db, is, client }: Stage): Promi
       );
     }
     const doomed = draws.question();
-    if (
-      Object.keys(doomed.where).length === 0 ||
-      Object.values(doomed.where).some(([name, text]) => name === "startingWith" && text === "")
-    )
-      continue;
     const gone = matchesOf(records, doomed);
     const deletion = {
       words: doomed,
@@ -86,7 +81,7 @@ export async function runQueries(seed: number, { db, is, client }: Stage): Promi
     };
     check(
       deletion,
-      [await draws.one([bills, writer]).deleteRange(optionsOf(is, doomed)), await bills.count()],
+      [await draws.one([bills, writer]).deleteRange({ ...optionsOf(is, doomed), all: true }), await bills.count()],
       records,
     );
     await bills.batch(gone);

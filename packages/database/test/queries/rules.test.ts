@@ -47,6 +47,7 @@ describe("a request cannot widen a query", () => {
     [{ where: undefined }, "where is undefined"],
     [{ where: {} }, "needs a range"],
     [{ where: { at: is.within({}) } }, "needs a range"],
+    [{ where: { at: is.not(is.oneOf([])) } }, "needs a range"],
     [{ where: { tenant: is.startingWith("") } }, "needs a range"],
     [{ where: { tenant: "a", at: is.within({ before: undefined }) } }, "where.at.before is undefined"],
     [{ where: { tenant: is.within({ before: "undefined-01" }) } }, "undefined"],
