@@ -57,10 +57,10 @@ const MOVER = `
   const members = await db.collection("members", { indexes: ${JSON.stringify(INDEXES)} });
   console.log("open");
   for (let round = 0; !existsSync(folder + "/move"); round += 1) {
-    await members.batch([{ key: "ada", value: { team: "red", round } }, { key: "eve", value: { team: "t" + round } }]);
+    await members.batch([{ key: "adá", value: { team: "red", round } }, { key: "eve", value: { team: "t" + round } }]);
     await new Promise((resolve) => setTimeout(resolve, 10));
   }
-  await members.batch([{ key: "ada", value: { team: "blue" } }, { key: "bob", value: { team: "red" } }]);
+  await members.batch([{ key: "adá", value: { team: "blue" } }, { key: "bob", value: { team: "red" } }]);
   writeFileSync(folder + "/moved", "");
   process.stdin.resume();`;
 
@@ -80,18 +80,18 @@ async function teamDuringMove({ open }: Subject): Promise<string[]> {
   const members = await db.collection<Member, typeof INDEXES>("members", { indexes: INDEXES });
   const red = async (): Promise<string[]> =>
     (await members.by("team").page({ prefix: ["red"], limit: 5 })).items.map(({ key }) => key);
-  const round = async (): Promise<number> => (await members.get("ada"))?.round ?? 0;
+  const round = async (): Promise<number> => (await members.get("adá"))?.round ?? 0;
   while (!events.includes("follow.began")) await red().then(() => sleep(5));
   // Further writes take the locks that this process may still have, for which the move would wait.
   for (const first = await round(); (await round()) < first + 3;) await red().then(() => sleep(5));
   let isInOnePass = false;
-  // The value of the entry is the key of its record. It is decoded between the two reads.
+  // The value of the entry is the key of its record. It is decoded between the two reads, and by this decoder because it is not ASCII.
   const spy = vi.spyOn(TextDecoder.prototype, "decode").mockImplementation(function (
     this: InstanceType<typeof TextDecoder>,
     bytes,
   ) {
     const text = decode.call(this, bytes);
-    if (text !== "ada" || !isInOnePass) return text;
+    if (text !== "adá" || !isInOnePass) return text;
     writeFileSync(join(folder, "move"), "");
     while (!existsSync(join(folder, "moved")))
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2);
@@ -114,7 +114,7 @@ test("a page never shows half of a transaction", async () => {
 
 test("a write of another process between the entry and its record is not seen", async () => {
   // A query that has to wait afterwards begins anew, and finds Bob.
-  expect([["ada"], ["bob"]]).toContainEqual(await teamDuringMove(subject));
+  expect([["adá"], ["bob"]]).toContainEqual(await teamDuringMove(subject));
 });
 
 test("queries of items in memory need no transaction", async () => {

@@ -81,7 +81,10 @@ export async function runQueries(seed: number, { db, is, client }: Stage): Promi
     };
     check(
       deletion,
-      [await draws.one([bills, writer]).deleteRange({ ...optionsOf(is, doomed), all: true }), await bills.count()],
+      [
+        await draws.one([bills, writer]).deleteRange({ ...optionsOf(is, doomed), all: true }),
+        await bills.count(),
+      ],
       records,
     );
     await bills.batch(gone);
